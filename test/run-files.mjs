@@ -1,22 +1,67 @@
-// Runs test files in the order they are given: node run-files.mjs <lines file> <how many at once> <names of tests as JSON; []: all> <file>...
-// `node --test` would sort them by name, and a long file that begins last leaves a core idle.
+// Deals test files out to a few processes, in the order they are given. Plain JavaScript, like run.mjs.
 
-import { createWriteStream } from 'node:fs';
-import { join, resolve } from 'node:path';
-import { run } from 'node:test';
-import { spec } from 'node:test/reporters';
-import reportLines from './report-lines.mjs';
+import { fork } from 'node:child_process';
+import { resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
 
-/** For one test. It ends what hangs; a slow machine does not come near it. */
-const LONGEST_TEST_MS = 20 * 60_000;
+/** @typedef {{ file: string, name: string, status: 'passed' | 'failed' | 'skipped', reason?: string | null, tookMs?: number }} Result */
 
-const [lines, concurrency, names, ...files] = process.argv.slice(2);
-const events = run({
-  files: files.map((file) => resolve(file)),
-  concurrency: Number(concurrency),
-  ...(names !== '[]' && { testNamePatterns: JSON.parse(names).map((name) => new RegExp(`^${RegExp.escape(name)}$`)) }),
-  execArgv: [`--test-timeout=${LONGEST_TEST_MS}`, `--require=${join(import.meta.dirname, 'untracked.cjs')}`],
-});
-events.on('test:fail', () => (process.exitCode = 1));
-events.compose(reportLines).pipe(createWriteStream(lines));
-events.compose(new spec()).pipe(process.stdout);
+/** It ends what hangs; a slow machine does not come near it. */
+const LONGEST_TEST_MS = 15 * 60_000;
+
+const execArgv = [`--require=${fileURLToPath(new URL('untracked.cjs', import.meta.url))}`];
+
+/**
+ * Never rejects: a file that hangs, ends its process or fails outside of its tests has one more failed test.
+ * @param {readonly string[]} files from `cwd`
+ * @param {{ lanes: number, execPath: string, cwd: string, env: object, onResult(result: Result): void, longestTestMs?: number }} options
+ * @returns {Promise<Result[]>}
+ */
+export async function runFiles(files, options) {
+  const { lanes, execPath, cwd, env } = options;
+  const left = [...files];
+  const results = [];
+  const work = async () => {
+    while (left.length > 0) {
+      const stdio = ['ignore', 'inherit', 'inherit', 'ipc'];
+      const lane = fork(new URL('lane.mjs', import.meta.url), { execPath, execArgv, cwd, env, stdio });
+      const ended = new Promise((done) => lane.once('exit', done));
+      // What a failed file left behind must not fail the next one.
+      for (let isClean = true; isClean && left.length > 0;) {
+        const own = await runIn(lane, left.shift(), options);
+        results.push(...own);
+        isClean = own.every(({ status }) => status !== 'failed');
+      }
+      if (lane.connected) lane.disconnect();
+      await ended;
+    }
+  };
+  await Promise.all(Array.from({ length: lanes }, work));
+  return results;
+}
+
+function runIn(lane, file, { cwd, onResult, longestTestMs = LONGEST_TEST_MS }) {
+  return new Promise((done) => {
+    const results = [];
+    const patience = setTimeout(() => lane.kill('SIGKILL'), longestTestMs);
+    const add = (test) => {
+      results.push({ ...test, file });
+      onResult(results.at(-1));
+      patience.refresh();
+    };
+    const end = () => {
+      clearTimeout(patience);
+      lane.off('message', onMessage).off('close', onClose);
+      done(results);
+    };
+    const onMessage = ({ test, isOver }) => (isOver ? end() : add(test));
+    const onClose = (code, signal) => {
+      const what = lane.killed ? 'It hung' : `Its process ended with ${signal ?? code}`;
+      const when = results.length === 0 ? 'before its first test was over' : `after "${results.at(-1).name}"`;
+      add({ name: 'the file comes to its end', status: 'failed', reason: `${what} ${when}.` });
+      end();
+    };
+    lane.on('message', onMessage).on('close', onClose);
+    lane.send(resolve(cwd, file));
+  });
+}

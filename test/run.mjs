@@ -5,9 +5,10 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
-import { isAbsolute, join, relative } from 'node:path';
+import { basename, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ensureInstalled, nodeOf } from '../main/cli/install.mjs';
+import { runFiles } from './run-files.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const only = process.argv.slice(2).filter((word) => !word.startsWith('-'));
@@ -35,7 +36,7 @@ const environment = {
 
 /** @type {{ name: string, status: 'passed' | 'failed' | 'skipped', reason?: string | null, tookMs?: number }[]} */
 const results = [];
-/** What passed only on the second try. @type {string[]} */
+/** What passed only on the second try. @type {{ name: string, reason?: string | null }[]} */
 const secondTries = [];
 /** @type {string[]} */
 const parts = [];
@@ -44,7 +45,9 @@ const MOST_SECOND_TRIES = 3;
 const ALLOWED_SECOND_TRIES = 1;
 const SLOWEST_SHOWN = 15;
 /** Integration tests mostly wait for servers: two cores are half idle with two files at once. */
-const FILES_AT_ONCE = 4;
+const INTEGRATION_LANES = 4;
+const UNIT_LANES = 2;
+const LINES_OF_REASON = 12;
 
 function run(command, args, extra = {}) {
   return spawnSync(command, args, {
@@ -63,9 +66,9 @@ function oneTest(name, command, args) {
 }
 
 /** Says how long a part of the run took. */
-function part(name, work) {
+async function part(name, work) {
   const fromMs = performance.now();
-  work();
+  await work();
   parts.push(`${name} ${formatTime(performance.now() - fromMs)}`);
 }
 
@@ -102,27 +105,29 @@ function types() {
   oneTest('lint', node, [join('node_modules', 'oxlint', 'bin', 'oxlint'), '--quiet']);
 }
 
-function nodeTests(title, files) {
-  if (files.length === 0) return;
+const hasFailed = ({ status }) => status === 'failed';
+const MARKS = { passed: '✔', failed: '✖', skipped: '-' };
+
+function runNode(title, files, lanes) {
   console.log(`\n# ${title}: ${files.length} files`);
-  let counted = runNode(title, files);
-  const failedFiles = [...new Set(counted.filter((test) => test.status === 'failed').map((test) => test.file))];
+  const onResult = ({ file, name, status, reason, tookMs = 0 }) =>
+    console.log(
+      `${MARKS[status]} ${basename(file, '.test.ts')}: ${name} (${formatTime(tookMs)})${reason ? `\n${reason}` : ''}`,
+    );
+  return runFiles(files, { lanes, execPath: node, cwd: root, env: environment, onResult });
+}
+
+async function nodeTests(title, files, lanes) {
+  let counted = await runNode(title, files, lanes);
+  const failed = counted.filter(hasFailed);
+  const failedFiles = [...new Set(failed.map(({ file }) => file))];
   if (title === 'integration' && failedFiles.length > 0 && failedFiles.length <= MOST_SECOND_TRIES) {
-    // Real servers on a busy machine: what failed in a few files gets one more try, alone, and the last lines say what needed it.
-    console.log(`\n# ${title}, second try: ${failedFiles.join(' ')}`);
-    const failed = counted.filter((test) => test.status === 'failed');
-    // What fails outside of any test, in a hook for example, has the path of its file for a name: then all of it is tried again.
-    const isOfFile = ({ name }) => isAbsolute(name);
-    const again = runNode(`${title} again`, failedFiles, failed.some(isOfFile) ? [] : failed.map(({ name }) => name));
-    const hasPassed = (test) =>
-      isOfFile(test)
-        ? !again.some(({ file, status }) => file === test.file && status === 'failed')
-        : again.some(({ file, name, status }) => file === test.file && name === test.name && status === 'passed');
-    for (const test of failed.filter(hasPassed)) secondTries.push(`${test.file}: ${test.name}`);
-    const isTriedAgain = (test) =>
-      (isOfFile(test) && failed.includes(test)) ||
-      again.some(({ file, name }) => file === test.file && name === test.name);
-    counted = [...counted.filter((test) => !isTriedAgain(test)), ...again];
+    // Real servers on a busy machine: a few files get one more try, alone. All of a file, since a test may build on those before it.
+    const again = await runNode(`${title}, second try`, failedFiles, 1);
+    for (const { file, name, reason } of failed)
+      if (!again.some((test) => test.file === file && hasFailed(test)))
+        secondTries.push({ name: `${file}: ${name}`, reason });
+    counted = [...counted.filter(({ file }) => !failedFiles.includes(file)), ...again];
   }
   for (const { name, file, ...rest } of counted) results.push({ ...rest, name: `${file}: ${name}` });
 }
@@ -133,20 +138,6 @@ const LONGEST = ['proofs', 'lab/lab'];
 function longestFirst(tests) {
   const placeOf = (file) => LONGEST.indexOf(relative('test/integration', file).replace('.test.ts', '')) + 1 || Infinity;
   return tests.filter((file) => file.startsWith('test/integration')).toSorted((a, b) => placeOf(a) - placeOf(b) || 0);
-}
-
-/** One run of Node's runner, of all tests or of those with these names. A run that fails without a failed test is itself one. */
-function runNode(title, files, names = []) {
-  const lines = join(scratch, `${title}.jsonl`);
-  const atOnce = files.length > MOST_SECOND_TRIES ? FILES_AT_ONCE : 1;
-  const { status } = run(node, [join('test', 'run-files.mjs'), lines, String(atOnce), JSON.stringify(names), ...files]);
-  const read = existsSync(lines) ? readFileSync(lines, 'utf8').split('\n').filter(Boolean) : [];
-  const counted = read
-    .map((line) => JSON.parse(line))
-    .map((test) => ({ ...test, file: test.file ? relative(root, test.file) : title }));
-  if (status !== 0 && !counted.some((test) => test.status === 'failed'))
-    counted.push({ name: 'the runner itself', file: title, status: 'failed', reason: null });
-  return counted;
 }
 
 function endToEnd() {
@@ -179,12 +170,13 @@ function collect(suites, path) {
     for (const spec of suite.specs ?? []) {
       for (const test of spec.tests) {
         const status = test.status === 'skipped' ? 'skipped' : test.status === 'unexpected' ? 'failed' : 'passed';
-        if (test.status === 'flaky') secondTries.push(`e2e: ${[...here, spec.title].join(' › ')}`);
+        const reason = test.results.find(({ error }) => error)?.error.message;
+        if (test.status === 'flaky') secondTries.push({ name: `e2e: ${[...here, spec.title].join(' › ')}`, reason });
         const note = test.annotations?.find((annotation) => annotation.type === 'skip')?.description;
         results.push({
           name: `e2e ${test.projectName}: ${[...here, spec.title].join(' › ')}`,
           status,
-          reason: note ?? null,
+          reason: note ?? reason,
           tookMs: test.results.reduce((sum, { duration }) => sum + duration, 0),
         });
       }
@@ -220,11 +212,12 @@ try {
   const chosen = (part) => only.length === 0 || only.includes(part);
   const tests = findTests('.');
   const isUnit = (file) => !file.startsWith('test/');
-  part('programs', programs);
-  if (chosen('check')) part('types and lint', types);
-  if (chosen('unit') || chosen('check')) part('unit', () => nodeTests('unit', tests.filter(isUnit)));
-  if (chosen('integration')) part('integration', () => nodeTests('integration', longestFirst(tests)));
-  if (chosen('e2e')) part('end to end', endToEnd);
+  await part('programs', programs);
+  if (chosen('check')) await part('types and lint', types);
+  if (chosen('unit') || chosen('check')) await part('unit', () => nodeTests('unit', tests.filter(isUnit), UNIT_LANES));
+  if (chosen('integration'))
+    await part('integration', () => nodeTests('integration', longestFirst(tests), INTEGRATION_LANES));
+  if (chosen('e2e')) await part('end to end', endToEnd);
   leftovers();
 } finally {
   rmSync(scratch, { recursive: true, force: true, maxRetries: 5 });
@@ -242,8 +235,10 @@ for (const { name, tookMs = 0 } of results
 console.log('');
 for (const { name, reason } of results.filter((result) => result.status === 'skipped'))
   console.log(`skipped: ${name}${reason ? ` (${reason})` : ''}`);
-for (const { name } of results.filter((result) => result.status === 'failed')) console.log(`failed: ${name}`);
-for (const name of secondTries) console.log(`second try: ${name}`);
+// Often only the end of a long log is kept, so it says why.
+for (const [word, tests] of Object.entries({ failed: results.filter(hasFailed), 'second try': secondTries }))
+  for (const { name, reason } of tests)
+    console.log([`${word}: ${name}`, ...(reason?.split('\n', LINES_OF_REASON) ?? [])].join('\n    '));
 const skipped = count('skipped');
 console.log(`${count('passed')} passed, ${count('failed')} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`);
 process.exitCode = count('failed') > 0 ? 1 : 0;
