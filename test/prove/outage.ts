@@ -85,6 +85,11 @@ export async function prove(count: number, { seed = 9 }: ProofOptions = {}): Pro
       // As many below eleven seconds as above.
       const silenceMs = SHORTEST_MS * ((isFew ? LONGEST_OF_FEW_MS : LONGEST_MS) / SHORTEST_MS) ** random();
       await proveOnce(world, fault, { afterMs: random() * BACKUP_MS, silenceMs }, of);
+      // A whole proof takes two hours.
+      if (!isFew)
+        process.stderr.write(
+          `${round + 1} of ${count}: ${fault} for ${seconds(silenceMs)}, live after ${seconds(of.recoveriesMs.at(-1) ?? NaN)}; ${resultOf(counts, isFew).closing}\n`,
+        );
     }
     return resultOf(counts, isFew);
   } finally {
@@ -148,8 +153,7 @@ async function proveOnce(world: World, fault: Fault, { afterMs, silenceMs }: Tim
   const backMs = performance.now();
   const stop = watchReadings(console);
   const late = setTimeout(
-    () =>
-      void missing(world).then((what) => counts.late.push(`${fault} for ${(silenceMs / 1000).toFixed(1)} s: ${what}`)),
+    () => void missing(world).then((what) => counts.late.push(`${fault} for ${seconds(silenceMs)}: ${what}`)),
     LATE_MS,
   );
   try {
@@ -158,9 +162,7 @@ async function proveOnce(world: World, fault: Fault, { afterMs, silenceMs }: Tim
     counts.readings.push(stop());
   } catch (error) {
     stop();
-    counts.violations.push(
-      `${fault} for ${(silenceMs / 1000).toFixed(1)} s: the page did not come back. ${String(error)}`,
-    );
+    counts.violations.push(`${fault} for ${seconds(silenceMs)}: the page did not come back. ${String(error)}`);
     await view.page.reload();
   }
   await settle(console, runId, counts);
@@ -283,13 +285,14 @@ async function finish(console: TestConsole): Promise<void> {
   else await runRunbook(console, 'backup.take', { what: 'all' });
 }
 
+const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
+
 function resultOf(counts: ReadonlyMap<Fault, Counts>, isFew: boolean): ProofResult {
   const all = [...counts.values()];
   const violations = all.flatMap((of) => of.violations);
   const readings = all.flatMap((of) => of.readings);
   const late = readings.filter((each) => each > MOST_READINGS).length;
   const slow = all.flatMap((of) => of.recoveriesMs).filter((ms) => ms > MOST_MS).length;
-  const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
   return {
     rows: [
       ['all servers', 'times', 'live after', 'slowest', 'readings', 'backup went on', 'finished after', 'violations'],
