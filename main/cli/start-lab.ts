@@ -3,6 +3,7 @@
 
 import { startLab, type Lab } from '../lab/lab.ts';
 import type { LabProgress } from '../lab/lab-folder.ts';
+import { SMALL_SIZE } from '../lab/sample/sample-shape.ts';
 import { formatDuration } from '../../shared/text.ts';
 import { printableText } from '../terminal/printable.ts';
 import { style, type Printer } from '../terminal/printer.ts';
@@ -16,12 +17,13 @@ const t = terminalWords(en, ar);
 
 export async function startLabWithLines(
   { host, printer, signal }: Session,
-  options: { readonly keep: boolean },
+  options: { readonly keep: boolean; readonly small: boolean },
 ): Promise<Lab> {
   try {
     const lab = await startLab({
       paths: host.paths,
       keep: options.keep,
+      ...(options.small && { size: SMALL_SIZE }),
       signal,
       onProgress: (progress) => tell(printer, progress),
     });

@@ -1,4 +1,4 @@
-// The demo as a user starts it (`marsad demo --no-open`, in folders of its own), and pages on it. Every spec takes `test` from
+// The demo as a user starts it (`marsad demo --small --no-open`, in folders of its own), and pages on it. Every spec takes `test` from
 // here; one demo serves the whole run and ends with it.
 
 import { spawn, type ChildProcess } from 'node:child_process';
@@ -10,6 +10,7 @@ import { Redis } from 'ioredis';
 import { MongoClient } from 'mongodb';
 import { expect, test as base, type Browser, type BrowserContext, type Page } from 'playwright/test';
 import { withFileLock } from '../../main/kit/files/file-lock.ts';
+import { labStatus } from '../../main/lab/lab.ts';
 import { launchChromium } from '../fixtures/page/chromium.ts';
 
 export { expect };
@@ -59,7 +60,7 @@ export const test = base.extend<{ readonly open: OpenPage }, { readonly demo: De
           join(tmpdir(), 'marsad-e2e-demo'),
           { staleMs: 30_000, waitMs: 200_000, lookEveryMs: 200 },
           () => {
-            const child = startMarsad(environment, ['demo', '--no-open', '--json']);
+            const child = startMarsad(environment, ['demo', '--small', '--no-open', '--json']);
             ends.splice(1, 0, () => stopped(child));
             return enter(child, environment, browser);
           },
@@ -139,10 +140,8 @@ async function enter(child: ChildProcess, environment: NodeJS.ProcessEnv, browse
   const door = await context.storageState();
   await context.close();
 
-  const servers = async (): Promise<readonly LabServer[]> => {
-    const { output } = await runMarsad(environment, ['lab', 'status', '--json']);
-    return (JSON.parse(output) as { readonly servers: readonly LabServer[] }).servers;
-  };
+  const servers = async (): Promise<readonly LabServer[]> =>
+    (await labStatus({ cache: join(environment['XDG_CACHE_HOME']!, 'marsad') })).servers;
   const members = (await servers()).filter(({ kind }) => kind === 'mongod').map(({ port }) => `127.0.0.1:${port}`);
   const mongo = await MongoClient.connect(`mongodb://${members.join(',')}/?replicaSet=almashooq-rs`);
   return {

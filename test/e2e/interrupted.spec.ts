@@ -36,7 +36,7 @@ test('a run that waited when the console was killed is resumed, and waits again'
 
 test('a backup that was cut short is undone: nothing of it is left', async ({ demo }) => {
   await withConsole(demo, async ({ page, open, killAndStart }) => {
-    await open('#/runbooks/backup.take');
+    await open('#/runbooks/backup.take?rate=0.1'); // slow enough to be cut short
     await startPlan(page);
     await expect(page.locator('[aria-current="step"]').first()).toContainText(/ of |\d/); // checks run side by side
     await expect(page.getByRole('progressbar', { name: /^Copy / })).toBeVisible();

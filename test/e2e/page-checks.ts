@@ -2,6 +2,7 @@
 
 import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
+import type Axe from 'axe-core';
 import type { Page } from 'playwright/test';
 
 const axe = await readFile(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
@@ -28,16 +29,14 @@ export async function overflows(page: Page, widths: readonly number[]): Promise<
  * a place nobody sees, and names a button that may be gone by then.
  */
 export async function violations(page: Page): Promise<string[]> {
-  await page.evaluate(axe);
+  if (!(await page.evaluate(() => 'axe' in globalThis))) await page.evaluate(axe);
   return page.evaluate(async () => {
-    const { axe: checker } = globalThis as unknown as {
-      axe: {
-        run(place: {
-          exclude: string[];
-        }): Promise<{ violations: { id: string; nodes: { target: unknown[]; failureSummary?: string }[] }[] }>;
-      };
-    };
-    const { violations: found } = await checker.run({ exclude: ['[data-live-announcer]'] });
+    const { axe: checker } = globalThis as unknown as { readonly axe: typeof Axe };
+    // To describe every element that passes takes longer than to check it.
+    const { violations: found } = await checker.run(
+      { exclude: ['[data-live-announcer]'] },
+      { resultTypes: ['violations'] },
+    );
     return found.flatMap(({ id, nodes }) =>
       nodes.map(({ target, failureSummary }) => `${id}: ${String(target)} ${failureSummary ?? ''}`),
     );

@@ -16,6 +16,7 @@ JSON (--json), once, in browser mode, when it is ready:
 interface DemoOptions {
   readonly open: boolean;
   readonly keep?: boolean;
+  readonly small?: boolean;
   readonly monitoring?: boolean;
   readonly json?: boolean;
 }
@@ -26,6 +27,7 @@ export function registerDemo(program: Command): void {
     .description(t('help.demo'))
     .option('--no-open', t('help.demo.no-open'))
     .option('--keep', t('help.demo.keep'))
+    .option('--small', t('help.small'))
     .option('--monitoring', t('help.demo.monitoring'));
   addJsonOption(command)
     .addHelpText('after', DEMO_JSON)
@@ -34,12 +36,15 @@ export function registerDemo(program: Command): void {
     );
 }
 
-async function demo(session: Session, { open, keep = false, monitoring = false }: DemoOptions): Promise<void> {
+async function demo(
+  session: Session,
+  { open, keep = false, small = false, monitoring = false }: DemoOptions,
+): Promise<void> {
   const [{ startLabWithLines }, { labStatus }] = await Promise.all([
     import('../start-lab.ts'),
     import('../../lab/lab.ts'),
   ]);
-  const lab = await startLabWithLines(session, { keep });
+  const lab = await startLabWithLines(session, { keep, small });
   try {
     await showConsole(session, open, monitoring);
   } finally {

@@ -24,12 +24,13 @@ export function registerLab(program: Command): void {
     addJsonOption(lab.command(name)).description(description).addHelpText('after', LAB_JSON);
 
   command('start', t('help.lab.start'))
+    .option('--small', t('help.small'))
     .option('--sentinel', t('help.lab.start.sentinel'))
     .option('--login', t('help.lab.start.login'))
-    .action((options: CommonOptions & { readonly sentinel?: true; readonly login?: true }) =>
+    .action((options: CommonOptions & { readonly small?: true; readonly sentinel?: true; readonly login?: true }) =>
       thenStatus(options, async (lab, session) => {
         const { startLabWithLines } = await import('../start-lab.ts');
-        await startLabWithLines(session, { keep: true });
+        await startLabWithLines(session, { keep: true, small: options.small === true });
         if (options.sentinel) await lab.startLabSentinel(session.host.paths);
         if (options.login) await lab.startLabLogin(session.host.paths);
       }),

@@ -158,7 +158,10 @@ async function installChromium(report: Report): Promise<void> {
   report(labWords('installing', { name: 'chromium' }));
   const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive', RUNLEVEL: '1' };
   await run('apt-get', ['update', '-qq'], { env, timeout: LONG_MS });
-  await run('apt-get', ['install', '-y', '-qq', '--no-install-recommends', 'chromium'], { env, timeout: LONG_MS });
+  const install = (name: string) =>
+    run('apt-get', ['install', '-y', '-qq', '--no-install-recommends', name], { env, timeout: LONG_MS });
+  await install('chromium');
+  await install('chromium-headless-shell').catch(() => undefined); // it only makes tests faster, and not every system has it
 }
 
 /**

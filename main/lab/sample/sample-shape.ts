@@ -10,6 +10,8 @@ export interface SampleSize {
 }
 
 export const DEFAULT_SIZE: SampleSize = { documents: 108_000, keys: 128_000 };
+/** For a weak machine. */
+export const SMALL_SIZE: SampleSize = { documents: 10_800, keys: 12_800 };
 export const SAMPLE_DATABASE = 'almashooq';
 export const SAMPLE_SEED = 20_260_114;
 
