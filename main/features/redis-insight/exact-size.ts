@@ -14,6 +14,7 @@ export const LENGTH_OF: Readonly<Record<string, string>> = {
   zset: 'ZCARD',
   hash: 'HLEN',
   stream: 'XLEN',
+  array: 'ARCOUNT',
 };
 
 /** Null: it has too many elements, or it is of a type that cannot be counted. */

@@ -23,6 +23,7 @@ const LARGE_KEY_BYTES = 10_000_000;
 const PAGE_ELEMENTS_OF_LARGE = 10;
 const SHOWN_BYTES = 2000;
 const STRING_PAGE_BYTES = 20_000;
+const LAST_ARRAY_INDEX = String(2n ** 64n - 2n);
 
 /** `from`: the `next` of the page before. Null where the key is not there. */
 export async function readKey(
@@ -130,6 +131,11 @@ async function pageOf(ask: AskFor, { key, type, length, bytes, isLarge, from }: 
         named.slice(0, count).map(([id, fields]) => element(String(id), joined(listOf(fields)))),
         next,
       );
+    }
+    case 'array': {
+      const found = listOf(await read('ARSCAN', key, cursor, LAST_ARRAY_INDEX, 'LIMIT', String(count + 1))).map(listOf);
+      const elements = found.map(([index, value]) => element(String(index), value));
+      return shown(elements.slice(0, count), elements[count]?.name ?? null);
     }
     case 'hash':
     case 'set': {

@@ -3,7 +3,7 @@
 
 import { damaged } from '../../set/errors.ts';
 import { NEED_MORE, RdbCursor } from './rdb-cursor.ts';
-import { isOfValkey } from './rdb-grammar.ts';
+import { ARRAY_TYPE, isOfValkey, isStream, STREAM } from './rdb-grammar.ts';
 import { type Collection, collectionOf, type Elements, MORE } from './value-elements.ts';
 
 export interface WrittenValue {
@@ -13,7 +13,7 @@ export interface WrittenValue {
   readonly value: Buffer;
 }
 
-/** What a server can read: an RDB version of Redis up to 12, or of Valkey from 80 on. */
+/** What a server can read: an RDB version of Redis up to 14, or of Valkey from 80 on. */
 export interface ReadingServer {
   readonly rdbVersion: number;
 }
@@ -21,7 +21,7 @@ export interface ReadingServer {
 /** The first RDB version that knows a type. All other types are older than any server in use. */
 const SINCE: Readonly<Record<number, number>> = {
   ...{ 5: 8, 7: 8, 14: 7, 15: 9, 16: 10, 17: 10, 18: 10, 19: 10, 20: 11, 21: 11 },
-  ...{ 22: 12, 23: 12, 24: 12, 25: 12 },
+  ...{ 22: 12, 23: 12, 24: 12, 25: 12, 26: 13, 27: 14, 28: 14 },
 };
 const OLDEST = 6;
 const VALKEY = 80;
@@ -39,7 +39,8 @@ export function isRead(type: number, rdbVersion: number, by: ReadingServer): boo
 
 /** True if {@link olderForm} may have one. Fields that expire have one only for servers that know such fields. */
 export function hasOlderForm(type: number, by: ReadingServer): boolean {
-  if (type > LAST_COMMON_TYPE) return by.rdbVersion >= 12;
+  if (type === ARRAY_TYPE) return false;
+  if (type > LAST_COMMON_TYPE && !isStream(type)) return by.rdbVersion >= 12;
   return type >= 16;
 }
 
@@ -53,10 +54,11 @@ export function olderForm(written: WrittenValue, by: ReadingServer): WrittenValu
   }
 }
 
-function rewritten({ type, rdbVersion, value }: WrittenValue, by: ReadingServer): WrittenValue {
-  if (type === 19 || type === 21) {
-    const to = by.rdbVersion >= SINCE[19]! ? 19 : 15;
-    return { type: to, rdbVersion: SINCE[to]!, value: olderStream(value, type, to) };
+function rewritten({ type, rdbVersion, value }: WrittenValue, by: ReadingServer): WrittenValue | null {
+  if (isStream(type)) {
+    const to = Object.values(STREAM).findLast((form) => form < type && isRead(form, rdbVersion, by)) ?? STREAM.first;
+    const older = olderStream(value, type, to);
+    return older && { type: to, rdbVersion: SINCE[to]!, value: older };
   }
   if (type > LAST_COMMON_TYPE) return { ...hashWithTimes({ type, rdbVersion, value }, by), rdbVersion: by.rdbVersion };
   return { ...plainForm({ type, rdbVersion, value }), rdbVersion: SINCE[5]! };
@@ -118,8 +120,11 @@ function* fieldsOf(written: WrittenValue): Generator<readonly [Buffer, Buffer, b
     yield [field!, value!, moment === undefined ? null : BigInt(moment.toString())];
 }
 
-/** Leaves out what came later: when consumers were last active (21), and the counters for deleted entries (19). */
-function olderStream(value: Buffer, from: 19 | 21, to: 15 | 19): Buffer {
+/**
+ * Leaves out what came later: the last messages of producers, when consumers were last active, and the counters for deleted entries. Null if
+ * an entry was given back (XNACK): an older server counts on a reader for each that is pending, and without it nobody would get it again.
+ */
+function olderStream(value: Buffer, from: number, to: number): Buffer | null {
   const cursor = new RdbCursor();
   cursor.bytes = value;
   const kept: Buffer[] = [];
@@ -135,21 +140,27 @@ function olderStream(value: Buffer, from: 19 | 21, to: 15 | 19): Buffer {
   const times = (read: () => void): void => {
     for (let left = keep(() => cursor.length()); left > 0; left -= 1) read();
   };
-  const later = (count: number): void => (to === 19 ? keep(() => numbers(count)) : numbers(count));
+  const later = (count: number): void => (to >= STREAM.counters ? keep(() => numbers(count)) : numbers(count));
   times(() => keep(() => [cursor.skipString(), cursor.skipString()]));
   keep(() => numbers(3));
   later(5);
+  let givenBack = 0;
   times(() => {
     keep(() => [cursor.skipString(), numbers(2)]);
     later(1);
     times(() => keep(() => [cursor.skip(24), numbers(1)]));
     times(() => {
       keep(() => [cursor.skipString(), cursor.skip(8)]);
-      if (from === 21) cursor.skip(8);
+      if (to >= STREAM.activeTimes) keep(() => cursor.skip(8));
+      else if (from >= STREAM.activeTimes) cursor.skip(8);
       times(() => keep(() => cursor.skip(16)));
     });
+    const given = from >= STREAM.givenBack ? cursor.length() : 0;
+    cursor.skip(given * 16);
+    givenBack += given;
   });
-  return Buffer.concat(kept);
+  if (to >= STREAM.producers) kept.push(value.subarray(cursor.at));
+  return givenBack > 0 ? null : Buffer.concat(kept);
 }
 
 function* whole<Element>(elements: Elements<Element>): Generator<Element> {

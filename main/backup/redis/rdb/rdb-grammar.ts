@@ -1,4 +1,4 @@
-// The grammar of an RDB: records by opcode, values by type (rdb.h of Redis 7.4 and of Valkey 9). From version 80 on the format is Valkey's
+// The grammar of an RDB: records by opcode, values by type (rdb.h of Redis 8.8 and of Valkey 9). From version 80 on the format is Valkey's
 // own, and types from 22 on mean something else.
 
 import { AppError } from '../../../../shared/errors.ts';
@@ -10,6 +10,7 @@ export const isOfValkey = (version: number): boolean => version >= 80;
 
 export const OPCODE = {
   slotImport: 0xf3, // Valkey only
+  keyMetadata: 0xf3, // Redis only, from 8.6
   slotInfo: 0xf4,
   function: 0xf5,
   oldFunction: 0xf6,
@@ -26,12 +27,23 @@ export const OPCODE = {
 
 /**
  * A string; a number in the variable form of Redis; the kind of a list's node; a score as text; a number of bytes; or a count, and these
- * parts that many times. `module`: items that each tell their kind, up to a mark.
+ * parts that many times. `module`: items that each tell their kind, up to a mark. `array`: a count, a position, and elements.
  */
-export type Part = 'string' | 'number' | 'container' | 'text-score' | 'module' | number | readonly Part[];
+export type Part = Single | 'module' | Repeated;
+type Single = 'string' | 'number' | 'container' | 'text-score' | 'array-element' | number;
+type Repeated = 'array' | readonly Part[];
 
 /** The number of the module's data type comes first. */
 export const MODULE_TYPE = 7;
+export const ARRAY_TYPE = 28;
+
+/** The forms of a stream, each named after what it added to the one before. */
+export const STREAM = { first: 15, counters: 19, activeTimes: 21, producers: 26, givenBack: 27 } as const;
+const STREAM_TYPES: readonly number[] = Object.values(STREAM);
+export const isStream = (type: number): boolean => STREAM_TYPES.includes(type);
+
+/** What modules attach to a key of any type: for each a class, and its items. */
+export const KEY_METADATA: readonly Part[] = [[4, 'module']];
 
 const STREAM_ID_BYTES = 16;
 const MILLISECONDS_BYTES = 8;
@@ -51,17 +63,16 @@ const VALUES: Readonly<Record<number, readonly Part[]>> = {
   12: ['string'], // sorted set as ziplist
   13: ['string'], // hash as ziplist
   14: [['string']], // list as quicklist of ziplists
-  15: stream(1),
   16: ['string'], // hash as listpack
   17: ['string'], // sorted set as listpack
   18: [['container', 'string']], // list as quicklist of listpacks
-  19: stream(2),
   20: ['string'], // set as listpack
-  21: stream(3),
   22: [['number', 'string', 'string']], // hash with times, before 7.4 was final
   23: ['string'],
   24: [MILLISECONDS_BYTES, ['number', 'string', 'string']], // hash with times
   25: [MILLISECONDS_BYTES, 'string'], // hash with times, as listpack
+  [ARRAY_TYPE]: ['array'],
+  ...Object.fromEntries(STREAM_TYPES.map((type) => [type, stream(type)])),
 };
 
 /** Valkey's types beyond the common ones. */
@@ -74,19 +85,43 @@ function partsOfValue(type: number, version: number): readonly Part[] | undefine
   return isOfValkey(version) && type > 21 ? VALKEY_VALUES[type] : VALUES[type];
 }
 
-function stream(version: 1 | 2 | 3): readonly Part[] {
+function stream(type: number): readonly Part[] {
   const numbers = (count: number): Part[] => Array.from({ length: count }, () => 'number');
   return [
     ['string', 'string'], // node id, listpack
-    ...numbers(version === 1 ? 3 : 8), // length, last id; and first id, greatest deleted id, entries added
+    ...numbers(type === STREAM.first ? 3 : 8), // length, last id; and first id, greatest deleted id, entries added
     [
       'string', // a group
-      ...numbers(version === 1 ? 2 : 3),
+      ...numbers(type === STREAM.first ? 2 : 3),
       [STREAM_ID_BYTES + MILLISECONDS_BYTES, 'number'], // what is pending
-      ['string', version === 3 ? 2 * MILLISECONDS_BYTES : MILLISECONDS_BYTES, [STREAM_ID_BYTES]], // its readers
+      ['string', type >= STREAM.activeTimes ? 2 * MILLISECONDS_BYTES : MILLISECONDS_BYTES, [STREAM_ID_BYTES]], // its readers
+      ...(type >= STREAM.givenBack ? [[STREAM_ID_BYTES]] : []), // pending, but with no reader (XNACK)
     ],
+    // Against duplicates: for how long and how many, the last messages of each producer, and two counters.
+    ...(type >= STREAM.producers ? [...numbers(2), ['string', ['string', ...numbers(2)]] as const, ...numbers(2)] : []),
   ];
 }
+
+/** `position`: where ARINSERT wrote last; null if it never did. */
+export function arrayHead(cursor: RdbCursor): { readonly count: number; readonly position: bigint | null } {
+  return { count: cursor.length(), position: cursor.length() === 0 ? null : cursor.number64() };
+}
+
+const ELEMENT_KINDS = ['string', 'integer', 'float', 'string'] as const;
+export const ARRAY_NUMBER_BYTES = 8;
+
+/** It stands between the index of an array's element and its value. */
+export function arrayElementKind(cursor: RdbCursor): (typeof ELEMENT_KINDS)[number] {
+  const kind = ELEMENT_KINDS[cursor.length()];
+  if (kind === undefined) throw cursor.fail('damage.element-array-has-unknown-form');
+  return kind;
+}
+
+const ARRAY_ELEMENT: readonly Part[] = ['array-element'];
+const isRepeated = (part: Part): part is Repeated => typeof part === 'object' || part === 'array';
+const innerOf = (part: Repeated): readonly Part[] => (part === 'array' ? ARRAY_ELEMENT : part);
+const countOf = (cursor: RdbCursor, part: Repeated): number =>
+  part === 'array' ? arrayHead(cursor).count : cursor.length();
 
 /** Release candidates of Redis 4 wrote it. Only the module knows where it ends. */
 const OLD_MODULE_TYPE = 6;
@@ -98,7 +133,8 @@ const OLD_MODULE_TYPE = 6;
 export function skipParts(cursor: RdbCursor, parts: readonly Part[]): void {
   for (const part of parts) {
     if (part === 'string') cursor.skipString();
-    else if (typeof part === 'object') for (let left = cursor.length(); left > 0; left -= 1) skipParts(cursor, part);
+    else if (isRepeated(part))
+      for (let left = countOf(cursor, part); left > 0; left -= 1) skipParts(cursor, innerOf(part));
     else if (part === 'module') {
       for (let bytes = moduleItemBytes(cursor); bytes !== null; bytes = moduleItemBytes(cursor)) cursor.skip(bytes);
     } else cursor.skip(bytesOf(cursor, part));
@@ -134,7 +170,7 @@ function moduleItemBytes(cursor: RdbCursor): number | null {
 }
 
 /** Reads the head of a part and returns how many bytes follow. */
-function bytesOf(cursor: RdbCursor, part: Exclude<Part, readonly Part[] | 'module'>): number {
+function bytesOf(cursor: RdbCursor, part: Single): number {
   switch (part) {
     case 'string':
       return cursor.stringBytes();
@@ -146,6 +182,9 @@ function bytesOf(cursor: RdbCursor, part: Exclude<Part, readonly Part[] | 'modul
       if (container !== 1 && container !== 2) throw cursor.fail('damage.there-no-list-container', { container });
       return 0;
     }
+    case 'array-element':
+      cursor.skipNumber();
+      return arrayElementKind(cursor) === 'string' ? cursor.stringBytes() : ARRAY_NUMBER_BYTES;
     case 'text-score': {
       const length = cursor.byte();
       return length < 253 ? length : 0; // above: infinite, or no number
@@ -180,19 +219,19 @@ export class LargeValue {
     }
     const top = this.#open.at(-1)!;
     const part = top.parts[top.next]!;
-    const count = typeof part === 'object' ? cursor.length() : 0;
+    const count = isRepeated(part) ? countOf(cursor, part) : 0;
     const itemBytes = part === 'module' ? moduleItemBytes(cursor) : null;
     if (itemBytes !== null) {
       this.#bytesLeft = itemBytes; // and the part goes on after them
       return false;
     }
-    if (typeof part !== 'object' && part !== 'module') this.#bytesLeft = bytesOf(cursor, part);
+    if (!isRepeated(part) && part !== 'module') this.#bytesLeft = bytesOf(cursor, part);
     top.next += 1;
     if (top.next === top.parts.length) {
       top.next = 0;
       top.left -= 1;
     }
-    if (typeof part === 'object') this.#open.push({ parts: part, next: 0, left: count });
+    if (isRepeated(part)) this.#open.push({ parts: innerOf(part), next: 0, left: count });
     return this.#isOver();
   }
 
@@ -201,6 +240,14 @@ export class LargeValue {
     while (this.#open.at(-1)?.left === 0) this.#open.pop();
     return this.#open.length === 0;
   }
+}
+
+/** Many modules always write something: when it was written (before the keys or behind them), and a count of zero. */
+export function isEmptyAux(items: Uint8Array): boolean {
+  return (
+    items.length % 2 === 1 &&
+    items.every((byte, index) => (index < 2 ? true : index % 2 === 0 ? byte <= 2 : byte === 0))
+  );
 }
 
 /** The id holds the module's name, six bits a letter. */

@@ -6,7 +6,9 @@ import { damaged } from '../../set/errors.ts';
 import { Crc64 } from './crc64.ts';
 import { NEED_MORE, RdbCursor } from './rdb-cursor.ts';
 import {
+  isEmptyAux,
   isOfValkey,
+  KEY_METADATA,
   LargeValue,
   MODULE_TYPE,
   moduleName,
@@ -72,7 +74,8 @@ export interface RdbReaderOptions {
 const HEADER_BYTES = 9;
 const CHECKSUM_BYTES = 8;
 const OLDEST_VERSION = 5;
-const NEWEST_VERSION = 12;
+const METADATA_VERSION = 13;
+const NEWEST_VERSION = 14;
 /** The first version of Valkey's own format. Later versions of Valkey send it to a replica that calls itself Valkey 9.0. */
 const VALKEY_VERSION = 80;
 /** A larger value is skipped as it arrives. */
@@ -98,14 +101,6 @@ interface OpenValue {
   readonly expiresAtMs: number | null;
   /** Its place in the file. */
   readonly from: number;
-}
-
-/** Many modules always write something: when it was written (before the keys or behind them), and a count of zero. */
-function isEmptyAux(items: Uint8Array): boolean {
-  return (
-    items.length % 2 === 1 &&
-    items.every((byte, index) => (index < 2 ? true : index % 2 === 0 ? byte <= 2 : byte === 0))
-  );
 }
 
 function slotsArriving(): AppError {
@@ -319,6 +314,7 @@ export class RdbReader {
       else if (type === OPCODE.expiresSeconds) expiresAtMs = cursor.bytes.readInt32LE(cursor.skip(4)) * 1000;
       else if (type === OPCODE.idle) cursor.skipNumber();
       else if (type === OPCODE.frequency) cursor.skip(1);
+      else if (type === OPCODE.keyMetadata && this.version >= METADATA_VERSION) this.#skipMetadata(cursor);
       else break;
     }
     let key: Buffer | null = null;
@@ -338,6 +334,12 @@ export class RdbReader {
       value: cursor.bytes.subarray(from, cursor.at),
       expiresAtMs,
     });
+  }
+
+  /** The key is restored without it, and the restore says so, as of all that modules keep beside their keys. */
+  #skipMetadata(cursor: RdbCursor): void {
+    skipParts(cursor, KEY_METADATA);
+    this.#summary.modules['keymeta'] = { keys: 0, hasMore: true };
   }
 
   /** Continues after the key's name without keeping the value. Returns the place in the window. */

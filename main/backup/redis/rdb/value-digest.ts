@@ -6,7 +6,8 @@ import { ContentHash } from '../../mongo/bson/content-hash.ts';
 import { damaged } from '../../set/errors.ts';
 import { LzfStream } from './lzf.ts';
 import { RdbCursor } from './rdb-cursor.ts';
-import { collectionOf, type Elements, MORE, need, type Reading, stream } from './value-elements.ts';
+import { ARRAY_TYPE, isStream } from './rdb-grammar.ts';
+import { array, collectionOf, type Elements, MORE, need, type Reading, stream } from './value-elements.ts';
 
 /** `value`: as in an RDB or a reply of DUMP. Throws `damaged`. */
 export function valueDigest(type: number, value: Buffer, rdbVersion: number): Buffer {
@@ -60,7 +61,8 @@ function goesOn(): Error {
 
 function* digestOf(type: number, rdbVersion: number, cursor: RdbCursor): Reading<Buffer> {
   if (type === 0) return yield* stringDigest(cursor);
-  if (type === 15 || type === 19 || type === 21) return yield* inOrder('stream', stream(cursor, type));
+  if (type === ARRAY_TYPE) return yield* inOrder('array', array(cursor));
+  if (isStream(type)) return yield* inOrder('stream', stream(cursor, type));
   const { kind, elements } = yield* collectionOf(type, rdbVersion, cursor);
   return yield* kind === 'list' ? inOrder(kind, elements) : anyOrder(kind, elements);
 }

@@ -2,7 +2,7 @@
 
 import { damaged } from '../../set/errors.ts';
 import { NEED_MORE, type RdbCursor } from './rdb-cursor.ts';
-import { isOfValkey } from './rdb-grammar.ts';
+import { ARRAY_NUMBER_BYTES, arrayElementKind, arrayHead, isOfValkey, STREAM } from './rdb-grammar.ts';
 
 const TIME_BYTES = 8;
 const STREAM_ID_BYTES = 16;
@@ -145,7 +145,7 @@ function withTtl(field: Buffer, value: Buffer, expiresAtMs: bigint): readonly Bu
 }
 
 /** Entries, last id, and groups with their pending entries. Leaves out when consumers were last seen, and what newer formats add. */
-export function* stream(cursor: RdbCursor, type: 15 | 19 | 21): Generator<Buffer | More> {
+export function* stream(cursor: RdbCursor, type: number): Generator<Buffer | More> {
   const number = (): Reading<Buffer> => need(cursor, () => Buffer.from(String(cursor.number64())));
   const skipNumber = (): Reading<void> => need(cursor, () => cursor.skipNumber());
   const raw = (bytes: number): Reading<Buffer> =>
@@ -157,21 +157,50 @@ export function* stream(cursor: RdbCursor, type: 15 | 19 | 21): Generator<Buffer
   yield yield* number(); // length
   yield yield* number(); // last id
   yield yield* number();
-  if (type !== 15) for (let index = 0; index < 5; index += 1) yield* skipNumber(); // first id, greatest deleted id, entries added
+  if (type >= STREAM.counters) for (let index = 0; index < 5; index += 1) yield* skipNumber(); // first id, greatest deleted id, entries added
   for (let left = yield* lengthAt(cursor); left > 0; left -= 1) {
     yield yield* stringAt(cursor);
     yield yield* number(); // last id handed out
     yield yield* number();
-    if (type !== 15) yield* skipNumber(); // entries read
+    if (type >= STREAM.counters) yield* skipNumber(); // entries read
     for (let pending = yield* lengthAt(cursor); pending > 0; pending -= 1) {
       yield yield* raw(STREAM_ID_BYTES + TIME_BYTES);
       yield yield* number(); // how often delivered
     }
     for (let consumers = yield* lengthAt(cursor); consumers > 0; consumers -= 1) {
       yield yield* stringAt(cursor);
-      yield* need(cursor, () => cursor.skip(type === 21 ? 2 * TIME_BYTES : TIME_BYTES));
+      yield* need(cursor, () => cursor.skip(type >= STREAM.activeTimes ? 2 * TIME_BYTES : TIME_BYTES));
       for (let pending = yield* lengthAt(cursor); pending > 0; pending -= 1) yield yield* raw(STREAM_ID_BYTES);
     }
+    if (type >= STREAM.givenBack)
+      for (let given = yield* lengthAt(cursor); given > 0; given -= 1) yield yield* raw(STREAM_ID_BYTES);
+  }
+  if (type >= STREAM.producers) yield* skipProducers(cursor);
+}
+
+/** A server forgets their last messages as time goes by, so they are no part of the content. */
+function* skipProducers(cursor: RdbCursor): Reading<void> {
+  const twoNumbers = (): unknown => [cursor.skipNumber(), cursor.skipNumber()];
+  yield* need(cursor, twoNumbers);
+  for (let producers = yield* lengthAt(cursor); producers > 0; producers -= 1) {
+    yield* stringAt(cursor);
+    for (let left = yield* lengthAt(cursor); left > 0; left -= 1)
+      yield* need(cursor, () => [cursor.skipString(), twoNumbers()]);
+  }
+  yield* need(cursor, twoNumbers);
+}
+
+/** The position of the last insert, then index and value of each element. */
+export function* array(cursor: RdbCursor): Generator<Buffer | More> {
+  const { count, position } = yield* need(cursor, () => arrayHead(cursor));
+  yield Buffer.from(String(position));
+  for (let left = count; left > 0; left -= 1) {
+    yield* yield* need(cursor, () => {
+      const [index, kind] = [cursor.number64(), arrayElementKind(cursor)];
+      const value =
+        kind === 'string' ? cursor.string() : cursor.bytes.subarray(cursor.skip(ARRAY_NUMBER_BYTES), cursor.at);
+      return [Buffer.from(`${index} ${kind}`), value];
+    });
   }
 }
 

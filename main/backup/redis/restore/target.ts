@@ -21,7 +21,7 @@ export interface TargetForm extends ReadingServer {
 
 /** The first server version that reads a version of the RDB. */
 const RDB_VERSIONS = {
-  Redis: { 7.4: 12, 7.2: 11, 7: 10, 5: 9, 4: 8 },
+  Redis: { 8.8: 14, 8.6: 13, 7.4: 12, 7.2: 11, 7: 10, 5: 9, 4: 8 },
   Valkey: { 9: 80, 7.2: 11 },
 } as const;
 
