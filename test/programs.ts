@@ -6,7 +6,7 @@ import { findProgram } from '../main/lab/programs/programs.ts';
 import { AppError } from '../shared/errors.ts';
 import { findMonitoring } from '../main/lab/servers/monitoring.ts';
 import { findOpenSsh } from './fixtures/network/ssh-host.ts';
-import { findTestServer, SERVER_VERSIONS } from './fixtures/test-servers.ts';
+import { findTestServer, lacksTestServer, SERVER_VERSIONS } from './fixtures/test-servers.ts';
 
 const PROGRAMS: readonly ProgramName[] = [
   'redis-server',
@@ -29,7 +29,12 @@ for (const name of PROGRAMS) {
   }
 }
 
-for (const name of SERVER_VERSIONS) {
+for (const name of [...SERVER_VERSIONS, 'redis-8.8', 'mongo-8.0'] as const) {
+  const lacking = await lacksTestServer(name);
+  if (lacking) {
+    console.log(`  ${lacking}`);
+    continue;
+  }
   try {
     const { path, version } = await findTestServer(name);
     console.log(`  ${name} ${version} (for tests: ${path})`);

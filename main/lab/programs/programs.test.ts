@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { chmod, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, test } from 'node:test';
@@ -13,6 +13,7 @@ beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'marsad-programs-'));
   process.env['PATH'] = join(folder, 'path');
   delete process.env['MARSAD_REDIS_SERVER'];
+  delete process.env['MARSAD_MONGOD'];
 });
 
 afterEach(async () => {
@@ -51,6 +52,35 @@ test('a setting that does not run is an error, not passed over', async () => {
   await place('path/redis-server', '7.2.4');
   process.env['MARSAD_REDIS_SERVER'] = join(folder, 'nothing');
   await assert.rejects(find(), { code: 'bad_request' });
+});
+
+/** A client of conda-forge that notes its arguments, and then runs `script`; the fifth argument is the environment. */
+async function placeClient(script: string): Promise<void> {
+  await writeFile(await place('path/mamba', ''), `#!/bin/sh\necho "$@" >> "${folder}/asked"\n${script}\n`);
+}
+
+test('mongod comes from conda-forge alone where there is a client, once, and also after an interrupted try', async () => {
+  await place('package/bin/mongod', '6.0.16');
+  await place('cache/conda-forge/mongodb-6.0.16/bin/mongod', '0.0.1');
+  await placeClient(`/bin/cp -R "${folder}/package" "$5"`);
+  for (const expected of ['fetched', 'cache']) {
+    const { source, version } = await findProgram('mongod', { cacheFolder: join(folder, 'cache') });
+    assert.deepEqual([source, version], [expected, '6.0.16']);
+  }
+  assert.match(
+    await readFile(join(folder, 'asked'), 'utf8'),
+    /^create .* --override-channels --channel conda-forge mongodb==6\.0\.16\n$/,
+  );
+});
+
+test('a client that fails is told of, and the next source is asked', async () => {
+  await placeClient('echo "no way out" >&2; exit 1');
+  const told: string[] = [];
+  await assert.rejects(
+    findProgram('mongod', { cacheFolder: join(folder, 'cache'), onProgress: ({ en }) => told.push(en) }),
+    { code: 'not_found', message: /python3|Linux only|no packaged/ },
+  );
+  assert.match(told.join('\n'), /from conda-forge \(no way out\)/);
 });
 
 test('what cannot be had says how to install it', async () => {

@@ -4,13 +4,14 @@
 import type { Wording } from '../../../shared/text.ts';
 import { labWords } from '../lab-words.ts';
 import { execFile } from 'node:child_process';
-import { access, constants, mkdir } from 'node:fs/promises';
-import { delimiter, isAbsolute, join } from 'node:path';
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import envPaths from 'env-paths';
 import { AppError } from '../../../shared/errors.ts';
 import { withFileLock } from '../../kit/files/file-lock.ts';
-import { fetchProgram, type ProgramName } from './program-sources.ts';
+import { onPath } from './on-path.ts';
+import { fetchProgram, lastLine, type ProgramName } from './program-sources.ts';
 import { appError } from '../../kit/app-error.ts';
 
 const run = promisify(execFile);
@@ -171,26 +172,6 @@ async function versionOf(path: string): Promise<string | undefined> {
   }
 }
 
-async function onPath(names: readonly string[]): Promise<string[]> {
-  const found: string[] = [];
-  for (const folder of (process.env['PATH'] ?? '').split(delimiter).filter(isAbsolute)) {
-    for (const name of names) {
-      const path = join(folder, name);
-      const runnable = await access(path, constants.X_OK).then(
-        () => true,
-        () => false,
-      );
-      if (runnable) found.push(path);
-    }
-  }
-  return found;
-}
-
 function majorOf(version: string): number {
   return Number.parseInt(version, 10) || 0;
-}
-
-function lastLine(error: unknown): string {
-  const text = error instanceof Error ? error.message : String(error);
-  return text.trim().split('\n').at(-1) ?? 'unknown reason';
 }

@@ -10,6 +10,7 @@ import {
 import { countSlots, hasSlot, slotOfKey } from '../../../shared/slots.ts';
 import { startLedger } from '../../fixtures/cluster-ledger.ts';
 import { testServers, type TestClusterOptions } from '../../fixtures/servers.ts';
+import { lacksTestServer } from '../../fixtures/test-servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { assertDone, clusterBench, type RunbookBench } from '../runbook-bench.ts';
 
@@ -97,9 +98,6 @@ test('a failover at either end in the middle of a move: it goes on with the succ
   assert.ok(owner.id === second!.id || formerReplica.primary === owner.id, 'the receiver or its successor has them');
 });
 
-/** No package carries a Redis 8.4 or newer. Where this names the program of one, its own way to move slots is tried too. */
-const NEWER_REDIS = process.env['MARSAD_TEST_REDIS_84'];
-
 for (const { server, options, at, log } of [
   {
     server: 'Valkey 9',
@@ -108,39 +106,35 @@ for (const { server, options, at, log } of [
     log: ['CLUSTER', 'GETSLOTMIGRATIONS'],
   },
   {
-    server: 'Redis 8.4',
-    options: NEWER_REDIS === undefined ? undefined : { program: NEWER_REDIS },
+    server: 'Redis 8.8',
+    options: { version: 'redis-8.8' },
     at: 'to',
     log: ['CLUSTER', 'MIGRATION', 'STATUS', 'ALL'],
   },
 ] as const)
-  test(
-    `${server} moves them by itself`,
-    { skip: options === undefined && 'MARSAD_TEST_REDIS_84 names none' },
-    async (context) => {
-      const { bench, client, ports } = await clusterWithKeys(2000, { ...options, replicasPerPrimary: 0 });
-      const ledger = await startLedger(ports, servers.lifetime);
-      const [first, second] = await primariesOf(bench);
-      const holdBack = (is: '0' | '1') =>
-        at === 'from' && bench.context.redis!.command(first!.id, ['DEBUG', 'SLOTMIGRATION', 'PREVENT-PAUSE', is]);
-      await holdBack('1');
-      // These slots have two owners: Redis takes one after the other.
-      const runId = await bench.start('redis.move-slots', { slots: '0-1999, 16000-16383', to: second!.id });
-      if (at === 'from')
-        await waitFor(() => (bench.engine.run(runId).get().state.steps['move']?.progress?.done ?? 0) > 200, {
-          what: 'keys that have arrived are told before the slots change hands',
-        });
-      await holdBack('0');
-      assertDone(await bench.engine.settled(runId));
-      await ledger.settle();
-      await assertClosed(bench);
-      for (let index = 0; index < 2000; index += 7) assert.equal(await client.get(`key:${index}`), `value ${index}`);
-      const done = await bench.context.redis!.command((at === 'from' ? first : second)!.id, log);
-      const moves = JSON.stringify(done).match(/"(success|completed)"/g);
-      assert.equal(moves?.length, at === 'from' ? 1 : 2, 'by the servers themselves');
-      context.diagnostic(`${ledger.acknowledged} writes meanwhile`);
-    },
-  );
+  test(`${server} moves them by itself`, { skip: await lacksTestServer(options.version) }, async (context) => {
+    const { bench, client, ports } = await clusterWithKeys(2000, { ...options, replicasPerPrimary: 0 });
+    const ledger = await startLedger(ports, servers.lifetime);
+    const [first, second] = await primariesOf(bench);
+    const holdBack = (is: '0' | '1') =>
+      at === 'from' && bench.context.redis!.command(first!.id, ['DEBUG', 'SLOTMIGRATION', 'PREVENT-PAUSE', is]);
+    await holdBack('1');
+    // These slots have two owners: Redis takes one after the other.
+    const runId = await bench.start('redis.move-slots', { slots: '0-1999, 16000-16383', to: second!.id });
+    if (at === 'from')
+      await waitFor(() => (bench.engine.run(runId).get().state.steps['move']?.progress?.done ?? 0) > 200, {
+        what: 'keys that have arrived are told before the slots change hands',
+      });
+    await holdBack('0');
+    assertDone(await bench.engine.settled(runId));
+    await ledger.settle();
+    await assertClosed(bench);
+    for (let index = 0; index < 2000; index += 7) assert.equal(await client.get(`key:${index}`), `value ${index}`);
+    const done = await bench.context.redis!.command((at === 'from' ? first : second)!.id, log);
+    const moves = JSON.stringify(done).match(/"(success|completed)"/g);
+    assert.equal(moves?.length, at === 'from' ? 1 : 2, 'by the servers themselves');
+    context.diagnostic(`${ledger.acknowledged} writes meanwhile`);
+  });
 
 test('a slot with a very large key stays where it is until it is allowed to travel, and the run says so', async () => {
   const { client, bench } = await clusterWithKeys(500, { replicasPerPrimary: 0 });

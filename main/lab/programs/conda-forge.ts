@@ -1,0 +1,48 @@
+// Programs of conda-forge, which builds them from their sources in the open. They come through a client that the machine already has, with
+// its settings for mirrors and proxies. The client itself is never downloaded, and no other channel is asked.
+
+import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
+import { withFileLock } from '../../kit/files/file-lock.ts';
+import { onPath } from './on-path.ts';
+
+const run = promisify(execFile);
+const LONG_MS = 10 * 60_000;
+/** The quickest first. All take the same arguments. */
+const CLIENTS = ['micromamba', 'mamba', 'conda'];
+
+export interface CondaPackage {
+  readonly name: string;
+  readonly version: string;
+}
+
+/** Null where there is none. */
+export async function findCondaClient(): Promise<string | null> {
+  const found = await Promise.all(CLIENTS.map((name) => onPath([name])));
+  return found.flat()[0] ?? null;
+}
+
+/** Gives the package an environment of its own in the cache, unless it has one. The answer is the folder of its programs. */
+export async function fetchCondaPackage(
+  client: string,
+  { name, version }: CondaPackage,
+  cacheFolder: string,
+): Promise<string> {
+  const prefix = join(cacheFolder, 'conda-forge', `${name}-${version}`);
+  // An environment holds its own path, so it cannot be made elsewhere and moved. A mark tells a whole one from an interrupted one.
+  const mark = join(prefix, 'complete');
+  if (!existsSync(mark)) {
+    await mkdir(dirname(prefix), { recursive: true });
+    await withFileLock(prefix, { staleMs: 30_000, waitMs: LONG_MS, lookEveryMs: 1_000 }, async () => {
+      if (existsSync(mark)) return;
+      await rm(prefix, { recursive: true, force: true });
+      const wanted = ['--override-channels', '--channel', 'conda-forge', `${name}==${version}`];
+      await run(client, ['create', '--yes', '--quiet', '--prefix', prefix, ...wanted], { timeout: LONG_MS });
+      await writeFile(mark, '');
+    });
+  }
+  return join(prefix, 'bin');
+}
