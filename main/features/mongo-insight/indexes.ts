@@ -239,10 +239,10 @@ function findingOf(
   if (difference !== null) return { finding: 'differs', because: difference };
   if (index.ttlSeconds !== null && stopped !== null) return { finding: 'expiry-stopped', because: stopped };
   if (isIdle) return { finding: 'expires-nothing', because: null };
-  if (wanted !== undefined) return { finding: null, because: null };
+  if (wanted !== undefined || isOfShard) return { finding: null, because: null };
   const better = redundantTo(index, all);
   if (better !== null) return { finding: 'redundant', because: better.name };
-  return { finding: !isOfShard && isUnused(index, uses, nowMs) ? 'unused' : null, because: null };
+  return { finding: isUnused(index, uses, nowMs) ? 'unused' : null, because: null };
 }
 
 function kindsOf(index: LiveIndex, isWanted: boolean): IndexRow['kinds'] {
