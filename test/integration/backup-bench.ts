@@ -173,7 +173,11 @@ function given(keep: Retention | undefined): { readonly keep?: Retention } {
 }
 
 export function assertDone(state: RunState): void {
-  assert.equal(state.run.status, 'done', JSON.stringify({ error: state.run.error, steps: state.steps }, null, 1));
+  assert.equal(
+    state.run.status,
+    'done',
+    JSON.stringify({ error: state.run.error, missing: state.missing, steps: state.steps }),
+  );
 }
 
 /** What is in the store, hidden files too, beside the place of the oplog's slices. */

@@ -4,6 +4,7 @@
 import type { Document, MongoClient } from 'mongodb';
 import { createRequire } from 'node:module';
 import { isUnauthorized } from '../../../mongo/errors.ts';
+import { seriesName } from '../collections/names.ts';
 import { isOfServer } from '../server-errors.ts';
 import { documentFrom, eachField, type RawField } from './bson.ts';
 import type { DocumentRun } from './split-documents.ts';
@@ -25,7 +26,8 @@ export async function insertRaw(
     insert: collection,
     documents: rawSequence('documents', parts),
     ordered: false,
-    bypassDocumentValidation: true,
+    // A time series has no validator of its user, and MongoDB 8.3 refuses every bucket that comes with this.
+    bypassDocumentValidation: seriesName(collection) === null,
     writeConcern: { w: 'majority' },
   });
   const errors = (reply['writeErrors'] ?? []) as readonly { readonly index: number; readonly code: number }[];

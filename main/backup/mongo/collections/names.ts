@@ -23,6 +23,19 @@ export function placeOf(namespace: string): Place {
   return { database: namespace.slice(0, end), name: namespace.slice(end + 1) };
 }
 
+const BUCKETS = 'system.buckets.';
+
+/** `system.buckets.a` → `a`. */
+export function seriesName(collection: string): string | null {
+  return collection.startsWith(BUCKETS) ? collection.slice(BUCKETS.length) : null;
+}
+
+/** As users call it: the buckets of a time series go by the name of the series. */
+export function namedPlaceOf(namespace: string): Place {
+  const { database, name } = placeOf(namespace);
+  return { database, name: seriesName(name) ?? name };
+}
+
 export function isAccounts({ database }: Pick<Place, 'database'>): boolean {
   return database === ACCOUNT_DATABASE;
 }

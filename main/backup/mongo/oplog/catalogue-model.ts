@@ -4,6 +4,7 @@
 import { Int32, type Document } from 'mongodb';
 import type { Wording } from '../../../../shared/text.ts';
 import { isMadeWithCollection, type Metadata } from '../collections/metadata.ts';
+import { seriesName } from '../collections/names.ts';
 
 export interface ModelledCollection extends Metadata {
   readonly database: string;
@@ -12,13 +13,6 @@ export interface ModelledCollection extends Metadata {
   readonly type: 'collection' | 'view' | 'timeseries';
   /** Why it is not on the server: it could not be loaded, or a write to it was refused. Absent if it is there. */
   readonly leftOut?: string | Wording;
-}
-
-const BUCKETS = 'system.buckets.';
-
-/** `system.buckets.a` → `a`. */
-export function seriesName(collection: string): string | null {
-  return collection.startsWith(BUCKETS) ? collection.slice(BUCKETS.length) : null;
 }
 
 /** Makes the collection that `create` of the oplog describes. */
@@ -30,11 +24,12 @@ export function created(database: string, { create, idIndex, ...options }: Docum
     const indexes = clustered ? [{ ...clustered, clustered: true }] : idIndex ? [idIndex as Document] : [];
     return { database, name: String(create), type: 'collection', options: kept, indexes };
   }
-  const { timeseries, expireAfterSeconds, collation } = kept;
+  const { timeseries, expireAfterSeconds, collation, storageEngine } = kept;
   const own = {
     timeseries,
     ...(expireAfterSeconds !== undefined && { expireAfterSeconds }),
     ...(collation && { collation }),
+    ...(storageEngine && { storageEngine }),
   };
   return { database, name: series, type: 'timeseries', options: own, indexes: [] };
 }

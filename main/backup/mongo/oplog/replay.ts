@@ -8,17 +8,11 @@ import { compareMoments, type Moment } from '../../../../shared/backups/moment.t
 import type { OwnNames } from '../../../mongo/own-names.ts';
 import { hasEmptyTimestamp, restoreEmptyTimestamps } from '../bson/insert-raw.ts';
 import { exactDocument, nearestDocument, rawDocument } from '../bson/exact-document.ts';
-import { namespaceOf, placeOf, type Place } from '../collections/names.ts';
+import { storedName } from '../collections/list-collections.ts';
+import { namedPlaceOf, namespaceOf, placeOf, seriesName, type Place } from '../collections/names.ts';
 import { createCollection } from '../restore/load-collection.ts';
 import { isRefusal, reasonOf } from '../server-errors.ts';
-import {
-  created,
-  seriesName,
-  withChangedIndex,
-  withIndex,
-  withoutIndex,
-  type ModelledCollection,
-} from './catalogue-model.ts';
+import { created, withChangedIndex, withIndex, withoutIndex, type ModelledCollection } from './catalogue-model.ts';
 import { commandOf, innerOperations, partOfTransaction, type Entry, type Operation } from './entries.ts';
 import { OperationBatch } from './operation-batch.ts';
 import { CannotGoOn, isRepeatable, ReplayPoints, type NewPoint, type ReplayPoint } from './replay-point.ts';
@@ -137,7 +131,7 @@ class Replaying {
     const { database, name } = stored;
     if (!this.#isWanted(database)) return;
     if (name === 'system.views') return this.#changeView(database, operation);
-    const named = { database, name: seriesName(name) ?? name };
+    const named = namedPlaceOf(namespace);
     if (!this.#isNeeded(named)) return;
     const collection = this.#find(named);
     if (!collection) {
@@ -252,19 +246,31 @@ class Replaying {
   }
 
   async #rename(from: string, to: string): Promise<void> {
-    const [source, target] = [placeOf(from), placeOf(to)];
+    const [source, target] = [namedPlaceOf(from), namedPlaceOf(to)];
     if (!this.#isNeeded(source)) return;
     const moved = this.#find(source);
     if (moved && !this.#isNeeded(target)) return this.#drop(moved);
     if (!moved) return this.#leaveOut(target, unsupported(`A rename of ${from}, which is not there at that moment`));
-    const [now, then] = [this.#options.placeOf(source), this.#options.placeOf(target)];
-    const renaming = { renameCollection: namespaceOf(now), to: namespaceOf(then), dropTarget: true };
-    if (moved.leftOut === undefined && !(this.#points.isRepeated && (await this.#isGone(now))))
-      await this.#run('admin', renaming).catch((error: unknown) => this.#leaveOut(source, error));
+    if (moved.leftOut === undefined)
+      await this.#renameThere(moved, target).catch((error: unknown) => this.#leaveOut(source, error));
     const [renamed, replaced] = [this.#find(source)!, this.#find(target)];
     if (renamed.leftOut !== undefined && replaced) await this.#drop(replaced);
-    this.#collections.delete(from);
+    this.#collections.delete(namespaceOf(source));
     this.#put({ ...renamed, ...target });
+  }
+
+  async #renameThere(moved: ModelledCollection, target: Place): Promise<void> {
+    const [now, then] = [this.#options.placeOf(moved), this.#options.placeOf(target)];
+    const stored = ({ database, name }: Place): string =>
+      namespaceOf({ database, name: storedName({ name, type: moved.type }) });
+    const renaming = { renameCollection: stored(now), to: stored(then), dropTarget: true };
+    if (moved.type === 'timeseries') {
+      // So ends `$out` into a time series, from MongoDB 7. Only buckets can be renamed: they take the place of those of the other series.
+      await this.#points.lose();
+      await this.#create({ ...moved, ...target });
+      await this.#run('admin', renaming);
+      await this.#dropThere(moved);
+    } else if (!(this.#points.isRepeated && (await this.#isGone(now)))) await this.#run('admin', renaming);
   }
 
   async #isGone({ database, name }: Place): Promise<boolean> {

@@ -5,7 +5,7 @@ import { AppError } from '../../../../shared/errors.ts';
 import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
 import { OWN_DATABASE } from '../../../mongo/mongo-access.ts';
 import { RESTORES } from '../../../mongo/own-names.ts';
-import { isAccountNamespace, placeOf } from '../collections/names.ts';
+import { isAccountNamespace, namedPlaceOf, namespaceOf, placeOf } from '../collections/names.ts';
 import { fieldsOf, stringOf } from '../bson/bson.ts';
 import { commandOf, innerOperations, partOfTransaction, type Entry, type Operation } from './entries.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -69,7 +69,8 @@ export async function survey(entries: AsyncIterable<Entry>, after: Moment): Prom
 
 function renameOf({ o }: Operation): Rename {
   const fields = fieldsOf(o);
-  return { from: stringOf(fields, 'renameCollection'), to: stringOf(fields, 'to') };
+  const named = (field: string): string => namespaceOf(namedPlaceOf(stringOf(fields, field)));
+  return { from: named('renameCollection'), to: named('to') };
 }
 
 /** All names that must be followed to get these collections, with the earlier ones. */

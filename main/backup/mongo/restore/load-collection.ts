@@ -1,6 +1,8 @@
 // Makes one collection of a set again: options, documents, and later its indexes.
 
 import type { Document, MongoClient } from 'mongodb';
+import { appError } from '../../../kit/app-error.ts';
+import { isUnauthorized } from '../../../mongo/errors.ts';
 import { CHUNK_BYTES } from '../../set/compression.ts';
 import { damaged } from '../../set/errors.ts';
 import type { MongoCollectionInSet } from '../../set/manifest.ts';
@@ -115,6 +117,21 @@ export async function compareDocuments(options: CompareOptions, refused: Refused
     if (documents !== written)
       throw damaged('damage.has-after-loading-backup-has', { where, found: documents, written });
   if (contentHash !== collection.contentHash) throw damaged('damage.has-other-documents-after-loading', { where });
+  if (collection.type === 'timeseries') await requireReadable(options, where);
+}
+
+/** A server takes any bucket, but MongoDB 6.0 cannot unpack all that 8.0 packs: every query of the series would fail. */
+async function requireReadable({ client, at, signal }: CompareOptions, where: string): Promise<void> {
+  try {
+    await client
+      .db(at.database)
+      .collection(at.name)
+      .countDocuments({}, { hint: { $natural: 1 }, signal });
+  } catch (error) {
+    if (isUnauthorized(error)) return; // a role may reach the buckets alone
+    if (!isRefusal(error)) throw error;
+    throw appError('unsupported', 'backup.series-not-readable', { where }, { cause: error });
+  }
 }
 
 export interface ReadContentOptions extends Omit<CompareOptions, 'collection'> {
@@ -148,9 +165,10 @@ export async function readContent(options: ReadContentOptions): Promise<Content>
 export async function buildIndexes(
   client: MongoClient,
   at: Destination,
-  { indexes }: Metadata,
+  { indexes, options }: Metadata,
   { isReplicaSet, signal }: { readonly isReplicaSet: boolean; readonly signal: AbortSignal },
 ): Promise<readonly string[]> {
+  const staying = await dropUnaskedIndex(client, at, { indexes, options });
   const specs = indexes.filter((spec) => !isMadeWithCollection(spec)).map(withoutNamespace);
   const build = async (some: readonly Document[]): Promise<void> => {
     const command = {
@@ -172,11 +190,35 @@ export async function buildIndexes(
     for (const spec of specs) await buildOrRefuse([spec], () => refused.add(spec['name']));
   };
   if (specs.length > 0) await buildOrRefuse(specs, oneByOne);
-  const built = await listIndexes(client, at.database, at.name);
+  const built = (await listIndexes(client, at.database, at.name)).filter(({ name }) => name !== staying);
   if (comparableIndexes(built) !== comparableIndexes(indexes.filter(({ name }) => !refused.has(name)))) {
     throw damaged('damage.indexes-not-those-set-after', { database: at.database, name: at.name });
   }
   return [...refused].map(String);
+}
+
+/**
+ * From MongoDB 6.3 a new time series gets an index by itself, which the saved one may lack, or have under another name. Returns its name if
+ * it has to stay: the role `restore` may drop no index, and one index more is no reason to give up the series.
+ */
+async function dropUnaskedIndex(
+  client: MongoClient,
+  at: Destination,
+  { indexes, options }: Metadata,
+): Promise<string | null> {
+  const { metaField, timeField } = (options['timeseries'] ?? {}) as Document;
+  if (metaField === undefined) return null;
+  const index = `${metaField}_1_${timeField}_1`;
+  const named = (specs: readonly Document[]) => specs.filter(({ name }) => name === index);
+  const there = named(await listIndexes(client, at.database, at.name));
+  if (there.length === 0 || comparableIndexes(there) === comparableIndexes(named(indexes))) return null;
+  try {
+    await client.db(at.database).command({ dropIndexes: at.name, index, writeConcern: { w: 'majority' } });
+    return null;
+  } catch (error) {
+    if (!isUnauthorized(error)) throw error;
+    return index;
+  }
 }
 
 /** Hashes documents in the workers, as a server sends them. */

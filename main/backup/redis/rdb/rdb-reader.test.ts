@@ -182,6 +182,24 @@ test('what a module wrote is carried as it is, and counted by the name of its ty
   assert.equal(refusal(unknown)?.code, 'damaged');
 });
 
+test('a key to which a module attached something is read without it, and that is noted', () => {
+  const attached = Buffer.of(0xf3, 1, 9, 9, 9, 9, 2, 5, 0); // one class with one number
+  const file = Buffer.concat([
+    Buffer.from('REDIS0013'),
+    attached,
+    Buffer.of(0, 1, 0x6c, 1, 0x76, 0xff),
+    Buffer.alloc(8),
+  ]);
+  for (const portion of [1, file.length]) {
+    const { entries, reader } = read(file, portion);
+    assert.deepEqual(reader.end().modules, { keymeta: { keys: 0, hasMore: true } });
+    assert.deepEqual(
+      entries.map(({ key, value }) => `${key}${value}`),
+      ['l\x01v'],
+    );
+  }
+});
+
 test('what only a module can tell the end of is refused by the module’s name', () => {
   assert.equal(moduleName(MODULE_ID.readBigUInt64BE(1)), 'ReJSON-RL');
   const error = refusal(Buffer.concat([Buffer.from('REDIS0010'), Buffer.from([6, 1, 107]), MODULE_ID]));
