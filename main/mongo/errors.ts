@@ -116,6 +116,11 @@ export function isNotInSet(error: unknown): boolean {
   return code === 76 || code === 94;
 }
 
+/** How a mongos refuses replSetGetStatus. */
+export function isOfRouter(error: unknown): boolean {
+  return /not supported through mongos/.test(allWords(error));
+}
+
 function serverCodeOf(error: unknown): number | undefined {
   if (typeof error !== 'object' || error === null) return undefined;
   // A reply that was read with its BSON types has its code in one, too.

@@ -21,6 +21,7 @@ const READING: ReadonlySet<string> = new Set([
   ],
   ...['getParameter', 'hostInfo', 'listCommands', 'lockInfo', 'replSetGetConfig', 'replSetGetRBID', 'replSetGetStatus'],
   ...['rolesInfo', 'serverStatus', 'top', 'usersInfo', 'currentOp', 'balancerStatus', 'getShardMap', 'listShards'],
+  'shardingState',
   // what it holds
   ...['collStats', 'collstats', 'count', 'dataSize', 'dbHash', 'dbStats', 'dbstats', 'distinct', 'find', 'getMore'],
   ...['killCursors', 'listCollections', 'listDatabases', 'listIndexes', 'planCacheListFilters', 'listSearchIndexes'],

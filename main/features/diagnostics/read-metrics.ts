@@ -15,6 +15,8 @@ export interface Readings {
 
 const METADATA = 0;
 const METRICS = 1;
+/** In a sharded cluster MongoDB 8.0 sorts its readings by role. This part holds what other servers have at the top. */
+const COMMON = 'common';
 /** An hour of readings needs a tenth of it. */
 const MOST_BYTES = 64 * 1024 * 1024;
 
@@ -39,8 +41,10 @@ export function* readMetrics(file: Buffer, wanted: (name: string) => boolean): G
 
 /** What the file says of its server: its command line, among other things. Null where it does not. */
 export function metadataOf(file: Buffer): Buffer | null {
-  for (const { type, document } of documentsIn(file))
-    if (type === METADATA) return fieldsOf(document).get('doc')?.bytes ?? null;
+  for (const { type, document } of documentsIn(file)) {
+    const about = type === METADATA ? fieldsOf(document).get('doc')?.bytes : undefined;
+    if (about !== undefined) return fieldsOf(about).get(COMMON)?.bytes ?? about;
+  }
   return null;
 }
 
@@ -85,7 +89,7 @@ function readingsOf(packed: Buffer, wanted: (name: string) => boolean): Readings
 /** Every number of a document, in its order; all else has no column. */
 function collect(document: Buffer, path: string, into: (readonly [name: string, value: number])[]): void {
   for (const [name, { type, bytes }] of eachField(document)) {
-    const place = path === '' ? name : `${path}.${name}`;
+    const place = path === '' || path === COMMON ? name : `${path}.${name}`;
     if (type === TYPES.document || type === TYPES.array) collect(bytes, place, into);
     else if (type === TYPES.double) into.push([place, Math.trunc(bytes.readDoubleLE(0))]);
     else if (type === TYPES.int32) into.push([place, bytes.readInt32LE(0)]);

@@ -8,7 +8,7 @@ import { CERTIFICATE_SEEN_MS, certificateLeft, type CertificateLife } from '../.
 import { DOWN_AFTER_MS, REST_AFTER_DENIED_MS, ServerWatch } from '../../connect/server-watch.ts';
 import { withinTime } from '../../kit/within-time.ts';
 import { uriOf, showingCertificate } from '../wire/client-settings.ts';
-import { isNotInSet, isUnauthorized, isVague, needsSignIn, toMongoError } from '../errors.ts';
+import { isNotInSet, isOfRouter, isUnauthorized, isVague, needsSignIn, toMongoError } from '../errors.ts';
 import { closeClient, guardedClient } from '../wire/guarded-client.ts';
 import { MachineWatch, NO_MACHINE, type Machine } from './machine.ts';
 import { SERVER_STATUS } from './member-figures.ts';
@@ -105,7 +105,9 @@ export class MemberWatch extends ServerWatch<MemberAnswer, { readonly withSetSta
         this.#serverStatus(),
         withSetStatus && !isAlone ? this.#setStatus() : null,
       ]);
-      const hello = serverStatus === null ? await this.#run({ hello: 1 }) : sectionOf(serverStatus, 'repl');
+      // Without a set it is a server by itself or a mongos, and only hello tells which.
+      const needsHello = serverStatus === null || (serverStatus['repl'] === undefined && !isAlone);
+      const hello = needsHello ? await this.#run({ hello: 1 }) : sectionOf(serverStatus, 'repl');
       const version = serverStatus === null ? await this.#version() : String(serverStatus['version'] ?? '');
       const atMs = (sentMs + this.clock.now()) / 2;
       const machine = serverStatus === null ? NO_MACHINE : this.#machine.read();
@@ -148,7 +150,7 @@ export class MemberWatch extends ServerWatch<MemberAnswer, { readonly withSetSta
     try {
       return readSetStatus(await this.#run({ replSetGetStatus: 1 }));
     } catch (error) {
-      if (isNotInSet(error)) return null;
+      if (isNotInSet(error) || isOfRouter(error)) return null;
       this.#throwUnlessRefused(error);
       this.#maySetStatus = false;
       return null;

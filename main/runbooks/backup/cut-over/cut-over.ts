@@ -90,7 +90,7 @@ export const backupCutOver = defineRunbook({
     const copies = (data.copies ?? []).length > 0;
     const expiring = [...data.entries, ...(data.copies ?? [])].filter(({ expiry }) => expiry);
     return [
-      mongoTargetCheck(),
+      mongoTargetCheck({ replaces: true }),
       stillCheck(data),
       countsCheck(data),
       sameCheck(data),

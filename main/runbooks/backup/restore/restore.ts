@@ -40,7 +40,7 @@ export const backupRestore = defineRunbook({
       setCheck(data),
       ...(mongo
         ? [
-            mongoTargetCheck(),
+            mongoTargetCheck({ replaces: inPlace }),
             rightsCheck(needsOfRestore(targetDatabases(mongo), inPlace)),
             mongoFormCheck(data, mongo),
           ]
