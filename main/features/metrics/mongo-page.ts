@@ -113,8 +113,17 @@ function same(...names: readonly string[]): Readonly<Record<string, string>> {
   return Object.fromEntries(names.map((name) => [name, name]));
 }
 
+/** Where MongoDB 8 has them. Dashboards ask for the same metrics as before. */
+const MOVED: Readonly<Record<string, string>> = {
+  'wiredTiger.concurrentTransactions': 'queues.execution',
+  'metrics.repl.buffer.count': 'metrics.repl.buffer.apply.count',
+  'metrics.repl.buffer.sizeBytes': 'metrics.repl.buffer.apply.sizeBytes',
+};
+
 function at(status: Document, path: string): unknown {
-  return path.split('.').reduce<unknown>((inside, name) => (inside as Document | undefined)?.[name], status);
+  const found = path.split('.').reduce<unknown>((inside, name) => (inside as Document | undefined)?.[name], status);
+  const moved = MOVED[path];
+  return found === undefined && moved !== undefined ? at(status, moved) : found;
 }
 
 function putStatus(page: Page, status: Document): void {

@@ -12,7 +12,7 @@ import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
 import { parseNamespace } from '../../runbooks/mongo/reindex/plan.ts';
 import { typedDocument } from '../../runbooks/mongo/typed-document.ts';
 import { knownMongo, LOOK } from '../ask-members.ts';
-import { stagesIn } from '../../mongo/queries/plan-stages.ts';
+import { sortsInMemory, winningStages } from '../../mongo/queries/plan-stages.ts';
 
 /** The newest there is, and one page from the same member as the next. */
 const FROM = { readPreference: 'primaryPreferred' } as const;
@@ -89,14 +89,14 @@ async function countOf(collection: Collection, filter: Document): Promise<number
 async function planOf(collection: Collection, filter: Document, sort: Document): Promise<DocumentPage['plan']> {
   try {
     const told = await collection.find(filter, { sort, ...LOOK }).explain('queryPlanner');
-    const stages = stagesIn((told as Document)['queryPlanner']?.['winningPlan']);
+    const stages = winningStages(told);
     const names = stages.map((stage) => String(stage['stage']));
-    const isById = names.some((stage) => /^(IDHACK|EXPRESS_IXSCAN|CLUSTERED_IXSCAN)$/.test(stage));
+    const isById = names.some((stage) => /^(IDHACK|EXPRESS_IXSCAN|(EXPRESS_)?CLUSTERED_IXSCAN)$/.test(stage));
     const index = stages.find((stage) => stage['indexName'] !== undefined)?.['indexName'];
     if (index === undefined && !isById && !names.includes('COLLSCAN')) return null;
     return {
       index: index === undefined ? (isById ? '_id_' : null) : String(index),
-      sortsInMemory: names.includes('SORT'),
+      sortsInMemory: sortsInMemory(told),
     };
   } catch {
     return null;

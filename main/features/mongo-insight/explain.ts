@@ -8,7 +8,7 @@ import { filledQuery, typedShape } from '../../mongo/queries/typed-shape.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
 import { parseNamespace } from '../../runbooks/mongo/reindex/plan.ts';
 import { knownMongo, LOOK } from '../ask-members.ts';
-import { stagesIn } from '../../mongo/queries/plan-stages.ts';
+import { explainedQuery, sortsInMemory, winningStages } from '../../mongo/queries/plan-stages.ts';
 
 export async function explainQuery(
   session: Session,
@@ -25,22 +25,23 @@ export async function explainQuery(
     if (lender === undefined) throw appError('not_found', 'mongo.nothing-to-try', { namespace });
     const { filter, sort } = filledQuery(shape, lender);
     const told: Document = await collection.find(filter, { ...LOOK, sort }).explain('executionStats');
-    const stats = told['executionStats'] as Document;
-    const stages = stagesIn(stats['executionStages']);
+    const stats = explainedQuery(told)['executionStats'] as Document;
+    const stages = winningStages(told);
     const reading = stages.filter(({ stage }) => /SCAN|IDHACK/.test(String(stage)));
     return {
       atMs,
       plan: reading.map(planOf).join(', '),
-      sortsInMemory: stages.some(({ stage }) => String(stage) === 'SORT'),
+      sortsInMemory: sortsInMemory(told),
       keysRead: Number(stats['totalKeysExamined']),
       documentsRead: Number(stats['totalDocsExamined']),
-      returned: Number(stats['nReturned']),
+      returned: Number((told['stages']?.at(-1) ?? stats)['nReturned']),
       tookMs: Number(stats['executionTimeMillis']),
     };
   });
 }
 
 function planOf({ stage, keyPattern }: Document): string {
+  if (typeof keyPattern === 'string') return `${String(stage)} ${keyPattern}`; // the express stages of MongoDB 8
   const keys = Object.entries((keyPattern ?? {}) as Document).map(([field, order]) => `${field}: ${String(order)}`);
   return keys.length === 0 ? String(stage) : `${String(stage)} { ${keys.join(', ')} }`;
 }

@@ -79,7 +79,7 @@ const PROGRAMS: Readonly<Record<ProgramName, ProgramFacts>> = {
 };
 
 /** The variable that names a program: `MARSAD_REDIS_SERVER`. */
-function settingOf(name: ProgramName): string {
+export function settingOf(name: ProgramName): string {
   return `MARSAD_${name.toUpperCase().replaceAll('-', '_')}`;
 }
 

@@ -2,7 +2,22 @@
 
 import type { Document } from 'mongodb';
 
-export function stagesIn(plan: unknown): readonly Document[] {
+/** The part with `queryPlanner` and `executionStats`. A time series or a view is read by a pipeline, whose first stage has them. */
+export function explainedQuery(told: Document): Document {
+  return told['stages']?.[0]?.['$cursor'] ?? told;
+}
+
+/** Of the plan, not of its execution: the slot-based engine has other stages there, under other names. */
+export function winningStages(told: Document): readonly Document[] {
+  return stagesIn(explainedQuery(told)['queryPlanner']?.['winningPlan']);
+}
+
+export function sortsInMemory(told: Document): boolean {
+  const later = (told['stages'] ?? []) as readonly Document[];
+  return winningStages(told).some(({ stage }) => stage === 'SORT') || later.some((stage) => '$sort' in stage);
+}
+
+function stagesIn(plan: unknown): readonly Document[] {
   if (typeof plan !== 'object' || plan === null) return [];
   const { queryPlan, inputStage, inputStages = [], thenStage, elseStage } = plan as Document;
   const below = [queryPlan, inputStage, ...(inputStages as readonly unknown[]), thenStage, elseStage];

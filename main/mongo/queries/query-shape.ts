@@ -68,6 +68,9 @@ function partsOf(command: Document): Parts | null {
   if ('findAndModify' in command || 'findandmodify' in command)
     return { operation: 'findAndModify', filter: document(command['query']), sort: document(command['sort']) };
   if ('q' in command) return { operation: 'u' in command ? 'update' : 'delete', filter: document(command['q']) };
+  // One write of `bulkWrite`, from MongoDB 8. It names its collection by a number.
+  const written = ['update', 'delete'].find((operation) => operation in command);
+  if (written && 'filter' in command) return { operation: written, filter: document(command['filter']) };
   return null;
 }
 

@@ -1,7 +1,7 @@
 // The few things a reindex asks of the server: list, build and drop. Each can be repeated: building
 // what is there, or is being built, waits for it; dropping what is gone is no error.
 
-import type { Collection, Db, Document } from 'mongodb';
+import type { AggregateOptions, Collection, Db, Document } from 'mongodb';
 import { AppError } from '../../../shared/errors.ts';
 import { nearestDocument } from '../../backup/mongo/bson/exact-document.ts';
 import { rawDocumentsOf } from '../../backup/mongo/bson/raw-batches.ts';
@@ -64,6 +64,21 @@ export async function inTime<Result>(namespace: Namespace, look: () => Promise<R
     if (error instanceof AppError && error.code === 'timeout') return null;
     throw error;
   }
+}
+
+/** The same, once the secondary has what the primary has now: from MongoDB 8 a write is acknowledged before any secondary shows it. */
+export function lookAtPresent<Result>(
+  context: RunbookContext,
+  namespace: Namespace,
+  look: (options: AggregateOptions) => Promise<Result>,
+): Promise<Result | null> {
+  const database = databaseOf(context, namespace);
+  return inTime(namespace, () =>
+    database.client.withSession({ causalConsistency: true }, async (session) => {
+      await database.command({ ping: 1 }, { session, readPreference: 'primaryPreferred' });
+      return look({ ...LOOK, session });
+    }),
+  );
 }
 
 export function collectionOf(context: RunbookContext, namespace: Namespace): Collection {

@@ -7,6 +7,7 @@ import type { DrillVerdict } from '../../../../shared/model/backup.ts';
 import { restorableFacts } from '../../../../shared/model/restorable.ts';
 import { joinedWords, text, type Wording } from '../../../../shared/text.ts';
 import { isOlder } from '../../../backup/mongo/collections/needed-version.ts';
+import { settingOf } from '../../../lab/programs/programs.ts';
 import { sizeOf } from '../../../backup/set/manifest-figures.ts';
 import type { Manifest } from '../../../backup/set/manifest.ts';
 import { defineRunbook, type ActStep, type CheckStep, type Step, type StepContext } from '../../../runbook/runbook.ts';
@@ -101,7 +102,7 @@ const programsCheck = ({ mongo, redis }: DrillData): CheckStep =>
     ] as const) {
       if (here === null) continue;
       if (inSet !== undefined && !canRead(here, inSet))
-        return { ok: false, text: text('drill.programs.older', { kind, here, inSet }) };
+        return { ok: false, text: text('drill.programs.older', { kind, here, inSet, setting: settingOf(program) }) };
       programs.push(`${program} ${here}`);
     }
     return { ok: true, text: text('drill.programs.ok', { programs: programs.join(', ') }) };

@@ -15,9 +15,8 @@ import {
   listIndexes,
   specFromText,
   specText,
-  inTime,
+  lookAtPresent,
   collectionOf,
-  LOOK,
 } from '../indexes.ts';
 import { majorityCheck } from '../primary.ts';
 import { builds, members } from '../reindex/checks.ts';
@@ -198,9 +197,9 @@ async function noDuplicates(context: RunbookContext, data: CreateData): Promise<
     { $match: { count: { $gt: 1 } } },
     { $limit: 1 },
   ];
-  const found = await inTime(data, () =>
+  const found = await lookAtPresent(context, data, (options) =>
     collectionOf(context, data)
-      .aggregate(pipeline, { allowDiskUse: true, ...LOOK, ...(collation && { collation }) })
+      .aggregate(pipeline, { allowDiskUse: true, ...options, ...(collation && { collation }) })
       .toArray(),
   );
   const { acceptUnseen: ok = false } = data;

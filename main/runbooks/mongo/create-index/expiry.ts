@@ -5,7 +5,7 @@ import { text } from '../../../../shared/text.ts';
 import type { LiveIndex } from '../../../mongo/queries/live-index.ts';
 import { shellText } from '../../../backup/mongo/bson/document-text.ts';
 import type { ActStep, PlanDraft, Reading, RunbookContext } from '../../../runbook/runbook.ts';
-import { collectionOf, inTime, LOOK, runCommand, specFromText, specText, type Namespace } from '../indexes.ts';
+import { collectionOf, lookAtPresent, runCommand, specFromText, specText, type Namespace } from '../indexes.ts';
 import type { IndexSpec } from '../reindex/shield.ts';
 
 export interface Expiring extends Namespace {
@@ -24,8 +24,8 @@ export async function fewExpired(context: RunbookContext, data: Expiring): Promi
   const { key, expireAfterSeconds, partialFilterExpression: only = {} } = specFromText(data.spec);
   const before = new Date(context.clock.now() - Number(expireAfterSeconds) * 1000);
   const filter = { $and: [{ [Object.keys(key)[0]!]: { $lt: before } }, only as Document] };
-  const count = await inTime(data, () =>
-    collectionOf(context, data).countDocuments(filter, { limit: MOST_AT_ONCE + 1, ...LOOK }),
+  const count = await lookAtPresent(context, data, (options) =>
+    collectionOf(context, data).countDocuments(filter, { limit: MOST_AT_ONCE + 1, ...options }),
   );
   if (count !== null && count <= MOST_AT_ONCE) return { ok: true, text: text('expired.few', { count }) };
   const found = count === null ? 'unknown' : 'many';

@@ -11,4 +11,8 @@ test('one major version at a time, from data that are marked as of the present o
   assert.equal(verdict('7.0', '6.0.5', '5.0'), 'upgrade.marked');
   assert.equal(verdict('8.0', '6.0.5', '6.0'), 'upgrade.leap');
   assert.equal(verdict('5.0', '6.0.5', '6.0'), 'upgrade.older');
+  assert.equal(verdict('8.3', '8.0.23', '8.0'), 'upgrade.ok');
+  assert.equal(verdict('8.3', '8.0.23', '7.0'), 'upgrade.marked');
+  assert.equal(verdict('8.3', '7.0.34', '7.0'), 'upgrade.leap');
+  assert.equal(verdict('8.0', '8.3.7', '8.3'), 'upgrade.older');
 });

@@ -10,6 +10,7 @@ import type { CheckStep, Reading, VerifyStep } from '../../../runbook/runbook.ts
 import { check } from '../../parts.ts';
 
 const majorOf = (version: string): number => Number.parseInt(version, 10);
+const minorOf = (version: string): number => Number(version.split('.')[1] ?? 0);
 
 /** `compatible`: the version as which the data are marked. */
 export function mayUpgrade(
@@ -18,11 +19,14 @@ export function mayUpgrade(
 ): Reading {
   const [to, from] = [majorOf(wanted), majorOf(oldest)];
   const values = { wanted, oldest, compatible, next: from + 1 };
-  if (to < from) return { ok: false, text: text('upgrade.older', values) };
-  if (to > from + 1) return { ok: false, text: text('upgrade.leap', values) };
+  if (to < from || (to === from && minorOf(wanted) < minorOf(oldest)))
+    return { ok: false, text: text('upgrade.older', values) };
+  // 8.3 opens the data of 8.0, but not those of 7.0.
+  if (to > from + 1 || (to > from && minorOf(wanted) > 0)) return { ok: false, text: text('upgrade.leap', values) };
   // Before version 5 there were several of them: 4.0, 4.2 and 4.4.
-  const isBehind = majorOf(compatible) < from || (from === 4 && compatible !== '4.4');
-  if (to > from && isBehind) return { ok: false, text: text('upgrade.marked', values) };
+  const isBehind = majorOf(compatible) < from || (from === 4 && to > from && compatible !== '4.4');
+  if ((to > from || minorOf(wanted) > minorOf(oldest)) && isBehind)
+    return { ok: false, text: text('upgrade.marked', values) };
   return { ok: true, text: text('upgrade.ok', values) };
 }
 
@@ -33,7 +37,10 @@ export const upgradeCheck = (wanted: string): CheckStep =>
     const asked = { getParameter: 1, featureCompatibilityVersion: 1 };
     const told = await memberCommand(context, await primaryOf(context), asked, { timeoutMs: 5_000 });
     const compatible = String(told['featureCompatibilityVersion']?.['version']);
-    return mayUpgrade(wanted, { oldest: versions.toSorted((a, b) => majorOf(a) - majorOf(b))[0]!, compatible });
+    return mayUpgrade(wanted, {
+      oldest: versions.toSorted((a, b) => majorOf(a) - majorOf(b) || minorOf(a) - minorOf(b))[0]!,
+      compatible,
+    });
   });
 
 /** A member that came back as it was did not get the new program. */
