@@ -10,10 +10,12 @@ import { createNodeHost } from '../../main/kit/node-host.ts';
 import { systemClock } from '../../main/kit/system-clock.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
 import { serversIn } from '../fixtures/servers.ts';
+import { lacksTestServer } from '../fixtures/test-servers.ts';
 import type { Site } from './deployments/deployment.ts';
 import { judge } from './deployments/judge.ts';
 import { startMongoServers } from './deployments/mongo-servers.ts';
 import { MONGO_SITES } from './deployments/mongo-sites.ts';
+import { NEWER_SITES } from './deployments/newer-sites.ts';
 import { REDIS_CLUSTER_SITES } from './deployments/redis-cluster-sites.ts';
 import { REDIS_SENTINEL_SITES } from './deployments/redis-sentinel-sites.ts';
 import { REDIS_SITES } from './deployments/redis-sites.ts';
@@ -28,12 +30,17 @@ export const prove: Prove = async (count, { only = '', budgetMs = Infinity } = {
   let tried = 0;
   let wrongOnes = 0;
   for (const site of choose(
-    [...REDIS_SITES, ...REDIS_SENTINEL_SITES, ...REDIS_CLUSTER_SITES, ...MONGO_SITES],
+    [...REDIS_SITES, ...REDIS_SENTINEL_SITES, ...REDIS_CLUSTER_SITES, ...MONGO_SITES, ...NEWER_SITES],
     count,
     only,
   )) {
     if (performance.now() - beganMs > budgetMs) {
       leftOut.push(...site.deployments.map(({ name }) => name));
+      continue;
+    }
+    const lacking = site.servers.version !== undefined && (await lacksTestServer(site.servers.version));
+    if (lacking) {
+      rows.push(...site.deployments.map(({ name }) => [name, '', `skipped: ${lacking}`]));
       continue;
     }
     const lifetime = new Lifetime('deployments proof');

@@ -2,7 +2,7 @@
 // is right for a DBA, not what it happens to say.
 
 import type { Document } from 'mongodb';
-import type { ServerVersion } from '../../fixtures/test-servers.ts';
+import type { MongoVersion, ServerVersion } from '../../fixtures/test-servers.ts';
 import type { Health } from '../../../shared/model/health.ts';
 import type { MongoTarget, RedisTarget } from '../../../shared/model/profile.ts';
 import type { MongoMemberOptions } from '../../../main/lab/servers/mongo-set.ts';
@@ -117,6 +117,10 @@ export interface RedisServers {
 
 export interface MongoServers {
   readonly kind: 'mongo';
+  /** Default: 6.0. */
+  readonly version?: MongoVersion;
+  /** The set is the shard of a cluster, without logins. Its mongos is counted after the members; only `seeds` and steps reach it. */
+  readonly withRouter?: boolean;
   /** Default: three plain ones. `alone`: a server outside a set. An `announcedHost` is known to the members alone. */
   readonly members?: readonly MongoMemberOptions[] | 'alone';
   /** People must sign in. */

@@ -7,8 +7,10 @@ import { BSON, type CollectionInfo, type Document, type MongoClient } from 'mong
 import type { MongodHandle } from '../../../main/lab/servers/mongod.ts';
 import type { TestServers } from '../../fixtures/servers.ts';
 import { mongodAmong } from '../../fixtures/faults.ts';
+import { findTestServer } from '../../fixtures/test-servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import type { MongoServers, Step } from './deployment.ts';
+import { startRouter } from './mongo-router.ts';
 import { mongoDifferences } from './mongo-truth.ts';
 import { authorities, fillIn, Processes, type Known, type SiteServers } from './servers-of-site.ts';
 
@@ -23,8 +25,10 @@ export async function startMongoServers(servers: TestServers, wanted: MongoServe
   if (withLogin) await writeFile(keyFile, randomBytes(48).toString('base64'), { mode: 0o600 });
   const signed = wanted.withTls ? await authorities(servers.folder, wanted.certificateDays) : undefined;
   const names = members === 'alone' ? [] : members.flatMap(({ announcedHost }) => announcedHost ?? []);
+  const program = wanted.version && (await findTestServer(wanted.version)).path;
   const options = {
-    args,
+    args: wanted.withRouter ? [...args, '--shardsvr'] : args,
+    ...(program && { program }),
     ...(signed && { tls: signed.own }),
     ...(names.length > 0 && { program: await mongodAmong(names, servers.folder) }),
   };
@@ -33,6 +37,7 @@ export async function startMongoServers(servers: TestServers, wanted: MongoServe
       ? null
       : await servers.mongoSet({ name: 'shop-rs', members, ...options, ...(withLogin && { keyFile, admin: ADMIN }) });
   const handles: readonly MongodHandle[] = set?.members ?? [await servers.mongod(options)];
+  const reachable = wanted.withRouter ? [...handles, await startRouter(servers, set!, program!)] : handles;
   const processes = new Processes(handles);
   const isArbiter = (index: number): boolean => members !== 'alone' && members[index]?.arbiterOnly === true;
   const answering = (): MongodHandle[] => handles.filter((_, index) => processes.answers(index) && !isArbiter(index));
@@ -55,7 +60,7 @@ export async function startMongoServers(servers: TestServers, wanted: MongoServe
       if (typeof step === 'string') {
         if (!(await processes.carryOut(step))) throw new Error(`no step for MongoDB: ${step}`);
       } else if (step.length === 2) await command(await primary(), ...step);
-      else await command(handles[step[0] - 1]!, step[1], step[2]);
+      else await command(reachable[step[0] - 1]!, step[1], step[2]);
     }
   }
 
@@ -94,7 +99,7 @@ export async function startMongoServers(servers: TestServers, wanted: MongoServe
         await command(admin, 'admin', { createUser: CONSOLE.username, pwd: CONSOLE.password, roles });
       }
       const login = user ? CONSOLE : ADMIN;
-      const named = seeds?.map((number) => handles[number - 1]!) ?? handles;
+      const named = seeds?.map((number) => reachable[number - 1]!) ?? handles;
       return {
         mongo: {
           seeds: named.map(({ port }) => `127.0.0.1:${port}`),
