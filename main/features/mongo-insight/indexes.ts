@@ -104,7 +104,7 @@ async function shardKeysOf(client: MongoClient): Promise<ReadonlyMap<string, Liv
   const found = await client
     .db('config')
     .collection<{ _id: string; key: Document }>('cache.collections')
-    .find({}, { projection: { key: 1 }, ...LOOK })
+    .find({}, { projection: { key: 1 }, ...LOOK, readPreference: 'primaryPreferred' })
     .toArray()
     .catch(() => []); // where nobody may look there, it is mostly no shard
   return new Map(found.map(({ _id, key }) => [_id, liveIndex({ key }).key]));

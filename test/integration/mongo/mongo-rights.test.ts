@@ -102,13 +102,17 @@ test('read by name, a collection that was dropped and made anew is not taken for
       bytes += array.length;
     return bytes;
   };
-  assert.ok((await read()) > 5, 'it is read by its name');
+  const ofMoment = await read();
+  assert.ok(ofMoment > 5, 'it is read by its name');
   await admin.db('blog').collection('posts').drop();
   await admin
     .db('blog')
     .collection('posts')
     .insertMany([{ a: 2 }, { a: 3 }]);
-  await assert.rejects(read(), { code: 246 });
+  // From MongoDB 7 a server remembers which collection bore a name at a moment.
+  const { version } = await admin.db('admin').command({ buildInfo: 1 });
+  if (Number.parseInt(version, 10) >= 7) assert.equal(await read(), ofMoment);
+  else await assert.rejects(read(), { code: 246 });
 });
 
 test('a restore says in its plan what is missing, and works with restore, reading, and the console’s own database', async () => {
@@ -131,6 +135,8 @@ test('a restore says in its plan what is missing, and works with restore, readin
 
 test('a command that is refused names the right and the role', async () => {
   const bench = await benchOf('lone', ['readAnyDatabase', { role: 'readWrite', db: 'marsad' }]);
-  const state = await bench.run('mongo.profiler', { level: 'slow', database: 'shop', for: '0' }).catch((error: unknown) => error);
+  const state = await bench
+    .run('mongo.profiler', { level: 'slow', database: 'shop', for: '0' })
+    .catch((error: unknown) => error);
   assert.match(JSON.stringify(state), /The right [a-zA-Z]+( on \w+)? is missing\. The role \w+ grants it/);
 });

@@ -73,7 +73,7 @@ test(
     const series = await client.db('newer').createCollection('unsorted', { timeseries });
     for (const ms of [3, 1, 2]) await series.insertOne({ t: new Date(ms), place: 1 });
     await client.db('newer').collection('plain').insertOne({});
-    await runRunbook(console, 'backup.take', { databases: 'newer' });
+    await runRunbook(console, 'backup.take');
     const older = await servers.mongod();
     const mongo = { seeds: [`127.0.0.1:${older.port}`] };
     const bench = await backupBench({

@@ -68,12 +68,15 @@ export const mongoKillOperation = defineRunbook({
       commands: [{ where: data.member.label, command: `db.adminCommand({"killOp":1,"op":${data.opid}})` }],
       cancellable: false,
       async observe(context) {
+        // The server does not show at every moment that it was killed. Whether it ends is asked by the next step.
+        if (context.recorded('killed') === true) return 'done';
         const now = await same(context, data);
         return now === null || now.isEnding ? 'done' : 'not-done';
       },
       async act(context) {
         if ((await same(context, data)) === null) return text('kill.ended');
         await memberCommand(context, data.member, { killOp: 1, op: Number(data.opid) }, { timeoutMs: 10_000 });
+        await context.record('killed', true);
         return undefined;
       },
     },

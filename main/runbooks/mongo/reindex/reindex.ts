@@ -5,6 +5,7 @@ import { AppError } from '../../../../shared/errors.ts';
 import { text } from '../../../../shared/text.ts';
 import { defineRunbook, type ActStep, type Step, type StepContext, type VerifyStep } from '../../../runbook/runbook.ts';
 import { field, wordsIn } from '../../parts.ts';
+import { untilCheckpoint } from './checkpoint.ts';
 import { reindexChecks } from './checks.ts';
 import {
   buildIndexes,
@@ -12,6 +13,7 @@ import {
   dropIndexes,
   isSameSpec,
   listIndexes,
+  mongoCall,
   runCommand,
   specFromText,
 } from '../indexes.ts';
@@ -239,9 +241,11 @@ async function restoreMissing(context: StepContext, data: ReindexData): Promise<
   await runCommand(context, data, { createIndexes: data.collection, indexes });
 }
 
-/** The server's own judgement at the end: it walks the collection and its indexes, and blocks nobody meanwhile. */
+/** The server's own judgement at the end: it walks the collection and its indexes. */
 function validate(data: ReindexData): VerifyStep {
-  const body = { validate: data.collection, background: true };
+  // In a set it blocks nobody. Outside one, where reIndex locks the collection too, MongoDB 8 refuses to do it in the background.
+  const background = data.mode !== 'standalone';
+  const body = { validate: data.collection, background };
   return {
     kind: 'verify',
     id: 'valid',
@@ -250,6 +254,7 @@ function validate(data: ReindexData): VerifyStep {
     timeoutMs: 0, // its answer is final
     pollMs: 1000,
     async read(context) {
+      if (background) await mongoCall(data, () => untilCheckpoint(context));
       const { valid, errors = [], keysPerIndex = {} } = await runCommand(context, data, body);
       const counts = Object.values(keysPerIndex as Record<string, number>);
       const keys = counts.reduce((sum, count) => sum + Number(count), 0);
