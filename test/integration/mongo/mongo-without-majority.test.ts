@@ -87,6 +87,11 @@ test('with the secondary back, changes work, and none that was given up came thr
 
 test('a member gets its vote one change before it may lead; without the arbiter, writes are said to wait for a majority', async () => {
   const configuration = async () => (await client.db('admin').command({ replSetGetConfig: 1 }))['config'];
+  // Without a vote, nothing so far had to wait for it.
+  await waitFor(async () => {
+    const { members } = await bench.context.mongo!.read();
+    return Object.values(members).some(({ port, state }) => port === secondary.port && state === 'SECONDARY');
+  });
   const { version } = await configuration();
   assertDone(await bench.run('mongo.change-member', { member, votes: 'yes', priority: '1' }));
   const { version: later, members } = await configuration();

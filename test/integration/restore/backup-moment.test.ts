@@ -135,7 +135,7 @@ test('an index that is built and an option that changes do not disturb; the meta
 });
 
 for (const change of ['dropped', 'renamed', 'renamed and made anew'] as const) {
-  test(`a collection that is ${change} while it is read: all is read again, at a moment after that`, async () => {
+  test(`a collection that is ${change} while it is read: all is of one moment, on 6.0 of one after that`, async () => {
     const db = client.db('shop');
     const { onBatch, called } = atFirstBatch(async () => {
       if (change === 'dropped') return db.collection('c').drop();
@@ -145,12 +145,15 @@ for (const change of ['dropped', 'renamed', 'renamed and made anew'] as const) {
     const restarts: string[] = [];
     const dumped = await dump({ onBatch, onRestart: (namespace) => restarts.push(namespace) });
     await called();
-    assert.deepEqual(restarts, ['shop.c']);
+    // From MongoDB 7 a server can still read it as it was, so the first moment holds.
+    const isKept = Number.parseInt((await db.admin().buildInfo())['version'], 10) >= 7;
+    assert.deepEqual(restarts, isKept ? [] : ['shop.c']);
     assert.deepEqual(dumped.apart, []);
     for (const { clusterTime } of dumped.collections) assert.equal(clusterTime, dumped.clusterTime);
     const expected = { dropped: ['a', 'b'], renamed: ['a', 'b', 'd'], 'renamed and made anew': ['a', 'b', 'c', 'd'] };
-    assert.deepEqual(namesOf(dumped), expected[change]);
-    for (const name of namesOf(dumped)) assertWhole(await dumped.documents(name), name === 'c' ? 1 : DOCUMENTS);
+    assert.deepEqual(namesOf(dumped), isKept ? ['a', 'b', 'c'] : expected[change]);
+    for (const name of namesOf(dumped))
+      assertWhole(await dumped.documents(name), name === 'c' && !isKept ? 1 : DOCUMENTS);
     for (const name of ['c', 'd']) await db.collection(name).drop();
     await fill('c', DOCUMENTS);
   });
