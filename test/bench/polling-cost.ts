@@ -1,63 +1,87 @@
-// What the console costs the servers while it watches at 1 Hz: the time Redis says it spent in our commands (commandstats), and
-// the time mongod says it spent in commands (opLatencies), as a share of one core. Nothing else uses these servers.
+// What a console costs the servers while it records at 1 Hz: figures, machines, collections and logs, which are full as on any server that has run
+// for a while. Of Redis it is the time that it says it spent in our commands. Of MongoDB it is the processor time of the threads that serve our
+// connections, as Linux counts it: the server's own figures also count what members ask each other, and waiting.
 
+import { readdir, readFile } from 'node:fs/promises';
+import type { Redis } from 'ioredis';
 import { MongoClient } from 'mongodb';
-import { Redis } from 'ioredis';
 import { Lifetime } from '../../shared/lifetime.ts';
-import { consoleOnLabShape } from '../fixtures/console.ts';
+import { startConsole } from '../fixtures/console.ts';
+import { serversIn } from '../fixtures/servers.ts';
 import { waitFor } from '../fixtures/wait-for.ts';
 import type { BenchRow } from './bench.ts';
 
-const WATCH_MS = 20_000;
+/** What is asked least often is asked once a minute. */
+const WATCH_MS = 60_000;
 const LIMIT_PERCENT = 0.1;
+const COLLECTIONS = 10;
 
 export async function bench(): Promise<readonly BenchRow[]> {
   const lifetime = new Lifetime('polling-cost');
   try {
-    const { app, profileId, cluster, set } = await consoleOnLabShape(lifetime);
-    const redis = cluster.nodes.map(({ port }) => new Redis({ port, host: '127.0.0.1' }));
+    const servers = await serversIn(lifetime);
+    const [cluster, set] = await Promise.all([servers.redisCluster(), servers.mongoSet()]);
+    const redis = cluster.nodes.map((node) => node.connect());
     const mongo = await Promise.all(
       set.members.map(({ port }) => MongoClient.connect(`mongodb://127.0.0.1:${port}/?directConnection=true`)),
     );
+    const writer = await set.connect();
     lifetime.add(() => redis.forEach((client) => client.disconnect()));
-    lifetime.add(async () => void (await Promise.all(mongo.map((client) => client.close()))));
+    lifetime.add(async () => void (await Promise.all([...mongo, writer].map((client) => client.close()))));
+    for (let each = 0; each < COLLECTIONS; each += 1) await writer.db('shop').collection(`c${each}`).insertOne({});
+    await Promise.all([...redis.map(fillSlowLog), ...mongo.map(fillLog)]);
 
-    const own = await mongoMicros(mongo); // what the members spend on each other
-    await rest(WATCH_MS / 2);
-    const ownAfter = await mongoMicros(mongo);
-    const ownShare = ownAfter.map((micros, index) => (micros - own[index]!) / (WATCH_MS / 2));
-
-    let ticks = 0;
-    lifetime.add(app.watch('fleet.watch', { profileId }, { onState: () => (ticks += 1), onEnd: () => undefined }));
-    await waitFor(() => ticks >= 5);
+    const { app, profileId } = await startConsole({
+      ...{ lifetime, folder: await servers.newFolder('console'), face: 'browser' },
+      ...{ redisSeeds: cluster.seeds, mongo: { seeds: set.seeds, name: set.name } },
+    });
+    let tick = 0;
+    lifetime.add(app.watch('fleet.watch', { profileId }, { onState: ({ clock }) => (tick = clock.tick) }));
+    await waitFor(() => tick >= 15);
+    const threads = () => Promise.all(set.members.map(({ pid }, place) => threadMicros(pid, mongo[place]!)));
     await Promise.all(redis.map((client) => client.config('RESETSTAT')));
-    const before = await mongoMicros(mongo);
-    const firstTick = ticks;
-    await rest(WATCH_MS);
-    const after = await mongoMicros(mongo);
-    const redisPercent = await Promise.all(
-      redis.map(async (client) => ((await redisMicros(client)) / 1000 / WATCH_MS) * 100),
+    const [before, firstTick] = [await threads(), tick];
+    await new Promise((resolve) => setTimeout(resolve, WATCH_MS));
+    const ofMembers = (await threads()).map((after, place) =>
+      after.size === 0
+        ? Number.NaN
+        : [...after].reduce((sum, [name, micros]) => sum + micros - (before[place]!.get(name) ?? 0), 0),
     );
-    const mongoPercent = after.map(
-      (micros, index) => Math.max(0, (micros - before[index]!) / WATCH_MS - ownShare[index]!) / 10,
-    );
-    return [row('Redis', redisPercent, ticks - firstTick), row('MongoDB', mongoPercent, ticks - firstTick)];
+    const ofNodes = await Promise.all(redis.map(redisMicros));
+    return [row('Redis', ofNodes, tick - firstTick), row('MongoDB', ofMembers, tick - firstTick)];
   } finally {
     await lifetime.dispose();
   }
 }
 
-function row(server: string, percents: readonly number[], ticks: number): BenchRow {
+function row(server: string, micros: readonly number[], ticks: number): BenchRow {
+  const percents = micros.map((each) => (each / 1000 / WATCH_MS) * 100);
   const highest = Math.max(...percents);
+  const isMeasured = !Number.isNaN(highest);
   return {
-    name: `server time spent on polling at 1 Hz, busiest ${server} server`,
+    name: `server time spent on recording at 1 Hz, busiest ${server} server`,
     ours: highest,
     peer: null,
     unit: '% of a core',
     bar: '≤ 0.1 %',
-    holds: highest <= LIMIT_PERCENT,
-    note: `${ticks} updates in ${WATCH_MS / 1000} s`,
+    holds: isMeasured ? highest <= LIMIT_PERCENT : null,
+    note: isMeasured
+      ? `${ticks} readings in ${WATCH_MS / 1000} s; all: ${percents.map((each) => each.toFixed(3)).join(' ')}`
+      : 'needs Linux',
   };
+}
+
+async function fillSlowLog(client: Redis): Promise<void> {
+  await client.config('SET', 'slowlog-log-slower-than', '0');
+  await Promise.all(Array.from({ length: 128 }, () => client.ping()));
+  await client.config('SET', 'slowlog-log-slower-than', '10000');
+}
+
+async function fillLog(client: MongoClient): Promise<void> {
+  const admin = client.db('admin');
+  await admin.command({ profile: 0, slowms: -1 });
+  for (let line = 0; line < 1024; line += 1) await admin.command({ ping: 1 });
+  await admin.command({ profile: 0, slowms: 100 });
 }
 
 /** Microseconds the node spent in commands since CONFIG RESETSTAT, without the cluster's own and this reading. */
@@ -70,16 +94,17 @@ async function redisMicros(client: Redis): Promise<number> {
     .reduce((sum, line) => sum + Number(/usec=(\d+)/.exec(line)?.[1] ?? 0), 0);
 }
 
-async function mongoMicros(clients: readonly MongoClient[]): Promise<number[]> {
-  return Promise.all(
-    clients.map(async (client) => {
-      const { opLatencies } = await client.db('admin').command({ serverStatus: 1 });
-      return Number(opLatencies.commands.latency) + Number(opLatencies.reads.latency);
-    }),
-  );
-}
-
-/** A benchmark measures over time, so it has to let time pass. */
-function rest(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, ms));
+/** By thread: each connection has one, which is named after it. */
+async function threadMicros(pid: number, client: MongoClient): Promise<ReadonlyMap<string, number>> {
+  const ours = await client
+    .db('admin')
+    .aggregate([{ $currentOp: { allUsers: true, idleConnections: true } }, { $match: { appName: 'marsad' } }])
+    .toArray();
+  const micros = new Map<string, number>();
+  for (const thread of await readdir(`/proc/${pid}/task`).catch(() => [])) {
+    const read = (file: string) => readFile(`/proc/${pid}/task/${thread}/${file}`, 'utf8').catch(() => ''); // it has ended
+    const name = (await read('comm')).trim();
+    if (ours.some(({ desc }) => desc === name)) micros.set(name, Number.parseInt(await read('schedstat'), 10) / 1000);
+  }
+  return micros;
 }

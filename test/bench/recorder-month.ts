@@ -30,6 +30,8 @@ export async function bench(): Promise<readonly BenchRow[]> {
     );
     const endMs = START_MS + DAYS * DAY_MS;
     let mostBytes = 0;
+    /** Memory at the end of each day. */
+    const held: number[] = [];
     for (let dayMs = START_MS; dayMs < endMs; dayMs += DAY_MS) {
       for (const [scale, { stepMs, steps, keptMs }] of SCALES.entries()) {
         if (dayMs < endMs - keptMs) continue; // it would be gone by now
@@ -44,6 +46,7 @@ export async function bench(): Promise<readonly BenchRow[]> {
         file.forget(dayMs + DAY_MS, MOST_BYTES);
         mostBytes = Math.max(mostBytes, file.bytes());
       }
+      held.push(process.memoryUsage().rss / 1e6);
     }
     const heapBefore = process.memoryUsage().rss;
     const charts: { readonly days: number; readonly ms: number }[] = [];
@@ -61,6 +64,7 @@ export async function bench(): Promise<readonly BenchRow[]> {
       charts.push({ days: lastMs / DAY_MS, ms: median(times) });
     }
     const grown = (process.memoryUsage().rss - heapBefore) / 1e6;
+    const [early, late] = [Math.max(...held.slice(0, 10)), Math.max(...held.slice(-10))];
     return [
       {
         name: `${DAYS} days of ${NODES} Redis nodes on disk, at most`,
@@ -70,6 +74,14 @@ export async function bench(): Promise<readonly BenchRow[]> {
         bar: '≤ 1,074 MB',
         holds: mostBytes <= MOST_BYTES,
         note: `${grown.toFixed(0)} MB of memory more after twenty charts`,
+      },
+      {
+        name: 'Memory while they are written, at most in the last ten days',
+        ours: late,
+        peer: { name: 'the first ten', value: early },
+        unit: 'MB',
+        bar: '≤ 1.2×',
+        holds: late <= early * 1.2,
       },
       ...charts.map(({ days, ms }) => ({
         name: `A chart of ${days < 1 ? 'the last hour' : `${days} days`} of it`,
