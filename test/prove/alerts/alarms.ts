@@ -6,7 +6,7 @@ import { startConsole, type ConsoleOptions, type TestConsole } from '../../fixtu
 import { serversIn } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import type { ProofOptions, ProofResult } from '../proof.ts';
-import { FAULTS, type Fault, type Servers } from './faults.ts';
+import { clusterFaults, NODE_FAULTS, setFaults, type Fault } from './faults.ts';
 import { listen, whatOf } from './told.ts';
 
 /** What is so when Marsad begins to watch is told later, and together. */
@@ -20,26 +20,27 @@ export async function prove(count: number, { only }: ProofOptions = {}): Promise
   const lifetime = new Lifetime('alarms');
   try {
     const { redisCluster, redisNode, mongoSet, newFolder } = await serversIn(lifetime);
-    const chosen = FAULTS.filter(({ name }) => only === undefined || new RegExp(only).test(name)).slice(0, count);
-    const [cluster, alone, set] = await Promise.all([
-      redisCluster(),
-      redisNode({ settings: { save: '3600 1', 'enable-protected-configs': 'yes' } }),
-      mongoSet({ members: [{}, {}, {}] }),
-    ]);
-    const servers: Servers = { cluster: cluster.nodes, alone, set: set.members };
-    const seeds: Readonly<Record<Fault['of'], Partial<ConsoleOptions>>> = {
-      cluster: { redisSeeds: cluster.seeds },
-      alone: { redisSeeds: [`127.0.0.1:${alone.port}`] },
-      set: { mongo: { seeds: set.seeds, name: set.name } },
-    };
-    const rows = await Promise.all(
-      (['cluster', 'alone', 'set'] as const).map(async (of) => {
-        const faults = chosen.filter((fault) => fault.of === of);
-        if (faults.length === 0) return [];
-        const about: ConsoleOptions = { lifetime, folder: await newFolder(of), face: 'browser', ...seeds[of] };
-        return tryAll(await startConsole({ ...about, profile: { stores: [] } }), faults, servers, lifetime);
-      }),
-    ).then((tables) => tables.flat());
+    let left = count;
+    async function on<Servers>(
+      all: readonly Fault<Servers>[],
+      start: () => Promise<Servers>,
+      seedsOf: (servers: Servers) => Partial<ConsoleOptions>,
+    ): Promise<string[][]> {
+      const faults = all.filter(({ name }) => new RegExp(only ?? '').test(name)).slice(0, left);
+      left -= faults.length;
+      if (faults.length === 0) return [];
+      const servers = await start();
+      const about: ConsoleOptions = { lifetime, folder: await newFolder(), face: 'browser', ...seedsOf(servers) };
+      return tryAll(await startConsole({ ...about, profile: { stores: [] } }), faults, servers, lifetime);
+    }
+    const alone = () => redisNode({ settings: { save: '3600 1', 'enable-protected-configs': 'yes' } });
+    const rows = await Promise.all([
+      ...(['killed', 'silent'] as const).flatMap((harm) => [
+        on(clusterFaults(harm), redisCluster, ({ seeds }) => ({ redisSeeds: seeds })),
+        on(setFaults(harm), mongoSet, ({ seeds, name }) => ({ mongo: { seeds, name } })),
+      ]),
+      on(NODE_FAULTS, alone, ({ port }) => ({ redisSeeds: [`127.0.0.1:${port}`] })),
+    ]).then((tables) => tables.flat());
     const wrong = rows.filter(([, , verdict]) => verdict !== 'right').length;
     return {
       rows: [['fault', 'told after', '', 'messages'], ...rows],
@@ -51,9 +52,9 @@ export async function prove(count: number, { only }: ProofOptions = {}): Promise
   }
 }
 
-async function tryAll(
+async function tryAll<Servers>(
   console: TestConsole,
-  faults: readonly Fault[],
+  faults: readonly Fault<Servers>[],
   servers: Servers,
   lifetime: Lifetime,
 ): Promise<string[][]> {
@@ -67,25 +68,26 @@ async function tryAll(
   );
   await new Promise((resolve) => setTimeout(resolve, SETTLED_MS));
   const rows: string[][] = [];
-  for (const { name, begin, end, says } of faults) {
+  for (const { name, begin } of faults) {
     const before = told.all().length;
     const news = () => told.all().slice(before);
     const hitMs = Date.now();
-    await begin(servers);
+    const { says, end } = await begin(servers);
     // The table says where there was none.
     await until(() => news().length > 0, { what: name, timeoutMs: TOLD_MS }).catch(() => undefined);
     const tookMs = (news()[0]?.atMs ?? Number.NaN) - hitMs;
-    await end(servers);
+    await end();
     const isOver = (): boolean => news().some((alert) => whatOf(alert) === 'over');
     await until(isOver, { what: name, timeoutMs: OVER_MS }).catch(() => undefined);
     const heard = news();
-    const isRight = heard.length === 2 && says.test(heard[0]!.title.en) && whatOf(heard[1]!) === 'over';
+    const isRight = heard.length === 2 && new RegExp(says).test(heard[0]!.title.en) && whatOf(heard[1]!) === 'over';
     rows.push([
       name,
       Number.isNaN(tookMs) ? 'never' : `${Math.round(tookMs / 1000)} s`,
       isRight ? 'right' : 'WRONG',
       heard.map((alert) => `${whatOf(alert)}: ${alert.title.en}`).join(' | '),
     ]);
+    process.stderr.write(`${rows.at(-1)!.join('  ')}\n`); // all of them take ten minutes
   }
   return rows;
 }

@@ -1,38 +1,65 @@
 // What can go wrong with servers of the lab, how it is put right, and the words of its cause.
 
 import { connect } from 'node:net';
+import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
+import type { RedisClusterHandle } from '../../../main/lab/servers/redis-cluster.ts';
 import type { RedisNodeHandle } from '../../../main/lab/servers/redis-node.ts';
 import type { ServerHandle } from '../../../main/lab/servers/server-process.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 
-export interface Servers {
-  /** Three primaries, then their replicas. */
-  readonly cluster: readonly ServerHandle[];
-  readonly alone: RedisNodeHandle;
-  readonly set: readonly ServerHandle[];
-}
-
-export interface Fault {
+export interface Fault<Servers> {
   readonly name: string;
-  readonly of: keyof Servers;
-  readonly begin: (servers: Servers) => Promise<unknown>;
-  readonly end: (servers: Servers) => Promise<unknown>;
-  readonly says: RegExp;
+  /** Does the harm. `says`: what the first line of the alert has to match. `end` puts it right. */
+  readonly begin: (servers: Servers) => Promise<{ readonly says: string; readonly end: () => Promise<unknown> }>;
 }
 
-type Hit = (servers: Servers) => readonly ServerHandle[];
+/** The two things that the lab can do to any server, each with its way back. */
+const HARMS = {
+  killed: [(server: ServerHandle) => server.kill(), (server: ServerHandle) => server.restart()],
+  silent: [async (server: ServerHandle) => server.pause(), async (server: ServerHandle) => server.resume()],
+} as const;
+export type Harm = keyof typeof HARMS;
 
-const killed = (hit: Hit) => ({
-  begin: (servers: Servers) => Promise.all(hit(servers).map((server) => server.kill())),
-  end: (servers: Servers) => Promise.all(hit(servers).map((server) => server.restart())),
-});
+/** `says`: with `PORT` for that of the first one hit. */
+function loss<Servers>(
+  who: string,
+  harm: Harm,
+  says: string,
+  choose: (servers: Servers) => readonly ServerHandle[] | Promise<readonly ServerHandle[]>,
+): Fault<Servers> {
+  const [hit, mend] = HARMS[harm];
+  return {
+    name: `${who} is ${harm}`,
+    async begin(servers) {
+      const chosen = await choose(servers);
+      await Promise.all(chosen.map(hit));
+      return { says: says.replace('PORT', String(chosen[0]!.port)), end: () => Promise.all(chosen.map(mend)) };
+    },
+  };
+}
 
-const silent = (hit: Hit) => ({
-  begin: async (servers: Servers) => hit(servers).forEach((server) => server.pause()),
-  end: async (servers: Servers) => hit(servers).forEach((server) => server.resume()),
-});
+/** Each on another shard, whose roles are still those of the beginning: three primaries, then their replicas. */
+export const clusterFaults = (harm: Harm): readonly Fault<RedisClusterHandle>[] => [
+  loss('a replica of Redis', harm, ':PORT is down', ({ nodes }) => [nodes[3]!]),
+  // Its replica takes over by itself, so that requests are served again before anybody has to be called.
+  loss('a primary of Redis', harm, ':PORT is down', ({ nodes }) => [nodes[2]!]),
+  loss('a shard of Redis', harm, ':PORT, the primary of shard \\d, is down', ({ nodes }) => [nodes[1]!, nodes[4]!]),
+  loss('all of Redis', harm, 'Redis cannot be read', ({ nodes }) => nodes),
+];
 
-async function ask({ alone }: Servers, ...commands: readonly (readonly [string, ...string[]])[]): Promise<string> {
+export const setFaults = (harm: Harm): readonly Fault<MongoSetHandle>[] => [
+  loss('a secondary of MongoDB', harm, ':PORT is down', async (set) => (await secondariesOf(set)).slice(0, 1)),
+  loss('the primary of MongoDB', harm, ':PORT is down', async (set) => [await set.primary()]),
+  loss('the majority of MongoDB', harm, 'has no primary', secondariesOf),
+  loss('all of MongoDB', harm, 'MongoDB cannot be read', ({ members }) => members),
+];
+
+async function secondariesOf(set: MongoSetHandle): Promise<readonly ServerHandle[]> {
+  const primary = await set.primary();
+  return set.members.filter(({ port }) => port !== primary.port);
+}
+
+async function ask(alone: RedisNodeHandle, ...commands: readonly (readonly [string, ...string[]])[]): Promise<string> {
   const client = alone.connect();
   try {
     let answer: unknown = '';
@@ -44,24 +71,33 @@ async function ask({ alone }: Servers, ...commands: readonly (readonly [string, 
 }
 
 /** Saves, and waits until the server says how that went. */
-async function save(servers: Servers, file: string, outcome: 'ok' | 'err'): Promise<void> {
-  await ask(servers, ['CONFIG', 'SET', 'dbfilename', file], ['BGSAVE']);
+async function save(alone: RedisNodeHandle, file: string, outcome: 'ok' | 'err'): Promise<void> {
+  await ask(alone, ['CONFIG', 'SET', 'dbfilename', file], ['BGSAVE']);
   const isSaid = async (): Promise<boolean> =>
-    (await ask(servers, ['INFO', 'persistence'])).includes(`rdb_last_bgsave_status:${outcome}`);
+    (await ask(alone, ['INFO', 'persistence'])).includes(`rdb_last_bgsave_status:${outcome}`);
   await waitFor(isSaid, { what: `a save that ends ${outcome}` });
 }
 
-async function limitMemory(servers: Servers): Promise<void> {
-  const used = /used_memory:(\d+)/.exec(await ask(servers, ['INFO', 'memory']))![1]!;
-  await ask(servers, ['CONFIG', 'SET', 'maxmemory', used]);
-}
-
-/** Nobody comes in any more: who wants to put that right has to be there already. */
-function refused(): Pick<Fault, 'begin' | 'end'> {
-  let client: ReturnType<RedisNodeHandle['connect']>;
-  return {
-    async begin({ alone }) {
-      client = alone.connect();
+export const NODE_FAULTS: readonly Fault<RedisNodeHandle>[] = [
+  {
+    name: 'Redis cannot save',
+    async begin(alone) {
+      await save(alone, 'appendonlydir', 'err'); // a folder stands where the file should be
+      return { says: 'could not save', end: () => save(alone, 'dump.rdb', 'ok') };
+    },
+  },
+  {
+    name: 'the memory of Redis is full',
+    async begin(alone) {
+      const used = /used_memory:(\d+)/.exec(await ask(alone, ['INFO', 'memory']))![1]!;
+      await ask(alone, ['CONFIG', 'SET', 'maxmemory', String(Math.round(Number(used) * 0.9))]); // this client takes some with it
+      return { says: 'of its memory', end: () => ask(alone, ['CONFIG', 'SET', 'maxmemory', '0']) };
+    },
+  },
+  {
+    name: 'Redis refuses clients',
+    async begin(alone) {
+      const client = alone.connect(); // nobody comes in any more: who wants to put that right has to be there already
       await client.call('CONFIG', 'SET', 'maxclients', '1');
       for (let times = 0; times < 5; times += 1) {
         const socket = connect(alone.port, '127.0.0.1')
@@ -69,52 +105,8 @@ function refused(): Pick<Fault, 'begin' | 'end'> {
           .resume();
         await new Promise((resolve) => socket.on('close', resolve));
       }
+      const end = () => client.call('CONFIG', 'SET', 'maxclients', '10000').finally(() => client.disconnect());
+      return { says: 'turns connections away', end };
     },
-    async end() {
-      await client.call('CONFIG', 'SET', 'maxclients', '10000');
-      client.disconnect();
-    },
-  };
-}
-
-export const FAULTS: readonly Fault[] = [
-  {
-    ...{ name: 'a replica of Redis is killed', of: 'cluster', says: /down|no replica that would/ },
-    ...killed(({ cluster }) => [cluster[3]!]),
-  },
-  {
-    ...{ name: 'a shard of Redis is killed', of: 'cluster', says: /primary of shard \d, is down/ },
-    ...killed(({ cluster }) => [cluster[1]!, cluster[4]!]),
-  },
-  {
-    ...{ name: 'all of Redis is silent', of: 'cluster', says: /Redis cannot be read/ },
-    ...silent(({ cluster }) => cluster),
-  },
-  {
-    // Its replica takes over by itself, so that requests are served again before anybody has to be called.
-    ...{ name: 'a primary of Redis is killed', of: 'cluster', says: /down|no replica that would/ },
-    ...killed(({ cluster }) => [cluster[0]!]),
-  },
-  {
-    ...{ name: 'Redis cannot save', of: 'alone', says: /could not save/ },
-    begin: (servers) => save(servers, 'appendonlydir', 'err'), // a folder stands where the file should be
-    end: (servers) => save(servers, 'dump.rdb', 'ok'),
-  },
-  {
-    ...{ name: 'the memory of Redis is full', of: 'alone', says: /of its memory/ },
-    begin: limitMemory,
-    end: (servers) => ask(servers, ['CONFIG', 'SET', 'maxmemory', '0']),
-  },
-  {
-    ...{ name: 'Redis refuses clients', of: 'alone', says: /turns connections away/ },
-    ...refused(),
-  },
-  {
-    ...{ name: 'a secondary of MongoDB is silent', of: 'set', says: /member \S+ is down/ },
-    ...silent(({ set }) => [set[2]!]),
-  },
-  {
-    ...{ name: 'the majority of a replica set is killed', of: 'set', says: /has no primary/ },
-    ...killed(({ set }) => set.slice(1)),
   },
 ];
