@@ -7,6 +7,7 @@ import { WebhookSettings } from '../model/notification.ts';
 import type { FleetEvent, Health } from '../model/health.ts';
 import type { ExportedDocument } from '../model/run.ts';
 import { RECORDED_FIGURES, type RecordedFigure } from '../readings/recorded.ts';
+import type { Text } from '../text.ts';
 import { call, Nothing, stream } from './define.ts';
 import type { UnreadNode } from './redis-insight.ts';
 
@@ -50,6 +51,23 @@ export interface RecordedEvents {
   readonly sinceMs: number | null;
   /** Times since then in which nobody watched, oldest first. */
   readonly gaps: readonly { readonly fromMs: number; readonly toMs: number }[];
+}
+
+/** Slow queries of one shape, or slow commands of one name. */
+export interface SlowKind {
+  readonly worst: FleetEvent;
+  /** Of the worst. */
+  readonly why: readonly Text[];
+  /** Of those that were recorded: the servers may have had more. */
+  readonly count: number;
+  readonly totalMs: number;
+}
+
+export interface RecordedSlow {
+  /** The few that took most time, the most costly first. */
+  readonly kinds: readonly SlowKind[];
+  /** So much happened that nothing older was looked at; null: all was. */
+  readonly sinceMs: number | null;
 }
 
 /** How often a rule would have told somebody, as far back as anything is recorded. */
@@ -112,6 +130,7 @@ export const recorderContract = {
       })
       .refine(isSpan),
   ),
+  'recorder.slow': call<RecordedSlow>()('read', z.strictObject(span).refine(isSpan)),
   'recorder.lookBack': call<LookBack>()(
     'read',
     AlertRule.pick({ figure: true, side: true, limit: true, minutes: true }).extend({ profileId: span.profileId }),

@@ -11,6 +11,7 @@ import { lookBack } from './look-back.ts';
 import { recallFrom } from './recall.ts';
 import { createRecorder } from './recorder.ts';
 import { readEvents, readLines } from './read-history.ts';
+import { readSlow } from './slow-events.ts';
 
 const REST_MS = 60_000;
 
@@ -40,6 +41,7 @@ export function recorderHandlers(engine: Engine): Handlers<typeof recorderContra
         return silent();
       });
     },
+    'recorder.slow': ({ profileId, fromMs, toMs }) => readSlow(recorder.file(), profileId, fromMs, toMs),
     'recorder.lookBack': ({ profileId, ...condition }) => {
       const state = engine.fleet.sessionOf(profileId)?.fleet.get().state;
       const isOfRule = (subject: string): boolean => state === undefined || isAsked(condition, subject, state);

@@ -3,16 +3,15 @@
 
 import type { FleetEvent, Health } from '../../../shared/model/health.ts';
 import type { SetEvent } from '../../../shared/contract/mongo/insight.ts';
-import type { SlowCommand } from '../../../shared/contract/redis-insight.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 import type { Session } from '../../fleet/session.ts';
 import { askEachMember } from '../ask-members.ts';
 import { eventsIn, isToldApart, lostSince, newestLog, type NewestLog } from '../mongo-insight/set-events.ts';
-import { entryOfLine } from '../../mongo/queries/slow-log.ts';
-import { shapeOf } from '../../mongo/queries/query-shape.ts';
 import { folded } from '../server-logs/lines.ts';
 import { isRated, mongoLines } from '../server-logs/mongo-log.ts';
+import { askEachNode } from '../redis-insight/each-node.ts';
 import { readSlowLog } from '../redis-insight/slow-log.ts';
+import { cut, heldUp, slowCommand, slowQueries } from './slow-events.ts';
 
 const HEALTH: Readonly<Record<SetEvent['kind'], Health>> = {
   rollback: 'critical',
@@ -23,13 +22,6 @@ const HEALTH: Readonly<Record<SetEvent['kind'], Health>> = {
   copied: 'healthy',
   started: 'unknown',
 };
-
-/** A slow command counts from this time on: Redis does nothing else meanwhile. */
-const SLOW_MS = 100;
-/** A slow query counts from this time on: MongoDB has other work to do meanwhile. */
-const SLOW_QUERY_MS = 1000;
-const MOST_QUERIES = 20;
-const MOST_LETTERS = 120;
 
 /** The servers keep their newest lines: MongoDB 1,024 of them. */
 const LOOK_EVERY_MS = 30_000;
@@ -78,37 +70,41 @@ export function logReader(): (session: Session, nowMs: number, signal: AbortSign
     return [{ id: `lost ${server}`, atMs: nowMs, area: 'mongo', health: 'unknown', title }];
   }
 
-  /** It keeps known trouble, which can be found when the member's buffer has long turned over. Nobody is called for it. */
-  function troubleLines(server: string, { lines, total }: NewestLog, nowMs: number): FleetEvent[] {
+  /** The lines that were not read yet, and the number of the first. */
+  function unread(server: string, { lines, total }: NewestLog): readonly [lines: readonly string[], from: number] {
     const first = total - lines.length;
     const read = seen.get(server)?.total ?? 0;
     const from = read > total ? first : Math.max(first, read); // after a restart it counts from the beginning
-    return folded(mongoLines(lines.slice(from - first), server, from)).flatMap(
-      ({ id, atMs, code, health, text, count }) => {
-        const kind = `${server} ${code}`;
-        const isNews = isRated(Number(code)) && !isToldApart(Number(code)) && health !== 'healthy';
-        if (!isNews || nowMs - (toldMs.get(kind) ?? 0) < AGAIN_MS) return [];
-        toldMs.set(kind, nowMs);
-        const title = sharedText('event.log.line', {
-          server,
-          words: count === 1 ? cut(text) : `${cut(text)} · ${count}×`,
-        });
-        return [{ id: `line ${id}`, atMs, area: 'mongo', health, title }];
-      },
-    );
+    return [lines.slice(from - first), from];
+  }
+
+  /** It keeps known trouble, which can be found when the member's buffer has long turned over. Nobody is called for it. */
+  function troubleLines(server: string, log: NewestLog, nowMs: number): FleetEvent[] {
+    const [lines, from] = unread(server, log);
+    return folded(mongoLines(lines, server, from)).flatMap(({ id, atMs, code, health, text, count }) => {
+      const kind = `${server} ${code}`;
+      const isNews = isRated(Number(code)) && !isToldApart(Number(code)) && health !== 'healthy';
+      if (!isNews || nowMs - (toldMs.get(kind) ?? 0) < AGAIN_MS) return [];
+      toldMs.set(kind, nowMs);
+      const title = sharedText('event.log.line', {
+        server,
+        words: count === 1 ? cut(text) : `${cut(text)} · ${count}×`,
+      });
+      return [{ id: `line ${id}`, atMs, area: 'mongo', health, title }];
+    });
   }
 
   async function memberNews(session: Session, nowMs: number, signal: AbortSignal): Promise<LogNews> {
     const { answered } = await askEachMember(session, newestLog, { signal });
     const rests = answered.map(({ server, answer }) => restOf(seen.get(server), answer, nowMs));
     const events = answered.flatMap(({ server, answer }) => [
+      ...slowQueries(unread(server, answer)[0], server),
       ...troubleLines(server, answer, nowMs), // before the next one notes how far it was read
       ...lostLines(server, answer, nowMs),
       ...eventsIn(answer.lines, server).map(({ id, atMs, kind, reason }): FleetEvent => ({
         ...{ id: `log ${id}`, atMs, area: 'mongo', health: HEALTH[kind] },
         title: sharedText(`event.log.${kind}`, { server, reason: cut(reason) }),
       })),
-      ...slowQueries(answer.lines, server),
     ]);
     return { events, restMs: Math.min(LOOK_EVERY_MS, ...rests) };
   }
@@ -117,48 +113,16 @@ export function logReader(): (session: Session, nowMs: number, signal: AbortSign
     const nothing: LogNews = { events: [], restMs: LOOK_EVERY_MS };
     const [ofMembers, ofNodes] = await Promise.all([
       session.mongo === null ? nothing : memberNews(session, nowMs, signal).catch(() => nothing),
-      session.redis === null
-        ? []
-        : readSlowLog(session, nowMs, signal).then(
-            ({ rows }) => rows.flatMap(slowCommand),
-            () => [],
-          ),
+      session.redis === null ? [] : nodeNews(session, nowMs, signal).catch(() => []),
     ]);
     return { events: [...ofMembers.events, ...ofNodes], restMs: ofMembers.restMs };
   };
 }
 
-/** Of a member that has hundreds of them, the slowest. Their values are left out. */
-function slowQueries(lines: readonly string[], server: string): FleetEvent[] {
-  return lines
-    .flatMap((line) => entryOfLine(line) ?? [])
-    .filter(({ tookMs }) => tookMs >= SLOW_QUERY_MS)
-    .sort((a, b) => b.tookMs - a.tookMs)
-    .slice(0, MOST_QUERIES)
-    .map(({ atMs, tookMs, namespace, command, plan }): FleetEvent => {
-      const [operation = ''] = Object.keys(command);
-      const shape = shapeOf(command)?.text;
-      const more = [shape && cut(shape), plan === 'COLLSCAN' && plan].filter(Boolean).map((each) => ` · ${each}`);
-      const about = { server, tookMs, namespace, operation, plan: more.join('') };
-      return {
-        ...{ id: `slow ${server} ${atMs} ${namespace}`, atMs, area: 'mongo', health: 'attention' },
-        title: sharedText('event.log.slow-query', about),
-      };
-    });
-}
-
-function slowCommand({ id, atMs, server, tookMs, command }: SlowCommand): FleetEvent[] {
-  if (tookMs < SLOW_MS) return [];
-  const title = sharedText('event.log.slow', { server, tookMs, command: nameAndKey(command) });
-  return [{ id: `slow ${id}`, atMs, area: 'redis', health: 'attention', title }];
-}
-
-/** Values belong to the user's customers: they stay out of files that are kept for two years. */
-function nameAndKey(command: string): string {
-  const [name = '', key, ...rest] = command.split(' ');
-  return cut([name, key, rest.length > 0 ? '…' : undefined].filter(Boolean).join(' '));
-}
-
-function cut(words: string): string {
-  return words.length <= MOST_LETTERS ? words : `${words.slice(0, MOST_LETTERS - 1)}…`;
+async function nodeNews(session: Session, nowMs: number, signal: AbortSignal): Promise<readonly FleetEvent[]> {
+  const [{ rows }, latest] = await Promise.all([
+    readSlowLog(session, nowMs, signal),
+    askEachNode(session, [['LATENCY', 'LATEST']], signal).catch(() => null), // a user may see the one and not the other
+  ]);
+  return [...rows.flatMap(slowCommand), ...(latest?.answered.flatMap(heldUp) ?? [])];
 }

@@ -123,7 +123,7 @@ export function errorLines(
   };
 }
 
-function rowsOf(reply: Reply | undefined): readonly (readonly Reply[])[] {
+export function rowsOf(reply: Reply | undefined): readonly (readonly Reply[])[] {
   return Array.isArray(reply) ? reply.filter((row) => Array.isArray(row)) : [];
 }
 

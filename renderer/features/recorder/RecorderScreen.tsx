@@ -24,6 +24,7 @@ import { EventPanel } from './EventPanel.tsx';
 import { LogPanel } from './LogPanel.tsx';
 import { around, LENGTHS, moved, parametersOf, rangeOf, scaled, spanOf, type Range } from './range.ts';
 import { RecordedCharts } from './RecordedCharts.tsx';
+import { SlowPanel } from './SlowPanel.tsx';
 import { useServers } from './use-servers.ts';
 
 const USUAL: readonly RecordedFigure[] = [
@@ -134,6 +135,7 @@ export function RecorderScreen() {
         <MomentBox label={t('goTo')} onChoose={(atMs) => show(around(atMs))} />
         <span>{t('hint')}</span>
       </div>
+      <SlowPanel {...{ profileId, span }} onLook={show} />
       {servers.length <= MOST_NAMED && (
         <div className="row flex-wrap gap-x-18 gap-y-4 small font-code">
           {servers.map(({ id, name }) => (

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { test } from 'node:test';
+import { MongoClient } from 'mongodb';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import { freePorts } from '../../../main/lab/servers/free-ports.ts';
 import { writeFiles } from '../../../main/features/monitoring/write-files.ts';
@@ -15,6 +16,7 @@ import { createRedisAccess } from '../../../main/redis/create-redis-access.ts';
 import { serveMetrics } from '../../../main/serve/serve-metrics.ts';
 import { redisFigure } from '../../../shared/model/redis.ts';
 import { DEFAULT_NOTIFICATIONS, type NotificationSettings } from '../../../shared/model/notification.ts';
+import { sayServer } from '../../../shared/texts/say-server.ts';
 import { startConsole } from '../../fixtures/console.ts';
 import { findMonitoring, startAlertmanager, startPrometheus } from '../../../main/lab/servers/monitoring.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -69,6 +71,27 @@ test('the programs that read the files find nothing wrong, and each rule is sile
   await assert.rejects(writeFiles(folder, wanted), { code: 'conflict' });
 });
 
+test('what was slow is kept with its cause and without its values', async () => {
+  const fromMs = Date.now() - 1000;
+  const client = await MongoClient.connect(set.uri, { appName: 'night-export' });
+  lifetime.add(() => client.close());
+  const orders = client.db('shop').collection('orders');
+  await orders.insertMany([{ buyer: 'Salma' }, { buyer: 'Omar' }, { buyer: 'Huda' }]);
+  for (const buyer of ['Salma', 'Omar']) await orders.find({ buyer, $where: 'sleep(1100) || true' }).toArray();
+  const { worst, why } = await waitFor(
+    async () => {
+      const { kinds } = await app.call('recorder.slow', { profileId, fromMs, toMs: Date.now() });
+      return kinds.find((kind) => kind.count === 2 && kind.worst.title.values?.['operation'] === 'find');
+    },
+    { intervalMs: 1000 },
+  );
+  assert.deepEqual(
+    why.map((reason) => sayServer(reason, 'en')),
+    ['It used no index, and read 3 documents.', 'It returned 1.', 'Sent by night-export.'],
+  );
+  assert.doesNotMatch(JSON.stringify(worst), /Salma|Omar/);
+});
+
 test('a Prometheus reads all servers, every panel and rule finds its figures, and a fault reaches the webhook', async () => {
   const withoutMail = alertmanagerFile({ ...settings, email: null });
   const alertmanager = await startAlertmanager({ lifetime, port: alertmanagerPort! }, hurried(withoutMail));
@@ -78,6 +101,7 @@ test('a Prometheus reads all servers, every panel and rule finds its figures, an
   const prometheus = await startPrometheus(place, config);
   for (const each of cluster.nodes) {
     const own = each.connect();
+    await own.config('SET', 'maxmemory', '1gb');
     for (let key = 0; key < 30; key += 1) await own.set(`k${key}`, '1').catch(() => null); // another node has it
     own.disconnect();
   }
@@ -96,6 +120,13 @@ test('a Prometheus reads all servers, every panel and rule finds its figures, an
   };
   await waitFor(isWhole).catch(() => undefined); // they are named below
   assert.deepEqual(missing, []);
+
+  // A name alone is no line in a panel: its labels have to fit, too.
+  const panels = DASHBOARDS.flatMap((dashboard) => dashboard.panels.flatMap(({ exprs }) => Object.values(exprs)));
+  for (const expr of panels.filter(isMetric)) {
+    const filled = expr.replaceAll('$connection', 'Test').replaceAll('$__rate_interval', '1m');
+    await waitFor(async () => (await queryNow(prometheus, filled)).length > 0, { what: filled });
+  }
 
   const compared = await app.call('monitoring.compare', { profileId, prometheus });
   assert.deepEqual(

@@ -8,7 +8,7 @@ import { startConsole } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 
-/** Of three public dashboards and rule packs each. */
+/** Of three public dashboards and rule packs each; among them all that the dashboard of redis_exporter asks for. */
 const REDIS_NAMES =
   'up uptime_in_seconds blocked_clients instance_info cluster_state cluster_slots_fail connected_clients config_maxclients ' +
   'rejected_connections_total memory_used_bytes memory_max_bytes memory_used_rss_bytes commands_total ' +

@@ -1,0 +1,102 @@
+// What was slow, as events that hold their cause: by morning the servers' own logs have turned over. Values belong to the user's customers, and
+// stay out of a file that is kept for two years.
+
+import type { RecordedSlow, SlowKind } from '../../../shared/contract/recorder.ts';
+import type { SlowCommand } from '../../../shared/contract/redis-insight.ts';
+import type { FleetEvent } from '../../../shared/model/health.ts';
+import type { Text } from '../../../shared/text.ts';
+import { sharedText } from '../../../shared/texts/texts.ts';
+import { shapeOf } from '../../mongo/queries/query-shape.ts';
+import { entryOfLine } from '../../mongo/queries/slow-log.ts';
+import type { NodeReplies } from '../redis-insight/each-node.ts';
+import { rowsOf } from '../server-logs/redis-log.ts';
+import type { HistoryFile } from './history-file.ts';
+
+/** A slow command counts from this time on: Redis does nothing else meanwhile. */
+const SLOW_MS = 100;
+/** A slow query counts from this time on: MongoDB has other work to do meanwhile. */
+const SLOW_QUERY_MS = 1000;
+const MOST_QUERIES = 20;
+const MOST_LETTERS = 120;
+const MOST_KINDS = 5;
+/** More would hold up the charts. */
+const MOST_READ = 10_000;
+
+/** Of a member that has hundreds of them, the slowest. `lines`: new ones only, or old queries would keep their places from them. */
+export function slowQueries(lines: readonly string[], server: string): FleetEvent[] {
+  return lines
+    .flatMap((line) => entryOfLine(line) ?? [])
+    .filter(({ tookMs }) => tookMs >= SLOW_QUERY_MS)
+    .sort((a, b) => b.tookMs - a.tookMs)
+    .slice(0, MOST_QUERIES)
+    .map(({ atMs, tookMs, namespace, command, plan, examined, returned, application }): FleetEvent => {
+      const shape = shapeOf(command);
+      const operation = shape?.operation ?? Object.keys(command)[0] ?? '';
+      const more = [shape && cut(shape.text), plan === 'COLLSCAN' && plan].filter(Boolean).map((each) => ` · ${each}`);
+      const about = { server, tookMs, namespace, operation, plan: more.join('') };
+      return {
+        ...{ id: `slow ${server} ${atMs} ${namespace}`, atMs, area: 'mongo', health: 'attention' },
+        title: sharedText('event.log.slow-query', { ...about, examined, returned, sender: cut(application) }),
+      };
+    });
+}
+
+export function slowCommand({ id, atMs, server, tookMs, command, client, clientName }: SlowCommand): FleetEvent[] {
+  if (tookMs < SLOW_MS) return [];
+  const sender = cut(clientName || client);
+  const title = sharedText('event.log.slow', { server, tookMs, command: nameAndKey(command), sender });
+  return [{ id: `slow ${id}`, atMs, area: 'redis', health: 'attention', title }];
+}
+
+/** What stopped a node and was no command: a fork, a slow disk, many keys that expire at once. Redis tells only the last of each kind. */
+export function heldUp({ server, replies: [latest] }: NodeReplies): FleetEvent[] {
+  return rowsOf(latest).flatMap(([name, at, lastMs]): FleetEvent[] => {
+    const [command, tookMs] = [cut(String(name)), Number(lastMs)];
+    if (tookMs < SLOW_MS || command.endsWith('command')) return []; // the slow log says which
+    const title = sharedText('event.log.slow', { server, tookMs, command });
+    return [{ id: `slow ${server} ${command}`, atMs: Number(at) * 1000, area: 'redis', health: 'attention', title }];
+  });
+}
+
+function nameAndKey(command: string): string {
+  const [name = '', key, ...rest] = command.split(' ');
+  return cut([name, key, rest.length > 0 ? '…' : undefined].filter(Boolean).join(' '));
+}
+
+export function cut(words: string): string {
+  return words.length <= MOST_LETTERS ? words : `${words.slice(0, MOST_LETTERS - 1)}…`;
+}
+
+/** One query that ran all night is one line, and does not hide the others. */
+export function readSlow(file: HistoryFile, profileId: string, fromMs: number, toMs: number): RecordedSlow {
+  const events = file.events(profileId, fromMs, toMs, MOST_READ);
+  const slow = events.filter(({ id }) => id.startsWith('slow '));
+  const kinds = [...Map.groupBy(slow, kindOf).values()].map((same): SlowKind => {
+    const worst = same.reduce((a, b) => (tookMsOf(b) > tookMsOf(a) ? b : a));
+    const totalMs = same.reduce((sum, event) => sum + tookMsOf(event), 0);
+    return { worst, why: whyOf(worst), count: same.length, totalMs };
+  });
+  return {
+    kinds: kinds.sort((a, b) => b.totalMs - a.totalMs).slice(0, MOST_KINDS),
+    sinceMs: events.length < MOST_READ ? null : events.at(-1)!.atMs,
+  };
+}
+
+const tookMsOf = ({ title }: FleetEvent): number => Number(title.values?.['tookMs']);
+
+function kindOf({ area, title: { values = {} } }: FleetEvent): string {
+  const { command, operation, namespace, plan } = values;
+  return area === 'redis' ? String(command).split(' ')[0]!.toLowerCase() : JSON.stringify([operation, namespace, plan]);
+}
+
+/** Only what the server wrote down with it. */
+function whyOf({ area, title: { values = {} } }: FleetEvent): readonly Text[] {
+  const { examined, returned = 0, operation, plan, sender } = values;
+  const read = String(plan).endsWith('COLLSCAN') ? 'slow.no-index' : 'slow.read';
+  return [
+    ...(area === 'redis' ? [sharedText('slow.others-waited')] : []),
+    ...(examined ? [sharedText(read, { examined })] : []),
+    ...(examined && operation === 'find' ? [sharedText('slow.returned', { returned })] : []), // a count returns none
+    ...(sender ? [sharedText('slow.sender', { sender })] : []),
+  ];
+}
