@@ -21,26 +21,28 @@ export async function prove(count: number, { only }: ProofOptions = {}): Promise
   try {
     const { redisCluster, redisNode, mongoSet, newFolder } = await serversIn(lifetime);
     let left = count;
+    const trials: (() => Promise<string[][]>)[] = [];
     async function on<Servers>(
       all: readonly Fault<Servers>[],
       start: () => Promise<Servers>,
       seedsOf: (servers: Servers) => Partial<ConsoleOptions>,
-    ): Promise<string[][]> {
+    ): Promise<void> {
       const faults = all.filter(({ name }) => new RegExp(only ?? '').test(name)).slice(0, left);
       left -= faults.length;
-      if (faults.length === 0) return [];
+      if (faults.length === 0) return;
       const servers = await start();
       const about: ConsoleOptions = { lifetime, folder: await newFolder(), face: 'browser', ...seedsOf(servers) };
-      return tryAll(await startConsole({ ...about, profile: { stores: [] } }), faults, servers, lifetime);
+      const console = await startConsole({ ...about, profile: { stores: [] } });
+      trials.push(() => tryAll(console, faults, servers, lifetime));
     }
     const alone = () => redisNode({ settings: { save: '3600 1', 'enable-protected-configs': 'yes' } });
-    const rows = await Promise.all([
-      ...(['killed', 'silent'] as const).flatMap((harm) => [
-        on(clusterFaults(harm), redisCluster, ({ seeds }) => ({ redisSeeds: seeds })),
-        on(setFaults(harm), mongoSet, ({ seeds, name }) => ({ mongo: { seeds, name } })),
-      ]),
-      on(NODE_FAULTS, alone, ({ port }) => ({ redisSeeds: [`127.0.0.1:${port}`] })),
-    ]).then((tables) => tables.flat());
+    // They start one after the other: in one process, each would hold up the others.
+    for (const harm of ['killed', 'silent'] as const) {
+      await on(clusterFaults(harm), redisCluster, ({ seeds }) => ({ redisSeeds: seeds }));
+      await on(setFaults(harm), mongoSet, ({ seeds, name }) => ({ mongo: { seeds, name } }));
+    }
+    await on(NODE_FAULTS, alone, ({ port }) => ({ redisSeeds: [`127.0.0.1:${port}`] }));
+    const rows = (await Promise.all(trials.map((trial) => trial()))).flat();
     const wrong = rows.filter(([, , verdict]) => verdict !== 'right').length;
     return {
       rows: [['fault', 'told after', '', 'messages'], ...rows],
