@@ -40,6 +40,8 @@ export interface Session {
   readonly backups: BackupCatalogue;
   /** Everything about the fleet. Subscribing to this, to a chart or to the sets is what makes the session poll. */
   readonly fleet: Live<FleetState>;
+  /** The same for the recorder, which watches day and night: while nobody else does, collections are measured in turn. */
+  readonly unattended: Live<FleetState>;
   readonly backupSets: Live<BackupsState>;
   history(chart: Chart, window: HistoryWindow): Live<HistoryState>;
   /** One fresh reading, whether or not somebody watches: for the command line and for reports. */
@@ -111,13 +113,17 @@ export function createSession(options: SessionOptions): Session {
   const fleet = live<FleetState>(initialState(profile, options.readOnly, intervalMs()), FLEET_TABLES);
   const backupSets = live<BackupsState>({ stores: {}, sets: {} }, BACKUPS_TABLES);
   let eventCount = 0;
+  let onlookers = 0;
 
   const reader = <Reading>(ask: (() => Promise<Reading>) | null, periodMs = 0) => areaReader({ clock, periodMs, ask });
   const hasStore = profile.stores.length > 0;
   const readers = {
     redis: reader(redis && (() => redis.read())),
     mongo: reader(mongo && (() => mongo.read())),
-    collections: reader(mongo && (() => mongo.readCollections()), COLLECTIONS_PERIOD_MS),
+    collections: reader(
+      mongo && (() => mongo.readCollections(onlookers > 0 ? 'all' : 'in-turn')),
+      COLLECTIONS_PERIOD_MS,
+    ),
     backups: reader(hasStore ? () => backups.read() : null, BACKUPS_PERIOD_MS),
     oplog: reader(hasStore && mongo !== null ? () => readOplog(backups, profile.id) : null, OPLOG_PERIOD_MS),
   };
@@ -177,6 +183,13 @@ export function createSession(options: SessionOptions): Session {
     const release = poller.hold();
     return () => void clock.sleep(lingerMs, ended.signal).then(release, release);
   }
+  function lookOn(): () => void {
+    if (onlookers === 0) readers.collections.expire();
+    onlookers += 1;
+    const leave = (): void => void (onlookers -= 1);
+    // Whoever comes back at once has them measured no sooner for it.
+    return () => void clock.sleep(COLLECTIONS_PERIOD_MS, ended.signal).then(leave, leave);
+  }
   const watched = <State>(value: Live<State>): Live<State> => whileWatched(value, holdAWhile);
   const history = createHistory(watched, (...asked) => options.recall?.(profile.id, ...asked) ?? []);
 
@@ -187,7 +200,8 @@ export function createSession(options: SessionOptions): Session {
     redis,
     mongo,
     backups,
-    fleet: watched(fleet),
+    fleet: whileWatched(watched(fleet), lookOn),
+    unattended: watched(fleet),
     backupSets: watched(backupSets),
     history: history.of,
     reading: () => nextReading(fleet, poller.hold, ended.signal),

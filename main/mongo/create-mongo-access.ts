@@ -143,9 +143,9 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
   }
 
   /** The first reading finds out where the members are. */
-  const readCollections = async () => {
+  const readCollections: MongoAccess['readCollections'] = async (which) => {
     if (!hasRead) await (running ?? read());
-    return collections.read();
+    return collections.read(which);
   };
 
   async function signIn({ username, password: typed, authSource }: MongoLogin): Promise<void> {

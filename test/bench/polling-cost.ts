@@ -35,12 +35,17 @@ export async function bench(): Promise<readonly BenchRow[]> {
       ...{ lifetime, folder: await servers.newFolder('console'), face: 'browser' },
       ...{ redisSeeds: cluster.seeds, mongo: { seeds: set.seeds, name: set.name } },
     });
-    let tick = 0;
-    lifetime.add(app.watch('fleet.watch', { profileId }, { onState: ({ clock }) => (tick = clock.tick) }));
-    await waitFor(() => tick >= 15);
+    // Asked of the history: whoever watches the board has every collection measured twice a minute.
+    const secondsSince = async (fromMs: number): Promise<number> => {
+      const asked = { profileId, figure: 'mongo.connections', fromMs, toMs: Date.now() + 1, points: 2000 } as const;
+      const { lines } = await app.call('recorder.lines', asked);
+      return lines[0]?.mean.filter((value) => value !== null).length ?? 0;
+    };
+    const startMs = Date.now();
+    await waitFor(async () => (await secondsSince(startMs)) >= 15, { intervalMs: 1000 });
     const threads = () => Promise.all(set.members.map(({ pid }, place) => threadMicros(pid, mongo[place]!)));
     await Promise.all(redis.map((client) => client.config('RESETSTAT')));
-    const [before, firstTick] = [await threads(), tick];
+    const [before, fromMs] = [await threads(), Date.now()];
     await new Promise((resolve) => setTimeout(resolve, WATCH_MS));
     const ofMembers = (await threads()).map((after, place) =>
       after.size === 0
@@ -48,13 +53,14 @@ export async function bench(): Promise<readonly BenchRow[]> {
         : [...after].reduce((sum, [name, micros]) => sum + micros - (before[place]!.get(name) ?? 0), 0),
     );
     const ofNodes = await Promise.all(redis.map(redisMicros));
-    return [row('Redis', ofNodes, tick - firstTick), row('MongoDB', ofMembers, tick - firstTick)];
+    const seconds = await secondsSince(fromMs);
+    return [row('Redis', ofNodes, seconds), row('MongoDB', ofMembers, seconds)];
   } finally {
     await lifetime.dispose();
   }
 }
 
-function row(server: string, micros: readonly number[], ticks: number): BenchRow {
+function row(server: string, micros: readonly number[], seconds: number): BenchRow {
   const percents = micros.map((each) => (each / 1000 / WATCH_MS) * 100);
   const highest = Math.max(...percents);
   const isMeasured = !Number.isNaN(highest);
@@ -66,7 +72,7 @@ function row(server: string, micros: readonly number[], ticks: number): BenchRow
     bar: '≤ 0.1 %',
     holds: isMeasured ? highest <= LIMIT_PERCENT : null,
     note: isMeasured
-      ? `${ticks} readings in ${WATCH_MS / 1000} s; all: ${percents.map((each) => each.toFixed(3)).join(' ')}`
+      ? `${seconds} s recorded; all: ${percents.map((each) => each.toFixed(3)).join(' ')}`
       : 'needs Linux',
   };
 }

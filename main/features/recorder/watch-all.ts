@@ -40,7 +40,7 @@ export function watchAll({ fleet, clock, onReading }: WatchAllOptions): WatchAll
 
   function hold(profileId: string, session: Session): void {
     let tick = 0;
-    const release = session.fleet.subscribe(() => {
+    const release = session.unattended.subscribe(() => {
       const { state } = session.fleet.get();
       if (state.clock.tick === tick) return; // only an event, or a new name
       tick = state.clock.tick;

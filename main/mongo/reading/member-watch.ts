@@ -38,6 +38,9 @@ export interface MemberWatchOptions {
   readonly wayFailure: (host: string) => AppError | undefined;
 }
 
+/** The figures of the storage engine cost the server almost as much as all others, and only three of its cache are used. */
+const ENGINE_EVERY_MS = 10_000;
+
 export class MemberWatch extends ServerWatch<MemberAnswer, { readonly withSetStatus: boolean }> {
   readonly host: string;
   readonly client: MongoClient;
@@ -46,6 +49,7 @@ export class MemberWatch extends ServerWatch<MemberAnswer, { readonly withSetSta
   readonly #machine: MachineWatch;
   #mayServerStatus = true;
   #maySetStatus = true;
+  #engineReadMs = 0;
   #closed = false;
   readonly #open: () => MongoClient;
   #certificate: CertificateLife | null = null;
@@ -134,7 +138,13 @@ export class MemberWatch extends ServerWatch<MemberAnswer, { readonly withSetSta
   async #serverStatus(): Promise<Document | null> {
     if (!this.#mayServerStatus) return null;
     try {
-      return await this.#run(SERVER_STATUS);
+      const nowMs = this.clock.now();
+      const engine = this.answer?.serverStatus?.['wiredTiger'] as Document | undefined;
+      if (engine !== undefined && !isRested(this.#engineReadMs + ENGINE_EVERY_MS, ENGINE_EVERY_MS, nowMs))
+        return { ...(await this.#run({ ...SERVER_STATUS, wiredTiger: 0 })), wiredTiger: engine };
+      const status = await this.#run(SERVER_STATUS);
+      this.#engineReadMs = nowMs;
+      return status;
     } catch (error) {
       this.#throwUnlessRefused(error);
       this.#mayServerStatus = false;

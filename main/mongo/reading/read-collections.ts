@@ -19,6 +19,8 @@ export class CollectionReader {
   readonly #client: () => MongoClient;
   readonly #where: string;
   #refused: ReadonlySet<string> = new Set();
+  #known: Readonly<Record<string, MongoCollection>> = {};
+  #turn = 0;
 
   constructor(client: () => MongoClient, where: string) {
     this.#client = client;
@@ -30,12 +32,18 @@ export class CollectionReader {
     return [...this.#refused].toSorted().map((privilege) => missingRight(privilege));
   }
 
-  async read(): Promise<Readonly<Record<string, MongoCollection>>> {
-    const refused = new Set<string>();
+  /** `in-turn`: of those that were measured before, only one is measured again. Each costs the server milliseconds. */
+  async read(which: 'all' | 'in-turn' = 'all'): Promise<Readonly<Record<string, MongoCollection>>> {
+    const refused = new Set<string>(which === 'all' ? [] : this.#refused);
     try {
       const collections = await this.#list(refused);
-      const rows = await atOnce(collections, AT_ONCE, (collection) => readCollection(collection, refused));
-      return Object.fromEntries(rows.flatMap((row) => (row === null ? [] : [[row.namespace, row]])));
+      const turn = collections.map(({ namespace }) => namespace).sort()[this.#turn++ % collections.length];
+      const rows = await atOnce(collections, AT_ONCE, async (collection) => {
+        const isDue = which === 'all' || collection.namespace === turn;
+        return (isDue ? undefined : this.#known[collection.namespace]) ?? readCollection(collection, refused);
+      });
+      this.#known = Object.fromEntries(rows.flatMap((row) => (row === null ? [] : [[row.namespace, row]])));
+      return this.#known;
     } catch (error) {
       throw toMongoError(error, this.#where);
     } finally {

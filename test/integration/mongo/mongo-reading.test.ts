@@ -151,6 +151,18 @@ test('collections with their sizes and indexes, without views', async () => {
       ['ttl', { seenAt: -1 }, false, 3600, 0],
     ],
   );
+
+  // In turn, all that changed is seen in the end.
+  await users.insertOne({ name: 'c' });
+  await shop.collection('carts').insertOne({});
+  await waitFor(async () => {
+    const found = await access.readCollections('in-turn');
+    return found['shop.users']?.documents === 3 && found['shop.carts']?.documents === 1;
+  });
+  await shop.collection('carts').drop();
+  await waitFor(async () => !('shop.carts' in (await access.readCollections('in-turn'))));
+  const [before, after] = [await access.readCollections('in-turn'), await access.readCollections('in-turn')];
+  assert.equal(Object.keys(after).filter((name) => after[name] !== before[name]).length, 1);
 });
 
 test('a paused member is late, then down without a lag; the others are read as before', async () => {
