@@ -65,7 +65,7 @@ export function eventsIn(lines: readonly string[], server: string): readonly Set
     const kind = KINDS[id];
     if (!isReason && kind === undefined) continue;
     const entry = parsed(line);
-    if (entry === null) continue;
+    if (entry === null || (kind === 'rollback' && undidNothing(entry))) continue;
     const words = [String(entry['msg'] ?? ''), detailOf(entry['attr'])].filter(Boolean).join(' · ');
     if (isReason) {
       reason = words;
@@ -82,6 +82,13 @@ export function eventsIn(lines: readonly string[], server: string): readonly Set
     reason = '';
   }
   return events;
+}
+
+/** A primary that stood still takes back the empty entry that it wrote on waking. Where the line does not say so, writes may be lost. */
+function undidNothing({ attr }: Document): boolean {
+  const { affectedNamespaces: touched, rollbackCommandCounts: counts } = (attr ?? {}) as Document;
+  if (!Array.isArray(touched) || touched.length > 0 || counts == null) return false;
+  return Object.values(counts as Document).every((count) => Number(count) === 0);
 }
 
 /** Null for a line that the server cut off. */

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { eventsIn } from '../mongo-insight/set-events.ts';
 import { folded, Spans } from './lines.ts';
 import { mongoLines } from './mongo-log.ts';
 import { errorLines, redisFileLines, redisLines } from './redis-log.ts';
@@ -105,4 +106,13 @@ test('Redis: of a slow command its name and key are told, never its value', () =
   assert.deepEqual([slow!.text, slow!.tookMs], ['SET user:1', 15]);
   assert.equal(refused!.atMs, 1_790_000_088_000);
   assert.match(refused!.text, /username: app, object: flushall/);
+});
+
+test('a rollback is no loss of writes only where the member says that it touched nothing', () => {
+  const told = (attr: object): number =>
+    eventsIn([JSON.stringify({ t: { $date: '2026-01-05T03:12:00Z' }, id: 21612, attr })], 'a:1').length;
+  assert.equal(told({ affectedNamespaces: [], rollbackCommandCounts: {} }), 0);
+  assert.equal(told({ affectedNamespaces: ['shop.orders'], rollbackCommandCounts: {} }), 1);
+  assert.equal(told({ affectedNamespaces: [], rollbackCommandCounts: { insert: 1 } }), 1);
+  assert.equal(told({}), 1);
 });
