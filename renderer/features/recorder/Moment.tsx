@@ -29,7 +29,7 @@ export function Moment({ atMs, health, onLook, children }: MomentProps) {
       <Button kind="quiet" aria-label={t('events.look', { when })} onPress={() => onLook(around(atMs))}>
         <time
           className="w-104 text-start text-muted font-code text-[12px]"
-          dir="ltr"
+          dir="auto"
           dateTime={new Date(atMs).toISOString()}
         >
           {when}
