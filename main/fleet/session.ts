@@ -25,6 +25,8 @@ import { NO_WORK, type RunWork } from './run-work.ts';
 import type { Chart } from '../../shared/readings/reading.ts';
 
 const COLLECTIONS_PERIOD_MS = 30_000;
+/** Asked every second, day and night, a MongoDB primary would spend more than a thousandth of a core on it. */
+const UNATTENDED_MS = 2000;
 const BACKUPS_PERIOD_MS = 5_000;
 /** There may be thousands of slices. */
 const OPLOG_PERIOD_MS = 60_000;
@@ -40,7 +42,7 @@ export interface Session {
   readonly backups: BackupCatalogue;
   /** Everything about the fleet. Subscribing to this, to a chart or to the sets is what makes the session poll. */
   readonly fleet: Live<FleetState>;
-  /** The same for the recorder, which watches day and night: while nobody else does, collections are measured in turn. */
+  /** The same for the recorder, which watches day and night: while nobody else does, the servers are asked for less. */
   readonly unattended: Live<FleetState>;
   readonly backupSets: Live<BackupsState>;
   history(chart: Chart, window: HistoryWindow): Live<HistoryState>;
@@ -114,6 +116,9 @@ export function createSession(options: SessionOptions): Session {
   const backupSets = live<BackupsState>({ stores: {}, sets: {} }, BACKUPS_TABLES);
   let eventCount = 0;
   let onlookers = 0;
+  /** Those who wait for readings, beside the recorder. */
+  let waiting = 0;
+  const paceMs = (): number => Math.max(intervalMs(), mongo !== null && waiting === 0 ? UNATTENDED_MS : 0);
 
   const reader = <Reading>(ask: (() => Promise<Reading>) | null, periodMs = 0) => areaReader({ clock, periodMs, ask });
   const hasStore = profile.stores.length > 0;
@@ -150,7 +155,7 @@ export function createSession(options: SessionOptions): Session {
     const read = join(before, {
       startedMs,
       endedMs: clock.now(),
-      intervalMs: intervalMs(),
+      intervalMs: paceMs(),
       ...{ redis: ofRedis, mongo: ofMongo, collections: ofCollections, backups: ofBackups },
       shards: options.shards ?? {},
       removed: work.removed,
@@ -177,10 +182,19 @@ export function createSession(options: SessionOptions): Session {
   }
 
   lifetime.add(() => ended.abort());
-  const poller = createPoller({ clock, lifetime, intervalMs, tick, report });
+  const poller = createPoller({ clock, lifetime, intervalMs: paceMs, tick, report });
+  function hold(): () => void {
+    waiting += 1;
+    poller.wake();
+    const release = poller.hold();
+    return () => {
+      waiting -= 1;
+      release();
+    };
+  }
   /** Reads on for a while after the last look: whoever looks elsewhere for a minute finds the charts without a hole. */
   function holdAWhile(): () => void {
-    const release = poller.hold();
+    const release = hold();
     return () => void clock.sleep(lingerMs, ended.signal).then(release, release);
   }
   function lookOn(): () => void {
@@ -201,10 +215,10 @@ export function createSession(options: SessionOptions): Session {
     mongo,
     backups,
     fleet: whileWatched(watched(fleet), lookOn),
-    unattended: watched(fleet),
+    unattended: whileWatched(fleet, poller.hold),
     backupSets: watched(backupSets),
     history: history.of,
-    reading: () => nextReading(fleet, poller.hold, ended.signal),
+    reading: () => nextReading(fleet, hold, ended.signal),
     addEvent(event) {
       eventCount += 1;
       const atMs = clock.now();

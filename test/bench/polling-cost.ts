@@ -1,4 +1,4 @@
-// What a console costs the servers while it records at 1 Hz: figures, machines, collections and logs, which are full as on any server that has run
+// What a console costs the servers while it records and nobody looks: figures, machines, collections and logs, which are full as on any server that has run
 // for a while. Of Redis it is the time that it says it spent in our commands. Of MongoDB it is the processor time of the threads that serve our
 // connections, as Linux counts it: the server's own figures also count what members ask each other, and waiting.
 
@@ -65,7 +65,7 @@ function row(server: string, micros: readonly number[], seconds: number): BenchR
   const highest = Math.max(...percents);
   const isMeasured = !Number.isNaN(highest);
   return {
-    name: `server time spent on recording at 1 Hz, busiest ${server} server`,
+    name: `server time spent on recording, busiest ${server} server`,
     ours: highest,
     peer: null,
     unit: '% of a core',
