@@ -11,7 +11,7 @@ import { lookBack } from './look-back.ts';
 import { recallFrom } from './recall.ts';
 import { createRecorder } from './recorder.ts';
 import { readEvents, readLines } from './read-history.ts';
-import { readSlow } from './slow-events.ts';
+import { readSlow } from './events/slow-events.ts';
 
 const REST_MS = 60_000;
 

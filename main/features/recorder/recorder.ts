@@ -15,8 +15,8 @@ import { figuresOf } from '../../fleet/recorded-figures.ts';
 import { openHistoryFile, type HistoryFile } from './history-file.ts';
 import { outlookOf } from './outlook-of.ts';
 import { createRecording, settle, type Recording } from './recording.ts';
-import { logReader } from './log-events.ts';
-import { ownEvents } from './own-events.ts';
+import { logReader } from './events/log-events.ts';
+import { ownEvents } from './events/own-events.ts';
 import { watchAll } from './watch-all.ts';
 
 export interface Recorder {

@@ -1,16 +1,16 @@
 // What was slow, as events that hold their cause: by morning the servers' own logs have turned over. Values belong to the user's customers, and
 // stay out of a file that is kept for two years.
 
-import type { RecordedSlow, SlowKind } from '../../../shared/contract/recorder.ts';
-import type { SlowCommand } from '../../../shared/contract/redis-insight.ts';
-import type { FleetEvent } from '../../../shared/model/health.ts';
-import type { Text } from '../../../shared/text.ts';
-import { sharedText } from '../../../shared/texts/texts.ts';
-import { shapeOf } from '../../mongo/queries/query-shape.ts';
-import { entryOfLine } from '../../mongo/queries/slow-log.ts';
-import type { NodeReplies } from '../redis-insight/each-node.ts';
-import { rowsOf } from '../server-logs/redis-log.ts';
-import type { HistoryFile } from './history-file.ts';
+import type { RecordedSlow, SlowKind } from '../../../../shared/contract/recorder.ts';
+import type { SlowCommand } from '../../../../shared/contract/redis-insight.ts';
+import type { FleetEvent } from '../../../../shared/model/health.ts';
+import type { Text } from '../../../../shared/text.ts';
+import { sharedText } from '../../../../shared/texts/texts.ts';
+import { shapeOf } from '../../../mongo/queries/query-shape.ts';
+import { entryOfLine } from '../../../mongo/queries/slow-log.ts';
+import type { NodeReplies } from '../../redis-insight/each-node.ts';
+import { rowsOf } from '../../server-logs/redis-log.ts';
+import type { HistoryFile } from '../history-file.ts';
 
 /** A slow command counts from this time on: Redis does nothing else meanwhile. */
 const SLOW_MS = 100;

@@ -1,13 +1,13 @@
 // What people did and what they were told, as events of the time axis: incidents, changed settings and alerts. The audit log has what was done
 // in any console, also while none recorded.
 
-import type { AuditEntry } from '../../../shared/model/audit.ts';
-import type { AlertsState } from '../../../shared/model/alert.ts';
-import type { FleetEvent, Health } from '../../../shared/model/health.ts';
-import type { TextValue } from '../../../shared/text.ts';
-import { serverWording } from '../../../shared/texts/say-server.ts';
-import { ENGLISH, sharedText, type TextKey } from '../../../shared/texts/texts.ts';
-import type { Engine } from '../feature.ts';
+import type { AuditEntry } from '../../../../shared/model/audit.ts';
+import type { AlertsState } from '../../../../shared/model/alert.ts';
+import type { FleetEvent, Health } from '../../../../shared/model/health.ts';
+import type { TextValue } from '../../../../shared/text.ts';
+import { serverWording } from '../../../../shared/texts/say-server.ts';
+import { ENGLISH, sharedText, type TextKey } from '../../../../shared/texts/texts.ts';
+import type { Engine } from '../../feature.ts';
 
 type News = readonly (readonly [profileId: string, event: FleetEvent])[];
 

@@ -1,16 +1,16 @@
 // What the servers wrote down themselves, as events of the time axis: elections with their reasons, rollbacks, members too far behind, and
 // what was slow. How bad it is, is said here: MongoDB logs a rollback of acknowledged writes as mere information.
 
-import type { FleetEvent, Health } from '../../../shared/model/health.ts';
-import type { SetEvent } from '../../../shared/contract/mongo/insight.ts';
-import { sharedText } from '../../../shared/texts/texts.ts';
-import type { Session } from '../../fleet/session.ts';
-import { askEachMember } from '../ask-members.ts';
-import { eventsIn, isToldApart, lostSince, newestLog, type NewestLog } from '../mongo-insight/set-events.ts';
-import { folded } from '../server-logs/lines.ts';
-import { isRated, mongoLines } from '../server-logs/mongo-log.ts';
-import { askEachNode } from '../redis-insight/each-node.ts';
-import { readSlowLog } from '../redis-insight/slow-log.ts';
+import type { FleetEvent, Health } from '../../../../shared/model/health.ts';
+import type { SetEvent } from '../../../../shared/contract/mongo/insight.ts';
+import { sharedText } from '../../../../shared/texts/texts.ts';
+import type { Session } from '../../../fleet/session.ts';
+import { askEachMember } from '../../ask-members.ts';
+import { eventsIn, isToldApart, lostSince, newestLog, type NewestLog } from '../../mongo-insight/set-events.ts';
+import { folded } from '../../server-logs/lines.ts';
+import { isRated, mongoLines } from '../../server-logs/mongo-log.ts';
+import { askEachNode } from '../../redis-insight/each-node.ts';
+import { readSlowLog } from '../../redis-insight/slow-log.ts';
 import { cut, heldUp, slowCommand, slowQueries } from './slow-events.ts';
 
 const HEALTH: Readonly<Record<SetEvent['kind'], Health>> = {
