@@ -69,7 +69,7 @@ export async function* readLines(path: string, upTo: number): AsyncGenerator<rea
   if (file === null) return;
   try {
     let rest = Buffer.alloc(0);
-    const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
+    const chunk = Buffer.allocUnsafe(Math.min(CHUNK_BYTES, upTo));
     for (let at = 0; at < upTo;) {
       const { bytesRead } = await file.read(chunk, 0, Math.min(chunk.length, upTo - at));
       if (bytesRead === 0) return;

@@ -34,23 +34,32 @@ export function packedName(path: string, compression: Compression): { path: stri
   return { path: isTooLong ? path : named, compression: own };
 }
 
+/**
+ * The size of zlib's output buffer. Megabytes for every small file would make the garbage collector go through all of the memory after every
+ * few. It has some room to spare, since zlib takes a second one as soon as the first is full.
+ */
+function pieceFor(bytes: number, mostBytes: number): number {
+  return Math.min(Math.max(bytes, constants.Z_DEFAULT_CHUNK), mostBytes) + constants.Z_MIN_CHUNK;
+}
+
 export function pack(plain: Uint8Array, compression: Compression): Uint8Array {
+  const chunkSize = pieceFor(plain.length, PACKED_PIECE_BYTES);
   switch (compression) {
     case 'zstd':
       return zstdCompressSync(plain, {
-        chunkSize: PACKED_PIECE_BYTES,
+        chunkSize,
         params: { [constants.ZSTD_c_compressionLevel]: ZSTD_LEVEL },
       });
     case 'gzip':
-      return gzipSync(plain, { chunkSize: PACKED_PIECE_BYTES, level: GZIP_LEVEL });
+      return gzipSync(plain, { chunkSize, level: GZIP_LEVEL });
     case 'none':
       return plain;
   }
 }
 
 /** Never returns more than a chunk holds, whatever the header claims. Throws what zlib throws. */
-export async function unpack(packed: Buffer, compression: Compression): Promise<Buffer> {
-  const limits = { maxOutputLength: CHUNK_BYTES, chunkSize: CHUNK_BYTES };
+export async function unpack(packed: Buffer, compression: Compression, expectedBytes: number): Promise<Buffer> {
+  const limits = { maxOutputLength: CHUNK_BYTES, chunkSize: pieceFor(expectedBytes, CHUNK_BYTES) };
   switch (compression) {
     case 'zstd':
       return unpackZstd(packed, limits);

@@ -9,7 +9,7 @@ import { after, test } from 'node:test';
 import { gunzipSync, zstdDecompressSync } from 'node:zlib';
 import { WorkerPool } from '../workers/worker-pool.ts';
 import { CHUNK_BYTES, COMPRESSIONS } from './compression.ts';
-import { FileWriter } from './file-writer.ts';
+import { FileWriter, writeText } from './file-writer.ts';
 import { NEW_MANIFEST, type SetFile } from './manifest.ts';
 import type { OpenSet } from './open-set.ts';
 import { readFile } from './read-file.ts';
@@ -64,6 +64,13 @@ for (const compression of COMPRESSIONS) {
     assert.equal((await read(file)).length, 0);
   });
 }
+
+test('a small file gives back the memory it was written in, and is read into little', async (t) => {
+  const [take, give] = [t.mock.method(pool.slabs, 'take'), t.mock.method(pool.slabs, 'give')];
+  const file = await writeText({ setFolder: folder, compression: 'zstd', pool, seal: null }, 'small.json', '{}');
+  assert.deepEqual([take.mock.callCount(), give.mock.callCount()], [1, 1]);
+  for await (const { buffer } of readFile(setOf(file), file.path)) assert.ok(buffer.byteLength < 100_000);
+});
 
 test('a damaged chunk is named, and none of its bytes are handed out', async () => {
   const writer = await FileWriter.create({ setFolder: folder, compression: 'zstd', pool, seal: null }, 'b.bson');

@@ -147,7 +147,7 @@ export class FileWriter {
     job.catch(() => undefined); // awaited in its turn
     this.#packing.push(job);
     while (this.#packing.length >= Math.max(pool.size, 2)) await this.#writeNext();
-    this.#chunk = this.#newChunk();
+    if (!isLast) this.#chunk = this.#newChunk();
   }
 
   async #writeNext(): Promise<void> {

@@ -141,7 +141,7 @@ async function plainOf({ stored, place, where }: StoredChunk, chunks: FileChunks
   const { compression, plainBytes } = chunks;
   const expected = place.isLast ? plainBytes - place.index * CHUNK_BYTES : CHUNK_BYTES;
   try {
-    const plain = await unpack(seal === null ? stored : openChunk(stored, seal, place), compression);
+    const plain = await unpack(seal === null ? stored : openChunk(stored, seal, place), compression, expected);
     if (plain.length === expected) return { plain };
     return { fault: errorPart('damage.chunk-size', { where, found: plain.length, written: expected }) };
   } catch (error) {
