@@ -30,7 +30,7 @@ const EFFECTS = ['destroy', 'write', 'read'];
 /** Of the time there is, for runs that nothing harms: they tell where harm can be done. */
 const LISTING_SHARE = 0.4;
 
-/** `count`: points per runbook; all of them where a run has no more. */
+/** `count`: points per runbook; all of them where a run has no more. However slow the machine, one harm is tried. */
 export const prove: Prove = async (count, { budgetMs = Infinity } = {}) => {
   const beganMs = performance.now();
   const hasTime = (share = 1): boolean => performance.now() - beganMs < budgetMs * share;
@@ -52,7 +52,7 @@ export const prove: Prove = async (count, { budgetMs = Infinity } = {}) => {
     // Round by round: what one runbook needs to settle, the others use.
     for (let round = 0; trials.some(({ harms }) => round < harms.length); round += 1)
       for (const trial of trials.filter(({ harms }) => round < harms.length)) {
-        if (!hasTime()) break;
+        if (points > 0 && !hasTime()) break;
         await tryHarm(bench, trial, round);
         points += 1;
         const gone = await ledger.turnPage();
@@ -99,7 +99,7 @@ async function listTrials(
   const othersFor = otherHarms(count);
   const trials: Trial[] = [];
   for (const runbook of runbooks) {
-    if (!hasTime()) break;
+    if (trials.length > 0 && !hasTime()) break;
     const scenarios = scenariosOf(runbook);
     const none = (): Omit<Trial, 'faults'> => {
       const tally = new Map<Outcome, number>(OUTCOMES.map((outcome) => [outcome, 0]));
