@@ -1,8 +1,8 @@
 // What the memory of a cluster is filled with: the key scan of the console beside `redis-cli --bigkeys`, which is asked node after node, in turn on
-// the same keys. `MARSAD_BENCH_REDIS_CLI` names a redis-cli that knows `--count` (8.0 and newer), to compare with large pages too.
+// the same keys. Only a redis-cli of version 8 knows `--count`.
 
 import { execFile } from 'node:child_process';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { Redis } from 'ioredis';
 import { findProgram } from '../../main/lab/programs/programs.ts';
@@ -11,6 +11,7 @@ import { Lifetime } from '../../shared/lifetime.ts';
 import { slotOfKey } from '../../shared/slots.ts';
 import { startConsole, type TestConsole } from '../fixtures/console.ts';
 import { serversIn } from '../fixtures/servers.ts';
+import { findTestServer, lacksTestServer } from '../fixtures/test-servers.ts';
 import { inTurn, median, timed, type BenchRow } from './bench.ts';
 
 const run = promisify(execFile);
@@ -20,7 +21,6 @@ const KEYS = 900_000 * Number(process.env['MARSAD_BENCH_SCALE'] ?? '1');
 const LARGEST = 5000;
 const PAGE = 5000;
 const VALUE = 'x'.repeat(100);
-const NEWER_CLI = process.env['MARSAD_BENCH_REDIS_CLI'];
 const LARGE_PAGES = 'redis-cli --bigkeys --count 10000';
 const WHAT = 'Finding out what the keys of a cluster are';
 const NOT_MEASURED: BenchRow = {
@@ -30,7 +30,6 @@ const NOT_MEASURED: BenchRow = {
   unit: 'keys/s',
   bar: '≥ 1×',
   holds: null,
-  note: `against ${LARGE_PAGES}: name a redis-cli of version 8 or newer in MARSAD_BENCH_REDIS_CLI`,
 };
 
 export async function bench(): Promise<readonly BenchRow[]> {
@@ -69,12 +68,11 @@ export async function bench(): Promise<readonly BenchRow[]> {
         note: `${KEYS} keys on 3 nodes, ${TURNS} runs each; ours also tells families, memory and expiry`,
       };
     };
-    return [
-      await against('redis-cli --bigkeys', 5, () => bigKeys(redisCli)),
-      NEWER_CLI === undefined
-        ? NOT_MEASURED
-        : await against(LARGE_PAGES, 1, () => bigKeys(NEWER_CLI, ['--count', '10000'])),
-    ];
+    const plain = await against('redis-cli --bigkeys', 5, () => bigKeys(redisCli));
+    const lacking = await lacksTestServer('redis-8.8');
+    if (lacking) return [plain, { ...NOT_MEASURED, note: `against ${LARGE_PAGES}: ${lacking}` }];
+    const newerCli = join(dirname((await findTestServer('redis-8.8')).path), 'redis-cli');
+    return [plain, await against(LARGE_PAGES, 1, () => bigKeys(newerCli, ['--count', '10000']))];
   } finally {
     await lifetime.dispose();
   }

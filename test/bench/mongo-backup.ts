@@ -66,6 +66,7 @@ async function benchShape(shape: string, { collections, documents, gzipBar }: Sh
         newest = taken.outputs['set']!;
         return taken;
       },
+      unread: () => engine.run('backup.take', { what: 'mongo', verify: 'false' }),
       ...(mongodump !== null && {
         gzip: dumpInto(mongodump, dump, '--gzip'),
         plain: dumpInto(mongodump, join(servers.folder, 'plain')),
@@ -86,7 +87,18 @@ async function benchShape(shape: string, { collections, documents, gzipBar }: Sh
     return [
       speedRow({ name: backup, tool: 'mongodump --gzip', bytes, ours: take, peer: taking.gzip, least: gzipBar }),
       ...(hasZstd
-        ? [speedRow({ name: backup, tool: ONE_LINER, bytes, ours: take, peer: taking.oneLiner, least: ONE_LINER_BAR })]
+        ? [
+            speedRow({ name: backup, tool: ONE_LINER, bytes, ours: take, peer: taking.oneLiner, least: ONE_LINER_BAR }),
+            // The pipeline does not read back what it wrote. This row compares the same work.
+            speedRow({
+              name: `${backup}, not read back`,
+              tool: ONE_LINER,
+              bytes,
+              ours: taking.unread!,
+              peer: taking.oneLiner,
+              least: ONE_LINER_BAR,
+            }),
+          ]
         : []),
       speedRow({ name: backup, tool: 'mongodump', bytes, ours: take, peer: taking.plain, least: PLAIN_BAR }),
       speedRow({

@@ -57,6 +57,7 @@ async function benchShape({ name, megabytes, shards, isEncrypted, least }: Shape
     const rdbOf = (port: number): string => join(servers.folder, `peer-${port}.rdb`);
     const figures = await measureInTurn(RUNS, {
       ours: () => engine.run('backup.take', { what: 'redis' }),
+      unread: () => engine.run('backup.take', { what: 'redis', verify: 'false' }),
       async peer() {
         const each: Measured[] = [];
         for (const port of ports) {
@@ -69,8 +70,11 @@ async function benchShape({ name, megabytes, shards, isEncrypted, least }: Shape
     const sizes = await Promise.all(ports.map(async (port) => (await stat(rdbOf(port))).size));
     const bytes = sizes.reduce((sum, size) => sum + size, 0);
     const ours = figures.ours!;
+    const against = { tool: 'redis-cli --rdb', bytes, peer: figures.peer, least };
     return [
-      speedRow({ name: `Redis backup, ${name}`, tool: 'redis-cli --rdb', bytes, ours, peer: figures.peer, least }),
+      speedRow({ name: `Redis backup, ${name}`, ours, ...against }),
+      // redis-cli does not read back what it wrote.
+      speedRow({ name: `Redis backup, ${name}, not read back`, ours: figures.unread!, ...against }),
       memoryRow(`Redis backup, most memory, ${name}`, ours),
     ];
   } finally {
