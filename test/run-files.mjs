@@ -4,19 +4,11 @@ import { fork } from 'node:child_process';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** @typedef {{ file: string, name: string, status: 'passed' | 'failed' | 'skipped', reason?: string | null, tookMs?: number }} Result */
-
 /** It ends what hangs; a slow machine does not come near it. */
 const LONGEST_TEST_MS = 15 * 60_000;
 
 const execArgv = [`--require=${fileURLToPath(new URL('untracked.cjs', import.meta.url))}`];
 
-/**
- * Never rejects: a file that hangs, ends its process or fails outside of its tests has one more failed test.
- * @param {readonly string[]} files from `cwd`
- * @param {{ lanes: number, execPath: string, cwd: string, env: object, onResult(result: Result): void, longestTestMs?: number }} options
- * @returns {Promise<Result[]>}
- */
 export async function runFiles(files, options) {
   const { lanes, execPath, cwd, env } = options;
   const left = [...files];

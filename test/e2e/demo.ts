@@ -12,6 +12,7 @@ import { expect, test as base, type Browser, type BrowserContext, type Page } fr
 import { withFileLock } from '../../main/kit/files/file-lock.ts';
 import { labStatus } from '../../main/lab/lab.ts';
 import { launchChromium } from '../fixtures/page/chromium.ts';
+import { commandRunner } from '../fixtures/processes/command-runner.ts';
 
 export { expect };
 
@@ -62,7 +63,12 @@ export const test = base.extend<{ readonly open: OpenPage }, { readonly demo: De
           () => {
             const child = startMarsad(environment, ['demo', '--small', '--no-open', '--json']);
             ends.splice(1, 0, () => stopped(child));
-            return enter(child, environment, browser);
+            return enter(
+              child,
+              environment,
+              browser,
+              commandRunner(environment, (end) => ends.unshift(async () => end())),
+            );
           },
         );
         ends.unshift(() => demo.mongo.close());
@@ -132,7 +138,12 @@ export async function runMarsad(environment: NodeJS.ProcessEnv, words: readonly 
 }
 
 /** Waits for the printed address, goes through it once, and keeps the cookie. */
-async function enter(child: ChildProcess, environment: NodeJS.ProcessEnv, browser: Browser): Promise<Demo> {
+async function enter(
+  child: ChildProcess,
+  environment: NodeJS.ProcessEnv,
+  browser: Browser,
+  run: ReturnType<typeof commandRunner>,
+): Promise<Demo> {
   const address = await printedAddress(child);
   const context = await browser.newContext();
   const page = await context.newPage();
@@ -151,7 +162,10 @@ async function enter(child: ChildProcess, environment: NodeJS.ProcessEnv, browse
     door,
     servers,
     mongo,
-    marsad: (...words) => runMarsad(environment, words),
+    async marsad(...words) {
+      const { code, stdout, stderr } = await run(words);
+      return { code: code ?? -1, output: stdout, errors: stderr };
+    },
     async redis(port, name, ...rest) {
       const client = new Redis({ host: '127.0.0.1', port });
       client.on('error', () => undefined); // the call itself says what went wrong

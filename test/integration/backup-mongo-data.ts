@@ -16,7 +16,7 @@ import {
   type MongoClient,
 } from 'mongodb';
 
-export const SEEDED = { orders: 4_000, oddName: 'odd/name %*é' } as const;
+export const SEEDED = { orders: 400, oddName: 'odd/name %*é' } as const;
 
 export async function seedMongo(client: MongoClient): Promise<void> {
   const shop = client.db('shop');

@@ -9,11 +9,12 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { keyIdOf, parseRecoveryText, recoveryTextOf } from '../../../main/backup/keys/recovery-text.ts';
 import type { BackupKeysHere, CreatedBackupKey } from '../../../shared/contract/backup-keys.ts';
-import { commandRunner, environmentOf, type Result } from '../../fixtures/processes/command-line.ts';
+import { environmentOf } from '../../fixtures/processes/command-line.ts';
+import { commandRunner, type Result } from '../../fixtures/processes/command-runner.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'marsad-backup-key-'));
 after(() => rm(folder, { recursive: true, maxRetries: 5 }));
-const run = commandRunner(environmentOf(folder, join(folder, 'no-lab')));
+const run = commandRunner(environmentOf(folder, join(folder, 'no-lab')), after);
 
 const backupKey = (...args: string[]): Promise<Result> => run(['backup-key', ...args]);
 

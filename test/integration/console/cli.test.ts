@@ -1,13 +1,14 @@
 // The command line as scripts use it: what it refuses, what it reads, exit codes and JSON.
 
-import { describe, it } from 'node:test';
+import { after, describe, it } from 'node:test';
 import assert from 'node:assert/strict';
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { commandLine, commandRunner, environmentOf } from '../../fixtures/processes/command-line.ts';
+import { commandLine, environmentOf } from '../../fixtures/processes/command-line.ts';
+import { commandRunner } from '../../fixtures/processes/command-runner.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 
 const { folder, marsad, json } = await commandLine();
@@ -98,7 +99,7 @@ it('figures of servers that cannot be read are an error, never an empty answer',
   const profiles = [{ ...profile, redis: { seeds: ['127.0.0.1:1'] } }];
   await mkdir(join(dark, 'config', 'marsad'), { recursive: true });
   await writeFile(join(dark, 'config', 'marsad', 'profiles.json'), JSON.stringify({ version: 1, profiles }));
-  const run = commandRunner(environmentOf(dark, join(folder, 'no-lab')));
+  const run = commandRunner(environmentOf(dark, join(folder, 'no-lab')), after);
   for (const command of ['lag', 'cache', 'slots']) {
     const { code, stdout, stderr } = await run([command, '--profile', 'dark', '--json']);
     assert.deepEqual([code, stdout], [4, ''], command);
