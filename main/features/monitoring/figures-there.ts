@@ -56,6 +56,8 @@ const EXPRESSIONS: Readonly<Partial<Record<RecordedFigure, Expression>>> = {
 /** A rate needs a few scrapes. */
 const SHORTEST_WINDOW_S = 120;
 const KNOWN_MS = 300_000;
+/** A server that was not read yet, or has just started, is found after the next scrape. */
+const PARTLY_KNOWN_MS = 15_000;
 const TIMEOUT = { timeoutMs: 5000 };
 
 export interface FiguresThere {
@@ -70,9 +72,13 @@ export interface FiguresThere {
 export function figuresThere(url: string, now: () => number): FiguresThere {
   const known = new WeakMap<Session, { readonly atMs: number; readonly places: Promise<Places> }>();
 
-  function placesOf(session: Session): Promise<Places> {
+  async function placesOf(session: Session): Promise<Places> {
     const before = known.get(session);
-    if (before !== undefined && now() - before.atMs < KNOWN_MS) return before.places;
+    if (before !== undefined && now() - before.atMs < KNOWN_MS) {
+      const places = await before.places;
+      if (places.isWhole || now() - before.atMs < PARTLY_KNOWN_MS) return places;
+      if (known.get(session) !== before) return placesOf(session); // another chart has asked again meanwhile
+    }
     const places = findPlaces(url, session);
     known.set(session, { atMs: now(), places });
     places.catch(() => known.delete(session));
@@ -104,20 +110,27 @@ export function figuresThere(url: string, now: () => number): FiguresThere {
 interface Places {
   readonly redis: ReadonlyMap<string, string>;
   readonly mongo: ReadonlyMap<string, string>;
+  /** Every server of the connection is among them. */
+  readonly isWhole: boolean;
 }
 
 export async function findPlaces(url: string, session: Session): Promise<Places> {
-  const { redisNodes, mongoMembers } = session.fleet.get().state;
+  const { state } = session.fleet.get();
+  const { redisNodes, mongoMembers } = state.clock.tick === 0 ? await session.reading() : state;
   const [redis, mongo, runs] = await Promise.all([
     session.redis === null ? [] : queryNow(url, 'redis_instance_info'),
     session.mongo === null ? [] : queryNow(url, 'mongodb_mongod_replset_my_name'),
     runsOf(session, Object.keys(redisNodes)),
   ]);
   const members = new Map(presentIn(mongoMembers).map((member) => [formatAddress(member), member.key]));
-  return {
+  const found = {
     redis: joined(redis, ({ run_id: run = '' }) => runs.get(run)),
     mongo: joined(mongo, ({ name = '' }) => members.get(name)),
   };
+  const isWhole =
+    (session.redis === null || found.redis.size >= Math.max(1, presentIn(redisNodes).length)) &&
+    (session.mongo === null || found.mongo.size >= Math.max(1, members.size));
+  return { ...found, isWhole };
 }
 
 function joined(
