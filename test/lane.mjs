@@ -9,6 +9,7 @@ const environment = { ...process.env };
 const globals = new Set(Object.keys(globalThis));
 
 process.on('message', (file) => void runFile(file));
+process.on('disconnect', () => process.exit()); // also where the run was interrupted in the middle of a file
 
 async function runFile(file) {
   const failFile = (error) =>
