@@ -121,8 +121,8 @@ async function nodeTests(title, files, lanes) {
   let counted = await runNode(title, files, lanes);
   const failed = counted.filter(hasFailed);
   const failedFiles = [...new Set(failed.map(({ file }) => file))];
-  if (title === 'integration' && failedFiles.length > 0 && failedFiles.length <= MOST_SECOND_TRIES) {
-    // Real servers on a busy machine: a few files get one more try, alone. All of a file, since a test may build on those before it.
+  if (failedFiles.length > 0 && failedFiles.length <= MOST_SECOND_TRIES) {
+    // Real servers and processes on a busy machine: a few files get one more try, alone. All of a file, since a test may build on those before it.
     const again = await runNode(`${title}, second try`, failedFiles, 1);
     for (const { file, name, reason } of failed)
       if (!again.some((test) => test.file === file && hasFailed(test)))

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { test } from 'node:test';
+import { waitFor } from '../../../test/fixtures/wait-for.ts';
 import { commandLineOf, identityOf, isAlive, mayBeAlive, ownIdentity, signal } from './process-identity.ts';
 
 test('a process is known by pid and start, and signalled only when both fit', async () => {
@@ -10,7 +11,7 @@ test('a process is known by pid and start, and signalled only when both fit', as
   const identity = identityOf(child.pid!)!;
   assert.equal(identity.pid, child.pid);
   assert.ok(isAlive(identity) && mayBeAlive(identity));
-  assert.match(commandLineOf(child.pid!), /sleep 60/);
+  assert.match(await waitFor(() => commandLineOf(child.pid!) || undefined), /sleep 60/); // empty while the kernel loads the program
 
   const later = { ...identity, started: `${identity.started}1` };
   assert.equal(isAlive(later), false);
