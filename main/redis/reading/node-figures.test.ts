@@ -111,3 +111,14 @@ test('whatever the counters do, no rate is negative and no ratio leaves 0–1', 
     }),
   );
 });
+
+test('backups are no copies to replicas, and a replica counts also while it is away again', () => {
+  const copiesTo = (port: number): number | null => {
+    const meter = new NodeMeter();
+    const slave0 = `ip=10.0.0.2,port=${port},state=wait_bgsave,offset=0,lag=0`;
+    meter.row(info({ sync_full: '0', connected_slaves: '0' }), 0, NO_LAG_FIGURE);
+    meter.row(info({ sync_full: '2', connected_slaves: '1', slave0 }), 1000, NO_LAG_FIGURE);
+    return redisFigure(meter.row(info({ sync_full: '3', connected_slaves: '0' }), 2000, NO_LAG_FIGURE), 'fullCopies');
+  };
+  assert.deepEqual([copiesTo(0), copiesTo(6379)], [0, 3]);
+});

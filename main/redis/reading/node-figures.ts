@@ -38,6 +38,7 @@ export class NodeMeter {
   readonly #errors = new RateMeter<'errors' | 'commands'>(WINDOW_MS);
   readonly #copies = new StepCounter(COPIES_WINDOW_MS);
   #keys: number | null = null;
+  #replicaSeenMs = -Infinity;
 
   /** As the node last told it. */
   get keys(): number | null {
@@ -73,12 +74,20 @@ export class NodeMeter {
       refusedPerSecond: this.#slow.average('refusedPerSecond'),
       answerMs: null,
       errorShare: this.#errorShare(info, atMs, life),
-      fullCopies: this.#copies.grown(atMs, numberOf(info, 'sync_full')),
+      fullCopies: this.#fullCopies(info, atMs),
       failedSaves: failedSavesIn(info),
       certificateMs: null,
       ...known,
     };
     return REDIS_FIGURES.map((figure) => figures[figure]);
+  }
+
+  /** The server counts every backup as a copy, too, and lists it as a replica without a port. Where no true one was seen, all were backups. */
+  #fullCopies(info: Info, atMs: number): number | null {
+    const copies = this.#copies.grown(atMs, numberOf(info, 'sync_full'));
+    for (let index = 0; index < (numberOf(info, 'connected_slaves') ?? 0); index += 1)
+      if (!info.get(`slave${index}`)?.includes(',port=0,')) this.#replicaSeenMs = atMs;
+    return copies === null || atMs - this.#replicaSeenMs <= COPIES_WINDOW_MS ? copies : 0;
   }
 
   /** Null before Redis 6.2, and while nobody asks anything. */
