@@ -4,7 +4,7 @@ import type { Document } from 'mongodb';
 import type { ExplainedQuery } from '../../../shared/contract/mongo/insight.ts';
 import type { Session } from '../../fleet/session.ts';
 import { appError } from '../../kit/app-error.ts';
-import { filledQuery, typedShape } from '../../mongo/queries/typed-shape.ts';
+import { filledQuery, laterStages, typedShape, unfillable } from '../../mongo/queries/typed-shape.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
 import { parseNamespace } from '../../runbooks/mongo/reindex/plan.ts';
 import { knownMongo, LOOK } from '../ask-members.ts';
@@ -18,6 +18,8 @@ export async function explainQuery(
   const { mongo } = await knownMongo(session);
   const { database, collection: name } = parseNamespace(namespace);
   const collection = mongo.client().db(database).collection(name);
+  const operator = unfillable(query);
+  if (operator !== null) throw appError('unsupported', 'mongo.not-to-try', { operator });
   const shape = typedShape(query);
   if (shape === null) throw appError('bad_request', 'mongo.no-shape', { query });
   return withMongoErrors(namespace, async () => {
@@ -32,6 +34,7 @@ export async function explainQuery(
       atMs,
       plan: reading.map(planOf).join(', '),
       sortsInMemory: sortsInMemory(told),
+      untried: laterStages(query),
       keysRead: Number(stats['totalKeysExamined']),
       documentsRead: Number(stats['totalDocsExamined']),
       returned: Number((told['stages']?.at(-1) ?? stats)['nReturned']),

@@ -23,7 +23,7 @@ export function registerExplain(program: Command): void {
   addView<ExplainedQuery>(program, {
     name: 'explain <collection> <query>',
     description: t('help.explain'),
-    json: fields('atMs', 'plan', 'sortsInMemory', 'keysRead', 'documentsRead', 'returned', 'tookMs'),
+    json: fields('atMs', 'plan', 'sortsInMemory', 'untried', 'keysRead', 'documentsRead', 'returned', 'tookMs'),
     async read(session, _options, [namespace = '', shape = '']) {
       const { app, signal } = session;
       const { profile } = await connectProfile(session);

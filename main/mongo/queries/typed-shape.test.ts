@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { filledQuery, typedShape } from './typed-shape.ts';
+import { filledQuery, laterStages, typedShape, unfillable } from './typed-shape.ts';
 import { shapeOf } from './query-shape.ts';
 
 test('the text of a shape is read back, and filled with what a document has', () => {
@@ -21,4 +21,11 @@ test('stages behind the sort are left out, and other texts are refused', () => {
   assert.deepEqual(typedShape('{a: ?} sort {b: 1} $group $limit')!.sort, { b: 1 });
   assert.deepEqual(typedShape('{a: ?}'), { filter: { a: '?' }, sort: {} });
   assert.equal(typedShape('words'), null);
+});
+
+test('a pipeline without a sort is read back, and what cannot be tried is named', () => {
+  const { text } = shapeOf({ aggregate: 'orders', pipeline: [{ $match: { a: 1 } }, { $lookup: {} }, { $group: {} }] })!;
+  assert.deepEqual(typedShape(text), { filter: { a: '?' }, sort: {} });
+  assert.deepEqual([laterStages(text), laterStages('{a: ?}'), unfillable(text)], ['$lookup $group', null, null]);
+  assert.equal(unfillable(shapeOf({ find: 'orders', filter: { a: 1, $where: 'true' } })!.text), '$where');
 });

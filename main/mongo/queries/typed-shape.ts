@@ -10,9 +10,21 @@ export interface TypedShape {
 }
 
 const PLACE = '?';
+const LATER_STAGES = /(?<=\})( \$\w+)+$/;
+
+/** The stages of a pipeline behind its filter and its sort: `$lookup $group`. Only their names were kept. */
+export function laterStages(text: string): string | null {
+  return LATER_STAGES.exec(text)?.[0].trim() ?? null;
+}
+
+/** An operator that takes code or search words, for which no document can lend a value. */
+export function unfillable(text: string): string | null {
+  return /[{ ](\$(?:where|expr|text|jsonSchema)):/.exec(text)?.[1] ?? null;
+}
 
 /** `{user: ?, at: {$gt: ?}} sort {at: -1}`. Null: it is no such text. */
-export function typedShape(text: string): TypedShape | null {
+export function typedShape(whole: string): TypedShape | null {
+  const text = whole.replace(LATER_STAGES, '');
   const [filter = '', sort = '{}'] = text.split(/\}\s+sort\s+(?=\{)/);
   try {
     const parsed = [filter === text ? filter : `${filter}}`, sort.replace(/\}[^}]*$/, '}')].map(

@@ -27,6 +27,8 @@ export interface ExplainedQuery {
   /** `IXSCAN { a: 1 }`, `COLLSCAN`, as the slow queries have it. */
   readonly plan: string;
   readonly sortsInMemory: boolean;
+  /** Stages of a pipeline that are not in these figures: `$lookup $group`. */
+  readonly untried: string | null;
   readonly keysRead: number;
   readonly documentsRead: number;
   readonly returned: number;

@@ -63,8 +63,12 @@ export function indexCostText({ index }: SlowQuery): Text | null {
   return viewText('mongo.indexCost', { bytes: index.bytes, indexes: index.indexes });
 }
 
-export function explainedText({ sortsInMemory, ...found }: ExplainedQuery): readonly Text[] {
-  return [viewText('mongo.explained', found), ...(sortsInMemory ? [viewText('mongo.sortsInMemory')] : [])];
+export function explainedText({ sortsInMemory, untried, ...found }: ExplainedQuery): readonly Text[] {
+  return [
+    viewText('mongo.explained', found),
+    ...(sortsInMemory ? [viewText('mongo.sortsInMemory')] : []),
+    ...(untried === null ? [] : [viewText('mongo.untried', { untried })]),
+  ];
 }
 
 export const OPERATION_COLUMNS: readonly NamedColumn<RunningOperationRow>[] = [

@@ -96,6 +96,9 @@ test('slow queries come together by shape, without their values, and the worst g
   assert.equal(plan.executionStats.totalDocsExamined, 10);
   const after = await app.call('mongo.explain', query);
   assert.deepEqual([after.plan, after.documentsRead], ['IXSCAN { user: 1 }', 10]);
+  const piped = await app.call('mongo.explain', { ...query, shape: '{user: ?} $lookup' });
+  assert.deepEqual([piped.plan, piped.untried], ['IXSCAN { user: 1 }', '$lookup']);
+  await assert.rejects(app.call('mongo.explain', { ...query, shape: '{$where: ?}' }), { code: 'unsupported' });
   const { indexSizes } = await client.db('shop').command({ collStats: 'orders' });
   const share = found.index!.bytes! / indexSizes['user_1'];
   assert.ok(share > 0.3 && share < 3, `the estimate is ${share} of what it takes`);
