@@ -17,13 +17,16 @@ export interface Program {
   readonly node: string;
   readonly marsad: string;
   readonly timeZone: string;
-  /** Folders of its own, where they are set: without them it would look for its schedules somewhere else. */
+  /** Paths of its own, where they are set: without them it would look for its schedules, and for the servers of a drill, somewhere else. */
   readonly folders: Readonly<Record<string, string>>;
   /** Where its user puts passwords for it. */
   readonly passwordFile: string;
 }
 
-const FOLDERS = ['XDG_CONFIG_HOME', 'XDG_DATA_HOME', 'XDG_CACHE_HOME'] as const;
+const FOLDERS = [
+  ...['XDG_CONFIG_HOME', 'XDG_DATA_HOME', 'XDG_CACHE_HOME'],
+  ...['MARSAD_PROGRAMS_DIR', 'MARSAD_MONGOD', 'MARSAD_REDIS_SERVER'],
+];
 
 /** Around our lines of a crontab, so that newer ones take their place. */
 const [OURS_FROM, OURS_TO] = ['# >>> marsad', '# <<< marsad'];

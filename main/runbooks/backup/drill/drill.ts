@@ -96,14 +96,19 @@ const programsCheck = ({ mongo, redis }: DrillData): CheckStep =>
   check('programs', async ({ scratch }) => {
     const found = await scratch.versions({ redis: redis !== null, mongo: mongo !== null });
     const programs: string[] = [];
+    const older: { kind: string; here: string; inSet: string; setting: string }[] = [];
     for (const [kind, program, here, inSet] of [
       ['MongoDB', 'mongod', found.mongo, mongo?.version],
       ['Redis', 'redis-server', found.redis, redis?.version],
     ] as const) {
       if (here === null) continue;
-      if (inSet !== undefined && !canRead(here, inSet))
-        return { ok: false, text: text('drill.programs.older', { kind, here, inSet, setting: settingOf(program) }) };
+      if (inSet !== undefined && !canRead(here, inSet)) older.push({ kind, here, inSet, setting: settingOf(program) });
       programs.push(`${program} ${here}`);
+    }
+    if (older.length === 1) return { ok: false, text: text('drill.programs.older', older[0]) };
+    if (older.length > 1) {
+      const wanted = older.map(({ kind, inSet, setting }) => `${kind} ${inSet} (${setting})`).join(', ');
+      return { ok: false, text: text('drill.programs.bothOlder', { programs: programs.join(', '), wanted }) };
     }
     return { ok: true, text: text('drill.programs.ok', { programs: programs.join(', ') }) };
   });
