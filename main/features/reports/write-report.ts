@@ -34,7 +34,7 @@ export function reportOf(data: ReportData, language: Language): string {
   return [
     `# ${escapeMarkdown(reportTitle(data, language))}`,
     '',
-    t('watched', { share: data.watchedShare }),
+    t('watched', { share: data.watchedShare, watchedMs: Math.round(data.watchedShare * (data.toMs - data.fromMs)) }),
     '',
     `## ${t('availability')}`,
     '',

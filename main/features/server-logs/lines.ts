@@ -15,7 +15,8 @@ export function folded(lines: readonly RawLine[]): readonly LogLine[] {
   for (const line of lines) {
     const key = `${line.server} ${line.code} ${line.text}`; // of another peer it is another trouble
     const place = last.get(key);
-    if (place !== undefined && REPEATED.has(line.code)) {
+    const isInRow = place === out.length - 1 && line.tookMs === null; // what took time is told each with its own
+    if (place !== undefined && (isInRow || REPEATED.has(line.code))) {
       const first = out[place]!;
       out[place] = { ...first, count: first.count + 1, untilMs: line.atMs };
       continue;

@@ -38,7 +38,8 @@ const WRITES_AGAIN = 21_331;
 
 /** What may be told of a line beside its words. Others may hold what customers wrote: a slow query has its values. */
 const TOLD = [
-  ...['ns', 'planSummary', 'keysExamined', 'docsExamined', 'nreturned', 'queryHash'],
+  ...['ns', 'planSummary', 'keysExamined', 'docsExamined', 'nreturned', 'queryHash', 'appName'],
+  ...['sysfsFile', 'deprecatedName', 'canonicalName'],
   ...['remote', 'user', 'oldState', 'newState', 'term', 'host', 'hostAndPort', 'rollbackDataFileDirectory'],
 ];
 const MOST_LETTERS = 400;
