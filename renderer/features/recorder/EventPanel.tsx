@@ -14,7 +14,7 @@ import { useAnswer, type Answer } from '../../rpc/use-answer.ts';
 import { useNamedRunbook } from '../../stores/runbooks-store.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import en from './en.json';
-import { isStillWanted, Moment } from './Moment.tsx';
+import { CauseLink, isStillWanted, Moment } from './Moment.tsx';
 import type { Span } from './range.ts';
 
 interface Row {
@@ -83,23 +83,13 @@ export function EventPanel({ profileId, span, told: { data, error, ask }, onLook
   );
 }
 
-/** Where the cause of what was slow is told. */
-const CAUSES: Readonly<Record<string, string>> = {
-  'event.log.slow-query': href('mongo', undefined, { tab: 'queries' }),
-  'event.log.slow': href('redis', undefined, { tab: 'slowlog' }),
-};
-
 function Line({ row, onLook }: { readonly row: Row; readonly onLook: (span: Span) => void }) {
   const t = useWords(en);
   const title = useNamedRunbook(row.title);
   return (
     <Moment atMs={row.atMs} health={row.health} onLook={onLook}>
       <span className="flex-1 min-w-0 wrap-anywhere">{sayText(title)}</span>
-      {CAUSES[row.title.key] !== undefined && (
-        <a className="text-information font-medium hover:underline" href={CAUSES[row.title.key]}>
-          {t('events.cause')}
-        </a>
-      )}
+      <CauseLink kind={row.title.key} />
       {row.runId !== undefined && (
         <a className="text-information font-medium hover:underline" href={href('runs', row.runId)}>
           {t('events.run')}

@@ -4,6 +4,7 @@ import type { ReactNode } from 'react';
 import type { Health } from '../../../shared/model/health.ts';
 import { Button } from '../../components/Button.tsx';
 import { HealthMark } from '../../components/Health.tsx';
+import { href } from '../../route.ts';
 import { formatWhen } from '../../words/format.ts';
 import { useWords } from '../../words/words.ts';
 import { pointAt } from './cursor.ts';
@@ -38,6 +39,22 @@ export function Moment({ atMs, health, onLook, children }: MomentProps) {
       <HealthMark health={health} />
       {children}
     </li>
+  );
+}
+
+/** Where the cause of what was slow is told. */
+const CAUSES: Readonly<Record<string, string>> = {
+  'event.log.slow-query': href('mongo', undefined, { tab: 'queries' }),
+  'event.log.slow': href('redis', undefined, { tab: 'slowlog' }),
+};
+
+export function CauseLink({ kind }: { readonly kind: string }) {
+  const t = useWords(en);
+  if (CAUSES[kind] === undefined) return null;
+  return (
+    <a className="text-information font-medium hover:underline" href={CAUSES[kind]}>
+      {t('events.cause')}
+    </a>
   );
 }
 

@@ -6,7 +6,7 @@ import { useAnswer } from '../../rpc/use-answer.ts';
 import { formatWhen } from '../../words/format.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import en from './en.json';
-import { Moment } from './Moment.tsx';
+import { CauseLink, Moment } from './Moment.tsx';
 import type { Span } from './range.ts';
 
 export interface SlowPanelProps {
@@ -39,6 +39,7 @@ export function SlowPanel({ profileId, span, onLook }: SlowPanelProps) {
                 {count > 1 && t('slow.times', { times: count, totalMs })}
               </p>
             </div>
+            <CauseLink kind={worst.title.key} />
           </Moment>
         ))}
       </ol>

@@ -1,6 +1,6 @@
 // The frame around every screen: top bar, banners, navigation, and the screen once there is a connected profile to show.
 
-import { type ReactNode, useEffect } from 'react';
+import { type ReactNode, useEffect, useLayoutEffect } from 'react';
 import { Toasts } from '../../components/Toasts.tsx';
 import { useWords, wordsOf } from '../../words/words.ts';
 import { href, useRoute } from '../../route.ts';
@@ -34,6 +34,7 @@ export function Shell({ children }: { readonly children: ReactNode }) {
   useEffect(() => {
     document.title = `${waiting}${name} · ${t('brand')}`;
   }, [waiting, name, t]);
+  useLayoutEffect(() => void document.getElementById('screen')?.scrollTo(0, 0), [screen]);
 
   return (
     <div className="stack h-full overflow-hidden bg-panel">
