@@ -17,6 +17,7 @@ test('from a failover on the board to the figures of that minute, and closer', a
   await expect(chart.locator('path[stroke^="var(--shard"]').first()).toBeAttached();
 
   const before = page.url();
+  await chart.scrollIntoViewIfNeeded();
   const { x, y, width, height } = (await chart.boundingBox())!;
   await page.mouse.move(x + width * 0.6, y + height / 2);
   await page.mouse.down();
@@ -27,4 +28,11 @@ test('from a failover on the board to the figures of that minute, and closer', a
   await page.getByRole('radio', { name: '1 h', exact: true }).click({ force: true });
   await expect(page).toHaveURL(/last=3600000/);
   await expect(line).toBeVisible();
+
+  await page.getByText('Server logs', { exact: true }).click();
+  await expect(page.getByRole('radio', { name: 'Server logs' })).toBeChecked();
+  expect(
+    await page.evaluate(() => document.documentElement.scrollHeight - innerHeight),
+    'only the screen scrolls',
+  ).toBe(0);
 });
