@@ -57,6 +57,7 @@ export function foldInto(span: Span, finer: Span): void {
   const first = Math.max(0, Math.floor(-offset / ratio));
   const end = Math.min(span.steps, Math.ceil((finer.steps - offset) / ratio));
   for (const [subject, { mean, low, high }] of finer.lines) {
+    let line: Line | undefined;
     for (let step = first; step < end; step += 1) {
       const from = Math.max(0, offset + step * ratio);
       const to = Math.min(finer.steps, offset + (step + 1) * ratio);
@@ -73,7 +74,7 @@ export function foldInto(span: Span, finer: Span): void {
         if (high[at]! > highest) highest = high[at]!;
       }
       if (count === 0) continue;
-      const line = lineOf(span, subject);
+      line ??= lineOf(span, subject);
       line.low[step] = lowest;
       line.high[step] = highest;
       line.mean[step] = sum / count;
@@ -114,9 +115,12 @@ export function unpackSpan(frame: SpanFrame, subjects: readonly string[], packed
   const bytes = zstdDecompressSync(packed, { maxOutputLength: count * BYTES });
   if (bytes.length !== count * BYTES) throw new RangeError(`${bytes.length} bytes for ${count} figures`);
   const all = new Float32Array(count);
-  const own = new Uint8Array(all.buffer);
-  for (let at = 0; at < count; at += 1)
-    for (let byte = 0; byte < BYTES; byte += 1) own[at * BYTES + byte] = bytes[byte * count + at]!;
+  const own = new DataView(all.buffer);
+  for (let at = 0; at < count; at += 1) {
+    const bits =
+      bytes[at]! | (bytes[count + at]! << 8) | (bytes[2 * count + at]! << 16) | (bytes[3 * count + at]! << 24);
+    own.setInt32(at * BYTES, bits, true);
+  }
   let place = 0;
   const next = (): Float32Array => all.subarray(place, (place += steps));
   const lines = subjects.map((subject): [string, Line] => {
