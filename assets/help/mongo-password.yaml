@@ -25,6 +25,6 @@ commands:
 trouble:
   - en: The old password works until you drop its user. After a leak, do not wait.
     ar: تبقى الكلمة القديمة صالحة حتى تحذف مستخدمها. لا تنتظر إن كانت قد تسرّبت.
-  - en: The set asks for no login at all. **Require a login** closes it without an outage.
-    ar: لا يطلب الـ replica set تسجيل دخول أصلًا. يغلقه **فرض تسجيل الدخول** بلا انقطاع.
+  - en: The set asks for no login at all. **Require a login and TLS** closes it without an outage.
+    ar: لا يطلب الـ replica set تسجيل دخول أصلًا. يغلقه **فرض تسجيل الدخول وTLS** بلا انقطاع.
 more: [docs/mongodb.md#users]

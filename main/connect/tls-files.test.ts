@@ -40,9 +40,11 @@ test('of a certificate that was seen early, the end is told as soon as it comes 
   assert.deepEqual([certificateLeft(life, to - 1), certificateLeft(life, to)], [60_000, -60_000]);
 });
 
-test('the last week counts, but for a certificate that only a machine can keep renewing', () => {
-  const day = 86_400_000;
-  assert.equal(certificateLeft({ fromMs: 0, toMs: 5 * day }, 0), 5 * day);
-  assert.equal(certificateLeft({ fromMs: 0, toMs: day }, day / 2), null);
-  assert.equal(certificateLeft({ fromMs: 0, toMs: day }, day * 0.875), day / 8);
+test('a certificate that renews itself in time is never told, however short its life is', () => {
+  const hour = 3_600_000;
+  for (const hours of [24, 144, 160, 14 * 24, 45 * 24]) {
+    const life = { fromMs: 0, toMs: hours * hour };
+    const leftAt = (share: number): number | null => certificateLeft(life, life.toMs * (1 - share));
+    assert.deepEqual([1, 1 / 2, 1 / 3, 1 / 8].map(leftAt), [null, null, null, life.toMs / 8], `${hours} h`);
+  }
 });

@@ -65,14 +65,9 @@ export function tlsOptionsFor(host: string, options: TlsMaterial): TlsMaterial {
   return options.servername !== undefined || isIP(host) !== 0 ? options : { ...options, servername: host };
 }
 
-/** Certificates that are renewed by themselves are renewed before this part of their life begins. */
+/** Certificates that are renewed by themselves are renewed before this part of their life begins: with a half or a third left. */
 const LAST_PART = 1 / 4;
 const MINUTE_MS = 60_000;
-const DAY_MS = 86_400_000;
-/** The last week counts, however short the life is: somebody may have to replace it by hand. */
-const LAST_DAYS_MS = 7 * DAY_MS;
-/** Nobody replaces by hand what lives for less than this. */
-const BY_MACHINE_MS = 4 * DAY_MS;
 
 export interface CertificateLife {
   readonly fromMs: number;
@@ -91,8 +86,7 @@ export function lifeOf({
 export function certificateLeft(life: CertificateLife | null, nowMs: number): number | null {
   if (life === null) return null;
   const leftMs = life.toMs - nowMs;
-  const lifeMs = life.toMs - life.fromMs;
-  if (leftMs >= Math.max(lifeMs * LAST_PART, lifeMs < BY_MACHINE_MS ? 0 : LAST_DAYS_MS)) return null;
+  if (leftMs >= (life.toMs - life.fromMs) * LAST_PART) return null;
   return (leftMs > 0 ? Math.ceil(leftMs / MINUTE_MS) : Math.min(-1, Math.floor(leftMs / MINUTE_MS))) * MINUTE_MS;
 }
 

@@ -1,6 +1,7 @@
 // Commands to one member, with errors in the console's words.
 
 import type { Document } from 'mongodb';
+import { AppError } from '../../shared/errors.ts';
 import { toMongoError } from '../mongo/errors.ts';
 import type { MemberName } from '../mongo/member-name.ts';
 import type { RunbookContext } from '../runbook/runbook.ts';
@@ -25,4 +26,10 @@ export async function memberCommand(
   } catch (error) {
     throw toMongoError(error, member.label);
   }
+}
+
+/** For `catch`: null where the member refuses the user. */
+export function unlessDenied(error: unknown): null {
+  if (error instanceof AppError && error.code === 'denied') return null;
+  throw error;
 }

@@ -14,8 +14,11 @@ import { lacksTestServer } from '../fixtures/test-servers.ts';
 import { APP_SITES } from './deployments/app-sites.ts';
 import type { Site } from './deployments/deployment.ts';
 import { judge } from './deployments/judge.ts';
-import { startMongoServers } from './deployments/mongo-servers.ts';
-import { MONGO_SITES } from './deployments/mongo-sites.ts';
+import { startMongoServers } from './deployments/mongo/servers.ts';
+import { MONGO_CONTENT_SITES } from './deployments/mongo/content-sites.ts';
+import { MONGO_LOGIN_SITES } from './deployments/mongo/login-sites.ts';
+import { MONGO_MEMBER_SITES } from './deployments/mongo/member-sites.ts';
+import { MONGO_NETWORK_SITES } from './deployments/mongo/network-sites.ts';
 import { NEWER_SITES } from './deployments/newer-sites.ts';
 import { SECURITY_SITES } from './deployments/security-sites.ts';
 import { POINT_SITES } from './deployments/point-sites.ts';
@@ -26,7 +29,7 @@ import { startRedisServers } from './deployments/redis-servers.ts';
 import type { Prove } from './proof.ts';
 
 export const SITES_BY_KIND = [
-  MONGO_SITES,
+  [...MONGO_CONTENT_SITES, ...MONGO_LOGIN_SITES, ...MONGO_MEMBER_SITES, ...MONGO_NETWORK_SITES],
   REDIS_CLUSTER_SITES,
   REDIS_SITES,
   REDIS_SENTINEL_SITES,

@@ -8,7 +8,7 @@ import type { Way } from '../../connect/way.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 import { failed, lazily, passed, short, unknown, type Outcome, type Probing } from './finding.ts';
-import { shakeHands, type Handshake, type Knocked } from './knock.ts';
+import { shakeHands, type Handshake, type Knocked } from '../../connect/knock.ts';
 
 const w = wordingsOf(en, ar);
 

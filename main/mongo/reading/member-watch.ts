@@ -54,6 +54,7 @@ export class MemberWatch extends ServerWatch<MemberAnswer, { readonly withSetSta
   readonly #open: () => MongoClient;
   #certificate: CertificateLife | null = null;
   #certificateSeenMs = 0;
+  #isLookingAnew = false;
 
   constructor({ host, options, isArbiter, clock, wayFailure }: MemberWatchOptions) {
     super(errorPart('server.mongo', { where: host }), clock);
@@ -129,13 +130,16 @@ export class MemberWatch extends ServerWatch<MemberAnswer, { readonly withSetSta
     if (leftMs === null) return null;
     if (isRested(this.#certificateSeenMs + CERTIFICATE_SEEN_MS, CERTIFICATE_SEEN_MS, atMs)) {
       this.#certificateSeenMs = atMs;
+      this.#isLookingAnew = true;
       const another = this.#open();
-      void another.connect().then(
-        () => closeClient(another),
-        () => closeClient(another), // the next tick says what is wrong
-      );
+      const end = (): Promise<void> => {
+        this.#isLookingAnew = false;
+        return closeClient(another);
+      };
+      void another.connect().then(end, end); // the next tick says what is wrong
     }
-    return leftMs;
+    // The one it knows may have been replaced days ago: that must not call anybody.
+    return this.#isLookingAnew ? (this.answer?.certificateMs ?? null) : leftMs;
   }
 
   /** Null where the user may not run it. */

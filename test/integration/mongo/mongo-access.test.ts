@@ -9,7 +9,6 @@ import { promisify } from 'node:util';
 import { createMongoAccess } from '../../../main/mongo/create-mongo-access.ts';
 import { guardedClient } from '../../../main/mongo/wire/guarded-client.ts';
 import type { MongoAccess, MongoReading } from '../../../main/mongo/mongo-access.ts';
-import { callsWithTls } from '../../../main/runbooks/mongo/require-login/doors.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
@@ -20,7 +19,7 @@ import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
 import type { ServerTls } from '../../../main/lab/servers/redis-process.ts';
 import { notingClock } from '../../fixtures/noting-clock.ts';
 import { testServers } from '../../fixtures/servers.ts';
-import { waitFor } from '../../fixtures/wait-for.ts';
+import { PATIENCE_MS, waitFor } from '../../fixtures/wait-for.ts';
 import { writingMongo } from '../../fixtures/writing-access.ts';
 import { assertDone, runbookBench } from '../runbook-bench.ts';
 import { ENGLISH } from '../../../shared/texts/texts.ts';
@@ -168,11 +167,26 @@ test('a set behind TLS, by name; a set name that is wrong; a new certificate wit
   assertDone(await bench.engine.settled(runId));
   const after = await bench.context.mongo!.certificate('test-rs/0');
   assert.ok(after!.toMs - before!.toMs > 100 * 86_400_000, 'new connections are shown the new one');
-  assert.equal(
-    await callsWithTls(bench.context, { key: 'test-rs/0', label: seeds[0]! }),
-    true,
-    'logins leave its TLS alone',
-  );
+
+  // A console that stays connected for days, beside a certificate that lives for six and renews itself.
+  const rotate = async (days: number): Promise<void> => {
+    await renewCertificate(tls, days);
+    await bench.context.mongo!.member('test-rs/0').db('admin').command({ rotateCertificates: 1 });
+  };
+  await rotate(6);
+  let passedDays = 0;
+  const later = { ...systemClock, now: () => Date.now() + passedDays * 86_400_000 };
+  const watching = accessTo({ seeds, replicaSet: set.name, tls: { caFile: tls.caFile } }, undefined, later);
+  const daysLeft = async (): Promise<number | null> => {
+    const leftMs = mongoFigure((await watching.read({ timeoutMs: PATIENCE_MS })).figures['test-rs/0'], 'certificateMs');
+    return leftMs === null ? null : Math.round(leftMs / 86_400_000);
+  };
+  assert.equal(await daysLeft(), null, 'a new one is no reason to warn');
+  await rotate(9);
+  passedDays = 5;
+  assert.equal(await daysLeft(), null, 'nor is the one that was replaced');
+  passedDays = 8;
+  await waitFor(async () => (await daysLeft()) === 1, { what: 'the renewal that failed is told' });
 });
 
 /** Another certificate of the same authority, in the place of the old one. */

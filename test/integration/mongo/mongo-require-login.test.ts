@@ -5,15 +5,14 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import { MongoClient, type Document } from 'mongodb';
+import { MongoClient } from 'mongodb';
 import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
-import type { ServerTls } from '../../../main/lab/servers/redis-process.ts';
-import { memberClient, mongoMachines, restartAskedBy, type Restart } from '../../fixtures/mongo-machines.ts';
+import { askAsStranger, followRestarts, mongoMachines, restartAskedBy } from '../../fixtures/mongo-machines.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { takeWay } from '../../fixtures/take-way.ts';
 import { PATIENCE_MS, waitFor } from '../../fixtures/wait-for.ts';
 import { killAfterIntent } from '../killed-run.ts';
-import { assertDone, runbookBench, type RunbookBench } from '../runbook-bench.ts';
+import { assertDone, runbookBench } from '../runbook-bench.ts';
 
 const servers = await testServers();
 const set = await servers.mongoSet();
@@ -21,34 +20,6 @@ const tls = await makeCertificates(await servers.newFolder('certificates'));
 const restart = mongoMachines(servers.lifetime, set, tls);
 const mongo = { seeds: set.seeds, replicaSet: set.name };
 const uri = `mongodb://${set.seeds.join(',')}/?replicaSet=${set.name}`;
-
-/** Answers the questions of the run as a person would, who changes mongod.conf and restarts the member. */
-async function follow(bench: RunbookBench, runId: string, onRestart: (asked: Restart) => Promise<void>) {
-  const run = bench.engine.run(runId);
-  const answered = new Set<string>();
-  for (;;) {
-    const step = await waitFor(() => {
-      const { waitingFor, run: summary } = run.get().state;
-      if (waitingFor !== null && !answered.has(waitingFor)) return waitingFor;
-      return !['running', 'waiting'].includes(summary.status) && 'ended';
-    });
-    if (step === 'ended') return run.get().state;
-    const asked = restartAskedBy(run.get().state.plan, step);
-    if (asked !== null) await onRestart(asked);
-    await bench.engine.answer(runId, { stepId: step, value: 'done', note: '' });
-    answered.add(step);
-  }
-}
-
-/** What a member answers somebody who does not sign in. */
-async function askAsStranger(node: string, certificates: ServerTls | null, command: Document): Promise<Document> {
-  const client = memberClient(node, certificates);
-  try {
-    return await client.db('admin').command(command);
-  } finally {
-    await client.close();
-  }
-}
 
 /** The first console is killed with -9 while it makes the administrator. This one goes on. */
 const { next: first, runId: preparing } = await killAfterIntent(servers, {
@@ -66,7 +37,7 @@ test('logins and TLS first, then nothing else, and no acknowledged write is lost
   const written: number[] = [];
   let isWriting = true;
   await takeWay(first.engine, preparing, 'resume');
-  assertDone(await follow(first, preparing, restart));
+  assertDone(await followRestarts(first.engine, preparing, restart));
   assertDone(await waitFor(() => first.run('mongo.create-users', { database: 'shop' })));
   const auth = { username: 'shop_app', password: await passwordOf('admin.shop_app') };
   const shop = new MongoClient(uri, { auth, appName: 'shop', tls: true, tlsCAFile: tls.caFile });
@@ -101,10 +72,10 @@ test('logins and TLS first, then nothing else, and no acknowledged write is lost
   await stranger.close();
   const closing = await waitFor(() => second.start('mongo.require-login', enforce));
   const modes: string[] = [];
-  const closed = await follow(second, closing, async (asked) => {
+  const closed = await followRestarts(second.engine, closing, async (asked) => {
     const told = await waitFor(() => askAsStranger(asked.node, null, { getParameter: 1, tlsMode: 1 }));
     modes.push(String(told['tlsMode']));
-    await restart({ ...asked, key: null });
+    await restart(asked);
   });
   assertDone(closed);
   assert.deepEqual(modes, ['preferTLS', 'preferTLS', 'preferTLS'], 'else they could not reach those that require it');

@@ -10,7 +10,7 @@ import { MongoClient, type Document } from 'mongodb';
 import { createPasswordFiles } from '../../../main/kit/files/password-files.ts';
 import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
 import type { ServerTls } from '../../../main/lab/servers/redis-process.ts';
-import { linesFor } from '../../../main/runbooks/mongo/require-login/doors.ts';
+import { linesFor } from '../../../main/runbooks/mongo/require-login/change.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import { PROFILE_ID } from '../../fixtures/console.ts';
 import { testKeyFile } from '../../fixtures/faults.ts';
@@ -74,7 +74,12 @@ async function createSite(own: Lifetime, step: Step, orderOf: (folder: string) =
   const etc = await servers.newFolder('etc');
   const [tls, key] = await Promise.all([makeCertificates(etc), testKeyFile(etc)]);
   const login = step === 'enforce' ? { username: ADMINISTRATOR, password: 'a proof' } : null;
-  const prepared = await writeSettings(etc, linesFor({ step: 'prepare', tls: true, listen: null }), key, tls);
+  const prepared = await writeSettings(
+    etc,
+    linesFor({ step: 'prepare', login: true, tls: true, listen: null }),
+    key,
+    tls,
+  );
   const set = await servers.mongoSet(login === null ? {} : { args: ['--config', prepared], admin: login });
   const client = new MongoClient(set.uri, login === null ? {} : { auth: login, tls: true, tlsCAFile: tls.caFile });
   own.add(() => client.close());

@@ -59,7 +59,12 @@ export interface Asked extends Words {
     | 'scorecard.read';
 }
 
+/** What somebody does with the server that a step by hand names. Outside the set they run the command that the step prints. */
+export type Person = 'restarts' | 'empties the folder' | 'works outside the set';
+
 export interface OtherRun extends Run {
+  /** Absent: the run asks nobody. */
+  readonly person?: Person;
   readonly runbook: string;
 }
 
@@ -150,6 +155,8 @@ export interface MongoServers {
   readonly withTls?: boolean;
   /** How long the servers' certificates are still valid; default: all their life. */
   readonly certificateDays?: number;
+  /** Their whole life; default: 90. */
+  readonly certificateLifeDays?: number;
   readonly arguments?: readonly string[];
   readonly steps?: readonly Step[];
 }

@@ -7,6 +7,7 @@ import { withinTime } from '../../../main/kit/within-time.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { Health } from '../../../shared/model/health.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
+import type { PlannedStep } from '../../../shared/model/run.ts';
 import { judgeApps, judgeTestOfApps, startApps } from './app-servers.ts';
 import type { Backup, Deployment, Run, Words } from './deployment.ts';
 import { boardOf, plan, run, wordsOfBoard, type Board, type Ran } from './marsad.ts';
@@ -118,8 +119,10 @@ async function judgeAnswers(deployment: Deployment, watch: BoardWatch, place: Pl
       faults.push(`the plan of ${runbook} is ${made.blocked ? '' : 'not '}blocked: ${made.reason}`);
     faults.push(...judgeWords(`the plan of ${runbook}`, made.words, words));
   }
-  for (const { runbook, parameters = {}, ...wanted } of runs)
-    faults.push(...judgeRun(runbook, await run(app, profileId, runbook, parameters), wanted));
+  for (const { runbook, parameters = {}, person, ...wanted } of runs) {
+    const byHand = person && ((step: PlannedStep) => servers.byHand!(person, step));
+    faults.push(...judgeRun(runbook, await run(app, profileId, runbook, parameters, byHand), wanted));
+  }
   return backup ? [...faults, ...(await judgeBackup(backup, deployment, place))] : faults;
 }
 

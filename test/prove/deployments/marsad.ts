@@ -8,7 +8,7 @@ import { slotsView } from '../../../shared/views/slots.ts';
 import { runView, type RunResult } from '../../../main/features/runs/run-view.ts';
 import type { App } from '../../../main/app.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import type { RunState } from '../../../shared/model/run.ts';
+import type { PlannedStep, RunState } from '../../../shared/model/run.ts';
 import { words } from '../../fixtures/view-words.ts';
 
 /** What `marsad fleet`, `lag`, `slots` and `cache` say at one moment. */
@@ -79,12 +79,15 @@ export interface Ran {
   readonly made: Readonly<Record<string, string>>;
 }
 
-/** Plans it, confirms what was planned, and waits for its end. */
+type ByHand = (step: PlannedStep) => Promise<void>;
+
+/** Plans it, confirms what was planned, and waits for its end. A step that waits for a person is answered when `byHand` has done it. */
 export async function run(
   app: App,
   profileId: string,
   runbookId: string,
   parameters: Readonly<Record<string, string>>,
+  byHand?: ByHand,
 ): Promise<Ran> {
   const planned = await plan(app, profileId, runbookId, parameters);
   if (planned.blocked || planned.hash === null)
@@ -99,7 +102,7 @@ export async function run(
       reason: 'proof of deployments',
     });
     const { texts } = (await app.call('runbooks.list', {})).find(({ id }) => id === runbookId)!;
-    const view = runView(await endOf(app, runId), texts);
+    const view = runView(await endOf(app, runId, byHand), texts);
     const steps = view.steps.map(({ title, reading }) => `${title}: ${reading ?? ''}`);
     const reason = view.error === null ? '' : `${view.error.message} ${view.error.hint ?? ''}`;
     return {
@@ -115,13 +118,23 @@ export async function run(
   }
 }
 
-function endOf(app: App, runId: string): Promise<RunState> {
+function endOf(app: App, runId: string, byHand?: ByHand): Promise<RunState> {
+  const asked = new Set<string>();
   return new Promise((resolve, reject) => {
     const stop = app.watch(
       'run.watch',
       { runId },
       {
         onState: (state) => {
+          const stepId = state.waitingFor;
+          if (byHand && stepId !== null && !asked.has(stepId)) {
+            asked.add(stepId);
+            byHand(state.plan.steps.find(({ id }) => id === stepId)!)
+              .then(() =>
+                app.call('runs.answer', { profileId: state.run.profileId, runId, stepId, answer: 'done', note: '' }),
+              )
+              .catch(reject);
+          }
           if (state.run.endedMs === null && state.run.status !== 'interrupted') return;
           stop();
           resolve(state);

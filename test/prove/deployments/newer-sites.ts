@@ -1,7 +1,7 @@
 // The versions that only conda-forge carries. Where the machine has no client for it, these rows are skipped by name.
 
 import type { Site, Step } from './deployment.ts';
-import { DEFINITIONS, EMPTY_TIMESTAMP, ODD_VALUES, SHOP, TIME_SERIES } from './mongo-contents.ts';
+import { DEFINITIONS, EMPTY_TIMESTAMP, ODD_VALUES, SHOP, TIME_SERIES } from './mongo/contents.ts';
 import { SAMPLE } from './redis-sites.ts';
 
 const setOf = (line: '7.0' | '8.0' | '8.3'): Site => ({

@@ -1,7 +1,7 @@
 // The scorecard's points of schema, indexes, setup, performance, scalability and caching, where rights or servers are missing.
 
 import type { Deployment, Site, Step } from './deployment.ts';
-import { SHOP } from './mongo-contents.ts';
+import { SHOP } from './mongo/contents.ts';
 
 const notKnown = (says: RegExp, ...ids: readonly string[]): NonNullable<Deployment['points']> =>
   Object.fromEntries(ids.map((id) => [id, ['unknown', says]]));

@@ -7,8 +7,9 @@ import { shiftedClocks } from '../../fixtures/processes/shifted-clock.ts';
 import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
 import type { AppsTarget } from '../../../shared/model/app-tier.ts';
 import type { MongoTarget, RedisTarget, Secrets } from '../../../shared/model/profile.ts';
+import type { PlannedStep } from '../../../shared/model/run.ts';
 import type { Board } from './marsad.ts';
-import type { Deployment, Step } from './deployment.ts';
+import type { Deployment, Person, Step } from './deployment.ts';
 
 const LIFE_DAYS = 90;
 
@@ -16,6 +17,8 @@ export interface SiteServers {
   /** What stands for `{id 2}`: `id` and 2. */
   readonly known: Known;
   carryOut(steps: readonly Step[]): Promise<void>;
+  /** Does a step of a run that waits for a person. */
+  byHand?(person: Person, step: PlannedStep): Promise<void>;
   /** Starts what was killed, lets go on what was paused, and waits until all are in step again. */
   recover(): Promise<void>;
   /** How Marsad reaches them for this deployment; its user is made here. */
@@ -56,12 +59,9 @@ export function fillIn<T>(value: T, known: Known): T {
 export async function authorities(
   folder: string,
   daysLeft = LIFE_DAYS,
+  lifeDays = LIFE_DAYS,
 ): Promise<{ readonly own: ServerTls; readonly known: Known }> {
-  const own = await makeCertificates(
-    join(folder, 'certificates'),
-    LIFE_DAYS,
-    await agoBy(LIFE_DAYS - daysLeft, folder),
-  );
+  const own = await makeCertificates(join(folder, 'certificates'), lifeDays, await agoBy(lifeDays - daysLeft, folder));
   const stranger = await makeCertificates(join(folder, 'certificates-of-a-stranger'));
   return { own, known: (_, number) => (number === 1 ? own : stranger).caFile };
 }

@@ -90,6 +90,10 @@ async function compareMember(
       const [step, tls] = [door === 'disabled' ? 'prepare' : 'enforce', layout.answers.tls ? 'yes' : 'no'];
       return runbook('mongo.require-login', { step, tls }, door === 'disabled' ? kitWords('hand.enforce') : null);
     }
+    if (setting === 'net.tls.mode' && value === 'requireTLS')
+      return valueOf(setting) === 'disabled'
+        ? runbook('mongo.require-login', { step: 'prepare', tls: 'yes' }, kitWords('hand.tlsSteps'))
+        : runbook('mongo.require-login', { step: 'enforce', tls: 'yes' }, null);
     const words = setting === 'net.tls.mode' ? kitWords('hand.tlsSteps') : kitWords('hand.restart');
     return runbook('mongo.restart-members', { members: name.label }, words);
   };

@@ -5,7 +5,7 @@ import type { Exchange, Fix } from '../../../../shared/model/ready/security.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import type { Way } from '../../../connect/way.ts';
 import { failed, passed, unknown, type Outcome } from '../finding.ts';
-import { ask, type Knocked, type Question } from '../knock.ts';
+import { ask, type Knocked, type Question } from '../../../connect/knock.ts';
 import { isPrivate } from '../networks.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };

@@ -1,12 +1,13 @@
 // The probes of one MongoDB member, and of the users that all members share. Of what a stranger is told, only yes or no is kept.
 
-import { BSON, type Document } from 'mongodb';
+import type { Document } from 'mongodb';
 import type { MongoMember } from '../../../../shared/model/mongo.ts';
 import type { Exchange, Fix } from '../../../../shared/model/ready/security.ts';
 import type { Session } from '../../../fleet/session.ts';
 import { toMongoError } from '../../../mongo/errors.ts';
 import { nameOf } from '../../../mongo/member-name.ts';
 import type { MongoAccess } from '../../../mongo/mongo-access.ts';
+import { bareCommand } from '../../../mongo/wire/bare-command.ts';
 import { readUsers } from '../../mongo-users/users.ts';
 import { failed, lazily, passed, unknown, type Outcome, type Probes, type Probing } from '../finding.ts';
 import { tlsProbes } from '../tls-probes.ts';
@@ -14,30 +15,15 @@ import type { Hole } from '../versions/known-holes.ts';
 import { versionProbes, type Running } from '../versions/version-probes.ts';
 import { askAsStranger, exchangeOf, judgeBind, probeLogin, probePlainText, w, type Asking } from './doors.ts';
 
-const OP_MSG = 2013;
-/** Length, two ids, the operation, its flags, and the kind of its one section. */
-const HEAD_BYTES = 21;
 const UNAUTHORIZED = 13;
 const NO_SET = [76, 94];
 const ANSWER_MS = 5000;
 
-/** By hand, because the driver would offer the profile's client certificate, and hide how a connection ends. */
-function asking(command: Document): Asking<Document> {
-  const bytes = Buffer.concat([Buffer.alloc(HEAD_BYTES), BSON.serialize({ ...command, $db: 'admin' })]);
-  bytes.writeInt32LE(bytes.length, 0);
-  bytes.writeInt32LE(OP_MSG, 12);
-  return {
-    sent: JSON.stringify(command),
-    bytes,
-    read(received) {
-      if (received.length < HEAD_BYTES) return undefined;
-      if (received.readInt32LE(12) !== OP_MSG) throw new Error('EPROTO');
-      if (received.length < received.readInt32LE(0)) return undefined;
-      return BSON.deserialize(received.subarray(HEAD_BYTES), { allowObjectSmallerThanBufferSize: true });
-    },
-    told: ({ ok, code, codeName }) => JSON.stringify({ ok, code, codeName }),
-  };
-}
+const asking = (command: Document): Asking<Document> => ({
+  ...bareCommand(command),
+  sent: JSON.stringify(command),
+  told: ({ ok, code, codeName }) => JSON.stringify({ ok, code, codeName }),
+});
 
 /** Needs a right on every kind of member. `listDatabases` is answered to the server's own machine where it has no users, as on an arbiter. */
 const HOST = asking({ hostInfo: 1 });
@@ -57,7 +43,8 @@ export function memberProbes(mongo: MongoAccess, member: MongoMember, isInSet: b
   };
   const started = lazily(async (): Promise<Document> => (await send({ getCmdLineOpts: 1 }))['parsed'] ?? {});
   /** The runbooks restart members one by one, which a single server cannot do. */
-  const rolling = (id: string): Pick<Fix, 'runbook'> => (isInSet ? { runbook: { id, parameters: {} } } : {});
+  const rolling = (id: string, parameters = {}): Pick<Fix, 'runbook'> =>
+    isInSet ? { runbook: { id, parameters } } : {};
   const restart = rolling('mongo.restart-members');
 
   async function judgeReply({ ok, code }: Document, evidence: readonly Exchange[]): Promise<Outcome> {
@@ -97,7 +84,8 @@ export function memberProbes(mongo: MongoAccess, member: MongoMember, isInSet: b
     lines: tls(
       'mode: requireTLS\n    certificateKeyFile: /etc/mongodb.pem\n    CAFile: /etc/mongodb-ca.pem\n    allowConnectionsWithoutCertificates: true',
     ),
-    ...restart,
+    // Where the console has TLS already, the members take it, and only the second run is left.
+    ...rolling('mongo.require-login', { step: way.tls === null ? 'prepare' : 'enforce', tls: 'yes' }),
   };
   const fixes = {
     protocols: { says: w('fix.protocols'), lines: tls('disabledProtocols: TLS1_0,TLS1_1'), ...restart },
@@ -112,7 +100,11 @@ export function memberProbes(mongo: MongoAccess, member: MongoMember, isInSet: b
     async bind() {
       const { bindIp = 'localhost', bindIpAll = false } = (await started())['net'] ?? {};
       const addresses = bindIpAll === true ? ['*'] : String(bindIp).split(/\s*,\s*/);
-      const fix = { says: w('fix.bind'), lines: 'net:\n  bindIp: localhost,<private-address>', ...restart };
+      const fix = {
+        says: w('fix.bind'),
+        lines: 'net:\n  bindIp: localhost,<private-address>',
+        ...rolling('mongo.require-login', { listen: 'own' }),
+      };
       return judgeBind(addresses, { sent: 'getCmdLineOpts', got: `net.bindIp: ${addresses.join(',')}` }, fix);
     },
     async 'server-scripts'() {

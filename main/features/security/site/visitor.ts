@@ -12,7 +12,7 @@ import { openBare, type Way } from '../../../connect/way.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { systemClock } from '../../../kit/system-clock.ts';
 import { withinTime } from '../../../kit/within-time.ts';
-import { codeOf } from '../knock.ts';
+import { codeOf } from '../../../connect/knock.ts';
 
 const ANSWER_MS = 6000;
 const MOST_BYTES = 64 * 1024;

@@ -9,7 +9,7 @@ import { text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { nameOf, type MemberName } from '../../../mongo/member-name.ts';
 import type { MongoReading } from '../../../mongo/mongo-access.ts';
-import { memberCommand } from '../../../readings/mongo-command.ts';
+import { memberCommand, unlessDenied } from '../../../readings/mongo-command.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import type { Reading, RunbookContext, Step, VerifyStep } from '../../../runbook/runbook.ts';
 import { majorityOf, someOf } from '../../parts.ts';
@@ -87,7 +87,9 @@ export function byHandSteps({ member, process }: Handled, { number, title, how }
       pollMs: 500,
       when: async (context) => context.answerOf(question) !== 'skip',
       async read(context) {
-        const hello = await askMember(context, member);
+        const hello = await askMember(context, member).catch(unlessDenied);
+        // An emptied member has no users yet, and the driver signs in at an arbiter that does not yet know that it is one.
+        if (hello === null) return { ok: false, text: text('back.refuses') };
         if (process !== null && processIn(hello) === process) return { ok: false, text: text('back.same') };
         // For some seconds the others still tell how it was before.
         const serves = ['secondary', 'isWritablePrimary', 'arbiterOnly'].some((role) => hello[role] === true);

@@ -1,12 +1,13 @@
 // Closes a set that is open to everybody, without an outage. First the members learn to take logins and still take strangers. Applications learn
 // to sign in meanwhile, which may take weeks. When all do, a second run makes the members refuse strangers (manual, "Update Replica Set to
-// Keyfile Authentication (No Downtime)").
+// Keyfile Authentication (No Downtime)"). TLS takes the same two runs, together with logins or long after them.
 
 import { z } from 'zod';
 import { presentIn } from '../../../../shared/model/health.ts';
 import { formatAddress } from '../../../../shared/address.ts';
 import type { MongoMember } from '../../../../shared/model/mongo.ts';
-import { text } from '../../../../shared/text.ts';
+import type { PlannedChange } from '../../../../shared/model/run.ts';
+import { text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { nameOf, type MemberName } from '../../../mongo/member-name.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
@@ -22,22 +23,23 @@ import {
   undoAccount,
   type Account,
 } from '../accounts/accounts.ts';
-import { plan as planStepDown, type StepDownData } from '../failover/plan.ts';
-import { byHandSteps, handled, turnSteps, type Handled } from '../members/by-hand.ts';
+import { byHandSteps, inTurn, turnSteps, type Turn } from '../members/by-hand.ts';
 import { majorityCheck } from '../primary.ts';
-import { callsWithTls, doorOf, isOpen, linesFor, membersUseTls, type Door } from './doors.ts';
+import { changesFor, linesFor, listensAtOwn, type Change, type Found, type Wish } from './change.ts';
+import { entranceOf, isOpen } from './doors.ts';
+import { encryptionOf, tlsSteps } from './encryption.ts';
 
 interface LoginData {
-  readonly step: 'prepare' | 'enforce';
+  readonly step: Wish['step'];
+  /** Some member changes who gets in. */
+  readonly login: boolean;
   readonly tls: boolean;
   readonly set: string;
   readonly keyFile: string;
   readonly members: readonly MemberName[];
-  readonly restarts: readonly (Handled & {
-    /** What its mongod.conf shall say. */
-    readonly lines: string;
-    readonly stepDown: StepDownData | null;
-  })[];
+  /** Keys of the arbiters that require a login. */
+  readonly silent: readonly string[];
+  readonly restarts: readonly (Turn & { readonly change: Change })[];
 }
 
 /** Who looks after the users from then on. */
@@ -65,66 +67,94 @@ export const mongoRequireLogin = defineRunbook({
     const reading = await mongoReading(context);
     if (reading.summary.mode !== 'replica-set') throw appError('unsupported', 'mongo.server-not-part-replica-set');
     const set = reading.summary.name;
-    const tls = typedTls === 'yes';
-    const isPrimary = ({ key }: { readonly key: string }): boolean => key === reading.summary.primary;
-    const members = presentIn(reading.members).toSorted((a, b) => Number(isPrimary(a)) - Number(isPrimary(b)));
-    const doors = await Promise.all(members.map((member) => doorOf(context, nameOf(member))));
-    const left = members.filter((_, index) => isLeftToDo(doors[index]!, step));
-    if (left.length === 0) throw appError('bad_request', `mongo.logins-${step === 'prepare' ? 'taken' : 'required'}`);
+    const wish: Wish = { step, tls: typedTls === 'yes', listensAtOwn: listen === 'own' };
+    // Arbiters first: one that takes no command learns only by its restart to call the others with TLS.
+    const members = presentIn(reading.members).toSorted((a, b) => Number(b.arbiter) - Number(a.arbiter));
+    const found = await Promise.all(members.map((member) => lookAt(context, member, wish)));
+    const changes = changesFor(found, wish);
+    const left = members.filter((_, index) => changes[index] !== null);
+    if (left.length === 0) throw appError('bad_request', whyNothingIsLeft(found, wish));
+    const login = changes.some((change) => change?.login);
+    const tls = changes.some((change) => change?.tls);
     // Members with different keys do not know each other.
-    const keyed = members.filter((_, index) => doors[index] === 'both' || doors[index] === 'closed');
-    const isKeyKnown = (await context.passwords.read(keyName(set))) !== null;
-    if (step === 'prepare' && keyed.length > 0 && !isKeyKnown)
+    const keyed = members.filter((_, index) => ['both', 'closed'].includes(found[index]!.door));
+    if (step === 'prepare' && login && keyed.length > 0 && (await context.passwords.read(keyName(set))) === null)
       throw appError('blocked', 'mongo.key-elsewhere', { nodes: keyed.map(formatAddress).join(', ') });
-    const keepsTls =
-      step === 'prepare' &&
-      tls &&
-      (await Promise.all(members.map((member) => callsWithTls(context, nameOf(member))))).includes(true);
-    const lines = (member: MongoMember): string =>
-      linesFor({ step, tls: tls && !keepsTls, listen: listen === 'own' ? member.host : null });
-    const restarts = await Promise.all(
-      left.map(async (member) => ({
-        ...(await handled(context, nameOf(member))),
-        lines: lines(member),
-        stepDown: isPrimary(member) ? (await planStepDown(context, {})).data : null,
-      })),
-    );
+    const indexOf = ({ member }: Turn): number => members.findIndex(({ key }) => key === member.key);
+    const restarts = (await inTurn(context, left)).map((turn) => ({ ...turn, change: changes[indexOf(turn)]! }));
+    const about = login ? 'login' : tls ? 'tls' : 'listen';
     return {
-      title: text(`plan.title.${step}`, { set }),
-      changes: left.map((member) => ({
-        where: formatAddress(member),
-        now: text(step === 'prepare' ? 'now.open' : 'now.both'),
-        after: text(step === 'prepare' ? 'now.both' : 'after.closed'),
-      })),
+      title: text(about === 'listen' ? 'plan.listen' : `plan.${about}.${step}`, { set }),
+      changes: restarts.flatMap((turn) => rowsOf(turn.member.label, found[indexOf(turn)]!, turn.change)),
       warnings: [
         text('warning.restarts', { count: restarts.length }),
-        text(step === 'prepare' ? 'warning.applications' : 'warning.consoles'),
-        ...(tls ? [text('warning.certificates')] : []),
+        ...(login ? [text(step === 'prepare' ? 'warning.applications' : 'warning.consoles')] : []),
+        ...(tls && step === 'prepare' ? [text('warning.certificates'), text('warning.moveToTls')] : []),
+        ...(wish.listensAtOwn ? [text('warning.listen')] : []),
       ],
-      // With allowTLS a member calls the others without TLS, and those that still require it would refuse.
-      wayBack: tls && step === 'enforce' ? text('wayBack.tls', { mode: 'preferTLS' }) : text(`wayBack.${step}`),
+      wayBack: wayBackOf(step, login, tls),
       data: {
-        ...{ step, tls, set, restarts, members: members.map(nameOf) },
+        ...{ step, login, tls, set, restarts, members: members.map(nameOf) },
+        silent: members.flatMap(({ key, arbiter }, index) => (arbiter && found[index]!.door === 'closed' ? [key] : [])),
         keyFile: context.passwords.fileOf(keyName(set)),
       } satisfies LoginData,
     };
   },
-  steps: (data: LoginData): readonly Step[] => [
-    majorityCheck(),
-    ...(data.step === 'prepare' ? prepareSteps(data) : enforceSteps(data)),
-    ...turnSteps(data.restarts, (turn, number) =>
-      byHandSteps(turn, {
-        number,
-        title: text('manual.restart', { node: turn.member.label }),
-        how: text(`guide.${data.step}`, { key: data.keyFile, lines: turn.lines }),
-      }),
-    ),
-    ...(data.step === 'enforce' ? [closedStep(data)] : []),
-  ],
+  steps(data: LoginData): readonly Step[] {
+    const { step, login, tls, members } = data;
+    const isEnforcing = step === 'enforce';
+    return [
+      majorityCheck(),
+      ...(login && !isEnforcing ? prepareSteps(data) : []),
+      ...(isEnforcing ? enforceSteps(data) : []),
+      ...turnSteps(data.restarts, (turn, number) => [
+        ...byHandSteps(turn, {
+          number,
+          title: text('manual.restart', { node: turn.member.label }),
+          how: text(turn.change.login ? `guide.${step}` : 'guide.change', {
+            lines: linesFor(turn.change),
+            ...(turn.change.login && !isEnforcing && { key: data.keyFile }),
+          }),
+        }),
+        changedStep(turn.member, turn.change, number),
+      ]),
+      ...(login && isEnforcing ? [noneStep('closed', members, isOpen)] : []),
+      ...(tls && isEnforcing ? [noneStep('encrypted', members, takesPlainText)] : []),
+    ];
+  },
 });
 
-function isLeftToDo(door: Door, step: LoginData['step']): boolean {
-  return door === 'unknown' || (step === 'prepare' ? door === 'open' : door !== 'closed');
+async function lookAt(context: RunbookContext, member: MongoMember, { tls }: Wish): Promise<Found> {
+  const name = nameOf(member);
+  const encryption = tls ? await encryptionOf(context, name) : 'unknown';
+  return { ...(await entranceOf(context, name)), host: member.host, encryption };
+}
+
+function whyNothingIsLeft(found: readonly Found[], { step, tls, listensAtOwn: own }: Wish) {
+  const isHalfWay = found.some(({ door, encryption }) => door === 'both' || encryption === 'both');
+  if (step === 'prepare' && isHalfWay) return tls ? 'mongo.tls-taken' : 'mongo.logins-taken';
+  return tls || own ? 'mongo.closed-already' : 'mongo.logins-required';
+}
+
+function rowsOf(where: string, found: Found, { step, login, tls, listen }: Change): readonly PlannedChange[] {
+  const isPreparing = step === 'prepare';
+  const row = (now: Text, after: Text): PlannedChange => ({ where, now, after });
+  const { addresses } = found;
+  const listens = addresses === null ? text('now.untold') : text('now.listens', { addresses: addresses.join(', ') });
+  return [
+    ...(login
+      ? [row(text(isPreparing ? 'now.open' : 'now.both'), text(isPreparing ? 'now.both' : 'after.closed'))]
+      : []),
+    ...(tls ? [row(text(`tls.${found.encryption}`), text(isPreparing ? 'tls.both' : 'tls.only'))] : []),
+    ...(listen === null ? [] : [row(listens, text('after.listens', { host: listen }))]),
+  ];
+}
+
+function wayBackOf(step: Wish['step'], login: boolean, tls: boolean): Text {
+  // With allowTLS a member calls the others without TLS, and those that still require it would refuse.
+  if (tls && step === 'enforce') return text(login ? 'wayBack.tls' : 'wayBack.onlyTls', { mode: 'preferTLS' });
+  if (tls) return text('wayBack.allowTls');
+  return text(login ? `wayBack.${step}` : 'wayBack.listen');
 }
 
 function prepareSteps({ set, keyFile }: LoginData): readonly Step[] {
@@ -168,7 +198,7 @@ function prepareSteps({ set, keyFile }: LoginData): readonly Step[] {
   ];
 }
 
-function enforceSteps({ tls, members }: LoginData): readonly Step[] {
+function enforceSteps({ login, tls, members, silent }: LoginData): readonly Step[] {
   return [
     // Else the console would lock itself out.
     check('own', async (context) => {
@@ -177,52 +207,65 @@ function enforceSteps({ tls, members }: LoginData): readonly Step[] {
       const isReady = !tls || context.profile.mongo?.tls !== undefined;
       return { ok: isReady, text: text(isReady ? 'own.ok' : 'own.noTls', { name: own }) };
     }),
-    check('keys', async (context) => {
-      const doors = await Promise.all(members.map((member) => doorOf(context, member)));
-      const open = members.filter((_, index) => doors[index] === 'open').map(({ label }) => label);
-      return {
-        ok: open.length === 0,
-        text: text(open.length === 0 ? 'keys.ok' : 'keys.not', { nodes: open.join(', ') }),
-      };
-    }),
-    check('strangers', async (context) => {
-      const applications = await strangersOn(context);
-      const ok = applications.length === 0;
-      return { ok, text: text(ok ? 'strangers.none' : 'strangers.some', { applications: someOf(applications) }) };
-    }),
-    ...(tls ? tlsSteps(members) : []),
+    ...(login ? loginChecks(members) : []),
+    ...(tls ? tlsSteps(members, silent) : []),
   ];
 }
 
-/** No server tells who comes without TLS: a person has to. */
-function tlsSteps(members: readonly MemberName[]): readonly Step[] {
-  return [
-    membersUseTls(members),
-    {
-      kind: 'manual',
-      id: 'applications-use-tls',
-      title: text('manual.tls'),
-      guide: { why: text('guide.tlsWhy'), how: text('guide.tlsHow') },
-      answers: [
-        { value: 'done', label: text('answer.tls'), outcome: 'done' },
-        { value: 'stop', label: text('answer.stop'), outcome: 'stop' },
-      ],
-    },
-  ];
-}
+const loginChecks = (members: readonly MemberName[]): readonly Step[] => [
+  check('keys', async (context) => {
+    const found = await Promise.all(members.map((member) => entranceOf(context, member)));
+    const open = members.filter((_, index) => found[index]!.door === 'open').map(({ label }) => label);
+    return {
+      ok: open.length === 0,
+      text: text(open.length === 0 ? 'keys.ok' : 'keys.not', { nodes: open.join(', ') }),
+    };
+  }),
+  check('strangers', async (context) => {
+    const applications = await strangersOn(context);
+    const ok = applications.length === 0;
+    return { ok, text: text(ok ? 'strangers.none' : 'strangers.some', { applications: someOf(applications) }) };
+  }),
+];
 
-const closedStep = ({ members }: LoginData): Step => ({
+/** A member that was only restarted is as before, and the next one must not leave the set for nothing. */
+const changedStep = (member: MemberName, change: Change, number: number): Step => ({
   kind: 'verify',
-  id: 'closed',
-  title: text('verify.closed'),
+  id: `changed-${number}`,
+  title: text('verify.changed', { node: member.label }),
+  timeoutMs: 15_000,
+  pollMs: 1_000,
+  when: async (context) => context.answerOf(`restart-${number}`) !== 'skip',
+  async read(context) {
+    const { step, login, tls, listen } = change;
+    const isEnforcing = step === 'enforce';
+    const { door, addresses } = await entranceOf(context, member);
+    if (login && door !== (isEnforcing ? 'closed' : 'both')) return { ok: false, text: text(`door.${door}`) };
+    const encryption = tls ? await encryptionOf(context, member) : null;
+    if (encryption !== null && encryption !== (isEnforcing ? 'only' : 'both'))
+      return { ok: false, text: text(`tls.${encryption}`) };
+    if (listen === null) return { ok: true, text: text('changed.ok') };
+    if (addresses === null) return { ok: true, text: text('now.untold') };
+    return { ok: listensAtOwn(addresses, listen), text: text('now.listens', { addresses: addresses.join(', ') }) };
+  },
+});
+
+const takesPlainText = async (context: RunbookContext, member: MemberName): Promise<boolean> =>
+  (await encryptionOf(context, member)) !== 'only';
+
+/** Asks all members, also those that the person left out. */
+const noneStep = (id: 'closed' | 'encrypted', members: readonly MemberName[], isAtFault: typeof isOpen): Step => ({
+  kind: 'verify',
+  id,
+  title: text(`verify.${id}`),
   timeoutMs: 60_000,
   pollMs: 1_000,
-  async read(context: RunbookContext) {
-    const open = await Promise.all(members.map((member) => isOpen(context, member)));
-    const names = members.filter((_, index) => open[index]).map(({ label }) => label);
+  async read(context) {
+    const atFault = await Promise.all(members.map((member) => isAtFault(context, member)));
+    const names = members.filter((_, index) => atFault[index]).map(({ label }) => label);
     return {
       ok: names.length === 0,
-      text: text(names.length === 0 ? 'closed.ok' : 'closed.not', { nodes: names.join(', ') }),
+      text: text(names.length === 0 ? 'closed.ok' : `${id}.not`, { nodes: names.join(', ') }),
     };
   },
 });

@@ -9,6 +9,7 @@ import { makeCertificates } from '../../../../main/lab/servers/certificates.ts';
 import type { MongodHandle } from '../../../../main/lab/servers/mongod.ts';
 import type { Trial, TrialBench } from '../../../fixtures/point-trials.ts';
 import { findTestServer, lacksTestServer } from '../../../fixtures/test-servers.ts';
+import { authorities } from '../../deployments/servers-of-site.ts';
 import { clockOfList, finds, SECRET } from './bench.ts';
 
 const POINTS = ['login', 'tls', 'certificates', 'default-users', 'dangerous-commands'].map(
@@ -71,7 +72,7 @@ export const trials: readonly Trial[] = [
     points: [],
     async run(bench) {
       const { servers, console } = bench;
-      const tls = await makeCertificates(await servers.newFolder('tls'), 6);
+      const { own: tls } = await authorities(await servers.newFolder('tls'), 6);
       // The lab binds its servers to this machine, and asks for TLS alone.
       const program = join(servers.folder, 'open-mongod');
       const changed = `for word; do shift; case $word in 127.0.0.1) word=0.0.0.0;; requireTLS) word=preferTLS;; esac; set -- "$@" "$word"; done`;

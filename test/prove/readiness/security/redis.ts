@@ -9,6 +9,7 @@ import { makeCertificates } from '../../../../main/lab/servers/certificates.ts';
 import { runRunbook } from '../../../fixtures/console.ts';
 import { startSshHost } from '../../../fixtures/network/ssh-host.ts';
 import type { Trial } from '../../../fixtures/point-trials.ts';
+import { authorities } from '../../deployments/servers-of-site.ts';
 import { assertFindings, clockOfList, finds, fixOf, SECRET } from './bench.ts';
 
 const ALL = '~* &* +@all';
@@ -112,7 +113,7 @@ export const trials: readonly Trial[] = [
     name: 'security: client certificates, a certificate that ends, and a second port',
     points: [],
     async run({ servers, console }) {
-      const tls = await makeCertificates(await servers.newFolder('tls'), 6);
+      const { own: tls } = await authorities(await servers.newFolder('tls'), 6);
       const node = await servers.redisNode({ tls });
       const admin = node.connect();
       servers.lifetime.add(() => admin.disconnect());

@@ -4,9 +4,9 @@
 import { constants, type X509Certificate } from 'node:crypto';
 import type { Duplex } from 'node:stream';
 import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
-import { tlsOptionsFor } from '../../connect/tls-files.ts';
-import type { Way } from '../../connect/way.ts';
-import { AppError } from '../../../shared/errors.ts';
+import { tlsOptionsFor } from './tls-files.ts';
+import type { Way } from './way.ts';
+import { AppError } from '../../shared/errors.ts';
 
 /** `refused`: the server took the connection, then ended it. `unoffered`: this Node cannot ask that. `silent`: nothing can be told. */
 export type Knocked<Answer> =

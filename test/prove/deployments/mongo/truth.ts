@@ -1,7 +1,7 @@
 // What MongoDB members say of themselves and of each other, and where Marsad's board says something else.
 
 import type { Document } from 'mongodb';
-import type { Board } from './marsad.ts';
+import type { Board } from '../marsad.ts';
 
 export interface MemberSays {
   readonly port: number;

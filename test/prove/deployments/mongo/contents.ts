@@ -1,7 +1,7 @@
 // What lies in the MongoDB servers of the deployments.
 
 import { Binary, Decimal128, Double, Long, MaxKey, MinKey, Timestamp } from 'mongodb';
-import type { Step } from './deployment.ts';
+import type { Step } from '../deployment.ts';
 
 export const SHOP: readonly Step[] = [
   ['shop', { create: 'orders' }],

@@ -2,11 +2,11 @@
 
 import { dirname, join } from 'node:path';
 import { MongoClient, type Document } from 'mongodb';
-import { freePorts } from '../../../main/lab/servers/free-ports.ts';
-import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
-import type { MongodHandle } from '../../../main/lab/servers/mongod.ts';
-import { startServer } from '../../../main/lab/servers/server-process.ts';
-import type { TestServers } from '../../fixtures/servers.ts';
+import { freePorts } from '../../../../main/lab/servers/free-ports.ts';
+import type { MongoSetHandle } from '../../../../main/lab/servers/mongo-set.ts';
+import type { MongodHandle } from '../../../../main/lab/servers/mongod.ts';
+import { startServer } from '../../../../main/lab/servers/server-process.ts';
+import type { TestServers } from '../../../fixtures/servers.ts';
 
 const addressOf = ({ name, seeds }: MongoSetHandle): string => `${name}/${seeds.join(',')}`;
 

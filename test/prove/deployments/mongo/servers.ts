@@ -4,15 +4,16 @@ import { createHash, randomBytes } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { BSON, type CollectionInfo, type Document, type MongoClient } from 'mongodb';
-import type { MongodHandle } from '../../../main/lab/servers/mongod.ts';
-import type { TestServers } from '../../fixtures/servers.ts';
-import { mongodAmong } from '../../fixtures/faults.ts';
-import { findTestServer } from '../../fixtures/test-servers.ts';
-import { waitFor } from '../../fixtures/wait-for.ts';
-import type { MongoServers, Step } from './deployment.ts';
-import { startRouter } from './mongo-router.ts';
-import { mongoDifferences } from './mongo-truth.ts';
-import { authorities, fillIn, Processes, type Known, type SiteServers } from './servers-of-site.ts';
+import type { MongodHandle } from '../../../../main/lab/servers/mongod.ts';
+import type { TestServers } from '../../../fixtures/servers.ts';
+import { mongodAmong } from '../../../fixtures/faults.ts';
+import { findTestServer } from '../../../fixtures/test-servers.ts';
+import { waitFor } from '../../../fixtures/wait-for.ts';
+import type { MongoServers, Step } from '../deployment.ts';
+import { workOn } from './person.ts';
+import { startRouter } from './router.ts';
+import { mongoDifferences } from './truth.ts';
+import { authorities, fillIn, Processes, type Known, type SiteServers } from '../servers-of-site.ts';
 
 const ADMIN = { username: 'keeper', password: 'keeper-of-the-proof' };
 const CONSOLE = { username: 'console', password: 'of the console' };
@@ -23,7 +24,9 @@ export async function startMongoServers(servers: TestServers, wanted: MongoServe
   const { members = [{}, {}, {}], withLogin = false, arguments: args = [] } = wanted;
   const keyFile = join(servers.folder, 'members.key');
   if (withLogin) await writeFile(keyFile, randomBytes(48).toString('base64'), { mode: 0o600 });
-  const signed = wanted.withTls ? await authorities(servers.folder, wanted.certificateDays) : undefined;
+  const signed = wanted.withTls
+    ? await authorities(servers.folder, wanted.certificateDays, wanted.certificateLifeDays)
+    : undefined;
   const names = members === 'alone' ? [] : members.flatMap(({ announcedHost }) => announcedHost ?? []);
   const program = wanted.version && (await findTestServer(wanted.version)).path;
   const options = {
@@ -77,6 +80,7 @@ export async function startMongoServers(servers: TestServers, wanted: MongoServe
   return {
     known,
     carryOut,
+    byHand: (person, step) => workOn(handles, person, step, servers.lifetime),
     async recover() {
       await processes.reviveAll();
       if (set === null) return;

@@ -1,0 +1,89 @@
+// From no TLS to nothing but TLS: what a member really takes, and the steps before the first one requires it (manual, "Upgrade a Cluster to
+// Use TLS/SSL").
+
+import { text, type Text } from '../../../../shared/text.ts';
+import { ask, shakeHands } from '../../../connect/knock.ts';
+import type { MemberName } from '../../../mongo/member-name.ts';
+import { bareCommand } from '../../../mongo/wire/bare-command.ts';
+import { memberCommand, unlessDenied } from '../../../readings/mongo-command.ts';
+import { mongoOf } from '../../../readings/shared-reading.ts';
+import type { RunbookContext, Step } from '../../../runbook/runbook.ts';
+import { check, journalledAct } from '../../parts.ts';
+import type { Encryption } from './change.ts';
+import { settingsOf } from './doors.ts';
+
+const HELLO = bareCommand({ hello: 1 });
+const CLIENT_AUTH = '1.3.6.1.5.5.7.3.2';
+const LIMIT = { timeoutMs: 10_000 };
+
+/** Tried and not asked: so it is known of an arbiter too, which tells nobody its settings. */
+export async function encryptionOf(context: RunbookContext, { key }: MemberName): Promise<Encryption> {
+  const way = mongoOf(context).wayTo(key);
+  const [secure, plain] = await Promise.all([
+    shakeHands(way, {}, context.signal),
+    ask(way, null, HELLO, context.signal),
+  ]);
+  if (secure.how === 'answered' && plain.how === 'answered') return 'both';
+  if (secure.how === 'answered' && plain.how === 'refused') return 'only';
+  return secure.how === 'refused' && plain.how === 'answered' ? 'none' : 'unknown';
+}
+
+/** Why the other members would refuse its certificate; null where nothing speaks against it. */
+async function faultOf(context: RunbookContext, member: MemberName): Promise<Text | null> {
+  const node = member.label;
+  const shaken = await shakeHands(mongoOf(context).wayTo(member.key), {}, context.signal);
+  if (shaken.how !== 'answered') return text('certificates.none', { node });
+  const { distrust, certificate } = shaken.answer;
+  if (distrust !== null) return text('certificates.untrusted', { node, why: distrust });
+  if (certificate?.keyUsage?.includes(CLIENT_AUTH) ?? true) return null;
+  // A member that calls another shows its certificate as a client, unless it has a second one or is told to show none.
+  const settings = await settingsOf(context, member).catch(unlessDenied);
+  const showsIt =
+    settings !== null &&
+    settings['net']?.tls?.clusterFile === undefined &&
+    String(settings['setParameter']?.tlsWithholdClientCertificate) !== 'true';
+  return showsIt ? text('certificates.serverOnly', { node }) : null;
+}
+
+/** `silent`: arbiters that take no command, because they require a login and have no users. They are restarted first instead. */
+export function tlsSteps(members: readonly MemberName[], silent: readonly string[]): readonly Step[] {
+  return [
+    // Only a restart takes a member back from preferTLS.
+    check('certificates', async (context) => {
+      const fault = (await Promise.all(members.map((member) => faultOf(context, member)))).find(Boolean);
+      return { ok: !fault, text: fault ?? text('certificates.ok') };
+    }),
+    // No server tells who comes without TLS: a person has to.
+    {
+      kind: 'manual',
+      id: 'applications-use-tls',
+      title: text('manual.tls'),
+      guide: { why: text('guide.tlsWhy'), how: text('guide.tlsHow') },
+      answers: [
+        { value: 'done', label: text('answer.tls'), outcome: 'done' },
+        { value: 'stop', label: text('answer.stop'), outcome: 'stop' },
+      ],
+    },
+    // After the question, which may wait for days: a member that restarts meanwhile is back at what its file says.
+    membersUseTls(members.filter(({ key }) => !silent.includes(key))),
+  ];
+}
+
+const membersUseTls = (members: readonly MemberName[]): Step =>
+  journalledAct('tls', {
+    id: 'members-use-tls',
+    title: text('act.tls'),
+    commands: members.map(({ label }) => ({
+      where: label,
+      command: 'db.adminCommand({setParameter: 1, tlsMode: "preferTLS"})',
+    })),
+    cancellable: false,
+    async act(context) {
+      for (const member of members) {
+        const { tlsMode } = await memberCommand(context, member, { getParameter: 1, tlsMode: 1 }, LIMIT);
+        if (tlsMode === 'allowTLS')
+          await memberCommand(context, member, { setParameter: 1, tlsMode: 'preferTLS' }, LIMIT);
+      }
+      return undefined;
+    },
+  });

@@ -1,0 +1,89 @@
+// A set that requires logins gets TLS and a closed address while an application works: no write is lost, and no stranger gets in at any
+// moment. The members are started from what they had and the lines that the runs print.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { MongoClient, type MongoClientOptions } from 'mongodb';
+import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
+import { testKeyFile } from '../../fixtures/faults.ts';
+import { askAsStranger, followRestarts, mongoMachines, type Restart } from '../../fixtures/mongo-machines.ts';
+import { testServers } from '../../fixtures/servers.ts';
+import { PATIENCE_MS, waitFor } from '../../fixtures/wait-for.ts';
+import { openLedger } from '../../prove/crash/ledger.ts';
+import { assertDone, readingOf, runbookBench } from '../runbook-bench.ts';
+
+const RUNBOOK = 'mongo.require-login';
+const admin = { username: 'keeper', password: 'of a test' };
+const servers = await testServers();
+const keyFile = await testKeyFile(await servers.newFolder('key'));
+const set = await servers.mongoSet({ keyFile, admin });
+const tls = await makeCertificates(await servers.newFolder('certificates'));
+const machines = mongoMachines(servers.lifetime, set, tls, {
+  security: { keyFile },
+  net: { bindIp: '127.0.0.1,127.0.0.2' },
+});
+
+async function restart(asked: Restart): Promise<void> {
+  await machines(asked);
+  await assert.rejects(askAsStranger(asked.node, tls, { hostInfo: 1 }), /requires authentication/);
+}
+
+const consoleWith = async (more: { readonly tls?: { readonly caFile: string } }) =>
+  runbookBench({
+    dataFolder: await servers.newFolder('console'),
+    lifetime: servers.lifetime,
+    mongo: { seeds: set.seeds, replicaSet: set.name, ...admin, ...more },
+  });
+
+async function besideWriter(options: MongoClientOptions, work: () => Promise<void>): Promise<void> {
+  const client = new MongoClient(set.uri, { auth: admin, ...options });
+  const ledger = openLedger(null, client);
+  try {
+    await work();
+    const { lost, invented } = await ledger.turnPage();
+    assert.deepEqual([lost, invented], [[], []]);
+    assert.ok((await ledger.close()) > 0, 'it wrote meanwhile');
+    const last = client.db('shop').collection('orders');
+    await last.insertOne({}, { writeConcern: { w: 3, wtimeoutMS: PATIENCE_MS } }); // all three still know each other
+  } finally {
+    await ledger.close();
+    await client.close();
+  }
+}
+
+test('TLS as well, then nothing else, and one member goes back', async () => {
+  const plain = await consoleWith({});
+  await assert.rejects(plain.plan(RUNBOOK), /requires a login already: choose TLS/);
+  await besideWriter({}, async () => {
+    const runId = await waitFor(() => plain.start(RUNBOOK, { tls: 'yes' }));
+    assertDone(await followRestarts(plain.engine, runId, restart));
+  });
+  await assert.rejects(plain.plan(RUNBOOK, { tls: 'yes' }), /takes TLS already/);
+
+  const enforce = { step: 'enforce', tls: 'yes', listen: 'own' };
+  const early = await plain.plan(RUNBOOK, enforce);
+  assert.deepEqual(readingOf(early, 'check-own'), { ok: false, key: 'own.noTls' }, 'it would lock itself out');
+  assert.deepEqual(readingOf(early, 'check-certificates'), { ok: false, key: 'certificates.untrusted' });
+
+  const secure = await consoleWith({ tls: { caFile: tls.caFile } });
+  const elsewhere = (node: string): string => node.replace('127.0.0.1', '127.0.0.2');
+  const hello = { hello: 1 };
+  await waitFor(() => askAsStranger(elsewhere(set.seeds[0]!), null, hello));
+  await besideWriter({ tls: true, tlsCAFile: tls.caFile }, async () => {
+    const closed = await followRestarts(secure.engine, await waitFor(() => secure.start(RUNBOOK, enforce)), restart);
+    assertDone(closed);
+    await Promise.all(
+      set.seeds.flatMap((node) => [
+        assert.rejects(askAsStranger(node, null, hello)),
+        assert.rejects(askAsStranger(elsewhere(node), tls, hello), /ECONNREFUSED/),
+      ]),
+    );
+    await assert.rejects(secure.plan(RUNBOOK, enforce), /already set as you ask/);
+
+    // The way back, on one member: it takes old clients again, and still follows the others, which require TLS.
+    const node = closed.plan.changes.at(-1)!.where;
+    const lines = `net: { tls: { mode: ${String(closed.plan.wayBack!.values!['mode'])} } }`;
+    await restart({ node, key: null, lines });
+    await waitFor(() => askAsStranger(node, null, hello));
+  });
+});
