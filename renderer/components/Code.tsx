@@ -10,7 +10,7 @@ export function Code({ children, className = '' }: { readonly children: ReactNod
   const isLong = typeof children === 'string' && children.length > LONG;
   // In a cell its first line is the one that stands beside the row's words.
   const breaks = isLong
-    ? 'in-[td,th]:inline-flex in-[td,th]:min-w-[16ch] in-[td,th]:whitespace-normal wrap-anywhere'
+    ? 'in-[td,th]:inline-flex in-[td,th]:min-w-[16ch] in-[td,th]:whitespace-normal wrap-anywhere rtl:text-end'
     : '';
   return (
     <code dir="ltr" className={`whitespace-nowrap ${breaks} ${className}`}>

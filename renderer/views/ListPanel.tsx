@@ -23,9 +23,11 @@ export interface ListPanelProps<Row> extends Pick<
   readonly title: ViewKey;
   readonly columns: readonly NamedColumn<Row>[];
   readonly none: ReactNode;
+  /** False: it ends where its rows end, beside other lists. */
+  readonly fill?: boolean;
 }
 
-export function ListPanel<Row>({ answer, title, columns, none, ...table }: ListPanelProps<Row>) {
+export function ListPanel<Row>({ answer, title, columns, none, fill = true, ...table }: ListPanelProps<Row>) {
   const t = useWords(en);
   const say = useViewWords();
   const { data, error, isAsking, ask } = answer;
@@ -42,7 +44,7 @@ export function ListPanel<Row>({ answer, title, columns, none, ...table }: ListP
         </Notice>
       )}
       <Panel
-        fill
+        fill={fill}
         title={say(title)}
         aside={
           data && (

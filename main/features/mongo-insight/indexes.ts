@@ -25,6 +25,7 @@ import {
   keyText,
   liveIndex,
   redundantTo,
+  writtenKey,
   type IndexUse,
   type LiveIndex,
 } from '../../mongo/queries/live-index.ts';
@@ -60,9 +61,7 @@ export async function readIndexes(
   const { mongo, fleet } = await knownMongo(session);
   const { catalogue, fault } = declaredOf(session);
   const known = Object.keys(fleet.mongoCollections);
-  const all = [
-    ...new Set([...(only ?? (known.length > 0 ? known : await listCollections(mongo))), ...Object.keys(catalogue)]),
-  ];
+  const all = [...new Set([...(only ?? (await listCollections(mongo, known))), ...Object.keys(catalogue)])];
   const namespaces = all.slice(0, MOST_COLLECTIONS);
   const limits = { signal, timeoutMs: LONGEST_MS };
   const asked = await askEachMember(session, (client) => usesOn(client, namespaces, signal), limits);
@@ -103,8 +102,9 @@ export async function readIndexes(
   };
 }
 
-async function listCollections(mongo: MongoAccess): Promise<readonly string[]> {
-  return Object.keys(await mongo.readCollections().catch(() => ({}))); // who did not answer is named by the members
+/** `known`: by the board, which learns of a new collection up to half a minute later. */
+async function listCollections(mongo: MongoAccess, known: readonly string[]): Promise<readonly string[]> {
+  return mongo.readCollections('in-turn').then(Object.keys, () => known); // who did not answer is named by the members
 }
 
 /** A shard keeps them, by namespace: its balancer and its orphans need an index that begins with them, and counts as no use. */
@@ -199,7 +199,7 @@ export function rowsOf(namespace: string, live: readonly LiveIndex[], known: Kno
         id: `${namespace} ${index.name}`,
         namespace,
         name: index.name,
-        keys: keyText(index.key),
+        keys: keyText(writtenKey(index)),
         kinds: kindsOf(index, wanted !== undefined),
         ttlSeconds: index.ttlSeconds,
         sizeBytes: numberOf(sizes[index.name]),

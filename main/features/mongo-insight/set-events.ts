@@ -66,7 +66,10 @@ export function eventsIn(lines: readonly string[], server: string): readonly Set
     if (!isReason && kind === undefined) continue;
     const entry = parsed(line);
     if (entry === null || (kind === 'rollback' && undidNothing(entry))) continue;
-    const words = [String(entry['msg'] ?? ''), detailOf(entry['attr'])].filter(Boolean).join(' · ');
+    // Of a start the line says "Build Info", which tells nobody anything.
+    const version: unknown = entry['attr']?.['buildInfo']?.['version'];
+    const said = typeof version === 'string' ? `MongoDB ${version}` : String(entry['msg'] ?? '');
+    const words = [said, detailOf(entry['attr'])].filter(Boolean).join(' · ');
     if (isReason) {
       reason = words;
       continue;

@@ -8,6 +8,7 @@ const documents = Array.from({ length: 400 }, (_, index): Document => {
   return {
     _id,
     at: new Date(1_700_000_000_000 + index * 1000),
+    changed: new Date(1_700_000_000_000 + ((index * 7919) % 1009) * 1000),
     customer: `c${(index * 7919) % 1009}`,
     state: index % 3 === 0 ? 'open' : 'closed',
     size: new BSON.Int32(index % 40),
@@ -36,6 +37,7 @@ test('what a field is worth as a shard key', () => {
   assert.deepEqual(verdicts, {
     _id: 'hashed',
     at: 'hashed',
+    changed: null,
     customer: 'good',
     state: 'one-value',
     size: 'few-values',
@@ -44,7 +46,7 @@ test('what a field is worth as a shard key', () => {
     'items[].price': 'array',
     note: 'missing',
   });
-  assert.equal(describeFields(sample.slice(0, 20)).fields[2]!.shardKey, null, 'too few to tell');
+  assert.equal(describeFields(sample.slice(0, 20)).fields[3]!.shardKey, null, 'too few to tell');
 });
 
 test('fields beyond the list are counted once each, and not without end', () => {

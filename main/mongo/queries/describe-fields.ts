@@ -102,6 +102,8 @@ function verdictOf(row: Omit<FieldRow, 'shardKey'>, isGrowing: boolean | null): 
   if (row.commonest > MOST_COMMON) return 'one-value';
   if (row.distinct < LEAST_VALUES) return 'few-values';
   if (row.path === '_id' && row.types[0]!.name !== 'string') return 'hashed';
+  // The date of the last change is out of order in a sample, and still sends every write to one server.
+  if (isGrowing === false && row.types[0]!.name === 'date') return null;
   return isGrowing === null ? null : isGrowing ? 'hashed' : 'good';
 }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { COUNTED_FOR_MS, isUnused, liveIndex, redundantTo } from './live-index.ts';
+import { COUNTED_FOR_MS, isUnused, liveIndex, redundantTo, keyText, writtenKey } from './live-index.ts';
 
 const index = (name: string, key: object, more: object = {}) => liveIndex({ v: 2, name, key, ...more });
 
@@ -41,4 +41,9 @@ test('unused is what no member used for a month, and what promises nothing', () 
     assert.equal(isUnused(index('a', { a: 1 }), [never, other], nowMs), false);
   assert.equal(isUnused(index('a', { a: 1 }, { unique: true }), [never], nowMs), false);
   assert.equal(isUnused(index('a', { a: 1 }, { expireAfterSeconds: 1 }), [never], nowMs), false);
+});
+
+test('a text index is shown by its fields', () => {
+  const search = index('search', { shop: 1, _fts: 'text', _ftsx: 1 }, { weights: { name: 1, notes: 1 } });
+  assert.equal(keyText(writtenKey(search)), '{shop: 1, name: "text", notes: "text"}');
 });

@@ -50,6 +50,13 @@ export function keyText(key: LiveIndex['key']): string {
   return `{${key.map(([field, kind]) => `${field}: ${typeof kind === 'string' ? `"${kind}"` : kind}`).join(', ')}}`;
 }
 
+/** As people write it: the server keeps the fields of a text index apart, and `_fts` in their place. */
+export function writtenKey({ key, definition }: LiveIndex): LiveIndex['key'] {
+  const texts = Object.keys(definition['weights'] ?? {}).map((field) => [field, 'text'] as const);
+  if (texts.length === 0) return key;
+  return key.flatMap((part) => (part[0] === '_fts' ? texts : part[0] === '_ftsx' ? [] : [part]));
+}
+
 /** An index is walked in either direction: so all may be turned around, and not only some. */
 export function beginsWith(key: LiveIndex['key'], start: LiveIndex['key']): boolean {
   if (start.length > key.length) return false;

@@ -1,6 +1,6 @@
 // The collections with their sizes, and inside one its documents and fields. The address knows which one is open.
 
-import type { CollectionRow } from '../../../shared/contract/mongo/data.ts';
+import { useState } from 'react';
 import {
   COLLECTION_COLUMNS,
   collectionsSummary,
@@ -10,6 +10,7 @@ import {
 } from '../../../shared/views/mongo/data.ts';
 import { ButtonLink } from '../../components/Button.tsx';
 import { Code } from '../../components/Code.tsx';
+import { Segmented } from '../../components/Field.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { EmptyState, ErrorState, Skeleton } from '../../components/States.tsx';
 import { href, useRoute } from '../../route.ts';
@@ -22,6 +23,7 @@ import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
 import { DocumentFinder } from './DocumentFinder.tsx';
 import en from './en.json';
+import { Namespace } from './Namespace.tsx';
 
 export function DataTab() {
   const { collection } = useRoute().parameters;
@@ -33,18 +35,20 @@ function Collections() {
   const say = useViewWords();
   const profileId = useShownProfileId();
   const answer = useAnswer(profileId, (signal) => call('mongo.collections', { profileId }, { signal }));
+  // Growth is counted from a backup.
+  const hasGrowth = (answer.data?.grownSinceMs ?? null) !== null;
   return (
     <>
-      {answer.data && <p className="small">{collectionsSummary(answer.data).map(say).join(' ')}</p>}
+      {answer.data && hasGrowth && <p className="small">{collectionsSummary(answer.data).map(say).join(' ')}</p>}
       <ListPanel
         answer={answer}
         title="mongo.collections"
-        columns={COLLECTION_COLUMNS}
+        columns={COLLECTION_COLUMNS.filter(({ id }) => hasGrowth || id !== 'grown')}
         rowKey={({ namespace }) => namespace}
         around={{
           namespace: ({ namespace }) => (
             <a className="hover:underline" href={href('mongo', undefined, { tab: 'data', collection: namespace })}>
-              <Code>{namespace}</Code>
+              <Namespace name={namespace} />
             </a>
           ),
         }}
@@ -56,7 +60,9 @@ function Collections() {
               <ButtonLink kind="quiet" href={href('mongo', undefined, { tab: 'data', collection: namespace })}>
                 {t('lookInside')}
               </ButtonLink>
-              <CollectionActions namespace={namespace} />
+              <ButtonLink kind="quiet" href={href('runbooks', 'mongo.archive', { namespace })}>
+                {t('archive')}
+              </ButtonLink>
             </span>
           ),
         }}
@@ -65,30 +71,40 @@ function Collections() {
   );
 }
 
-function CollectionActions({ namespace }: Pick<CollectionRow, 'namespace'>) {
-  const t = useWords(en);
-  return (
-    <ButtonLink kind="quiet" href={href('runbooks', 'mongo.archive', { namespace })}>
-      {t('archive')}
-    </ButtonLink>
-  );
-}
+const PARTS = ['documents', 'fields'] as const;
 
 function InsideCollection({ namespace }: { readonly namespace: string }) {
   const t = useWords(en);
+  const [part, setPart] = useState<(typeof PARTS)[number]>('documents');
+  const collections = namespace;
   return (
     <>
       <div className="row flex-wrap justify-between gap-12">
         <h2 className="text-[15px] font-semibold">
           <Code>{namespace}</Code>
         </h2>
-        <div className="row gap-8">
-          <ButtonLink href={href('mongo', undefined, { tab: 'data' })}>{t('allCollections')}</ButtonLink>
-          <CollectionActions namespace={namespace} />
+        <div className="row flex-wrap gap-8">
+          <ButtonLink kind="quiet" href={href('mongo', undefined, { tab: 'data' })}>
+            {t('allCollections')}
+          </ButtonLink>
+          <ButtonLink href={href('runbooks', 'mongo.archive', { namespace })}>{t('archive')}</ButtonLink>
+          <ButtonLink href={href('runbooks', 'mongo.compact', { collections })}>{t('compact')}</ButtonLink>
+          <ButtonLink href={href('runbooks', 'mongo.validate', { collections })}>{t('validate')}</ButtonLink>
         </div>
       </div>
-      <DocumentFinder namespace={namespace} />
-      <Fields namespace={namespace} />
+      <div>
+        <Segmented
+          label={t('inside')}
+          value={part}
+          onChange={setPart}
+          choices={PARTS.map((value) => ({ value, label: t(`inside.${value}`) }))}
+        />
+      </div>
+      {/* It stays, so that a look at the fields loses nothing that was typed. */}
+      <div hidden={part !== 'documents'}>
+        <DocumentFinder namespace={namespace} />
+      </div>
+      {part === 'fields' && <Fields namespace={namespace} />}
     </>
   );
 }
@@ -100,7 +116,7 @@ function Fields({ namespace }: { readonly namespace: string }) {
     call('mongo.sample', { profileId, namespace }, { signal }),
   );
   if (error) return <ErrorState error={error} onRetry={ask} />;
-  if (data?.sampled === 0) return null;
+  if (data?.sampled === 0) return <EmptyState title={say('mongo.noDocuments')} />;
   const largest = data?.isLargestOfAll === false ? 'mongo.largestSampled' : 'mongo.largest';
   return (
     <>

@@ -15,6 +15,7 @@ import { ListPanel } from '../../views/ListPanel.tsx';
 import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
+import { Namespace } from './Namespace.tsx';
 
 export function IndexesTab() {
   const t = useWords(en);
@@ -25,7 +26,8 @@ export function IndexesTab() {
   const answer = useAnswer(profileId, (signal) => call('mongo.indexes', { profileId }, { signal }));
   const { data } = answer;
   const rows = (data?.rows ?? []).filter(
-    ({ namespace, keys, finding }) => `${namespace} ${keys}`.includes(search.trim()) && !(isOdd && finding === null),
+    ({ namespace, keys, name, finding }) =>
+      `${namespace} ${keys} ${name}`.includes(search.trim()) && !(isOdd && finding === null),
   );
   return (
     <>
@@ -35,6 +37,7 @@ export function IndexesTab() {
             {indexSummary(data).map((each) => (
               <p key={each.key}>{say(each)}</p>
             ))}
+            <p className="small">{t('hideFirst')}</p>
           </div>
           <div className="row gap-12">
             <CheckField label={t('onlyOdd')} isSelected={isOdd} onChange={setIsOdd} />
@@ -48,10 +51,25 @@ export function IndexesTab() {
         title="mongo.indexes"
         columns={INDEX_COLUMNS}
         rowKey={({ id }) => id}
-        around={{ keys: ({ keys }) => <Code>{keys}</Code> }}
+        around={{ namespace: ({ namespace }) => <Namespace name={namespace} />, keys: (row) => <Keys {...row} /> }}
         none={<EmptyState title={t(search === '' && !isOdd ? 'noIndexes' : 'nothingFound')} />}
         actions={{ title: t('actions'), of: (row) => <IndexActions row={row} /> }}
       />
+    </>
+  );
+}
+
+/** Findings and plans call an index by its name. The one that MongoDB makes of its keys says nothing new. */
+function Keys({ keys, name }: IndexRow) {
+  const usual = keys.replaceAll(/[{}"]/g, '').replaceAll(/[:,] /g, '_');
+  return (
+    <>
+      <Code>{keys}</Code>
+      {![usual, '_id_', ''].includes(name) && (
+        <div className="small">
+          <Code>{name}</Code>
+        </div>
+      )}
     </>
   );
 }

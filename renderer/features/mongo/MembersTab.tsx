@@ -1,7 +1,7 @@
 // The members of the set side by side with what they are in it, what can be changed, and what they remember of elections.
 
 import { isPresent } from '../../../shared/model/health.ts';
-import { MEMBER_COLUMNS, mongoRows, type MongoRow } from '../../../shared/views/mongo/members.ts';
+import { MEMBER_COLUMNS, mongoRows, setSummary, type MongoRow } from '../../../shared/views/mongo/members.ts';
 import { SET_EVENT_COLUMNS } from '../../../shared/views/mongo/insight.ts';
 import { ButtonLink } from '../../components/Button.tsx';
 import { Panel } from '../../components/Screen.tsx';
@@ -25,6 +25,7 @@ export function MembersTab() {
   const events = useAnswer(profileId, (signal) => call('mongo.setEvents', { profileId }, { signal }));
   const isSet = fleet.mongo?.mode === 'replica-set';
   const isStuck = isSet && fleet.mongo?.primary === null;
+  const summary = fleet.mongo && setSummary(fleet.mongo);
   return (
     <>
       <Panel
@@ -49,6 +50,7 @@ export function MembersTab() {
           rowKey={({ key }) => key}
           {...(isSet && { actions: { title: t('actions'), of: (row: MongoRow) => <MemberActions row={row} /> } })}
         />
+        {summary && <p className="small mt-10">{say(summary)}</p>}
       </Panel>
       <ReadsPanels />
       <ListPanel

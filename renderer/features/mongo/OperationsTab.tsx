@@ -23,6 +23,7 @@ export function OperationsTab() {
   return (
     <>
       <ListPanel
+        fill={false}
         answer={operations}
         title="mongo.operations"
         columns={OPERATION_COLUMNS}
@@ -39,6 +40,7 @@ export function OperationsTab() {
         }}
       />
       <ListPanel
+        fill={false}
         answer={pools}
         title="mongo.pools"
         columns={POOL_COLUMNS}

@@ -45,10 +45,13 @@ export function QueriesTab() {
       )}
       {explained && <Explained query={explained} onClose={() => setExplained(null)} />}
       {answer.data && (
-        <div className="small">
-          {slowQueriesSummary(answer.data).map((each) => (
-            <p key={each.key}>{say(each)}</p>
-          ))}
+        <div className="row flex-wrap justify-between gap-12">
+          <div className="small">
+            {slowQueriesSummary(answer.data).map((each) => (
+              <p key={each.key}>{say(each)}</p>
+            ))}
+          </div>
+          <ButtonLink href={href('runbooks', 'mongo.profiler')}>{t('profiler')}</ButtonLink>
         </div>
       )}
       <ListPanel
@@ -65,13 +68,7 @@ export function QueriesTab() {
             </Button>
           ),
         }}
-        none={
-          <EmptyState
-            title={say('mongo.noSlow')}
-            text={t('noSlowText')}
-            action={<ButtonLink href={href('runbooks', 'mongo.profiler')}>{t('profiler')}</ButtonLink>}
-          />
-        }
+        none={<EmptyState title={say('mongo.noSlow')} text={t('noSlowText')} />}
       />
     </>
   );

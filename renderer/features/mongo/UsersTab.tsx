@@ -7,7 +7,7 @@ import { EmptyState, Notice } from '../../components/States.tsx';
 import { href } from '../../route.ts';
 import { call } from '../../rpc/connection.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
-import { useShownProfileId } from '../../stores/profile-store.ts';
+import { useFleet, useProfileRow, useShownProfileId } from '../../stores/profile-store.ts';
 import { ListPanel } from '../../views/ListPanel.tsx';
 import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
@@ -20,19 +20,30 @@ export function UsersTab() {
   const profileId = useShownProfileId();
   const answer = useAnswer(profileId, (signal) => call('mongo.users', { profileId }, { signal }));
   const { data } = answer;
+  // The runbook restarts one member after the other, which a single server cannot do.
+  const isSet = useFleet((fleet) => fleet.data?.mongo?.mode === 'replica-set');
+  const hasTls = useProfileRow()?.profile.mongo?.tls !== undefined;
   const summary = data ? usersSummary(data).map(say) : [];
   return (
     <>
       {data?.isOpen && (
         <Notice health="attention" title={summary[0]!}>
-          <div className="mt-8">
-            <ButtonLink href={href('runbooks', 'mongo.require-login')}>{t('requireLogin')}</ButtonLink>
-          </div>
+          {isSet && (
+            <div className="mt-8">
+              <ButtonLink href={href('runbooks', 'mongo.require-login')}>{t('requireLogin')}</ButtonLink>
+            </div>
+          )}
         </Notice>
       )}
       <div className="row flex-wrap justify-between gap-12">
         <p className="small">{summary.slice(data?.isOpen ? 1 : 0).join(' ')}</p>
-        <ButtonLink href={href('runbooks', 'mongo.create-users')}>{t('createUsers')}</ButtonLink>
+        <span className="row flex-wrap gap-10">
+          {hasTls && <ButtonLink href={href('runbooks', 'mongo.renew-certificates')}>{t('renew')}</ButtonLink>}
+          {isSet && !hasTls && (
+            <ButtonLink href={href('runbooks', 'mongo.require-login', { tls: 'yes' })}>{t('encrypt')}</ButtonLink>
+          )}
+          <ButtonLink href={href('runbooks', 'mongo.create-users')}>{t('createUsers')}</ButtonLink>
+        </span>
       </div>
       <ListPanel
         answer={answer}

@@ -51,10 +51,15 @@ export function slowQueriesSummary({ sinceMs, slowMs }: SlowQueryList): readonly
   ];
 }
 
+/** Below this share a sample finds one document or none, and tells no figure. */
+const FEW = 0.01;
+
 /** Says what the index would do. */
 export function suggestionText({ index, namespace }: SlowQuery): Text | null {
   if (index === null) return null;
   const { keys, why, matching } = index;
+  if (why === 'scan' && matching !== null && matching < FEW)
+    return viewText('mongo.suggest.few', { keys, namespace, most: FEW });
   return viewText(`mongo.suggest.${why}`, { keys, namespace, matching: matching ?? 0 });
 }
 

@@ -2,8 +2,9 @@
 
 import { formatAddress } from '../../address.ts';
 import type { FleetState } from '../../model/fleet.ts';
-import { mongoFiguresOf, standingOf, type MongoMember } from '../../model/mongo.ts';
+import { mongoFiguresOf, standingOf, type MongoMember, type MongoSummary } from '../../model/mongo.ts';
 import { MONGO_READINGS } from '../../readings/mongo.ts';
+import type { Text } from '../../text.ts';
 import { CONDITION, LAG, silentMsOf, type NoLag } from '../servers.ts';
 import { columnsOf, pick, viewText, type Columns, type NamedColumn } from '../view.ts';
 
@@ -56,6 +57,27 @@ export const MEMBER_COLUMNS: readonly NamedColumn<MongoRow>[] = [
   ...pick(MONGO_COLUMNS, 'server', 'role', 'health', 'lagMs', 'follows'),
   { id: 'priority', title: 'mongo.priority', as: 'ratio' },
   { id: 'votes', title: 'mongo.votes', as: 'number' },
-  { id: 'hidden', title: 'mongo.hidden', value: ({ hidden }) => (hidden ? viewText('mongo.kind.hidden') : null) },
+  {
+    id: 'hidden',
+    title: 'mongo.kind',
+    value: ({ hidden, delaySeconds }) =>
+      delaySeconds > 0
+        ? viewText('mongo.delayed', { delayMs: delaySeconds * 1000 })
+        : hidden
+          ? viewText('mongo.kind.hidden')
+          : null,
+  },
   { id: 'version', title: 'mongo.version', value: ({ version }) => version || null },
 ];
+
+/** Says how long a member may be away. Only the window of a full oplog is a limit. */
+export function setSummary({
+  mode,
+  oplogWindowMs: windowMs,
+  oplogSizeBytes: bytes,
+  oplogFull,
+}: MongoSummary): Text | null {
+  if (mode === 'standalone') return viewText('mongo.alone');
+  if (windowMs === null || bytes === null) return null;
+  return viewText(oplogFull === true ? 'mongo.oplogFull' : 'mongo.oplogSoFar', { windowMs, bytes });
+}

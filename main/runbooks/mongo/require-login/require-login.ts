@@ -146,7 +146,9 @@ function rowsOf(where: string, found: Found, { step, login, tls, listen }: Chang
       ? [row(text(isPreparing ? 'now.open' : 'now.both'), text(isPreparing ? 'now.both' : 'after.closed'))]
       : []),
     ...(tls ? [row(text(`tls.${found.encryption}`), text(isPreparing ? 'tls.both' : 'tls.only'))] : []),
-    ...(listen === null ? [] : [row(listens, text('after.listens', { host: listen }))]),
+    ...(listen === null || (addresses !== null && listensAtOwn(addresses, listen))
+      ? []
+      : [row(listens, text('after.listens', { host: listen }))]),
   ];
 }
 
