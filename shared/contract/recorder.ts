@@ -111,6 +111,7 @@ export interface LogsRead {
 const MOST_POINTS = 2000;
 const LONGEST_MS = 2 * 366 * 86_400_000;
 
+export const FigureName = z.enum(RECORDED_FIGURES as [RecordedFigure, ...RecordedFigure[]]);
 const Time = z.number().int().min(0).max(8_640_000_000_000_000);
 const span = { profileId: z.string().max(100), fromMs: Time, toMs: Time };
 const isSpan = ({ fromMs, toMs }: { readonly fromMs: number; readonly toMs: number }): boolean =>
@@ -123,7 +124,7 @@ export const recorderContract = {
     z
       .strictObject({
         ...span,
-        figure: z.enum(RECORDED_FIGURES as [RecordedFigure, ...RecordedFigure[]]),
+        figure: FigureName,
         points: z.number().int().min(1).max(MOST_POINTS),
         /** Of many servers, those that reached highest. */
         most: z.number().int().min(1).max(1000).default(1000),
@@ -139,6 +140,19 @@ export const recorderContract = {
   'recorder.events': call<RecordedEvents>()(
     'read',
     z.strictObject({ ...span, search: z.string().max(200).default('') }).refine(isSpan),
+  ),
+  /** The figures of the connection's dashboard, in their order. */
+  'recorder.dashboard': call<readonly RecordedFigure[]>()('read', z.strictObject({ profileId: span.profileId })),
+  /**
+   * Adds or moves a chart of the dashboard, so that `place` others stand before it; null takes it off. The connection stands inside `chart`:
+   * no server changes, so it may be read-only.
+   */
+  'recorder.placeChart': call<null>()(
+    'write',
+    z.strictObject({
+      chart: z.strictObject({ profileId: span.profileId, figure: FigureName }),
+      place: z.number().int().min(0).nullable(),
+    }),
   ),
 };
 

@@ -1,40 +1,63 @@
 exercise: monitoring.alerts
 session: 6
 number: 1
-title: { en: Alerts that fire and stay quiet, ar: تنبيهات تنطلق عند العطل وتسكت دونه }
+title: { en: 'A dashboard, and alerts that fire and stay quiet', ar: لوحة مراقبة وتنبيهات تنطلق عند العطل وتسكت دونه }
 minutes: 40
 lab: { shape: minimal, load: shop }
 goal:
-  en: Lay out a dashboard. Then write three alert rules for the connection "Class lab". They watch the time that Redis needs to answer, its clients, and its memory. Marsad then breaks the lab three times. Each rule must fire at its fault, and none without one.
-  ar: رتّب لوحة مراقبة، ثم اكتب ثلاث قواعد تنبيه لملف الاتصال «Class lab» تراقب زمن رد Redis وعملاءه وذاكرته. بعدها يعطّل مرصد المختبر ثلاث مرات. يجب أن تنطلق كل قاعدة عند عطلها، وألا تنطلق أي منها دون عطل.
+  en: Build a dashboard for the connection "Class lab". Then write three alert rules for it. They watch the time that Redis needs to answer, its clients, and its memory. Marsad then breaks the lab three times. Each rule must fire at its fault, and none without one.
+  ar: ابنِ لوحة مراقبة لملف الاتصال «Class lab»، ثم اكتب له ثلاث قواعد تنبيه تراقب زمن رد Redis وعملاءه وذاكرته. بعدها يعطّل مرصد المختبر ثلاث مرات. يجب أن تنطلق كل قاعدة عند عطلها، وألا تنطلق أي منها دون عطل.
+faults:
+  - { act: dashboard.set, with: { figures: '' } }
 steps:
   - id: dashboard
-    title: { en: Lay out a dashboard, ar: رتّب لوحة مراقبة }
+    title: { en: A dashboard answers five questions, ar: تجيب لوحة المراقبة عن خمسة أسئلة }
     how:
-      en: A dashboard has symptoms above causes. Give each panel the figure that answers its question. For a real Grafana, `marsad monitoring` writes dashboards of the data servers.
-      ar: في لوحة المراقبة تأتي الأعراض فوق الأسباب. أعطِ كل خانة المقياس الذي يجيب عن سؤالها. ويكتب الأمر `marsad monitoring` لوحات Grafana حقيقية لخوادم البيانات.
-    place:
-      - id: availability
-        at:
-          { en: 'Top row: how much of the time was the shop there?', ar: 'الصف الأعلى: كم من الوقت كان المتجر متاحًا؟' }
-        label: { en: Availability, ar: التوافر }
-      - id: errors
-        at: { en: 'Top row: how many requests fail?', ar: 'الصف الأعلى: كم طلبًا يفشل؟' }
-        label: { en: Error rate, ar: نسبة الأخطاء }
-      - id: latency
-        at: { en: 'Top row: how long do visitors wait?', ar: 'الصف الأعلى: كم ينتظر الزوار؟' }
-        label: { en: The p95 of the latency, ar: قيمة p95 لزمن الرد }
-      - id: throughput
-        at: { en: 'Bottom row: is there more work than usual?', ar: 'الصف الأسفل: هل العمل أكثر من المعتاد؟' }
-        label: { en: Throughput, ar: معدل الطلبات }
-      - id: hits
-        at: { en: 'Bottom row: is the database spared?', ar: 'الصف الأسفل: هل يُخفَّف العمل عن قاعدة البيانات؟' }
-        label: { en: Hit rate, ar: نسبة الإصابة }
+      en: In Recorder, choose "my dashboard". Add a chart each for latency, errors, traffic, saturation and the hit rate. Take figures of Redis or of MongoDB, six at most. The charts show the lab under the load of the shop.
+      ar: اختر «لوحتي» في سجل الأحداث. أضف مخططًا لكل من زمن الاستجابة والأخطاء والحركة والتشبّع والـ hit rate. خذ أرقامًا من Redis أو من MongoDB، ستة على الأكثر. تعرض المخططات المختبر تحت حمل المتجر.
+    open: recorder?figures=own&last=300000
+    check:
+      - { reading: dashboard.unanswered, is: 0 }
+      - { reading: dashboard.charts, at-most: 6 }
     wrong:
-      - part: hits
+      - when: { reading: dashboard.charts, above: 6 }
         say:
-          en: No visitor feels the hit rate. It explains why answers are slow, so it stands below them.
-          ar: لا يشعر الزائر بنسبة الإصابة. هي تفسّر بطء الردود، فمكانها تحتها.
+          en: Your dashboard has more than six charts. In an outage nobody scrolls. Keep one chart for each question.
+          ar: في لوحتك أكثر من ستة مخططات، ولا أحد يمرّر الصفحة وقت العطل. أبقِ مخططًا واحدًا لكل سؤال.
+      - when: [{ reading: dashboard.charts, at-least: 5 }, { reading: dashboard.unanswered, above: 0 }]
+        say:
+          en: You have enough charts, but a question has none. A fault of that kind would stay unseen. The page of the exercise names the question.
+          ar: لديك ما يكفي من المخططات، لكن سؤالًا بقي بلا مخطط، فلن ترى عطلًا من نوعه. تجد السؤال في صفحة التمرين.
+    hints:
+      - en: Latency is a time, and traffic is a count per second. Saturation is something that can get full, such as memory.
+        ar: زمن الاستجابة مدة، والحركة عدد في الثانية. والتشبّع شيء يمكن أن يمتلئ، كالذاكرة.
+        costs: 5
+      - en: 'These five will do: "Redis: time to answer Marsad", "Redis: errors as a share of commands", "Redis: commands per second", "Redis: memory in use" and "Redis: hit rate".'
+        ar: 'تكفي هذه الخمسة من أرقام Redis: «زمن الرد على مرصد» و«نسبة الأخطاء إلى الأوامر» و«الأوامر في الثانية» و«الذاكرة المستخدمة» والـ hit rate.'
+        costs: 5
+  - id: arranged
+    title: { en: Symptoms stand before causes, ar: الأعراض قبل الأسباب }
+    how:
+      en: Move the charts with their arrows. What a visitor feels comes first, and what may explain it follows. Look at the dashboard again at each fault of this exercise.
+      ar: حرّك المخططات بأسهمها. يأتي أولًا ما يشعر به الزائر، ثم ما قد يفسّره. عُد إلى اللوحة عند كل عطل في هذا التمرين.
+    open: recorder?figures=own&last=300000
+    check:
+      - { reading: dashboard.causes-first, is: 0 }
+      - { reading: dashboard.unanswered, is: 0 }
+    within: 15 s
+    wrong:
+      - when: { reading: dashboard.unanswered, above: 0 }
+        say:
+          en: A question has lost its chart. Add it again.
+          ar: فقد أحد الأسئلة مخططه. أضفه من جديد.
+      - when: { reading: dashboard.causes-first, above: 0 }
+        say:
+          en: A cause stands before a symptom. No visitor feels a hit rate or a count of commands. They explain slow or failed answers, so they stand behind them.
+          ar: يسبق سببٌ أحد الأعراض. لا يشعر الزائر بالـ hit rate ولا بعدد الأوامر. هما يفسّران بطء الأجوبة أو فشلها، فمكانهما بعدها.
+    hints:
+      - en: Latency and errors are the symptoms. Move their charts to the start.
+        ar: زمن الاستجابة والأخطاء هما الأعراض. قدّم مخططاتهما إلى البداية.
+        costs: 5
   - id: rules
     title: { en: Three rules are saved, ar: حُفظت ثلاث قواعد }
     how:
@@ -141,16 +164,32 @@ solutions:
   - name: between-usual-and-broken
     passes: true
     do:
-      - { answer: dashboard, with: [availability, errors, latency, throughput, hits] }
+      - act: dashboard.set
+        with: { figures: redis.answerMs redis.errorShare redis.opsPerSecond redis.usedMemoryBytes redis.hitRatio }
       - { act: alerts.rule, with: { figure: redis.answerMs, side: above, limit: 100 } }
       - { act: alerts.rule, with: { figure: redis.clients, side: above, limit: 150 } }
       - { act: alerts.rule, with: { figure: redis.usedMemoryBytes, side: above, limit: 9000000 } }
+  - name: blind-to-errors
+    passes: false
+    stops-at: dashboard
+    says: a question has none
+    do:
+      - act: dashboard.set
+        with: { figures: redis.answerMs mongo.responseMs redis.opsPerSecond redis.usedMemoryBytes redis.hitRatio }
+  - name: hit-rate-first
+    passes: false
+    stops-at: arranged
+    says: A cause stands before a symptom
+    do:
+      - act: dashboard.set
+        with: { figures: redis.hitRatio redis.answerMs redis.errorShare redis.opsPerSecond redis.usedMemoryBytes }
   - name: cries-wolf
     passes: false
     stops-at: quiet
     says: although nothing is broken
     do:
-      - { answer: dashboard, with: [availability, errors, latency, throughput, hits] }
+      - act: dashboard.set
+        with: { figures: mongo.errorShare mongo.responseMs mongo.opsPerSecond redis.clients cluster.hitRatio }
       - { act: alerts.rule, with: { figure: redis.answerMs, side: above, limit: 100 } }
       - { act: alerts.rule, with: { figure: redis.clients, side: above, limit: 1 } }
       - { act: alerts.rule, with: { figure: redis.usedMemoryBytes, side: above, limit: 9000000 } }

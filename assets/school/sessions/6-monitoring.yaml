@@ -63,13 +63,13 @@ sections:
 
         In **MongoDB** watch the time of an operation, the lag of the secondaries, connections, and free disk.
 
-        A good dashboard fits on one screen, with symptoms above causes. A missing figure is not zero: a server that does not answer reports no errors either. Marsad shows it as unknown. **Recorder**, under **History**, keeps the past, so you can see what is normal.
+        A good dashboard fits on one screen, with symptoms above causes. A missing figure is not zero: a server that does not answer reports no errors either. Marsad shows it as unknown. **Recorder**, under **History**, keeps the past, so you can see what is normal. Choose **my dashboard** there to build your own.
       ar: |
         راقب في **Redis** الذاكرة قياسًا إلى حدّها، والـ hit rate، وعدد مفاتيح evicted، وتأخّر عقد replica. ومفتاح **evicted** هو الذي حُذف قبل أوانه لضيق المكان.
 
         وراقب في **MongoDB** مدة العملية، وتأخّر أعضاء secondary، والاتصالات، والمساحة الحرة على القرص.
 
-        لوحة المراقبة الجيدة تتسع لها شاشة واحدة، والأعراض فيها فوق الأسباب. والرقم الغائب ليس صفرًا، فالخادم الذي لا يجيب لا يبلّغ عن أخطاء أيضًا، ومرصد يعرضه على أنه غير معروف. وتحفظ شاشة **سجل الأحداث** (تحت **السجلات**) ما مضى لتعرف ما هو الطبيعي.
+        لوحة المراقبة الجيدة تتسع لها شاشة واحدة، والأعراض فيها فوق الأسباب. والرقم الغائب ليس صفرًا، فالخادم الذي لا يجيب لا يبلّغ عن أخطاء أيضًا، ومرصد يعرضه على أنه غير معروف. وتحفظ شاشة **سجل الأحداث** (تحت **السجلات**) ما مضى لتعرف ما هو الطبيعي. اختر فيها **لوحتي** لتبني لوحتك.
     notes:
       en: Fill the memory of a Redis node in the tab Class lab. Find the moment in Recorder together, then undo the fault.
       ar: املأ ذاكرة عقدة Redis من تبويب «مختبر الصف». ابحثوا معًا عن تلك اللحظة في «سجل الأحداث»، ثم تراجع عن العطل.

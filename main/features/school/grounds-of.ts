@@ -7,6 +7,7 @@ import { appError, errorWording } from '../../kit/app-error.ts';
 import type { Grounds } from '../../school/exercises/grounds.ts';
 import type { Engine } from '../feature.ts';
 import { incidentsOf } from '../incidents/start-incidents.ts';
+import { dashboardsOf } from '../recorder/dashboards.ts';
 
 const MOST_PLANS = 30;
 const PASSING: readonly ErrorCode[] = ['blocked', 'conflict', 'unreachable'];
@@ -59,6 +60,12 @@ export function groundsOf(engine: Engine, signal: AbortSignal): Grounds {
       async clear() {
         if (await fleet.isStored(profileId)) return; // the rules may be those of the user's own servers
         for (const rule of rules()) if (rule.profileId === profileId) await alerts.removeRule(rule.id);
+      },
+    },
+    dashboard: {
+      figures: () => dashboardsOf(engine).of(profileId),
+      async set(figures) {
+        if (!(await fleet.isStored(profileId))) await dashboardsOf(engine).change(profileId, () => figures);
       },
     },
     incidents: {

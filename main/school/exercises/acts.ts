@@ -1,6 +1,7 @@
 // What a file may do to the lab, to prepare it or as the robot trainee: faults, runbooks, and what a trainee does with a button.
 
 import { z } from 'zod';
+import { FigureName } from '../../../shared/contract/recorder.ts';
 import { AlertRule } from '../../../shared/model/alert.ts';
 import { SEVERITIES } from '../../../shared/model/incident.ts';
 import { SCENARIO_IDS } from '../../../shared/model/school/faults.ts';
@@ -40,6 +41,11 @@ function cacheRule([path, expires]: readonly [string, string]): string {
 
 const Nothing = z.strictObject({});
 const Line = z.string().min(1).max(200);
+/** With spaces between them. */
+const FigureNames = z
+  .string()
+  .transform((names): string[] => names.match(/\S+/g) ?? [])
+  .pipe(z.array(FigureName));
 const LONG_MS = 1000;
 
 export const Switches = z.partialRecord(z.enum(SHOP_SWITCHES), z.boolean());
@@ -65,6 +71,9 @@ export const ACTS: ReadonlyMap<string, Act> = new Map(
       const id = `robot-${rule.figure.toLowerCase().replace('.', '-')}`.slice(0, 40);
       return grounds.alerts.save({ ...rule, id, minutes: 0, level: 'notify' });
     }),
+    'dashboard.set': act(z.strictObject({ figures: FigureNames }), ({ figures }, { grounds }) =>
+      grounds.dashboard.set(figures),
+    ),
     'incident.open': act(z.strictObject({ title: Line, severity: z.enum(SEVERITIES) }), (given, { grounds }) =>
       grounds.incidents.open(given.title, given.severity),
     ),

@@ -1,4 +1,4 @@
-// All that an attempt may reach: the class lab, and this console's own rules, incidents and runs on it. Nothing here takes a profile or an address.
+// All that an attempt may reach: the class lab, and this console's own rules, dashboard, incidents and runs on it. Nothing here takes a profile or an address.
 
 import type { Clock } from '../../../shared/clock.ts';
 import type { AlertRule } from '../../../shared/model/alert.ts';
@@ -7,6 +7,7 @@ import type { IncidentPerson, IncidentState, PostMortem, Severity } from '../../
 import type { ClassLabState, ShapeName } from '../../../shared/model/school/class-lab.ts';
 import type { ActiveFault, FaultOrder, ScenarioId } from '../../../shared/model/school/faults.ts';
 import type { ClientTally } from '../../../shared/model/school/load.ts';
+import type { RecordedFigure } from '../../../shared/readings/recorded.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
 
 export interface Grounds {
@@ -42,6 +43,11 @@ export interface Grounds {
     save(rule: Omit<AlertRule, 'profileId'>): Promise<void>;
     /** Removes those about the lab alone, and none where a stored profile has the lab's id. */
     clear(): Promise<void>;
+  };
+  readonly dashboard: {
+    figures(): Promise<readonly RecordedFigure[]>;
+    /** Changes nothing where a stored profile has the lab's id. */
+    set(figures: readonly RecordedFigure[]): Promise<void>;
   };
   readonly incidents: {
     /** The newest one about the lab that was declared since then. */

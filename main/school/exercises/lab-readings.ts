@@ -7,6 +7,7 @@ import type { ClientTally } from '../../../shared/model/school/load.ts';
 import { serverWording } from '../../../shared/texts/say-server.ts';
 import { appError } from '../../kit/app-error.ts';
 import { READINGS } from '../../readings/all-readings.ts';
+import { DASHBOARD_READINGS } from '../../readings/dashboard.ts';
 import { counted, type ReadingDefinition, type ReadingValue } from '../../readings/reading.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
 import type { Grounds } from './grounds.ts';
@@ -139,6 +140,10 @@ const OF_THE_LAB: readonly LabReading[] = [
     read: async (look, figure) => ({ value: (await rulesOf(look, figure, null)).length }),
   },
   { name: 'alerts.firing', as: 'number', of: 'optional', read: firing },
+  ...Object.entries(DASHBOARD_READINGS).map(([name, read]): LabReading => ({
+    ...{ name, as: 'number', of: 'none' },
+    read: async ({ grounds }) => read(await grounds.dashboard.figures()),
+  })),
   ofIncident('incident.state', 'none', ({ incident }) => (incident.closedMs === null ? 'open' : 'closed')),
   ofIncident('incident.severity', 'none', ({ incident }) => incident.severity),
   ofIncident(

@@ -1,7 +1,7 @@
 // One figure of all its servers over any time. The line is the mean; where a point stands for many readings, the band around it reaches from
 // the lowest to the highest, so that a short stall is seen in a month, too. Drawing over the chart looks closer.
 
-import { useState, type PointerEvent } from 'react';
+import { useState, type PointerEvent, type ReactNode } from 'react';
 import type { RecordedLine, RecordedLines } from '../../../shared/contract/recorder.ts';
 import type { FleetEvent } from '../../../shared/model/health.ts';
 import { RECORDED, type RecordedFigure } from '../../../shared/readings/recorded.ts';
@@ -59,17 +59,25 @@ export interface RecordedChartProps {
   /** Before this nobody watched. */
   readonly sinceMs: number | null;
   readonly onZoom: (span: Span) => void;
+  /** Buttons at the end of its title's line. */
+  readonly tools?: ReactNode;
 }
 
 export function RecordedChart(props: RecordedChartProps) {
   const t = useWords(en);
-  const { profileId, figure, span, compareMs } = props;
+  const { profileId, figure, span, compareMs, tools } = props;
   const lines = useLines(profileId, figure, span);
   const earlier = useLines(profileId, figure, shiftedBy(span, -compareMs), compareMs > 0);
   const title = sayText(sharedText(`figure.${figure}`));
   const { data } = lines;
+  const aside = (
+    <div className="row gap-8">
+      {data && asideOf(data, t)}
+      {tools && <div className="row -my-5">{tools}</div>}
+    </div>
+  );
   return (
-    <Panel title={title} aside={data && asideOf(data, t)}>
+    <Panel title={title} aside={aside}>
       {data === undefined && lines.error === undefined && <Skeleton lines={1} height={HEIGHT} />}
       {data === undefined && lines.error !== undefined && <ErrorState error={lines.error} onRetry={lines.ask} />}
       {data?.lines.length === 0 && (

@@ -1,5 +1,6 @@
 // Charts of several figures under one cursor; on other screens, those of the time that their own charts do not reach.
 
+import type { ReactNode } from 'react';
 import type { RecordedEvents } from '../../../shared/contract/recorder.ts';
 import type { RecordedFigure } from '../../../shared/readings/recorded.ts';
 import { goTo } from '../../route.ts';
@@ -19,9 +20,10 @@ export interface RecordedChartsProps extends Pick<
 > {
   readonly figures: readonly RecordedFigure[];
   readonly told: RecordedEvents | undefined;
+  readonly toolsOf?: (figure: RecordedFigure, place: number) => ReactNode;
 }
 
-export function RecordedCharts({ figures, told, ...props }: RecordedChartsProps) {
+export function RecordedCharts({ figures, told, toolsOf, ...props }: RecordedChartsProps) {
   // What somebody did may be the cause of what the lines show.
   const marked = (told?.events ?? []).filter(
     ({ health, area, runId }) =>
@@ -29,11 +31,12 @@ export function RecordedCharts({ figures, told, ...props }: RecordedChartsProps)
   );
   return (
     <div className="grid gap-14 grid-cols-[repeat(auto-fit,minmax(min(100%,440px),1fr))]">
-      {figures.map((figure) => (
+      {figures.map((figure, place) => (
         <RecordedChart
           {...props}
           key={figure}
           figure={figure}
+          tools={toolsOf?.(figure, place)}
           events={marked}
           gaps={told?.gaps ?? []}
           sinceMs={told?.sinceMs ?? null}

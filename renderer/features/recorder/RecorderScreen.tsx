@@ -20,6 +20,8 @@ import { formatWhen } from '../../words/format.ts';
 import { sayError, useWords } from '../../words/words.ts';
 import en from './en.json';
 import { saveDocument } from '../run/save-document.ts';
+import { LabName } from '../topology/LabName.tsx';
+import { Dashboard } from './Dashboard.tsx';
 import { EventPanel } from './EventPanel.tsx';
 import { LogPanel } from './LogPanel.tsx';
 import { around, editionOf, LENGTHS, moved, parametersOf, rangeOf, scaled, spanOf, type Range } from './range.ts';
@@ -43,6 +45,8 @@ const USUAL: readonly RecordedFigure[] = [
 /** Of more servers, each chart names those it draws. */
 const MOST_NAMED = 16;
 const COMPARED = ['0', '86400000', '604800000'] as const;
+/** It stands in the address, so that a bookmark leads to the dashboard. */
+const CHOICES = ['usual', 'all', 'own'] as const;
 
 export function RecorderScreen() {
   const t = useWords(en);
@@ -50,11 +54,12 @@ export function RecorderScreen() {
   const profile = useProfileRow()?.profile;
   const state = useStream('recorder.watch', {}, ({ data }) => data);
   const nowMs = useNow();
-  const range = rangeOf(useRoute().parameters);
+  const { parameters } = useRoute();
+  const range = rangeOf(parameters);
   const { fromMs, toMs } = spanOf(range, nowMs);
   const span = { fromMs, toMs };
   const [compareMs, setCompareMs] = useState<(typeof COMPARED)[number]>('0');
-  const [choice, setChoice] = useState<'usual' | 'all'>('usual');
+  const choice = CHOICES.find((each) => each === parameters['figures']) ?? 'usual';
   const [list, setList] = useState<'events' | 'logs'>('events');
   const listChoice = (
     <Segmented
@@ -70,7 +75,10 @@ export function RecorderScreen() {
     (signal) => call('recorder.events', { profileId, fromMs, toMs }, { signal }),
     editionOf(span, nowMs),
   );
-  const show = (next: Range): void => goTo('recorder', undefined, parametersOf(next));
+  const go = (next: Range, figures: typeof choice): void =>
+    goTo('recorder', undefined, { ...parametersOf(next), ...(figures !== 'usual' && { figures }) });
+  const show = (next: Range): void => go(next, choice);
+  const charts = { profileId, span, colourOf, told: told.data, onZoom: show, compareMs: Number(compareMs) };
   const language = useUi((ui) => ui.language);
   const takeReport = (): Promise<void> =>
     call('reports.make', { profileId, fromMs, toMs, format: 'pdf', language }).then(saveDocument, showErrorToast);
@@ -118,8 +126,8 @@ export function RecorderScreen() {
         <NamedChoice
           label={t('figures')}
           value={choice}
-          onChange={setChoice}
-          choices={(['usual', 'all'] as const).map((value) => ({ value, label: t(`figures.${value}`) }))}
+          onChange={(figures) => go(range, figures)}
+          choices={CHOICES.map((value) => ({ value, label: t(`figures.${value}`) }))}
         />
         <NamedChoice
           label={t('compare')}
@@ -135,16 +143,19 @@ export function RecorderScreen() {
         <div className="row flex-wrap gap-x-18 gap-y-4 small font-code">
           {servers.map(({ id, name }) => (
             <Swatch key={id} colour={colourOf(id)}>
-              <bdi>{name}</bdi>
+              <LabName address={name} /> <bdi>{name}</bdi>
             </Swatch>
           ))}
         </div>
       )}
-      <RecordedCharts
-        {...{ profileId, span, colourOf, told: told.data, onZoom: show }}
-        figures={(choice === 'usual' ? USUAL : RECORDED_FIGURES).filter((figure) => hasFigure(profile, figure))}
-        compareMs={Number(compareMs)}
-      />
+      {choice === 'own' ? (
+        <Dashboard {...charts} />
+      ) : (
+        <RecordedCharts
+          {...charts}
+          figures={(choice === 'usual' ? USUAL : RECORDED_FIGURES).filter((figure) => hasFigure(profile, figure))}
+        />
+      )}
       {list === 'events' ? (
         <EventPanel {...{ profileId, span, told, choice: listChoice }} onLook={show} />
       ) : (

@@ -10,6 +10,7 @@ import type { Health } from '../../../shared/model/health.ts';
 import { sayWording, useWords } from '../../words/words.ts';
 import { goTo } from '../../route.ts';
 import en from './en.json';
+import { LabName } from './LabName.tsx';
 import type { Wording } from '../../../shared/text.ts';
 
 const close = (): void => goTo('topology');
@@ -39,8 +40,8 @@ export function Inspector({ kind, address, tag, health, trouble, actions, childr
       fill
       className="overflow-hidden animate-appear"
       title={
-        <span className="row gap-8 min-w-0">
-          {kind} <Code>{address}</Code> <Tag>{tag}</Tag>
+        <span className="row flex-wrap gap-x-8 min-w-0">
+          {kind} <LabName address={address} /> <Code>{address}</Code> <Tag>{tag}</Tag>
         </span>
       }
       aside={

@@ -4,11 +4,9 @@
 import type { ReactNode } from 'react';
 import type { Health } from '../../../shared/model/health.ts';
 import type { RedisNode } from '../../../shared/model/redis.ts';
-import { CLASS_LAB_PROFILE } from '../../../shared/model/school/class-lab.ts';
 import { Code } from '../../components/Code.tsx';
 import { HealthMark, Tag } from '../../components/Health.tsx';
-import { useProfileId } from '../../stores/profile-store.ts';
-import { useStream } from '../../stores/use-stream.ts';
+import { LabName } from './LabName.tsx';
 
 const PRESENCES: Readonly<Record<RedisNode['presence'], string>> = {
   live: 'bg-raised',
@@ -57,7 +55,6 @@ export function ServerCard({
   size = 'usual',
   children,
 }: ServerCardProps) {
-  const isClassLab = useProfileId() === CLASS_LAB_PROFILE;
   return (
     <a
       data-presence={presence}
@@ -70,7 +67,7 @@ export function ServerCard({
     >
       <span className="row flex-wrap gap-x-8 gap-y-2 min-w-0">
         <HealthMark health={health} />
-        {isClassLab && <LabName address={title ?? name} />}
+        <LabName address={title ?? name} />
         {/* On one line with the mark; the tag goes below a long name. */}
         <Code className="min-w-0 max-w-[calc(100%-20px)] overflow-hidden font-semibold text-ellipsis">{name}</Code>
         {tag !== undefined && (
@@ -82,14 +79,4 @@ export function ServerCard({
       {children}
     </a>
   );
-}
-
-/** Exercises and faults call a server by this name. */
-function LabName({ address }: { readonly address: string }) {
-  const name = useStream(
-    'classLab.watch',
-    {},
-    ({ data }) => data?.servers.find((one) => one.address === address)?.name,
-  );
-  return name === undefined ? null : <Code className="font-semibold">{name}</Code>;
 }

@@ -36,3 +36,26 @@ test('from a failover on the board to the figures of that minute, and closer', a
     'only the screen scrolls',
   ).toBe(0);
 });
+
+test('a dashboard of your own keeps its charts in their order', async ({ open }) => {
+  const page = await open('#/recorder');
+  const press = (name: string) => page.getByRole('button', { name }).click();
+  const titles = page.getByRole('heading', { name: /^(?:Redis|MongoDB): / });
+  const [clients, connections, keys] = ['Redis: clients', 'MongoDB: connections', 'Redis: keys'];
+  await page.getByText('my dashboard', { exact: true }).click();
+  await expect(page.getByText('Your dashboard has no chart yet')).toBeVisible();
+  for (const name of [clients, connections, keys]) {
+    await press('Add a chart');
+    await page.getByRole('option', { name, exact: true }).click();
+    await expect(titles.last()).toHaveText(name);
+  }
+  await press(`Move toward the start: ${keys}`);
+  await expect(titles).toHaveText([clients, keys, connections]);
+  await press(`Remove from the dashboard: ${clients}`);
+  await expect(titles).toHaveText([keys, connections]);
+
+  await press('Wider');
+  await page.reload();
+  await expect(titles).toHaveText([keys, connections]);
+  await expect(page.getByRole('img', { name: `${keys}, over time` })).toBeVisible();
+});
