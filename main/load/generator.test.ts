@@ -29,6 +29,14 @@ test('requests leave when they are due, without any answer, up to the most that 
   );
 });
 
+test('requests that come together leave in one turn, however low the rate', async () => {
+  const { promise: sent, resolve } = Promise.withResolvers<void>();
+  const stages = [{ perSecond: 0.001, seconds: 10_000 }];
+  const run = startLoad({ stages, guardRails: null, together: 3, send: async () => resolve() });
+  await sent;
+  assert.equal((await run.stop()).total.answered, 3);
+});
+
 test('answers that come after the end do not raise the rate that was reached', async () => {
   const { promise: answer, resolve } = Promise.withResolvers<void>();
   const { promise: sent, resolve: send } = Promise.withResolvers<void>();

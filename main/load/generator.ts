@@ -19,6 +19,8 @@ export interface LoadOptions {
   send(n: number): Promise<unknown>;
   /** So many may wait for an answer at once. Default: 1,000. */
   readonly mostInFlight?: number;
+  /** So many are due at the same moment, as after a newsletter. The rate stays the same. Default: 1. */
+  readonly together?: number;
   /** Called after every second, and at the end. */
   onChange?(): void;
 }
@@ -38,7 +40,14 @@ const MOST_REASONS = 8;
 /** After so many, answers get their turn. */
 const MOST_IN_A_TURN = 200;
 
-export function startLoad({ stages, guardRails, send, mostInFlight = 1000, onChange }: LoadOptions): LoadRun {
+export function startLoad({
+  stages,
+  guardRails,
+  send,
+  mostInFlight = 1000,
+  together = 1,
+  onChange,
+}: LoadOptions): LoadRun {
   const startedMs = Date.now();
   const beganMs = performance.now();
   const [total, second] = [new Tally(beganMs), new Tally(beganMs)];
@@ -103,7 +112,7 @@ export function startLoad({ stages, guardRails, send, mostInFlight = 1000, onCha
       if (stage === undefined) return end('done');
       const ofStage = ofStages.at(-1)!;
       const isOver = inStage >= stage.perSecond * stage.seconds;
-      const dueMs = stageBeganMs + 1000 * (isOver ? stage.seconds : inStage / stage.perSecond);
+      const dueMs = stageBeganMs + 1000 * (isOver ? stage.seconds : (inStage - (inStage % together)) / stage.perSecond);
       if (dueMs > nowMs || sent === MOST_IN_A_TURN) {
         timer = setTimeout(turn, Math.max(0, Math.min(dueMs, secondBeganMs + 1000) - performance.now()));
         return;

@@ -137,9 +137,10 @@ export function openCache(shop: Shop) {
     subscriber.subscribe(CHANNEL).catch(withoutRedis);
   });
 
+  /** The counts of the limit go too, or a visitor would begin with the searches of an earlier turn. */
   async function empty(): Promise<void> {
     for (const node of redis instanceof Cluster ? redis.nodes('master') : [redis])
-      for await (const keys of node.scanStream({ match: `${PREFIX}*`, count: 2000 }))
+      for await (const keys of node.scanStream({ match: 'shop:*', count: 2000 }))
         await Promise.all((keys as string[]).map((key) => redis.unlink(key)));
     for (const kept of [memory, accesses]) kept.clear();
   }

@@ -10,9 +10,10 @@ import type { Shop } from './context.ts';
 const PAGE_SIZE = 20;
 const MOST_UNPAGED = 1000;
 /** No index helps with what is asked of these orders. That is the work which the cache saves. */
-const LATEST_ORDERS = [{ $sort: { _id: -1 } }, { $limit: 2000 }];
+const latestOrders = ($limit: number) => [{ $sort: { _id: -1 } }, { $limit }];
+/** A ranking of thousands of products needs many orders, or chance decides it. */
 const SALES = [
-  ...LATEST_ORDERS,
+  ...latestOrders(10_000),
   { $unwind: '$items' },
   { $group: { _id: '$items.productId', sold: { $sum: '$items.quantity' } } },
   { $sort: { sold: -1, _id: 1 } },
@@ -32,6 +33,8 @@ const TEN_NUMBERED = [
 
 export const refusal = (statusCode: number, code: string): Error => Object.assign(new Error(code), { statusCode });
 
+export type Catalogue = ReturnType<typeof openCatalogue>;
+
 export function openCatalogue({ database, isOn }: Shop, cache: Cache) {
   const products = database.collection('products');
   const orders = database.collection('orders');
@@ -44,7 +47,7 @@ export function openCatalogue({ database, isOn }: Shop, cache: Cache) {
     async load() {
       const found = await products.findOne({ productId }, { projection: { _id: 0 } });
       if (found === null) throw refusal(404, 'no-such-product');
-      const inOrders = [...LATEST_ORDERS, { $match: { 'items.productId': productId } }, { $count: 'count' }];
+      const inOrders = [...latestOrders(2000), { $match: { 'items.productId': productId } }, { $count: 'count' }];
       const json = JSON.stringify({ ...found, orders: (await orders.aggregate(inOrders).next())?.['count'] ?? 0 });
       return { json, editions: editionsOf([found]), changedMs: Number(found['updatedAt']) };
     },

@@ -25,6 +25,8 @@ const IN_REDIS = { prefix: '{shop}', skipVersionCheck: true, skipWaitingForReady
 const priorityOf = (isVip: boolean, amount: number): number =>
   10 - (isVip ? 3 : 0) - (amount > 1000 ? 2 : amount > 500 ? 1 : 0);
 
+export type Orders = ReturnType<typeof openOrders>;
+
 export function openOrders(shop: Shop) {
   const { database, counters, isOn, withoutRedis } = shop;
   const queue = new Queue<Receipt>('receipts', {

@@ -23,13 +23,14 @@ export interface VisitOptions {
 const USUAL_SKEW = 1.2;
 const SEARCHED = ['lamp', 'chair', 'kettle', 'puzzle', 'mirror'];
 
-type Kind = 'product' | 'list' | 'orders' | 'summary' | 'bestsellers' | 'search' | 'order' | 'price';
+type Kind = 'product' | 'classic' | 'list' | 'orders' | 'summary' | 'bestsellers' | 'search' | 'order' | 'price';
 
 /** Of a hundred visits. */
 const MIXES: Readonly<Record<ShopMix, Readonly<Partial<Record<Kind, number>>>>> = {
   everyday: { product: 62, list: 14, orders: 12, summary: 3, bestsellers: 1, search: 1, order: 6, price: 1 },
   browsing: { product: 75, list: 15, bestsellers: 10 },
   products: { product: 100 },
+  classics: { classic: 100 },
   repricing: { product: 60, list: 30, price: 10 },
   lists: { list: 100 },
   orders: { orders: 100 },
@@ -49,6 +50,8 @@ export function shopVisits({ mix, seed, documents, skew = USUAL_SKEW }: VisitOpt
   const get = (path: string): Visit => ({ method: 'GET', path });
   const visits: Record<Kind, () => Visit> = {
     product: () => get(`/api/products/${product()}`),
+    // From the other end of the catalogue, which new prices hardly ever reach.
+    classic: () => get(`/api/products/${productId(products - 1 - rank())}`),
     list: () => get(`/api/categories/${dice.pick(CATEGORIES)}?page=${1 + dice.skewed(3)}`),
     orders: () => get(`/api/customers/${regular()}/orders`),
     summary: () => get(`/api/customers/${regular()}/summary`),

@@ -49,11 +49,13 @@ export function comparedRows({ figures, off, on }: ShopComparison, language: Lan
 }
 
 /** Under what it was measured, and what speaks against its figures. */
-export function conditionsOf({ mix, perSecond, given, isWarm, failed, status }: ShopComparison): Wording[] {
+export function conditionsOf(comparison: ShopComparison): Wording[] {
+  const { mix, perSecond, together, given, isWarm, failed, status } = comparison;
   const { ttlSeconds, busyAbove, switches = {} } = given;
   const turnedOff = SHOP_SWITCHES.filter((name) => switches[name] === false);
   return [
     shopWords('trial.load', { perSecond, mix: shopWords(`mix.${mix}`) }),
+    ...(together > 1 ? [shopWords('trial.together', { together })] : []),
     shopWords(isWarm ? 'trial.warm' : 'trial.cold'),
     ...(ttlSeconds === undefined ? [] : [shopWords('trial.ttl', { ttlMs: ttlSeconds * 1000 })]),
     ...(busyAbove === undefined ? [] : [shopWords('trial.busy', { busyAbove })]),

@@ -45,7 +45,7 @@ export function withChange(settings: ShopSettings, { switches, ttlSeconds, busyA
 
 export function startComparison({ url, documents, instances, onTurn }: Stage, order: ComparisonOrder): ComparisonRun {
   const { name, seconds = 5, rounds = 2, seed = 1 } = order;
-  const { mix, perSecond, figures, given = {}, warmUp = 0 } = TRIALS[name];
+  const { mix, perSecond, figures, given = {}, warmUp = 0, together = 1 } = TRIALS[name];
   const stopping = new AbortController();
   const { signal } = stopping;
   let client: Browser | undefined;
@@ -53,7 +53,7 @@ export function startComparison({ url, documents, instances, onTurn }: Stage, or
   const sides = { off: newSide(), on: newSide() };
   let state: ShopComparison = {
     ...{ name, status: 'running', failure: null, turnsDone: 0, turns: rounds * 2, mix, perSecond, given, figures },
-    ...{ isWarm: warmUp > 0, off: null, on: null, failed: 0, seconds: [] },
+    ...{ together, isWarm: warmUp > 0, off: null, on: null, failed: 0, seconds: [] },
   };
 
   /** A new browser for each stretch: it knows no ETag yet. */
@@ -97,12 +97,13 @@ export function startComparison({ url, documents, instances, onTurn }: Stage, or
     onTurn(isOn);
     const [side, earlier, visit] = [sides[isOn ? 'on' : 'off'], state.seconds, visitor(seed + round)];
     const beganMs = performance.now();
+    const dueMs = (number: number): number => beganMs + ((number - (number % together)) * 1000) / perSecond;
     const load = startLoad({
       stages: [{ perSecond, seconds }],
       guardRails: null,
+      together,
       // From the moment a request was due, as the generator counts; here the turns of one side are counted together.
-      send: (number) =>
-        visit().then(() => side.latencies.answered(performance.now() - beganMs - (number * 1000) / perSecond)),
+      send: (number) => visit().then(() => side.latencies.answered(performance.now() - dueMs(number))),
       onChange() {
         const drawn = load.state().seconds.map(({ atMs, p50Ms, p95Ms }) => ({ atMs, p50Ms, p95Ms }));
         state = { ...state, seconds: [...earlier, ...drawn] };

@@ -6,6 +6,8 @@ import type { ComparedFigure, ShopChange, ShopMix, ShopSwitch } from '../../../s
 export interface Trial {
   readonly mix: ShopMix;
   readonly perSecond: number;
+  /** So many requests come at the same moment. */
+  readonly together?: number;
   /** The deciding one first. */
   readonly figures: readonly ComparedFigure[];
   readonly given?: ShopChange;
@@ -23,14 +25,15 @@ const SIZE = { mix: 'lists', perSecond: 40, figures: ['bytesPerRequest', 'p50Ms'
 const QUERIES = { perSecond: 30, figures: ['queriesPerRequest', 'p50Ms', 'p95Ms'] } as const;
 
 export const TRIALS: Readonly<Record<ShopSwitch, Trial>> = {
-  cache: { mix: 'browsing', perSecond: 40, figures: ['p95Ms', 'p50Ms', 'hitRate', 'queriesPerRequest'], warmUp: 4000 },
+  cache: { mix: 'browsing', perSecond: 40, figures: ['p95Ms', 'p50Ms', 'hitRate', 'queriesPerRequest'], warmUp: 8000 },
   l1: { mix: 'products', perSecond: 100, figures: ['redisPerRequest', 'l1HitRate', 'p50Ms'] },
   l2: { mix: 'products', perSecond: 100, figures: ['queriesPerRequest', 'hitRate', 'l2HitRate'] },
   warming: { mix: 'products', perSecond: 60, figures: ['hitRate', 'queriesPerRequest', 'p50Ms'] },
   expiry: { ...STALENESS, given: BY_TIME_ALONE },
+  // A product that other load has given a new price today would keep the plain TTL.
   'dynamic-ttl': {
-    mix: 'products',
-    perSecond: 100,
+    mix: 'classics',
+    perSecond: 50,
     figures: ['hitRate', 'queriesPerRequest'],
     given: { ttlSeconds: 1 },
   },
@@ -49,9 +52,11 @@ export const TRIALS: Readonly<Record<ShopSwitch, Trial>> = {
     given: { busyAbove: 0.001 },
   },
   priorities: { mix: 'checkout', perSecond: 70, figures: ['urgentWaitMs', 'otherWaitMs'] },
+  // At an even rate the size of a stampede depends on the machine: a fast one has none, and a slow one never recovers.
   'no-single-flight': {
     mix: 'bestsellers',
-    perSecond: 200,
+    perSecond: 8,
+    together: 8,
     figures: ['queriesPerRequest', 'p95Ms'],
     given: { ttlSeconds: 1 },
   },

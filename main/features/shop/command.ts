@@ -126,6 +126,7 @@ function registerCompare(shop: Command): void {
       'mix',
       'perSecond',
       'given',
+      'together',
       'isWarm',
       'figures',
       'off',

@@ -6,7 +6,8 @@ import { appError } from '../../kit/app-error.ts';
 import type { Feature } from '../feature.ts';
 import { registerShop } from './command.ts';
 
-const SOURCE = ['server.ts', 'cache.ts', 'catalogue.ts', 'orders.ts', 'context.ts'];
+/** The lessons are in the first four. */
+const SOURCE = ['routes.ts', 'cache.ts', 'catalogue.ts', 'orders.ts', 'server.ts', 'context.ts'];
 
 const done = (work: Promise<void>): Promise<null> => work.then(() => null);
 

@@ -94,6 +94,7 @@ export const SHOP_MIXES = [
   'everyday',
   'browsing',
   'products',
+  'classics',
   'repricing',
   'lists',
   'orders',
@@ -135,6 +136,8 @@ export interface ShopComparison {
   readonly turns: number;
   readonly mix: ShopMix;
   readonly perSecond: number;
+  /** So many requests come at the same moment. */
+  readonly together: number;
   /** In what the shop differs from its first settings meanwhile, so that seconds show the effect. */
   readonly given: ShopChange;
   /** Visits that are not measured fill the cache before a turn. */

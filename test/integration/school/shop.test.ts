@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { Redis } from 'ioredis';
 import { MongoClient } from 'mongodb';
 import { httpClient, type HttpAnswer, type HttpRequest } from '../../../main/load/http-client.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
@@ -67,6 +68,17 @@ test('each level answers what it has, and counts only the questions that it got'
   assert.deepEqual([await levelOf('app-1'), await levelOf('app-1')], ['database', 'database']);
   await given({ warming: true });
   assert.equal(await levelOf('app-2', '/api/products/product-00000'), 'l1');
+});
+
+test('emptying also forgets what a visitor has used of the limit', async () => {
+  await given();
+  const { address } = lab.state.get().state.servers.find(({ kind }) => kind === 'redis')!;
+  const redis = new Redis(address);
+  lifetime.add(() => redis.disconnect());
+  await redis.set('shop:limit:127.0.0.1', 50, 'EX', 3600);
+  await assert.rejects(ask('app-1', '/api/search?for=lamp'), /429/);
+  await given();
+  assert.equal((await ask('app-1', '/api/search?for=lamp')).status, 200);
 });
 
 test('a new price reaches the other instance and the list; an L1 that does not listen is counted as stale', async () => {

@@ -21,6 +21,7 @@ export function Source() {
       {!error && !files && <Skeleton lines={4} />}
       {files && shown && (
         <div className="stack gap-10">
+          <p className="small">{t('source.about')}</p>
           <div className="row">
             <Segmented
               label={t('source.file')}
