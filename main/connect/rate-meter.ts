@@ -13,7 +13,7 @@ export class RateMeter<Name extends string> {
   readonly #windowMs: number;
   #before: Reading<Name> | undefined;
   /** The newest last. */
-  #readings: readonly Reading<Name>[] = [];
+  #readings: Reading<Name>[] = [];
 
   /** `windowMs`: how far back `change` looks. */
   constructor(windowMs = 0) {
@@ -22,16 +22,18 @@ export class RateMeter<Name extends string> {
 
   /** `life` is another for each process. So is a counter that went back: it was reset. */
   take(atMs: number, life: string, counts: Counts<Name>): void {
-    const reading = { atMs, life, counts };
     const last = this.#readings.at(-1);
+    // A text that was cut from a reply keeps the whole reply in memory. So all readings of one life share the first.
+    const reading = { atMs, life: last?.life === life ? last.life : life, counts };
     if (last?.life === life && last.atMs === atMs) return; // the same reading again
     const goesOn =
       last?.life === life &&
       last.atMs < atMs &&
       (Object.keys(counts) as Name[]).every((name) => (counts[name] ?? 0) >= (last.counts[name] ?? 0));
     this.#before = goesOn ? last : undefined;
-    const kept = goesOn ? this.#readings.filter((earlier) => earlier.atMs >= atMs - this.#windowMs) : [];
-    this.#readings = [...kept, reading];
+    if (!goesOn) this.#readings = [];
+    this.#readings.push(reading);
+    while (this.#readings[0]!.atMs < atMs - this.#windowMs) this.#readings.shift();
   }
 
   /** Since the reading before. */

@@ -36,6 +36,9 @@ const DEADLINE_MS = 2500;
 const FIRST_DEADLINE_MS = 6000;
 /** One application server that hangs must not slow down the figures of the databases. */
 const APPS_DEADLINE_MS = 250;
+/** With so many servers, what a tick leaves to do takes long enough to hold up the page. Then it waits until that has drawn. */
+const MANY_SERVERS = 200;
+const DRAWING_MS = 70;
 
 export interface Session {
   readonly profile: Profile;
@@ -45,8 +48,11 @@ export interface Session {
   readonly backups: BackupCatalogue;
   /** Everything about the fleet. Subscribing to this, to a chart or to the sets is what makes the session poll. */
   readonly fleet: Live<FleetState>;
-  /** The same for the recorder, which watches day and night: while nobody else does, the servers are asked for less. */
-  readonly unattended: Live<FleetState>;
+  /**
+   * For the recorder, which watches day and night: while nobody else does, the servers are asked for less. It hears of every tick after the
+   * pages did, until the returned function is called.
+   */
+  unattended(hear: (state: FleetState) => void): () => void;
   readonly backupSets: Live<BackupsState>;
   history(chart: Chart, window: HistoryWindow): Live<HistoryState>;
   /** One fresh reading, whether or not somebody watches: for the command line and for reports. */
@@ -119,6 +125,7 @@ export function createSession(options: SessionOptions): Session {
   const backupSets = live<BackupsState>({ stores: {}, sets: {} }, BACKUPS_TABLES);
   let eventCount = 0;
   let onlookers = 0;
+  const recorders = new Set<(state: FleetState) => void>();
   /** Those who wait for readings, beside the recorder. */
   let waiting = 0;
   const paceMs = (): number => Math.max(intervalMs(), mongo !== null && waiting === 0 ? UNATTENDED_MS : 0);
@@ -183,8 +190,12 @@ export function createSession(options: SessionOptions): Session {
       profile: now.profile,
       events: withEvents(now.events, eventsBetween(before, after)),
     }));
-    history.add(after);
-    onTick(after);
+    const told = fleet.get().state;
+    if (Object.keys(told.redisNodes).length >= MANY_SERVERS)
+      await clock.sleep(DRAWING_MS, signal).catch(() => undefined);
+    history.add(told);
+    onTick(told);
+    for (const hear of recorders) hear(told);
   }
 
   lifetime.add(() => ended.abort());
@@ -221,7 +232,14 @@ export function createSession(options: SessionOptions): Session {
     mongo,
     backups,
     fleet: whileWatched(watched(fleet), lookOn),
-    unattended: whileWatched(fleet, poller.hold),
+    unattended(hear) {
+      recorders.add(hear);
+      const release = poller.hold();
+      return () => {
+        recorders.delete(hear);
+        release();
+      };
+    },
     backupSets: watched(backupSets),
     history: history.of,
     reading: () => nextReading(fleet, hold, ended.signal),

@@ -1,5 +1,6 @@
 // One health grammar for everything that can be well or unwell.
 
+import { oncePer } from '../once-per.ts';
 import type { Text } from '../text.ts';
 
 export type Health = 'healthy' | 'attention' | 'critical' | 'unknown';
@@ -21,9 +22,10 @@ export function isPresent({ presence }: { readonly presence: string }): boolean 
   return presence !== 'gone';
 }
 
-export function presentIn<Row extends { readonly presence: string }>(rows: Readonly<Record<string, Row>>): Row[] {
-  return Object.values(rows).filter(isPresent);
-}
+/** Every rule and every screen asks for them: they are found once for each table. */
+export const presentIn = oncePer((rows: Readonly<Record<string, { readonly presence: string }>>) =>
+  Object.values(rows).filter(isPresent),
+) as <Row extends { readonly presence: string }>(rows: Readonly<Record<string, Row>>) => readonly Row[];
 
 export type Area = 'redis' | 'mongo' | 'backup';
 

@@ -109,13 +109,21 @@ export const REDIS_FIGURES = Object.keys(REDIS_READINGS) as readonly RedisFigure
 /** `null`: no figure, and never a guess. */
 export type FiguresRow = readonly (number | null)[];
 
+const COLUMNS = new Map(REDIS_FIGURES.map((figure, column) => [figure, column]));
+/** To fill a copy of it is many times as fast as to let an empty object grow. */
+const NO_FIGURES = Object.fromEntries(REDIS_FIGURES.map((figure) => [figure, null])) as RedisFigures;
+
+export function columnOf(figure: RedisFigure): number {
+  return COLUMNS.get(figure)!;
+}
+
 export function redisFigure(row: FiguresRow | undefined, figure: RedisFigure): number | null {
-  return row?.[REDIS_FIGURES.indexOf(figure)] ?? null;
+  return row?.[columnOf(figure)] ?? null;
 }
 
 /** A row by the names of its figures. */
 export function redisFiguresOf(row: FiguresRow | undefined): RedisFigures {
-  const figures = {} as Record<RedisFigure, number | null>;
+  const figures = { ...NO_FIGURES };
   for (let column = 0; column < REDIS_FIGURES.length; column += 1)
     figures[REDIS_FIGURES[column]!] = row?.[column] ?? null;
   return figures;

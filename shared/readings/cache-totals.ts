@@ -27,11 +27,11 @@ export interface CacheTotals {
 
 /** What is known, of the nodes that answered. */
 export function cacheTotals(view: View): CacheTotals {
-  const holders = holdersOf(view.redisNodes);
-  const sum = (figure: RedisFigure): number | null => sumOf(valuesOf(view, holders, figure));
-  const limits = valuesOf(view, holders, 'maxMemoryBytes');
+  const holders = rowsOfHolders(view);
+  const sum = (figure: RedisFigure): number | null => sumOf(valuesOf(holders, figure));
+  const limits = valuesOf(holders, 'maxMemoryBytes');
   return {
-    read: valuesOf(view, holders, 'usedMemoryBytes').length,
+    read: valuesOf(holders, 'usedMemoryBytes').length,
     all: holders.length,
     hitRatio: hitRatioOf(view),
     opsPerSecond: sum('opsPerSecond'),
@@ -46,8 +46,8 @@ export function cacheTotals(view: View): CacheTotals {
 
 /** For charts: null as soon as one node is missing, so that they show a gap and not a dip. */
 export function wholeSum(view: View, figure: RedisFigure): number | null {
-  const holders = holdersOf(view.redisNodes);
-  const values = valuesOf(view, holders, figure);
+  const holders = rowsOfHolders(view);
+  const values = valuesOf(holders, figure);
   if (values.length < holders.length) return null;
   return figure === 'maxMemoryBytes' && values.includes(0) ? 0 : sumOf(values); // 0: one of them has no limit
 }
@@ -58,23 +58,27 @@ export function wholeHitRatio(view: View): number | null {
 }
 
 /** Lookups of every server: replicas answer reads, too. */
-export function lookupsPerSecond({ redisNodes, redisFigures }: View): number {
-  return Object.keys(redisNodes).reduce((sum, id) => sum + lookupsOf(redisFigures[id]), 0);
+export function lookupsPerSecond({ redisFigures }: View): number {
+  return lookupsIn(redisFigures).perSecond;
 }
 
-/** Each server's ratio, weighed by how much is asked of it now. */
-function hitRatioOf({ redisNodes, redisFigures }: View): number | null {
-  let weighed = 0;
-  let weight = 0;
-  for (const id of Object.keys(redisNodes)) {
-    const ratio = redisFigure(redisFigures[id], 'hitRatio');
-    const lookups = lookupsOf(redisFigures[id]);
-    if (ratio === null || lookups === 0) continue;
+function hitRatioOf({ redisFigures }: View): number | null {
+  return lookupsIn(redisFigures).hitRatio;
+}
+
+/** Each server's ratio is weighed by how much is asked of it now. */
+const lookupsIn = oncePer((figures: View['redisFigures']) => {
+  let [perSecond, weighed, weight] = [0, 0, 0];
+  for (const id of Object.keys(figures)) {
+    const ratio = redisFigure(figures[id], 'hitRatio');
+    const lookups = lookupsOf(figures[id]);
+    perSecond += lookups;
+    if (ratio === null) continue;
     weighed += ratio * lookups;
     weight += lookups;
   }
-  return weight === 0 ? null : weighed / weight;
-}
+  return { perSecond, hitRatio: weight === 0 ? null : weighed / weight };
+});
 
 function lookupsOf(row: FiguresRow | undefined): number {
   return (redisFigure(row, 'hitsPerSecond') ?? 0) + (redisFigure(row, 'missesPerSecond') ?? 0);
@@ -84,14 +88,18 @@ function lookupsOf(row: FiguresRow | undefined): number {
 const holdersOf = oncePer((redisNodes: View['redisNodes']): readonly RedisNode[] => {
   const nodes = presentIn(redisNodes);
   const holders = nodes.filter(holdsKeys);
-  if (!Object.keys(redisNodes).some(isOutsideCluster) || holders.some(({ presence }) => presence === 'live'))
+  if (holders.some(({ presence }) => presence === 'live') || !Object.keys(redisNodes).some(isOutsideCluster))
     return holders;
   const standIn = nodes.find(({ presence }) => presence === 'live');
   return standIn === undefined ? holders : [standIn];
 });
 
-function valuesOf({ redisFigures }: View, nodes: readonly RedisNode[], figure: RedisFigure): readonly number[] {
-  return nodes.flatMap(({ id }) => redisFigure(redisFigures[id], figure) ?? []);
+function rowsOfHolders({ redisNodes, redisFigures }: View): readonly (FiguresRow | undefined)[] {
+  return holdersOf(redisNodes).map(({ id }) => redisFigures[id]);
+}
+
+function valuesOf(rows: readonly (FiguresRow | undefined)[], figure: RedisFigure): readonly number[] {
+  return rows.map((row) => redisFigure(row, figure)).filter((value) => value !== null);
 }
 
 /** Of those that are known. Null where none is: that is not 0. */

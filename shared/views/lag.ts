@@ -4,8 +4,8 @@ import { isPresent } from '../model/health.ts';
 import type { FleetState } from '../model/fleet.ts';
 import { isBehind, LAG_ALERT_MS } from '../readings/reading.ts';
 import type { Text } from '../text.ts';
-import { MONGO_COLUMNS, mongoRows } from './mongo/members.ts';
-import { REDIS_COLUMNS, redisRows } from './redis/nodes.ts';
+import { MONGO_COLUMNS, mongoRows, type MongoRow } from './mongo/members.ts';
+import { LAG_ROW_COLUMNS, redisRows, type RedisLagRow } from './redis/nodes.ts';
 import { readinessRows } from './redis/readiness.ts';
 import { largestLag } from './servers.ts';
 import { pick, viewText } from './view.ts';
@@ -23,10 +23,16 @@ export function lagView(fleet: FleetState, runs?: Parameters<typeof readinessRow
   };
 }
 
-export const REDIS_LAG_COLUMNS = pick(REDIS_COLUMNS, 'server', 'role', 'primary', 'lagBytes', 'lagMs');
+export const REDIS_LAG_COLUMNS = pick(LAG_ROW_COLUMNS, 'server', 'role', 'primary', 'lagBytes', 'lagMs');
 export const MONGO_LAG_COLUMNS = pick(MONGO_COLUMNS, 'server', 'role', 'follows', 'lagMs');
 
-export function lagSummary({ redis, mongo }: ReturnType<typeof lagView>): Text {
+export function lagSummary({
+  redis,
+  mongo,
+}: {
+  readonly redis: readonly RedisLagRow[];
+  readonly mongo: readonly MongoRow[];
+}): Text {
   const worst = largestLag([...redis, ...mongo]);
   if (worst === null) return viewText('lag.none');
   const values = { server: worst.server, lag: worst.lagMs ?? 0, limit: LAG_ALERT_MS };

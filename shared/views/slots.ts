@@ -38,9 +38,9 @@ export function slotsView(fleet: FleetState, key?: string) {
       replicas,
       keys: redisFigure(fleet.redisFigures[primary.id], 'keys'),
     })),
-    moving: Object.values(fleet.redisNodes).flatMap(({ id, open }) =>
-      open.map(({ slot, kind, peer }) => ({ slot, kind, nodeId: id, peerId: peer })),
-    ),
+    moving: Object.values(fleet.redisNodes)
+      .filter(({ open }) => open.length > 0)
+      .flatMap(({ id, open }) => open.map(({ slot, kind, peer }) => ({ slot, kind, nodeId: id, peerId: peer }))),
     key: key === undefined ? null : { name: key, hashTag: hashTagOf(key) ?? null, ...ownerOf(shards, slotOfKey(key)) },
   };
 }
@@ -208,7 +208,7 @@ export interface OwnedRange extends SlotRange, Owned {}
 /** The whole map as ranges in slot order, with the holes: the text alternative of the picture. */
 export function rangesInOrder(shards: readonly Shard[]): readonly OwnedRange[] {
   const owned: OwnedRange[] = shards
-    .flatMap((shard) => shard.primary.ranges.map((range) => ({ ...range, shard })))
+    .flatMap((shard) => shard.primary.ranges.map(({ from, to }) => ({ from, to, shard })))
     .sort((a, b) => a.from - b.from);
   const all: OwnedRange[] = [];
   let next = 0;

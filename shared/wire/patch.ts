@@ -1,6 +1,8 @@
 // A stream's state and its changes as pure data. A state is an object whose fields are values or tables (`Record<id, row>`). A patch
 // replaces whole fields, but of the rows of a table only what changed: column by column, so that names and ids are not said a thousand times.
 
+import { copyOf, putRow } from './table.ts';
+
 export type Row = unknown;
 export type Table = Readonly<Record<string, Row>>;
 
@@ -69,53 +71,67 @@ interface TableChange {
   readonly remove?: readonly string[];
 }
 
+/** To sort a thousand ids takes longer than to find what changed. So a table hands them on to the next, while they stay the same. */
+const sortedIds = new WeakMap<Table, readonly string[]>();
+
+function idsOf(table: Table): readonly string[] {
+  return sortedIds.get(table) ?? Object.keys(table).sort();
+}
+
 function diffTable(before: Table, after: Table): TableChange {
   const put: Record<string, Row> = {};
   const remove: string[] = [];
-  const changed = new Map<string | number, number[]>();
-  const ids = Object.keys(before).sort();
+  const ids = idsOf(before);
   const old = ids.map((id) => before[id]);
   const now = ids.map((id) => (Object.hasOwn(after, id) ? after[id] : undefined));
+  /** Of rows that may have other values, in the same fields. */
+  const places: number[] = [];
   for (let place = 0; place < ids.length; place += 1) {
     const id = ids[place]!;
-    const [was, is] = [old[place], now[place]];
+    const was = old[place];
+    const is = now[place];
     if (is === was && is !== undefined) continue;
-    if (!Object.hasOwn(after, id)) remove.push(id);
-    else if (isAlike(was, is)) notePlace(changed, place, was as Fields, is);
-    else if (!isSame(was, is)) define(put, id, is);
+    if (is === undefined && !Object.hasOwn(after, id)) remove.push(id);
+    else if (isAlike(was, is)) places.push(place);
+    else if (!isSame(was, is)) putRow(put, id, is);
   }
-  for (const id of Object.keys(after)) if (!Object.hasOwn(before, id)) define(put, id, after[id]);
+  const newIds = Object.keys(after);
+  if (remove.length === 0 && newIds.length === ids.length) sortedIds.set(after, ids);
+  else for (const id of newIds) if (!Object.hasOwn(before, id)) putRow(put, id, after[id]);
 
-  const change: Record<string, Column> = {};
-  for (const [field, places] of changed) define(change, String(field), columnOf(field, places, old, now));
+  const change = columnsOf(places, old as Fields[], now as Fields[]);
   return {
     ...(Object.keys(put).length > 0 ? { put } : {}),
-    ...(changed.size > 0 ? { change } : {}),
+    ...(Object.keys(change).length > 0 ? { change } : {}),
     ...(remove.length > 0 ? { remove } : {}),
   };
 }
 
-/** Under every field that has another value now. */
-function notePlace(changed: Map<string | number, number[]>, place: number, was: Fields, is: Fields): void {
-  const note = (field: string | number): void => {
-    if (was[field] === is[field] || isSame(was[field], is[field])) return;
-    const places = changed.get(field);
-    if (places === undefined) changed.set(field, [place]);
-    else places.push(place);
-  };
-  if (Array.isArray(is)) for (let index = 0; index < is.length; index += 1) note(index);
-  else for (const field in is) note(field);
+/** The fields in which some of the rows at these places have another value now. */
+function columnsOf(places: readonly number[], old: readonly Fields[], now: readonly Fields[]): Record<string, Column> {
+  const change: Record<string, Column> = {};
+  const one = now[places[0] ?? 0];
+  const isLikeOne = (row: Row): boolean => isAlike(row, one);
+  const isEven = places.length > now.length / 2 && old.every(isLikeOne) && now.every(isLikeOne);
+  const fields = isEven ? fieldsOf(one!) : new Set(places.flatMap((place) => fieldsOf(now[place]!)));
+  for (const field of fields) {
+    const changed = places.filter((place) => !isSame(old[place]![field], now[place]![field]));
+    if (changed.length === 0) continue;
+    // To name most of the rows takes longer than to say the rest of the column, where all have one.
+    const column =
+      isEven && changed.length > now.length / 2
+        ? { values: now.map((row) => row[field]) }
+        : {
+            steps: changed.map((place, index) => place - (changed[index - 1] ?? 0)),
+            values: changed.map((place) => now[place]![field]),
+          };
+    putRow(change, String(field), column);
+  }
+  return change;
 }
 
-/** To name most of the rows takes longer than to say the rest of the column, where all have one. */
-function columnOf(field: string | number, places: readonly number[], old: readonly Row[], now: readonly Row[]): Column {
-  const one = now[places[0]!];
-  if (places.length > now.length / 2 && old.every((row) => isAlike(row, one)) && now.every((row) => isAlike(row, one)))
-    return { values: now.map((row) => (row as Fields)[field]) };
-  return {
-    steps: places.map((place, index) => place - (places[index - 1] ?? 0)),
-    values: places.map((place) => (now[place] as Fields)[field]),
-  };
+function fieldsOf(row: Fields): (string | number)[] {
+  return Array.isArray(row) ? [...row.keys()] : Object.keys(row);
 }
 
 /** True for rows with the same fields: then it is enough to say which values changed. What is undefined does not travel, so it is no value. */
@@ -138,12 +154,12 @@ export function apply<S extends object>(state: S, patch: Patch): S {
     next[field] = withColumns(next[field] as Table, columns);
   }
   for (const [field, rows] of Object.entries(patch.put ?? {})) {
-    const table = { ...(next[field] as Table) };
-    for (const [id, row] of Object.entries(rows)) define(table, id, row);
+    const table = copyOf(next[field] as Table);
+    for (const [id, row] of Object.entries(rows)) putRow(table, id, row);
     next[field] = table;
   }
   for (const [field, ids] of Object.entries(patch.remove ?? {})) {
-    const table = { ...(next[field] as Record<string, Row>) };
+    const table = copyOf(next[field] as Table);
     for (const id of ids) delete table[id];
     next[field] = table;
   }
@@ -151,27 +167,25 @@ export function apply<S extends object>(state: S, patch: Patch): S {
 }
 
 function withColumns(before: Table, columns: Readonly<Record<string, Column>>): Table {
-  const ids = Object.keys(before).sort();
+  const ids = idsOf(before);
   const rows = ids.map((id) => before[id] as Fields);
   const changed = rows.slice() as Record<string, unknown>[];
-  for (const [field, { steps, values }] of Object.entries(columns)) {
+  for (const [name, { steps, values }] of Object.entries(columns)) {
+    // A list is read many times faster by a number than by the text of one.
+    const field = /^(0|[1-9]\d{0,5})$/.test(name) ? Number(name) : name;
     let place = steps === undefined ? -1 : 0;
-    for (const [index, value] of values.entries()) {
+    for (let index = 0; index < values.length; index += 1) {
       place += steps?.[index] ?? 1;
       const row = rows[place]!;
-      if (isSame(row[field], value)) continue;
+      if (isSame(row[field], values[index])) continue;
       if (changed[place] === row)
-        changed[place] = (Array.isArray(row) ? [...row] : { ...row }) as Record<string, unknown>;
-      changed[place]![field] = value;
+        changed[place] = (Array.isArray(row) ? row.slice() : { ...row }) as Record<string, unknown>;
+      changed[place]![field] = values[index];
     }
   }
-  const table = { ...before };
-  for (const [place, row] of changed.entries()) if (row !== rows[place]) define(table, ids[place]!, row);
+  const table = copyOf(before);
+  for (let place = 0; place < ids.length; place += 1)
+    if (changed[place] !== rows[place]) putRow(table, ids[place]!, changed[place]);
+  sortedIds.set(table, ids);
   return table;
-}
-
-/** Assignment that also works for ids like `__proto__`: servers name things as they like. */
-function define(table: Record<string, Row>, id: string, row: Row): void {
-  if (id !== '__proto__') table[id] = row;
-  else Object.defineProperty(table, id, { value: row, enumerable: true, configurable: true, writable: true });
 }

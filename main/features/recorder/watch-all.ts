@@ -39,13 +39,7 @@ export function watchAll({ fleet, clock, onReading }: WatchAllOptions): WatchAll
   const triedMs = new Map<string, number>();
 
   function hold(profileId: string, session: Session): void {
-    let tick = 0;
-    const release = session.unattended.subscribe(() => {
-      const { state } = session.fleet.get();
-      if (state.clock.tick === tick) return; // only an event, or a new name
-      tick = state.clock.tick;
-      onReading(profileId, state);
-    });
+    const release = session.unattended((state) => onReading(profileId, state));
     held.set(profileId, { session, release });
     closed.delete(profileId);
   }

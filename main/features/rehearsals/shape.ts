@@ -27,7 +27,7 @@ export function shapeOf(fleet: FleetState, area: RunbookArea): LabShape {
 /** Members in the order the lab starts them: the primary first, for the lab's first member is elected first. */
 export function membersInOrder({ mongo, mongoMembers }: FleetState): MongoMember[] {
   const rank = (member: MongoMember): number => (member.key === mongo?.primary ? 0 : isElectable(member) ? 1 : 2);
-  return presentIn(mongoMembers).sort((a, b) => rank(a) - rank(b) || a.memberId - b.memberId);
+  return presentIn(mongoMembers).toSorted((a, b) => rank(a) - rank(b) || a.memberId - b.memberId);
 }
 
 function redisShape(fleet: FleetState): RedisShape {

@@ -4,7 +4,8 @@ import { formatAddress, type Address } from '../../../shared/address.ts';
 import type { Area, FleetEvent, Health } from '../../../shared/model/health.ts';
 import { text, type TextValue } from '../../../shared/text.ts';
 import type { EventKind } from '../../../shared/texts/texts.ts';
-import type { Rows, Seen } from './rows.ts';
+import { byId, copyOf, putRow, type Rows } from '../../../shared/wire/table.ts';
+import type { Seen } from './rows.ts';
 
 export const EVENTS_KEPT = 200;
 
@@ -26,11 +27,12 @@ export function withEvents(
   added: readonly FleetEvent[],
 ): Readonly<Record<string, FleetEvent>> {
   if (added.length === 0) return events;
-  const all = { ...events, ...Object.fromEntries(added.map((one) => [one.id, one])) };
+  const all = copyOf(events);
+  for (const one of added) putRow(all, one.id, one);
   const newest = Object.values(all)
     .sort((a, b) => a.atMs - b.atMs)
     .slice(-EVENTS_KEPT);
-  return Object.fromEntries(newest.map((one) => [one.id, one]));
+  return byId(newest);
 }
 
 /** Servers that came, went and came back. */
@@ -41,8 +43,9 @@ export function presenceEvents<Row extends Seen & Address>(
   after: Rows<Row>,
   downHealth: (row: Row) => Health,
 ): FleetEvent[] {
-  return Object.entries(after).flatMap(([id, row]) => {
-    const was = before[id];
+  const changed = Object.keys(after).filter((id) => after[id] !== before[id]);
+  return changed.flatMap((id) => {
+    const [was, row] = [before[id], after[id]!];
     const told = (health: Health, what: 'new' | 'gone' | 'down' | 'back'): FleetEvent[] => [
       event(atMs, health, `${server}-${what}`, id, { server: formatAddress(row) }),
     ];

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { keepSame } from './rows.ts';
+import { keepSame, withPresence, type Seen } from './rows.ts';
 
 test('what a tick did not change is the same row, and without any change the same table', () => {
   const before = { a: { slots: [1, 2] }, b: { slots: [3] } };
@@ -17,4 +17,12 @@ test('a row that came or went is a change', () => {
     a: { slots: [1] },
     b: { slots: [2] },
   });
+});
+
+test('a live server that says the same keeps its row, and one that says less does not', () => {
+  const row: Seen & { announcedHost?: string } = { presence: 'live', lastSeenMs: 9, health: 'healthy', trouble: null };
+  const before = { a: { ...row, lastSeenMs: 1, shardNumber: 0 }, b: { ...row, lastSeenMs: 1, announcedHost: 'far' } };
+  const after = withPresence<typeof row>(before, { a: row, b: row }, { beforeMs: 8, nowMs: 9 }, {});
+  assert.equal(after['a'], before.a);
+  assert.deepEqual(after['b'], { ...row, lastSeenMs: 1 });
 });

@@ -6,6 +6,7 @@ import type { FiguresRow } from '../../../shared/model/redis.ts';
 import type { Reading } from '../../../shared/readings/reading.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { isSame } from '../../../shared/wire/patch.ts';
+import { changeEach, type Rows } from '../../../shared/wire/table.ts';
 
 /** The part of a Redis node and of a MongoDB member this is about. */
 export interface Seen {
@@ -16,8 +17,6 @@ export interface Seen {
   readonly health: Health;
   readonly trouble: Wording | null;
 }
-
-export type Rows<Row> = Readonly<Record<string, Row>>;
 
 /** How long the row of a server that left is kept. */
 export const GONE_KEPT_MS = 24 * 3_600_000;
@@ -35,19 +34,35 @@ export function withPresence<Row extends Seen>(
   gone: Partial<Row>,
   removed: readonly string[] = [],
 ): Rows<Row> {
-  const rows: Record<string, Row> = changeEach(after, (row, id) => ({
-    ...row,
-    lastSeenMs: lastSeenMs(before[id], row, beforeMs, nowMs),
-    ...(isMissed(before[id], row) && { isMissed: true }),
-  }));
-  for (const [id, row] of Object.entries(before)) {
+  const rows = changeEach(after, (row, id): Row => {
+    const was = before[id];
+    if (was !== undefined && isStillSo(was, row)) return was;
+    return {
+      ...row,
+      lastSeenMs: lastSeenMs(was, row, beforeMs, nowMs),
+      ...(isMissed(was, row) && { isMissed: true }),
+    };
+  });
+  for (const id of Object.keys(before)) {
+    if (Object.hasOwn(after, id) || removed.includes(id)) continue;
+    const row = before[id]!;
     const seenMs = row.presence === 'live' ? beforeMs : row.lastSeenMs;
     // One that was down for days before it left is still told as gone once.
-    const isOver = row.presence === 'gone' && nowMs - seenMs > GONE_KEPT_MS;
-    if (Object.hasOwn(after, id) || isOver || removed.includes(id)) continue;
+    if (row.presence === 'gone' && nowMs - seenMs > GONE_KEPT_MS) continue;
     rows[id] = { ...row, ...gone, presence: 'gone', health: 'unknown', trouble: null, lastSeenMs: seenMs };
   }
   return rows;
+}
+
+/** True for a server that is live, and says what it said before. The number of its shard is nothing that it says. */
+function isStillSo<Row extends Seen>(was: Row, row: Row): boolean {
+  if (row.presence !== 'live') return false;
+  let fields = Number('shardNumber' in was && !('shardNumber' in row));
+  for (const field in row) {
+    if (field !== 'lastSeenMs' && !isSame(was[field], row[field])) return false;
+    fields += 1;
+  }
+  return fields === Object.keys(was).length;
 }
 
 /** The rows after a tick; what is as before is the very same row, and the very same table: then nobody looks for changes in it. */
@@ -59,13 +74,6 @@ export function keepSame<Row>(before: Rows<Row>, after: Rows<Row>): Rows<Row> {
     return row;
   });
   return isChanged ? rows : before;
-}
-
-/** A table with the same ids. To fill a copy is many times as fast as to make a table of a thousand rows anew. */
-export function changeEach<From, To>(rows: Rows<From>, change: (row: From, id: string) => To): Record<string, To> {
-  const changed = { ...rows } as Record<string, From | To>;
-  for (const id of Object.keys(rows)) changed[id] = change(rows[id]!, id);
-  return changed as Record<string, To>;
 }
 
 /** A server that returns is often late for a moment before it is live: it has been missed until then. */

@@ -131,13 +131,14 @@ type Rows = Readonly<Record<string, { readonly host: string; readonly port: numb
 
 /** Those that answer come first, then those that once did and still belong to the others. */
 function serversIn(rows: Rows, before: Servers): Servers {
-  const live = Object.entries(rows).flatMap(([id, row]) => {
-    const address = HostPort.safeParse(formatAddress(row));
-    return row.presence === 'live' && address.success ? [[id, address.data] as const] : [];
-  });
-  const isKnown = ([id]: readonly [string, string]): boolean => id in before;
+  const ids = Object.keys(rows).filter((id) => rows[id]!.presence === 'live');
+  const all = new Map<string, string>();
+  for (const id of [...ids.filter((each) => each in before), ...ids]) {
+    if (all.size === MOST_SERVERS) break;
+    const address = HostPort.safeParse(formatAddress(rows[id]!));
+    if (address.success) all.set(id, address.data);
+  }
   const rest = Object.entries(before).filter(([id]) => id in rows && isPresent(rows[id]!));
-  const all = new Map([...live.filter(isKnown), ...live]);
   for (const [id, address] of rest) if (!all.has(id)) all.set(id, address);
   return Object.fromEntries([...all].slice(0, MOST_SERVERS));
 }

@@ -48,6 +48,18 @@ export function endpointOf(
   return reachable === '' || port === 0 ? null : { host: reachable, port };
 }
 
+/** The same with a memory: lines stay the very same from tick to tick, and for most it does not matter who was asked. */
+export function endpointFinder(target: RedisTarget, prefers: PreferredEndpoint) {
+  const known = new WeakMap<ClusterNodeLine, RedisEndpoint>();
+  return (line: ClusterNodeLine, askedAt: RedisEndpoint): RedisEndpoint | null => {
+    const found = known.get(line);
+    if (found !== undefined) return found;
+    const endpoint = endpointOf(line, target, askedAt, prefers);
+    if (endpoint !== null && prefers !== 'asked' && line.host !== '') known.set(line, endpoint);
+    return endpoint;
+  };
+}
+
 export function isSameEndpoint(a: RedisEndpoint, b: RedisEndpoint): boolean {
   return a.host === b.host && a.port === b.port;
 }

@@ -2,6 +2,7 @@
 
 import { formatAddress } from '../../../shared/address.ts';
 import type { AppError } from '../../../shared/errors.ts';
+import type { Health } from '../../../shared/model/health.ts';
 import {
   serviceOf,
   type FiguresRow,
@@ -10,12 +11,11 @@ import {
   type RedisSummary,
 } from '../../../shared/model/redis.ts';
 import { countSlots } from '../../../shared/slots.ts';
-import { knowledgeOf } from './peer-views.ts';
+import { byId } from '../../../shared/wire/table.ts';
 import { NodeMeter, silentRow } from './node-figures.ts';
 import { nodeHealth, summaryHealth } from './node-health.ts';
 import type { NodeAnswer } from './node-watch.ts';
 import type { ClusterNodeLine } from './parse-cluster-nodes.ts';
-import { numberOf } from './parse-info.ts';
 import type { RedisEndpoint, RedisReading } from '../redis-access.ts';
 import { attachedAs } from './replication-group.ts';
 import { lagBehind, NO_LAG_FIGURE, OffsetHistory, type Lag } from './replication-lag.ts';
@@ -55,8 +55,12 @@ export class NodeMemory {
     return getOrCreate(this.#histories, id, () => new OffsetHistory());
   }
 
+  take(id: string, { info, atMs }: NodeAnswer): void {
+    this.meter(id).take(info, atMs);
+  }
+
   /** Forgets nodes that are not among `ids`. */
-  keepOnly(ids: ReadonlySet<string>): void {
+  keepOnly(ids: Pick<ReadonlySet<string>, 'has'>): void {
     for (const memory of [this.#meters, this.#histories]) {
       for (const id of memory.keys()) if (!ids.has(id)) memory.delete(id);
     }
@@ -68,18 +72,20 @@ export function composeReading(
   memory: NodeMemory,
 ): Omit<RedisReading, 'views'> {
   notePrimaries(nodes, memory);
-  const byId = new Map(nodes.map((node) => [node.line.id, node]));
+  const observed = new Map<string, ObservedNode>();
+  for (const node of nodes) observed.set(node.line.id, node);
   const rows: RedisNode[] = [];
   const figures: Record<string, FiguresRow> = {};
   for (const node of nodes) {
-    const lag = lagOf(node, byId, memory);
+    const lag = lagOf(node, observed, memory);
     rows.push(rowOf(node, lag));
     figures[node.line.id] =
       node.presence === 'live' && node.answer !== null
         ? memory.meter(node.line.id).row(node.answer.info, node.answer.atMs, {
-            ...lag,
+            lagBytes: lag.lagBytes,
+            lagMs: lag.lagMs,
             certificateMs: node.answer.certificateMs,
-            answerMs: node.answer.info.size === 0 ? null : node.answer.tookMs, // a refusal is fast, and says nothing
+            answerMs: node.answer.word.hasInfo ? node.answer.tookMs : null, // a refusal is fast, and says nothing
             ...(node.trouble !== null && { errorShare: null }), // the server refuses Marsad, and counts that as well
           })
         : silentRow(lag);
@@ -92,23 +98,23 @@ export function composeReading(
   return {
     lastKeys: Object.fromEntries(lastKeys),
     summary: summaryOf(mode, askedNode, nodes, rows),
-    nodes: Object.fromEntries(rows.map((row) => [row.id, row])),
+    nodes: byId(rows),
     figures,
   };
 }
 
 function notePrimaries(nodes: readonly ObservedNode[], memory: NodeMemory): void {
   for (const { line, presence, answer } of nodes) {
-    if (presence !== 'live' || answer === null || answer.info.get('role') !== 'master') continue;
-    const offset = numberOf(answer.info, 'master_repl_offset');
-    if (offset !== null) memory.history(line.id).add(answer.info.get('master_replid') ?? '', answer.atMs, offset);
+    if (presence !== 'live' || answer === null) continue;
+    const { primaryOffset, replicationId } = answer.word;
+    if (primaryOffset !== null) memory.history(line.id).add(replicationId, answer.atMs, primaryOffset);
   }
 }
 
 /** Whose stream a replica has. That of a replica it follows is its primary's own. */
-function sourceOf(line: ClusterNodeLine, byId: ReadonlyMap<string, ObservedNode>): ObservedNode | undefined {
-  const source = line.primary === null ? undefined : byId.get(line.primary);
-  const above = source?.line.role === 'replica' ? byId.get(source.line.primary ?? '') : undefined;
+function sourceOf(line: ClusterNodeLine, observed: ReadonlyMap<string, ObservedNode>): ObservedNode | undefined {
+  const source = line.primary === null ? undefined : observed.get(line.primary);
+  const above = source?.line.role === 'replica' ? observed.get(source.line.primary ?? '') : undefined;
   return above?.line.role === 'primary' ? above : source;
 }
 
@@ -117,16 +123,16 @@ function sourceOf(line: ClusterNodeLine, byId: ReadonlyMap<string, ObservedNode>
  * (the row says which). A replica that answers tells its own offset, which is exact; one that is late has the offset it last
  * acknowledged, as its primary tells it in the same reply as its own.
  */
-function lagOf(node: ObservedNode, byId: ReadonlyMap<string, ObservedNode>, memory: NodeMemory): Lag {
+function lagOf(node: ObservedNode, observed: ReadonlyMap<string, ObservedNode>, memory: NodeMemory): Lag {
   const { line, presence, answer } = node;
-  const primary = sourceOf(line, byId);
+  const primary = sourceOf(line, observed);
   if (line.role !== 'replica' || presence === 'down') return NO_LAG_FIGURE;
   if (primary?.presence !== 'live' || primary.answer === null) return NO_LAG_FIGURE;
   const history = memory.history(primary.line.id);
   if (presence === 'live') {
-    const { info, atMs, isExported } = answer!;
-    if (info.get('master_link_status') !== 'up' || info.get('master_replid') !== history.streamId) return NO_LAG_FIGURE;
-    const offset = numberOf(info, 'slave_repl_offset');
+    const { word, atMs, isExported } = answer!;
+    if (!word.isLinkUp || word.replicationId !== history.streamId) return NO_LAG_FIGURE;
+    const offset = word.replicaOffset;
     // An exporter asks the two servers at different times, and would seem to find a lag.
     if (!isExported) return offset === null ? NO_LAG_FIGURE : lagBehind(history, offset, atMs);
   }
@@ -136,8 +142,10 @@ function lagOf(node: ObservedNode, byId: ReadonlyMap<string, ObservedNode>, memo
 
 function rowOf(node: ObservedNode, lag: Lag): RedisNode {
   const { line, endpoint, presence, peers, lastSeenMs, answer } = node;
-  const info = answer?.info;
-  const facts = {
+  const word = answer?.word;
+  const row = {
+    host: endpoint?.host ?? line.host,
+    port: endpoint?.port ?? line.port,
     id: line.id,
     role: line.role,
     linkState: line.linkState,
@@ -146,47 +154,21 @@ function rowOf(node: ObservedNode, lag: Lag): RedisNode {
     open: line.open,
     presence,
     trouble: troubleOf(node),
-    loadingMs: presence === 'live' ? loadingMsOf(info) : null,
-    replicationLink: line.role === 'replica' ? linkOf(answer) : null,
-  } as const;
-  return {
-    host: endpoint?.host ?? line.host,
-    port: endpoint?.port ?? line.port,
-    ...(endpoint !== null && line.host !== '' && line.host !== endpoint.host && { announcedHost: line.host }),
-    ...facts,
+    loadingMs: presence === 'live' ? (word?.loadingMs ?? null) : null,
+    replicationLink: line.role === 'replica' ? (word?.replicationLink ?? null) : null,
     peers,
     troubleCode: node.trouble?.code ?? null,
     primary: line.primary,
     configEpoch: line.configEpoch,
-    health: nodeHealth(facts, lag.lagMs),
+    health: 'unknown' as Health,
     lastSeenMs,
-    version: versionOf(info),
-    replicationId: info?.get('master_replid') ?? '',
-    maxMemoryPolicy: info?.get('maxmemory_policy') ?? '',
+    version: word?.version ?? '',
+    replicationId: word?.replicationId ?? '',
+    maxMemoryPolicy: word?.maxMemoryPolicy ?? '',
   };
-}
-
-function linkOf(answer: NodeAnswer | null): RedisNode['replicationLink'] {
-  if (answer?.info.get('master_sync_in_progress') === '1') return 'syncing';
-  switch (answer?.info.get('master_link_status')) {
-    case 'up':
-      return 'up';
-    case 'down':
-      return 'down';
-    default:
-      return null;
-  }
-}
-
-/** Valkey names a Redis it is compatible with beside its own version. */
-function versionOf(info: NodeAnswer['info'] | undefined): string {
-  return info?.get('valkey_version') ?? info?.get('redis_version') ?? '';
-}
-
-/** A server that loads answers INFO, and nothing else. */
-function loadingMsOf(info: NodeAnswer['info'] | undefined): number | null {
-  if (info?.get('loading') !== '1') return null;
-  return Math.max(0, numberOf(info, 'loading_eta_seconds') ?? 0) * 1000;
+  row.health = nodeHealth(row, lag.lagMs);
+  const isElsewhere = line.host !== '' && line.host !== row.host;
+  return isElsewhere ? Object.assign(row, { announcedHost: line.host }) : row;
 }
 
 function summaryOf(
@@ -196,25 +178,22 @@ function summaryOf(
   rows: readonly RedisNode[],
 ): RedisSummary {
   const asked = nodes.find((node) => node.line.id === askedNode);
-  const clusterInfos = nodes.flatMap(({ presence, answer }) =>
-    presence === 'live' && answer?.clusterInfo ? [answer.clusterInfo] : [],
-  );
-  const epochs = clusterInfos.flatMap((info) => knowledgeOf(info)?.epoch ?? []);
-  const currentEpoch = knowledgeOf(asked?.answer?.clusterInfo ?? null)?.epoch ?? Math.max(0, ...epochs);
+  const answers = nodes
+    .filter(({ presence, answer }) => presence === 'live' && answer !== null)
+    .map(({ answer }) => answer!);
+  const epochs = answers.map(({ word }) => word.knowledge?.epoch).filter((epoch) => epoch !== undefined);
+  const currentEpoch = asked?.answer?.word.knowledge?.epoch ?? Math.max(0, ...epochs);
   const agreeing = mode === 'standalone' ? 1 : epochs.filter((epoch) => epoch === currentEpoch).length;
   const owners = rows.filter(({ role, ranges }) => role === 'primary' && ranges.length > 0);
   const slotsOf = (some: readonly RedisNode[]): number => some.reduce((sum, { ranges }) => sum + countSlots(ranges), 0);
   const served = owners.filter((owner) => serviceOf(owner) === 'served');
   const facts = {
     mode,
-    state:
-      mode === 'standalone' ? standaloneState(rows) : stateOf(clusterInfos.map((info) => info.get('cluster_state'))),
+    state: mode === 'standalone' ? standaloneState(rows) : stateOf(answers.map(({ word }) => word.clusterState)),
     disagreeing: mode === 'standalone' ? 0 : epochs.length - agreeing,
     slotsAssigned: slotsOf(owners),
   };
-  const exported = nodes.flatMap(({ presence, answer }) =>
-    presence === 'live' && answer?.isExported ? [answer.atMs] : [],
-  );
+  const exported = answers.filter(({ isExported }) => isExported).map(({ atMs }) => atMs);
   return {
     ...facts,
     ...(exported.length > 0 && { exported: { nodes: exported.length, sinceMs: Math.min(...exported) } }),
@@ -225,14 +204,14 @@ function summaryOf(
     slotsCovered: slotsOf(served),
     voters: owners.length,
     votersUp: owners.filter((owner) => serviceOf(owner) === 'served' || owner.presence === 'live').length,
-    version: versionOf(asked?.answer?.info),
+    version: asked?.answer?.word.version ?? '',
     askedNode,
   };
 }
 
 /** As most nodes say it that tell it: one that was cut off, or has just started, speaks for itself alone. */
-function stateOf(words: readonly (string | undefined)[]): RedisSummary['state'] {
-  const told = words.filter((word) => word === 'ok' || word === 'fail');
+function stateOf(words: readonly (string | null)[]): RedisSummary['state'] {
+  const told = words.filter((word) => word !== null);
   if (told.length === 0) return 'unknown';
   return told.filter((word) => word === 'fail').length * 2 >= told.length ? 'fail' : 'ok';
 }

@@ -1,10 +1,10 @@
 // One node's figures row out of its INFO.
 
-import { REDIS_FIGURES, type FiguresRow } from '../../../shared/model/redis.ts';
+import { columnOf, REDIS_FIGURES, type FiguresRow } from '../../../shared/model/redis.ts';
 import type { RedisFigure, RedisFigures } from '../../../shared/readings/redis.ts';
 import { RateMeter, StepCounter, type Counts } from '../../connect/rate-meter.ts';
-import { keyspaceOf, numberOf, type Info } from './parse-info.ts';
-import type { Lag } from './replication-lag.ts';
+import { isEmpty, keyspaceOf, numberOf, type Info } from './parse-info.ts';
+import { NO_LAG_FIGURE, type Lag } from './replication-lag.ts';
 
 /** Counters of INFO (CONFIG RESETSTAT sets them back). */
 const COUNTERS = {
@@ -39,14 +39,28 @@ export class NodeMeter {
   readonly #copies = new StepCounter(COPIES_WINDOW_MS);
   #keys: number | null = null;
   #replicaSeenMs = -Infinity;
+  #taken: { readonly info: Info; readonly atMs: number; readonly row: FiguresRow } | undefined;
 
   /** As the node last told it. */
   get keys(): number | null {
     return this.#keys;
   }
 
-  /** Takes a reading in and returns the node's row. `known`: figures that INFO does not tell. */
+  /** The node's row, with a reading taken in. `known`: figures that INFO does not tell. */
   row(info: Info, atMs: number, known: Lag & Partial<RedisFigures>): FiguresRow {
+    const row = this.take(info, atMs).slice();
+    for (const figure in known) row[columnOf(figure as RedisFigure)] = known[figure as RedisFigure] ?? null;
+    return row;
+  }
+
+  /** Takes a reading in, once, and returns what it tells. That is most of the work, and need not wait for other nodes. */
+  take(info: Info, atMs: number): FiguresRow {
+    if (this.#taken?.info !== info || this.#taken.atMs !== atMs)
+      this.#taken = { info, atMs, row: this.#measure(info, atMs) };
+    return this.#taken.row;
+  }
+
+  #measure(info: Info, atMs: number): FiguresRow {
     const life = info.get('run_id') ?? '';
     this.#rates.take(
       atMs,
@@ -57,7 +71,7 @@ export class NodeMeter {
     this.#slow.take(atMs, life, Object.fromEntries(slow) as Counts<SlowRate>);
     const hits = this.#rates.change('hitsPerSecond');
     const misses = this.#rates.change('missesPerSecond');
-    const { keys, keysWithTtl } = info.size > 0 ? keyspaceOf(info) : { keys: null, keysWithTtl: null };
+    const { keys, keysWithTtl } = isEmpty(info) ? { keys: null, keysWithTtl: null } : keyspaceOf(info);
     this.#keys = keys ?? this.#keys;
     const figures: Readonly<Record<RedisFigure, number | null>> = {
       ...forEachRate((rate) => this.#rates.perSecond(rate)),
@@ -77,7 +91,7 @@ export class NodeMeter {
       fullCopies: this.#fullCopies(info, atMs),
       failedSaves: failedSavesIn(info),
       certificateMs: null,
-      ...known,
+      ...NO_LAG_FIGURE,
     };
     return REDIS_FIGURES.map((figure) => figures[figure]);
   }

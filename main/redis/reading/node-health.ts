@@ -57,12 +57,11 @@ export function summaryHealth(
   const worst = nodes.reduce<Health>((health, node) => worse(health, node.health), 'healthy');
   if (summary.mode === 'standalone') return worst;
   if (summary.state === 'fail' || summary.slotsAssigned < SLOT_COUNT) return 'critical';
-  const isBare = nodes.some((node) => isPrimaryWithoutReplica(node, nodes));
-  if (summary.disagreeing > 0 || isBare) return worse(worst, 'attention');
+  if (summary.disagreeing > 0 || hasPrimaryWithoutReplica(nodes)) return worse(worst, 'attention');
   return summary.state === 'unknown' ? worse(worst, 'unknown') : worst;
 }
 
-function isPrimaryWithoutReplica(node: RedisNode, nodes: readonly RedisNode[]): boolean {
-  if (node.role !== 'primary' || node.ranges.length === 0) return false;
-  return nodes.every((other) => other.primary !== node.id || standbyOf(other) === 'unready');
+function hasPrimaryWithoutReplica(nodes: readonly RedisNode[]): boolean {
+  const followed = new Set(nodes.filter((node) => standbyOf(node) !== 'unready').map(({ primary }) => primary));
+  return nodes.some(({ id, role, ranges }) => role === 'primary' && ranges.length > 0 && !followed.has(id));
 }

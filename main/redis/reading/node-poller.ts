@@ -4,15 +4,15 @@
 import { formatAddress, parseAddress } from '../../../shared/address.ts';
 import { isRested } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
-import { STANDALONE_ID, type RedisMode } from '../../../shared/model/redis.ts';
-import { endpointOf, isSameEndpoint, misannouncedError, type PreferredEndpoint } from './addresses.ts';
+import { STANDALONE_ID, type PeerWord, type RedisMode } from '../../../shared/model/redis.ts';
+import { endpointFinder, isSameEndpoint, misannouncedError } from './addresses.ts';
 import {
   asSeenByPeers,
   isHeardByMost,
   isOutvoted,
-  knowledgeOf,
   nextInTurn,
   peerWordOn,
+  type ClusterMap,
   type PeerViews,
 } from './peer-views.ts';
 import { composeReading, NodeMemory, type ObservedNode } from './compose-reading.ts';
@@ -20,7 +20,7 @@ import { mostTelling } from '../../connect/most-telling.ts';
 import { discoverFrom, NOTHING_READ } from './discover.ts';
 import { withinTime } from '../../kit/within-time.ts';
 import { openNodeConnection, type ConnectionSettings } from '../wire/node-connection.ts';
-import { NodeWatch } from './node-watch.ts';
+import { NodeWatch, type NodeQuestion } from './node-watch.ts';
 import type { ExportedServers } from '../exporter/exported-servers.ts';
 import { parseClusterNodes, type ClusterNodeLine } from './parse-cluster-nodes.ts';
 import type { RedisEndpoint, RedisReading } from '../redis-access.ts';
@@ -61,7 +61,7 @@ export class NodePoller {
   #mode: RedisMode = 'cluster';
   #group = new ReplicationGroup();
   #lines: readonly ClusterNodeLine[] = [];
-  #prefers: PreferredEndpoint = 'address';
+  #endpointOf: ReturnType<typeof endpointFinder>;
   #asked: string | null = null;
   #lastInTurn: string | null = null;
   /** Null: the profile names the servers themselves. */
@@ -71,6 +71,7 @@ export class NodePoller {
   constructor(options: PollerOptions) {
     this.#options = options;
     this.#limits = options.limits ?? LIMITS;
+    this.#endpointOf = endpointFinder(options.target, 'address');
     const { sentinel } = options.target;
     this.sentinels = sentinel === undefined ? null : new Sentinels(options, sentinel.master);
   }
@@ -138,7 +139,7 @@ export class NodePoller {
       const found = await discoverFrom(known, { seeds, settings: settings(), lifetime, timeoutMs });
       this.#denied = null;
       this.#mode = found.mode;
-      this.#prefers = found.prefers;
+      this.#endpointOf = endpointFinder(target, found.prefers);
       if (found.mode === 'cluster') this.#adopt(found.lines, found.seed);
       else if (!this.#isInGroup(found.seed)) {
         this.#group = new ReplicationGroup();
@@ -180,10 +181,10 @@ export class NodePoller {
 
   /** The only server may restart into cluster mode, or out of it, between two readings. */
   #changedMode(): boolean {
-    const [only, ...others] = this.#watches.values();
+    if (this.#watches.size > 1 || this.sentinels !== null) return false;
+    const [only] = this.#watches.values();
     const mode = only?.answer?.info.get('redis_mode') ?? only?.answer?.info.get('server_mode');
-    if (mode === undefined || others.length > 0 || this.sentinels !== null) return false;
-    return (mode === 'cluster') !== (this.#mode === 'cluster');
+    return mode !== undefined && (mode === 'cluster') !== (this.#mode === 'cluster');
   }
 
   #errors(): AppError[] {
@@ -230,7 +231,7 @@ export class NodePoller {
     const isExported = this.#exportedNow();
     const ask = (some: readonly string[]): Promise<unknown> => {
       const asked = some.filter((id) => withMap(id) || !isExported(id));
-      return Promise.all(asked.map((id) => this.#watches.get(id)?.ask({ isCluster, withMap: withMap(id) }, timeoutMs)));
+      return Promise.all(asked.map((id) => this.#ask(id, { isCluster, withMap: withMap(id) }, timeoutMs)));
     };
     const primaries = ask(ids.filter((id) => !replicas.has(id)));
     const patience = {
@@ -240,6 +241,13 @@ export class NodePoller {
     };
     await withinTime(primaries, patience).catch(() => undefined);
     await Promise.all([primaries, ask(ids.filter((id) => replicas.has(id)))]);
+  }
+
+  /** In a cluster a node is asked once a tick. So its figures are worked out now, while others still answer. */
+  async #ask(id: string, question: NodeQuestion, timeoutMs: number): Promise<void> {
+    const watch = this.#watches.get(id);
+    await watch?.ask(question, timeoutMs);
+    if (question.isCluster && watch?.answer && watch.error === null) this.#memory.take(id, watch.answer);
   }
 
   /** Takes over what a Prometheus knows of a node, and says whether it did. A node in doubt is always asked itself. */
@@ -265,15 +273,16 @@ export class NodePoller {
   /** Takes the asked node's map over. Where it did not answer, or a majority contradicts it, another one is asked now. */
   async #refreshMap(asked: string | undefined, startMs: number, leftMs: () => number): Promise<void> {
     const live = [...this.#watches].filter(([, watch]) => watch.presence(startMs) === 'live');
-    const knowledge = live.flatMap(([, watch]) => knowledgeOf(watch.answer?.clusterInfo ?? null) ?? []);
-    for (const [id, watch] of live.toSorted(([a], [b]) => Number(b === asked) - Number(a === asked))) {
-      const own = knowledgeOf(watch.answer?.clusterInfo ?? null);
+    const knowledge = live.map(([, watch]) => watch.answer!.word.knowledge).filter((one) => one !== null);
+    const askedFirst = [...live.filter(([id]) => id === asked), ...live.filter(([id]) => id !== asked)];
+    for (const [id, watch] of askedFirst) {
+      const own = watch.answer!.word.knowledge;
       if (own !== null && isOutvoted(own, knowledge)) continue;
       const lines = [...(watch.answer?.map?.values() ?? (await readMap(watch, leftMs())))];
       if (!lines.some((line) => line.isMyself)) continue;
       this.#asked = id;
       const met = this.#adopt(lines, watch.connection.endpoint);
-      await this.#askAll(met, 'all', leftMs());
+      if (met.length > 0) await this.#askAll(met, 'all', leftMs());
       return;
     }
   }
@@ -303,11 +312,11 @@ export class NodePoller {
 
   /** Opens and closes sockets as the map says. Returns the ids that are new. */
   #adopt(lines: readonly ClusterNodeLine[], askedAt: RedisEndpoint): string[] {
-    const { target, settings, lifetime, clock } = this.#options;
+    const { settings, lifetime, clock } = this.#options;
     this.#lines = lines;
     this.#asked = lines.find((line) => line.isMyself)?.id ?? this.#asked;
     const met: string[] = [];
-    const endpoints = new Map(lines.map((line) => [line.id, endpointOf(line, target, askedAt, this.#prefers)]));
+    const endpoints = new Map(lines.map((line) => [line.id, this.#endpointOf(line, askedAt)]));
     for (const [id, watch] of this.#watches) {
       const endpoint = endpoints.get(id);
       if (endpoint !== undefined && endpoint !== null && isSameEndpoint(endpoint, watch.connection.endpoint)) continue;
@@ -320,28 +329,30 @@ export class NodePoller {
       this.#watches.set(id, new NodeWatch(openNodeConnection(endpoint, settings(), lifetime), clock));
       met.push(id);
     }
-    this.#memory.keepOnly(new Set(endpoints.keys()));
+    this.#memory.keepOnly(endpoints);
     return met;
   }
 
   #observe(startMs: number, views: PeerViews): ObservedNode[] {
-    const answers = this.#answers(startMs);
+    const isCluster = this.#mode === 'cluster';
+    const answers: GroupAnswers = isCluster ? new Map() : this.#answers(startMs);
     return this.#lines.map((told) => {
       const watch = this.#watches.get(told.id);
       const answer = watch?.answer ?? null;
       const endpoint = watch?.connection.endpoint ?? null;
-      const isCluster = this.#mode === 'cluster';
       const line = isCluster ? asSeenByPeers(told, views) : told;
-      const peers = isCluster
-        ? peerWordOn(line.id, views)
-        : (this.sentinels?.wordOn(formatAddress(line)) ?? groupWordOn(line, this.#lines, answers));
       const own = watch?.presence(startMs) ?? 'down';
+      const wordOfPeers = (): PeerWord | null =>
+        isCluster
+          ? peerWordOn(line.id, views)
+          : (this.sentinels?.wordOn(formatAddress(line)) ?? groupWordOn(line, this.#lines, answers));
+      const peers = own === 'live' ? null : wordOfPeers();
       const isMissed = line.flags.includes('fail') || (own === 'down' && (peers === null || !isHeardByMost(peers)));
       return {
         line,
         endpoint,
         presence: isMissed ? 'down' : own === 'down' ? 'unread' : own,
-        peers: own === 'live' ? null : peers,
+        peers,
         lastSeenMs: (answer?.isExported ? answer.atMs : watch?.lastSeenMs) ?? this.#lastSeen.get(line.id) ?? startMs,
         answer,
         trouble: watch?.error ?? answer?.trouble ?? null,
@@ -351,12 +362,10 @@ export class NodePoller {
 
   /** Only maps of this tick say who is up now. */
   #views(startMs: number): PeerViews {
-    const watches = [...this.#watches];
-    const fresh = watches.filter(([, watch]) => watch.presence(startMs) === 'live');
-    return {
-      maps: new Map(fresh.flatMap(([id, { answer }]) => (answer?.map ? [[id, answer.map] as const] : []))),
-      own: new Map(watches.flatMap(([id, { ownLine }]) => (ownLine === null ? [] : [[id, ownLine] as const]))),
-    };
+    const maps = new Map<string, ClusterMap>();
+    for (const [id, watch] of this.#watches)
+      if (watch.answer?.map && watch.presence(startMs) === 'live') maps.set(id, watch.answer.map);
+    return { maps, own: { get: (id) => this.#watches.get(id)?.ownLine ?? undefined } };
   }
 }
 

@@ -9,7 +9,8 @@ import { CERTIFICATE_SEEN_MS, certificateLeft } from '../../connect/tls-files.ts
 import type { NodeConnection } from '../wire/node-connection.ts';
 import type { ExportedServer } from '../exporter/exported-servers.ts';
 import { parseClusterNodes, type ClusterNodeLine } from './parse-cluster-nodes.ts';
-import { parseInfo, type Info } from './parse-info.ts';
+import { ownWordIn, type OwnWord } from './own-word.ts';
+import { InfoText, type Info } from './parse-info.ts';
 import type { ClusterMap } from './peer-views.ts';
 import type { RedisBufferReply, RedisCommand } from '../redis-access.ts';
 
@@ -19,7 +20,7 @@ export interface NodeAnswer {
   readonly atMs: number;
   readonly tookMs: number | null;
   readonly info: Info;
-  readonly clusterInfo: Info | null;
+  readonly word: OwnWord;
   /** CLUSTER NODES, when it was asked for. */
   readonly map: ClusterMap | null;
   readonly trouble: AppError | null;
@@ -70,7 +71,8 @@ export class NodeWatch extends ServerWatch<NodeAnswer, NodeQuestion> {
     const isNewer = own === null || own.atMs < atMs;
     if (this.pending === undefined) this.connection.drop();
     const answer = isNewer ? { info, atMs, tookMs: null, isExported: true as const, trouble: null } : own;
-    this.hear({ certificateMs: own?.certificateMs ?? null, ...answer, clusterInfo: null, map: null });
+    const word = ownWordIn(answer.info, null, own?.word);
+    this.hear({ certificateMs: own?.certificateMs ?? null, ...answer, word, map: null });
   }
 
   protected async exchange(question: NodeQuestion): Promise<NodeAnswer> {
@@ -92,11 +94,13 @@ export class NodeWatch extends ServerWatch<NodeAnswer, NodeQuestion> {
     const map = withMap ? mapOf(isCluster ? third : second) : null;
     this.ownLine = [...(map?.values() ?? [])].find(({ isMyself }) => isMyself) ?? this.ownLine;
     this.#failures = 0;
+    const said = await this.#withoutIdleSave(new InfoText(orEmpty(info)));
+    const clusterInfo = isCluster && typeof second === 'string' ? new InfoText(second) : null;
     return {
       atMs,
       tookMs: 2 * (atMs - sentMs),
-      info: await this.#withoutIdleSave(parseInfo(orEmpty(info))),
-      clusterInfo: isCluster && typeof second === 'string' ? parseInfo(second) : null,
+      info: said,
+      word: ownWordIn(said, clusterInfo, this.answer?.word),
       map,
       trouble: errors[0] ?? null,
       certificateMs: certificateLeft(this.connection.certificate(), atMs),

@@ -107,3 +107,11 @@ test('whatever a server says, nothing throws and every slot exists', () => {
     }),
   );
 });
+
+test('a line that differs only in its times is the very same, unless an answer is awaited now', () => {
+  const lineAt = (pingMs: number, pongMs: number) =>
+    parseClusterNodes(`${'e'.repeat(40)} 10.0.0.9:7000@17000 master - ${pingMs} ${pongMs} 3 connected 0-9\n`)[0]!;
+  const first = lineAt(0, 1_700_000_000_000);
+  assert.equal(lineAt(0, 1_700_000_001_000), first);
+  assert.deepEqual(lineAt(1_700_000_002_000, 1_700_000_001_000), { ...first, isAwaited: true });
+});

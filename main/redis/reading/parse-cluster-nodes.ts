@@ -20,8 +20,29 @@ const SLOTS = /^(\d{1,5})(?:-(\d{1,5}))?$/;
 /** Flags that say what other fields say better. */
 const PLAIN_FLAGS: ReadonlySet<string> = new Set(['myself', 'master', 'slave', 'noflags', '']);
 
+/** The times of a line, which change with every sign of life. All that counts of them is whether an answer is awaited. */
+const TIMES = /^(\S+ \S+ \S+ \S+ \d)\d* \d+ /gm;
+const MOST_KNOWN_CHARACTERS = 2_000_000;
+
+/** All nodes say nearly the same, tick after tick. So a line is parsed once, and stays the very same object while it stays the same text. */
+const known = { lines: new Map<string, ClusterNodeLine>(), characters: 0 };
+
 export function parseClusterNodes(reply: string): ClusterNodeLine[] {
-  return reply.split('\n').flatMap((line) => parseLine(line.trim()) ?? []);
+  const texts = reply.replace(TIMES, '$1 0 ').split('\n');
+  return texts.map((text) => known.lines.get(text) ?? learn(text)).filter((line) => line !== null);
+}
+
+function learn(part: string): ClusterNodeLine | null {
+  const text = Buffer.from(part).toString(); // a copy: a part of the reply would keep all of it in memory
+  const line = parseLine(text.trim());
+  if (line === undefined) return null;
+  if (known.characters > MOST_KNOWN_CHARACTERS) {
+    known.lines.clear();
+    known.characters = 0;
+  }
+  known.lines.set(text, line);
+  known.characters += text.length;
+  return line;
 }
 
 /** `<id> <ip:port@bus[,hostname[,key=value]…]> <flags> <primary|-> <ping> <pong> <epoch> <link> [slot…]` */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { assert as holds, property, string } from 'fast-check';
-import { attachedReplicas, keyspaceOf, numberOf, parseInfo } from './parse-info.ts';
+import { attachedReplicas, InfoText, isEmpty, keyspaceOf, numberOf, parseInfo } from './parse-info.ts';
 
 const REPLY = [
   '# Replication',
@@ -33,6 +33,15 @@ test('replicas attached to a primary', () => {
 
 test('keys of all databases together', () => {
   assert.deepEqual(keyspaceOf(parseInfo(REPLY)), { keys: 121, keysWithTtl: 21 });
+});
+
+test('looked up in the reply itself, a field is the same, and never the end of another name', () => {
+  const text = new InfoText(REPLY);
+  for (const [field, value] of parseInfo(REPLY)) assert.equal(text.get(field), value);
+  assert.deepEqual([text.get('memory'), text.has('broken'), text.has('db3')], [undefined, false, true]);
+  assert.deepEqual(keyspaceOf(text), keyspaceOf(parseInfo(REPLY)));
+  assert.deepEqual(attachedReplicas(text), attachedReplicas(parseInfo(REPLY)));
+  assert.deepEqual([text, new InfoText(''), new InfoText('# Server\r\n')].map(isEmpty), [false, true, true]);
 });
 
 test('no reply makes it throw', () => {

@@ -3,16 +3,59 @@
 
 import type { Address } from '../../../shared/address.ts';
 
-export type Info = ReadonlyMap<string, string>;
+export interface Info extends Iterable<readonly [field: string, value: string]> {
+  get(field: string): string | undefined;
+  has(field: string): boolean;
+}
 
-export function parseInfo(reply: string): Info {
-  const fields = new Map<string, string>();
-  for (const line of reply.split('\n')) {
-    if (line.startsWith('#')) continue;
-    const colon = line.indexOf(':');
-    if (colon > 0) fields.set(line.slice(0, colon), line.slice(colon + 1).trimEnd());
+export function parseInfo(reply: string): ReadonlyMap<string, string> {
+  return new Map(new InfoText(reply));
+}
+
+/** Looks a field up in the reply itself. For what is read at every tick: a thousand maps of all fields a second would keep the collector busy. */
+export class InfoText implements Info {
+  readonly #text: string;
+
+  constructor(reply: string) {
+    this.#text = `\n${reply}\n`;
   }
-  return fields;
+
+  get(field: string): string | undefined {
+    const place = this.#text.indexOf(`\n${field}:`);
+    if (place < 0) return undefined;
+    const start = place + field.length + 2;
+    return this.#text.slice(start, this.#text.indexOf('\n', start)).trimEnd();
+  }
+
+  has(field: string): boolean {
+    return this.get(field) !== undefined;
+  }
+
+  /** Only the fields whose names begin so. */
+  *beginning(start: string): Generator<[field: string, value: string]> {
+    const text = this.#text;
+    for (let place = text.indexOf(`\n${start}`); place >= 0; place = text.indexOf(`\n${start}`, place + 1)) {
+      const line = text.slice(place + 1, text.indexOf('\n', place + 1));
+      const colon = line.indexOf(':');
+      if (colon > 0 && !line.startsWith('#')) yield [line.slice(0, colon), line.slice(colon + 1).trimEnd()];
+    }
+  }
+
+  [Symbol.iterator](): Generator<[field: string, value: string]> {
+    return this.beginning('');
+  }
+}
+
+export function isEmpty(info: Info): boolean {
+  return info[Symbol.iterator]().next().done === true;
+}
+
+/** The values of `db0`, `db1` and so on. */
+function numbered(info: Info, name: string): string[] {
+  const fields = [...(info instanceof InfoText ? info.beginning(name) : info)];
+  return fields
+    .filter(([field]) => field.startsWith(name) && /^\d+$/.test(field.slice(name.length)))
+    .map(([, value]) => value);
 }
 
 /** Valkey 9 calls the field otherwise. */
@@ -38,8 +81,7 @@ export interface AttachedReplica {
 
 export function attachedReplicas(info: Info): AttachedReplica[] {
   const replicas: AttachedReplica[] = [];
-  for (const [field, value] of info) {
-    if (!/^slave\d+$/.test(field)) continue;
+  for (const value of numbered(info, 'slave')) {
     const parts = parsePairs(value);
     const port = Number(parts.get('port'));
     const offset = Number(parts.get('offset'));
@@ -59,8 +101,7 @@ export interface Keyspace {
 export function keyspaceOf(info: Info): Keyspace {
   let keys = 0;
   let keysWithTtl = 0;
-  for (const [field, value] of info) {
-    if (!/^db\d+$/.test(field)) continue;
+  for (const value of numbered(info, 'db')) {
     const parts = parsePairs(value);
     keys += toCount(parts.get('keys'));
     keysWithTtl += toCount(parts.get('expires'));

@@ -12,7 +12,7 @@ export interface PeerViews {
   /** Of every node that gave its map in this tick. */
   readonly maps: ReadonlyMap<string, ClusterMap>;
   /** What each node last said of itself. */
-  readonly own: ReadonlyMap<string, ClusterNodeLine>;
+  readonly own: Pick<ReadonlyMap<string, ClusterNodeLine>, 'get'>;
 }
 
 /** The line of a node as most of its peers see it, with the open slots it tells itself. */
@@ -20,6 +20,7 @@ export function asSeenByPeers(line: ClusterNodeLine, { maps, own }: PeerViews): 
   const open = own.get(line.id)?.open ?? line.open;
   const told = linesAbout(line.id, maps);
   if (told.length === 0) return { ...line, open };
+  if (isPlain(line) && told.every(isPlain) && line.open.length + open.length === 0) return line;
   const others = line.flags.filter((flag) => flag !== 'fail' && flag !== 'fail?');
   const isFailed = isMost(told, ({ flags }) => flags.includes('fail'));
   const isSuspected = told.some(({ flags }) => flags.includes('fail') || flags.includes('fail?'));
@@ -29,6 +30,11 @@ export function asSeenByPeers(line: ClusterNodeLine, { maps, own }: PeerViews): 
     flags: isFailed ? ['fail', ...others] : isSuspected ? ['fail?', ...others] : others,
     linkState: isMost(told, ({ linkState }) => linkState === 'disconnected') ? 'disconnected' : 'connected',
   };
+}
+
+/** As nearly all lines are. */
+function isPlain({ flags, linkState }: ClusterNodeLine): boolean {
+  return flags.length === 0 && linkState === 'connected';
 }
 
 /** Null where no other node gave its map. */
@@ -46,7 +52,12 @@ function isHeard({ linkState, isAwaited, flags }: ClusterNodeLine): boolean {
 }
 
 function linesAbout(nodeId: string, maps: PeerViews['maps']): ClusterNodeLine[] {
-  return [...maps].flatMap(([by, map]) => (by === nodeId ? [] : (map.get(nodeId) ?? [])));
+  const lines: ClusterNodeLine[] = [];
+  maps.forEach((map, by) => {
+    const line = map.get(nodeId);
+    if (line !== undefined && by !== nodeId) lines.push(line);
+  });
+  return lines;
 }
 
 function isMost<Item>(items: readonly Item[], holds: (item: Item) => boolean): boolean {

@@ -11,33 +11,55 @@ import { columnsOf, viewText, type Columns, type Shown } from '../view.ts';
 
 type View = Pick<FleetState, 'redisNodes' | 'redisFigures' | 'clock'>;
 export type RedisRow = ReturnType<typeof rowOf>;
+export type RedisLagRow = ReturnType<typeof lagRowOf>;
+
+export const redisRows = oncePer((fleet: View): readonly RedisRow[] =>
+  inOrder(fleet.redisNodes).map(({ node, shard }) => rowOf(fleet, node, shard)),
+);
+
+/** The same with no more than the lag needs, for a screen that makes a thousand of them every second. */
+export function redisLagRows(fleet: View): readonly RedisLagRow[] {
+  return inOrder(fleet.redisNodes).map(({ node, shard }) => lagRowOf(fleet, node, shard));
+}
 
 /** Replicas under their primary, in the order of the slots; last those that follow nobody who is known. */
-export const redisRows = oncePer((fleet: View): readonly RedisRow[] => {
-  const shards = shardsOf(fleet.redisNodes);
-  const placed = shards.flatMap(({ index, primary, replicas }) =>
-    [primary, ...replicas].map((node) => rowOf(fleet, node, index)),
-  );
-  const ids = new Set(placed.map(({ id }) => id));
-  const strays = Object.values(fleet.redisNodes).filter(({ id }) => !ids.has(id));
-  return [...placed, ...strays.map((node) => rowOf(fleet, node, null))];
-});
+function inOrder(nodes: View['redisNodes']): readonly { readonly node: RedisNode; readonly shard: number | null }[] {
+  const shardOf = new Map<RedisNode, number | null>();
+  for (const { index, primary, replicas } of shardsOf(nodes)) {
+    shardOf.set(primary, index);
+    for (const replica of replicas) shardOf.set(replica, index);
+  }
+  for (const node of Object.values(nodes)) if (!shardOf.has(node)) shardOf.set(node, null);
+  return Array.from(shardOf, ([node, shard]) => ({ node, shard }));
+}
 
-function rowOf({ redisNodes, redisFigures, clock }: View, node: RedisNode, shard: number | null) {
-  const primary = node.primary === null ? undefined : redisNodes[node.primary];
-  const figures = redisFiguresOf(redisFigures[node.id]);
-  const lagMs = lagMsOf(node, redisFigures[node.id]);
+function rowOf(fleet: View, node: RedisNode, shard: number | null) {
+  const figures = redisFiguresOf(fleet.redisFigures[node.id]);
   return {
     ...node,
     ...figures,
+    ...lagRowOf(fleet, node, shard),
     figures,
     nodeId: node.id,
+    primaryId: node.primary,
+    slots: countSlots(node.ranges),
+  };
+}
+
+function lagRowOf({ redisNodes, redisFigures, clock }: View, node: RedisNode, shard: number | null) {
+  const primary = node.primary === null ? undefined : redisNodes[node.primary];
+  const figures = redisFigures[node.id];
+  const lagMs = lagMsOf(node, figures);
+  return {
+    id: node.id,
+    role: node.role,
+    health: node.health,
+    presence: node.presence,
     server: formatAddress(node),
     standing: node.presence,
     shard,
-    primaryId: node.primary,
     primary: primary ? formatAddress(primary) : null,
-    slots: countSlots(node.ranges),
+    lagBytes: redisFigure(figures, 'lagBytes'),
     lagMs,
     noFigure: lagMs === null ? whyNoLag(node) : null,
     silentMs: silentMsOf(node, clock),
@@ -66,15 +88,20 @@ export function memoryOf({ usedMemoryBytes: used, maxMemoryBytes: limit }: Memor
   return limit === 0 ? viewText('memory.noLimit', { used }) : viewText('memory.of', { used, limit });
 }
 
-export const REDIS_COLUMNS: Columns<RedisRow> = {
-  ...columnsOf<RedisRow>(REDIS_READINGS),
+export const LAG_ROW_COLUMNS: Columns<RedisLagRow> = {
   server: { title: 'server' },
   role: { title: 'role', as: 'tag' },
-  health: CONDITION,
   primary: { title: 'follows' },
+  lagBytes: { title: REDIS_READINGS.lagBytes.title, as: REDIS_READINGS.lagBytes.as },
+  lagMs: LAG,
+};
+
+export const REDIS_COLUMNS: Columns<RedisRow> = {
+  ...columnsOf<RedisRow>(REDIS_READINGS),
+  ...LAG_ROW_COLUMNS,
+  health: CONDITION,
   slots: { title: 'slots', as: 'number', value: ({ role, slots }) => (role === 'primary' ? slots : null) },
   usedMemoryBytes: { title: 'memory', as: 'bytes', value: memoryOf },
   keysWithTtl: { ...REDIS_SHARES.keysWithTtl, value: REDIS_SHARES.keysWithTtl.of },
   maxMemoryPolicy: { title: 'policy' },
-  lagMs: LAG,
 };

@@ -40,8 +40,13 @@ export function readinessRows(fleet: Fleet, runs: readonly Run[] = []): readonly
   const owners = presentIn(fleet.redisNodes).filter(holdsKeys);
   const voters = { all: owners.length, up: owners.filter(({ presence }) => presence !== 'down').length };
   return shardsOf(fleet.redisNodes)
-    .filter(({ primary, replicas }) => primary.ranges.length > 0 || replicas.length > 0)
+    .filter(needsStandby)
     .map((shard) => rowOf(fleet, failovers, shard, voters));
+}
+
+/** A primary without slots and without replicas has nothing to be ready for. */
+export function needsStandby({ primary, replicas }: Shard): boolean {
+  return primary.ranges.length > 0 || replicas.length > 0;
 }
 
 /** Where Sentinels choose, it is whom they would choose. */

@@ -5,7 +5,7 @@ import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { presentIn, type FleetEvent } from '../../../../shared/model/health.ts';
 import { holdsKeys, serviceOf, shardsOf, type RedisNode, type RedisSummary } from '../../../../shared/model/redis.ts';
 import { isSame } from '../../../../shared/wire/patch.ts';
-import { countSlots, SLOT_COUNT } from '../../../../shared/slots.ts';
+import { countSlots, slotsIn } from '../../../../shared/slots.ts';
 import { event, labelOf, presenceEvents } from '../event.ts';
 
 type Nodes = FleetState['redisNodes'];
@@ -30,11 +30,12 @@ interface Promotion {
 }
 
 function promotions(before: Nodes, after: Nodes): Promotion[] {
-  return Object.values(after).flatMap((node) => {
-    const was = before[node.id];
-    const took = was?.role === 'replica' && holdsKeys(node);
-    return took && was.primary !== null ? [{ node, from: was.primary }] : [];
-  });
+  return presentIn(after)
+    .filter((node) => holdsKeys(node) && before[node.id]?.role === 'replica')
+    .flatMap((node) => {
+      const from = before[node.id]!.primary;
+      return from === null ? [] : [{ node, from }];
+    });
 }
 
 function failoverEvent(before: Nodes, { node, from }: Promotion, atMs: number): FleetEvent {
@@ -49,10 +50,6 @@ function failoverEvent(before: Nodes, { node, from }: Promotion, atMs: number): 
 
 /** Slots that went from one primary to another, without those that a failover took along. */
 function slotEvents(before: Nodes, after: Nodes, promoted: readonly Promotion[], atMs: number): FleetEvent[] {
-  const changed = Object.values(after).some(
-    ({ id, ranges }) => before[id] !== undefined && !isSame(before[id].ranges, ranges),
-  );
-  if (!changed) return [];
   return movedSlots(before, after)
     .filter(({ from, to }) => !promoted.some(({ node, from: replaced }) => node.id === to && replaced === from))
     .map(({ from, to, count }) => {
@@ -67,25 +64,28 @@ interface Move {
   readonly count: number;
 }
 
-/** From owner to owner; slots that nobody owned on either side are no move. 16,384 comparisons, so it is not asked at every tick. */
+/** From owner to owner; slots that nobody owned on either side are no move. */
 function movedSlots(before: Nodes, after: Nodes): Move[] {
-  const owners = ownersOf(before);
+  const [losers, gainers] = [withOtherSlots(before, after), withOtherSlots(after, before)];
+  if (losers.length === 0 || gainers.length === 0) return [];
+  const [owners, now] = [ownersOf(losers), ownersOf(gainers)];
   const moves = new Map<string, Move>();
-  const now = ownersOf(after);
-  for (let slot = 0; slot < SLOT_COUNT; slot += 1) {
-    const from = owners[slot];
-    const to = now[slot];
-    if (!from || !to || from === to) continue;
+  for (const [slot, from] of owners) {
+    const to = now.get(slot);
+    if (to === undefined || from === to) continue;
     const pair = `${from} ${to}`;
     moves.set(pair, { from, to, count: (moves.get(pair)?.count ?? 0) + 1 });
   }
   return [...moves.values()];
 }
 
-function ownersOf(nodes: Nodes): (string | null)[] {
-  const owners = new Array<string | null>(SLOT_COUNT).fill(null);
-  for (const { id, ranges } of presentIn(nodes)) for (const { from, to } of ranges) owners.fill(id, from, to + 1);
-  return owners;
+/** Those of `nodes` that have other slots in `others`. */
+function withOtherSlots(nodes: Nodes, others: Nodes): RedisNode[] {
+  return presentIn(nodes).filter(({ id, ranges }) => !isSame(ranges, others[id]?.ranges));
+}
+
+function ownersOf(nodes: readonly RedisNode[]): ReadonlyMap<number, string> {
+  return new Map(nodes.flatMap(({ id, ranges }) => slotsIn(ranges).map((slot) => [slot, id] as const)));
 }
 
 function stateEvents(before: FleetState, after: FleetState, atMs: number): FleetEvent[] {

@@ -4,11 +4,24 @@
 import { formatAddress, isLoopback } from '../../../../shared/address.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
-import { holdsKeys, redisFiguresOf, machineOf, shardsOf, type RedisNode } from '../../../../shared/model/redis.ts';
+import {
+  holdsKeys,
+  redisFiguresOf,
+  machineOf,
+  shardsOf,
+  type FiguresRow,
+  type RedisNode,
+} from '../../../../shared/model/redis.ts';
 import type { ProblemKind } from '../../../../shared/texts/texts.ts';
 import { finding, versionProblem, type Finding, type ProblemRule } from '../finding.ts';
 import type { TextValue } from '../../../../shared/text.ts';
-import { REDIS_READINGS, REDIS_SHARES } from '../../../../shared/readings/redis.ts';
+import { isPast, type Reading } from '../../../../shared/readings/reading.ts';
+import {
+  REDIS_READINGS,
+  REDIS_SHARES,
+  type RedisFigure,
+  type RedisFigures,
+} from '../../../../shared/readings/redis.ts';
 import { REDIS_TOTALS } from '../../../../shared/readings/totals.ts';
 import { figureProblems } from '../figure-problems.ts';
 
@@ -18,7 +31,7 @@ export const redisNodeProblems: ProblemRule = ({ state }) => {
   const nodes = presentIn(state.redisNodes);
   const values = { agreeing, known: agreeing + disagreeing, epoch };
   return [
-    ...nodes.flatMap((node) => nodeProblem(node, state) ?? []),
+    ...nodes.map((node) => nodeProblem(node, state)).filter((found) => found !== null),
     ...(disagreeing > 0 ? [finding('attention', 'redis.epochs-differ', { values })] : []),
     ...versionProblem(
       'redis.versions-differ',
@@ -28,7 +41,6 @@ export const redisNodeProblems: ProblemRule = ({ state }) => {
 };
 
 function nodeProblem(node: RedisNode, state: FleetState): Finding | null {
-  const server = formatAddress(node);
   const trouble = node.trouble ?? '';
   const found = (
     health: Finding['health'],
@@ -37,7 +49,12 @@ function nodeProblem(node: RedisNode, state: FleetState): Finding | null {
     cause?: string,
     grave = false,
   ): Finding =>
-    finding(health, kind, { subject: node.id, values: { server, ...values }, grave, ...(cause && { cause }) });
+    finding(health, kind, {
+      subject: node.id,
+      values: { server: formatAddress(node), ...values },
+      grave,
+      ...(cause && { cause }),
+    });
 
   if (node.presence === 'down') {
     if (node.ranges.length > 0) return null; // a primary that serves slots is told with its shard
@@ -74,10 +91,12 @@ function nodeProblem(node: RedisNode, state: FleetState): Finding | null {
 /** Figures past their limits: memory, evictions, lag, hits. The limits stand in the catalogue of readings. */
 export const redisFigureProblems: ProblemRule = (view) => {
   const { state } = view;
-  const live = Object.values(state.redisNodes).filter(({ presence }) => presence === 'live');
+  const judgedNodes = presentIn(state.redisNodes).filter(
+    (node) => node.presence === 'live' && mayHaveProblem(node, state.redisFigures[node.id]),
+  );
   return [
     ...figureProblems(REDIS_TOTALS, { server: state, figures: state }, view),
-    ...live.flatMap((node) => {
+    ...judgedNodes.flatMap((node) => {
       const figures = redisFiguresOf(state.redisFigures[node.id]);
       const { maxMemoryBytes } = figures;
       const server = formatAddress(node);
@@ -93,6 +112,21 @@ export const redisFigureProblems: ProblemRule = (view) => {
     }),
   ];
 };
+
+const LIMITED = [REDIS_SHARES, REDIS_READINGS].flatMap((readings) =>
+  Object.entries<Reading<RedisNode, RedisFigures>>(readings).flatMap(([name, { of, limit }]) =>
+    limit === undefined ? [] : [{ name: name as RedisFigure, of, limit }],
+  ),
+);
+
+/** Of a thousand nodes few are near any limit, and only those are looked at closely. */
+function mayHaveProblem(node: RedisNode, row: FiguresRow | undefined): boolean {
+  const figures = redisFiguresOf(row);
+  return (
+    figures.maxMemoryBytes === 0 ||
+    LIMITED.some(({ name, of, limit }) => isPast(limit, of ? of(figures) : figures[name], node, true))
+  );
+}
 
 // Says when one machine is enough to take a shard, or the whole cluster, along. A machine is known by its address alone.
 

@@ -2,16 +2,16 @@
 // numbers in the order of slots, half a map would change its colour with the first slot that moves.
 
 import { shardsOf, type RedisNode } from '../../../../shared/model/redis.ts';
-import { presentIn } from '../../../../shared/model/health.ts';
-import { changeEach, type Rows } from '../rows.ts';
+import { isPresent, presentIn } from '../../../../shared/model/health.ts';
+import { changeEach, putRow, type Rows } from '../../../../shared/wire/table.ts';
 
 /** Node id of a primary → the number of its shard, from 0. */
 export type ShardNumbers = Readonly<Record<string, number>>;
 
 export function shardNumbers(nodes: Rows<RedisNode>): ShardNumbers {
-  return Object.fromEntries(
-    presentIn(nodes).flatMap(({ id, shardNumber }) => (shardNumber === undefined ? [] : [[id, shardNumber]])),
-  );
+  const numbers: Record<string, number> = {};
+  for (const { id, shardNumber } of presentIn(nodes)) if (shardNumber !== undefined) putRow(numbers, id, shardNumber);
+  return numbers;
 }
 
 /**
@@ -24,10 +24,12 @@ export function withShardNumbers(
   known: ShardNumbers,
   slots: 'none' | 'some' | 'all',
 ): Rows<RedisNode> {
+  if (slots !== 'none' && isNumberedAsBefore(nodes, before))
+    return withNumbers(nodes, (id) => (nodes[id]!.role === 'primary' ? before[id]?.shardNumber : undefined));
   const shards = shardsOf(nodes);
   const own = Object.entries(shardNumbers(before));
   const had = new Map((own.length > 0 ? own : Object.entries(known)).filter(([id]) => Object.hasOwn(nodes, id)));
-  if (slots === 'none' || (slots === 'some' && had.size === 0)) return nodes;
+  if (slots === 'none' || (slots === 'some' && had.size === 0)) return withNumbers(nodes, () => undefined);
 
   const numbers = new Map<string, number>();
   const taken = new Set<number>();
@@ -49,5 +51,24 @@ export function withShardNumbers(
     while (taken.has(free)) free += 1;
     give(primary.id, free);
   }
-  return changeEach(nodes, (node, id) => (numbers.has(id) ? { ...node, shardNumber: numbers.get(id)! } : node));
+  return withNumbers(nodes, (id) => numbers.get(id));
+}
+
+/** True if the same nodes are primaries, each with a number: so it is in nearly every tick. */
+function isNumberedAsBefore(nodes: Rows<RedisNode>, before: Rows<RedisNode>): boolean {
+  return Object.keys(nodes).every((id) => {
+    const [was, is] = [before[id], nodes[id]!];
+    const hadNumber = was?.shardNumber !== undefined && isPresent(was);
+    return hadNumber === (is.role === 'primary' && isPresent(is));
+  });
+}
+
+/** A row that has its number already stays the very same. One that left keeps the number it had. */
+function withNumbers(nodes: Rows<RedisNode>, numberOf: (id: string) => number | undefined): Rows<RedisNode> {
+  return changeEach(nodes, (node, id) => {
+    const number = numberOf(id);
+    if (number === node.shardNumber || !isPresent(node)) return node;
+    const { shardNumber: _former, ...unnumbered } = node;
+    return number === undefined ? unnumbered : { ...unnumbered, shardNumber: number };
+  });
 }

@@ -88,7 +88,9 @@ async function isAlone(context: RunbookContext, { server }: HeldData): Promise<R
 
 /** With a key in another database, the server does not start in cluster mode. */
 async function usesFirstDatabase(context: RunbookContext, { server }: HeldData): Promise<Reading> {
-  const withKeys = [...(await infoOf(context, server)).keys()].filter((name) => /^db[1-9]\d*$/.test(name));
+  const withKeys = [...(await infoOf(context, server))]
+    .map(([name]) => name)
+    .filter((name) => /^db[1-9]\d*$/.test(name));
   const selected = String(await ask(context, server, 'CLIENT', 'LIST')).match(/(?<= db=)[1-9]\d*/g) ?? [];
   const names = [...new Set([...withKeys, ...selected.map((number) => `db${number}`)])];
   const ok = names.length === 0;
@@ -117,7 +119,7 @@ const AT_RISK = new Set(
 );
 
 async function commandsAtRisk(context: RunbookContext, { server }: HeldData): Promise<Reading> {
-  const used = [...(await infoOf(context, server, 'commandstats')).keys()].map((name) => name.replace('cmdstat_', ''));
+  const used = [...(await infoOf(context, server, 'commandstats'))].map(([name]) => name.replace('cmdstat_', ''));
   const names = used.filter((name) => AT_RISK.has(name)).map((name) => name.toUpperCase());
   const said =
     names.length === 0 ? text('commands.none') : text('commands.some', { names: names.toSorted().join(', ') });
