@@ -2,10 +2,18 @@
 // owners, theme or emphasis change.
 
 import { useEffect, useRef } from 'react';
-import { SLOT_COUNT } from '../../shared/slots.ts';
 import { useUi } from '../stores/ui-store.ts';
 import { shardColoursOfTheme, themeColour } from './shard-colour.ts';
-import { MAP_SIDE, MOVING, paintSlots, pixelOf, type SlotOwners, type SlotStrengths } from './slot-raster.ts';
+import {
+  cellOf,
+  MAP_SIDE,
+  MOVING,
+  paintSlots,
+  pixelOf,
+  type SlotOwners,
+  type SlotPalette,
+  type SlotStrengths,
+} from './slot-raster.ts';
 import styles from './SlotMap.module.css';
 
 /** Paints are marked under this name, for the benchmark and the browser's own profiler. */
@@ -27,7 +35,7 @@ export function SlotPicture({ owners, emphasis = null, strengths = null }: SlotP
   useEffect(() => {
     performance.clearMeasures(PAINT_MARK);
     const startMs = performance.now();
-    paint(still.current, shimmer.current, owners, { emphasis, strengths });
+    paint(still.current, shimmer.current, owners, coloursOf(theme), { emphasis, strengths });
     performance.measure(PAINT_MARK, { start: startMs, end: performance.now() });
   }, [owners, emphasis, strengths, theme]);
   return (
@@ -49,30 +57,51 @@ function paint(
   still: HTMLCanvasElement | null,
   shimmer: HTMLCanvasElement | null,
   owners: SlotOwners,
+  { palette, bright }: Colours,
   { emphasis, strengths }: Required<Omit<SlotPictureProps, 'owners'>>,
 ): void {
   const context = still?.getContext('2d');
   const over = shimmer?.getContext('2d');
   if (!context || !over) return;
-  const palette = {
-    shards: shardColoursOfTheme().map(pixelOf),
-    unowned: pixelOf(themeColour('line')),
-    moving: pixelOf(themeColour('attention')),
-    unserved: pixelOf(themeColour('critical')),
-    silent: pixelOf(themeColour('unknown')),
-  };
   const image = context.createImageData(MAP_SIDE, MAP_SIDE);
   const pixels = new Uint32Array(image.data.buffer);
   paintSlots(pixels, owners, palette, emphasis, strengths);
   context.putImageData(image, 0, 0);
 
-  const bright = pixelOf(themeColour('text'));
-  let any = false;
-  for (let slot = 0; slot < SLOT_COUNT; slot += 1) {
-    const isMoving = (owners[slot]! & MOVING) !== 0;
-    any ||= isMoving;
-    pixels[slot] = isMoving ? bright : 0;
-  }
-  over.canvas.hidden = !any;
-  if (any) over.putImageData(image, 0, 0);
+  // The shimmer is drawn sixty times a second, so it covers only the rows in which slots move.
+  const isMoving = (owner: number): boolean => (owner & MOVING) !== 0;
+  const first = owners.findIndex(isMoving);
+  over.canvas.hidden = first < 0;
+  if (first < 0) return;
+  const top = cellOf(first).row;
+  const rows = cellOf(owners.reduce((last, owner, slot) => (isMoving(owner) ? slot : last), first)).row - top + 1;
+  for (let slot = top * MAP_SIDE; slot < (top + rows) * MAP_SIDE; slot += 1)
+    pixels[slot] = isMoving(owners[slot]!) ? bright : 0;
+  over.canvas.height = rows;
+  over.canvas.style.top = `${(top / MAP_SIDE) * 100}%`;
+  over.canvas.style.height = `${(rows / MAP_SIDE) * 100}%`;
+  over.putImageData(image, 0, -top);
+}
+
+interface Colours {
+  readonly palette: SlotPalette;
+  readonly bright: number;
+}
+
+const themes = new Map<string, Colours>();
+
+/** Read once for each theme: asking makes the browser work out the styles of the whole page. */
+function coloursOf(theme: string): Colours {
+  const colours = themes.get(theme) ?? {
+    palette: {
+      shards: shardColoursOfTheme().map(pixelOf),
+      unowned: pixelOf(themeColour('line')),
+      moving: pixelOf(themeColour('attention')),
+      unserved: pixelOf(themeColour('critical')),
+      silent: pixelOf(themeColour('unknown')),
+    },
+    bright: pixelOf(themeColour('text')),
+  };
+  themes.set(theme, colours);
+  return colours;
 }

@@ -1,7 +1,7 @@
 // Buttons and links that look like buttons. One `primary` on a screen: the one action it is for. What was pressed and is
 // under way is `isPending`, not disabled: a disabled button loses the focus, and Escape and Tab with it.
 
-import { useState, type ReactNode } from 'react';
+import { memo, useState, type ReactNode } from 'react';
 import { Button as AriaButton, Link as AriaLink, type ButtonProps as AriaButtonProps } from 'react-aria-components';
 import { Check, Copy } from 'lucide-react';
 import { useWords } from '../words/words.ts';
@@ -39,13 +39,13 @@ export interface ButtonLinkProps {
 }
 
 /** For what is an address: it can be opened, copied and gone back from. */
-export function ButtonLink({ href, kind, children }: ButtonLinkProps) {
+export const ButtonLink = memo(function ButtonLink({ href, kind, children }: ButtonLinkProps) {
   return (
     <AriaLink href={href} className={looksOf(kind)}>
       {children}
     </AriaLink>
   );
-}
+});
 
 function looksOf(kind: ButtonKind = 'plain', icon = false): string {
   return `inline-flex flex-none items-center justify-center gap-6 min-h-30 ${icon ? 'w-30 p-0' : 'px-12 py-4'} border rounded-small text-body leading-[1.3] whitespace-nowrap cursor-pointer transition-colors off:border-line-strong off:bg-transparent off:text-muted off:cursor-default ${LOOKS[kind]}`;

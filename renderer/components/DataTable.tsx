@@ -2,7 +2,7 @@
 // whatever direction the page has.
 
 import type { ReactNode } from 'react';
-import { Scrollable } from './Screen.tsx';
+import { InViewFirst, Scrollable } from './Screen.tsx';
 import styles from './DataTable.module.css';
 
 export interface Column<Row> {
@@ -46,19 +46,26 @@ export function DataTable<Row>({ caption, columns, rows, rowKey, selectedKey }: 
         </thead>
         <tbody>
           {rows.map((row) => (
-            <tr key={rowKey(row)} data-selected={rowKey(row) === selectedKey || undefined}>
-              {columns.map(({ id, cell, numeric, isRowHeader }) =>
-                isRowHeader ? (
-                  <th key={id} scope="row" className={numeric ? styles.numeric : undefined}>
-                    {cell(row)}
-                  </th>
-                ) : (
-                  <td key={id} className={numeric ? styles.numeric : undefined}>
-                    {numeric ? <bdi>{cell(row)}</bdi> : cell(row)}
-                  </td>
-                ),
-              )}
-            </tr>
+            <InViewFirst
+              as="tr"
+              key={rowKey(row)}
+              rows={rows.length}
+              data-selected={rowKey(row) === selectedKey || undefined}
+            >
+              {() =>
+                columns.map(({ id, cell, numeric, isRowHeader }) =>
+                  isRowHeader ? (
+                    <th key={id} scope="row" className={numeric ? styles.numeric : undefined}>
+                      {cell(row)}
+                    </th>
+                  ) : (
+                    <td key={id} className={numeric ? styles.numeric : undefined}>
+                      {numeric ? <bdi>{cell(row)}</bdi> : cell(row)}
+                    </td>
+                  ),
+                )
+              }
+            </InViewFirst>
           ))}
         </tbody>
       </table>

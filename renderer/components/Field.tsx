@@ -1,6 +1,6 @@
 // Form fields: label, control, help and what is wrong with the input, joined for screen readers.
 
-import type { ClipboardEventHandler, ReactNode, Ref } from 'react';
+import { memo, type ClipboardEventHandler, type ReactNode, type Ref } from 'react';
 import {
   Button as AriaButton,
   Checkbox as AriaCheckbox,
@@ -20,6 +20,7 @@ import {
   TextField as AriaTextField,
 } from 'react-aria-components';
 import { Check, ChevronDown } from 'lucide-react';
+import { isSame } from '../../shared/wire/patch.ts';
 
 /** How fields look, for those that are made elsewhere. */
 export const FIELD = {
@@ -199,7 +200,12 @@ export interface SegmentedProps<Value extends string> {
 }
 
 /** A choice of few, all visible: windows of a chart, shards or hosts. */
-export function Segmented<Value extends string>({ label, value, onChange, choices }: SegmentedProps<Value>) {
+export const Segmented = memo(function Segmented<Value extends string>({
+  label,
+  value,
+  onChange,
+  choices,
+}: SegmentedProps<Value>) {
   return (
     <RadioGroup
       aria-label={label}
@@ -219,7 +225,7 @@ export function Segmented<Value extends string>({ label, value, onChange, choice
       ))}
     </RadioGroup>
   );
-}
+}, isSame) as <Value extends string>(props: SegmentedProps<Value>) => ReactNode;
 
 export interface SearchBoxProps {
   readonly label: string;

@@ -1,7 +1,17 @@
 // What a screen is made of: its head, rows that fill the height they are given, columns in them, panels, and frames that
 // scroll.
 
-import { useEffect, useId, useRef, useState, type ReactNode, type RefObject } from 'react';
+import {
+  memo,
+  startTransition,
+  useEffect,
+  useEffectEvent,
+  useId,
+  useRef,
+  useState,
+  type ReactNode,
+  type RefObject,
+} from 'react';
 import { ChevronRight } from 'lucide-react';
 
 export function ScreenBody({ children }: { readonly children: ReactNode }) {
@@ -167,6 +177,73 @@ function useOverflow(frame: RefObject<HTMLDivElement | null>): boolean {
     };
   }, [frame]);
   return overflows;
+}
+
+// A row of a long list, or all of it. What is in view is drawn at once; what is not follows a moment later, so that it holds up nothing that somebody
+// sees. Nothing stays old: a screen reader and a search on the page find every row as it is.
+
+/** By then the rows in view have reached the screen, and the next tick is far. */
+const LATER_MS = 130;
+const BETWEEN_MS = 35;
+const FEW_ROWS = 30;
+
+export interface InViewFirstProps {
+  readonly as: 'tr' | 'li' | 'div';
+  /** How many the list has. A short one costs nothing, and is always drawn at once. */
+  readonly rows: number;
+  readonly className?: string | undefined;
+  readonly 'data-selected'?: boolean | undefined;
+  readonly children: () => ReactNode;
+}
+
+export function InViewFirst({ as: Tag, rows, children: draw, ...props }: InViewFirstProps) {
+  const element = useRef<HTMLTableRowElement & HTMLLIElement & HTMLDivElement>(null);
+  const isUnseen = useIsUnseen(element, rows > FEW_ROWS);
+  const [due, setDue] = useState(() => draw);
+  const isWaiting = isUnseen && due !== draw;
+  const catchUp = useEffectEvent(() => setDue(() => draw));
+  // It keeps its place in the queue when a newer tick comes: else the last rows might never have their turn.
+  // oxlint-disable-next-line react/exhaustive-effect-dependencies
+  useEffect(() => (isWaiting ? later(() => catchUp()) : undefined), [isWaiting, due]);
+  return (
+    <Tag {...props} ref={element} data-unseen={isUnseen || undefined}>
+      <Drawn draw={draw} isWaiting={isWaiting} />
+    </Tag>
+  );
+}
+
+const Drawn = memo(
+  ({ draw }: { readonly draw: () => ReactNode; readonly isWaiting: boolean }) => draw(),
+  (before, now) => now.isWaiting || now.draw === before.draw,
+);
+
+function useIsUnseen(element: RefObject<Element | null>, isWatched: boolean): boolean {
+  const [isUnseen, setUnseen] = useState(false);
+  useEffect(() => {
+    if (!isWatched) return undefined;
+    const observer = new IntersectionObserver((changes) => setUnseen(!changes.at(-1)!.isIntersecting));
+    observer.observe(element.current!);
+    return () => observer.disconnect();
+  }, [element, isWatched]);
+  return isWatched && isUnseen;
+}
+
+const waiting = new Set<() => void>();
+let timer: ReturnType<typeof setTimeout> | undefined;
+
+/** One timer for all, which nobody puts off. Returns what takes `catchUp` back. */
+function later(catchUp: () => void): () => void {
+  waiting.add(catchUp);
+  timer ??= setTimeout(catchUpSome, LATER_MS);
+  return () => void waiting.delete(catchUp);
+}
+
+/** No more than fit into a frame. */
+function catchUpSome(): void {
+  const some = [...waiting].slice(0, FEW_ROWS);
+  for (const catchUp of some) waiting.delete(catchUp);
+  startTransition(() => some.forEach((catchUp) => catchUp()));
+  timer = waiting.size > 0 ? setTimeout(catchUpSome, BETWEEN_MS) : undefined;
 }
 
 // More to read, behind one press. The browser's own: it opens by keyboard, and a search on the page finds what is inside.

@@ -1,7 +1,7 @@
 // A list that may be too long to read, and to draw anew every second. Then it comes in parts, can be searched, and shows on request only
 // what is not well. A short list is as it is.
 
-import { useState, type ReactNode } from 'react';
+import { memo, useState, type ReactNode } from 'react';
 import { ChevronLeft, ChevronRight } from 'lucide-react';
 import { Button } from '../components/Button.tsx';
 import { CheckField, SearchBox } from '../components/Field.tsx';
@@ -21,11 +21,17 @@ export interface LongListProps<Item> {
   readonly children: (part: readonly Item[]) => ReactNode;
 }
 
+/** What the reader wants to see. */
+interface Wish {
+  readonly query: string;
+  readonly isUnwellOnly: boolean;
+  /** The part that they turned to. */
+  readonly turned: number | null;
+}
+
 export function LongList<Item>({ items, namesOf, isUnwell, isSelected, children }: LongListProps<Item>) {
-  const t = useWords(commonEn);
-  const [query, setQuery] = useState('');
-  const [isUnwellOnly, setUnwellOnly] = useState(false);
-  const [turned, setTurned] = useState<number | null>(null);
+  const [wish, setWish] = useState<Wish>({ query: '', isUnwellOnly: false, turned: null });
+  const { query, isUnwellOnly, turned } = wish;
   if (items.length <= PART) return children(items);
 
   const unwell = isUnwell ? items.filter(isUnwell) : [];
@@ -38,51 +44,63 @@ export function LongList<Item>({ items, namesOf, isUnwell, isSelected, children 
   const parts = Math.max(1, Math.ceil(found.length / PART));
   const ofSelected = isSelected ? Math.max(0, Math.floor(found.findIndex(isSelected) / PART)) : 0;
   const part = Math.min(turned ?? ofSelected, parts - 1);
-  const from = part * PART;
-  const shown = found.slice(from, from + PART);
-  /** Round and round: a button that is disabled at the end would lose the focus. */
-  const turn = (by: number): void => setTurned((part + by + parts) % parts);
+  const shown = found.slice(part * PART, (part + 1) * PART);
   return (
     <>
-      <div className="row flex-wrap gap-x-14 gap-y-6 mb-8 small">
-        <SearchBox
-          label={t('list.search')}
-          value={query}
-          onChange={(next) => {
-            setQuery(next);
-            setTurned(null);
-          }}
-          small
-        />
-        {(unwell.length > 0 || isUnwellOnly) && (
-          <CheckField
-            label={t('list.unwell', { unwell: unwell.length })}
-            isSelected={isUnwellOnly}
-            onChange={(next) => {
-              setUnwellOnly(next);
-              setTurned(null);
-            }}
-          />
-        )}
-        <span className="row gap-4 ms-auto">
-          <span role="status">
-            {found.length === 0
-              ? t('list.none')
-              : t('list.part', { from: from + 1, to: from + shown.length, all: found.length })}
-          </span>
-          {parts > 1 && (
-            <>
-              <Button kind="quiet" icon aria-label={t('list.previous')} onPress={() => turn(-1)}>
-                <ChevronLeft size={16} aria-hidden className="rtl:-scale-x-100" />
-              </Button>
-              <Button kind="quiet" icon aria-label={t('list.next')} onPress={() => turn(1)}>
-                <ChevronRight size={16} aria-hidden className="rtl:-scale-x-100" />
-              </Button>
-            </>
-          )}
-        </span>
-      </div>
+      <Controls wish={wish} onWish={setWish} unwell={unwell.length} found={found.length} part={part} parts={parts} />
       {shown.length > 0 && children(shown)}
     </>
   );
 }
+
+interface ControlsProps {
+  readonly wish: Wish;
+  readonly onWish: (wish: Wish) => void;
+  readonly unwell: number;
+  readonly found: number;
+  readonly part: number;
+  readonly parts: number;
+}
+
+/** The items change with every tick, these counts seldom. */
+const Controls = memo(function Controls({ wish, onWish, unwell, found, part, parts }: ControlsProps) {
+  const t = useWords(commonEn);
+  const { query, isUnwellOnly } = wish;
+  const from = part * PART;
+  /** Round and round: a button that is disabled at the end would lose the focus. */
+  const turn = (by: number): void => onWish({ ...wish, turned: (part + by + parts) % parts });
+  return (
+    <div className="row flex-wrap gap-x-14 gap-y-6 mb-8 small">
+      <SearchBox
+        label={t('list.search')}
+        value={query}
+        onChange={(next) => onWish({ ...wish, query: next, turned: null })}
+        small
+      />
+      {(unwell > 0 || isUnwellOnly) && (
+        <CheckField
+          label={t('list.unwell', { unwell })}
+          isSelected={isUnwellOnly}
+          onChange={(next) => onWish({ ...wish, isUnwellOnly: next, turned: null })}
+        />
+      )}
+      <span className="row gap-4 ms-auto">
+        <span role="status">
+          {found === 0
+            ? t('list.none')
+            : t('list.part', { from: from + 1, to: Math.min(from + PART, found), all: found })}
+        </span>
+        {parts > 1 && (
+          <>
+            <Button kind="quiet" icon aria-label={t('list.previous')} onPress={() => turn(-1)}>
+              <ChevronLeft size={16} aria-hidden className="rtl:-scale-x-100" />
+            </Button>
+            <Button kind="quiet" icon aria-label={t('list.next')} onPress={() => turn(1)}>
+              <ChevronRight size={16} aria-hidden className="rtl:-scale-x-100" />
+            </Button>
+          </>
+        )}
+      </span>
+    </div>
+  );
+});

@@ -40,6 +40,17 @@ test('a node is found by its address, and looked at, with the keyboard alone', a
   await page.getByRole('region', { name: address }).waitFor();
 });
 
+test('a card that is out of view goes on telling its figures', async () => {
+  await open('fleet');
+  await page.locator('[data-card]').first().waitFor({ state: 'detached' });
+  await open('topology');
+  const card = page.locator('li[data-unseen]').last().locator('[data-card]').first();
+  for (let tick = 0; tick < 2; tick += 1) {
+    const words = await card.textContent();
+    await card.filter({ hasNotText: words! }).waitFor();
+  }
+});
+
 test('a link to a node opens the list where it stands', async () => {
   const last = nodes[SHARDS - 1]!;
   await open('fleet');

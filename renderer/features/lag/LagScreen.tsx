@@ -1,16 +1,20 @@
 // How far every replica is behind, as it moves, with the alert line; and where there is no figure, the reason.
 
-import { useMemo, useState } from 'react';
+import { memo, useMemo, useState } from 'react';
 import { Swatch } from '../../components/Health.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
-import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
+import { InViewFirst, Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { EmptyState, Skeleton, StreamGate } from '../../components/States.tsx';
-import type { HistoryState, HistoryWindow } from '../../../shared/model/fleet.ts';
-import { isUnwell, type Health } from '../../../shared/model/health.ts';
+import type { FleetState, HistoryState, HistoryWindow } from '../../../shared/model/fleet.ts';
+import { isPresent, isUnwell, type Health } from '../../../shared/model/health.ts';
+import { shardsOf } from '../../../shared/model/redis.ts';
 import { LAG_ALERT_MS } from '../../../shared/readings/reading.ts';
-import { lagSummary, lagView, MONGO_LAG_COLUMNS, REDIS_LAG_COLUMNS } from '../../../shared/views/lag.ts';
-import { READINESS_COLUMNS } from '../../../shared/views/redis/readiness.ts';
+import { lagSummary, MONGO_LAG_COLUMNS, REDIS_LAG_COLUMNS } from '../../../shared/views/lag.ts';
+import { mongoRows } from '../../../shared/views/mongo/members.ts';
+import { redisLagRows } from '../../../shared/views/redis/nodes.ts';
+import { needsStandby, READINESS_COLUMNS, readinessRows } from '../../../shared/views/redis/readiness.ts';
 import type { NamedColumn } from '../../../shared/views/view.ts';
+import { isSame } from '../../../shared/wire/patch.ts';
 import { highestSeries, steppedEnd, type ChartSeries } from '../../charts/chart-series.ts';
 import { LiveChart, isLong, LONG_WINDOWS, WindowChoice, type ShownWindow } from '../../charts/LiveChart.tsx';
 import { shardColour } from '../../charts/shard-colour.ts';
@@ -33,8 +37,7 @@ export function LagScreen() {
   const t = useWords(en);
   const say = useViewWords();
   const stream = useFleet((state) => state);
-  const runs = useStream('runs.watch', {}, ({ data }) => data?.runs);
-  const view = useMemo(() => stream.data && lagView(stream.data, Object.values(runs ?? {})), [stream.data, runs]);
+  const view = stream.data && viewOf(stream.data);
   const [window, setWindow] = useState<ShownWindow>('5m');
   return (
     <ScreenBody>
@@ -49,9 +52,8 @@ export function LagScreen() {
         }
       />
       <StreamGate stream={{ ...stream, data: view }}>
-        {({ servers, mongo, readiness }) => {
-          const redis = servers.map((row) => ({ ...row, colour: shardColour(row.shard) }));
-          const members = mongo.map((row, index) => ({ ...row, id: row.key, colour: shardColour(index) }));
+        {({ fleet, redis, mongo }) => {
+          const members = mongo.map((row, index) => ({ ...row, id: row.key, shard: index }));
           return (
             <div className={styles.panels}>
               {isLong(window) && (
@@ -62,24 +64,16 @@ export function LagScreen() {
                       ...(members.length > 0 ? ['mongo.lagMs' as const] : []),
                     ]}
                     lastMs={LONG_WINDOWS[window]}
-                    colours={new Map([...redis, ...members].map(({ id, colour }) => [id, colour]))}
+                    colours={new Map([...redis, ...members].map(({ id, shard }) => [id, shardColour(shard)]))}
                   />
                 </div>
               )}
               <LagPanel kind="redis" rows={redis} columns={REDIS_LAG_COLUMNS} window={window} />
               <LagPanel kind="mongo" rows={members} columns={MONGO_LAG_COLUMNS} window={window} />
-              {readiness.length > 0 && (
-                <Panel title={say('ready.title')} className={styles.wide}>
-                  <ViewTable
-                    title="ready.title"
-                    columns={READINESS_COLUMNS}
-                    rows={readiness}
-                    rowKey={({ id }) => id}
-                    around={{
-                      server: ({ shard }, server) => <Swatch colour={shardColour(shard)}>{server}</Swatch>,
-                    }}
-                  />
-                </Panel>
+              {shardsOf(fleet.redisNodes).some(needsStandby) && (
+                <InViewFirst as="div" rows={redis.length} className={styles.wide}>
+                  {() => <Readiness fleet={fleet} />}
+                </InViewFirst>
               )}
             </div>
           );
@@ -89,13 +83,35 @@ export function LagScreen() {
   );
 }
 
+function viewOf(fleet: FleetState) {
+  return { fleet, redis: redisLagRows(fleet).filter(isPresent), mongo: mongoRows(fleet).filter(isPresent) };
+}
+
+function Readiness({ fleet }: { readonly fleet: FleetState }) {
+  const say = useViewWords();
+  const runs = useStream('runs.watch', {}, ({ data }) => data?.runs);
+  return (
+    <Panel title={say('ready.title')}>
+      <ViewTable
+        title="ready.title"
+        columns={READINESS_COLUMNS}
+        rows={readinessRows(fleet, Object.values(runs ?? {}))}
+        rowKey={({ id }) => id}
+        around={{
+          server: ({ shard }, server) => <Swatch colour={shardColour(shard)}>{server}</Swatch>,
+        }}
+      />
+    </Panel>
+  );
+}
+
 interface LagRow {
   readonly id: string;
   readonly server: string;
   readonly role: string;
   readonly health: Health;
   /** A replica has its shard's colour everywhere; members are coloured by their place in the set. */
-  readonly colour: string;
+  readonly shard: number | null;
 }
 
 const hasLag = ({ role }: LagRow): boolean => role !== 'primary' && role !== 'arbiter';
@@ -117,6 +133,9 @@ function useFurthestBehind(
   return series.length > MOST_LINES ? found : series;
 }
 
+/** Its history comes apart from the figures of the table, and only then has it something new to draw. */
+const SteadyChart = memo(LiveChart, isSame);
+
 interface LagPanelProps<Row> {
   readonly kind: 'redis' | 'mongo';
   readonly rows: readonly Row[];
@@ -133,7 +152,7 @@ function LagPanel<Row extends LagRow>({ kind, rows, columns, window }: LagPanelP
   const stream = useStream('history.watch', { profileId, chart: `${kind}-lag`, window: shown });
   const series = rows
     .filter(hasLag)
-    .map(({ id, server, colour }) => ({ subject: id, figure: 'lagMs', label: server, colour }));
+    .map(({ id, server, shard }) => ({ subject: id, figure: 'lagMs', label: server, colour: shardColour(shard) }));
   const lines = useFurthestBehind(series, stream.data, shown);
   if (rows.length === 0)
     return (
@@ -141,14 +160,15 @@ function LagPanel<Row extends LagRow>({ kind, rows, columns, window }: LagPanelP
         <EmptyState title={t(`none.${kind}`)} />
       </Panel>
     );
-  const hasLine = ({ id }: LagRow): boolean => lines.some(({ subject }) => subject === id);
+  const drawn = new Set(lines.map(({ subject }) => subject));
+  const hasLine = ({ id }: LagRow): boolean => drawn.has(id);
   const isMany = series.length > MOST_LINES;
   return (
     <Panel title={say(`lag.${kind}`)}>
       {!isLong(window) && (
         <StreamGate stream={stream} waiting={<Skeleton lines={1} height={CHART_HEIGHT} />}>
           {(history) => (
-            <LiveChart
+            <SteadyChart
               label={t(`chart.${kind}`)}
               history={history}
               window={shown}
@@ -171,7 +191,7 @@ function LagPanel<Row extends LagRow>({ kind, rows, columns, window }: LagPanelP
         rowKey={({ id }) => id}
         isUnwell={isUnwell}
         around={{
-          server: (row, server) => <Swatch colour={hasLag(row) ? row.colour : shardColour(null)}>{server}</Swatch>,
+          server: (row, server) => <Swatch colour={shardColour(hasLag(row) ? row.shard : null)}>{server}</Swatch>,
         }}
       />
     </Panel>

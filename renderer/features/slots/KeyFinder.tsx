@@ -1,6 +1,6 @@
 // From a key to its slot, by the cluster's own rule, while it is typed; or straight to a slot by its number.
 
-import { useState } from 'react';
+import { memo, useState } from 'react';
 import { hashTagOf, SLOT_COUNT, slotOfKey } from '../../../shared/slots.ts';
 import { Code } from '../../components/Code.tsx';
 import { TextField } from '../../components/Field.tsx';
@@ -8,7 +8,7 @@ import { useWords } from '../../words/words.ts';
 import en from './en.json';
 import styles from './KeyFinder.module.css';
 
-export function KeyFinder({ onFound }: { readonly onFound: (slot: number) => void }) {
+export const KeyFinder = memo(function KeyFinder({ onFound }: { readonly onFound: (slot: number) => void }) {
   const t = useWords(en);
   const [key, setKey] = useState('');
   const [number, setNumber] = useState('');
@@ -50,4 +50,4 @@ export function KeyFinder({ onFound }: { readonly onFound: (slot: number) => voi
       </p>
     </div>
   );
-}
+});

@@ -1,9 +1,9 @@
 // The slot map as a working surface: who serves what, where a key lives, what is on the move.
 
-import { type ReactNode, useState } from 'react';
+import { type ReactNode, useCallback, useState } from 'react';
 import { Swatch } from '../../components/Health.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
-import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
+import { InViewFirst, Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { EmptyState, ErrorNote, Notice, StreamGate } from '../../components/States.tsx';
 import { shardsOf, type Shard } from '../../../shared/model/redis.ts';
 import { SLOT_COUNT, SLOT_WEIGHTS, slotOfKey, type SlotRange, type SlotWeight } from '../../../shared/slots.ts';
@@ -140,7 +140,7 @@ function ClusterSlots({ shards, fleet, asked }: ClusterSlotsProps) {
               chosenText={slotText(chosen ?? 0)}
             />
           </div>
-          {colour !== 'owner' && <Heaviest by={colour} weighing={weighing} onChoose={(slot) => choose(slot, false)} />}
+          {colour !== 'owner' && <Heaviest by={colour} weighing={weighing} onChoose={choose} />}
           <div className={styles.readout}>
             {selected !== null ? (
               <SelectedSlots range={selected} canMove={shards.length > 1} />
@@ -152,19 +152,23 @@ function ClusterSlots({ shards, fleet, asked }: ClusterSlotsProps) {
           </div>
         </Panel>
         <Panel title={say('slots.list')} className={styles.ranges}>
-          <ViewTable
-            title="slots.list"
-            columns={RANGE_COLUMNS}
-            rows={rangesInOrder(shards)}
-            rowKey={({ from }) => String(from)}
-            around={{
-              owner: ({ shard }, owner) => <Swatch colour={shardColour(shard && shard.index)}>{owner}</Swatch>,
-            }}
-          />
+          <InViewFirst as="div" rows={shards.length} className="stack min-h-0">
+            {() => (
+              <ViewTable
+                title="slots.list"
+                columns={RANGE_COLUMNS}
+                rows={rangesInOrder(shards)}
+                rowKey={({ from }) => String(from)}
+                around={{
+                  owner: ({ shard }, owner) => <Swatch colour={shardColour(shard && shard.index)}>{owner}</Swatch>,
+                }}
+              />
+            )}
+          </InViewFirst>
         </Panel>
         <div className={styles.side}>
           <Panel title={t('findKey')}>
-            <KeyFinder onFound={(slot) => choose(slot, false)} />
+            <KeyFinder onFound={choose} />
           </Panel>
           <Panel title={t('inspector')} className={styles.inspector}>
             <SlotInspector shards={shards} slot={chosen} />
@@ -187,8 +191,11 @@ function MovedBy({ problem: { cause, runId } }: { readonly problem: Problem }) {
 /** The chosen slot, and the range from where it began if it was extended. */
 function useSelection(asked: number | null) {
   const [{ anchor, chosen }, setSelection] = useState({ anchor: asked, chosen: asked });
-  const choose = (slot: number, extending: boolean): void =>
-    setSelection((before) => ({ anchor: extending ? (before.anchor ?? slot) : slot, chosen: slot }));
+  const choose = useCallback(
+    (slot: number, extending = false): void =>
+      setSelection((before) => ({ anchor: extending ? (before.anchor ?? slot) : slot, chosen: slot })),
+    [],
+  );
   const selected: SlotRange | null =
     anchor === null || chosen === null || anchor === chosen
       ? null

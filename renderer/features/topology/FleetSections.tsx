@@ -10,6 +10,7 @@ import { href } from '../../route.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { AppActions, AppCards } from './AppCards.tsx';
 import { MemberCard, MemberSet } from './MemberSet.tsx';
+import { InViewFirst } from '../../components/Screen.tsx';
 import { LongList } from '../../views/LongList.tsx';
 import { arrangementOf, hostsOf, isOneHost } from './node-facts.ts';
 import { ShardRows } from './ShardRows.tsx';
@@ -151,32 +152,37 @@ export function HostGroups({ fleet, selected }: HostGroupsProps) {
       {(part) => (
         <ul className="stack gap-18">
           {part.map(({ host, nodes, members }) => (
-            <li key={host}>
-              <h2 className="small mb-7 font-medium">
-                <Code>{host}</Code>
-              </h2>
-              <div className="grid grid-cols-[repeat(auto-fill,minmax(200px,1fr))] gap-10">
-                {nodes.map((node) => (
-                  <NodeCard
-                    key={node.id}
-                    node={node}
-                    shard={shardOf.get(node.id) ?? null}
-                    isSelected={selected === node.id}
-                    isPortEnough
-                  />
-                ))}
-                {members.map((member) => (
-                  <MemberCard
-                    key={member.key}
-                    member={member}
-                    source={undefined}
-                    figures={fleet.mongoFigures[member.key]}
-                    isSelected={selected === member.key}
-                    isPortEnough
-                  />
-                ))}
-              </div>
-            </li>
+            <InViewFirst as="li" key={host} rows={part.length}>
+              {() => (
+                <>
+                  <h2 className="small mb-7 font-medium">
+                    <Code>{host}</Code>
+                  </h2>
+                  <div className="grid grid-cols-[repeat(auto-fill,minmax(200px,1fr))] gap-10">
+                    {nodes.map((node) => (
+                      <NodeCard
+                        key={node.id}
+                        node={node}
+                        figures={fleet.redisFigures[node.id]}
+                        shard={shardOf.get(node.id) ?? null}
+                        isSelected={selected === node.id}
+                        isPortEnough
+                      />
+                    ))}
+                    {members.map((member) => (
+                      <MemberCard
+                        key={member.key}
+                        member={member}
+                        source={undefined}
+                        figures={fleet.mongoFigures[member.key]}
+                        isSelected={selected === member.key}
+                        isPortEnough
+                      />
+                    ))}
+                  </div>
+                </>
+              )}
+            </InViewFirst>
           ))}
         </ul>
       )}

@@ -1,21 +1,20 @@
 // One Redis node. A link: it opens the node's inspector. A node that is silent stays, faded, with the time it was last seen.
 
-import { memo } from 'react';
+import { createContext, memo, use } from 'react';
 import { formatAddress } from '../../../shared/address.ts';
-import { holdsKeys, type RedisNode } from '../../../shared/model/redis.ts';
-import { redisFigure } from '../../../shared/model/redis.ts';
+import { holdsKeys, redisFigure, type FiguresRow, type RedisNode } from '../../../shared/model/redis.ts';
 import { shardColour } from '../../charts/shard-colour.ts';
 import { Age } from '../../components/Age.tsx';
 import { formatNumber, formatRate, formatSize } from '../../words/format.ts';
-import { useWords } from '../../words/words.ts';
+import { useWords, type Say } from '../../words/words.ts';
 import { href } from '../../route.ts';
-import { useFleet } from '../../stores/profile-store.ts';
 import { conditionOf } from './node-facts.ts';
 import { ServerCard } from './ServerCard.tsx';
 import en from './en.json';
 
 export interface NodeCardProps {
   readonly node: RedisNode;
+  readonly figures: FiguresRow | undefined;
   /** Index of its shard; null for a node without one. */
   readonly shard: number | null;
   readonly isSelected: boolean;
@@ -25,14 +24,25 @@ export interface NodeCardProps {
   readonly compact?: boolean;
 }
 
-/** Drawn anew only when the node itself changes. Its figures change with every tick, so they are read where they stand. */
-export const NodeCard = memo(function NodeCard({
+/** The figures change with every tick. Their words go past the card to where they stand, so that nothing else is drawn anew. */
+const Words = createContext('');
+
+export function NodeCard({ figures, ...card }: NodeCardProps) {
+  const t = useWords(en);
+  return (
+    <Words value={wordsOn(card.node, figures, t)}>
+      <Card {...card} />
+    </Words>
+  );
+}
+
+const Card = memo(function Card({
   node,
   shard,
   isSelected,
   isPortEnough,
   compact = false,
-}: NodeCardProps) {
+}: Omit<NodeCardProps, 'figures'>) {
   const t = useWords(en);
   const isPrimary = holdsKeys(node);
   const address = formatAddress(node);
@@ -52,24 +62,25 @@ export const NodeCard = memo(function NodeCard({
     >
       <span className="truncate small">
         <bdi>
-          <NodeWords node={node} />
+          <NodeWords />
+          {node.presence !== 'live' && (
+            <>
+              {' · '}
+              <Age atMs={node.lastSeenMs} />
+            </>
+          )}
         </bdi>
       </span>
     </ServerCard>
   );
 });
 
-function NodeWords({ node }: Pick<NodeCardProps, 'node'>) {
-  const t = useWords(en);
-  const figures = useFleet(({ data }) => data?.redisFigures[node.id]);
+function NodeWords() {
+  return use(Words);
+}
+
+function wordsOn(node: RedisNode, figures: FiguresRow | undefined, t: Say<typeof en>): string {
   const condition = conditionOf(node, figures);
-  if (condition === 'late' || condition === 'unread' || condition === 'down' || condition === 'gone') {
-    return (
-      <>
-        {t(`node.${condition}`)} · <Age atMs={node.lastSeenMs} />
-      </>
-    );
-  }
   if (condition !== 'serving') return t(`node.${condition}`);
   const ops = redisFigure(figures, 'opsPerSecond');
   const memory = redisFigure(figures, 'usedMemoryBytes');

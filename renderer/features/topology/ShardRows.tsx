@@ -9,6 +9,7 @@ import { formatRanges } from '../../../shared/slots.ts';
 import { shardColour } from '../../charts/shard-colour.ts';
 import { Code } from '../../components/Code.tsx';
 import { useWords } from '../../words/words.ts';
+import { InViewFirst } from '../../components/Screen.tsx';
 import { LongList } from '../../views/LongList.tsx';
 import { NodeCard } from './NodeCard.tsx';
 import { arrangementOf, companionsOf, movingSlots, replicationLink, type LinkFacts } from './node-facts.ts';
@@ -39,6 +40,7 @@ export function ShardRows({ fleet, selected, isPortEnough }: ShardRowsProps) {
     <NodeCard
       key={node.id}
       node={node}
+      figures={fleet.redisFigures[node.id]}
       shard={shard}
       isSelected={selected === node.id}
       isPortEnough={isPortEnough}
@@ -51,26 +53,33 @@ export function ShardRows({ fleet, selected, isPortEnough }: ShardRowsProps) {
         {(part) => (
           <ul className={compact ? 'grid grid-cols-[repeat(auto-fill,minmax(190px,1fr))] gap-14' : 'stack gap-18'}>
             {part.map((shard) => (
-              <li key={shard.index} className="min-w-0">
-                {fleet.redis?.mode !== 'standalone' && (
-                  <ShardHead index={shard.index} primary={shard.primary} movesTo={movingSlots(shard, shards).to} />
-                )}
-                {compact ? (
-                  <div className="stack gap-4">{nodesIn(shard).map((node) => cardOf(node, shard.index))}</div>
-                ) : (
-                  <div className="grid grid-cols-[minmax(min(212px,50%),1fr)_minmax(0,1.65fr)] items-stretch">
-                    {cardOf(shard.primary, shard.index)}
-                    <div className="stack gap-6">
-                      {shard.replicas.map((replica) => (
-                        <div key={replica.id} className="grid flex-1 grid-cols-[minmax(100px,0.65fr)_minmax(0,1fr)]">
-                          <ReplicationLink link={replicationLink(replica, fleet.redisFigures[replica.id])} />
-                          {cardOf(replica, shard.index)}
+              <InViewFirst as="li" key={shard.index} rows={part.length} className="min-w-0">
+                {() => (
+                  <>
+                    {fleet.redis?.mode !== 'standalone' && (
+                      <ShardHead index={shard.index} primary={shard.primary} movesTo={movingSlots(shard, shards).to} />
+                    )}
+                    {compact ? (
+                      <div className="stack gap-4">{nodesIn(shard).map((node) => cardOf(node, shard.index))}</div>
+                    ) : (
+                      <div className="grid grid-cols-[minmax(min(212px,50%),1fr)_minmax(0,1.65fr)] items-stretch">
+                        {cardOf(shard.primary, shard.index)}
+                        <div className="stack gap-6">
+                          {shard.replicas.map((replica) => (
+                            <div
+                              key={replica.id}
+                              className="grid flex-1 grid-cols-[minmax(100px,0.65fr)_minmax(0,1fr)]"
+                            >
+                              <ReplicationLink link={replicationLink(replica, fleet.redisFigures[replica.id])} />
+                              {cardOf(replica, shard.index)}
+                            </div>
+                          ))}
                         </div>
-                      ))}
-                    </div>
-                  </div>
+                      </div>
+                    )}
+                  </>
                 )}
-              </li>
+              </InViewFirst>
             ))}
           </ul>
         )}

@@ -1,7 +1,7 @@
 // Who is where and follows whom, live: Redis shards, the replica set, the stores; beside them the slot map or the chosen node.
 
 import { presentIn } from '../../../shared/model/health.ts';
-import { useRef, useState } from 'react';
+import { memo, useDeferredValue, useRef, useState } from 'react';
 import { type Address, formatAddress } from '../../../shared/address.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { shardsOf } from '../../../shared/model/redis.ts';
@@ -29,18 +29,24 @@ export function TopologyScreen() {
   return (
     <ScreenBody>
       <StreamGate stream={stream} onRetry={() => streamStore('fleet.watch', { profileId }).retry()}>
-        {(fleet) => <Topology fleet={fleet} />}
+        {(fleet) => <InSlices key={profileId} fleet={fleet} />}
       </StreamGate>
     </ScreenBody>
   );
 }
 
 /** A link names a server by its key or by its address. */
-function serverCalled<Row extends Address>(rows: Readonly<Record<string, Row>>, asked = ''): Row | undefined {
+function serverCalled<Row extends Address>(rows: Readonly<Record<string, Row>>, asked?: string): Row | undefined {
+  if (asked === undefined) return undefined;
   return rows[asked] ?? Object.values(rows).find((row) => formatAddress(row) === asked);
 }
 
-function Topology({ fleet }: { readonly fleet: FleetState }) {
+/** With a hundred cards a tick takes longer than a frame. So it is worked out in slices, between which the page goes on. */
+function InSlices({ fleet }: { readonly fleet: FleetState }) {
+  return <Topology fleet={useDeferredValue(fleet)} />;
+}
+
+const Topology = memo(function Topology({ fleet }: { readonly fleet: FleetState }) {
   const t = useWords(en);
   const { parameters } = useRoute();
   const [view, setView] = useState<View>('shards');
@@ -96,7 +102,7 @@ function Topology({ fleet }: { readonly fleet: FleetState }) {
       </div>
     </>
   );
-}
+});
 
 function Subtitle({ fleet }: { readonly fleet: FleetState }) {
   const t = useWords(en);

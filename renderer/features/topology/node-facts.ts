@@ -84,17 +84,14 @@ export function arrangementOf(nodes: FleetState['redisNodes'], companions: Compa
   const isDeposed = ({ primary, replicas }: Shard): boolean =>
     primary.ranges.length === 0 && replicas.length === 0 && successorOf(all, primary.id, companions) !== undefined;
   const deposed = all.filter(isDeposed).map(({ primary }) => primary);
-  const shards = all
-    .filter((shard) => !isDeposed(shard))
-    .map((shard) => ({
-      ...shard,
-      replicas: [
-        ...deposed.filter(({ id }) => successorOf(all, id, companions) === shard.primary.id),
-        ...shard.replicas,
-      ],
-    }));
-  const placed = new Set(shards.flatMap(({ primary, replicas }) => [primary.id, ...replicas.map(({ id }) => id)]));
-  const strays = Object.values(nodes).filter(({ id }) => !placed.has(id));
+  const withDeposed = (shard: Shard): Shard => ({
+    ...shard,
+    replicas: [...deposed.filter(({ id }) => successorOf(all, id, companions) === shard.primary.id), ...shard.replicas],
+  });
+  const shards = deposed.length === 0 ? all : all.filter((shard) => !isDeposed(shard)).map(withDeposed);
+  const placed = new Set<RedisNode>();
+  for (const { primary, replicas } of shards) for (const node of [primary, ...replicas]) placed.add(node);
+  const strays = Object.values(nodes).filter((node) => !placed.has(node));
   return { shards, strays: strays.sort((a, b) => a.port - b.port || (a.id < b.id ? -1 : 1)) };
 }
 
@@ -130,7 +127,11 @@ export function hostsOf(fleet: Pick<FleetState, 'redisNodes' | 'mongoMembers'>):
 
 /** True if all are on one host, where the port alone says which. */
 export function isOneHost(fleet: Pick<FleetState, 'redisNodes' | 'mongoMembers'>): boolean {
-  return hostsOf(fleet).length <= 1;
+  const hosts = [
+    ...Object.values(fleet.redisNodes).map(machineOf),
+    ...Object.values(fleet.mongoMembers).map(({ host }) => host),
+  ];
+  return hosts.every((host) => host === hosts[0]);
 }
 
 /** How many slots a primary moves, and to which shard most of them. */

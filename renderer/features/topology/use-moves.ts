@@ -1,5 +1,5 @@
 // Makes changes of the picture visible: a card that got another place glides there, and the tag of a role that moved travels
-// from the node that had it to the node that has it now. Transforms only; nothing with reduced motion.
+// from the node that had it to the node that has it now. Transforms only; nothing with reduced motion, and nothing out of view.
 
 import { useLayoutEffect, useRef, type RefObject } from 'react';
 
@@ -33,10 +33,10 @@ export function useMoves(container: RefObject<HTMLElement | null>): void {
     const isResize = last !== undefined && Math.abs(last.width - origin.width) > 1;
     if (!last || isResize || window.matchMedia('(prefers-reduced-motion: reduce)').matches) return;
 
-    for (const card of root.querySelectorAll<HTMLElement>('[data-card]')) {
+    for (const card of seenIn(root, 'card')) {
       glide(card, difference(last.cards.get(card.dataset['card'] ?? ''), cards.get(card.dataset['card'] ?? '')));
     }
-    for (const tag of root.querySelectorAll<HTMLElement>('[data-tag]')) {
+    for (const tag of seenIn(root, 'tag')) {
       const name = tag.dataset['tag'] ?? '';
       const card = tag.closest<HTMLElement>('[data-card]')?.dataset['card'] ?? '';
       const own = difference(last.tags.get(name), tags.get(name));
@@ -46,9 +46,13 @@ export function useMoves(container: RefObject<HTMLElement | null>): void {
   });
 }
 
+function seenIn(root: HTMLElement, kind: 'card' | 'tag'): NodeListOf<HTMLElement> {
+  return root.querySelectorAll(`[data-${kind}]:not([data-unseen] *)`);
+}
+
 function placesOf(root: HTMLElement, kind: 'card' | 'tag', origin: DOMRect): Map<string, Place> {
   const places = new Map<string, Place>();
-  for (const element of root.querySelectorAll<HTMLElement>(`[data-${kind}]`)) {
+  for (const element of seenIn(root, kind)) {
     const box = offsetIn(element, root) ?? boxIn(element, origin);
     places.set(element.dataset[kind] ?? '', box);
   }
