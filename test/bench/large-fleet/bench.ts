@@ -1,5 +1,5 @@
 // A cluster of 1,000 nodes on the screens that show nodes: from the last answer of a server to the pixel, how evenly the page draws, and
-// what a tick costs on the wire when every figure of every node has changed. The engine and its socket are real, the cluster is generated.
+// what a tick costs on the wire when every figure of every node has changed. The engine and its sockets are real, the cluster is generated.
 
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
@@ -10,7 +10,7 @@ import { ENGINE_FLAGS, ENGINE_MEMORY } from '../../../main/kit/engine-memory.mjs
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { openPageAt } from '../../fixtures/page/console-page.ts';
 import { median, quantile, type BenchRow } from '../bench.ts';
-import type { EngineTask, EngineWord } from './engine.ts';
+import type { EngineTask, EngineWord, TickTimes } from './engine.ts';
 import { markerOf } from '../../fixtures/generated-cluster.ts';
 import { countSocketBytes, type SocketBytes } from './socket-bytes.ts';
 import { watchScreen, type WatchedScreen } from './watch-screen.ts';
@@ -36,8 +36,8 @@ const SCREENS = [
 export async function bench(): Promise<readonly BenchRow[]> {
   const lifetime = new Lifetime('large fleet');
   try {
-    const readMs = new Map<number, number>();
-    const engine = await startEngine(lifetime, ({ tick, readMs: atMs }) => readMs.set(markerOf(tick), atMs));
+    const ticks = new Map<number, TickTimes>();
+    const engine = await startEngine(lifetime, (times) => ticks.set(markerOf(times.tick), times));
     const { page, browser, open } = await openPageAt(lifetime, engine.address);
     const idle = await browser.newPage();
     await idle.setContent('<div id="screen">Nothing happens here.</div>');
@@ -50,7 +50,7 @@ export async function bench(): Promise<readonly BenchRow[]> {
       await open(screen);
       await rest(SETTLE_MS);
       const shown = await page.evaluate(watchScreen, { forMs: WATCH_MS, place });
-      rows.push(pixelRow(screen, shown, readMs), lateRow(screen, shown, still));
+      rows.push(pixelRow(screen, shown, ticks), lateRow(screen, shown, still));
     }
     return [...rows, ...byteRows(await countSocketBytes(await engine.nextAddress(), COUNTED_TICKS))];
   } finally {
@@ -60,7 +60,7 @@ export async function bench(): Promise<readonly BenchRow[]> {
 
 async function startEngine(
   lifetime: Lifetime,
-  onTick: (word: Extract<EngineWord, { readonly tick: number }>) => void,
+  onTick: (times: TickTimes) => void,
 ): Promise<{ readonly address: string; nextAddress(): Promise<string> }> {
   const folder = await mkdtemp(join(tmpdir(), 'marsad-large-fleet-'));
   lifetime.add(() => rm(folder, { recursive: true, force: true }));
@@ -84,20 +84,23 @@ async function startEngine(
   return { address: await ask({ folder, shards: SHARDS }), nextAddress: () => ask('address') };
 }
 
-function pixelRow(screen: string, { painted }: WatchedScreen, readMs: ReadonlyMap<number, number>): BenchRow {
-  const delays = painted.flatMap(({ figure, atMs }) => {
-    const updateMs = readMs.get(Number(figure));
-    return updateMs === undefined ? [] : [atMs - updateMs];
-  });
+function pixelRow(screen: string, { painted }: WatchedScreen, ticks: ReadonlyMap<number, TickTimes>): BenchRow {
+  const delaysSince = (start: 'repliedMs' | 'readMs'): number[] =>
+    painted.flatMap(({ figure, atMs }) => {
+      const times = ticks.get(Number(figure));
+      return times === undefined ? [] : [atMs - times[start]];
+    });
+  const delays = delaysSince('repliedMs');
+  const sinceRead = quantile(delaysSince('readMs'), 0.95);
   const p95 = quantile(delays, 0.95);
   return {
-    name: `1,000 nodes, ${screen}: from update to pixel, p95`,
+    name: `1,000 nodes, ${screen}: from the last reply to the pixel, p95`,
     ours: p95,
     peer: null,
     unit: 'ms',
     bar: `≤ ${PIXEL_LIMIT_MS} ms`,
     holds: p95 <= PIXEL_LIMIT_MS,
-    note: `median ${median(delays).toFixed(0)} ms over ${delays.length} updates`,
+    note: `median ${median(delays).toFixed(0)} ms over ${delays.length} updates; p95 from the finished reading ${sinceRead.toFixed(0)} ms`,
   };
 }
 

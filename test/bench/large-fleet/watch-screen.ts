@@ -18,7 +18,6 @@ export async function watchScreen({ forMs, place }: WatchOrder): Promise<Watched
   const frameMs: number[] = [];
   const painted: { figure: string; atMs: number }[] = [];
   const waiting = new Map<string, string>();
-  let last = '';
 
   // The browser says of a text with a name when it was first painted. So each new figure brings a tiny text of its own, in the same frame.
   let sign: HTMLElement | undefined;
@@ -30,8 +29,11 @@ export async function watchScreen({ forMs, place }: WatchOrder): Promise<Watched
   });
   paints.observe({ type: 'element' });
   const pattern = new RegExp(place?.pattern ?? '');
+  const figureNow = (): string | undefined =>
+    pattern.exec((place && document.querySelector(place.selector)?.textContent) ?? '')?.[1];
+  let last = figureNow(); // it was painted before anybody watched
   const changes = new MutationObserver(() => {
-    const figure = pattern.exec(document.querySelector(place!.selector)?.textContent ?? '')?.[1];
+    const figure = figureNow();
     if (figure === last || figure === undefined) return;
     last = figure;
     const name = `figure ${figure} at ${performance.now()}`;
