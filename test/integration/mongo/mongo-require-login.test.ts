@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { MongoClient } from 'mongodb';
 import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
-import { askAsStranger, followRestarts, mongoMachines, restartAskedBy } from '../../fixtures/mongo-machines.ts';
+import { askAsStranger, followRestarts, mongoMachines } from '../../fixtures/mongo-machines.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { takeWay } from '../../fixtures/take-way.ts';
 import { PATIENCE_MS, waitFor } from '../../fixtures/wait-for.ts';
@@ -100,9 +100,7 @@ test('logins and TLS first, then nothing else, and no acknowledged write is lost
   const { members } = await second.context.mongo!.read();
   const node = `127.0.0.1:${Object.values(members).find(({ state }) => state === 'SECONDARY')!.port}`;
   const { mode } = closed.plan.wayBack!.values!;
-  const lines = restartAskedBy(closed.plan, 'restart-1')!
-    .lines.replace('requireTLS', String(mode))
-    .replace(/^( *)keyFile.*$/m, '$&\n$1transitionToAuth: true');
+  const lines = `{ security: { transitionToAuth: true }, net: { tls: { mode: ${String(mode)} } } }`;
   await restart({ node, key: null, lines });
   await orders.insertOne({ _id: -1 }, { writeConcern: { w: 3, wtimeoutMS: PATIENCE_MS } });
   await waitFor(() => askAsStranger(node, null, list));

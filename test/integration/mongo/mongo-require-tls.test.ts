@@ -2,6 +2,7 @@
 // moment. The members are started from what they had and the lines that the runs print.
 
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import { MongoClient, type MongoClientOptions } from 'mongodb';
 import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
@@ -66,6 +67,19 @@ test('TLS as well, then nothing else, and one member goes back', async () => {
   assert.deepEqual(readingOf(early, 'check-certificates'), { ok: false, key: 'certificates.untrusted' });
 
   const secure = await consoleWith({ tls: { caFile: tls.caFile } });
+  const { steps } = await waitFor(() => secure.plan(RUNBOOK, enforce));
+  const commands = String(steps.find(({ id }) => id === 'members-trust')!.guide!.how!.values!['commands']).split('\n');
+  const trusts = (caFile: string): boolean[] =>
+    commands.map((command) => {
+      const { stderr } = spawnSync('sh', ['-c', command.replace('/etc/mongodb-ca.pem', caFile)], {
+        timeout: PATIENCE_MS,
+      });
+      return stderr.includes('Verification: OK');
+    });
+  const foreign = await makeCertificates(await servers.newFolder('foreign'));
+  assert.deepEqual(trusts(tls.caFile), [true, true, true]);
+  assert.deepEqual(trusts(foreign.caFile), [false, false, false], 'a person sees that a CAFile lacks the issuer');
+
   const elsewhere = (node: string): string => node.replace('127.0.0.1', '127.0.0.2');
   const hello = { hello: 1 };
   await waitFor(() => askAsStranger(elsewhere(set.seeds[0]!), null, hello));

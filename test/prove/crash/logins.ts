@@ -7,6 +7,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { MongoClient, type Document } from 'mongodb';
+import { parse } from 'yaml';
 import { createPasswordFiles } from '../../../main/kit/files/password-files.ts';
 import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
 import type { ServerTls } from '../../../main/lab/servers/redis-process.ts';
@@ -74,19 +75,15 @@ async function createSite(own: Lifetime, step: Step, orderOf: (folder: string) =
   const etc = await servers.newFolder('etc');
   const [tls, key] = await Promise.all([makeCertificates(etc), testKeyFile(etc)]);
   const login = step === 'enforce' ? { username: ADMINISTRATOR, password: 'a proof' } : null;
-  const prepared = await writeSettings(
-    etc,
-    linesFor({ step: 'prepare', login: true, tls: true, listen: null }),
-    key,
-    tls,
-  );
+  const lines = linesFor({ step: 'prepare', login: true, tls: 'allowTLS', listen: null });
+  const prepared = await writeSettings(etc, lines, key, tls);
   const set = await servers.mongoSet(login === null ? {} : { args: ['--config', prepared], admin: login });
   const client = new MongoClient(set.uri, login === null ? {} : { auth: login, tls: true, tlsCAFile: tls.caFile });
   own.add(() => client.close());
   const ledger = openLedger(null, client);
   own.add(async () => void (await ledger.close()));
 
-  const restart = mongoMachines(own, set, tls);
+  const restart = mongoMachines(own, set, tls, login === null ? {} : parse(lines));
   const restarts = new Map<string, Promise<void>>();
   const person = await listen(own, (asked) => {
     const done = restarts.get(asked.node) ?? restart(login === null ? asked : { ...asked, key });

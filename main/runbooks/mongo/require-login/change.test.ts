@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { changesFor, linesFor, type Found, type Wish } from './change.ts';
+import { say } from '../../../../shared/text.ts';
+import { changesFor, linesFor, type Change, type Found, type Wish } from './change.ts';
+import { guideFor, mongoRequireLogin } from './require-login.ts';
 
 const member = (found: Partial<Found> = {}): Found => ({
   ...{ host: 'db-1', door: 'closed', encryption: 'none', addresses: ['0.0.0.0'] },
@@ -22,6 +24,45 @@ test('a member that has TLS keeps its files, and is never put back to allowTLS',
   assert.deepEqual(linesOf(members, { tls: true }), [null, null, null]);
   const only = 'net: tls: mode: requireTLS';
   assert.deepEqual(linesOf(members, { step: 'enforce', tls: true }), [only, null, only]);
+});
+
+test('an open set with its own certificates is never told other files, nor another rule for clients', () => {
+  const [first] = linesOf([member({ door: 'open', encryption: 'both' })], { tls: true });
+  assert.equal(first, 'security: keyFile: /etc/mongodb.key transitionToAuth: true');
+  const [second] = linesOf([member({ door: 'both', encryption: 'both' })], { step: 'enforce', tls: true });
+  assert.equal(second, 'net: tls: mode: requireTLS');
+});
+
+test('a member without TLS among those that require it gets its files, and calls them with TLS', () => {
+  const [late, ...others] = linesOf([member(), member({ encryption: 'only' }), member({ encryption: 'only' })], {
+    tls: true,
+  });
+  assert.match(late!, /^net: tls: mode: preferTLS certificateKeyFile: \S+ CAFile: /);
+  assert.deepEqual(others, [null, null]);
+});
+
+const guideOf = (change: Partial<Change>, language: 'en' | 'ar' = 'en'): string =>
+  say(
+    mongoRequireLogin.texts[language]!,
+    guideFor({ step: 'enforce', login: true, tls: null, listen: null, ...change }, 'key'),
+    language,
+  );
+
+test('the second run removes transitionToAuth, and leaves a member its key and all other lines', () => {
+  assert.match(guideOf({}), /^Remove transitionToAuth from mongod.conf, keep all other lines/);
+  assert.match(
+    guideOf({ tls: 'requireTLS' }),
+    /remove transitionToAuth, keep all others.*\s+net:\s+tls:\s+mode: requireTLS\s*$/,
+  );
+});
+
+test('whoever binds a member to its name is told to look what its machine takes that name for', () => {
+  for (const language of ['en', 'ar'] as const) {
+    for (const change of [{ step: 'prepare' }, {}, { login: false }] as const) {
+      assert.match(guideOf({ ...change, listen: 'db-1' }, language), /getent ahosts db-1/);
+      assert.doesNotMatch(guideOf({ ...change, listen: '127.0.0.1' }, language), /getent|\{/);
+    }
+  }
 });
 
 test('TLS can be added between the two runs for logins', () => {

@@ -20,7 +20,8 @@ export interface Found extends Entrance {
 export interface Change {
   readonly step: Wish['step'];
   readonly login: boolean;
-  readonly tls: boolean;
+  /** Its new mode; null: as before. */
+  readonly tls: 'allowTLS' | 'preferTLS' | 'requireTLS' | null;
   /** The member's own address, where it shall listen at no other; null: as before. */
   readonly listen: string | null;
 }
@@ -36,35 +37,43 @@ export function changesFor(members: readonly Found[], wish: Wish): readonly (Cha
   // A member that does not answer is taken to be like the others.
   const isClosed = members.some(({ door }) => door === 'closed') && members.every(({ door }) => !isForAll(door));
   const haveTls = members.some(({ encryption }) => encryption === 'only');
+  // With allowTLS a member would call the others without TLS, and those that require TLS would refuse it.
+  const firstMode = haveTls ? 'preferTLS' : 'allowTLS';
   return members.map(({ door, encryption, addresses, host }) => {
     const login = door === 'unknown' ? !isClosed : isPreparing ? door === 'open' : isForAll(door);
-    // With allowTLS it would call the others without TLS, and those that require TLS would refuse it.
-    const lacksTls = isPreparing ? !haveTls && ['none', 'unknown'].includes(encryption) : encryption !== 'only';
-    const tls = wish.tls && lacksTls;
+    const lacksTls = isPreparing
+      ? encryption === 'none' || (encryption === 'unknown' && !haveTls)
+      : encryption !== 'only';
+    const tls = wish.tls && lacksTls ? (isPreparing ? firstMode : 'requireTLS') : null;
     const listensElsewhere = wish.listensAtOwn && (addresses === null || !listensAtOwn(addresses, host));
-    if (!login && !tls && !listensElsewhere) return null;
+    if (!login && tls === null && !listensElsewhere) return null;
     return { step: wish.step, login, tls, listen: wish.listensAtOwn ? host : null };
   });
 }
 
+/** The name by which it shall listen, where its machine may take that name for another address than the others do. */
+export const nameToCheck = ({ listen }: Change): string | null =>
+  listen === null || LOCAL.test(listen) ? null : listen;
+
 const isForAll = (door: Found['door']): boolean => door === 'open' || door === 'both';
 
-/** Of mongod.conf, in the words of its file. */
+/**
+ * Of mongod.conf, in the words of its file. Only the first run names files: in the second a member has its key, its certificates and its rule for
+ * those of clients, and they may be its own.
+ */
 export function linesFor({ step, login, tls, listen }: Change): string {
   const isPreparing = step === 'prepare';
-  const security = ['security:', '  keyFile: /etc/mongodb.key', ...(isPreparing ? ['  transitionToAuth: true'] : [])];
+  const security = ['security:', '  keyFile: /etc/mongodb.key', '  transitionToAuth: true'];
   const files = [
     '    certificateKeyFile: /etc/mongodb.pem',
     '    CAFile: /etc/mongodb-ca.pem',
     '    allowConnectionsWithoutCertificates: true', // clients prove who they are by their password
   ];
   return [
-    ...(login ? security : []),
-    ...(listen === null && !tls ? [] : ['net:']),
+    ...(login && isPreparing ? security : []),
+    ...(listen === null && tls === null ? [] : ['net:']),
     ...(listen === null ? [] : [`  bindIp: ${LOCAL.test(listen) ? listen : `localhost,${listen}`}`]),
-    ...(tls ? ['  tls:', `    mode: ${isPreparing ? 'allowTLS' : 'requireTLS'}`] : []),
-    // Where only the mode changes, the member keeps its own files, and its own rule for the certificates of clients.
-    ...(tls && (isPreparing || login) ? files : []),
+    ...(tls === null ? [] : ['  tls:', `    mode: ${tls}`, ...(isPreparing ? files : [])]),
   ]
     .map((line) => `    ${line}`)
     .join('\n');

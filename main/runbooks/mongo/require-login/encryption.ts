@@ -28,11 +28,14 @@ export async function encryptionOf(context: RunbookContext, { key }: MemberName)
   return secure.how === 'refused' && plain.how === 'answered' ? 'none' : 'unknown';
 }
 
-/** Why the other members would refuse its certificate; null where nothing speaks against it. */
+/** What speaks against its certificate, as far as this console can see; null: nothing. */
 async function faultOf(context: RunbookContext, member: MemberName): Promise<Text | null> {
   const node = member.label;
   const shaken = await shakeHands(mongoOf(context).wayTo(member.key), {}, context.signal);
-  if (shaken.how !== 'answered') return text('certificates.none', { node });
+  if (shaken.how !== 'answered')
+    return text((await encryptionOf(context, member)) === 'none' ? 'certificates.none' : 'certificates.silent', {
+      node,
+    });
   const { distrust, certificate } = shaken.answer;
   if (distrust !== null) return text('certificates.untrusted', { node, why: distrust });
   if (certificate?.keyUsage?.includes(CLIENT_AUTH) ?? true) return null;
@@ -53,6 +56,20 @@ export function tlsSteps(members: readonly MemberName[], silent: readonly string
       const fault = (await Promise.all(members.map((member) => faultOf(context, member)))).find(Boolean);
       return { ok: !fault, text: fault ?? text('certificates.ok') };
     }),
+    // This console has its own authorities. No server tells which ones its CAFile holds.
+    {
+      kind: 'manual',
+      id: 'members-trust',
+      title: text('manual.trust'),
+      guide: {
+        why: text('guide.trustWhy'),
+        how: text('guide.trustHow', { commands: members.map(trustCommand).join('\n') }),
+      },
+      answers: [
+        { value: 'done', label: text('answer.trust'), outcome: 'done' },
+        { value: 'stop', label: text('answer.stop'), outcome: 'stop' },
+      ],
+    },
     // No server tells who comes without TLS: a person has to.
     {
       kind: 'manual',
@@ -68,6 +85,10 @@ export function tlsSteps(members: readonly MemberName[], silent: readonly string
     membersUseTls(members.filter(({ key }) => !silent.includes(key))),
   ];
 }
+
+/** Asks the member for its certificate, so that nobody copies the file that holds its key, too. */
+const trustCommand = ({ label }: MemberName): string =>
+  `    openssl s_client -brief -verify_return_error -CAfile /etc/mongodb-ca.pem -connect ${label} </dev/null`;
 
 const membersUseTls = (members: readonly MemberName[]): Step =>
   journalledAct('tls', {

@@ -7,7 +7,7 @@ import { presentIn } from '../../../../shared/model/health.ts';
 import { formatAddress } from '../../../../shared/address.ts';
 import type { MongoMember } from '../../../../shared/model/mongo.ts';
 import type { PlannedChange } from '../../../../shared/model/run.ts';
-import { text, type Text } from '../../../../shared/text.ts';
+import { inBoth, say, text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { nameOf, type MemberName } from '../../../mongo/member-name.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
@@ -25,7 +25,7 @@ import {
 } from '../accounts/accounts.ts';
 import { byHandSteps, inTurn, turnSteps, type Turn } from '../members/by-hand.ts';
 import { majorityCheck } from '../primary.ts';
-import { changesFor, linesFor, listensAtOwn, type Change, type Found, type Wish } from './change.ts';
+import { changesFor, linesFor, listensAtOwn, nameToCheck, type Change, type Found, type Wish } from './change.ts';
 import { entranceOf, isOpen } from './doors.ts';
 import { encryptionOf, tlsSteps } from './encryption.ts';
 
@@ -45,6 +45,7 @@ interface LoginData {
 /** Who looks after the users from then on. */
 const ADMINISTRATOR: Account = { name: 'marsad_admin', database: 'admin', roles: [{ role: 'root', db: 'admin' }] };
 const keyName = (set: string): string => `key of ${set}`;
+const WORDS = wordsIn(import.meta.dirname, '../failover', '..', '../accounts', '../members');
 
 export const mongoRequireLogin = defineRunbook({
   id: 'mongo.require-login',
@@ -52,7 +53,7 @@ export const mongoRequireLogin = defineRunbook({
   effect: 'write',
   needsNoMajority: true,
   guided: true,
-  texts: wordsIn(import.meta.dirname, '../failover', '..', '../accounts', '../members'),
+  texts: WORDS,
   fields: [
     choice('step', 'prepare', ['prepare', 'enforce']),
     choice('tls', 'no', ['no', 'yes']),
@@ -111,10 +112,7 @@ export const mongoRequireLogin = defineRunbook({
         ...byHandSteps(turn, {
           number,
           title: text('manual.restart', { node: turn.member.label }),
-          how: text(turn.change.login ? `guide.${step}` : 'guide.change', {
-            lines: linesFor(turn.change),
-            ...(turn.change.login && !isEnforcing && { key: data.keyFile }),
-          }),
+          how: guideFor(turn.change, data.keyFile),
         }),
         changedStep(turn.member, turn.change, number),
       ]),
@@ -123,6 +121,16 @@ export const mongoRequireLogin = defineRunbook({
     ];
   },
 });
+
+export function guideFor(change: Change, key: string): Text {
+  const lines = linesFor(change);
+  const host = nameToCheck(change);
+  const advice = text('guide.address', { command: `\`getent ahosts ${host}\`` });
+  const address = host === null ? '' : inBoth((language) => say(WORDS[language], advice, language));
+  if (!change.login) return text('guide.change', { lines, address });
+  if (change.step === 'prepare') return text('guide.prepare', { lines, address, key });
+  return text(lines === '' ? 'guide.enforceOnly' : 'guide.enforce', { lines, address });
+}
 
 async function lookAt(context: RunbookContext, member: MongoMember, { tls }: Wish): Promise<Found> {
   const name = nameOf(member);
