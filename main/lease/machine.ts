@@ -50,6 +50,6 @@ export function thisMoment(): Moment {
  * Never asks the wall clock, which can jump. On some systems the steady clock stops while the machine sleeps, so the time since the start of
  * the system is asked, too, and the longer one counts.
  */
-export function elapsedMs(since: Moment): number {
-  return Math.max(performance.now() - since.steadyMs, uptime() * 1000 - since.bootMs);
+export function elapsedMs(since: Moment, now = thisMoment()): number {
+  return Math.max(now.steadyMs - since.steadyMs, now.bootMs - since.bootMs);
 }

@@ -50,7 +50,8 @@ export async function holdRedisLease(hold: HoldOptions): Promise<TargetLease> {
 
   /** The time since a majority last heard from us. */
   function silentMs(): number {
-    const ages = open().map(({ heardOf }) => elapsedMs(heardOf));
+    const now = thisMoment(); // once: it asks the system, and this is called before every write
+    const ages = open().map(({ heardOf }) => elapsedMs(heardOf, now));
     return ages.toSorted((a, b) => a - b)[needed - 1] ?? Infinity;
   }
 

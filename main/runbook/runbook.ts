@@ -49,6 +49,8 @@ export interface RunbookContext {
   readonly rangeBytes?: number;
   /** What the keys of each slot take, where somebody has scanned them. */
   readonly slotSizes?: SlotSizes | undefined;
+  /** True while a confirmed plan is made again for its start. Nobody decides by the words of its checks any more. */
+  readonly isConfirmed?: true;
   readonly signal: AbortSignal;
   /**
    * To be called right before a change that no connection's guard sees: a command on this machine, a POST. Throws `denied` when

@@ -65,7 +65,7 @@ async function confirmPlan(
 ): Promise<JournalEntry> {
   const { parameters, from = null, dryRun = false, takeOver = null } = request;
   const before = planner.remembered(request.planHash)?.plan;
-  const { plan, data } = await planner.plan(runbook, context, { parameters, from });
+  const { plan, data } = await planner.plan(runbook, { ...context, isConfirmed: true }, { parameters, from });
   requireSamePlan(request.planHash, plan, before, runbook);
   const approval = plan.needsApproval && !dryRun ? await approvalOf(options, plan, request) : null;
   const approvedBy = approval?.approvedBy ?? null;

@@ -9,7 +9,7 @@ import type { KeyFacts, KeyPipe, PipeOptions, RedisSocketOptions } from '../redi
 import { openPipe } from './command-pipe.ts';
 import { KeyReplyReader, type KeyReply } from './key-replies.ts';
 import { KeyQuestions } from './key-questions.ts';
-import { encodeCommand, ErrorReply } from './resp.ts';
+import { encodeCommand, encodeCommands, ErrorReply } from './resp.ts';
 
 /** What a node answers about a key that has moved away. */
 const ELSEWHERE = ['MOVED', 'ASK', 'TRYAGAIN'];
@@ -43,7 +43,7 @@ export async function openKeyPipe(
 
   async function ask(commands: readonly (readonly string[])[]): Promise<readonly KeyReply[]> {
     if (commands.length === 0) return [];
-    const replies = await pipe.exchange(Buffer.concat(commands.map(encodeCommand)), commands.length);
+    const replies = await pipe.exchange(encodeCommands(commands), commands.length);
     for (const reply of replies) if (reply instanceof ErrorReply) throw refused(reply);
     return replies;
   }

@@ -92,14 +92,24 @@ function notRedis(): AppError {
   return appError('unsupported', 'redis.server-answers-another-way-than');
 }
 
-/** A command as it goes over a socket. For few and small ones; what is sent a million times encodes itself. */
+/** A command as it goes over a socket. What is sent a million times encodes itself. */
 export function encodeCommand(argv: readonly (string | Buffer)[]): Buffer {
-  const parts: Buffer[] = [Buffer.from(`*${argv.length}\r\n`)];
-  for (const word of argv) {
-    const bytes = typeof word === 'string' ? Buffer.from(word) : word;
-    parts.push(Buffer.from(`$${bytes.length}\r\n`), bytes, LINE_END);
-  }
-  return Buffer.concat(parts);
+  return encodeCommands([argv]);
 }
 
-const LINE_END = Buffer.from('\r\n');
+/** Commands one after another. They are put together as a string with a character for each byte: a buffer for each word costs far more. */
+export function encodeCommands(commands: readonly (readonly (string | Buffer)[])[]): Buffer {
+  let all = '';
+  for (const argv of commands) {
+    all += `*${argv.length}\r\n`;
+    for (const word of argv) {
+      const bytes = typeof word === 'string' && !BEYOND_ASCII.test(word) ? word : bytesOf(word);
+      all += `$${bytes.length}\r\n${bytes}\r\n`;
+    }
+  }
+  return Buffer.from(all, 'latin1');
+}
+
+const BEYOND_ASCII = /[\u0080-\uFFFF]/;
+const bytesOf = (word: string | Buffer): string =>
+  (typeof word === 'string' ? Buffer.from(word) : word).toString('latin1');

@@ -8,6 +8,7 @@ import type { PlannedMove } from '../slots/plan.ts';
 import { countKeys, sizedKeysIn } from '../slots/slot-keys.ts';
 
 const LOOK_MS = 4000;
+const FRESH_MS = 30_000;
 
 export interface LargeKeys {
   readonly found: readonly LargeKey[];
@@ -15,7 +16,26 @@ export interface LargeKeys {
   readonly keys: number;
 }
 
-export async function largeKeysIn(redis: RedisAccess, moves: readonly PlannedMove[]): Promise<LargeKeys> {
+/** The newest look. `moves`: the ids of the owners with their slots, as text. */
+let newest: { readonly moves: string; readonly endedMs: number; readonly seen: LargeKeys } | undefined;
+
+/**
+ * A plan, its start and its run ask one right after the other. `isConfirmed`: the look that was made for the plan will do, if it is fresh. The
+ * move itself asks for the size of every key again.
+ */
+export async function largeKeysIn(
+  redis: RedisAccess,
+  planned: readonly PlannedMove[],
+  isConfirmed: boolean,
+): Promise<LargeKeys> {
+  const moves = JSON.stringify(planned.map(({ from, ranges }) => [from.id, ranges]));
+  if (isConfirmed && newest?.moves === moves && performance.now() - newest.endedMs < FRESH_MS) return newest.seen;
+  const seen = await lookAtAll(redis, planned);
+  newest = { moves, endedMs: performance.now(), seen };
+  return seen;
+}
+
+async function lookAtAll(redis: RedisAccess, moves: readonly PlannedMove[]): Promise<LargeKeys> {
   const untilMs = performance.now() + LOOK_MS;
   const byOwner = Map.groupBy(moves, ({ from }) => from.id);
   const looks = await Promise.all(
@@ -45,7 +65,7 @@ async function lookAt(
   try {
     for (const group of groupsOf(filled, counts)) {
       if (performance.now() > untilMs) break;
-      for (const [slot, parcel] of await sizedKeysIn({ redis, from, sizes }, group)) {
+      for (const [slot, parcel] of await sizedKeysIn(sizes, group)) {
         seen += parcel.length;
         for (const each of parcel) if (each.bytes >= LARGE_BYTES) found.push({ slot, isHalf: false, ...each });
       }

@@ -3,7 +3,7 @@
 // The order of calls is that of the Redis Cluster specification. The new owner is told last of all that it owns a slot, when the old one has no
 // key of it left: told earlier, the old one would delete what it still has.
 
-import { encodeCommand, ErrorReply } from '../../../redis/wire/resp.ts';
+import { encodeCommand, encodeCommands, ErrorReply } from '../../../redis/wire/resp.ts';
 import type { Clock } from '../../../../shared/clock.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { toRedisError } from '../../../redis/errors.ts';
@@ -79,14 +79,14 @@ export async function moveAlong({ from, to, slots }: Pair, options: LaneOptions)
     const target = await opened(redis.openPipe(to.id, { silenceMs }));
     const sizes = await opened(redis.openKeyPipe(from.id, 'primary', { silenceMs }));
     const lane: Lane = { ...route, source, target, sizes, pace: new Pace(await wayOf(source)) };
-    let next = ahead(sizedKeysIn(lane, groups[0] ?? []));
+    let next = ahead(sizedKeysIn(sizes, groups[0] ?? []));
     for (const [index, group] of groups.entries()) {
       signal.throwIfAborted();
       await options.untilContinued();
       // An open slot does not wait: clients feel it.
       if (!group.some((slot) => openAt(from, slot) ?? openAt(to, slot))) await untilCopied();
       const keys = await next;
-      next = ahead(sizedKeysIn(lane, groups[index + 1] ?? [])); // while those of this group are under way
+      next = ahead(sizedKeysIn(sizes, groups[index + 1] ?? [])); // while those of this group are under way
       await moveGroup(lane, { from, to, slots: group }, keys, options.staying);
       options.onGroup();
       if (options.isEnough()) break;
@@ -151,7 +151,7 @@ async function moveGroup(
       lane.pace,
     );
     left = await slotsWithKeys(lane.redis, from.id, left);
-    if (left.length > 0) keys = await sizedKeysIn(lane, left);
+    if (left.length > 0) keys = await sizedKeysIn(lane.sizes, left);
   }
   // From here on it is the new owner's. It must hear of it first: only an importing node raises its epoch, by which the others believe it.
   await tell(lane, 'to', slots, 'NODE', to.id);
@@ -203,9 +203,9 @@ async function slotsWithKeys(redis: RedisAccess, owner: string, slots: readonly 
 /** `CLUSTER SETSLOT` for each of them. Throws the first refusal. */
 async function tell(lane: Lane, end: 'from' | 'to', slots: readonly number[], ...words: string[]): Promise<void> {
   if (slots.length === 0) return;
-  const commands = slots.map((slot) => encodeCommand(['CLUSTER', 'SETSLOT', String(slot), ...words]));
+  const commands = slots.map((slot) => ['CLUSTER', 'SETSLOT', String(slot), ...words]);
   const pipe = end === 'from' ? lane.source : lane.target;
-  const replies = await pipe.exchange(Buffer.concat(commands), slots.length);
+  const replies = await pipe.exchange(encodeCommands(commands), slots.length);
   const refusal = replies.find((reply) => reply instanceof ErrorReply);
   if (refusal) throw toRedisError(new Error(refusal.message), lane.redis.endpoint(lane[end]));
 }

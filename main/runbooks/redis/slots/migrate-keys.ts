@@ -1,6 +1,6 @@
 // Takes all keys of open slots from their owner to the node that shall have them.
 
-import { encodeCommand, ErrorReply } from '../../../redis/wire/resp.ts';
+import { encodeCommands, ErrorReply } from '../../../redis/wire/resp.ts';
 import type { Clock } from '../../../../shared/clock.ts';
 import type { AppError } from '../../../../shared/errors.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -95,9 +95,9 @@ async function send(
   const commands = load.map((keys) => {
     const silenceMs = SILENCE_MS + keys.reduce((sum, { bytes }) => sum + bytes, 0) / LEAST_BYTES_PER_MS;
     const place = [address.host, String(address.port), '', '0', String(Math.ceil(silenceMs))];
-    return encodeCommand(['MIGRATE', ...place, ...options, ...login, 'KEYS', ...keys.map(({ key }) => key)]);
+    return ['MIGRATE', ...place, ...options, ...login, 'KEYS', ...keys.map(({ key }) => key)];
   });
-  const replies = await source.exchange(Buffer.concat(commands), load.length);
+  const replies = await source.exchange(encodeCommands(commands), load.length);
   return replies.map((reply) => (reply instanceof ErrorReply ? reply.message : null));
 }
 

@@ -2,7 +2,7 @@
 // times took.
 
 /** So long may both stand still at a time. */
-const STANDSTILL_MS = 1;
+const STANDSTILL_MS = 0.8;
 /** Where each answer is long under way, more goes at once, or the way would take all the time. */
 const MOST_STANDSTILL_MS = 4;
 const SHARE_OF_WAY = 0.25;

@@ -1,6 +1,6 @@
 // Which keys a node has in its slots, and how large they are.
 
-import { KeyNames } from '../../../redis/keys/key-names.ts';
+import type { KeyNames } from '../../../redis/keys/key-names.ts';
 import type { KeyPipe, RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
 import type { Parcel } from './pace.ts';
 
@@ -43,17 +43,30 @@ export async function keysInSlots(
 }
 
 /** With the bytes of each key as the server reckons them, which looks at five elements of a collection. */
-export async function sizedKeysIn(
-  { redis, from, sizes }: { readonly redis: RedisAccess; readonly from: string; readonly sizes: KeyPipe },
-  slots: readonly number[],
-): Promise<ReadonlyMap<number, Parcel>> {
-  const found = await keysInSlots(redis, from, slots);
-  const all = [...found.values()].flat();
-  const bytes: number[] = [];
-  for (let first = 0; first < all.length; first += SIZES_AT_ONCE) {
-    const facts = await sizes.factsOf([KeyNames.of(...all.slice(first, first + SIZES_AT_ONCE))], Infinity);
-    bytes.push(...facts.map((fact) => fact?.bytes ?? 0)); // it is gone
-  }
+export async function sizedKeysIn(pipe: KeyPipe, slots: readonly number[]): Promise<ReadonlyMap<number, Parcel>> {
+  const found = await pipe.namesIn(slots.map((slot) => ({ slot, count: KEYS_A_SLOT })));
+  const sizes: number[] = [];
+  for (const some of inPortions(found, SIZES_AT_ONCE))
+    for (const facts of await pipe.factsOf(some, Infinity)) sizes.push(facts?.bytes ?? 0); // it is gone
   let at = 0;
-  return new Map([...found].map(([slot, keys]) => [slot, keys.map((key) => ({ key, bytes: bytes[at++]! }))]));
+  const parcelOf = ({ bytes: names, starts, ends }: KeyNames): Parcel =>
+    starts.map((start, index) => ({ key: names.subarray(start, ends[index]), bytes: sizes[at++]! }));
+  return new Map(slots.map((slot, index) => [slot, parcelOf(found[index]!)]));
+}
+
+/** The same names in the same order, `most` of them in each portion but the last. */
+function* inPortions(all: readonly KeyNames[], most: number): Generator<readonly KeyNames[]> {
+  let portion: KeyNames[] = [];
+  let room = most;
+  for (const names of all)
+    for (let from = 0; from < names.length;) {
+      const part = names.slice(from, from + room);
+      portion.push(part);
+      from += part.length;
+      room -= part.length;
+      if (room > 0) continue;
+      yield portion;
+      [portion, room] = [[], most];
+    }
+  if (portion.length > 0) yield portion;
 }

@@ -128,7 +128,7 @@ function largeCheck({ moves, movesLarge }: MoveData): CheckStep {
   return check('large', async (context) => {
     const redis = redisOf(context);
     if (await movesByItself(redis, moves)) return { ok: true, text: text('large.native') };
-    const { found, seen, keys } = await largeKeysIn(redis, moves);
+    const { found, seen, keys } = await largeKeysIn(redis, moves, context.isConfirmed === true || 'runId' in context);
     if (found.length === 0)
       return { ok: true, text: text(seen < keys ? 'large.noneSeen' : 'large.none', { seen, keys }) };
     const names = someOf(found.map(largeName), NAMED_KEYS);
