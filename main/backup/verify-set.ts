@@ -3,13 +3,17 @@
 import { AppError } from '../../shared/errors.ts';
 import { openSet, type OpenSet } from './set/open-set.ts';
 import type { BackupKeys } from './keys/backup-keys.ts';
+import { hashKindOf } from './mongo/bson/content-hash.ts';
 import { MANIFEST_FILE, MongoCollectionInSet, type Manifest, type SetFile } from './set/manifest.ts';
 import { VERIFICATION_FILE } from './set/verification.ts';
 import type { CheckedFile, Content } from './workers/tasks.ts';
+import { checkFile } from './workers/check-file.ts';
 import { WorkerPool } from './workers/worker-pool.ts';
 import { countOf, type Noun, type Wording } from '../../shared/text.ts';
 import type { FileFault } from '../../shared/model/backup.ts';
 import { errorPart, errorWording } from '../kit/app-error.ts';
+import { atOnce } from '../kit/at-once.ts';
+import { unlessAborted } from '../kit/within-time.ts';
 import { requireOnlyFiles, sumOf } from './set/files.ts';
 
 export interface VerifyOptions {
@@ -60,17 +64,33 @@ export async function verifySet(options: VerifyOptions): Promise<Verified> {
   let doneBytes = 0;
   try {
     signal.throwIfAborted();
-    const checks = files.map(async (file) => {
+    const check = async (file: SetFile): Promise<void> => {
+      signal.throwIfAborted();
       const { path } = file;
       const content = onlyBytesOf?.(file) === true ? null : contentOf(path);
-      const task = { kind: 'check', setFolder, file, seal, content } as const;
+      const task = {
+        kind: 'check',
+        setFolder,
+        file,
+        seal,
+        content,
+        hash: hashKindOf(contentHashOf(file, manifest) ?? ''),
+      } as const;
       const onBytes = (bytes: number): void => {
         doneBytes += bytes;
         onProgress?.({ doneBytes: Math.min(doneBytes, totalBytes), totalBytes, file: path });
       };
-      faults.push(...faultsOf(file, await pool.run(task, { onBytes }), manifest));
-    });
-    await Promise.all(checks);
+      const onOwnBytes = (bytes: number): void => {
+        signal.throwIfAborted();
+        onBytes(bytes);
+      };
+      // Documents can be checked in any order, so all workers share the chunks of one file. Other files are each a worker's task.
+      const isShared = content === 'bson' && file.chunks !== undefined;
+      const checked = await (isShared ? checkFile(task, onOwnBytes, pool) : pool.run(task, { onBytes }));
+      faults.push(...faultsOf(file, checked, manifest));
+    };
+    await unlessAborted(signal, atOnce(files, pool.size, check)); // a file system that is gone never answers
+    signal.throwIfAborted();
   } catch (error) {
     throw signal.aborted ? signal.reason : error;
   } finally {
@@ -86,11 +106,19 @@ function contentOf(path: string): Content {
   return ending === 'rdb' || ending === 'bson' ? ending : 'metadata';
 }
 
+const oplogIn = ({ path }: SetFile, { oplog, mongo }: Manifest) =>
+  [oplog, mongo?.dump?.oplog].find((each) => each?.file === path);
+const collectionIn = ({ path }: SetFile, { mongo }: Manifest) =>
+  mongo?.collections.find(({ dataFile }) => dataFile === path);
+const contentHashOf = (file: SetFile, manifest: Manifest): string | undefined =>
+  (collectionIn(file, manifest) ?? oplogIn(file, manifest))?.contentHash;
+
 /** Compares the content of a file with what the manifest says of it. */
-function faultsOf({ path }: SetFile, { fault, bson, rdb }: CheckedFile, manifest: Manifest): FileFault[] {
-  const collection = manifest.mongo?.collections.find(({ dataFile }) => dataFile === path);
+function faultsOf(checked: SetFile, { fault, bson, rdb }: CheckedFile, manifest: Manifest): FileFault[] {
+  const { path } = checked;
+  const collection = collectionIn(checked, manifest);
   const shard = manifest.redis?.shards.find(({ file }) => file === path);
-  const oplog = [manifest.oplog, manifest.mongo?.dump?.oplog].find((each) => each?.file === path);
+  const oplog = oplogIn(checked, manifest);
   const reasons = [
     fault,
     bson && collection && otherDocuments(bson, collection),

@@ -5,6 +5,11 @@ export const ENGINE_FLAGS = ['--max-semi-space-size=4'];
 
 /**
  * For glibc, which would keep what large buffers leave behind for the next ones, in an arena for each thread: 80 MB more at the peak
- * of a backup. Its own environment wins where somebody set it. Elsewhere nobody reads these.
+ * of a backup. The batches of a backup, half a megabyte each, stay below the threshold: fresh pages for each would cost more than copying it.
+ * Its own environment wins where somebody set it. Elsewhere nobody reads these.
  */
-export const ENGINE_MEMORY = { MALLOC_ARENA_MAX: '2', MALLOC_MMAP_THRESHOLD_: '131072' };
+export const ENGINE_MEMORY = {
+  MALLOC_ARENA_MAX: '2',
+  MALLOC_MMAP_THRESHOLD_: '700000',
+  MALLOC_TRIM_THRESHOLD_: '1000000',
+};

@@ -36,6 +36,20 @@ export async function withinTime<T>(work: Promise<T>, { clock, timeoutMs, signal
   }
 }
 
+/** Stops waiting for the work as soon as the signal aborts. Only for work that reads. */
+export async function unlessAborted<Result>(signal: AbortSignal, work: Promise<Result>): Promise<Result> {
+  work.catch(() => undefined);
+  signal.throwIfAborted();
+  const { promise, reject } = Promise.withResolvers<never>();
+  const giveUp = (): void => reject(signal.reason);
+  signal.addEventListener('abort', giveUp, { once: true });
+  try {
+    return await Promise.race([work, promise]);
+  } finally {
+    signal.removeEventListener('abort', giveUp);
+  }
+}
+
 // Waits for the first state of a stream that meets a condition.
 
 /** Rejects when the stream ends, the time is over, or with the signal's reason. */

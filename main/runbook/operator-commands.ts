@@ -12,7 +12,8 @@ import { readPlain } from '../kit/files/plain-file.ts';
 import type { RunbookEngineOptions } from './engine-options.ts';
 import { addToJournal, auditRun, runsFolder, type JournalEvent, type WriteJournal } from './records/journal.ts';
 import type { RunList, RunView } from './records/run-list.ts';
-import { unlessAborted, type Execution } from './step-context.ts';
+import { unlessAborted } from '../kit/within-time.ts';
+import type { Execution } from './step-context.ts';
 import type { TargetLocks } from './target-locks.ts';
 import { appError, type ErrorKey } from '../kit/app-error.ts';
 

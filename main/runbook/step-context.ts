@@ -135,17 +135,3 @@ export async function withinLimit<Result>(
     over.abort();
   }
 }
-
-/** Stops waiting for the work as soon as the signal aborts. Only for work that reads. */
-export async function unlessAborted<Result>(signal: AbortSignal, work: Promise<Result>): Promise<Result> {
-  signal.throwIfAborted();
-  const { promise, reject } = Promise.withResolvers<never>();
-  const giveUp = (): void => reject(signal.reason);
-  signal.addEventListener('abort', giveUp, { once: true });
-  try {
-    return await Promise.race([work, promise]);
-  } finally {
-    signal.removeEventListener('abort', giveUp);
-    work.catch(() => undefined);
-  }
-}

@@ -21,12 +21,12 @@ import {
   NEVER_ABORTED,
   titleOf,
   toRunError,
-  unlessAborted,
   untilLeasesHeld,
   withinLimit,
   type Execution,
   type ReportError,
 } from './step-context.ts';
+import { unlessAborted } from '../kit/within-time.ts';
 import { appError } from '../kit/app-error.ts';
 
 export async function runStep(execution: Execution, step: Step): Promise<void> {

@@ -43,12 +43,17 @@ function pieceFor(bytes: number): number {
 /** Smaller buffers share their memory with others. */
 const LARGE_BYTES = 128 * 1024;
 
+/** True if the memory of this chunk may be freed, or sent to another thread. */
+export function ownsMemory({ buffer }: Uint8Array): boolean {
+  return buffer.byteLength >= LARGE_BYTES;
+}
+
 /**
  * Gives back the memory of a chunk that nobody reads any more. Left to the garbage collector, each thread would hold 64 MB of them, and go
  * through all of its memory after every few.
  */
-export function freeChunk({ buffer }: Uint8Array): void {
-  if (buffer.byteLength >= LARGE_BYTES) (buffer as ArrayBuffer).transfer(0);
+export function freeChunk(chunk: Uint8Array): void {
+  if (ownsMemory(chunk)) (chunk.buffer as ArrayBuffer).transfer(0);
 }
 
 export function pack(plain: Uint8Array, compression: Compression): Uint8Array {

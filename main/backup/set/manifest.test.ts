@@ -35,7 +35,7 @@ test('any edit is found', () => {
 });
 
 test('a newer format is said to be newer, not damaged', () => {
-  const newer = manifestText(MANIFEST).replace('"formatVersion": 2', '"formatVersion": 3');
+  const newer = manifestText(MANIFEST).replace('"formatVersion": 3', '"formatVersion": 4');
   assert.throws(() => parseManifest(newer), { code: 'unsupported' });
 });
 

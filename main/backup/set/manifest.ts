@@ -29,8 +29,8 @@ export const MANIFEST_FILE = 'manifest.json';
 /** Enough for a set of 10 TB. */
 export const LARGEST_MANIFEST_BYTES = 256 * 1024 * 1024;
 const FORMAT = 'marsad-set';
-/** 1: files are hashed as a whole, documents packed with gzip. 2: files are in chunks. Both are read; new sets use 2. */
-const FORMAT_VERSION = 2;
+/** 1: files are hashed as a whole. 2: files are in chunks. 3: content hashes may be MurmurHash3. All are read; new sets use 3. */
+const FORMAT_VERSION = 3;
 
 /** Data that does not compress grows a little, and a seal adds 16 bytes. */
 const LARGEST_CHUNK_BYTES = CHUNK_BYTES + 64 * 1024;
@@ -231,7 +231,7 @@ export const Tool = z.strictObject({ name: z.literal('marsad'), version: z.strin
 
 export const Manifest = z.strictObject({
   format: z.literal(FORMAT),
-  formatVersion: z.literal([1, FORMAT_VERSION]),
+  formatVersion: z.literal([1, 2, FORMAT_VERSION]),
   tool: Tool,
   id: z.string(),
   profileId: z.string(),

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import { openPlain, streamPlain } from '../../kit/files/plain-file.ts';
-import { CHUNK_BYTES, unpack } from './compression.ts';
+import { CHUNK_BYTES, freeChunk, unpack } from './compression.ts';
 import { errorPart } from '../../kit/app-error.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { damaged, reasonOf, storeError } from './errors.ts';
@@ -28,6 +28,7 @@ export async function* readFile(set: OpenSet, path: string, firstChunk = 0): Asy
   }
   for await (const chunk of readChunks(set.folder, file, file.chunks, set.seal, firstChunk)) {
     if ('fault' in chunk) throw damaged('damage.in-file', { path, fault: chunk.fault });
+    if (chunk.stored.buffer !== chunk.plain.buffer) freeChunk(chunk.stored);
     await set.pace?.(chunk.plain.length);
     yield chunk.plain;
   }

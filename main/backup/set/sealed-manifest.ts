@@ -6,13 +6,13 @@ import type { BackupSet } from '../../../shared/model/backup.ts';
 import { WrappedKey } from '../keys/wrapped-key.ts';
 import { damaged } from './errors.ts';
 import { aboutOf, sliceHeader, type Contents } from './manifest-figures.ts';
-import { Between, Count, manifestText, Manifest, OplogInSet, StoredFile, Tool } from './manifest.ts';
+import { Between, Count, manifestText, Manifest, NEW_MANIFEST, OplogInSet, StoredFile, Tool } from './manifest.ts';
 import { deriveKey, openText, sealText, type SetSeal } from './seal.ts';
 import { appError } from '../../kit/app-error.ts';
 
 const Header = z.strictObject({
   format: z.literal('marsad-set'),
-  formatVersion: z.literal(2),
+  formatVersion: z.literal([2, NEW_MANIFEST.formatVersion]),
   tool: Tool,
   id: z.string(),
   profileId: z.string(),
@@ -62,7 +62,7 @@ export function sealedManifestText(manifest: Manifest, key: WrappedKey, seal: Se
   const { mongo, redis, checkpoint } = aboutOf(manifest);
   const oplog = manifest.oplog && sliceOf(manifest.oplog);
   const header: Header = {
-    ...{ format, formatVersion: 2, tool, id, profileId, startedMs, finishedMs },
+    ...{ format, formatVersion: NEW_MANIFEST.formatVersion, tool, id, profileId, startedMs, finishedMs },
     holds: {
       mongo: mongo && withoutNames(mongo),
       redis,

@@ -5,35 +5,41 @@ import { createHash } from 'node:crypto';
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { streamPlain } from '../../kit/files/plain-file.ts';
-import { checkDocument } from '../mongo/bson/bson.ts';
-import { ContentHash } from '../mongo/bson/content-hash.ts';
-import { DocumentSplitter } from '../mongo/bson/split-documents.ts';
 import { RdbReader } from '../redis/rdb/rdb-reader.ts';
+import { AppError } from '../../../shared/errors.ts';
 import { joinedWords, type Wording } from '../../../shared/text.ts';
-import { errorPart, errorWording } from '../../kit/app-error.ts';
+import { errorPart } from '../../kit/app-error.ts';
 import { freeChunk } from '../set/compression.ts';
-import { damagedBy, reasonOf, storeError } from '../set/errors.ts';
+import { reasonOf, storeError } from '../set/errors.ts';
 import type { FileChunks } from '../set/manifest.ts';
 import { readChunks, readStoredChunks, readStream, SmallText } from '../set/read-file.ts';
-import type { CheckedFile, Content, Task } from './tasks.ts';
+import { DocumentsCheck } from './check-documents.ts';
+import type { CheckedFile, Task } from './tasks.ts';
+import type { WorkerPool } from './worker-pool.ts';
 
 const FAULTS_IN_WORDS = 3;
 
 type CheckTask = Extract<Task, { kind: 'check' }>;
 type OnBytes = (bytes: number) => void;
 
-export async function checkFile(task: CheckTask, onBytes: OnBytes): Promise<CheckedFile> {
+/** `pool`: checks the documents, where this thread only reads the file. */
+export async function checkFile(task: CheckTask, onBytes: OnBytes, pool: WorkerPool | null): Promise<CheckedFile> {
   const { chunks } = task.file;
   try {
-    return await (chunks === undefined ? checkWhole(task, onBytes) : checkChunks(task, chunks, onBytes));
+    if (chunks === undefined) return await checkWhole(task, onBytes);
+    return await checkChunks(task, chunks, onBytes, contentReader(task, chunks.plainBytes, pool));
   } catch (error) {
-    return { fault: errorWording(storeError(error, task.file.path)), bson: null, rdb: null };
+    return { fault: evidenceIn(storeError(error, task.file.path)), bson: null, rdb: null };
   }
 }
 
 /** Goes on after a damaged chunk, because the others do not depend on it, and names each damaged one. */
-async function checkChunks(task: CheckTask, chunks: FileChunks, onBytes: OnBytes): Promise<CheckedFile> {
-  const reader = task.content && contentReader(task.content, chunks.plainBytes);
+async function checkChunks(
+  task: CheckTask,
+  chunks: FileChunks,
+  onBytes: OnBytes,
+  reader: ContentReader | null,
+): Promise<CheckedFile> {
   const faults: Wording[] = [];
   const size = await compareSize(task);
   if (size !== null) faults.push(size);
@@ -49,8 +55,11 @@ async function checkChunks(task: CheckTask, chunks: FileChunks, onBytes: OnBytes
       damagedChunks += 1;
       if (damagedChunks <= FAULTS_IN_WORDS) faults.push(chunk.fault);
     } else if (reader !== null && 'plain' in chunk && faults.length === 0) {
-      const fault = tryTo(() => reader.push(chunk.plain));
-      if (fault !== null) faults.push(fault);
+      try {
+        await reader.push(chunk.plain);
+      } catch (error) {
+        faults.push(evidenceIn(error));
+      }
     }
     if (task.content === 'metadata') continue; // its reader keeps the parts
     freeChunk(chunk.stored);
@@ -65,8 +74,7 @@ async function checkChunks(task: CheckTask, chunks: FileChunks, onBytes: OnBytes
 /** For sets of format version 1. */
 async function checkWhole(task: CheckTask, onBytes: OnBytes): Promise<CheckedFile> {
   const path = join(task.setFolder, task.file.path);
-  const reader =
-    task.content && contentReader(task.content, task.file.path.endsWith('.gz') ? undefined : task.file.sizeBytes);
+  const reader = contentReader(task, task.file.path.endsWith('.gz') ? undefined : task.file.sizeBytes, null);
   const faults: Wording[] = [];
   const sum = createHash('sha256');
   for await (const part of streamPlain(path)) {
@@ -78,7 +86,7 @@ async function checkWhole(task: CheckTask, onBytes: OnBytes): Promise<CheckedFil
   else if (sum.digest('hex') !== task.file.sha256) faults.push(errorPart('damage.changed'));
   if (reader === null) return endOf(reader, faults);
   try {
-    for await (const part of readStream(path)) reader.push(part);
+    for await (const part of readStream(path)) await reader.push(part);
   } catch (error) {
     faults.push(reasonOf(error));
     return { fault: joinedWords(faults), bson: null, rdb: null };
@@ -93,36 +101,41 @@ async function compareSize({ setFolder, file: { path, sizeBytes } }: CheckTask):
   return null;
 }
 
-function endOf(reader: ContentReader | null, faults: readonly Wording[]): CheckedFile {
+async function endOf(reader: ContentReader | null, faults: readonly Wording[]): Promise<CheckedFile> {
   const nothing = { bson: null, rdb: null };
   if (faults.length > 0) return { ...nothing, fault: joinedWords(faults) };
   try {
-    return { ...nothing, ...reader?.end(), fault: null };
+    return { ...nothing, ...(await reader?.end()), fault: null };
   } catch (error) {
-    return { ...nothing, fault: reasonOf(error) };
+    return { ...nothing, fault: evidenceIn(error) };
   }
 }
 
-function tryTo(read: () => void): Wording | null {
-  try {
-    read();
-    return null;
-  } catch (error) {
-    return reasonOf(error);
-  }
+/** That the work was stopped, or that a worker died, says nothing of the file. */
+function evidenceIn(error: unknown): Wording {
+  if (error instanceof AppError && ['cancelled', 'internal'].includes(error.code)) throw error;
+  return reasonOf(error);
 }
 
-export interface ContentReader {
+type Found = Partial<Pick<CheckedFile, 'bson' | 'rdb'>>;
+
+interface ContentReader {
   /** Throws if the structure is wrong. */
-  push(plain: Buffer): void;
-  end(): Partial<Pick<CheckedFile, 'bson' | 'rdb'>>;
+  push(plain: Buffer): void | Promise<void>;
+  end(): Found | Promise<Found>;
 }
 
 /** Checks the structure of the plain bytes as they come by, and trusts none of them. `plainBytes`: their number, if it is known. */
-function contentReader(content: Content, plainBytes: number | undefined): ContentReader {
+function contentReader(
+  { content, hash }: CheckTask,
+  plainBytes: number | undefined,
+  pool: WorkerPool | null,
+): ContentReader | null {
   switch (content) {
+    case null:
+      return null;
     case 'bson':
-      return bsonReader();
+      return new DocumentsCheck(hash, pool);
     case 'rdb': {
       const reader = new RdbReader(plainBytes === undefined ? {} : { totalBytes: plainBytes });
       return { push: (plain) => reader.push(plain), end: () => ({ rdb: reader.end() }) };
@@ -138,32 +151,4 @@ function contentReader(content: Content, plainBytes: number | undefined): Conten
       };
     }
   }
-}
-
-function bsonReader(): ContentReader {
-  const splitter = new DocumentSplitter();
-  const content = new ContentHash();
-  let documents = 0;
-  const telling = (read: () => void): void => {
-    try {
-      read();
-    } catch (error) {
-      const where = { number: documents + 1, offset: splitter.offset };
-      throw damagedBy(errorPart('damage.in-document', { reason: reasonOf(error), ...where }));
-    }
-  };
-  return {
-    push: (plain) =>
-      telling(() =>
-        splitter.push(plain, (bytes, from, to) => {
-          checkDocument(bytes, from, to);
-          content.add(bytes, from, to);
-          documents += 1;
-        }),
-      ),
-    end() {
-      telling(() => splitter.end());
-      return { bson: { documents, bytes: splitter.offset, contentHash: content.toString() } };
-    },
-  };
 }

@@ -2,6 +2,7 @@
 
 import type { ErrorData } from '../../../shared/errors.ts';
 import type { Wording } from '../../../shared/text.ts';
+import type { HashKind } from '../mongo/bson/content-hash.ts';
 import type { RdbSummary } from '../redis/rdb/rdb-reader.ts';
 import type { Compression } from '../set/compression.ts';
 import type { SetFile } from '../set/manifest.ts';
@@ -9,7 +10,15 @@ import type { ChunkPlace, FileSeal, SetSeal } from '../set/seal.ts';
 
 export type Task =
   /** Hashes the documents in the first `bytes` of a slab, which lie one after another. */
-  | { readonly kind: 'digest'; readonly slab: Uint8Array<ArrayBuffer>; readonly bytes: number }
+  | { readonly kind: 'digest'; readonly slab: Uint8Array<ArrayBuffer>; readonly bytes: number; readonly hash: HashKind }
+  /** Checks and hashes the documents in `slab[from, to)`. The slab is freed, not handed back. */
+  | {
+      readonly kind: 'inspect';
+      readonly slab: Uint8Array<ArrayBuffer>;
+      readonly from: number;
+      readonly to: number;
+      readonly hash: HashKind;
+    }
   /** Packs and seals the first `bytes` of a slab as they are stored, within the same slab, and hashes its documents. */
   | {
       readonly kind: 'pack';
@@ -30,6 +39,8 @@ export type Task =
       readonly seal: SetSeal | null;
       /** Null: the content stays packed, and its structure is not checked. */
       readonly content: Content | null;
+      /** How its documents are to be hashed, if it has any. */
+      readonly hash: HashKind;
     };
 
 export type Content = 'bson' | 'rdb' | 'metadata';
@@ -41,6 +52,15 @@ export interface Digest {
   /** The slab that was lent, handed back. */
   readonly slab: Uint8Array<ArrayBuffer>;
   readonly lanes: Lanes;
+}
+
+/** Of the documents before the first damaged one. */
+export interface Inspected {
+  readonly documents: number;
+  readonly bytes: number;
+  readonly lanes: Lanes;
+  /** What is wrong with the next document; null if all are sound. */
+  readonly fault: Wording | null;
 }
 
 export interface PackedChunk {
@@ -61,6 +81,7 @@ export interface CheckedFile {
 
 export interface TaskResults {
   readonly digest: Digest;
+  readonly inspect: Inspected;
   readonly pack: PackedChunk;
   readonly check: CheckedFile;
 }

@@ -6,7 +6,7 @@ import { WorkerPool } from './worker-pool.ts';
 const nothing = hashDocuments(Buffer.alloc(0), 0, 0);
 
 async function digestNothing(pool: WorkerPool): Promise<void> {
-  const { lanes } = await pool.run({ kind: 'digest', slab: pool.slabs.take(), bytes: 0 });
+  const { lanes } = await pool.run({ kind: 'digest', slab: pool.slabs.take(), bytes: 0, hash: 'murmur3' });
   assert.deepEqual(lanes, nothing);
 }
 

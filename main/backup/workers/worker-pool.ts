@@ -37,6 +37,7 @@ export class WorkerPool {
   readonly #busy = new Map<Worker, Job>();
   readonly #queue: Job[] = [];
   #nextId = 0;
+  #isClosed = false;
 
   /** `isGentle`: one worker with the lowest priority. */
   constructor({ isGentle = false }: { readonly isGentle?: boolean } = {}) {
@@ -49,6 +50,7 @@ export class WorkerPool {
     options: { readonly onBytes?: (bytes: number) => void } = {},
   ): Promise<TaskResults[Kind]> {
     return new Promise((resolve, reject) => {
+      if (this.#isClosed) return reject(appError('cancelled', 'backup.backups-workers-were-stopped'));
       const message = { id: (this.#nextId += 1), task };
       const transfer = 'slab' in task ? [task.slab.buffer] : [];
       this.#queue.push({ message, transfer, onBytes: options.onBytes, resolve, reject });
@@ -58,6 +60,7 @@ export class WorkerPool {
 
   /** Running tasks are rejected at once, and their threads end. The others may serve the next pool. */
   async close(): Promise<void> {
+    this.#isClosed = true;
     const ended = appError('cancelled', 'backup.backups-workers-were-stopped');
     for (const job of [...this.#busy.values(), ...this.#queue.splice(0)]) job.reject(ended);
     this.#busy.clear();

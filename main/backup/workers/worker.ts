@@ -7,8 +7,9 @@ import { AppError } from '../../../shared/errors.ts';
 import { hashDocuments } from '../mongo/bson/content-hash.ts';
 import { freeChunk, pack } from '../set/compression.ts';
 import { sealChunk } from '../set/seal.ts';
+import { inspectDocuments } from './check-documents.ts';
 import { checkFile } from './check-file.ts';
-import type { Digest, FromWorker, PackedChunk, Task, TaskResult, ToWorker } from './tasks.ts';
+import type { Digest, FromWorker, Inspected, PackedChunk, Task, TaskResult, ToWorker } from './tasks.ts';
 import { appError } from '../../kit/app-error.ts';
 
 const port = parentPort!;
@@ -46,15 +47,23 @@ async function run(task: Task, onBytes: (bytes: number) => void): Promise<TaskRe
   switch (task.kind) {
     case 'digest':
       return digest(task);
+    case 'inspect':
+      return inspect(task);
     case 'pack':
       return packChunk(task);
     case 'check':
-      return checkFile(task, onBytes);
+      return checkFile(task, onBytes, null);
   }
 }
 
-function digest({ slab, bytes }: Extract<Task, { kind: 'digest' }>): Digest {
-  return { slab, lanes: hashDocuments(Buffer.from(slab.buffer, slab.byteOffset, bytes), 0, bytes) };
+function digest({ slab, bytes, hash: kind }: Extract<Task, { kind: 'digest' }>): Digest {
+  return { slab, lanes: hashDocuments(Buffer.from(slab.buffer, slab.byteOffset, bytes), 0, bytes, kind) };
+}
+
+function inspect({ slab, from, to, hash: kind }: Extract<Task, { kind: 'inspect' }>): Inspected {
+  const inspected = inspectDocuments(Buffer.from(slab.buffer, slab.byteOffset, slab.length), from, to, kind);
+  freeChunk(slab);
+  return inspected;
 }
 
 /** Makes a chunk as it is stored, in the memory it came in. */

@@ -44,7 +44,8 @@ export function clientSettings(target: MongoTarget, password: string | undefined
   const direct: MongoClientOptions = {
     ...common,
     directConnection: true,
-    maxPoolSize: 5,
+    // A backup reads two collections at once, each with three cursors and a count.
+    maxPoolSize: 8,
     // Polled, not streamed: one connection less on every member.
     serverMonitoringMode: 'poll',
   };

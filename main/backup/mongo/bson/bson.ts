@@ -16,20 +16,38 @@ export function documentLength(bytes: Buffer, from: number): number {
   return length;
 }
 
+/** The bytes of a value by its type, where all values of the type have as many and any bytes will do. Otherwise 0. */
+const FIXED_BYTES = new Uint8Array(256);
+FIXED_BYTES[0x01] = 8; // double
+FIXED_BYTES[0x07] = 12; // object id
+FIXED_BYTES[0x09] = 8; // date
+FIXED_BYTES[0x10] = 4; // 32-bit integer
+FIXED_BYTES[0x11] = 8; // timestamp
+FIXED_BYTES[0x12] = 8; // 64-bit integer
+FIXED_BYTES[0x13] = 16; // decimal
+
+/** `readInt32LE` checks its arguments, which takes longer than all else that is done with a field. */
+const int32At = (bytes: Buffer, at: number): number =>
+  bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
+
 /** Checks the document in `bytes[from, to)`. Throws `damaged`. */
 export function checkDocument(bytes: Buffer, from: number, to: number, depth = 0): void {
   if (depth > MAX_DEPTH) throw damaged('damage.document-nested-deeper-server-allows');
-  if (to - from < SMALLEST_DOCUMENT_BYTES || bytes.readInt32LE(from) !== to - from)
+  if (to - from < SMALLEST_DOCUMENT_BYTES || int32At(bytes, from) !== to - from)
     throw damaged('damage.document-length-wrong');
   const last = to - 1;
   if (bytes[last] !== 0) throw damaged('damage.document-has-no-end');
   let at = from + 4;
   while (at < last) {
-    const type = bytes[at]!;
-    at = endOfName(bytes, at + 1, last);
-    at = endOfValue(bytes, type, at, last, depth);
+    const type = bytes[at++]!;
+    while (bytes[at++] !== 0); // the name; the last byte ends the search
+    if (at > last) throw damaged('damage.name-has-no-end');
+    // The usual types are told apart here, which takes half the time.
+    if (type === 0x02) at = endOfString(bytes, at, last);
+    else if (type === 0x03 || type === 0x04) at = endOfDocument(bytes, at, last, depth);
+    else at = FIXED_BYTES[type] === 0 ? endInside(bytes, type, at, last, depth) : at + FIXED_BYTES[type]!;
   }
-  if (at !== last) throw damaged('damage.document-ends-before-length');
+  if (at !== last) throw damaged('damage.value-reaches-beyond-document');
 }
 
 /** Where the value of this type ends that begins at `at`. `last`: the last byte of its document. Throws `damaged`. */
@@ -48,11 +66,6 @@ function endOfName(bytes: Buffer, from: number, last: number): number {
 
 function endInside(bytes: Buffer, type: number, at: number, last: number, depth: number): number {
   switch (type) {
-    case 0x01: // double
-    case 0x09: // date
-    case 0x11: // timestamp
-    case 0x12: // 64-bit integer
-      return at + 8;
     case 0x02: // string
     case 0x0d: // code
     case 0x0e: // symbol
@@ -67,8 +80,6 @@ function endInside(bytes: Buffer, type: number, at: number, last: number, depth:
     case 0x7f: // greatest key
     case 0xff: // smallest key
       return at;
-    case 0x07: // object id
-      return at + 12;
     case 0x08: // boolean
       if (bytes[at]! > 1) throw damaged('damage.truth-value-neither-true-nor');
       return at + 1;
@@ -84,18 +95,15 @@ function endInside(bytes: Buffer, type: number, at: number, last: number, depth:
       checkDocument(bytes, scope, end, depth + 1);
       return end;
     }
-    case 0x10: // 32-bit integer
-      return at + 4;
-    case 0x13: // decimal
-      return at + 16;
     default:
-      throw damaged('damage.there-no-value-type', { type });
+      if (FIXED_BYTES[type] === 0) throw damaged('damage.there-no-value-type', { type });
+      return at + FIXED_BYTES[type]!;
   }
 }
 
 function lengthAt(bytes: Buffer, at: number, last: number, least: number): number {
   if (at + 4 > last) throw damaged('damage.value-reaches-beyond-document');
-  const length = bytes.readInt32LE(at);
+  const length = int32At(bytes, at);
   if (length < least || length > last - at) throw damaged('damage.value-length-wrong');
   return length;
 }
@@ -205,7 +213,7 @@ export function eachDocument(array: Buffer, onDocument: (from: number, to: numbe
     let from = at + 2; // behind the type and the first digit of the index
     while (array[from] !== 0) from += 1;
     from += 1;
-    at = from + array.readInt32LE(from);
+    at = from + int32At(array, from);
     onDocument(from, at);
   }
 }

@@ -1,24 +1,42 @@
-// One hash for all documents of a collection, in any order: the SHA-256 of each document, added up in eight lanes of 32 bits. A missing,
-// changed or doubled document changes it.
+// One hash for all documents of a collection, in any order: the hash of each document, added up in lanes of 32 bits. A missing, changed or
+// doubled document changes it. It finds accidents; against people, the bytes of a set have their SHA-256 and their seal.
 
 import { hash } from 'node:crypto';
 import { documentLength } from './bson.ts';
+import { addMurmur3 } from './murmur3.ts';
 
-const LANES = 8;
+/** How each document is hashed. Sets before format 3 have `sha256`, which took a quarter of the processor time of a backup. */
+export type HashKind = 'murmur3' | 'sha256';
+
+const FORMS = { murmur3: { lanes: 4, prefix: 'murmur3:' }, sha256: { lanes: 8, prefix: '' } } as const;
+
+/** What a hash was made with, as its text tells. To be compared with it, documents are hashed in the same way. */
+export function hashKindOf(text: string): HashKind {
+  return text.startsWith(FORMS.murmur3.prefix) ? 'murmur3' : 'sha256';
+}
 
 export class ContentHash {
-  readonly #lanes = new Uint32Array(LANES);
+  readonly #kind: HashKind;
+  readonly #lanes: Uint32Array;
+  /** Of the bytes that were given last: most documents lie in the same ones as the one before. */
+  #last: { readonly bytes: Uint8Array; readonly view: DataView } | undefined;
+
+  constructor(kind: HashKind = 'murmur3') {
+    this.#kind = kind;
+    this.#lanes = new Uint32Array(FORMS[kind].lanes);
+  }
 
   /** The document in `bytes[from, to)`. */
   add(bytes: Uint8Array, from = 0, to = bytes.length): void {
-    // A plain view and a string are made in half the time of two buffers.
-    const digest = hash('sha256', new Uint8Array(bytes.buffer, bytes.byteOffset + from, to - from), 'binary');
-    for (let lane = 0; lane < LANES; lane += 1) this.#lanes[lane]! += uint32At(digest, lane * 4);
+    if (this.#kind === 'sha256') return addSha256(this.#lanes, bytes, from, to);
+    if (this.#last?.bytes !== bytes)
+      this.#last = { bytes, view: new DataView(bytes.buffer, bytes.byteOffset, bytes.length) };
+    addMurmur3(this.#lanes, this.#last.view, from, to);
   }
 
-  /** Adds the lanes of another hash. */
+  /** Adds the lanes of another hash of the same kind. */
   merge(lanes: Uint32Array): void {
-    for (let lane = 0; lane < LANES; lane += 1) this.#lanes[lane]! += lanes[lane]!;
+    for (const [index, lane] of lanes.entries()) this.#lanes[index]! += lane;
   }
 
   get lanes(): Uint32Array {
@@ -26,18 +44,25 @@ export class ContentHash {
   }
 
   toString(): string {
-    return Array.from(this.#lanes, (lane) => lane.toString(16).padStart(8, '0')).join('');
+    return FORMS[this.#kind].prefix + Array.from(this.#lanes, (lane) => lane.toString(16).padStart(8, '0')).join('');
   }
 }
 
-/** The hash of the documents of both. */
+/** The hash of the documents of both, which are of one kind. */
 export function addHashes(a: string, b: string): string {
-  const lanesOf = (text: string): Uint32Array =>
-    Uint32Array.from({ length: LANES }, (_, lane) => Number.parseInt(text.slice(lane * 8, lane * 8 + 8), 16));
-  const sum = new ContentHash();
-  sum.merge(lanesOf(a));
-  sum.merge(lanesOf(b));
+  const kind = hashKindOf(a);
+  const sum = new ContentHash(kind);
+  for (const text of [a, b]) {
+    const lanes = text.slice(FORMS[kind].prefix.length).match(/.{8}/g) ?? [];
+    sum.merge(Uint32Array.from(lanes, (lane) => Number.parseInt(lane, 16)));
+  }
   return sum.toString();
+}
+
+function addSha256(lanes: Uint32Array, bytes: Uint8Array, from: number, to: number): void {
+  // A plain view and a string are made in half the time of two buffers.
+  const digest = hash('sha256', new Uint8Array(bytes.buffer, bytes.byteOffset + from, to - from), 'binary');
+  for (let lane = 0; lane < lanes.length; lane += 1) lanes[lane]! += uint32At(digest, lane * 4);
 }
 
 function uint32At(bytes: string, at: number): number {
@@ -50,8 +75,8 @@ function uint32At(bytes: string, at: number): number {
 }
 
 /** Hashes documents that follow one another in `bytes[from, to)`. */
-export function hashDocuments(bytes: Buffer, from: number, to: number): Uint32Array {
-  const content = new ContentHash();
+export function hashDocuments(bytes: Buffer, from: number, to: number, kind?: HashKind): Uint32Array {
+  const content = new ContentHash(kind);
   for (let at = from; at < to;) {
     const end = at + documentLength(bytes, at);
     content.add(bytes, at, end);

@@ -3,6 +3,7 @@
 
 import type { Document, MongoClient } from 'mongodb';
 import { createRequire } from 'node:module';
+import { passedThrough } from '../../../kit/young-garbage.ts';
 import { isUnauthorized } from '../../../mongo/errors.ts';
 import { seriesName } from '../collections/names.ts';
 import { isOfServer } from '../server-errors.ts';
@@ -20,7 +21,7 @@ export async function insertRaw(
   client: MongoClient,
   database: string,
   collection: string,
-  { documents, parts }: DocumentRun,
+  { documents, parts, bytes }: DocumentRun,
 ): Promise<readonly RefusedDocument[]> {
   const reply = await client.db(database).command({
     insert: collection,
@@ -30,6 +31,7 @@ export async function insertRaw(
     bypassDocumentValidation: seriesName(collection) === null,
     writeConcern: { w: 'majority' },
   });
+  passedThrough(bytes);
   const errors = (reply['writeErrors'] ?? []) as readonly { readonly index: number; readonly code: number }[];
   const ofServer = errors.find(({ code }) => isOfServer(code));
   if (ofServer)

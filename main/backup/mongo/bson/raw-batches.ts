@@ -2,6 +2,7 @@
 // while the last one is worked on.
 
 import { type Binary, BSON, type Document, MaxKey, type MongoClient, type Timestamp } from 'mongodb';
+import { passedThrough } from '../../../kit/young-garbage.ts';
 import { isUnauthorized } from '../../../mongo/errors.ts';
 import { damaged } from '../../set/errors.ts';
 import type { Place } from '../collections/names.ts';
@@ -84,6 +85,7 @@ async function* rawBatchesOf(
   const ask = async (question: Document): Promise<Reply> => {
     signal?.throwIfAborted();
     const { cursor } = await db.command(question, { raw: true, session });
+    passedThrough((cursor as Buffer).length);
     return parseReply(cursor as Buffer);
   };
   const size = batchSize === undefined ? {} : { batchSize };

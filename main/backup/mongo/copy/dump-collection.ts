@@ -148,17 +148,28 @@ async function write(found: FoundCollection, reading: Reading, options: DumpUnde
     const nothing = { ...NO_DOCUMENTS, clusterTime: null, dataFile: null, readConcern: reading.level };
     return { collection: { ...base, ...nothing }, files: [metadata] };
   }
+  const over = new AbortController();
+  const counter = options.source.client();
+  const counting = { client: counter, signal: AbortSignal.any([options.signal, over.signal]) };
+  const counted = reading.at === null || options.isGentle ? null : countMeanwhile(found, reading.at, counting);
   try {
     // Reads a large collection by ranges of _id. If the server counts other documents, reads it again in storage order: the index may lack
     // some.
     for (const rangeBytes of [options.rangeBytes, Infinity]) {
       const { file, ...content } = await copyDocuments(found, reading, { ...options, rangeBytes });
-      if (reading.at === null || (await isWhole(found, reading.at, content.documents, options)))
+      const { documents } = content;
+      if (options.source.client() !== counter) over.abort(); // that member was given up, and may never answer
+      if (
+        reading.at === null ||
+        (await counted) === documents ||
+        (await isWhole(found, reading.at, documents, options))
+      )
         return { collection: { ...base, ...content, dataFile: file.path }, files: [file, metadata] };
       await rm(join(setFolder, file.path), { force: true });
     }
     throw appError('conflict', 'backup.other-documents-than-can-read', { namespaceOf: namespaceOf(found) });
   } catch (error) {
+    over.abort();
     await rm(join(setFolder, metadata.path), { force: true });
     throw error;
   }
@@ -179,6 +190,32 @@ async function copyDocuments(found: FoundCollection, { level, at }: Reading, opt
   } catch (error) {
     await file.abandon();
     throw error;
+  }
+}
+
+/**
+ * The server's own count at that moment, taken while the copy is made: afterwards it would take almost as long again. It asks by name, which
+ * a rename can spoil, so {@link hadDocuments} decides where it differs from the copy. Null if the server does not tell.
+ */
+async function countMeanwhile(
+  found: FoundCollection,
+  at: Timestamp,
+  { client, signal }: { readonly client: MongoClient; readonly signal: AbortSignal },
+) {
+  const command = {
+    aggregate: storedName(found),
+    pipeline: [{ $match: found.filter ?? {} }, { $count: 'documents' }],
+    hint: { $natural: 1 },
+    cursor: {},
+    readConcern: { level: 'snapshot', atClusterTime: at },
+  };
+  try {
+    const { cursor } = await client.withSession({ causalConsistency: false }, (session) =>
+      client.db(found.database).command(command, { session, signal }),
+    );
+    return Number(cursor.firstBatch[0]?.documents ?? 0);
+  } catch {
+    return null;
   }
 }
 

@@ -42,7 +42,7 @@ test('every document counts once, wherever chunks end', async () => {
 });
 
 test('documents that are only read give the same hash', async () => {
-  const digest = new DocumentsDigest(pool);
+  const digest = new DocumentsDigest(pool, 'murmur3');
   for (const reply of replies) await digest.add(reply);
   assert.deepEqual(await digest.end(), { documents: documents.length, contentHash: expected.toString() });
 });

@@ -3,7 +3,7 @@
 import type { Document, MongoClient } from 'mongodb';
 import { appError } from '../../../kit/app-error.ts';
 import { isUnauthorized } from '../../../mongo/errors.ts';
-import { CHUNK_BYTES } from '../../set/compression.ts';
+import { CHUNK_BYTES, freeChunk } from '../../set/compression.ts';
 import { damaged } from '../../set/errors.ts';
 import type { MongoCollectionInSet } from '../../set/manifest.ts';
 import type { OpenSet } from '../../set/open-set.ts';
@@ -12,7 +12,7 @@ import type { Pace } from '../../workers/pace.ts';
 import type { Digest } from '../../workers/tasks.ts';
 import type { WorkerPool } from '../../workers/worker-pool.ts';
 import { eachDocument } from '../bson/bson.ts';
-import { addHashes, ContentHash } from '../bson/content-hash.ts';
+import { addHashes, ContentHash, hashKindOf, type HashKind } from '../bson/content-hash.ts';
 import { insertRaw } from '../bson/insert-raw.ts';
 import { batchSizeOf, readRawBatches } from '../bson/raw-batches.ts';
 import { type DocumentRun, documentRuns } from '../bson/split-documents.ts';
@@ -57,7 +57,7 @@ export interface LoadOptions {
 export async function loadDocuments(options: LoadOptions, metadata: Metadata): Promise<Refused | null> {
   const { client, set, collection, to, signal, onDocuments } = options;
   if (collection.dataFile === null) return null;
-  const hash = new ContentHash();
+  const hash = new ContentHash(hashKindOf(collection.contentHash));
   let [refused, reason] = [0, ''];
   const target = storedName({ ...to, type: collection.type });
   const most = metadata.options['capped'] === undefined ? BATCHES_AT_ONCE : 1;
@@ -82,7 +82,14 @@ export async function loadDocuments(options: LoadOptions, metadata: Metadata): P
     inFlight.add(job);
   };
   try {
-    for await (const run of documentRuns(readFile(set, collection.dataFile), signal)) await send(run);
+    // A chunk is freed when the batches have passed it and the server has answered for them.
+    let before: readonly Buffer[] = [];
+    for await (const run of documentRuns(readFile(set, collection.dataFile), signal)) {
+      const passed = before.filter(({ buffer }) => run.parts.every((part) => part.buffer !== buffer));
+      if (passed.length > 0) void Promise.all(inFlight).then(() => passed.forEach(freeChunk));
+      before = run.parts;
+      await send(run);
+    }
   } finally {
     await Promise.all(inFlight);
   }
@@ -107,9 +114,11 @@ export interface CompareOptions {
 export async function compareDocuments(options: CompareOptions, refused: Refused | null = null): Promise<void> {
   const { client, collection, at, signal } = options;
   if (collection.dataFile === null) return;
-  const found = await readContent(options);
   const stored = client.db(at.database).collection(storedName({ ...at, type: collection.type }));
-  const counted = await stored.countDocuments({}, { hint: { $natural: 1 }, signal });
+  const counting = stored.countDocuments({}, { hint: { $natural: 1 }, signal });
+  counting.catch(() => undefined); // awaited below
+  const found = await readContent(options);
+  const counted = await counting;
   const contentHash = refused ? addHashes(found.contentHash, refused.contentHash) : found.contentHash;
   const where = `${collection.database}.${collection.name}`;
   const written = collection.documents - (refused?.documents ?? 0);
@@ -135,7 +144,8 @@ async function requireReadable({ client, at, signal }: CompareOptions, where: st
 }
 
 export interface ReadContentOptions extends Omit<CompareOptions, 'collection'> {
-  readonly collection: Pick<MongoCollectionInSet, 'type' | 'documents' | 'sizeBytes'>;
+  /** `contentHash`: what the result will be compared with, if that is known. */
+  readonly collection: Pick<MongoCollectionInSet, 'type' | 'documents' | 'sizeBytes'> & Partial<Content>;
 }
 
 export type Content = Pick<MongoCollectionInSet, 'documents' | 'contentHash'>;
@@ -149,7 +159,10 @@ export function differenceOf(a: Content, b: Content): 'documents' | 'content' | 
 /** Counts and hashes the documents of a restored collection. */
 export async function readContent(options: ReadContentOptions): Promise<Content> {
   const { client, collection, at, pool, pace, signal, onDocuments } = options;
-  const digest = new DocumentsDigest(pool);
+  const digest = new DocumentsDigest(
+    pool,
+    collection.contentHash === undefined ? 'murmur3' : hashKindOf(collection.contentHash),
+  );
   const place = { database: at.database, collection: storedName({ ...at, type: collection.type }) };
   const batchSize = batchSizeOf(collection.sizeBytes / Math.max(collection.documents, 1));
   const batches = readRawBatches({ client, ...place, level: 'local', batchSize, signal });
@@ -224,13 +237,16 @@ async function dropUnaskedIndex(
 /** Hashes documents in the workers, as a server sends them. */
 export class DocumentsDigest {
   readonly #pool: WorkerPool;
-  readonly #hash = new ContentHash();
+  readonly #kind: HashKind;
+  readonly #hash: ContentHash;
   readonly #digesting: Promise<Digest>[] = [];
   #slab: Buffer<ArrayBuffer>;
   #bytes = 0;
   #documents = 0;
 
-  constructor(pool: WorkerPool) {
+  constructor(pool: WorkerPool, kind: HashKind) {
+    this.#kind = kind;
+    this.#hash = new ContentHash(kind);
     this.#pool = pool;
     this.#slab = pool.slabs.take();
   }
@@ -262,7 +278,7 @@ export class DocumentsDigest {
   }
 
   async #send(): Promise<void> {
-    const job = this.#pool.run({ kind: 'digest', slab: this.#slab, bytes: this.#bytes });
+    const job = this.#pool.run({ kind: 'digest', slab: this.#slab, bytes: this.#bytes, hash: this.#kind });
     job.catch(() => undefined); // awaited in its turn
     this.#digesting.push(job);
     while (this.#digesting.length > this.#pool.size) await this.#mergeNext();

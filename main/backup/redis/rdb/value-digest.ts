@@ -111,7 +111,7 @@ function* inOrder(kind: string, elements: Elements): Reading<Buffer> {
 }
 
 function* anyOrder(kind: string, elements: Elements<readonly Buffer[]>): Reading<Buffer> {
-  const whole = new ContentHash();
+  const whole = new ContentHash('sha256');
   for (const parts of elements) {
     if (parts === MORE) yield MORE;
     else whole.add(joined(parts));

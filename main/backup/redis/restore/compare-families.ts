@@ -178,7 +178,7 @@ function noDump(): AppError {
 
 class Family {
   readonly #name: string;
-  readonly #hash = new ContentHash();
+  readonly #hash = new ContentHash('sha256');
   #keys = 0;
   #different = 0;
   #example: string | null = null;
