@@ -1,7 +1,10 @@
 // How the process that does the work is to hold memory. Plain JavaScript, since the way in reads it on Node 20.
 
-/** A small nursery: a backup or restore makes much short-lived garbage, which would otherwise cost 100 MB more at its peak. */
-export const ENGINE_FLAGS = ['--max-semi-space-size=4'];
+/**
+ * A small nursery: a backup or restore makes much short-lived garbage, which would otherwise cost 100 MB more at its peak. It also clears the
+ * nursery itself (`young-garbage.ts`). To set that flag later would make the cache of compiled code useless.
+ */
+export const ENGINE_FLAGS = ['--max-semi-space-size=4', '--expose-gc'];
 
 /**
  * For glibc, which would keep what large buffers leave behind for the next ones, in an arena for each thread: 80 MB more at the peak
@@ -11,5 +14,5 @@ export const ENGINE_FLAGS = ['--max-semi-space-size=4'];
 export const ENGINE_MEMORY = {
   MALLOC_ARENA_MAX: '2',
   MALLOC_MMAP_THRESHOLD_: '700000',
-  MALLOC_TRIM_THRESHOLD_: '1000000',
+  MALLOC_TRIM_THRESHOLD_: '2000000',
 };
