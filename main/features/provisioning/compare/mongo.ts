@@ -23,6 +23,7 @@ import {
   unknownLine,
   whyNot,
 } from './lines.ts';
+import { memberRemedy } from './member-remedy.ts';
 import { mongodValues } from './mongod-values.ts';
 
 const ANSWER_MS = 5000;
@@ -79,23 +80,12 @@ async function compareMember(
   const valueOf = await mongodValues((command, database = 'admin') =>
     memberCommand(context, name, command, { database, signal: context.signal, timeoutMs: ANSWER_MS }),
   );
-  const door = valueOf('security.authorization');
   const remedyOf = ({ name: setting, value }: Setting): GapRemedy => {
     if (setting === 'replication.replSetName')
       return byHand(kitWords(mode === 'standalone' ? 'hand.shape' : 'hand.setName'));
     if (mode === 'standalone') return byHand(kitWords('hand.file'));
     if (setting === OPLOG) return runbook('mongo.resize-oplog', { sizeMb: value, member: name.label });
-    const isOfLogin = /^(?:security\.authorization|net\.tls\.(?:mode|allow.*))$/.test(setting);
-    if (isOfLogin && (door === 'disabled' || door === 'transitionToAuth')) {
-      const [step, tls] = [door === 'disabled' ? 'prepare' : 'enforce', layout.answers.tls ? 'yes' : 'no'];
-      return runbook('mongo.require-login', { step, tls }, door === 'disabled' ? kitWords('hand.enforce') : null);
-    }
-    if (setting === 'net.tls.mode' && value === 'requireTLS')
-      return valueOf(setting) === 'disabled'
-        ? runbook('mongo.require-login', { step: 'prepare', tls: 'yes' }, kitWords('hand.tlsSteps'))
-        : runbook('mongo.require-login', { step: 'enforce', tls: 'yes' }, null);
-    const words = setting === 'net.tls.mode' ? kitWords('hand.tlsSteps') : kitWords('hand.restart');
-    return runbook('mongo.restart-members', { members: name.label }, words);
+    return memberRemedy({ name: setting, value }, { member: name.label, wantsTls: layout.answers.tls, valueOf });
   };
   const lines = mongodSettings(layout, server)
     .filter(holds)
