@@ -142,11 +142,15 @@ export async function plan(context: RunbookContext, asked: Asked): Promise<PlanD
       ...(leavesRedis ? [redisLeft(manifest)] : []),
       ...(mode === 'in-place' ? unplaceableWarnings(collections, placed, leftOut) : []),
     ],
-    wayBack: text(
-      mongo && mode === 'in-place' ? (keepOld === 'true' ? 'wayBack.kept' : 'wayBack.dropped') : 'wayBack.beside',
-    ),
+    wayBack: text(wayBackKey(data)),
     data,
   };
+}
+
+function wayBackKey({ mongo, redis }: RestoreData): string {
+  if (mongo === null) return 'wayBack.onlyRedis';
+  if (mongo.mode === 'in-place') return mongo.keepOld ? 'wayBack.kept' : 'wayBack.dropped';
+  return redis === null ? 'wayBack.onlyBeside' : 'wayBack.beside';
 }
 
 /** Collections that were made since the set are only known at the end: too late to give them new names, or to put them in place. */
