@@ -22,6 +22,7 @@ import {
   formatPercent,
   formatRate,
   formatSize,
+  formatTime,
 } from '../../words/format.ts';
 import { sayText, useWords, type Say } from '../../words/words.ts';
 import { pointAt, useCursor } from './Moment.tsx';
@@ -34,6 +35,8 @@ const POINTS = 320;
 /** As many as there are colours. */
 const MOST_LINES = 8;
 const DAY_MS = 86_400_000;
+/** The times below a chart fall between whole minutes. In a short span, a time without its seconds would stand visibly at the wrong place. */
+const SECONDS_UP_TO_MS = 30 * 60_000;
 /** Too short a time before the first reading has no room for words. */
 const UNSEEN_SHARE = 0.2;
 
@@ -155,7 +158,7 @@ function Drawing({
         levels={levels}
         labels={levels.map(format)}
         mark={null}
-        formatAt={toMs - fromMs > 2 * DAY_MS ? formatDay : formatMinute}
+        formatAt={toMs - fromMs > 2 * DAY_MS ? formatDay : toMs - fromMs > SECONDS_UP_TO_MS ? formatMinute : formatTime}
       />
       <svg
         className="absolute top-14 left-68 w-[calc(100%-82px)] h-[calc(100%-44px)] [clip-path:inset(-2px_0)] pointer-events-none"
