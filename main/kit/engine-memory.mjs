@@ -14,5 +14,5 @@ export const ENGINE_FLAGS = ['--max-semi-space-size=4', '--expose-gc'];
 export const ENGINE_MEMORY = {
   MALLOC_ARENA_MAX: '2',
   MALLOC_MMAP_THRESHOLD_: '700000',
-  MALLOC_TRIM_THRESHOLD_: '2000000',
+  MALLOC_TRIM_THRESHOLD_: '1000000',
 };

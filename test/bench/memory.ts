@@ -41,7 +41,7 @@ export async function bench(): Promise<readonly BenchRow[]> {
     };
     const child = fork(new URL('memory-child.ts', import.meta.url), {
       // As main/cli/marsad.mjs and electron/engine.ts start it.
-      execArgv: [...ENGINE_FLAGS, '--expose-gc', '--no-warnings'],
+      execArgv: [...ENGINE_FLAGS, '--no-warnings'],
       env: { ...ENGINE_MEMORY, ...process.env },
     });
     lifetime.add(() => void child.kill('SIGKILL'));
