@@ -103,13 +103,14 @@ test('a disk that fills up while backup.take runs: it stops while there is room 
   const disk = await smallDisk(servers.lifetime, join(servers.folder, 'filling'), 100_000_000);
   if ('unavailable' in disk) return t.skip(disk.unavailable);
   const bench = await newBench(disk.folder);
-  // The server waits before it sends: time to fill the disk after the space was checked.
-  await redis.config('SET', 'repl-diskless-sync-delay', '1');
+  // The server sends nothing until the disk is filled, which is after the space was checked.
+  await redis.config('SET', 'repl-diskless-sync-delay', '60');
   try {
     const runId = await bench.start('backup.take');
     await waitFor(async () => (await inStore(bench)).some((name) => name.endsWith('.partial')));
     const filler = join(disk.folder, 'filler');
     await writeFile(filler, Buffer.alloc(93_500_000));
+    await redis.config('SET', 'repl-diskless-sync-delay', '0');
     const state = await bench.engine.settled(runId);
     assert.equal(state.run.status, 'failed');
     assert.equal(state.run.error?.code, 'limited');

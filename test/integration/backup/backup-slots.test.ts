@@ -95,12 +95,16 @@ test('a slot that is on its way blocks a backup; one that moves while shards are
   await setSlot(from!.id, 'STABLE');
 
   // The servers wait before they begin to send, which is when the slot goes over.
-  for (const { id } of [from!, to!]) await redis.command(id, ['CONFIG', 'SET', 'repl-diskless-sync-delay', '2']);
+  const wait = async (seconds: string): Promise<void> => {
+    for (const { id } of [from!, to!]) await redis.command(id, ['CONFIG', 'SET', 'repl-diskless-sync-delay', seconds]);
+  };
+  await wait('60');
   const runId = await bench.start('backup.take');
   const copying = bench.engine.run(runId);
   await waitFor(() => copying.get().state.steps['redis']?.reading !== null, { what: 'the shards are asked' });
   await waitFor(async () => (await inStore(bench)).length > 0);
   for (const { id } of [to!, from!]) await setSlot(id, 'NODE', to!.id);
+  await wait('0');
   const state = await bench.engine.settled(runId);
   assert.equal(state.run.status, 'failed');
   assert.match(state.run.error?.message ?? '', /Slots moved between shards/);

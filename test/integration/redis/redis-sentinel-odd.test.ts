@@ -101,11 +101,18 @@ test('a restore whose primary dies goes on at the next one, with all keys', asyn
   await client.flushall();
   client.disconnect();
   let killing: Promise<void> | undefined;
+  let read = 0;
+  // While most keys are still to be sent. Later, the primary might have answered for all of them.
+  const filter = (): boolean => {
+    read += 1;
+    if (read === keys / 2) killing = setup.nodes[0]!.kill();
+    return true;
+  };
   await restoreKeys({
     ...{ redis: writingRedis(redis, lifetime), set, inSet: set.manifest.redis!, clock: systemClock },
-    ...{ form: null, filter: null, database: null, shiftsToMs: null, signal: new AbortController().signal },
+    ...{ form: null, filter, database: null, shiftsToMs: null, signal: new AbortController().signal },
     conflict: 'replace',
-    onKeys: () => (killing ??= setup.nodes[0]!.kill()),
+    onKeys: () => undefined,
     onAgain: () => undefined,
   });
   await killing;

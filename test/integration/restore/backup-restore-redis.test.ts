@@ -246,18 +246,25 @@ test('a primary that dies in the middle: its replica takes over, and no key is m
   )!;
   let killing: Promise<void> | undefined;
   let rounds = 1;
+  let read = 0;
   const { restored } = await restoreKeys({
     redis,
     set,
     inSet: set.manifest.redis!,
     form: null,
-    filter: null,
+    // While keys are still to be sent. Later, the victim might have answered for all of its own.
+    filter(key) {
+      const isVictims = victim.ranges.some(({ from, to }) => from <= slotOfKey(key) && slotOfKey(key) <= to);
+      if (isVictims) read += 1;
+      if (read === 1200) killing ??= cluster.byId.get(victim.id)!.kill();
+      return true;
+    },
     database: null,
     shiftsToMs: null,
     clock: systemClock,
     signal: new AbortController().signal,
     conflict: 'replace',
-    onKeys: () => (killing ??= cluster.byId.get(victim.id)!.kill()),
+    onKeys: () => undefined,
     onAgain: () => (rounds += 1),
   });
   await killing;
