@@ -97,7 +97,11 @@ test('a restore whose primary dies goes on at the next one, with all keys', asyn
   const dataFolder = await servers.newFolder('data');
   const bench = await backupBench({ dataFolder, lifetime, redisSeeds: setup.seeds, sentinel });
   const set = await bench.catalogue.open((await bench.take()).id);
-  assert.equal(set.manifest.redis!.shards.length, 1);
+  // The replica that is read has just been synchronised anew, and gets the newest writes only a moment later.
+  assert.deepEqual(
+    set.manifest.redis!.shards.map((shard) => shard.keys),
+    [keys],
+  );
   await client.flushall();
   client.disconnect();
   let killing: Promise<void> | undefined;

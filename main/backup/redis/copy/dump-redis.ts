@@ -1,8 +1,11 @@
 // Copies every shard of a Redis Cluster into a set, all at once. Refuses the copies if slots moved meanwhile. Changes nothing on the
 // servers.
 
+import { formatAddress } from '../../../../shared/address.ts';
 import type { Clock } from '../../../../shared/clock.ts';
+import { appError } from '../../../kit/app-error.ts';
 import { atOnce } from '../../../kit/at-once.ts';
+import { numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess, RedisReading, RedisSocketOptions } from '../../../redis/redis-access.ts';
 import { damaged } from '../../set/errors.ts';
 import { FileWriter, type SetFormat } from '../../set/file-writer.ts';
@@ -60,6 +63,7 @@ async function dumpSource(source: ShardSource, options: DumpRedisOptions) {
   const { redis, format, clock, signal, pace, onBegin, onBytes, onEnd } = options;
   const { shard, node, file: path } = source;
   const startedMs = clock.now();
+  await untilInStep(source, options);
   let begunMs = startedMs;
   const onSize = (bytes: number | null): void => {
     begunMs = clock.now();
@@ -93,6 +97,30 @@ async function dumpSource(source: ShardSource, options: DumpRedisOptions) {
     finishedMs: clock.now(),
   };
   return { inSet, files: [file, settingsFile] };
+}
+
+const CATCH_UP_MS = 30_000;
+const LOOK_AGAIN_MS = 20;
+
+/**
+ * A set promises every write that was acknowledged before it began. A replica whose link is up may still lack some: after a full sync, all
+ * of the last second. Where one of the two does not tell its offset, the copy is as good as it can be. Throws `blocked` if it stays behind.
+ */
+async function untilInStep({ shard: { primary }, node }: ShardSource, { redis, clock, signal }: DumpRedisOptions) {
+  if (node.id === primary.id || primary.presence !== 'live' || node.replicationLink !== 'up') return;
+  const offsetOf = (id: string, field: string): Promise<number | null> =>
+    redis.command(id, ['INFO', 'replication'], { signal }).then(
+      (info) => numberOf(parseInfo(String(info)), field) ?? null,
+      () => null,
+    );
+  const wanted = await offsetOf(primary.id, 'master_repl_offset');
+  if (wanted === null) return;
+  const untilMs = clock.now() + CATCH_UP_MS;
+  while (((await offsetOf(node.id, 'slave_repl_offset')) ?? wanted) < wanted) {
+    if (clock.now() > untilMs)
+      throw appError('blocked', 'backup.shard-no-replica-step-with', { primary: formatAddress(primary) });
+    await clock.sleep(LOOK_AGAIN_MS, signal);
+  }
 }
 
 export interface DumpShardOptions {
