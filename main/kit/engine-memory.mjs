@@ -1,14 +1,14 @@
 // How the process that does the work is to hold memory. Plain JavaScript, since the way in reads it on Node 20.
 
 /**
- * A small nursery: a backup or restore makes much short-lived garbage, which would otherwise cost 100 MB more at its peak. It also clears the
- * nursery itself (`young-garbage.ts`). To set that flag later would make the cache of compiled code useless.
+ * The nursery is small, because a backup or restore makes much short-lived garbage, which would otherwise cost 100 MB more at its peak.
+ * `young-garbage.ts` needs `gc`. The flag is set at the start, because a later change makes the cache of compiled code useless.
  */
 export const ENGINE_FLAGS = ['--max-semi-space-size=4', '--expose-gc'];
 
 /**
  * For glibc, which would keep what large buffers leave behind for the next ones, in an arena for each thread: 80 MB more at the peak
- * of a backup. The batches of a backup, half a megabyte each, stay below the threshold: fresh pages for each would cost more than copying it.
+ * of a backup. The batches of a backup, half a megabyte each, stay below the threshold: fresh pages for each would cost more than the copy.
  * Its own environment wins where somebody set it. Elsewhere nobody reads these.
  */
 export const ENGINE_MEMORY = {

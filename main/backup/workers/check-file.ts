@@ -22,7 +22,7 @@ const FAULTS_IN_WORDS = 3;
 type CheckTask = Extract<Task, { kind: 'check' }>;
 type OnBytes = (bytes: number) => void;
 
-/** `pool`: checks the documents, where this thread only reads the file. */
+/** With a `pool`, this thread only reads the file, and the workers check its documents. */
 export async function checkFile(task: CheckTask, onBytes: OnBytes, pool: WorkerPool | null): Promise<CheckedFile> {
   const { chunks } = task.file;
   try {

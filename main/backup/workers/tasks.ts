@@ -39,7 +39,7 @@ export type Task =
       readonly seal: SetSeal | null;
       /** Null: the content stays packed, and its structure is not checked. */
       readonly content: Content | null;
-      /** How its documents are to be hashed, if it has any. */
+      /** Documents are hashed in this way. Other content ignores it. */
       readonly hash: HashKind;
     };
 

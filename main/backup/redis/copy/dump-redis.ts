@@ -104,7 +104,7 @@ const LOOK_AGAIN_MS = 20;
 
 /**
  * A set promises every write that was acknowledged before it began. A replica whose link is up may still lack some: after a full sync, all
- * of the last second. Where one of the two does not tell its offset, the copy is as good as it can be. Throws `blocked` if it stays behind.
+ * of the last second. It does not wait where one of the two tells no offset. Throws `blocked` if it stays behind.
  */
 async function untilInStep({ shard: { primary }, node }: ShardSource, { redis, clock, signal }: DumpRedisOptions) {
   if (node.id === primary.id || primary.presence !== 'live' || node.replicationLink !== 'up') return;
