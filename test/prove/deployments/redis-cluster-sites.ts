@@ -11,6 +11,13 @@ export const REDIS_CLUSTER_SITES: readonly Site[] = [
     deployments: [
       { name: 'a cluster of Redis 7.0', board: 'healthy', backup: 'whole', inSample: true },
       {
+        name: 'a replica whose link is up, but which takes no writes',
+        steps: ['4: CLIENT PAUSE 120000 WRITE', '1: SET b acknowledged'],
+        undo: ['4: CLIENT UNPAUSE', '1: DEL b'],
+        board: 'healthy',
+        backup: { ends: 'failed', says: [/no replica that is in step/] },
+      },
+      {
         name: 'a password that was changed on one node only',
         steps: ['2: CONFIG SET requirepass another', '2: CONFIG SET masterauth another'],
         undo: ['2: CONFIG SET requirepass ""', '2: CONFIG SET masterauth ""'],
