@@ -186,7 +186,12 @@ export function isInTouch({ presence, loadingMs, replicationLink }: RedisNode): 
 
 /** A replica this far behind would make clients wait too long if it took over. */
 export function isFarBehind(row: FiguresRow | undefined): boolean {
-  return (redisFigure(row, 'lagBytes') ?? 0) > FAILOVER_LAG_BYTES || (redisFigure(row, 'lagMs') ?? 0) > FAILOVER_LAG_MS;
+  return (redisFigure(row, 'lagBytes') ?? 0) > FAILOVER_LAG_BYTES || (surestLagMs(row) ?? 0) > FAILOVER_LAG_MS;
+}
+
+/** The lag, or else the least that it is. This can prove that a replica is behind, never that it is close. */
+export function surestLagMs(row: FiguresRow | undefined): number | null {
+  return redisFigure(row, 'lagMs') ?? redisFigure(row, 'leastLagMs');
 }
 
 /**

@@ -80,6 +80,17 @@ export const REDIS_READINGS = {
   failedSaves: { as: 'number', limit: { above: 0, problem: 'redis.save-failed', health: 'critical' } },
   /** How long its certificate is still valid. Below 0: it has expired. Null while its end is far, and without TLS. */
   certificateMs: { as: 'ms', grain: 60_000, limit: certificateLimit('redis.certificate', 'redis.certificate-expired') },
+  /** Replica that was behind before Marsad began to read: how long it has been seen so. It has no `lagMs`, and no check takes this for one. */
+  leastLagMs: {
+    as: 'ms',
+    grain: 1000,
+    limit: {
+      above: LAG_ALERT_MS,
+      problem: 'redis.lag-at-least',
+      step: 1000,
+      judge: (_, lagMs) => ({ grave: lagMs > LAG_GRAVE_MS }),
+    },
+  },
 } as const satisfies Readonly<Record<string, Reading<Node>>>;
 
 export type RedisFigure = keyof typeof REDIS_READINGS;

@@ -47,6 +47,7 @@ const ROWS: Readonly<Record<ProblemKind, Row>> = {
   'redis.backlog': { usual: notify(10) },
   'redis.refused': { usual: notify(5) },
   'redis.lag': { usual: NOBODY, grave: notify(1) },
+  'redis.lag-at-least': { usual: NOBODY, grave: notify(1) },
   'redis.slots-open': { usual: notify(5) },
   'redis.certificate': { usual: notify(0), grave: page(0) },
   'redis.certificate-expired': { usual: page(0) },

@@ -6,12 +6,12 @@ import { isPresent, type Area, type Health, presentIn } from '../model/health.ts
 import { isElectable } from '../model/mongo.ts';
 import { type FiguresRow, redisFigure, type RedisNode, shardsOf, standbyOf } from '../model/redis.ts';
 import { isBehind } from '../readings/reading.ts';
-import { largestLag } from './servers.ts';
+import { largestLag, surely } from './servers.ts';
 import { SLOT_COUNT } from '../slots.ts';
 import type { Text } from '../text.ts';
 import { cacheFacts } from './cache.ts';
 import { MONGO_COLUMNS, mongoRows, type MongoRow } from './mongo/members.ts';
-import { lagMsOf, memoryOf, REDIS_COLUMNS } from './redis/nodes.ts';
+import { lagOf, memoryOf, REDIS_COLUMNS } from './redis/nodes.ts';
 import { pick, viewText, type Fact } from './view.ts';
 
 /** The state of everything in a few sentences. */
@@ -65,7 +65,7 @@ export function redisFacts(fleet: FleetState): ServerFacts {
   const [hitRate, ops, , evicted] = cacheFacts(totals) as readonly [Fact, Fact, Fact, Fact];
   const nodes = presentIn(fleet.redisNodes);
   const figuresOf = ({ id }: RedisNode): FiguresRow | undefined => fleet.redisFigures[id];
-  const lag = lagFact(nodes.map((node) => ({ lagMs: lagMsOf(node, figuresOf(node)) })));
+  const lag = lagFact(nodes.map((node) => lagOf(node, figuresOf(node))));
   const part = totals.read < totals.all ? [viewText('area.part', { read: totals.read, all: totals.all })] : [];
   const memory: Fact = { title: viewText('memory'), value: [memoryOf(totals), ...part], as: 'bytes' };
   const replicas = nodes.filter(({ role }) => role === 'replica');
@@ -98,9 +98,11 @@ export function redisFacts(fleet: FleetState): ServerFacts {
 /** Whole milliseconds: an average of a microsecond tells nobody anything. */
 function lagFact(servers: Parameters<typeof largestLag>[0]): Fact {
   const worst = largestLag(servers);
-  const lagMs = worst?.lagMs ?? null;
+  const { lagMs = null, leastLagMs = null } = worst ?? {};
+  const title = viewText('area.lag');
+  if (leastLagMs !== null) return { title, value: viewText('lag.atLeast', { lag: leastLagMs }), tone: 'attention' };
   return {
-    title: viewText('area.lag'),
+    title,
     value: lagMs === null ? null : Math.round(lagMs),
     as: 'ms',
     tone: worst && isBehind(worst) ? 'attention' : undefined,
@@ -133,7 +135,7 @@ function redisFailoverFact(fleet: FleetState): Fact {
     ({ primary, replicas }) => primary.ranges.length > 0 || replicas.length > 0,
   );
   const isReady = (replica: RedisNode): boolean =>
-    standbyOf(replica) === 'ready' && !isBehind({ lagMs: lagMsOf(replica, fleet.redisFigures[replica.id]) });
+    standbyOf(replica) === 'ready' && !isBehind(surely(lagOf(replica, fleet.redisFigures[replica.id])));
   const unready = shards.filter(({ replicas }) => !replicas.some(isReady));
   const unknown = unready.filter(({ replicas }) => replicas.some((replica) => standbyOf(replica) === 'unknown'));
   return {

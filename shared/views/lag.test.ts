@@ -55,6 +55,18 @@ test('members say why they have no lag, and in which state they are', () => {
   ]);
 });
 
+test('a replica that was behind from the start counts with the least that it lags', () => {
+  const { figures, ...reading } = redisReading(3);
+  const lags = {
+    [nodeId(3)]: redisFigures({ lagMs: 40 }),
+    [nodeId(4)]: redisFigures({ lagMs: null, leastLagMs: 3000 }),
+  };
+  const view = lagView(stateAfter(allRead({ ...reading, figures: { ...figures, ...lags } })));
+  assert.match(words(lagSummary(view)), /is at least 3 s behind: past the alert/);
+  const stuck = view.servers.filter(({ id }) => id === nodeId(4));
+  assert.deepEqual(cells(REDIS_LAG_COLUMNS, stuck, 'lagMs'), [['at least 3 s']]);
+});
+
 test('the largest lag stands in the summary', () => {
   const { figures, ...reading } = redisReading(3);
   const lags = { [nodeId(3)]: redisFigures({ lagMs: 40 }), [nodeId(4)]: redisFigures({ lagMs: 2_400 }) };

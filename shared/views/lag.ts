@@ -7,7 +7,7 @@ import type { Text } from '../text.ts';
 import { MONGO_COLUMNS, mongoRows, type MongoRow } from './mongo/members.ts';
 import { LAG_ROW_COLUMNS, redisRows, type RedisLagRow } from './redis/nodes.ts';
 import { readinessRows } from './redis/readiness.ts';
-import { largestLag } from './servers.ts';
+import { largestLag, surely } from './servers.ts';
 import { pick, viewText } from './view.ts';
 
 /** `runs`: of all profiles. They tell when a failover was last practised. */
@@ -35,6 +35,7 @@ export function lagSummary({
 }): Text {
   const worst = largestLag([...redis, ...mongo]);
   if (worst === null) return viewText('lag.none');
-  const values = { server: worst.server, lag: worst.lagMs ?? 0, limit: LAG_ALERT_MS };
+  const values = { server: worst.server, lag: surely(worst).lagMs ?? 0, limit: LAG_ALERT_MS };
+  if (worst.lagMs === null) return viewText('lag.behindAtLeast', values);
   return viewText(isBehind(worst) ? 'lag.behind' : 'lag.fine', values);
 }

@@ -30,6 +30,8 @@ interface ServerRow {
   readonly standing: RedisNode['presence'];
   readonly loadingMs?: number | null;
   readonly lagMs: number | null;
+  /** Of a replica whose lag is not known, but known to be past the alert. */
+  readonly leastLagMs?: number | null;
   /** Of a member that is to follow late. */
   readonly delaySeconds?: number;
   /** Null exactly where `lagMs` is not. */
@@ -56,17 +58,25 @@ export const CONDITION: Column<ServerRow> = {
 export const LAG: Column<ServerRow> = {
   title: 'lag',
   as: 'ms',
-  value: ({ lagMs, noFigure, silentMs }) => {
+  value: ({ lagMs, leastLagMs = null, noFigure, silentMs }) => {
     if (lagMs !== null) return lagMs;
+    if (leastLagMs !== null) return viewText('lag.atLeast', { lag: leastLagMs });
     const reason = viewText(`condition.${noFigure ?? 'unknown'}`);
     const isSilent = silentMs !== null && (noFigure === 'down' || noFigure === 'late');
     return isSilent ? [reason, viewText('lastSeen', { age: silentMs })] : reason;
   },
-  tone: (row) => (row.lagMs === null ? 'muted' : isBehind(row) ? 'attention' : undefined),
+  tone: (row) => (isBehind(surely(row)) ? 'attention' : row.lagMs === null ? 'muted' : undefined),
 };
 
-/** The one that is furthest behind where it should be, of those whose lag is known. */
-export function largestLag<Row extends Pick<ServerRow, 'lagMs' | 'delaySeconds'>>(rows: readonly Row[]): Row | null {
-  const late = (row: Row | null): number => (row && lateBy(row)) ?? -1;
+type Follower = Pick<ServerRow, 'lagMs' | 'leastLagMs' | 'delaySeconds'>;
+
+/** The same follower with the lag that it surely has. */
+export function surely(row: Follower): Follower {
+  return row.lagMs === null ? { lagMs: row.leastLagMs ?? null } : row;
+}
+
+/** The one that is furthest behind where it should be, of those whose lag is known at least in part. */
+export function largestLag<Row extends Follower>(rows: readonly Row[]): Row | null {
+  const late = (row: Row | null): number => (row && lateBy(surely(row))) ?? -1;
   return rows.reduce<Row | null>((worst, row) => (late(row) > late(worst) ? row : worst), null);
 }

@@ -27,6 +27,7 @@ export function registerLag(program: Command): void {
           ...fields('nodeId', 'host', 'port', 'primaryId'),
           primary: 'host:port',
           lagMs: '',
+          leastLagMs: t('json.leastLag'),
           lagBytes: '',
           noFigure: whyNoLag(),
         },

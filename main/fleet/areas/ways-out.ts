@@ -30,6 +30,7 @@ export const WAYS_OUT: Readonly<Partial<Record<ProblemKind, Runbook>>> = {
   'redis.rejected': configure('maxclients'),
   'redis.certificate': configure('tls-cert-file'), // the same name again: the server reads the new file
   'redis.lag': SLOW,
+  'redis.lag-at-least': SLOW,
   'mongo.unreachable': to('emergency.total-failure'),
   'mongo.sign-ins': to('emergency.data-breach'),
   'mongo.no-primary': MEMBER,

@@ -84,6 +84,7 @@ export function composeReading(
         ? memory.meter(node.line.id).row(node.answer.info, node.answer.atMs, {
             lagBytes: lag.lagBytes,
             lagMs: lag.lagMs,
+            leastLagMs: lag.leastLagMs,
             certificateMs: node.answer.certificateMs,
             answerMs: node.answer.word.hasInfo ? node.answer.tookMs : null, // a refusal is fast, and says nothing
             ...(node.trouble !== null && { errorShare: null }), // the server refuses Marsad, and counts that as well
@@ -166,7 +167,7 @@ function rowOf(node: ObservedNode, lag: Lag): RedisNode {
     replicationId: word?.replicationId ?? '',
     maxMemoryPolicy: word?.maxMemoryPolicy ?? '',
   };
-  row.health = nodeHealth(row, lag.lagMs);
+  row.health = nodeHealth(row, lag.lagMs ?? lag.leastLagMs);
   const isElsewhere = line.host !== '' && line.host !== row.host;
   return isElsewhere ? Object.assign(row, { announcedHost: line.host }) : row;
 }

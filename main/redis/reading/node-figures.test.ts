@@ -81,7 +81,7 @@ test('the hit ratio looks back one minute, not further', () => {
 });
 
 test('a silent node has no figure but the lag its primary tells', () => {
-  const row = silentRow({ lagBytes: 12, lagMs: 3000 });
+  const row = silentRow({ lagBytes: 12, lagMs: 3000, leastLagMs: null });
   assert.deepEqual(
     [redisFigure(row, 'lagBytes'), redisFigure(row, 'lagMs'), redisFigure(row, 'keys')],
     [12, 3000, null],

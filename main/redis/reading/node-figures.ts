@@ -124,7 +124,7 @@ export class NodeMeter {
 
 /** The row of a node that did not answer: nothing is known but, perhaps, what its primary says about its lag. */
 export function silentRow(lag: Lag): FiguresRow {
-  return REDIS_FIGURES.map((figure) => (figure === 'lagBytes' || figure === 'lagMs' ? lag[figure] : null));
+  return REDIS_FIGURES.map((figure) => (figure in lag ? lag[figure as keyof Lag] : null));
 }
 
 /** Null before Redis 6.2, and where INFO may not be read. A server that has refused nobody has no such lines. */

@@ -10,23 +10,33 @@ function history(...readings: readonly (readonly [number, number])[]): OffsetHis
 }
 
 test('a replica that has everything is not behind, however long the primary was idle', () => {
-  assert.deepEqual(lagBehind(history([1000, 500], [9000, 500]), 500, 9001), { lagBytes: 0, lagMs: 0 });
-});
-
-test('a replica ahead of the reading of its primary is not behind', () => {
-  assert.deepEqual(lagBehind(history([1000, 500]), 700, 1001), { lagBytes: 0, lagMs: 0 });
-});
-
-test('the moment between two readings is interpolated', () => {
-  assert.deepEqual(lagBehind(history([1000, 0], [2000, 1000]), 750, 2000), { lagBytes: 250, lagMs: 250 });
-  assert.deepEqual(lagBehind(history([1000, 0], [2000, 1000], [3000, 1000], [4000, 1400]), 1000, 4000), {
-    lagBytes: 400,
-    lagMs: 1000,
+  assert.deepEqual(lagBehind(history([1000, 500], [9000, 500]), 500, 9001), {
+    lagBytes: 0,
+    lagMs: 0,
+    leastLagMs: null,
   });
 });
 
-test('a replica from before the first reading has bytes and no time', () => {
-  assert.deepEqual(lagBehind(history([1000, 500]), 100, 1000), { lagBytes: 400, lagMs: null });
+test('a replica ahead of the reading of its primary is not behind', () => {
+  assert.deepEqual(lagBehind(history([1000, 500]), 700, 1001), { lagBytes: 0, lagMs: 0, leastLagMs: null });
+});
+
+test('the moment between two readings is interpolated', () => {
+  assert.deepEqual(lagBehind(history([1000, 0], [2000, 1000]), 750, 2000), {
+    lagBytes: 250,
+    lagMs: 250,
+    leastLagMs: null,
+  });
+  assert.deepEqual(lagBehind(history([1000, 0], [2000, 1000], [3000, 1000], [4000, 1400]), 1000, 4000), {
+    lagBytes: 400,
+    lagMs: 1000,
+    leastLagMs: null,
+  });
+});
+
+test('a replica from before the first reading has bytes, and the least time that it lags', () => {
+  const offsets = history([1000, 500], [4000, 500]);
+  assert.deepEqual(lagBehind(offsets, 100, 4000), { lagBytes: 400, lagMs: null, leastLagMs: 3000 });
 });
 
 test('without a reading of the primary there is no figure', () => {

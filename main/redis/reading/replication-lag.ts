@@ -14,7 +14,7 @@ export class OffsetHistory {
   #times: number[] = [];
   #offsets: number[] = [];
 
-  /** 900 readings are a quarter of an hour at 1 Hz: a replica further behind has bytes but no time. */
+  /** 900 readings are a quarter of an hour at 1 Hz. Of a replica further behind, only the least that it lags is known. */
   constructor(limit = 900) {
     this.#limit = limit;
   }
@@ -36,6 +36,11 @@ export class OffsetHistory {
   /** The newest reading. */
   get offset(): number | null {
     return this.#offsets.at(-1) ?? null;
+  }
+
+  /** When the oldest reading was taken. */
+  get sinceMs(): number | null {
+    return this.#times[0] ?? null;
   }
 
   get streamId(): string {
@@ -76,16 +81,21 @@ export class OffsetHistory {
 export interface Lag {
   readonly lagBytes: number | null;
   readonly lagMs: number | null;
+  /** Stands in for `lagMs` where the replica lacks what the oldest reading of its primary had. The true lag may be far more. */
+  readonly leastLagMs: number | null;
 }
 
-export const NO_LAG_FIGURE: Lag = { lagBytes: null, lagMs: null };
+export const NO_LAG_FIGURE: Lag = { lagBytes: null, lagMs: null, leastLagMs: null };
 
 /** Lag of a replica that stood at `offset` of its primary's stream at `atMs`. */
 export function lagBehind(primary: OffsetHistory, offset: number, atMs: number): Lag {
-  const newest = primary.offset;
-  if (newest === null) return NO_LAG_FIGURE;
+  const { offset: newest, sinceMs } = primary;
+  if (newest === null || sinceMs === null) return NO_LAG_FIGURE;
   const lagBytes = Math.max(0, newest - offset);
-  if (lagBytes === 0) return { lagBytes: 0, lagMs: 0 };
+  if (lagBytes === 0) return { lagBytes, lagMs: 0, leastLagMs: null };
+  const since = (thenMs: number): number => Math.max(0, Math.round(atMs - thenMs));
   const reachedAtMs = primary.reachedAt(offset);
-  return { lagBytes, lagMs: reachedAtMs === null ? null : Math.max(0, Math.round(atMs - reachedAtMs)) };
+  return reachedAtMs === null
+    ? { lagBytes, lagMs: null, leastLagMs: since(sinceMs) }
+    : { lagBytes, lagMs: since(reachedAtMs), leastLagMs: null };
 }

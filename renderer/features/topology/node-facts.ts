@@ -6,6 +6,7 @@ import {
   holdsKeys,
   machineOf,
   redisFigure,
+  surestLagMs,
   shardsOf,
   type FiguresRow,
   type RedisNode,
@@ -30,8 +31,8 @@ export function replicationLink(replica: RedisNode, figures: FiguresRow | undefi
     return { kind: 'down', lagBytes: null, lagMs: null };
   }
   if (replica.replicationLink === 'syncing') return { kind: 'syncing', lagBytes: null, lagMs: null };
-  if (lagMs === null) return { kind: 'unknown', lagBytes, lagMs };
-  return { kind: isBehind({ lagMs }) ? 'behind' : 'close', lagBytes, lagMs };
+  if (isBehind({ lagMs: surestLagMs(figures) })) return { kind: 'behind', lagBytes, lagMs };
+  return { kind: lagMs === null ? 'unknown' : 'close', lagBytes, lagMs };
 }
 
 export type Condition =

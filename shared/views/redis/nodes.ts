@@ -4,6 +4,7 @@ import { formatAddress } from '../../address.ts';
 import type { FleetState } from '../../model/fleet.ts';
 import { redisFigure, redisFiguresOf, shardsOf, type FiguresRow, type RedisNode } from '../../model/redis.ts';
 import { oncePer } from '../../once-per.ts';
+import { isBehind } from '../../readings/reading.ts';
 import { REDIS_READINGS, REDIS_SHARES } from '../../readings/redis.ts';
 import { countSlots } from '../../slots.ts';
 import { CONDITION, LAG, silentMsOf, type NoLag } from '../servers.ts';
@@ -49,7 +50,7 @@ function rowOf(fleet: View, node: RedisNode, shard: number | null) {
 function lagRowOf({ redisNodes, redisFigures, clock }: View, node: RedisNode, shard: number | null) {
   const primary = node.primary === null ? undefined : redisNodes[node.primary];
   const figures = redisFigures[node.id];
-  const lagMs = lagMsOf(node, figures);
+  const { lagMs, leastLagMs } = lagOf(node, figures);
   return {
     id: node.id,
     role: node.role,
@@ -61,14 +62,17 @@ function lagRowOf({ redisNodes, redisFigures, clock }: View, node: RedisNode, sh
     primary: primary ? formatAddress(primary) : null,
     lagBytes: redisFigure(figures, 'lagBytes'),
     lagMs,
+    leastLagMs,
     noFigure: lagMs === null ? whyNoLag(node) : null,
     silentMs: silentMsOf(node, clock),
   };
 }
 
-/** Null for a primary, and where it is not known. */
-export function lagMsOf({ role, presence }: RedisNode, figures: FiguresRow | undefined): number | null {
-  return role === 'replica' && presence !== 'down' ? redisFigure(figures, 'lagMs') : null;
+/** Both are null for a primary, and where they are not known. A least lag below the alert tells nothing. */
+export function lagOf({ role, presence }: RedisNode, figures: FiguresRow | undefined) {
+  const row = role === 'replica' && presence !== 'down' ? figures : undefined;
+  const leastMs = redisFigure(row, 'leastLagMs');
+  return { lagMs: redisFigure(row, 'lagMs'), leastLagMs: isBehind({ lagMs: leastMs }) ? leastMs : null };
 }
 
 function whyNoLag({ presence, role, loadingMs, replicationLink }: RedisNode): NoLag {

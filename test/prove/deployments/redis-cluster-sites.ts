@@ -14,7 +14,8 @@ export const REDIS_CLUSTER_SITES: readonly Site[] = [
         name: 'a replica whose link is up, but which takes no writes',
         steps: ['4: CLIENT PAUSE 120000 WRITE', '1: SET b acknowledged'],
         undo: ['4: CLIENT UNPAUSE', '1: DEL b'],
-        board: 'healthy',
+        board: 'attention',
+        says: [/{port 4} is at least \d+ s behind/],
         backup: { ends: 'failed', says: [/no replica that is in step/] },
       },
       {

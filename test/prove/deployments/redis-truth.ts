@@ -65,7 +65,7 @@ function nodeDifferences(
   const isPrimaryRead = fleet.redis!.nodes.some(({ id, presence }) => id === row.primaryId && presence === 'live');
   const isUp = field(answer, 'master_link_status') === 'up';
   if (told === undefined) differing.push(`the lag of replica ${port} is not told`);
-  else if (isUp && told.lagMs === null && !mayMiss && isPrimaryRead)
+  else if (isUp && (told.lagMs ?? told.leastLagMs) === null && !mayMiss && isPrimaryRead)
     differing.push(`no lag is told of ${port}, whose link is up: ${told.noFigure}`);
   else if (!isUp && told.lagMs !== null)
     differing.push(`a lag of ${told.lagMs} ms is told of ${port}, whose link is down`);
