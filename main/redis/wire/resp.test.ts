@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeCommands } from './resp.ts';
+import { encodeCommands, ErrorReply, ReplyReader, type PlainReply } from './resp.ts';
 
 test('a word is sent with its length in bytes, and every byte as it is', () => {
   const everyByte = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte));
@@ -12,4 +12,21 @@ test('a word is sent with its length in bytes, and every byte as it is', () => {
       Buffer.from('\r\n$0\r\n\r\n'),
     ]),
   );
+});
+
+test('the answer of a transaction is one reply, wherever its bytes are cut', () => {
+  const bytes = Buffer.from('+QUEUED\r\n*3\r\n+OK\r\n-ERR no\r\n$2\r\nab\r\n*0\r\n*-1\r\n:7\r\n');
+  const expected = [
+    Buffer.from('QUEUED'),
+    [Buffer.from('OK'), new ErrorReply('ERR no'), Buffer.from('ab')],
+    [],
+    null,
+    7,
+  ];
+  for (let cut = 0; cut <= bytes.length; cut += 1) {
+    const [reader, replies] = [new ReplyReader(), [] as PlainReply[]];
+    for (const part of [bytes.subarray(0, cut), bytes.subarray(cut)]) reader.push(part, (reply) => replies.push(reply));
+    assert.deepEqual(replies, expected);
+  }
+  assert.throws(() => new ReplyReader().push(Buffer.from('*1\r\n*1\r\n'), () => undefined), { code: 'unsupported' });
 });

@@ -1,5 +1,5 @@
 // RESP 2, as Redis speaks it on a socket. Replies are read from the bytes as they come, and only what commands on single keys answer:
-// lines, numbers and bulk strings. Nothing in them is trusted.
+// lines, numbers and bulk strings, and the list of them that ends a transaction. Nothing in them is trusted.
 
 import { AppError } from '../../../shared/errors.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -19,10 +19,12 @@ export class ErrorReply {
   }
 }
 
-export type PlainReply = Buffer | number | null | ErrorReply;
+type OneReply = Buffer | number | null | ErrorReply;
+/** A list holds no lists. */
+export type PlainReply = OneReply | readonly OneReply[];
 
 const LINE_FEED = 10;
-const [STATUS, ERROR, NUMBER, BULK] = [...Buffer.from('+-:$')];
+const [STATUS, ERROR, NUMBER, BULK, LIST] = [...Buffer.from('+-:$*')];
 const MINUS = 45;
 const ZERO = 48;
 const MAX_LINE_BYTES = 64 * 1024;
@@ -33,9 +35,17 @@ export class ReplyReader {
   #neededBytes = 0;
   #portions: Buffer[] = [];
   #portionsBytes = 0;
+  #list: { readonly length: number; readonly replies: OneReply[] } | null = null;
 
   /** Calls back for every reply that is complete now. Throws `unsupported` for what is no such reply. */
-  push(portion: Buffer, onReply: (reply: PlainReply) => void): void {
+  push(portion: Buffer, onWhole: (reply: PlainReply) => void): void {
+    const onReply = (reply: OneReply): void => {
+      const list = this.#list;
+      if (list === null) return onWhole(reply);
+      if (list.replies.push(reply) < list.length) return;
+      this.#list = null;
+      onWhole(list.replies);
+    };
     this.#portions.push(portion);
     this.#portionsBytes += portion.length;
     if (this.#rest.length + this.#portionsBytes < this.#neededBytes) return;
@@ -67,6 +77,11 @@ export class ReplyReader {
           }
         }
         onReply(length < 0 ? null : bytes.subarray(end + 1, next - 2));
+      } else if (kind === LIST && this.#list === null) {
+        const length = numberIn(bytes, at + 1, end - 1);
+        if (!Number.isSafeInteger(length) || length < -1) throw notRedis();
+        if (length > 0) this.#list = { length, replies: [] };
+        else onWhole(length < 0 ? null : []);
       } else throw notRedis();
       at = next;
     }

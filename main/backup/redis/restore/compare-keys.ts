@@ -105,7 +105,7 @@ export async function compareKeys(options: KeysOptions): Promise<ComparedKeys> {
   }
 }
 
-function answerOf(reply: PlainReply): Buffer | number | null {
+function answerOf(reply: PlainReply): Exclude<PlainReply, ErrorReply> {
   if (!(reply instanceof ErrorReply)) return reply;
   throw appError('bad_request', 'backup.redis-answered', { messageOf: messageOf(reply) });
 }

@@ -4,6 +4,7 @@
 import { slotsIn } from '../../../../shared/slots.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import { groupsOf, LARGE_BYTES, type LargeKey } from '../slots/lane.ts';
+import { paceAt } from '../slots/pace.ts';
 import type { PlannedMove } from '../slots/plan.ts';
 import { countKeys, sizedKeysIn } from '../slots/slot-keys.ts';
 
@@ -63,9 +64,10 @@ async function lookAt(
   let seen = 0;
   const sizes = await redis.openKeyPipe(from, 'primary');
   try {
+    const pace = await paceAt(sizes);
     for (const group of groupsOf(filled, counts)) {
       if (performance.now() > untilMs) break;
-      for (const [slot, parcel] of await sizedKeysIn(sizes, group)) {
+      for (const [slot, parcel] of await sizedKeysIn(sizes, group, pace)) {
         seen += parcel.length;
         for (const each of parcel) if (each.bytes >= LARGE_BYTES) found.push({ slot, isHalf: false, ...each });
       }

@@ -3,15 +3,15 @@
 // The order of calls is that of the Redis Cluster specification. The new owner is told last of all that it owns a slot, when the old one has no
 // key of it left: told earlier, the old one would delete what it still has.
 
-import { encodeCommand, encodeCommands, ErrorReply } from '../../../redis/wire/resp.ts';
 import type { Clock } from '../../../../shared/clock.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { toRedisError } from '../../../redis/errors.ts';
 import type { CommandPipe, KeyPipe, RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
 import { openAt, ownerSeenBy, type NodeWords } from './cluster-words.ts';
+import { Handover, sendAll, setSlot } from './handover.ts';
 import { migrateKeys, type OpenRoute, type Route } from './migrate-keys.ts';
 import { moveNatively } from './native/move.ts';
-import { Pace, type Parcel } from './pace.ts';
+import { paceAt, type Pace, type Parcel } from './pace.ts';
 import type { Pair } from './pairs.ts';
 import { copyWatch } from './receiver-copy.ts';
 import { countKeys, sizedKeysIn } from './slot-keys.ts';
@@ -55,6 +55,7 @@ interface Lane extends OpenRoute {
   readonly target: CommandPipe;
   readonly sizes: KeyPipe;
   readonly pace: Pace;
+  readonly handover: Handover;
 }
 
 export async function moveAlong({ from, to, slots }: Pair, options: LaneOptions): Promise<void> {
@@ -78,15 +79,14 @@ export async function moveAlong({ from, to, slots }: Pair, options: LaneOptions)
     const source = await opened(redis.openPipe(from.id, { silenceMs }));
     const target = await opened(redis.openPipe(to.id, { silenceMs }));
     const sizes = await opened(redis.openKeyPipe(from.id, 'primary', { silenceMs }));
-    const lane: Lane = { ...route, source, target, sizes, pace: new Pace(await wayOf(source)) };
-    let next = ahead(sizedKeysIn(sizes, groups[0] ?? []));
-    for (const [index, group] of groups.entries()) {
+    const pace = await paceAt(sizes);
+    const lane: Lane = { ...route, source, target, sizes, pace, handover: new Handover(route, target) };
+    for (const group of groups) {
       signal.throwIfAborted();
       await options.untilContinued();
       // An open slot does not wait: clients feel it.
       if (!group.some((slot) => openAt(from, slot) ?? openAt(to, slot))) await untilCopied();
-      const keys = await next;
-      next = ahead(sizedKeysIn(sizes, groups[index + 1] ?? [])); // while those of this group are under way
+      const keys = await sizedKeysIn(sizes, group, pace);
       await moveGroup(lane, { from, to, slots: group }, keys, options.staying);
       options.onGroup();
       if (options.isEnough()) break;
@@ -94,23 +94,6 @@ export async function moveAlong({ from, to, slots }: Pair, options: LaneOptions)
   } finally {
     for (const pipe of pipes) pipe.close();
   }
-}
-
-/** Nobody may wait for it any more by the time it fails. */
-function ahead<T>(work: Promise<T>): Promise<T> {
-  work.catch(() => undefined);
-  return work;
-}
-
-/** How long an answer takes that costs the server nothing. */
-async function wayOf(pipe: CommandPipe): Promise<number> {
-  const took: number[] = [];
-  for (let turn = 0; turn < 3; turn += 1) {
-    const beganMs = performance.now();
-    await pipe.exchange(encodeCommand(['PING']), 1);
-    took.push(performance.now() - beganMs);
-  }
-  return Math.min(...took);
 }
 
 export function groupsOf(
@@ -151,10 +134,10 @@ async function moveGroup(
       lane.pace,
     );
     left = await slotsWithKeys(lane.redis, from.id, left);
-    if (left.length > 0) keys = await sizedKeysIn(lane.sizes, left);
+    if (left.length > 0) keys = await sizedKeysIn(lane.sizes, left, lane.pace);
   }
   // From here on it is the new owner's. It must hear of it first: only an importing node raises its epoch, by which the others believe it.
-  await tell(lane, 'to', slots, 'NODE', to.id);
+  await lane.handover.give(slots);
   // After its last slot it may be a replica already.
   await tell(lane, 'from', slots, 'NODE', to.id).catch(() => undefined);
 }
@@ -201,13 +184,10 @@ async function slotsWithKeys(redis: RedisAccess, owner: string, slots: readonly 
 }
 
 /** `CLUSTER SETSLOT` for each of them. Throws the first refusal. */
-async function tell(lane: Lane, end: 'from' | 'to', slots: readonly number[], ...words: string[]): Promise<void> {
-  if (slots.length === 0) return;
-  const commands = slots.map((slot) => ['CLUSTER', 'SETSLOT', String(slot), ...words]);
+function tell(lane: Lane, end: 'from' | 'to', slots: readonly number[], ...words: string[]): Promise<void> {
+  const commands = slots.map((slot) => setSlot(slot, ...words));
   const pipe = end === 'from' ? lane.source : lane.target;
-  const replies = await pipe.exchange(encodeCommands(commands), slots.length);
-  const refusal = replies.find((reply) => reply instanceof ErrorReply);
-  if (refusal) throw toRedisError(new Error(refusal.message), lane.redis.endpoint(lane[end]));
+  return sendAll(pipe, commands, (refusal) => toRedisError(refusal, lane.redis.endpoint(lane[end])));
 }
 
 export const newsUnderWay = (node: string) => appError('conflict', 'redis.slots-changed-hands', { node });

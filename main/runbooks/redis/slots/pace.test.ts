@@ -24,7 +24,12 @@ test('every key goes once and in its order, whatever its size', () => {
 test('slow servers get fewer keys at once than fast ones, and never none', () => {
   const slots = [keysOf(5000, 200)];
   const [fast, slow, stuck] = [0.002, 0.02, 5].map((ms) => sent(new Pace(0), slots, ms).at(-2)!);
-  assert.ok(fast! > 200 && slow! < 80 && stuck! >= 5 && stuck! <= 20, `${fast} ${slow} ${stuck}`);
+  assert.ok(fast! > 150 && slow! < 30 && stuck! >= 5 && stuck! <= 20, `${fast} ${slow} ${stuck}`);
+});
+
+test('a slot that is a little too much stays whole, and a larger one is cut evenly', () => {
+  const lengths = (keys: number) => [...new Pace(0).loadsOf([keysOf(keys, 0)])].map((load) => load.flat().length);
+  assert.deepEqual([lengths(18), lengths(30)], [[18], [15, 15]]);
 });
 
 test('a large key goes alone', () => {
@@ -46,6 +51,6 @@ test('clients get time for themselves, and more where a server was slow', () => 
   const pace = new Pace(0);
   const rests = Array.from({ length: 100 }, () => pace.took(1, [keysOf(20, 200)]));
   const sum = rests.reduce((all, ms) => all + ms, 0);
-  assert.ok(sum >= 48 && sum <= 50, String(sum));
+  assert.ok(sum >= 43 && sum <= 45.1, String(sum));
   assert.equal(pace.took(40, [keysOf(20, 200)]), 40);
 });

@@ -1,13 +1,15 @@
 // How much travels at once. While keys travel both servers stand still, and every client waits. So it is as much as nobody feels, by what the last
 // times took.
 
+import type { KeyPipe } from '../../../redis/redis-access.ts';
+
 /** So long may both stand still at a time. */
-const STANDSTILL_MS = 0.8;
+const STANDSTILL_MS = 0.4;
 /** Where each answer is long under way, more goes at once, or the way would take all the time. */
 const MOST_STANDSTILL_MS = 4;
 const SHARE_OF_WAY = 0.25;
 /** Of the time that keys take, clients get so much for themselves, and all of it again where a server was slow. */
-const REST_SHARE = 0.5;
+const REST_SHARE = 0.45;
 const SLOW_MS = 8;
 /** No timer is more exact. */
 const SHORTEST_REST_MS = 2;
@@ -17,6 +19,9 @@ const COMMAND_BYTES = 10_000;
 /** Ten small keys. With less, the commands take longer than the keys. */
 const LEAST_BYTES = COMMAND_BYTES + 10 * KEY_BYTES;
 const FIRST_BYTES_PER_MS = 60_000;
+/** What a server tells in a millisecond: the names of the keys in so many slots, or the sizes of so many keys. */
+const SLOTS_PER_MS = 24;
+const SIZES_PER_MS = 300;
 /** How much the last time counts, beside all before. */
 const NEWEST_SHARE = 0.2;
 
@@ -40,31 +45,44 @@ export class Pace {
     this.#standstillMs = Math.min(MOST_STANDSTILL_MS, Math.max(STANDSTILL_MS, wayMs * SHARE_OF_WAY));
   }
 
-  /** Parcels that may go at once, of the first of these keys. A key that is larger than all of it goes alone. */
+  /** How much a server is asked at once. It answers all of it before it looks at anybody else. */
+  get questions(): { readonly slots: number; readonly sizes: number } {
+    return {
+      slots: Math.floor(SLOTS_PER_MS * this.#standstillMs),
+      sizes: Math.floor(SIZES_PER_MS * this.#standstillMs),
+    };
+  }
+
+  /**
+   * Parcels that may go at once, of the first of these keys. A command takes as long as ten keys, so a slot is cut only where it is clearly too much,
+   * and then into even parts. A key that is larger than all of it goes alone.
+   */
   *loadsOf(slots: Iterable<Parcel>): Generator<readonly Parcel[]> {
     let load: Parcel[] = [];
-    let room = this.#room;
-    for (const keys of slots)
+    let loaded = 0;
+    for (const keys of slots) {
+      let left = weightOf(keys);
       for (let from = 0; from < keys.length;) {
-        let to = from;
-        let left = room - COMMAND_BYTES;
-        while (to < keys.length && left >= weightOf(keys[to]!)) left -= weightOf(keys[to++]!);
-        if (to === from && load.length === 0) to += 1;
-        if (to > from) load.push(keys.slice(from, to));
-        from = to;
-        room = left;
-        if (from === keys.length) continue;
-        yield load;
-        load = [];
-        room = this.#room;
+        if (load.length > 0 && loaded + COMMAND_BYTES + left > this.#room) {
+          yield load;
+          [load, loaded] = [[], 0];
+        }
+        const parts = Math.max(1, Math.round(left / (this.#room - COMMAND_BYTES)));
+        const parcel = firstOf(keys, from, left / parts);
+        const weight = weightOf(parcel);
+        load.push(parcel);
+        from += parcel.length;
+        left -= weight;
+        loaded += COMMAND_BYTES + weight;
       }
+    }
     if (load.length > 0) yield load;
   }
 
   /** Returns how long clients are to be left to themselves now. */
   took(ms: number, load: readonly Parcel[]): number {
     const ownMs = Math.max(0.01, ms - this.#wayMs);
-    const bytes = load.reduce((sum, keys) => keys.reduce((all, key) => all + weightOf(key), sum + COMMAND_BYTES), 0);
+    const bytes = load.reduce((sum, keys) => sum + COMMAND_BYTES + weightOf(keys), 0);
     this.#bytesPerMs += (bytes / ownMs - this.#bytesPerMs) * NEWEST_SHARE;
     this.#owedMs = Math.max(0, this.#owedMs + ownMs * (ownMs > SLOW_MS ? 1 : REST_SHARE) - this.#wayMs);
     if (this.#owedMs < SHORTEST_REST_MS) return 0;
@@ -78,4 +96,25 @@ export class Pace {
   }
 }
 
-const weightOf = ({ bytes }: SizedKey): number => bytes + KEY_BYTES;
+/** Measures the way to that server first. */
+export async function paceAt(pipe: KeyPipe): Promise<Pace> {
+  const took: number[] = [];
+  for (let turn = 0; turn < 3; turn += 1) {
+    const beganMs = performance.now();
+    await pipe.countsOf([0]);
+    took.push(performance.now() - beganMs);
+  }
+  return new Pace(Math.min(...took));
+}
+
+const weightOf = (keys: Parcel): number => keys.reduce((sum, { bytes }) => sum + bytes + KEY_BYTES, 0);
+
+/** From `from` on, as many as weigh no more than `most`, and at least one. */
+function firstOf(keys: Parcel, from: number, most: number): Parcel {
+  let to = from;
+  for (let weight = 0; to < keys.length; to += 1) {
+    weight += keys[to]!.bytes + KEY_BYTES;
+    if (weight > most && to > from) break;
+  }
+  return keys.slice(from, to);
+}

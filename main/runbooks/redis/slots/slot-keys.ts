@@ -2,12 +2,10 @@
 
 import type { KeyNames } from '../../../redis/keys/key-names.ts';
 import type { KeyPipe, RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
-import type { Parcel } from './pace.ts';
+import type { Pace, Parcel } from './pace.ts';
 
 const KEYS_A_SLOT = 100_000;
 const ANSWER_MS = 60_000;
-/** The server answers all of them before it looks at anybody else. */
-const SIZES_AT_ONCE = 200;
 
 /** Keys in each of these slots, by the node's own count. */
 export async function countKeys(
@@ -43,10 +41,17 @@ export async function keysInSlots(
 }
 
 /** With the bytes of each key as the server reckons them, which looks at five elements of a collection. */
-export async function sizedKeysIn(pipe: KeyPipe, slots: readonly number[]): Promise<ReadonlyMap<number, Parcel>> {
-  const found = await pipe.namesIn(slots.map((slot) => ({ slot, count: KEYS_A_SLOT })));
+export async function sizedKeysIn(
+  pipe: KeyPipe,
+  slots: readonly number[],
+  { questions }: Pace,
+): Promise<ReadonlyMap<number, Parcel>> {
+  const asked = slots.map((slot) => ({ slot, count: KEYS_A_SLOT }));
+  const found: KeyNames[] = [];
+  for (let from = 0; from < asked.length; from += questions.slots)
+    found.push(...(await pipe.namesIn(asked.slice(from, from + questions.slots))));
   const sizes: number[] = [];
-  for (const some of inPortions(found, SIZES_AT_ONCE))
+  for (const some of inPortions(found, questions.sizes))
     for (const facts of await pipe.factsOf(some, Infinity)) sizes.push(facts?.bytes ?? 0); // it is gone
   let at = 0;
   const parcelOf = ({ bytes: names, starts, ends }: KeyNames): Parcel =>

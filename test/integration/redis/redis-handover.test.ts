@@ -1,0 +1,58 @@
+// A receiver takes a group of slots in one transaction where it can, and one by one where it cannot. Either way all nodes believe it.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { parseInfo } from '../../../main/redis/reading/parse-info.ts';
+import { takesGroups } from '../../../main/runbooks/redis/slots/handover.ts';
+import { testServers } from '../../fixtures/servers.ts';
+import { lacksTestServer } from '../../fixtures/test-servers.ts';
+import { assertDone, clusterBench } from '../runbook-bench.ts';
+
+const servers = await testServers();
+const KEYS = 4000;
+
+for (const version of [undefined, 'redis-6.2', 'redis-8.2'] as const)
+  test(
+    `${version ?? 'Redis'} announces a group of slots once`,
+    { skip: version && (await lacksTestServer(version)) },
+    async () => {
+      const { cluster, client, bench } = await clusterBench(servers, {
+        replicasPerPrimary: 0,
+        ...(version && { version }),
+      });
+      const names = Array.from({ length: KEYS }, (_, index) => `key:${index}`);
+      await Promise.all(names.map((name) => client.set(name, name)));
+      const nodes = async () => Object.values((await bench.context.redis!.read()).nodes);
+      /** To the node with the lowest epoch: nobody believes it unless it raises it. Returns how many pongs it sent meanwhile. */
+      const move = async (rule: string): Promise<number> => {
+        const [to, from] = (await nodes()).toSorted((a, b) => a.configEpoch - b.configEpoch);
+        const first = from!.ranges.find((range) => range.to - range.from > 1000)!.from;
+        const receiver = cluster.byId.get(to!.id)!.connect();
+        servers.lifetime.add(() => receiver.disconnect());
+        const pongs = async () =>
+          Number(parseInfo(await receiver.cluster('INFO')).get('cluster_stats_messages_pong_sent'));
+        await receiver.acl('SETUSER', 'default', rule);
+        const before = await pongs();
+        assertDone(await bench.run('redis.move-slots', { slots: `${first}-${first + 319}`, to: to!.id }));
+        const sent = (await pongs()) - before;
+        const after = await nodes();
+        assert.equal(after.toSorted((a, b) => b.configEpoch - a.configEpoch)[0]!.id, to!.id);
+        assert.deepEqual(
+          after.flatMap(({ open }) => open),
+          [],
+        );
+        assert.deepEqual(await Promise.all(names.map((name) => client.get(name))), names);
+        return sent;
+      };
+      const [inGroups, singly] = [await move('+multi'), await move('-multi')];
+      assert.ok(inGroups < 320 && singly >= 640, `${inGroups} ${singly}`);
+    },
+  );
+
+test('Valkey and a Redis that moves slots by itself take them one by one', () => {
+  const takes = (info: string): boolean => takesGroups(parseInfo(info));
+  assert.equal(takes('redis_version:7.2.4\r\n'), true);
+  assert.equal(takes('redis_version:7.2.4\r\nvalkey_version:8.1.0\r\n'), false);
+  assert.equal(takes('redis_version:8.4.0\r\n'), false);
+  assert.equal(takes(''), false);
+});
