@@ -2,17 +2,18 @@
 
 /**
  * The nursery is small, because a backup or restore makes much short-lived garbage, which would otherwise cost 100 MB more at its peak.
- * `young-garbage.ts` needs `gc`. The flag is set at the start, because a later change makes the cache of compiled code useless.
+ * The heap may grow by a fixed share. V8 would choose a tenth while few objects are made, and it counts buffers against that: a restore would go through
+ * all of the heap with every few chunks. `young-garbage.ts` needs `gc`. The flags are set at the start, because a later change makes the cache of compiled code useless.
  */
-export const ENGINE_FLAGS = ['--max-semi-space-size=4', '--expose-gc'];
+export const ENGINE_FLAGS = ['--max-semi-space-size=4', '--expose-gc', '--heap-growing-percent=70'];
 
 /**
  * For glibc, which would keep what large buffers leave behind for the next ones, in an arena for each thread: 80 MB more at the peak
- * of a backup. The batches of a backup, half a megabyte each, stay below the threshold: fresh pages for each would cost more than the copy.
+ * of a backup. Its batches and chunks, of up to 4 MB, stay below the threshold: fresh pages for each would cost more than the copy.
  * Its own environment wins where somebody set it. Elsewhere nobody reads these.
  */
 export const ENGINE_MEMORY = {
   MALLOC_ARENA_MAX: '2',
-  MALLOC_MMAP_THRESHOLD_: '700000',
-  MALLOC_TRIM_THRESHOLD_: '1000000',
+  MALLOC_MMAP_THRESHOLD_: '5000000',
+  MALLOC_TRIM_THRESHOLD_: '12000000',
 };

@@ -1,6 +1,6 @@
 // V8 clears away young objects when they fill its nursery, but the bytes of a buffer lie outside it and hardly count. A backup makes few objects
-// and hundreds of megabytes of buffers, so 60 MB of them would lie dead at a time. Those of the MongoDB driver cannot be freed by hand: it keeps
-// small views of them.
+// and hundreds of megabytes of buffers, so 60 MB of them would lie dead at a time. Those that come out of a socket cannot be freed by hand: the driver
+// never shows them.
 
 /** To clear the nursery takes about a millisecond. */
 const MOST_BYTES = 8 * 1024 * 1024;

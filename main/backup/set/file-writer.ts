@@ -146,7 +146,9 @@ export class FileWriter {
     const job = pool.run({ kind: 'pack', slab, bytes, documents, compression, place, seal: this.#seal });
     job.catch(() => undefined); // awaited in its turn
     this.#packing.push(job);
-    while (this.#packing.length >= Math.max(pool.size, 2)) await this.#writeNext();
+    // A file that is written alone keeps all workers busy. Beside others it holds less memory.
+    const most = (): number => (pool.slabs.lent > pool.size ? Math.max(1, pool.size - 1) : pool.size);
+    while (this.#packing.length > most()) await this.#writeNext();
     if (!isLast) this.#chunk = this.#newChunk();
   }
 

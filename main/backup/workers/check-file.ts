@@ -12,7 +12,14 @@ import { errorPart } from '../../kit/app-error.ts';
 import { freeChunk } from '../set/compression.ts';
 import { reasonOf, storeError } from '../set/errors.ts';
 import type { FileChunks } from '../set/manifest.ts';
-import { readChunks, readStoredChunks, readStream, SmallText } from '../set/read-file.ts';
+import {
+  readChunks,
+  readStoredChunks,
+  readStream,
+  SmallText,
+  type ReadChunk,
+  type StoredChunk,
+} from '../set/read-file.ts';
 import { DocumentsCheck } from './check-documents.ts';
 import type { CheckedFile, Task } from './tasks.ts';
 import type { WorkerPool } from './worker-pool.ts';
@@ -48,7 +55,7 @@ async function checkChunks(
   const { setFolder, file, seal } = task;
   const all =
     reader === null ? readStoredChunks(setFolder, file.path, chunks) : readChunks(setFolder, file, chunks, seal);
-  for await (const chunk of all) {
+  for await (const chunk of oneAhead<StoredChunk | ReadChunk>(all)) {
     onBytes(chunk.stored.length);
     sum.update(chunk.stored);
     if ('fault' in chunk) {
@@ -69,6 +76,20 @@ async function checkChunks(
   if (damagedChunks > FAULTS_IN_WORDS)
     faults.push(errorPart('damage.more-chunks', { chunks: damagedChunks - FAULTS_IN_WORDS }));
   return endOf(reader, faults);
+}
+
+/** Asks for the next value while the last one is used. */
+async function* oneAhead<Value>(values: AsyncGenerator<Value>): AsyncGenerator<Value> {
+  try {
+    for (let next = await values.next(); next.done !== true;) {
+      const coming = values.next();
+      coming.catch(() => undefined); // awaited below, unless the reader gives up
+      yield next.value;
+      next = await coming;
+    }
+  } finally {
+    await values.return(undefined);
+  }
 }
 
 /** For sets of format version 1. */

@@ -127,8 +127,15 @@ const SLAB_BYTES = CHUNK_BYTES + GROWTH_BYTES;
 /** Memory that is lent to workers and used again. So it depends on the chunks under way, not on the size of the data. */
 class Slabs {
   readonly #free: Buffer<ArrayBuffer>[] = [];
+  #made = 0;
+
+  /** How many are in use. */
+  get lent(): number {
+    return this.#made - this.#free.length;
+  }
 
   take(): Buffer<ArrayBuffer> {
+    if (this.#free.length === 0) this.#made += 1;
     return this.#free.pop() ?? Buffer.from(new ArrayBuffer(SLAB_BYTES));
   }
 
@@ -139,6 +146,7 @@ class Slabs {
 
   /** Frees the memory at once. The garbage collector might keep it for long. */
   free(): void {
+    this.#made -= this.#free.length;
     for (const { buffer } of this.#free.splice(0)) buffer.transfer(0);
   }
 }

@@ -1,34 +1,20 @@
 // The driver's own connection, with a guard where commands go to the socket: pools, cursors, sessions and monitors all send
-// through `command` (or `exhaustCommand`), so nobody gets around it. The driver does not export the class and names the
-// option that takes another one internal; this is the one place that reaches for both, it fails where they are gone, and
-// tests hold them in place.
+// through `command` (or `exhaustCommand`), so nobody gets around it. The driver calls the option that takes another class
+// internal. This is the one place that reaches for it, it fails where the option is gone, and tests hold it in place.
 
-import { createRequire } from 'node:module';
 import { setTimeout as delay } from 'node:timers/promises';
 import { MongoClient, type Document, type MongoClientOptions } from 'mongodb';
 import { AppError } from '../../../shared/errors.ts';
 import { notSentError } from '../../connect/server-error.ts';
 import { nameOf, reads } from '../guard.ts';
 import { appError } from '../../kit/app-error.ts';
+import { BulkConnection, type Namespace } from './bulk-connection.ts';
 
 /** Given the database the command is for. Throws an AppError where it may not be sent. */
 type Permit = (database: string) => void;
 
-interface Namespace {
-  readonly db: string;
-}
-
 /** MongoDB waits for a majority for as long as it takes; without one that is for ever. */
 const MAJORITY_WAIT_MS = 30_000;
-
-interface DriverConnection {
-  command(namespace: Namespace, command: Document, ...rest: unknown[]): Promise<Document>;
-  exhaustCommand(namespace: Namespace, command: Document, ...rest: unknown[]): void;
-}
-
-const { Connection } = createRequire(import.meta.url)('mongodb/lib/cmap/connection.js') as {
-  Connection: new (...parameters: unknown[]) => DriverConnection;
-};
 
 /**
  * A client that asks `permit` in the moment a command that changes a server is about to be sent; where that throws, nothing
@@ -46,8 +32,8 @@ export function guardedClient(uri: string, options: MongoClientOptions, permit: 
   return client;
 }
 
-function guardedType(permit: Permit): typeof Connection {
-  return class GuardedConnection extends Connection {
+function guardedType(permit: Permit): typeof BulkConnection {
+  return class GuardedConnection extends BulkConnection {
     override async command(namespace: Namespace, command: Document, ...rest: unknown[]): Promise<Document> {
       requirePermit(namespace, command, permit);
       return super.command(namespace, withEnd(command), ...rest);

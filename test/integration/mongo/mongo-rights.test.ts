@@ -98,7 +98,7 @@ test('read by name, a collection that was dropped and made anew is not taken for
     let bytes = 0;
     const source = { client: () => client, renew: async () => undefined };
     const options = { source, found: found!, level: 'snapshot', at, rangeBytes: 1e9, isGentle: true } as const;
-    for await (const { array } of readCollection({ ...options, pace: FREE_PACE, onSize: () => undefined, signal }))
+    for await (const { array } of readCollection({ ...options, pace: FREE_PACE, onBegin: () => undefined, signal }))
       bytes += array.length;
     return bytes;
   };

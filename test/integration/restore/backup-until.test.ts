@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { before, test } from 'node:test';
 import { BSON, type ClientSession, type Document, type MongoClient, type Timestamp } from 'mongodb';
 import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
-import { rawSequence } from '../../../main/backup/mongo/bson/insert-raw.ts';
+import { rawSequence } from '../../../main/mongo/wire/bulk-connection.ts';
 import type { Expiry } from '../../../main/backup/mongo/collections/expiry.ts';
 import { momentText } from '../../../shared/backups/moment.ts';
 import { testServers } from '../../fixtures/servers.ts';

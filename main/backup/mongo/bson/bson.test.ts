@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { BSON, Decimal128, Double, Int32, Long, MaxKey, MinKey, ObjectId, Timestamp } from 'mongodb';
 import * as fc from 'fast-check';
 import { AppError } from '../../../../shared/errors.ts';
-import { checkDocument } from './bson.ts';
+import { checkDocument, eachField, hasFieldOfType } from './bson.ts';
 import { ContentHash } from './content-hash.ts';
 import { DocumentSplitter } from './split-documents.ts';
 
@@ -98,4 +98,11 @@ test('the content hash does not know order, and knows every change', () => {
   right.add(Buffer.from('b'));
   left.merge(right.lanes);
   assert.equal(left.toString(), hashOf('a', 'b'));
+});
+
+test('a type is found at the top of a document, behind fields of every other type, and not inside another document', () => {
+  const behind = Buffer.concat([Buffer.from('before'), EVERYTHING]);
+  for (const [, { type }] of eachField(EVERYTHING)) assert.ok(hasFieldOfType(behind, 6, type), String(type));
+  const nested = Buffer.from(BSON.serialize({ inner: { at: new Timestamp({ t: 0, i: 0 }) }, text: '\x11' }));
+  assert.equal(hasFieldOfType(nested, 0, 0x11), false);
 });

@@ -120,6 +120,21 @@ function endOfDocument(bytes: Buffer, at: number, last: number, depth: number): 
   return end;
 }
 
+/** True if the document at `from` has such a field at its top. It does not look into nested ones. Throws `damaged`. */
+export function hasFieldOfType(bytes: Buffer, from: number, wanted: number): boolean {
+  const last = from + int32At(bytes, from) - 1;
+  for (let at = from + 4; at < last;) {
+    const type = bytes[at++]!;
+    if (type === wanted) return true;
+    while (at < last && bytes[at++] !== 0);
+    at =
+      type === 0x03 || type === 0x04
+        ? at + lengthAt(bytes, at, last, SMALLEST_DOCUMENT_BYTES)
+        : endInside(bytes, type, at, last, 0);
+  }
+  return false;
+}
+
 export interface RawField {
   readonly type: number;
   /** Shares the document's memory. */

@@ -1,13 +1,12 @@
 // Inserts documents as bytes. Decoding and encoding them again would be slow, and would change some of them (order of numeric names, types
 // of numbers, doubled names).
 
-import type { Document, MongoClient } from 'mongodb';
-import { createRequire } from 'node:module';
-import { passedThrough } from '../../../kit/young-garbage.ts';
+import type { MongoClient } from 'mongodb';
 import { isUnauthorized } from '../../../mongo/errors.ts';
+import { rawSequence } from '../../../mongo/wire/bulk-connection.ts';
 import { seriesName } from '../collections/names.ts';
 import { isOfServer } from '../server-errors.ts';
-import { documentFrom, eachField, type RawField } from './bson.ts';
+import { documentFrom, eachField, hasFieldOfType, type RawField } from './bson.ts';
 import type { DocumentRun } from './split-documents.ts';
 import { appError } from '../../../kit/app-error.ts';
 
@@ -21,7 +20,7 @@ export async function insertRaw(
   client: MongoClient,
   database: string,
   collection: string,
-  { documents, parts, bytes }: DocumentRun,
+  { documents, parts }: DocumentRun,
 ): Promise<readonly RefusedDocument[]> {
   const reply = await client.db(database).command({
     insert: collection,
@@ -31,7 +30,6 @@ export async function insertRaw(
     bypassDocumentValidation: seriesName(collection) === null,
     writeConcern: { w: 'majority' },
   });
-  passedThrough(bytes);
   const errors = (reply['writeErrors'] ?? []) as readonly { readonly index: number; readonly code: number }[];
   const ofServer = errors.find(({ code }) => isOfServer(code));
   if (ofServer)
@@ -49,36 +47,16 @@ export async function insertRaw(
   return [...codes].map(([index, code]) => ({ document: all[index]!, code }));
 }
 
-interface DocumentSequence {
-  push(document: Document, bytes: Uint8Array): number;
-}
-
-/** The driver sends documents in this way itself, but does not export the class. A test makes sure that it is still there. */
-const { DocumentSequence } = createRequire(import.meta.url)('mongodb/lib/cmap/commands.js') as {
-  DocumentSequence: new (field: string) => DocumentSequence;
-};
-
-const NO_DOCUMENT: Document = {};
-
-/** A field of a command: `{ insert: 'orders', documents: rawSequence('documents', parts) }`. A part may hold many documents. */
-export function rawSequence(field: string, parts: readonly Buffer[]): object {
-  const sequence = new DocumentSequence(field);
-  for (const part of parts) sequence.push(NO_DOCUMENT, part); // on the wire they have nothing between
-  return sequence;
-}
-
 const TIMESTAMP = 0x11;
 const DOCUMENT = 0x03;
 const ARRAY = 0x04;
-/** The end of a name, then a timestamp of zeros. */
-const EMPTY = Buffer.alloc(9);
 
 /**
  * True if a server would change the document: it replaces an empty timestamp at the top by the current time, though not in an _id. An update
  * with a pipeline writes such a timestamp as it is.
  */
 export function hasEmptyTimestamp(document: Buffer): boolean {
-  if (!document.includes(EMPTY)) return false;
+  if (!hasFieldOfType(document, 0, TIMESTAMP)) return false;
   for (const [name, { type, bytes }] of eachField(document))
     if (type === TIMESTAMP && name !== '_id' && bytes.readBigInt64LE(0) === 0n) return true;
   return false;
@@ -86,7 +64,12 @@ export function hasEmptyTimestamp(document: Buffer): boolean {
 
 /** `documents`: one after another. */
 function withEmptyTimestamps(documents: Buffer): readonly Buffer[] {
-  return documents.includes(EMPTY) ? eachOf(documents).filter(hasEmptyTimestamp) : [];
+  const found: Buffer[] = [];
+  for (let from = 0, to; from < documents.length; from = to) {
+    to = from + documents.readInt32LE(from);
+    if (hasFieldOfType(documents, from, TIMESTAMP)) found.push(documents.subarray(from, to));
+  }
+  return found.filter(hasEmptyTimestamp);
 }
 
 function eachOf(documents: Buffer): readonly Buffer[] {

@@ -4,6 +4,8 @@
 import { type Binary, BSON, type Document, MaxKey, type MongoClient, type Timestamp } from 'mongodb';
 import { passedThrough } from '../../../kit/young-garbage.ts';
 import { isUnauthorized } from '../../../mongo/errors.ts';
+import { keepsNoReply } from '../../../mongo/wire/bulk-connection.ts';
+import { freeChunk } from '../../set/compression.ts';
 import { damaged } from '../../set/errors.ts';
 import type { Place } from '../collections/names.ts';
 import { eachDocument, lastDocument } from './bson.ts';
@@ -15,6 +17,8 @@ export interface RawBatch {
   readonly array: Buffer;
   /** The moment a snapshot is of: `seconds.increment`. */
   readonly clusterTime: string | null;
+  /** Gives its memory back at once, where the driver allows it. Nobody may read `array` afterwards. */
+  free(): void;
 }
 
 export interface ReadRawOptions {
@@ -36,8 +40,8 @@ export interface ReadRawOptions {
   readonly signal: AbortSignal;
 }
 
-/** Large enough that the round trip counts little. Small enough to stay in the processor's cache, and to be garbage before it is old. */
-const BATCH_BYTES = 512 * 1024;
+/** Large enough that the round trip counts little. Small enough to stay in the processor's cache. */
+const BATCH_BYTES = 1024 * 1024;
 
 /** Documents that make about one batch. */
 export function batchSizeOf(averageDocumentBytes: number): number {
@@ -98,7 +102,8 @@ async function* rawBatchesOf(
       cursorId = reply.cursorId;
       const next = cursorId === 0n ? undefined : more(cursorId);
       next?.catch(() => undefined); // it is awaited below, or given up together with the cursor
-      yield reply;
+      const { array, clusterTime } = reply;
+      yield { array, clusterTime, free: () => void (keepsNoReply(client) && freeChunk(array)) };
       if (!next) return;
       reply = await next;
     }
@@ -135,7 +140,7 @@ export async function rawDocumentsOf(
   return documents;
 }
 
-interface Reply extends RawBatch {
+interface Reply extends Omit<RawBatch, 'free'> {
   readonly cursorId: bigint;
   /** The collection's name, as the server found it. */
   readonly name: string;

@@ -71,7 +71,7 @@ export interface DocumentRun {
 }
 
 /** A server accepts 100,000 documents and 48 MB at once; the last document adds at most 16 MB. */
-const RUN_BYTES = 512 * 1024;
+const RUN_BYTES = 2 * 1024 * 1024;
 const RUN_DOCUMENTS = 10_000;
 
 export async function* documentRuns(chunks: AsyncIterable<Buffer>, signal: AbortSignal): AsyncGenerator<DocumentRun> {

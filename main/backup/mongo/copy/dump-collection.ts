@@ -14,7 +14,7 @@ import { type FoundCollection, storedName } from '../collections/list-collection
 import { dataFile, namespaceOf } from '../collections/names.ts';
 import { repeatWhenBrokenOff } from '../server-errors.ts';
 import { type LossReason, type Moment, MomentLost } from './moment.ts';
-import { type DumpSource, placeToRead, readCollection } from './read-collection.ts';
+import { type DumpSource, isOrderedById, placeToRead, readCollection } from './read-collection.ts';
 import { DocumentsFile, NO_DOCUMENTS, writeMetadata } from './write-documents.ts';
 import { appError } from '../../../kit/app-error.ts';
 
@@ -151,12 +151,16 @@ async function write(found: FoundCollection, reading: Reading, options: DumpUnde
   const over = new AbortController();
   const counter = options.source.client();
   const counting = { client: counter, signal: AbortSignal.any([options.signal, over.signal]) };
-  const counted = reading.at === null || options.isGentle ? null : countMeanwhile(found, reading.at, counting);
+  let counted: Promise<number | null> | undefined;
+  const count = (isByIndex: boolean): void => {
+    if (reading.at === null || options.isGentle) return;
+    counted ??= countMeanwhile(found, reading.at, { ...counting, isByIndex: !isByIndex && isOrderedById(found) });
+  };
   try {
     // Reads a large collection by ranges of _id. If the server counts other documents, reads it again in storage order: the index may lack
     // some.
     for (const rangeBytes of [options.rangeBytes, Infinity]) {
-      const { file, ...content } = await copyDocuments(found, reading, { ...options, rangeBytes });
+      const { file, ...content } = await copyDocuments(found, reading, { ...options, rangeBytes }, count);
       const { documents } = content;
       if (options.source.client() !== counter) over.abort(); // that member was given up, and may never answer
       if (
@@ -175,16 +179,25 @@ async function write(found: FoundCollection, reading: Reading, options: DumpUnde
   }
 }
 
-async function copyDocuments(found: FoundCollection, { level, at }: Reading, options: DumpUnderWay) {
-  const { format, isGentle = false, onBegin, onBatch } = options;
+async function copyDocuments(
+  found: FoundCollection,
+  { level, at }: Reading,
+  options: DumpUnderWay,
+  count: (isByIndex: boolean) => void,
+) {
+  const { format, isGentle = false, onBatch } = options;
   const namespace = namespaceOf(found);
   const file = await DocumentsFile.create(format, dataFile(found.database, storedName(found)));
   let clusterTime: string | null = null;
   try {
-    const onSize = (bytes: number): void => onBegin?.(namespace, bytes);
-    for await (const batch of readCollection({ ...options, found, level, at, isGentle, onSize })) {
+    const onBegin = (bytes: number, isByIndex: boolean): void => {
+      options.onBegin?.(namespace, bytes);
+      count(isByIndex);
+    };
+    for await (const batch of readCollection({ ...options, found, level, at, isGentle, onBegin })) {
       clusterTime ??= batch.clusterTime;
       onBatch({ namespace, ...(await file.write(batch.array)) });
+      batch.free();
     }
     return { ...(await file.finish()), readConcern: level, clusterTime };
   } catch (error) {
@@ -194,18 +207,23 @@ async function copyDocuments(found: FoundCollection, { level, at }: Reading, opt
 }
 
 /**
- * The server's own count at that moment, taken while the copy is made: afterwards it would take almost as long again. It asks by name, which
- * a rename can spoil, so {@link hadDocuments} decides where it differs from the copy. Null if the server does not tell.
+ * The server's own count at that moment, taken while the copy is made: afterwards it would take almost as long again. It goes the other way than
+ * the copy: by the index on _id, which is twice as fast, or in storage order. It asks by name, which a rename can spoil, so {@link hadDocuments}
+ * decides where it differs from the copy. Null if the server does not tell.
  */
 async function countMeanwhile(
   found: FoundCollection,
   at: Timestamp,
-  { client, signal }: { readonly client: MongoClient; readonly signal: AbortSignal },
+  {
+    client,
+    signal,
+    isByIndex,
+  }: { readonly client: MongoClient; readonly signal: AbortSignal; readonly isByIndex: boolean },
 ) {
   const command = {
     aggregate: storedName(found),
     pipeline: [{ $match: found.filter ?? {} }, { $count: 'documents' }],
-    hint: { $natural: 1 },
+    hint: isByIndex ? { _id: 1 } : { $natural: 1 },
     cursor: {},
     readConcern: { level: 'snapshot', atClusterTime: at },
   };

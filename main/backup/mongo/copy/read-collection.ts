@@ -6,6 +6,7 @@ import { isUnauthorized } from '../../../mongo/errors.ts';
 import type { Pace } from '../../workers/pace.ts';
 import {
   batchSizeOf,
+  type IdBound,
   type IdRange,
   lastIdOf,
   type RawBatch,
@@ -37,8 +38,8 @@ export interface ReadCollectionOptions {
   /** Uses one cursor. */
   readonly isGentle: boolean;
   readonly pace: Pace;
-  /** Called once, before anything is read, with the approximate size. */
-  readonly onSize: (bytes: number) => void;
+  /** Called once, before anything is read, with the approximate size. `isByIndex`: it is read through the index on _id. */
+  readonly onBegin: (bytes: number, isByIndex: boolean) => void;
   readonly signal: AbortSignal;
 }
 
@@ -47,7 +48,7 @@ const RANGES_AT_ONCE = 3;
 const NAMESPACE_NOT_FOUND = 26;
 
 export async function* readCollection(options: ReadCollectionOptions): AsyncGenerator<RawBatch> {
-  const { source, found, at, rangeBytes, isGentle, pace, onSize, signal } = options;
+  const { source, found, at, rangeBytes, isGentle, pace, onBegin, signal } = options;
   const client = source.client();
   const place = { database: found.database, name: storedName(found) };
   const { size = 0, avgObjSize = 0 } = await storageStatsOf(client, place).catch((error: unknown) => {
@@ -55,9 +56,9 @@ export async function* readCollection(options: ReadCollectionOptions): AsyncGene
     if (!isGone && !isUnauthorized(error)) throw error;
     return {} as Document; // only the sizes of batches and ranges are chosen by it; whether it can be read is found out below
   });
-  onSize(Number(size));
   const mayBeSplit = at !== null && isOrderedById(found);
   const ranges = mayBeSplit ? await splitById(client, place, Number(size) / rangeBytes) : [WHOLE];
+  onBegin(Number(size), ranges[0] !== WHOLE);
   const queue = ranges.map((range) => readRange(range, batchSizeOf(Number(avgObjSize)), options));
   for await (const batch of interleave(queue, isGentle ? 1 : RANGES_AT_ONCE)) {
     await pace.take(batch.array.length, signal);
@@ -77,7 +78,7 @@ export function placeToRead(
 }
 
 /** False for collections that keep their own order, or have no plain index on _id. */
-function isOrderedById({ type, options, filter }: FoundCollection): boolean {
+export function isOrderedById({ type, options, filter }: FoundCollection): boolean {
   return (
     type === 'collection' &&
     filter === undefined &&
@@ -91,8 +92,9 @@ async function* readRange(range: IdRange, batchSize: number, options: ReadCollec
   const { source, found, level, at, signal } = options;
   let rest = range;
   let skipFirst = false;
-  /** The last batch that held documents. */
-  let lastArray: Buffer | undefined;
+  let hasRead = false;
+  /** The _id of the last document, where the reading can go on behind it. */
+  let last: IdBound | undefined;
   let lostAtMs: number | undefined;
   for (;;) {
     try {
@@ -109,15 +111,15 @@ async function* readRange(range: IdRange, batchSize: number, options: ReadCollec
       });
       for await (const batch of batches) {
         lostAtMs = undefined;
-        if (batch.array.length > EMPTY_ARRAY_BYTES) lastArray = batch.array;
+        if (batch.array.length > EMPTY_ARRAY_BYTES)
+          [hasRead, last] = [true, range === WHOLE ? undefined : lastIdOf(batch.array)];
         yield batch;
       }
       return;
     } catch (error) {
       signal.throwIfAborted();
       lostAtMs ??= performance.now();
-      const last = lastArray === undefined || range === WHOLE ? undefined : lastIdOf(lastArray);
-      const canGoOn = lastArray === undefined || last !== undefined;
+      const canGoOn = !hasRead || last !== undefined;
       if (last) [rest, skipFirst] = [{ from: last, to: range.to }, true];
       if (!canGoOn || !isBrokenOff(error) || performance.now() - lostAtMs > LONGEST_LOSS_MS) throw error;
       await pauseBeforeNextTry(signal);

@@ -21,7 +21,7 @@ import { comparableIndexes, isMadeWithCollection, parseMetadata, type Metadata }
 import type { Place } from '../collections/names.ts';
 import { isRefusal, type Refused } from '../server-errors.ts';
 
-const BATCHES_AT_ONCE = 3;
+const BATCHES_AT_ONCE = 2;
 /** There is already another document with this _id. */
 const DUPLICATE_KEY = 11_000;
 
@@ -81,9 +81,9 @@ export async function loadDocuments(options: LoadOptions, metadata: Metadata): P
       .finally(() => inFlight.delete(job));
     inFlight.add(job);
   };
+  // A chunk is freed when the batches have passed it and the server has answered for them.
+  let before: readonly Buffer[] = [];
   try {
-    // A chunk is freed when the batches have passed it and the server has answered for them.
-    let before: readonly Buffer[] = [];
     for await (const run of documentRuns(readFile(set, collection.dataFile), signal)) {
       const passed = before.filter(({ buffer }) => run.parts.every((part) => part.buffer !== buffer));
       if (passed.length > 0) void Promise.all(inFlight).then(() => passed.forEach(freeChunk));
@@ -94,6 +94,7 @@ export async function loadDocuments(options: LoadOptions, metadata: Metadata): P
     await Promise.all(inFlight);
   }
   if (failure !== undefined) throw failure;
+  before.forEach(freeChunk);
   return refused === 0 ? null : { documents: refused, reason, contentHash: hash.toString() };
 }
 
@@ -108,17 +109,22 @@ export interface CompareOptions {
 }
 
 /**
- * Reads the collection back and compares it with the manifest, counting what was refused. The server counts as well, by a scan of its own:
+ * Reads the collection back and compares it with the manifest, counting what was refused. The server's own count must agree as well:
  * what our reading missed when the set was taken, it would miss here, too. Throws `damaged` if anything differs.
  */
 export async function compareDocuments(options: CompareOptions, refused: Refused | null = null): Promise<void> {
   const { client, collection, at, signal } = options;
   if (collection.dataFile === null) return;
   const stored = client.db(at.database).collection(storedName({ ...at, type: collection.type }));
-  const counting = stored.countDocuments({}, { hint: { $natural: 1 }, signal });
-  counting.catch(() => undefined); // awaited below
   const found = await readContent(options);
-  const counted = await counting;
+  const asked = client.db(at.database).command({ count: stored.collectionName }, { signal });
+  const tally = await asked.then(
+    ({ n }) => Number(n),
+    () => null,
+  );
+  // A crash of the server can spoil its tally.
+  const counted =
+    tally === found.documents ? tally : await stored.countDocuments({}, { hint: { $natural: 1 }, signal });
   const contentHash = refused ? addHashes(found.contentHash, refused.contentHash) : found.contentHash;
   const where = `${collection.database}.${collection.name}`;
   const written = collection.documents - (refused?.documents ?? 0);
@@ -166,9 +172,10 @@ export async function readContent(options: ReadContentOptions): Promise<Content>
   const place = { database: at.database, collection: storedName({ ...at, type: collection.type }) };
   const batchSize = batchSizeOf(collection.sizeBytes / Math.max(collection.documents, 1));
   const batches = readRawBatches({ client, ...place, level: 'local', batchSize, signal });
-  for await (const { array } of batches) {
+  for await (const { array, free } of batches) {
     await pace.take(array.length, signal);
     const { documents, bytes } = await digest.add(array);
+    free();
     onDocuments(documents, bytes);
   }
   return digest.end();

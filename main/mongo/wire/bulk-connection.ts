@@ -1,0 +1,88 @@
+// The driver's connection, made fit for gigabytes. The driver copies a batch of documents three times before it sends it, and keeps a view of
+// every reply that it read last. Dead copies make V8 go through all of its memory again and again, which took a fifth of the time of a restore.
+//
+// The driver exports neither class. Its version is pinned, and `mongo-bulk.test.ts` holds what this file relies on.
+
+import { createRequire } from 'node:module';
+import type { Writable } from 'node:stream';
+import type { Binary, Document, MongoClient } from 'mongodb';
+
+export interface Namespace {
+  readonly db: string;
+}
+
+interface Message {
+  /** The driver's own copy of the command. Absent in a handshake. */
+  readonly command?: Document;
+  /** Its first part begins with the length of all. */
+  toBin(): Buffer[];
+}
+
+interface WriteOptions {
+  readonly agreedCompressor?: string;
+}
+
+interface DriverConnection {
+  readonly socket: Writable;
+  on(event: 'clusterTimeReceived', listener: (time: { readonly signature?: { readonly hash?: Binary } }) => void): this;
+  command(namespace: Namespace, command: Document, ...rest: unknown[]): Promise<Document>;
+  exhaustCommand(namespace: Namespace, command: Document, ...rest: unknown[]): void;
+  writeCommand(message: Message, options: WriteOptions): Promise<void>;
+}
+
+interface DriverSequence {
+  /** A whole section of OP_MSG: its head, then the documents. */
+  readonly chunks: readonly Buffer[];
+  push(document: Document, bytes: Uint8Array): number;
+}
+
+const load = createRequire(import.meta.url);
+const { Connection } = load('mongodb/lib/cmap/connection.js') as {
+  Connection: new (...parameters: unknown[]) => DriverConnection;
+};
+const { DocumentSequence } = load('mongodb/lib/cmap/commands.js') as {
+  DocumentSequence: new (field: string) => DriverSequence;
+};
+
+const NO_DOCUMENT: Document = {};
+
+/**
+ * A field of a command: `{ insert: 'orders', documents: rawSequence('documents', parts) }`. A part may hold many documents. The parts are not
+ * copied, so they must stay as they are until the command has settled.
+ */
+export function rawSequence(field: string, parts: readonly Buffer[]): object {
+  const sequence = new DocumentSequence(field);
+  for (const part of parts) sequence.push(NO_DOCUMENT, part); // on the wire they have nothing between
+  return sequence;
+}
+
+/** True if who asks this client for a raw reply may free its memory. The connections of any other client keep a part of it. */
+export function keepsNoReply({ options }: MongoClient): boolean {
+  return (
+    (options as { readonly connectionType?: typeof Connection }).connectionType?.prototype instanceof BulkConnection
+  );
+}
+
+export class BulkConnection extends Connection {
+  constructor(...parameters: unknown[]) {
+    super(...parameters);
+    // Sessions and the topology keep this very object, and send it with later commands.
+    this.on('clusterTimeReceived', ({ signature }) => {
+      if (signature?.hash) signature.hash.buffer = Buffer.from(signature.hash.buffer);
+    });
+  }
+
+  override async writeCommand(message: Message, options: WriteOptions): Promise<void> {
+    const { command = NO_DOCUMENT } = message;
+    const field = Object.keys(command).find((name) => command[name] instanceof DocumentSequence);
+    if (field === undefined || options.agreedCompressor !== 'none') return super.writeCommand(message, options);
+    const { chunks } = command[field] as DriverSequence;
+    delete command[field];
+    const parts = [...message.toBin(), ...chunks];
+    parts[0]!.writeInt32LE(parts.reduce((sum, { length }) => sum + length, 0));
+    // Nobody waits for the socket to drain: the reply comes after that, and the driver waits for the reply or for an error.
+    this.socket.cork();
+    for (const part of parts) this.socket.write(part);
+    this.socket.uncork();
+  }
+}

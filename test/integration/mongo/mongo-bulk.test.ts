@@ -1,0 +1,52 @@
+// What `bulk-connection.ts` relies on in the driver, on a server that signs its cluster time and checks the signature.
+
+import assert from 'node:assert/strict';
+import { Socket } from 'node:net';
+import { test } from 'node:test';
+import { BSON, MongoClient, type MongoClientOptions } from 'mongodb';
+import { keepsNoReply, rawSequence } from '../../../main/mongo/wire/bulk-connection.ts';
+import { guardedClient } from '../../../main/mongo/wire/guarded-client.ts';
+import { testKeyFile } from '../../fixtures/faults.ts';
+import { testServers } from '../../fixtures/servers.ts';
+
+const servers = await testServers();
+const auth = { username: 'root', password: 'canary-secret' };
+const set = await servers.mongoSet({
+  members: [{}],
+  keyFile: await testKeyFile(await servers.newFolder('key')),
+  admin: auth,
+});
+const documents = Array.from({ length: 3000 }, (_, index) => ({ _id: index, text: `${index}`.repeat(1000) }));
+const parts = [documents.slice(0, 1000), documents.slice(1000)].map((some) =>
+  Buffer.concat(some.map((each) => BSON.serialize(each))),
+);
+
+function open(options: MongoClientOptions = {}) {
+  const client = guardedClient(`mongodb://${set.seeds[0]}/`, { auth, ...options }, () => undefined);
+  servers.lifetime.add(() => client.close());
+  return client.db('bulk');
+}
+
+test('documents go to the socket as they were given, without a copy', async (context) => {
+  const write = context.mock.method(Socket.prototype, 'write');
+  const db = open();
+  await db.command({ insert: 'plain', documents: rawSequence('documents', parts) });
+  const written: unknown[] = write.mock.calls.map((call) => call.arguments[0]);
+  assert.ok(parts.every((part) => written.includes(part)));
+  assert.deepEqual(await db.collection('plain').find().sort('_id').toArray(), documents);
+});
+
+test('a connection that compresses sends them in the driver’s own way', async () => {
+  const db = open({ compressors: ['zlib'] });
+  await db.command({ insert: 'packed', documents: rawSequence('documents', parts) });
+  assert.deepEqual(await db.collection('packed').find().sort('_id').toArray(), documents);
+});
+
+test('a raw reply may be freed: the next commands do not need it', async () => {
+  const db = open();
+  assert.equal(keepsNoReply(db.client), true);
+  assert.equal(keepsNoReply(new MongoClient(set.uri)), false);
+  const { cursor } = await db.command({ find: 'plain', batchSize: 500, singleBatch: true }, { raw: true });
+  ((cursor as Buffer).buffer as ArrayBuffer).transfer(0);
+  assert.equal(await db.collection('plain').countDocuments(), documents.length);
+});
