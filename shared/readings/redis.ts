@@ -80,7 +80,7 @@ export const REDIS_READINGS = {
   failedSaves: { as: 'number', limit: { above: 0, problem: 'redis.save-failed', health: 'critical' } },
   /** How long its certificate is still valid. Below 0: it has expired. Null while its end is far, and without TLS. */
   certificateMs: { as: 'ms', grain: 60_000, limit: certificateLimit('redis.certificate', 'redis.certificate-expired') },
-  /** Replica that was behind before Marsad began to read: how long it has been seen so. It has no `lagMs`, and no check takes this for one. */
+  /** Replica that is further behind than the readings of its primary reach back: how far back that is. It has no `lagMs`, and no check takes this for one. */
   leastLagMs: {
     as: 'ms',
     grain: 1000,

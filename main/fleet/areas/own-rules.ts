@@ -19,7 +19,9 @@ export const ownRuleProblems: ProblemRule = ({ state, rules = [], wasProblem }) 
   return rules.flatMap((rule): Finding[] => {
     const kind = /^(redis|cluster)\./.test(rule.figure) ? 'redis.own-rule' : 'mongo.own-rule';
     const limit = wasProblem(`${kind}/${rule.id}`) ? wellAt(rule) : rule.limit;
-    const past = (figures.get(rule.figure) ?? [])
+    // Past the limit with the least that it lags, a replica is past it for sure.
+    const least = rule.figure === 'redis.lagMs' && rule.side === 'above' ? figures.get('redis.leastLagMs') : undefined;
+    const past = [...(figures.get(rule.figure) ?? []), ...(least ?? [])]
       .flatMap(([subject, value]) =>
         value !== null && isAsked(rule, subject, state) && isPastRule({ ...rule, limit }, value)
           ? [{ subject, value }]

@@ -151,7 +151,9 @@ function ReplicationLink({ link }: { readonly link: LinkFacts }) {
     kind === 'down' || kind === 'syncing'
       ? t(`link.${kind}`)
       : lagMs === null
-        ? t('link.none')
+        ? kind === 'behind'
+          ? t('link.behind', { size: lagBytes ?? 0 })
+          : t('link.none')
         : t('link.label', { size: lagBytes ?? 0, lag: Math.round(lagMs) });
   return (
     <div className={styles.link} data-kind={kind}>

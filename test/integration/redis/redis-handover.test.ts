@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseInfo } from '../../../main/redis/reading/parse-info.ts';
 import { takesGroups } from '../../../main/runbooks/redis/slots/handover.ts';
+import { moveSlots } from '../../../main/runbooks/redis/slots/move.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { lacksTestServer } from '../../fixtures/test-servers.ts';
 import { assertDone, clusterBench } from '../runbook-bench.ts';
@@ -48,6 +49,30 @@ for (const version of [undefined, 'redis-6.2', 'redis-8.2'] as const)
       assert.ok(inGroups < 320 && singly >= 640, `${inGroups} ${singly}`);
     },
   );
+
+test('a receiver that is full, or a user who may not end a transaction, takes slots one by one', async () => {
+  const { cluster, bench } = await clusterBench(servers, { replicasPerPrimary: 0 });
+  const redis = bench.context.redis!;
+  const to = Object.values((await redis.read()).nodes).find(({ ranges }) => ranges[0]!.from > 0)!;
+  const receiver = cluster.byId.get(to.id)!.connect();
+  servers.lifetime.add(() => receiver.disconnect());
+  const move = (slots: readonly number[]) =>
+    moveSlots(
+      slots.map((slot) => ({ slot, to: { id: to.id, replicas: [] } })),
+      {
+        ...{ redis, clock: bench.context.clock, signal: AbortSignal.timeout(20_000), movesLarge: false },
+        ...{ untilContinued: async () => undefined, onMoved: () => undefined, onReplaced: () => undefined },
+        aroundLarge: (_, work) => work(),
+      },
+    );
+  await receiver.config('SET', 'maxmemory-policy', 'noeviction', 'maxmemory', '1');
+  await move([0, 1, 2]);
+  await receiver.config('SET', 'maxmemory', '0');
+  await receiver.acl('SETUSER', 'default', '-exec');
+  await move([3, 4, 5]);
+  const self = (await redis.viewOf(to.id)).find(({ isMyself }) => isMyself)!;
+  assert.deepEqual([self.ranges[0], self.open], [{ from: 0, to: 5 }, []]);
+});
 
 test('Valkey and a Redis that moves slots by itself take them one by one', () => {
   const takes = (info: string): boolean => takesGroups(parseInfo(info));

@@ -237,8 +237,12 @@ function boundOf(document: Buffer): IdBound | undefined {
   if (valueBytes === undefined) return undefined;
   const only = Buffer.concat([document.subarray(0, VALUE_AT + valueBytes), Buffer.alloc(1)]);
   only.writeInt32LE(only.length);
-  const bound = BSON.deserialize(only, KEEP_TYPES);
-  return only.equals(BSON.serialize(bound)) ? { document: bound } : undefined;
+  try {
+    const bound = BSON.deserialize(only, KEEP_TYPES);
+    return only.equals(BSON.serialize(bound)) ? { document: bound } : undefined;
+  } catch {
+    return undefined; // a server stores binary values that the driver refuses
+  }
 }
 
 /** Undefined for nested values, whose order could change on the way, and for those that hold nothing. */

@@ -1,8 +1,7 @@
 // The preconditions of a failover by Sentinel, each a live reading and the reason why it blocks.
 
 import { formatAddress } from '../../../../shared/address.ts';
-import { redisFigure } from '../../../../shared/model/redis.ts';
-import { FAILOVER_LAG_BYTES } from '../../../../shared/readings/reading.ts';
+import { isFarBehind, redisFigure } from '../../../../shared/model/redis.ts';
 import { opinionsIn, successorsIn } from '../../../../shared/sentinel.ts';
 import { text } from '../../../../shared/text.ts';
 import { redisReading } from '../../../readings/shared-reading.ts';
@@ -47,7 +46,7 @@ async function lag(context: RunbookContext, data: SentinelFailoverData): Promise
   if (data.mode === 'force') return { ok: true, text: text('lag.skipped') };
   const { nodes, figures } = await redisReading(context);
   const replicas = Object.values(nodes).filter(({ role, presence }) => role === 'replica' && presence === 'live');
-  const late = replicas.filter(({ id }) => (redisFigure(figures[id], 'lagBytes') ?? Infinity) > FAILOVER_LAG_BYTES);
+  const late = replicas.filter(({ id }) => redisFigure(figures[id], 'lagBytes') === null || isFarBehind(figures[id]));
   const worst = Math.max(0, ...replicas.map(({ id }) => redisFigure(figures[id], 'lagBytes') ?? 0));
   if (late.length > 0) return { ok: false, text: text('lag.far', { nodes: someOf(late.map(formatAddress)) }) };
   return { ok: true, text: text('lag.most', { lagBytes: worst }) };

@@ -7,7 +7,7 @@
 import { toRedisError } from '../../../redis/errors.ts';
 import { parseInfo, type Info } from '../../../redis/reading/parse-info.ts';
 import type { CommandPipe } from '../../../redis/redis-access.ts';
-import { encodeCommand, encodeCommands, ErrorReply } from '../../../redis/wire/resp.ts';
+import { encodeCommand, encodeCommands, ErrorReply, type PlainReply } from '../../../redis/wire/resp.ts';
 import { isOlder } from '../nodes/outsider.ts';
 import type { Route } from './migrate-keys.ts';
 
@@ -26,30 +26,35 @@ export class Handover {
 
   /** Call it only when their old owner has no key of them left. Throws the first refusal. */
   async give(slots: readonly number[]): Promise<void> {
-    const { redis, from, to } = this.#route;
-    const own = (slot: number): readonly string[] => setSlot(slot, 'NODE', to);
-    const last = slots.at(-1)!;
-    const commands =
-      slots.length > 1 && (await this.#beginGroup())
-        ? [
-            ...slots.slice(0, -1).flatMap((slot) => [setSlot(slot, 'STABLE'), own(slot)]),
-            ...[setSlot(last, 'IMPORTING', from), own(last), ['EXEC']],
-          ]
-        : slots.map(own);
-    await sendAll(this.#pipe, commands, (error) => toRedisError(error, redis.endpoint(to)));
+    const { redis, to } = this.#route;
+    const errorOf = (refusal: Error): Error => toRedisError(refusal, redis.endpoint(to));
+    if (slots.length > 1 && (await this.#giveAsGroup(slots, errorOf))) return;
+    await sendAll(
+      this.#pipe,
+      slots.map((slot) => setSlot(slot, 'NODE', to)),
+      errorOf,
+    );
   }
 
-  /**
-   * True if a transaction is open now. It is asked for by itself, because a user may lack the right. Cut off outside one, the receiver would own slots
-   * with its old epoch, lose them again and delete their keys.
-   */
-  async #beginGroup(): Promise<boolean> {
+  /** False where nothing was done: a user may lack the right, and a server that is full refuses every transaction. */
+  async #giveAsGroup(slots: readonly number[], errorOf: (refusal: Error) => Error): Promise<boolean> {
+    const { from, to } = this.#route;
     const ask = async (...words: string[]) => (await this.#pipe.exchange(encodeCommand(words), 1))[0];
     if (this.#takesGroups === undefined) {
       const info = await ask('INFO', 'server');
       this.#takesGroups = !(info instanceof ErrorReply) && takesGroups(parseInfo(String(info)));
     }
+    // MULTI goes by itself. Cut off outside a transaction, the receiver would own slots with its old epoch, lose them again and delete their keys.
     this.#takesGroups &&= !((await ask('MULTI')) instanceof ErrorReply);
+    if (!this.#takesGroups) return false;
+    const commands = slots.flatMap((slot, index) => [
+      index < slots.length - 1 ? setSlot(slot, 'STABLE') : setSlot(slot, 'IMPORTING', from),
+      setSlot(slot, 'NODE', to),
+    ]);
+    const done = (await this.#pipe.exchange(encodeCommands([...commands, ['EXEC']]), commands.length + 1)).at(-1);
+    this.#takesGroups = Array.isArray(done);
+    if (Array.isArray(done)) requireAllDone(done, errorOf);
+    else await ask('DISCARD'); // it is still open where EXEC has another name
     return this.#takesGroups;
   }
 }
@@ -64,14 +69,16 @@ export function setSlot(slot: number, ...words: readonly string[]): readonly str
   return ['CLUSTER', 'SETSLOT', String(slot), ...words];
 }
 
-/** Throws what `errorOf` makes of the first refusal, also of one inside a transaction. */
+/** For commands that answer OK. Throws what `errorOf` makes of the first other answer. */
 export async function sendAll(
   pipe: CommandPipe,
   commands: readonly (readonly string[])[],
   errorOf: (refusal: Error) => Error,
 ): Promise<void> {
-  if (commands.length === 0) return;
-  const replies = await pipe.exchange(encodeCommands(commands), commands.length);
-  const refusal = replies.flat().find((reply) => reply instanceof ErrorReply);
-  if (refusal) throw errorOf(new Error(refusal.message));
+  if (commands.length > 0) requireAllDone(await pipe.exchange(encodeCommands(commands), commands.length), errorOf);
+}
+
+function requireAllDone(replies: readonly PlainReply[], errorOf: (refusal: Error) => Error): void {
+  const other = replies.find((reply) => reply instanceof ErrorReply || String(reply) !== 'OK');
+  if (other !== undefined) throw errorOf(new Error(other instanceof ErrorReply ? other.message : String(other)));
 }
