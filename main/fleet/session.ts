@@ -11,6 +11,7 @@ import type { Profile } from '../../shared/model/profile.ts';
 import type { ScheduleTrouble } from '../../shared/model/schedule.ts';
 import type { BackupCatalogue } from '../backup/catalogue.ts';
 import { readOplog, type OplogReading } from '../backup/read-coverage.ts';
+import { collectBetweenRounds } from '../kit/garbage.ts';
 import { live, whileWatched, type Live } from '../kit/live.ts';
 import type { MongoAccess } from '../mongo/mongo-access.ts';
 import type { RedisAccess } from '../redis/redis-access.ts';
@@ -191,11 +192,12 @@ export function createSession(options: SessionOptions): Session {
       events: withEvents(now.events, eventsBetween(before, after)),
     }));
     const told = fleet.get().state;
-    if (Object.keys(told.redisNodes).length >= MANY_SERVERS)
-      await clock.sleep(DRAWING_MS, signal).catch(() => undefined);
+    const isLarge = Object.keys(told.redisNodes).length >= MANY_SERVERS;
+    if (isLarge) await clock.sleep(DRAWING_MS, signal).catch(() => undefined);
     history.add(told);
     onTick(told);
     for (const hear of recorders) hear(told);
+    if (isLarge && onlookers > 0) collectBetweenRounds();
   }
 
   lifetime.add(() => ended.abort());

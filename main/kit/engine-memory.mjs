@@ -1,11 +1,14 @@
 // How the process that does the work is to hold memory. Plain JavaScript, since the way in reads it on Node 20.
 
+/** By this share of what lives, the heap may grow before V8 goes through all of it. */
+export const HEAP_GROWTH = 0.75;
+
 /**
  * The nursery is small, because a backup or restore makes much short-lived garbage, which would otherwise cost 100 MB more at its peak.
  * The heap may grow by a fixed share. V8 would choose a tenth while few objects are made, and it counts buffers against that: a restore would go through
- * all of the heap with every few chunks. `young-garbage.ts` needs `gc`. The flags are set at the start, because a later change makes the cache of compiled code useless.
+ * all of the heap with every few chunks. `garbage.ts` needs `gc`. The flags are set at the start, because a later change makes the cache of compiled code useless.
  */
-export const ENGINE_FLAGS = ['--max-semi-space-size=4', '--expose-gc', '--heap-growing-percent=70'];
+export const ENGINE_FLAGS = ['--max-semi-space-size=4', '--expose-gc', `--heap-growing-percent=${HEAP_GROWTH * 100}`];
 
 /**
  * For glibc, which would keep what large buffers leave behind for the next ones, in an arena for each thread: 80 MB more at the peak

@@ -102,23 +102,27 @@ export function withoutAnswer<Row extends Seen>(
   });
 }
 
-/** How precisely anybody can read a figure, by how it is written. Of a rate below ten a tenth matters, above it does not. */
-function grainOf({ as, grain }: Reading, value: number): number {
-  if (grain !== undefined) return grain;
-  if (as === 'percent') return 0.001;
-  if (as === 'ratio') return 0.01;
-  return as === 'rate' && Math.abs(value) < 10 ? 0.1 : 1;
+/** Rounds a figure to what anybody can read of it, by how it is written. Of a rate below ten a tenth matters, above it does not. */
+function round(value: number, { as, grain }: Reading): number {
+  if (grain !== undefined) return grain < 1 ? inParts(value, Math.round(1 / grain)) : Math.round(value / grain) * grain;
+  if (as === 'percent') return inParts(value, 1000);
+  if (as === 'ratio') return inParts(value, 100);
+  return as === 'rate' && Math.abs(value) < 10 ? inParts(value, 10) : Math.round(value);
 }
+
+/** 0.1 is no exact number; how many of it make up a whole is one. */
+const inParts = (value: number, parts: number): number => Math.round(value * parts) / parts;
 
 /** `readings`: in the order of the columns. Only what is shown is rounded; runbooks read the servers themselves. */
 export function rounded(rows: Rows<FiguresRow>, readings: readonly Reading[]): Rows<FiguresRow> {
-  const round = (value: number, reading: Reading): number => {
-    const grain = grainOf(reading, value);
-    // 0.1 is no exact number; how many of it make up a whole is one.
-    const parts = Math.round(1 / grain);
-    return grain < 1 ? Math.round(value * parts) / parts : Math.round(value / grain) * grain;
-  };
-  return changeEach(rows, (row) =>
-    row.map((value, column) => (value === null ? null : round(value, readings[column]!))),
-  );
+  // Readings have many shapes. With one shape, a thousand rows take half the time.
+  const columns = readings.map(({ as, grain }) => ({ as, grain }) as Reading);
+  return changeEach(rows, (row) => {
+    const shown = row.slice();
+    for (let column = 0; column < row.length; column += 1) {
+      const value = row[column]!;
+      if (value !== null) shown[column] = round(value, columns[column]!);
+    }
+    return shown;
+  });
 }

@@ -50,7 +50,8 @@ export async function bench(): Promise<readonly BenchRow[]> {
       await open(screen);
       await rest(SETTLE_MS);
       const shown = await page.evaluate(watchScreen, { forMs: WATCH_MS, place });
-      rows.push(pixelRow(screen, shown, ticks), lateRow(screen, shown, still));
+      const moving = await page.evaluate(watchScreen, { forMs: WATCH_MS, place: null });
+      rows.push(pixelRow(screen, shown, ticks), lateRow(screen, moving, still));
     }
     return [...rows, ...byteRows(await countSocketBytes(await engine.nextAddress(), COUNTED_TICKS))];
   } finally {

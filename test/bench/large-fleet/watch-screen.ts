@@ -2,7 +2,8 @@
 
 export interface WatchOrder {
   readonly forMs: number;
-  /** Where the figure stands that tells the tick: an element, and a pattern for its text. Null: only the frames count. */
+  /** Where the figure stands that tells the tick: an element, and a pattern for its text. Null: the frames are timed instead.
+   * Not both at once: a page that asks for every frame has always just had one, so each change would wait for the next. */
   readonly place: { readonly selector: string; readonly pattern: string } | null;
 }
 
@@ -52,6 +53,7 @@ export async function watchScreen({ forMs, place }: WatchOrder): Promise<Watched
   }
 
   const endMs = performance.now() + forMs;
+  if (place !== null) await new Promise((resolve) => setTimeout(resolve, forMs));
   let beforeMs = await nextFrame();
   while (beforeMs < endMs) {
     const atMs = await nextFrame();

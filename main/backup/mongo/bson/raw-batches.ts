@@ -2,7 +2,7 @@
 // while the last one is worked on.
 
 import { type Binary, BSON, type Document, MaxKey, type MongoClient, type Timestamp } from 'mongodb';
-import { passedThrough } from '../../../kit/young-garbage.ts';
+import { passedThrough } from '../../../kit/garbage.ts';
 import { isUnauthorized } from '../../../mongo/errors.ts';
 import { keepsNoReply } from '../../../mongo/wire/bulk-connection.ts';
 import { freeChunk } from '../../set/compression.ts';

@@ -1,0 +1,39 @@
+// Collects garbage where V8 would choose a bad moment. `gc` is there where the engine was started with ENGINE_FLAGS.
+//
+// V8 clears away young objects when they fill its nursery, but the bytes of a buffer lie outside it and hardly count. A backup makes few objects
+// and hundreds of megabytes of buffers, so 60 MB of them would lie dead at a time. Those that come out of a socket cannot be freed by hand: the driver
+// never shows them.
+
+import { getHeapStatistics } from 'node:v8';
+import { HEAP_GROWTH } from './engine-memory.mjs';
+
+/** To clear the nursery takes about a millisecond. */
+const MOST_BYTES = 8 * 1024 * 1024;
+
+let bytesSince = 0;
+
+/** Tells that so many bytes went through buffers which nobody needs for long. Now and then it frees the dead ones. */
+export function passedThrough(bytes: number): void {
+  bytesSince += bytes;
+  if (bytesSince < MOST_BYTES) return;
+  bytesSince = 0;
+  globalThis.gc?.({ type: 'minor' });
+}
+
+/** V8 begins a little before its limit, and one round may leave more than the last. */
+const CAUTION = 1.6;
+
+const heap = { collected: 0, last: 0 };
+
+/**
+ * For work that comes in rounds, and that somebody waits for. Call it between two rounds. It goes through the whole heap now if V8 would do that in
+ * the middle of the next one.
+ */
+export function collectBetweenRounds(): void {
+  const used = (): number => getHeapStatistics().used_heap_size;
+  const now = used();
+  const isDue = now < heap.last || now + CAUTION * (now - heap.last) > heap.collected * (1 + HEAP_GROWTH);
+  if (isDue) globalThis.gc?.();
+  heap.last = used();
+  if (isDue) heap.collected = heap.last;
+}
