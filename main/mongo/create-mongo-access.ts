@@ -148,6 +148,7 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
     if (!hasRead) await (running ?? read());
     return collections.read(which);
   };
+  const readRestored = (): ReturnType<MongoAccess['readRestored']> => collections.readRestored();
 
   async function signIn({ username, password: typed, authSource }: MongoLogin): Promise<void> {
     const login = { auth: { username, password: typed }, authSource, maxPoolSize: 1 };
@@ -195,6 +196,7 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
       ready,
       read,
       readCollections,
+      readRestored,
       client: () => following(poller.seeds, settings().follower),
       member(key) {
         const place = placeOf(key);
@@ -213,6 +215,7 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
     ready,
     read,
     readCollections,
+    readRestored,
     client: follower,
     member(key) {
       const place = placeOf(key);

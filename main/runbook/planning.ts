@@ -72,7 +72,7 @@ async function planRun(
     profileId: profile.id,
     parameters,
     title: draft.title,
-    effect: runbook.effect,
+    effect: draft.onlyAdds === true ? ('write' as const) : runbook.effect,
     target: profile.name,
     changes: draft.changes,
     steps: steps.map((step) => toPlannedStep(step, readings.get(step.id))),

@@ -174,6 +174,8 @@ export interface PlanDraft<Data> {
   readonly changes: Plan['changes'];
   readonly warnings: readonly Text[];
   readonly wayBack: Text | null;
+  /** True if this plan only adds, though others of its runbook could lose data. It is told so; it is guarded as they are. */
+  readonly onlyAdds?: boolean;
   readonly data: Data;
 }
 

@@ -1,4 +1,5 @@
-// The collections, the largest first, and how they have grown since a backup.
+// The collections, the largest first, and how they have grown since a backup. What was restored beside is among them: people look at it
+// before they cut over.
 
 import type { CollectionList, CollectionRow } from '../../../shared/contract/mongo/data.ts';
 import type { Session } from '../../fleet/session.ts';
@@ -12,7 +13,8 @@ const MOST_ROWS = 5_000;
 export async function readCollections(session: Session, atMs: number): Promise<CollectionList> {
   const { mongo } = await knownMongo(session);
   const then = await backedUp(session, atMs);
-  const rows = Object.values(await mongo.readCollections()).map(({ indexes, ...collection }): CollectionRow => ({
+  const all = [...Object.values(await mongo.readCollections()), ...(await mongo.readRestored())];
+  const rows = all.map(({ indexes, ...collection }): CollectionRow => ({
     ...collection,
     meanBytes: collection.documents === 0 ? null : collection.dataBytes / collection.documents,
     indexBytes: indexes.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),

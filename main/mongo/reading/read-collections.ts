@@ -5,7 +5,7 @@ import type { Collection, Document, MongoClient } from 'mongodb';
 import type { MongoCollection, MongoSummary } from '../../../shared/model/mongo.ts';
 import { atOnce } from '../../kit/at-once.ts';
 import { isUnauthorized, toMongoError } from '../errors.ts';
-import { readOwnNames } from '../own-names.ts';
+import { idOfSideDatabase, readOwnNames, type OwnNames } from '../own-names.ts';
 import { numberOf, sectionOf } from './set-status.ts';
 import { missingRight } from '../rights.ts';
 
@@ -36,7 +36,7 @@ export class CollectionReader {
   async read(which: 'all' | 'in-turn' = 'all'): Promise<Readonly<Record<string, MongoCollection>>> {
     const refused = new Set<string>(which === 'all' ? [] : this.#refused);
     try {
-      const collections = await this.#list(refused);
+      const collections = await this.#list(refused, (own, name) => !own.hasDatabase(name));
       const turn = collections.map(({ namespace }) => namespace).sort()[this.#turn++ % collections.length];
       const rows = await atOnce(collections, AT_ONCE, async (collection) => {
         const isDue = which === 'all' || collection.namespace === turn;
@@ -51,7 +51,22 @@ export class CollectionReader {
     }
   }
 
-  async #list(refused: Set<string>): Promise<Collection[]> {
+  /** Those of the databases that restores made beside. They are in no other reading: nobody is to be advised or warned of a copy. */
+  async readRestored(): Promise<readonly MongoCollection[]> {
+    const refused = new Set<string>();
+    try {
+      const collections = await this.#list(
+        refused,
+        (own, name) => own.hasDatabase(name) && idOfSideDatabase(name) !== null,
+      );
+      const rows = await atOnce(collections, AT_ONCE, (collection) => readCollection(collection, refused));
+      return rows.filter((row) => row !== null);
+    } catch (error) {
+      throw toMongoError(error, this.#where);
+    }
+  }
+
+  async #list(refused: Set<string>, isWanted: (own: OwnNames, database: string) => boolean): Promise<Collection[]> {
     const client = this.#client();
     const reply = await allowed('listDatabases', refused, () =>
       client.db('admin').command({ listDatabases: 1, nameOnly: true, authorizedDatabases: true }, OPTIONS),
@@ -59,7 +74,7 @@ export class CollectionReader {
     const names = ((reply?.['databases'] ?? []) as Document[]).map((database) => String(database['name']));
     const own = await readOwnNames(client);
     const found: Collection[] = [];
-    for (const name of names.filter((database) => !own.hasDatabase(database))) {
+    for (const name of names.filter((database) => isWanted(own, database))) {
       const database = client.db(name);
       const list = await allowed('listCollections', refused, () =>
         database.listCollections({}, { nameOnly: false, ...OPTIONS }).toArray(),

@@ -115,3 +115,17 @@ test('where nobody signs in, a user that never managed others can be dropped', a
   const plan = await app.call('runbooks.plan', { profileId, ...drop });
   assert.match(JSON.stringify(plan.steps), /administrator\.none/, 'nobody could manage users any more');
 });
+
+test('what is restored beside loses nothing, and can be looked at before a cut-over', async () => {
+  const { outputs } = await runRunbook(console, 'backup.take', { what: 'mongo' });
+  const effectOf = async (mode: string) => {
+    const parameters = { set: outputs['set']!, mode };
+    return (await app.call('runbooks.plan', { profileId, runbookId: 'backup.restore', parameters })).effect;
+  };
+  assert.deepEqual([await effectOf('beside'), await effectOf('in-place')], ['write', 'destroy']);
+  await runRunbook(console, 'backup.restore', { set: outputs['set']!, mode: 'beside' });
+  const { rows } = await app.call('mongo.collections', { profileId });
+  const copy = rows.find((each) => /^shop__restore_\w+\.orders$/.test(each.namespace))!;
+  const { count } = await app.call('mongo.documents', { profileId, namespace: copy.namespace });
+  assert.equal(count, await orders.countDocuments());
+});

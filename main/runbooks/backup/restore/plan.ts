@@ -143,13 +143,15 @@ export async function plan(context: RunbookContext, asked: Asked): Promise<PlanD
       ...(mode === 'in-place' ? unplaceableWarnings(collections, placed, leftOut) : []),
     ],
     wayBack: text(wayBackKey(data)),
+    onlyAdds: data.mongo?.mode === 'beside' && !data.mongo.accounts && data.redis === null,
     data,
   };
 }
 
 function wayBackKey({ mongo, redis }: RestoreData): string {
   if (mongo === null) return 'wayBack.onlyRedis';
-  if (mongo.mode === 'in-place') return mongo.keepOld ? 'wayBack.kept' : 'wayBack.dropped';
+  if (mongo.mode === 'in-place')
+    return `wayBack.${mongo.keepOld ? 'kept' : 'dropped'}${redis === null ? '' : '.redis'}`;
   return redis === null ? 'wayBack.onlyBeside' : 'wayBack.beside';
 }
 
