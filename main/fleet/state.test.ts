@@ -20,7 +20,7 @@ import {
 } from '../../test/fixtures/fleet-rows.ts';
 import { standingOf } from '../../shared/model/mongo.ts';
 import type { RedisReading } from '../redis/redis-access.ts';
-import { initialState, withProblems } from './state.ts';
+import { eventsBetween, initialState, withProblems } from './state.ts';
 import { GONE_KEPT_MS } from './areas/rows.ts';
 
 const unreachable = {
@@ -66,6 +66,16 @@ test('a node that vanishes stays as gone, with when it was last seen, for a day'
   assert.equal(second.redisNodes[nodeId(5)]?.lastSeenMs, first.clock.atMs);
   const nextDay = stateAfter({ ...allRead(reading), startedMs: first.clock.atMs + GONE_KEPT_MS + 1 }, second);
   assert.equal(nextDay.redisNodes[nodeId(5)], undefined);
+});
+
+test('the made-up id of a node that is being met neither joins nor leaves', () => {
+  const first = stateAfter(allRead());
+  const reading = redisReading();
+  const met = { ...reading.nodes[nodeId(5)]!, id: 'met', flags: ['handshake'] };
+  const second = stateAfter(allRead({ ...reading, nodes: { ...reading.nodes, met } }), first);
+  const third = stateAfter(allRead(), second);
+  assert.equal(third.redisNodes['met'], undefined);
+  assert.deepEqual([...eventsBetween(first, second), ...eventsBetween(second, third)], []);
 });
 
 test('who left on purpose does not count', () => {

@@ -146,9 +146,11 @@ const unreachableProblems: ProblemRule = ({ state }) =>
     const { code, hint } = trouble;
     const cause = hint !== null ? 'hinted' : ADVISED.includes(code) ? code : 'other';
     const values = saidInside(trouble);
-    const hasExpired = name === 'mongo' && trouble.text?.key === 'connect.expired';
-    const runbook = hasExpired ? WAYS_OUT['mongo.certificate-expired'] : undefined;
-    return [finding('critical', `${name}.unreachable`, { cause, values, runbook })];
+    if (trouble.text?.key !== 'connect.expired') return [finding('critical', `${name}.unreachable`, { cause, values })];
+    // The servers run, so the way out of a total failure would mislead. For Redis the hint says all that is to do.
+    const { runbook: _, ...found } = finding('critical', `${name}.unreachable`, { cause, values });
+    const runbook = name === 'mongo' ? WAYS_OUT['mongo.certificate-expired'] : undefined;
+    return [{ ...found, ...(runbook && { runbook }) }];
   });
 
 /** Schedules that somebody relies on and that do not do their work: they cannot run at all, or the last run failed. */

@@ -129,6 +129,11 @@ export function redisFiguresOf(row: FiguresRow | undefined): RedisFigures {
   return figures;
 }
 
+/** True during the handshake by which a cluster learns a node's own id. */
+export function isBeingMet({ flags }: Pick<RedisNode, 'flags'>): boolean {
+  return flags.includes('handshake');
+}
+
 /** True if clients' keys are written there: a primary with slots, or one outside a cluster. */
 export function holdsKeys({ id, role, ranges }: Pick<RedisNode, 'id' | 'role' | 'ranges'>): boolean {
   return role === 'primary' && (ranges.length > 0 || isOutsideCluster(id));

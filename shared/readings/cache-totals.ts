@@ -5,6 +5,7 @@ import { presentIn } from '../model/health.ts';
 import type { FleetState } from '../model/fleet.ts';
 import { holdsKeys, redisFigure, isOutsideCluster, type FiguresRow, type RedisNode } from '../model/redis.ts';
 import { oncePer } from '../once-per.ts';
+import { shareOf } from './reading.ts';
 import type { RedisFigure } from './redis.ts';
 
 type View = Pick<FleetState, 'redisNodes' | 'redisFigures'>;
@@ -66,9 +67,9 @@ function hitRatioOf({ redisFigures }: View): number | null {
   return lookupsIn(redisFigures).hitRatio;
 }
 
-/** Each server's ratio is weighed by how much is asked of it now. */
+/** Each server's ratio of the last minute is weighed by how much is asked of it now. In a quiet second all count alike. */
 const lookupsIn = oncePer((figures: View['redisFigures']) => {
-  let [perSecond, weighed, weight] = [0, 0, 0];
+  let [perSecond, weighed, weight, ratios, servers] = [0, 0, 0, 0, 0];
   for (const id of Object.keys(figures)) {
     const ratio = redisFigure(figures[id], 'hitRatio');
     const lookups = lookupsOf(figures[id]);
@@ -76,8 +77,10 @@ const lookupsIn = oncePer((figures: View['redisFigures']) => {
     if (ratio === null) continue;
     weighed += ratio * lookups;
     weight += lookups;
+    ratios += ratio;
+    servers += 1;
   }
-  return { perSecond, hitRatio: weight === 0 ? null : weighed / weight };
+  return { perSecond, hitRatio: weight > 0 ? weighed / weight : shareOf(ratios, servers) };
 });
 
 function lookupsOf(row: FiguresRow | undefined): number {

@@ -74,7 +74,7 @@ export const REDIS_READINGS = {
     // A console with few rights is refused something at every tick, and says so itself.
     limit: { above: 2, goal: 1, problem: 'redis.refused', counts: ({ trouble }) => trouble === null },
   },
-  /** Copies of all its data that it sent to replicas in the last ten minutes. */
+  /** Copies of all its data that it sent to replicas in the last ten minutes, without the first one of each. */
   fullCopies: { as: 'number', limit: { above: 2, problem: 'redis.full-copies' } },
   /** Of its two ways to save, the dump and the log, those that failed the last time. */
   failedSaves: { as: 'number', limit: { above: 0, problem: 'redis.save-failed', health: 'critical' } },

@@ -97,3 +97,16 @@ test('where only some keys were asked for their expiry, the figure has a margin 
   const { value, margin } = estimate([tally], of, 'withoutExpiry');
   assert.ok(margin! > 0 && Math.abs(value - 4000) <= margin! * 1.5, `${value} ± ${margin}`);
 });
+
+test('a family in which no key expires is told exactly, however many of its keys were asked by chance', () => {
+  const tally = new KeyTally(3000);
+  for (let index = 0; index < 3000; index += 1) {
+    const [name, ttlMs] = index % 3 === 0 ? ['session', 5000] : ['cart', null];
+    const facts = index % 8 === 0 && index < 2500 ? { type: 'string', ttlMs } : { type: null, ttlMs: null };
+    tally.add(KeyNames.of(Buffer.from(`${name}:${index}`)), 0, { ...facts, bytes: 100 }, 8);
+    if (index % 100 === 99) tally.endGroup();
+  }
+  tally.complete();
+  for (const family of [({ families }: KeyTally) => families.get('cart:*'), ({ all }: KeyTally) => all])
+    assert.deepEqual(estimate([tally], family, 'withoutExpiry'), { value: 2000, margin: 0 });
+});

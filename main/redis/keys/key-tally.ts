@@ -31,16 +31,13 @@ class Figure {
     this.#inGroup = 0;
   }
 
-  /**
-   * The variance of `sum` reckoned up to all keys (a ratio estimate over groups of different sizes). `asked`: of which part of those seen
-   * it is. Null: too few groups.
-   */
-  variance({ seen, groups, sizeSquares }: Groups, total: number, asked = 1): number | null {
-    if (seen >= total && asked === 1) return 0;
+  /** The variance of `sum` reckoned up to all keys (a ratio estimate over groups of different sizes). Null: too few groups. */
+  variance({ seen, groups, sizeSquares }: Groups, total: number): number | null {
+    if (seen >= total) return 0;
     if (groups < 2) return null;
     const rate = this.sum / seen;
     const spread = Math.max(0, this.#squares - 2 * rate * this.#bySize + rate ** 2 * sizeSquares);
-    return (total / seen) ** 2 * (groups / (groups - 1)) * (1 - (asked * seen) / total) * spread;
+    return (total / seen) ** 2 * (groups / (groups - 1)) * (1 - seen / total) * spread;
   }
 }
 
@@ -57,6 +54,10 @@ export class FamilyTally {
   readonly types = new Map<string, number>();
   /** Keys that expire, by the span within which they do. */
   readonly expiries = new Array<number>(SPAN_NAMES.length + 1).fill(0);
+  /** How many keys those stand for that were asked for their expiry. By chance that is more or fewer than were seen. */
+  asked = 0;
+  /** The sum of w·(w − 1) over them, where each stands for w. It is 0 if all were asked. */
+  askedSpread = 0;
 }
 
 const FIGURES = ['keys', 'bytes', 'withoutExpiry'] as const;
@@ -71,7 +72,6 @@ export class KeyTally {
   #groups = 0;
   #sizeSquares = 0;
   #inGroup = 0;
-  #asked = 0;
   #touched: FamilyTally[] = [];
   readonly #largest = new TopKeys(({ bytes }) => bytes);
   /** The counter of an LFU policy; 0 is no heat. */
@@ -88,9 +88,22 @@ export class KeyTally {
     return { seen: this.#seen, groups: this.#groups, sizeSquares: this.#sizeSquares };
   }
 
-  /** This part of the keys seen was asked for type and expiry. */
-  get askedShare(): number {
-    return this.all.keys.sum === 0 ? 1 : this.#asked / this.all.keys.sum;
+  /**
+   * How many of the keys seen have no expiry, and the variance that comes from asking only some. Each family counts with its own share, so one in
+   * which no key expires is told exactly. A family of which none was asked is taken to be like the rest.
+   */
+  lastingIn(family: FamilyTally): { readonly keys: number; readonly variance: number } {
+    const keys = family.keys.sum;
+    if (family === this.all) {
+      const each = [...this.families.values()].map((one) => this.lastingIn(one));
+      return each.reduce((a, b) => ({ keys: a.keys + b.keys, variance: a.variance + b.variance }), {
+        keys: 0,
+        variance: 0,
+      });
+    }
+    const { withoutExpiry, asked } = family.asked > 0 ? family : this.all;
+    const share = asked === 0 ? 0 : withoutExpiry.sum / asked;
+    return { keys: keys * share, variance: share * (1 - share) * (family.asked > 0 ? family.askedSpread : keys ** 2) };
   }
 
   /** The largest first. */
@@ -117,7 +130,9 @@ export class KeyTally {
     keys.add(1);
     bytes.add(facts.bytes);
     if (facts.type !== null) {
-      this.#asked += 1;
+      this.all.asked += every;
+      family.asked += every;
+      family.askedSpread += every * (every - 1);
       if (facts.ttlMs === null) withoutExpiry.add(every);
       else expiries[spanOf(facts.ttlMs)]! += every;
       types.set(facts.type, (types.get(facts.type) ?? 0) + 1);

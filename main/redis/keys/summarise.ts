@@ -29,9 +29,11 @@ export function estimate(
     }
     reckoned += total;
     if (family === undefined) continue;
-    value += (family[figure].sum * total) / groups.seen;
-    const ofShard = family[figure].variance(groups, total, figure === 'withoutExpiry' ? tally.askedShare : 1);
-    variance = variance === null || ofShard === null ? null : variance + ofShard;
+    const scale = total / groups.seen;
+    const seen = figure === 'withoutExpiry' ? tally.lastingIn(family) : { keys: family[figure].sum, variance: 0 };
+    value += seen.keys * scale;
+    const ofShard = family[figure].variance(groups, total);
+    variance = variance === null || ofShard === null ? null : variance + ofShard + seen.variance * scale ** 2;
   }
   if (unseen > 0) {
     // A scan has just begun: what was not looked at yet is taken to be like the rest.
@@ -71,7 +73,10 @@ function expiriesOf(tallies: readonly KeyTally[], of: (tally: KeyTally) => Famil
   const sums = new Array<number>(SPAN_NAMES.length + 1).fill(0);
   for (const tally of tallies) {
     const scale = tally.groups.seen === 0 ? 1 : Math.max(1, tally.total / tally.groups.seen);
-    for (const [span, count] of of(tally)?.expiries.entries() ?? []) sums[span]! += count * scale;
+    const family = of(tally);
+    if (family === undefined || family.asked === 0) continue;
+    for (const [span, count] of family.expiries.entries())
+      sums[span]! += (count * scale * family.keys.sum) / family.asked;
   }
   return sums.map(Math.round);
 }

@@ -120,5 +120,5 @@ test('backups are no copies to replicas, and a replica counts also while it is a
     meter.row(info({ sync_full: '2', connected_slaves: '1', slave0 }), 1000, NO_LAG_FIGURE);
     return redisFigure(meter.row(info({ sync_full: '3', connected_slaves: '0' }), 2000, NO_LAG_FIGURE), 'fullCopies');
   };
-  assert.deepEqual([copiesTo(0), copiesTo(6379)], [0, 3]);
+  assert.deepEqual([copiesTo(0), copiesTo(6379)], [0, 2], 'the first copy of a new replica does not count');
 });

@@ -37,6 +37,9 @@ export class NodeMeter {
   readonly #slow = new RateMeter<SlowRate>(WINDOW_MS);
   readonly #errors = new RateMeter<'errors' | 'commands'>(WINDOW_MS);
   readonly #copies = new StepCounter(COPIES_WINDOW_MS);
+  readonly #newcomers = new StepCounter(COPIES_WINDOW_MS);
+  /** The addresses of all replicas that it was seen to have. */
+  readonly #replicas = new Set<string>();
   #keys: number | null = null;
   #replicaSeenMs = -Infinity;
   #taken: { readonly info: Info; readonly atMs: number; readonly row: FiguresRow } | undefined;
@@ -96,12 +99,23 @@ export class NodeMeter {
     return REDIS_FIGURES.map((figure) => figures[figure]);
   }
 
-  /** The server counts every backup as a copy, too, and lists it as a replica without a port. Where no true one was seen, all were backups. */
+  /**
+   * A new replica needs its first copy, so that does not count. The server counts every backup as a copy, too, and lists it as a replica without
+   * a port. Where no true one was seen, all were backups.
+   */
   #fullCopies(info: Info, atMs: number): number | null {
     const copies = this.#copies.grown(atMs, numberOf(info, 'sync_full'));
-    for (let index = 0; index < (numberOf(info, 'connected_slaves') ?? 0); index += 1)
-      if (!info.get(`slave${index}`)?.includes(',port=0,')) this.#replicaSeenMs = atMs;
-    return copies === null || atMs - this.#replicaSeenMs <= COPIES_WINDOW_MS ? copies : 0;
+    for (let index = 0; index < (numberOf(info, 'connected_slaves') ?? 0); index += 1) {
+      const [, host, port = '0'] = /^ip=([^,]*),port=(\d+)/.exec(info.get(`slave${index}`) ?? '') ?? [];
+      if (port === '0') continue;
+      this.#replicaSeenMs = atMs;
+      const address = `${host} ${port}`;
+      // A copy of the text: a part of the reply would keep all of it in memory.
+      if (!this.#replicas.has(address)) this.#replicas.add(Buffer.from(address).toString());
+    }
+    const first = this.#newcomers.grown(atMs, this.#replicas.size) ?? 0;
+    if (copies === null) return null;
+    return atMs - this.#replicaSeenMs <= COPIES_WINDOW_MS ? Math.max(0, copies - first) : 0;
   }
 
   /** Null before Redis 6.2, and while nobody asks anything. */

@@ -3,8 +3,16 @@
 import { formatAddress } from '../../../../shared/address.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { presentIn, type FleetEvent } from '../../../../shared/model/health.ts';
-import { holdsKeys, serviceOf, shardsOf, type RedisNode, type RedisSummary } from '../../../../shared/model/redis.ts';
+import {
+  holdsKeys,
+  isBeingMet,
+  serviceOf,
+  shardsOf,
+  type RedisNode,
+  type RedisSummary,
+} from '../../../../shared/model/redis.ts';
 import { isSame } from '../../../../shared/wire/patch.ts';
+import { byId } from '../../../../shared/wire/table.ts';
 import { countSlots, slotsIn } from '../../../../shared/slots.ts';
 import { event, labelOf, presenceEvents } from '../event.ts';
 
@@ -14,9 +22,10 @@ export function redisEvents(before: FleetState, after: FleetState): FleetEvent[]
   const atMs = after.clock.atMs;
   const [was, is] = [before.redisNodes, after.redisNodes];
   const promoted = promotions(was, is);
+  const known = presentIn(is).some(isBeingMet) ? byId(Object.values(is).filter((node) => !isBeingMet(node))) : is;
   return [
     ...(before.trouble.redis === null ? [] : [event(atMs, 'healthy', 'redis.reachable', 'all')]),
-    ...presenceEvents(atMs, 'redis.node', was, is, ({ role }) => (role === 'primary' ? 'critical' : 'attention')),
+    ...presenceEvents(atMs, 'redis.node', was, known, ({ role }) => (role === 'primary' ? 'critical' : 'attention')),
     ...promoted.map((promotion) => failoverEvent(was, promotion, atMs)),
     ...slotEvents(was, is, promoted, atMs),
     ...stateEvents(before, after, atMs),

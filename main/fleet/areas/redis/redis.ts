@@ -3,7 +3,7 @@
 import { wholeSum } from '../../../../shared/readings/cache-totals.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
-import { redisFigure } from '../../../../shared/model/redis.ts';
+import { isBeingMet, redisFigure } from '../../../../shared/model/redis.ts';
 import { REDIS_READINGS } from '../../../../shared/readings/redis.ts';
 import { REDIS_TOTALS } from '../../../../shared/readings/totals.ts';
 import { plottedIn, type FleetArea, type Plotted, type Tick } from '../area.ts';
@@ -47,7 +47,7 @@ export const REDIS: FleetArea = {
 
 function joinRedis(
   { redis: summary, redisNodes, clock }: FleetState,
-  { redis, shards, removed, endedMs }: Tick,
+  { redis, shards, removed = [], endedMs }: Tick,
 ): Partial<FleetState> {
   switch (redis.kind) {
     case 'read': {
@@ -55,7 +55,11 @@ function joinRedis(
       const { slotsAssigned } = redis.reading.summary;
       const slots = slotsAssigned === 0 ? 'none' : slotsAssigned < SLOT_COUNT ? 'some' : 'all';
       const times = { beforeMs: clock.atMs, nowMs: endedMs };
-      const present = withPresence(redisNodes, nodes, times, GONE, removed);
+      // A node that is being met has a made-up id for a moment. Nobody has left when that goes.
+      const met = Object.values(redisNodes)
+        .filter(isBeingMet)
+        .map(({ id }) => id);
+      const present = withPresence(redisNodes, nodes, times, GONE, [...removed, ...met]);
       return {
         redis: redis.reading.summary,
         redisNodes: keepSame(redisNodes, withShardNumbers(present, redisNodes, shards ?? {}, slots)),
