@@ -1,5 +1,5 @@
 chapter: redis
-order: 2
+order: 3
 screens: [topology, slots]
 title:
   en: Add a node to a Redis Cluster

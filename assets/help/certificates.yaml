@@ -24,4 +24,6 @@ trouble:
     ar: انتهت الشهادة فعلًا. لا يفتح مرصد اتصالًا جديدًا بذلك العضو، ويقودك الـ runbook يدويًا.
   - en: The certificate is one of Redis. Replace its files, then use **Restart Redis nodes one by one**.
     ar: الشهادة تخص Redis. استبدل ملفاتها ثم استخدم **إعادة تشغيل عقد Redis واحدة تلو الأخرى**.
+  - en: That of Redis has expired already, so Marsad cannot connect. Replace its files and restart the nodes by hand, one at a time and replicas first.
+    ar: انتهت شهادة Redis فعلًا فلا يستطيع مرصد الاتصال. استبدل ملفاتها وأعد تشغيل العقد يدويًا واحدة تلو الأخرى، بدءًا بعقد replica.
 more: [docs/mongodb.md#members, docs/connecting.md#tls]

@@ -1,5 +1,5 @@
 chapter: redis
-order: 3
+order: 4
 screens: [slots]
 title:
   en: Rebalance or move slots

@@ -1,5 +1,5 @@
 chapter: redis
-order: 4
+order: 6
 screens: [cache, redis?tab=keys]
 title:
   en: Find out what fills Redis

@@ -1,5 +1,5 @@
 chapter: redis
-order: 7
+order: 9
 screens: [redis?tab=settings]
 title:
   en: Rotate a password of Redis

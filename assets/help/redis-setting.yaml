@@ -1,5 +1,5 @@
 chapter: redis
-order: 6
+order: 8
 screens: [redis?tab=settings]
 title:
   en: Change a setting on all Redis nodes

@@ -1,5 +1,5 @@
 chapter: redis
-order: 5
+order: 7
 screens: [redis?tab=slowlog, redis?tab=clients, redis?tab=commands]
 title:
   en: Find out why Redis is slow

@@ -13,8 +13,8 @@ steps:
     go: '#/backups'
   - en: Choose the collections, and start. By default they go into databases of their own.
     ar: اختر الـ collections وابدأ. توضع افتراضيًا في قواعد بيانات خاصة بها.
-  - en: Look at the restored documents.
-    ar: افحص المستندات المستعادة.
+  - en: Look at the restored documents. Their database has `__restore_` in its name.
+    ar: افحص المستندات المستعادة. في اسم قاعدة بياناتها `__restore_`.
     go: '#/mongo?tab=data'
   - en: Under **What earlier restores left on MongoDB**, press **Cut over…** The former collections are kept.
     ar: تحت **ما بقي على MongoDB من استعادات سابقة** اضغط **اعتماد المستعاد…** تبقى الـ collections السابقة محفوظة.

@@ -26,5 +26,9 @@ commands:
 trouble:
   - en: The list is empty. MongoDB writes down only what takes over 100 ms. Press **Set the profiler…** to lower that for a while.
     ar: القائمة فارغة. لا يسجّل MongoDB إلا ما يتجاوز 100 ميلي ثانية. اضغط **ضبط الـ profiler…** لخفض الحد مؤقتًا.
+  - en: The profiler's run holds other changes of MongoDB back while it is open. Cancel it before you build an index. That puts the setting back.
+    ar: يمنع تنفيذ الـ profiler بقية تغييرات MongoDB ما دام مفتوحًا. ألغه قبل بناء فهرس، فيعود الإعداد كما كان.
+  - en: You want to practise, but the lab has no slow query. Start the class lab, and run `marsad class-lab scenario slow-answers --seed 0`.
+    ar: تريد التدرّب وليس في المختبر استعلام بطيء. شغّل مختبر الصف ثم نفّذ `marsad class-lab scenario slow-answers --seed 0`.
 next: [index]
 more: [docs/mongodb.md#slow-queries]

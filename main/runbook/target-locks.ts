@@ -135,7 +135,7 @@ function createMachineLock(dataFolder: string): MachineLock {
 
   async function lockOne(name: string, runId: string, onLost: (error: AppError) => void): Promise<Unlock> {
     const holding = heldHere.get(name);
-    if (holding !== undefined) throw heldBy(holding, name);
+    if (holding !== undefined) throw heldBy(holding);
     heldHere.set(name, runId);
     try {
       await mkdir(folder, { recursive: true, mode: 0o700 });
@@ -185,7 +185,7 @@ async function lockFile(file: string, name: string, onLost: (error: AppError) =>
     });
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ELOCKED') throw error;
-    throw heldBy(holder?.runId ?? 'another console', name);
+    throw heldBy(holder?.runId ?? 'another console');
   }
 }
 
@@ -197,6 +197,6 @@ async function readHolder(file: string): Promise<Holder | null> {
   }
 }
 
-function heldBy(runId: string, name: string): AppError {
-  return appError('conflict', 'runbook.run-at-work-now', { runId, name }, { details: { runId } });
+function heldBy(runId: string): AppError {
+  return appError('conflict', 'runbook.run-at-work-now', { runId }, { details: { runId } });
 }

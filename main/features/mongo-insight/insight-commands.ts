@@ -37,6 +37,7 @@ export function registerQueries(program: Command): void {
       ...listShape(),
       sinceMs: t('json.since'),
       slowMs: t('json.slow'),
+      leastSlowMs: '',
       rows: [
         {
           ...fields('namespace', 'operation', 'shape', 'count', 'totalMs', 'meanMs', 'worstMs', 'examined'),

@@ -107,6 +107,7 @@ export async function readSlowQueries(session: Session, atMs: number, signal: Ab
     ...listOf(asked, rows, ({ totalMs }) => totalMs, { atMs, most: MOST_ROWS }),
     sinceMs: sinces.length > 0 ? Math.max(...sinces) : null,
     slowMs: limits.length > 0 ? Math.max(...limits) : null,
+    leastSlowMs: limits.length > 0 ? Math.min(...limits) : null,
   };
 }
 

@@ -38,6 +38,9 @@ function Actions({ left: { id, toCutOver, canCutBack, kept, beside } }: { readon
   const what = kept.collections === 0 ? 'restored' : beside.collections === 0 ? 'kept' : 'all';
   return (
     <div className={styles.actions}>
+      {beside.collections > 0 && (
+        <ButtonLink href={href('mongo', undefined, { tab: 'data' })}>{t('left.look')}</ButtonLink>
+      )}
       {toCutOver.length > 0 && (
         <ButtonLink href={href('runbooks', 'backup.cut-over', { restored: id })}>{t('left.over')}</ButtonLink>
       )}

@@ -59,7 +59,15 @@ export function QueriesTab() {
         title="mongo.slowQueries"
         columns={SLOW_QUERY_COLUMNS}
         rowKey={({ id }) => id}
-        around={{ shape: ({ shape }) => <Code>{shape}</Code> }}
+        around={{
+          shape: ({ shape }) => (
+            <div className="min-w-180">
+              <Code>{shape}</Code>
+            </div>
+          ),
+          plans: (_, cell) => <div className="whitespace-normal">{cell}</div>,
+          applications: (_, cell) => <div className="whitespace-normal">{cell}</div>,
+        }}
         actions={{
           title: t('actions'),
           of: (query) => (

@@ -1,7 +1,7 @@
 // The last thing before anything happens: why, on production the typed name, and what else settles an obstacle. The button
 // itself is the bar below (StartBar).
 
-import { useId } from 'react';
+import { useEffect, useId, useRef } from 'react';
 import type { ProfileRow } from '../../../shared/contract/fleet.ts';
 import type { RunbookInfo, RunSummary } from '../../../shared/model/run.ts';
 import { Button, ButtonLink } from '../../components/Button.tsx';
@@ -31,6 +31,11 @@ export function ConfirmPanel({ desk, profile, texts, isGuided, onAllowChanges, r
   const { plan, obstacle, starter } = desk;
   const t = useWords(en);
   const isProductionChange = needsConfirmation({ plan, environment: profile.profile.environment });
+  const refusal = useRef<HTMLDivElement>(null);
+  // The button stays in sight, so it is often pressed far from here.
+  useEffect(() => {
+    if (starter.error) refusal.current?.scrollIntoView({ block: 'center' });
+  }, [starter.error]);
   return (
     <Panel title={t('confirm.title')} aside={plan && <EffectWord effect={plan.effect} byHand={isGuided} />}>
       <div className="stack gap-12">
@@ -54,11 +59,13 @@ export function ConfirmPanel({ desk, profile, texts, isGuided, onAllowChanges, r
           <ApprovalPanel key={plan.hash} plan={plan} reason={desk.reason} onApproval={desk.setApproval} />
         )}
         {starter.error && (
-          <StartRefused
-            error={starter.error}
-            onRetry={() => desk.start()}
-            onTakeOver={(reason) => desk.start({ reason })}
-          />
+          <div ref={refusal}>
+            <StartRefused
+              error={starter.error}
+              onRetry={() => desk.start()}
+              onTakeOver={(reason) => desk.start({ reason })}
+            />
+          </div>
         )}
         {running && (
           <p className="row justify-between gap-12">
@@ -146,7 +153,7 @@ export function StartBar({ desk, profile, act, isGuided }: StartBarProps) {
   );
 }
 
-function useExplanation({ plan, live, obstacle }: PlanDesk, profile: ProfileRow, isGuided: boolean): string {
+function useExplanation({ plan, live, obstacle, starter }: PlanDesk, profile: ProfileRow, isGuided: boolean): string {
   const t = useWords(en);
   switch (obstacle) {
     case 'no-plan':
@@ -164,6 +171,7 @@ function useExplanation({ plan, live, obstacle }: PlanDesk, profile: ProfileRow,
     case 'confirmation':
       return t('confirm.confirmation');
     case null:
+      if (starter.error) return t('confirm.refused');
       if (plan?.effect !== 'read') return t('confirm.readyWrite');
       return t(isGuided ? 'confirm.readyGuided' : 'confirm.ready');
   }

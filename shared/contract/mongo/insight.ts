@@ -67,6 +67,8 @@ export interface SlowQueryList extends ListOf<SlowQuery> {
   readonly sinceMs: number | null;
   /** Operations are written down from this time on, on the member that waits longest. */
   readonly slowMs: number | null;
+  /** The same on the member that waits least. */
+  readonly leastSlowMs: number | null;
 }
 
 export interface RunningOperationRow {

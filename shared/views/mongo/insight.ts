@@ -44,9 +44,10 @@ export const SLOW_QUERY_COLUMNS: readonly NamedColumn<SlowQuery>[] = [
 ];
 
 /** Says how far back the list reaches, and from when an operation counts as slow. */
-export function slowQueriesSummary({ sinceMs, slowMs }: SlowQueryList): readonly Text[] {
+export function slowQueriesSummary({ sinceMs, slowMs, leastSlowMs }: SlowQueryList): readonly Text[] {
+  const from = leastSlowMs === slowMs ? 'mongo.slowFrom' : 'mongo.slowFromEach';
   return [
-    ...(slowMs === null ? [] : [viewText('mongo.slowFrom', { slowMs })]),
+    ...(slowMs === null ? [] : [viewText(from, { slowMs, leastMs: leastSlowMs ?? slowMs })]),
     ...(sinceMs === null ? [] : [viewText('mongo.logSince', { sinceMs })]),
   ];
 }

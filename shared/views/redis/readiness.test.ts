@@ -38,7 +38,7 @@ test('a shard without a successor tells what blocks it', () => {
   const behind = { ...figures, [nodeId(3)]: redisFigures({ lagMs: 11_000 }) };
   const [first] = readinessRows(stateAfter(allRead({ ...reading, figures: behind })));
   assert.deepEqual(cells(READINESS_COLUMNS, [first!], 'successor'), [
-    ['nobody is ready · 127.0.0.1:7003 is too far behind'],
+    ['nobody is ready · 127.0.0.1:7003 is too far behind: if it is elected, the writes it lacks are lost'],
   ]);
 });
 

@@ -1,0 +1,30 @@
+chapter: redis
+order: 5
+screens: [topology, slots]
+title:
+  en: Shrink a Redis Cluster
+  ar: تصغير Redis Cluster
+when:
+  en: The cluster has more nodes than it needs, or a machine goes away. Clients go on meanwhile.
+  ar: في الـ cluster عقد أكثر مما يحتاج، أو ستخرج إحدى الآلات من الخدمة. يواصل العملاء عملهم أثناء ذلك.
+steps:
+  - en: A primary must give away its slots first. Open **Rebalance the cluster**, and enter `host:port=0` for it under **Weights**.
+    ar: على عقدة primary أن تسلّم الـ slots أولًا. افتح **موازنة الـ cluster**، وأدخل لها `host:port=0` في **الأوزان**.
+    go: '#/runbooks/redis.rebalance'
+  - en: Without slots, it and its replicas may begin to follow another primary. That is as it should be.
+    ar: حين تخلو من الـ slots قد تتبع هي وعقد replica التابعة لها عقدة primary أخرى. وهذا طبيعي.
+  - en: Run **Remove a Redis node** once for each node that goes. Then you can stop those servers.
+    ar: نفّذ **إخراج عقدة Redis** مرة لكل عقدة تخرج. بعدها يمكنك إيقاف تلك الخوادم.
+    go: '#/runbooks/redis.remove-node'
+commands:
+  - run: marsad run redis.rebalance weights=<host:port>=0
+    en: Moves all its slots to the other primaries.
+    ar: ينقل كل الـ slots منها إلى بقية عقد primary.
+  - run: marsad run redis.remove-node node=<host:port>
+    en: Removes a node that has no slots.
+    ar: يخرج عقدة ليس لها slots.
+trouble:
+  - en: The other primaries have no room for its keys. The plan says so before anything moves.
+    ar: لا تتسع بقية عقد primary لمفاتيحها. تخبرك الخطة بذلك قبل نقل أي شيء.
+next: [rebalance]
+more: [docs/redis.md#moving-slots]
