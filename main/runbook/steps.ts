@@ -155,7 +155,12 @@ async function actWithRetries(execution: Execution, step: ActStep, limit: AbortS
   }
 }
 
-async function actOnce(execution: Execution, step: ActStep, signal: AbortSignal): Promise<Text | null> {
+async function actOnce(
+  execution: Execution,
+  step: ActStep,
+  signal: AbortSignal,
+  isAgain = false,
+): Promise<Text | null> {
   const { write, opened } = execution;
   await untilLeasesHeld(execution, execution.signal);
   await write({ type: 'intent', step: step.id });
@@ -169,6 +174,8 @@ async function actOnce(execution: Execution, step: ActStep, signal: AbortSignal)
   if (verdict === 'done') return reading;
   await write({ type: 'observed', step: step.id, verdict });
   if (verdict === 'unknown') throw cannotTell(execution, step);
+  // A server may be lost between the end of the act and this look. An act that finds out what is left waits for it, or for its successor.
+  if (step.goesOn === true && !isAgain) return actOnce(execution, step, signal, true).then(() => reading);
   throw appError('internal', 'runbook.done-but-servers-do-not', { titleOf: titleOf(execution, step) });
 }
 
