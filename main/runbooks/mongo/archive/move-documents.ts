@@ -34,7 +34,9 @@ export interface MoveOptions {
   readonly total: number;
 }
 
-const BATCH = 500;
+const BATCH = 2000;
+/** To plan a statement takes a server longer than to delete a document. But it compares each document with all of its statement. */
+const IN_A_STATEMENT = 100;
 /** A command takes 48 MB, and each document is in it once. */
 const BATCH_BYTES = 8 * 1024 * 1024;
 const GIVE_UP_MS = 120_000;
@@ -123,13 +125,14 @@ async function moveBatch(
   batch: readonly Buffer[],
   isAgain: boolean,
 ): Promise<Moved> {
-  const { kept, refused, others } =
-    into === null ? { kept: batch, refused: 0, others: [] } : await copy(client, into, batch, languages.into);
-  const documents = kept.map(nearestDocument);
+  const { documents, refused, others } =
+    into === null
+      ? { documents: batch.map(nearestDocument), refused: 0, others: [] }
+      : await copy(client, into, batch, languages.into);
   const deleted = await deleteUnchanged(client, from, documents, languages.from);
-  const left = await idsIn(client, from, documents);
+  const left = deleted === documents.length ? new Set() : await idsIn(client, from, documents);
   // They changed since they were read, go on living, and come again when their time has come.
-  const living = documents.filter((document) => left.has(idText(document)));
+  const living = left.size === 0 ? [] : documents.filter((document) => left.has(idText(document)));
   // More than there were: an application has used the `_id` of an archived document again, and that one's copy is all that is left of it.
   const isReused = !isAgain && deleted + living.length > documents.length;
   if (into !== null && !isReused) await deleteUnchanged(client, into, living, languages.into);
@@ -146,11 +149,15 @@ async function deleteUnchanged(
   byLanguage: boolean,
 ): Promise<number> {
   if (documents.length === 0) return 0;
-  const deletes = documents.map((document) => ({
-    q: { _id: idOf(document), $expr: { $eq: ['$$ROOT', { $literal: document }] } },
-    limit: 1,
-    ...(byLanguage && { collation: { locale: 'simple' } }),
-  }));
+  const deletes: Document[] = [];
+  for (let first = 0; first < documents.length; first += IN_A_STATEMENT) {
+    const some = documents.slice(first, first + IN_A_STATEMENT);
+    deletes.push({
+      q: { _id: { $in: some.map(idOf) }, $expr: { $in: ['$$ROOT', { $literal: some }] } },
+      limit: 0,
+      ...(byLanguage && { collation: { locale: 'simple' } }),
+    });
+  }
   return (await write(client, from, { delete: from.collection, deletes })).count;
 }
 
@@ -183,7 +190,7 @@ async function write(
 
 interface Copied {
   /** They are in the target as they are here, by its own word and on a majority of its members. */
-  readonly kept: readonly Buffer[];
+  readonly documents: readonly Document[];
   readonly refused: number;
   /** The target has another document under their `_id`. */
   readonly others: readonly Document[];
@@ -203,14 +210,15 @@ async function copy(
     readConcern: { level: 'majority' },
   });
   const found = new Set(there.map((bytes) => bytes.toString('base64')));
-  const isKept = (index: number): boolean => found.has(batch[index]!.toString('base64'));
+  const kept = batch.map((bytes) => found.has(bytes.toString('base64')));
+  const isKept = (index: number): boolean => kept[index]!;
   // No driver can send some values of old servers: what arrived instead is no copy. (What an application has changed since stays.)
   const strays = documents.filter((_, index) => !isKept(index) && !failed.has(index));
   await deleteUnchanged(client, into, strays, byLanguage);
   const left = documents.filter((_, index) => !isKept(index));
   const ids = left.length === 0 ? new Set() : await idsIn(client, into, left);
   const others = left.filter((document) => ids.has(idText(document)));
-  return { kept: batch.filter((_, index) => isKept(index)), refused: left.length - others.length, others };
+  return { documents: documents.filter((_, index) => isKept(index)), refused: left.length - others.length, others };
 }
 
 async function idsIn(
