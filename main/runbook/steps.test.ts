@@ -381,3 +381,13 @@ test('each part has a rate and a time of its own', () => {
     ],
   );
 });
+
+test('an act that can go on is done once more where the servers do not show it, and no more than once', () =>
+  engineBench(async ({ open }) => {
+    const told: string[] = [];
+    const shownAt = (times: number) => async () => (told.length >= times ? ('done' as const) : ('not-done' as const));
+    const acts = [2, 9].map((times) => ({ ...tellingAct(`at-${times}`, told), goesOn: true, observe: shownAt(times) }));
+    const engine = await open(stepsRunbook(acts));
+    const { run } = await engine.settled(await startRun(engine, 'x'));
+    assert.deepEqual([run.status, told], ['failed', ['at-2', 'at-2', 'at-9', 'at-9']]);
+  }));
