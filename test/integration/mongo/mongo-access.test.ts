@@ -112,7 +112,11 @@ test('signing in: wrong, missing and right passwords, an arbiter without users, 
   await admin.command({ createUser: 'reader', pwd: SECRET, roles: [{ role: 'read', db: 'shop' }], writeConcern });
   await writing.db('shop').collection('orders').insertOne({ a: 1 }, { writeConcern });
   const reader = accessTo({ ...target, username: 'reader' }, SECRET);
-  const reading = await reader.read();
+  // On a busy machine a member may be late for the first reading.
+  const reading = await waitFor(async () => {
+    const read = await reader.read();
+    return !states(read).includes('late') && read;
+  });
   const { summary } = reading;
   assert.equal(states(reading), 'PRIMARY live, SECONDARY live, ARBITER live', 'what anybody may know is still shown');
   assert.equal(summary.primary, 'test-rs/0');

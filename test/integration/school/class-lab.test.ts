@@ -88,8 +88,11 @@ test('another console finds the lab, and follows it to the other ports of a rest
 test('a reset forgets what was written, and a server that was shut down starts again', async () => {
   await lab.build('sentinel');
   assert.equal((await onPrimary('GET', 'lesson')).answer, null);
-  await assert.rejects(ask('redis-3', 'SHUTDOWN'));
-  await waitFor(() => serverNamed('redis-3').process === 'down');
+  // A replica that has just copied its primary may refuse to stop for a moment. A refusal and an end both reject.
+  await waitFor(async () => {
+    await ask('redis-3', 'SHUTDOWN').catch(() => undefined);
+    return serverNamed('redis-3').process === 'down';
+  });
   await lab.call('servers', 'start', 'redis-3');
   assert.equal(serverNamed('redis-3').process, 'running');
   assert.match(
