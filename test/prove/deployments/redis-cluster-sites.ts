@@ -94,6 +94,15 @@ export const REDIS_CLUSTER_SITES: readonly Site[] = [
         ],
       },
       {
+        name: 'a user who may move slots, but use no transaction',
+        user: { rules: '~* &* +@all -@transaction' },
+        board: 'healthy',
+        runs: [
+          { runbook: 'redis.move-slots', parameters: { slots: '0-99', to: '{id 2}' } },
+          { runbook: 'redis.move-slots', parameters: { slots: '0-99', to: '{id 1}' } },
+        ],
+      },
+      {
         name: 'nodes on which one user has other rules, or is missing',
         steps: ['1: ACL SETUSER shop on nopass ~cart:* +@read', '2: ACL SETUSER shop on nopass ~* +@all'],
         undo: ['all: ACL DELUSER shop'],
