@@ -26,7 +26,7 @@ const CAUTION = 1.6;
 const heap = { collected: 0, last: 0 };
 
 /**
- * For work that comes in rounds, and that somebody waits for. Call it between two rounds. It goes through the whole heap now if V8 would do that in
+ * Call it between two rounds of work that somebody waits for. It goes through the whole heap now if V8 would do that in
  * the middle of the next one.
  */
 export function collectBetweenRounds(): void {

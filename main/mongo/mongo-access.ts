@@ -22,7 +22,7 @@ export interface MongoAccess {
   read(options?: { readonly timeoutMs?: number }): Promise<MongoReading>;
   /** Sizes and indexes of every user collection: slow, asked every 30 s. `in-turn`: the new ones and one more; the others as they were last. */
   readCollections(which?: 'all' | 'in-turn'): Promise<Readonly<Record<string, MongoCollection>>>;
-  /** The same of what restores made beside. */
+  /** Reads sizes and indexes of the collections that restores made beside. */
   readRestored(): Promise<readonly MongoCollection[]>;
   /** A client that follows the primary. Owned by the access; do not close it. */
   client(): MongoClient;

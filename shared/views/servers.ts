@@ -30,7 +30,7 @@ interface ServerRow {
   readonly standing: RedisNode['presence'];
   readonly loadingMs?: number | null;
   readonly lagMs: number | null;
-  /** Of a replica whose lag is not known, but known to be past the alert. */
+  /** A replica has it if its lag is not known, but is known to be past the alert. */
   readonly leastLagMs?: number | null;
   /** Of a member that is to follow late. */
   readonly delaySeconds?: number;
@@ -70,7 +70,7 @@ export const LAG: Column<ServerRow> = {
 
 type Follower = Pick<ServerRow, 'lagMs' | 'leastLagMs' | 'delaySeconds'>;
 
-/** The same follower with the lag that it surely has. */
+/** Returns the same follower with the lag that it surely has. */
 export function surely(row: Follower): Follower {
   return row.lagMs === null ? { lagMs: row.leastLagMs ?? null } : row;
 }

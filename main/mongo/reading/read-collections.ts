@@ -51,7 +51,7 @@ export class CollectionReader {
     }
   }
 
-  /** Those of the databases that restores made beside. They are in no other reading: nobody is to be advised or warned of a copy. */
+  /** Reads the collections that restores made beside. They are in no other reading: nobody is to be advised or warned of a copy. */
   async readRestored(): Promise<readonly MongoCollection[]> {
     const refused = new Set<string>();
     try {

@@ -1,4 +1,4 @@
-// The driver's connection, made fit for gigabytes. The driver copies a batch of documents three times before it sends it, and keeps a view of
+// Makes the driver's connection fit for gigabytes. The driver copies a batch of documents three times before it sends it, and keeps a view of
 // every reply that it read last. Dead copies make V8 go through all of its memory again and again, which took a fifth of the time of a restore.
 //
 // The driver exports neither class. Its version is pinned, and `mongo-bulk.test.ts` holds what this file relies on.

@@ -4,6 +4,7 @@ import { formatAddress } from '../../../shared/address.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import type { Health } from '../../../shared/model/health.ts';
 import {
+  isBeingMet,
   serviceOf,
   type FiguresRow,
   type PeerWord,
@@ -201,7 +202,7 @@ function summaryOf(
     health: summaryHealth(facts, rows),
     currentEpoch,
     agreeing,
-    known: nodes.filter(({ line }) => !line.flags.includes('handshake')).length,
+    known: nodes.filter(({ line }) => !isBeingMet(line)).length,
     slotsCovered: slotsOf(served),
     voters: owners.length,
     votersUp: owners.filter((owner) => serviceOf(owner) === 'served' || owner.presence === 'live').length,

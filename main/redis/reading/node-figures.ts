@@ -110,7 +110,7 @@ export class NodeMeter {
       if (port === '0') continue;
       this.#replicaSeenMs = atMs;
       const address = `${host} ${port}`;
-      // A copy of the text: a part of the reply would keep all of it in memory.
+      // The text is copied, because a part of the reply would keep all of it in memory.
       if (!this.#replicas.has(address)) this.#replicas.add(Buffer.from(address).toString());
     }
     const first = this.#newcomers.grown(atMs, this.#replicas.size) ?? 0;

@@ -1,7 +1,7 @@
 // What is well and what is not, as pure rules. One place, so that every screen and command says the same.
 
 import { worse, type Health } from '../../../shared/model/health.ts';
-import { holdsKeys, standbyOf, type RedisNode, type RedisSummary } from '../../../shared/model/redis.ts';
+import { holdsKeys, isBeingMet, standbyOf, type RedisNode, type RedisSummary } from '../../../shared/model/redis.ts';
 import { SLOT_COUNT } from '../../../shared/slots.ts';
 import { isBehind } from '../../../shared/readings/reading.ts';
 
@@ -26,7 +26,7 @@ export function nodeHealth(node: NodeFacts, lagMs: number | null): Health {
     case 'down':
       return holdsKeys(node) ? 'critical' : 'attention';
     case 'live':
-      if (node.flags.includes('handshake')) return 'unknown';
+      if (isBeingMet(node)) return 'unknown';
       if (node.loadingMs !== null) return node.role === 'primary' ? 'critical' : 'attention';
       if (isDoubtful(node, lagMs)) return 'attention';
       return node.trouble === null ? 'healthy' : 'unknown';

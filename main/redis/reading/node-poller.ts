@@ -4,7 +4,7 @@
 import { formatAddress, parseAddress } from '../../../shared/address.ts';
 import { isRested } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
-import { STANDALONE_ID, type PeerWord, type RedisMode } from '../../../shared/model/redis.ts';
+import { isBeingMet, STANDALONE_ID, type PeerWord, type RedisMode } from '../../../shared/model/redis.ts';
 import { endpointFinder, isSameEndpoint, misannouncedError } from './addresses.ts';
 import {
   asSeenByPeers,
@@ -88,7 +88,7 @@ export class NodePoller {
    */
   nodeIds(): readonly string[] {
     if (this.#mode === 'cluster' || this.sentinels !== null)
-      return this.#lines.filter(({ flags }) => !flags.includes('handshake')).map(({ id }) => id);
+      return this.#lines.filter((line) => !isBeingMet(line)).map(({ id }) => id);
     const read = this.#lines.filter(({ id }) => this.#watches.get(id)?.error === null);
     const [keeper] = [...read.filter(({ role }) => role === 'primary'), ...read, ...this.#lines];
     return keeper === undefined ? [] : [keeper.id];

@@ -67,7 +67,7 @@ export interface SlowQueryList extends ListOf<SlowQuery> {
   readonly sinceMs: number | null;
   /** Operations are written down from this time on, on the member that waits longest. */
   readonly slowMs: number | null;
-  /** The same on the member that waits least. */
+  /** The member that waits least writes them down from this time on. */
   readonly leastSlowMs: number | null;
 }
 

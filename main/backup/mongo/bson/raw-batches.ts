@@ -40,7 +40,7 @@ export interface ReadRawOptions {
   readonly signal: AbortSignal;
 }
 
-/** Large enough that the round trip counts little. Small enough to stay in the processor's cache. */
+/** A batch is so large that the round trip counts little, and so small that it stays in the processor's cache. */
 const BATCH_BYTES = 1024 * 1024;
 
 /** Documents that make about one batch. */

@@ -11,7 +11,7 @@ import { encodeCommand, encodeCommands, ErrorReply, type PlainReply } from '../.
 import { isOlder } from '../nodes/outsider.ts';
 import type { Route } from './migrate-keys.ts';
 
-/** It has a way of its own to move slots, and may delete keys of slots that it neither owns nor imports. */
+/** From this version on, Redis moves slots by itself, and may delete keys of slots that it neither owns nor imports. */
 const FIRST_UNTRIED = '8.4';
 
 export class Handover {
@@ -69,7 +69,7 @@ export function setSlot(slot: number, ...words: readonly string[]): readonly str
   return ['CLUSTER', 'SETSLOT', String(slot), ...words];
 }
 
-/** For commands that answer OK. Throws what `errorOf` makes of the first other answer. */
+/** Sends commands that answer OK. Throws what `errorOf` makes of the first other answer. */
 export async function sendAll(
   pipe: CommandPipe,
   commands: readonly (readonly string[])[],
