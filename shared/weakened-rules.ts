@@ -6,7 +6,7 @@ import { isLoopback, parseAddress } from './address.ts';
 import type { AppsTarget } from './model/app-tier.ts';
 import type { Approver, Profile } from './model/profile.ts';
 import type { RunbookInfo } from './model/run.ts';
-import { isSame } from './wire/patch.ts';
+import { isSame } from './wire/same.ts';
 
 const WEAKENINGS = ['removal', 'environment', 'approval', 'approvers', 'commands'] as const;
 export type Weakening = (typeof WEAKENINGS)[number];

@@ -1,7 +1,7 @@
 // The profiles of both labs as one list: the fleet follows the class lab as it follows the demo's.
 
 import { CLASS_LAB_PROFILE } from '../../shared/model/school/class-lab.ts';
-import { isSame } from '../../shared/wire/patch.ts';
+import { isSame } from '../../shared/wire/same.ts';
 import type { LabProfile } from '../fleet/profiles/lab-profile.ts';
 import type { ClassLab } from './class-lab.ts';
 

@@ -5,7 +5,7 @@ import type { ProfileRow, ProfilesState, ProfileTest } from '../../shared/contra
 import type { Lifetime } from '../../shared/lifetime.ts';
 import type { FleetState } from '../../shared/model/fleet.ts';
 import type { Profile, Secrets } from '../../shared/model/profile.ts';
-import { isSame } from '../../shared/wire/patch.ts';
+import { isSame } from '../../shared/wire/same.ts';
 import { live, type Live } from '../kit/live.ts';
 import { openAccesses } from './connections.ts';
 import type { FleetOptions } from './fleet-options.ts';

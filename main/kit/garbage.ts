@@ -20,8 +20,10 @@ export function passedThrough(bytes: number): void {
   globalThis.gc?.({ type: 'minor' });
 }
 
-/** V8 begins a little before its limit, and one round may leave more than the last. */
+/** One round may leave more than the last. */
 const CAUTION = 1.6;
+/** V8 begins before the heap has grown as much as it may. */
+const EARLY = 0.8;
 
 const heap = { collected: 0, last: 0 };
 
@@ -32,7 +34,7 @@ const heap = { collected: 0, last: 0 };
 export function collectBetweenRounds(): void {
   const used = (): number => getHeapStatistics().used_heap_size;
   const now = used();
-  const isDue = now < heap.last || now + CAUTION * (now - heap.last) > heap.collected * (1 + HEAP_GROWTH);
+  const isDue = now < heap.last || now + CAUTION * (now - heap.last) > heap.collected * (1 + EARLY * HEAP_GROWTH);
   if (isDue) globalThis.gc?.();
   heap.last = used();
   if (isDue) heap.collected = heap.last;

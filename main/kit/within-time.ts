@@ -1,6 +1,6 @@
 // Waiting no longer than a while: for work, or for a state of a stream.
 
-import type { Clock } from '../../shared/clock.ts';
+import type { AbortSignalLike, Clock } from '../../shared/clock.ts';
 import { appError, type ErrorKey } from './app-error.ts';
 import type { RequestOf, StateOf, StreamName } from '../../shared/contract/index.ts';
 import type { RpcClient } from '../../shared/wire/rpc-client.ts';
@@ -13,16 +13,33 @@ export interface TimeLimit {
   readonly late?: () => Error;
 }
 
-/** Ends a timer whose work is done. Given as the reason because an abort without one makes an error. */
-const IN_TIME = Symbol('in time');
+/** Ends the timer of work that is done. Every command to a server has one, and an AbortController would cost more than the command. */
+class TimerEnd implements AbortSignalLike {
+  aborted = false;
+  readonly reason = 'in time';
+  #listener: (() => void) | undefined;
+
+  addEventListener(_type: 'abort', listener: () => void): void {
+    this.#listener = listener;
+  }
+
+  removeEventListener(): void {
+    this.#listener = undefined;
+  }
+
+  abort(): void {
+    this.aborted = true;
+    this.#listener?.();
+  }
+}
 
 /** Settles as `work` does, or rejects when time is up or the signal aborts; then `work`'s own end is ignored. */
 export async function withinTime<T>(work: Promise<T>, { clock, timeoutMs, signal, late }: TimeLimit): Promise<T> {
   work.catch(() => undefined);
   const { promise: given, reject: giveUp } = Promise.withResolvers<never>();
-  const timer = new AbortController();
+  const timer = new TimerEnd();
   const cancel = (): void => giveUp(appError('cancelled', 'kit.call-cancelled'));
-  clock.sleep(timeoutMs, timer.signal).then(
+  clock.sleep(timeoutMs, timer).then(
     () => giveUp(late?.() ?? appError('timeout', 'kit.no-answer-time')),
     () => undefined, // the work was in time
   );
@@ -31,7 +48,7 @@ export async function withinTime<T>(work: Promise<T>, { clock, timeoutMs, signal
   try {
     return await Promise.race([work, given]);
   } finally {
-    timer.abort(IN_TIME);
+    timer.abort();
     signal?.removeEventListener('abort', cancel);
   }
 }

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import { Profile } from '../../shared/model/profile.ts';
-import { isSame } from '../../shared/wire/patch.ts';
+import { isSame } from '../../shared/wire/same.ts';
 import { live, type Live } from '../kit/live.ts';
 import { parseInput } from '../kit/issue-wording.ts';
 import type { StoreOptions } from './settings-store.ts';

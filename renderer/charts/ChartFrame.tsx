@@ -3,7 +3,7 @@
 
 import { memo } from 'react';
 import { CartesianGrid, LineChart, ReferenceArea, ReferenceLine, ResponsiveContainer, XAxis, YAxis } from 'recharts';
-import { isSame } from '../../shared/wire/patch.ts';
+import { isSame } from '../../shared/wire/same.ts';
 import { formatTime } from '../words/format.ts';
 import { useWords } from '../words/words.ts';
 import commonEn from '../words/en.json';

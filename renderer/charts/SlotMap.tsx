@@ -59,7 +59,7 @@ export function SlotMap({
 
   return (
     <div
-      className="relative w-full aspect-square rounded-[8px] outline-offset-3 cursor-crosshair touch-none"
+      className="relative w-full aspect-square outline-offset-3 cursor-crosshair touch-none"
       dir="ltr"
       role="slider"
       tabIndex={0}

@@ -37,6 +37,7 @@ export function SlotPicture({ owners, emphasis = null, strengths = null }: SlotP
     const startMs = performance.now();
     paint(still.current, shimmer.current, owners, coloursOf(theme), { emphasis, strengths });
     performance.measure(PAINT_MARK, { start: startMs, end: performance.now() });
+    return shimmer.current?.hidden === false ? letShimmer(shimmer.current) : undefined;
   }, [owners, emphasis, strengths, theme]);
   return (
     <>
@@ -52,7 +53,22 @@ export function SlotPicture({ owners, emphasis = null, strengths = null }: SlotP
   );
 }
 
-/** The still map, and above it only the moving slots, which CSS lets shimmer. */
+const SHIMMER = { everyMs: 1500, lastsMs: 600, opacity: 0.55 };
+
+/** Returns what stops it. It rests when the next tick is due: while anything moves, a change has to wait for its frame. */
+function letShimmer(element: HTMLElement): (() => void) | undefined {
+  if (window.matchMedia('(prefers-reduced-motion: reduce)').matches) return undefined;
+  const once = (): Animation =>
+    element.animate({ opacity: [0, SHIMMER.opacity, 0] }, { duration: SHIMMER.lastsMs, easing: 'steps(8)' });
+  let animation = once();
+  const timer = setInterval(() => (animation = once()), SHIMMER.everyMs);
+  return () => {
+    clearInterval(timer);
+    animation.cancel();
+  };
+}
+
+/** The still map, and above it only the moving slots, which shimmer. */
 function paint(
   still: HTMLCanvasElement | null,
   shimmer: HTMLCanvasElement | null,
@@ -68,13 +84,18 @@ function paint(
   paintSlots(pixels, owners, palette, emphasis, strengths);
   context.putImageData(image, 0, 0);
 
-  // The shimmer is drawn sixty times a second, so it covers only the rows in which slots move.
+  // The shimmer is drawn many times a second, so it covers only the rows in which slots move.
   const isMoving = (owner: number): boolean => (owner & MOVING) !== 0;
-  const first = owners.findIndex(isMoving);
+  let [first, last] = [-1, -1];
+  for (let slot = 0; slot < owners.length; slot += 1) {
+    if ((owners[slot]! & MOVING) === 0) continue;
+    last = slot;
+    if (first < 0) first = slot;
+  }
   over.canvas.hidden = first < 0;
   if (first < 0) return;
   const top = cellOf(first).row;
-  const rows = cellOf(owners.reduce((last, owner, slot) => (isMoving(owner) ? slot : last), first)).row - top + 1;
+  const rows = cellOf(last).row - top + 1;
   for (let slot = top * MAP_SIDE; slot < (top + rows) * MAP_SIDE; slot += 1)
     pixels[slot] = isMoving(owners[slot]!) ? bright : 0;
   over.canvas.height = rows;

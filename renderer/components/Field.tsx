@@ -20,7 +20,7 @@ import {
   TextField as AriaTextField,
 } from 'react-aria-components';
 import { Check, ChevronDown } from 'lucide-react';
-import { isSame } from '../../shared/wire/patch.ts';
+import { isSame } from '../../shared/wire/same.ts';
 
 /** How fields look, for those that are made elsewhere. */
 export const FIELD = {

@@ -185,7 +185,7 @@ function useOverflow(frame: RefObject<HTMLDivElement | null>): boolean {
 /** By then the rows in view have reached the screen, and the next tick is far. */
 const LATER_MS = 130;
 const BETWEEN_MS = 35;
-const FEW_ROWS = 30;
+const FEW_ROWS = 20;
 
 export interface InViewFirstProps {
   readonly as: 'tr' | 'li' | 'div';

@@ -8,8 +8,10 @@ import { CheckField, SearchBox } from '../components/Field.tsx';
 import { useWords } from '../words/words.ts';
 import commonEn from '../words/en.json';
 
-/** More than fits on a screen. */
-const PART = 50;
+/** Up to so many are shown as they are. */
+const SHORT = 50;
+/** About what fits on a screen, and whole rows in a grid of two, three or four. The browser works on all of it in every tick, seen or not. */
+const PART = 24;
 
 export interface LongListProps<Item> {
   readonly items: readonly Item[];
@@ -32,7 +34,7 @@ interface Wish {
 export function LongList<Item>({ items, namesOf, isUnwell, isSelected, children }: LongListProps<Item>) {
   const [wish, setWish] = useState<Wish>({ query: '', isUnwellOnly: false, turned: null });
   const { query, isUnwellOnly, turned } = wish;
-  if (items.length <= PART) return children(items);
+  if (items.length <= SHORT) return children(items);
 
   const unwell = isUnwell ? items.filter(isUnwell) : [];
   const words = query.toLowerCase().split(/\s+/);
@@ -65,18 +67,11 @@ interface ControlsProps {
 /** The items change with every tick, these counts seldom. */
 const Controls = memo(function Controls({ wish, onWish, unwell, found, part, parts }: ControlsProps) {
   const t = useWords(commonEn);
-  const { query, isUnwellOnly } = wish;
+  const { isUnwellOnly } = wish;
   const from = part * PART;
-  /** Round and round: a button that is disabled at the end would lose the focus. */
-  const turn = (by: number): void => onWish({ ...wish, turned: (part + by + parts) % parts });
   return (
     <div className="row flex-wrap gap-x-14 gap-y-6 mb-8 small">
-      <SearchBox
-        label={t('list.search')}
-        value={query}
-        onChange={(next) => onWish({ ...wish, query: next, turned: null })}
-        small
-      />
+      <Search wish={wish} onWish={onWish} />
       {(unwell > 0 || isUnwellOnly) && (
         <CheckField
           label={t('list.unwell', { unwell })}
@@ -90,17 +85,30 @@ const Controls = memo(function Controls({ wish, onWish, unwell, found, part, par
             ? t('list.none')
             : t('list.part', { from: from + 1, to: Math.min(from + PART, found), all: found })}
         </span>
-        {parts > 1 && (
-          <>
-            <Button kind="quiet" icon aria-label={t('list.previous')} onPress={() => turn(-1)}>
-              <ChevronLeft size={16} aria-hidden className="rtl:-scale-x-100" />
-            </Button>
-            <Button kind="quiet" icon aria-label={t('list.next')} onPress={() => turn(1)}>
-              <ChevronRight size={16} aria-hidden className="rtl:-scale-x-100" />
-            </Button>
-          </>
-        )}
+        {parts > 1 && <Turners wish={wish} onWish={onWish} part={part} parts={parts} />}
       </span>
     </div>
+  );
+});
+
+const Search = memo(function Search({ wish, onWish }: Pick<ControlsProps, 'wish' | 'onWish'>) {
+  const t = useWords(commonEn);
+  const search = (query: string): void => onWish({ ...wish, query, turned: null });
+  return <SearchBox label={t('list.search')} value={wish.query} onChange={search} small />;
+});
+
+const Turners = memo(function Turners({ wish, onWish, part, parts }: Omit<ControlsProps, 'unwell' | 'found'>) {
+  const t = useWords(commonEn);
+  /** Round and round: a button that is disabled at the end would lose the focus. */
+  const turn = (by: number): void => onWish({ ...wish, turned: (part + by + parts) % parts });
+  return (
+    <>
+      <Button kind="quiet" icon aria-label={t('list.previous')} onPress={() => turn(-1)}>
+        <ChevronLeft size={16} aria-hidden className="rtl:-scale-x-100" />
+      </Button>
+      <Button kind="quiet" icon aria-label={t('list.next')} onPress={() => turn(1)}>
+        <ChevronRight size={16} aria-hidden className="rtl:-scale-x-100" />
+      </Button>
+    </>
   );
 });

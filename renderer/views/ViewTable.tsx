@@ -2,7 +2,7 @@
 // Its cells and the large figures of a view are drawn here as well.
 
 import { memo, Fragment, type ReactNode } from 'react';
-import { isSame } from '../../shared/wire/patch.ts';
+import { isSame } from '../../shared/wire/same.ts';
 import {
   cellOf,
   isFigure,

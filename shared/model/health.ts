@@ -2,6 +2,7 @@
 
 import { oncePer } from '../once-per.ts';
 import type { Text } from '../text.ts';
+import { rowsIn } from '../wire/table.ts';
 
 export type Health = 'healthy' | 'attention' | 'critical' | 'unknown';
 
@@ -9,7 +10,7 @@ const ORDER: readonly Health[] = ['healthy', 'unknown', 'attention', 'critical']
 
 /** The worse of the two: critical > attention > unknown > healthy. */
 export function worse(a: Health, b: Health): Health {
-  return ORDER.indexOf(a) >= ORDER.indexOf(b) ? a : b;
+  return a === b || ORDER.indexOf(a) >= ORDER.indexOf(b) ? a : b;
 }
 
 /** True for a server that is not as it should be, or of which that is not known. */
@@ -24,7 +25,7 @@ export function isPresent({ presence }: { readonly presence: string }): boolean 
 
 /** Every rule and every screen asks for them: they are found once for each table. */
 export const presentIn = oncePer((rows: Readonly<Record<string, { readonly presence: string }>>) =>
-  Object.values(rows).filter(isPresent),
+  rowsIn(rows).filter(isPresent),
 ) as <Row extends { readonly presence: string }>(rows: Readonly<Record<string, Row>>) => readonly Row[];
 
 export type Area = 'redis' | 'mongo' | 'backup';

@@ -5,9 +5,10 @@ import { oncePer } from '../once-per.ts';
 import { FAILOVER_LAG_BYTES, FAILOVER_LAG_MS } from '../readings/reading.ts';
 import { REDIS_READINGS, type RedisFigure, type RedisFigures } from '../readings/redis.ts';
 import type { SlotRange } from '../slots.ts';
-import { presentIn, type Health } from './health.ts';
+import { isPresent, type Health } from './health.ts';
 import type { SentinelGroup } from '../sentinel.ts';
 import type { Wording } from '../text.ts';
+import { rowsIn } from '../wire/table.ts';
 
 export type RedisMode = 'cluster' | 'standalone';
 
@@ -83,7 +84,7 @@ export interface RedisNode {
   readonly presence: 'live' | 'late' | 'unread' | 'down' | 'gone';
   /** Null while it is live, and where no other node could be asked. */
   readonly peers: PeerWord | null;
-  /** In the state of the fleet: since when it is live, or when it last was. */
+  /** Since when it is live, or when it last was. */
   readonly lastSeenMs: number;
   /** It went down and was not read live since, whatever its presence is now. */
   readonly isMissed?: true;
@@ -251,21 +252,43 @@ export function shardsInUse({
 }
 
 export const shardsOf = oncePer((nodes: Readonly<Record<string, RedisNode>>): readonly Shard[] => {
+  const numbered: RedisNode[] = [];
+  const others: RedisNode[] = [];
   const replicas = new Map<string, RedisNode[]>();
-  for (const node of Object.values(nodes)) {
-    if (node.role !== 'replica' || node.primary === null) continue;
-    const others = replicas.get(node.primary);
-    if (others === undefined) replicas.set(node.primary, [node]);
-    else others.push(node);
+  for (const node of rowsIn(nodes)) {
+    const { role, primary, shardNumber } = node;
+    if (role === 'replica' && primary !== null) {
+      const siblings = replicas.get(primary);
+      if (siblings === undefined) replicas.set(primary, [node]);
+      else siblings.push(node);
+    }
+    if (role !== 'primary' || !isPresent(node)) continue;
+    // A number is a place: hundreds of shards need no sorting then.
+    if (shardNumber === undefined || numbered[shardNumber] !== undefined) others.push(node);
+    else numbered[shardNumber] = node;
   }
-  const numberOf = (node: RedisNode): number => node.shardNumber ?? Number.MAX_SAFE_INTEGER;
-  const firstSlot = (node: RedisNode): number => node.ranges[0]?.from ?? Number.MAX_SAFE_INTEGER;
-  return presentIn(nodes)
-    .filter((node) => node.role === 'primary')
-    .sort((a, b) => numberOf(a) - numberOf(b) || firstSlot(a) - firstSlot(b) || (a.id < b.id ? -1 : 1))
-    .map((primary, place) => ({
-      index: primary.shardNumber ?? place,
-      primary,
-      replicas: (replicas.get(primary.id) ?? []).sort((a, b) => a.port - b.port || (a.id < b.id ? -1 : 1)),
-    }));
+  return [...numbered.filter(Boolean), ...others.sort(byFirstSlot)].map((primary, place) => ({
+    index: primary.shardNumber ?? place,
+    primary,
+    replicas: replicas.get(primary.id)?.sort(byPort) ?? [],
+  }));
 });
+
+/** Nodes that no shard holds: gone from the cluster, or following nobody who is known. */
+export function straysOf(nodes: Readonly<Record<string, RedisNode>>): readonly RedisNode[] {
+  const shards = shardsOf(nodes);
+  if (shards.reduce((held, { replicas }) => held + 1 + replicas.length, 0) === rowsIn(nodes).length) return [];
+  const held = new Set(shards.flatMap(({ primary, replicas }) => [primary, ...replicas]));
+  return rowsIn(nodes)
+    .filter((node) => !held.has(node))
+    .sort(byPort);
+}
+
+function byFirstSlot(a: RedisNode, b: RedisNode): number {
+  const firstSlot = (node: RedisNode): number => node.ranges[0]?.from ?? Number.MAX_SAFE_INTEGER;
+  return firstSlot(a) - firstSlot(b) || (a.id < b.id ? -1 : 1);
+}
+
+function byPort(a: RedisNode, b: RedisNode): number {
+  return a.port - b.port || (a.id < b.id ? -1 : 1);
+}

@@ -3,8 +3,9 @@
 
 import { presentIn } from '../model/health.ts';
 import type { FleetState } from '../model/fleet.ts';
-import { holdsKeys, redisFigure, isOutsideCluster, type FiguresRow, type RedisNode } from '../model/redis.ts';
+import { columnOf, holdsKeys, isOutsideCluster, type FiguresRow, type RedisNode } from '../model/redis.ts';
 import { oncePer } from '../once-per.ts';
+import { rowsIn } from '../wire/table.ts';
 import { shareOf } from './reading.ts';
 import type { RedisFigure } from './redis.ts';
 
@@ -29,15 +30,15 @@ export interface CacheTotals {
 /** What is known, of the nodes that answered. */
 export function cacheTotals(view: View): CacheTotals {
   const holders = rowsOfHolders(view);
-  const sum = (figure: RedisFigure): number | null => sumOf(valuesOf(holders, figure));
-  const limits = valuesOf(holders, 'maxMemoryBytes');
+  const sum = (figure: RedisFigure): number | null => totalOf(holders, figure).sum;
+  const limits = totalOf(holders, 'maxMemoryBytes');
   return {
-    read: valuesOf(holders, 'usedMemoryBytes').length,
+    read: totalOf(holders, 'usedMemoryBytes').known,
     all: holders.length,
     hitRatio: hitRatioOf(view),
     opsPerSecond: sum('opsPerSecond'),
     usedMemoryBytes: sum('usedMemoryBytes'),
-    maxMemoryBytes: limits.includes(0) ? 0 : sumOf(limits),
+    maxMemoryBytes: limits.sum,
     keys: sum('keys'),
     keysWithTtl: sum('keysWithTtl'),
     evictedPerSecond: sum('evictedPerSecond'),
@@ -48,9 +49,8 @@ export function cacheTotals(view: View): CacheTotals {
 /** For charts: null as soon as one node is missing, so that they show a gap and not a dip. */
 export function wholeSum(view: View, figure: RedisFigure): number | null {
   const holders = rowsOfHolders(view);
-  const values = valuesOf(holders, figure);
-  if (values.length < holders.length) return null;
-  return figure === 'maxMemoryBytes' && values.includes(0) ? 0 : sumOf(values); // 0: one of them has no limit
+  const { sum, known } = totalOf(holders, figure);
+  return known < holders.length ? null : sum;
 }
 
 /** As {@link wholeSum}. */
@@ -70,9 +70,10 @@ function hitRatioOf({ redisFigures }: View): number | null {
 /** Each server's ratio of the last minute is weighed by how much is asked of it now. In a quiet second all count alike. */
 const lookupsIn = oncePer((figures: View['redisFigures']) => {
   let [perSecond, weighed, weight, ratios, servers] = [0, 0, 0, 0, 0];
-  for (const id of Object.keys(figures)) {
-    const ratio = redisFigure(figures[id], 'hitRatio');
-    const lookups = lookupsOf(figures[id]);
+  const [ofRatio, ofHits, ofMisses] = [columnOf('hitRatio'), columnOf('hitsPerSecond'), columnOf('missesPerSecond')];
+  for (const row of rowsIn(figures)) {
+    const ratio = row[ofRatio] ?? null;
+    const lookups = (row[ofHits] ?? 0) + (row[ofMisses] ?? 0);
     perSecond += lookups;
     if (ratio === null) continue;
     weighed += ratio * lookups;
@@ -82,10 +83,6 @@ const lookupsIn = oncePer((figures: View['redisFigures']) => {
   }
   return { perSecond, hitRatio: weight > 0 ? weighed / weight : shareOf(ratios, servers) };
 });
-
-function lookupsOf(row: FiguresRow | undefined): number {
-  return (redisFigure(row, 'hitsPerSecond') ?? 0) + (redisFigure(row, 'missesPerSecond') ?? 0);
-}
 
 /** Outside a cluster a replica has all keys, too: it stands in for a primary that cannot be read. */
 const holdersOf = oncePer((redisNodes: View['redisNodes']): readonly RedisNode[] => {
@@ -101,8 +98,18 @@ function rowsOfHolders({ redisNodes, redisFigures }: View): readonly (FiguresRow
   return holdersOf(redisNodes).map(({ id }) => redisFigures[id]);
 }
 
-function valuesOf(rows: readonly (FiguresRow | undefined)[], figure: RedisFigure): readonly number[] {
-  return rows.map((row) => redisFigure(row, figure)).filter((value) => value !== null);
+/** The sum of those that are known, and how many these are. Where one node has no limit of its memory, all together have none. */
+function totalOf(rows: readonly (FiguresRow | undefined)[], figure: RedisFigure) {
+  const column = columnOf(figure);
+  let [sum, known, hasZero] = [0, 0, false];
+  for (const row of rows) {
+    const value = row?.[column] ?? null;
+    if (value === null) continue;
+    sum += value;
+    known += 1;
+    hasZero ||= value === 0;
+  }
+  return { known, sum: known === 0 ? null : figure === 'maxMemoryBytes' && hasZero ? 0 : sum };
 }
 
 /** Of those that are known. Null where none is: that is not 0. */

@@ -15,6 +15,7 @@ import {
   type SlotWeight,
 } from '../slots.ts';
 import type { Text } from '../text.ts';
+import { rowsIn } from '../wire/table.ts';
 import { viewText, type NamedColumn } from './view.ts';
 
 export type SlotsView = ReturnType<typeof slotsView>;
@@ -38,7 +39,7 @@ export function slotsView(fleet: FleetState, key?: string) {
       replicas,
       keys: redisFigure(fleet.redisFigures[primary.id], 'keys'),
     })),
-    moving: Object.values(fleet.redisNodes)
+    moving: rowsIn(fleet.redisNodes)
       .filter(({ open }) => open.length > 0)
       .flatMap(({ id, open }) => open.map(({ slot, kind, peer }) => ({ slot, kind, nodeId: id, peerId: peer }))),
     key: key === undefined ? null : { name: key, hashTag: hashTagOf(key) ?? null, ...ownerOf(shards, slotOfKey(key)) },

@@ -1,7 +1,8 @@
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
 import * as fc from 'fast-check';
-import { apply, diff, isSame, type Patch } from './patch.ts';
+import { apply, diff, type Patch } from './patch.ts';
+import { isSame } from './same.ts';
 
 interface State {
   readonly clock: unknown;
@@ -49,6 +50,31 @@ test('apply(a, diff(a, b)) is b, over a wire too', () => {
   );
 });
 
+test('figures arrive exactly, tick after tick, whether they are whole, huge, broken or missing', () => {
+  const whole = fc.oneof(
+    fc.integer({ min: -3, max: 3 }).map((thousands) => thousands * 1000),
+    fc.integer(),
+    fc.constant(null),
+  );
+  const any = fc.oneof(whole, fc.maxSafeInteger(), fc.double({ noNaN: true, noDefaultInfinity: true }));
+  const figures = fc.tuple(whole, any);
+  const ids = fc.shuffledSubarray(['a', 'b', 'c', '10', '9'], { minLength: 4 });
+  const tick = fc.tuple(ids, fc.array(figures, { minLength: 5, maxLength: 5 })).map(([names, rows]): State => {
+    const nodes = Object.fromEntries(names.map((name, place) => [name, rows[place]]));
+    return { clock: 1, note: null, nodes, events: {} };
+  });
+  fc.assert(
+    fc.property(fc.array(tick, { minLength: 2, maxLength: 5 }), (ticks) => {
+      let shown = JSON.parse(JSON.stringify(ticks[0])) as State;
+      for (const [index, now] of ticks.slice(1).entries()) {
+        shown = apply(shown, overTheWire(diff(ticks[index]!, now, TABLES) ?? {}));
+        assert.equal(canonical(shown), canonical(now));
+      }
+    }),
+    { numRuns: 2000 },
+  );
+});
+
 test('no difference, no patch', () => {
   fc.assert(fc.property(state, (a) => assert.equal(diff(a, structuredClone(a), TABLES), undefined)));
 });
@@ -87,8 +113,8 @@ test('of a row that was there, only what changed is told; of most rows, whole co
   const a: State = { clock: 1, note: null, nodes: rows([1, 2, 3, 4]), events: {} };
   const b: State = { ...a, nodes: rows([1, 2, 9, 4]) };
   const c: State = { ...a, nodes: rows([5, 6, 7, 4]) };
-  assert.deepEqual(diff(a, b, TABLES), { change: { nodes: { 0: { steps: [2], values: [9] } } } });
-  assert.deepEqual(diff(a, c, TABLES), { change: { nodes: { 0: { values: [5, 6, 7, 4] } } } });
+  assert.deepEqual(diff(a, b, TABLES), { change: { nodes: { 0: { steps: [2], values: [1], unit: 6 } } } });
+  assert.deepEqual(diff(a, c, TABLES), { change: { nodes: { 0: { values: [1, 1, 1, 0], unit: 4 } } } });
   const arrived = apply(a, overTheWire(diff(a, c, TABLES)!));
   assert.deepEqual(arrived, c);
   assert.equal(arrived.nodes['node 3'], a.nodes['node 3'], 'a row without a change keeps its identity');

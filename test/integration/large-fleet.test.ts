@@ -27,8 +27,8 @@ const nodes = Object.values(generateCluster(SHARDS).read().nodes);
 
 test('a node is found by its address, and looked at, with the keyboard alone', async () => {
   await open('topology');
-  await page.getByText(`1–50 of ${SHARDS}`).first().waitFor();
-  assert.equal(await page.locator('[data-card]').count(), 100);
+  await page.getByText(`1–24 of ${SHARDS}`).first().waitFor();
+  assert.equal(await page.locator('[data-card]').count(), 48);
   const address = formatAddress(nodes[SHARDS - 1]!);
   await page.getByRole('searchbox', { name: 'Find in this list' }).first().focus();
   await page.keyboard.type(address);
@@ -62,7 +62,7 @@ test('the list turns with a key, and keeps the focus at its end', async () => {
   await open('slots');
   const next = page.getByRole('button', { name: 'Next part of the list' }).last();
   await next.focus();
-  for (const part of ['51–100', '101–150', '1–50']) {
+  for (const part of ['25–48', '49–72', '73–96', '97–120', '121–144', '145–150', '1–24']) {
     await page.keyboard.press('Enter');
     await page.getByText(`${part} of ${SHARDS}`).last().waitFor();
     assert.ok(await next.evaluate((button) => button === document.activeElement));

@@ -6,7 +6,7 @@ import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { FleetEvent } from '../../../shared/model/health.ts';
 import { isRested } from '../../../shared/clock.ts';
 import { problemsInOrder } from '../../../shared/texts/problem-order.ts';
-import { isSame } from '../../../shared/wire/patch.ts';
+import { isSame } from '../../../shared/wire/same.ts';
 import { appError } from '../../kit/app-error.ts';
 import { live, type Live } from '../../kit/live.ts';
 import type { Engine } from '../feature.ts';

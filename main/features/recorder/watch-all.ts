@@ -4,7 +4,7 @@
 import type { Clock } from '../../../shared/clock.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
-import { isSame } from '../../../shared/wire/patch.ts';
+import { isSame } from '../../../shared/wire/same.ts';
 import type { Fleet } from '../../fleet/fleet.ts';
 import { OPENS_SETS } from '../../fleet/profiles/profile-secrets.ts';
 import type { Session } from '../../fleet/session.ts';

@@ -2,7 +2,7 @@
 
 import { AppError, type ErrorCode } from '../../../shared/errors.ts';
 import { CLASS_LAB_PROFILE as profileId } from '../../../shared/model/school/class-lab.ts';
-import { isSame } from '../../../shared/wire/patch.ts';
+import { isSame } from '../../../shared/wire/same.ts';
 import { appError, errorWording } from '../../kit/app-error.ts';
 import type { Grounds } from '../../school/exercises/grounds.ts';
 import type { Engine } from '../feature.ts';

@@ -4,7 +4,7 @@ import { formatAddress, type Address } from '../../../shared/address.ts';
 import type { Area, FleetEvent, Health } from '../../../shared/model/health.ts';
 import { text, type TextValue } from '../../../shared/text.ts';
 import type { EventKind } from '../../../shared/texts/texts.ts';
-import { byId, copyOf, putRow, type Rows } from '../../../shared/wire/table.ts';
+import { byId, copyOf, putRow, renewedIn, type Rows } from '../../../shared/wire/table.ts';
 import type { Seen } from './rows.ts';
 
 export const EVENTS_KEPT = 200;
@@ -43,8 +43,7 @@ export function presenceEvents<Row extends Seen & Address>(
   after: Rows<Row>,
   downHealth: (row: Row) => Health,
 ): FleetEvent[] {
-  const changed = Object.keys(after).filter((id) => after[id] !== before[id]);
-  return changed.flatMap((id) => {
+  return renewedIn(after, before).flatMap((id) => {
     const [was, row] = [before[id], after[id]!];
     const told = (health: Health, what: 'new' | 'gone' | 'down' | 'back'): FleetEvent[] => [
       event(atMs, health, `${server}-${what}`, id, { server: formatAddress(row) }),

@@ -5,8 +5,8 @@ import type { Health } from '../../../shared/model/health.ts';
 import type { FiguresRow } from '../../../shared/model/redis.ts';
 import type { Reading } from '../../../shared/readings/reading.ts';
 import type { Wording } from '../../../shared/text.ts';
-import { isSame } from '../../../shared/wire/patch.ts';
-import { changeEach, type Rows } from '../../../shared/wire/table.ts';
+import { isSame } from '../../../shared/wire/same.ts';
+import { changeEach, isInOrderOf, listed, rowsBeside, tableOf, type Rows } from '../../../shared/wire/table.ts';
 
 /** The part of a Redis node and of a MongoDB member this is about. */
 export interface Seen {
@@ -16,6 +16,9 @@ export interface Seen {
   readonly isMissed?: true;
   readonly health: Health;
   readonly trouble: Wording | null;
+  readonly role?: string;
+  /** No server says it. A primary keeps the one that it was given. */
+  readonly shardNumber?: number;
 }
 
 /** How long the row of a server that left is kept. */
@@ -26,54 +29,50 @@ interface Times {
   readonly nowMs: number;
 }
 
-/** `gone`: what else is true of a server that left. `removed`: those that left because a run removed them; nobody has to be told. */
+/** For a row of the state, the row of the reading that it was made of. */
+const madeOf = new WeakMap<Seen, Seen>();
+
+/**
+ * The rows after a tick. What is as before is the very same row, and the very same table: then nobody looks for changes in it.
+ * `gone`: what else is true of a server that left. `isForgotten`: it left, and nobody has to be told.
+ */
 export function withPresence<Row extends Seen>(
   before: Rows<Row>,
   after: Rows<Row>,
   { beforeMs, nowMs }: Times,
   gone: Partial<Row>,
-  removed: readonly string[] = [],
+  isForgotten: (row: Row) => boolean = () => false,
 ): Rows<Row> {
-  const rows = changeEach(after, (row, id): Row => {
-    const was = before[id];
-    if (was !== undefined && isStillSo(was, row)) return was;
-    return {
+  const old = rowsBeside(before, after);
+  const ids = [...listed(after).ids];
+  const rows = listed(after).rows.map((row, place): Row => {
+    const was = old[place];
+    if (was !== undefined && row.presence === 'live' && was.presence === 'live' && madeOf.get(was) === row) return was;
+    const keepsNumber = was?.shardNumber !== undefined && was.presence !== 'gone' && row.role === 'primary';
+    const made = sameOr(was, {
       ...row,
       lastSeenMs: lastSeenMs(was, row, beforeMs, nowMs),
       ...(isMissed(was, row) && { isMissed: true }),
-    };
+      ...(keepsNumber && { shardNumber: was.shardNumber }),
+    });
+    madeOf.set(made, row);
+    return made;
   });
-  for (const id of Object.keys(before)) {
-    if (Object.hasOwn(after, id) || removed.includes(id)) continue;
+  for (const id of isInOrderOf(before, after) ? [] : listed(before).ids) {
     const row = before[id]!;
+    if (Object.hasOwn(after, id) || isForgotten(row)) continue;
     const seenMs = row.presence === 'live' ? beforeMs : row.lastSeenMs;
     // One that was down for days before it left is still told as gone once.
     if (row.presence === 'gone' && nowMs - seenMs > GONE_KEPT_MS) continue;
-    rows[id] = { ...row, ...gone, presence: 'gone', health: 'unknown', trouble: null, lastSeenMs: seenMs };
+    ids.push(id);
+    rows.push(sameOr(row, { ...row, ...gone, presence: 'gone', health: 'unknown', trouble: null, lastSeenMs: seenMs }));
   }
-  return rows;
+  const isKept = (row: Row, place: number): boolean => row === (old[place] ?? before[ids[place]!]);
+  return ids.length === listed(before).ids.length && rows.every(isKept) ? before : tableOf(ids, rows);
 }
 
-/** True for a server that is live, and says what it said before. The number of its shard is nothing that it says. */
-function isStillSo<Row extends Seen>(was: Row, row: Row): boolean {
-  if (row.presence !== 'live') return false;
-  let fields = Number('shardNumber' in was && !('shardNumber' in row));
-  for (const field in row) {
-    if (field !== 'lastSeenMs' && !isSame(was[field], row[field])) return false;
-    fields += 1;
-  }
-  return fields === Object.keys(was).length;
-}
-
-/** The rows after a tick; what is as before is the very same row, and the very same table: then nobody looks for changes in it. */
-export function keepSame<Row>(before: Rows<Row>, after: Rows<Row>): Rows<Row> {
-  let isChanged = Object.keys(before).length !== Object.keys(after).length;
-  const rows = changeEach(after, (row, id) => {
-    if (isSame(before[id], row)) return before[id]!;
-    isChanged = true;
-    return row;
-  });
-  return isChanged ? rows : before;
+function sameOr<Row>(was: Row | undefined, row: Row): Row {
+  return isSame(was, row) ? was! : row;
 }
 
 /** A server that returns is often late for a moment before it is live: it has been missed until then. */
@@ -102,27 +101,31 @@ export function withoutAnswer<Row extends Seen>(
   });
 }
 
-/** Rounds a figure to what anybody can read of it, by how it is written. Of a rate below ten a tenth matters, above it does not. */
-function round(value: number, { as, grain }: Reading): number {
-  if (grain !== undefined) return grain < 1 ? inParts(value, Math.round(1 / grain)) : Math.round(value / grain) * grain;
-  if (as === 'percent') return inParts(value, 1000);
-  if (as === 'ratio') return inParts(value, 100);
-  return as === 'rate' && Math.abs(value) < 10 ? inParts(value, 10) : Math.round(value);
-}
-
-/** 0.1 is no exact number; how many of it make up a whole is one. */
-const inParts = (value: number, parts: number): number => Math.round(value * parts) / parts;
-
 /** `readings`: in the order of the columns. Only what is shown is rounded; runbooks read the servers themselves. */
 export function rounded(rows: Rows<FiguresRow>, readings: readonly Reading[]): Rows<FiguresRow> {
-  // Readings have many shapes. With one shape, a thousand rows take half the time.
-  const columns = readings.map(({ as, grain }) => ({ as, grain }) as Reading);
-  return changeEach(rows, (row) => {
-    const shown = row.slice();
-    for (let column = 0; column < row.length; column += 1) {
-      const value = row[column]!;
-      if (value !== null) shown[column] = round(value, columns[column]!);
-    }
-    return shown;
-  });
+  const [small, large] = [0, SMALL].map((size) => Float64Array.from(readings, (reading) => grainOf(reading, size)));
+  return changeEach(rows, (row) => roundedRow(row, small!, large!));
+}
+
+const SMALL = 10;
+
+/** What anybody can read of a figure, by how it is written. Of a small rate a tenth matters, of a large one it does not. */
+function grainOf({ as, grain }: Reading, size: number): number {
+  if (grain !== undefined) return grain;
+  if (as === 'percent') return 0.001;
+  if (as === 'ratio') return 0.01;
+  return as === 'rate' && size < SMALL ? 0.1 : 1;
+}
+
+function roundedRow(row: FiguresRow, small: Float64Array, large: Float64Array): FiguresRow {
+  const shown = row.slice();
+  for (let column = 0; column < row.length; column += 1) {
+    const value = row[column]!;
+    if (value === null || value === 0) continue;
+    const grain = Math.abs(value) < SMALL ? small[column]! : large[column]!;
+    // 0.1 is no exact number; how many of it make up a whole is one.
+    const parts = Math.round(1 / grain);
+    shown[column] = grain < 1 ? Math.round(value * parts) / parts : Math.round(value / grain) * grain;
+  }
+  return shown;
 }

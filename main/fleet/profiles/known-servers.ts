@@ -8,7 +8,7 @@ import { isPresent } from '../../../shared/model/health.ts';
 import { formatAddress } from '../../../shared/address.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { HostPort, type Profile } from '../../../shared/model/profile.ts';
-import { isSame } from '../../../shared/wire/patch.ts';
+import { isSame } from '../../../shared/wire/same.ts';
 import { readPlain, replacePlain } from '../../kit/files/plain-file.ts';
 import { shardNumbers } from '../areas/redis/shard-numbers.ts';
 

@@ -1,7 +1,7 @@
 // What a profile means for its session: how it begins, and what a changed one may change while it is open.
 
 import type { Profile } from '../../../shared/model/profile.ts';
-import { isSame } from '../../../shared/wire/patch.ts';
+import { isSame } from '../../../shared/wire/same.ts';
 import { isRested, type AbortSignalLike, type Clock } from '../../../shared/clock.ts';
 import { isGoingOn, type RunSummary } from '../../../shared/model/run.ts';
 

@@ -11,7 +11,7 @@ import {
   type Secrets,
   type StoreTarget,
 } from '../../../shared/model/profile.ts';
-import { isSame } from '../../../shared/wire/patch.ts';
+import { isSame } from '../../../shared/wire/same.ts';
 import { keyPlace } from '../../backup/keys/key-ring.ts';
 import type { Host } from '../../kit/host.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';

@@ -2,7 +2,7 @@
 // it. Its session is renewed only when the last run has ended, because runs work, and give their leases back, through the old one.
 
 import type { Profile } from '../../../shared/model/profile.ts';
-import { isSame } from '../../../shared/wire/patch.ts';
+import { isSame } from '../../../shared/wire/same.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { ProfileStore } from '../../settings/profile-store.ts';
 

@@ -12,10 +12,12 @@ import {
   type RedisSummary,
 } from '../../../shared/model/redis.ts';
 import { countSlots } from '../../../shared/slots.ts';
-import { byId } from '../../../shared/wire/table.ts';
+import { isSame } from '../../../shared/wire/same.ts';
+import { tableOf } from '../../../shared/wire/table.ts';
 import { NodeMeter, silentRow } from './node-figures.ts';
 import { nodeHealth, summaryHealth } from './node-health.ts';
-import type { NodeAnswer } from './node-watch.ts';
+import type { NodeAnswer, NodeWatch } from './node-watch.ts';
+import { isHeardByMost } from './peer-views.ts';
 import type { ClusterNodeLine } from './parse-cluster-nodes.ts';
 import type { RedisEndpoint, RedisReading } from '../redis-access.ts';
 import { attachedAs } from './replication-group.ts';
@@ -37,87 +39,134 @@ export interface ObservedNode {
   readonly trouble: AppError | null;
 }
 
+/** `own`: what the console found itself. `peers`: what the others say of a node that did not answer. */
+export function observe(
+  line: ClusterNodeLine,
+  watch: NodeWatch | undefined,
+  own: 'live' | 'late' | 'down',
+  peers: PeerWord | null,
+  lastSeenMs: number,
+): ObservedNode {
+  const answer = watch?.answer ?? null;
+  const isMissed = line.flags.includes('fail') || (own === 'down' && (peers === null || !isHeardByMost(peers)));
+  return {
+    line,
+    endpoint: watch?.connection.endpoint ?? null,
+    presence: isMissed ? 'down' : own === 'down' ? 'unread' : own,
+    peers,
+    lastSeenMs: answer?.isExported ? answer.atMs : lastSeenMs,
+    answer,
+    trouble: watch?.error ?? answer?.trouble ?? null,
+  };
+}
+
 export interface Observation {
   readonly mode: RedisSummary['mode'];
   readonly askedNode: string;
   readonly nodes: readonly ObservedNode[];
 }
 
-/** What is remembered from tick to tick, by node id. */
+/** What is remembered of one node from tick to tick. */
+class KnownNode {
+  readonly meter = new NodeMeter();
+  readonly history = new OffsetHistory();
+  seen!: ObservedNode;
+  made: Made | undefined;
+}
+
+interface Made {
+  readonly row: RedisNode;
+  readonly figures: FiguresRow;
+  /** The sights of the node and of its primary from which they were worked out. */
+  readonly seen: ObservedNode;
+  readonly source: ObservedNode | undefined;
+}
+
+/**
+ * A node's row and figures are worked out when its reply arrives. The end of the tick does that again only for those of which it knows
+ * better: somebody waits for all that is done after the last reply.
+ */
 export class NodeMemory {
-  readonly #meters = new Map<string, NodeMeter>();
-  readonly #histories = new Map<string, OffsetHistory>();
+  readonly #nodes = new Map<string, KnownNode>();
 
-  meter(id: string): NodeMeter {
-    return getOrCreate(this.#meters, id, () => new NodeMeter());
+  /** Takes in what was seen of a node. */
+  see(node: ObservedNode): KnownNode {
+    const known = this.#nodes.get(node.line.id) ?? new KnownNode();
+    if (known.seen === undefined) this.#nodes.set(node.line.id, known);
+    else if (isSameSight(known.seen, node)) return known;
+    known.seen = node;
+    const { presence, answer } = node;
+    if (presence === 'live' && answer?.word.primaryOffset != null)
+      known.history.add(answer.word.replicationId, answer.atMs, answer.word.primaryOffset);
+    return known;
   }
 
-  history(id: string): OffsetHistory {
-    return getOrCreate(this.#histories, id, () => new OffsetHistory());
+  /** A row that says the same as before is the very same one. */
+  make(known: KnownNode): Made {
+    const { seen, made, meter } = known;
+    const source = this.#sourceOf(seen.line);
+    if (made?.seen === seen && made.source === source?.seen) return made;
+    const lag = lagOf(seen, source);
+    const row = rowOf(seen, lag, made?.row);
+    const figures = figuresOf(seen, lag, meter);
+    return (known.made = { seen, source: source?.seen, row: isSame(made?.row, row) ? made!.row : row, figures });
   }
 
-  take(id: string, { info, atMs }: NodeAnswer): void {
-    this.meter(id).take(info, atMs);
+  /** Whose stream a replica has. That of a replica it follows is its primary's own. */
+  #sourceOf({ primary }: ClusterNodeLine): KnownNode | undefined {
+    const source = primary === null ? undefined : this.#nodes.get(primary);
+    const above = source?.seen.line.role === 'replica' ? this.#nodes.get(source.seen.line.primary ?? '') : undefined;
+    return above?.seen.line.role === 'primary' ? above : source;
   }
 
   /** Forgets nodes that are not among `ids`. */
   keepOnly(ids: Pick<ReadonlySet<string>, 'has'>): void {
-    for (const memory of [this.#meters, this.#histories]) {
-      for (const id of memory.keys()) if (!ids.has(id)) memory.delete(id);
-    }
+    for (const id of this.#nodes.keys()) if (!ids.has(id)) this.#nodes.delete(id);
   }
 }
 
+function isSameSight(a: ObservedNode, b: ObservedNode): boolean {
+  return (
+    a.line === b.line &&
+    a.answer === b.answer &&
+    a.presence === b.presence &&
+    a.endpoint === b.endpoint &&
+    a.peers === b.peers &&
+    a.lastSeenMs === b.lastSeenMs &&
+    a.trouble === b.trouble
+  );
+}
+
+/** `nodes`: each once. */
 export function composeReading(
   { mode, askedNode, nodes }: Observation,
   memory: NodeMemory,
 ): Omit<RedisReading, 'views'> {
-  notePrimaries(nodes, memory);
-  const observed = new Map<string, ObservedNode>();
-  for (const node of nodes) observed.set(node.line.id, node);
-  const rows: RedisNode[] = [];
-  const figures: Record<string, FiguresRow> = {};
-  for (const node of nodes) {
-    const lag = lagOf(node, observed, memory);
-    rows.push(rowOf(node, lag));
-    figures[node.line.id] =
-      node.presence === 'live' && node.answer !== null
-        ? memory.meter(node.line.id).row(node.answer.info, node.answer.atMs, {
-            lagBytes: lag.lagBytes,
-            lagMs: lag.lagMs,
-            leastLagMs: lag.leastLagMs,
-            certificateMs: node.answer.certificateMs,
-            answerMs: node.answer.word.hasInfo ? node.answer.tookMs : null, // a refusal is fast, and says nothing
-            ...(node.trouble !== null && { errorShare: null }), // the server refuses Marsad, and counts that as well
-          })
-        : silentRow(lag);
-  }
-  const silent = nodes.filter(({ presence }) => presence !== 'live');
-  const lastKeys = silent.flatMap(({ line: { id } }) => {
-    const { keys } = memory.meter(id);
-    return keys === null ? [] : [[id, keys] as const];
-  });
+  const known = nodes.map((node) => memory.see(node));
+  const made = known.map((node) => memory.make(node));
+  const rows = made.map(({ row }) => row);
+  const ids = rows.map(({ id }) => id);
+  const lastKeys = known
+    .filter(({ seen, meter }) => seen.presence !== 'live' && meter.keys !== null)
+    .map(({ seen, meter }) => [seen.line.id, meter.keys!] as const);
   return {
     lastKeys: Object.fromEntries(lastKeys),
     summary: summaryOf(mode, askedNode, nodes, rows),
-    nodes: byId(rows),
-    figures,
+    nodes: tableOf(ids, rows),
+    figures: tableOf(
+      ids,
+      made.map(({ figures }) => figures),
+    ),
   };
 }
 
-function notePrimaries(nodes: readonly ObservedNode[], memory: NodeMemory): void {
-  for (const { line, presence, answer } of nodes) {
-    if (presence !== 'live' || answer === null) continue;
-    const { primaryOffset, replicationId } = answer.word;
-    if (primaryOffset !== null) memory.history(line.id).add(replicationId, answer.atMs, primaryOffset);
-  }
-}
-
-/** Whose stream a replica has. That of a replica it follows is its primary's own. */
-function sourceOf(line: ClusterNodeLine, observed: ReadonlyMap<string, ObservedNode>): ObservedNode | undefined {
-  const source = line.primary === null ? undefined : observed.get(line.primary);
-  const above = source?.line.role === 'replica' ? observed.get(source.line.primary ?? '') : undefined;
-  return above?.line.role === 'primary' ? above : source;
+function figuresOf({ presence, answer, trouble }: ObservedNode, lag: Lag, meter: NodeMeter): FiguresRow {
+  if (presence !== 'live' || answer === null) return silentRow(lag);
+  return meter.row(answer.info, answer.atMs, lag, {
+    certificateMs: answer.certificateMs,
+    answerMs: answer.word.hasInfo ? answer.tookMs : null, // a refusal is fast, and says nothing
+    isRefused: trouble !== null,
+  });
 }
 
 /**
@@ -125,12 +174,10 @@ function sourceOf(line: ClusterNodeLine, observed: ReadonlyMap<string, ObservedN
  * (the row says which). A replica that answers tells its own offset, which is exact; one that is late has the offset it last
  * acknowledged, as its primary tells it in the same reply as its own.
  */
-function lagOf(node: ObservedNode, observed: ReadonlyMap<string, ObservedNode>, memory: NodeMemory): Lag {
-  const { line, presence, answer } = node;
-  const primary = sourceOf(line, observed);
-  if (line.role !== 'replica' || presence === 'down') return NO_LAG_FIGURE;
-  if (primary?.presence !== 'live' || primary.answer === null) return NO_LAG_FIGURE;
-  const history = memory.history(primary.line.id);
+function lagOf({ line, presence, answer }: ObservedNode, source: KnownNode | undefined): Lag {
+  if (line.role !== 'replica' || presence === 'down' || source === undefined) return NO_LAG_FIGURE;
+  const { seen: primary, history } = source;
+  if (primary.presence !== 'live' || primary.answer === null) return NO_LAG_FIGURE;
   if (presence === 'live') {
     const { word, atMs, isExported } = answer!;
     if (!word.isLinkUp || word.replicationId !== history.streamId) return NO_LAG_FIGURE;
@@ -142,7 +189,7 @@ function lagOf(node: ObservedNode, observed: ReadonlyMap<string, ObservedNode>, 
   return attached === undefined ? NO_LAG_FIGURE : lagBehind(history, attached.offset, primary.answer.atMs);
 }
 
-function rowOf(node: ObservedNode, lag: Lag): RedisNode {
+function rowOf(node: ObservedNode, lag: Lag, before: RedisNode | undefined): RedisNode {
   const { line, endpoint, presence, peers, lastSeenMs, answer } = node;
   const word = answer?.word;
   const row = {
@@ -163,7 +210,7 @@ function rowOf(node: ObservedNode, lag: Lag): RedisNode {
     primary: line.primary,
     configEpoch: line.configEpoch,
     health: 'unknown' as Health,
-    lastSeenMs,
+    lastSeenMs: presence === 'live' && before?.presence === 'live' ? before.lastSeenMs : lastSeenMs,
     version: word?.version ?? '',
     replicationId: word?.replicationId ?? '',
     maxMemoryPolicy: word?.maxMemoryPolicy ?? '',
@@ -180,40 +227,57 @@ function summaryOf(
   rows: readonly RedisNode[],
 ): RedisSummary {
   const asked = nodes.find((node) => node.line.id === askedNode);
-  const answers = nodes
-    .filter(({ presence, answer }) => presence === 'live' && answer !== null)
-    .map(({ answer }) => answer!);
-  const epochs = answers.map(({ word }) => word.knowledge?.epoch).filter((epoch) => epoch !== undefined);
+  const { epochs, states, exported } = saidBy(nodes);
   const currentEpoch = asked?.answer?.word.knowledge?.epoch ?? Math.max(0, ...epochs);
   const agreeing = mode === 'standalone' ? 1 : epochs.filter((epoch) => epoch === currentEpoch).length;
-  const owners = rows.filter(({ role, ranges }) => role === 'primary' && ranges.length > 0);
-  const slotsOf = (some: readonly RedisNode[]): number => some.reduce((sum, { ranges }) => sum + countSlots(ranges), 0);
-  const served = owners.filter((owner) => serviceOf(owner) === 'served');
+  const { slotsAssigned, ...served } = servedBy(rows);
   const facts = {
     mode,
-    state: mode === 'standalone' ? standaloneState(rows) : stateOf(answers.map(({ word }) => word.clusterState)),
+    state: mode === 'standalone' ? standaloneState(rows) : stateOf(states),
     disagreeing: mode === 'standalone' ? 0 : epochs.length - agreeing,
-    slotsAssigned: slotsOf(owners),
+    slotsAssigned,
   };
-  const exported = answers.filter(({ isExported }) => isExported).map(({ atMs }) => atMs);
   return {
     ...facts,
     ...(exported.length > 0 && { exported: { nodes: exported.length, sinceMs: Math.min(...exported) } }),
     health: summaryHealth(facts, rows),
     currentEpoch,
     agreeing,
-    known: nodes.filter(({ line }) => !isBeingMet(line)).length,
-    slotsCovered: slotsOf(served),
-    voters: owners.length,
-    votersUp: owners.filter((owner) => serviceOf(owner) === 'served' || owner.presence === 'live').length,
+    ...served,
     version: asked?.answer?.word.version ?? '',
     askedNode,
   };
 }
 
+/** What those that answered say of the cluster, and since when the figures of an exporter are true. */
+function saidBy(nodes: readonly ObservedNode[]) {
+  const said = { epochs: [] as number[], states: [] as string[], exported: [] as number[] };
+  for (const { presence, answer } of nodes) {
+    if (presence !== 'live' || answer === null) continue;
+    const { knowledge, clusterState } = answer.word;
+    if (knowledge !== null) said.epochs.push(knowledge.epoch);
+    if (clusterState !== null) said.states.push(clusterState);
+    if (answer.isExported) said.exported.push(answer.atMs);
+  }
+  return said;
+}
+
+function servedBy(rows: readonly RedisNode[]) {
+  const counts = { known: 0, slotsAssigned: 0, slotsCovered: 0, voters: 0, votersUp: 0 };
+  for (const row of rows) {
+    if (!isBeingMet(row)) counts.known += 1;
+    if (row.role !== 'primary' || row.ranges.length === 0) continue;
+    const [slots, isServed] = [countSlots(row.ranges), serviceOf(row) === 'served'];
+    counts.slotsAssigned += slots;
+    counts.voters += 1;
+    if (isServed) counts.slotsCovered += slots;
+    if (isServed || row.presence === 'live') counts.votersUp += 1;
+  }
+  return counts;
+}
+
 /** As most nodes say it that tell it: one that was cut off, or has just started, speaks for itself alone. */
-function stateOf(words: readonly (string | null)[]): RedisSummary['state'] {
-  const told = words.filter((word) => word !== null);
+function stateOf(told: readonly string[]): RedisSummary['state'] {
   if (told.length === 0) return 'unknown';
   return told.filter((word) => word === 'fail').length * 2 >= told.length ? 'fail' : 'ok';
 }
@@ -230,12 +294,4 @@ function troubleOf({ line, endpoint, trouble }: ObservedNode): Wording | null {
   if (endpoint === null) return errorPart('redis.no-address');
   if (trouble !== null) return errorWording(trouble);
   return line.flags.includes('fail') ? errorPart('redis.marked-failed', { server: formatAddress(endpoint) }) : null;
-}
-
-function getOrCreate<T>(map: Map<string, T>, id: string, create: () => T): T {
-  const existing = map.get(id);
-  if (existing !== undefined) return existing;
-  const created = create();
-  map.set(id, created);
-  return created;
 }

@@ -122,3 +122,14 @@ test('backups are no copies to replicas, and a replica counts also while it is a
   };
   assert.deepEqual([copiesTo(0), copiesTo(6379)], [0, 2], 'the first copy of a new replica does not count');
 });
+
+test('one evicted key in a short tick is not more than one a second', () => {
+  const read = reader();
+  for (let second = 0; second < 10; second += 1) read(second * 1000);
+  assert.ok(read(9900, { evicted_keys: '1' })('evictedPerSecond')! < 0.2);
+  assert.equal(
+    read(69_900, { evicted_keys: '601' })('evictedPerSecond'),
+    10,
+    'where ticks are far apart, the last one tells',
+  );
+});

@@ -11,7 +11,6 @@ const COUNTERS = {
   opsPerSecond: 'total_commands_processed',
   hitsPerSecond: 'keyspace_hits',
   missesPerSecond: 'keyspace_misses',
-  evictedPerSecond: 'evicted_keys',
   expiredPerSecond: 'expired_keys',
 } as const satisfies Partial<Record<RedisFigure, string>>;
 
@@ -26,14 +25,25 @@ const SLOW_COUNTERS = {
 type SlowRate = keyof typeof SLOW_COUNTERS;
 const SLOW_RATES = Object.keys(SLOW_COUNTERS) as SlowRate[];
 
+/** Over one tick, a single key would be past the limit whenever that tick was a little short. */
+const EVICTIONS_WINDOW_MS = 10_000;
 const COPIES_WINDOW_MS = 600_000;
 /** Errors that a user without the rights gets, as INFO counts them. */
 const REFUSALS = ['NOAUTH', 'NOPERM', 'WRONGPASS'];
+
+const AT = Object.fromEntries(REDIS_FIGURES.map((name) => [name, columnOf(name)])) as Record<RedisFigure, number>;
+
+/** What asking a node showed, beside its INFO. */
+export interface Asked extends Pick<RedisFigures, 'certificateMs' | 'answerMs'> {
+  /** The server refuses Marsad something, and counts that among its errors. */
+  readonly isRefused: boolean;
+}
 
 /** Remembers the last minute of one node's counters. */
 export class NodeMeter {
   readonly #rates = new RateMeter<Rate>(WINDOW_MS);
   readonly #stream = new RateMeter<'written'>(WINDOW_MS);
+  readonly #evictions = new RateMeter<'keys'>(EVICTIONS_WINDOW_MS);
   readonly #slow = new RateMeter<SlowRate>(WINDOW_MS);
   readonly #errors = new RateMeter<'errors' | 'commands'>(WINDOW_MS);
   readonly #copies = new StepCounter(COPIES_WINDOW_MS);
@@ -49,15 +59,20 @@ export class NodeMeter {
     return this.#keys;
   }
 
-  /** The node's row, with a reading taken in. `known`: figures that INFO does not tell. */
-  row(info: Info, atMs: number, known: Lag & Partial<RedisFigures>): FiguresRow {
-    const row = this.take(info, atMs).slice();
-    for (const figure in known) row[columnOf(figure as RedisFigure)] = known[figure as RedisFigure] ?? null;
+  /** The node's row, with a reading taken in. */
+  row(info: Info, atMs: number, lag: Lag, asked?: Asked): FiguresRow {
+    const row = this.#take(info, atMs).slice();
+    row[AT.lagBytes] = lag.lagBytes;
+    row[AT.lagMs] = lag.lagMs;
+    row[AT.leastLagMs] = lag.leastLagMs;
+    row[AT.certificateMs] = asked?.certificateMs ?? null;
+    row[AT.answerMs] = asked?.answerMs ?? null;
+    if (asked?.isRefused) row[AT.errorShare] = null;
     return row;
   }
 
-  /** Takes a reading in, once, and returns what it tells. That is most of the work, and need not wait for other nodes. */
-  take(info: Info, atMs: number): FiguresRow {
+  /** Takes a reading in, once, and returns what it tells. */
+  #take(info: Info, atMs: number): FiguresRow {
     if (this.#taken?.info !== info || this.#taken.atMs !== atMs)
       this.#taken = { info, atMs, row: this.#measure(info, atMs) };
     return this.#taken.row;
@@ -72,12 +87,14 @@ export class NodeMeter {
     );
     const slow = SLOW_RATES.map((rate) => [rate, SLOW_COUNTERS[rate](info)] as const);
     this.#slow.take(atMs, life, Object.fromEntries(slow) as Counts<SlowRate>);
+    this.#evictions.take(atMs, life, { keys: numberOf(info, 'evicted_keys') });
     const hits = this.#rates.change('hitsPerSecond');
     const misses = this.#rates.change('missesPerSecond');
     const { keys, keysWithTtl } = isEmpty(info) ? { keys: null, keysWithTtl: null } : keyspaceOf(info);
     this.#keys = keys ?? this.#keys;
     const figures: Readonly<Record<RedisFigure, number | null>> = {
       ...forEachRate((rate) => this.#rates.perSecond(rate)),
+      evictedPerSecond: this.#evictions.average('keys') ?? this.#evictions.perSecond('keys'),
       hitRatio: hits === null || misses === null || hits + misses === 0 ? null : hits / (hits + misses),
       usedMemoryBytes: numberOf(info, 'used_memory'),
       maxMemoryBytes: numberOf(info, 'maxmemory'),

@@ -1,28 +1,30 @@
 // Reads all nodes of one profile, tick by tick: who is there (the map of one rotating node), what each says of itself and of
 // the others (one round trip per node). Holds the sockets and what must be remembered between ticks. It never changes anything on a server.
 
+import { setImmediate } from 'node:timers/promises';
 import { formatAddress, parseAddress } from '../../../shared/address.ts';
 import { isRested } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
 import { isBeingMet, STANDALONE_ID, type PeerWord, type RedisMode } from '../../../shared/model/redis.ts';
+import { isSame } from '../../../shared/wire/same.ts';
 import { endpointFinder, isSameEndpoint, misannouncedError } from './addresses.ts';
 import {
   asSeenByPeers,
-  isHeardByMost,
+  inOrderOf,
   isOutvoted,
   nextInTurn,
   peerWordOn,
   type ClusterMap,
-  type PeerViews,
+  type ClusterMaps,
 } from './peer-views.ts';
-import { composeReading, NodeMemory, type ObservedNode } from './compose-reading.ts';
+import { composeReading, NodeMemory, observe, type ObservedNode } from './compose-reading.ts';
 import { mostTelling } from '../../connect/most-telling.ts';
 import { discoverFrom, NOTHING_READ } from './discover.ts';
 import { withinTime } from '../../kit/within-time.ts';
 import { openNodeConnection, type ConnectionSettings } from '../wire/node-connection.ts';
 import { NodeWatch, type NodeQuestion } from './node-watch.ts';
 import type { ExportedServers } from '../exporter/exported-servers.ts';
-import { parseClusterNodes, type ClusterNodeLine } from './parse-cluster-nodes.ts';
+import type { ClusterNodeLine } from './parse-cluster-nodes.ts';
 import type { RedisEndpoint, RedisReading } from '../redis-access.ts';
 import { Sentinels, type SentinelsOptions } from '../sentinel/sentinels.ts';
 import { firstLine, groupWordOn, ReplicationGroup, type GroupAnswers } from './replication-group.ts';
@@ -39,6 +41,8 @@ export interface PollerOptions extends SentinelsOptions {
 const REST_AFTER_DENIED_MS = 5000;
 /** How long replicas wait for their primaries to be read. */
 const PRIMARY_HEAD_START_MS = 50;
+/** Then it takes the replies that have come. Left to wait behind hundreds of questions, they would seem slow, and fill the heap. */
+const ASKED_AT_ONCE = 20;
 const LIMITS = {
   /** Of all maps together in one tick. Up to 44 nodes all are asked for theirs; of more, some at a time, in turn. */
   mapLines: 2000,
@@ -61,6 +65,8 @@ export class NodePoller {
   #mode: RedisMode = 'cluster';
   #group = new ReplicationGroup();
   #lines: readonly ClusterNodeLine[] = [];
+  /** Where each of them is reached. */
+  #places: readonly (RedisEndpoint | null)[] = [];
   #endpointOf: ReturnType<typeof endpointFinder>;
   #asked: string | null = null;
   #lastInTurn: string | null = null;
@@ -110,7 +116,7 @@ export class NodePoller {
       await this.#discover(leftMs());
     }
     const asked = this.#nextAsked();
-    await this.#askAll([...this.#watches.keys()], this.#mapsInTurn(asked), leftMs());
+    await this.#askAll(this.#lines, this.#mapsInTurn(asked), leftMs());
     await sentinels;
     // Where Sentinels answer, there is somebody to say that all servers are down.
     const isTold = (this.sentinels?.told() ?? null) !== null;
@@ -118,11 +124,11 @@ export class NodePoller {
     if (this.#mode === 'cluster') await this.#refreshMap(asked, startMs, leftMs);
     else await this.#refreshGroup(startMs, leftMs);
     const askedNode = this.#asked ?? STANDALONE_ID;
-    const peers = this.#views(startMs);
-    const nodes = this.#observe(startMs, peers);
+    const maps = this.#maps(startMs);
+    const nodes = this.#observe(startMs, maps);
     const reading = {
       ...composeReading({ mode: this.#mode, askedNode, nodes }, this.#memory),
-      views: Object.fromEntries([...peers.maps].map(([id, map]) => [id, [...map.values()]])),
+      views: Object.fromEntries([...maps].map(([id, map]) => [id, [...map.values()]])),
     };
     if (this.sentinels === null) return reading;
     return { ...reading, summary: { ...reading.summary, sentinel: this.sentinels.group() } };
@@ -174,7 +180,7 @@ export class NodePoller {
       throw mostTelling([...errors, error], NOTHING_READ);
     }
     for (const watch of this.#watches.values()) watch.wake();
-    await this.#askAll([...this.#watches.keys()], 'all', timeoutMs);
+    await this.#askAll(this.#lines, 'all', timeoutMs);
     if (!this.#isAnyLive(startMs))
       throw this.#whySilent(seed, mostTelling([...this.#errors(), ...errors], NOTHING_READ));
   }
@@ -224,30 +230,39 @@ export class NodePoller {
    * Primaries first, their replicas when those have answered: a replica asked a moment earlier would seem to lag behind writes
    * that came in between. A primary that is late holds nobody up for long.
    */
-  async #askAll(ids: readonly string[], maps: ReadonlySet<string> | 'all', timeoutMs: number): Promise<void> {
+  async #askAll(
+    lines: readonly ClusterNodeLine[],
+    maps: ReadonlySet<string> | 'all',
+    timeoutMs: number,
+  ): Promise<void> {
     const isCluster = this.#mode === 'cluster';
-    const withMap = (id: string): boolean => isCluster && (maps === 'all' || maps.has(id));
-    const replicas = new Set(this.#lines.filter(({ role }) => role === 'replica').map(({ id }) => id));
+    const withMap = ({ id }: ClusterNodeLine): boolean => isCluster && (maps === 'all' || maps.has(id));
     const isExported = this.#exportedNow();
-    const ask = (some: readonly string[]): Promise<unknown> => {
-      const asked = some.filter((id) => withMap(id) || !isExported(id));
-      return Promise.all(asked.map((id) => this.#ask(id, { isCluster, withMap: withMap(id) }, timeoutMs)));
+    const { clock } = this.#options;
+    const endMs = clock.now() + timeoutMs;
+    const answers: Promise<void>[] = [];
+    const ask = async (role: ClusterNodeLine['role']): Promise<void> => {
+      const some = lines.filter((line) => line.role === role && this.#watches.has(line.id));
+      // A map takes longest to come and to be read.
+      for (const line of [...some.filter(withMap), ...some.filter((one) => !withMap(one) && !isExported(one.id))]) {
+        answers.push(this.#ask(line, { isCluster, withMap: withMap(line) }, Math.max(1, endMs - clock.now())));
+        if (answers.length % ASKED_AT_ONCE === 0) await setImmediate();
+      }
     };
-    const primaries = ask(ids.filter((id) => !replicas.has(id)));
-    const patience = {
-      clock: this.#options.clock,
-      timeoutMs: Math.min(timeoutMs, PRIMARY_HEAD_START_MS),
-      late: () => new Error('late'),
-    };
-    await withinTime(primaries, patience).catch(() => undefined);
-    await Promise.all([primaries, ask(ids.filter((id) => replicas.has(id)))]);
+    await ask('primary');
+    const patience = { clock, timeoutMs: Math.min(timeoutMs, PRIMARY_HEAD_START_MS) };
+    await withinTime(Promise.all(answers), patience).catch(() => undefined);
+    await ask('replica');
+    await Promise.all(answers);
   }
 
   /** In a cluster a node is asked once a tick. So its figures are worked out now, while others still answer. */
-  async #ask(id: string, question: NodeQuestion, timeoutMs: number): Promise<void> {
-    const watch = this.#watches.get(id);
-    await watch?.ask(question, timeoutMs);
-    if (question.isCluster && watch?.answer && watch.error === null) this.#memory.take(id, watch.answer);
+  async #ask(line: ClusterNodeLine, question: NodeQuestion, timeoutMs: number): Promise<void> {
+    const askedMs = this.#options.clock.now();
+    const watch = this.#watches.get(line.id)!;
+    await watch.ask(question, timeoutMs);
+    if (!question.isCluster || watch.presence(askedMs) !== 'live') return;
+    this.#memory.make(this.#memory.see(observe(line, watch, 'live', null, watch.lastSeenMs)));
   }
 
   /** Takes over what a Prometheus knows of a node, and says whether it did. A node in doubt is always asked itself. */
@@ -272,16 +287,15 @@ export class NodePoller {
 
   /** Takes the asked node's map over. Where it did not answer, or a majority contradicts it, another one is asked now. */
   async #refreshMap(asked: string | undefined, startMs: number, leftMs: () => number): Promise<void> {
-    const live = [...this.#watches].filter(([, watch]) => watch.presence(startMs) === 'live');
-    const knowledge = live.map(([, watch]) => watch.answer!.word.knowledge).filter((one) => one !== null);
-    const askedFirst = [...live.filter(([id]) => id === asked), ...live.filter(([id]) => id !== asked)];
-    for (const [id, watch] of askedFirst) {
+    const live = [...this.#watches.values()].filter((watch) => watch.presence(startMs) === 'live');
+    const knowledge = live.map((watch) => watch.answer!.word.knowledge).filter((one) => one !== null);
+    const first = this.#watches.get(asked ?? '');
+    for (const watch of live.toSorted((a, b) => Number(b === first) - Number(a === first))) {
       const own = watch.answer!.word.knowledge;
       if (own !== null && isOutvoted(own, knowledge)) continue;
-      const lines = [...(watch.answer?.map?.values() ?? (await readMap(watch, leftMs())))];
-      if (!lines.some((line) => line.isMyself)) continue;
-      this.#asked = id;
-      const met = this.#adopt(lines, watch.connection.endpoint);
+      const map = watch.answer?.map ?? (await watch.readMap(leftMs()));
+      if (![...map.values()].some((line) => line.isMyself)) continue;
+      const met = this.#adopt(inOrderOf(this.#lines, map), watch.connection.endpoint);
       if (met.length > 0) await this.#askAll(met, 'all', leftMs());
       return;
     }
@@ -301,7 +315,7 @@ export class NodePoller {
       const met = this.#adopt(this.#group.next(this.#lines, this.#answers(startMs), wasRead, told), askedAt);
       isComplete = met.length === 0;
       // All again: a replica has to be asked after its primary, or its lag is not known.
-      if (!isComplete) await this.#askAll([...this.#watches.keys()], 'all', Math.min(leftMs(), MEETING_MS));
+      if (!isComplete) await this.#askAll(this.#lines, 'all', Math.min(leftMs(), MEETING_MS));
     }
   }
 
@@ -310,13 +324,18 @@ export class NodePoller {
     return new Map(live.flatMap(([id, { answer }]) => (answer === null ? [] : [[id, answer.info] as const])));
   }
 
-  /** Opens and closes sockets as the map says. Returns the ids that are new. */
-  #adopt(lines: readonly ClusterNodeLine[], askedAt: RedisEndpoint): string[] {
+  /** Opens and closes sockets as the map says. Returns the lines of those that are new. */
+  #adopt(told: readonly ClusterNodeLine[], askedAt: RedisEndpoint): ClusterNodeLine[] {
     const { settings, lifetime, clock } = this.#options;
+    this.#asked = told.find((line) => line.isMyself)?.id ?? this.#asked;
+    const isAsBefore = (line: ClusterNodeLine, index: number): boolean =>
+      line.id === this.#lines[index]!.id && isSame(this.#places[index], this.#endpointOf(line, askedAt));
+    const hasNoNews = told.length === this.#lines.length && told.every(isAsBefore);
+    const lines = hasNoNews ? told : [...new Map(told.map((line) => [line.id, line])).values()];
     this.#lines = lines;
-    this.#asked = lines.find((line) => line.isMyself)?.id ?? this.#asked;
-    const met: string[] = [];
-    const endpoints = new Map(lines.map((line) => [line.id, this.#endpointOf(line, askedAt)]));
+    if (hasNoNews) return [];
+    this.#places = lines.map((line) => this.#endpointOf(line, askedAt));
+    const endpoints = new Map(lines.map(({ id }, index) => [id, this.#places[index] ?? null]));
     for (const [id, watch] of this.#watches) {
       const endpoint = endpoints.get(id);
       if (endpoint !== undefined && endpoint !== null && isSameEndpoint(endpoint, watch.connection.endpoint)) continue;
@@ -324,57 +343,33 @@ export class NodePoller {
       this.#lastSeen.set(id, watch.lastSeenMs);
       void watch.connection.close();
     }
-    for (const [id, endpoint] of endpoints) {
-      if (endpoint === null || this.#watches.has(id)) continue;
-      this.#watches.set(id, new NodeWatch(openNodeConnection(endpoint, settings(), lifetime), clock));
-      met.push(id);
-    }
+    const met = lines.filter(({ id }) => endpoints.get(id) !== null && !this.#watches.has(id));
+    for (const { id } of met)
+      this.#watches.set(id, new NodeWatch(openNodeConnection(endpoints.get(id)!, settings(), lifetime), clock));
     this.#memory.keepOnly(endpoints);
     return met;
   }
 
-  #observe(startMs: number, views: PeerViews): ObservedNode[] {
+  #observe(startMs: number, maps: ClusterMaps): ObservedNode[] {
     const isCluster = this.#mode === 'cluster';
     const answers: GroupAnswers = isCluster ? new Map() : this.#answers(startMs);
+    const wordOfGroup = (line: ClusterNodeLine): PeerWord | null =>
+      this.sentinels?.wordOn(formatAddress(line)) ?? groupWordOn(line, this.#lines, answers);
     return this.#lines.map((told) => {
       const watch = this.#watches.get(told.id);
-      const answer = watch?.answer ?? null;
-      const endpoint = watch?.connection.endpoint ?? null;
-      const line = isCluster ? asSeenByPeers(told, views) : told;
+      const line = isCluster ? asSeenByPeers(told, maps, watch?.ownLine?.open) : told;
       const own = watch?.presence(startMs) ?? 'down';
-      const wordOfPeers = (): PeerWord | null =>
-        isCluster
-          ? peerWordOn(line.id, views)
-          : (this.sentinels?.wordOn(formatAddress(line)) ?? groupWordOn(line, this.#lines, answers));
-      const peers = own === 'live' ? null : wordOfPeers();
-      const isMissed = line.flags.includes('fail') || (own === 'down' && (peers === null || !isHeardByMost(peers)));
-      return {
-        line,
-        endpoint,
-        presence: isMissed ? 'down' : own === 'down' ? 'unread' : own,
-        peers,
-        lastSeenMs: (answer?.isExported ? answer.atMs : watch?.lastSeenMs) ?? this.#lastSeen.get(line.id) ?? startMs,
-        answer,
-        trouble: watch?.error ?? answer?.trouble ?? null,
-      };
+      const peers = own === 'live' ? null : isCluster ? peerWordOn(line.id, maps) : wordOfGroup(line);
+      return observe(line, watch, own, peers, watch?.lastSeenMs ?? this.#lastSeen.get(line.id) ?? startMs);
     });
   }
 
   /** Only maps of this tick say who is up now. */
-  #views(startMs: number): PeerViews {
+  #maps(startMs: number): ClusterMaps {
     const maps = new Map<string, ClusterMap>();
-    for (const [id, watch] of this.#watches)
+    this.#watches.forEach((watch, id) => {
       if (watch.answer?.map && watch.presence(startMs) === 'live') maps.set(id, watch.answer.map);
-    return { maps, own: { get: (id) => this.#watches.get(id)?.ownLine ?? undefined } };
-  }
-}
-
-async function readMap(watch: NodeWatch, timeoutMs: number): Promise<readonly ClusterNodeLine[]> {
-  try {
-    const [reply] = await watch.connection.send([['CLUSTER', 'NODES']], { timeoutMs });
-    return Buffer.isBuffer(reply) ? parseClusterNodes(reply.toString()) : [];
-  } catch (error) {
-    if (error instanceof AppError) return []; // the next poll of this node says why
-    throw error;
+    });
+    return maps;
   }
 }

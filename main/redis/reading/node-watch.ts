@@ -75,6 +75,17 @@ export class NodeWatch extends ServerWatch<NodeAnswer, NodeQuestion> {
     this.hear({ certificateMs: own?.certificateMs ?? null, ...answer, word, map: null });
   }
 
+  /** Asks for its map alone. That is empty where it does not tell: its next poll says why. */
+  async readMap(timeoutMs: number): Promise<ClusterMap> {
+    try {
+      const [reply] = await this.connection.send([CLUSTER_NODES], { timeoutMs });
+      return mapOf(textOrError(reply!)) ?? new Map();
+    } catch (error) {
+      if (error instanceof AppError) return new Map();
+      throw error;
+    }
+  }
+
   protected async exchange(question: NodeQuestion): Promise<NodeAnswer> {
     const { isCluster, withMap } = question;
     const sentMs = this.clock.now();

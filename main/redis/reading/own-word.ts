@@ -2,7 +2,7 @@
 // last node has answered.
 
 import type { RedisNode } from '../../../shared/model/redis.ts';
-import { isEmpty, numberOf, type Info } from './parse-info.ts';
+import { isEmpty, numberOf, pooled, type Info } from './parse-info.ts';
 import { knowledgeOf, type Knowledge } from './peer-views.ts';
 
 export interface OwnWord extends Pick<
@@ -23,7 +23,7 @@ export interface OwnWord extends Pick<
 
 /** Texts that are as `before` stay the very same ones: those are compared at a glance. */
 export function ownWordIn(info: Info, clusterInfo: Info | null, before?: OwnWord): OwnWord {
-  const steady = (was: string | undefined, is = ''): string => (was === is ? was : is);
+  const steady = (was: string | undefined, is = ''): string => (was === is ? was : pooled(is));
   const link = info.get('master_link_status');
   const state = clusterInfo?.get('cluster_state');
   return {

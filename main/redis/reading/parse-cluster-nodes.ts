@@ -3,6 +3,7 @@
 
 import type { OpenSlot } from '../../../shared/model/redis.ts';
 import { SLOT_COUNT, type SlotRange } from '../../../shared/slots.ts';
+import { pooled } from './parse-info.ts';
 import type { RedisNodeView } from '../redis-access.ts';
 
 /** One line of CLUSTER NODES, with the name a node announces beside its address (`cluster-announce-hostname`). */
@@ -54,12 +55,12 @@ function parseLine(line: string): ClusterNodeLine | undefined {
   if (place === undefined) return undefined;
   const flags = flagList.split(',');
   return {
-    id,
+    id: pooled(id),
     ...place,
     isMyself: flags.includes('myself'),
     role: flags.includes('slave') ? 'replica' : 'primary',
-    primary: primary !== undefined && primary !== '-' && NODE_ID.test(primary) ? primary : null,
-    flags: flags.filter((flag) => !PLAIN_FLAGS.has(flag)),
+    primary: primary !== undefined && primary !== '-' && NODE_ID.test(primary) ? pooled(primary) : null,
+    flags: orNone(flags.filter((flag) => !PLAIN_FLAGS.has(flag))),
     linkState: link === 'connected' ? 'connected' : 'disconnected',
     isAwaited: toCount(pingSent) > 0,
     configEpoch: toCount(epoch),
@@ -78,10 +79,10 @@ function parseAddress(address: string): { host: string; port: number; busPort: n
   const host = hostAndPort.slice(0, colon).replace(/^\[|\]$/g, '');
   const [first = ''] = labels;
   // From Redis 7.2 `shard-id=…` and other labels follow; only the first may be a bare name.
-  return { host, port, busPort: toCount(busPort), hostname: first.includes('=') ? '' : first };
+  return { host: pooled(host), port, busPort: toCount(busPort), hostname: first.includes('=') ? '' : first };
 }
 
-function parseSlots(fields: readonly string[]): { ranges: SlotRange[]; open: OpenSlot[] } {
+function parseSlots(fields: readonly string[]): Pick<ClusterNodeLine, 'ranges' | 'open'> {
   const ranges: SlotRange[] = [];
   const open: OpenSlot[] = [];
   for (const field of fields) {
@@ -98,7 +99,14 @@ function parseSlots(fields: readonly string[]): { ranges: SlotRange[]; open: Ope
     }
   }
   ranges.sort((a, b) => a.from - b.from);
-  return { ranges, open };
+  return { ranges: orNone(ranges), open: orNone(open) };
+}
+
+const NONE: readonly never[] = [];
+
+/** Most lists of most lines are empty. As one and the same list, they are compared at a glance. */
+function orNone<Item>(items: readonly Item[]): readonly Item[] {
+  return items.length === 0 ? NONE : items;
 }
 
 function toCount(field: string | undefined): number {

@@ -17,7 +17,8 @@ export class InfoText implements Info {
   readonly #text: string;
 
   constructor(reply: string) {
-    this.#text = `\n${reply}\n`;
+    // INFO begins with a heading and ends with a line break, so it need not be copied.
+    this.#text = reply.startsWith('#') && reply.endsWith('\n') ? reply : `\n${reply}\n`;
   }
 
   get(field: string): string | undefined {
@@ -44,6 +45,11 @@ export class InfoText implements Info {
   [Symbol.iterator](): Generator<[field: string, value: string]> {
     return this.beginning('');
   }
+}
+
+/** The one copy of a text that the engine keeps of names. Such texts are compared at a glance, and keep no reply in memory. */
+export function pooled(text: string): string {
+  return Object.keys({ [text]: null })[0]!;
 }
 
 export function isEmpty(info: Info): boolean {

@@ -1,13 +1,13 @@
 import { test } from 'node:test';
 import { parseClusterNodes } from './parse-cluster-nodes.ts';
-import { asSeenByPeers, isHeardByMost, isOutvoted, nextInTurn, peerWordOn, type PeerViews } from './peer-views.ts';
+import { asSeenByPeers, isHeardByMost, isOutvoted, nextInTurn, peerWordOn, type ClusterMaps } from './peer-views.ts';
 import assert from 'node:assert/strict';
 
 const IDS = ['a', 'b', 'c', 'd'].map((letter) => letter.repeat(40));
 const [a, , , d] = IDS as [string, string, string, string];
 
 /** Maps of the first three nodes; `about` says how each of them sees the fourth. */
-function viewsWith(about: readonly string[], own = ''): PeerViews {
+function viewsWith(about: readonly string[]): ClusterMaps {
   const maps = about.map((told, asked) => {
     const lines = IDS.map((id, index) => {
       if (id === d) return `${id} 10.0.0.4:7000@17000 ${told}`;
@@ -15,10 +15,14 @@ function viewsWith(about: readonly string[], own = ''): PeerViews {
     });
     return [IDS[asked]!, new Map(parseClusterNodes(lines.join('\n')).map((line) => [line.id, line]))] as const;
   });
-  const ownLine = parseClusterNodes(`${d} 10.0.0.4:7000@17000 myself,master - 0 1 1 connected 5-9 ${own}`)[0]!;
-  return { maps: new Map(maps), own: new Map([[d, ownLine]]) };
+  return new Map(maps);
 }
-const lineOf = (views: PeerViews) => asSeenByPeers(views.maps.get(a)!.get(d)!, views);
+
+/** `own`: the open slots that the fourth tells itself. */
+function lineOf(maps: ClusterMaps, own = '') {
+  const [ownLine] = parseClusterNodes(`${d} 10.0.0.4:7000@17000 myself,master - 0 1 1 connected 5-9 ${own}`);
+  return asSeenByPeers(maps.get(a)!.get(d)!, maps, ownLine!.open);
+}
 
 const WELL = 'master - 0 1 1 connected 5-9';
 const AWAITED = 'master - 99 1 1 connected 5-9';
@@ -49,7 +53,7 @@ test('flags and links are what most say, whoever is asked first; one suspicion i
 });
 
 test('open slots are those the node tells of itself', () => {
-  assert.deepEqual(lineOf(viewsWith([WELL, WELL, WELL], `[7-<-${a}]`)).open, [{ slot: 7, kind: 'importing', peer: a }]);
+  assert.deepEqual(lineOf(viewsWith([WELL, WELL, WELL]), `[7-<-${a}]`).open, [{ slot: 7, kind: 'importing', peer: a }]);
 });
 
 const well = { epoch: 6, nodes: 6 };

@@ -2,25 +2,21 @@
 // itself which of its slots are open: taken from a single map, warnings would come and go with whoever is asked.
 
 import type { PeerWord } from '../../../shared/model/redis.ts';
+import { oncePer } from '../../../shared/once-per.ts';
 import type { ClusterNodeLine } from './parse-cluster-nodes.ts';
 import { numberOf, type Info } from './parse-info.ts';
 
 /** CLUSTER NODES of one node, by node id. */
 export type ClusterMap = ReadonlyMap<string, ClusterNodeLine>;
 
-export interface PeerViews {
-  /** Of every node that gave its map in this tick. */
-  readonly maps: ReadonlyMap<string, ClusterMap>;
-  /** What each node last said of itself. */
-  readonly own: Pick<ReadonlyMap<string, ClusterNodeLine>, 'get'>;
-}
+/** Of every node that gave its map in this tick. */
+export type ClusterMaps = ReadonlyMap<string, ClusterMap>;
 
-/** The line of a node as most of its peers see it, with the open slots it tells itself. */
-export function asSeenByPeers(line: ClusterNodeLine, { maps, own }: PeerViews): ClusterNodeLine {
-  const open = own.get(line.id)?.open ?? line.open;
+/** The line of a node as most of its peers see it. `open`: the slots that it last told itself. */
+export function asSeenByPeers(line: ClusterNodeLine, maps: ClusterMaps, open = line.open): ClusterNodeLine {
+  if (isPlain(line) && line.open.length + open.length === 0 && !doubtedIn(maps).has(line.id)) return line;
   const told = linesAbout(line.id, maps);
   if (told.length === 0) return { ...line, open };
-  if (isPlain(line) && told.every(isPlain) && line.open.length + open.length === 0) return line;
   const others = line.flags.filter((flag) => flag !== 'fail' && flag !== 'fail?');
   const isFailed = isMost(told, ({ flags }) => flags.includes('fail'));
   const isSuspected = told.some(({ flags }) => flags.includes('fail') || flags.includes('fail?'));
@@ -32,13 +28,20 @@ export function asSeenByPeers(line: ClusterNodeLine, { maps, own }: PeerViews): 
   };
 }
 
+/** The nodes of which some map says more than that they are there. */
+const doubtedIn = oncePer((maps: ClusterMaps): ReadonlySet<string> => {
+  const doubted = new Set<string>();
+  for (const map of maps.values()) for (const line of map.values()) if (!isPlain(line)) doubted.add(line.id);
+  return doubted;
+});
+
 /** As nearly all lines are. */
 function isPlain({ flags, linkState }: ClusterNodeLine): boolean {
   return flags.length === 0 && linkState === 'connected';
 }
 
 /** Null where no other node gave its map. */
-export function peerWordOn(nodeId: string, { maps }: PeerViews): PeerWord | null {
+export function peerWordOn(nodeId: string, maps: ClusterMaps): PeerWord | null {
   const told = linesAbout(nodeId, maps);
   return told.length === 0 ? null : { hearing: told.filter(isHeard).length, asked: told.length };
 }
@@ -51,7 +54,7 @@ function isHeard({ linkState, isAwaited, flags }: ClusterNodeLine): boolean {
   return linkState === 'connected' && !isAwaited && !flags.some((flag) => /^(fail|noaddr|handshake)/.test(flag));
 }
 
-function linesAbout(nodeId: string, maps: PeerViews['maps']): ClusterNodeLine[] {
+function linesAbout(nodeId: string, maps: ClusterMaps): ClusterNodeLine[] {
   const lines: ClusterNodeLine[] = [];
   maps.forEach((map, by) => {
     const line = map.get(nodeId);
@@ -83,9 +86,13 @@ export function knowledgeOf(clusterInfo: Info | null): Knowledge | null {
 
 /** More than half of the nodes that answered know a newer epoch, or more nodes. */
 export function isOutvoted(asked: Knowledge, all: readonly Knowledge[]): boolean {
-  const newer = all.filter(({ epoch }) => epoch > asked.epoch).length;
-  const fuller = all.filter(({ nodes }) => nodes > asked.nodes).length;
-  return newer * 2 > all.length || fuller * 2 > all.length;
+  return isMost(all, ({ epoch }) => epoch > asked.epoch) || isMost(all, ({ nodes }) => nodes > asked.nodes);
+}
+
+/** Each node lists the others in an order of its own. In that of the tick before, rows are compared place by place. */
+export function inOrderOf(before: readonly ClusterNodeLine[], map: ClusterMap): readonly ClusterNodeLine[] {
+  const known = before.map(({ id }) => map.get(id)).filter((line) => line !== undefined);
+  return known.length === map.size && known.length === before.length ? known : [...map.values()];
 }
 
 /** The next id after `previous`, in order and round again: the load of being asked is spread over all nodes. */

@@ -13,7 +13,7 @@ import {
 import { valueForRule } from '../../../shared/readings/recorded-figures.ts';
 import { hasFigure, RECORDED, type RecordedFigure } from '../../../shared/readings/recorded.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
-import { isSame } from '../../../shared/wire/patch.ts';
+import { isSame } from '../../../shared/wire/same.ts';
 import { Button } from '../../components/Button.tsx';
 import { CheckField, FIELD, SelectField, TextField } from '../../components/Field.tsx';
 import { Panel } from '../../components/Screen.tsx';

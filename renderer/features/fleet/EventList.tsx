@@ -2,7 +2,7 @@
 
 import { memo, useState } from 'react';
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import type { Area, FleetEvent } from '../../../shared/model/health.ts';
+import { isUnwell, type Area, type FleetEvent } from '../../../shared/model/health.ts';
 import { EmptyState, Skeleton } from '../../components/States.tsx';
 import { HealthMark } from '../../components/Health.tsx';
 import { Panel, Scrollable } from '../../components/Screen.tsx';
@@ -12,6 +12,7 @@ import { sayText, useWords } from '../../words/words.ts';
 import { useToday } from '../../stores/now-store.ts';
 import { href } from '../../route.ts';
 import { useNamedRunbook } from '../../stores/runbooks-store.ts';
+import { LongList } from '../../views/LongList.tsx';
 import { around, recorderHref } from '../recorder/range.ts';
 import en from './en.json';
 import styles from './EventList.module.css';
@@ -39,18 +40,22 @@ export function EventList({ events }: { readonly events: FleetState['events'] | 
       )}
       {shown.length > 0 && (
         <Scrollable label={t('events.title')} className={styles.list}>
-          <ol key={today}>
-            {shown.map((event) => (
-              <Line key={event.id} event={event} />
-            ))}
-          </ol>
+          <LongList items={shown} namesOf={({ title }) => sayText(title)} isUnwell={isUnwell}>
+            {(part) => (
+              <ol key={today}>
+                {part.map((event) => (
+                  <Line key={event.id} event={event} />
+                ))}
+              </ol>
+            )}
+          </LongList>
         </Scrollable>
       )}
     </Panel>
   );
 }
 
-/** There may be hundreds of them, and each stays as it is. */
+/** Each stays as it is. */
 const Line = memo(function Line({ event }: { readonly event: FleetEvent }) {
   const t = useWords(en);
   const { atMs, health, runId } = event;

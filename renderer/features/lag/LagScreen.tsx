@@ -14,7 +14,7 @@ import { mongoRows } from '../../../shared/views/mongo/members.ts';
 import { redisLagRows } from '../../../shared/views/redis/nodes.ts';
 import { needsStandby, READINESS_COLUMNS, readinessRows } from '../../../shared/views/redis/readiness.ts';
 import type { NamedColumn } from '../../../shared/views/view.ts';
-import { isSame } from '../../../shared/wire/patch.ts';
+import { isSame } from '../../../shared/wire/same.ts';
 import { highestSeries, steppedEnd, type ChartSeries } from '../../charts/chart-series.ts';
 import { LiveChart, isLong, LONG_WINDOWS, WindowChoice, type ShownWindow } from '../../charts/LiveChart.tsx';
 import { shardColour } from '../../charts/shard-colour.ts';
@@ -39,18 +39,18 @@ export function LagScreen() {
   const stream = useFleet((state) => state);
   const view = stream.data && viewOf(stream.data);
   const [window, setWindow] = useState<ShownWindow>('5m');
+  const actions = useMemo(
+    () => (
+      <>
+        <HelpLink task="replica-behind" />
+        <WindowChoice value={window} onChange={setWindow} />
+      </>
+    ),
+    [window],
+  );
   return (
     <ScreenBody>
-      <ScreenHeader
-        title={t('title')}
-        subtitle={view ? say(lagSummary(view)) : '\u00a0'}
-        actions={
-          <>
-            <HelpLink task="replica-behind" />
-            <WindowChoice value={window} onChange={setWindow} />
-          </>
-        }
-      />
+      <ScreenHeader title={t('title')} subtitle={view ? say(lagSummary(view)) : '\u00a0'} actions={actions} />
       <StreamGate stream={{ ...stream, data: view }}>
         {({ fleet, redis, mongo }) => {
           const members = mongo.map((row, index) => ({ ...row, id: row.key, shard: index }));

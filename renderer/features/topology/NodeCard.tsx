@@ -60,16 +60,19 @@ const Card = memo(function Card({
       colour={isPrimary && shard !== null ? shardColour(shard) : undefined}
       size={compact ? 'line' : 'usual'}
     >
-      <span className="truncate small">
-        <bdi>
-          <NodeWords />
-          {node.presence !== 'live' && (
-            <>
-              {' · '}
-              <Age atMs={node.lastSeenMs} />
-            </>
-          )}
-        </bdi>
+      {/* A box whose size does not depend on its words: the browser then lays out nothing around it when they change. */}
+      <span className="small">
+        <span className="block truncate h-[1lh] [contain:strict]">
+          <bdi>
+            <NodeWords />
+            {node.presence !== 'live' && (
+              <>
+                {' · '}
+                <Age atMs={node.lastSeenMs} />
+              </>
+            )}
+          </bdi>
+        </span>
       </span>
     </ServerCard>
   );

@@ -6,6 +6,7 @@ import type { FleetState } from '../../../shared/model/fleet.ts';
 import { isUnwell } from '../../../shared/model/health.ts';
 import type { RedisNode, Shard } from '../../../shared/model/redis.ts';
 import { formatRanges } from '../../../shared/slots.ts';
+import { rowsIn } from '../../../shared/wire/table.ts';
 import { shardColour } from '../../charts/shard-colour.ts';
 import { Code } from '../../components/Code.tsx';
 import { useWords } from '../../words/words.ts';
@@ -34,7 +35,7 @@ export function ShardRows({ fleet, selected, isPortEnough }: ShardRowsProps) {
   useEffect(() => {
     for (const [id, replicas] of companionsOf({ shards, strays })) companions.set(id, replicas);
   });
-  const compact = Object.keys(fleet.redisNodes).length > ROOMY;
+  const compact = rowsIn(fleet.redisNodes).length > ROOMY;
   const hasSelected = (shard: Shard): boolean => nodesIn(shard).some(({ id }) => id === selected);
   const cardOf = (node: Shard['primary'], shard: number | null) => (
     <NodeCard

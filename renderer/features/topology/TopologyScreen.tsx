@@ -1,7 +1,7 @@
 // Who is where and follows whom, live: Redis shards, the replica set, the stores; beside them the slot map or the chosen node.
 
 import { presentIn } from '../../../shared/model/health.ts';
-import { memo, useDeferredValue, useRef, useState } from 'react';
+import { memo, useRef, useState } from 'react';
 import { type Address, formatAddress } from '../../../shared/address.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { shardsOf } from '../../../shared/model/redis.ts';
@@ -29,7 +29,7 @@ export function TopologyScreen() {
   return (
     <ScreenBody>
       <StreamGate stream={stream} onRetry={() => streamStore('fleet.watch', { profileId }).retry()}>
-        {(fleet) => <InSlices key={profileId} fleet={fleet} />}
+        {(fleet) => <Topology key={profileId} fleet={fleet} />}
       </StreamGate>
     </ScreenBody>
   );
@@ -41,12 +41,7 @@ function serverCalled<Row extends Address>(rows: Readonly<Record<string, Row>>, 
   return rows[asked] ?? Object.values(rows).find((row) => formatAddress(row) === asked);
 }
 
-/** With a hundred cards a tick takes longer than a frame. So it is worked out in slices, between which the page goes on. */
-function InSlices({ fleet }: { readonly fleet: FleetState }) {
-  return <Topology fleet={useDeferredValue(fleet)} />;
-}
-
-const Topology = memo(function Topology({ fleet }: { readonly fleet: FleetState }) {
+function Topology({ fleet }: { readonly fleet: FleetState }) {
   const t = useWords(en);
   const { parameters } = useRoute();
   const [view, setView] = useState<View>('shards');
@@ -54,40 +49,20 @@ const Topology = memo(function Topology({ fleet }: { readonly fleet: FleetState 
   useMoves(picture);
   const node = serverCalled(fleet.redisNodes, parameters['node']);
   const member = serverCalled(fleet.mongoMembers, parameters['member']);
+  const isCluster = fleet.redis?.mode === 'cluster';
   const side = node ? (
     <NodeInspector key={node.id} node={node} fleet={fleet} />
   ) : member ? (
     <MemberInspector key={member.key} member={member} fleet={fleet} />
-  ) : fleet.redis?.mode === 'cluster' ? (
+  ) : isCluster ? (
     <SlotPanel fleet={fleet} />
   ) : null;
-  const canFailOver = fleet.redis?.mode === 'cluster';
   return (
     <>
       <ScreenHeader
         title={t('title')}
         subtitle={<Subtitle fleet={fleet} />}
-        actions={
-          <>
-            <Segmented
-              label={t('view')}
-              value={view}
-              onChange={setView}
-              choices={[
-                { value: 'shards', label: t('byShard') },
-                { value: 'hosts', label: t('byHost') },
-              ]}
-            />
-            {fleet.redis?.mode === 'cluster' && (
-              <ButtonLink href={href('runbooks', 'redis.add-node')}>{t('addNode')}</ButtonLink>
-            )}
-            {canFailOver && (
-              <ButtonLink kind={node || member ? 'plain' : 'primary'} href={href('runbooks', 'redis.failover')}>
-                {t('failOver')}
-              </ButtonLink>
-            )}
-          </>
-        }
+        actions={<Actions view={view} onView={setView} isCluster={isCluster} isQuiet={Boolean(node ?? member)} />}
       />
       <div
         className="grid flex-1 grid-cols-1 gap-14 min-h-520 data-side:grid-cols-[minmax(0,1.4fr)_minmax(310px,1fr)]"
@@ -100,6 +75,35 @@ const Topology = memo(function Topology({ fleet }: { readonly fleet: FleetState 
         </Panel>
         {side}
       </div>
+    </>
+  );
+}
+
+interface ActionsProps {
+  readonly view: View;
+  readonly onView: (view: View) => void;
+  readonly isCluster: boolean;
+  /** An inspector is open, and has the accent. */
+  readonly isQuiet: boolean;
+}
+
+const Actions = memo(function Actions({ view, onView, isCluster, isQuiet }: ActionsProps) {
+  const t = useWords(en);
+  const choices = [
+    { value: 'shards', label: t('byShard') },
+    { value: 'hosts', label: t('byHost') },
+  ] as const;
+  return (
+    <>
+      <Segmented label={t('view')} value={view} onChange={onView} choices={choices} />
+      {isCluster && (
+        <>
+          <ButtonLink href={href('runbooks', 'redis.add-node')}>{t('addNode')}</ButtonLink>
+          <ButtonLink kind={isQuiet ? 'plain' : 'primary'} href={href('runbooks', 'redis.failover')}>
+            {t('failOver')}
+          </ButtonLink>
+        </>
+      )}
     </>
   );
 });

@@ -8,11 +8,13 @@ import {
   redisFigure,
   surestLagMs,
   shardsOf,
+  straysOf,
   type FiguresRow,
   type RedisNode,
   type Shard,
 } from '../../../shared/model/redis.ts';
 import { isBehind } from '../../../shared/readings/reading.ts';
+import { rowsIn } from '../../../shared/wire/table.ts';
 import { groupBy } from '../../group-by.ts';
 
 export type LinkKind = 'close' | 'behind' | 'down' | 'syncing' | 'unknown';
@@ -90,10 +92,7 @@ export function arrangementOf(nodes: FleetState['redisNodes'], companions: Compa
     replicas: [...deposed.filter(({ id }) => successorOf(all, id, companions) === shard.primary.id), ...shard.replicas],
   });
   const shards = deposed.length === 0 ? all : all.filter((shard) => !isDeposed(shard)).map(withDeposed);
-  const placed = new Set<RedisNode>();
-  for (const { primary, replicas } of shards) for (const node of [primary, ...replicas]) placed.add(node);
-  const strays = Object.values(nodes).filter((node) => !placed.has(node));
-  return { shards, strays: strays.sort((a, b) => a.port - b.port || (a.id < b.id ? -1 : 1)) };
+  return { shards, strays: straysOf(nodes) };
 }
 
 /** What {@link arrangementOf} has to remember of the present picture. */
@@ -129,7 +128,7 @@ export function hostsOf(fleet: Pick<FleetState, 'redisNodes' | 'mongoMembers'>):
 /** True if all are on one host, where the port alone says which. */
 export function isOneHost(fleet: Pick<FleetState, 'redisNodes' | 'mongoMembers'>): boolean {
   const hosts = [
-    ...Object.values(fleet.redisNodes).map(machineOf),
+    ...rowsIn(fleet.redisNodes).map(machineOf),
     ...Object.values(fleet.mongoMembers).map(({ host }) => host),
   ];
   return hosts.every((host) => host === hosts[0]);

@@ -8,6 +8,13 @@ interface Place {
   readonly y: number;
 }
 
+interface Picture {
+  readonly width: number;
+  readonly cards: ReadonlyMap<string, Place>;
+  readonly tags: ReadonlyMap<string, Place>;
+}
+
+const PAINTED_MS = 100;
 const MOVE_MS = 250;
 const EASING = 'cubic-bezier(0.3, 0, 0.2, 1)';
 
@@ -16,22 +23,26 @@ const EASING = 'cubic-bezier(0.3, 0, 0.2, 1)';
  * name once. A tag lies in its card.
  */
 export function useMoves(container: RefObject<HTMLElement | null>): void {
-  const before = useRef<{
-    readonly width: number;
-    readonly cards: Map<string, Place>;
-    readonly tags: Map<string, Place>;
-  }>(undefined);
+  const before = useRef<Picture>(undefined);
+  const changes = useRef<Changes>(undefined);
+
+  useLayoutEffect(() => {
+    changes.current = container.current ? watchChanges(container.current) : undefined;
+    return changes.current?.stop;
+  }, [container]);
 
   useLayoutEffect(() => {
     const root = container.current;
-    if (!root) return;
-    const origin = root.getBoundingClientRect();
-    const cards = placesOf(root, 'card', origin);
-    const tags = placesOf(root, 'tag', origin);
+    if (!root) return undefined;
     const last = before.current;
-    before.current = { width: origin.width, cards, tags };
-    const isResize = last !== undefined && Math.abs(last.width - origin.width) > 1;
-    if (!last || isResize || window.matchMedia('(prefers-reduced-motion: reduce)').matches) return;
+    if (last !== undefined && changes.current?.take() === false) {
+      // Only words changed, as in most ticks. To measure takes a while, so that waits until they are painted.
+      const timer = setTimeout(() => (before.current = pictureOf(root)), PAINTED_MS);
+      return () => clearTimeout(timer);
+    }
+    const { width, cards, tags } = (before.current = pictureOf(root));
+    const isResize = last !== undefined && Math.abs(last.width - width) > 1;
+    if (!last || isResize || window.matchMedia('(prefers-reduced-motion: reduce)').matches) return undefined;
 
     for (const card of seenIn(root, 'card')) {
       glide(card, difference(last.cards.get(card.dataset['card'] ?? ''), cards.get(card.dataset['card'] ?? '')));
@@ -43,7 +54,33 @@ export function useMoves(container: RefObject<HTMLElement | null>): void {
       const carried = difference(last.cards.get(card), cards.get(card));
       if (isMove(own) || isMove(carried)) glide(tag, { x: own.x - carried.x, y: own.y - carried.y });
     }
+    return undefined;
   });
+}
+
+interface Changes {
+  /** True if elements came, went or got other attributes since it was last asked. */
+  take(): boolean;
+  stop(): void;
+}
+
+function watchChanges(root: HTMLElement): Changes {
+  let isChanged = false;
+  const observer = new MutationObserver(() => (isChanged = true));
+  observer.observe(root, { subtree: true, childList: true, attributeFilter: ['data-card', 'data-tag', 'class'] });
+  return {
+    take() {
+      const was = isChanged;
+      isChanged = false;
+      return observer.takeRecords().length > 0 || was;
+    },
+    stop: () => observer.disconnect(),
+  };
+}
+
+function pictureOf(root: HTMLElement): Picture {
+  const origin = root.getBoundingClientRect();
+  return { width: origin.width, cards: placesOf(root, 'card', origin), tags: placesOf(root, 'tag', origin) };
 }
 
 function seenIn(root: HTMLElement, kind: 'card' | 'tag'): NodeListOf<HTMLElement> {

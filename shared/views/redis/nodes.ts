@@ -2,7 +2,7 @@
 
 import { formatAddress } from '../../address.ts';
 import type { FleetState } from '../../model/fleet.ts';
-import { redisFigure, redisFiguresOf, shardsOf, type FiguresRow, type RedisNode } from '../../model/redis.ts';
+import { redisFigure, redisFiguresOf, shardsOf, straysOf, type FiguresRow, type RedisNode } from '../../model/redis.ts';
 import { oncePer } from '../../once-per.ts';
 import { isBehind } from '../../readings/reading.ts';
 import { REDIS_READINGS, REDIS_SHARES } from '../../readings/redis.ts';
@@ -25,13 +25,12 @@ export function redisLagRows(fleet: View): readonly RedisLagRow[] {
 
 /** Replicas under their primary, in the order of the slots; last those that follow nobody who is known. */
 function inOrder(nodes: View['redisNodes']): readonly { readonly node: RedisNode; readonly shard: number | null }[] {
-  const shardOf = new Map<RedisNode, number | null>();
-  for (const { index, primary, replicas } of shardsOf(nodes)) {
-    shardOf.set(primary, index);
-    for (const replica of replicas) shardOf.set(replica, index);
+  const placed: { readonly node: RedisNode; readonly shard: number | null }[] = [];
+  for (const { index: shard, primary, replicas } of shardsOf(nodes)) {
+    placed.push({ node: primary, shard });
+    for (const node of replicas) placed.push({ node, shard });
   }
-  for (const node of Object.values(nodes)) if (!shardOf.has(node)) shardOf.set(node, null);
-  return Array.from(shardOf, ([node, shard]) => ({ node, shard }));
+  return [...placed, ...straysOf(nodes).map((node) => ({ node, shard: null }))];
 }
 
 function rowOf(fleet: View, node: RedisNode, shard: number | null) {

@@ -10,13 +10,14 @@ import { ENGINE_FLAGS, ENGINE_MEMORY } from '../../../main/kit/engine-memory.mjs
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { openPageAt } from '../../fixtures/page/console-page.ts';
 import { median, quantile, type BenchRow } from '../bench.ts';
-import type { EngineTask, EngineWord, TickTimes } from './engine.ts';
-import { markerOf } from '../../fixtures/generated-cluster.ts';
+import type { EngineTask, EngineWord, Marker, TickTimes } from './engine.ts';
 import { countSocketBytes, type SocketBytes } from './socket-bytes.ts';
 import { watchScreen, type WatchedScreen } from './watch-screen.ts';
 
 const SHARDS = 500;
 const WATCH_MS = Number(process.env['MARSAD_BENCH_SECONDS'] ?? '20') * 1000;
+/** Of twenty updates the p95 would be the second worst. And the recorder does some of its work only once a minute. */
+const UPDATES_MS = 3 * WATCH_MS;
 const SETTLE_MS = 5_000;
 const PIXEL_LIMIT_MS = 50;
 const LATE_LIMIT_PERCENT = 1;
@@ -27,31 +28,31 @@ const LATE_MS = 25;
 
 /** Each with the place where it shows the figure that tells the tick. */
 const SCREENS = [
-  { screen: 'fleet', selector: '[aria-label="Redis Cluster"]', pattern: 'largest lag\\D*(\\d{3})' },
-  { screen: 'topology', selector: '[data-card]', pattern: '(\\d{3}) ops' },
-  { screen: 'slots', selector: 'tbody tr:has(button)', pattern: '500\\D(\\d{3})' },
-  { screen: 'lag', selector: 'tbody tr', pattern: '(\\d{3}) ms' },
+  { screen: 'fleet', marker: 'lagMs', selector: '[aria-label="Redis Cluster"]', pattern: 'largest lag\\D*(\\d{3})' },
+  { screen: 'topology', marker: 'opsPerSecond', selector: '[data-card]', pattern: '(\\d{3}) ops' },
+  { screen: 'slots', marker: 'keys', selector: 'tbody tr:has(button)', pattern: '500\\D(\\d{3})' },
+  { screen: 'lag', marker: 'lagMs', selector: 'tbody tr', pattern: '(\\d{3}) ms' },
 ] as const;
 
 export async function bench(): Promise<readonly BenchRow[]> {
   const lifetime = new Lifetime('large fleet');
   try {
-    const ticks = new Map<number, TickTimes>();
-    const engine = await startEngine(lifetime, (times) => ticks.set(markerOf(times.tick), times));
+    const ticks: TickTimes[] = [];
+    const engine = await startEngine(lifetime, (times) => ticks.push(times));
     const { page, browser, open } = await openPageAt(lifetime, engine.address);
     const idle = await browser.newPage();
     await idle.setContent('<div id="screen">Nothing happens here.</div>');
 
     const rows: BenchRow[] = [];
-    for (const { screen, ...place } of SCREENS) {
+    for (const { screen, marker, ...place } of SCREENS) {
       await idle.bringToFront();
       const still = await idle.evaluate(watchScreen, { forMs: WATCH_MS / 2, place: null });
       await page.bringToFront();
       await open(screen);
       await rest(SETTLE_MS);
-      const shown = await page.evaluate(watchScreen, { forMs: WATCH_MS, place });
+      const shown = await page.evaluate(watchScreen, { forMs: UPDATES_MS, place });
       const moving = await page.evaluate(watchScreen, { forMs: WATCH_MS, place: null });
-      rows.push(pixelRow(screen, shown, ticks), lateRow(screen, moving, still));
+      rows.push(pixelRow(screen, delaysOf(shown, marker, ticks)), lateRow(screen, moving, still));
     }
     return [...rows, ...byteRows(await countSocketBytes(await engine.nextAddress(), COUNTED_TICKS))];
   } finally {
@@ -85,14 +86,15 @@ async function startEngine(
   return { address: await ask({ folder, shards: SHARDS }), nextAddress: () => ask('address') };
 }
 
-function pixelRow(screen: string, { painted }: WatchedScreen, ticks: ReadonlyMap<number, TickTimes>): BenchRow {
-  const delaysSince = (start: 'repliedMs' | 'readMs'): number[] =>
-    painted.flatMap(({ figure, atMs }) => {
-      const times = ticks.get(Number(figure));
-      return times === undefined ? [] : [atMs - times[start]];
-    });
-  const delays = delaysSince('repliedMs');
-  const sinceRead = quantile(delaysSince('readMs'), 0.95);
+/** For each figure that was painted, how long after the last reply of the tick that read it. */
+function delaysOf({ painted }: WatchedScreen, marker: Marker, ticks: readonly TickTimes[]): number[] {
+  return painted.flatMap(({ figure, atMs }) => {
+    const tick = ticks.findLast(({ repliedMs, markers }) => repliedMs < atMs && markers[marker] === Number(figure));
+    return tick === undefined ? [] : [atMs - tick.repliedMs];
+  });
+}
+
+function pixelRow(screen: string, delays: readonly number[]): BenchRow {
   const p95 = quantile(delays, 0.95);
   return {
     name: `1,000 nodes, ${screen}: from the last reply to the pixel, p95`,
@@ -101,7 +103,7 @@ function pixelRow(screen: string, { painted }: WatchedScreen, ticks: ReadonlyMap
     unit: 'ms',
     bar: `≤ ${PIXEL_LIMIT_MS} ms`,
     holds: p95 <= PIXEL_LIMIT_MS,
-    note: `median ${median(delays).toFixed(0)} ms over ${delays.length} updates; p95 from the finished reading ${sinceRead.toFixed(0)} ms`,
+    note: `median ${median(delays).toFixed(0)} ms and longest ${Math.max(...delays).toFixed(0)} ms of ${delays.length} updates`,
   };
 }
 

@@ -7,6 +7,8 @@ import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { createRedisAccess } from '../../../main/redis/create-redis-access.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
+import { redisFigure } from '../../../shared/model/redis.ts';
+import type { RedisFigure } from '../../../shared/readings/redis.ts';
 import type { RedisTarget } from '../../../shared/model/profile.ts';
 import { servePages } from '../../fixtures/page/console-page.ts';
 import { startConsole } from '../../fixtures/console.ts';
@@ -17,14 +19,14 @@ export interface EngineTask {
   readonly shards: number;
 }
 
-/** In ms since 1970. */
 export interface TickTimes {
-  readonly tick: number;
-  /** The last bytes of a server came out of its socket. */
+  /** When the last bytes of a server came out of their socket, in ms since 1970. */
   readonly repliedMs: number;
-  /** All replies were put together. */
-  readonly readMs: number;
+  /** The three last digits of what was read of the first shard: by them a screen tells which tick it shows. */
+  readonly markers: Readonly<Record<Marker, number>>;
 }
+
+export type Marker = 'opsPerSecond' | 'keys' | 'lagMs';
 
 export type EngineWord = { readonly address: string } | TickTimes;
 
@@ -35,8 +37,8 @@ const [task] = (await once(process, 'message')) as [EngineTask];
 const lifetime = new Lifetime('engine of a large fleet');
 const tell = (word: EngineWord): void => void (process.connected && process.send!(word));
 const nowMs = (): number => performance.timeOrigin + performance.now();
-const cluster = generateCluster(task.shards);
-cluster.read(); // as the servers have done
+const ids = Object.keys(generateCluster(task.shards).read().nodes);
+const [primary, replica] = [ids[0]!, ids[task.shards]!];
 const servers = fork(new URL('generated-servers.ts', import.meta.url), [String(task.shards)], {
   execArgv: ['--no-warnings'],
 });
@@ -56,16 +58,19 @@ const { app } = await startConsole({
     const access = createRedisAccess({ ...options, target });
     return {
       ...access,
-      // The servers are really read. What goes on is the truth itself: rates that were measured could not tell the tick.
       async read() {
         servers.send('move on');
-        const truth = cluster.read();
         await once(servers, 'message');
-        const { summary } = await access.read();
-        if (summary.known !== truth.summary.known) throw new Error('the generated servers were not all found');
-        const times = { tick: cluster.tick, repliedMs, readMs: nowMs() };
-        setTimeout(tell, TOLD_AFTER_MS, times);
-        return truth;
+        const reading = await access.read();
+        const digits = (id: string, figure: RedisFigure): number =>
+          Math.round(redisFigure(reading.figures[id], figure) ?? Number.NaN) % 1000;
+        const markers = {
+          opsPerSecond: digits(primary, 'opsPerSecond'),
+          keys: digits(primary, 'keys'),
+          lagMs: digits(replica, 'lagMs'),
+        };
+        setTimeout(tell, TOLD_AFTER_MS, { repliedMs, markers });
+        return reading;
       },
     };
   },

@@ -13,7 +13,13 @@ import { generateCluster } from '../../fixtures/generated-cluster.ts';
 /** A real server has about so many more lines in its INFO, which no figure comes from. */
 const OTHER_FIELDS = Array.from({ length: 135 }, (_, index) => `another_field_${index}:${index * 1013}\r\n`).join('');
 
-const mapOf = oncePer(({ nodes }: RedisReading): string => Object.values(nodes).map(lineOf).join(''));
+const BACKLOG_BYTES = 64_000_000;
+
+const mapOf = oncePer(({ nodes }: RedisReading): string[] => Object.values(nodes).map((node) => lineOf(node)));
+/** By node id: its counters, and when they were last told. */
+const counted = new Map<string, { readonly atMs: number; readonly counts: readonly number[] }>();
+/** By replication id: where its primary last said that it stood. */
+const streams = new Map<string, { readonly offset: number; readonly bytesPerMs: number }>();
 
 const generated = generateCluster(Number(process.argv[2]));
 let truth = generated.read();
@@ -40,19 +46,29 @@ function answer(socket: Socket, asked: string, id: string, cluster: RedisReading
   if (node.presence !== 'live') return void socket.destroy();
   const commands = asked.split(/^\*\d+\r\n/m).slice(1);
   const replies = commands.map((command) => {
-    if (command.includes('NODES')) return mapOf(cluster).replace(`,shard-id=${id} `, '$&myself,');
+    if (command.includes('NODES')) return viewOf(node, cluster);
     if (command.includes('CLUSTER')) return clusterInfoOf(cluster);
     return command.includes('INFO') ? infoOf(node, cluster) : 'OK';
   });
   socket.write(replies.map((reply) => `$${reply.length}\r\n${reply}\r\n`).join(''));
 }
 
-function lineOf(node: RedisNode): string {
-  const { id, role, primary, configEpoch, linkState, ranges } = node;
+/** Each node has an order of its own, and tells only of itself which slots are open. */
+function viewOf(node: RedisNode, cluster: RedisReading): string {
+  const lines = mapOf(cluster);
+  const own = lines.findIndex((line) => line.startsWith(node.id));
+  return [lineOf(node, true), ...lines.slice(own + 1), ...lines.slice(0, own)].join('');
+}
+
+function lineOf(node: RedisNode, isOwn = false): string {
+  const { id, role, primary, configEpoch, linkState, ranges, open } = node;
   const address = `${formatAddress(node)}@${node.port + 10_000},,shard-id=${id}`;
-  const flags = [role === 'primary' ? 'master' : 'slave', ...node.flags].join();
-  const slots = ranges.map(({ from, to }) => ` ${from}-${to}`).join('');
-  return `${id} ${address} ${flags} ${primary ?? '-'} 0 0 ${configEpoch} ${linkState}${slots}\n`;
+  const flags = [...(isOwn ? ['myself'] : []), role === 'primary' ? 'master' : 'slave', ...node.flags].join();
+  const slots = [
+    ...ranges.map(({ from, to }) => ` ${from}-${to}`),
+    ...(isOwn ? open : []).map(({ slot, kind, peer }) => ` [${slot}-${kind === 'migrating' ? '>' : '<'}-${peer}]`),
+  ];
+  return `${id} ${address} ${flags} ${primary ?? '-'} 0 ${Date.now()} ${configEpoch} ${linkState}${slots.join('')}\n`;
 }
 
 function clusterInfoOf({ summary }: RedisReading): string {
@@ -63,21 +79,43 @@ function clusterInfoOf({ summary }: RedisReading): string {
   });
 }
 
-function infoOf({ id, role, replicationId }: RedisNode, { figures }: RedisReading): string {
-  const { usedMemoryBytes, maxMemoryBytes, keys, clients } = redisFiguresOf(figures[id]);
-  const grown = Math.round(performance.now());
+function infoOf({ id, role, replicationId }: RedisNode, cluster: RedisReading): string {
+  const figures = redisFiguresOf(cluster.figures[id]);
+  const bytesPerMs = BACKLOG_BYTES / (figures.backlogMs ?? Infinity);
+  const { opsPerSecond, hitsPerSecond, missesPerSecond, evictedPerSecond, expiredPerSecond } = figures;
+  const rates = [opsPerSecond, hitsPerSecond, missesPerSecond, evictedPerSecond, expiredPerSecond, bytesPerMs * 1000];
+  const [commands, hits, misses, evicted, expired, written = 0] = count(id, rates);
+  if (role === 'primary') streams.set(replicationId, { offset: written, bytesPerMs });
+  const stream = streams.get(replicationId) ?? { offset: 0, bytesPerMs: 0 };
+  const offset = Math.max(0, Math.round(stream.offset - (figures.lagMs ?? 0) * stream.bytesPerMs));
   const replication =
     role === 'primary'
-      ? { role: 'master', connected_slaves: 1, slave0: `ip=10.20.0.1,port=7000,state=online,offset=${grown},lag=0` }
-      : { role: 'slave', master_link_status: 'up', slave_repl_offset: grown - 200 };
+      ? { role: 'master', connected_slaves: 1, slave0: `ip=10.20.0.1,port=7000,state=online,offset=${offset},lag=0` }
+      : { role: 'slave', master_link_status: 'up', slave_repl_offset: offset };
   const told = linesOf({
-    ...{ redis_version: '7.0.15', redis_mode: 'cluster', run_id: id, connected_clients: clients, maxclients: 10_000 },
-    ...{ used_memory: usedMemoryBytes, maxmemory: maxMemoryBytes, rdb_last_bgsave_status: 'ok' },
-    ...{ total_commands_processed: grown, keyspace_hits: grown, keyspace_misses: grown, total_error_replies: 0 },
-    ...{ ...replication, master_replid: replicationId, master_repl_offset: grown, repl_backlog_size: 1_048_576 },
-    db0: `keys=${Math.round(keys ?? 0)},expires=0,avg_ttl=0`,
+    ...{ redis_version: '7.0.15', redis_mode: 'cluster', run_id: id },
+    ...{ connected_clients: whole(figures.clients), maxclients: 10_000 },
+    ...{ used_memory: whole(figures.usedMemoryBytes), maxmemory: figures.maxMemoryBytes },
+    ...{ mem_fragmentation_ratio: figures.fragmentationRatio?.toFixed(2), rdb_last_bgsave_status: 'ok' },
+    ...{ total_commands_processed: commands, keyspace_hits: hits, keyspace_misses: misses },
+    ...{ evicted_keys: evicted, expired_keys: expired, total_error_replies: 0 },
+    ...{ ...replication, master_replid: replicationId, master_repl_offset: offset, repl_backlog_size: BACKLOG_BYTES },
+    db0: `keys=${whole(figures.keys)},expires=${whole(figures.keysWithTtl)},avg_ttl=0`,
   });
-  return told + OTHER_FIELDS;
+  return `# Server\r\n${told}${OTHER_FIELDS}`;
+}
+
+/** Lets the counters of a node grow at these rates a second. */
+function count(id: string, rates: readonly (number | null)[]): number[] {
+  const atMs = performance.now();
+  const before = counted.get(id) ?? { atMs: 0, counts: [] };
+  const counts = rates.map((rate, place) => (before.counts[place] ?? 0) + ((rate ?? 0) * (atMs - before.atMs)) / 1000);
+  counted.set(id, { atMs, counts });
+  return counts.map(whole);
+}
+
+function whole(figure: number | null): number {
+  return Math.round(figure ?? 0);
 }
 
 function linesOf(fields: object): string {

@@ -21,7 +21,12 @@ export async function watchScreen({ forMs, place }: WatchOrder): Promise<Watched
   const waiting = new Map<string, string>();
 
   // The browser says of a text with a name when it was first painted. So each new figure brings a tiny text of its own, in the same frame.
-  let sign: HTMLElement | undefined;
+  // It stands at the place, in a box of its own, so that no more of the page is drawn for it.
+  const box = document.createElement('div');
+  const { top = 0, left = 0 } = (place && document.querySelector(place.selector)?.getBoundingClientRect()) ?? {};
+  box.style.cssText = `position:absolute;top:${top}px;left:${left}px;width:12px;height:6px;contain:strict;font-size:4px`;
+  box.setAttribute('aria-hidden', 'true');
+  document.body.append(box);
   const paints = new PerformanceObserver((list) => {
     for (const entry of list.getEntries() as (PerformanceEntry & { identifier: string; renderTime: number })[]) {
       const figure = waiting.get(entry.identifier);
@@ -39,13 +44,10 @@ export async function watchScreen({ forMs, place }: WatchOrder): Promise<Watched
     last = figure;
     const name = `figure ${figure} at ${performance.now()}`;
     waiting.set(name, figure);
-    sign?.remove();
-    sign = document.createElement('div');
-    sign.style.cssText = 'position:fixed;inset-block-end:0;inset-inline-end:0;font-size:4px;z-index:99';
+    const sign = document.createElement('div');
     sign.setAttribute('elementtiming', name);
-    sign.setAttribute('aria-hidden', 'true');
     sign.textContent = figure;
-    document.body.append(sign);
+    box.replaceChildren(sign);
   });
   if (place !== null) {
     const screen = document.querySelector('#screen')!;
@@ -62,7 +64,7 @@ export async function watchScreen({ forMs, place }: WatchOrder): Promise<Watched
   }
   changes.disconnect();
   paints.disconnect();
-  sign?.remove();
+  box.remove();
   return { frameMs, painted };
 
   function nextFrame(): Promise<number> {

@@ -2,7 +2,7 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
-import { presentIn, type FleetEvent } from '../../../../shared/model/health.ts';
+import { isPresent, presentIn, type FleetEvent } from '../../../../shared/model/health.ts';
 import {
   holdsKeys,
   isBeingMet,
@@ -11,8 +11,8 @@ import {
   type RedisNode,
   type RedisSummary,
 } from '../../../../shared/model/redis.ts';
-import { isSame } from '../../../../shared/wire/patch.ts';
-import { byId } from '../../../../shared/wire/table.ts';
+import { isSame } from '../../../../shared/wire/same.ts';
+import { byId, renewedIn } from '../../../../shared/wire/table.ts';
 import { countSlots, slotsIn } from '../../../../shared/slots.ts';
 import { event, labelOf, presenceEvents } from '../event.ts';
 
@@ -32,6 +32,13 @@ export function redisEvents(before: FleetState, after: FleetState): FleetEvent[]
   ];
 }
 
+/** Of a thousand nodes few have anything new to say. */
+function renewed(nodes: Nodes, others: Nodes): RedisNode[] {
+  return renewedIn(nodes, others)
+    .map((id) => nodes[id]!)
+    .filter(isPresent);
+}
+
 interface Promotion {
   readonly node: RedisNode;
   /** The primary it replaced. */
@@ -39,7 +46,7 @@ interface Promotion {
 }
 
 function promotions(before: Nodes, after: Nodes): Promotion[] {
-  return presentIn(after)
+  return renewed(after, before)
     .filter((node) => holdsKeys(node) && before[node.id]?.role === 'replica')
     .flatMap((node) => {
       const from = before[node.id]!.primary;
@@ -90,7 +97,7 @@ function movedSlots(before: Nodes, after: Nodes): Move[] {
 
 /** Those of `nodes` that have other slots in `others`. */
 function withOtherSlots(nodes: Nodes, others: Nodes): RedisNode[] {
-  return presentIn(nodes).filter(({ id, ranges }) => !isSame(ranges, others[id]?.ranges));
+  return renewed(nodes, others).filter(({ id, ranges }) => !isSame(ranges, others[id]?.ranges));
 }
 
 function ownersOf(nodes: readonly RedisNode[]): ReadonlyMap<number, string> {

@@ -5,7 +5,9 @@ import { formatAddress, isLoopback } from '../../../../shared/address.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import {
+  columnOf,
   holdsKeys,
+  REDIS_FIGURES,
   redisFiguresOf,
   machineOf,
   shardsOf,
@@ -15,7 +17,7 @@ import {
 import type { ProblemKind } from '../../../../shared/texts/texts.ts';
 import { finding, versionProblem, type Finding, type ProblemRule } from '../finding.ts';
 import type { TextValue } from '../../../../shared/text.ts';
-import { isPast, type Reading } from '../../../../shared/readings/reading.ts';
+import type { Reading } from '../../../../shared/readings/reading.ts';
 import {
   REDIS_READINGS,
   REDIS_SHARES,
@@ -23,6 +25,7 @@ import {
   type RedisFigures,
 } from '../../../../shared/readings/redis.ts';
 import { REDIS_TOTALS } from '../../../../shared/readings/totals.ts';
+import { rowsBeside, rowsIn } from '../../../../shared/wire/table.ts';
 import { figureProblems } from '../figure-problems.ts';
 
 export const redisNodeProblems: ProblemRule = ({ state }) => {
@@ -91,8 +94,9 @@ function nodeProblem(node: RedisNode, state: FleetState): Finding | null {
 /** Figures past their limits: memory, evictions, lag, hits. The limits stand in the catalogue of readings. */
 export const redisFigureProblems: ProblemRule = (view) => {
   const { state } = view;
-  const judgedNodes = presentIn(state.redisNodes).filter(
-    (node) => node.presence === 'live' && mayHaveProblem(node, state.redisFigures[node.id]),
+  const rows = rowsBeside(state.redisFigures, state.redisNodes);
+  const judgedNodes = rowsIn(state.redisNodes).filter(
+    (node, place) => node.presence === 'live' && mayHaveProblem(node, rows[place]),
   );
   return [
     ...figureProblems(REDIS_TOTALS, { server: state, figures: state }, view),
@@ -113,19 +117,30 @@ export const redisFigureProblems: ProblemRule = (view) => {
   ];
 };
 
+/** Between `least` and `most` a figure is well, whatever was before and whoever has it. */
 const LIMITED = [REDIS_SHARES, REDIS_READINGS].flatMap((readings) =>
-  Object.entries<Reading<RedisNode, RedisFigures>>(readings).flatMap(([name, { of, limit }]) =>
-    limit === undefined ? [] : [{ name: name as RedisFigure, of, limit }],
-  ),
+  Object.entries<Reading<RedisNode, RedisFigures>>(readings).flatMap(([name, { of, limit }]) => {
+    if (limit === undefined) return [];
+    const { above, below, goal } = limit;
+    const [least, most] = below === undefined ? [-Infinity, goal ?? above!] : [goal ?? below, Infinity];
+    return [{ column: of ? -1 : columnOf(name as RedisFigure), of, least, most }];
+  }),
 );
 
+/** The row that is looked at, by the names of its figures. To make an object of each row would take longer than all the rest. */
+const looked = { row: [] as FiguresRow } as RedisFigures & { row: FiguresRow };
+for (const [column, name] of REDIS_FIGURES.entries())
+  Object.defineProperty(looked, name, { get: () => looked.row[column] ?? null });
+
 /** Of a thousand nodes few are near any limit, and only those are looked at closely. */
-function mayHaveProblem(node: RedisNode, row: FiguresRow | undefined): boolean {
-  const figures = redisFiguresOf(row);
-  return (
-    figures.maxMemoryBytes === 0 ||
-    LIMITED.some(({ name, of, limit }) => isPast(limit, of ? of(figures) : figures[name], node, true))
-  );
+function mayHaveProblem({ role }: RedisNode, row: FiguresRow | undefined = []): boolean {
+  looked.row = row;
+  if (role === 'primary' && looked.maxMemoryBytes === 0) return true;
+  for (const { column, of, least, most } of LIMITED) {
+    const value = of ? of(looked) : (row[column] ?? null);
+    if (value !== null && (value < least || value > most)) return true;
+  }
+  return false;
 }
 
 // Says when one machine is enough to take a shard, or the whole cluster, along. A machine is known by its address alone.

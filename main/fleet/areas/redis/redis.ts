@@ -3,11 +3,11 @@
 import { wholeSum } from '../../../../shared/readings/cache-totals.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
-import { isBeingMet, redisFigure } from '../../../../shared/model/redis.ts';
+import { isBeingMet, redisFigure, type RedisNode } from '../../../../shared/model/redis.ts';
 import { REDIS_READINGS } from '../../../../shared/readings/redis.ts';
 import { REDIS_TOTALS } from '../../../../shared/readings/totals.ts';
 import { plottedIn, type FleetArea, type Plotted, type Tick } from '../area.ts';
-import { keepSame, LATE, rounded, withoutAnswer, withPresence } from '../rows.ts';
+import { LATE, rounded, withoutAnswer, withPresence } from '../rows.ts';
 import { redisEvents } from './events.ts';
 import { redisFigureProblems, redisNodeProblems, redisHostProblems } from './node-problems.ts';
 import { redisSentinelProblems } from './sentinel-problems.ts';
@@ -56,13 +56,11 @@ function joinRedis(
       const slots = slotsAssigned === 0 ? 'none' : slotsAssigned < SLOT_COUNT ? 'some' : 'all';
       const times = { beforeMs: clock.atMs, nowMs: endedMs };
       // A node that is being met has a made-up id for a moment. Nobody has left when that goes.
-      const met = Object.values(redisNodes)
-        .filter(isBeingMet)
-        .map(({ id }) => id);
-      const present = withPresence(redisNodes, nodes, times, GONE, [...removed, ...met]);
+      const isForgotten = (node: RedisNode): boolean => isBeingMet(node) || removed.includes(node.id);
+      const present = withPresence(redisNodes, nodes, times, GONE, isForgotten);
       return {
         redis: redis.reading.summary,
-        redisNodes: keepSame(redisNodes, withShardNumbers(present, redisNodes, shards ?? {}, slots)),
+        redisNodes: withShardNumbers(present, redisNodes, shards ?? {}, slots),
         redisFigures: rounded(figures, Object.values(REDIS_READINGS)),
       };
     }

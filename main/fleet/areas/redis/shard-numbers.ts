@@ -3,7 +3,7 @@
 
 import { shardsOf, type RedisNode } from '../../../../shared/model/redis.ts';
 import { isPresent, presentIn } from '../../../../shared/model/health.ts';
-import { changeEach, putRow, type Rows } from '../../../../shared/wire/table.ts';
+import { changeEach, putRow, renewedIn, type Rows } from '../../../../shared/wire/table.ts';
 
 /** Node id of a primary → the number of its shard, from 0. */
 export type ShardNumbers = Readonly<Record<string, number>>;
@@ -24,13 +24,12 @@ export function withShardNumbers(
   known: ShardNumbers,
   slots: 'none' | 'some' | 'all',
 ): Rows<RedisNode> {
-  if (slots !== 'none' && isNumberedAsBefore(nodes, before))
-    return withNumbers(nodes, (id) => (nodes[id]!.role === 'primary' ? before[id]?.shardNumber : undefined));
-  const shards = shardsOf(nodes);
+  if (slots !== 'none' && presentIn(nodes).every(isNumberedRightly)) return nodes;
   const own = Object.entries(shardNumbers(before));
   const had = new Map((own.length > 0 ? own : Object.entries(known)).filter(([id]) => Object.hasOwn(nodes, id)));
   if (slots === 'none' || (slots === 'some' && had.size === 0)) return withNumbers(nodes, () => undefined);
 
+  const shards = shardsOf(nodes);
   const numbers = new Map<string, number>();
   const taken = new Set<number>();
   const give = (id: string, number: number | undefined): void => {
@@ -54,21 +53,18 @@ export function withShardNumbers(
   return withNumbers(nodes, (id) => numbers.get(id));
 }
 
-/** True if the same nodes are primaries, each with a number: so it is in nearly every tick. */
-function isNumberedAsBefore(nodes: Rows<RedisNode>, before: Rows<RedisNode>): boolean {
-  return Object.keys(nodes).every((id) => {
-    const [was, is] = [before[id], nodes[id]!];
-    const hadNumber = was?.shardNumber !== undefined && isPresent(was);
-    return hadNumber === (is.role === 'primary' && isPresent(is));
-  });
+/** Primaries keep their numbers, so this holds in nearly every tick. */
+function isNumberedRightly({ role, shardNumber }: RedisNode): boolean {
+  return (role === 'primary') === (shardNumber !== undefined);
 }
 
 /** A row that has its number already stays the very same. One that left keeps the number it had. */
 function withNumbers(nodes: Rows<RedisNode>, numberOf: (id: string) => number | undefined): Rows<RedisNode> {
-  return changeEach(nodes, (node, id) => {
+  const numbered = changeEach(nodes, (node, id) => {
     const number = numberOf(id);
     if (number === node.shardNumber || !isPresent(node)) return node;
     const { shardNumber: _former, ...unnumbered } = node;
     return number === undefined ? unnumbered : { ...unnumbered, shardNumber: number };
   });
+  return renewedIn(numbered, nodes).length === 0 ? nodes : numbered;
 }

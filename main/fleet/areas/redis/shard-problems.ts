@@ -3,6 +3,7 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
+import { presentIn } from '../../../../shared/model/health.ts';
 import {
   redisFigure,
   shardsOf,
@@ -23,6 +24,9 @@ export const redisShardProblems: ProblemRule = ({ state, slotWork = [] }) => {
   if (summary === null || summary.mode !== 'cluster') return [];
   const shards = shardsOf(state.redisNodes).filter(({ primary }) => primary.ranges.length > 0);
   const lost = shards.filter(({ primary }) => primary.presence === 'down');
+  const unready = shards.filter(
+    ({ primary, replicas }) => primary.presence !== 'down' && !replicas.some((one) => standbyOf(one) === 'ready'),
+  );
   return [
     // What helps comes first; what follows from it comes after.
     ...lost.map((shard) => primaryDown(shard, summary, state, lost.length)),
@@ -30,8 +34,8 @@ export const redisShardProblems: ProblemRule = ({ state, slotWork = [] }) => {
     ...slotWork.map(({ runId, runbookId }) =>
       finding('attention', 'redis.slots-moving', { subject: runId, values: { runbook: runbookId }, runId }),
     ),
-    ...shards.flatMap(replicaProblem),
-    ...untoldReplicas(shards),
+    ...unready.flatMap(replicaProblem),
+    ...untoldReplicas(unready),
   ];
 };
 
@@ -55,9 +59,9 @@ function slotProblems(summary: RedisSummary, state: FleetState, work: readonly S
     findings.push(finding('critical', 'redis.slots-unowned', { values: { count }, runbook }));
   }
   const open = new Set(
-    Object.values(state.redisNodes).flatMap((node) =>
-      node.open.map(({ slot }) => slot).filter((slot) => !isAtWork(slot)),
-    ),
+    presentIn(state.redisNodes)
+      .filter((node) => node.open.length > 0)
+      .flatMap((node) => node.open.map(({ slot }) => slot).filter((slot) => !isAtWork(slot))),
   );
   if (open.size > 0) {
     const slots = [...open].sort((a, b) => a - b);
@@ -108,7 +112,7 @@ function primaryDown(
 }
 
 function replicaProblem({ index, primary, replicas }: Shard): Finding[] {
-  if (primary.presence === 'down' || replicas.some((replica) => standbyOf(replica) !== 'unready')) return [];
+  if (replicas.some((replica) => standbyOf(replica) === 'unknown')) return [];
   const excluded = replicas.filter((replica) => standbyBlock(replica) === 'excluded');
   const cause = replicas.length === 0 ? 'none' : excluded.length === 0 ? 'unhealthy' : 'excluded';
   const values = {
@@ -121,9 +125,8 @@ function replicaProblem({ index, primary, replicas }: Shard): Finding[] {
 /** Where the console may not read how replicas stand, it says so once. A replica that is only late is waited for. */
 function untoldReplicas(shards: readonly Shard[]): Finding[] {
   const untold = shards.filter(
-    ({ primary, replicas }) =>
-      primary.presence !== 'down' &&
-      replicas.every((replica) => standbyOf(replica) !== 'ready' && replica.presence !== 'late') &&
+    ({ replicas }) =>
+      replicas.every((replica) => replica.presence !== 'late') &&
       replicas.some((replica) => standbyOf(replica) === 'unknown'),
   );
   const values = { shards: untold.map(({ index }) => index + 1).join(', ') };

@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { redisFigure } from '../../../shared/model/redis.ts';
+import { composeReading, NodeMemory, type ObservedNode } from './compose-reading.ts';
+import { ownWordIn } from './own-word.ts';
+import { parseClusterNodes } from './parse-cluster-nodes.ts';
+
+const LINES = {
+  primary: 'a 10.0.0.1:7000@17000 master - 0 0 1 connected 0-16383',
+  replica: 'b 10.0.0.2:7000@17000 slave a 0 0 1 connected',
+};
+
+function sight(text: string, atMs: number, fields: Record<string, string>): ObservedNode {
+  const line = parseClusterNodes(text)[0]!;
+  const info = new Map(Object.entries({ master_replid: 'stream', ...fields }));
+  const answer = { atMs, tookMs: 1, info, word: ownWordIn(info, null), map: null, trouble: null, certificateMs: null };
+  return { line, endpoint: line, presence: 'live', peers: null, lastSeenMs: atMs, answer, trouble: null };
+}
+
+const primaryAt = (atMs: number, offset: number): ObservedNode =>
+  sight(LINES.primary, atMs, { role: 'master', master_repl_offset: String(offset) });
+const replicaAt = (atMs: number, offset: number): ObservedNode =>
+  sight(LINES.replica, atMs, { role: 'slave', master_link_status: 'up', slave_repl_offset: String(offset) });
+
+/** After a first tick. `early`: as the replies of the second one arrive. `nodes`: as its end sees them. */
+function secondTick(early: readonly ObservedNode[], nodes: readonly ObservedNode[]) {
+  const memory = new NodeMemory();
+  const compose = (all: readonly ObservedNode[]) =>
+    composeReading({ mode: 'cluster', askedNode: 'a', nodes: all }, memory);
+  const first = compose([primaryAt(1000, 100), replicaAt(1000, 100)]);
+  for (const node of early) memory.make(memory.see(node));
+  return { first, second: compose(nodes) };
+}
+
+test('a reading does not depend on the order in which the replies came', () => {
+  const [primary, replica] = [primaryAt(2000, 300), replicaAt(2000, 200)];
+  const readings = [[], [primary, replica], [replica, primary], [replica]].map(
+    (early) => secondTick(early, [replica, primary]).second,
+  );
+  assert.equal(redisFigure(readings[0]!.figures['b'], 'lagBytes'), 100);
+  assert.equal(redisFigure(readings[0]!.figures['b'], 'lagMs'), 500);
+  for (const reading of readings) assert.deepEqual(reading, readings[0]);
+});
+
+test('what the map of the tick says counts, also for a node that answered before it', () => {
+  const [primary, replica] = [primaryAt(2000, 300), replicaAt(2000, 200)];
+  const failed: ObservedNode = { ...primary, line: { ...primary.line, flags: ['fail'] }, presence: 'down' };
+  const { second } = secondTick([primary, replica], [failed, replica]);
+  assert.equal(second.nodes['a']?.health, 'critical');
+  assert.equal(redisFigure(second.figures['b'], 'lagBytes'), null, 'nobody is behind a primary that is down');
+});
+
+test('a node that says the same keeps its very row, and one that falls behind does not', () => {
+  const close = secondTick([], [primaryAt(2000, 300), replicaAt(2000, 300)]);
+  assert.equal(close.second.nodes['b'], close.first.nodes['b']);
+  const behind = secondTick([], [primaryAt(3000, 300), replicaAt(3000, 100)]);
+  assert.equal(behind.second.nodes['b']?.health, 'attention');
+});

@@ -1,0 +1,155 @@
+// What changed in the rows of a table, column by column, so that names and ids are not said a thousand times. Rows are known by their places.
+
+import { isRecord, isSame } from './same.ts';
+import { putRow } from './table.ts';
+
+export interface Column {
+  /** How many places each row is below the one told before it. Absent: all rows are told. */
+  readonly steps?: readonly number[];
+  readonly values: readonly unknown[];
+  /** Where it is given, a number that takes the place of a number says by how many of these that one grew. */
+  readonly unit?: number;
+}
+
+/** By the field of the rows. */
+export type Columns = Readonly<Record<string, Column>>;
+export type Fields = Readonly<Record<string, unknown>>;
+type List = readonly unknown[];
+type Places = readonly number[];
+
+/** True for rows with the same fields: then it is enough to say which values changed. What is undefined does not travel, so it is no value. */
+export function isAlike(a: unknown, b: unknown): b is Fields {
+  if (!isRecord(a) || !isRecord(b)) return false;
+  if (Array.isArray(a) || Array.isArray(b)) return Array.isArray(a) && Array.isArray(b) && a.length === b.length;
+  const fields = Object.keys(b);
+  const isIn = (row: Fields, field: string): boolean => Object.hasOwn(row, field) && row[field] !== undefined;
+  return fields.length === Object.keys(a).length && fields.every((field) => isIn(a, field) && isIn(b, field));
+}
+
+/** `places`: of the rows that may have other values now, and are alike. */
+export function columnsOf(places: readonly number[], old: readonly unknown[], now: readonly unknown[]): Columns {
+  const one = now[places[0] ?? -1];
+  if (Array.isArray(one) && areLists(old, one.length) && areLists(now, one.length)) return figureColumns(old, now);
+  const [was, is] = [old as readonly Fields[], now as readonly Fields[]];
+  const columns: Record<string, Column> = {};
+  for (const field of new Set(places.flatMap((place) => Object.keys(is[place]!)))) {
+    const changed = places.filter((place) => !isSame(was[place]![field], is[place]![field]));
+    const values = changed.map((place) => is[place]![field]);
+    if (changed.length > 0) putRow(columns, field, { ...stepsTo(changed, now.length), values });
+  }
+  return columns;
+}
+
+function areLists(rows: readonly unknown[], length: number): rows is readonly List[] {
+  for (const row of rows) if (!Array.isArray(row) || row.length !== length) return false;
+  return true;
+}
+
+function stepsTo(places: readonly number[], rows: number): Pick<Column, 'steps'> {
+  return places.length === rows ? {} : { steps: places.map((place, index) => place - (places[index - 1] ?? 0)) };
+}
+
+/** The figures of servers are lists, and nearly all of them change in every tick. */
+function figureColumns(old: readonly List[], now: readonly List[]): Columns {
+  const columns: Record<string, Column> = {};
+  const all = [...now.keys()];
+  for (let field = 0; field < now[0]!.length; field += 1) {
+    const changed = changedIn(old, now, field);
+    if (changed.length === 0) continue;
+    // To name most of the rows takes longer than to say the rest of the column.
+    const told = changed.length > now.length / 2 ? all : changed;
+    const unit = unitOf(old, now, field, changed);
+    const values = valuesOf(old, now, field, told, unit);
+    columns[field] = { ...stepsTo(told, now.length), values, ...(unit > 0 && { unit }) };
+  }
+  return columns;
+}
+
+function changedIn(old: readonly List[], now: readonly List[], field: number): number[] {
+  const changed: number[] = [];
+  for (let place = 0; place < now.length; place += 1) {
+    const was = old[place]![field];
+    const is = now[place]![field];
+    if (was !== is && !isSame(was, is)) changed.push(place);
+  }
+  return changed;
+}
+
+/** Sums of such numbers are exact. */
+const MOST_WHOLE = 2 ** 51;
+
+/** The largest whole number that goes into all changes of a column. 0: there is none, or it would not be exact. */
+function unitOf(old: readonly List[], now: readonly List[], field: number, changed: readonly number[]): number {
+  let unit = 0;
+  for (const place of changed) {
+    const was = old[place]![field];
+    const is = now[place]![field];
+    if (typeof was !== 'number' || typeof is !== 'number') continue;
+    if (!Number.isInteger(was) || !Number.isInteger(is) || Math.abs(was) + Math.abs(is) > MOST_WHOLE) return 0;
+    if (unit !== 1) unit = commonDivisor(Math.abs(is - was), unit);
+  }
+  return unit;
+}
+
+function commonDivisor(a: number, b: number): number {
+  return b === 0 ? a : commonDivisor(b, a % b);
+}
+
+function valuesOf(old: readonly List[], now: readonly List[], field: number, told: readonly number[], unit: number) {
+  const values: unknown[] = [];
+  for (const place of told) {
+    const was = old[place]![field];
+    const is = now[place]![field];
+    values.push(unit > 0 && typeof was === 'number' && typeof is === 'number' ? (is - was) / unit : is);
+  }
+  return values;
+}
+
+/** The rows with these changes. `order`: for each place, where `rows` has it. A row that did not change stays the very same. */
+export function withColumns(rows: readonly Fields[], order: readonly number[], columns: Columns): readonly Fields[] {
+  const changed = rows.slice() as Record<string, unknown>[];
+  const areFigures = rows.every(Array.isArray);
+  for (const [field, { steps, values, unit }] of Object.entries(columns)) {
+    let place = 0;
+    const at = steps?.map((step) => order[(place += step)]!) ?? order;
+    if (areFigures)
+      putFigures(changed as unknown as unknown[][], rows as unknown as List[], at, Number(field), values, unit);
+    else putFields(changed, rows, at, field, values);
+  }
+  return changed;
+}
+
+function putFields(
+  changed: Record<string, unknown>[],
+  rows: readonly Fields[],
+  at: Places,
+  field: string,
+  values: List,
+) {
+  for (const [index, place] of at.entries()) {
+    if (changed[place] === rows[place])
+      changed[place] = (Array.isArray(rows[place]) ? [...rows[place]] : { ...rows[place] }) as Record<string, unknown>;
+    putRow(changed[place]!, field, values[index]);
+  }
+}
+
+/** Apart from other rows, lists are read and written many times faster. */
+function putFigures(
+  changed: unknown[][],
+  rows: readonly List[],
+  at: Places,
+  field: number,
+  values: List,
+  unit?: number,
+) {
+  for (let index = 0; index < values.length; index += 1) {
+    const place = at[index]!;
+    const row = rows[place]!;
+    const was = row[field];
+    const told = values[index];
+    const value = unit !== undefined && typeof was === 'number' && typeof told === 'number' ? was + told * unit : told;
+    if (was === value) continue;
+    if (changed[place] === row) changed[place] = row.slice();
+    changed[place]![field] = value;
+  }
+}
