@@ -9,6 +9,7 @@ import { FLEET_TABLES, type FleetState, type HistoryState, type HistoryWindow } 
 import type { FleetEvent } from '../../shared/model/health.ts';
 import type { Profile } from '../../shared/model/profile.ts';
 import type { ScheduleTrouble } from '../../shared/model/schedule.ts';
+import { rowsIn } from '../../shared/wire/table.ts';
 import type { BackupCatalogue } from '../backup/catalogue.ts';
 import { readOplog, type OplogReading } from '../backup/read-coverage.ts';
 import { collectBetweenRounds } from '../kit/garbage.ts';
@@ -175,6 +176,9 @@ export function createSession(options: SessionOptions): Session {
       removed: work.removed,
       backupRunning: isBackupRunning(),
     });
+    const isLarge = rowsIn(read.redisNodes).length >= MANY_SERVERS;
+    // They are most of the change. The page takes them in while the problems are found.
+    if (isLarge) fleet.update((now) => ({ ...now, redisFigures: read.redisFigures }), { isPart: true });
     const known = {
       backups: sets,
       oplog,
@@ -192,7 +196,6 @@ export function createSession(options: SessionOptions): Session {
       events: withEvents(now.events, eventsBetween(before, after)),
     }));
     const told = fleet.get().state;
-    const isLarge = Object.keys(told.redisNodes).length >= MANY_SERVERS;
     if (isLarge) await clock.sleep(DRAWING_MS, signal).catch(() => undefined);
     history.add(told);
     onTick(told);

@@ -3,14 +3,17 @@
 
 import { diff, type Patch } from '../../shared/wire/patch.ts';
 
-export type LiveListener = (rev: number, patch: Patch) => void;
+export type LiveListener = (rev: number, patch: Patch, isPart: boolean) => void;
 
 export interface Live<S> {
   /** The fields of `S` that are tables: sent row by row. */
   readonly tables: readonly string[];
   get(): { readonly rev: number; readonly state: S };
-  /** Nothing is told, and the revision stays, when `change` returns an equal state. */
-  update(change: (state: S) => S): void;
+  /**
+   * Nothing is told, and the revision stays, when `change` returns an equal state.
+   * `isPart`: another change follows before anything else happens. A page takes this one in meanwhile, and shows both together.
+   */
+  update(change: (state: S) => S, options?: { readonly isPart: boolean }): void;
   /** Tells of every revision after the one `get` returns now. Returns the function that stops it. */
   subscribe(listener: LiveListener): () => void;
 }
@@ -19,7 +22,7 @@ export function live<S extends object>(initial: S, tables: readonly (keyof S & s
   let rev = 0;
   let state = initial;
   const listeners = new Set<{ readonly listener: LiveListener; readonly since: number }>();
-  const untold: { readonly rev: number; readonly patch: Patch }[] = [];
+  const untold: { readonly rev: number; readonly patch: Patch; readonly isPart: boolean }[] = [];
   let telling = false;
 
   /** A listener may itself update: what it changed is told after what is being told now, to everybody in order. */
@@ -32,7 +35,7 @@ export function live<S extends object>(initial: S, tables: readonly (keyof S & s
         for (const subscriber of [...listeners]) {
           if (subscriber.since >= next.rev || !listeners.has(subscriber)) continue;
           try {
-            subscriber.listener(next.rev, next.patch);
+            subscriber.listener(next.rev, next.patch, next.isPart);
           } catch (error) {
             failures.push(error);
           }
@@ -47,13 +50,13 @@ export function live<S extends object>(initial: S, tables: readonly (keyof S & s
   return {
     tables,
     get: () => ({ rev, state }),
-    update(change) {
+    update(change, { isPart } = { isPart: false }) {
       const after = change(state);
       const patch = diff(state, after, tables);
       if (patch === undefined) return;
       state = after;
       rev += 1;
-      untold.push({ rev, patch });
+      untold.push({ rev, patch, isPart });
       tell();
     },
     subscribe(listener) {

@@ -30,20 +30,20 @@ export function sendStream({ id, live, send }: StreamSenderOptions): StreamSende
   let takenRev = 0;
 
   /** `step`: what led from the revision before to the newest, where that is all there is to tell. */
-  function sendNewest(step?: Patch): void {
+  function sendNewest(step?: Patch, isPart = false): void {
     const now = live.get();
     const patch = step ?? diff(sent.state as Fields, now.state as Fields, live.tables);
     sent = now;
     if (patch === undefined) return; // it changed, and changed back
     rev += 1;
-    send({ t: 'patch', id, rev, patch });
+    send({ t: 'patch', id, rev, patch, ...(isPart && { isPart }) });
   }
 
   const mayBeSent = (): boolean => live.get().rev > sent.rev && rev - takenRev < MOST_UNTAKEN;
 
-  const unsubscribe = live.subscribe((liveRev, patch) => {
+  const unsubscribe = live.subscribe((liveRev, patch, isPart) => {
     const isAll = liveRev === sent.rev + 1 && liveRev === live.get().rev;
-    if (mayBeSent()) sendNewest(isAll ? patch : undefined);
+    if (mayBeSent() && (isAll || !isPart)) sendNewest(isAll ? patch : undefined, isPart);
   });
   send({ t: 'snap', id, rev, state: sent.state }); // same tick as the subscription: nothing falls between them
 

@@ -45,62 +45,61 @@ function areLists(rows: readonly unknown[], length: number): rows is readonly Li
   return true;
 }
 
-function stepsTo(places: readonly number[], rows: number): Pick<Column, 'steps'> {
-  return places.length === rows ? {} : { steps: places.map((place, index) => place - (places[index - 1] ?? 0)) };
+function stepsTo(places: ArrayLike<number>, rows: number): Pick<Column, 'steps'> {
+  if (places.length === rows) return {};
+  const steps: number[] = [];
+  for (let index = 0; index < places.length; index += 1) steps.push(places[index]! - (index && places[index - 1]!));
+  return { steps };
 }
 
-/** The figures of servers are lists, and nearly all of them change in every tick. */
+/** The figures of servers are lists, and nearly all of them change in every tick. So this makes no garbage beside what it tells. */
 function figureColumns(old: readonly List[], now: readonly List[]): Columns {
   const columns: Record<string, Column> = {};
-  const all = [...now.keys()];
+  const all = new Int32Array(now.length).map((_, place) => place);
+  const room = new Int32Array(now.length);
   for (let field = 0; field < now[0]!.length; field += 1) {
-    const changed = changedIn(old, now, field);
+    const { changed, unit } = changesIn(old, now, field, room);
     if (changed.length === 0) continue;
     // To name most of the rows takes longer than to say the rest of the column.
     const told = changed.length > now.length / 2 ? all : changed;
-    const unit = unitOf(old, now, field, changed);
     const values = valuesOf(old, now, field, told, unit);
     columns[field] = { ...stepsTo(told, now.length), values, ...(unit > 0 && { unit }) };
   }
   return columns;
 }
 
-function changedIn(old: readonly List[], now: readonly List[], field: number): number[] {
-  const changed: number[] = [];
-  for (let place = 0; place < now.length; place += 1) {
-    const was = old[place]![field];
-    const is = now[place]![field];
-    if (was !== is && !isSame(was, is)) changed.push(place);
-  }
-  return changed;
-}
-
 /** Sums of such numbers are exact. */
 const MOST_WHOLE = 2 ** 51;
 
-/** The largest whole number that goes into all changes of a column. 0: there is none, or it would not be exact. */
-function unitOf(old: readonly List[], now: readonly List[], field: number, changed: readonly number[]): number {
+/** The places at which a column changed, and the largest whole number that goes into all its changes: 0 where there is none. */
+function changesIn(old: readonly List[], now: readonly List[], field: number, room: Int32Array) {
+  let count = 0;
   let unit = 0;
-  for (const place of changed) {
+  let isWhole = true;
+  for (let place = 0; place < now.length; place += 1) {
     const was = old[place]![field];
     const is = now[place]![field];
-    if (typeof was !== 'number' || typeof is !== 'number') continue;
-    if (!Number.isInteger(was) || !Number.isInteger(is) || Math.abs(was) + Math.abs(is) > MOST_WHOLE) return 0;
-    if (unit !== 1) unit = commonDivisor(Math.abs(is - was), unit);
+    if (typeof was === 'number' && typeof is === 'number') {
+      if (was === is || Object.is(was, is)) continue;
+      isWhole &&= Number.isInteger(was) && Number.isInteger(is) && Math.abs(was) + Math.abs(is) <= MOST_WHOLE;
+      if (isWhole && unit !== 1) unit = commonDivisor(Math.abs(is - was), unit);
+    } else if (was === is || isSame(was, is)) continue;
+    room[count] = place;
+    count += 1;
   }
-  return unit;
+  return { changed: room.subarray(0, count), unit: isWhole ? unit : 0 };
 }
 
 function commonDivisor(a: number, b: number): number {
   return b === 0 ? a : commonDivisor(b, a % b);
 }
 
-function valuesOf(old: readonly List[], now: readonly List[], field: number, told: readonly number[], unit: number) {
-  const values: unknown[] = [];
-  for (const place of told) {
-    const was = old[place]![field];
-    const is = now[place]![field];
-    values.push(unit > 0 && typeof was === 'number' && typeof is === 'number' ? (is - was) / unit : is);
+function valuesOf(old: readonly List[], now: readonly List[], field: number, told: Int32Array, unit: number): List {
+  const values: unknown[] = now.slice(0, told.length); // a list that has its length already
+  for (let index = 0; index < told.length; index += 1) {
+    const was = old[told[index]!]![field];
+    const is = now[told[index]!]![field];
+    values[index] = unit > 0 && typeof was === 'number' && typeof is === 'number' ? (is - was) / unit : is;
   }
   return values;
 }

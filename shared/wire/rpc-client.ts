@@ -62,11 +62,11 @@ export function createRpcClient(wire: Wire): RpcClient {
   }
 
   /** Said when the state was shown, by the page's own thread: while it is busy, the engine sends nothing more. */
-  function show(stream: OpenStream, state: object, rev: number): void {
+  function show(stream: OpenStream, state: object, rev: number, isPart = false): void {
     stream.revision = rev;
     stream.state = state;
     try {
-      stream.watcher.onState(state);
+      if (!isPart) stream.watcher.onState(state);
     } finally {
       // Also where the page failed to show it: the engine would wait for ever.
       if (streams.get(stream.id) === stream) send({ t: 'took', id: stream.id, rev });
@@ -79,7 +79,7 @@ export function createRpcClient(wire: Wire): RpcClient {
       open(stream);
       return;
     }
-    show(stream, apply(stream.state, frame.patch), frame.rev);
+    show(stream, apply(stream.state, frame.patch), frame.rev, frame.isPart);
   }
 
   function onFrame(frame: ServerFrame): void {

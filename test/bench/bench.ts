@@ -55,7 +55,7 @@ export function formatRow({ name, ours, peer, unit, bar, holds, note }: BenchRow
     name,
     `${number(ours)} ${unit}`,
     peer ? `${peer.name} ${number(peer.value)} ${unit}` : '',
-    peer ? `${(ours / peer.value).toFixed(2)}×` : '',
+    peer && peer.value !== 0 ? `${(ours / peer.value).toFixed(2)}×` : '',
     bar,
     holds === null ? 'not measured' : holds ? 'holds' : 'falls short',
     note ?? '',

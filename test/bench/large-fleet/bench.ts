@@ -54,7 +54,7 @@ export async function bench(): Promise<readonly BenchRow[]> {
       const moving = await page.evaluate(watchScreen, { forMs: WATCH_MS, place: null });
       rows.push(pixelRow(screen, delaysOf(shown, marker, ticks)), lateRow(screen, moving, still));
     }
-    return [...rows, ...byteRows(await countSocketBytes(await engine.nextAddress(), COUNTED_TICKS))];
+    return [...rows, byteRow(await countSocketBytes(await engine.nextAddress(), COUNTED_TICKS))];
   } finally {
     await lifetime.dispose();
   }
@@ -122,24 +122,17 @@ function lateRow(screen: string, shown: WatchedScreen, still: WatchedScreen): Be
   };
 }
 
-function byteRows({ changes, whole }: SocketBytes): BenchRow[] {
-  const change = median(changes);
-  const row = { peer: null, unit: 'kB', bar: '≤ 64 kB' };
-  return [
-    {
-      ...row,
-      name: '1,000 nodes: bytes on the socket when every figure has changed',
-      ours: change / 1000,
-      holds: change <= CHANGE_LIMIT_BYTES,
-      note: `p95 ${(quantile(changes, 0.95) / 1000).toFixed(1)} kB over ${changes.length} ticks`,
-    },
-    {
-      ...row,
-      name: '1,000 nodes: bytes on the socket, whole state',
-      ours: whole / 1000,
-      holds: whole <= CHANGE_LIMIT_BYTES,
-    },
-  ];
+function byteRow({ changes, whole }: SocketBytes): BenchRow {
+  const most = Math.max(...changes);
+  return {
+    name: '1,000 nodes: bytes on the socket when every figure has changed',
+    ours: most / 1000,
+    peer: null,
+    unit: 'kB',
+    bar: '≤ 64 kB',
+    holds: most <= CHANGE_LIMIT_BYTES,
+    note: `the most of ${changes.length} ticks; the whole state, which is sent once, has ${(whole / 1000).toFixed(0)} kB`,
+  };
 }
 
 /** A benchmark measures over time, so it has to let time pass. */

@@ -38,6 +38,32 @@ test('a client that is behind is sent what is newest, not what it missed', async
   assert.equal(server.backlogBytes, 0);
 });
 
+test('the part of a change is never shown alone, also by a client that is behind', async () => {
+  for (const others of [0, 1, 2, 3]) {
+    const { client, server } = createPipe();
+    const value = live({ figures: 0, problems: 0, others: 0 }, []);
+    let sender: ReturnType<typeof sendStream> | undefined;
+    server.onFrame((text) => {
+      const frame = JSON.parse(text) as ClientFrame;
+      if (frame.t === 'took') sender!.took(frame.rev);
+      else sender = sendStream({ id: frame.id, live: value, send: (told) => server.send(JSON.stringify(told)) });
+    });
+    const shown: ReturnType<typeof value.get>['state'][] = [];
+    createRpcClient(client).watch('lab.watch', {}, { onState: (state) => shown.push(state as never) });
+    await until(() => shown.length === 1, 'the stream is open');
+    for (let other = 1; other <= others; other += 1) value.update((state) => ({ ...state, others: other }));
+    for (let tick = 1; tick <= 5; tick += 1) {
+      value.update((state) => ({ ...state, figures: tick }), { isPart: true });
+      value.update((state) => ({ ...state, problems: tick }));
+    }
+    await until(() => shown.at(-1)!.problems === 5, 'the last tick is shown');
+    assert.deepEqual(
+      shown.filter(({ figures, problems }) => figures !== problems),
+      [],
+    );
+  }
+});
+
 test('a client that asks and asks and never reads loses its wire', async () => {
   const { client, server } = createPipe();
   const engine = createConformanceEngine();
