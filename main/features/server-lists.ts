@@ -9,6 +9,7 @@ import { missingIn, UNREAD_COLUMNS } from '../../shared/views/redis/load.ts';
 import type { NamedColumn, ViewKey } from '../../shared/views/view.ts';
 import { errorWording } from '../kit/app-error.ts';
 import { systemClock } from '../kit/system-clock.ts';
+import { askFewAtATime } from '../kit/few-at-a-time.ts';
 import { withinTime } from '../kit/within-time.ts';
 import { connectProfile } from '../terminal/choose-profile.ts';
 import type { Draw } from '../terminal/draw.ts';
@@ -37,7 +38,7 @@ export async function askEach<Server extends Address, Answer>(
   const answered: AskedServers<Server, Answer>['answered'][number][] = [];
   const unread: UnreadNode[] = [];
   await Promise.all(
-    servers.map(async (of) => {
+    await askFewAtATime(servers, async (of) => {
       const server = formatAddress(of);
       try {
         answered.push({ of, server, answer: await withinTime(ask(of), { clock: systemClock, timeoutMs, signal }) });

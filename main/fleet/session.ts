@@ -9,7 +9,6 @@ import { FLEET_TABLES, type FleetState, type HistoryState, type HistoryWindow } 
 import type { FleetEvent } from '../../shared/model/health.ts';
 import type { Profile } from '../../shared/model/profile.ts';
 import type { ScheduleTrouble } from '../../shared/model/schedule.ts';
-import { rowsIn } from '../../shared/wire/table.ts';
 import type { BackupCatalogue } from '../backup/catalogue.ts';
 import { readOplog, type OplogReading } from '../backup/read-coverage.ts';
 import { collectBetweenRounds } from '../kit/garbage.ts';
@@ -17,7 +16,7 @@ import { live, whileWatched, type Live } from '../kit/live.ts';
 import type { MongoAccess } from '../mongo/mongo-access.ts';
 import type { RedisAccess } from '../redis/redis-access.ts';
 import { areaReader } from './area-reader.ts';
-import { eventsBetween, initialState, profileRow, join, withProblems } from './state.ts';
+import { eventsBetween, initialState, isLargeFleet, profileRow, join, withProblems } from './state.ts';
 import { readApps } from './areas/apps/read-apps.ts';
 import { withEvents } from './areas/event.ts';
 import { createHistory, type Recall } from './history.ts';
@@ -38,8 +37,7 @@ const DEADLINE_MS = 2500;
 const FIRST_DEADLINE_MS = 6000;
 /** One application server that hangs must not slow down the figures of the databases. */
 const APPS_DEADLINE_MS = 250;
-/** With so many servers, what a tick leaves to do takes long enough to hold up the page. Then it waits until that has drawn. */
-const MANY_SERVERS = 200;
+/** In a large fleet, what a tick leaves to do waits until the page has drawn. */
 const DRAWING_MS = 70;
 
 export interface Session {
@@ -176,7 +174,7 @@ export function createSession(options: SessionOptions): Session {
       removed: work.removed,
       backupRunning: isBackupRunning(),
     });
-    const isLarge = rowsIn(read.redisNodes).length >= MANY_SERVERS;
+    const isLarge = isLargeFleet(read);
     // They are most of the change. The page takes them in while the problems are found.
     if (isLarge) fleet.update((now) => ({ ...now, redisFigures: read.redisFigures }), { isPart: true });
     const known = {

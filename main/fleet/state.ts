@@ -6,6 +6,7 @@ import type { AreaTrouble, FleetProfile, FleetState } from '../../shared/model/f
 import { worse, type FleetEvent, type Health, type Problem } from '../../shared/model/health.ts';
 import type { Profile } from '../../shared/model/profile.ts';
 import { roundedAge, type Wording } from '../../shared/text.ts';
+import { rowsIn } from '../../shared/wire/table.ts';
 import { appError, errorWords, type Said } from '../kit/app-error.ts';
 import type { FleetArea, Tick } from './areas/area.ts';
 import { appProblems } from './areas/apps/problems.ts';
@@ -38,6 +39,13 @@ export function initialState(profile: Profile, readOnly: boolean, intervalMs: nu
     problems: {},
     events: {},
   };
+}
+
+const MANY_SERVERS = 200;
+
+/** True where there are so many servers that work for each of them would hold up the page. */
+export function isLargeFleet({ redisNodes }: FleetState): boolean {
+  return rowsIn(redisNodes).length >= MANY_SERVERS;
 }
 
 export function profileRow({ id, name, environment, colour }: Profile, readOnly: boolean): FleetProfile {

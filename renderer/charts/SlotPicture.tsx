@@ -53,19 +53,17 @@ export function SlotPicture({ owners, emphasis = null, strengths = null }: SlotP
   );
 }
 
-const SHIMMER = { everyMs: 1500, lastsMs: 600, opacity: 0.55 };
+const SHIMMER = { afterMs: 100, lastsMs: 600, everyMs: 1500, opacity: 0.55 };
 
-/** Returns what stops it. It rests when the next tick is due: while anything moves, a change has to wait for its frame. */
+/** Returns what stops it. It rests while a tick is drawn and when the next is due: while anything moves, a change has to wait for its frame. */
 function letShimmer(element: HTMLElement): (() => void) | undefined {
   if (window.matchMedia('(prefers-reduced-motion: reduce)').matches) return undefined;
-  const once = (): Animation =>
+  let timer = setTimeout(shimmer, SHIMMER.afterMs);
+  function shimmer(): void {
     element.animate({ opacity: [0, SHIMMER.opacity, 0] }, { duration: SHIMMER.lastsMs, easing: 'steps(8)' });
-  let animation = once();
-  const timer = setInterval(() => (animation = once()), SHIMMER.everyMs);
-  return () => {
-    clearInterval(timer);
-    animation.cancel();
-  };
+    timer = setTimeout(shimmer, SHIMMER.everyMs);
+  }
+  return () => clearTimeout(timer);
 }
 
 /** The still map, and above it only the moving slots, which shimmer. */

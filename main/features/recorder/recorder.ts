@@ -10,6 +10,8 @@ import { appError } from '../../kit/app-error.ts';
 import { takePen } from '../../kit/files/file-lock.ts';
 import { mapError } from '../../kit/handlers.ts';
 import { live, type Live } from '../../kit/live.ts';
+import { withinTime } from '../../kit/within-time.ts';
+import { isLargeFleet } from '../../fleet/state.ts';
 import type { Engine } from '../feature.ts';
 import { figuresOf } from '../../../shared/readings/recorded-figures.ts';
 import { openHistoryFile, type HistoryFile } from './history-file.ts';
@@ -27,6 +29,7 @@ export interface Recorder {
 
 /** A console that is killed loses no more than this. */
 const FLUSH_MS = 10_000;
+const TICK_AWAITED_MS = 1500;
 /** Many charts ask at once. */
 const FLUSHED_MS = 1000;
 /** Connections that have just opened are not left waiting. */
@@ -50,6 +53,8 @@ export function createRecorder(engine: Engine): Recorder {
   const over = new AbortController();
   let givePen: (() => Promise<void>) | undefined;
   let flushedMs = 0;
+  /** With hundreds of servers a flush or a look at their logs takes long. It begins when a tick is drawn, and holds up none. */
+  let nextLargeTick: PromiseWithResolvers<void> | undefined;
   /** When it was last looked ahead, by connection. */
   const aheadMs = new Map<string, number>();
   const own = ownEvents(engine);
@@ -166,6 +171,10 @@ export function createRecorder(engine: Engine): Recorder {
     ...{ fleet, clock },
     onReading(profileId, reading) {
       alerts.hear(profileId, reading);
+      if (isLargeFleet(reading)) {
+        nextLargeTick?.resolve();
+        nextLargeTick = Promise.withResolvers();
+      }
       if (opened === undefined) return;
       const recording = recordings.get(profileId) ?? createRecording(opened, profileId);
       recordings.set(profileId, recording);
@@ -193,6 +202,9 @@ export function createRecorder(engine: Engine): Recorder {
     while (!over.signal.aborted) {
       await work().catch(report);
       await clock.sleep(everyMs, over.signal).catch(() => undefined);
+      if (nextLargeTick === undefined) continue;
+      const patience = { clock, timeoutMs: TICK_AWAITED_MS, signal: over.signal };
+      await withinTime(nextLargeTick.promise, patience).catch(() => (nextLargeTick = undefined));
     }
   }
 

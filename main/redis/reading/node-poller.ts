@@ -1,7 +1,6 @@
 // Reads all nodes of one profile, tick by tick: who is there (the map of one rotating node), what each says of itself and of
 // the others (one round trip per node). Holds the sockets and what must be remembered between ticks. It never changes anything on a server.
 
-import { setImmediate } from 'node:timers/promises';
 import { formatAddress, parseAddress } from '../../../shared/address.ts';
 import { isRested } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
@@ -20,6 +19,7 @@ import {
 import { composeReading, NodeMemory, observe, type ObservedNode } from './compose-reading.ts';
 import { mostTelling } from '../../connect/most-telling.ts';
 import { discoverFrom, NOTHING_READ } from './discover.ts';
+import { askFewAtATime } from '../../kit/few-at-a-time.ts';
 import { withinTime } from '../../kit/within-time.ts';
 import { openNodeConnection, type ConnectionSettings } from '../wire/node-connection.ts';
 import { NodeWatch, type NodeQuestion } from './node-watch.ts';
@@ -41,8 +41,6 @@ export interface PollerOptions extends SentinelsOptions {
 const REST_AFTER_DENIED_MS = 5000;
 /** How long replicas wait for their primaries to be read. */
 const PRIMARY_HEAD_START_MS = 50;
-/** Then it takes the replies that have come. Left to wait behind hundreds of questions, they would seem slow, and fill the heap. */
-const ASKED_AT_ONCE = 20;
 const LIMITS = {
   /** Of all maps together in one tick. Up to 44 nodes all are asked for theirs; of more, some at a time, in turn. */
   mapLines: 2000,
@@ -240,20 +238,18 @@ export class NodePoller {
     const isExported = this.#exportedNow();
     const { clock } = this.#options;
     const endMs = clock.now() + timeoutMs;
-    const answers: Promise<void>[] = [];
-    const ask = async (role: ClusterNodeLine['role']): Promise<void> => {
+    const ask = (role: ClusterNodeLine['role']): Promise<Promise<void>[]> => {
       const some = lines.filter((line) => line.role === role && this.#watches.has(line.id));
       // A map takes longest to come and to be read.
-      for (const line of [...some.filter(withMap), ...some.filter((one) => !withMap(one) && !isExported(one.id))]) {
-        answers.push(this.#ask(line, { isCluster, withMap: withMap(line) }, Math.max(1, endMs - clock.now())));
-        if (answers.length % ASKED_AT_ONCE === 0) await setImmediate();
-      }
+      const asked = [...some.filter(withMap), ...some.filter((line) => !withMap(line) && !isExported(line.id))];
+      return askFewAtATime(asked, (line) =>
+        this.#ask(line, { isCluster, withMap: withMap(line) }, Math.max(1, endMs - clock.now())),
+      );
     };
-    await ask('primary');
+    const primaries = Promise.all(await ask('primary'));
     const patience = { clock, timeoutMs: Math.min(timeoutMs, PRIMARY_HEAD_START_MS) };
-    await withinTime(Promise.all(answers), patience).catch(() => undefined);
-    await ask('replica');
-    await Promise.all(answers);
+    await withinTime(primaries, patience).catch(() => undefined);
+    await Promise.all([primaries, ...(await ask('replica'))]);
   }
 
   /** In a cluster a node is asked once a tick. So its figures are worked out now, while others still answer. */

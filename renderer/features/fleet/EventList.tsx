@@ -11,7 +11,7 @@ import { formatWhen } from '../../words/format.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import { useToday } from '../../stores/now-store.ts';
 import { href } from '../../route.ts';
-import { useNamedRunbook } from '../../stores/runbooks-store.ts';
+import { useNamedRunbook, useRunbooks, withNamedRunbook } from '../../stores/runbooks-store.ts';
 import { LongList } from '../../views/LongList.tsx';
 import { around, recorderHref } from '../recorder/range.ts';
 import en from './en.json';
@@ -23,6 +23,7 @@ const FILTERS: readonly Filter[] = ['all', 'redis', 'mongo', 'backup'];
 export function EventList({ events }: { readonly events: FleetState['events'] | undefined }) {
   const t = useWords(en);
   const today = useToday();
+  const { runbooks } = useRunbooks();
   const [filter, setFilter] = useState<Filter>('all');
   const shown = Object.values(events ?? {})
     .filter(({ area }) => filter === 'all' || area === filter)
@@ -40,7 +41,12 @@ export function EventList({ events }: { readonly events: FleetState['events'] | 
       )}
       {shown.length > 0 && (
         <Scrollable label={t('events.title')} className={styles.list}>
-          <LongList items={shown} namesOf={({ title }) => sayText(title)} isUnwell={isUnwell}>
+          <LongList
+            key={filter}
+            items={shown}
+            namesOf={({ title }) => sayText(withNamedRunbook(title, runbooks))}
+            isUnwell={isUnwell}
+          >
             {(part) => (
               <ol key={today}>
                 {part.map((event) => (

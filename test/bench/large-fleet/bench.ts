@@ -38,7 +38,11 @@ export async function bench(): Promise<readonly BenchRow[]> {
   const lifetime = new Lifetime('large fleet');
   try {
     const ticks: TickTimes[] = [];
-    const engine = await startEngine(lifetime, (times) => ticks.push(times));
+    const paces: number[] = [];
+    const engine = await startEngine(lifetime, (times) => {
+      ticks.push(times);
+      paces.push(timeSameWork());
+    });
     const { page, browser, open } = await openPageAt(lifetime, engine.address);
     const idle = await browser.newPage();
     await idle.setContent('<div id="screen">Nothing happens here.</div>');
@@ -50,9 +54,11 @@ export async function bench(): Promise<readonly BenchRow[]> {
       await page.bringToFront();
       await open(screen);
       await rest(SETTLE_MS);
+      const since = paces.length;
       const shown = await page.evaluate(watchScreen, { forMs: UPDATES_MS, place });
+      const slowed = median(paces.slice(since)) / Math.min(...paces);
       const moving = await page.evaluate(watchScreen, { forMs: WATCH_MS, place: null });
-      rows.push(pixelRow(screen, delaysOf(shown, marker, ticks)), lateRow(screen, moving, still));
+      rows.push(pixelRow(screen, delaysOf(shown, marker, ticks), slowed), lateRow(screen, moving, still));
     }
     return [...rows, byteRow(await countSocketBytes(await engine.nextAddress(), COUNTED_TICKS))];
   } finally {
@@ -86,15 +92,36 @@ async function startEngine(
   return { address: await ask({ folder, shards: SHARDS }), nextAddress: () => ask('address') };
 }
 
-/** For each figure that was painted, how long after the last reply of the tick that read it. */
-function delaysOf({ painted }: WatchedScreen, marker: Marker, ticks: readonly TickTimes[]): number[] {
+/** In ms. */
+interface Delay {
+  readonly sinceReply: number;
+  readonly sinceReading: number;
+}
+
+/** For each figure that was painted, how long after the tick that read it. */
+function delaysOf({ painted }: WatchedScreen, marker: Marker, ticks: readonly TickTimes[]): Delay[] {
   return painted.flatMap(({ figure, atMs }) => {
     const tick = ticks.findLast(({ repliedMs, markers }) => repliedMs < atMs && markers[marker] === Number(figure));
-    return tick === undefined ? [] : [atMs - tick.repliedMs];
+    return tick === undefined ? [] : [{ sinceReply: atMs - tick.repliedMs, sinceReading: atMs - tick.readMs }];
   });
 }
 
-function pixelRow(screen: string, delays: readonly number[]): BenchRow {
+const SAME_WORK = Array.from({ length: 3000 }, (_, index) => ({ index, name: `row ${index}`, list: [index, index] }));
+
+/** In ms. A machine that is shared with others does not keep its pace, and the bar is no ratio. */
+function timeSameWork(): number {
+  const startMs = performance.now();
+  JSON.parse(JSON.stringify(SAME_WORK));
+  return performance.now() - startMs;
+}
+
+/** `slowed`: how much longer the same work took meanwhile than at its best. */
+function pixelRow(screen: string, all: readonly Delay[], slowed: number): BenchRow {
+  const delays = all.map(({ sinceReply }) => sinceReply);
+  const sinceRead = quantile(
+    all.map(({ sinceReading }) => sinceReading),
+    0.95,
+  );
   const p95 = quantile(delays, 0.95);
   return {
     name: `1,000 nodes, ${screen}: from the last reply to the pixel, p95`,
@@ -103,7 +130,7 @@ function pixelRow(screen: string, delays: readonly number[]): BenchRow {
     unit: 'ms',
     bar: `≤ ${PIXEL_LIMIT_MS} ms`,
     holds: p95 <= PIXEL_LIMIT_MS,
-    note: `median ${median(delays).toFixed(0)} ms and longest ${Math.max(...delays).toFixed(0)} ms of ${delays.length} updates`,
+    note: `median ${median(delays).toFixed(0)} ms of ${delays.length}; p95 from the finished reading ${sinceRead.toFixed(0)} ms; machine at ${slowed.toFixed(1)}× its best time`,
   };
 }
 

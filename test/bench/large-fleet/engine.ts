@@ -22,6 +22,8 @@ export interface EngineTask {
 export interface TickTimes {
   /** When the last bytes of a server came out of their socket, in ms since 1970. */
   readonly repliedMs: number;
+  /** When all replies were put together. */
+  readonly readMs: number;
   /** The three last digits of what was read of the first shard: by them a screen tells which tick it shows. */
   readonly markers: Readonly<Record<Marker, number>>;
 }
@@ -30,8 +32,8 @@ export type Marker = 'opsPerSecond' | 'keys' | 'lagMs';
 
 export type EngineWord = { readonly address: string } | TickTimes;
 
-/** The parent is not to wake up while the page draws. */
-const TOLD_AFTER_MS = 200;
+/** The parent is not to wake up while the page draws, or the engine clears up. */
+const TOLD_AFTER_MS = 500;
 
 const [task] = (await once(process, 'message')) as [EngineTask];
 const lifetime = new Lifetime('engine of a large fleet');
@@ -62,6 +64,7 @@ const { app } = await startConsole({
         servers.send('move on');
         await once(servers, 'message');
         const reading = await access.read();
+        const readMs = nowMs();
         const digits = (id: string, figure: RedisFigure): number =>
           Math.round(redisFigure(reading.figures[id], figure) ?? Number.NaN) % 1000;
         const markers = {
@@ -69,7 +72,7 @@ const { app } = await startConsole({
           keys: digits(primary, 'keys'),
           lagMs: digits(replica, 'lagMs'),
         };
-        setTimeout(tell, TOLD_AFTER_MS, { repliedMs, markers });
+        setTimeout(tell, TOLD_AFTER_MS, { repliedMs, readMs, markers });
         return reading;
       },
     };
