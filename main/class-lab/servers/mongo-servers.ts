@@ -65,10 +65,10 @@ export async function startMongoServers(start: MongoStart): Promise<ReadonlyMap<
       name: SET_NAME,
       members: members.map((_, index) => ({ arbiterOnly: mode === 'arbiter' && index === members.length - 1 })),
       settings: { electionTimeoutMillis: NODE_TIMEOUT_MS, heartbeatIntervalMillis: 1000 },
+      admin,
     },
+    () => (login = admin),
   );
-  if (admin) await createAdmin(members[0]!, admin);
-  login = admin;
   await inStep(members[0]!, members.length);
   start.onFilling();
   await fill(members[0]!, ground.shape.size.documents, members.length - (mode === 'arbiter' ? 1 : 0));

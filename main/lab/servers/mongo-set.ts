@@ -78,9 +78,7 @@ export async function startMongoSet(options: MongoSetOptions): Promise<MongoSetH
   try {
     for (const start of starts) if (start.status === 'rejected') throw start.reason;
     onMembersUp?.();
-    await initiate(members, seeds, options);
-    if (admin) await createAdmin(members[0]!, admin);
-    login = admin;
+    await initiate(members, seeds, options, () => (login = admin));
     await inStep(members[0]!, members.length);
     return {
       name,
@@ -102,31 +100,39 @@ export async function startMongoSet(options: MongoSetOptions): Promise<MongoSetH
   }
 }
 
-/** Initiates the set and has the first member stand for election at once, instead of after the election timeout. */
+/**
+ * Initiates the set, creates its `admin`, and has the first member stand for election at once, instead of after the election timeout.
+ * `signIn`: from now on, connections to the members need that login.
+ */
 export async function initiate(
   members: readonly MongodHandle[],
   seeds: readonly string[],
-  options: Pick<MongoSetOptions, 'name' | 'members' | 'settings'>,
+  options: Pick<MongoSetOptions, 'name' | 'members' | 'settings'> & { readonly admin?: MongoLogin | undefined },
+  signIn: () => void,
 ): Promise<void> {
-  const client = await members[0]!.connect();
+  const { name, settings, admin } = options;
+  const first = members[0]!;
+  const configs = options.members.map((member, index) => memberConfig(member, index, seeds[index]!));
+  await ask(first, { replSetInitiate: { _id: name, members: configs, ...(settings && { settings }) } });
+  if (admin) {
+    // Without a login nobody may call an election, and on a busy machine another member wins it.
+    await createAdmin(await findPrimary(members), admin);
+    signIn();
+  }
+  await until(
+    async () => {
+      const hello = await ask(first, { hello: 1 });
+      if (hello['secondary'] === true) await ask(first, { replSetStepUp: 1, skipDryRun: true });
+      return hello['isWritablePrimary'] === true;
+    },
+    { what: labWords('wait.elected', { name }), timeoutMs: PATIENCE_MS, intervalMs: 100 },
+  );
+}
+
+async function ask(member: MongodHandle, command: Document): Promise<Document> {
+  const client = await member.connect();
   try {
-    const admin = client.db('admin');
-    await admin.command({
-      replSetInitiate: {
-        _id: options.name,
-        members: options.members.map((member, index) => memberConfig(member, index, seeds[index]!)),
-        ...(options.settings && { settings: options.settings }),
-      },
-    });
-    await until(
-      async () => {
-        const hello = await admin.command({ hello: 1 });
-        if (hello['isWritablePrimary'] === true) return true;
-        if (hello['secondary'] === true) await admin.command({ replSetStepUp: 1, skipDryRun: true });
-        return false;
-      },
-      { what: labWords('wait.elected', { name: options.name }), timeoutMs: PATIENCE_MS, intervalMs: 100 },
-    );
+    return await client.db('admin').command(command);
   } finally {
     await client.close();
   }
@@ -148,12 +154,7 @@ function memberConfig(member: MongoMemberOptions, index: number, seed: string): 
 
 /** Uses the localhost exception: the first user may be made without a login, from this machine. */
 export async function createAdmin(member: MongodHandle, { username, password }: MongoLogin): Promise<void> {
-  const client = await member.connect();
-  try {
-    await client.db('admin').command({ createUser: username, pwd: password, roles: ['root'] });
-  } finally {
-    await client.close();
-  }
+  await ask(member, { createUser: username, pwd: password, roles: ['root'] });
 }
 
 /** Every member is PRIMARY, SECONDARY or ARBITER. */

@@ -5,10 +5,12 @@ import { join } from 'node:path';
 import { once } from 'node:events';
 import { test } from 'node:test';
 import { Redis } from 'ioredis';
+import { MongoClient } from 'mongodb';
 import type { AppError } from '../../../shared/errors.ts';
 import { errorWording } from '../../../main/kit/app-error.ts';
 import { silentServer, smallDisk, testKeyFile } from '../../fixtures/faults.ts';
 import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
+import type { ServerHandle } from '../../../main/lab/servers/server-process.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 
@@ -85,6 +87,37 @@ test('a replica set with login, TLS, an arbiter and a hidden member elects the f
   const client = await set.connect();
   assert.equal((await client.db('shop').collection('things').insertOne({ a: 1 })).acknowledged, true);
   await client.close();
+  assert.equal(await set.primary(), set.members[0]);
+  await set.stop();
+});
+
+test('a set with a login starts also where another member wins its first election', async () => {
+  const spawned: ServerHandle[] = [];
+  const starting = servers.mongoSet({
+    name: 'overtaken-rs',
+    members: [{}, {}, {}],
+    keyFile: await testKeyFile(await servers.newFolder('key')),
+    admin: { username: 'root', password: 'root-secret' },
+    settings: { electionTimeoutMillis: 5000 },
+    onSpawn: (server) => spawned.push(server),
+  });
+  const helloOf = async ({ port }: ServerHandle) => {
+    const client = new MongoClient(`mongodb://127.0.0.1:${port}/?directConnection=true&serverSelectionTimeoutMS=1000`);
+    return client
+      .db('admin')
+      .command({ hello: 1 })
+      .finally(() => client.close());
+  };
+  const hellos = await waitFor(async () => {
+    const all = await Promise.all(spawned.map(helloOf));
+    return all.length === 3 && all.every((hello) => hello['secondary'] || hello['isWritablePrimary']) && all;
+  });
+  const first = spawned[hellos.findIndex((hello) => hello['me'] === hello['hosts'][0])]!;
+  first.pause();
+  const others = spawned.filter((server) => server !== first);
+  await waitFor(async () => (await Promise.all(others.map(helloOf))).some((hello) => hello['isWritablePrimary']));
+  first.resume();
+  const set = await starting;
   assert.equal(await set.primary(), set.members[0]);
   await set.stop();
 });
