@@ -4,6 +4,7 @@ import type { FleetState } from '../../../shared/model/fleet.ts';
 import { say } from '../../../shared/text.ts';
 import { levelOf } from '../../../shared/texts/alert-level.ts';
 import { ENGLISH } from '../../../shared/texts/texts.ts';
+import { changeEach } from '../../../shared/wire/table.ts';
 import {
   allRead,
   nodeId,
@@ -46,7 +47,12 @@ test('memory: near the limit, refusing writes, evicting, and no limit outside a 
   );
   assert.deepEqual(problemsOf(withRedis(withFigures(0, { evictedPerSecond: 12 }))), [`redis.evictions/${nodeId(0)}`]);
   const unlimited = allRead(withFigures(0, { maxMemoryBytes: 0 }));
-  assert.deepEqual(problemsOf(stateAfter(unlimited)), [`redis.no-max-memory/${nodeId(0)}`]);
+  assert.deepEqual(problemsOf(stateAfter(unlimited)), ['redis.no-max-memory']);
+  const all = {
+    ...redisReading(),
+    figures: changeEach(redisReading().figures, () => redisFigures({ maxMemoryBytes: 0 })),
+  };
+  assert.deepEqual(problemsOf(stateAfter(allRead(all))), ['redis.no-max-memory'], 'one problem, however many they are');
   assert.deepEqual(
     problemsOf(stateAfter(unlimited, initialState({ ...TEST_PROFILE, environment: 'lab' }, false, 1000))),
     [],

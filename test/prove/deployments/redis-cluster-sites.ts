@@ -39,7 +39,7 @@ export const REDIS_CLUSTER_SITES: readonly Site[] = [
         steps: ['2: CONFIG SET maxmemory 0'],
         undo: ['2: CONFIG SET maxmemory 256mb'],
         board: 'attention',
-        says: [/{port 2} has no memory limit/, /no maxmemory set/],
+        says: [/no memory limit on \S*{port 2}/, /no maxmemory set/],
         neverSays: [/memory of/],
       },
       {

@@ -8,6 +8,7 @@ import {
   columnOf,
   holdsKeys,
   REDIS_FIGURES,
+  redisFigure,
   redisFiguresOf,
   machineOf,
   shardsOf,
@@ -100,22 +101,30 @@ export const redisFigureProblems: ProblemRule = (view) => {
   );
   return [
     ...figureProblems(REDIS_TOTALS, { server: state, figures: state }, view),
+    ...unlimitedProblem(judgedNodes, state),
     ...judgedNodes.flatMap((node) => {
       const figures = redisFiguresOf(state.redisFigures[node.id]);
       const { maxMemoryBytes } = figures;
       const server = formatAddress(node);
       const values = { server, policy: node.maxMemoryPolicy, maxBytes: maxMemoryBytes ?? 0 };
       const judged = { server: node, subject: node.id, figures, values };
-      // A lab may take what it needs; elsewhere a server without a limit ends with the system's out-of-memory killer.
-      const isUnlimited = node.role === 'primary' && maxMemoryBytes === 0 && state.profile.environment !== 'lab';
-      return [
-        ...(isUnlimited ? [finding('attention', 'redis.no-max-memory', { subject: node.id, values: { server } })] : []),
-        ...figureProblems(REDIS_SHARES, judged, view),
-        ...figureProblems(REDIS_READINGS, judged, view),
-      ];
+      return [...figureProblems(REDIS_SHARES, judged, view), ...figureProblems(REDIS_READINGS, judged, view)];
     }),
   ];
 };
+
+const MOST_NAMED = 3;
+
+/** A lab may take what it needs; elsewhere a server without a limit ends with the system's out-of-memory killer. One setting mends them all. */
+function unlimitedProblem(nodes: readonly RedisNode[], { redisFigures, profile }: FleetState): Finding[] {
+  const unlimited = nodes.filter(
+    ({ id, role }) => role === 'primary' && redisFigure(redisFigures[id], 'maxMemoryBytes') === 0,
+  );
+  if (unlimited.length === 0 || profile.environment === 'lab') return [];
+  const named = unlimited.map(formatAddress).sort();
+  const server = named.slice(0, MOST_NAMED).join(', ') + (named.length > MOST_NAMED ? ', …' : '');
+  return [finding('attention', 'redis.no-max-memory', { values: { server } })];
+}
 
 /** Between `least` and `most` a figure is well, whatever was before and whoever has it. */
 const LIMITED = [REDIS_SHARES, REDIS_READINGS].flatMap((readings) =>
