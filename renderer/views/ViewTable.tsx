@@ -121,6 +121,9 @@ export function ViewCell({ cell, isHealth = false }: { readonly cell: Cell; read
     return <HealthWord health={tone === 'muted' ? 'unknown' : tone}>{words}</HealthWord>;
   // Words that stand in place of a figure are not written in the face of figures.
   const face = isFigure(cell) && !/\d/.test(words) && value !== null ? 'font-text text-body' : '';
-  const looks = `${face} ${tone === undefined ? '' : TONES[tone === 'muted' ? 'plain' : tone]}`.trim();
+  // The reason why one row has no figure must not push the figures of all others out of view.
+  const lines =
+    isFigure(cell) && tone === 'muted' && typeof value === 'object' && value !== null ? 'whitespace-normal' : '';
+  const looks = `${face} ${lines} ${tone === undefined ? '' : TONES[tone === 'muted' ? 'plain' : tone]}`.trim();
   return looks === '' ? words : <span className={looks}>{words}</span>;
 }

@@ -2,7 +2,7 @@
 
 import { memo, useState } from 'react';
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import { isUnwell, type Area, type FleetEvent } from '../../../shared/model/health.ts';
+import type { Area, FleetEvent } from '../../../shared/model/health.ts';
 import { EmptyState, Skeleton } from '../../components/States.tsx';
 import { HealthMark } from '../../components/Health.tsx';
 import { Panel, Scrollable } from '../../components/Screen.tsx';
@@ -41,12 +41,7 @@ export function EventList({ events }: { readonly events: FleetState['events'] | 
       )}
       {shown.length > 0 && (
         <Scrollable label={t('events.title')} className={styles.list}>
-          <LongList
-            key={filter}
-            items={shown}
-            namesOf={({ title }) => sayText(withNamedRunbook(title, runbooks))}
-            isUnwell={isUnwell}
-          >
+          <LongList key={filter} items={shown} namesOf={({ title }) => sayText(withNamedRunbook(title, runbooks))}>
             {(part) => (
               <ol key={today}>
                 {part.map((event) => (
