@@ -10,7 +10,8 @@ const lifetime = new Lifetime('faults');
 after(() => lifetime.dispose());
 const bench = await faultBench(lifetime, 'minimal', TINY_SAMPLE);
 const { app, lab } = bench;
-const now = () => lab.state.get().state;
+/** The calls come from another console, and this one may hear of their effect later. */
+const now = () => lab.look();
 const write = () => inRedis(bench, 'redis-1', (redis) => redis.set('trial', 1));
 
 for (const [fault, repair] of [
@@ -34,7 +35,7 @@ test('a fault that is made twice is undone to the sound state, also while its se
   await app.call('classLab.inject', { fault: 'wrong-setting' });
   await app.call('classLab.inject', { fault: 'pause', on: 'redis-1' });
   assert.deepEqual(
-    now().faults.map(({ id }) => id),
+    (await now()).faults.map(({ id }) => id),
     ['wrong-setting:redis-1', 'pause:redis-1'],
   );
   assert.deepEqual(await app.call('classLab.undo', {}), { undone: 2 });
@@ -44,15 +45,16 @@ test('a fault that is made twice is undone to the sound state, also while its se
 test('a scenario shows no cause until it is revealed, and is still told after its undo', async () => {
   await app.call('classLab.scenario', { id: 'no-writes', seed: 5 });
   await assert.rejects(write(), /NOREPLICAS/);
-  assert.deepEqual([now().scenario?.seed, now().faults], [5, []]);
-  assert.doesNotMatch(JSON.stringify(now()), /wrong-setting|min-replicas/);
+  const hidden = await now();
+  assert.deepEqual([hidden.scenario?.seed, hidden.faults], [5, []]);
+  assert.doesNotMatch(JSON.stringify(hidden), /wrong-setting|min-replicas/);
   await assert.rejects(app.call('classLab.scenario', { id: 'no-writes', seed: 0 }), { code: 'conflict' });
 
   const told = await app.call('classLab.reveal', {});
   assert.match(told.scenario!.story.en, /NOREPLICAS/);
-  assert.equal(now().faults[0]?.id, 'wrong-setting:redis-1');
+  assert.equal((await now()).faults[0]?.id, 'wrong-setting:redis-1');
   await app.call('classLab.undo', {});
-  assert.deepEqual([now().scenario, await write()], [null, 'OK']);
+  assert.deepEqual([(await now()).scenario, await write()], [null, 'OK']);
   assert.deepEqual(await app.call('classLab.reveal', {}), told);
 });
 

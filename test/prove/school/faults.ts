@@ -81,7 +81,7 @@ async function tryScenario({ lab, app }: Bench, id: ScenarioId, seed: number): P
   const before = await counts();
   await app.call('classLab.scenario', { id, seed });
   await waitFor(async () => (await lab.call('faults', 'all')).length === steps.length, { what: 'every step' });
-  assert.deepEqual(lab.state.get().state.faults, []);
+  assert.deepEqual((await lab.look()).faults, []);
   if (id === 'system-down') {
     assert.deepEqual(await lab.call('servers', 'withRole', 'mongo-primary'), []);
     // No replica is left to take the place of the dead primary.
