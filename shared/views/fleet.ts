@@ -65,10 +65,10 @@ export function redisFacts(fleet: FleetState): ServerFacts {
   const [hitRate, ops, , evicted] = cacheFacts(totals) as readonly [Fact, Fact, Fact, Fact];
   const nodes = presentIn(fleet.redisNodes);
   const figuresOf = ({ id }: RedisNode): FiguresRow | undefined => fleet.redisFigures[id];
-  const lag = lagFact(nodes.map((node) => lagOf(node, figuresOf(node))));
+  const replicas = nodes.filter(({ role }) => role === 'replica');
+  const lag = lagFact(replicas.map((node) => lagOf(node, figuresOf(node))));
   const part = totals.read < totals.all ? [viewText('area.part', { read: totals.read, all: totals.all })] : [];
   const memory: Fact = { title: viewText('memory'), value: [memoryOf(totals), ...part], as: 'bytes' };
-  const replicas = nodes.filter(({ role }) => role === 'replica');
   const ofMode =
     fleet.redis?.mode === 'standalone'
       ? [

@@ -77,6 +77,10 @@ export function surely(row: Follower): Follower {
 
 /** The one that is furthest behind where it should be, of those whose lag is known at least in part. */
 export function largestLag<Row extends Follower>(rows: readonly Row[]): Row | null {
-  const late = (row: Row | null): number => (row && lateBy(surely(row))) ?? -1;
-  return rows.reduce<Row | null>((worst, row) => (late(row) > late(worst) ? row : worst), null);
+  let worst: { readonly row: Row | null; readonly lateMs: number } = { row: null, lateMs: -1 };
+  for (const row of rows) {
+    const lateMs = lateBy(surely(row)) ?? -1;
+    if (lateMs > worst.lateMs) worst = { row, lateMs };
+  }
+  return worst.row;
 }

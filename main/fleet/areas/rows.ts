@@ -44,7 +44,7 @@ export function withPresence<Row extends Seen>(
   isForgotten: (row: Row) => boolean = () => false,
 ): Rows<Row> {
   const old = rowsBeside(before, after);
-  const ids = [...listed(after).ids];
+  let { ids } = listed(after);
   const rows = listed(after).rows.map((row, place): Row => {
     const was = old[place];
     if (was !== undefined && row.presence === 'live' && was.presence === 'live' && madeOf.get(was) === row) return was;
@@ -64,7 +64,7 @@ export function withPresence<Row extends Seen>(
     const seenMs = row.presence === 'live' ? beforeMs : row.lastSeenMs;
     // One that was down for days before it left is still told as gone once.
     if (row.presence === 'gone' && nowMs - seenMs > GONE_KEPT_MS) continue;
-    ids.push(id);
+    ids = [...ids, id];
     rows.push(sameOr(row, { ...row, ...gone, presence: 'gone', health: 'unknown', trouble: null, lastSeenMs: seenMs }));
   }
   const isKept = (row: Row, place: number): boolean => row === (old[place] ?? before[ids[place]!]);

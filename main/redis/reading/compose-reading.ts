@@ -88,6 +88,7 @@ interface Made {
  */
 export class NodeMemory {
   readonly #nodes = new Map<string, KnownNode>();
+  #ids: readonly string[] = [];
 
   /** Takes in what was seen of a node. */
   see(node: ObservedNode): KnownNode {
@@ -110,6 +111,12 @@ export class NodeMemory {
     const row = rowOf(seen, lag, made?.row);
     const figures = figuresOf(seen, lag, meter);
     return (known.made = { seen, source: source?.seen, row: isSame(made?.row, row) ? made!.row : row, figures });
+  }
+
+  /** The very same list as in the tick before, while it says the same: then tables are known at a glance to have one order. */
+  idsOf(rows: readonly RedisNode[]): readonly string[] {
+    const isAsBefore = rows.length === this.#ids.length && rows.every(({ id }, place) => id === this.#ids[place]);
+    return isAsBefore ? this.#ids : (this.#ids = rows.map(({ id }) => id));
   }
 
   /** Whose stream a replica has. That of a replica it follows is its primary's own. */
@@ -145,7 +152,7 @@ export function composeReading(
   const known = nodes.map((node) => memory.see(node));
   const made = known.map((node) => memory.make(node));
   const rows = made.map(({ row }) => row);
-  const ids = rows.map(({ id }) => id);
+  const ids = memory.idsOf(rows);
   const lastKeys = known
     .filter(({ seen, meter }) => seen.presence !== 'live' && meter.keys !== null)
     .map(({ seen, meter }) => [seen.line.id, meter.keys!] as const);

@@ -57,7 +57,8 @@ export function summaryHealth(
   const worst = nodes.reduce<Health>((health, node) => worse(health, node.health), 'healthy');
   if (summary.mode === 'standalone') return worst;
   if (summary.state === 'fail' || summary.slotsAssigned < SLOT_COUNT) return 'critical';
-  if (summary.disagreeing > 0 || hasPrimaryWithoutReplica(nodes)) return worse(worst, 'attention');
+  if (worst === 'attention' || worst === 'critical') return worst;
+  if (summary.disagreeing > 0 || hasPrimaryWithoutReplica(nodes)) return 'attention';
   return summary.state === 'unknown' ? worse(worst, 'unknown') : worst;
 }
 

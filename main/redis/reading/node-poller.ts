@@ -285,8 +285,9 @@ export class NodePoller {
   async #refreshMap(asked: string | undefined, startMs: number, leftMs: () => number): Promise<void> {
     const live = [...this.#watches.values()].filter((watch) => watch.presence(startMs) === 'live');
     const knowledge = live.map((watch) => watch.answer!.word.knowledge).filter((one) => one !== null);
-    const first = this.#watches.get(asked ?? '');
-    for (const watch of live.toSorted((a, b) => Number(b === first) - Number(a === first))) {
+    const first = live.indexOf(this.#watches.get(asked ?? '')!);
+    if (first > 0) live.unshift(...live.splice(first, 1));
+    for (const watch of live) {
       const own = watch.answer!.word.knowledge;
       if (own !== null && isOutvoted(own, knowledge)) continue;
       const map = watch.answer?.map ?? (await watch.readMap(leftMs()));

@@ -12,7 +12,7 @@ import {
   type RedisSummary,
 } from '../../../../shared/model/redis.ts';
 import { isSame } from '../../../../shared/wire/same.ts';
-import { byId, renewedIn } from '../../../../shared/wire/table.ts';
+import { byId, renewedIn, rowsIn } from '../../../../shared/wire/table.ts';
 import { countSlots, slotsIn } from '../../../../shared/slots.ts';
 import { event, labelOf, presenceEvents } from '../event.ts';
 
@@ -116,7 +116,7 @@ function stateEvents(before: FleetState, after: FleetState, atMs: number): Fleet
 function serviceEvents({ events }: FleetState, { redis, redisNodes }: FleetState, atMs: number): FleetEvent[] {
   if (redis?.mode !== 'cluster') return [];
   const toldMs = (kind: string): number =>
-    Object.values(events).reduce((last, { title, atMs: ms }) => (title.key === kind ? Math.max(last, ms) : last), 0);
+    rowsIn(events).reduce((last, { title, atMs: ms }) => (title.key === kind ? Math.max(last, ms) : last), 0);
   const isLost = toldMs('event.redis.slots-lost') > toldMs('event.redis.slots-back');
   if (isLost && redis.slotsCovered === redis.slotsAssigned)
     return [event(atMs, 'healthy', 'redis.slots-back', 'served')];

@@ -35,7 +35,7 @@ export const redisNodeProblems: ProblemRule = ({ state }) => {
   const nodes = presentIn(state.redisNodes);
   const values = { agreeing, known: agreeing + disagreeing, epoch };
   return [
-    ...nodes.map((node) => nodeProblem(node, state)).filter((found) => found !== null),
+    ...nodes.filter(isOutOfOrder).flatMap((node) => nodeProblem(node, state) ?? []),
     ...(disagreeing > 0 ? [finding('attention', 'redis.epochs-differ', { values })] : []),
     ...versionProblem(
       'redis.versions-differ',
@@ -43,6 +43,12 @@ export const redisNodeProblems: ProblemRule = ({ state }) => {
     ),
   ];
 };
+
+function isOutOfOrder({ presence, loadingMs, flags, trouble, replicationLink }: RedisNode): boolean {
+  return (
+    presence !== 'live' || loadingMs !== null || flags.length > 0 || trouble !== null || replicationLink === 'down'
+  );
+}
 
 function nodeProblem(node: RedisNode, state: FleetState): Finding | null {
   const trouble = node.trouble ?? '';
