@@ -228,3 +228,8 @@ export function wordingsOf<Words extends Catalogue>(
 ): (key: KeyOf<Words>, values?: Text['values']) => Wording {
   return (key, values = {}) => ({ en: say(words, { key, values }), ar: say(arabic, { key, values }, 'ar') });
 }
+
+/** Names the first `most` in a sentence, however many there are. */
+export function someOf(names: readonly (string | number)[], most = 20): string {
+  return `${names.slice(0, most).join(', ')}${names.length > most ? ', …' : ''}`;
+}

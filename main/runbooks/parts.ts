@@ -106,11 +106,6 @@ export function majorityOf(count: number): number {
   return Math.floor(count / 2) + 1;
 }
 
-/** Names for a sentence, however many there are. */
-export function someOf(names: readonly string[], most = 20): string {
-  return `${names.slice(0, most).join(', ')}${names.length > most ? ', …' : ''}`;
-}
-
 /** In UTC, to the second. */
 export function timeText(atMs: number): string {
   return momentText(momentOfMs(atMs));

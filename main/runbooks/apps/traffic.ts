@@ -3,12 +3,12 @@
 
 import { z } from 'zod';
 import type { ParameterField } from '../../../shared/model/run.ts';
-import { text, type Text } from '../../../shared/text.ts';
+import { someOf, text, type Text } from '../../../shared/text.ts';
 import { readApps, readHealth } from '../../fleet/areas/apps/read-apps.ts';
 import { appError } from '../../kit/app-error.ts';
 import { parseQuantity } from '../../readings/reading.ts';
 import type { ActStep, CheckStep, RunbookContext, StepContext, VerifyStep } from '../../runbook/runbook.ts';
-import { check, field, journalledAct, someOf } from '../parts.ts';
+import { check, field, journalledAct } from '../parts.ts';
 import { isDrained, nginxCommands, requireCommands, setDrained, type Tier, type Upstream } from './nginx.ts';
 
 export const INSTANCE_FIELD: ParameterField = { ...field('instance', 'app-instance', false), required: true };

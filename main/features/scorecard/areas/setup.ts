@@ -4,10 +4,9 @@ import type { Document } from 'mongodb';
 import { presentIn } from '../../../../shared/model/health.ts';
 import type { Verdict } from '../../../../shared/model/ready/scorecard.ts';
 import { machineOf } from '../../../../shared/model/redis.ts';
-import { wordingsOf } from '../../../../shared/text.ts';
+import { someOf, wordingsOf } from '../../../../shared/text.ts';
 import { numberOf, sectionOf } from '../../../mongo/reading/set-status.ts';
 import { numberOf as figureIn } from '../../../redis/reading/parse-info.ts';
-import { someOf } from '../../../runbooks/parts.ts';
 import { askEachNode } from '../../redis-insight/each-node.ts';
 import {
   compareVersions,

@@ -17,7 +17,7 @@ import {
 } from '../../../../shared/model/redis.ts';
 import type { ProblemKind } from '../../../../shared/texts/texts.ts';
 import { finding, versionProblem, type Finding, type ProblemRule } from '../finding.ts';
-import type { TextValue } from '../../../../shared/text.ts';
+import { someOf, type TextValue } from '../../../../shared/text.ts';
 import type { Reading } from '../../../../shared/readings/reading.ts';
 import {
   REDIS_READINGS,
@@ -127,8 +127,7 @@ function unlimitedProblem(nodes: readonly RedisNode[], { redisFigures, profile }
     ({ id, role }) => role === 'primary' && redisFigure(redisFigures[id], 'maxMemoryBytes') === 0,
   );
   if (unlimited.length === 0 || profile.environment === 'lab') return [];
-  const named = unlimited.map(formatAddress).sort();
-  const server = named.slice(0, MOST_NAMED).join(', ') + (named.length > MOST_NAMED ? ', …' : '');
+  const server = someOf(unlimited.map(formatAddress).sort(), MOST_NAMED);
   return [finding('attention', 'redis.no-max-memory', { values: { server } })];
 }
 

@@ -1,6 +1,7 @@
 // Says whether every slot has a primary that serves it and a replica that could take over. That a primary is down, and who takes
 // over, is said by what the cluster's own nodes tell, never by the console's own connection alone.
 
+import { someOf } from '../../../../shared/text.ts';
 import { formatAddress } from '../../../../shared/address.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
@@ -65,7 +66,7 @@ function slotProblems(summary: RedisSummary, state: FleetState, work: readonly S
   );
   if (open.size > 0) {
     const slots = [...open].sort((a, b) => a - b);
-    const values = { count: open.size, slots: slots.slice(0, 5).join(', ') + (slots.length > 5 ? ', …' : '') };
+    const values = { count: open.size, slots: someOf(slots, 5) };
     findings.push(finding('attention', 'redis.slots-open', { values, runbook: REPAIR }));
   }
   return findings;

@@ -2,11 +2,11 @@
 // between its drain and the proof that it is healthy with the new version.
 
 import { z } from 'zod';
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { readApps, VERSION } from '../../../fleet/areas/apps/read-apps.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { defineRunbook, type CheckStep, type Step, type VerifyStep } from '../../../runbook/runbook.ts';
-import { check, field, someOf, wordsIn } from '../../parts.ts';
+import { check, field, wordsIn } from '../../parts.ts';
 import { isDrained, nginxLocks, tierOf, upstreamOf } from '../nginx.ts';
 import { nginxCheck, othersCheck, UpToFiveMinutes, WAIT_FIELD } from '../traffic.ts';
 import { runs, stepsOfTurn, type DeployData } from './one-server.ts';

@@ -3,7 +3,7 @@
 
 import { z } from 'zod';
 import { stageOfUsers, type GuardRails } from '../../../../shared/model/school/load.ts';
-import { text, wordsText } from '../../../../shared/text.ts';
+import { someOf, text, wordsText } from '../../../../shared/text.ts';
 import { readHealth } from '../../../fleet/areas/apps/read-apps.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { figuresWording, railWording } from '../../../load/figures-wording.ts';
@@ -11,7 +11,7 @@ import { startLoad } from '../../../load/generator.ts';
 import { zipf } from '../../../load/zipf.ts';
 import { appsOf, appsReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type ActStep, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
-import { check, field, journalledAct, someOf, wordsIn } from '../../parts.ts';
+import { check, field, journalledAct, wordsIn } from '../../parts.ts';
 import { UpToFiveMinutes } from '../traffic.ts';
 
 interface LoadData {

@@ -5,7 +5,7 @@ import { resolve } from 'node:path';
 import { z } from 'zod';
 import { encryptsSets } from '../../../../shared/model/profile.ts';
 import { momentText } from '../../../../shared/backups/moment.ts';
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { isAccounts, MONGO_FOLDER } from '../../../backup/mongo/collections/names.ts';
 import { adoptDump } from '../../../backup/mongo/mongodump/adopt-dump.ts';
 import { findDump, type Dump } from '../../../backup/mongo/mongodump/find-dump.ts';
@@ -15,7 +15,7 @@ import type { MongoInSet } from '../../../backup/set/manifest.ts';
 import { WorkerPool } from '../../../backup/workers/worker-pool.ts';
 import { idOfSideDatabase } from '../../../mongo/own-names.ts';
 import { defineRunbook, type ActStep, type CheckStep, type Step } from '../../../runbook/runbook.ts';
-import { blocked, check, choice, field, someOf, timeText, wordsIn } from '../../parts.ts';
+import { blocked, check, choice, field, timeText, wordsIn } from '../../parts.ts';
 import {
   chooseStores,
   copyTaken,

@@ -1,7 +1,7 @@
 // What must hold before collections change their names: nobody moved anything since it was planned, what waits is what was
 // compared, it fits the application as the old one did, and the user of the connection may rename.
 
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { withExpiry } from '../../../backup/mongo/collections/expiry.ts';
 import { differencesOf } from '../../../backup/mongo/collections/metadata.ts';
 import { namespaceOf } from '../../../backup/mongo/collections/names.ts';
@@ -11,7 +11,6 @@ import { nameOf } from '../../../mongo/member-name.ts';
 import { mongoOf, mongoReading } from '../../../readings/shared-reading.ts';
 import type { CheckStep, Reading, RunbookContext } from '../../../runbook/runbook.ts';
 import { leastFreeSpace, primaryCheck } from '../../mongo/primary.ts';
-import { someOf } from '../../parts.ts';
 import { isElsewhere, type CutOverData, type CutOverEntry } from './plan.ts';
 
 /** All collections of a check by their names, database by database. */

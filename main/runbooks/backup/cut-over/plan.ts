@@ -4,7 +4,7 @@ import type { MongoClient } from 'mongodb';
 import type { Clock } from '../../../../shared/clock.ts';
 import type { PlannedChange } from '../../../../shared/model/run.ts';
 import { matches, wordsOf } from '../../../../shared/name-patterns.ts';
-import { text, type Text } from '../../../../shared/text.ts';
+import { someOf, text, type Text } from '../../../../shared/text.ts';
 import type { Expiry } from '../../../backup/mongo/collections/expiry.ts';
 import { namespaceOf, type Place } from '../../../backup/mongo/collections/names.ts';
 import { figuresOf, madeSince, MOST_NEWER, shapesOf } from '../../../backup/mongo/in-place/collection-figures.ts';
@@ -16,7 +16,7 @@ import {
 import type { Entry, Placement } from '../../../backup/mongo/in-place/put-in-place.ts';
 import { hasRoomForNames } from '../../../backup/mongo/in-place/restore-names.ts';
 import { atOnce } from '../../../kit/at-once.ts';
-import { someOf, timeText } from '../../parts.ts';
+import { timeText } from '../../parts.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 export interface CutOverEntry extends Place {

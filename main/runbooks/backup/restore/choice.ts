@@ -5,7 +5,7 @@ import { AppError } from '../../../../shared/errors.ts';
 import type { Slice } from '../../../../shared/model/coverage.ts';
 import type { Moment } from '../../../../shared/backups/moment.ts';
 import { matches, wordsOf } from '../../../../shared/name-patterns.ts';
-import { text, type Text } from '../../../../shared/text.ts';
+import { someOf, text, type Text } from '../../../../shared/text.ts';
 import type { Metadata } from '../../../backup/mongo/collections/metadata.ts';
 import { namespaceOf } from '../../../backup/mongo/collections/names.ts';
 import { readNames, type Names } from '../../../backup/mongo/in-place/put-in-place.ts';
@@ -16,7 +16,6 @@ import { SYSTEM_DATABASES } from '../../../mongo/mongo-access.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
-import { someOf } from '../../parts.ts';
 import { appError, type ErrorKey } from '../../../kit/app-error.ts';
 
 export interface RedisRestore {

@@ -4,7 +4,7 @@
 import { mkdir, readdir, rename, rm, rmdir, stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { z } from 'zod';
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { shortIdOf } from '../../../backup/mongo/in-place/restore-names.ts';
 import { storeError } from '../../../backup/set/errors.ts';
 import type { Manifest } from '../../../backup/set/manifest.ts';
@@ -21,7 +21,7 @@ import {
   type StepContext,
   type VerifyStep,
 } from '../../../runbook/runbook.ts';
-import { blocked, check, field, wordsIn, someOf } from '../../parts.ts';
+import { blocked, check, field, wordsIn } from '../../parts.ts';
 import { chosenCopy, countBytes, damagedSet, fetchSet, forgetFetched, STORE_FIELD } from '../stored-set.ts';
 import { appError } from '../../../kit/app-error.ts';
 

@@ -1,10 +1,10 @@
 // Purges addresses of the site at Cloudflare. The journal knows how many requests were accepted, so a run that was cut goes on behind them.
 
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { siteOf } from '../../../fleet/profiles/site-of.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../../runbook/runbook.ts';
-import { check, someOf, wordsIn } from '../../parts.ts';
+import { check, wordsIn } from '../../parts.ts';
 import { PATHS_FIELD, purgedOf, PurgeParameters } from '../purged.ts';
 import { batchesOf, isOnlyListed, type Batch } from './batches.ts';
 

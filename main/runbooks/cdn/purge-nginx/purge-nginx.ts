@@ -2,11 +2,11 @@
 
 import { hash } from 'node:crypto';
 import { rm } from 'node:fs/promises';
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { siteOf } from '../../../fleet/profiles/site-of.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
-import { check, journalledAct, someOf, wordsIn } from '../../parts.ts';
+import { check, journalledAct, wordsIn } from '../../parts.ts';
 import { PATHS_FIELD, purgedOf, PurgeParameters } from '../purged.ts';
 import { cacheFilesIn, isPurged, type CacheFile } from './cache-files.ts';
 

@@ -3,11 +3,11 @@
 
 import type { Document } from 'mongodb';
 import { z } from 'zod';
-import { text, type Text } from '../../../../shared/text.ts';
+import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { shellText } from '../../../backup/mongo/bson/document-text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
-import { check, choice, field, wordsIn, Duration, someOf } from '../../parts.ts';
+import { check, choice, field, wordsIn, Duration } from '../../parts.ts';
 import { listIndexes, type Namespace, inTime, collectionOf, LOOK } from '../indexes.ts';
 import { majorityCheck } from '../primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';

@@ -1,11 +1,11 @@
 // Gives a user other roles, or drops it: only when nobody works with it, and never the console's own user or the last one who manages users.
 
 import { z } from 'zod';
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
-import { check, choice, field, someOf, verdictOf, wordsIn } from '../../parts.ts';
+import { check, choice, field, verdictOf, wordsIn } from '../../parts.ts';
 import {
   accountId,
   dropAccount,

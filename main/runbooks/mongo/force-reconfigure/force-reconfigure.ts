@@ -4,7 +4,7 @@
 
 import type { Document } from 'mongodb';
 import { z } from 'zod';
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { nameOf, type MemberName } from '../../../mongo/member-name.ts';
 import { memberCommand } from '../../../readings/mongo-command.ts';
@@ -16,7 +16,7 @@ import {
   type RunbookContext,
   type Step,
 } from '../../../runbook/runbook.ts';
-import { check, field, majorityOf, someOf, timeText, verdictOf, wordsIn } from '../../parts.ts';
+import { check, field, majorityOf, timeText, verdictOf, wordsIn } from '../../parts.ts';
 import { isTermAgreed, type Configuration, type ConfiguredMember } from '../members/configuration.ts';
 import { evenVotes, votesText } from '../members/votes.ts';
 

@@ -5,14 +5,14 @@ import type { Document } from 'mongodb';
 import { FAILOVER_LAG_MS } from '../../../../shared/readings/reading.ts';
 import { formatAddress } from '../../../../shared/address.ts';
 import { mongoFigure, type MongoMember } from '../../../../shared/model/mongo.ts';
-import { text, type Text } from '../../../../shared/text.ts';
+import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { nameOf, type MemberName } from '../../../mongo/member-name.ts';
 import type { MongoReading } from '../../../mongo/mongo-access.ts';
 import { memberCommand, unlessDenied } from '../../../readings/mongo-command.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import type { Reading, RunbookContext, Step, VerifyStep } from '../../../runbook/runbook.ts';
-import { majorityOf, someOf } from '../../parts.ts';
+import { majorityOf } from '../../parts.ts';
 import { mongoFailover } from '../failover/failover.ts';
 import { plan as planStepDown, type StepDownData } from '../failover/plan.ts';
 

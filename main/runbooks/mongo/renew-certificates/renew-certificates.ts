@@ -2,7 +2,7 @@
 // connection is shown proves it. A refused file changes nothing: the old certificate stays in use.
 
 import { z } from 'zod';
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { nameOf, type MemberName } from '../../../mongo/member-name.ts';
 import { memberCommand } from '../../../readings/mongo-command.ts';
@@ -14,7 +14,7 @@ import {
   type Step,
   type StepContext,
 } from '../../../runbook/runbook.ts';
-import { someOf, timeText, verdictOf, wordsIn } from '../../parts.ts';
+import { timeText, verdictOf, wordsIn } from '../../parts.ts';
 import { majorityCheck } from '../primary.ts';
 import { expiredMembers, expiredPlan, expiredSteps, type ExpiredData } from './expired.ts';
 

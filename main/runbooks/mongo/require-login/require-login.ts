@@ -7,12 +7,12 @@ import { presentIn } from '../../../../shared/model/health.ts';
 import { formatAddress } from '../../../../shared/address.ts';
 import type { MongoMember } from '../../../../shared/model/mongo.ts';
 import type { PlannedChange } from '../../../../shared/model/run.ts';
-import { inBoth, say, text, type Text } from '../../../../shared/text.ts';
+import { someOf, inBoth, say, text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { nameOf, type MemberName } from '../../../mongo/member-name.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
-import { check, choice, journalledAct, someOf, verdictOf, wordsIn } from '../../parts.ts';
+import { check, choice, journalledAct, verdictOf, wordsIn } from '../../parts.ts';
 import {
   createAccount,
   exists,

@@ -2,12 +2,11 @@
 // password outside of the servers, and stays whole if the console, or a node, ends at any moment.
 
 import { AppError } from '../../../../shared/errors.ts';
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import { setUser, usersIn, type AclUser } from '../../../redis/acl/acl-user.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
-import { someOf } from '../../parts.ts';
 import { readAclNodes } from './acl-nodes.ts';
 import { changeOf, described, type AclUserData, type ChangedNode } from './plan.ts';
 import { targetOf } from './target.ts';

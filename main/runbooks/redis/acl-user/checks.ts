@@ -1,12 +1,12 @@
 // What must hold before a user is changed: nobody who keeps the cluster running, and not Marsad itself, may be locked out.
 
 import { AppError } from '../../../../shared/errors.ts';
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { hashOf, type AclUser } from '../../../redis/acl/acl-user.ts';
 import { isLetIn } from '../../../redis/acl/node-logins.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import type { CheckStep, Reading, RunbookContext, StepContext } from '../../../runbook/runbook.ts';
-import { check, someOf } from '../../parts.ts';
+import { check } from '../../parts.ts';
 import { signInAnew } from '../nodes/passwords.ts';
 import { clientsOf, readAclNodes, silentNodes, type AclNode } from './acl-nodes.ts';
 import { targetsOf, type AclUserData } from './plan.ts';

@@ -2,14 +2,13 @@
 
 import { z } from 'zod';
 import { formatAddress } from '../../../../shared/address.ts';
-import { text, type Text } from '../../../../shared/text.ts';
+import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { splitRules } from '../../../redis/acl/acl-rules.ts';
 import type { AclUser } from '../../../redis/acl/acl-user.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { findNode } from '../failover/plan.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
-import { someOf } from '../../parts.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { clientsOf, readAclNodes, type AclNode } from './acl-nodes.ts';
 import { isForbiddenRule, targetOf, type Change } from './target.ts';

@@ -3,12 +3,11 @@
 import { z } from 'zod';
 import { formatAddress, parseAddress } from '../../../../shared/address.ts';
 import type { RedisNode } from '../../../../shared/model/redis.ts';
-import { text, type Text } from '../../../../shared/text.ts';
+import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { serverAt, type RedisReading } from '../../../redis/redis-access.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
-import { someOf } from '../../parts.ts';
 import { hostsOf, neediestPrimary, replicasOf, requirePrimary } from '../nodes/following.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { serverAddress } from '../../server-address.ts';

@@ -1,10 +1,10 @@
 // Changes a setting on all nodes, or on none: where one refuses, the others get their old values back.
 
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Step, type StepContext } from '../../../runbook/runbook.ts';
-import { check, field, journalledAct, someOf, wordsIn } from '../../parts.ts';
+import { check, field, journalledAct, wordsIn } from '../../parts.ts';
 import { redisCli } from '../nodes/redis-cli.ts';
 import { signInAnew } from '../nodes/passwords.ts';
 import { Parameters, plan, settingOn, shown, type ConfiguredNode, type ConfigureData } from './plan.ts';

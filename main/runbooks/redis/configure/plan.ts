@@ -4,13 +4,12 @@ import { z } from 'zod';
 import { presentIn } from '../../../../shared/model/health.ts';
 import { formatAddress } from '../../../../shared/address.ts';
 import { redisFigure } from '../../../../shared/model/redis.ts';
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import { parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
-import { someOf } from '../../parts.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { driftOf, kindOf, numberIn } from './settings.ts';
 

@@ -3,7 +3,7 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import { slotsIn, SLOT_COUNT } from '../../../../shared/slots.ts';
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
@@ -17,7 +17,7 @@ import {
   type StepContext,
   type VerifyStep,
 } from '../../../runbook/runbook.ts';
-import { check, field, someOf, verdictOf, wordsIn } from '../../parts.ts';
+import { check, field, verdictOf, wordsIn } from '../../parts.ts';
 import { isLost } from '../failover/plan.ts';
 import { forgetAct, goneVerify } from '../nodes/forgetting.ts';
 import { clusterWords, ownerOf, ownerSeenBy, type ClusterWords } from '../slots/cluster-words.ts';

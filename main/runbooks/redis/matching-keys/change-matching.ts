@@ -5,7 +5,7 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { isInTouch, type RedisNode } from '../../../../shared/model/redis.ts';
 import { formatRanges, toRanges } from '../../../../shared/slots.ts';
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
@@ -14,7 +14,6 @@ import { compilePattern, keyOfPattern, patternBytes } from '../../../redis/keys/
 import type { RedisCommand } from '../../../redis/redis-access.ts';
 import { createPartsProgress } from '../../../runbook/progress.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
-import { someOf } from '../../parts.ts';
 import { keyOwners } from './preview.ts';
 import { askNode, isElsewhere, placesOfKey, type AskNode } from './where-keys-are.ts';
 

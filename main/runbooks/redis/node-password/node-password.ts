@@ -3,7 +3,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { z } from 'zod';
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import { hashOf, usersIn } from '../../../redis/acl/acl-user.ts';
@@ -15,7 +15,7 @@ import {
   type Step,
   type StepContext,
 } from '../../../runbook/runbook.ts';
-import { check, someOf, wordsIn } from '../../parts.ts';
+import { check, wordsIn } from '../../parts.ts';
 import { readAclNodes, silentNodes, type AclNode } from '../acl-user/acl-nodes.ts';
 import { redisCli } from '../nodes/redis-cli.ts';
 

@@ -4,14 +4,14 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import type { RedisNode } from '../../../../shared/model/redis.ts';
 import { countSlots } from '../../../../shared/slots.ts';
-import { text, type Text } from '../../../../shared/text.ts';
+import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import { numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisReading } from '../../../redis/redis-access.ts';
 import type { ActStep, Reading, RunbookContext, StepContext, VerifyStep } from '../../../runbook/runbook.ts';
 import { findNode, isLost, slotOwners } from '../failover/plan.ts';
-import { someOf, verdictOf } from '../../parts.ts';
+import { verdictOf } from '../../parts.ts';
 import { liveMembers, nodeIdOf, viewFrom, type ServerName } from './meeting.ts';
 import { redisCli } from './redis-cli.ts';
 

@@ -2,12 +2,12 @@
 // of those who have not would bring them back.
 
 import { formatAddress } from '../../../../shared/address.ts';
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import type { ActStep, RunbookContext, StepContext, VerifyStep } from '../../../runbook/runbook.ts';
-import { someOf, verdictOf } from '../../parts.ts';
+import { verdictOf } from '../../parts.ts';
 import { viewFrom, type ServerName } from './meeting.ts';
 
 export interface Leaving {

@@ -8,9 +8,8 @@ import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import { addressIn, type RedisNodeView } from '../../../redis/redis-access.ts';
 import type { Reading, RunbookContext, StepContext } from '../../../runbook/runbook.ts';
-import { someOf } from '../../parts.ts';
 import { readOutsider, type MeetingPlace } from './outsider.ts';
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 
 /** A node id, or the name that `serverAt` gives; and `host:port`. */
 export interface ServerName {

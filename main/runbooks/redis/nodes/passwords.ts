@@ -1,10 +1,9 @@
 // Nodes sign in at each other to copy. Only whether a server has a password is looked at, never which.
 
 import { AppError } from '../../../../shared/errors.ts';
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import type { Reading, RunbookContext, StepContext } from '../../../runbook/runbook.ts';
-import { someOf } from '../../parts.ts';
 import type { ServerName } from './meeting.ts';
 import { Lifetime } from '../../../../shared/lifetime.ts';
 import { notArmedError } from '../../../connect/server-error.ts';

@@ -2,12 +2,12 @@
 
 import { z } from 'zod';
 import { slotOfKey } from '../../../../shared/slots.ts';
-import { text, type Text } from '../../../../shared/text.ts';
+import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { keyName } from '../../../redis/keys/key-name.ts';
 import { defineRunbook, type Step, type StepContext } from '../../../runbook/runbook.ts';
-import { check, field, journalledAct, someOf, wordsIn } from '../../parts.ts';
+import { check, field, journalledAct, wordsIn } from '../../parts.ts';
 import { changeMatching, type Place } from '../matching-keys/change-matching.ts';
 import { commandsFor, matchCheck, ownersCheck, Pattern } from '../matching-keys/parts.ts';
 import { previewOf, shardText } from '../matching-keys/preview.ts';

@@ -2,13 +2,13 @@
 // restarts each node, and what the node then says of itself decides whether the next one may follow.
 
 import { formatAddress } from '../../../../shared/address.ts';
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import { numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
 import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
-import { check, field, someOf, wordsIn } from '../../parts.ts';
+import { check, field, wordsIn } from '../../parts.ts';
 import { settingOn, shown } from '../configure/plan.ts';
 import { isCalm } from '../nodes/meeting.ts';
 import { linkOf } from '../nodes/following.ts';

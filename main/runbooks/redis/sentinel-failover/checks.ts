@@ -3,10 +3,10 @@
 import { formatAddress } from '../../../../shared/address.ts';
 import { isFarBehind, redisFigure } from '../../../../shared/model/redis.ts';
 import { opinionsIn, successorsIn } from '../../../../shared/sentinel.ts';
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { redisReading } from '../../../readings/shared-reading.ts';
 import type { CheckStep, Reading, RunbookContext } from '../../../runbook/runbook.ts';
-import { checksNamed, someOf } from '../../parts.ts';
+import { checksNamed } from '../../parts.ts';
 import { mostAgree, noFailoverNow, sentinelGroup } from '../sentinels/group.ts';
 import type { SentinelFailoverData } from './plan.ts';
 

@@ -3,11 +3,10 @@
 import { z } from 'zod';
 import { formatAddress, parseAddress } from '../../../../shared/address.ts';
 import { opinionsIn, successorsIn, type SentinelGroup, type SentinelView } from '../../../../shared/sentinel.ts';
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf, redisReading } from '../../../readings/shared-reading.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
-import { someOf } from '../../parts.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { isOlder } from '../nodes/outsider.ts';
 import { nameOf, requirePrimaryOf, sentinelGroup } from '../sentinels/group.ts';

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { formatAddress, parseAddress } from '../../../../shared/address.ts';
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import { primaryIn, parseInfo } from '../../../redis/reading/parse-info.ts';
@@ -15,7 +15,7 @@ import {
   type Step,
   type StepContext,
 } from '../../../runbook/runbook.ts';
-import { check, choice, field, majorityOf, someOf, wordsIn, verdictOf } from '../../parts.ts';
+import { check, choice, field, majorityOf, wordsIn, verdictOf } from '../../parts.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { redisCli } from '../nodes/redis-cli.ts';
 import { serverAddress } from '../../server-address.ts';

@@ -10,7 +10,7 @@ import {
   type SentinelOpinion,
   type SentinelView,
 } from '../../../../shared/sentinel.ts';
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import {
@@ -20,7 +20,7 @@ import {
   type RunbookContext,
   type Step,
 } from '../../../runbook/runbook.ts';
-import { check, journalledAct, majorityOf, someOf, wordsIn } from '../../parts.ts';
+import { check, journalledAct, majorityOf, wordsIn } from '../../parts.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { redisCli } from '../nodes/redis-cli.ts';
 import { answering, nameOf, noneDiffers, noFailoverNow, requirePrimaryOf, sentinelGroup } from '../sentinels/group.ts';

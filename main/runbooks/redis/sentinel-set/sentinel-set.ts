@@ -3,7 +3,7 @@
 
 import { z } from 'zod';
 import { opinionsIn, SENTINEL_OPTIONS, type SentinelSetting, type SentinelView } from '../../../../shared/sentinel.ts';
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import {
@@ -13,7 +13,7 @@ import {
   type Step,
   type StepContext,
 } from '../../../runbook/runbook.ts';
-import { check, choice, field, someOf, wordsIn, verdictOf } from '../../parts.ts';
+import { check, choice, field, wordsIn, verdictOf } from '../../parts.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { redisCli } from '../nodes/redis-cli.ts';
 import { allAnswer, nameOf, noFailoverNow, requirePrimaryOf, sentinelGroup } from '../sentinels/group.ts';

@@ -8,11 +8,11 @@ import {
   type SentinelGroup,
   type SentinelView,
 } from '../../../../shared/sentinel.ts';
-import { joinedWords, text } from '../../../../shared/text.ts';
+import { someOf, joinedWords, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import type { Reading, RunbookContext } from '../../../runbook/runbook.ts';
-import { majorityOf, someOf } from '../../parts.ts';
+import { majorityOf } from '../../parts.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 
 const groups = new WeakMap<RunbookContext, Promise<SentinelGroup>>();

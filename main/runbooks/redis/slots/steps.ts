@@ -3,11 +3,11 @@
 import { formatAddress } from '../../../../shared/address.ts';
 import { redisFigure } from '../../../../shared/model/redis.ts';
 import { countSlots, formatRanges, hasSlot, slotsIn, toRanges } from '../../../../shared/slots.ts';
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import type { ActStep, CheckStep, Step, StepContext, VerifyStep } from '../../../runbook/runbook.ts';
-import { check, someOf } from '../../parts.ts';
+import { check } from '../../parts.ts';
 import { clusterWords } from './cluster-words.ts';
 import { expectedLoad } from './expected-load.ts';
 import type { LargeKey } from './lane.ts';

@@ -2,12 +2,12 @@
 
 import { z } from 'zod';
 import { AppError } from '../../../../shared/errors.ts';
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisReading } from '../../../readings/shared-reading.ts';
 import { parseClusterNodes } from '../../../redis/reading/parse-cluster-nodes.ts';
 import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
-import { check, journalledAct, someOf, wordsIn } from '../../parts.ts';
+import { check, journalledAct, wordsIn } from '../../parts.ts';
 import { redisCli } from '../../redis/nodes/redis-cli.ts';
 import {
   heldChecks,

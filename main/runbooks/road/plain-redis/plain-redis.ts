@@ -1,11 +1,11 @@
 // The way back from cluster mode, for an application that turns out to need what a cluster refuses. It is open while one node has all keys.
 
 import { z } from 'zod';
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
-import { check, someOf, wordsIn } from '../../parts.ts';
+import { check, wordsIn } from '../../parts.ts';
 import { readOutsider } from '../../redis/nodes/outsider.ts';
 import {
   heldChecks,

@@ -4,7 +4,7 @@
 import type { Document } from 'mongodb';
 import { z } from 'zod';
 import { AppError } from '../../../../shared/errors.ts';
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { SET_NAME } from '../../../class-lab/shapes.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { MONGO_PORT, serverAt, SYSTEM_DATABASES } from '../../../mongo/mongo-access.ts';
@@ -12,7 +12,7 @@ import { STANDALONE_KEY } from '../../../mongo/reading/compose-set.ts';
 import { mongoOf, mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../../runbook/runbook.ts';
 import { onPrimary, primaryCheck, withMongoErrors } from '../../mongo/primary.ts';
-import { field, someOf, wordsIn } from '../../parts.ts';
+import { field, wordsIn } from '../../parts.ts';
 import { serverAddress } from '../../server-address.ts';
 import {
   heldChecks,

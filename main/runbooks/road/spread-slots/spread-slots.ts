@@ -2,9 +2,9 @@
 // does not follow redirections fails. So this runbook first asks who is such a client.
 
 import { z } from 'zod';
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
-import { check, someOf, wordsIn } from '../../parts.ts';
+import { check, wordsIn } from '../../parts.ts';
 import { redisRebalance } from '../../redis/rebalance/rebalance.ts';
 import { backupCheck, redisClientsOf, YES_OR_STOP } from '../road-parts.ts';
 

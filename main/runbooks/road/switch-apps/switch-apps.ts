@@ -4,14 +4,14 @@
 import { z } from 'zod';
 import { formatAddress } from '../../../../shared/address.ts';
 import type { PlannedCommand } from '../../../../shared/model/run.ts';
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { readApps, readHealth } from '../../../fleet/areas/apps/read-apps.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { mongoReading, redisReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { nginxLocks, tierOf, upstreamOf, type Tier, type Upstream } from '../../apps/nginx.ts';
 import { nginxCheck, othersCheck, quietAct, trafficAct, UpToFiveMinutes, WAIT_FIELD } from '../../apps/traffic.ts';
-import { journalledAct, someOf, wordsIn } from '../../parts.ts';
+import { journalledAct, wordsIn } from '../../parts.ts';
 import { handsIn, usesOf, YES_OR_STOP, type Uses } from '../road-parts.ts';
 
 type Wanted = { readonly mongo?: 'replica-set'; readonly redis?: 'cluster' };
