@@ -3,7 +3,7 @@
 import { columnOf, REDIS_FIGURES, type FiguresRow } from '../../../shared/model/redis.ts';
 import type { RedisFigure, RedisFigures } from '../../../shared/readings/redis.ts';
 import { RateMeter, StepCounter, type Counts } from '../../connect/rate-meter.ts';
-import { isEmpty, keyspaceOf, numberOf, type Info } from './parse-info.ts';
+import { isEmpty, keyspaceOf, numberOf, pooled, type Info } from './parse-info.ts';
 import { NO_LAG_FIGURE, type Lag } from './replication-lag.ts';
 
 /** Counters of INFO (CONFIG RESETSTAT sets them back). */
@@ -127,8 +127,7 @@ export class NodeMeter {
       if (port === '0') continue;
       this.#replicaSeenMs = atMs;
       const address = `${host} ${port}`;
-      // The text is copied, because a part of the reply would keep all of it in memory.
-      if (!this.#replicas.has(address)) this.#replicas.add(Buffer.from(address).toString());
+      if (!this.#replicas.has(address)) this.#replicas.add(pooled(address));
     }
     const first = this.#newcomers.grown(atMs, this.#replicas.size) ?? 0;
     if (copies === null) return null;

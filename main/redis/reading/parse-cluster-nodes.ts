@@ -34,7 +34,7 @@ export function parseClusterNodes(reply: string): ClusterNodeLine[] {
 }
 
 function learn(part: string): ClusterNodeLine | null {
-  const text = Buffer.from(part).toString(); // a copy: a part of the reply would keep all of it in memory
+  const text = pooled(part);
   const line = parseLine(text.trim());
   if (line === undefined) return null;
   if (known.characters > MOST_KNOWN_CHARACTERS) {

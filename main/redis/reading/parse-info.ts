@@ -47,7 +47,7 @@ export class InfoText implements Info {
   }
 }
 
-/** The one copy of a text that the engine keeps of names. Such texts are compared at a glance, and keep no reply in memory. */
+/** Returns the copy of a text that V8 keeps for the names of fields. Equal ones are compared at once, and none keeps its reply in memory. */
 export function pooled(text: string): string {
   return Object.keys({ [text]: null })[0]!;
 }

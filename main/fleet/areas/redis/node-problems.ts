@@ -35,7 +35,7 @@ export const redisNodeProblems: ProblemRule = ({ state }) => {
   const nodes = presentIn(state.redisNodes);
   const values = { agreeing, known: agreeing + disagreeing, epoch };
   return [
-    ...nodes.filter(isOutOfOrder).flatMap((node) => nodeProblem(node, state) ?? []),
+    ...nodes.map((node) => nodeProblem(node, state)).filter((found) => found !== null),
     ...(disagreeing > 0 ? [finding('attention', 'redis.epochs-differ', { values })] : []),
     ...versionProblem(
       'redis.versions-differ',
@@ -43,12 +43,6 @@ export const redisNodeProblems: ProblemRule = ({ state }) => {
     ),
   ];
 };
-
-function isOutOfOrder({ presence, loadingMs, flags, trouble, replicationLink }: RedisNode): boolean {
-  return (
-    presence !== 'live' || loadingMs !== null || flags.length > 0 || trouble !== null || replicationLink === 'down'
-  );
-}
 
 function nodeProblem(node: RedisNode, state: FleetState): Finding | null {
   const trouble = node.trouble ?? '';
@@ -91,10 +85,9 @@ function nodeProblem(node: RedisNode, state: FleetState): Finding | null {
   }
   if (node.flags.includes('fail?')) return found('attention', 'redis.node-suspected');
   if (node.trouble !== null) return found('unknown', 'redis.node-partial', { trouble });
-  if (node.role === 'primary') return null;
+  if (node.role === 'primary' || node.replicationLink !== 'down') return null;
   const primary = state.redisNodes[node.primary ?? ''];
   if (primary?.presence === 'down') return null;
-  if (node.replicationLink !== 'down') return null;
   return found('attention', 'redis.link-down', { primary: primary ? formatAddress(primary) : (node.primary ?? '') });
 }
 
