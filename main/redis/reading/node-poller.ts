@@ -237,14 +237,11 @@ export class NodePoller {
     const withMap = ({ id }: ClusterNodeLine): boolean => isCluster && (maps === 'all' || maps.has(id));
     const isExported = this.#exportedNow();
     const { clock } = this.#options;
-    const endMs = clock.now() + timeoutMs;
     const ask = (role: ClusterNodeLine['role']): Promise<Promise<void>[]> => {
       const some = lines.filter((line) => line.role === role && this.#watches.has(line.id));
       // A map takes longest to come and to be read.
       const asked = [...some.filter(withMap), ...some.filter((line) => !withMap(line) && !isExported(line.id))];
-      return askFewAtATime(asked, (line) =>
-        this.#ask(line, { isCluster, withMap: withMap(line) }, Math.max(1, endMs - clock.now())),
-      );
+      return askFewAtATime(asked, (line) => this.#ask(line, { isCluster, withMap: withMap(line) }, timeoutMs));
     };
     const primaries = Promise.all(await ask('primary'));
     const patience = { clock, timeoutMs: Math.min(timeoutMs, PRIMARY_HEAD_START_MS) };
