@@ -175,7 +175,7 @@ export function createSession(options: SessionOptions): Session {
       backupRunning: isBackupRunning(),
     });
     const isLarge = isLargeFleet(read);
-    // They are most of the change. The page takes them in while the problems are found.
+    // The figures are most of the change. The page takes them in while the problems are found.
     if (isLarge) fleet.update((now) => ({ ...now, redisFigures: read.redisFigures }), { isPart: true });
     const known = {
       backups: sets,

@@ -47,7 +47,7 @@ export async function serveConsole({ app, rendererFolder, log, port = 0 }: Serve
   const sockets = new WebSocketServer({
     noServer: true,
     maxPayload: MAX_FRAME_LENGTH * 3,
-    // Only what is large: the state of hundreds of servers, which may come through a tunnel. A tick of a thousand stays below it: to pack that would hold it up.
+    // The whole state of hundreds of servers is packed, because it may come through a tunnel. A tick is not: that would hold it up.
     perMessageDeflate: {
       threshold: 64_000,
       zlibDeflateOptions: { level: 1, chunkSize: 65_536 },

@@ -8,9 +8,9 @@ import { CheckField, SearchBox } from '../components/Field.tsx';
 import { useWords } from '../words/words.ts';
 import commonEn from '../words/en.json';
 
-/** Up to so many are shown as they are. */
+/** A list of up to so many is shown whole. */
 const SHORT = 50;
-/** About what fits on a screen, and whole rows in a grid of two, three or four. The browser works on all of it in every tick, seen or not. */
+/** So many about fit on a screen, and fill a grid of two, three or four columns. The browser works on all of it in every tick, seen or not. */
 const PART = 24;
 
 export interface LongListProps<Item> {

@@ -274,7 +274,7 @@ export const shardsOf = oncePer((nodes: Readonly<Record<string, RedisNode>>): re
   }));
 });
 
-/** Nodes that no shard holds: gone from the cluster, or following nobody who is known. */
+/** Returns the nodes that no shard holds: they left the cluster, or follow nobody who is known. */
 export function straysOf(nodes: Readonly<Record<string, RedisNode>>): readonly RedisNode[] {
   const shards = shardsOf(nodes);
   if (shards.reduce((held, { replicas }) => held + 1 + replicas.length, 0) === rowsIn(nodes).length) return [];

@@ -98,7 +98,7 @@ function rowsOfHolders({ redisNodes, redisFigures }: View): readonly (FiguresRow
   return holdersOf(redisNodes).map(({ id }) => redisFigures[id]);
 }
 
-/** The sum of those that are known, and how many these are. Where one node has no limit of its memory, all together have none. */
+/** Adds up those that are known, and counts them. Where one node has no limit of its memory, all together have none. */
 function totalOf(rows: readonly (FiguresRow | undefined)[], figure: RedisFigure) {
   const column = columnOf(figure);
   let [sum, known, hasZero] = [0, 0, false];

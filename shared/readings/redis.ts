@@ -24,7 +24,7 @@ export const REDIS_READINGS = {
   maxMemoryBytes: { as: 'bytes', charts: ['cache-cluster'] },
   keys: { as: 'number', title: 'keys', charts: ['cache-cluster'] },
   keysWithTtl: { as: 'number', charts: ['cache-cluster'] },
-  /** Over the last 10 s. */
+  /** It is the mean of the last 10 s. */
   evictedPerSecond: {
     as: 'rate',
     title: 'evicted',

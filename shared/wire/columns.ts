@@ -1,4 +1,4 @@
-// What changed in the rows of a table, column by column, so that names and ids are not said a thousand times. Rows are known by their places.
+// Tells what changed in the rows of a table, column by column, so that names and ids are not said a thousand times. Rows are known by their places.
 
 import { isRecord, isSame } from './same.ts';
 import { putRow } from './table.ts';
@@ -11,7 +11,7 @@ export interface Column {
   readonly unit?: number;
 }
 
-/** By the field of the rows. */
+/** A column is named after its field of the rows. */
 export type Columns = Readonly<Record<string, Column>>;
 export type Fields = Readonly<Record<string, unknown>>;
 type List = readonly unknown[];
@@ -26,7 +26,7 @@ export function isAlike(a: unknown, b: unknown): b is Fields {
   return fields.length === Object.keys(a).length && fields.every((field) => isIn(a, field) && isIn(b, field));
 }
 
-/** `places`: of the rows that may have other values now, and are alike. */
+/** `places` names the rows that may have other values now. Each is alike in `old` and `now`. */
 export function columnsOf(places: readonly number[], old: readonly unknown[], now: readonly unknown[]): Columns {
   const one = now[places[0] ?? -1];
   if (Array.isArray(one) && areLists(old, one.length) && areLists(now, one.length)) return figureColumns(old, now);
@@ -71,7 +71,7 @@ function figureColumns(old: readonly List[], now: readonly List[]): Columns {
 /** Sums of such numbers are exact. */
 const MOST_WHOLE = 2 ** 51;
 
-/** The places at which a column changed, and the largest whole number that goes into all its changes: 0 where there is none. */
+/** Finds the places at which a column changed, and the largest whole number that goes into all its changes: 0 where there is none. */
 function changesIn(old: readonly List[], now: readonly List[], field: number, room: Int32Array) {
   let count = 0;
   let unit = 0;
@@ -95,7 +95,7 @@ function commonDivisor(a: number, b: number): number {
 }
 
 function valuesOf(old: readonly List[], now: readonly List[], field: number, told: Int32Array, unit: number): List {
-  const values: unknown[] = now.slice(0, told.length); // a list that has its length already
+  const values: unknown[] = now.slice(0, told.length); // the list need not grow then
   for (let index = 0; index < told.length; index += 1) {
     const was = old[told[index]!]![field];
     const is = now[told[index]!]![field];
@@ -104,7 +104,7 @@ function valuesOf(old: readonly List[], now: readonly List[], field: number, tol
   return values;
 }
 
-/** The rows with these changes. `order`: for each place, where `rows` has it. A row that did not change stays the very same. */
+/** Returns the rows with these changes. `order` says for each place where `rows` has it. A row that did not change stays the very same. */
 export function withColumns(rows: readonly Fields[], order: readonly number[], columns: Columns): readonly Fields[] {
   const changed = rows.slice() as Record<string, unknown>[];
   const areFigures = rows.every(Array.isArray);
@@ -132,7 +132,7 @@ function putFields(
   }
 }
 
-/** Apart from other rows, lists are read and written many times faster. */
+/** Lists are read and written many times faster by a function that sees no other rows. */
 function putFigures(
   changed: unknown[][],
   rows: readonly List[],

@@ -46,7 +46,7 @@ interface TableChange {
 /** To sort a thousand ids takes longer than to find what changed. So a table hands its order on to the next, while the ids stay the same. */
 const orders = new WeakMap<readonly string[], readonly number[]>();
 
-/** For each place among the sorted ids, where the table lists that row. */
+/** Says for each place among the sorted ids where the table lists that row. */
 function orderOf(table: Table): readonly number[] {
   const { ids } = listed(table);
   const order = orders.get(ids) ?? [...ids.keys()].sort((a, b) => (ids[a]! < ids[b]! ? -1 : 1));

@@ -1,10 +1,10 @@
-// Tables of rows by id, which nobody changes once they are made. With a thousand servers the usual ways cost too much: `{ ...table }` and
+// Makes tables of rows by id, which nobody changes once they are made. With a thousand servers the usual ways cost too much: `{ ...table }` and
 // `Object.fromEntries` take up to 9 ms, because JavaScript engines work out a class with a field for each id, and every `Object.values`
 // takes 0.3 ms. So a table is made from lists, and the lists are kept beside it.
 
 export type Rows<Row> = Readonly<Record<string, Row>>;
 
-/** The ids of a table, and its rows in the same order. */
+/** The ids of a table and its rows stand in the same order. */
 export interface Listed<Row> {
   readonly ids: readonly string[];
   readonly rows: readonly Row[];
@@ -25,7 +25,7 @@ export function rowsIn<Row>(table: Rows<Row>): readonly Row[] {
   return listed(table).rows;
 }
 
-/** `ids`: each once. */
+/** No id may be there twice. */
 export function tableOf<Row>(ids: readonly string[], rows: readonly Row[]): Rows<Row> {
   const table = filled({ ids, rows });
   lists.set(table, { ids, rows });
@@ -58,12 +58,12 @@ export function changeEach<From, To>(table: Rows<From>, change: (row: From, id: 
   );
 }
 
-/** A table to make another one of, row by row. */
+/** Returns a copy that the caller may still change. */
 export function copyOf<Row>(table: Rows<Row>): Record<string, Row> {
   return filled(listed(table));
 }
 
-/** For each id of `other`, the row that `table` has. From tick to tick the ids mostly stand in the same order: then none is looked up. */
+/** Returns for each id of `other` the row that `table` has. From tick to tick the ids mostly stand in the same order: then none is looked up. */
 export function rowsBeside<Row>(table: Rows<Row>, other: Rows<unknown>): readonly (Row | undefined)[] {
   if (isInOrderOf(table, other)) return rowsIn(table);
   return listed(other).ids.map((id) => (Object.hasOwn(table, id) ? table[id] : undefined));
@@ -75,7 +75,7 @@ export function isInOrderOf(table: Rows<unknown>, other: Rows<unknown>): boolean
   return own === others || (own.length === others.length && own.every((id, place) => id === others[place]));
 }
 
-/** The ids of `after` whose rows are not the very ones of `before`. */
+/** Returns the ids of `after` whose rows are not the very ones of `before`. */
 export function renewedIn<Row>(after: Rows<Row>, before: Rows<Row>): readonly string[] {
   const { ids, rows } = listed(after);
   const old = rowsBeside(before, after);

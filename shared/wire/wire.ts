@@ -19,7 +19,7 @@ export type ServerFrame =
   | { readonly t: 'ok'; readonly id: number; readonly output: unknown }
   | { readonly t: 'err'; readonly id: number; readonly error: ErrorData }
   | { readonly t: 'snap'; readonly id: number; readonly rev: number; readonly state: unknown }
-  /** `isPart`: not to be shown without the next one, which follows at once. */
+  /** A patch with `isPart` is not shown without the next one, which follows at once. */
   | { readonly t: 'patch'; readonly id: number; readonly rev: number; readonly patch: Patch; readonly isPart?: true }
   /** The stream is over; with an error when it did not end by itself. */
   | { readonly t: 'end'; readonly id: number; readonly error?: ErrorData };

@@ -29,6 +29,7 @@ export interface Recorder {
 
 /** A console that is killed loses no more than this. */
 const FLUSH_MS = 10_000;
+/** A large fleet that is read more seldom than this does not hold up the recorder. */
 const TICK_AWAITED_MS = 1500;
 /** Many charts ask at once. */
 const FLUSHED_MS = 1000;

@@ -29,11 +29,11 @@ interface Times {
   readonly nowMs: number;
 }
 
-/** For a row of the state, the row of the reading that it was made of. */
+/** Remembers for a row of the state which row of the reading it was made of. */
 const madeOf = new WeakMap<Seen, Seen>();
 
 /**
- * The rows after a tick. What is as before is the very same row, and the very same table: then nobody looks for changes in it.
+ * Returns the rows after a tick. What is as before is the very same row, and the very same table: then nobody looks for changes in it.
  * `gone`: what else is true of a server that left. `isForgotten`: it left, and nobody has to be told.
  */
 export function withPresence<Row extends Seen>(
@@ -109,7 +109,7 @@ export function rounded(rows: Rows<FiguresRow>, readings: readonly Reading[]): R
 
 const SMALL = 10;
 
-/** What anybody can read of a figure, by how it is written. Of a small rate a tenth matters, of a large one it does not. */
+/** Says how finely anybody can read a figure, by how it is written. Of a small rate a tenth matters, of a large one it does not. */
 function grainOf({ as, grain }: Reading, size: number): number {
   if (grain !== undefined) return grain;
   if (as === 'percent') return 0.001;

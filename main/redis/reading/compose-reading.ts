@@ -77,7 +77,7 @@ class KnownNode {
 interface Made {
   readonly row: RedisNode;
   readonly figures: FiguresRow;
-  /** The sights of the node and of its primary from which they were worked out. */
+  /** Row and figures were worked out from these sights of the node and of its primary. */
   readonly seen: ObservedNode;
   readonly source: ObservedNode | undefined;
 }
@@ -113,7 +113,7 @@ export class NodeMemory {
     return (known.made = { seen, source: source?.seen, row: isSame(made?.row, row) ? made!.row : row, figures });
   }
 
-  /** The very same list as in the tick before, while it says the same: then tables are known at a glance to have one order. */
+  /** Returns the list of the tick before while the ids stay the same. Then two tables are seen at once to have one order. */
   idsOf(rows: readonly RedisNode[]): readonly string[] {
     const isAsBefore = rows.length === this.#ids.length && rows.every(({ id }, place) => id === this.#ids[place]);
     return isAsBefore ? this.#ids : (this.#ids = rows.map(({ id }) => id));
@@ -144,7 +144,7 @@ function isSameSight(a: ObservedNode, b: ObservedNode): boolean {
   );
 }
 
-/** `nodes`: each once. */
+/** No node may be in `nodes` twice. */
 export function composeReading(
   { mode, askedNode, nodes }: Observation,
   memory: NodeMemory,
@@ -256,7 +256,7 @@ function summaryOf(
   };
 }
 
-/** What those that answered say of the cluster, and since when the figures of an exporter are true. */
+/** Collects what those that answered say of the cluster, and since when the figures of an exporter are true. */
 function saidBy(nodes: readonly ObservedNode[]) {
   const said = { epochs: [] as number[], states: [] as string[], exported: [] as number[] };
   for (const { presence, answer } of nodes) {

@@ -33,7 +33,7 @@ const REFUSALS = ['NOAUTH', 'NOPERM', 'WRONGPASS'];
 
 const AT = Object.fromEntries(REDIS_FIGURES.map((name) => [name, columnOf(name)])) as Record<RedisFigure, number>;
 
-/** What asking a node showed, beside its INFO. */
+/** The console finds this out by asking a node; its INFO does not tell it. */
 export interface Asked extends Pick<RedisFigures, 'certificateMs' | 'answerMs'> {
   /** The server refuses Marsad something, and counts that among its errors. */
   readonly isRefused: boolean;
@@ -59,7 +59,7 @@ export class NodeMeter {
     return this.#keys;
   }
 
-  /** The node's row, with a reading taken in. */
+  /** Takes a reading in, and returns the node's row. */
   row(info: Info, atMs: number, lag: Lag, asked?: Asked): FiguresRow {
     const row = this.#take(info, atMs).slice();
     row[AT.lagBytes] = lag.lagBytes;

@@ -63,7 +63,7 @@ export class NodePoller {
   #mode: RedisMode = 'cluster';
   #group = new ReplicationGroup();
   #lines: readonly ClusterNodeLine[] = [];
-  /** Where each of them is reached. */
+  /** It says for each line where that node is reached. */
   #places: readonly (RedisEndpoint | null)[] = [];
   #endpointOf: ReturnType<typeof endpointFinder>;
   #asked: string | null = null;

@@ -9,7 +9,7 @@ import { numberOf, type Info } from './parse-info.ts';
 /** CLUSTER NODES of one node, by node id. */
 export type ClusterMap = ReadonlyMap<string, ClusterNodeLine>;
 
-/** Of every node that gave its map in this tick. */
+/** It has the map of every node that gave one in this tick. */
 export type ClusterMaps = ReadonlyMap<string, ClusterMap>;
 
 /** The line of a node as most of its peers see it. `open`: the slots that it last told itself. */
@@ -28,7 +28,7 @@ export function asSeenByPeers(line: ClusterNodeLine, maps: ClusterMaps, open = l
   };
 }
 
-/** The nodes of which some map says more than that they are there. */
+/** Finds the nodes of which some map says more than that they are there. */
 const doubtedIn = oncePer((maps: ClusterMaps): ReadonlySet<string> => {
   const doubted = new Set<string>();
   for (const map of maps.values()) for (const line of map.values()) if (!isPlain(line)) doubted.add(line.id);

@@ -56,7 +56,7 @@ export function EventList({ events }: { readonly events: FleetState['events'] | 
   );
 }
 
-/** Each stays as it is. */
+/** An event never changes, so its line is drawn once. */
 const Line = memo(function Line({ event }: { readonly event: FleetEvent }) {
   const t = useWords(en);
   const { atMs, health, runId } = event;

@@ -60,7 +60,7 @@ const Card = memo(function Card({
       colour={isPrimary && shard !== null ? shardColour(shard) : undefined}
       size={compact ? 'line' : 'usual'}
     >
-      {/* A box whose size does not depend on its words: the browser then lays out nothing around it when they change. */}
+      {/* The size of this box does not depend on its words, so the browser lays out nothing around it when they change. */}
       <span className="small">
         <span className="block truncate h-[1lh] [contain:strict]">
           <bdi>

@@ -134,7 +134,7 @@ const LIMITED = [REDIS_SHARES, REDIS_READINGS].flatMap((readings) =>
   }),
 );
 
-/** The row that is looked at, by the names of its figures. To make an object of each row would take longer than all the rest. */
+/** It shows one row at a time by the names of its figures. To make an object of each row would take longer than all the rest. */
 const looked = { row: [] as FiguresRow } as RedisFigures & { row: FiguresRow };
 for (const [column, name] of REDIS_FIGURES.entries())
   Object.defineProperty(looked, name, { get: () => looked.row[column] ?? null });
