@@ -122,13 +122,16 @@ export function withProblems(state: FleetState, known: BackupsView): FleetState 
   return { ...state, problems, ...(Object.fromEntries(summaries) as Partial<FleetState>) };
 }
 
-/** A server that is late has said nothing new: what stood of it stands on. People's own rules are about any server. */
+/** One such problem speaks of several servers, and its id names none of them. */
+const OF_ANY_SERVER = /^(\w+\.own-rule\/|redis\.no-max-memory$)/;
+
+/** A server that is late has said nothing new: what stood of it stands on. */
 function isUnanswered(problemId: string, { redisNodes, mongoMembers }: FleetState): boolean {
   const servers: Readonly<Record<string, { readonly presence: string }>> = problemId.startsWith('redis.')
     ? redisNodes
     : mongoMembers;
   const isLate = ({ presence }: { readonly presence: string }): boolean => presence === 'late';
-  if (/^\w+\.own-rule\//.test(problemId)) return Object.values(servers).some(isLate);
+  if (OF_ANY_SERVER.test(problemId)) return Object.values(servers).some(isLate);
   const server = servers[problemId.slice(problemId.indexOf('/') + 1)];
   return server !== undefined && isLate(server);
 }

@@ -30,6 +30,13 @@ test('a problem keeps its time, and a repeated one starts anew', () => {
   assert.equal(again.problems[id]?.sinceMs, again.clock.atMs);
 });
 
+test('a primary that is late has not been given a memory limit', () => {
+  const first = withProblems(stateAfter(allRead(withFigures(0, { maxMemoryBytes: 0 }))), wellBackups);
+  const late = withProblems(stateAfter(allRead(redisReading(3, { 0: { presence: 'late' } })), first), wellBackups);
+  assert.deepEqual(Object.keys(first.problems), ['redis.no-max-memory']);
+  assert.deepEqual(late.problems, first.problems);
+});
+
 test('an area that cannot be read is one problem, with the advice of the error or of its code', () => {
   const causeOf = (error: AppError): string => {
     const state = withProblems(stateAfter({ redis: { kind: 'failed', error } }, stateAfter(allRead())), wellBackups);
