@@ -43,6 +43,14 @@ export const REDIS_CLUSTER_SITES: readonly Site[] = [
         neverSays: [/memory of/],
       },
       {
+        name: 'all three primaries without a memory limit',
+        steps: ['all: CONFIG SET maxmemory 0'],
+        undo: ['all: CONFIG SET maxmemory 256mb'],
+        board: 'attention',
+        says: [1, 2, 3].map((node) => new RegExp(`no memory limit on [^\\n]*{port ${node}}`)),
+        neverSays: [/no memory limit on [^\n]*{port 4}/],
+      },
+      {
         name: 'a user who may only watch',
         met: 'oliver006/redis_exporter#785',
         user: {
@@ -231,6 +239,32 @@ export const REDIS_CLUSTER_SITES: readonly Site[] = [
         says: [/no cluster yet/, /→ redis\.create-cluster/],
         neverSays: [/without an owner/, /refuses requests/, /repair/],
         plans: [{ runbook: 'redis.repair-slots', blocked: true, says: [/no cluster yet/] }],
+      },
+    ],
+  },
+  {
+    // It has more replicas than are asked at a time.
+    servers: { kind: 'redis', replicas: 7, steps: SAMPLE },
+    deployments: [
+      {
+        name: 'a cluster of 24 nodes',
+        board: 'healthy',
+        asks: [{ call: 'redis.clients', says: [/"nodes": 24/, /"unread": \[\]/] }],
+      },
+      {
+        name: 'a cluster of 24 nodes in which one replica hangs',
+        steps: ['pause 24', '1 until slave,fail '],
+        board: 'attention',
+        says: [/{port 24} is down/],
+        neverSays: [/{port 23} is down/, /no replica that would/, /behind/],
+        asks: [{ call: 'redis.clients', says: [/"address"/, /"unread": \[\s*\{\s*"server": "[^"]*{port 24}"/] }],
+      },
+      {
+        name: 'a cluster of 24 nodes in which nobody answers',
+        steps: [`pause ${Array.from({ length: 24 }, (_, index) => index + 1).join(' ')}`],
+        board: 'unreadable',
+        says: [/(did|does) not answer/],
+        asks: [{ call: 'redis.slowLog', neverSays: [/"tookMs"/] }],
       },
     ],
   },

@@ -42,7 +42,7 @@ export type Known = (what: string, number: number) => string;
 /** The value with ids and ports where `{id 2}` and `{port 2}` stand, in texts and patterns; what is no plain object stays as it is. */
 export function fillIn<T>(value: T, known: Known): T {
   const fill = (text: string): string =>
-    text.replaceAll(/\{(id|port|bus|authority) (\d)\}/g, (_, what: string, number: string) =>
+    text.replaceAll(/\{(id|port|bus|authority) (\d+)\}/g, (_, what: string, number: string) =>
       known(what, Number(number)),
     );
   const visit = (each: unknown): unknown => {
