@@ -28,7 +28,7 @@ function unsaid(patterns: readonly RegExp[], texts: readonly string[]): string[]
   return patterns
     .filter(({ source }) => !/^→|^[A-Z]+$/.test(source))
     .filter(({ source, flags }) => {
-      const words = new RegExp(source.replaceAll(/(127\.0\.0\.1:)?\{port \d\}|:0/g, '.*'), flags);
+      const words = new RegExp(source.replaceAll(/(127\.0\.0\.1:)?\{port \d+\}|:0/g, '.*'), flags);
       return !texts.some((text) => words.test(text));
     })
     .map(String);
