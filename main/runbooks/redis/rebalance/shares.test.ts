@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { formatRanges, toRanges } from '../../../../shared/slots.ts';
 import { balance, isAsGood, loadOfSlot, type Holder } from './shares.ts';
 
 const holder = (id: string, from: number, count: number, load = 1, weight = 1): Holder => ({
@@ -33,6 +34,58 @@ test('a weight of 0 empties a node, one of 2 gives it twice as much', () => {
     b: 300,
     c: 600,
   });
+});
+
+/** The holders once the transfers are made. */
+function balanced(holders: readonly Holder[]): Holder[] {
+  const owners = new Map(balance(holders, 0.02).flatMap(({ to, slots }) => slots.map((slot) => [slot, to])));
+  const all = holders.flatMap(({ id, slots }) => slots.map((slot) => ({ slot, owner: owners.get(slot[0]) ?? id })));
+  const inOrder = all.toSorted((a, b) => a.slot[0] - b.slot[0]);
+  return holders.map((each) => ({
+    ...each,
+    slots: inOrder.filter(({ owner }) => owner === each.id).map(({ slot }) => slot),
+  }));
+}
+
+const rangesOf = (holders: readonly Holder[]): string[] =>
+  holders.filter(({ weight }) => weight > 0).map(({ slots }) => formatRanges(toRanges(slots.map(([slot]) => slot))));
+
+for (const newcomers of [['new'], ['new', 'newer']])
+  test(`a cluster that grew by ${newcomers.length} and shrinks again has its ranges back, though clients wrote`, () => {
+    const first = [holder('c', 4000, 2000), holder('a', 0, 2000), holder('b', 2000, 2000)];
+    const grown = balanced([...first, ...newcomers.map((id) => holder(id, 0, 0))]);
+    const later = grown.map((each): Holder => ({
+      id: each.id,
+      weight: newcomers.includes(each.id) ? 0 : 1,
+      slots: each.slots.map(([slot]) => [slot, slot % 700 === 0 && slot < 3000 ? 4 : 1]),
+    }));
+    assert.deepEqual(rangesOf(balanced(later)), rangesOf(first));
+  });
+
+test('a node gives the slots that border on the one who lacks some', () => {
+  const whole = [holder('a', 0, 300), holder('b', 300, 300)];
+  assert.deepEqual(rangesOf(balanced([holder('a', 0, 100), holder('b', 100, 500)])), rangesOf(whole));
+});
+
+test('whatever the map is like, all end near their shares, and an emptied node keeps nothing', () => {
+  for (let round = 0; round < 200; round += 1) {
+    const [count, run] = [3 + (round % 7), 1 + ((round * 37) % 900)];
+    const ownerOf = (slot: number): number => (Math.floor(slot / run) ** 2 % 11) % count;
+    const slots = Array.from({ length: 6000 }, (_, slot) => [slot, 1 + ((slot * round) % 5) / 7] as const);
+    const holders = Array.from({ length: count }, (_, index): Holder => ({
+      id: String(index),
+      weight: index === round % count ? 0 : 1,
+      slots: slots.filter(([slot]) => ownerOf(slot) === index),
+    }));
+    const result = balanced(holders);
+    assert.deepEqual(result[round % count]!.slots, [], `round ${round}`);
+    assert.deepEqual(balance(result, 0.02), [], `round ${round}`);
+  }
+});
+
+test('a node with a few slots left is emptied, though all are near their shares', () => {
+  const holders = [holder('a', 0, 1000), holder('b', 1000, 1000), holder('leaving', 2000, 2, 1, 0)];
+  assert.equal(after(holders)['leaving'], 0);
 });
 
 test('small differences move nothing, and empty clusters neither', () => {

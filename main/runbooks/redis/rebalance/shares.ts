@@ -1,5 +1,5 @@
-// Which slots go where so that every primary has its share. Pure. It moves as little as it can, and from each node its last slots, so that
-// ranges stay whole.
+// Which slots go where so that every primary has its share. Pure. It moves as little as it can. Slots go to the node that they border on, or
+// else a node gives its last ones, so that ranges stay whole.
 
 export interface Holder {
   readonly id: string;
@@ -31,7 +31,7 @@ export function loadOfSlot({ keys, average, bytesPerKey, seenBytesPerKey }: Slot
   return keys * (seenBytesPerKey ?? bytesPerKey) + average * bytesPerKey;
 }
 
-/** Empty where no holder differs from its share by more than `threshold`, a part of the share. */
+/** Empty where no holder differs from its share by more than `threshold`, a part of the share, and none is still to be emptied. */
 export function balance(holders: readonly Holder[], threshold: number): readonly Transfer[] {
   const weights = holders.reduce((sum, { weight }) => sum + weight, 0);
   const loadOf = ({ slots }: Holder): number => slots.reduce((sum, [, load]) => sum + load, 0);
@@ -39,28 +39,95 @@ export function balance(holders: readonly Holder[], threshold: number): readonly
   if (weights === 0 || total === 0) return [];
   const shareOf = ({ weight }: Holder): number => (total * weight) / weights;
   const isFar = (holder: Holder): boolean =>
-    Math.abs(loadOf(holder) - shareOf(holder)) > threshold * Math.max(shareOf(holder), total / weights);
+    holder.weight === 0
+      ? holder.slots.length > 0
+      : Math.abs(loadOf(holder) - shareOf(holder)) > threshold * Math.max(shareOf(holder), total / weights);
   if (!holders.some(isFar)) return [];
-  const needs = holders
-    .map((holder) => ({ id: holder.id, missing: shareOf(holder) - loadOf(holder) }))
-    .filter(({ missing }) => missing > 0)
-    .toSorted((a, b) => b.missing - a.missing);
-  const transfers = new Map<string, { from: string; to: string; slots: number[] }>();
-  for (const holder of holders) {
-    let surplus = loadOf(holder) - shareOf(holder);
-    for (const [slot, load] of holder.slots.toReversed()) {
-      const need = needs.find(({ missing }) => missing > 0);
-      // The one that brings it nearer to its share than leaving it would; all of them where it is to be empty.
-      if (need === undefined || (holder.weight > 0 && (surplus <= 0 || load / 2 > surplus))) break;
-      surplus -= load;
-      need.missing -= Math.max(load, Number.MIN_VALUE);
-      const name = `${holder.id} ${need.id}`;
-      const transfer = transfers.get(name) ?? { from: holder.id, to: need.id, slots: [] };
-      transfer.slots.push(slot);
-      transfers.set(name, transfer);
-    }
+  const accounts = holders.map((holder): Account => ({ ...holder, surplus: loadOf(holder) - shareOf(holder) }));
+  const sharing = new Sharing(accounts);
+  sharing.joinNeighbours((threshold * total) / weights / 2);
+  sharing.fillUp();
+  return sharing.transfers();
+}
+
+interface Account extends Holder {
+  /** Below 0: what it lacks. */
+  surplus: number;
+}
+
+type Slot = Holder['slots'][number];
+
+/** Slots on their way from those who have too much to those who lack some. No slot moves twice. */
+class Sharing {
+  readonly #givers: readonly Account[];
+  readonly #takers: readonly Account[];
+  readonly #owners: Map<number, Account>;
+
+  constructor(accounts: readonly Account[]) {
+    this.#givers = accounts.filter(({ surplus, weight }) => surplus > 0 || weight === 0);
+    this.#takers = accounts.filter(({ surplus }) => surplus < 0);
+    this.#owners = new Map(accounts.flatMap((account) => account.slots.map(([slot]) => [slot, account] as const)));
   }
-  return [...transfers.values()].map((transfer) => ({ ...transfer, slots: transfer.slots.toSorted((a, b) => a - b) }));
+
+  /**
+   * So a cluster that has grown and shrinks again has the ranges it had. `slack`: the load that all neighbours together may get beyond their
+   * shares, where a few slots of an emptied node's range would else be left for a stranger.
+   */
+  joinNeighbours(slack: number): void {
+    const ranges = this.#givers
+      .flatMap((from) => rangesOf(from.slots).map((slots) => ({ from, slots })))
+      .toSorted((a, b) => a.slots[0]![0] - b.slots[0]![0]);
+    const backwards = ranges.toReversed().map(({ from, slots }) => ({ from, slots: slots.toReversed() }));
+    for (const [side, all] of [[-1, ranges] as const, [1, backwards] as const])
+      for (const { from, slots } of all) {
+        const left = this.#leftTo(from, slots);
+        const to = left[0] && this.#owners.get(left[0][0] + side);
+        if (to === undefined || to.surplus >= 0 || !this.#takers.includes(to)) continue;
+        const beyond = to.surplus + left.reduce((sum, [, load]) => sum + load, 0);
+        const isWhole = from.weight === 0 && beyond <= slack;
+        if (isWhole) slack -= Math.max(0, beyond);
+        for (const slot of left) if (!(isWhole || to.surplus < 0) || !this.#give(from, to, slot)) break;
+      }
+  }
+
+  /** Who lacks most is served first. */
+  fillUp(): void {
+    const needy = this.#takers.toSorted((a, b) => a.surplus - b.surplus);
+    for (const from of this.#givers)
+      for (const slot of this.#leftTo(from, from.slots).toReversed()) {
+        const to = needy.find(({ surplus }) => surplus < 0);
+        if (to === undefined || !this.#give(from, to, slot)) break;
+      }
+  }
+
+  transfers(): Transfer[] {
+    return this.#givers.flatMap(({ id: from, slots }) => {
+      const numbers = slots.map(([slot]) => slot);
+      const byOwner = Map.groupBy(numbers, (slot) => this.#owners.get(slot)!.id);
+      return [...byOwner].flatMap(([to, given]) => (to === from ? [] : [{ from, to, slots: given }]));
+    });
+  }
+
+  #leftTo(account: Account, slots: readonly Slot[]): Slot[] {
+    return slots.filter(([slot]) => this.#owners.get(slot) === account);
+  }
+
+  /** False where the giver is nearer to its share with the slot than without. One that is to be empty gives all. */
+  #give(from: Account, to: Account, [slot, load]: Slot): boolean {
+    if (from.weight > 0 && (from.surplus <= 0 || load / 2 > from.surplus)) return false;
+    from.surplus -= load;
+    to.surplus += load;
+    this.#owners.set(slot, to);
+    return true;
+  }
+}
+
+function rangesOf(slots: readonly Slot[]): Slot[][] {
+  const ranges: Slot[][] = [];
+  for (const slot of slots)
+    if (ranges.at(-1)?.at(-1)?.[0] === slot[0] - 1) ranges.at(-1)!.push(slot);
+    else ranges.push([slot]);
+  return ranges;
 }
 
 /** True if `earlier` leaves each holder with what `best` would, but for `threshold`, a part of the average share. */
