@@ -54,8 +54,11 @@ export function LagScreen() {
       <StreamGate stream={{ ...stream, data: view }}>
         {({ fleet, redis, mongo }) => {
           const members = mongo.map((row, index) => ({ ...row, id: row.key, shard: index }));
+          const kinds = (['redis', 'mongo'] as const).filter((kind) => (fleet[kind] ?? fleet.trouble[kind]) !== null);
+          // With neither of them, both panels say so.
+          const has = (kind: 'redis' | 'mongo'): boolean => kinds.length === 0 || kinds.includes(kind);
           return (
-            <div className={styles.panels}>
+            <div className={kinds.length === 1 ? styles.panel : styles.panels}>
               {isLong(window) && (
                 <div className={styles.wide}>
                   <LastCharts
@@ -68,8 +71,8 @@ export function LagScreen() {
                   />
                 </div>
               )}
-              <LagPanel kind="redis" rows={redis} columns={REDIS_LAG_COLUMNS} window={window} />
-              <LagPanel kind="mongo" rows={members} columns={MONGO_LAG_COLUMNS} window={window} />
+              {has('redis') && <LagPanel kind="redis" rows={redis} columns={REDIS_LAG_COLUMNS} window={window} />}
+              {has('mongo') && <LagPanel kind="mongo" rows={members} columns={MONGO_LAG_COLUMNS} window={window} />}
               {shardsOf(fleet.redisNodes).some(needsStandby) && (
                 <InViewFirst as="div" rows={redis.length} className={styles.wide}>
                   {() => <Readiness fleet={fleet} />}
