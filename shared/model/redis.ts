@@ -97,6 +97,8 @@ export interface RedisNode {
   /** Replica: `master_link_status`. Null for primaries, and where it may not be read. */
   readonly replicationLink: 'up' | 'down' | 'syncing' | null;
   readonly replicationId: string;
+  /** Of a primary that took over: at least so much of its predecessor's replication stream never reached it. Absent: no loss was read. */
+  readonly lostBytes?: number;
   readonly maxMemoryPolicy: string;
 }
 

@@ -89,6 +89,7 @@ const ROWS: Readonly<Record<ProblemKind, Row>> = {
 
   // A store may be out of reach for a moment, and what lies there is then missed.
   'backup.none': { usual: notify(5) },
+  'backup.left-out': { usual: notify(5) },
   'backup.no-store': { usual: notify(5) },
   'backup.damaged': { usual: notify(5) },
   'backup.drill': { usual: notify(5) },

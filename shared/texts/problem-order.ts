@@ -42,6 +42,7 @@ const HARM: Readonly<Record<ProblemKind, number>> = {
   'redis.memory-soon': 2.3,
   'redis.shard-on-one-host': 2.5,
   'backup.none': 2.3,
+  'backup.left-out': 2.3,
   'backup.no-store': 2.3,
   'backup.damaged': 2.3,
   'backup.drill': 2.4,

@@ -29,8 +29,8 @@ function promise(sets: readonly BackupSet[], nowMs = FINISHED_MS + 2 * DAY_MS) {
 }
 
 test('the newest set is promised as far as it was proven', () => {
-  const proven = backupSet({ redis, proven: { atMs: FINISHED_MS, by: 'x', tookMs: 90_000 } });
-  const newer = backupSet({ id: 'newer', finishedMs: FINISHED_MS + DAY_MS });
+  const proven = backupSet({ mongo: null, redis, proven: { atMs: FINISHED_MS, by: 'x', tookMs: 90_000 } });
+  const newer = backupSet({ id: 'newer', redis: null, finishedMs: FINISHED_MS + DAY_MS });
   assert.deepEqual(promise([]), ['unknown', 'There is nothing to restore: no backup was taken yet.']);
   assert.deepEqual(promise([proven]), [
     'healthy',
@@ -45,7 +45,7 @@ test('the newest set is promised as far as it was proven', () => {
 });
 
 test('a row says what is inside, and that its time is over', () => {
-  const set = backupSet({ redis, copies: [{ store: 'disk', verified: null, proven: null, drill: null }] });
+  const set = backupSet({ mongo: null, redis, copies: [{ store: 'disk', verified: null, proven: null, drill: null }] });
   const fates = [{ store: 'disk', rule: {}, fates: [{ set, keptBy: [], elsewhere: [] }] }];
   const rows = setRows([set], fates, FINISHED_MS + 3_600_000);
   assert.deepEqual(cells(NAMED_SET_COLUMNS, rows, 'stores', 'ageMs', 'sizeBytes', 'mongo', 'redis', 'trust'), [

@@ -56,3 +56,18 @@ test('a node that says the same keeps its very row, and one that falls behind do
   const behind = secondTick([], [primaryAt(3000, 300), replicaAt(3000, 100)]);
   assert.equal(behind.second.nodes['b']?.health, 'attention');
 });
+
+test('a replica that took over lacks what its primary was read to have beyond the place where it left the stream', () => {
+  const lostAt = (firstLacking: number, leftStream = 'stream'): number | undefined => {
+    const promoted = sight('b 10.0.0.2:7000@17000 master - 0 0 2 connected 0-16383', 3000, {
+      ...{ role: 'master', master_replid: 'own', master_repl_offset: '900000' },
+      ...{ master_replid2: leftStream, second_repl_offset: String(firstLacking) },
+    });
+    const last = primaryAt(2000, 500_000);
+    return secondTick([last], [{ ...last, presence: 'down' }, promoted]).second.nodes['b']?.lostBytes;
+  };
+  assert.equal(lostAt(100_001), 400_000);
+  assert.equal(lostAt(500_001), undefined);
+  assert.equal(lostAt(500_001 - 14), undefined, 'a ping is no write');
+  assert.equal(lostAt(100_001, 'another'), undefined, 'offsets of two streams say nothing of each other');
+});

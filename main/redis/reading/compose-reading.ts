@@ -19,6 +19,7 @@ import { nodeHealth, summaryHealth } from './node-health.ts';
 import type { NodeAnswer, NodeWatch } from './node-watch.ts';
 import { isHeardByMost } from './peer-views.ts';
 import type { ClusterNodeLine } from './parse-cluster-nodes.ts';
+import { numberOf } from './parse-info.ts';
 import type { RedisEndpoint, RedisReading } from '../redis-access.ts';
 import { attachedAs } from './replication-group.ts';
 import { lagBehind, NO_LAG_FIGURE, OffsetHistory, type Lag } from './replication-lag.ts';
@@ -71,6 +72,8 @@ class KnownNode {
   readonly meter = new NodeMeter();
   readonly history = new OffsetHistory();
   seen!: ObservedNode;
+  /** Whose stream it had when it last was a replica. */
+  followed: KnownNode | undefined;
   made: Made | undefined;
 }
 
@@ -108,7 +111,8 @@ export class NodeMemory {
     const source = this.#sourceOf(seen.line);
     if (made?.seen === seen && made.source === source?.seen) return made;
     const lag = lagOf(seen, source);
-    const row = rowOf(seen, lag, made?.row);
+    if (source !== undefined) known.followed = source;
+    const row = withLoss(rowOf(seen, lag, made?.row), known);
     const figures = figuresOf(seen, lag, meter);
     return (known.made = { seen, source: source?.seen, row: isSame(made?.row, row) ? made!.row : row, figures });
   }
@@ -195,6 +199,22 @@ function lagOf({ line, presence, answer }: ObservedNode, source: KnownNode | und
   const attached = attachedAs(line, primary.answer.info);
   return attached === undefined ? NO_LAG_FIGURE : lagBehind(history, attached.offset, primary.answer.atMs);
 }
+
+/**
+ * A replica that takes over tells which stream it left (`master_replid2`), and the first byte of it that it lacks (`second_repl_offset`).
+ * What its primary was read to have beyond that is lost. More may be: nobody read what the primary took in its last moment.
+ */
+function withLoss(row: RedisNode, { seen: { answer }, followed }: KnownNode): RedisNode {
+  if (row.role !== 'primary' || followed === undefined || answer === null) return row;
+  const { streamId, offset } = followed.history;
+  const firstLacking = numberOf(answer.info, 'second_repl_offset');
+  if (offset === null || firstLacking === null || answer.info.get('master_replid2') !== streamId) return row;
+  const lostBytes = offset - (firstLacking - 1);
+  return lostBytes > CHATTER_BYTES ? { ...row, lostBytes } : row;
+}
+
+/** A stream also carries the pings of its primary and the greetings of Sentinels: so much of it may hold no write at all. */
+const CHATTER_BYTES = 16 * 1024;
 
 function rowOf(node: ObservedNode, lag: Lag, before: RedisNode | undefined): RedisNode {
   const { line, endpoint, presence, peers, lastSeenMs, answer } = node;

@@ -2,10 +2,12 @@
 
 import { after, before, test } from 'node:test';
 import assert from 'node:assert/strict';
+import type { Redis } from 'ioredis';
 import { FLEET_TABLES, type FleetState } from '../../../shared/model/fleet.ts';
 import { say } from '../../../shared/text.ts';
 import { ENGLISH } from '../../../shared/texts/texts.ts';
 import { shardsOf } from '../../../shared/model/redis.ts';
+import { hasSlot, slotOfKey } from '../../../shared/slots.ts';
 import { sayServer } from '../../../shared/texts/say-server.ts';
 import { apply, type Patch } from '../../../shared/wire/patch.ts';
 import type { Session } from '../../../main/fleet/session.ts';
@@ -147,6 +149,7 @@ test('a manual failover is told as an event, with both ends', async () => {
     const event = sentences().find((one) => one.startsWith('Shard 1 failed over'));
     assert.match(event!, new RegExp(`127.0.0.1:${shard.primary.port} → 127.0.0.1:${replica.port}, config epoch \\d+`));
     await waitFor(() => Object.keys(state().problems).length === 0, { what: 'calm after the failover' });
+    assert.ok(!sentences().some((one) => one.startsWith('Writes were lost')));
   });
 });
 
@@ -175,5 +178,28 @@ test('a killed primary is a critical problem that resolves when its replica has 
     assert.equal(old.health, 'attention');
     assert.equal(state().redisNodes[shard.primary.id]!.presence, 'down');
     assert.equal(state().redisNodes[shard.primary.id]!.lastSeenMs, seenMs, 'the time it was last seen stands still');
+  });
+});
+
+test('a replica that takes over without the last writes of its primary: the loss is told, and the keys are gone', async () => {
+  await watching(async () => {
+    await session.reading();
+    const { primary, replicas } = shardsOf(state().redisNodes)[2]!;
+    const [old, heir] = [primary, replicas[0]!].map(({ id }) => cluster.byId.get(id)!.connect()) as [Redis, Redis];
+    const key = Array.from({ length: 99 }, (_, index) => `key-${index}`).find((name) =>
+      hasSlot(primary.ranges, slotOfKey(name)),
+    )!;
+    await heir.call('CONFIG', 'SET', 'masterauth', 'half-rotated');
+    await heir.call('CLIENT', 'KILL', 'TYPE', 'master');
+    await old.set(key, Buffer.alloc(300_000));
+    const { tick } = state().clock;
+    await waitFor(() => state().clock.tick >= tick + 2, { what: 'a reading after the write' });
+    old.disconnect();
+    await cluster.byId.get(primary.id)!.kill();
+    await heir.call('CLUSTER', 'FAILOVER', 'TAKEOVER');
+    const told = await waitFor(() => sentences().filter((one) => one.startsWith('Writes were lost'))[0]);
+    assert.match(told, new RegExp(`:${replicas[0]!.port} took over without at least 300 kB`));
+    assert.equal(await waitFor(() => heir.exists(key).then(String)), '0');
+    heir.disconnect();
   });
 });

@@ -47,6 +47,26 @@ test('backups: none, old, never verified, damaged, unfinished, store in trouble'
   assert.deepEqual(withSets(backupsWith([], [], 'permission denied')), ['backup.store/disk'], 'it may hold some');
 });
 
+test('a backup of one kind of server does not stand for the other', () => {
+  const find = (sets: readonly BackupSet[], policy = 'volatile-lru', trouble: string | null = null): string[] => {
+    const backups = backupsWith(sets, [], trouble);
+    const state = stateAfter(allRead(redisReading(), mongoReading(), backups));
+    const nodes = Object.values(state.redisNodes).map((node) => [node.id, { ...node, maxMemoryPolicy: policy }]);
+    return problemsOf({ ...state, redisNodes: Object.fromEntries(nodes) }, backups);
+  };
+  const [ofMongo, ofRedis] = [backupSet({ id: 'm', redis: null }), backupSet({ id: 'r', mongo: null })];
+  assert.deepEqual(find([ofMongo]), ['backup.left-out/redis']);
+  assert.deepEqual(find([ofRedis]), ['backup.left-out/mongo']);
+  assert.deepEqual(find([ofMongo, ofRedis]), []);
+  assert.deepEqual(find([ofMongo], 'allkeys-lru'), [], 'a cache may go without');
+  assert.deepEqual(find([ofMongo], 'noeviction', 'permission denied'), ['backup.store/disk'], 'it may hold one');
+  const aged = (set: BackupSet, hours: number) => ({ ...set, finishedMs: set.finishedMs - hours * 3_600_000 });
+  assert.deepEqual(find([ofMongo, aged(ofRedis, 48)]), ['backup.left-out/redis']);
+  assert.deepEqual(find([aged(ofMongo, 48), aged(ofRedis, 48)]), ['backup.old'], 'it is said once');
+  const damaged = { ...aged(ofRedis, 1), verified: { atMs: 1, ok: false, by: 'x', faults: [] } };
+  assert.deepEqual(find([ofMongo, damaged]), ['backup.damaged/r']);
+});
+
 test('production without any place for backups is a problem, a test environment is not', () => {
   const find = (environment: 'production' | 'staging'): string[] => {
     const state = stateAfter(allRead());

@@ -1,9 +1,11 @@
 // Says whether the data could be brought back: is there a set, is it recent, has it been checked, is its store there.
 
 import { holdsAll, newestFirst, type BackupSet, type BackupStoreState } from '../../../../shared/model/backup.ts';
+import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { restorability, restorableFacts } from '../../../../shared/model/restorable.ts';
 import { CLASS_LAB_PROFILE } from '../../../../shared/model/school/class-lab.ts';
 import { BACKUP_READINGS } from '../../../../shared/readings/totals.ts';
+import { rowsIn } from '../../../../shared/wire/table.ts';
 import { figureProblems } from '../figure-problems.ts';
 import { finding, inStepsAbove, type Finding, type ProblemRule, type ProblemView } from '../finding.ts';
 
@@ -19,19 +21,50 @@ export const setProblems: ProblemRule = (view) => {
   const stores = Object.values(backups.stores);
   const [newest] = newestFirst(sets);
   const problems = storeProblems(stores, running);
-  if (newest !== undefined)
-    return [
-      ...problems,
-      ...ageProblem(sets, view),
-      ...newestProblems(newest, running),
-      ...proofProblem(sets, newest, nowMs, proofDays * DAY_MS),
-    ];
-  // Every build of the class lab begins without one, and its board must be quiet until somebody breaks something.
-  if (state.profile.id === CLASS_LAB_PROFILE && state.profile.environment === 'lab') return problems;
-  // A store that cannot be read may hold some.
-  const isNone = stores.every(({ trouble }) => trouble === null);
-  return [...problems, ...(isNone ? [finding('attention', 'backup.none', { runbook: TAKE })] : [])];
+  // Every build of the class lab begins without a backup, and its board must be quiet until somebody breaks something.
+  const isClassLab = state.profile.id === CLASS_LAB_PROFILE && state.profile.environment === 'lab';
+  // A store that cannot be read may hold what the others lack.
+  const mayMiss = !isClassLab && stores.every(({ trouble }) => trouble === null);
+  if (newest === undefined)
+    return [...problems, ...(mayMiss ? [finding('attention', 'backup.none', { runbook: TAKE })] : [])];
+  const old = ageProblem(sets, view);
+  const parts = partsOf(state, sets);
+  const newestOfEach = new Set([newest, ...parts.flatMap((part) => part.sets.slice(0, 1))]);
+  return [
+    ...problems,
+    ...old,
+    ...(mayMiss && old.length === 0 ? parts.flatMap((part) => leftOutProblem(part, view)) : []),
+    ...[...newestOfEach].flatMap((set) => newestProblems(set, running)),
+    ...proofProblem(sets, newest, nowMs, proofDays * DAY_MS),
+  ];
 };
+
+interface Part {
+  readonly what: 'mongo' | 'redis';
+  /** Those that hold it, newest first. */
+  readonly sets: readonly BackupSet[];
+}
+
+/** A set of MongoDB alone says nothing of Redis. Beside MongoDB, a Redis that may evict any key is a cache, and may go without backups. */
+function partsOf({ mongo, redis, redisNodes }: FleetState, all: readonly BackupSet[]): Part[] {
+  const policies = rowsIn(redisNodes).flatMap(({ maxMemoryPolicy }) => maxMemoryPolicy || []);
+  const keepsKeys = policies.some((policy) => !policy.startsWith('allkeys-'));
+  const wanted = { mongo: mongo !== null, redis: redis !== null && (mongo === null || keepsKeys) };
+  return (['mongo', 'redis'] as const)
+    .filter((what) => wanted[what])
+    .map((what) => ({ what, sets: newestFirst(all.filter((set) => set[what] !== null)) }));
+}
+
+function leftOutProblem({ what, sets }: Part, view: ProblemView): Finding[] {
+  const told = (cause: string, values = {}): Finding[] => [
+    finding('attention', 'backup.left-out', {
+      ...{ subject: what, cause, values: { ...values, kind: what === 'mongo' ? 'MongoDB' : 'Redis' } },
+      runbook: { id: TAKE.id, parameters: { what } },
+    }),
+  ];
+  if (sets.length === 0) return told('never');
+  return ageProblem(sets, view).flatMap(({ cause }) => told('old', cause.values));
+}
 
 function storeProblems(stores: readonly BackupStoreState[], isRunning: boolean): Finding[] {
   const troubled = stores.flatMap(({ id: subject, place, trouble }) =>

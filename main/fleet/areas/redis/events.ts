@@ -27,6 +27,7 @@ export function redisEvents(before: FleetState, after: FleetState): FleetEvent[]
     ...(before.trouble.redis === null ? [] : [event(atMs, 'healthy', 'redis.reachable', 'all')]),
     ...presenceEvents(atMs, 'redis.node', was, known, ({ role }) => (role === 'primary' ? 'critical' : 'attention')),
     ...promoted.map((promotion) => failoverEvent(was, promotion, atMs)),
+    ...lossEvents(was, is, atMs),
     ...slotEvents(was, is, promoted, atMs),
     ...stateEvents(before, after, atMs),
   ];
@@ -62,6 +63,15 @@ function failoverEvent(before: Nodes, { node, from }: Promotion, atMs: number): 
     to: formatAddress(node),
     epoch: node.configEpoch,
   });
+}
+
+/** The loss may be read later than the failover: a primary that was cut off tells what it took when it answers again. */
+function lossEvents(before: Nodes, after: Nodes, atMs: number): FleetEvent[] {
+  return renewed(after, before).flatMap(({ id, lostBytes, ...node }) =>
+    lostBytes === undefined || before[id]?.lostBytes !== undefined
+      ? []
+      : [event(atMs, 'critical', 'redis.writes-lost', id, { server: formatAddress(node), lostBytes })],
+  );
 }
 
 /** Slots that went from one primary to another, without those that a failover took along. */
