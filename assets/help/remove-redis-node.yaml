@@ -8,9 +8,9 @@ when:
   en: The cluster has more nodes than it needs, or a machine goes away. Clients go on meanwhile.
   ar: في الـ cluster عقد أكثر مما يحتاج، أو ستخرج إحدى الآلات من الخدمة. يواصل العملاء عملهم أثناء ذلك.
 steps:
-  - en: A primary must give away its slots first. Open **Rebalance the cluster**, and enter `host:port=0` for it under **Weights**.
-    ar: على عقدة primary أن تسلّم الـ slots أولًا. افتح **موازنة الـ cluster**، وأدخل لها `host:port=0` في **الأوزان**.
-    go: '#/runbooks/redis.rebalance'
+  - en: Open **Remove a Redis node**, and choose the node. A primary must give away its slots first, so its plan offers **Move its slots to the others**.
+    ar: افتح **إخراج عقدة Redis** واختر العقدة. على عقدة primary أن تسلّم الـ slots أولًا، ولذلك تعرض خطتها **انقل الـ slots منها إلى العقد الأخرى**.
+    go: '#/runbooks/redis.remove-node'
   - en: Without slots, it and its replicas may begin to follow another primary. That is as it should be.
     ar: حين تخلو من الـ slots قد تتبع هي وعقد replica التابعة لها عقدة primary أخرى. وهذا طبيعي.
   - en: Run **Remove a Redis node** once for each node that goes. Then you can stop those servers.

@@ -155,6 +155,7 @@ describe('a run that is looked at afterwards', () => {
       measures: [],
       missing: [],
       result: {},
+      next: [],
       error: null,
     };
     const lines = wholeRunLines(view as unknown as RunResult)

@@ -78,6 +78,7 @@ async function planRun(
     steps: steps.map((step) => toPlannedStep(step, readings.get(step.id))),
     warnings: [...draft.warnings, ...interruptedRunWarnings(options, list, runbook, profile.id, data)],
     wayBack: draft.wayBack,
+    ...(draft.next !== undefined && draft.next.length > 0 && { next: draft.next }),
     needsApproval: options.needsApproval?.(profile, runbook) ?? runbook.asksApproval,
     from,
     blocked: [...readings.values()].some((reading) => !reading.ok),

@@ -94,6 +94,8 @@ export interface StepContext extends RunbookContext {
 export interface Reading {
   readonly ok: boolean;
   readonly text: Text;
+  /** Of a check that does not hold: the runbooks that clear the way. */
+  readonly offers?: readonly RunbookOffer[];
 }
 
 interface StepBase {
@@ -174,6 +176,7 @@ export interface PlanDraft<Data> {
   readonly changes: Plan['changes'];
   readonly warnings: readonly Text[];
   readonly wayBack: Text | null;
+  readonly next?: Plan['next'];
   /** True if this plan only adds, though others of its runbook could lose data. It is told so; it is guarded as they are. */
   readonly onlyAdds?: boolean;
   readonly data: Data;

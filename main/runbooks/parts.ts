@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { AppError } from '../../shared/errors.ts';
-import type { ParameterField } from '../../shared/model/run.ts';
+import type { ParameterField, RunbookOffer } from '../../shared/model/run.ts';
 import { momentOfMs, momentText } from '../../shared/backups/moment.ts';
 import { text, type Catalogue, type Language, type Text, type Wording } from '../../shared/text.ts';
 import { parseQuantity } from '../readings/reading.ts';
@@ -37,6 +37,16 @@ export function choice(
 ): ParameterField {
   const choices = values.map((value) => ({ value, label: text(`${words}.${value}`) }));
   return { ...field(name, 'choice', hasHelp), initial, choices };
+}
+
+/** `name`: its label stands under `offer.<name>`, and may use the parameters and `values`. */
+export function offer(
+  name: string,
+  runbookId: string,
+  parameters: RunbookOffer['parameters'] = {},
+  values: Text['values'] = {},
+): RunbookOffer {
+  return { runbookId, parameters, label: text(`offer.${name}`, { ...parameters, ...values }) };
 }
 
 type Read = (context: RunbookContext) => Promise<Reading>;

@@ -1,5 +1,9 @@
 // Reads the `k=v` words of the command line as parameters of a runbook. The runbook itself checks the values.
 
+import type { RunbookOffer } from '../../shared/model/run.ts';
+import type { Text } from '../../shared/text.ts';
+import { shellWord } from '../kit/process/shell-words.ts';
+import { printableText } from './printable.ts';
 import type { ParameterField, RunbookInfo } from '../../shared/model/run.ts';
 import { appError } from '../kit/app-error.ts';
 
@@ -45,4 +49,28 @@ export function typedCount(option: string, typed: string, [least, most]: readonl
   const count = Number(typed);
   if (typed.trim() !== '' && Number.isInteger(count) && count >= least && count <= most) return count;
   throw appError('bad_request', 'terminal.no-count', { option, typed, least, most });
+}
+
+/** The line that plans and runs it, ready for a shell. */
+export function runCommand(
+  { runbookId, parameters = {} }: Pick<RunbookOffer, 'runbookId'> & Partial<RunbookOffer>,
+  profileId?: string,
+): string {
+  const given = Object.entries(parameters).map(([name, value]) => `${name}=${shellWord(value)}`);
+  const where = profileId === undefined ? [] : ['--profile', shellWord(profileId)];
+  return ['marsad run', runbookId, ...given, ...where].join(' ');
+}
+
+export type OfferView = ReturnType<typeof offerViews>[number];
+
+/** `say`: the words of the runbook that offers them. */
+export function offerViews(offers: readonly RunbookOffer[], profileId: string, say: (text: Text) => string) {
+  return offers.map((offer) => ({
+    label: offer.label === undefined ? offer.runbookId : say(offer.label),
+    command: runCommand(offer, profileId),
+  }));
+}
+
+export function offerLine({ label, command }: OfferView): string {
+  return printableText(`${label}: ${command}`);
 }

@@ -91,8 +91,10 @@ export interface ManualAnswer {
   readonly outcome: 'done' | 'skip' | 'stop';
 }
 
-/** Another runbook that does what the manual step asks for; its run is linked to this one. */
+/** Another runbook: it does what a manual step asks for, clears what blocks a plan, or comes next. */
 export interface RunbookOffer {
+  /** What it is for, in the words of the runbook that offers it. Absent: its title. */
+  readonly label?: Text;
   readonly runbookId: string;
   readonly parameters: Readonly<Record<string, string>>;
 }
@@ -113,7 +115,7 @@ export interface PlannedStep {
   /** How often an idempotent step is tried, with growing pauses. */
   readonly tries?: number;
   /** For `check`: the live reading at planning time. */
-  readonly reading?: { readonly ok: boolean; readonly text: Text };
+  readonly reading?: { readonly ok: boolean; readonly text: Text; readonly offers?: readonly RunbookOffer[] };
   /** True if a cancel is honoured while this step runs (between steps it always is). */
   readonly cancellable: boolean;
 }
@@ -157,6 +159,8 @@ export interface Plan {
   readonly warnings: readonly Text[];
   /** What to do if it goes wrong, shown while it runs. */
   readonly wayBack: Text | null;
+  /** What usually follows, offered when the run is done. */
+  readonly next?: readonly RunbookOffer[];
   /** A second person must approve this very plan before it can start. */
   readonly needsApproval: boolean;
   /** Run again from here: acts and manual steps before this one are left out; checks are not. */
@@ -293,6 +297,11 @@ export interface RunState {
   readonly canCancel: boolean;
   /** An interrupted run whose remaining steps may be run now. */
   readonly canResume: boolean;
+}
+
+/** What is offered after a run. A dry run has changed nothing that another could go on from. */
+export function nextOf({ run, plan }: Pick<RunState, 'run' | 'plan'>): readonly RunbookOffer[] {
+  return run.status === 'done' && !run.dryRun ? (plan.next ?? []) : [];
 }
 
 export const RUN_TABLES = [

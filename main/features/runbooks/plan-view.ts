@@ -2,6 +2,7 @@
 
 import type { Plan, RunbookInfo } from '../../../shared/model/run.ts';
 import type { Text } from '../../../shared/text.ts';
+import { offerLine, offerViews } from '../../terminal/parameters.ts';
 import { printable, printableLines, printableText } from '../../terminal/printable.ts';
 import { style, type Style } from '../../terminal/printer.ts';
 import { section } from '../../terminal/table.ts';
@@ -15,7 +16,8 @@ export const planJson = (): string => `
   runbookId, profileId, parameters, title, effect, target (${t('json.target')}), planHash, createdMs, blocked
   changes[]: where, now, after, seen (${t('json.seen')})
   steps[]: id, kind ("check" | "act" | "verify" | "manual"), title, commands[]: {where, command},
-           reading: null or {ok, text}, cancellable, phase, why, how, worked, otherwise (${t('json.nullable')}),
+           reading: null or {ok, text}, offers[]: {label, command},
+           cancellable, phase, why, how, worked, otherwise (${t('json.nullable')}),
            answers[]: {value, label, outcome}, limitMs, tries (${t('json.nullable')})
   needsApproval, from (or null)
   warnings[], wayBack (or null)`;
@@ -49,6 +51,7 @@ export function planView(plan: Plan, { texts }: Pick<RunbookInfo, 'texts'>) {
       title: words(title),
       commands,
       reading: reading === undefined ? null : { ok: reading.ok, text: words(reading.text) },
+      offers: offerViews(reading?.offers ?? [], plan.profileId, words),
       cancellable,
       phase: maybe(phase),
       why: maybe(guide.why),
@@ -95,7 +98,7 @@ export function planLines(plan: PlanView): string[] {
 
 const READING_INDENT = ' '.repeat(10);
 
-function stepLines({ kind, title, commands, reading }: PlanView['steps'][number]): string[] {
+function stepLines({ kind, title, commands, reading, offers }: PlanView['steps'][number]): string[] {
   const hasMarks = /^✗/m.test(reading?.text ?? '');
   const passed = hasMarks ? style('yellow', '  !') : style('green', '  ✓');
   const mark = reading === null ? '' : reading.ok ? passed : style('red', '  ✗');
@@ -103,6 +106,7 @@ function stepLines({ kind, title, commands, reading }: PlanView['steps'][number]
   const text = reading === null ? '' : `${hasMarks ? '\n' : ' '}${reading.text}`;
   return [
     `${style(KIND_STYLES[kind], t(`kind.${kind}`).padEnd(6))}  ${printableText(title)}${mark}${printableLines(text, READING_INDENT)}`,
+    ...offers.map((offer) => `${READING_INDENT}${offerLine(offer)}`),
     ...commands.map(({ where, command }) => style('dim', printable(`        ${where}> ${command}`))),
   ];
 }

@@ -1,7 +1,8 @@
 // A run in words: as JSON with stable keys, and as lines for people.
 
-import type { RunbookInfo, RunState } from '../../../shared/model/run.ts';
+import { nextOf, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
 import { bytes, count, duration } from '../../terminal/figures.ts';
+import { offerLine, offerViews } from '../../terminal/parameters.ts';
 import { printable, printableLines, printableText } from '../../terminal/printable.ts';
 import { style } from '../../terminal/printer.ts';
 import { section } from '../../terminal/table.ts';
@@ -20,6 +21,7 @@ export const runJson = (): string => `
   measures[]: name, label, value, unit ("ms" | "bytes" | "count")
   missing[]: ${t('json.missing')}
   result: ${t('json.result')}
+  next[]: label, command
   notes[]: atMs, by, stepId (or null), kind ("note" | "handover"), text
   error: null or {code, message, hint, retryable, details}`;
 
@@ -67,6 +69,7 @@ export function runView(
     })),
     missing: Object.values(missing).map((what) => say(what)),
     result: outputs,
+    next: offerViews(nextOf({ run, plan }), run.profileId, say),
     notes: Object.values(notes).map(({ id: _id, handedOver: _apart, ...note }) => note),
     error: run.error,
   };
@@ -96,6 +99,7 @@ export function runLines(view: RunResult): string[] {
       t('made'),
       Object.entries(view.result).map(([name, value]) => printable(`${name}: ${value}`)),
     ),
+    ...section(t('next'), view.next.map(offerLine)),
     ...failureLines(view),
   ];
 }

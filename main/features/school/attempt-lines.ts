@@ -4,6 +4,7 @@ import { CLASS_LAB_PROFILE } from '../../../shared/model/school/class-lab.ts';
 import type { AttemptView, Finding, Question, SchoolState, StepView } from '../../../shared/model/school/exercise.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { fields, type Shape } from '../../terminal/json-shape.ts';
+import { runCommand } from '../../terminal/parameters.ts';
 import { printableText } from '../../terminal/printable.ts';
 import { style } from '../../terminal/printer.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
@@ -78,7 +79,7 @@ function stepLines(step: StepView, { phase }: AttemptView): readonly string[] {
   return [
     style('bold', head),
     ...(how === null ? [] : indented(spokenLines(how))),
-    ...(link?.screen === 'runbooks' && link.id ? indented(runCommand(link.id, link.parameters)) : []),
+    ...(link?.screen === 'runbooks' && link.id ? indented(labCommand(link.id, link.parameters)) : []),
     ...(question === null ? [] : questionLines(question).flatMap((line) => indented(line))),
     ...findingLines(findings, wrong),
     ...(step.printed === '' ? [] : indented(safeLines(step.printed), '    > ')),
@@ -90,9 +91,8 @@ function stepLines(step: StepView, { phase }: AttemptView): readonly string[] {
   ];
 }
 
-function runCommand(runbookId: string, parameters: Readonly<Record<string, string>>): string {
-  const given = Object.entries(parameters).map(([name, value]) => `${name}=${value}`);
-  return printableText(['marsad run', runbookId, ...given, '--profile', CLASS_LAB_PROFILE].join(' '));
+function labCommand(runbookId: string, parameters: Readonly<Record<string, string>>): string {
+  return printableText(runCommand({ runbookId, parameters }, CLASS_LAB_PROFILE));
 }
 
 function questionLines(question: Question): readonly string[] {

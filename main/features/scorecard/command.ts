@@ -25,7 +25,7 @@ import {
 } from '../../../shared/views/ready/scorecard.ts';
 import type { Tone } from '../../../shared/views/view.ts';
 import { appError } from '../../kit/app-error.ts';
-import { shellWord } from '../../kit/process/shell-words.ts';
+import { runCommand } from '../../terminal/parameters.ts';
 import { connectProfile, findProfile } from '../../terminal/choose-profile.ts';
 import type { Draw } from '../../terminal/draw.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
@@ -138,8 +138,7 @@ async function readCard(session: AppSession, asked: ScorecardOptions): Promise<C
 
 function wayOf(remedy: Remedy): Pick<ShownPoint, 'command' | 'advice'> {
   if ('place' in remedy) return { command: null, advice: remedy.says };
-  const values = Object.entries(remedy.parameters ?? {}).map(([name, value]) => `${name}=${shellWord(value)}`);
-  return { command: ['marsad run', remedy.runbookId, ...values].join(' '), advice: null };
+  return { command: runCommand(remedy), advice: null };
 }
 
 function lines(card: Card, draw: Draw): readonly string[] {

@@ -1,12 +1,13 @@
 // Where the run stands, in one sentence that is always in the same place: what it does now, or how it ended and what to do next.
 
 import type { ReactNode } from 'react';
-import { isOver, RUN_HEALTH, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
+import { isOver, nextOf, RUN_HEALTH, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
 import { HealthMark } from '../../components/Health.tsx';
 import { StepMark } from '../../components/StepLine.tsx';
 import { ButtonLink } from '../../components/Button.tsx';
 import { formatDurationIn } from '../../words/format.ts';
 import { sayError, sayText, type Say, useWords } from '../../words/words.ts';
+import { OfferLinks } from '../runbooks/OfferLinks.tsx';
 import { againHref } from '../runbooks/plan-address.ts';
 import { countSteps, type StepRow } from './step-rows.ts';
 import en from './en.json';
@@ -33,17 +34,18 @@ export function RunBanner({ state, rows, texts, nowMs }: RunBannerProps) {
   const mayPlanAgain = isOver(run.status) && (run.status !== 'done' || run.dryRun);
   return (
     <div
-      className={`row gap-14 min-h-60 px-16 py-9 border border-line border-s-3 rounded-panel transition-colors duration-(--slow) [&>svg]:size-14 ${isStuck ? 'bg-attention/12' : 'bg-panel'} ${EDGES[run.status] ?? 'border-s-attention'}`}
+      className={`row flex-wrap gap-x-14 gap-y-8 min-h-60 px-16 py-9 border border-line border-s-3 rounded-panel transition-colors duration-(--slow) [&>svg]:size-14 ${isStuck ? 'bg-attention/12' : 'bg-panel'} ${EDGES[run.status] ?? 'border-s-attention'}`}
     >
       {run.status === 'running' ? (
         <StepMark sign="running" />
       ) : (
         <HealthMark health={RUN_HEALTH[run.status]} decorative />
       )}
-      <div className="flex-1 min-w-0">
+      <div className="flex-1 min-w-240">
         <p className="font-semibold">{title}</p>
         <p className="min-h-19 text-muted">{text}</p>
       </div>
+      <OfferLinks offers={nextOf(state)} texts={texts} belongs={{ incidentId: run.incidentId }} />
       {mayPlanAgain && <ButtonLink href={againHref(state)}>{t('banner.runAgain')}</ButtonLink>}
     </div>
   );

@@ -10,6 +10,7 @@ import { sayText, useWords } from '../../words/words.ts';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
 import { CommandLine } from '../run/PlanExactly.tsx';
 import { PhasedSteps, StepGuideView } from '../run/StepDetails.tsx';
+import { OfferLinks } from './OfferLinks.tsx';
 import runEn from '../run/en.json';
 import en from './en.json';
 import guidedEn from '../run/guided/en.json';
@@ -41,6 +42,7 @@ function Step({ step, texts }: { readonly step: PlannedStep; readonly texts: Run
       word={words(`plan.${wordOf(step)}`)}
       more={
         <>
+          <OfferLinks offers={step.reading?.offers ?? []} texts={texts} />
           <Answers step={step} texts={texts} />
           {step.guide !== undefined && (
             <Disclosure summary={guided('guide.title')}>

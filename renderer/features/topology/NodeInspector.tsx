@@ -6,6 +6,8 @@ import type { FleetState } from '../../../shared/model/fleet.ts';
 import { redisFigure, type RedisNode } from '../../../shared/model/redis.ts';
 import { REDIS_READINGS, type RedisFigure } from '../../../shared/readings/redis.ts';
 import { countSlots, formatRanges } from '../../../shared/slots.ts';
+import { lagOf } from '../../../shared/views/redis/nodes.ts';
+import { viewText } from '../../../shared/views/view.ts';
 import { Age } from '../../components/Age.tsx';
 import { ButtonLink, CopyButton } from '../../components/Button.tsx';
 import { formatDurationIn, formatNumber, formatPercent, formatSize, listWords } from '../../words/format.ts';
@@ -54,7 +56,10 @@ function Actions({ node, fleet }: { readonly node: RedisNode; readonly fleet: Fl
       {isCluster && node.role === 'replica' && (
         <ButtonLink href={href('runbooks', 'redis.follow', { replica: node.id })}>{t('inspector.follow')}</ButtonLink>
       )}
-      {isCluster && node.ranges.length === 0 && (
+      {isCluster && node.role === 'primary' && node.presence === 'live' && node.ranges.length === 0 && (
+        <ButtonLink href={href('runbooks', 'redis.rebalance')}>{t('inspector.giveSlots')}</ButtonLink>
+      )}
+      {isCluster && (
         <ButtonLink href={href('runbooks', 'redis.remove-node', { node: node.id })}>{t('inspector.remove')}</ButtonLink>
       )}
     </>
@@ -98,6 +103,11 @@ function useFigureFacts(node: RedisNode, fleet: FleetState): Fact[] {
     return value === null ? '–' : words(value);
   };
   const count = (value: number): string => formatNumber(value, value < 10 ? 2 : 0);
+  const leastMs = lagOf(node, row).leastLagMs;
+  const lag =
+    leastMs === null
+      ? shown('lagMs', (value) => formatDurationIn(Math.round(value)))
+      : say(viewText('lag.atLeast', { lag: leastMs }));
   return [
     [say(REDIS_READINGS.opsPerSecond.title), shown('opsPerSecond', count)],
     [say(REDIS_READINGS.hitRatio.title), shown('hitRatio', formatPercent)],
@@ -113,10 +123,7 @@ function useFigureFacts(node: RedisNode, fleet: FleetState): Fact[] {
     [say(REDIS_READINGS.fragmentationRatio.title), shown('fragmentationRatio', (value) => formatNumber(value, 2))],
     [say(REDIS_READINGS.clients.title), shown('clients', count)],
     [say(REDIS_READINGS.lagBytes.title), node.role === 'replica' ? shown('lagBytes', formatSize) : null],
-    [
-      say(REDIS_READINGS.lagMs.title),
-      node.role === 'replica' ? shown('lagMs', (value) => formatDurationIn(Math.round(value))) : null,
-    ],
+    [say(REDIS_READINGS.lagMs.title), node.role === 'replica' ? lag : null],
   ];
 }
 

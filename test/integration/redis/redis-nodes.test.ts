@@ -188,6 +188,8 @@ test('a shard that is lost with its replica and its folders: the others serve it
     return readingOf(plan, 'check-lost').ok && plan;
   });
   assert.deepEqual(readingOf(unsure, 'check-consent'), { ok: false, key: 'consent.missing' });
+  const removal = await bench.plan('redis.remove-node', { node: lost.id });
+  assert.equal(removal.steps[0]?.reading?.offers?.[0]?.runbookId, 'redis.give-up-shard');
   assert.deepEqual(unsure.changes[0]?.seen, { key: 'seen.keys', values: { keys: 1 } });
   // Its console is killed in the middle, and the next one goes on.
   const { next, runId } = await killAfterIntent(servers, {

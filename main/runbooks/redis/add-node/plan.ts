@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { formatAddress, parseAddress } from '../../../../shared/address.ts';
 import type { RedisNode } from '../../../../shared/model/redis.ts';
+import type { RunbookOffer } from '../../../../shared/model/run.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
@@ -10,6 +11,7 @@ import { serverAt, type RedisReading } from '../../../redis/redis-access.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
 import { hostsOf, neediestPrimary, replicasOf, requirePrimary } from '../nodes/following.ts';
 import type { ServerName } from '../nodes/meeting.ts';
+import { offer } from '../../parts.ts';
 import { serverAddress } from '../../server-address.ts';
 
 export const ROLES = ['replica', 'primary'] as const;
@@ -53,11 +55,19 @@ export async function plan(
     changes: [{ where: address, now: text('now.outside'), after }],
     warnings,
     wayBack: text('wayBack', { server: address }),
+    next: nextFor(address, primary),
     data: {
       server: { id: serverAt(address), label: address },
       primary: primary === null ? null : { id: primary.id, label },
     },
   };
+}
+
+/** A new primary serves nothing until it has slots. It had better get its replica before them. */
+function nextFor(address: string, primary: RedisNode | null): readonly RunbookOffer[] {
+  const slots = offer('slots', 'redis.rebalance', {}, { primary: primary ? formatAddress(primary) : address });
+  if (primary === null) return [offer('replica', 'redis.add-node', { role: 'replica', primary: address }), slots];
+  return isWithoutSlots(primary) ? [slots] : [];
 }
 
 const isWithoutSlots = ({ role, ranges, presence }: RedisNode): boolean =>

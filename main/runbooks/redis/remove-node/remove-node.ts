@@ -1,13 +1,18 @@
 // A node leaves the cluster, also one that is dead.
 
+import { formatAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
+import { successorOf } from '../../../../shared/model/redis.ts';
+import type { RunbookOffer } from '../../../../shared/model/run.ts';
 import { countSlots } from '../../../../shared/slots.ts';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
+import type { RedisReading } from '../../../redis/redis-access.ts';
 import { defineRunbook, type ActStep, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
-import { check, field, wordsIn, verdictOf } from '../../parts.ts';
+import { check, field, offer, wordsIn, verdictOf } from '../../parts.ts';
+import { isLost } from '../failover/plan.ts';
 import { copiesStep, followAct } from '../nodes/following.ts';
 import { forgetAct, goneVerify, type Leaving } from '../nodes/forgetting.ts';
 import { liveMembers, viewFrom, type ServerName } from '../nodes/meeting.ts';
@@ -48,7 +53,7 @@ export const redisRemoveNode = defineRunbook({
 const leavingOf = ({ node, silent }: RemoveData): Leaving => ({ nodes: [node], silent });
 
 /** Asks the node and all others: if they forgot an owner, nobody would have its slots. */
-async function ownsNothing(context: RunbookContext, { id }: ServerName): Promise<Reading> {
+async function ownsNothing(context: RunbookContext, { id, label }: ServerName): Promise<Reading> {
   const members = await liveMembers(context);
   const views = await Promise.all(members.map((member) => viewFrom(context, member)));
   const lines = views.flatMap((view) => view.filter((node) => node.id === id));
@@ -56,8 +61,26 @@ async function ownsNothing(context: RunbookContext, { id }: ServerName): Promise
   const isOpen = views
     .flat()
     .some((node) => (node.id === id && node.open.length > 0) || node.open.some(({ peer }) => peer === id));
-  if (slots > 0) return { ok: false, text: text('slots.owned', { slots }) };
-  return { ok: !isOpen, text: text(isOpen ? 'slots.open' : 'slots.none') };
+  if (slots > 0) return ownerReading(await clusterReading(context), { id, label }, slots);
+  if (isOpen) return { ok: false, text: text('slots.open'), offers: [offer('repair', 'redis.repair-slots')] };
+  return { ok: true, text: text('slots.none') };
+}
+
+/** A node that answers hands its slots over. Those of a silent one go to its replica, and are given up only where none is left. */
+function ownerReading({ nodes, figures }: RedisReading, { id, label }: ServerName, slots: number): Reading {
+  const blocks = (key: string, way?: RunbookOffer): Reading => ({
+    ok: false,
+    text: text(`slots.${key}`, { slots }),
+    offers: way === undefined ? [] : [way],
+  });
+  const node = nodes[id];
+  if (node?.presence === 'live') return blocks('owned', offer('empty', 'redis.rebalance', { weights: `${label}=0` }));
+  if (node === undefined || !isLost(node)) return blocks('silent');
+  const replicas = Object.values(nodes).filter(({ primary }) => primary === id);
+  const successor = successorOf(replicas, figures);
+  if (successor !== undefined)
+    return blocks('lost', offer('failover', 'redis.failover', { replica: formatAddress(successor), mode: 'force' }));
+  return blocks('alone', offer('giveUp', 'redis.give-up-shard', { node: label }));
 }
 
 /** Keys on a primary without slots may be the only copies: a move that was cut leaves such. Those of a replica are its primary's. */

@@ -7,6 +7,7 @@ import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisReading } from '../../../redis/redis-access.ts';
 import type { PlanDraft } from '../../../runbook/runbook.ts';
+import { offer } from '../../parts.ts';
 import type { WantedMove } from './pairs.ts';
 
 export interface SlotsNode {
@@ -79,6 +80,7 @@ export function draftOf(reading: RedisReading, data: MoveData): PlanDraft<MoveDa
     changes,
     warnings: emptied.map((node) => text('warning.emptied', { node: formatAddress(node) })),
     wayBack: text('wayBack'),
+    next: emptied.map((node) => offer('remove', 'redis.remove-node', { node: formatAddress(node) })),
     data,
   };
 }

@@ -7,7 +7,7 @@ import { someOf, text } from '../../../../shared/text.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import type { ActStep, CheckStep, Step, StepContext, VerifyStep } from '../../../runbook/runbook.ts';
-import { check } from '../../parts.ts';
+import { check, offer } from '../../parts.ts';
 import { clusterWords } from './cluster-words.ts';
 import { expectedLoad } from './expected-load.ts';
 import type { LargeKey } from './lane.ts';
@@ -65,7 +65,8 @@ function closedCheck(data: MoveData): CheckStep {
       ),
     );
     if (open.size === 0) return { ok: true, text: text('closed.ok') };
-    return { ok: false, text: text('closed.not', { slots: [...open].slice(0, 10).join(', ') }) };
+    const offers = [offer('repair', 'redis.repair-slots')];
+    return { ok: false, text: text('closed.not', { slots: [...open].slice(0, 10).join(', ') }), offers };
   });
 }
 

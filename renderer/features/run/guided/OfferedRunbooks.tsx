@@ -2,12 +2,11 @@
 
 import type { RunbookOffer, RunState } from '../../../../shared/model/run.ts';
 import { Age } from '../../../components/Age.tsx';
-import { ButtonLink } from '../../../components/Button.tsx';
 import { sayText, useWords } from '../../../words/words.ts';
 import { href } from '../../../route.ts';
 import { useRunbooks } from '../../../stores/runbooks-store.ts';
 import { useStream } from '../../../stores/use-stream.ts';
-import { planHref } from '../../runbooks/plan-address.ts';
+import { OfferLinks } from '../../runbooks/OfferLinks.tsx';
 import { childRuns } from '../run-list.ts';
 import { RunStatusWord } from '../RunTable.tsx';
 import en from './en.json';
@@ -27,19 +26,7 @@ export function OfferedRunbooks({ state: { run }, offers }: OfferedRunbooksProps
   return (
     <section className="stack gap-8">
       <h3 className="small font-semibold">{t('offers')}</h3>
-      <div className="flex flex-wrap gap-8">
-        {offers.map(({ runbookId, parameters }, index) => {
-          const texts = textsOf(runbookId);
-          return (
-            <ButtonLink
-              key={index}
-              href={planHref(runbookId, { parameters, parentRunId: run.id, incidentId: run.incidentId })}
-            >
-              {texts === undefined ? runbookId : sayText({ key: 'title' }, texts)}…
-            </ButtonLink>
-          );
-        })}
-      </div>
+      <OfferLinks offers={offers} belongs={{ parentRunId: run.id, incidentId: run.incidentId }} />
       <ul>
         {childRuns(runs, run.id, ids).map((child) => (
           <li key={child.id} className="row flex-wrap gap-x-12 gap-y-2 py-6 border-t border-line">

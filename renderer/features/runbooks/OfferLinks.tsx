@@ -1,0 +1,33 @@
+// Runbooks that another one offers, as ways to their plans.
+
+import type { RunbookInfo, RunbookOffer } from '../../../shared/model/run.ts';
+import { ButtonLink } from '../../components/Button.tsx';
+import { useRunbooks } from '../../stores/runbooks-store.ts';
+import { sayText } from '../../words/words.ts';
+import { planHref, type PlanAddress } from './plan-address.ts';
+
+export interface OfferLinksProps {
+  readonly offers: readonly RunbookOffer[];
+  /** Of the runbook that offers them. */
+  readonly texts?: RunbookInfo['texts'] | undefined;
+  readonly belongs?: Partial<Pick<PlanAddress, 'parentRunId' | 'incidentId'>>;
+}
+
+export function OfferLinks({ offers, texts, belongs }: OfferLinksProps) {
+  const { runbooks } = useRunbooks();
+  if (offers.length === 0) return null;
+  const nameOf = ({ runbookId, label }: RunbookOffer): string => {
+    if (label !== undefined) return sayText(label, texts);
+    const runbook = runbooks.find(({ id }) => id === runbookId);
+    return runbook === undefined ? runbookId : sayText({ key: 'title' }, runbook.texts);
+  };
+  return (
+    <div className="flex flex-wrap gap-8">
+      {offers.map((offer, index) => (
+        <ButtonLink key={index} href={planHref(offer.runbookId, { ...belongs, parameters: offer.parameters })}>
+          {nameOf(offer)}…
+        </ButtonLink>
+      ))}
+    </div>
+  );
+}
