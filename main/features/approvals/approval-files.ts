@@ -3,7 +3,8 @@
 
 import { hash } from 'node:crypto';
 import { z } from 'zod';
-import type { Plan, RunbookInfo } from '../../../shared/model/run.ts';
+import type { Plan, PlannedChange, RunbookInfo } from '../../../shared/model/run.ts';
+import { SLOT_COUNT } from '../../../shared/slots.ts';
 import { canonicalJson, hashPlan } from '../../runbook/planning.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import { issueLine } from '../../kit/issue-wording.ts';
@@ -16,10 +17,21 @@ const MAX_FILE_LENGTH = 1_000_000;
 
 const Name = z.string().min(1).max(200);
 const Moment = z.iso.datetime();
+const WordingShape = z.strictObject({ en: z.string(), ar: z.string() });
 const TextShape = z.strictObject({
   key: z.string().max(500),
-  values: z.record(z.string(), z.union([z.string(), z.number()])).optional(),
+  values: z.record(z.string(), z.union([z.string(), z.number(), WordingShape])).optional(),
 });
+const Ranges = z.array(z.strictObject({ from: z.int(), to: z.int() })).max(SLOT_COUNT);
+/** The compiler asks for every field: one that was missing here would keep its plans from ever being approved. */
+const ChangeShape = z.strictObject({
+  where: z.string(),
+  now: TextShape,
+  after: TextShape,
+  seen: TextShape.optional(),
+  slots: z.strictObject({ nodeId: Name, now: Ranges, after: Ranges }).optional(),
+  removes: Name.optional(),
+} satisfies Record<keyof PlannedChange, z.ZodType>);
 const Commands = z.array(z.strictObject({ where: z.string(), command: z.string() })).max(5000);
 const PlanShape = z.looseObject({
   runbookId: Name,
@@ -28,9 +40,7 @@ const PlanShape = z.looseObject({
   title: TextShape,
   effect: z.enum(['read', 'write', 'destroy']),
   target: z.string().max(200),
-  changes: z
-    .array(z.strictObject({ where: z.string(), now: TextShape, after: TextShape, seen: TextShape.optional() }))
-    .max(5000),
+  changes: z.array(ChangeShape).max(5000),
   steps: z
     .array(
       z.looseObject({

@@ -125,6 +125,21 @@ test('an approval lets its plan run once', async (context) => {
   await assert.rejects(two.asks.check(await two.what(), approval), { code: 'conflict', message: /used already/ });
 });
 
+test('a plan that moves slots, removes a node or quotes words of both languages is approved like any other', async (context) => {
+  const two = await twoConsoles(context);
+  const [where, now, after] = ['10.0.0.4:6379', { key: 'title' }, { key: 'title' }];
+  const plan = planOf({
+    changes: [
+      { where, now, after, slots: { nodeId: 'a', now: [{ from: 0, to: 99 }], after: [] } },
+      { where, now, after, removes: 'a' },
+    ],
+    warnings: [{ key: 'title', values: { reason: { en: 'it is down', ar: 'إنها متوقفة' } } }],
+    next: [{ runbookId: 'redis.remove-node', parameters: { node: where } }],
+  });
+  const verdict = await two.asks.check(await two.what(plan), await two.approve(plan));
+  assert.equal(verdict.approvedBy, 'Second');
+});
+
 test('it is refused, with its own words, for whatever it was not given for', async (context) => {
   const two = await twoConsoles(context);
   const approval = await two.approve();
