@@ -25,6 +25,9 @@ const PAUSE_MS = 20;
 /** Keys of one tag live in one slot, so that one command reads them all. */
 const TAGS = ['a', 'b', 'c', 'd'] as const;
 
+/** The numbers below these were sent. A ledger counts on from the one before it, whose last writes are still there. */
+const sent = { mongo: 0, redis: 0 };
+
 /** `redisSeeds` null: it writes to MongoDB alone. */
 export function openLedger(redisSeeds: readonly string[] | null, client: MongoClient): Ledger {
   const over = new AbortController();
@@ -32,14 +35,11 @@ export function openLedger(redisSeeds: readonly string[] | null, client: MongoCl
   const books = [mongoStore(client), ...(redisSeeds === null ? [] : [redisStore(redisSeeds)])].map((store) => ({
     store,
     page: new Set<number>(),
-    /** The numbers below it were sent. */
-    sent: 0,
   }));
 
   const writing = books.map(async (book) => {
     while (!over.signal.aborted) {
-      const number = book.sent;
-      book.sent += 1;
+      const number = sent[book.store.name]++;
       if (await book.store.write(number).catch(() => false)) {
         book.page.add(number);
         acknowledged += 1;
@@ -53,7 +53,7 @@ export function openLedger(redisSeeds: readonly string[] | null, client: MongoCl
     const written = new Set(page);
     page.clear();
     const held = await waitFor(() => store.read(), { what: `${store.name} tells what it holds` });
-    const isSent = ({ number }: Held): boolean => Number.isInteger(number) && number >= 0 && number < book.sent;
+    const isSent = ({ number }: Held): boolean => Number.isInteger(number) && number >= 0 && number < sent[store.name];
     const numbers = new Set(held.map(({ number }) => number));
     const invented = held.filter((each) => !isSent(each));
     const judged = [...invented, ...held.filter(({ number }) => written.has(number))];
@@ -85,7 +85,7 @@ interface Held {
 }
 
 interface Store {
-  readonly name: string;
+  readonly name: keyof typeof sent;
   /** True: it was acknowledged. */
   write(number: number): Promise<boolean>;
   /** All that is there, whoever wrote it. */
