@@ -83,6 +83,11 @@ test('whatever the map is like, all end near their shares, and an emptied node k
   }
 });
 
+test('a node is emptied also where a heavy slot of another one has filled all who lacked some', () => {
+  const heavy: Holder = { id: 'a', weight: 1, slots: [...holder('a', 0, 40).slots, [40, 100]] };
+  assert.equal(after([heavy, holder('b', 41, 1), holder('leaving', 100, 9, 1, 0)])['leaving'], 0);
+});
+
 test('a node with a few slots left is emptied, though all are near their shares', () => {
   const holders = [holder('a', 0, 1000), holder('b', 1000, 1000), holder('leaving', 2000, 2, 1, 0)];
   assert.equal(after(holders)['leaving'], 0);

@@ -65,7 +65,7 @@ class Sharing {
 
   constructor(accounts: readonly Account[]) {
     this.#givers = accounts.filter(({ surplus, weight }) => surplus > 0 || weight === 0);
-    this.#takers = accounts.filter(({ surplus }) => surplus < 0);
+    this.#takers = accounts.filter((account) => !this.#givers.includes(account));
     this.#owners = new Map(accounts.flatMap((account) => account.slots.map(([slot]) => [slot, account] as const)));
   }
 
@@ -90,12 +90,12 @@ class Sharing {
       }
   }
 
-  /** Who lacks most is served first. */
+  /** Who lacks most is served first. A heavy slot may have filled all of them: a node that is to be empty is emptied all the same. */
   fillUp(): void {
     const needy = this.#takers.toSorted((a, b) => a.surplus - b.surplus);
     for (const from of this.#givers)
       for (const slot of this.#leftTo(from, from.slots).toReversed()) {
-        const to = needy.find(({ surplus }) => surplus < 0);
+        const to = needy.find(({ surplus }) => surplus < 0) ?? (from.weight === 0 ? this.#lightest() : undefined);
         if (to === undefined || !this.#give(from, to, slot)) break;
       }
   }
@@ -106,6 +106,10 @@ class Sharing {
       const byOwner = Map.groupBy(numbers, (slot) => this.#owners.get(slot)!.id);
       return [...byOwner].flatMap(([to, given]) => (to === from ? [] : [{ from, to, slots: given }]));
     });
+  }
+
+  #lightest(): Account | undefined {
+    return this.#takers.toSorted((a, b) => a.surplus - b.surplus)[0];
   }
 
   #leftTo(account: Account, slots: readonly Slot[]): Slot[] {
