@@ -57,17 +57,35 @@ test('a node that says the same keeps its very row, and one that falls behind do
   assert.equal(behind.second.nodes['b']?.health, 'attention');
 });
 
+const PROMOTED = 'b 10.0.0.2:7000@17000 master - 0 0 2 connected';
+
+/** The primary was last read at the offset 500,000. Tells the loss of its replica, tick after tick. */
+function lossesOf(predecessor: ObservedNode['presence'], ...heirs: readonly ObservedNode[]) {
+  const memory = new NodeMemory();
+  const compose = (...nodes: ObservedNode[]) => composeReading({ mode: 'cluster', askedNode: 'b', nodes }, memory);
+  const last = primaryAt(2000, 500_000);
+  compose(last, replicaAt(2000, 100));
+  return heirs.map((heir) => compose({ ...last, presence: predecessor }, heir).nodes['b']?.lostBytes);
+}
+
+function heirLacking(first: number, { left = 'stream', slots = ' 0-16383' } = {}): ObservedNode {
+  const told = { master_replid2: left, second_repl_offset: String(first) };
+  return sight(PROMOTED + slots, 3000, { role: 'master', master_replid: 'own', ...told });
+}
+
 test('a replica that took over lacks what its primary was read to have beyond the place where it left the stream', () => {
-  const lostAt = (firstLacking: number, leftStream = 'stream'): number | undefined => {
-    const promoted = sight('b 10.0.0.2:7000@17000 master - 0 0 2 connected 0-16383', 3000, {
-      ...{ role: 'master', master_replid: 'own', master_repl_offset: '900000' },
-      ...{ master_replid2: leftStream, second_repl_offset: String(firstLacking) },
-    });
-    const last = primaryAt(2000, 500_000);
-    return secondTick([last], [{ ...last, presence: 'down' }, promoted]).second.nodes['b']?.lostBytes;
-  };
-  assert.equal(lostAt(100_001), 400_000);
-  assert.equal(lostAt(500_001), undefined);
-  assert.equal(lostAt(500_001 - 14), undefined, 'a ping is no write');
-  assert.equal(lostAt(100_001, 'another'), undefined, 'offsets of two streams say nothing of each other');
+  assert.deepEqual(lossesOf('down', heirLacking(100_001)), [400_000]);
+  assert.deepEqual(lossesOf('down', heirLacking(500_001)), [undefined]);
+  assert.deepEqual(lossesOf('down', heirLacking(500_001 - 14)), [undefined], 'a ping is no write');
+  assert.deepEqual(lossesOf('down', heirLacking(100_001, { left: 'another' })), [undefined], 'another stream');
+});
+
+test('a loss stays told when a later answer is silent about it', () => {
+  const exported = sight(`${PROMOTED} 0-16383`, 4000, { role: 'master' });
+  assert.deepEqual(lossesOf('down', heirLacking(100_001), exported), [400_000, 400_000]);
+});
+
+test('a replica that was only detached or reset has lost nothing', () => {
+  assert.deepEqual(lossesOf('live', heirLacking(100_001)), [undefined]);
+  assert.deepEqual(lossesOf('down', heirLacking(100_001, { slots: '' }), heirLacking(100_001)), [undefined, undefined]);
 });

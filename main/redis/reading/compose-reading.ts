@@ -4,6 +4,7 @@ import { formatAddress } from '../../../shared/address.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import type { Health } from '../../../shared/model/health.ts';
 import {
+  holdsKeys,
   isBeingMet,
   serviceOf,
   type FiguresRow,
@@ -111,7 +112,8 @@ export class NodeMemory {
     const source = this.#sourceOf(seen.line);
     if (made?.seen === seen && made.source === source?.seen) return made;
     const lag = lagOf(seen, source);
-    if (source !== undefined) known.followed = source;
+    // In a cluster, a primary without slots has taken over from nobody: it was reset.
+    if (seen.line.role === 'replica' || !holdsKeys(seen.line)) known.followed = source;
     const row = withLoss(rowOf(seen, lag, made?.row), known);
     const figures = figuresOf(seen, lag, meter);
     return (known.made = { seen, source: source?.seen, row: isSame(made?.row, row) ? made!.row : row, figures });
@@ -204,13 +206,18 @@ function lagOf({ line, presence, answer }: ObservedNode, source: KnownNode | und
  * A replica that takes over tells which stream it left (`master_replid2`), and the first byte of it that it lacks (`second_repl_offset`).
  * What its primary was read to have beyond that is lost. More may be: nobody read what the primary took in its last moment.
  */
-function withLoss(row: RedisNode, { seen: { answer }, followed }: KnownNode): RedisNode {
-  if (row.role !== 'primary' || followed === undefined || answer === null) return row;
-  const { streamId, offset } = followed.history;
-  const firstLacking = numberOf(answer.info, 'second_repl_offset');
-  if (offset === null || firstLacking === null || answer.info.get('master_replid2') !== streamId) return row;
-  const lostBytes = offset - (firstLacking - 1);
+function withLoss(row: RedisNode, { seen: { answer }, followed, made }: KnownNode): RedisNode {
+  if (row.role !== 'primary' || followed === undefined) return row;
+  // What was read once stays true, also when an exporter answers in the node's place.
+  const lostBytes = Math.max(made?.row.lostBytes ?? 0, answer === null ? 0 : bytesBeyond(answer, followed));
   return lostBytes > CHATTER_BYTES ? { ...row, lostBytes } : row;
+}
+
+/** Nothing is lost while the predecessor goes on as a primary with its keys: then the replica was only detached. */
+function bytesBeyond({ info }: NodeAnswer, { seen, history: { streamId, offset } }: KnownNode): number {
+  if (offset === null || (seen.presence !== 'down' && holdsKeys(seen.line))) return 0;
+  const firstLacking = numberOf(info, 'second_repl_offset');
+  return firstLacking === null || info.get('master_replid2') !== streamId ? 0 : offset - (firstLacking - 1);
 }
 
 /** A stream also carries the pings of its primary and the greetings of Sentinels: so much of it may hold no write at all. */
