@@ -46,10 +46,11 @@ interface Part {
 }
 
 /** A set of MongoDB alone says nothing of Redis. Beside MongoDB, a Redis that may evict any key is a cache, and may go without backups. */
-function partsOf({ mongo, redis, redisNodes }: FleetState, all: readonly BackupSet[]): Part[] {
+function partsOf({ mongo, redis, redisNodes, trouble }: FleetState, all: readonly BackupSet[]): Part[] {
   const policies = rowsIn(redisNodes).flatMap(({ maxMemoryPolicy }) => maxMemoryPolicy || []);
   const keepsKeys = policies.some((policy) => !policy.startsWith('allkeys-'));
-  const wanted = { mongo: mongo !== null, redis: redis !== null && (mongo === null || keepsKeys) };
+  const hasMongo = mongo !== null || trouble.mongo !== null;
+  const wanted = { mongo: hasMongo, redis: redis !== null && (!hasMongo || keepsKeys) };
   return (['mongo', 'redis'] as const)
     .filter((what) => wanted[what])
     .map((what) => ({ what, sets: newestFirst(all.filter((set) => set[what] !== null)) }));
