@@ -51,14 +51,14 @@ export function typedCount(option: string, typed: string, [least, most]: readonl
   throw appError('bad_request', 'terminal.no-count', { option, typed, least, most });
 }
 
-/** The line that plans and runs it, ready for a shell. */
+/** The line that plans and runs it, ready for a shell. `…` stands where a person must fill something in. */
 export function runCommand(
   { runbookId, parameters = {} }: Pick<RunbookOffer, 'runbookId'> & Partial<RunbookOffer>,
   profileId?: string,
 ): string {
-  const given = Object.entries(parameters).map(([name, value]) => `${name}=${shellWord(value)}`);
+  const given = Object.entries(parameters).map(([name, value]) => `${shellWord(name)}=${shellWord(value || '…')}`);
   const where = profileId === undefined ? [] : ['--profile', shellWord(profileId)];
-  return ['marsad run', runbookId, ...given, ...where].join(' ');
+  return ['marsad run', shellWord(runbookId), ...given, ...where].join(' ');
 }
 
 export type OfferView = ReturnType<typeof offerViews>[number];

@@ -48,6 +48,8 @@ const PlanShape = z.looseObject({
         kind: z.enum(['check', 'act', 'verify', 'manual']),
         title: TextShape,
         commands: Commands,
+        // The hash does not cover a reading. So what it offers is dropped: anybody could have written it there.
+        reading: z.object({ ok: z.boolean(), text: TextShape }).optional(),
       }),
     )
     .max(1000),

@@ -8,6 +8,7 @@ import type { Plan } from '../../../shared/model/run.ts';
 import type { SecretStore } from '../../kit/host.ts';
 import { hashPlan } from '../../runbook/planning.ts';
 import type { Clock } from '../../../shared/clock.ts';
+import { parseRequest } from './approval-files.ts';
 import { createApprovals, type Approvals, type PlanToApprove } from './approvals.ts';
 import { needsApproval } from '../../../shared/weakened-rules.ts';
 
@@ -138,6 +139,15 @@ test('a plan that moves slots, removes a node or quotes words of both languages 
   });
   const verdict = await two.asks.check(await two.what(plan), await two.approve(plan));
   assert.equal(verdict.approvedBy, 'Second');
+});
+
+test('a runbook that somebody writes into a request on its way is not offered to the approver', async (context) => {
+  const two = await twoConsoles(context);
+  const reading = { ok: true, text: { key: 'title' } };
+  const steps = [{ id: 'calm', kind: 'check' as const, title: reading.text, commands: [], cancellable: true, reading }];
+  const request = JSON.parse((await two.asks.request(await two.what(planOf({ steps })), 'maintenance')).content);
+  request.plan.steps[0].reading.offers = [{ runbookId: 'redis.delete-keys', parameters: { pattern: '*' } }];
+  assert.deepEqual(parseRequest(JSON.stringify(request)).plan.steps[0]?.reading, reading);
 });
 
 test('it is refused, with its own words, for whatever it was not given for', async (context) => {
