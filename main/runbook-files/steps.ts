@@ -250,7 +250,13 @@ function inlineStep(step: Step, options: InlineOptions, guide: Step['guide']): S
     ...(step.limitMs === undefined ? {} : { limitMs: step.limitMs }),
     ...(when === undefined ? {} : { when }),
   };
-  const said = ({ ok, text }: Reading): Reading => ({ ok, text: words(text) });
+  const said = ({ ok, text, offers }: Reading): Reading => ({
+    ok,
+    text: words(text),
+    ...(offers && {
+      offers: offers.map(({ label, ...offer }) => ({ ...offer, ...(label && { label: words(label) }) })),
+    }),
+  });
   switch (step.kind) {
     case 'check':
     case 'verify': {

@@ -3,14 +3,13 @@
 import { z } from 'zod';
 import { formatAddress, parseAddress } from '../../../../shared/address.ts';
 import type { RedisNode } from '../../../../shared/model/redis.ts';
-import type { RunbookOffer } from '../../../../shared/model/run.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { serverAt, type RedisReading } from '../../../redis/redis-access.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
 import { hostsOf, neediestPrimary, replicasOf, requirePrimary } from '../nodes/following.ts';
-import type { ServerName } from '../nodes/meeting.ts';
+import { nodeIdOf, type ServerName } from '../nodes/meeting.ts';
 import { offer } from '../../parts.ts';
 import { serverAddress } from '../../server-address.ts';
 
@@ -55,7 +54,7 @@ export async function plan(
     changes: [{ where: address, now: text('now.outside'), after }],
     warnings,
     wayBack: text('wayBack', { server: address }),
-    next: nextFor(address, primary),
+    next: await nextFor(context, address, primary),
     data: {
       server: { id: serverAt(address), label: address },
       primary: primary === null ? null : { id: primary.id, label },
@@ -64,10 +63,12 @@ export async function plan(
 }
 
 /** A new primary serves nothing until it has slots. It had better get its replica before them. */
-function nextFor(address: string, primary: RedisNode | null): readonly RunbookOffer[] {
+async function nextFor(context: RunbookContext, address: string, primary: RedisNode | null) {
   const slots = offer('slots', 'redis.rebalance', {}, { primary: primary ? formatAddress(primary) : address });
-  if (primary === null) return [offer('replica', 'redis.add-node', { role: 'replica', primary: address }), slots];
-  return isWithoutSlots(primary) ? [slots] : [];
+  if (primary !== null) return isWithoutSlots(primary) ? [slots] : [];
+  // The cluster may know it by another address than the one that was typed. Where it does not answer, a check says so.
+  const id = await nodeIdOf(context, { id: serverAt(address), label: address }).catch(() => address);
+  return [offer('replica', 'redis.add-node', { server: '', role: 'replica', primary: id }), slots];
 }
 
 const isWithoutSlots = ({ role, ranges, presence }: RedisNode): boolean =>

@@ -11,7 +11,7 @@ import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import type { RedisReading } from '../../../redis/redis-access.ts';
 import { defineRunbook, type ActStep, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
-import { check, field, offer, wordsIn, verdictOf } from '../../parts.ts';
+import { check, field, majorityOf, offer, wordsIn, verdictOf } from '../../parts.ts';
 import { isLost } from '../failover/plan.ts';
 import { copiesStep, followAct } from '../nodes/following.ts';
 import { forgetAct, goneVerify, type Leaving } from '../nodes/forgetting.ts';
@@ -66,21 +66,29 @@ async function ownsNothing(context: RunbookContext, { id, label }: ServerName): 
   return { ok: true, text: text('slots.none') };
 }
 
-/** A node that answers hands its slots over. Those of a silent one go to its replica, and are given up only where none is left. */
-function ownerReading({ nodes, figures }: RedisReading, { id, label }: ServerName, slots: number): Reading {
-  const blocks = (key: string, way?: RunbookOffer): Reading => ({
+/**
+ * A node that answers hands its slots over. Those of a lost one go to its replica, and are given up only where all its replicas are lost, too.
+ * A takeover without a majority is not offered here: the board says when it is due.
+ */
+function ownerReading({ nodes, figures, summary }: RedisReading, { id, label }: ServerName, slots: number): Reading {
+  const blocks = (key: string, way: RunbookOffer | false = false): Reading => ({
     ok: false,
     text: text(`slots.${key}`, { slots }),
-    offers: way === undefined ? [] : [way],
+    offers: way ? [way] : [],
   });
-  const node = nodes[id];
-  if (node?.presence === 'live') return blocks('owned', offer('empty', 'redis.rebalance', { weights: `${label}=0` }));
+  const [node, all] = [nodes[id], Object.values(nodes)];
+  if (node?.presence === 'live') {
+    const hasTaker = all.some((other) => other.role === 'primary' && other.presence === 'live' && other.id !== id);
+    return blocks('owned', hasTaker && offer('empty', 'redis.rebalance', { weights: `${label}=0` }));
+  }
   if (node === undefined || !isLost(node)) return blocks('silent');
-  const replicas = Object.values(nodes).filter(({ primary }) => primary === id);
-  const successor = successorOf(replicas, figures);
-  if (successor !== undefined)
-    return blocks('lost', offer('failover', 'redis.failover', { replica: formatAddress(successor), mode: 'force' }));
-  return blocks('alone', offer('giveUp', 'redis.give-up-shard', { node: label }));
+  const replicas = all.filter(({ primary }) => primary === id);
+  if (replicas.every(isLost))
+    return blocks('alone', offer('giveUp', 'redis.give-up-shard', { node: label, consent: '' }));
+  const heir = successorOf(replicas, figures);
+  const canElect = node.flags.includes('fail') && summary.votersUp >= majorityOf(summary.voters);
+  if (!canElect || heir?.presence !== 'live') return blocks('lost');
+  return blocks('lost', offer('failover', 'redis.failover', { replica: formatAddress(heir), mode: 'force' }));
 }
 
 /** Keys on a primary without slots may be the only copies: a move that was cut leaves such. Those of a replica are its primary's. */

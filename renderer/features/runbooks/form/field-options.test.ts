@@ -1,7 +1,14 @@
 import { test } from 'node:test';
 import { redisFigures } from '../../../../test/fixtures/fleet-rows.ts';
 import assert from 'node:assert/strict';
-import { collectionOptions, memberOptions, replicaGroups, setOptions, valueOfServer } from './field-options.ts';
+import {
+  collectionOptions,
+  memberOptions,
+  nodeOptions,
+  replicaGroups,
+  setOptions,
+  valueOfServer,
+} from './field-options.ts';
 
 const node = (id: string, port: number, more: object = {}) => ({ id, host: '127.0.0.1', port, ranges: [], ...more });
 
@@ -11,6 +18,14 @@ test('a link may name a server by its key or by its address', () => {
     ['a1', '127.0.0.1:7000', '127.0.0.1:7009'].map((asked) => valueOfServer(servers, asked)),
     ['a1', 'a1', '127.0.0.1:7009'],
   );
+});
+
+test('a node that has just joined is not offered under the id of its handshake', () => {
+  const redisNodes = {
+    madeUp: node('madeUp', 7006, { role: 'primary', flags: ['handshake'] }),
+    own: node('own', 7006, { role: 'primary', flags: [] }),
+  };
+  assert.equal(valueOfServer(nodeOptions({ redisNodes, redisFigures: {} } as never), '127.0.0.1:7006'), 'own');
 });
 
 test('replicas stand under their shard with their own lag', () => {

@@ -6,7 +6,7 @@ import { newestFirst, type BackupSet, type BackupStoreState } from '../../../../
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { isPresent, presentIn, type Health } from '../../../../shared/model/health.ts';
 import { isElectable, mongoFigure, type MongoMember } from '../../../../shared/model/mongo.ts';
-import { redisFigure, shardsOf, type RedisNode } from '../../../../shared/model/redis.ts';
+import { isBeingMet, redisFigure, shardsOf, type RedisNode } from '../../../../shared/model/redis.ts';
 import { countSlots } from '../../../../shared/slots.ts';
 
 export interface ReplicaOption {
@@ -58,7 +58,7 @@ export interface NodeOption {
 export function nodeOptions(fleet: Pick<FleetState, 'redisNodes' | 'redisFigures'>): NodeOption[] {
   return shardsOf(fleet.redisNodes)
     .flatMap(({ primary, replicas }) => [primary, ...replicas])
-    .filter(isPresent)
+    .filter((node) => isPresent(node) && !isBeingMet(node)) // in a handshake its id is made up, and soon names nobody
     .map((node) => ({
       value: node.id,
       address: formatAddress(node),
