@@ -7,7 +7,7 @@ import { clusterWords, openAt, ownerOf, ownerSeenBy, presentPrimary, type Cluste
 import { closeUntouched } from './close-untouched.ts';
 import { moveAlong, type LaneOptions, type LargeKey } from './lane.ts';
 import { apart, pairsOf, type WantedMove } from './pairs.ts';
-import { removeCopies } from './remove-copies.ts';
+import { removeCopies, rewriteLogs } from './remove-copies.ts';
 import { AppError } from '../../../../shared/errors.ts';
 
 export const LOOK_AGAIN_MS = 200;
@@ -94,7 +94,8 @@ function isDone(words: ClusterWords, { slot, to }: WantedMove): boolean {
 }
 
 /** Each node is asked once more for what is left: marks of a mover that died or of a node that was away, and copies. */
-async function clearUp(wanted: readonly WantedMove[], { redis, signal }: MoveOptions): Promise<void> {
+async function clearUp(wanted: readonly WantedMove[], options: MoveOptions): Promise<void> {
+  const { redis, signal } = options;
   const words = await clusterWords(redis, signal);
   await removeCopies(redis, words, wanted);
   const slots = new Set(wanted.map(({ slot }) => slot));
@@ -108,6 +109,7 @@ async function clearUp(wanted: readonly WantedMove[], { redis, signal }: MoveOpt
         ['CLUSTER', 'SETSLOT', String(slot), ...(isDone ? ['STABLE'] : ['NODE', owner.id])],
       ]);
     }
+  await rewriteLogs(options, words, wanted);
 }
 
 const noWay = (slot: number) => appError('unreachable', 'redis.slot-has-no-owner', { slot: String(slot) });

@@ -1,9 +1,13 @@
 // A replica can take over in the very moment in which its primary gets a slot. It then owns what the primary had before, the primary keeps what it
 // got last, and the replica has copies of that. Nobody owns them there or has written to them, and if the slot ever moved there, old values would
-// return.
+// return. The old primary has dropped what it had before, but may have it in its AOF still.
 
+import type { Clock } from '../../../../shared/clock.ts';
+import { slotsIn } from '../../../../shared/slots.ts';
+import { parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
-import { ownerOf, type ClusterWords } from './cluster-words.ts';
+import { isOlder } from '../nodes/outsider.ts';
+import { clusterWords, ownerOf, type ClusterWords } from './cluster-words.ts';
 import type { WantedMove } from './pairs.ts';
 import { countKeys, keysInSlots } from './slot-keys.ts';
 
@@ -35,5 +39,40 @@ async function removeAll(
     if (refusal instanceof Error) throw refusal;
   } finally {
     await redis.command(node, ['CLUSTER', 'SETSLOT', String(slot), 'STABLE']);
+  }
+}
+
+/** From this version on, a primary that loses slots logs that it deletes their keys (redis/redis#11084). */
+const LOGS_DELETIONS = '7.2';
+const NEWS_MS = 30_000;
+const LOOK_AGAIN_MS = 200;
+
+interface Reach {
+  readonly redis: RedisAccess;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Where a receiver and its former replica are both primaries now, each writes its AOF anew. Else the one that lost slots would load their keys
+ * again at its next start, with their old values. A node that refuses is left to the repair of slots, which knows such copies.
+ */
+export async function rewriteLogs(reach: Reach, words: ClusterWords, wanted: readonly WantedMove[]): Promise<void> {
+  const owners = new Set(words.primaries.filter(({ self }) => self.ranges.length > 0).map(({ id }) => id));
+  const families = new Map(wanted.map(({ to }) => [to.id, [to.id, ...to.replicas].filter((id) => owners.has(id))]));
+  for (const id of [...families.values()].filter(({ length }) => length > 1).flat()) {
+    const info = parseInfo(String(await reach.redis.command(id, ['INFO']).catch(() => '')));
+    if (info.get('aof_enabled') !== '1' || !isOlder(info.get('redis_version') ?? '', LOGS_DELETIONS)) continue;
+    await untilDropped(reach, id);
+    await reach.redis.command(id, ['BGREWRITEAOF']).catch(() => undefined);
+  }
+}
+
+/** It deletes the keys when it hears that their slots are another node's. */
+async function untilDropped({ redis, clock, signal }: Reach, id: string): Promise<void> {
+  for (const untilMs = clock.now() + NEWS_MS; clock.now() < untilMs; await clock.sleep(LOOK_AGAIN_MS, signal)) {
+    const words = await clusterWords(redis, signal);
+    const claimed = slotsIn(words.primaries.find((node) => node.id === id)?.self.ranges ?? []);
+    if (claimed.every((slot) => ownerOf(words, slot)?.id === id)) return;
   }
 }
