@@ -3,6 +3,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Cluster } from 'ioredis';
+import { clusterWords } from '../../../main/runbooks/redis/slots/cluster-words.ts';
+import { rewriteLogs } from '../../../main/runbooks/redis/slots/remove-copies.ts';
 import { hasSlot, slotOfKey } from '../../../shared/slots.ts';
 import { testServers, type TestClusterOptions } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -120,4 +122,48 @@ test('Redis 6.2: others learn of an owner that never raised its epoch', async ()
   assertDone(await bench.run('redis.repair-slots'));
   const seen = (await redis.viewOf(third.id)).find(({ ranges }) => hasSlot(ranges, Number(empty)));
   assert.equal(seen?.id, other.id);
+});
+
+/** The other node takes the slot by a higher epoch, with its keys, as a replica that takes over does. Before 7.2 the loser logs no deletion. */
+async function clusterWithLoser() {
+  const made = await clusterWithSlot({ version: 'redis-6.2', settings: { appendonly: 'yes', appendfsync: 'always' } });
+  const { cluster, redis, client, owner: loser, other: heir, tell } = made;
+  await tell(heir.id, 'SETSLOT', String(SLOT), 'IMPORTING', loser.id);
+  for (const key of KEYS) await redis.pipeline(heir.id, [['ASKING'], ['SET', key, `${key} as written`]]);
+  await tell(heir.id, 'SETSLOT', String(SLOT), 'NODE', heir.id);
+  await waitFor(async () => (await tell(heir.id, 'BUMPEPOCH')) && (await redis.command(loser.id, ['DBSIZE'])) === 0);
+  await client.del(KEYS[0]!);
+  const restart = async (): Promise<unknown> => {
+    await cluster.byId.get(loser.id)!.kill();
+    await cluster.byId.get(loser.id)!.restart();
+    await waitFor(async () => /cluster_state:ok/.test(String(await tell(loser.id, 'INFO'))));
+    return redis.command(loser.id, ['DBSIZE']);
+  };
+  return { ...made, loser, heir, restart };
+}
+
+test('old copies that a server loaded at its start are no interrupted move: a deleted key stays deleted', async () => {
+  const { bench, redis, client, loser, heir, restart } = await clusterWithLoser();
+  assert.equal(await restart(), KEYS.length);
+  const state = await waitFor(() => bench.run('redis.repair-slots'));
+  assertDone(state);
+  assert.equal(await client.get(KEYS[0]!), null);
+  assert.equal(state.plan.changes[0]?.now.key, 'now.close.snapshot');
+  const own = async ({ id }: typeof heir) => (await redis.viewOf(id)).find(({ isMyself }) => isMyself)!;
+  assert.ok(hasSlot((await own(heir)).ranges, SLOT));
+  assert.deepEqual((await own(loser)).open, []);
+  assert.equal((await bench.plan('redis.repair-slots')).changes[0]?.now.key, 'now.strays', 'a person decides');
+});
+
+test('a receiver that lost slots to its own replica does not load their keys again at its next start', async () => {
+  const { bench, redis, loser, heir, restart } = await clusterWithLoser();
+  const wanted = [{ slot: loser.ranges[0]!.from, to: { id: loser.id, replicas: [heir.id] } }];
+  await rewriteLogs(
+    { redis, clock: bench.context.clock, signal: bench.context.signal },
+    await clusterWords(redis),
+    wanted,
+  );
+  const isRewritten = /aof_rewrite_in_progress:0\r\naof_rewrite_scheduled:0/;
+  await waitFor(async () => isRewritten.test(String(await redis.command(loser.id, ['INFO', 'persistence']))));
+  assert.equal(await restart(), 0);
 });

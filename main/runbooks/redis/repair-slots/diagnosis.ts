@@ -23,8 +23,8 @@ export interface SlotFacts {
 export type Repair =
   /** A move stopped in the middle: it is finished, so that all keys are in one place again. */
   | { readonly kind: 'finish'; readonly slot: number; readonly from: string; readonly to: string }
-  /** A move was begun, and no key has travelled: the marks go. */
-  | { readonly kind: 'close'; readonly slot: number; readonly at: readonly string[] }
+  /** A move was begun, and no key has travelled: the marks go. `isOld`: there was no move, and the keys behind the marks are old copies. */
+  | { readonly kind: 'close'; readonly slot: number; readonly at: readonly string[]; readonly isOld?: true }
   | { readonly kind: 'own'; readonly slot: number; readonly by: string }
   /** Nobody owns it, and several hold keys of it: a person says who is right. */
   | { readonly kind: 'choose'; readonly slot: number; readonly among: readonly string[] }
@@ -43,8 +43,16 @@ export type Repair =
       readonly keys: number;
     };
 
-/** `emptiest`: who takes a slot of which no keys are anywhere. `chosen`: what a person said for slots that several could own. */
-export function repairOf(facts: SlotFacts, emptiest: string, chosen: string | null = null): Repair | null {
+/**
+ * `emptiest`: who takes a slot of which no keys are anywhere. `chosen`: what a person said for slots that several could own. `outdated`: nodes
+ * that seem to have started from an old snapshot.
+ */
+export function repairOf(
+  facts: SlotFacts,
+  emptiest: string,
+  chosen: string | null = null,
+  outdated: readonly string[] = [],
+): Repair | null {
   const { slot, owner, rivals, marks, keys, misled } = facts;
   const holders = [...keys.keys()];
   if (owner === null) {
@@ -61,6 +69,8 @@ export function repairOf(facts: SlotFacts, emptiest: string, chosen: string | nu
     return { kind: 'settle', slot, by, rivals: all.filter((node) => node !== by) };
   }
   const others = holders.filter((node) => node !== owner);
+  const old = unaskedHolders(facts).filter((node) => outdated.includes(node));
+  if (old.length > 0) return { kind: 'close', slot, at: old, isOld: true };
   if (marks.length > 0) {
     const receiver = receiverOf(facts, owner);
     // While both ends are open, clients write to the receiver too: it may have keys by the time the slot is closed.
@@ -74,6 +84,14 @@ export function repairOf(facts: SlotFacts, emptiest: string, chosen: string | nu
   if (misled.length > 0) return { kind: 'tell', slot, owner, at: misled };
   const [at] = others;
   return at === undefined ? null : { kind: 'strays', slot, owner, at, keys: keys.get(at)! };
+}
+
+/** Nodes that hold keys of the slot and wait for more, while its owner sends them none. */
+export function unaskedHolders({ owner, marks, keys }: SlotFacts): readonly string[] {
+  const sentTo = marks.find(({ node, kind }) => node === owner && kind === 'migrating')?.peer;
+  return marks
+    .filter(({ node, kind }) => kind === 'importing' && node !== owner && node !== sentTo && keys.has(node))
+    .map(({ node }) => node);
 }
 
 function isOpenAtBoth({ marks }: SlotFacts, owner: string, receiver: string): boolean {

@@ -17,6 +17,7 @@ import { LARGE } from '../move-slots/move-slots.ts';
 import { repairOf, type Repair, type SlotFacts } from './diagnosis.ts';
 import { situationOf, stageOf, type Situation } from './situation.ts';
 import { examineSlots } from './examine.ts';
+import { outdatedNodes } from './old-copies.ts';
 import { giveSlots } from '../slots/give-slots.ts';
 import { ownersOf, slotsNode, type SlotsNode } from '../slots/plan.ts';
 import { withPatience, puttingTimeoutsBack } from '../large-keys/node-timeout.ts';
@@ -34,6 +35,8 @@ interface RepairData {
   readonly nodes: Readonly<Record<string, SlotsNode>>;
   readonly emptiest: string;
   readonly chosen: string | null;
+  /** Decided once, by the plan: a half-repaired node looks otherwise. Absent in journals of older versions. */
+  readonly outdated?: readonly string[];
   readonly adopts: boolean;
   readonly movesLarge: boolean;
 }
@@ -62,8 +65,9 @@ export const redisRepairSlots = defineRunbook({
     const facts = await examineSlots(redisOf(context), context);
     if (primaries.every(({ ranges }) => ranges.length === 0) && facts.every(({ keys }) => keys.size === 0))
       throw appError('bad_request', 'redis.no-cluster-yet', {}, { advice: 'redis.no-cluster-yet.hint' });
+    const outdated = await outdatedNodes(redisOf(context), facts);
     const cases = facts.flatMap((each): readonly Case[] => {
-      const repair = repairOf(each, emptiest, chosen);
+      const repair = repairOf(each, emptiest, chosen, outdated);
       return repair === null ? [] : [{ facts: each, repair, situation: situationOf(each, repair) }];
     });
     const repairs = cases.map(({ repair }) => repair);
@@ -73,13 +77,14 @@ export const redisRepairSlots = defineRunbook({
       nodes,
       emptiest,
       chosen,
+      outdated,
       adopts: strays === 'adopt',
       movesLarge: large === 'move',
     };
     return {
       title: text('plan.title', { slots: repairs.length }),
       changes: alikeIn(cases).map((alike) => ({ ...changeOf(alike, data), seen: seenOf(alike, data) })),
-      warnings: warningsOf(cases),
+      warnings: warningsOf(cases, data),
       wayBack: null,
       data,
     };
@@ -142,11 +147,12 @@ function seenOf(alike: readonly Case[], { nodes }: RepairData): Text {
 /** Nobody but a person knows. */
 const isUndecided = ({ kind }: Repair): boolean => kind === 'choose' || kind === 'dispute';
 
-function warningsOf(cases: readonly Case[]): readonly Text[] {
+function warningsOf(cases: readonly Case[], { outdated = [], nodes, adopts }: RepairData): readonly Text[] {
   const isEmpty = cases.some(({ facts, repair }) => repair.kind === 'own' && facts.keys.size === 0);
   const isSplit = cases.some(({ facts }) => facts.rivals.length > 0 && facts.keys.size > 1);
   return [
     ...(cases.some(({ repair }) => isUndecided(repair)) ? [text('warning.choose')] : []),
+    ...outdated.map((id) => text(adopts ? 'warning.revives' : 'warning.old', { node: nodes[id]?.label ?? id })),
     ...(isSplit ? [text('warning.save')] : []),
     ...(isEmpty ? [text('warning.empty')] : []),
   ];
@@ -279,7 +285,7 @@ async function openRepairs(context: StepContext, data: RepairData): Promise<read
   const slots = data.repairs.map(({ slot }) => slot).filter((slot) => !staying.includes(slot));
   const facts = await examineSlots(redisOf(context), context, slots);
   return facts
-    .map((each) => repairOf(each, data.emptiest, data.chosen))
+    .map((each) => repairOf(each, data.emptiest, data.chosen, data.outdated))
     .filter((repair) => repair !== null)
     .filter((repair) => !isUndecided(repair) && (repair.kind !== 'strays' || data.adopts));
 }

@@ -16,6 +16,7 @@ export type Situation =
   | 'close.orphaned'
   /** Its former owner has kept the mark of a move that has ended. */
   | 'close.left'
+  | 'close.snapshot'
   | Exclude<Repair['kind'], 'finish' | 'close'>;
 
 export function situationOf({ owner, marks }: SlotFacts, repair: Repair): Situation {
@@ -24,6 +25,7 @@ export function situationOf({ owner, marks }: SlotFacts, repair: Repair): Situat
   const waiting = marks.filter(({ node, kind }) => node !== owner && kind === 'importing');
   const isOrphaned = waiting.some(({ named }) => named !== owner);
   if (repair.kind === 'close') {
+    if (repair.isOld) return 'close.snapshot';
     if (sends) return 'close.loop';
     return waiting.length === 0 ? 'close.left' : isOrphaned ? 'close.orphaned' : 'close.waiting';
   }

@@ -1,0 +1,43 @@
+// Tells a server that started from an old snapshot from the receiver of a broken move. Both hold keys of others' slots and mark them as
+// importing. But to finish a move that never was would bring back every key that clients have deleted since.
+
+import type { RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
+import { unaskedHolders, type SlotFacts } from './diagnosis.ts';
+
+/** No mover has more slots open at a time: Marsad 32, redis-cli one. */
+const MOST_OF_A_MOVE = 32;
+const KEYS_A_SLOT = 100;
+
+/**
+ * Nodes that look so. It cannot be known for certain, so this errs on the safe side: their marks are removed and their keys stay, until a
+ * person says that the owner shall get them.
+ */
+export async function outdatedNodes(redis: RedisAccess, all: readonly SlotFacts[]): Promise<readonly string[]> {
+  const held = all
+    .filter(({ owner }) => owner !== null)
+    .flatMap((facts) => unaskedHolders(facts).map((node) => ({ node, facts })));
+  const found: string[] = [];
+  for (const [node, rows] of Map.groupBy(held, (row) => row.node)) {
+    const slots = rows.map(({ facts }) => facts);
+    if (slots.length > MOST_OF_A_MOVE || (await areMostlyCopies(redis, node, slots))) found.push(node);
+  }
+  return found.toSorted();
+}
+
+/** A key that was moved has left its owner. Where the owner took over in mid-move, it may not have heard of that: there copies prove nothing. */
+async function areMostlyCopies(redis: RedisAccess, node: string, slots: readonly SlotFacts[]): Promise<boolean> {
+  if (slots.some(({ marks, owner }) => marks.some((mark) => mark.node === node && mark.named !== owner))) return false;
+  let [seen, copies] = [0, 0];
+  for (const { slot, owner } of slots) {
+    const [names] = await redis.pipeline(node, [['CLUSTER', 'GETKEYSINSLOT', String(slot), String(KEYS_A_SLOT)]]);
+    if (names instanceof Error) throw names;
+    const keys = Array.isArray(names) ? names.filter((name) => Buffer.isBuffer(name)) : [];
+    const replies = await redis.pipeline(
+      owner!,
+      keys.map((key): RedisCommand => ['EXISTS', key]),
+    );
+    seen += keys.length;
+    copies += replies.filter((reply) => reply === 1).length;
+  }
+  return copies * 2 > seen;
+}
