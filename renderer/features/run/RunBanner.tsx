@@ -120,9 +120,10 @@ function useSentence(
   }
 }
 
-function doneText({ run, plan }: RunState): 'banner.dryRunText' | 'banner.doneByHand' | 'banner.doneText' {
+function doneText({ run, plan, steps }: RunState) {
   if (run.dryRun) return 'banner.dryRunText';
-  return plan.steps.some((step) => step.kind === 'manual') ? 'banner.doneByHand' : 'banner.doneText';
+  if (plan.steps.some((step) => step.kind === 'manual')) return 'banner.doneByHand';
+  return Object.values(steps).some(({ status }) => status === 'skipped') ? 'banner.doneSkipping' : 'banner.doneText';
 }
 
 /** What a cancel would do now: said before the button is pressed. */

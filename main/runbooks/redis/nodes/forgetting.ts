@@ -49,8 +49,8 @@ export function forgetAct(leaving: Leaving, assertFree: (context: StepContext) =
     kind: 'act',
     id: 'forget',
     title: text('act.forget', { node: names }),
-    commands: leaving.nodes.map(({ id, label }) => ({
-      where: label,
+    commands: leaving.nodes.map(({ id }) => ({
+      where: 'Redis Cluster',
       command: `redis-cli --cluster call <node> CLUSTER FORGET ${id}`,
     })),
     cancellable: false,

@@ -32,13 +32,20 @@ export async function plan(
   if (reading.summary.mode !== 'cluster') throw appError('unsupported', 'redis.only-for-clusters');
   const node = findNode(reading, wanted);
   const label = formatAddress(node);
-  const replicas = await newPrimaries(context, reading, node);
+  // With slots it may not leave at all. Its replicas may be their last copies: no command that empties them is shown.
+  const replicas = node.ranges.length > 0 ? [] : await newPrimaries(context, reading, node);
+  const isLive = node.presence === 'live';
   const others = Object.values(reading.nodes).filter(({ id }) => id !== node.id);
   const silent = others.filter(({ presence }) => presence !== 'live').map(formatAddress);
   return {
     title: text('plan.title', { node: label }),
     changes: [
-      { where: label, now: roleOf(reading, node), after: text('after.gone'), removes: node.id },
+      {
+        where: label,
+        now: roleOf(reading, node),
+        after: text(isLive ? 'after.gone' : 'after.forgotten'),
+        removes: node.id,
+      },
       ...replicas.map(({ replica, primary }) => ({
         where: replica.label,
         now: text('now.replica', { primary: label }),
@@ -46,7 +53,7 @@ export async function plan(
       })),
     ],
     warnings: warningsOf(reading, node, silent),
-    wayBack: text('wayBack', { node: label }),
+    wayBack: text(isLive ? 'wayBack' : 'wayBack.silent', { node: label }),
     data: {
       node: { id: node.id, label },
       server: node.port === 0 ? null : { id: serverAt(label), label },
