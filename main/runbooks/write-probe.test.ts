@@ -22,9 +22,15 @@ test('a late write is trouble too, and a gap that is still open counts', () => {
   assert.equal(gap.report(500).gapMs, 420);
 });
 
-test('with fewer than two acknowledged writes there is no gap to tell', () => {
+test('with a single write there is no gap to tell', () => {
   const gap = createWriteGap();
-  gap.fail(5);
   gap.acknowledge(10);
   assert.equal(gap.report(12).gapMs, null);
+});
+
+test('where the primary was gone from the start, the gap begins with the first failed write', () => {
+  const gap = createWriteGap();
+  gap.fail(10);
+  for (const atMs of [130, 135]) gap.acknowledge(atMs);
+  assert.equal(gap.report(136).gapMs, 120);
 });

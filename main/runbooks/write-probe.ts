@@ -108,7 +108,7 @@ export function measureMs(context: StepContext, name: string, ms: number): void 
 }
 
 interface ProbeReport {
-  /** The longest time between two acknowledged writes. Null: fewer than two were. */
+  /** The longest time between two acknowledged writes, or from a first failed one to the next. Null: there was none of either. */
   readonly gapMs: number | null;
   readonly acknowledged: number;
   readonly failed: number;
@@ -141,6 +141,7 @@ export function createWriteGap(): WriteGap {
   return {
     acknowledge(atMs) {
       counts.acknowledged += 1;
+      lastMs ??= firstTroubleAtMs; // the primary was gone before the first write
       if (lastMs !== null) {
         gapMs = Math.max(gapMs ?? 0, atMs - lastMs);
         if (atMs - lastMs > LATE_MS) trouble(lastMs + LATE_MS);

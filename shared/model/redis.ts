@@ -40,6 +40,9 @@ export interface RedisSummary {
   readonly askedNode: string;
 }
 
+/** With fewer primaries, the others are no majority when one fails. */
+export const FEWEST_VOTERS = 3;
+
 export interface OpenSlot {
   readonly slot: number;
   readonly kind: 'migrating' | 'importing';
@@ -97,6 +100,8 @@ export interface RedisNode {
   /** Replica: `master_link_status`. Null for primaries, and where it may not be read. */
   readonly replicationLink: 'up' | 'down' | 'syncing' | null;
   readonly replicationId: string;
+  /** Of a replica whose primary is down: at least so much of its replication stream would be lost if it took over. Absent: none was read. */
+  readonly lacksBytes?: number;
   /** Of a primary that took over: at least so much of its predecessor's replication stream never reached it. Absent: no loss was read. */
   readonly lostBytes?: number;
   readonly maxMemoryPolicy: string;
@@ -223,6 +228,7 @@ export function successorOf(
         isExcluded(a) - isExcluded(b) ||
         isLive(b) - isLive(a) ||
         lag(a) - lag(b) ||
+        (a.lacksBytes ?? 0) - (b.lacksBytes ?? 0) ||
         (a.id < b.id ? -1 : 1),
     )[0];
 }

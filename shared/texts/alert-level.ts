@@ -37,6 +37,7 @@ const ROWS: Readonly<Record<ProblemKind, Row>> = {
   'redis.link-down': { usual: notify(1) },
   // A replica that copies all its data anew takes minutes.
   'redis.no-healthy-replica': { usual: notify(5) },
+  'redis.too-few-primaries': { usual: notify(5) },
   'redis.majority-on-one-host': { usual: notify(5) },
   'redis.shard-on-one-host': { usual: notify(5) },
   'redis.memory': { usual: notify(5), grave: page(60) },

@@ -37,6 +37,7 @@ const HARM: Readonly<Record<ProblemKind, number>> = {
   'redis.sentinel-unfit': 2.4,
   'redis.sentinel-tilt': 2.4,
   'mongo.no-spare-voter': 2.2,
+  'redis.too-few-primaries': 2.5,
   'redis.majority-on-one-host': 2.5,
   'mongo.disk-soon': 2.3,
   'redis.memory-soon': 2.3,

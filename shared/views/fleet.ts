@@ -4,7 +4,7 @@ import { cacheTotals, sumOf } from '../readings/cache-totals.ts';
 import { isAnyServerRead, type FleetState } from '../model/fleet.ts';
 import { isPresent, type Area, type Health, presentIn } from '../model/health.ts';
 import { isElectable } from '../model/mongo.ts';
-import { type FiguresRow, redisFigure, type RedisNode, shardsOf, standbyOf } from '../model/redis.ts';
+import { FEWEST_VOTERS, type FiguresRow, redisFigure, type RedisNode, shardsOf, standbyOf } from '../model/redis.ts';
 import { isBehind } from '../readings/reading.ts';
 import { largestLag, surely } from './servers.ts';
 import { SLOT_COUNT } from '../slots.ts';
@@ -136,8 +136,11 @@ function redisFailoverFact(fleet: FleetState): Fact {
   );
   const isReady = (replica: RedisNode): boolean =>
     standbyOf(replica) === 'ready' && !isBehind(surely(lagOf(replica, fleet.redisFigures[replica.id])));
-  const unready = shards.filter(({ replicas }) => !replicas.some(isReady));
-  const unknown = unready.filter(({ replicas }) => replicas.some((replica) => standbyOf(replica) === 'unknown'));
+  const canElect = fleet.redis?.mode !== 'cluster' || fleet.redis.voters >= FEWEST_VOTERS;
+  const unready = shards.filter(({ replicas }) => !canElect || !replicas.some(isReady));
+  const unknown = unready.filter(
+    ({ replicas }) => canElect && replicas.some((replica) => standbyOf(replica) === 'unknown'),
+  );
   return {
     title: viewText('area.failover'),
     value:

@@ -37,5 +37,8 @@ export function lagSummary({
   if (worst === null) return viewText('lag.none');
   const values = { server: worst.server, lag: surely(worst).lagMs ?? 0, limit: LAG_ALERT_MS };
   if (worst.lagMs === null) return viewText('lag.behindAtLeast', values);
-  return viewText(isBehind(worst) ? 'lag.behind' : 'lag.fine', values);
+  if (isBehind(worst)) return viewText('lag.behind', values);
+  const hasNoFigure = ({ role, lagMs }: RedisLagRow | MongoRow): boolean =>
+    role !== 'primary' && role !== 'arbiter' && lagMs === null;
+  return viewText(redis.some(hasNoFigure) || mongo.some(hasNoFigure) ? 'lag.fineOfKnown' : 'lag.fine', values);
 }

@@ -89,3 +89,14 @@ test('a replica that was only detached or reset has lost nothing', () => {
   assert.deepEqual(lossesOf('live', heirLacking(100_001)), [undefined]);
   assert.deepEqual(lossesOf('down', heirLacking(100_001, { slots: '' }), heirLacking(100_001)), [undefined, undefined]);
 });
+
+test('the replica of a primary that is down lacks what that one was last read to have', () => {
+  const lackAt = (offset: number, presence: ObservedNode['presence']): number | undefined => {
+    const last = primaryAt(2000, 500_000);
+    return secondTick([last], [{ ...last, presence }, replicaAt(3000, offset)]).second.nodes['b']?.lacksBytes;
+  };
+  assert.deepEqual(
+    [lackAt(100_000, 'down'), lackAt(500_000, 'down'), lackAt(100_000, 'live')],
+    [400_000, undefined, undefined],
+  );
+});

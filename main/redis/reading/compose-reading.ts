@@ -114,7 +114,7 @@ export class NodeMemory {
     const lag = lagOf(seen, source);
     // In a cluster, a primary without slots has taken over from nobody: it was reset.
     if (seen.line.role === 'replica' || !holdsKeys(seen.line)) known.followed = source;
-    const row = withLoss(rowOf(seen, lag, made?.row), known);
+    const row = withLoss(withLack(rowOf(seen, lag, made?.row), known), known);
     const figures = figuresOf(seen, lag, meter);
     return (known.made = { seen, source: source?.seen, row: isSame(made?.row, row) ? made!.row : row, figures });
   }
@@ -200,6 +200,15 @@ function lagOf({ line, presence, answer }: ObservedNode, source: KnownNode | und
   }
   const attached = attachedAs(line, primary.answer.info);
   return attached === undefined ? NO_LAG_FIGURE : lagBehind(history, attached.offset, primary.answer.atMs);
+}
+
+/** While its primary is down a replica has no lag, but it may lack what the primary was last read to have. */
+function withLack(row: RedisNode, { seen: { answer }, followed }: KnownNode): RedisNode {
+  if (row.role !== 'replica' || followed?.seen.presence !== 'down' || row.presence !== 'live') return row;
+  const { streamId, offset } = followed.history;
+  const own = row.replicationId === streamId ? (answer?.word.replicaOffset ?? null) : null;
+  const lacksBytes = offset === null || own === null ? 0 : offset - own;
+  return lacksBytes > CHATTER_BYTES ? { ...row, lacksBytes } : row;
 }
 
 /**

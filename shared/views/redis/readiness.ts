@@ -118,10 +118,10 @@ function rowOf(fleet: Fleet, failovers: readonly Run[], shard: Shard, voters: Vo
   };
 }
 
-/** When a run last let one of these servers hand over; null if none did. */
+/** When a run last let one of these servers hand over or take over; null if none did. */
 function lastFailover(failovers: readonly Run[], servers: readonly string[]): number | null {
   const ends = failovers
-    .filter(({ title }) => servers.includes(String(title.values?.['primary'])))
+    .filter(({ title }) => ['primary', 'replica'].some((end) => servers.includes(String(title.values?.[end]))))
     .map(({ endedMs }) => endedMs ?? 0);
   return ends.length === 0 ? null : Math.max(...ends);
 }

@@ -2,8 +2,12 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Redis } from 'ioredis';
 import type { RedisReading } from '../../../main/redis/redis-access.ts';
-import { standbyBlock } from '../../../shared/model/redis.ts';
+import type { FleetState } from '../../../shared/model/fleet.ts';
+import { shardsOf, standbyBlock } from '../../../shared/model/redis.ts';
+import { hasSlot, slotOfKey } from '../../../shared/slots.ts';
+import { runRunbook, startConsole } from '../../fixtures/console.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { assertDone, readingOf, runbookBench } from '../runbook-bench.ts';
@@ -58,7 +62,7 @@ test('a plain failover moves the shard, measures what clients saw, and can be fa
   console.log(`failover: ${figures.join(', ')}; whole run ${state.run.endedMs! - state.run.startedMs} ms`);
   assert.match(
     (await bench.engine.report(state.run.id, 'markdown')).content,
-    /Longest time without an acknowledged write/,
+    /Longest time without an acknowledged test write/,
   );
   const keys = await Promise.all(cluster.nodes.map((node) => count(node.port)));
   assert.deepEqual(
@@ -138,4 +142,36 @@ test('with the primary dead plain is blocked and offers FORCE, which works; with
   const taken = await bench.run('redis.failover', parameters, { reason: 'two of three primaries are dead' });
   assertDone(taken);
   assert.equal((await redis.read()).nodes[orphan.id]?.role, 'primary');
+});
+
+test('a replica that lacks writes of its dead primary: board and plan say so before, and the result names the loss', async () => {
+  const own = await servers.redisCluster({ settings: { 'cluster-replica-no-failover': 'yes' } });
+  const { lifetime } = servers;
+  const desk = await startConsole({ lifetime, folder: await servers.newFolder('console'), redisSeeds: own.seeds });
+  let fleet: FleetState | undefined;
+  const { profileId } = desk;
+  lifetime.add(desk.app.watch('fleet.watch', { profileId }, { onState: (now) => (fleet = now), onEnd() {} }));
+  const state = (): FleetState => fleet!;
+  await waitFor(() => fleet);
+  const { primary, replicas } = await waitFor(() =>
+    shardsOf(state().redisNodes).find((shard) => hasSlot(shard.primary.ranges, slotOfKey('a')) && shard.replicas[0]),
+  );
+  const [old, heir] = [primary, replicas[0]!].map(({ id }) => own.byId.get(id)!.connect()) as [Redis, Redis];
+  await heir.call('CONFIG', 'SET', 'masterauth', 'half-rotated');
+  await heir.call('CLIENT', 'KILL', 'TYPE', 'master');
+  await old.set('a', Buffer.alloc(300_000));
+  for (const client of [old, heir]) client.disconnect();
+  const { tick } = state().clock;
+  await waitFor(() => state().clock.tick >= tick + 2, { what: 'a reading after the write' });
+  await own.byId.get(primary.id)!.kill();
+
+  const { cause, runbook } = await waitFor(() => {
+    const problem = state().problems[`redis.primary-down/${primary.id}`];
+    return problem?.runbook !== undefined && problem;
+  });
+  assert.equal(cause.key, 'problem.redis.primary-down.cause.stale');
+  const { plan, measures } = await waitFor(() => runRunbook(desk, runbook!.id, runbook!.parameters));
+  assert.equal(plan.warnings[0]?.key, 'warning.lacks');
+  assert.equal(measures['lost']?.unit, 'bytes');
+  assert.ok(measures['lost'].value >= 300_000 && measures['lost'].value < 301_000, String(measures['lost'].value));
 });

@@ -86,6 +86,8 @@ test('from six empty nodes to a cluster, to a balanced one of eight, and back to
   const owner = Object.values(made.nodes).find(({ ranges }) => ranges.length > 0)!;
   const refused = await bench.plan('redis.remove-node', { node: owner.id });
   assert.deepEqual(readingOf(refused, 'check-slots'), { ok: false, key: 'slots.owned' });
+  const toTwo = await bench.plan('redis.rebalance', refused.steps[0]!.reading!.offers![0]!.parameters);
+  assert.equal(toTwo.warnings[0]?.key, 'warning.noMajority');
   assertDone(await bench.run('redis.remove-node', { node: primary.id }));
   assertDone(await bench.run('redis.remove-node', { node: addresses[7]! }));
   const left = await waitFor(async () => {

@@ -41,6 +41,19 @@ test('a replica that may not take over by itself is not promised, and a person c
   assert.deepEqual(problem.runbook?.parameters, { replica: nodeId(3), mode: 'force' });
 });
 
+test('a replica that lacks writes of its dead primary is not just said to be able to take over', () => {
+  const reading = redisReading(3, { 0: { presence: 'down', flags: ['fail'] }, 3: { lacksBytes: 208_000 } });
+  const { problems } = withProblems(withRedis({ ...reading, summary: redisSummary({ votersUp: 2 }) }), wellBackups);
+  const { cause } = problems[`redis.primary-down/${nodeId(0)}`]!;
+  assert.match(say(ENGLISH, cause), /^Start it again if you can\. 127\.0\.0\.1:7003 lacks at least 208 kB/);
+});
+
+test('two primaries cannot elect a replica', () => {
+  assert.deepEqual(Object.keys(withProblems(withRedis(redisReading(2)), wellBackups).problems), [
+    'redis.too-few-primaries',
+  ]);
+});
+
 test('a primary and its replica down: no runbook that could not work', () => {
   const reading = redisReading(3, { 0: { presence: 'down' }, 3: { presence: 'down' } });
   const state = withProblems(

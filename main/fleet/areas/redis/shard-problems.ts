@@ -6,6 +6,7 @@ import { formatAddress } from '../../../../shared/address.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import {
+  FEWEST_VOTERS,
   redisFigure,
   shardsOf,
   standbyBlock,
@@ -37,6 +38,7 @@ export const redisShardProblems: ProblemRule = ({ state, slotWork = [] }) => {
     ),
     ...unready.flatMap(replicaProblem),
     ...untoldReplicas(unready),
+    ...(slotWork.length === 0 ? electionProblem(shards) : []),
   ];
 };
 
@@ -85,6 +87,7 @@ function primaryDown(
   const isSuspected = isFailed || primary.flags.includes('fail?');
   const canElect = votersUp >= needed;
   const isMajorityLost = voters - lost < needed;
+  const lacksBytes = successor?.lacksBytes ?? 0;
   const isExcluded = successor !== undefined && standbyBlock(successor) === 'excluded';
   const outlook = isMajorityLost
     ? 'no-majority'
@@ -99,11 +102,12 @@ function primaryDown(
   const mode = isMajorityLost && isSuspected ? 'takeover' : canElect && isFailed ? 'force' : null;
   return finding('critical', 'redis.primary-down', {
     subject: primary.id,
-    cause: successor === undefined ? 'no-replica' : outlook,
+    cause: successor === undefined ? 'no-replica' : lacksBytes > 0 && !isMajorityLost ? 'stale' : outlook,
     grave: successor === undefined || isMajorityLost,
     values: {
       ...{ shard: index + 1, server: formatAddress(primary), slots: countSlots(primary.ranges) },
       ...{ replica: successor === undefined ? '' : formatAddress(successor), voters, votersUp, needed },
+      ...(lacksBytes > 0 && { lacksBytes }),
     },
     runbook:
       successor?.presence === 'live' && mode !== null
@@ -120,7 +124,15 @@ function replicaProblem({ index, primary, replicas }: Shard): Finding[] {
     ...{ shard: index + 1, server: formatAddress(primary) },
     replicas: excluded.map((replica) => formatAddress(replica)).join(', '),
   };
-  return [finding('attention', 'redis.no-healthy-replica', { subject: primary.id, cause, values })];
+  const runbook = cause === 'none' ? { id: 'redis.add-node', parameters: { primary: primary.id } } : undefined;
+  return [finding('attention', 'redis.no-healthy-replica', { subject: primary.id, cause, values, runbook })];
+}
+
+/** A majority of all primaries elects a replica, and the one that failed has no vote. Without any replica that is said already. */
+function electionProblem(shards: readonly Shard[]): Finding[] {
+  if (shards.length >= FEWEST_VOTERS || shards.every(({ replicas }) => replicas.length === 0)) return [];
+  const runbook = { id: 'redis.add-node', parameters: { role: 'primary' } };
+  return [finding('attention', 'redis.too-few-primaries', { values: { voters: shards.length }, runbook })];
 }
 
 /** Where the console may not read how replicas stand, it says so once. A replica that is only late is waited for. */

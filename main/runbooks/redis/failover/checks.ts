@@ -15,7 +15,10 @@ type Look = (reading: RedisReading, data: FailoverData, context: RunbookContext)
 
 export function failoverChecks(data: FailoverData): readonly CheckStep[] {
   const looks: Readonly<Record<string, Look>> = { replica, primary, link, lag, quorum, voters, calm, epoch, wanted };
-  return checksNamed(looks, async (look, context) => look(await clusterReading(context), data, context));
+  const checks = checksNamed(looks, async (look, context) => look(await clusterReading(context), data, context));
+  // Without the primary these two prove less, and their titles must not promise more.
+  const provesLess = ({ id }: CheckStep): boolean => data.mode !== 'plain' && (id === 'link' || id === 'lag');
+  return checks.map((step) => (provesLess(step) ? { ...step, title: text(`check.${step.id}Forced`) } : step));
 }
 
 function replica(reading: RedisReading, data: FailoverData): Reading {

@@ -115,6 +115,9 @@ async function failOver(context: StepContext, data: FailoverData): Promise<Text>
   } finally {
     await probe.stop(sentAtMs);
   }
+  // The probe began after the primary was lost, so its own count would say that nothing was.
+  if (data.lacksBytes !== undefined)
+    context.measure('lost', { label: text('measure.lostBytes'), value: data.lacksBytes, unit: 'bytes' });
   return text('act.done', { node: data.replica.label });
 }
 

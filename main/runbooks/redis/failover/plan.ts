@@ -31,6 +31,8 @@ export interface FailoverData {
   readonly nodes: readonly NodeName[];
   /** How many of them answered then. */
   readonly liveNodes: number;
+  /** What the replica was known to lack of its lost primary. */
+  readonly lacksBytes?: number;
 }
 
 /** A node by its id or by `host:port`. */
@@ -79,6 +81,7 @@ export async function plan(
   const slots = formatRanges(primary.ranges);
   const names = { replica: formatAddress(replica), primary: formatAddress(primary), slots };
   const isPrimaryLost = isLost(primary);
+  const { lacksBytes } = replica;
   const members = Object.values(reading.nodes);
   return {
     title: text('plan.title', names),
@@ -95,7 +98,10 @@ export async function plan(
         after: text('now.replica', { primary: names.replica }),
       })),
     ],
-    warnings: parameters.mode === 'plain' ? [] : [text(`warning.${parameters.mode}`)],
+    warnings: [
+      ...(lacksBytes === undefined ? [] : [text('warning.lacks', { ...names, lacksBytes })]),
+      ...(parameters.mode === 'plain' ? [] : [text(`warning.${parameters.mode}`)]),
+    ],
     wayBack: text(isPrimaryLost ? 'wayBack.lost' : 'wayBack', names),
     data: {
       mode: parameters.mode,
@@ -105,6 +111,7 @@ export async function plan(
       ranges: primary.ranges,
       nodes: members.map((node) => ({ id: node.id, label: formatAddress(node) })),
       liveNodes: members.filter((node) => node.presence === 'live').length,
+      ...(lacksBytes !== undefined && { lacksBytes }),
     },
   };
 }

@@ -1,7 +1,7 @@
 // What a move of slots is about: which slots leave which primary for which, and how many keys go with them. Kept in the journal.
 
 import { formatAddress } from '../../../../shared/address.ts';
-import { redisFigure, type RedisNode } from '../../../../shared/model/redis.ts';
+import { FEWEST_VOTERS, redisFigure, type RedisNode } from '../../../../shared/model/redis.ts';
 import { countSlots, formatRanges, type SlotRange, slotsIn, toRanges } from '../../../../shared/slots.ts';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -75,10 +75,15 @@ export function draftOf(reading: RedisReading, data: MoveData): PlanDraft<MoveDa
         countSlots(node.ranges) ===
         data.moves.filter(({ from }) => from.id === node.id).reduce((sum, { ranges }) => sum + countSlots(ranges), 0),
     );
+  const others = Object.values(reading.nodes).filter(({ id, ranges }) => ranges.length > 0 && !ids.has(id));
+  const owners = others.length + changes.filter(({ slots }) => slots.after.length > 0).length;
   return {
     title: text('plan.title', { slots: total }),
     changes,
-    warnings: emptied.map((node) => text('warning.emptied', { node: formatAddress(node) })),
+    warnings: [
+      ...(emptied.length > 0 && owners < FEWEST_VOTERS ? [text('warning.noMajority', { owners })] : []),
+      ...emptied.map((node) => text('warning.emptied', { node: formatAddress(node) })),
+    ],
     wayBack: text('wayBack'),
     next: emptied.map((node) => offer('remove', 'redis.remove-node', { node: formatAddress(node) })),
     data,
