@@ -206,7 +206,8 @@ function lagOf({ line, presence, answer }: ObservedNode, source: KnownNode | und
 function withLack(row: RedisNode, { seen: { answer }, followed }: KnownNode): RedisNode {
   if (row.role !== 'replica' || followed?.seen.presence !== 'down' || row.presence !== 'live') return row;
   const { streamId, offset } = followed.history;
-  const own = row.replicationId === streamId ? (answer?.word.replicaOffset ?? null) : null;
+  // An exporter may have asked it long before its primary was last read.
+  const own = row.replicationId === streamId && !answer?.isExported ? (answer?.word.replicaOffset ?? null) : null;
   const lacksBytes = offset === null || own === null ? 0 : offset - own;
   return lacksBytes > CHATTER_BYTES ? { ...row, lacksBytes } : row;
 }

@@ -153,6 +153,9 @@ test('old copies that a server loaded at its start are no interrupted move: a de
   assert.ok(hasSlot((await own(heir)).ranges, SLOT));
   assert.deepEqual((await own(loser)).open, []);
   assert.equal((await bench.plan('redis.repair-slots')).changes[0]?.now.key, 'now.strays', 'a person decides');
+  assert.deepEqual((await bench.plan('redis.repair-slots', { strays: 'adopt' })).warnings, [
+    { key: 'warning.revives' },
+  ]);
 });
 
 test('a receiver that lost slots to its own replica does not load their keys again at its next start', async () => {

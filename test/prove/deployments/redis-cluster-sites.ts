@@ -228,6 +228,21 @@ export const REDIS_CLUSTER_SITES: readonly Site[] = [
         says: [/CLUSTER FORGET|cluster forget/, /{id 6}/],
         neverSays: [/:0 is down/, /Start it again/],
       },
+      {
+        // It is the last one here: its setting stays.
+        name: 'a dead primary is to be removed before its replica has taken over',
+        steps: ['all: CONFIG SET cluster-replica-no-failover yes', 'kill 2', '1 until master,fail '],
+        board: 'critical',
+        neverSays: [/lacks at least/],
+        plans: [
+          {
+            runbook: 'redis.remove-node',
+            parameters: { node: '{id 2}' },
+            blocked: true,
+            says: [/let its replica take/],
+          },
+        ],
+      },
     ],
   },
   {

@@ -45,7 +45,7 @@ test('a replica that lacks writes of its dead primary is not just said to be abl
   const reading = redisReading(3, { 0: { presence: 'down', flags: ['fail'] }, 3: { lacksBytes: 208_000 } });
   const { problems } = withProblems(withRedis({ ...reading, summary: redisSummary({ votersUp: 2 }) }), wellBackups);
   const { cause } = problems[`redis.primary-down/${nodeId(0)}`]!;
-  assert.match(say(ENGLISH, cause), /^Start it again if you can\. 127\.0\.0\.1:7003 lacks at least 208 kB/);
+  assert.match(say(ENGLISH, cause), /^127\.0\.0\.1:7003 lacks at least 208 kB/);
 });
 
 test('two primaries cannot elect a replica', () => {

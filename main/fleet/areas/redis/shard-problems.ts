@@ -38,7 +38,7 @@ export const redisShardProblems: ProblemRule = ({ state, slotWork = [] }) => {
     ),
     ...unready.flatMap(replicaProblem),
     ...untoldReplicas(unready),
-    ...(slotWork.length === 0 ? electionProblem(shards) : []),
+    ...electionProblem(shards, shardsOf(state.redisNodes)),
   ];
 };
 
@@ -129,9 +129,12 @@ function replicaProblem({ index, primary, replicas }: Shard): Finding[] {
 }
 
 /** A majority of all primaries elects a replica, and the one that failed has no vote. Without any replica that is said already. */
-function electionProblem(shards: readonly Shard[]): Finding[] {
+function electionProblem(shards: readonly Shard[], all: readonly Shard[]): Finding[] {
   if (shards.length >= FEWEST_VOTERS || shards.every(({ replicas }) => replicas.length === 0)) return [];
-  const runbook = { id: 'redis.add-node', parameters: { role: 'primary' } };
+  const hasSpare = all.some(({ primary }) => primary.ranges.length === 0 && primary.presence === 'live');
+  const runbook = hasSpare
+    ? { id: 'redis.rebalance', parameters: {} }
+    : { id: 'redis.add-node', parameters: { role: 'primary' } };
   return [finding('attention', 'redis.too-few-primaries', { values: { voters: shards.length }, runbook })];
 }
 

@@ -9,8 +9,8 @@ const MOST_OF_A_MOVE = 32;
 const KEYS_A_SLOT = 100;
 
 /**
- * Nodes that look so. It cannot be known for certain, so this errs on the safe side: their marks are removed and their keys stay, until a
- * person says that the owner shall get them.
+ * Nodes that look so. Their marks are removed and their keys stay, until a person says that the owner shall get them. It cannot be known for
+ * certain: a small snapshot of which most keys are deleted by now looks like a move, and the plan warns of that.
  */
 export async function outdatedNodes(redis: RedisAccess, all: readonly SlotFacts[]): Promise<readonly string[]> {
   const held = all
@@ -36,6 +36,7 @@ async function areMostlyCopies(redis: RedisAccess, node: string, slots: readonly
       owner!,
       keys.map((key): RedisCommand => ['EXISTS', key]),
     );
+    if (replies.some((reply) => reply instanceof Error)) return true; // the owner does not say: nothing is moved on a guess
     seen += keys.length;
     copies += replies.filter((reply) => reply === 1).length;
   }

@@ -121,7 +121,8 @@ function changeOf(alike: readonly Case[], { nodes, adopts }: RepairData) {
   const name = (id: string): string => nodes[id]?.label ?? id;
   const slots = formatRanges(toRanges(alike.map((each) => each.repair.slot)));
   const values = valuesOf(repair, name);
-  const after: Text = repair.kind === 'strays' && !adopts ? text('after.left') : text(`after.${repair.kind}`, values);
+  const kind = repair.kind === 'close' && repair.isOld && adopts ? 'adopted' : repair.kind;
+  const after: Text = kind === 'strays' && !adopts ? text('after.left') : text(`after.${kind}`, values);
   return { where: slots.slice(0, 200), now: text(`now.${situation}`, values), after };
 }
 
@@ -147,12 +148,17 @@ function seenOf(alike: readonly Case[], { nodes }: RepairData): Text {
 /** Nobody but a person knows. */
 const isUndecided = ({ kind }: Repair): boolean => kind === 'choose' || kind === 'dispute';
 
+const leavesCopies = (repair: Repair): boolean =>
+  repair.kind === 'strays' || (repair.kind === 'close' && repair.isOld === true);
+
 function warningsOf(cases: readonly Case[], { outdated = [], nodes, adopts }: RepairData): readonly Text[] {
   const isEmpty = cases.some(({ facts, repair }) => repair.kind === 'own' && facts.keys.size === 0);
   const isSplit = cases.some(({ facts }) => facts.rivals.length > 0 && facts.keys.size > 1);
   return [
     ...(cases.some(({ repair }) => isUndecided(repair)) ? [text('warning.choose')] : []),
-    ...outdated.map((id) => text(adopts ? 'warning.revives' : 'warning.old', { node: nodes[id]?.label ?? id })),
+    ...(adopts ? [] : outdated.map((id) => text('warning.old', { node: nodes[id]?.label ?? id }))),
+    ...(adopts && cases.some(({ repair }) => leavesCopies(repair)) ? [text('warning.revives')] : []),
+    ...(cases.some(({ situation }) => situation === 'finish.unseen') ? [text('warning.unsure')] : []),
     ...(isSplit ? [text('warning.save')] : []),
     ...(isEmpty ? [text('warning.empty')] : []),
   ];
@@ -189,7 +195,7 @@ function commandsOf({ repairs, nodes, adopts }: RepairData): readonly PlannedCom
       case 'finish':
         return at([repair.from], 'CLUSTER SETSLOT … MIGRATING, MIGRATE …, CLUSTER SETSLOT … NODE');
       case 'close':
-        return at(repair.at, 'CLUSTER SETSLOT … STABLE');
+        return at(repair.at, `CLUSTER SETSLOT … STABLE${repair.isOld && adopts ? ', MIGRATE' : ''}`);
       case 'own':
         return at([repair.by], 'CLUSTER ADDSLOTS …, CLUSTER BUMPEPOCH');
       case 'tell':

@@ -64,7 +64,15 @@ export async function rewriteLogs(reach: Reach, words: ClusterWords, wanted: rea
     const info = parseInfo(String(await reach.redis.command(id, ['INFO']).catch(() => '')));
     if (info.get('aof_enabled') !== '1' || !isOlder(info.get('redis_version') ?? '', LOGS_DELETIONS)) continue;
     await untilDropped(reach, id);
-    await reach.redis.command(id, ['BGREWRITEAOF']).catch(() => undefined);
+    await rewriteLog(reach, id);
+  }
+}
+
+/** A rewrite that is under way may have begun before the keys went. */
+async function rewriteLog({ redis, clock, signal }: Reach, id: string): Promise<void> {
+  for (const untilMs = clock.now() + NEWS_MS; clock.now() < untilMs; await clock.sleep(LOOK_AGAIN_MS, signal)) {
+    const [reply] = await redis.pipeline(id, [['BGREWRITEAOF']]).catch(() => []);
+    if (!(reply instanceof Error && /in progress/.test(reply.message))) return;
   }
 }
 
