@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { journalFile, type JournalEntry } from '../../main/runbook/records/journal.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
 import { AppError } from '../../shared/errors.ts';
-import type { RedisNode } from '../../shared/model/redis.ts';
+import { redisFigure, type RedisNode } from '../../shared/model/redis.ts';
 import type { RunState } from '../../shared/model/run.ts';
 import { countSlots } from '../../shared/slots.ts';
 import { startLedger, type Ledger } from '../fixtures/cluster-ledger.ts';
@@ -28,6 +28,8 @@ const KEYS = 6000;
 const SLOTS_A_MOVE = 1500;
 /** Moments within the long entry, in which keys travel; each as often as a point of the journal. */
 const MOMENTS = 12;
+/** A few writes. */
+const IN_STEP_BYTES = 1000;
 /** A console that has ended neither well nor badly by then hangs. */
 const LONGEST_RUN_MS = 180_000;
 
@@ -285,13 +287,14 @@ async function repair(next: RunbookBench): Promise<RunState | null> {
   }
 }
 
-/** Once all servers are well again. */
+/** Once all servers are well again. A replica that is still catching up would lose writes when it takes over, whether or not slots move. */
 async function calmPrimaries({ context }: RunbookBench): Promise<readonly RedisNode[]> {
   return waitFor(async () => {
-    const { nodes, summary } = await context.redis!.read();
+    const { nodes, summary, figures } = await context.redis!.read();
     const all = Object.values(nodes);
     const owners = all.filter(({ role, ranges }) => role === 'primary' && ranges.length > 0);
-    const isWell = all.every(({ presence, replicationLink }) => presence === 'live' && replicationLink !== 'down');
+    const isInStep = ({ id }: RedisNode): boolean => (redisFigure(figures[id], 'lagBytes') ?? Infinity) < IN_STEP_BYTES;
+    const isWell = all.every((node) => node.presence === 'live' && (node.role === 'primary' || isInStep(node)));
     return summary.state === 'ok' && isWell && owners.length > 1 && owners;
   });
 }
