@@ -2,10 +2,9 @@
 // importing. But to finish a move that never was would bring back every key that clients have deleted since.
 
 import type { RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
+import { OPEN_AT_ONCE } from '../slots/lane.ts';
 import { unaskedHolders, type SlotFacts } from './diagnosis.ts';
 
-/** No mover has more slots open at a time: Marsad 32, redis-cli one. */
-const MOST_OF_A_MOVE = 32;
 const KEYS_A_SLOT = 100;
 
 /**
@@ -19,7 +18,8 @@ export async function outdatedNodes(redis: RedisAccess, all: readonly SlotFacts[
   const found: string[] = [];
   for (const [node, rows] of Map.groupBy(held, (row) => row.node)) {
     const slots = rows.map(({ facts }) => facts);
-    if (slots.length > MOST_OF_A_MOVE || (await areMostlyCopies(redis, node, slots))) found.push(node);
+    // No move leaves more slots open than ours: redis-cli opens one at a time.
+    if (slots.length > OPEN_AT_ONCE || (await areMostlyCopies(redis, node, slots))) found.push(node);
   }
   return found.toSorted();
 }

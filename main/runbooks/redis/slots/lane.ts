@@ -17,7 +17,7 @@ import { copyWatch } from './receiver-copy.ts';
 import { countKeys, sizedKeysIn } from './slot-keys.ts';
 
 /** At most so many slots are open between two nodes at a time. Commands on several keys of an open slot may get TRYAGAIN. */
-const OPEN_AT_ONCE = 32;
+export const OPEN_AT_ONCE = 32;
 /** Of a group that has more, the keys are read and held bit by bit. */
 const KEYS_AT_ONCE = 5000;
 /** A key of this size stops both servers for so long that the cluster may take them for dead. */

@@ -63,24 +63,25 @@ export async function rewriteLogs(reach: Reach, words: ClusterWords, wanted: rea
   for (const id of [...families.values()].filter(({ length }) => length > 1).flat()) {
     const info = parseInfo(String(await reach.redis.command(id, ['INFO']).catch(() => '')));
     if (info.get('aof_enabled') !== '1' || !isOlder(info.get('redis_version') ?? '', LOGS_DELETIONS)) continue;
-    await untilDropped(reach, id);
-    await rewriteLog(reach, id);
+    await tryAWhile(reach, () => hasDropped(reach, id));
+    await tryAWhile(reach, () => askToRewrite(reach, id));
   }
 }
 
-/** A rewrite that is under way may have begun before the keys went. */
-async function rewriteLog({ redis, clock, signal }: Reach, id: string): Promise<void> {
-  for (const untilMs = clock.now() + NEWS_MS; clock.now() < untilMs; await clock.sleep(LOOK_AGAIN_MS, signal)) {
-    const [reply] = await redis.pipeline(id, [['BGREWRITEAOF']]).catch(() => []);
-    if (!(reply instanceof Error && /in progress/.test(reply.message))) return;
-  }
+async function tryAWhile({ clock, signal }: Reach, isOver: () => Promise<boolean>): Promise<void> {
+  const untilMs = clock.now() + NEWS_MS;
+  while (!(await isOver()) && clock.now() < untilMs) await clock.sleep(LOOK_AGAIN_MS, signal);
 }
 
-/** It deletes the keys when it hears that their slots are another node's. */
-async function untilDropped({ redis, clock, signal }: Reach, id: string): Promise<void> {
-  for (const untilMs = clock.now() + NEWS_MS; clock.now() < untilMs; await clock.sleep(LOOK_AGAIN_MS, signal)) {
-    const words = await clusterWords(redis, signal);
-    const claimed = slotsIn(words.primaries.find((node) => node.id === id)?.self.ranges ?? []);
-    if (claimed.every((slot) => ownerOf(words, slot)?.id === id)) return;
-  }
+/** A node deletes the keys when it hears that their slots are another node's. */
+async function hasDropped({ redis, signal }: Reach, id: string): Promise<boolean> {
+  const words = await clusterWords(redis, signal);
+  const claimed = slotsIn(words.primaries.find((node) => node.id === id)?.self.ranges ?? []);
+  return claimed.every((slot) => ownerOf(words, slot)?.id === id);
+}
+
+/** Returns false while another rewrite is under way: that one may have begun before the keys went. */
+async function askToRewrite({ redis }: Reach, id: string): Promise<boolean> {
+  const [reply] = await redis.pipeline(id, [['BGREWRITEAOF']]).catch(() => []);
+  return !(reply instanceof Error && /in progress/.test(reply.message));
 }
