@@ -94,7 +94,7 @@ export interface StepContext extends RunbookContext {
 export interface Reading {
   readonly ok: boolean;
   readonly text: Text;
-  /** Of a check that does not hold: the runbooks that clear the way. */
+  /** These runbooks clear the way where a check does not hold. */
   readonly offers?: readonly RunbookOffer[];
 }
 

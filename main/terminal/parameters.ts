@@ -51,7 +51,7 @@ export function typedCount(option: string, typed: string, [least, most]: readonl
   throw appError('bad_request', 'terminal.no-count', { option, typed, least, most });
 }
 
-/** The line that plans and runs it, ready for a shell. `…` stands where a person must fill something in. */
+/** Writes the line that plans and runs a runbook, ready for a shell. `…` stands where a person must fill something in. */
 export function runCommand(
   { runbookId, parameters = {} }: Pick<RunbookOffer, 'runbookId'> & Partial<RunbookOffer>,
   profileId?: string,
@@ -63,7 +63,7 @@ export function runCommand(
 
 export type OfferView = ReturnType<typeof offerViews>[number];
 
-/** `say`: the words of the runbook that offers them. */
+/** `say` knows the words of the runbook that offers them. */
 export function offerViews(offers: readonly RunbookOffer[], profileId: string, say: (text: Text) => string) {
   return offers.map((offer) => ({
     label: offer.label === undefined ? offer.runbookId : say(offer.label),

@@ -93,7 +93,7 @@ export interface ManualAnswer {
 
 /** Another runbook: it does what a manual step asks for, clears what blocks a plan, or comes next. */
 export interface RunbookOffer {
-  /** What it is for, in the words of the runbook that offers it. Absent: its title. */
+  /** The runbook that offers it says here what it is for. Without a label its title is shown. */
   readonly label?: Text;
   readonly runbookId: string;
   readonly parameters: Readonly<Record<string, string>>;
@@ -159,7 +159,7 @@ export interface Plan {
   readonly warnings: readonly Text[];
   /** What to do if it goes wrong, shown while it runs. */
   readonly wayBack: Text | null;
-  /** What usually follows, offered when the run is done. */
+  /** These usually follow. They are offered when the run is done. */
   readonly next?: readonly RunbookOffer[];
   /** A second person must approve this very plan before it can start. */
   readonly needsApproval: boolean;
@@ -299,7 +299,7 @@ export interface RunState {
   readonly canResume: boolean;
 }
 
-/** What is offered after a run. A dry run has changed nothing that another could go on from. */
+/** Tells what is offered after a run. A dry run has changed nothing that another could go on from. */
 export function nextOf({ run, plan }: Pick<RunState, 'run' | 'plan'>): readonly RunbookOffer[] {
   return run.status === 'done' && !run.dryRun ? (plan.next ?? []) : [];
 }

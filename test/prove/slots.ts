@@ -28,7 +28,7 @@ const KEYS = 6000;
 const SLOTS_A_MOVE = 1500;
 /** Moments within the long entry, in which keys travel; each as often as a point of the journal. */
 const MOMENTS = 12;
-/** A few writes. */
+/** A replica that is in step lacks a few writes at most. */
 const IN_STEP_BYTES = 1000;
 /** A console that has ended neither well nor badly by then hangs. */
 const LONGEST_RUN_MS = 180_000;
@@ -287,7 +287,7 @@ async function repair(next: RunbookBench): Promise<RunState | null> {
   }
 }
 
-/** Once all servers are well again. A replica that is still catching up would lose writes when it takes over, whether or not slots move. */
+/** Waits until all servers are well again. A replica that is still catching up would lose writes when it takes over, whether or not slots move. */
 async function calmPrimaries({ context }: RunbookBench): Promise<readonly RedisNode[]> {
   return waitFor(async () => {
     const { nodes, summary, figures } = await context.redis!.read();

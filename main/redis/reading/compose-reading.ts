@@ -73,7 +73,7 @@ class KnownNode {
   readonly meter = new NodeMeter();
   readonly history = new OffsetHistory();
   seen!: ObservedNode;
-  /** Whose stream it had when it last was a replica. */
+  /** It had this node's stream when it last was a replica. */
   followed: KnownNode | undefined;
   made: Made | undefined;
 }

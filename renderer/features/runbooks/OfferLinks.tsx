@@ -1,4 +1,4 @@
-// Runbooks that another one offers, as ways to their plans.
+// Shows the runbooks that another one offers, as links to their plans.
 
 import type { RunbookInfo, RunbookOffer } from '../../../shared/model/run.ts';
 import { ButtonLink } from '../../components/Button.tsx';
@@ -8,7 +8,7 @@ import { planHref, type PlanAddress } from './plan-address.ts';
 
 export interface OfferLinksProps {
   readonly offers: readonly RunbookOffer[];
-  /** Of the runbook that offers them. */
+  /** These belong to the runbook that offers them. */
   readonly texts?: RunbookInfo['texts'] | undefined;
   readonly belongs?: Partial<Pick<PlanAddress, 'parentRunId' | 'incidentId'>>;
 }

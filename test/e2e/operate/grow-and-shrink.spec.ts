@@ -17,7 +17,7 @@ test('from six empty nodes to a balanced cluster of eight and back to six: each 
   const [primary, replica] = addresses.slice(6) as [string, string];
   const client = nodes[0]!.connect();
   lifetime.add(() => client.disconnect());
-  /** The ranges of each owner, and how many nodes there are, as a server itself says it. */
+  /** Asks a server for the ranges of each owner, and how many nodes there are. */
   const told = async () => {
     const lines = String(await client.call('CLUSTER', 'NODES'))
       .trim()

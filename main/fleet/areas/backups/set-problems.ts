@@ -41,7 +41,7 @@ export const setProblems: ProblemRule = (view) => {
 
 interface Part {
   readonly what: 'mongo' | 'redis';
-  /** Those that hold it, newest first. */
+  /** These sets hold it; the newest comes first. */
   readonly sets: readonly BackupSet[];
 }
 

@@ -128,7 +128,7 @@ function replicaProblem({ index, primary, replicas }: Shard): Finding[] {
   return [finding('attention', 'redis.no-healthy-replica', { subject: primary.id, cause, values, runbook })];
 }
 
-/** A majority of all primaries elects a replica, and the one that failed has no vote. Without any replica that is said already. */
+/** A majority of all primaries elects a replica, and the one that failed has no vote. Where there is no replica at all, another problem says so. */
 function electionProblem(shards: readonly Shard[], all: readonly Shard[]): Finding[] {
   if (shards.length >= FEWEST_VOTERS || shards.every(({ replicas }) => replicas.length === 0)) return [];
   const hasSpare = all.some(({ primary }) => primary.ranges.length === 0 && primary.presence === 'live');

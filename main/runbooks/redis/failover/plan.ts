@@ -31,7 +31,7 @@ export interface FailoverData {
   readonly nodes: readonly NodeName[];
   /** How many of them answered then. */
   readonly liveNodes: number;
-  /** What the replica was known to lack of its lost primary. */
+  /** The replica was known to lack so much of its lost primary's stream. */
   readonly lacksBytes?: number;
 }
 

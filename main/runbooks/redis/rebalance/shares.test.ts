@@ -36,7 +36,7 @@ test('a weight of 0 empties a node, one of 2 gives it twice as much', () => {
   });
 });
 
-/** The holders once the transfers are made. */
+/** Returns the holders as they are once the transfers are made. */
 function balanced(holders: readonly Holder[]): Holder[] {
   const owners = new Map(balance(holders, 0.02).flatMap(({ to, slots }) => slots.map((slot) => [slot, to])));
   const all = holders.flatMap(({ id, slots }) => slots.map((slot) => ({ slot, owner: owners.get(slot[0]) ?? id })));

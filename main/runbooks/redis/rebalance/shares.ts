@@ -51,13 +51,13 @@ export function balance(holders: readonly Holder[], threshold: number): readonly
 }
 
 interface Account extends Holder {
-  /** Below 0: what it lacks. */
+  /** It is below 0 where the node lacks load. */
   surplus: number;
 }
 
 type Slot = Holder['slots'][number];
 
-/** Slots on their way from those who have too much to those who lack some. No slot moves twice. */
+/** Hands slots from those who have too much to those who lack some. No slot moves twice. */
 class Sharing {
   readonly #givers: readonly Account[];
   readonly #takers: readonly Account[];
@@ -116,7 +116,7 @@ class Sharing {
     return slots.filter(([slot]) => this.#owners.get(slot) === account);
   }
 
-  /** False where the giver is nearer to its share with the slot than without. One that is to be empty gives all. */
+  /** Returns false where the giver is nearer to its share with the slot than without. One that is to be empty gives all. */
   #give(from: Account, to: Account, [slot, load]: Slot): boolean {
     if (from.weight > 0 && (from.surplus <= 0 || load / 2 > from.surplus)) return false;
     from.surplus -= load;

@@ -86,7 +86,7 @@ export function repairOf(
   return at === undefined ? null : { kind: 'strays', slot, owner, at, keys: keys.get(at)! };
 }
 
-/** Nodes that hold keys of the slot and wait for more, while its owner sends them none. */
+/** Finds the nodes that hold keys of the slot and wait for more, while its owner sends them none. */
 export function unaskedHolders({ owner, marks, keys }: SlotFacts): readonly string[] {
   const sentTo = marks.find(({ node, kind }) => node === owner && kind === 'migrating')?.peer;
   return marks

@@ -8,7 +8,7 @@ import { unaskedHolders, type SlotFacts } from './diagnosis.ts';
 const KEYS_A_SLOT = 100;
 
 /**
- * Nodes that look so. Their marks are removed and their keys stay, until a person says that the owner shall get them. It cannot be known for
+ * Finds the nodes that look so. Their marks are removed and their keys stay, until a person says that the owner shall get them. It cannot be known for
  * certain: a small snapshot of which most keys are deleted by now looks like a move, and the plan warns of that.
  */
 export async function outdatedNodes(redis: RedisAccess, all: readonly SlotFacts[]): Promise<readonly string[]> {

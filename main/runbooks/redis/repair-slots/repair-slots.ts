@@ -35,7 +35,7 @@ interface RepairData {
   readonly nodes: Readonly<Record<string, SlotsNode>>;
   readonly emptiest: string;
   readonly chosen: string | null;
-  /** Decided once, by the plan: a half-repaired node looks otherwise. Absent in journals of older versions. */
+  /** The plan decides this once: a half-repaired node looks otherwise. Journals of older versions lack it. */
   readonly outdated?: readonly string[];
   readonly adopts: boolean;
   readonly movesLarge: boolean;
