@@ -231,7 +231,7 @@ export const REDIS_CLUSTER_SITES: readonly Site[] = [
       {
         // It is the last one here: its setting stays.
         name: 'a dead primary is to be removed before its replica has taken over',
-        steps: ['all: CONFIG SET cluster-replica-no-failover yes', 'kill 2', '1 until master,fail '],
+        steps: ['all: CONFIG SET cluster-replica-no-failover yes', 'kill 2', '1 until cluster_state:fail'],
         board: 'critical',
         neverSays: [/lacks at least/],
         plans: [
@@ -240,6 +240,34 @@ export const REDIS_CLUSTER_SITES: readonly Site[] = [
             parameters: { node: '{id 2}' },
             blocked: true,
             says: [/let its replica take/],
+          },
+        ],
+      },
+    ],
+  },
+  {
+    servers: { kind: 'redis', settings: { 'cluster-replica-no-failover': 'yes' }, steps: SAMPLE },
+    deployments: [
+      {
+        // Nobody read the primary before it died, so the loss has no figure. The plan must not say that there is none.
+        name: 'a primary died while its replica was cut off, before any console was open',
+        steps: [
+          '4: CONFIG SET masterauth wrong',
+          '4: CLIENT KILL TYPE master',
+          '4 until master_link_status:down',
+          'kill 1',
+          '2 until cluster_state:fail',
+        ],
+        board: 'critical',
+        says: [/{port 1}, the primary of shard \d, is down/],
+        neverSays: [/lacks at least/],
+        plans: [
+          {
+            runbook: 'redis.failover',
+            parameters: { replica: '{id 4}', mode: 'force' },
+            blocked: false,
+            says: [/what it wrote since is not here/],
+            neverSays: [/has what the primary has/],
           },
         ],
       },
