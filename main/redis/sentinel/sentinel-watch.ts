@@ -62,6 +62,7 @@ export class SentinelWatch extends ServerWatch<SentinelAnswer, string> {
           ? null
           : {
               primary: pairOf(address) ?? addressOf(fields),
+              watched: addressOf(fields),
               flags: flagsOf(fields).filter((flag) => flag !== 'master'),
               failoverState: fields.get('failover-state') ?? null,
               epoch: numberIn(fields, 'config-epoch'),

@@ -94,7 +94,10 @@ export class Sentinels {
     const group = this.group();
     const primary = agreedPrimary(group);
     if (primary === null) return null;
-    const replicas = new Set(opinionsIn(group).flatMap(({ candidates }) => candidates.map(({ address }) => address)));
+    // In the middle of a failover nobody lists the former primary among the replicas yet.
+    const replicas = new Set(
+      opinionsIn(group).flatMap(({ watched, candidates }) => [watched, ...candidates.map(({ address }) => address)]),
+    );
     replicas.delete(primary);
     return { primary: parseAddress(primary), replicas: [...replicas].map((address) => parseAddress(address)) };
   }
@@ -104,7 +107,7 @@ export class Sentinels {
     const heard = opinionsIn(this.group()).flatMap((opinion) => {
       const replica = opinion.candidates.find((candidate) => candidate.address === address);
       if (replica !== undefined) return [replica.obstacle !== 'down' && replica.obstacle !== 'disconnected'];
-      return opinion.primary === address ? [!opinion.flags.some((flag) => /_down$|^disconnected$/.test(flag))] : [];
+      return opinion.watched === address ? [!opinion.flags.some((flag) => /_down$|^disconnected$/.test(flag))] : [];
     });
     return heard.length === 0 ? null : { hearing: heard.filter(Boolean).length, asked: heard.length };
   }

@@ -143,3 +143,29 @@ test('where the profile’s own Sentinel is silent, only those count that were t
   const leadAstray = accessTo(['127.0.0.1:1'], { known: { ['0'.repeat(40)]: address } });
   await assert.rejects(leadAstray.read());
 });
+
+test('the dead primary stays in the reading while a Sentinel still turns the replicas to the next one', async () => {
+  const password = 'of-the-servers';
+  const theirs = await servers.redisSentinel({ sentinels: 1, password });
+  const [dead, ...replicas] = theirs.nodes;
+  const access = accessTo(theirs.seeds, { password });
+  const before = (await access.read()).summary.askedNode;
+  // The one that is not chosen cannot log in to the other, so the failover lasts until its timeout.
+  for (const replica of replicas) {
+    const client = replica.connect();
+    await client.config('SET', 'masterauth', 'an old password').finally(() => client.disconnect());
+  }
+  const [watcher] = (await access.sentinels()).sentinels;
+  const longer = ['SENTINEL', 'SET', theirs.name, 'failover-timeout', '30000'] as const;
+  await writingRedis(access, lifetime).command(watcher!.id, longer);
+  await dead!.kill();
+  const { nodes, summary } = await waitFor(async () => {
+    const reading = await access.read();
+    const { askedNode } = reading.summary;
+    const isTurned = Object.values(reading.nodes).some(({ id, primary }) => id !== before && primary === askedNode);
+    const isUnderWay = opinionsIn(reading.summary.sentinel!)[0]?.failoverState === 'reconf_slaves';
+    return askedNode !== before && isTurned && isUnderWay && reading;
+  });
+  assert.deepEqual([nodes[before]?.presence, nodes[before]?.primary], ['down', summary.askedNode]);
+  await theirs.stop();
+});

@@ -133,4 +133,25 @@ export const REDIS_SENTINEL_SITES: readonly Site[] = [
       },
     ],
   },
+  {
+    servers: {
+      ...{ kind: 'redis', alone: 3, sentinels: 1 },
+      steps: [
+        ...[2, 3].flatMap((node) => [`${node}: REPLICAOF 127.0.0.1 {port 1}`, `${node} until master_link_status:up`]),
+        '4: SENTINEL MONITOR shop 127.0.0.1 {port 1} 1',
+        '4: SENTINEL SET shop down-after-milliseconds 3000',
+        '4 until slaves=2',
+      ],
+    },
+    deployments: [
+      {
+        name: 'a failover of a Sentinel that cannot end, because the replicas have an old password',
+        steps: [...[2, 3].map((node) => `${node}: CONFIG SET masterauth old`), 'kill 1', '4 until status=odown'],
+        seeds: [4],
+        connection: WATCHED,
+        board: 'attention',
+        says: [/{port 1} is down/, /has lost its primary/],
+      },
+    ],
+  },
 ];
