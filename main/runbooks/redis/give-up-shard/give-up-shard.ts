@@ -84,7 +84,8 @@ const giveAct = (data: GiveUpData): ActStep => ({
   id: 'give',
   title: text('act.give'),
   commands: [
-    { where: data.primary.label, command: 'CLUSTER ADDSLOTS …, CLUSTER BUMPEPOCH   (on the other primaries)' },
+    { where: 'replicas', command: 'CLUSTER DELSLOTS …' },
+    { where: data.primary.label, command: 'CLUSTER BUMPEPOCH, CLUSTER ADDSLOTS …   (on the other primaries)' },
   ],
   cancellable: false,
   goesOn: true,

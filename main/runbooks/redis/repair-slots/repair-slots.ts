@@ -18,6 +18,7 @@ import { repairOf, type Repair, type SlotFacts } from './diagnosis.ts';
 import { situationOf, stageOf, type Situation } from './situation.ts';
 import { examineSlots } from './examine.ts';
 import { outdatedNodes } from './old-copies.ts';
+import { backClaim } from '../slots/epochs.ts';
 import { giveSlots } from '../slots/give-slots.ts';
 import { ownersOf, slotsNode, type SlotsNode } from '../slots/plan.ts';
 import { withPatience, puttingTimeoutsBack } from '../large-keys/node-timeout.ts';
@@ -191,19 +192,20 @@ function commandsOf({ repairs, nodes, adopts }: RepairData): readonly PlannedCom
     const at = (ids: readonly string[], command: string): PlannedCommand[] => [
       { where: ids.map((id) => nodes[id]?.label ?? id).join(', '), command: `${command}   (${slots})` },
     ];
+    const forget: PlannedCommand = { where: 'replicas', command: `CLUSTER DELSLOTS …   (${slots})` };
     switch (repair.kind) {
       case 'finish':
         return at([repair.from], 'CLUSTER SETSLOT … MIGRATING, MIGRATE …, CLUSTER SETSLOT … NODE');
       case 'close':
         return at(repair.at, `CLUSTER SETSLOT … STABLE${repair.isOld && adopts ? ', MIGRATE' : ''}`);
       case 'own':
-        return at([repair.by], 'CLUSTER ADDSLOTS …, CLUSTER BUMPEPOCH');
+        return [forget, ...at([repair.by], 'CLUSTER BUMPEPOCH, CLUSTER ADDSLOTS …')];
       case 'tell':
-        return [...at([repair.owner], 'CLUSTER BUMPEPOCH'), ...at(repair.at, 'CLUSTER SETSLOT … NODE')];
+        return [...at([repair.owner], 'CLUSTER BUMPEPOCH'), forget, ...at(repair.at, 'CLUSTER SETSLOT … NODE')];
       case 'strays':
         return adopts ? at([repair.at], 'MIGRATE') : [];
       case 'settle':
-        return [...at(repair.rivals, 'CLUSTER DELSLOTS'), ...at([repair.by], 'CLUSTER BUMPEPOCH')];
+        return [...at(repair.rivals, 'CLUSTER DELSLOTS'), ...at([repair.by], 'CLUSTER BUMPEPOCH'), forget];
       case 'choose':
       case 'dispute':
         return [];
@@ -259,7 +261,7 @@ async function mendAll(context: StepContext, data: RepairData, removed: Buffer[]
     try {
       const repairs = (await openRepairs(context, data)).filter(({ kind }) => kind !== 'finish');
       if (repairs.length === 0) return;
-      for (const repair of repairs) await mend(context, repair, data, removed);
+      for (const alike of kindsOf(repairs)) await mend(context, alike, data, removed);
       turn += 1;
     } catch (error) {
       if (isFinal(error) || signal.aborted || clock.now() > untilMs) throw error;
@@ -268,21 +270,32 @@ async function mendAll(context: StepContext, data: RepairData, removed: Buffer[]
   }
 }
 
-async function mend(context: StepContext, repair: Repair, { nodes }: RepairData, removed: Buffer[]): Promise<void> {
+async function mend(
+  context: StepContext,
+  alike: readonly Repair[],
+  { nodes }: RepairData,
+  removed: Buffer[],
+): Promise<void> {
+  const redis = redisOf(context);
+  const [repair] = alike as readonly [Repair, ...Repair[]];
+  const slots = alike.map(({ slot }) => slot);
+  const mark = async (at: readonly string[], ...words: readonly string[]): Promise<void> => {
+    for (const slot of slots) {
+      context.signal.throwIfAborted();
+      for (const node of at) await redis.command(node, ['CLUSTER', 'SETSLOT', String(slot), ...words]);
+    }
+  };
   context.signal.throwIfAborted();
-  const slot = String(repair.slot);
-  const tell = (node: string, ...words: readonly string[]) => redisOf(context).command(node, ['CLUSTER', ...words]);
-  if (repair.kind === 'close') for (const node of repair.at) await tell(node, 'SETSLOT', slot, 'STABLE');
-  if (repair.kind === 'own')
-    await giveSlots(redisOf(context), { slots: [repair.slot], by: repair.by }, Object.keys(nodes));
-  if (repair.kind === 'strays') await adoptStrays(context, repair, removed);
+  if (repair.kind === 'close') await mark(repair.at, 'STABLE');
+  if (repair.kind === 'own') await giveSlots(redis, { slots, by: repair.by }, Object.keys(nodes));
+  if (repair.kind === 'strays') for (const slot of slots) await adoptStrays(context, { ...repair, slot }, removed);
   if (repair.kind === 'tell') {
-    await tell(repair.owner, 'BUMPEPOCH');
-    for (const node of repair.at) await tell(node, 'SETSLOT', slot, 'NODE', repair.owner);
+    await backClaim(redis, repair.owner, slots);
+    await mark(repair.at, 'NODE', repair.owner);
   }
   if (repair.kind !== 'settle') return;
-  for (const node of repair.rivals) await tell(node, 'DELSLOTS', slot);
-  await tell(repair.by, 'BUMPEPOCH');
+  for (const node of repair.rivals) await redis.command(node, ['CLUSTER', 'DELSLOTS', ...slots.map(String)]);
+  await backClaim(redis, repair.by, slots);
 }
 
 /** Finds what is still to be done about the plan's slots. Slots that need a decision are left. */
@@ -317,6 +330,7 @@ async function adoptStrays(
   { slot, at, owner }: Extract<Repair, { kind: 'strays' }>,
   removed: Buffer[],
 ): Promise<void> {
+  context.signal.throwIfAborted();
   const redis = redisOf(context);
   const address = (await redis.viewOf(at)).find(({ id }) => id === owner);
   if (address === undefined) throw appError('conflict', 'redis.slots-changed-hands', { node: at });

@@ -1,6 +1,7 @@
 // Gives slots that nobody serves to a node. It needs no word of their last owner.
 
 import type { RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
+import { backClaim } from './epochs.ts';
 
 export interface Gift {
   readonly slots: readonly number[];
@@ -13,7 +14,7 @@ export async function giveSlots(redis: RedisAccess, { slots, by }: Gift, primari
     slots.map((slot): RedisCommand => ['CLUSTER', words[0]!, String(slot), ...words.slice(1)]);
   await redis.pipeline(by, each('DELSLOTS')); // refused where it knows of no owner
   // First: cut off in between, the new owner would believe in itself, and the others in one with a higher epoch.
-  await redis.command(by, ['CLUSTER', 'BUMPEPOCH']);
+  await backClaim(redis, by, slots);
   const refusal = (await redis.pipeline(by, each('ADDSLOTS'))).find((reply) => reply instanceof Error);
   if (refusal) throw refusal;
   const others = primaries.filter((id) => id !== by);

@@ -8,6 +8,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { toRedisError } from '../../../redis/errors.ts';
 import type { CommandPipe, KeyPipe, RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
 import { openAt, ownerSeenBy, type NodeWords } from './cluster-words.ts';
+import { untilReceiverWins } from './epochs.ts';
 import { Handover, sendAll, setSlot } from './handover.ts';
 import { migrateKeys, type OpenRoute, type Route } from './migrate-keys.ts';
 import { moveNatively } from './native/move.ts';
@@ -56,6 +57,7 @@ interface Lane extends OpenRoute {
   readonly sizes: KeyPipe;
   readonly pace: Pace;
   readonly handover: Handover;
+  readonly signal: AbortSignal;
 }
 
 export async function moveAlong({ from, to, slots }: Pair, options: LaneOptions): Promise<void> {
@@ -66,6 +68,7 @@ export async function moveAlong({ from, to, slots }: Pair, options: LaneOptions)
   const isOpen = slots.some((slot) => openAt(from, slot) ?? openAt(to, slot));
   const untilCopied = copyWatch(route, to, signal);
   if (!isOpen) await options.untilContinued().then(untilCopied);
+  await untilReceiverWins(route, signal);
   if (!isOpen && (await moveNatively(route, slots, signal))) return options.onGroup();
   const silenceMs = options.staying === null ? SILENCE_OF_LARGE_MS : SILENCE_MS;
   const groups = groupsOf(slots, await countKeys(redis, from.id, slots));
@@ -80,7 +83,7 @@ export async function moveAlong({ from, to, slots }: Pair, options: LaneOptions)
     const target = await opened(redis.openPipe(to.id, { silenceMs }));
     const sizes = await opened(redis.openKeyPipe(from.id, 'primary', { silenceMs }));
     const pace = await paceAt(sizes);
-    const lane: Lane = { ...route, source, target, sizes, pace, handover: new Handover(route, target) };
+    const lane: Lane = { ...route, source, target, sizes, pace, signal, handover: new Handover(route, target) };
     for (const group of groups) {
       signal.throwIfAborted();
       await options.untilContinued();
@@ -133,6 +136,7 @@ async function moveGroup(
       left.map((slot) => keys.get(slot) ?? []),
       lane.pace,
     );
+    await untilReceiverWins(lane, lane.signal); // nothing may wait between the count and the handover
     left = await slotsWithKeys(lane.redis, from.id, left);
     if (left.length > 0) keys = await sizedKeysIn(lane.sizes, left, lane.pace);
   }
