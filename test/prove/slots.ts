@@ -65,13 +65,14 @@ export async function proveSlots(
   count: number,
   { seed = 12, budgetMs = Infinity, only = '', version }: ProofOptions & { readonly version?: ServerVersion } = {},
 ): Promise<ProofResult> {
+  const harms = Object.keys(HARMS).filter((name) => name.includes(only));
+  if (harms.length === 0) return { rows: [], closing: `No harm has “${only}” in its name.`, holds: false };
   const lifetime = new Lifetime('slots');
   try {
     const world = await startWorld(lifetime, { seed, version });
     const points = await pointsOf(world);
     // On a slow machine the beginning alone may take as long: one is tried in any case.
     const untilMs = performance.now() + budgetMs;
-    const harms = Object.keys(HARMS).filter((name) => name.includes(only));
     const counts = new Map<string, Counts>();
     const tried = new Set<number>();
     for (let round = 0; round < count && (round === 0 || performance.now() < untilMs); round += 1) {
