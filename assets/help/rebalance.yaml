@@ -27,5 +27,7 @@ trouble:
     ar: انقطع النقل. استأنف تنفيذه. وإن تركت أداة أخرى slots مفتوحة فنفّذ **إصلاح الـ slots**.
   - en: A key is larger than 50 MB. It stays until you allow it to travel, because both servers stand still meanwhile.
     ar: هناك مفتاح أكبر من 50 ميغابايت. يبقى حتى تسمح بنقله، لأن الخادمين يتوقفان أثناء ذلك.
+  - en: You want to fail over a shard whose slots are moving. Let the move end first, or cancel it. A failover at the moment of a handover can lose writes.
+    ar: تريد إجراء failover لـ shard تُنقل الـ slots الخاصة به. انتظر حتى ينتهي النقل، أو ألغِه. فالـ failover في لحظة التسليم قد يُضيّع عمليات كتابة.
 next: [resume-a-run]
 more: [docs/redis.md#moving-slots, docs/redis.md#repairing-slots]
