@@ -1,8 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import ssh2 from 'ssh2';
 import { Lifetime } from '../../../shared/lifetime.ts';
-import { startSshHost } from '../../fixtures/network/ssh-host.ts';
+import { newSshKey, startSshHost } from '../../fixtures/network/ssh-host.ts';
 import { expect, test } from '../demo.ts';
 import { withOwnConsole } from '../own-console.ts';
 import { startButton } from '../runbook-page.ts';
@@ -103,7 +102,7 @@ test('servers behind an SSH host: its key is shown, trusted and saved, and the b
   demo,
 }) => {
   const { port } = (await demo.servers()).find(({ kind }) => kind === 'redis')!;
-  const key = ssh2.utils.generateKeyPairSync('ed25519', { passphrase: 'canary-37c0', cipher: 'aes256-ctr', rounds: 4 });
+  const key = newSshKey('canary-37c0');
   const lifetime = new Lifetime('an SSH host');
   try {
     const { target } = await startSshHost([key.public], lifetime);

@@ -9,14 +9,13 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { MongoClient } from 'mongodb';
-import ssh2 from 'ssh2';
 import type { ProfileTest } from '../../../shared/contract/fleet.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Profile, Secrets, SshHost } from '../../../shared/model/profile.ts';
 import { slotOfKey } from '../../../shared/slots.ts';
 import { runRunbook, startConsole, type ConsoleOptions } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';
-import { findOpenSsh, startSshHost } from '../../fixtures/network/ssh-host.ts';
+import { newSshKey, findOpenSsh, startSshHost } from '../../fixtures/network/ssh-host.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 
 const run = promisify(execFile);
@@ -24,13 +23,13 @@ const PASSPHRASE = 'of the key';
 
 const servers = await testServers();
 const keyFile = join(servers.folder, 'key');
-const key = ssh2.utils.generateKeyPairSync('ed25519', { passphrase: PASSPHRASE, cipher: 'aes256-ctr', rounds: 4 });
+const key = newSshKey(PASSPHRASE);
 await writeFile(keyFile, key.private, { mode: 0o600 });
 const plainFile = join(servers.folder, 'plain-key');
-const plain = ssh2.utils.generateKeyPairSync('ed25519');
+const plain = newSshKey();
 await writeFile(plainFile, plain.private, { mode: 0o600 });
 const strangerFile = join(servers.folder, 'strangers-key');
-await writeFile(strangerFile, ssh2.utils.generateKeyPairSync('ed25519').private, { mode: 0o600 });
+await writeFile(strangerFile, newSshKey().private, { mode: 0o600 });
 
 const cluster = await servers.redisCluster({ replicasPerPrimary: 0 });
 const set = await servers.mongoSet({ members: [{}] });
