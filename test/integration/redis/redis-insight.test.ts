@@ -129,7 +129,7 @@ test('outside a cluster a primary and its replica are one shard', async () => {
   servers.lifetime.add(() => (client.disconnect(), other.disconnect()));
   await other.replicaof('127.0.0.1', primary.port);
   await client.mset(Object.fromEntries(Array.from({ length: 500 }, (_, index) => [`cart:${index}`, 'x'])));
-  assert.equal(await waitFor(() => client.wait(1, 1000)), 1);
+  await waitFor(async () => (await client.wait(1, 1000)) === 1, { what: 'the replica has all keys' });
   const { app, profileId } = await startConsole({
     lifetime: servers.lifetime,
     folder: join(await servers.newFolder('console'), 'own'),
