@@ -94,10 +94,10 @@ export class Sentinels {
     const group = this.group();
     const primary = agreedPrimary(group);
     if (primary === null) return null;
-    // In the middle of a failover nobody lists the former primary among the replicas yet.
-    const replicas = new Set(
-      opinionsIn(group).flatMap(({ watched, candidates }) => [watched, ...candidates.map(({ address }) => address)]),
-    );
+    const opinions = opinionsIn(group);
+    const replicas = new Set(opinions.flatMap(({ candidates }) => candidates.map(({ address }) => address)));
+    // In the middle of a failover nobody lists the former primary among the replicas yet. A Sentinel that leads elsewhere may watch a stranger.
+    for (const opinion of opinions) if (opinion.primary === primary) replicas.add(opinion.watched);
     replicas.delete(primary);
     return { primary: parseAddress(primary), replicas: [...replicas].map((address) => parseAddress(address)) };
   }

@@ -4,6 +4,12 @@ import type { Site } from './deployment.ts';
 import { SAMPLE } from './redis-sites.ts';
 
 const WATCHED = { sentinel: { master: 'shop' } } as const;
+const WATCH_AGAIN = [
+  '5: SENTINEL REMOVE shop',
+  '5: SENTINEL MONITOR shop 127.0.0.1 {port 1} 2',
+  '5: SENTINEL SET shop down-after-milliseconds 3000',
+  '5 until slaves=1,sentinels=3',
+];
 
 export const REDIS_SENTINEL_SITES: readonly Site[] = [
   {
@@ -89,17 +95,22 @@ export const REDIS_SENTINEL_SITES: readonly Site[] = [
           '5: SENTINEL MONITOR shop 127.0.0.1 {port 2} 2',
           '5: SENTINEL SET shop down-after-milliseconds 3000',
         ],
-        undo: [
-          '5: SENTINEL REMOVE shop',
-          '5: SENTINEL MONITOR shop 127.0.0.1 {port 1} 2',
-          '5: SENTINEL SET shop down-after-milliseconds 3000',
-          '5 until slaves=1,sentinels=3',
-        ],
+        undo: WATCH_AGAIN,
         seeds: [5, 4, 3],
         connection: WATCHED,
         board: 'attention',
         says: [/different primaries/, /{port 1}/],
         plans: [{ runbook: 'redis.sentinel-failover', blocked: true }],
+      },
+      {
+        name: 'a Sentinel that watches a dead stranger under the same name',
+        steps: ['5: SENTINEL REMOVE shop', '5: SENTINEL MONITOR shop 127.0.0.1 9 2'],
+        undo: WATCH_AGAIN,
+        seeds: [3, 4, 5],
+        connection: WATCHED,
+        board: 'attention',
+        says: [/different primaries/],
+        neverSays: [/127\.0\.0\.1:9 (is down|does not answer)/],
       },
       {
         name: 'a Sentinel that announces an address that leads nowhere',
