@@ -111,6 +111,12 @@ export const REDIS_CLUSTER_SITES: readonly Site[] = [
         ],
       },
       {
+        name: 'an owner whose epoch was just raised by hand',
+        steps: ['2: CLUSTER BUMPEPOCH', '1: CLUSTER BUMPEPOCH'],
+        board: 'healthy',
+        runs: [2, 1].map((to) => ({ runbook: 'redis.move-slots', parameters: { slots: '0-99', to: `{id ${to}}` } })),
+      },
+      {
         name: 'nodes on which one user has other rules, or is missing',
         steps: ['1: ACL SETUSER shop on nopass ~cart:* +@read', '2: ACL SETUSER shop on nopass ~* +@all'],
         undo: ['all: ACL DELUSER shop'],
