@@ -30,7 +30,7 @@ export interface SentinelOpinion {
   readonly primary: string;
   /** It watches this `host:port` as the primary. Until its own failover has ended, that is still the former one. */
   readonly watched: string;
-  /** Of the watched one: `s_down` (this Sentinel does not hear it), `o_down` (enough of them do not), `failover_in_progress`. */
+  /** They describe the watched one: `s_down` (this Sentinel does not hear it), `o_down` (enough of them do not), `failover_in_progress`. */
   readonly flags: readonly string[];
   /** While it fails over: `select_slave`, `wait_promotion`, … */
   readonly failoverState: string | null;

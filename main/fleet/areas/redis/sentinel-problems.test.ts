@@ -12,16 +12,8 @@ const replica = { address: second, priority: 100, offset: 1, runId: 'b', obstacl
 
 function opinion(changes: Partial<SentinelOpinion> = {}): SentinelOpinion {
   return {
-    ...{
-      primary: first,
-      watched: first,
-      flags: [],
-      failoverState: null,
-      epoch: 1,
-      quorum: 2,
-      hasQuorum: true,
-      candidates: [replica],
-    },
+    ...{ primary: first, watched: first, flags: [], failoverState: null },
+    ...{ epoch: 1, quorum: 2, hasQuorum: true, candidates: [replica] },
     ...{ downAfterMs: 5000, failoverTimeoutMs: 60_000, parallelSyncs: 1 },
     peers: [1, 2].map((number) => ({ runId: `run ${number}`, address: `10.0.0.${number}:26379`, isDown: false })),
     ...changes,

@@ -31,7 +31,7 @@ export async function untilReceiverWins(
 
 interface Epochs {
   readonly own: number;
-  /** The highest that the node has heard of. */
+  /** The node has heard of none that is higher. */
   readonly heard: number;
 }
 

@@ -13,7 +13,7 @@ export async function giveSlots(redis: RedisAccess, { slots, by }: Gift, primari
   const each = (...words: readonly string[]): readonly RedisCommand[] =>
     slots.map((slot): RedisCommand => ['CLUSTER', words[0]!, String(slot), ...words.slice(1)]);
   await redis.pipeline(by, each('DELSLOTS')); // refused where it knows of no owner
-  // First: cut off in between, the new owner would believe in itself, and the others in one with a higher epoch.
+  // This comes first. Cut off in between, the new owner would believe in itself, and the others in one with a higher epoch.
   await backClaim(redis, by, slots);
   const refusal = (await redis.pipeline(by, each('ADDSLOTS'))).find((reply) => reply instanceof Error);
   if (refusal) throw refusal;

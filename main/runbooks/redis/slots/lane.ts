@@ -136,7 +136,8 @@ async function moveGroup(
       left.map((slot) => keys.get(slot) ?? []),
       lane.pace,
     );
-    await untilReceiverWins(lane, lane.signal); // nothing may wait between the count and the handover
+    // It waits before the count: the handover must follow that at once.
+    await untilReceiverWins(lane, lane.signal);
     left = await slotsWithKeys(lane.redis, from.id, left);
     if (left.length > 0) keys = await sizedKeysIn(lane.sizes, left, lane.pace);
   }
