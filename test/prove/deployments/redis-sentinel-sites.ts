@@ -110,7 +110,7 @@ export const REDIS_SENTINEL_SITES: readonly Site[] = [
         connection: WATCHED,
         board: 'attention',
         says: [/different primaries/],
-        neverSays: [/127\.0\.0\.1:9 (is down|does not answer)/],
+        neverSays: [/Redis node .* is down/],
       },
       {
         name: 'a Sentinel that announces an address that leads nowhere',
