@@ -80,10 +80,12 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
     target.tls === undefined ? null : (tlsOptions ??= loadTlsOptions(target.tls, readFile));
   const login = (nodeId = ''): ClientSettings => {
     const isSentinel = sentinelIn(nodeId) !== undefined;
-    const secret = isSentinel ? sentinelPassword : password;
+    const secret = (isSentinel ? sentinelPassword : password) ?? '';
+    const username = (isSentinel ? target.sentinel?.username : target.username) ?? null;
     return {
-      username: (isSentinel ? target.sentinel?.username : target.username) ?? null,
-      password: secret === undefined || secret === '' ? null : secret,
+      username,
+      // A `nopass` user must send AUTH too, or the connection would act as the default user.
+      password: secret === '' && username === null ? null : secret,
       tls: tls(),
       tunnel,
     };
@@ -165,15 +167,15 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
     return parseClusterNodes(String(map));
   }
 
-  /** `run`: whose connections they are; null: the session's, which only read. */
-  function accessOf(run: RedisRunOptions | null): RedisAccess {
+  /** `run`: whose connections they are; null: the session's, which only read. `siblings`: its accesses so far, by database. */
+  function accessOf(run: RedisRunOptions | null, database = 0, siblings = new Map<number, RedisAccess>()): RedisAccess {
     const safety = run ?? READ_ONLY;
     const name = run === null || run.connectionName === null ? {} : { name: run.connectionName };
     const owner = run === null ? own : run.lifetime;
     const actors = new NodeActors((place, nodeId) =>
-      openNodeConnection(place, { ...login(nodeId), ...name, clock, safety }, owner),
+      openNodeConnection(place, { ...login(nodeId), ...name, database, clock, safety }, owner),
     );
-    if (run === null) watchers = actors;
+    if (run === null && database === 0) watchers = actors;
 
     async function pipeline(
       nodeId: string,
@@ -208,6 +210,7 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
         username,
         password: secret,
         connectionName: run?.connectionName ?? null,
+        database,
         tunnel,
       };
     }
@@ -217,7 +220,7 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
       return placeOf(nodeId);
     }
 
-    return {
+    const access: RedisAccess = {
       read,
       sentinels,
       viewOf,
@@ -235,6 +238,7 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
         openEventListener(endpoint(nodeId), { ...login(), ...name, clock, safety }, onEvent, owner),
       openPipe: async (nodeId, options) => openCommandPipe(socketOptions(nodeId), safety, owner, options),
       assertMayWrite: () => safety.permit(),
+      inDatabase: (other) => siblings.get(other) ?? accessOf(run, other, siblings),
       forRun: (options) => accessOf(options),
       leases: {
         nodeIds,
@@ -243,6 +247,8 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
         clients: async (nodeId, options) => parseClients(String(await command(nodeId, ['CLIENT', 'LIST'], options))),
       },
     };
+    siblings.set(database, access);
+    return access;
   }
 
   return accessOf(null);

@@ -66,6 +66,15 @@ export function toRedisError(error: unknown, endpoint: RedisEndpoint): AppError 
   );
 }
 
+/** The error for a SELECT that failed. */
+export function selectError(error: unknown, endpoint: RedisEndpoint, database: number): AppError {
+  const message = error instanceof Error ? error.message : '';
+  const values = { server: errorPart('server.redis', { where: formatAddress(endpoint) }), database };
+  if (/not allowed in cluster mode/i.test(message)) return appError('unsupported', 'redis.cluster-database', values);
+  if (/DB index is out of range/i.test(message)) return appError('bad_request', 'redis.no-database', values);
+  return toRedisError(error, endpoint);
+}
+
 /** Without `timeoutMs` in words that stay the same while the silence goes on. */
 export function timeoutError(endpoint: RedisEndpoint, timeoutMs?: number): AppError {
   return silenceError(errorPart('server.redis', { where: formatAddress(endpoint) }), timeoutMs);

@@ -43,6 +43,8 @@ export interface RedisSocketOptions extends RedisEndpoint {
   readonly password: string | null;
   /** What the server is to call the connection. */
   readonly connectionName: string | null;
+  /** Selected right after the login. Absent: 0. */
+  readonly database?: number;
   /** Null: the server is reached from here. */
   readonly tunnel: Tunnel | null;
 }
@@ -105,6 +107,8 @@ export interface SlotCount {
 
 /** `missed`: somebody looked for a key that is not there. */
 export type KeyEvent = 'missed' | 'evicted' | 'expired';
+
+export type OnKeyEvent = (event: KeyEvent, key: Buffer, database: number) => void;
 
 export interface KeyEvents {
   /** False: the connection broke, or the server ended it because it was not heard out fast enough. */
@@ -170,14 +174,20 @@ export interface RedisAccess {
   wayTo(nodeId: string): Way;
   /** For looking at very many keys of one node. Rejects where a replica may not be read. */
   openKeyPipe(nodeId: string, role: RedisNode['role'], options?: PipeOptions): Promise<KeyPipe>;
-  /** What a server tells of its keys, as far as its `notify-keyspace-events` says. */
-  openKeyEvents(nodeId: string, onEvent: (event: KeyEvent, key: Buffer) => void): Promise<KeyEvents>;
+  /** Keyspace notifications of all databases, as far as `notify-keyspace-events` enables them. */
+  openKeyEvents(nodeId: string, onEvent: OnKeyEvent): Promise<KeyEvents>;
   /** Only for runs: a raw socket passes no guard. Throws `denied` otherwise. */
   socketOptions(nodeId: string): RedisSocketOptions;
   /** Only for runs: a connection of its own for very many commands. Throws `denied` otherwise. */
   openPipe(nodeId: string, options?: PipeOptions): Promise<CommandPipe>;
   /** For whoever writes on a raw socket, before each write. Throws where nothing that changes a server may be sent now. */
   assertMayWrite(): void;
+  /**
+   * The same access in another database; every access starts in database 0, whatever the profile names. Its commands and pipes use
+   * connections that select the database once and fail to open if the server refuses, so nothing can land in another one. Use this
+   * instead of sending SELECT: the commands after a refused SELECT would run in the previous database.
+   */
+  inDatabase(database: number): RedisAccess;
   /** The same servers on connections of a run's own. */
   forRun(options: RedisRunOptions): RedisAccess;
   /** Where leases live. */

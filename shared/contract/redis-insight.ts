@@ -14,6 +14,12 @@ export interface KeyName {
   readonly base64: string | null;
 }
 
+/** A numbered database that holds keys, summed over all primaries. */
+export interface DatabaseKeys {
+  readonly database: number;
+  readonly keys: number;
+}
+
 /** A figure of all keys, reckoned from those that were seen. */
 export interface Estimate {
   readonly value: number;

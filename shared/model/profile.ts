@@ -31,13 +31,18 @@ export const SentinelTarget = z.strictObject({
 });
 export type SentinelTarget = z.infer<typeof SentinelTarget>;
 
+/** The number of one of a Redis server's logical databases, as SELECT takes it. */
+export const RedisDatabase = z.number().int().min(0).max(2_147_483_647);
+
 export const RedisTarget = z.strictObject({
   /** Any nodes of the cluster, or the one standalone server; with `sentinel`, any Sentinels. */
   seeds: z.array(HostPort).min(1),
   sentinel: SentinelTarget.optional(),
   username: z.string().optional(),
-  /** The server asks for a password alone (`requirepass`): then it is asked for like that of a user. */
+  /** True without a user: the server asks for a password alone (`requirepass`). False with a user: it has none (`nopass`). */
   asksPassword: z.boolean().optional(),
+  /** The default of every screen, command and runbook about keys. Absent: 0. */
+  database: RedisDatabase.optional(),
   tls: Tls.optional(),
   /** `announced host:port` → `host:port` reachable from here (NAT, tunnels, containers). */
   addressMap: z.record(z.string(), HostPort).optional(),
@@ -224,6 +229,11 @@ export const SECRET_NAMES = [
   'cloudflareToken',
 ] as const satisfies readonly (keyof Secrets)[];
 export type PasswordName = (typeof SECRET_NAMES)[number];
+
+/** The Redis database that is meant: the one that was asked for, or else the connection's. */
+export function databaseOf({ redis }: Pick<Profile, 'redis'>, wanted?: number): number {
+  return wanted ?? redis?.database ?? 0;
+}
 
 export function encryptsSets({ backup }: Pick<Profile, 'backup'>): boolean {
   return backup !== undefined && backup.encryption !== 'none';

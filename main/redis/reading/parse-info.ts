@@ -115,6 +115,16 @@ export function keyspaceOf(info: Info): Keyspace {
   return { keys, keysWithTtl };
 }
 
+/** The databases that hold keys, from the same lines. */
+export function keyspacesOf(info: Info): readonly (Keyspace & { readonly database: number })[] {
+  return [...info].flatMap(([field, value]) => {
+    if (!/^db\d+$/.test(field)) return [];
+    const parts = parsePairs(value);
+    const keys = toCount(parts.get('keys'));
+    return keys === 0 ? [] : [{ database: Number(field.slice(2)), keys, keysWithTtl: toCount(parts.get('expires')) }];
+  });
+}
+
 function parsePairs(value: string): Map<string, string> {
   const pairs = new Map<string, string>();
   for (const part of value.split(',')) {

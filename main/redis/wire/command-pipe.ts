@@ -6,7 +6,7 @@ import type { Socket } from 'node:net';
 import { AppError } from '../../../shared/errors.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import { ErrorReply, ReplyReader, encodeCommand } from './resp.ts';
-import { timeoutError, toRedisError } from '../errors.ts';
+import { selectError, timeoutError, toRedisError } from '../errors.ts';
 import type { Safety } from './node-connection.ts';
 import { openSocket } from './open-socket.ts';
 import type { CommandPipe, Pipe, PipeOptions, RedisSocketOptions } from '../redis-access.ts';
@@ -49,7 +49,7 @@ export async function openPipe<Reply>(
   options: RedisSocketOptions,
   { safety, lifetime, reader, silenceMs }: Piping<Reply>,
 ): Promise<Pipe<Reply>> {
-  const { username, password, connectionName } = options;
+  const { username, password, connectionName, database = 0 } = options;
   const socket = await openSocket(options).catch((error: unknown) => {
     throw toRedisError(error, options);
   });
@@ -72,11 +72,13 @@ export async function openPipe<Reply>(
       socket.write(encodeCommand(argv));
     });
     const [answer] = await reply;
-    if (answer instanceof ErrorReply && !NEEDS_NO_PASSWORD.test(answer.message))
-      throw toRedisError(new Error(answer.message), options);
+    if (!(answer instanceof ErrorReply) || NEEDS_NO_PASSWORD.test(answer.message)) return;
+    const refusal = new Error(answer.message);
+    throw argv[0] === 'SELECT' ? selectError(refusal, options, database) : toRedisError(refusal, options);
   };
   try {
     if (password !== null) await sayHello('AUTH', ...(username === null ? [] : [username]), password);
+    if (database !== 0) await sayHello('SELECT', String(database));
     await sayHello(...(connectionName === null ? ['PING'] : ['CLIENT', 'SETNAME', connectionName]));
     await safety.confirm?.();
   } catch (error) {

@@ -3,7 +3,7 @@
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import { withinTime } from '../../kit/within-time.ts';
 import { timeoutError, toRedisError } from '../errors.ts';
-import type { KeyEvent, KeyEvents, RedisEndpoint } from '../redis-access.ts';
+import type { KeyEvent, KeyEvents, OnKeyEvent, RedisEndpoint } from '../redis-access.ts';
 import type { ConnectionSettings } from './node-connection.ts';
 import { openClient } from './open-client.ts';
 
@@ -16,7 +16,7 @@ const ANSWER_TIMEOUT_MS = 10_000;
 export async function openEventListener(
   endpoint: RedisEndpoint,
   settings: ConnectionSettings,
-  onEvent: (event: KeyEvent, key: Buffer) => void,
+  onEvent: OnKeyEvent,
   lifetime: Lifetime,
 ): Promise<KeyEvents> {
   const { clock, safety } = settings;
@@ -24,8 +24,9 @@ export async function openEventListener(
   const forget = lifetime.add(() => redis.disconnect());
   redis.once('close', () => void forget());
   redis.on('pmessageBuffer', (_pattern: string, channel: Buffer, key: Buffer) => {
-    const event = EVENTS[channel.toString('latin1').replace(/^.*:/, '')];
-    if (event !== undefined) onEvent(event, key);
+    const [, database, name = ''] = /@(\d+)__:(.*)$/.exec(channel.toString('latin1')) ?? [];
+    const event = EVENTS[name];
+    if (event !== undefined) onEvent(event, key, Number(database));
   });
   const subscribe = async (): Promise<void> => {
     await ready;

@@ -4,7 +4,7 @@
 import { Redis } from 'ioredis';
 import { tlsOptionsFor, type TlsMaterial } from '../../connect/tls-files.ts';
 import type { Tunnel } from '../../connect/tunnel.ts';
-import { toRedisError } from '../errors.ts';
+import { selectError, toRedisError } from '../errors.ts';
 import { throughTunnel } from './open-socket.ts';
 import type { RedisEndpoint } from '../redis-access.ts';
 
@@ -16,6 +16,8 @@ export interface ClientSettings {
   readonly tunnel: Tunnel | null;
   /** What the server calls the connection. */
   readonly name?: string;
+  /** Selected right after the login. Absent: 0. */
+  readonly database?: number;
 }
 
 export interface OpeningClient {
@@ -54,6 +56,11 @@ async function makeReady(redis: Redis, endpoint: RedisEndpoint, settings: Client
   try {
     await redis.connect();
     await signIn(redis, settings);
+    const { database = 0 } = settings;
+    if (database !== 0)
+      await redis.call('SELECT', database).catch((error: unknown) => {
+        throw selectError(error, endpoint, database);
+      });
     if (settings.name !== undefined) await redis.call('CLIENT', 'SETNAME', settings.name);
     return redis;
   } catch (error) {

@@ -26,7 +26,7 @@ export async function withLongReply<Result>(
   signal: AbortSignal,
   use: (reply: LongReply | null) => Promise<Result>,
 ): Promise<Result> {
-  const { username, password } = options;
+  const { username, password, database = 0 } = options;
   const socket = await openSocket(options, { signal }).catch((error: unknown) => {
     throw toRedisError(error, options);
   });
@@ -35,6 +35,7 @@ export async function withLongReply<Result>(
   signal.addEventListener('abort', abort, { once: true });
   try {
     const login = password === null ? [] : [['AUTH', ...(username === null ? [] : [username]), password]];
+    const select = database === 0 ? [] : [['SELECT', String(database)]];
     const portions = socket[Symbol.asyncIterator]() as AsyncIterator<Buffer>;
     const feed = new SocketFeed(async () => {
       const { value, done } = await portions.next();
@@ -42,7 +43,7 @@ export async function withLongReply<Result>(
       return value;
     });
     let head = '';
-    for (const command of [...login, ...commands]) {
+    for (const command of [...login, ...select, ...commands]) {
       socket.write(encodeCommand(command));
       head = await feed.line();
       if (head.startsWith('-')) throw toRedisError(new Error(head.slice(1, 200)), options);

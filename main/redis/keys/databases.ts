@@ -1,0 +1,39 @@
+// The numbered databases of a deployment: which ones hold keys, and how many a server has.
+
+import type { DatabaseKeys } from '../../../shared/contract/redis-insight.ts';
+import type { RedisNode } from '../../../shared/model/redis.ts';
+import { keyspacesOf, parseInfo } from '../reading/parse-info.ts';
+import type { CommandOptions, RedisAccess } from '../redis-access.ts';
+
+/** The databases that hold keys on these nodes, in the order of their numbers. Rejects if a node does not answer. */
+export async function databasesInUse(
+  redis: RedisAccess,
+  nodes: readonly Pick<RedisNode, 'id'>[],
+  options?: CommandOptions,
+): Promise<readonly DatabaseKeys[]> {
+  const replies = await Promise.all(nodes.map(({ id }) => redis.command(id, ['INFO', 'keyspace'], options)));
+  return databasesIn(replies.map(String));
+}
+
+/** The same from replies to INFO. */
+export function databasesIn(infos: readonly string[]): readonly DatabaseKeys[] {
+  const totals = new Map<number, number>();
+  for (const { database, keys } of infos.flatMap((info) => keyspacesOf(parseInfo(info))))
+    totals.set(database, (totals.get(database) ?? 0) + keys);
+  return [...totals].map(([database, keys]) => ({ database, keys })).toSorted((a, b) => a.database - b.database);
+}
+
+/** How many databases a node has, or null if the user may not ask. Of cluster nodes, only those of Valkey 9 have more than one. */
+export async function databaseCount(redis: RedisAccess, nodeId: string, isCluster: boolean): Promise<number | null> {
+  const [reply] = await redis.pipeline(nodeId, [['CONFIG', 'GET', isCluster ? 'cluster-databases' : 'databases']]);
+  if (Array.isArray(reply) && reply.length === 2) return Number(String(reply[1]));
+  if (!isCluster) return null;
+  if (Array.isArray(reply)) return 1;
+  const info = parseInfo(String(await redis.command(nodeId, ['INFO', 'server'])));
+  return Number.parseInt(info.get('valkey_version') ?? '0', 10) >= 9 ? null : 1;
+}
+
+/** Rejects if the node lacks the database, or the user may not select it. */
+export async function requireDatabase(redis: RedisAccess, nodeId: string, database: number): Promise<void> {
+  if (database !== 0) await redis.inDatabase(database).pipeline(nodeId, [['PING']]);
+}
