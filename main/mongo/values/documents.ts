@@ -1,0 +1,141 @@
+// BSON documents as values that the driver sends back byte for byte. A plain object cannot always do that: JavaScript sorts integer-like
+// keys, keeps one of two equal keys, and has no value for some BSON types.
+
+import { BSON, type Document, ObjectId } from 'mongodb';
+
+export const { BSONType } = BSON;
+
+export type Entry<Value = unknown> = readonly [name: string, value: Value];
+
+/** A value as it is stored: its BSON type and its bytes. */
+export interface Element {
+  readonly type: number;
+  readonly bytes: Buffer;
+}
+
+/** A document with these fields in this order. It is a plain object if that keeps them as they are, and a `Map` otherwise. */
+export function documentOf(fields: readonly Entry[]): Document {
+  if (fields.some(([name, value]) => value instanceof RawValue && name.includes('\x07')))
+    throw new BSON.BSONError('a raw value cannot be written under a name that contains U+0007');
+  const plain = Object.fromEntries(fields);
+  const names = Object.keys(plain);
+  const isFaithful = fields.every(([name], index) => name === names[index] && name !== '_bsontype');
+  return isFaithful ? plain : new FieldList(fields);
+}
+
+export function entriesOf(document: Document): [name: string, value: unknown][] {
+  return document instanceof Map ? [...(document as Map<string, unknown>)] : Object.entries(document);
+}
+
+export function fieldOf(document: Document, name: string): unknown {
+  if (document instanceof Map) return document.get(name);
+  return Object.hasOwn(document, name) ? document[name] : undefined;
+}
+
+export function isDocument(value: unknown): value is Document {
+  if (typeof value !== 'object' || value === null) return false;
+  return value instanceof Map || [Object.prototype, null].includes(Object.getPrototypeOf(value));
+}
+
+export function encodeDocument(document: Document): Buffer {
+  return Buffer.from(BSON.serialize(document, { ignoreUndefined: true }));
+}
+
+/** Numbers stay `Int32`, `Long` and `Double`. Encoding the result gives the same bytes again. */
+export function decodeDocument(bytes: Buffer): Document {
+  return documentOf(elementsOf(bytes).map(([name, element]) => [name, decodeValue(element)]));
+}
+
+/** For plan data and journals, which are JSON. */
+export const toBase64 = (document: Document): string => encodeDocument(document).toString('base64');
+
+export const fromBase64 = (text: string): Document => decodeDocument(Buffer.from(text, 'base64'));
+
+/** The driver writes it as these bytes. It can be a field of a command, but not the command itself. */
+export function rawDocument(bytes: Buffer): Document {
+  return new RawValue({ type: BSONType.object, bytes });
+}
+
+export function rawValue(element: Element): unknown {
+  return new RawValue(element);
+}
+
+/** The fields of an encoded document or array, in their order. They share its memory. */
+export function elementsOf(bytes: Buffer): readonly Entry<Element>[] {
+  return Array.from(BSON.onDemand.parseToElements(bytes, 0), ([type, nameAt, nameLength, at, length]) => [
+    bytes.toString('utf8', nameAt, nameAt + nameLength),
+    { type, bytes: bytes.subarray(at, at + length) },
+  ]);
+}
+
+/** What the driver sends for this value. */
+export function elementOf(value: unknown): Element {
+  if (value instanceof RawValue) return value.element;
+  return elementsOf(encodeDocument({ v: value ?? null }))[0]![1];
+}
+
+export function isSameElement(one: Element, other: Element): boolean {
+  return one.type === other.type && one.bytes.equals(other.bytes);
+}
+
+export function decodeValue(element: Element): unknown {
+  if (element.type === BSONType.object) return decodeDocument(element.bytes);
+  if (element.type === BSONType.array) return elementsOf(element.bytes).map(([, item]) => decodeValue(item));
+  try {
+    const value = driverValueOf(element);
+    if (isSameElement(elementOf(value), element)) return value;
+  } catch (error) {
+    if (!BSON.BSONError.isBSONError(error)) throw error;
+  }
+  return new RawValue(element);
+}
+
+const KEEP_TYPES = { promoteValues: false, bsonRegExp: true, validation: { utf8: false } } as const;
+
+/** The nearest value that the driver has. It is not exact for distant dates, deprecated types and text that is not UTF-8. */
+export function driverValueOf({ type, bytes }: Element): unknown {
+  const document = Buffer.concat([Buffer.from([0, 0, 0, 0, type, 0x76, 0]), bytes, Buffer.alloc(1)]);
+  document.writeInt32LE(document.length);
+  return BSON.deserialize(document, KEEP_TYPES)['v'];
+}
+
+/** A BSON date is any 64-bit count of milliseconds, of which JavaScript's `Date` holds only a part. */
+export function dateOf(milliseconds: bigint): unknown {
+  const bytes = Buffer.alloc(8);
+  bytes.writeBigInt64LE(milliseconds);
+  return decodeValue({ type: BSONType.date, bytes });
+}
+
+/** The driver lets an ObjectId write its own bytes. This one writes any value, and corrects the type byte before the field's name. */
+class RawValue extends ObjectId {
+  readonly element: Element;
+
+  constructor(element: Element) {
+    super(Buffer.alloc(12));
+    this.element = element;
+  }
+
+  serializeInto(command: Uint8Array, at: number): number {
+    command[command.lastIndexOf(BSONType.objectId, at - 2)] = this.element.type;
+    command.set(this.element.bytes, at);
+    return this.element.bytes.length;
+  }
+}
+
+/** The driver writes the entries of a map in the order in which it gets them, and each as often as it comes. */
+class FieldList extends Map<string, unknown> {
+  readonly #fields: readonly Entry[];
+
+  constructor(fields: readonly Entry[]) {
+    super(fields);
+    this.#fields = fields;
+  }
+
+  override entries(): MapIterator<[string, unknown]> {
+    return this.#fields.map(([name, value]): [string, unknown] => [name, value])[Symbol.iterator]();
+  }
+
+  override [Symbol.iterator](): MapIterator<[string, unknown]> {
+    return this.entries();
+  }
+}

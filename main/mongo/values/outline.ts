@@ -1,0 +1,165 @@
+// Splits typed text into documents, arrays, calls and the source text of single values, without evaluating anything. MongoDB's shell parser
+// cannot do this part: it returns JavaScript objects, which reorder integer-like keys, drop a repeated key and round 64-bit numbers. It
+// also rejects words without quotes, which Marsad accepts.
+
+export type Node = { readonly source: string } & (
+  | { readonly kind: 'document'; readonly fields: readonly (readonly [name: Node, value: Node])[] }
+  | { readonly kind: 'array'; readonly items: readonly Node[] }
+  | { readonly kind: 'call'; readonly name: string; readonly args: readonly Node[] }
+  | { readonly kind: 'regex'; readonly pattern: string; readonly flags: string }
+  | { readonly kind: 'string' | 'word' | 'expression' }
+);
+
+export type Reason =
+  | 'syntax'
+  | 'too-deep'
+  | 'repeated-key'
+  | 'inexact-number'
+  | 'invalid-date'
+  | 'invalid-value'
+  | 'regex-flags'
+  | 'undefined'
+  | 'extra-keys';
+
+/** `part` is the piece of the text that is wrong. */
+export class UnreadableText extends Error {
+  readonly reason: Reason;
+  readonly part: string;
+
+  constructor(reason: Reason, part: string) {
+    super(`${reason}: ${part}`);
+    this.reason = reason;
+    this.part = part;
+  }
+}
+
+/** The server allows 200 levels in a command. */
+const MAX_DEPTH = 200;
+
+const SPACE = /(?:\s|\/\/[^\n]*|\/\*[^]*?\*\/|(?<=\s)#[^\n]*)*/y;
+const STRING = /"(?:[^"\\]|\\[^])*"|'(?:[^'\\]|\\[^]|'')*'/y;
+/** A backslash before the closing quote is part of the text where nothing else makes sense: `'C:\'`. */
+const VERBATIM_STRING = /'(?:[^']|'')*'/y;
+const REGEX = /\/((?:\[(?:[^\]\\\n]|\\.)*\]|[^/\\\n[]|\\.)+)\/(?![a-z]*?([a-z])[a-z]*\2)([gimsux]*)/y;
+const CALL = /(?:new\s+)?([A-Za-z]\w*(?:\.createFrom\w+)?)\s*\(/y;
+const NAME = /(?:[^\s,:[\]{}'"]|(?<=[^\s,{[])['"]|[ \t]+(?=[^\s:])|:(?=[^\s,:[\]{}'"]+:\s))+/y;
+const WORD = /(?:[^\s,:[\]{}]|:(?!\s)|\s+(?![\s#,[\]{}]|\/[/*]|$))+/y;
+/** What cannot be a word: it begins with a quote or a parenthesis, or it calls something. */
+const EXPRESSION_START = /['"]|\([\s\d.()+*/-]*[+*/][\s\d.()+*/-]*(?=[,\]}])|\(\s*\)\s*=>|[^,[\]{}()]*?[\w$]\s*\(/y;
+const EXPRESSION_PART = new RegExp(`${STRING.source}|[^]`, 'y');
+
+export function outlineOf(text: string): Node {
+  return new Reader(text).whole();
+}
+
+class Reader {
+  readonly #text: string;
+  #at = 0;
+
+  constructor(text: string) {
+    this.#text = text;
+  }
+
+  whole(): Node {
+    const node = this.#value('', 0);
+    if (this.#next() !== '') throw this.#unexpected();
+    return node;
+  }
+
+  /** `close` ends the document, array or call that the value is in. */
+  #value(close: string, depth: number): Node {
+    const first = this.#next();
+    const from = this.#at;
+    if (depth > MAX_DEPTH) throw new UnreadableText('too-deep', this.#text.slice(from));
+    const source = () => this.#text.slice(from, this.#at).trim();
+    const isWhole = () => this.#isBefore(close === ']' ? [',', ']', ':'] : [',', close]);
+    if (first === '{') {
+      this.#at += 1;
+      return { kind: 'document', fields: this.#list('}', () => this.#field('}', depth)), source: source() };
+    }
+    if (first === '[') {
+      this.#at += 1;
+      return { kind: 'array', items: this.#list(']', () => this.#item(depth)), source: source() };
+    }
+    for (const pattern of [STRING, VERBATIM_STRING]) {
+      if (this.#take(pattern) && isWhole()) return { kind: 'string', source: source() };
+      this.#at = from;
+    }
+    const regex = this.#take(REGEX);
+    if (regex && isWhole()) return { kind: 'regex', pattern: regex[1]!, flags: regex[3]!, source: source() };
+    this.#at = from;
+    const name = this.#take(CALL)?.[1];
+    if (name !== undefined && name !== 'function') {
+      const args = this.#list(')', () => this.#value(')', depth + 1));
+      if (isWhole()) return { kind: 'call', name, args, source: source() };
+    }
+    this.#at = from;
+    const isExpression = this.#take(EXPRESSION_START) !== null;
+    this.#at = from;
+    if (isExpression || close === ')') this.#skipExpression();
+    else this.#take(WORD);
+    if (this.#at === from) throw this.#unexpected();
+    return { kind: isExpression ? 'expression' : 'word', source: source() };
+  }
+
+  #field(close: string, depth: number): readonly [Node, Node] {
+    const quoted = this.#take(STRING);
+    const name = quoted ?? this.#take(NAME);
+    if (name === null || this.#next() !== ':') throw this.#unexpected();
+    this.#at += 1;
+    return [{ kind: quoted ? 'string' : 'word', source: name[0].trim() }, this.#value(close, depth + 1)];
+  }
+
+  /** In an array, a document of one field needs no braces: `[a: 1, b: 2]`. */
+  #item(depth: number): Node {
+    const from = this.#at;
+    const item = this.#value(']', depth + 1);
+    if (this.#next() !== ':' || (item.kind !== 'word' && item.kind !== 'string')) return item;
+    this.#at = from;
+    return { kind: 'document', fields: [this.#field(']', depth)], source: this.#text.slice(from, this.#at) };
+  }
+
+  #list<Item>(close: string, read: () => Item): Item[] {
+    const items: Item[] = [];
+    while (this.#next() !== close) {
+      items.push(read());
+      if (this.#next() === ',') this.#at += 1;
+      else if (this.#next() !== close) throw this.#unexpected();
+    }
+    this.#at += 1;
+    return items;
+  }
+
+  #skipExpression(): void {
+    for (let open = 0; this.#at < this.#text.length; this.#take(EXPRESSION_PART)) {
+      const character = this.#text[this.#at]!;
+      if (open === 0 && ',)]}'.includes(character)) return;
+      if ('([{'.includes(character)) open += 1;
+      if (')]}'.includes(character)) open -= 1;
+    }
+  }
+
+  /** Skips spaces and comments, and returns the character after them. */
+  #next(): string {
+    this.#take(SPACE);
+    return this.#text.charAt(this.#at);
+  }
+
+  #isBefore(characters: readonly string[]): boolean {
+    const from = this.#at;
+    const next = this.#next();
+    this.#at = from;
+    return characters.includes(next);
+  }
+
+  #take(pattern: RegExp): RegExpExecArray | null {
+    pattern.lastIndex = this.#at;
+    const found = pattern.exec(this.#text);
+    if (found) this.#at = pattern.lastIndex;
+    return found;
+  }
+
+  #unexpected(): UnreadableText {
+    return new UnreadableText('syntax', this.#text.slice(Math.max(0, this.#at - 20), this.#at + 20).trim());
+  }
+}

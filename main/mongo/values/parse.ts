@@ -1,0 +1,247 @@
+// The one path from typed text to BSON. It reads mongosh notation and extended JSON, also mixed, and words without quotes. A value is either
+// exactly what was typed or refused.
+
+import { BSON, type Document } from 'mongodb';
+import { appError } from '../../kit/app-error.ts';
+import { documentOf, entriesOf, fieldOf, isDocument, type Entry } from './documents.ts';
+import { codeOf, timestampFrom, unwrap } from './extended-json.ts';
+import { outlineOf, UnreadableText, type Node } from './outline.ts';
+import * as scalars from './scalars.ts';
+
+export interface ParseOptions {
+  /** The text holds values to store, not a query, so `{ $regex, $options }` is a regular expression and not an operator. */
+  readonly isData?: boolean;
+}
+
+export interface TypedField {
+  readonly name: string;
+  readonly value: unknown;
+  /** The digits, if the value is a number that was typed without a type. */
+  readonly digits: string | null;
+}
+
+/**
+ * The outer braces may be left out. `field` names the parameter in the `bad_request` that this throws. The result is a `Map` if a plain
+ * object would change it, so read it with `entriesOf` and `fieldOf`, and do not spread it.
+ */
+export function parseDocument(typed: string, field: string, options: ParseOptions = {}): Document {
+  return documentOf(parseFields(typed, field, options).map(({ name, value }) => [name, value]));
+}
+
+export function parseFields(typed: string, field: string, { isData = false }: ParseOptions = {}): TypedField[] {
+  return reading(typed, field, () => {
+    const trimmed = typed.trim();
+    const node = outlineOf(trimmed.startsWith('{') ? trimmed : `{${trimmed}\n}`) as Node & { kind: 'document' };
+    const entries = fieldsOf(node, isData);
+    if (!isDocument(unwrap(documentOf(entries)))) throw new UnreadableText('syntax', trimmed);
+    return entries.map(([name, value], index) => {
+      const { kind, source } = node.fields[index]![1];
+      return { name, value, digits: kind === 'word' && scalars.isNumber(source) ? source : null };
+    });
+  });
+}
+
+/** A single value of any type, such as an `_id`. */
+export function parseValue(typed: string, field: string): unknown {
+  return reading(typed, field, () => valueOf(outlineOf(typed), true));
+}
+
+const MAX_QUOTED = 200;
+
+function reading<Result>(typed: string, field: string, read: () => Result): Result {
+  try {
+    return read();
+  } catch (error) {
+    if (!(error instanceof UnreadableText) && !BSON.BSONError.isBSONError(error)) throw error;
+    const { reason, part } = error instanceof UnreadableText ? error : new UnreadableText('invalid-value', typed);
+    const short = (text: string) => (text.length > MAX_QUOTED ? `${text.slice(0, MAX_QUOTED)}…` : text);
+    const values = { typed: short(typed), part: short(part) };
+    const advice = reason === 'syntax' ? 'mongo.no-document.hint' : (`mongo.${reason}.hint` as const);
+    throw appError('bad_request', 'mongo.no-document', values, { advice, details: { field, reason } });
+  }
+}
+
+/** Their elements are values. Everywhere else in a query, `$regex` is an operator. */
+const VALUE_LISTS = new Set(['$in', '$nin', '$all']);
+
+function fieldsOf({ fields }: Node & { kind: 'document' }, isData: boolean): Entry[] {
+  const seen = new Set<string>();
+  return fields.map(([key, node]) => {
+    const name = nameOf(key);
+    if (seen.has(name)) throw new UnreadableText('repeated-key', name);
+    seen.add(name);
+    if (name === '$type' && node.source === 'undefined') return [name, node.source];
+    if (name === '$numberDecimal' && node.kind === 'word') return [name, node.source];
+    if (!VALUE_LISTS.has(name) || node.kind !== 'array') return [name, valueOf(node, isData)];
+    return [name, node.items.map((item) => withLegacyRegex(item, valueOf(item, isData)))];
+  });
+}
+
+function nameOf(node: Node): string {
+  const name = node.kind === 'string' ? stringOf(node.source) : node.source;
+  if (name.includes('\0')) throw new UnreadableText('invalid-value', node.source);
+  return name;
+}
+
+function valueOf(node: Node, isData: boolean): unknown {
+  switch (node.kind) {
+    case 'document': {
+      const value = unwrap(documentOf(fieldsOf(node, isData)));
+      return isData ? withLegacyRegex(node, value) : value;
+    }
+    case 'array':
+      return node.items.map((item) => valueOf(item, isData));
+    case 'string':
+      return stringOf(node.source);
+    case 'regex':
+      return scalars.regexOf(node.pattern, node.flags);
+    case 'call':
+      return constructed(node);
+    case 'word':
+      return wordOf(node.source);
+    case 'expression':
+      return computed(node.source);
+  }
+}
+
+function withLegacyRegex(node: Node, value: unknown): unknown {
+  if (node.kind !== 'document' || !isDocument(value)) return value;
+  const [pattern, flags = ''] = [fieldOf(value, '$regex'), fieldOf(value, '$options')];
+  const isAlone = entriesOf(value).every(([name]) => name === '$regex' || name === '$options');
+  return isAlone && typeof pattern === 'string' && typeof flags === 'string' ? scalars.regexOf(pattern, flags) : value;
+}
+
+const ESCAPE =
+  /\\(?:[\\'"bfnrtv\n]|0(?!\d)|x[\da-fA-F]{2}|u[\da-fA-F]{4}|u\{[\da-fA-F]+\})|''|\\\/|[\\\n\r\u2028\u2029]/g;
+
+/** JavaScript drops a backslash that escapes nothing, which would make `'^a\.b'` match more than it says. Here the backslash stays. */
+function stringOf(source: string): string {
+  const quote = source[0]!;
+  const body = source.slice(1, -1).replaceAll(ESCAPE, (found) => {
+    if (found === "''") return quote === "'" ? "\\'" : found;
+    if (found === '\\/') return quote === "'" ? '\\\\/' : found;
+    return found.length > 1 ? found : `\\u${found.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  });
+  const text = body.includes('\\') ? (scalars.evaluate(quote + body + quote) as string) : body;
+  if (!text.isWellFormed()) throw new UnreadableText('invalid-value', source);
+  return text;
+}
+
+const KEYWORDS = new Map<string, unknown>([
+  ...['true', 'True', 'TRUE'].map((word): Entry => [word, true]),
+  ...['false', 'False', 'FALSE'].map((word): Entry => [word, false]),
+  ...['null', 'Null', 'NULL', '~'].map((word): Entry => [word, null]),
+  ...['.inf', '+.inf', '.Inf', '.INF'].map((word): Entry => [word, Infinity]),
+  ...['-.inf', '-.Inf', '-.INF'].map((word): Entry => [word, -Infinity]),
+  ...['.nan', '.NaN', '.NAN'].map((word): Entry => [word, NaN]),
+]);
+
+/** `1024 * 1024` is arithmetic, while `2026-01-02` and `555-1234` are words. */
+const isArithmetic = (word: string): boolean =>
+  /^-?[\d.]+(?:(?:\s*\*\s*|\s+[-+/]\s+)-?[\d.]+)+$/.test(word) && !/(?<![\d.])0\d/.test(word);
+
+function wordOf(word: string): unknown {
+  if (KEYWORDS.has(word)) return KEYWORDS.get(word);
+  if (word === 'undefined') throw new UnreadableText('undefined', word);
+  if (scalars.isNumber(word)) return scalars.numberOf(word);
+  if (isArithmetic(word)) return computed(word);
+  if (/^(?:[`@%&*!|>]|\/\^)/.test(word)) throw new UnreadableText('syntax', word);
+  return word.replaceAll(/\s*\n\s*/g, ' ');
+}
+
+/** Arithmetic, `Date.now()`, joined strings, and functions, which become their source. All of it is computed in doubles. */
+function computed(source: string): unknown {
+  if (/^(?:function\b|\(\s*\)\s*=>)/.test(source)) return scalars.evaluate(source);
+  const code = source.replaceAll(/"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|Date\.now\(\)/g, (found) =>
+    found === 'Date.now()' ? String(Date.now()) : found,
+  );
+  const unquoted = code.replaceAll(/"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'/g, '');
+  if (/\b(?!(?:new|Date|ISODate)\b)[a-z_$]/i.test(unquoted)) throw new UnreadableText('invalid-value', source);
+  const value = scalars.evaluate(code);
+  if (typeof value === 'string' && !/\w/.test(unquoted)) return value;
+  if (typeof value !== 'number' || !Number.isFinite(value)) throw new UnreadableText('invalid-value', source);
+  const numbers = [value, ...(unquoted.match(/\d+/g) ?? []).map(Number)];
+  if (numbers.some((each) => Math.abs(each) > Number.MAX_SAFE_INTEGER))
+    throw new UnreadableText('inexact-number', source);
+  return scalars.numberOf(String(value));
+}
+
+/** An argument as text. Its digits never pass through a JavaScript number, and its quotes may be left out. */
+function textOf(node: Node): string {
+  if (node.kind === 'string') return stringOf(node.source);
+  if (node.kind === 'word' && !isArithmetic(node.source)) return node.source;
+  const value = valueOf(node, true);
+  if (value instanceof Date) return String(value.getTime());
+  if (typeof value === 'string' || typeof value === 'number' || value instanceof BSON.Long) return String(value);
+  throw new UnreadableText('invalid-value', node.source);
+}
+
+/** By name and number of arguments. */
+const CONSTRUCTORS: Readonly<Record<string, (...args: string[]) => unknown>> = {
+  'ObjectId/1': scalars.objectIdOf,
+  'ObjectID/1': scalars.objectIdOf,
+  'ObjectId.createFromHexString/1': scalars.objectIdOf,
+  'NumberInt/1': scalars.int32Of,
+  'Int32/1': scalars.int32Of,
+  'NumberLong/1': scalars.longOf,
+  'Long/1': scalars.longOf,
+  'Int64/1': scalars.longOf,
+  'Long/2': (low, high) => new BSON.Long(scalars.int32Of(low).value, scalars.int32Of(high).value),
+  'Double/1': scalars.doubleOf,
+  'NumberDecimal/1': scalars.decimalOf,
+  'Decimal128/1': scalars.decimalOf,
+  'UUID/1': scalars.uuidOf,
+  'LegacyJavaUUID/1': (text) => scalars.uuidOf(text, 'LegacyJavaUUID'),
+  'LegacyCSharpUUID/1': (text) => scalars.uuidOf(text, 'LegacyCSharpUUID'),
+  'LegacyPythonUUID/1': (text) => scalars.uuidOf(text, 'LegacyPythonUUID'),
+  'BinData/2': scalars.binaryOf,
+  'HexData/2': scalars.hexBinaryOf,
+  'MD5/1': (hex) => scalars.hexBinaryOf('5', hex),
+  'Binary.createFromBase64/1': (base64) => scalars.binaryOf('0', base64),
+  'Binary.createFromBase64/2': (base64, subtype) => scalars.binaryOf(subtype, base64),
+  'Binary.createFromHexString/1': (hex) => scalars.hexBinaryOf('0', hex),
+  'Binary.createFromHexString/2': (hex, subtype) => scalars.hexBinaryOf(subtype, hex),
+  'Timestamp/2': scalars.timestampOf,
+  'RegExp/1': (pattern) => scalars.regexOf(pattern, ''),
+  'RegExp/2': scalars.regexOf,
+  'BSONRegExp/1': (pattern) => scalars.regexOf(pattern, ''),
+  'BSONRegExp/2': scalars.regexOf,
+  'Symbol/1': (text) => new BSON.BSONSymbol(text),
+  'BSONSymbol/1': (text) => new BSON.BSONSymbol(text),
+};
+
+const WITHOUT_ARGUMENTS = new Set(['ObjectId', 'UUID', 'ISODate', 'Date', 'MinKey', 'MaxKey']);
+
+function constructed({ name, args, source }: Node & { kind: 'call' }): unknown {
+  const construct = CONSTRUCTORS[`${name}/${args.length}`];
+  if (construct) return construct(...args.map(textOf));
+  const [first, second] = args;
+  if (first === undefined && WITHOUT_ARGUMENTS.has(name)) return scalars.evaluate(`new ${name}()`);
+  if (first !== undefined) {
+    if (name === 'ISODate' || name === 'Date') return dateOf(name, args, source);
+    if (name === 'Timestamp' && args.length === 1) return timestampFrom(valueOf(first, true));
+    if (name === 'Code' && args.length <= 2) return codeOf(textOf(first), second && valueOf(second, false));
+    if (name === 'Map' && args.length === 1 && first.kind === 'array') return documentOf(first.items.map(entryOf));
+    if (name === 'DBRef' && second !== undefined && args.length <= 3)
+      return documentOf(args.map((node, index) => [['$ref', '$id', '$db'][index]!, valueOf(node, true)]));
+  }
+  throw new UnreadableText('invalid-value', source);
+}
+
+function dateOf(name: 'ISODate' | 'Date', args: readonly Node[], source: string): unknown {
+  const parts = args.map(textOf);
+  if (parts.length === 1) {
+    const isMilliseconds = args[0]!.kind !== 'string' && scalars.isNumber(parts[0]!);
+    return isMilliseconds ? scalars.dateAt(parts[0]!) : scalars.dateFrom(parts[0]!, name);
+  }
+  const isCalendar = name === 'Date' && parts.every((part) => /^\d+$/.test(part));
+  const date = isCalendar ? (scalars.evaluate(`new Date(${parts.map(Number).join(', ')})`) as Date) : null;
+  if (date === null || Number.isNaN(date.getTime())) throw new UnreadableText('invalid-date', source);
+  return date;
+}
+
+/** `new Map([['name', value]])` is a document whose names are taken as they are, also `$date` and repeated ones. */
+function entryOf(node: Node): Entry {
+  if (node.kind !== 'array' || node.items.length !== 2) throw new UnreadableText('syntax', node.source);
+  return [nameOf(node.items[0]!), valueOf(node.items[1]!, false)];
+}
