@@ -16,7 +16,7 @@ export interface Element {
 /** A document with these fields in this order. It is a plain object if that keeps them as they are, and a `Map` otherwise. */
 export function documentOf(fields: readonly Entry[]): Document {
   if (fields.some(([name, value]) => value instanceof RawValue && name.includes('\x07')))
-    throw new BSON.BSONError('a raw value cannot be written under a name that contains U+0007');
+    throw new BSON.BSONError('U+0007'); // RawValue would take that character for its type byte.
   const plain = Object.fromEntries(fields);
   const names = Object.keys(plain);
   const isFaithful = fields.every(([name], index) => name === names[index] && name !== '_bsontype');
