@@ -61,6 +61,8 @@ export function RedisSection(form: SectionProps) {
           {draft.redisAsksPassword && draft.redisUsername.trim() === '' && (
             <CheckField {...check('redisAsksPassword')} />
           )}
+          {draft.redisUsername.trim() !== '' && <CheckField {...check('redisNoPassword')} />}
+          <TextField {...text('redisDatabase')} placeholder="0" code />
           <TextField {...text('sentinelMaster')} placeholder="mymaster" code />
           {draft.sentinelMaster.trim() !== '' && (
             <>

@@ -15,6 +15,8 @@ const FULL: Profile = {
   redis: {
     seeds: ['redis-1.example:7000', '[::1]:7001'],
     username: 'marsad',
+    asksPassword: false,
+    database: 2,
     tls: { caFile: '/etc/ssl/shop.pem', serverName: 'redis.shop', certFile: '/c.pem', keyFile: '/c.key' },
     addressMap: { '10.0.0.1:7000': '127.0.0.1:7000' },
   },
@@ -73,6 +75,16 @@ test('that a server asks for a password alone is kept, until a user is named', (
   assert.deepEqual(profileOf(draftOf(profile), ['shop']), { profile });
   const named = profileOf({ ...draftOf(profile), redisUsername: 'console' }, ['shop']);
   assert.deepEqual('profile' in named && named.profile.redis, { seeds: ['a:1'], username: 'console' });
+});
+
+test('the database of an address fills the form, and one that is no number is refused', () => {
+  const draft = withAddress(draftOf(FULL), { redis: { seeds: ['r:6379'], database: 3 } });
+  assert.deepEqual(
+    [draft.redisDatabase, withAddress(draft, { redis: { seeds: ['r:6379'] } }).redisDatabase],
+    ['3', ''],
+  );
+  for (const redisDatabase of ['-1', '1.5', '0x2', 'db2', '9'.repeat(12)])
+    assert.deepEqual(profileOf({ ...draft, redisDatabase }, []), { problems: { redisDatabase: 'database' } });
 });
 
 test('an SSH host is one field with or without its port; what is wrong is said beside it', () => {

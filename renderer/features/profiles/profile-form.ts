@@ -8,11 +8,13 @@ import {
   freeId,
   MongoTarget,
   Profile,
+  RedisDatabase,
   SentinelTarget,
   type ApprovalRule,
   type Approver,
   type Environment,
   type PasswordName,
+  type RedisTarget,
   type Secrets,
   type Tls,
 } from '../../../shared/model/profile.ts';
@@ -49,6 +51,19 @@ function sentinelOf(draft: SentinelDraft): { sentinel?: SentinelTarget } {
   return { sentinel: { master, ...(draft.sentinelAsksPassword && { asksPassword: true }) } };
 }
 
+/** Nothing for an empty field; undefined where it is no number of a database. */
+function databaseIn(typed: string): Pick<RedisTarget, 'database'> | undefined {
+  if (typed.trim() === '') return {};
+  const database = Number(typed);
+  return /^\s*\d+\s*$/.test(typed) && RedisDatabase.safeParse(database).success ? { database } : undefined;
+}
+
+function redisLoginOf(draft: ProfileDraft): Pick<RedisTarget, 'username' | 'asksPassword'> {
+  const username = draft.redisUsername.trim();
+  if (username === '') return draft.redisAsksPassword ? { asksPassword: true } : {};
+  return { username, ...(draft.redisNoPassword && { asksPassword: false }) };
+}
+
 export interface TlsDraft {
   readonly isOn: boolean;
   readonly caFile: string;
@@ -66,6 +81,9 @@ export interface ProfileDraft extends SentinelDraft {
   readonly redisSeeds: string;
   readonly redisUsername: string;
   readonly redisAsksPassword: boolean;
+  /** The user has no password (`nopass`). */
+  readonly redisNoPassword: boolean;
+  readonly redisDatabase: string;
   readonly redisTls: TlsDraft;
   readonly addressMap: string;
   readonly mongoAddressMap: string;
@@ -100,6 +118,7 @@ export type DraftProblems = Readonly<
     Record<
       | 'name'
       | 'redisSeeds'
+      | 'redisDatabase'
       | 'sentinelMaster'
       | 'mongoSeeds'
       | 'addressMap'
@@ -109,7 +128,17 @@ export type DraftProblems = Readonly<
       | 'folderKeep'
       | 'keyId'
       | 'nothing',
-      'name' | 'seeds' | 'sentinelMaster' | 'members' | 'map' | 'tooLong' | 'approvers' | 'keep' | 'keyId' | 'nothing'
+      | 'name'
+      | 'seeds'
+      | 'database'
+      | 'sentinelMaster'
+      | 'members'
+      | 'map'
+      | 'tooLong'
+      | 'approvers'
+      | 'keep'
+      | 'keyId'
+      | 'nothing'
     >
   > &
     SshProblems & {
@@ -136,6 +165,8 @@ export function draftOf(profile: Profile | null): ProfileDraft {
     redisSeeds: profile?.redis?.seeds.join(' ') ?? '',
     redisUsername: profile?.redis?.username ?? '',
     redisAsksPassword: profile?.redis?.asksPassword ?? false,
+    redisNoPassword: profile?.redis?.asksPassword === false,
+    redisDatabase: String(profile?.redis?.database ?? ''),
     sentinelMaster: profile?.redis?.sentinel?.master ?? '',
     sentinelUsername: profile?.redis?.sentinel?.username ?? '',
     sentinelAsksPassword: profile?.redis?.sentinel?.asksPassword ?? false,
@@ -177,7 +208,8 @@ export function withAddress(draft: ProfileDraft, { redis, mongo }: Pick<Profile,
     mongo,
     stores: [],
   });
-  const { redisSeeds, redisUsername, redisAsksPassword, redisTls } = read;
+  const { redisSeeds, redisDatabase, redisTls, redisUsername, redisAsksPassword, redisNoPassword } = read;
+  const login = { redisUsername, redisAsksPassword, redisNoPassword };
   const { sentinelMaster, sentinelUsername, sentinelAsksPassword } = read;
   const sentinel = { sentinelMaster, sentinelUsername, sentinelAsksPassword };
   const { mongoSeeds, mongoUsername, replicaSet, authSource, mongoTls } = read;
@@ -186,7 +218,7 @@ export function withAddress(draft: ProfileDraft, { redis, mongo }: Pick<Profile,
     name: read.name,
     hasRedis: redis !== undefined || (draft.hasRedis && draft.redisSeeds.trim() !== ''),
     hasMongo: mongo !== undefined || (draft.hasMongo && draft.mongoSeeds.trim() !== ''),
-    ...(redis === undefined ? {} : { redisSeeds, redisUsername, redisAsksPassword, redisTls, ...sentinel }),
+    ...(redis === undefined ? {} : { redisSeeds, redisDatabase, redisTls, ...login, ...sentinel }),
     ...(mongo === undefined ? {} : { mongoSeeds, mongoUsername, replicaSet, authSource, mongoTls }),
   };
 }
@@ -197,6 +229,7 @@ export function profileOf(
   takenIds: readonly string[],
 ): { profile: Profile } | { problems: DraftProblems } {
   const redisSeeds = seedsOf(draft.redisSeeds);
+  const database = databaseIn(draft.redisDatabase);
   const mongoSeeds = seedsOf(draft.mongoSeeds);
   const addressMap = addressMapOf(draft.addressMap);
   const mongoAddressMap = addressMapOf(draft.mongoAddressMap);
@@ -211,6 +244,7 @@ export function profileOf(
   const problems: DraftProblems = {
     ...(draft.name.trim() === '' ? { name: 'name' as const } : {}),
     ...(draft.hasRedis && !redisSeeds ? { redisSeeds: 'seeds' as const } : {}),
+    ...(draft.hasRedis && !database ? { redisDatabase: 'database' as const } : {}),
     ...(draft.hasRedis && !isMasterName(draft.sentinelMaster) ? { sentinelMaster: 'sentinelMaster' as const } : {}),
     ...(draft.hasMongo && !mongoSeeds ? { mongoSeeds: 'members' as const } : {}),
     ...(draft.hasRedis && !addressMap ? { addressMap: 'map' as const } : {}),
@@ -239,8 +273,8 @@ export function profileOf(
       ? {
           redis: {
             seeds: redisSeeds,
-            ...optional('username', draft.redisUsername),
-            ...(draft.redisAsksPassword && draft.redisUsername.trim() === '' ? { asksPassword: true } : {}),
+            ...redisLoginOf(draft),
+            ...database,
             ...sentinelOf(draft),
             ...tlsOf(draft.redisTls),
             ...(addressMap && Object.keys(addressMap).length > 0 ? { addressMap } : {}),
