@@ -222,6 +222,7 @@ test('keys that no node lets go are named, and the run ends', async () => {
     missing: async (_name: string, what: Text) => void missing.push(what),
   } as unknown as StepContext;
   const count = await changeMatching(context, {
+    database: 0,
     pattern: '{stray}:*',
     expected: 1,
     change: (page, { send }) => send(page.map((key) => ['UNLINK', key])),

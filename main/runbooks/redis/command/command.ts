@@ -4,16 +4,20 @@
 import { z } from 'zod';
 import { formatAddress } from '../../../../shared/address.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
+import { databaseOf } from '../../../../shared/model/profile.ts';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf, redisReading } from '../../../readings/shared-reading.ts';
+import { requireDatabase } from '../../../redis/keys/databases.ts';
 import type { RedisCommand } from '../../../redis/redis-access.ts';
 import { nodeOfCommand, splitCommand } from '../../../redis/typed/typed-command.ts';
 import { replyText, withoutSecrets } from '../../../redis/typed/reply-text.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
 import { field, wordsIn } from '../../parts.ts';
+import { Database, databaseField, type InDatabase } from '../matching-keys/database.ts';
+import { scopeOf } from './scope.ts';
 
-interface CommandData {
+interface CommandData extends InDatabase {
   readonly node: { readonly id: string; readonly label: string };
   /** The command exactly as the operator typed it. */
   readonly command: string;
@@ -27,9 +31,13 @@ export const redisCommand = defineRunbook({
   area: 'redis',
   effect: 'destroy',
   texts: wordsIn(import.meta.dirname),
-  fields: [{ ...field('command', 'text'), required: true }, field('node', 'text')],
-  parameters: z.strictObject({ command: z.string().min(1).max(10_000), node: z.string().max(300).default('') }),
-  async plan(context, { node: wanted, command }) {
+  fields: [{ ...field('command', 'text'), required: true }, field('node', 'text'), databaseField],
+  parameters: z.strictObject({
+    command: z.string().min(1).max(10_000),
+    node: z.string().max(300).default(''),
+    database: Database,
+  }),
+  async plan(context, { node: wanted, command, database: chosen }) {
     const words = splitCommand(command);
     if (carriesSecret(words))
       throw appError(
@@ -41,28 +49,32 @@ export const redisCommand = defineRunbook({
     const nodes = presentIn((await redisReading(context)).nodes);
     const node = await nodeOfCommand(redisOf(context), nodes, { wanted, command: words, needsKey: true });
     const label = formatAddress(node);
-    const name = String(words[0]).toUpperCase();
+    const { database, title } = scopeOf(words, label, databaseOf(context.profile, chosen));
+    await requireDatabase(redisOf(context), node.id, database);
     return {
-      title: text('plan.title', { name, node: label }),
+      title,
       changes: [{ where: label, now: text('change.now'), after: text('change.after') }],
       warnings: [text('warning.unknown')],
       wayBack: text('wayBack'),
-      data: { node: { id: node.id, label }, command } satisfies CommandData,
+      data: { node: { id: node.id, label }, command, database } satisfies CommandData,
     };
   },
-  steps: ({ node, command }: CommandData): readonly Step[] => [
+  steps: ({ node, command, database = 0 }: CommandData): readonly Step[] => [
     {
       kind: 'act',
       id: 'send',
       title: text('act.send'),
-      commands: [{ where: node.label, command }],
+      commands: [...(database === 0 ? [] : [`SELECT ${database}`]), command].map((each) => ({
+        where: node.label,
+        command: each,
+      })),
       cancellable: false,
       // Nobody can see in the servers whether an unknown command has run.
       observe: async (context) => (context.recorded('answered') === undefined ? 'unknown' : 'done'),
       async act(context) {
         const options = { timeoutMs: ANSWER_TIMEOUT_MS };
         const words = splitCommand(command);
-        const answer = await redisOf(context).commandBuffer(node.id, words, options);
+        const answer = await redisOf(context).inDatabase(database).commandBuffer(node.id, words, options);
         const reply = replyText(withoutSecrets(words, answer));
         await context.record('answered', true);
         return text('send.answer', { reply: reply.text.slice(0, SHOWN_CHARACTERS) });

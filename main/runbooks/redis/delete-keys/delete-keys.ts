@@ -1,14 +1,16 @@
 // Deletes every key that a pattern matches, in batches. UNLINK frees the memory beside the server's other work, so that nobody waits.
 
 import { z } from 'zod';
+import { databaseOf } from '../../../../shared/model/profile.ts';
 import { text } from '../../../../shared/text.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
 import { journalledAct, wordsIn } from '../../parts.ts';
 import { changeMatching } from '../matching-keys/change-matching.ts';
+import { Database, databaseField, type InDatabase } from '../matching-keys/database.ts';
 import { commandsFor, matchCheck, ownersCheck, Pattern, patternField } from '../matching-keys/parts.ts';
 import { previewOf, shardText } from '../matching-keys/preview.ts';
 
-interface DeleteData {
+interface DeleteData extends InDatabase {
   readonly pattern: string;
   readonly expected: number;
   readonly nodes: readonly string[];
@@ -19,13 +21,14 @@ export const redisDeleteKeys = defineRunbook({
   area: 'redis',
   effect: 'destroy',
   texts: wordsIn(import.meta.dirname, '../matching-keys'),
-  fields: [patternField],
-  parameters: z.strictObject({ pattern: Pattern }),
-  async plan(context, { pattern }) {
-    const { keys, shards } = await previewOf(context, pattern);
-    const data: DeleteData = { pattern, expected: keys.value, nodes: shards.map(({ label }) => label) };
+  fields: [patternField, databaseField],
+  parameters: z.strictObject({ pattern: Pattern, database: Database }),
+  async plan(context, { pattern, database: wanted }) {
+    const database = databaseOf(context.profile, wanted);
+    const { keys, shards } = await previewOf(context, { database, pattern });
+    const data: DeleteData = { database, pattern, expected: keys.value, nodes: shards.map(({ label }) => label) };
     return {
-      title: text('plan.title', { pattern }),
+      title: text('plan.inDatabase', { pattern, database }),
       changes: shards.map((shard) => ({
         where: shard.label,
         now: text('change.now', { pattern }),
@@ -37,17 +40,18 @@ export const redisDeleteKeys = defineRunbook({
       data,
     };
   },
-  about: ({ pattern }: DeleteData) => ({ pattern }),
-  steps: ({ pattern, expected, nodes }: DeleteData): readonly Step[] => [
+  about: ({ pattern, database = 0 }: DeleteData) => ({ pattern, database }),
+  steps: ({ database = 0, pattern, expected, nodes }: DeleteData): readonly Step[] => [
     ownersCheck(),
-    matchCheck(pattern, ({ keys }) => keys),
+    matchCheck({ database, pattern }, ({ keys }) => keys),
     journalledAct('deleted', {
       id: 'delete',
       title: text('act.delete', { pattern }),
-      commands: commandsFor(pattern, nodes, 'UNLINK <key>'),
+      commands: commandsFor({ database, pattern }, nodes, 'UNLINK <key>'),
       cancellable: true,
       async act(context) {
         const count = await changeMatching(context, {
+          database,
           pattern,
           expected,
           change: (page, { send }) => send(page.map((key) => ['UNLINK', key])),

@@ -1,6 +1,7 @@
 // Changes when the keys of a pattern expire: gives an expiry to those that have none, gives a new one to all, or takes it away.
 
 import { z } from 'zod';
+import { databaseOf } from '../../../../shared/model/profile.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import type { Estimate } from '../../../../shared/contract/redis-insight.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -8,6 +9,7 @@ import type { RedisCommand } from '../../../redis/redis-access.ts';
 import { defineRunbook, type Step, type StepContext } from '../../../runbook/runbook.ts';
 import { choice, field, journalledAct, wordsIn, Duration } from '../../parts.ts';
 import { changeMatching, type Place } from '../matching-keys/change-matching.ts';
+import { Database, databaseField, type InDatabase } from '../matching-keys/database.ts';
 import {
   commandsFor,
   knowsCondition,
@@ -23,7 +25,7 @@ import { previewOf, shardText, type PreviewedShard } from '../matching-keys/prev
 const CHANGES = ['missing', 'all', 'remove'] as const;
 type Change = (typeof CHANGES)[number];
 
-interface ExpireData {
+interface ExpireData extends InDatabase {
   readonly pattern: string;
   readonly change?: Change;
   readonly afterMs: number;
@@ -43,18 +45,27 @@ export const redisExpireKeys = defineRunbook({
   area: 'redis',
   effect: 'destroy',
   texts: wordsIn(import.meta.dirname, '../matching-keys'),
-  fields: [patternField, choice('change', 'missing', CHANGES, { hasHelp: false }), field('after', 'text')],
+  fields: [
+    patternField,
+    choice('change', 'missing', CHANGES, { hasHelp: false }),
+    field('after', 'text'),
+    databaseField,
+  ],
   parameters: z.strictObject({
     pattern: Pattern,
     change: z.enum(CHANGES).default('missing'),
     after: Duration.optional(),
+    database: Database,
   }),
-  async plan(context, { pattern, change, after: wanted }) {
+  async plan(context, { pattern, change, after: wanted, database: chosen }) {
     if (wanted === undefined && change !== 'remove') throw appError('bad_request', 'redis.expiry-unsaid');
     const after = change === 'remove' ? 0 : wanted!;
-    const preview = await previewOf(context, pattern);
+    const database = databaseOf(context.profile, chosen);
+    const preview = await previewOf(context, { database, pattern });
     const data: ExpireData = {
-      ...{ pattern, change },
+      database,
+      pattern,
+      change,
       afterMs: after,
       spreadMs: Math.round(after * SPREAD),
       expected: concerned(preview, change).value,
@@ -63,7 +74,9 @@ export const redisExpireKeys = defineRunbook({
     const latest = after + data.spreadMs;
     const isRemoved = change === 'remove';
     return {
-      title: isRemoved ? text('plan.remove', { pattern }) : text('plan.title', { pattern, after }),
+      title: isRemoved
+        ? text('plan.removeInDatabase', { pattern, database })
+        : text('plan.inDatabase', { pattern, after, database }),
       changes: preview.shards.map((shard) => ({
         where: shard.label,
         now: nowText(change, pattern),
@@ -75,22 +88,27 @@ export const redisExpireKeys = defineRunbook({
       data,
     };
   },
-  about: ({ pattern }: ExpireData) => ({ pattern }),
+  about: ({ pattern, database = 0 }: ExpireData) => ({ pattern, database }),
   steps: (data: ExpireData): readonly Step[] => {
-    const { pattern, change = 'missing', afterMs, spreadMs, expected, nodes } = data;
+    const { database = 0, pattern, change = 'missing', afterMs, spreadMs, expected, nodes } = data;
     const expire = `PEXPIRE <key> ${afterMs}…${afterMs + spreadMs}`;
     const command = { missing: `${expire} NX`, all: expire, remove: 'PERSIST <key>' }[change];
     const isRemoved = change === 'remove';
     return [
       ownersCheck(),
-      matchCheck(pattern, (preview) => concerned(preview, change)),
+      matchCheck({ database, pattern }, (preview) => concerned(preview, change)),
       journalledAct('expiring', {
         id: 'expire',
         title: text(isRemoved ? 'act.remove' : 'act.expire', { pattern }),
-        commands: commandsFor(pattern, nodes, command),
+        commands: commandsFor({ database, pattern }, nodes, command),
         cancellable: true,
         async act(context) {
-          const count = await changeMatching(context, { pattern, expected, change: pageChange(context, data) });
+          const count = await changeMatching(context, {
+            database,
+            pattern,
+            expected,
+            change: pageChange(context, data),
+          });
           return text(isRemoved ? 'act.removed' : 'act.done', { count });
         },
       }),

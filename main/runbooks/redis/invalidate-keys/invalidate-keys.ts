@@ -2,11 +2,13 @@
 // other. The servers do it by themselves; the console need not stay open.
 
 import { z } from 'zod';
+import { databaseOf } from '../../../../shared/model/profile.ts';
 import { text } from '../../../../shared/text.ts';
 import type { RedisCommand } from '../../../redis/redis-access.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
 import { check, field, journalledAct, wordsIn, Duration } from '../../parts.ts';
 import { changeMatching, type Place } from '../matching-keys/change-matching.ts';
+import { Database, databaseField, type InDatabase } from '../matching-keys/database.ts';
 import {
   commandsFor,
   knowsCondition,
@@ -18,7 +20,7 @@ import {
 } from '../matching-keys/parts.ts';
 import { previewOf, shardText } from '../matching-keys/preview.ts';
 
-interface InvalidateData {
+interface InvalidateData extends InDatabase {
   readonly pattern: string;
   readonly withinMs: number;
   readonly expected: number;
@@ -30,14 +32,15 @@ export const redisInvalidateKeys = defineRunbook({
   area: 'redis',
   effect: 'destroy',
   texts: wordsIn(import.meta.dirname, '../matching-keys'),
-  fields: [patternField, { ...field('within', 'text'), required: true }],
-  parameters: z.strictObject({ pattern: Pattern, within: Duration }),
-  async plan(context, { pattern, within }) {
-    const { keys, shards } = await previewOf(context, pattern);
+  fields: [patternField, { ...field('within', 'text'), required: true }, databaseField],
+  parameters: z.strictObject({ pattern: Pattern, within: Duration, database: Database }),
+  async plan(context, { pattern, within, database: wanted }) {
+    const database = databaseOf(context.profile, wanted);
+    const { keys, shards } = await previewOf(context, { database, pattern });
     const nodes = shards.map(({ label }) => label);
-    const data: InvalidateData = { pattern, withinMs: within, expected: keys.value, nodes };
+    const data: InvalidateData = { database, pattern, withinMs: within, expected: keys.value, nodes };
     return {
-      title: text('plan.title', { pattern, within }),
+      title: text('plan.inDatabase', { pattern, within, database }),
       changes: shards.map((shard) => ({
         where: shard.label,
         now: text('change.now', { pattern }),
@@ -49,22 +52,23 @@ export const redisInvalidateKeys = defineRunbook({
       data,
     };
   },
-  about: ({ pattern }: InvalidateData) => ({ pattern }),
-  steps: ({ pattern, withinMs, expected, nodes }: InvalidateData): readonly Step[] => [
+  about: ({ pattern, database = 0 }: InvalidateData) => ({ pattern, database }),
+  steps: ({ database = 0, pattern, withinMs, expected, nodes }: InvalidateData): readonly Step[] => [
     ownersCheck(),
-    matchCheck(pattern, ({ keys }) => keys),
+    matchCheck({ database, pattern }, ({ keys }) => keys),
     check('pace', async (context) => {
-      const { keys, isWhole } = await previewOf(context, pattern);
+      const { keys, isWhole } = await previewOf(context, { database, pattern });
       if (keys.value === 0 && !isWhole) return { ok: true, text: text('match.unseen') };
       return { ok: true, text: text('pace.is', { perSecond: (keys.value * 1000) / withinMs }) };
     }),
     journalledAct('invalidated', {
       id: 'invalidate',
       title: text('act.invalidate', { pattern, within: withinMs }),
-      commands: commandsFor(pattern, nodes, `PEXPIRE <key> 1…${withinMs} LT`),
+      commands: commandsFor({ database, pattern }, nodes, `PEXPIRE <key> 1…${withinMs} LT`),
       cancellable: true,
       async act(context) {
         const count = await changeMatching(context, {
+          database,
           pattern,
           expected,
           change: async (page, place) => place.send(await earlierExpiries(page, place, withinMs)),

@@ -11,14 +11,13 @@ import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import { keyName } from '../../../redis/keys/key-name.ts';
 import { compilePattern, keyOfPattern, patternBytes } from '../../../redis/keys/key-pattern.ts';
-import type { RedisCommand } from '../../../redis/redis-access.ts';
+import type { RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
 import { createPartsProgress } from '../../../runbook/progress.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
-import { keyOwners } from './preview.ts';
+import { keyOwners, type KeySelection } from './preview.ts';
 import { askNode, isElsewhere, placesOfKey, type AskNode } from './where-keys-are.ts';
 
-export interface MatchingChange {
-  readonly pattern: string;
+export interface MatchingChange extends KeySelection {
   /** As the plan saw it, for the progress. */
   readonly expected: number;
   /** Does it to the keys of one page, and says to how many. */
@@ -27,6 +26,8 @@ export interface MatchingChange {
 
 /** Where the keys of a page are. */
 export interface Place {
+  /** Bound to the database of the keys. */
+  readonly redis: RedisAccess;
   readonly node: RedisNode;
   /** The nodes that own keys, as this pass sees them. */
   readonly owners: readonly RedisNode[];
@@ -157,7 +158,8 @@ async function passOver(
   { node, only, change, context, left, seen: { owners, all } }: Pass,
   onChanged: (count: number) => void,
 ): Promise<void> {
-  const ask = askNode(redisOf(context), node, { signal: context.signal, timeoutMs: ANSWER_TIMEOUT_MS });
+  const redis = redisOf(context).inDatabase(change.database);
+  const ask = askNode(redis, node, { signal: context.signal, timeoutMs: ANSWER_TIMEOUT_MS });
   const putOff = (key: Buffer, error: Error): void => {
     if (!isElsewhere(error)) throw error;
     // The single key is not here, and the node that takes its slot comes next.
@@ -165,7 +167,11 @@ async function passOver(
     if (left.length < MOST_LEFT) left.push(Buffer.from(key));
   };
   const place: Place = {
-    ...{ node, owners, ask, putOff },
+    redis,
+    node,
+    owners,
+    ask,
+    putOff,
     replicasOf: (owner) =>
       all.filter((each) => each.role === 'replica' && each.primary === owner.id && isInTouch(each)).length,
     async send(commands) {
@@ -179,13 +185,13 @@ async function passOver(
       return replies.filter((each) => each === 1).length;
     },
   };
-  const pages = only === null ? matchingKeys(context, node, change.pattern) : [[only]];
+  const pages = only === null ? matchingKeys(context, place, change.pattern) : [[only]];
   for await (const page of pages) onChanged(await change.change(page, place));
 }
 
 async function* matchingKeys(
   context: StepContext,
-  { id }: RedisNode,
+  { redis, node }: Place,
   pattern: string,
 ): AsyncGenerator<readonly Buffer[]> {
   const { signal } = context;
@@ -194,7 +200,7 @@ async function* matchingKeys(
   do {
     await context.untilContinued();
     const scan = ['SCAN', cursor, 'MATCH', patternBytes(pattern), 'COUNT', String(PAGE_KEYS)];
-    const [reply] = await redisOf(context).pipeline(id, [scan], { signal, timeoutMs: ANSWER_TIMEOUT_MS });
+    const [reply] = await redis.pipeline(node.id, [scan], { signal, timeoutMs: ANSWER_TIMEOUT_MS });
     if (reply instanceof Error) throw reply;
     const [next, names] = Array.isArray(reply) ? reply : [];
     cursor = next === undefined ? '0' : String(next);

@@ -4,12 +4,14 @@ import { hash } from 'node:crypto';
 import { z } from 'zod';
 import type { PlannedCommand } from '../../../../shared/model/run.ts';
 import type { RedisNode } from '../../../../shared/model/redis.ts';
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
+import { redisOf } from '../../../readings/shared-reading.ts';
+import { databasesInUse } from '../../../redis/keys/databases.ts';
 import { LONGEST_NAME, printableBytes } from '../../../redis/keys/key-name.ts';
 import { keyOfPattern, namesNothing, patternBytes, type KeyPattern } from '../../../redis/keys/key-pattern.ts';
-import type { CheckStep } from '../../../runbook/runbook.ts';
+import type { CheckStep, RunbookContext } from '../../../runbook/runbook.ts';
 import { check, field } from '../../parts.ts';
-import { keyOwners, previewOf, previewText, type Preview } from './preview.ts';
+import { keyOwners, previewOf, previewText, type KeySelection, type Preview } from './preview.ts';
 
 export const patternField = { ...field('pattern', 'text'), required: true };
 
@@ -37,23 +39,37 @@ export function ownersCheck(): CheckStep {
 
 /** `countOf`: the keys that there is something to do to. */
 export function matchCheck(
-  pattern: string,
+  selection: KeySelection,
   countOf: (preview: Preview) => Preview['keys'],
   wanted?: KeyPattern,
 ): CheckStep {
   return check('match', async (context) => {
-    const preview = await previewOf(context, pattern, wanted);
+    const preview = await previewOf(context, selection, wanted);
     const count = countOf(preview);
+    if (count.value > 0) return { ok: true, text: previewText(preview, count) };
+    const { database } = selection;
+    const others = await otherDatabases(context, database);
     // Keys may exist although a sample saw none.
-    if (count.value === 0 && preview.isWhole) return { ok: false, text: text('match.none') };
-    return { ok: true, text: previewText(preview, count) };
+    const ok = !preview.isWhole;
+    if (others.length === 0) return { ok, text: text(ok ? 'match.unseen' : 'match.none') };
+    return { ok, text: text(ok ? 'match.unseenHere' : 'match.noneHere', { database, others: someOf(others) }) };
   });
 }
 
+async function otherDatabases(context: RunbookContext, chosen: number): Promise<readonly number[]> {
+  const inUse = await databasesInUse(redisOf(context), await keyOwners(context), { signal: context.signal });
+  return inUse.map(({ database }) => database).filter((database) => database !== chosen);
+}
+
 /** What a run sends: `change` to every key that it finds, or to the only one there can be. */
-export function commandsFor(pattern: string, nodes: readonly string[], change: string): readonly PlannedCommand[] {
+export function commandsFor(
+  { database, pattern }: KeySelection,
+  nodes: readonly string[],
+  change: string,
+): readonly PlannedCommand[] {
   const find = keyOfPattern(pattern) === null ? [`SCAN … MATCH ${quoted(patternBytes(pattern))} COUNT 1000`] : [];
-  return nodes.flatMap((where) => [...find, change].map((command) => ({ where, command })));
+  const select = database === 0 ? [] : [`SELECT ${database}`];
+  return nodes.flatMap((where) => [...select, ...find, change].map((command) => ({ where, command })));
 }
 
 /** As `redis-cli` takes it. */

@@ -12,9 +12,16 @@ import { compilePattern, keyOfPattern, type KeyPattern } from '../../../redis/ke
 import { KeyTally } from '../../../redis/keys/key-tally.ts';
 import { hasTableForEachSlot, scanNode } from '../../../redis/keys/scan-node.ts';
 import { estimate, largestFamilies } from '../../../redis/keys/summarise.ts';
+import type { RedisAccess } from '../../../redis/redis-access.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import { askNode, isElsewhere, placesOfKey } from './where-keys-are.ts';
 import { KeyNames } from '../../../redis/keys/key-names.ts';
+
+/** The keys that a runbook is about. */
+export interface KeySelection {
+  readonly database: number;
+  readonly pattern: string;
+}
 
 export interface Preview {
   readonly keys: Estimate;
@@ -46,13 +53,14 @@ const previews = new WeakMap<RunbookContext, Map<string, Promise<Preview>>>();
 /** Read once per context: the plan and its check tell of the same moment. `wanted`: only these of the keys that match. */
 export function previewOf(
   context: RunbookContext,
-  pattern: string,
-  wanted: KeyPattern = compilePattern(pattern),
+  selection: KeySelection,
+  wanted: KeyPattern = compilePattern(selection.pattern),
 ): Promise<Preview> {
   const known = previews.get(context) ?? new Map<string, Promise<Preview>>();
   previews.set(context, known);
-  const preview = known.get(pattern) ?? readPreview(context, pattern, wanted);
-  known.set(pattern, preview);
+  const name = `${selection.database} ${selection.pattern}`;
+  const preview = known.get(name) ?? readPreview(context, selection, wanted);
+  known.set(name, preview);
   return preview;
 }
 
@@ -69,10 +77,15 @@ export async function keyOwners(context: RunbookContext): Promise<readonly Redis
   return owners.toSorted((a, b) => (a.ranges[0]?.from ?? 0) - (b.ranges[0]?.from ?? 0));
 }
 
-async function readPreview(context: RunbookContext, pattern: string, wanted: KeyPattern): Promise<Preview> {
+async function readPreview(
+  context: RunbookContext,
+  { database, pattern }: KeySelection,
+  wanted: KeyPattern,
+): Promise<Preview> {
   const owners = await keyOwners(context);
   const key = keyOfPattern(pattern);
-  const shards = key === null ? await scanned(context, owners, wanted) : await lookedUp(context, owners, key);
+  const redis = redisOf(context).inDatabase(database);
+  const shards = await (key === null ? scanned(context, redis, owners, wanted) : lookedUp(context, redis, owners, key));
   const all = shards.flatMap(({ tallies }) => tallies);
   const figure = (tallies: readonly KeyTally[], name: 'keys' | 'bytes' | 'withoutExpiry'): Estimate =>
     estimate(tallies, (tally) => tally.all, name);
@@ -104,11 +117,11 @@ interface SeenShard {
 
 async function scanned(
   context: RunbookContext,
+  redis: RedisAccess,
   owners: readonly RedisNode[],
   wanted: KeyPattern,
 ): Promise<readonly SeenShard[]> {
   const { clock, signal } = context;
-  const redis = redisOf(context);
   const isCluster = (await clusterReading(context)).summary.mode === 'cluster';
   const endsMs = performance.now() + LONGEST_MS;
   return Promise.all(
@@ -136,12 +149,13 @@ async function scanned(
 /** One key among millions is found by its name, not by looking at all of them. */
 async function lookedUp(
   context: RunbookContext,
+  redis: RedisAccess,
   owners: readonly RedisNode[],
   key: Buffer,
 ): Promise<readonly SeenShard[]> {
   return Promise.all(
     placesOfKey(owners, key).map(async (node) => {
-      const ask = askNode(redisOf(context), node, { signal: context.signal });
+      const ask = askNode(redis, node, { signal: context.signal });
       const replies = await ask([
         ['TYPE', key],
         ['PTTL', key],

@@ -6,7 +6,6 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import type { RedisNode } from '../../../../shared/model/redis.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { redisOf } from '../../../readings/shared-reading.ts';
 import type { RedisBufferReply, RedisCommand } from '../../../redis/redis-access.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 import type { Place } from '../matching-keys/change-matching.ts';
@@ -238,6 +237,6 @@ function onTheMove(error: Error): Error {
 }
 
 /** Without the run's signal: it is stopped between two batches. */
-function askFor({ context }: CopyWork, node: RedisNode): AskNode {
-  return askNode(redisOf(context), node, { timeoutMs: ANSWER_TIMEOUT_MS });
+function askFor({ place }: CopyWork, node: RedisNode): AskNode {
+  return askNode(place.redis, node, { timeoutMs: ANSWER_TIMEOUT_MS });
 }

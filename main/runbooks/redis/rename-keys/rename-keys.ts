@@ -1,6 +1,7 @@
 // Gives another name to every key of a pattern. A name that is taken is never written over: such a key keeps the old one, and is named.
 
 import { z } from 'zod';
+import { databaseOf } from '../../../../shared/model/profile.ts';
 import { slotOfKey } from '../../../../shared/slots.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -9,6 +10,7 @@ import { keyName } from '../../../redis/keys/key-name.ts';
 import { defineRunbook, type Step, type StepContext } from '../../../runbook/runbook.ts';
 import { check, field, journalledAct, wordsIn } from '../../parts.ts';
 import { changeMatching, type Place } from '../matching-keys/change-matching.ts';
+import { Database, databaseField, type InDatabase } from '../matching-keys/database.ts';
 import { commandsFor, matchCheck, ownersCheck, Pattern } from '../matching-keys/parts.ts';
 import { previewOf, shardText } from '../matching-keys/preview.ts';
 import { copyOver, settleInterrupted, type Kept, type Renaming } from './copy-over.ts';
@@ -16,7 +18,7 @@ import { newNames, type NewNames } from './new-names.ts';
 import { MOST_COPIES, OwnCopies } from './own-copies.ts';
 import { isTrace, tracePattern } from './trace-key.ts';
 
-interface RenameData {
+interface RenameData extends InDatabase {
   readonly from: string;
   readonly to: string;
   readonly isCluster: boolean;
@@ -31,19 +33,24 @@ export const redisRenameKeys = defineRunbook({
   area: 'redis',
   effect: 'write',
   texts: wordsIn(import.meta.dirname, '../matching-keys'),
-  fields: [
-    { ...field('from', 'text'), required: true },
-    { ...field('to', 'text'), required: true },
-  ],
-  parameters: z.strictObject({ from: Pattern, to: Pattern }),
-  async plan(context, { from, to }) {
+  fields: [{ ...field('from', 'text'), required: true }, { ...field('to', 'text'), required: true }, databaseField],
+  parameters: z.strictObject({ from: Pattern, to: Pattern, database: Database }),
+  async plan(context, { from, to, database: wanted }) {
+    const database = databaseOf(context.profile, wanted);
     const names = namesOf({ from, to });
     const { summary } = await clusterReading(context);
-    const { keys, shards } = await previewOf(context, from, names.isOld);
+    const { keys, shards } = await previewOf(context, { database, pattern: from }, names.isOld);
     const isCluster = summary.mode === 'cluster';
-    const data: RenameData = { from, to, isCluster, expected: keys.value, nodes: shards.map(({ label }) => label) };
+    const data: RenameData = {
+      database,
+      from,
+      to,
+      isCluster,
+      expected: keys.value,
+      nodes: shards.map(({ label }) => label),
+    };
     return {
-      title: text('plan.title', { from, to }),
+      title: text('plan.inDatabase', { from, to, database }),
       changes: shards.map((shard) => ({
         where: shard.label,
         now: text('change.now', { from }),
@@ -55,15 +62,16 @@ export const redisRenameKeys = defineRunbook({
       data,
     };
   },
-  about: ({ from, to }: RenameData) => ({ from, to }),
+  about: ({ from, to, database = 0 }: RenameData) => ({ from, to, database }),
   steps: (data: RenameData): readonly Step[] => {
-    const { from, to, isCluster, expected, nodes } = data;
+    const { database = 0, from, to, isCluster, expected, nodes } = data;
+    const old = { database, pattern: from };
     const names = namesOf(data);
     return [
       ownersCheck(),
-      matchCheck(from, ({ keys }) => keys, names.isOld),
+      matchCheck(old, ({ keys }) => keys, names.isOld),
       check('names', async (context) => {
-        const { keys, isWhole } = await previewOf(context, to);
+        const { keys, isWhole } = await previewOf(context, { database, pattern: to });
         if (keys.value > 0)
           return { ok: true, text: text(isWhole ? 'names.some' : 'names.about', { count: keys.value, to }) };
         return { ok: true, text: text(isWhole ? 'names.free' : 'names.unseen') };
@@ -72,7 +80,7 @@ export const redisRenameKeys = defineRunbook({
         id: 'rename',
         title: text('act.rename', { from, to }),
         commands: commandsFor(
-          from,
+          old,
           nodes,
           isCluster ? 'RENAMENX … | DUMP, RESTORE, EVAL (UNLINK)' : 'RENAMENX <key> <name>',
         ),
@@ -82,13 +90,13 @@ export const redisRenameKeys = defineRunbook({
           const kept = new KeptKeys();
           const copies = new OwnCopies(context);
           const count = await changeMatching(context, {
-            pattern: from,
+            ...old,
             expected,
             change: (page, place) => renamePage(page, { context, place, names, copies, kept }),
           });
-          await forget(context, copies);
+          await forget(context, database, copies);
           await kept.tell(context);
-          const left = await previewOf({ ...context }, from, names.isOld);
+          const left = await previewOf({ ...context }, old, names.isOld);
           if (copies.isFull) await context.missing('more', text('missing.more', { most: MOST_COPIES }));
           else if (kept.isEmpty && left.keys.value > 0) await context.missing('written', text('missing.written'));
           return text('act.done', { count });
@@ -97,11 +105,11 @@ export const redisRenameKeys = defineRunbook({
           const copies = new OwnCopies(context);
           if (copies.isEmpty) return;
           await changeMatching(context, {
-            pattern: from,
+            ...old,
             expected: 0,
             change: (page, place) => withdrawPage(page, { context, place, names, copies, kept: new KeptKeys() }),
           });
-          await forget(context, copies);
+          await forget(context, database, copies);
         },
       }),
     ];
@@ -141,11 +149,12 @@ async function renamePage(page: readonly Buffer[], work: PageWork): Promise<numb
 }
 
 /** After an interruption traces are left of originals that nobody has written anew. */
-async function forget(context: StepContext, copies: OwnCopies): Promise<void> {
+async function forget(context: StepContext, database: number, copies: OwnCopies): Promise<void> {
   if (copies.isEmpty) return;
   copies.settleAll();
   await copies.save();
   await changeMatching(context, {
+    database,
     pattern: tracePattern(context.runId),
     expected: 0,
     change: (page, { send }) => send(page.map((key) => ['UNLINK', key])),

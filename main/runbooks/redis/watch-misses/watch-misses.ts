@@ -2,16 +2,19 @@
 // happens: this run has it told for a while, and puts the setting back.
 
 import { z } from 'zod';
-import { text } from '../../../../shared/text.ts';
+import { databaseOf } from '../../../../shared/model/profile.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { formatAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
+import { requireDatabase } from '../../../redis/keys/databases.ts';
 import { familyOf, coarseFamilyOf } from '../../../redis/keys/key-family.ts';
 import { parseInfo, numberOf } from '../../../redis/reading/parse-info.ts';
-import type { KeyEvent, KeyEvents } from '../../../redis/redis-access.ts';
+import type { KeyEvent, KeyEvents, OnKeyEvent } from '../../../redis/redis-access.ts';
 import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../../runbook/runbook.ts';
 import { field, journalledAct, wordsIn, Duration } from '../../parts.ts';
+import { Database, databaseField, type InDatabase } from '../matching-keys/database.ts';
 import { ownersCheck } from '../matching-keys/parts.ts';
 
 const SETTING = 'notify-keyspace-events';
@@ -26,7 +29,7 @@ interface WatchedNode {
   readonly before: string;
 }
 
-interface WatchData {
+interface WatchData extends InDatabase {
   readonly forMs: number;
   readonly nodes: readonly WatchedNode[];
 }
@@ -36,16 +39,19 @@ export const redisWatchMisses = defineRunbook({
   area: 'redis',
   effect: 'write',
   texts: wordsIn(import.meta.dirname, '../matching-keys'),
-  fields: [{ ...field('for', 'text'), initial: '30 s' }],
+  fields: [{ ...field('for', 'text'), initial: '30 s' }, databaseField],
   parameters: z.strictObject({
     for: Duration.refine((ms) => ms <= LONGEST_MS, 'schema.ten-minutes').default(30_000),
+    database: Database,
   }),
-  async plan(context, { for: forMs }) {
+  async plan(context, { for: forMs, database: wanted }) {
+    const database = databaseOf(context.profile, wanted);
     const { nodes } = await clusterReading(context);
     // Replicas answer reads, too.
     const live = Object.values(nodes)
       .filter(({ presence }) => presence === 'live')
       .toSorted((a, b) => (a.id < b.id ? -1 : 1));
+    if (live[0]) await requireDatabase(redisOf(context), live[0].id, database);
     const watched = await Promise.all(
       live.map(async (node) => ({
         id: node.id,
@@ -54,7 +60,7 @@ export const redisWatchMisses = defineRunbook({
       })),
     );
     return {
-      title: text('plan.title', { forMs }),
+      title: text('plan.inDatabase', { forMs, database }),
       changes: watched.map(({ label, before }) => ({
         where: label,
         now: text('setting.is', { value: shown(before) }),
@@ -62,10 +68,10 @@ export const redisWatchMisses = defineRunbook({
       })),
       warnings: [text('warning.load')],
       wayBack: text('wayBack'),
-      data: { forMs, nodes: watched } satisfies WatchData,
+      data: { database, forMs, nodes: watched } satisfies WatchData,
     };
   },
-  steps: ({ forMs, nodes }: WatchData): readonly Step[] => [
+  steps: ({ database = 0, forMs, nodes }: WatchData): readonly Step[] => [
     ownersCheck(),
     journalledAct('watched', {
       id: 'watch',
@@ -75,7 +81,7 @@ export const redisWatchMisses = defineRunbook({
         command: `CONFIG SET ${SETTING} ${withEvents(before)}`,
       })),
       cancellable: true,
-      act: (context) => watch(context, { forMs, nodes }),
+      act: (context) => watch(context, { database, forMs, nodes }),
       cleanUpTitle: text('cleanUp.watch'),
       async cleanUp(context) {
         const [failure] = await putBack(context, nodes);
@@ -93,7 +99,7 @@ async function eventsOn(context: RunbookContext, id: string): Promise<string> {
   return Array.isArray(reply) ? String(reply[1] ?? '') : '';
 }
 
-async function watch(context: StepContext, { forMs, nodes }: WatchData) {
+async function watch(context: StepContext, { database, forMs, nodes }: Required<WatchData>) {
   const { clock, signal } = context;
   const redis = redisOf(context);
   const counts: Readonly<Record<KeyEvent, FamilyCounts>> = {
@@ -101,13 +107,16 @@ async function watch(context: StepContext, { forMs, nodes }: WatchData) {
     evicted: new FamilyCounts(),
     expired: new FamilyCounts(),
   };
-  const heard = (): number => Object.values(counts).reduce((sum, { total }) => sum + total, 0);
+  const elsewhere = { events: 0, databases: new Set<number>() };
+  const onEvent: OnKeyEvent = (event, key, source) => {
+    if (source === database) return counts[event].add(familyOf(key));
+    elsewhere.events += 1;
+    elsewhere.databases.add(source);
+  };
+  const heard = (): number => Object.values(counts).reduce((sum, { total }) => sum + total, elsewhere.events);
   const listeners = new Map<string, KeyEvents>();
   try {
-    for (const { id, label } of nodes) {
-      const onEvent = (event: KeyEvent, key: Buffer): void => counts[event].add(familyOf(key));
-      listeners.set(label, await redis.openKeyEvents(id, onEvent));
-    }
+    for (const { id, label } of nodes) listeners.set(label, await redis.openKeyEvents(id, onEvent));
     const before = await lookups(context, nodes);
     for (const node of nodes) await redis.command(node.id, ['CONFIG', 'SET', SETTING, withEvents(node.before)]);
     const beganMs = clock.now();
@@ -129,7 +138,10 @@ async function watch(context: StepContext, { forMs, nodes }: WatchData) {
     const grown = (figure: 'hits' | 'misses'): number =>
       [...after].reduce((sum, [id, now]) => sum + Math.max(0, now[figure] - (before.get(id) ?? now)[figure]), 0);
     const [hits, misses] = [grown('hits'), grown('misses')];
-    return text(hits + misses <= 0 ? 'watch.quiet' : 'watch.done', {
+    const outcome = hits + misses <= 0 ? 'watch.quiet' : 'watch.done';
+    return text(elsewhere.events === 0 ? outcome : `${outcome}.elsewhere`, {
+      elsewhere: elsewhere.events,
+      others: someOf([...elsewhere.databases].toSorted((a, b) => a - b)),
       rate: hits / Math.max(1, hits + misses),
       missed: counts.missed.total,
       missedFamilies: counts.missed.largest(),

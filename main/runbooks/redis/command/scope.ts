@@ -1,0 +1,42 @@
+// Which databases a typed command reaches, so that its plan can name them.
+
+import { text, type Text } from '../../../../shared/text.ts';
+import { appError } from '../../../kit/app-error.ts';
+import type { RedisCommand } from '../../../redis/redis-access.ts';
+
+/** These never touch a database. They are sent without SELECT, which a server that is busy with a script would refuse. */
+const SERVER_COMMANDS: ReadonlySet<string> = new Set(
+  'ACL BGREWRITEAOF BGSAVE CLIENT CONFIG FAILOVER FUNCTION LATENCY MODULE REPLICAOF SAVE SCRIPT SHUTDOWN SLAVEOF SLOWLOG'.split(
+    ' ',
+  ),
+);
+/** In Valkey 9 these two subcommands of CLUSTER answer for the selected database. */
+const KEYS_IN_SLOT = /^(COUNT|GET)KEYSINSLOT$/;
+
+export interface CommandScope {
+  /** The database that the connection selects. */
+  readonly database: number;
+  readonly title: Text;
+}
+
+/** Throws `bad_request` for SELECT: the run's connection ends with the command, so it would change nothing. */
+export function scopeOf(command: RedisCommand, node: string, database: number): CommandScope {
+  const [name = '', ...rest] = command.map((word) => String(word).toUpperCase());
+  const values = { name, node };
+  if (name === 'SELECT') throw appError('bad_request', 'redis.select-as-command');
+  if (name === 'FLUSHALL') return { database: 0, title: text('plan.allDatabases', values) };
+  if (name === 'SWAPDB' && rest.length === 2)
+    return { database: 0, title: text('plan.swap', { ...values, first: rest[0]!, second: rest[1]! }) };
+  if (SERVER_COMMANDS.has(name) || (name === 'CLUSTER' && !KEYS_IN_SLOT.test(rest[0] ?? '')))
+    return { database: 0, title: text('plan.title', values) };
+  const target = targetOf(name, rest);
+  if (target === undefined) return { database, title: text('plan.inDatabase', { ...values, database }) };
+  return { database, title: text('plan.toDatabase', { ...values, database, target }) };
+}
+
+/** The database that `MOVE key db` and `COPY source destination DB db` write to. */
+function targetOf(name: string, parameters: readonly string[]): string | undefined {
+  if (name === 'MOVE') return parameters[1];
+  const option = name === 'COPY' ? parameters.indexOf('DB', 2) : -1;
+  return option < 0 ? undefined : parameters[option + 1];
+}
