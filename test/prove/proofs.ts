@@ -71,6 +71,13 @@ export const PROOFS: Readonly<Record<string, ProofEntry>> = {
     smallCount: 600,
     load: () => import('./formats.ts'),
   },
+  histories: {
+    shows:
+      'generated histories of MongoDB 6.0, 8.0 and 8.3 are restored to any point in time as the server said they were',
+    fullCount: 500,
+    smallCount: 3,
+    load: () => import('./histories.ts'),
+  },
   wire: {
     shows: 'no wrong message and no hostile runbook file reaches a driver, crashes the engine or makes it grow',
     fullCount: 100_000,

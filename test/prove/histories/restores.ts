@@ -1,0 +1,153 @@
+// Generated histories are backed up in the middle and restored to a point in time: whole and by name, beside and in place. The result has
+// to be what the server itself said at that time. Seeds go to MongoDB 6.0, 8.0 and 8.3 in turn; `--only restores/8.3` gives all to one.
+
+import { join } from 'node:path';
+import { Lifetime } from '../../../shared/lifetime.ts';
+import { startConsole } from '../../fixtures/console.ts';
+import { serversIn } from '../../fixtures/servers.ts';
+import { findTestServer, lacksTestServer } from '../../fixtures/test-servers.ts';
+import { type Prove, seededRandom } from '../proof.ts';
+import {
+  type Cast,
+  castOf,
+  type Command,
+  inventRestores,
+  inventStep,
+  linesOf,
+  shortened,
+  type Step,
+} from './restores/history.ts';
+import { connectTo } from './restores/server.ts';
+import { type Case, shrink } from './restores/shrink.ts';
+import { tryHistory, type World } from './restores/trial.ts';
+import { upTo } from './restores/values.ts';
+
+const VERSIONS = ['6.0', '8.0', '8.3'] as const;
+type Version = (typeof VERSIONS)[number];
+
+/** Shrinking takes as long as dozens of seeds, so only the first kinds of failure get it. */
+const MAX_SHRUNK = Number(process.env['MARSAD_HISTORIES_SHRUNK'] ?? 3);
+
+interface Tally {
+  seeds: number;
+  holding: number;
+  commands: number;
+  restores: number;
+  compared: number;
+  /** Commands and options that the server accepted at least once. */
+  readonly words: Set<string>;
+}
+
+/** By kind of failure: where it was seen, and its first case. */
+type Failures = Map<string, { readonly seeds: string[]; readonly example: Case }>;
+
+export const prove: Prove = async (count, { seed: first = 1, only = '', budgetMs = Infinity } = {}) => {
+  const versions = VERSIONS.filter((version) => version.startsWith(only));
+  const failures: Failures = new Map();
+  const rows = [['MongoDB', 'seeds', 'hold', 'commands', 'commands and options', 'restores', 'collections compared']];
+  const all = { seeds: 0, holding: 0, compared: 0 };
+  for (const [turn, version] of versions.entries()) {
+    const seeds = Array.from({ length: count }, (_, index) => first + index).filter(
+      (seed) => (seed - first) % versions.length === turn,
+    );
+    const lacking = version !== '6.0' && (await lacksTestServer(`mongo-${version}`));
+    if (lacking) rows.push([`${version} is skipped: ${lacking}`]);
+    if (lacking || seeds.length === 0) continue;
+    const tally = await proveOn(version, seeds, failures, budgetMs / versions.length);
+    const figures = [tally.seeds, tally.holding, tally.commands, tally.words.size, tally.restores, tally.compared];
+    rows.push([version, ...figures.map(String)]);
+    for (const figure of ['seeds', 'holding', 'compared'] as const) all[figure] += tally[figure];
+  }
+  return {
+    rows: [...rows, ...[...failures].flatMap(([kind, { seeds, example }]) => reportOf(kind, seeds, example))],
+    closing: `${all.holding} of ${all.seeds} histories are restored as the server said they were.`,
+    holds: failures.size === 0 && all.compared > 0,
+  };
+};
+
+async function proveOn(
+  version: Version,
+  seeds: readonly number[],
+  failures: Failures,
+  budgetMs: number,
+): Promise<Tally> {
+  const lifetime = new Lifetime(`histories on ${version}`);
+  const tally: Tally = { seeds: 0, holding: 0, commands: 0, restores: 0, compared: 0, words: new Set() };
+  const endMs = performance.now() + budgetMs;
+  try {
+    const world = await startWorld(version, lifetime);
+    for (const seed of seeds) {
+      const random = seededRandom(seed);
+      const restores = inventRestores(random);
+      const outcome = await tryHistory(world, inventHistory(castOf(random, world.server)), restores);
+      tally.seeds += 1;
+      tally.holding += Number(outcome.failures.length === 0);
+      tally.commands += outcome.accepted.length;
+      tally.restores += outcome.restores;
+      tally.compared += outcome.compared;
+      for (const word of outcome.accepted.flatMap(wordsOf)) tally.words.add(word);
+      for (const failure of outcome.failures) {
+        console.error(shortened(`seed ${seed} on ${version}: ${failure.kind}: ${failure.detail}`));
+        const found = { steps: outcome.steps, failure };
+        if (!failures.has(failure.kind))
+          failures.set(failure.kind, {
+            seeds: [],
+            example: failures.size < MAX_SHRUNK ? await shrink(world, found) : found,
+          });
+        failures.get(failure.kind)!.seeds.push(`${seed} on ${version}`);
+      }
+      if (performance.now() > endMs) break;
+    }
+    return tally;
+  } finally {
+    await lifetime.dispose();
+  }
+}
+
+/** One server and one engine for all seeds of a version. Nothing expires, or the source would change by itself. */
+async function startWorld(version: Version, lifetime: Lifetime): Promise<World> {
+  const servers = await serversIn(lifetime);
+  const set = await servers.mongoSet({
+    members: [{}],
+    args: ['--setParameter', 'ttlMonitorEnabled=false', '--setParameter', 'minSnapshotHistoryWindowInSeconds=30'],
+    ...(version !== '6.0' && { program: (await findTestServer(`mongo-${version}`)).path }),
+  });
+  const mongo = { seeds: set.seeds, name: set.name };
+  return {
+    server: await connectTo(set.members[0]!.port, lifetime),
+    marsad: await startConsole({ lifetime, folder: join(servers.folder, 'console'), mongo }),
+  };
+}
+
+async function* inventHistory(cast: Cast): AsyncGenerator<Step> {
+  async function* steps(least: number, most: number): AsyncGenerator<Step> {
+    for (let left = least + upTo(cast.random, most - least); left > 0; left -= 1) yield await inventStep(cast);
+  }
+  yield* steps(3, 25);
+  yield 'backup';
+  yield* steps(3, 30);
+  yield 'point in time';
+  yield* steps(1, 6);
+}
+
+/** `collMod`, `collMod validator`, `collMod index.hidden`. */
+function wordsOf({ body }: Command): string[] {
+  const [command, ...options] = body.fields();
+  const nested = options.flatMap(([name, value]) => {
+    const documents =
+      name === 'indexes' ? value.items() : /^(index|timeseries)$/.test(name) && value.type === 0x03 ? [value] : [];
+    return [name, ...documents.flatMap((each) => each.fields().map(([inner]) => `${name}.${inner}`))];
+  });
+  return [command![0], ...nested.map((option) => `${command![0]} ${option}`)];
+}
+
+function reportOf(kind: string, seeds: readonly string[], { steps, failure }: Case): string[][] {
+  const { way, of, to, afterLoss } = failure.restore;
+  const lines = [
+    `${kind} (seed ${seeds.slice(0, 8).join(', ')}; ${seeds.length} in all)`,
+    ...steps.flatMap(linesOf).map((line) => `  ${line}`),
+    `  -- ${afterLoss ? 'drop everything, ' : ''}restore ${of} to the ${to}, ${way}`,
+    `  ${shortened(failure.detail)}`,
+  ];
+  return [[], ...lines.map((line) => [line])];
+}
