@@ -94,6 +94,23 @@ test('help and the Tab key load no driver, no parser and no schema', () => {
   );
 });
 
+/** Calls that work where the tests run, and fail elsewhere. */
+const UNPORTABLE: readonly (readonly [call: RegExp, files: RegExp, advice: string])[] = [
+  [/\bfork\(/, /^electron\//, 'Electron refuses fork() while the runAsNode fuse is off: use spawn()'],
+  [
+    /truncate(?:Sync)?\(/,
+    /^(?!main\/kit\/files\/plain-file)/,
+    'Windows refuses it while appending: use truncatePlain()',
+  ],
+];
+
+test('no call is made that a package or Windows refuses', () => {
+  const wrong = UNPORTABLE.flatMap(([call, where, advice]) =>
+    sources.filter((file) => where.test(file) && call.test(textOf(file))).map((file) => `${file}: ${advice}`),
+  );
+  assert.deepEqual(wrong, []);
+});
+
 function folderOf(file: string): string {
   const [top = '', second = '', ...rest] = file.split('/');
   return top === 'main' && rest.length > 0 ? `${top}/${second}` : top;

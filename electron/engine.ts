@@ -1,7 +1,7 @@
 // Starts the engine's process and carries messages: the sources on the Node that comes with them, from a clone and in a package
 // alike. When it ends unasked, the shell is told.
 
-import { fork } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import envPaths from 'env-paths';
 import { ENGINE_FLAGS, ENGINE_MEMORY } from '../main/kit/engine-memory.mjs';
@@ -20,9 +20,10 @@ export interface Engine {
 
 /** `folder`: of the engine, which has its sources, its packages and its Node; the clone itself, or the one in a package. */
 export function startEngine(folder: string): Engine {
-  const child = fork(join(folder, 'main', 'process', 'engine-process.ts'), [], {
-    execPath: join(folder, 'node_modules', 'node', 'bin', process.platform === 'win32' ? 'node.exe' : 'node'),
-    execArgv: ['--no-warnings', ...ENGINE_FLAGS],
+  const node = join(folder, 'node_modules', 'node', 'bin', process.platform === 'win32' ? 'node.exe' : 'node');
+  const script = join(folder, 'main', 'process', 'engine-process.ts');
+  // Electron refuses `fork` while the `runAsNode` fuse is off, whatever program it would start.
+  const child = spawn(node, ['--no-warnings', ...ENGINE_FLAGS, script], {
     env: {
       ...ENGINE_MEMORY,
       NODE_COMPILE_CACHE: join(envPaths('marsad', { suffix: '' }).cache, 'compiled'),

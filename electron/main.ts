@@ -1,6 +1,6 @@
 // The desktop shell: one instance, one window, one engine process. It holds no product logic.
 
-import { app } from 'electron';
+import { app, dialog } from 'electron';
 import { mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import envPaths from 'env-paths';
@@ -12,6 +12,7 @@ import { setMenu } from './menu.ts';
 import { showNotifications, show, showInTray } from './tray.ts';
 import { openWindow } from './window.ts';
 import { connectWindow } from './wire.ts';
+import { t } from './words.ts';
 
 const root = app.getAppPath();
 /** The clone; in a package, where the shell is an archive, the folder beside it (packaging/engine-folder.ts). */
@@ -26,7 +27,7 @@ if (process.platform === 'win32') app.setAppUserModelId('org.marsad.console'); /
 mkdirSync(stateFolder, { recursive: true });
 app.setPath('userData', stateFolder);
 
-if (app.requestSingleInstanceLock()) void app.whenReady().then(start);
+if (app.requestSingleInstanceLock()) void app.whenReady().then(start).catch(exitWithError);
 else app.quit();
 
 async function start(): Promise<void> {
@@ -45,6 +46,12 @@ async function start(): Promise<void> {
   app.on('activate', () => show(window)); // a click in the Dock, while it stays in the tray
   showNotifications(window, engine);
   endTogether(window, engine, showInTray({ window, engine, icon: join(root, 'assets', 'tray.png'), stateFolder }));
+}
+
+/** A process without a window would keep the single-instance lock, and every further start would do nothing. */
+function exitWithError(error: unknown): void {
+  dialog.showErrorBox(t('startFailed'), error instanceof Error ? error.message : String(error));
+  app.exit(1);
 }
 
 function serveSecrets(engine: Engine, keystore: Keystore): void {

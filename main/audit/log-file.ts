@@ -1,11 +1,11 @@
 // The log on disk: lines are added at the end and never touched again. A last line without its end was never acknowledged (power
 // cut): it is no entry, and the next one takes its place.
 
-import { closeSync, fdatasync, fstatSync, ftruncateSync, readSync, writeFileSync } from 'node:fs';
+import { closeSync, fdatasync, fstatSync, readSync, writeFileSync } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { AppError } from '../../shared/errors.ts';
-import { openPlain, openPlainSync } from '../kit/files/plain-file.ts';
+import { openPlain, openPlainSync, truncatePlain } from '../kit/files/plain-file.ts';
 import { appError } from '../kit/app-error.ts';
 
 const CHUNK_BYTES = 1024 * 1024;
@@ -45,7 +45,7 @@ export function readEnd(path: string): LogEnd {
 export async function appendLine(path: string, line: string, wholeBytes: number): Promise<void> {
   const file = openPlainSync(path, { to: 'append' });
   try {
-    if (fstatSync(file).size !== wholeBytes) ftruncateSync(file, wholeBytes);
+    if (fstatSync(file).size !== wholeBytes) await truncatePlain(path, wholeBytes);
     writeFileSync(file, `${line}\n`);
     await toDisk(file);
   } finally {

@@ -5,7 +5,7 @@ import { mkdir, readFile, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { AppError } from '../../../shared/errors.ts';
 import { withFileLock } from './file-lock.ts';
-import { openPlain, syncFolder } from './plain-file.ts';
+import { openPlain, syncFolder, truncatePlain } from './plain-file.ts';
 import { appError } from '../app-error.ts';
 import type { Wording } from '../../../shared/text.ts';
 
@@ -20,8 +20,9 @@ export async function openLineFile(path: string, what: Wording): Promise<LineFil
   const folder = dirname(path);
   await mkdir(folder, { recursive: true, mode: 0o700 });
   const file = await openPlain(path, { to: 'append' });
-  let length = wholeLength(await readFile(path));
-  await file.truncate(length);
+  const content = await readFile(path);
+  let length = wholeLength(content);
+  if (length < content.length) await truncatePlain(path, length);
   await Promise.all([syncFolder(folder), syncFolder(dirname(folder))]);
   let last = Promise.resolve();
   let isTorn = false;
@@ -30,7 +31,7 @@ export async function openLineFile(path: string, what: Wording): Promise<LineFil
 
   /** Lines that failed (disk full) may have left their beginning: the next one must not be glued to it. */
   async function add(lines: readonly unknown[]): Promise<void> {
-    if (isTorn) await file.truncate(length);
+    if (isTorn) await truncatePlain(path, length);
     isTorn = true;
     length += await addLines(file, lines);
     isTorn = false;
@@ -71,7 +72,7 @@ export async function appendShared(path: string, what: Wording, lines: readonly 
         if (size === 0) await syncFolder(folder).then(() => syncFolder(dirname(folder)));
         const whole = wholeLength(await readFile(path));
         assertHeld();
-        await file.truncate(whole);
+        if (whole < size) await truncatePlain(path, whole);
         await addLines(file, lines);
       } finally {
         await file.close();

@@ -56,6 +56,16 @@ export function openPlainSync(path: string, options: PlainFileOptions = {}): num
   }
 }
 
+/** Cuts a file to `length` bytes. It opens the file again, because Windows refuses to truncate through a handle that appends. */
+export async function truncatePlain(path: string, length: number): Promise<void> {
+  const handle = await openPlain(path, { to: 'change' });
+  try {
+    if ((await handle.stat()).size !== length) await handle.truncate(length);
+  } finally {
+    await handle.close();
+  }
+}
+
 /** No file that people write, or that holds one thing, is larger. */
 const SMALL_BYTES = 16 * 1024 * 1024;
 
