@@ -28,6 +28,8 @@ const environment = {
   XDG_CACHE_HOME: join(scratch, 'cache'),
   XDG_STATE_HOME: join(scratch, 'state'),
   TMPDIR: scratch,
+  // Without credentials, the AWS SDK would ask the cloud's metadata address for some.
+  AWS_EC2_METADATA_DISABLED: 'true',
   // Hundreds of processes load the same sources; only the first compiles them.
   NODE_COMPILE_CACHE: join(scratch, 'compiled'),
   FORCE_COLOR: '0',

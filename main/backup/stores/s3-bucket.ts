@@ -5,11 +5,13 @@ import { pipeline, Readable, Transform } from 'node:stream';
 import {
   ListObjectsV2Command,
   S3Client,
+  type S3ClientConfig,
   type $Command,
   type S3ClientResolvedConfig,
   type ServiceInputTypes,
   type ServiceOutputTypes,
 } from '@aws-sdk/client-s3';
+import { fromIni } from '@aws-sdk/credential-provider-ini';
 import { AppError } from '../../../shared/errors.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import type { S3Store, StoreKeys } from '../../../shared/model/profile.ts';
@@ -157,13 +159,17 @@ async function readAuthority(file: string, place: string): Promise<Buffer> {
   }
 }
 
-/** Without credentials of ours the SDK looks for them in the places AWS's own tools use. */
+/**
+ * Without credentials of ours the SDK looks for them in the places AWS's own tools use. A named profile is the only source: the default
+ * chain would go on after a mistyped name, and sign in with the role of the machine.
+ */
 function signInOf(
   { credentials, awsProfile }: S3Store,
   keys: StoreKeys | undefined,
   place: string,
-): { readonly credentials?: StoreKeys; readonly profile?: string } {
-  if (credentials !== 'keystore') return awsProfile === undefined ? {} : { profile: awsProfile };
+): Pick<S3ClientConfig, 'credentials' | 'profile'> {
+  if (credentials !== 'keystore')
+    return awsProfile === undefined ? {} : { profile: awsProfile, credentials: fromIni({ profile: awsProfile }) };
   if (keys !== undefined) return { credentials: keys };
   throw appError('denied', 'backup.keys-not-known-here', { place });
 }

@@ -19,6 +19,9 @@ const SET = '2026-11-20T02-00-00Z-k3f9';
 const PART_BYTES = 8 * 1024 * 1024;
 const PARTS = 5;
 
+// Also when this file is run alone, the SDK must not ask the cloud's metadata address for credentials.
+process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
+
 const servers = await testServers();
 let found: Awaited<ReturnType<typeof s3Server>>;
 
