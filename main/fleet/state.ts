@@ -132,7 +132,8 @@ function isUnanswered(problemId: string, { redisNodes, mongoMembers }: FleetStat
     : mongoMembers;
   const isLate = ({ presence }: { readonly presence: string }): boolean => presence === 'late';
   if (OF_ANY_SERVER.test(problemId)) return Object.values(servers).some(isLate);
-  const server = servers[problemId.slice(problemId.indexOf('/') + 1)];
+  const subject = problemId.slice(problemId.indexOf('/') + 1);
+  const server = servers[subject] ?? servers[subject.split('/')[0]!];
   return server !== undefined && isLate(server);
 }
 
@@ -157,6 +158,14 @@ const unreachableProblems: ProblemRule = ({ state }) =>
     const { code, hint } = trouble;
     const cause = hint !== null ? 'hinted' : ADVISED.includes(code) ? code : 'other';
     const values = saidInside(trouble);
+    if (trouble.text?.key === 'redis.script')
+      return [
+        finding('critical', 'redis.unreachable', {
+          cause,
+          values,
+          runbook: { id: 'redis.kill-script', parameters: {} },
+        }),
+      ];
     if (trouble.text?.key !== 'connect.expired') return [finding('critical', `${name}.unreachable`, { cause, values })];
     // The servers run, so the way out of a total failure would mislead. For Redis the hint says all that is to do.
     const { runbook: _, ...found } = finding('critical', `${name}.unreachable`, { cause, values });

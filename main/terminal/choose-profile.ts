@@ -64,8 +64,13 @@ const t = terminalWords(en, ar);
 
 export async function readFleet(session: AppSession): Promise<FleetState> {
   const { profile } = await connectProfile(session);
-  return stateOf(session, 'fleet.watch', { profileId: profile.id }, isComplete);
+  const untilMs = performance.now() + MAX_DECISION_MS;
+  const isDecided = ({ redis }: FleetState): boolean => !redis?.isUndecided || performance.now() > untilMs;
+  return stateOf(session, 'fleet.watch', { profileId: profile.id }, (state) => isComplete(state) && isDecided(state));
 }
+
+/** Where Redis has just refused clients, a few more ticks tell an outage from a mistyped password. */
+const MAX_DECISION_MS = 7000;
 
 /** Two ticks read, or an area that cannot be read and says why. */
 function isComplete({ clock, trouble }: FleetState): boolean {

@@ -36,9 +36,43 @@ export interface RedisSummary {
   readonly exported?: { readonly nodes: number; readonly sinceMs: number };
   /** Absent: the profile does not lead through Sentinels. */
   readonly sentinel?: SentinelGroup;
+  /** Users that differ among the nodes that serve or could take over. Absent: none was found. */
+  readonly unevenUsers?: readonly UnevenUser[];
+  /** A node has just refused clients, and the next readings tell whether that goes on. */
+  readonly isUndecided?: true;
   /** The node CLUSTER NODES was read from in this tick (it rotates). */
   readonly askedNode: string;
 }
+
+export interface UnevenUser {
+  readonly user: string;
+  readonly kind: 'missing' | 'disabled' | 'password' | 'rules';
+  /** The id of a node that accepts the user. */
+  readonly from: string;
+  /** The ids of the nodes that may refuse the user. */
+  readonly servers: readonly string[];
+}
+
+/** One way in which a node refuses its clients. */
+export interface Refusal {
+  /** The server's error code, known or not. `PAUSE` and `maxclients` stand for refusals that have no code. */
+  readonly code: string;
+  /**
+   * `state`: it follows from INFO and the settings. `counters`: the server keeps counting it. `reply`: it was the answer to Marsad.
+   * `script`: a script or module keeps answering with it while no write succeeds.
+   */
+  readonly evidence: 'state' | 'counters' | 'reply' | 'script';
+  readonly commands?: readonly string[];
+  readonly users?: readonly string[];
+  /** Of NOREPLICAS. */
+  readonly replicas?: { readonly good: number; readonly needed: number };
+}
+
+/**
+ * `no-copy`: it has never finished a sync and is empty. `chained`: it follows another replica in a cluster. `outdated`: its link has been down
+ * beyond the validity factor. `priority`: `replica-priority` is 0. `memory`: its `maxmemory` is less than its primary uses.
+ */
+export type ReplicaFault = 'no-copy' | 'chained' | 'outdated' | 'priority' | 'memory';
 
 /** With fewer primaries, the others are no majority when one fails. */
 export const FEWEST_VOTERS = 3;
@@ -105,6 +139,10 @@ export interface RedisNode {
   /** Of a primary that took over: at least so much of its predecessor's replication stream never reached it. Absent: no loss was read. */
   readonly lostBytes?: number;
   readonly maxMemoryPolicy: string;
+  /** Absent: it was not found to refuse its clients. */
+  readonly refusals?: readonly Refusal[];
+  /** Why this replica could not replace its primary, even with a working link. */
+  readonly replicaFault?: ReplicaFault;
 }
 
 /** Nodes on one machine have the same. By a gateway all may be reached at one address, wherever they are. */
@@ -168,7 +206,7 @@ export function serviceOf(primary: RedisNode): 'served' | 'unserved' | 'unknown'
 }
 
 /** `excluded`: it is set to `cluster-replica-no-failover`, and never takes over by itself. `unknown`: the console cannot read how it stands. */
-export type StandbyBlock = 'down' | 'excluded' | 'loading' | 'syncing' | 'link' | 'unknown';
+export type StandbyBlock = 'down' | 'excluded' | 'loading' | 'syncing' | 'link' | 'unknown' | ReplicaFault;
 
 /** What keeps a replica from taking over; null: nothing. */
 export function standbyBlock({
@@ -176,14 +214,15 @@ export function standbyBlock({
   flags,
   loadingMs,
   replicationLink,
-}: Pick<RedisNode, 'presence' | 'flags' | 'loadingMs' | 'replicationLink'>): StandbyBlock | null {
+  replicaFault,
+}: Pick<RedisNode, 'presence' | 'flags' | 'loadingMs' | 'replicationLink' | 'replicaFault'>): StandbyBlock | null {
   if (presence === 'down' || presence === 'gone') return 'down';
   if (flags.includes('nofailover')) return 'excluded';
   if (presence !== 'live') return 'unknown';
   if (loadingMs !== null) return 'loading';
   if (replicationLink === null) return 'unknown';
-  if (replicationLink === 'up') return null;
-  return replicationLink === 'syncing' ? 'syncing' : 'link';
+  if (replicationLink === 'syncing') return 'syncing';
+  return replicaFault ?? (replicationLink === 'up' ? null : 'link');
 }
 
 /** Says whether a replica could take over: `unknown` where the console cannot read that. */
@@ -210,7 +249,7 @@ export function surestLagMs(row: FiguresRow | undefined): number | null {
 /**
  * The replica to take over: one that is ready, then the one that lost least. While the primary is down no link is up and no lag is
  * known, so then a replica that answers is enough, or one that its peers hear; the runbook looks closer before it acts. One that may not take
- * over by itself comes last: a person can still choose it.
+ * over by itself comes last: a person can still choose it. One without a copy of the data is never a successor.
  */
 export function successorOf(
   replicas: readonly RedisNode[],
@@ -219,8 +258,10 @@ export function successorOf(
   const lag = ({ id }: RedisNode): number => redisFigure(figures[id], 'lagBytes') ?? Number.MAX_SAFE_INTEGER;
   const isLive = ({ presence }: RedisNode): number => Number(presence === 'live');
   const isReady = (replica: RedisNode): number => Number(standbyOf(replica) === 'ready');
-  const isExcluded = (replica: RedisNode): number => Number(standbyBlock(replica) === 'excluded');
+  const isExcluded = (replica: RedisNode): number =>
+    Number(standbyBlock(replica) === 'excluded' || replica.replicaFault !== undefined);
   return replicas
+    .filter(({ replicaFault }) => replicaFault !== 'no-copy')
     .filter(({ presence, loadingMs }) => (presence === 'live' && loadingMs === null) || presence === 'unread')
     .sort(
       (a, b) =>
@@ -281,6 +322,19 @@ export const shardsOf = oncePer((nodes: Readonly<Record<string, RedisNode>>): re
     replicas: replicas.get(primary.id)?.sort(byPort) ?? [],
   }));
 });
+
+/** The replicas that get a shard's data through another replica, however long the chain is. They are not among its `replicas`. */
+export function chainedReplicasOf(
+  nodes: Readonly<Record<string, RedisNode>>,
+  { replicas }: Shard,
+): readonly RedisNode[] {
+  const strays = straysOf(nodes).filter(isPresent);
+  const below = (above: readonly RedisNode[]): readonly RedisNode[] => {
+    const next = strays.filter(({ primary }) => above.some(({ id }) => id === primary));
+    return next.length === 0 ? [] : [...next, ...below(next)];
+  };
+  return below(replicas);
+}
 
 /** Returns the nodes that no shard holds: they left the cluster, or follow nobody who is known. */
 export function straysOf(nodes: Readonly<Record<string, RedisNode>>): readonly RedisNode[] {

@@ -32,6 +32,10 @@ const ROWS: Readonly<Record<ProblemKind, Row>> = {
   'redis.no-cluster': { usual: notify(5) }, // empty servers: nobody uses them yet
   'redis.loading': { usual: notify(5), grave: page(30) },
   'redis.rejected': { usual: page(0) }, // counted by the server, so that one reading is enough
+  // Grave: the server refuses everybody. A refused login may be one stray client.
+  'redis.refuses-clients': { usual: notify(1), grave: page(15) },
+  'redis.user-differs': { usual: notify(5) },
+  'redis.replica-unfit': { usual: notify(5) },
   'redis.save-failed': { usual: page(60) },
   'redis.node-down': { usual: notify(1) },
   'redis.link-down': { usual: notify(1) },

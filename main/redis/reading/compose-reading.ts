@@ -11,6 +11,8 @@ import {
   type PeerWord,
   type RedisNode,
   type RedisSummary,
+  type Refusal,
+  type ReplicaFault,
 } from '../../../shared/model/redis.ts';
 import { countSlots } from '../../../shared/slots.ts';
 import { isSame } from '../../../shared/wire/same.ts';
@@ -22,6 +24,7 @@ import { isHeardByMost } from './peer-views.ts';
 import type { ClusterNodeLine } from './parse-cluster-nodes.ts';
 import { numberOf } from './parse-info.ts';
 import type { RedisEndpoint, RedisReading } from '../redis-access.ts';
+import { replicaFaultOf } from './replica-fitness.ts';
 import { attachedAs } from './replication-group.ts';
 import { lagBehind, NO_LAG_FIGURE, OffsetHistory, type Lag } from './replication-lag.ts';
 import type { Wording } from '../../../shared/text.ts';
@@ -114,7 +117,9 @@ export class NodeMemory {
     const lag = lagOf(seen, source);
     // In a cluster, a primary without slots has taken over from nobody: it was reset.
     if (seen.line.role === 'replica' || !holdsKeys(seen.line)) known.followed = source;
-    const row = withLoss(withLack(rowOf(seen, lag, made?.row), known), known);
+    const isLiveReplica = seen.line.role === 'replica' && seen.presence === 'live';
+    const fault = isLiveReplica ? replicaFaultOf(seen, this.#nodes.get(seen.line.primary ?? '')?.seen) : null;
+    const row = withLoss(withLack(rowOf(seen, lag, fault, made?.row), known), known);
     const figures = figuresOf(seen, lag, meter);
     return (known.made = { seen, source: source?.seen, row: isSame(made?.row, row) ? made!.row : row, figures });
   }
@@ -233,7 +238,24 @@ function bytesBeyond({ info }: NodeAnswer, { seen, history: { streamId, offset }
 /** A stream also carries the pings of its primary and the greetings of Sentinels: so much of it may hold no write at all. */
 const CHATTER_BYTES = 16 * 1024;
 
-function rowOf(node: ObservedNode, lag: Lag, before: RedisNode | undefined): RedisNode {
+const NO_REFUSALS: readonly Refusal[] = [];
+
+function refusalsOf({ line, presence, answer, trouble }: ObservedNode): readonly Refusal[] {
+  // A server that gives Marsad one of these answers gives it to every client.
+  if (trouble?.details?.['reply'] === 'BUSY') return [{ code: 'BUSY', evidence: 'reply' }];
+  if (trouble?.text?.key === 'redis.clients') return [{ code: 'maxclients', evidence: 'reply' }];
+  const refusals = (presence === 'live' && answer?.service?.refusals) || NO_REFUSALS;
+  if (refusals.length === 0 || holdsKeys(line)) return refusals;
+  // Nobody writes to a primary without slots.
+  return refusals.filter(({ code, evidence }) => evidence !== 'state' || code === 'maxclients');
+}
+
+function rowOf(
+  node: ObservedNode,
+  lag: Lag,
+  replicaFault: ReplicaFault | null,
+  before: RedisNode | undefined,
+): RedisNode {
   const { line, endpoint, presence, peers, lastSeenMs, answer } = node;
   const word = answer?.word;
   const row = {
@@ -259,6 +281,9 @@ function rowOf(node: ObservedNode, lag: Lag, before: RedisNode | undefined): Red
     replicationId: word?.replicationId ?? '',
     maxMemoryPolicy: word?.maxMemoryPolicy ?? '',
   };
+  const refusals = refusalsOf(node);
+  if (refusals.length > 0) Object.assign(row, { refusals });
+  if (replicaFault !== null) Object.assign(row, { replicaFault });
   row.health = nodeHealth(row, lag.lagMs ?? lag.leastLagMs);
   const isElsewhere = line.host !== '' && line.host !== row.host;
   return isElsewhere ? Object.assign(row, { announcedHost: line.host }) : row;
@@ -284,6 +309,9 @@ function summaryOf(
   return {
     ...facts,
     ...(exported.length > 0 && { exported: { nodes: exported.length, sinceMs: Math.min(...exported) } }),
+    ...(nodes.some(({ presence, answer }) => presence === 'live' && answer?.service?.isUndecided) && {
+      isUndecided: true,
+    }),
     health: summaryHealth(facts, rows),
     currentEpoch,
     agreeing,

@@ -7,17 +7,29 @@ import { isBehind } from '../../../shared/readings/reading.ts';
 
 export type NodeFacts = Pick<
   RedisNode,
-  'id' | 'presence' | 'role' | 'ranges' | 'flags' | 'linkState' | 'replicationLink' | 'trouble' | 'open' | 'loadingMs'
+  | 'id'
+  | 'presence'
+  | 'role'
+  | 'ranges'
+  | 'flags'
+  | 'linkState'
+  | 'replicationLink'
+  | 'trouble'
+  | 'open'
+  | 'loadingMs'
+  | 'refusals'
+  | 'replicaFault'
 >;
 
 /**
- * - critical: a primary with slots, or one outside a cluster, is down, or a primary loads its data and refuses every request.
- * - attention: any other node is down, a replica has lost its primary or is more than a second behind, nodes suspect it,
- *   or one of its slots is open.
+ * - critical: a primary with slots, or one outside a cluster, is down, a primary loads its data, or any node refuses its clients.
+ * - attention: any other node is down, a replica has lost its primary, is more than a second behind or could not take over,
+ *   nodes suspect it, or one of its slots is open.
  * - unknown: it did not answer in time, or only not to this console; it cannot be read in full, is just joining, or is no longer
  *   part of the cluster.
  */
 export function nodeHealth(node: NodeFacts, lagMs: number | null): Health {
+  if (node.refusals?.some(({ evidence }) => evidence !== 'script')) return 'critical';
   switch (node.presence) {
     case 'gone':
     case 'late':
@@ -39,6 +51,8 @@ function isDoubtful(node: NodeFacts, lagMs: number | null): boolean {
     node.flags.includes('fail?') ||
     node.flags.includes('noaddr') ||
     node.open.length > 0 ||
+    node.refusals !== undefined ||
+    (node.replicaFault !== undefined && node.replicaFault !== 'priority') ||
     (node.role === 'replica' && node.replicationLink !== null && node.replicationLink !== 'up') ||
     isBehind({ lagMs })
   );

@@ -6,6 +6,7 @@ import { isRested } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
 import { isBeingMet, STANDALONE_ID, type PeerWord, type RedisMode } from '../../../shared/model/redis.ts';
 import { isSame } from '../../../shared/wire/same.ts';
+import { rowsIn } from '../../../shared/wire/table.ts';
 import { endpointFinder, isSameEndpoint, misannouncedError } from './addresses.ts';
 import {
   asSeenByPeers,
@@ -27,6 +28,7 @@ import type { ExportedServers } from '../exporter/exported-servers.ts';
 import type { ClusterNodeLine } from './parse-cluster-nodes.ts';
 import type { RedisEndpoint, RedisReading } from '../redis-access.ts';
 import { Sentinels, type SentinelsOptions } from '../sentinel/sentinels.ts';
+import { UserComparison } from './user-comparison.ts';
 import { firstLine, groupWordOn, ReplicationGroup, type GroupAnswers } from './replication-group.ts';
 
 export interface PollerOptions extends SentinelsOptions {
@@ -56,6 +58,8 @@ export class NodePoller {
   readonly #options: PollerOptions;
   readonly #limits: typeof LIMITS;
   #isExact = false;
+  #withUsers = false;
+  readonly #users = new UserComparison();
   readonly #memory = new NodeMemory();
   readonly #watches = new Map<string, NodeWatch>();
   /** Of nodes that have no watch any more. */
@@ -108,6 +112,10 @@ export class NodePoller {
     this.#isExact = isExact;
     const startMs = this.#options.clock.now();
     const leftMs = (): number => Math.max(1, startMs + timeoutMs - this.#options.clock.now());
+    this.#withUsers = this.#users.isDue(startMs, {
+      isExact,
+      isLargeFleet: this.#watches.size >= this.#limits.manyNodes,
+    });
     const sentinels = this.sentinels?.ask(leftMs());
     if (this.#watches.size === 0) {
       await sentinels;
@@ -124,12 +132,18 @@ export class NodePoller {
     const askedNode = this.#asked ?? STANDALONE_ID;
     const maps = this.#maps(startMs);
     const nodes = this.#observe(startMs, maps);
-    const reading = {
-      ...composeReading({ mode: this.#mode, askedNode, nodes }, this.#memory),
+    const reading = composeReading({ mode: this.#mode, askedNode, nodes }, this.#memory);
+    if (this.#withUsers)
+      this.#users.compare(startMs, rowsIn(reading.nodes), (id) => this.#watches.get(id)?.answer?.users);
+    return {
+      ...reading,
+      summary: {
+        ...reading.summary,
+        ...(this.#users.found.length > 0 && { unevenUsers: this.#users.found }),
+        ...(this.sentinels !== null && { sentinel: this.sentinels.group() }),
+      },
       views: Object.fromEntries([...maps].map(([id, map]) => [id, [...map.values()]])),
     };
-    if (this.sentinels === null) return reading;
-    return { ...reading, summary: { ...reading.summary, sentinel: this.sentinels.group() } };
   }
 
   /** Returns the seed that answered. */
@@ -235,13 +249,16 @@ export class NodePoller {
   ): Promise<void> {
     const isCluster = this.#mode === 'cluster';
     const withMap = ({ id }: ClusterNodeLine): boolean => isCluster && (maps === 'all' || maps.has(id));
+    const withUsers = this.#withUsers && this.#lines.length > 1;
     const isExported = this.#exportedNow();
     const { clock } = this.#options;
     const ask = (role: ClusterNodeLine['role']): Promise<Promise<void>[]> => {
       const some = lines.filter((line) => line.role === role && this.#watches.has(line.id));
       // A map takes longest to come and to be read.
       const asked = [...some.filter(withMap), ...some.filter((line) => !withMap(line) && !isExported(line.id))];
-      return askFewAtATime(asked, (line) => this.#ask(line, { isCluster, withMap: withMap(line) }, timeoutMs));
+      return askFewAtATime(asked, (line) =>
+        this.#ask(line, { isCluster, withMap: withMap(line), withUsers }, timeoutMs),
+      );
     };
     const primaries = Promise.all(await ask('primary'));
     const patience = { clock, timeoutMs: Math.min(timeoutMs, PRIMARY_HEAD_START_MS) };

@@ -12,6 +12,8 @@ import { parseClusterNodes, type ClusterNodeLine } from './parse-cluster-nodes.t
 import { ownWordIn, type OwnWord } from './own-word.ts';
 import { InfoText, type Info } from './parse-info.ts';
 import type { ClusterMap } from './peer-views.ts';
+import { ServiceCheck, type Service } from './service-check.ts';
+import type { Users } from '../acl/user-differences.ts';
 import type { RedisBufferReply, RedisCommand } from '../redis-access.ts';
 
 /** The node's answers of one round trip. A part it may not tell (no permission) is null, and `trouble` says which. */
@@ -26,6 +28,10 @@ export interface NodeAnswer {
   readonly trouble: AppError | null;
   /** How long its certificate is still valid, when it ends soon. */
   readonly certificateMs: number | null;
+  /** Absent where an exporter asked it. */
+  readonly service?: Service;
+  /** ACL LIST, when it was asked for. */
+  readonly users?: Users | null;
   /** An exporter asked it, not the console. */
   readonly isExported?: true;
 }
@@ -33,6 +39,7 @@ export interface NodeAnswer {
 export interface NodeQuestion {
   readonly isCluster: boolean;
   readonly withMap: boolean;
+  readonly withUsers: boolean;
 }
 
 /** Short enough that a node is asked at every tick of a second: it must be seen as soon as it is back. */
@@ -45,7 +52,6 @@ const INFO_SECTIONS: RedisCommand = [
 /** Before Redis 7, INFO takes no list. */
 const INFO_PLAIN: RedisCommand = ['INFO'];
 const SAVE_STATUS = 'rdb_last_bgsave_status';
-const SAVING_ASKED_EVERY_MS = 60_000;
 const CLUSTER_INFO: RedisCommand = ['CLUSTER', 'INFO'];
 const CLUSTER_NODES: RedisCommand = ['CLUSTER', 'NODES'];
 /** Answers that say no more than that one part may not be told, or not yet; the other parts are true. */
@@ -57,12 +63,13 @@ export class NodeWatch extends ServerWatch<NodeAnswer, NodeQuestion> {
   ownLine: ClusterNodeLine | null = null;
   #failures = 0;
   #info = INFO_SECTIONS;
-  #saving = { askedMs: 0, isOff: false };
+  readonly #service: ServiceCheck;
   #certificateSeenMs = this.clock.now();
 
   constructor(connection: NodeConnection, clock: Clock) {
     super(errorPart('server.redis', { where: formatAddress(connection.endpoint) }), clock);
     this.connection = connection;
+    this.#service = new ServiceCheck(connection, clock);
   }
 
   /** Takes what an exporter was told, unless the server has told the console itself since. No connection is needed meanwhile. */
@@ -87,11 +94,14 @@ export class NodeWatch extends ServerWatch<NodeAnswer, NodeQuestion> {
   }
 
   protected async exchange(question: NodeQuestion): Promise<NodeAnswer> {
-    const { isCluster, withMap } = question;
+    const { isCluster, withMap, withUsers } = question;
     const sentMs = this.clock.now();
     this.#seeNewCertificate(sentMs);
     const commands = [this.#info, ...(isCluster ? [CLUSTER_INFO] : []), ...(withMap ? [CLUSTER_NODES] : [])];
-    const replies = await this.connection.send(commands, { timeoutMs: DOWN_AFTER_MS });
+    const [replies, users] = await Promise.all([
+      this.connection.send(commands, { timeoutMs: DOWN_AFTER_MS }),
+      withUsers ? this.#service.users() : null,
+    ]);
     const atMs = (sentMs + this.clock.now()) / 2;
     const parts = replies.map(textOrError);
     const [info, second, third] = parts;
@@ -105,13 +115,17 @@ export class NodeWatch extends ServerWatch<NodeAnswer, NodeQuestion> {
     const map = withMap ? mapOf(isCluster ? third : second) : null;
     this.ownLine = [...(map?.values() ?? [])].find(({ isMyself }) => isMyself) ?? this.ownLine;
     this.#failures = 0;
-    const said = await this.#withoutIdleSave(new InfoText(orEmpty(info)));
+    const said = new InfoText(orEmpty(info));
     const clusterInfo = isCluster && typeof second === 'string' ? new InfoText(second) : null;
+    const word = ownWordIn(said, clusterInfo, this.answer?.word);
+    const service = await this.#service.read(said, atMs, word.clusterState);
     return {
       atMs,
       tookMs: 2 * (atMs - sentMs),
-      info: said,
-      word: ownWordIn(said, clusterInfo, this.answer?.word),
+      info: service.isSavingOff ? new Map([...said].filter(([field]) => field !== SAVE_STATUS)) : said,
+      word,
+      service,
+      users,
       map,
       trouble: errors[0] ?? null,
       certificateMs: certificateLeft(this.connection.certificate(), atMs),
@@ -123,20 +137,6 @@ export class NodeWatch extends ServerWatch<NodeAnswer, NodeQuestion> {
     if (!isRested(this.#certificateSeenMs + CERTIFICATE_SEEN_MS, CERTIFICATE_SEEN_MS, nowMs)) return;
     this.#certificateSeenMs = nowMs;
     this.connection.drop(); // nobody else sends on it, and the next command opens it again
-  }
-
-  /**
-   * A cache that never saves keeps the status of a copy that it once made for a replica: it says nothing of now.
-   * The server counts every refusal, so a user who may not ask must not ask at each reading.
-   */
-  async #withoutIdleSave(info: Info): Promise<Info> {
-    if ((info.get(SAVE_STATUS) ?? 'ok') === 'ok') return info;
-    const nowMs = this.clock.now();
-    if (isRested(this.#saving.askedMs + SAVING_ASKED_EVERY_MS, SAVING_ASKED_EVERY_MS, nowMs)) {
-      const [reply] = await this.connection.send([['CONFIG', 'GET', 'save']], { timeoutMs: DOWN_AFTER_MS });
-      this.#saving = { askedMs: nowMs, isOff: Array.isArray(reply) && String(reply[1]) === '' };
-    }
-    return this.#saving.isOff ? new Map([...info].filter(([field]) => field !== SAVE_STATUS)) : info;
   }
 
   /** Longer each time. */

@@ -56,11 +56,14 @@ export function isEmpty(info: Info): boolean {
   return info[Symbol.iterator]().next().done === true;
 }
 
+export function fieldsBeginning(info: Info, start: string): (readonly [field: string, value: string])[] {
+  return info instanceof InfoText ? [...info.beginning(start)] : [...info].filter(([field]) => field.startsWith(start));
+}
+
 /** The values of `db0`, `db1` and so on. */
 function numbered(info: Info, name: string): string[] {
-  const fields = [...(info instanceof InfoText ? info.beginning(name) : info)];
-  return fields
-    .filter(([field]) => field.startsWith(name) && /^\d+$/.test(field.slice(name.length)))
+  return fieldsBeginning(info, name)
+    .filter(([field]) => /^\d+$/.test(field.slice(name.length)))
     .map(([, value]) => value);
 }
 
@@ -92,7 +95,7 @@ export function attachedReplicas(info: Info): AttachedReplica[] {
     const port = Number(parts.get('port'));
     const offset = Number(parts.get('offset'));
     // Without a port it is no server, but a program that takes a copy: a backup, for example.
-    if (!Number.isInteger(port) || port === 0 || !Number.isFinite(offset)) continue;
+    if (!Number.isInteger(port) || port <= 0 || !Number.isFinite(offset)) continue;
     replicas.push({ host: parts.get('ip') ?? '', port, state: parts.get('state') ?? '', offset });
   }
   return replicas;

@@ -12,7 +12,9 @@ const INFO_PERIOD_MS = 10_000;
 
 /** In the order in which Sentinel would take them, those that it would pass over last. */
 export function candidatesOf(primary: SentinelFields, replicas: readonly SentinelFields[]): SentinelCandidate[] {
+  // A program that takes a copy, such as `redis-cli --rdb`, has no port. Sentinel lists it as a replica until it is reset.
   return replicas
+    .filter((replica) => replica.get('port') !== '0')
     .map((replica) => ({
       address: addressOf(replica),
       priority: numberIn(replica, 'slave-priority', 100),

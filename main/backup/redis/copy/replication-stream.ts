@@ -27,6 +27,11 @@ const SILENCE_MS = 60_000;
  * version with a format of its own. Redis does not know the word.
  */
 const SPEAKS_VERSION = '9.0.0';
+/**
+ * The primary lists this connection among its replicas, by default with port 0. Sentinel would remember that as a replica that is down for
+ * ever. It skips an entry whose port is invalid.
+ */
+const NO_PORT = '-1';
 const MARK_BYTES = 40;
 
 /** The socket is closed when `use` ends. */
@@ -69,6 +74,7 @@ async function handshake(feed: SocketFeed, socket: Socket, options: RedisSocketO
     if (reply.startsWith('-')) throw refused(reply, where);
   }
   // Older servers do not know all of these words. They then answer as they would without.
+  await ask('REPLCONF', 'listening-port', NO_PORT);
   await ask('REPLCONF', 'capa', 'eof');
   await ask('REPLCONF', 'version', SPEAKS_VERSION);
   await ask('REPLCONF', 'rdb-only', '1');

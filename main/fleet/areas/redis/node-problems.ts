@@ -12,6 +12,7 @@ import {
   redisFiguresOf,
   machineOf,
   shardsOf,
+  successorOf,
   type FiguresRow,
   type RedisNode,
 } from '../../../../shared/model/redis.ts';
@@ -60,16 +61,18 @@ function nodeProblem(node: RedisNode, state: FleetState): Finding | null {
       ...(cause && { cause }),
     });
 
+  // It runs and refuses everybody, which is a problem of its own.
+  if (node.refusals?.some(({ evidence }) => evidence === 'reply')) return null;
   if (node.presence === 'down') {
     if (node.ranges.length > 0) return null; // a primary that serves slots is told with its shard
     if (!holdsKeys(node))
       return node.port === 0
         ? found('attention', 'redis.node-without-address')
         : found('attention', 'redis.node-down', { trouble });
-    const replica = Object.values(state.redisNodes).find(
-      ({ primary, presence }) => primary === node.id && presence === 'live',
-    );
-    return found('critical', 'redis.primary-lost', { trouble, replica: replica ? formatAddress(replica) : '' });
+    const replicas = presentIn(state.redisNodes).filter(({ primary }) => primary === node.id);
+    const replica = successorOf(replicas, state.redisFigures);
+    if (replica === undefined) return found('critical', 'redis.primary-lost', { trouble }, 'no-copy');
+    return found('critical', 'redis.primary-lost', { trouble, replica: formatAddress(replica) });
   }
   if (node.presence === 'unread') {
     const { hearing, asked } = node.peers ?? { hearing: 0, asked: 0 };

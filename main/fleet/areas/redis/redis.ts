@@ -11,6 +11,8 @@ import { LATE, rounded, withoutAnswer, withPresence } from '../rows.ts';
 import { redisEvents } from './events.ts';
 import { redisFigureProblems, redisNodeProblems, redisHostProblems } from './node-problems.ts';
 import { redisSentinelProblems } from './sentinel-problems.ts';
+import { redisReplicaProblems } from './replica-problems.ts';
+import { redisServiceProblems } from './service-problems.ts';
 import { withShardNumbers } from './shard-numbers.ts';
 import { redisShardProblems } from './shard-problems.ts';
 import { SLOT_COUNT } from '../../../../shared/slots.ts';
@@ -23,7 +25,15 @@ export const REDIS: FleetArea = {
   name: 'redis',
   part: 'redis',
   join: joinRedis,
-  problems: [redisShardProblems, redisNodeProblems, redisSentinelProblems, redisFigureProblems, redisHostProblems],
+  problems: [
+    redisShardProblems,
+    redisNodeProblems,
+    redisServiceProblems,
+    redisReplicaProblems,
+    redisSentinelProblems,
+    redisFigureProblems,
+    redisHostProblems,
+  ],
   events: redisEvents,
   charts: {
     'redis-lag': plottedReplicas,

@@ -7,6 +7,7 @@ import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import {
   FEWEST_VOTERS,
+  isInTouch,
   redisFigure,
   shardsOf,
   standbyBlock,
@@ -93,16 +94,19 @@ function primaryDown(
     ? 'no-majority'
     : isExcluded
       ? 'excluded'
-      : canElect
-        ? isFailed
-          ? 'failed'
-          : 'silent'
-        : 'unsure';
+      : successor?.replicaFault === 'outdated'
+        ? 'outdated'
+        : canElect
+          ? isFailed
+            ? 'failed'
+            : 'silent'
+          : 'unsure';
+  const withoutSuccessor = replicas.some(({ replicaFault }) => replicaFault === 'no-copy') ? 'no-copy' : 'no-replica';
   // Each mode of a failover is refused until the cluster itself has lost the primary, so it is not offered before.
   const mode = isMajorityLost && isSuspected ? 'takeover' : canElect && isFailed ? 'force' : null;
   return finding('critical', 'redis.primary-down', {
     subject: primary.id,
-    cause: successor === undefined ? 'no-replica' : lacksBytes > 0 && !isMajorityLost ? 'stale' : outlook,
+    cause: successor === undefined ? withoutSuccessor : lacksBytes > 0 && !isMajorityLost ? 'stale' : outlook,
     grave: successor === undefined || isMajorityLost,
     values: {
       ...{ shard: index + 1, server: formatAddress(primary), slots: countSlots(primary.ranges) },
@@ -119,7 +123,8 @@ function primaryDown(
 function replicaProblem({ index, primary, replicas }: Shard): Finding[] {
   if (replicas.some((replica) => standbyOf(replica) === 'unknown')) return [];
   const excluded = replicas.filter((replica) => standbyBlock(replica) === 'excluded');
-  const cause = replicas.length === 0 ? 'none' : excluded.length === 0 ? 'unhealthy' : 'excluded';
+  const other = replicas.some(isInTouch) ? 'unfit' : 'unhealthy';
+  const cause = replicas.length === 0 ? 'none' : excluded.length === 0 ? other : 'excluded';
   const values = {
     ...{ shard: index + 1, server: formatAddress(primary) },
     replicas: excluded.map((replica) => formatAddress(replica)).join(', '),

@@ -1,0 +1,36 @@
+// Names the replicas that answer and still could not replace their primary, in a cluster and outside one.
+
+import { formatAddress } from '../../../../shared/address.ts';
+import type { FleetState } from '../../../../shared/model/fleet.ts';
+import { presentIn } from '../../../../shared/model/health.ts';
+import { redisFigure, standbyOf, type RedisNode } from '../../../../shared/model/redis.ts';
+import { finding, type Finding, type ProblemRule } from '../finding.ts';
+
+export const redisReplicaProblems: ProblemRule = ({ state }) =>
+  presentIn(state.redisNodes).flatMap((node) => {
+    const cause = causeOf(node, state);
+    const primary = cause === null ? undefined : state.redisNodes[node.primary ?? ''];
+    // The problem of a primary that is down says who can take over.
+    if (cause === null || primary === undefined || primary.presence === 'down') return [];
+    const maxBytes = redisFigure(state.redisFigures[node.id], 'maxMemoryBytes') ?? 0;
+    const values = { server: formatAddress(node), primary: formatAddress(primary), maxBytes };
+    const runbook = wayOut(cause, node, primary);
+    return [finding('attention', 'redis.replica-unfit', { subject: node.id, cause, values, runbook })];
+  });
+
+function causeOf(node: RedisNode, { redis, redisNodes }: FleetState): string | null {
+  const { replicaFault = null, replicationLink, presence } = node;
+  if (presence !== 'live') return null;
+  if (replicaFault !== null && replicaFault !== 'priority') return replicaFault;
+  // A full sync and a priority of 0 are normal while another replica is ready. In a cluster the problem of the shard says when none is.
+  const cause = replicationLink === 'syncing' ? 'syncing' : replicaFault;
+  if (cause === null || redis?.mode === 'cluster') return null;
+  const isCovered = presentIn(redisNodes).some((other) => other.role === 'replica' && standbyOf(other) !== 'unready');
+  return isCovered ? null : cause;
+}
+
+function wayOut(cause: string, replica: RedisNode, followed: RedisNode): Finding['runbook'] {
+  if (cause === 'memory') return { id: 'redis.configure', parameters: { setting: 'maxmemory' } };
+  if (cause !== 'chained') return undefined;
+  return { id: 'redis.follow', parameters: { replica: replica.id, primary: followed.primary ?? '' } };
+}

@@ -1,0 +1,77 @@
+// Says where Redis refuses its clients, or would refuse them after a failover.
+
+import { formatAddress } from '../../../../shared/address.ts';
+import type { FleetState } from '../../../../shared/model/fleet.ts';
+import { presentIn } from '../../../../shared/model/health.ts';
+import type { RedisNode, Refusal, UnevenUser } from '../../../../shared/model/redis.ts';
+import { someOf } from '../../../../shared/text.ts';
+import { finding, type Finding, type ProblemRule } from '../finding.ts';
+
+const MAX_NAMED = 5;
+
+/** Codes that have a cause of their own in the texts. Any other is passed on as the server gave it. */
+const EXPLAINED: ReadonlySet<string> = new Set([
+  ...['NOREPLICAS', 'OOM', 'MISCONF', 'READONLY', 'WRONGPASS', 'NOAUTH', 'NOPERM'],
+  ...['CLUSTERDOWN', 'MASTERDOWN', 'BUSY', 'PAUSE'],
+]);
+
+export const redisServiceProblems: ProblemRule = ({ state }) => {
+  // When the whole cluster is down, one problem says so for all nodes.
+  const isNews = ({ code }: Refusal): boolean => code !== 'CLUSTERDOWN' || state.redis?.state !== 'fail';
+  return [
+    ...presentIn(state.redisNodes).flatMap(
+      (node) => node.refusals?.filter(isNews).map((refusal) => refusalProblem(node, refusal)) ?? [],
+    ),
+    ...(state.redis?.unevenUsers ?? []).map((difference) => userProblem(difference, state)),
+  ];
+};
+
+function refusalProblem(node: RedisNode, refusal: Refusal): Finding {
+  const { code, evidence, commands = [], users = [], replicas } = refusal;
+  const server = formatAddress(node);
+  if (code === 'maxclients') return finding('critical', 'redis.rejected', { subject: node.id, values: { server } });
+  const refused = someOf(users.length > 0 ? users : commands, MAX_NAMED);
+  return finding(evidence === 'script' ? 'attention' : 'critical', 'redis.refuses-clients', {
+    subject: `${node.id}/${code}`,
+    cause: causeOf(refusal),
+    grave: evidence !== 'script' && !['WRONGPASS', 'NOAUTH', 'NOPERM'].includes(code),
+    values: { server, code, refused, policy: node.maxMemoryPolicy, ...replicas },
+    runbook: wayOut(code, server, users),
+  });
+}
+
+function causeOf({ code, evidence, users = [], replicas }: Refusal): string {
+  if (!EXPLAINED.has(code)) return evidence;
+  if (replicas !== undefined) return `${code}-counted`;
+  return users.length > 0 ? `${code}-users` : code;
+}
+
+function wayOut(code: string, node: string, [user = '']: readonly string[]): Finding['runbook'] {
+  switch (code) {
+    case 'NOREPLICAS':
+      return { id: 'redis.configure', parameters: { setting: 'min-replicas-to-write' } };
+    case 'OOM':
+      return { id: 'redis.configure', parameters: { setting: 'maxmemory' } };
+    case 'MISCONF':
+      return { id: 'redis.configure', parameters: { setting: 'stop-writes-on-bgsave-error' } };
+    case 'PAUSE':
+      return { id: 'redis.command', parameters: { command: 'CLIENT UNPAUSE', node } };
+    case 'BUSY':
+      return { id: 'redis.kill-script', parameters: { node } };
+    case 'WRONGPASS':
+    case 'NOPERM':
+      return { id: 'redis.acl-user', parameters: { user } };
+    default:
+      return undefined;
+  }
+}
+
+function userProblem({ user, kind, from, servers }: UnevenUser, { redisNodes }: FleetState): Finding {
+  const addressOf = (id: string): string => (redisNodes[id] ? formatAddress(redisNodes[id]) : id);
+  return finding('attention', 'redis.user-differs', {
+    subject: user,
+    cause: kind,
+    values: { user, from: addressOf(from), servers: someOf(servers.map(addressOf), MAX_NAMED) },
+    runbook: { id: 'redis.acl-user', parameters: { user, change: 'copy', from } },
+  });
+}

@@ -1,0 +1,162 @@
+// Tells from a server's own counters whether it keeps refusing its clients, and with which error. Pure.
+// Every error code counts unless it is known to be part of normal operation, so a code that a later version introduces is noticed too.
+
+import type { Refusal } from '../../../shared/model/redis.ts';
+import { fieldsBeginning, numberOf, type Info } from './parse-info.ts';
+
+/** Redirections. The server counts them as rejected calls, and clients follow them. */
+const REDIRECTIONS = ['MOVED', 'ASK', 'REDIRECT', 'TRYAGAIN', 'CROSSSLOT'];
+/** Answers to one mistaken request. LOADING and NOMASTERLINK are reported from the state of the server, which is exact. */
+const ORDINARY: ReadonlySet<string> = new Set([
+  ...REDIRECTIONS,
+  ...['ERR', 'WRONGTYPE', 'NOSCRIPT', 'EXECABORT', 'BUSYKEY', 'BUSYGROUP', 'NOGROUP', 'NOPROTO', 'UNBLOCKED'],
+  ...['INVALIDOBJ', 'IOERR', 'NOTBUSY', 'UNKILLABLE', 'LOADING', 'NOMASTERLINK', 'ERRORSTATS_DISABLED'],
+]);
+const ACCESS_DENIED = ['WRONGPASS', 'NOAUTH', 'NOPERM'];
+/** These are refusals wherever they occur, also inside a script. */
+const KNOWN: ReadonlySet<string> = new Set([
+  ...ACCESS_DENIED,
+  ...['NOREPLICAS', 'OOM', 'MISCONF', 'READONLY', 'CLUSTERDOWN', 'MASTERDOWN', 'BUSY', 'maxclients'],
+]);
+/** What Marsad, exporters and health checks poll. Cluster clients cannot work without the slot map, so that is not among them. */
+const MONITORING =
+  /^(?!cluster\|(slots|shards)$)(acl|client|cluster|command|config|dbsize|hello|info|latency|memory|module|ping|role|slowlog|time)(\||$)/;
+
+/** A refusal is reported once it was seen in this many readings, over this time. A failover or a mistyped password is shorter. */
+const MIN_READINGS = 3;
+const MIN_DURATION_MS = 1500;
+/** A person may mistype a password a few times in a row. */
+const MIN_ACCESS_DENIALS = 5;
+/** It ends after three of its usual pauses without another refusal, within these limits. */
+const QUIET_MS = { min: 2500, max: 30_000 } as const;
+/** Counters that were not read for longer say nothing about the present. */
+const MAX_READING_GAP_MS = 120_000;
+const MAX_NAMED_COMMANDS = 5;
+
+type Counts = ReadonlyMap<string, number>;
+
+export interface CounterSample {
+  /** `INFO errorstats` by code. `maxclients` stands for `rejected_connections`. */
+  readonly errors: Counts;
+  /** `rejected_calls` of `INFO commandstats` by command. */
+  readonly rejected: Counts;
+}
+
+export function errorCountsIn(info: Info): Map<string, number> {
+  const counts = countsIn(info, 'errorstat_', /^count=(\d+)/);
+  const turnedAway = numberOf(info, 'rejected_connections') ?? 0;
+  return turnedAway > 0 ? counts.set('maxclients', turnedAway) : counts;
+}
+
+export function rejectedCallsIn(commandStats: Info): Counts {
+  return countsIn(commandStats, 'cmdstat_', /rejected_calls=(\d+)/);
+}
+
+export function isMonitoringCommand(name: string): boolean {
+  return MONITORING.test(name);
+}
+
+/** Refusals with one code that follow each other closely. */
+interface Episode {
+  /** The latest readings in which the count had grown. */
+  readonly seenMs: readonly number[];
+  readonly startMs: number;
+  readonly count: number;
+  readonly refusal: Refusal;
+}
+
+export class RefusalCounter {
+  #sample: CounterSample | null = null;
+  #readMs = -Infinity;
+  readonly #episodes = new Map<string, Episode>();
+
+  /** True if a count that matters has changed, so that `take` needs a new sample. A healthy server is never asked for one. */
+  needsSample(errors: Counts): boolean {
+    const before = this.#sample?.errors;
+    const codes = [...errors.keys(), ...(before?.keys() ?? [])];
+    return codes.some((code) => !ORDINARY.has(code) && errors.get(code) !== before?.get(code));
+  }
+
+  /** Takes one reading. `sample` is null where nothing has changed. `hasWritten`: the server took a write since the last reading. */
+  take(atMs: number, sample: CounterSample | null, hasWritten: boolean): void {
+    const isContinued = atMs >= this.#readMs && atMs - this.#readMs <= MAX_READING_GAP_MS;
+    this.#readMs = atMs;
+    if (!isContinued) this.#episodes.clear();
+    if (sample !== null && isContinued)
+      for (const [refusal, count] of refusalsBetween(this.#sample, sample, hasWritten)) this.#add(refusal, count, atMs);
+    this.#sample = sample ?? this.#sample;
+    for (const [code, episode] of this.#episodes)
+      if (atMs - episode.seenMs.at(-1)! > quietAfterMs(episode)) this.#episodes.delete(code);
+  }
+
+  refusals(): Refusal[] {
+    return [...this.#episodes.values()].filter(isSustained).map(({ refusal }) => refusal);
+  }
+
+  /** True if the last reading found refusals that may or may not go on. */
+  get isUndecided(): boolean {
+    return [...this.#episodes.values()].some((one) => !isSustained(one) && one.seenMs.at(-1) === this.#readMs);
+  }
+
+  #add(refusal: Refusal, count: number, atMs: number): void {
+    const before = this.#episodes.get(refusal.code);
+    const commands = [...new Set([...(before?.refusal.commands ?? []), ...(refusal.commands ?? [])])];
+    this.#episodes.set(refusal.code, {
+      seenMs: [...(before?.seenMs.slice(-MIN_READINGS) ?? []), atMs],
+      startMs: before?.startMs ?? atMs,
+      count: (before?.count ?? 0) + count,
+      refusal: { ...refusal, commands: commands.slice(0, MAX_NAMED_COMMANDS) },
+    });
+  }
+}
+
+function isSustained({ seenMs, startMs, count, refusal }: Episode): boolean {
+  if (ACCESS_DENIED.includes(refusal.code) && count < MIN_ACCESS_DENIALS) return false;
+  return seenMs.length >= MIN_READINGS && seenMs.at(-1)! - startMs >= MIN_DURATION_MS;
+}
+
+function quietAfterMs(episode: Episode): number {
+  if (!isSustained(episode)) return QUIET_MS.max;
+  const { seenMs } = episode;
+  const usualPauseMs = (seenMs.at(-1)! - seenMs[0]!) / (seenMs.length - 1);
+  return Math.min(QUIET_MS.max, Math.max(QUIET_MS.min, 3 * usualPauseMs));
+}
+
+function refusalsBetween(before: CounterSample | null, after: CounterSample, hasWritten: boolean): [Refusal, number][] {
+  const errors = growth(before?.errors, after.errors);
+  const rejected = growth(before?.rejected, after.rejected);
+  const ofMonitoring = sum(rejected.filter(([name]) => isMonitoringCommand(name)));
+  const ofClients = rejected.filter(([name]) => !isMonitoringCommand(name));
+  const commands = ofClients.map(([name]) => name.replace('|', ' ').toUpperCase());
+  const explained = sum(errors.filter(([code]) => REDIRECTIONS.includes(code) || KNOWN.has(code)));
+  return errors.flatMap(([code, count]): [Refusal, number][] => {
+    // A refused login or connection is no rejected call.
+    if (code === 'WRONGPASS' || code === 'maxclients') return [[{ code, evidence: 'counters' }, count]];
+    if (ORDINARY.has(code) || count <= ofMonitoring) return [];
+    if (KNOWN.has(code) || sum(rejected) > explained + ofMonitoring)
+      return [[{ code, evidence: 'counters', commands }, count - ofMonitoring]];
+    // Scripts and modules answer with codes of their own, such as a rate limiter's. That is harmless while writes succeed.
+    return hasWritten ? [] : [[{ code, evidence: 'script' }, count]];
+  });
+}
+
+/** A count that fell was reset, by a restart or by CONFIG RESETSTAT, and has grown from zero since. */
+function growth(before: Counts | undefined, after: Counts): [name: string, count: number][] {
+  return [...after].flatMap(([name, count]): [string, number][] => {
+    const earlier = before?.get(name) ?? 0;
+    return count === earlier ? [] : [[name, count > earlier ? count - earlier : count]];
+  });
+}
+
+function sum(counts: readonly (readonly [string, number])[]): number {
+  return counts.reduce((total, [, count]) => total + count, 0);
+}
+
+function countsIn(info: Info, prefix: string, pattern: RegExp): Map<string, number> {
+  const counts = new Map<string, number>();
+  for (const [field, value] of fieldsBeginning(info, prefix)) {
+    const count = Number(pattern.exec(value)?.[1] ?? 0);
+    if (count > 0) counts.set(field.slice(prefix.length), count);
+  }
+  return counts;
+}

@@ -1,0 +1,90 @@
+// What follows from the INFO and the settings of one server, whether or not a client is writing just now. Pure.
+// The rules are the server's own: `processCommand` in server.c and `clusterHandleSlaveFailover` in cluster.c.
+
+import type { Refusal } from '../../../shared/model/redis.ts';
+import { keyspaceOf, numberOf, type Info } from './parse-info.ts';
+
+/** Replies of CONFIG GET. A setting that could not be read is absent. */
+export type Settings = ReadonlyMap<string, string>;
+
+const FAILOVER_SETTINGS = ['cluster-node-timeout', 'cluster-replica-validity-factor', 'repl-ping-replica-period'];
+
+/** The settings that the rules below need for this INFO. For most servers there are none. */
+export function settingsNeededFor(info: Info, isCluster: boolean): readonly string[] {
+  return [
+    ...(info.has('min_slaves_good_slaves') ? ['min-replicas-to-write'] : []),
+    ...(hasFailedSnapshot(info) ? ['save', 'stop-writes-on-bgsave-error'] : []),
+    ...(isCluster && info.get('master_link_status') === 'down' ? FAILOVER_SETTINGS : []),
+  ];
+}
+
+/** What the server would answer to the next connection or write. */
+export function refusalsByState(info: Info, settings: Settings, clusterState: string | null): Refusal[] {
+  const found = (code: string, holds: boolean): Refusal[] => (holds ? [{ code, evidence: 'state' }] : []);
+  const connections = found('maxclients', hasNoFreeConnection(info));
+  if (info.get('role') !== 'master' || info.get('loading') === '1') return connections;
+  return [
+    ...connections,
+    ...found('CLUSTERDOWN', clusterState === 'fail'),
+    ...found('OOM', isOutOfMemory(info)),
+    ...found('MISCONF', cannotPersist(info, settings)),
+    ...missingReplicas(info, settings),
+  ];
+}
+
+/** The part of `used_memory` that the server compares with `maxmemory`. */
+export function countedMemoryBytes(info: Info): number {
+  return (numberOf(info, 'used_memory') ?? 0) - (numberOf(info, 'mem_not_counted_for_evict') ?? 0);
+}
+
+/** True if a cluster replica has been without its primary for too long to start an election by itself. */
+export function isPastValidity(info: Info, settings: Settings): boolean {
+  const [timeoutMs, factor, pingSeconds] = FAILOVER_SETTINGS.map((name) => Number(settings.get(name)));
+  const downSeconds = numberOf(info, 'master_link_down_since_seconds');
+  if (downSeconds === null || !factor) return false;
+  // -1: it has not been connected since it started.
+  return downSeconds < 0 || downSeconds * 1000 - timeoutMs! > pingSeconds! * 1000 + timeoutMs! * factor;
+}
+
+/** Commands that leave their client blocked in normal operation. A name with a dot belongs to a module. */
+const BLOCKING =
+  /^(b[lr]pop|brpoplpush|blm\w+|bz\w+|xread\w*|wait\w*|p?sync|s?flush\w*|shutdown|debug|cluster.*|.*\..*)$/i;
+
+/** True if CLIENT LIST shows a client that waits in a command which never blocks. Only a pause does that. */
+export function hasPausedClient(clientList: string): boolean {
+  return clientList.split('\n').some((client) => {
+    const command = / cmd=(\S+)/.exec(client)?.[1];
+    return / flags=\w*b/.test(client) && command !== undefined && !BLOCKING.test(command);
+  });
+}
+
+function hasFailedSnapshot(info: Info): boolean {
+  return info.get('rdb_last_bgsave_status') === 'err';
+}
+
+/** Links of the cluster bus count against `maxclients` too. */
+function hasNoFreeConnection(info: Info): boolean {
+  const used = ['connected_clients', 'connected_slaves', 'cluster_connections'].map((field) => numberOf(info, field));
+  return used.reduce<number>((sum, count) => sum + (count ?? 0), 0) >= (numberOf(info, 'maxclients') ?? Infinity);
+}
+
+function isOutOfMemory(info: Info): boolean {
+  const limitBytes = numberOf(info, 'maxmemory') ?? 0;
+  if (limitBytes === 0 || countedMemoryBytes(info) <= limitBytes) return false;
+  const policy = info.get('maxmemory_policy') ?? '';
+  const { keys, keysWithTtl } = keyspaceOf(info);
+  return policy === 'noeviction' || (policy.startsWith('volatile') ? keysWithTtl : keys) === 0;
+}
+
+function cannotPersist(info: Info, settings: Settings): boolean {
+  if (info.get('aof_enabled') === '1' && info.get('aof_last_write_status') === 'err') return true;
+  const stopsWrites = Boolean(settings.get('save')) && settings.get('stop-writes-on-bgsave-error') === 'yes';
+  return stopsWrites && hasFailedSnapshot(info);
+}
+
+/** INFO has the field only while `min-replicas-to-write` is at least 1, so 0 is too few even where the setting cannot be read. */
+function missingReplicas(info: Info, settings: Settings): Refusal[] {
+  const good = numberOf(info, 'min_slaves_good_slaves');
+  const needed = Number(settings.get('min-replicas-to-write') ?? 1);
+  return good !== null && good < needed ? [{ code: 'NOREPLICAS', evidence: 'state', replicas: { good, needed } }] : [];
+}

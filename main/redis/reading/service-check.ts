@@ -1,0 +1,155 @@
+// Finds out whether one node serves its clients. It starts from the INFO of each tick, and asks further questions only where that gives a reason.
+// It never sends a write, so it works on a read-only connection.
+
+import { isRested, type Clock } from '../../../shared/clock.ts';
+import { AppError } from '../../../shared/errors.ts';
+import type { Refusal } from '../../../shared/model/redis.ts';
+import { DOWN_AFTER_MS } from '../../connect/server-watch.ts';
+import { usersIn } from '../acl/acl-user.ts';
+import type { Users } from '../acl/user-differences.ts';
+import type { RedisBufferReply, RedisCommand } from '../redis-access.ts';
+import type { NodeConnection } from '../wire/node-connection.ts';
+import { InfoText, numberOf, type Info } from './parse-info.ts';
+import {
+  errorCountsIn,
+  isMonitoringCommand,
+  RefusalCounter,
+  rejectedCallsIn,
+  type CounterSample,
+} from './refusal-counter.ts';
+import { hasPausedClient, isPastValidity, refusalsByState, settingsNeededFor, type Settings } from './server-state.ts';
+
+export interface Service {
+  readonly refusals: readonly Refusal[];
+  /** Clients were refused just now, and the next readings tell whether that goes on. */
+  readonly isUndecided: boolean;
+  /** A cluster replica whose link has been down for longer than `cluster-replica-validity-factor` allows. */
+  readonly isPastValidity: boolean;
+  /** The server takes no snapshots, so a failed one was a copy for a replica and says nothing of now. */
+  readonly isSavingOff: boolean;
+}
+
+/** The server counts and logs every refusal, so a question that it has refused is not repeated for a long time. */
+const REST_AFTER_REFUSAL_MS = 600_000;
+/** CLIENT LIST is expensive on a server with many clients. */
+const CLIENT_LIST_EVERY_MS = 5000;
+/** Every manual failover pauses writes for a moment. */
+const MIN_PAUSE_MS = 2500;
+const ACL_LOG_ENTRIES = 20;
+const ACL_LOG_MAX_AGE_SECONDS = 30;
+
+export class ServiceCheck {
+  readonly #connection: NodeConnection;
+  readonly #clock: Clock;
+  readonly #counter = new RefusalCounter();
+  /** By the name of the question. */
+  readonly #refusedAtMs = new Map<string, number>();
+  #changes: number | null = null;
+  #listedMs = -Infinity;
+  #pausedSinceMs: number | null = null;
+
+  constructor(connection: NodeConnection, clock: Clock) {
+    this.#connection = connection;
+    this.#clock = clock;
+  }
+
+  /** `clusterState` is null outside a cluster. */
+  async read(info: Info, atMs: number, clusterState: string | null): Promise<Service> {
+    const changes = numberOf(info, 'rdb_changes_since_last_save');
+    const hasWritten = changes !== this.#changes;
+    this.#changes = changes;
+    const [settings, sample, isPaused] = await Promise.all([
+      this.#settings(settingsNeededFor(info, clusterState !== null)),
+      this.#counter.needsSample(errorCountsIn(info)) ? this.#sample() : null,
+      this.#isPaused(info, hasWritten),
+    ]);
+    this.#counter.take(atMs, sample, hasWritten);
+    this.#pausedSinceMs = isPaused ? (this.#pausedSinceMs ?? atMs) : null;
+    const isLongPause = atMs - (this.#pausedSinceMs ?? atMs) >= MIN_PAUSE_MS;
+    const byState = refusalsByState(info, settings, clusterState);
+    if (isLongPause) byState.push({ code: 'PAUSE', evidence: 'state' });
+    const counted = this.#counter.refusals().filter(({ code }) => !byState.some((known) => known.code === code));
+    return {
+      refusals: [...byState, ...(await this.#withUsers(counted))],
+      isUndecided: byState.length === 0 && (this.#counter.isUndecided || isPaused),
+      isPastValidity: isPastValidity(info, settings),
+      isSavingOff: settings.get('save') === '',
+    };
+  }
+
+  /** Null where ACL LIST is refused. */
+  async users(): Promise<Users | null> {
+    const [list] = await this.#ask('users', [['ACL', 'LIST']]);
+    return Array.isArray(list) ? usersIn(list.map(String)) : null;
+  }
+
+  /** Redis 6.2 takes one name in each CONFIG GET. */
+  async #settings(names: readonly string[]): Promise<Settings> {
+    const replies = await this.#ask(
+      'settings',
+      names.map((name) => ['CONFIG', 'GET', name]),
+    );
+    return new Map(replies.flatMap((reply) => [...fieldsOf(reply)]));
+  }
+
+  /** One round trip, so that the errors and the rejected calls are counted at the same moment. */
+  async #sample(): Promise<CounterSample | null> {
+    const sections = ['errorstats', 'commandstats', 'stats'].map((section) => ['INFO', section]);
+    const replies = await this.#ask('counters', sections);
+    if (replies.length === 0) return null;
+    const info = new InfoText(replies.join(''));
+    return { errors: errorCountsIn(info), rejected: rejectedCallsIn(info) };
+  }
+
+  /** Valkey reports a pause in INFO. Redis shows it only by the clients that it holds up. */
+  async #isPaused(info: Info, hasWritten: boolean): Promise<boolean> {
+    if (info.get('role') !== 'master') return false;
+    const pausedActions = info.get('paused_actions');
+    if (pausedActions !== undefined) return pausedActions !== 'none';
+    if (hasWritten || !numberOf(info, 'blocked_clients')) return false;
+    if (this.#pausedSinceMs === null && !this.#isOver(this.#listedMs, CLIENT_LIST_EVERY_MS)) return false;
+    this.#listedMs = this.#clock.now();
+    const [list] = await this.#ask('clients', [['CLIENT', 'LIST']]);
+    return hasPausedClient(String(list));
+  }
+
+  /** Adds who is refused, as ACL LOG tells it. A name that was refused only once may be a typing error, and is left out. */
+  async #withUsers(refusals: readonly Refusal[]): Promise<readonly Refusal[]> {
+    const isLogged = ({ code }: Refusal): boolean => code === 'WRONGPASS' || code === 'NOPERM';
+    if (!refusals.some(isLogged)) return refusals;
+    const [log] = await this.#ask('log', [['ACL', 'LOG', String(ACL_LOG_ENTRIES)]]);
+    const entries = (Array.isArray(log) ? log.map(fieldsOf) : []).filter(
+      (entry) => Number(entry.get('age-seconds')) <= ACL_LOG_MAX_AGE_SECONDS,
+    );
+    const usersOf = ({ code }: Refusal): string[] =>
+      entries
+        .filter((entry) =>
+          entry.get('reason') === 'auth'
+            ? code === 'WRONGPASS' && Number(entry.get('count')) > 1
+            : code === 'NOPERM' && !isMonitoringCommand(entry.get('object') ?? ''),
+        )
+        .map((entry) => (entry.get('username') ?? '').slice(0, 64));
+    return refusals.map((one) => (isLogged(one) ? { ...one, users: [...new Set(usersOf(one))].toSorted() } : one));
+  }
+
+  /** No replies where the server refuses the question. A broken connection throws. */
+  async #ask(question: string, commands: readonly RedisCommand[]): Promise<RedisBufferReply[]> {
+    if (commands.length === 0 || !this.#isOver(this.#refusedAtMs.get(question) ?? -Infinity, REST_AFTER_REFUSAL_MS))
+      return [];
+    const replies = await this.#connection.send(commands, { timeoutMs: DOWN_AFTER_MS });
+    const error = replies.find((reply) => reply instanceof AppError);
+    if (error === undefined) return replies as RedisBufferReply[];
+    if (!error.retryable) this.#refusedAtMs.set(question, this.#clock.now());
+    return [];
+  }
+
+  #isOver(sinceMs: number, restMs: number): boolean {
+    return isRested(sinceMs + restMs, restMs, this.#clock.now());
+  }
+}
+
+/** A reply of names and values, one after the other. */
+function fieldsOf(reply: RedisBufferReply): ReadonlyMap<string, string> {
+  const words = Array.isArray(reply) ? reply.map(String) : [];
+  return new Map(words.flatMap((name, at) => (at % 2 === 0 ? [[name, words[at + 1] ?? ''] as const] : [])));
+}
