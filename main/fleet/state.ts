@@ -16,6 +16,7 @@ import { finding, type BackupsView, type Finding, type ProblemRule } from './are
 import { WAYS_OUT } from './areas/ways-out.ts';
 import { ownRuleProblems } from './areas/own-rules.ts';
 import { MONGO } from './areas/mongo/mongo.ts';
+import { notInitiatedProblem } from './areas/mongo/service-problems.ts';
 import { REDIS } from './areas/redis/redis.ts';
 import type { Outcome } from './area-reader.ts';
 import { formatAddress } from '../../shared/address.ts';
@@ -155,6 +156,8 @@ const unreachableProblems: ProblemRule = ({ state }) =>
   AREAS.flatMap(({ name }): Finding[] => {
     const trouble = state.trouble[name];
     if (trouble === null) return [];
+    const notInitiated = notInitiatedProblem(trouble);
+    if (notInitiated !== null) return [notInitiated];
     const { code, hint } = trouble;
     const cause = hint !== null ? 'hinted' : ADVISED.includes(code) ? code : 'other';
     const values = saidInside(trouble);

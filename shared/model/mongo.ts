@@ -1,6 +1,8 @@
 // What a MongoDB replica set (or a standalone server) is, as the console shows it. Members are known by set name + member id.
 
 import { MONGO_READINGS, type MongoFigure, type MongoFigures } from '../readings/mongo.ts';
+import { LAG_ALERT_MS } from '../readings/reading.ts';
+import type { Acknowledger, W, WriteConcernModes } from '../readings/write-concern.ts';
 import type { Health } from './health.ts';
 import type { FiguresRow } from './redis.ts';
 import type { Wording } from '../text.ts';
@@ -19,6 +21,10 @@ export interface MongoSummary {
   readonly voters: number | null;
   /** Voting members with data that answer a write with `w: majority`, and how many have to. Null: not known, or no set. */
   readonly writeMajority: { readonly up: number; readonly needed: number } | null;
+  /** The write concern of writes that name none. Absent or null: not known. */
+  readonly defaultW?: W | null;
+  /** Absent or null: the configuration cannot be read. */
+  readonly writeConcernModes?: WriteConcernModes | null;
   readonly version: string;
   /** Newest minus oldest oplog entry on the primary. Null: not readable, or no oplog. */
   readonly oplogWindowMs: number | null;
@@ -60,6 +66,20 @@ export interface MongoMember {
   /** When the present primary was elected; null elsewhere. */
   readonly electedMs: number | null;
   readonly version: string;
+  /** The following are absent where the member has none. */
+  readonly tags?: Readonly<Record<string, string>>;
+  /** db.fsyncLock() holds it: it neither writes nor replicates. */
+  readonly isFsyncLocked?: true;
+  /** setUserWriteBlockMode is on. */
+  readonly writeBlock?: { readonly reason: string | null };
+  readonly refusals?: readonly MongoRefusal[];
+}
+
+/** What a member refused its clients in the last seconds. `wtimeouts`: writes whose write concern was not met in time. */
+export interface MongoRefusal {
+  readonly kind: 'logins' | 'writes' | 'wtimeouts' | 'connections';
+  /** The server's own words, from its log. */
+  readonly reason: string | null;
 }
 
 /** How it stands, as far as is known: one that the set still hears, or of which nobody can tell, is not called down. */
@@ -73,6 +93,45 @@ export function standingOf({
 /** True if it could be elected, as far as is known: what nobody may read does not speak against it. */
 export function isElectable(member: Pick<MongoMember, 'arbiter' | 'priority' | 'votes' | 'hidden'>): boolean {
   return !member.arbiter && member.priority !== 0 && member.votes !== 0 && member.hidden !== true;
+}
+
+/** An idle primary writes every 10 s, and heartbeats take 2 s: a member that keeps up can look that far behind. */
+const STALLED_LAG_MS = 15_000;
+
+type Replica = Pick<MongoMember, 'state' | 'delaySeconds' | 'isFsyncLocked'>;
+
+/** True if a write reaches it now. A member in maintenance mode is RECOVERING and replicates; one that is too stale is, and does not. */
+export function acknowledgesWrites({ state, delaySeconds, isFsyncLocked }: Replica, lagMs: number | null): boolean {
+  if (state === 'PRIMARY') return true;
+  if (delaySeconds > 0 || isFsyncLocked === true) return false;
+  if (state === 'RECOVERING') return lagMs !== null && lagMs <= LAG_ALERT_MS;
+  return state === 'SECONDARY' && (lagMs ?? 0) <= STALLED_LAG_MS;
+}
+
+export function acknowledgersOf(
+  members: readonly MongoMember[],
+  lagOf: (member: MongoMember) => number | null,
+): readonly (MongoMember & Acknowledger)[] {
+  return members.map((member) => ({
+    ...member,
+    votes: member.votes ?? 1,
+    tags: member.tags ?? {},
+    acknowledges: acknowledgesWrites(member, lagOf(member)),
+  }));
+}
+
+/** Why this member could not take over from the primary now. Null: it could, as far as is known. */
+export function standbyObstacle(member: MongoMember, lagMs: number | null) {
+  if (member.arbiter) return 'arbiter';
+  if (member.delaySeconds > 0) return 'delayed';
+  if (member.hidden === true) return 'hidden';
+  if (member.votes === 0) return 'no-vote';
+  if (member.priority === 0) return 'priority';
+  if (standingOf(member) === 'unread') return null;
+  if (member.state === 'STARTUP2') return 'initial-sync';
+  if (member.state !== 'SECONDARY') return 'state';
+  if (member.isFsyncLocked === true) return 'locked';
+  return acknowledgesWrites(member, lagMs) ? null : 'behind';
 }
 
 /** Column order of a member's figures row. */

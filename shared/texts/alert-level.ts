@@ -67,6 +67,14 @@ const ROWS: Readonly<Record<ProblemKind, Row>> = {
   'mongo.unreachable': { usual: page(30) },
   'mongo.no-primary': { usual: page(30) }, // an election takes 10 to 12 s
   'mongo.majority-writes': { usual: page(30) },
+  'mongo.write-concern': { usual: page(30) },
+  'mongo.wtimeouts': { usual: page(30) },
+  'mongo.writes-refused': { usual: page(30) },
+  'mongo.writes-blocked': { usual: page(30) },
+  'mongo.fsync-locked': { usual: notify(30), grave: page(30) }, // a secondary is locked for every snapshot of its disk
+  'mongo.connections-refused': { usual: notify(1), grave: page(30) },
+  'mongo.not-initiated': { usual: notify(5) }, // empty servers: nobody uses them yet
+  'mongo.no-standby': { usual: notify(5) },
   'mongo.outrun': { usual: page(120) },
   'mongo.member-down': { usual: notify(1) },
   'mongo.no-spare-voter': { usual: notify(1) },

@@ -3,6 +3,7 @@
 import { say, type Catalogue, type Language, type Manner, type Text, type Wording } from '../text.ts';
 import arabic from './ar.json' with { type: 'json' };
 import { ENGLISH, withSpokenValues } from './texts.ts';
+import { writeConcernText, type Shortfall, type W } from '../readings/write-concern.ts';
 import type { KeystoreGap } from '../contract/app.ts';
 
 export const SERVER_TEXTS: Readonly<Record<Language, Catalogue>> = { en: ENGLISH, ar: arabic };
@@ -16,6 +17,17 @@ export function sayServer(text: Text, language: Language = 'en', manner?: Manner
 /** A text of the engine as a value of another one. */
 export function serverWording(text: Text): Wording {
   return { en: sayServer(text), ar: sayServer(text, 'ar') };
+}
+
+/** What a write concern lacks, as a clause for the board and for plans. */
+export function shortfallWording(w: W, shortfall: Shortfall): Wording {
+  if (shortfall.kind === 'unknown-mode')
+    return serverWording({ key: 'shortfall.mode', values: { w: writeConcernText(w) } });
+  const { kind, tag, needed, configured, available } = shortfall;
+  return serverWording({
+    key: `shortfall.${kind}.${tag === null ? 'members' : 'tag'}`,
+    values: { w: writeConcernText(w), tag: tag ?? '', needed, have: kind === 'waits' ? available : configured },
+  });
 }
 
 /** Why secrets are not kept here. */

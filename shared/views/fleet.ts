@@ -3,7 +3,7 @@
 import { cacheTotals, sumOf } from '../readings/cache-totals.ts';
 import { isAnyServerRead, type FleetState } from '../model/fleet.ts';
 import { isPresent, type Area, type Health, presentIn } from '../model/health.ts';
-import { isElectable } from '../model/mongo.ts';
+import { isElectable, standbyObstacle } from '../model/mongo.ts';
 import { FEWEST_VOTERS, type FiguresRow, redisFigure, type RedisNode, shardsOf, standbyOf } from '../model/redis.ts';
 import { isBehind } from '../readings/reading.ts';
 import { largestLag, surely } from './servers.ts';
@@ -209,7 +209,10 @@ function mongoFailoverFact(rows: readonly MongoRow[]): Fact {
   const electable = rows.filter((member) => isElectable(member) && member.state !== 'PRIMARY');
   const ready = electable.filter(
     (member) =>
-      member.presence === 'live' && member.state === 'SECONDARY' && member.lagMs !== null && !isBehind(member),
+      member.presence === 'live' &&
+      member.lagMs !== null &&
+      standbyObstacle(member, member.lagMs) === null &&
+      !isBehind(member),
   );
   return {
     title: viewText('area.failover'),

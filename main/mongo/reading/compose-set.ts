@@ -3,12 +3,19 @@
 import type { Document } from 'mongodb';
 import { parseAddress } from '../../../shared/address.ts';
 import type { FiguresRow } from '../../../shared/model/redis.ts';
-import type { MongoMember, MongoSummary } from '../../../shared/model/mongo.ts';
+import { acknowledgesWrites, type MongoMember, type MongoSummary } from '../../../shared/model/mongo.ts';
 import { MemberMeter, oplogWindowOf, silentRow, type LagMeter } from './member-figures.ts';
 import { countVotes, memberHealth, setHealth } from './set-health.ts';
 import type { MemberAnswer } from './member-watch.ts';
 import { MONGO_PORT, type MongoReading } from '../mongo-access.ts';
-import type { MemberConfig, MemberStatus, SetConfig, SetStatus } from './set-status.ts';
+import {
+  defaultWIn,
+  writeBlockIn,
+  type MemberConfig,
+  type MemberStatus,
+  type SetConfig,
+  type SetStatus,
+} from './set-status.ts';
 import type { Wording } from '../../../shared/text.ts';
 
 /** A member with what asking it brought. */
@@ -52,6 +59,7 @@ export function composeSet(observation: SetObservation, memory: SetMemory): Mong
   const { status, config, members } = observation;
   const rows: MongoMember[] = [];
   const figures: Record<string, FiguresRow> = {};
+  const acknowledging = new Set<number>();
   const primary = primaryOf(observation);
   for (const member of members) {
     const { key, presence, answer } = member;
@@ -62,20 +70,17 @@ export function composeSet(observation: SetObservation, memory: SetMemory): Mong
       serverStatus === null
         ? silentRow(replication)
         : memory.meterOf(key).row(serverStatus, answer!.atMs, {
-            ...{ ...replication, ...answer!.machine },
+            ...replication,
+            ...answer!.machine,
             certificateMs: answer!.certificateMs,
           });
-    rows.push(
-      rowOf(
-        member,
-        observation,
-        config?.members.find(({ memberId }) => memberId === member.status.memberId),
-        lagMs,
-      ),
-    );
+    const configured = config?.members.find(({ memberId }) => memberId === member.status.memberId);
+    const row = rowOf(member, observation, configured, lagMs);
+    rows.push(row);
+    if (member.status.isUp && acknowledgesWrites(row, lagMs)) acknowledging.add(row.memberId);
   }
   return {
-    summary: summaryOf(observation, rows),
+    summary: summaryOf(observation, rows, acknowledging),
     members: Object.fromEntries(rows.map((row) => [row.key, row])),
     figures,
   };
@@ -113,12 +118,15 @@ function rowOf(
   };
   const source = set.members.find(({ host }) => host === status.syncSourceHost);
   const isPrimary = facts.state === 'PRIMARY';
+  const obstacles = presence === 'live' && answer !== null ? obstaclesIn(answer) : {};
   return {
     key,
     memberId: status.memberId,
     ...parseAddress(status.host, MONGO_PORT),
     ...facts,
-    health: memberHealth(facts, lagMs),
+    ...obstacles,
+    ...(config?.tags !== undefined && { tags: config.tags }),
+    health: Object.keys(obstacles).length > 0 ? 'attention' : memberHealth(facts, lagMs),
     lastSeenMs: member.lastSeenMs,
     cutOffHere: isCutOffHere(member, set),
     priority: config?.priority ?? (isArbiter || own?.isPassive === true ? 0 : null),
@@ -132,6 +140,17 @@ function rowOf(
   };
 }
 
+/** What keeps the member from serving its clients; empty where nothing does. */
+function obstaclesIn(answer: MemberAnswer): Pick<MongoMember, 'isFsyncLocked' | 'writeBlock' | 'refusals'> {
+  const { serverStatus, refusals = [], isFsyncLocked = false } = answer;
+  const writeBlock = serverStatus === null ? null : writeBlockIn(serverStatus);
+  return {
+    ...(isFsyncLocked && { isFsyncLocked }),
+    ...(writeBlock !== null && { writeBlock }),
+    ...(refusals.length > 0 && { refusals }),
+  };
+}
+
 function isHeardByTheSet({ isUp, lastHeardMs, state }: MemberStatus): boolean {
   return isUp && lastHeardMs !== null && state !== 'DOWN';
 }
@@ -141,18 +160,28 @@ function ownState(answer: MemberAnswer | null): string {
   return state === 'OTHER' ? 'UNKNOWN' : state;
 }
 
-function summaryOf(observation: SetObservation, rows: readonly MongoMember[]): MongoSummary {
+function summaryOf(
+  observation: SetObservation,
+  rows: readonly MongoMember[],
+  acknowledging: ReadonlySet<number>,
+): MongoSummary {
   const { mode, status, config, members, oplogSizeBytes, oplogFull, missing } = observation;
   const primary = primaryOf(observation);
   const informant = [primary, ...members].find((member) => member?.presence === 'live');
+  // An arbiter has no copy of the default write concern, and a member in initial sync may have none yet.
+  const holder = [primary, ...members].find(
+    (member) => member?.presence === 'live' && ['PRIMARY', 'SECONDARY'].includes(member.status.state),
+  );
   const facts = {
     mode,
     primary: primary?.key ?? null,
-    ...(mode === 'standalone' ? NO_VOTES : countVotes(status, config)),
+    ...(mode === 'standalone' ? NO_VOTES : countVotes(status, config, acknowledging)),
   };
   return {
     ...facts,
     health: setHealth(facts, rows),
+    defaultW: defaultWIn(holder?.answer?.serverStatus ?? {}),
+    writeConcernModes: config?.modes ?? null,
     name: status.name,
     term: status.term,
     configVersion: config?.version ?? status.configVersion,

@@ -10,7 +10,7 @@ import { numberOf, sectionOf, type MemberStatus } from './set-status.ts';
 /** Sections of serverStatus that cost the server time and that nobody here reads. Unknown names are ignored by the server. */
 // prettier-ignore
 const UNREAD_SECTIONS = [
-  'activeIndexBuilds', 'batchedDeletes', 'bucketCatalog', 'catalogStats', 'collectionCatalog', 'defaultRWConcern',
+  'activeIndexBuilds', 'batchedDeletes', 'bucketCatalog', 'catalogStats', 'collectionCatalog',
   'electionMetrics', 'encryptionAtRest', 'extra_info', 'featureCompatibilityVersion', 'freeMonitoring', 'health', 'hedgingMetrics', 'indexBulkBuilder', 'indexStats', 'internalTransactions', 'ingressAdmission',
   'locks', 'logicalSessionRecordCache', 'mem', 'metrics', 'mirroredReads', 'network', 'opReadConcernCounters',
   'opWorkingTime', 'opcountersRepl', 'oplogTruncation', 'planCache', 'profiler', 'queryAnalyzers', 'queryStats', 'queues',
@@ -101,20 +101,24 @@ export class MemberMeter {
     return failed === null || !all ? null : Math.min(1, failed / all);
   }
 
-  /** A client of a user with an old password tries SCRAM-SHA-256 in vain before SCRAM-SHA-1, which is no failure. */
   #failedSignIns(status: Document, atMs: number): number | null {
-    const mechanisms = sectionOf(sectionOf(sectionOf(status, 'security'), 'authentication'), 'mechanisms');
-    const all = Object.keys(mechanisms).map((name) => sectionOf(sectionOf(mechanisms, name), 'authenticate'));
-    const sum = (field: string): number | null => {
-      const counts = all.flatMap((each) => numberOf(each[field]) ?? []);
-      return counts.length === 0 ? null : counts.reduce((total, count) => total + count, 0);
-    };
-    const old = numberOf(sectionOf(sectionOf(mechanisms, 'SCRAM-SHA-1'), 'authenticate')['successful']) ?? 0;
-    const done = sum('successful');
-    this.#signIns.take(atMs, '', { tried: sum('received'), done: done === null ? null : done + old });
+    this.#signIns.take(atMs, '', signInCounts(status));
     const [tried, right] = [this.#signIns.average('tried'), this.#signIns.average('done')];
     return tried === null || right === null ? null : Math.max(0, tried - right);
   }
+}
+
+/** A client of a user with an old password tries SCRAM-SHA-256 in vain before SCRAM-SHA-1, which is no failure. */
+export function signInCounts(status: Document): Counts<'tried' | 'done'> {
+  const mechanisms = sectionOf(sectionOf(sectionOf(status, 'security'), 'authentication'), 'mechanisms');
+  const all = Object.keys(mechanisms).map((name) => sectionOf(sectionOf(mechanisms, name), 'authenticate'));
+  const sum = (field: string): number | null => {
+    const counts = all.flatMap((each) => numberOf(each[field]) ?? []);
+    return counts.length === 0 ? null : counts.reduce((total, count) => total + count, 0);
+  };
+  const old = numberOf(sectionOf(sectionOf(mechanisms, 'SCRAM-SHA-1'), 'authenticate')['successful']) ?? 0;
+  const done = sum('successful');
+  return { tried: sum('received'), done: done === null ? null : done + old };
 }
 
 /** Null where one of them is not known. */

@@ -3,6 +3,7 @@
 import type { Document, MongoClient, MongoClientOptions } from 'mongodb';
 import { isRested, type Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
+import type { MongoRefusal } from '../../../shared/model/mongo.ts';
 import { notArmedError } from '../../connect/server-error.ts';
 import { CERTIFICATE_SEEN_MS, certificateLeft, type CertificateLife } from '../../connect/tls-files.ts';
 import { DOWN_AFTER_MS, REST_AFTER_DENIED_MS, ServerWatch } from '../../connect/server-watch.ts';
@@ -12,6 +13,7 @@ import { isNotInSet, isOfRouter, isUnauthorized, isVague, needsSignIn, toMongoEr
 import { closeClient, guardedClient } from '../wire/guarded-client.ts';
 import { MachineWatch, NO_MACHINE, type Machine } from './machine.ts';
 import { SERVER_STATUS } from './member-figures.ts';
+import { RefusalWatch } from './refusals.ts';
 import { readHello, readSetStatus, sectionOf, type Hello, type SetStatus } from './set-status.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 
@@ -27,6 +29,8 @@ export interface MemberAnswer {
   readonly machine: Machine;
   /** How long its certificate is still valid, when it ends soon. */
   readonly certificateMs: number | null;
+  readonly refusals?: readonly MongoRefusal[];
+  readonly isFsyncLocked?: boolean;
 }
 
 export interface MemberWatchOptions {
@@ -47,6 +51,7 @@ export class MemberWatch extends ServerWatch<MemberAnswer, { readonly withSetSta
   readonly #isArbiter: boolean;
   readonly #wayFailure: MemberWatchOptions['wayFailure'];
   readonly #machine: MachineWatch;
+  readonly #refusals = new RefusalWatch((command) => this.#run(command));
   #mayServerStatus = true;
   #maySetStatus = true;
   #engineReadMs = 0;
@@ -119,7 +124,11 @@ export class MemberWatch extends ServerWatch<MemberAnswer, { readonly withSetSta
       const atMs = (sentMs + this.clock.now()) / 2;
       const machine = serverStatus === null ? NO_MACHINE : this.#machine.read();
       const certificateMs = this.#certificateMs(atMs);
-      return { atMs, serverStatus, hello: readHello(hello), setStatus, version, machine, certificateMs };
+      const answer = { atMs, serverStatus, hello: readHello(hello), setStatus, version, machine, certificateMs };
+      if (serverStatus === null) return answer;
+      // One after the other: a member at its connection limit has no further connection to give.
+      const refusals = await this.#refusals.read(serverStatus, atMs);
+      return { ...answer, refusals, isFsyncLocked: await this.#refusals.isFsyncLocked(serverStatus) };
     } catch (error) {
       throw toMongoError(error, this.host);
     }
@@ -147,10 +156,13 @@ export class MemberWatch extends ServerWatch<MemberAnswer, { readonly withSetSta
     if (!this.#mayServerStatus) return null;
     try {
       const nowMs = this.clock.now();
+      // The counters of commands are large, and matter only where clients write.
+      const takesWrites = !['SECONDARY', 'ARBITER'].includes(this.answer?.hello.state ?? '');
+      const command = { ...SERVER_STATUS, metrics: takesWrites ? 1 : 0 };
       const engine = this.answer?.serverStatus?.['wiredTiger'] as Document | undefined;
       if (engine !== undefined && !isRested(this.#engineReadMs + ENGINE_EVERY_MS, ENGINE_EVERY_MS, nowMs))
-        return { ...(await this.#run({ ...SERVER_STATUS, wiredTiger: 0 })), wiredTiger: engine };
-      const status = await this.#run(SERVER_STATUS);
+        return { ...(await this.#run({ ...command, wiredTiger: 0 })), wiredTiger: engine };
+      const status = await this.#run(command);
       this.#engineReadMs = nowMs;
       return status;
     } catch (error) {

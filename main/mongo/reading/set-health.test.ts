@@ -1,5 +1,5 @@
 import { test } from 'node:test';
-import { countVotes, memberHealth, setHealth, type MemberFacts } from './set-health.ts';
+import { countVotes as countVotesWith, memberHealth, setHealth, type MemberFacts } from './set-health.ts';
 import type { MemberConfig, MemberStatus, SetConfig, SetStatus } from './set-status.ts';
 import assert from 'node:assert/strict';
 
@@ -65,6 +65,11 @@ function config(members: readonly Partial<MemberConfig>[]): SetConfig {
     electionTimeoutMs: null,
     members: members.map((member, memberId) => ({ ...usual, memberId, ...member })),
   };
+}
+
+function countVotes(set: SetStatus, configured: SetConfig | null) {
+  const serving = set.members.filter(({ state }) => state === 'PRIMARY' || state === 'SECONDARY');
+  return countVotesWith(set, configured, new Set(serving.map(({ memberId }) => memberId)));
 }
 
 test('votes and majority writes, as the server counts them', () => {

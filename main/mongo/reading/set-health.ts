@@ -2,6 +2,7 @@
 
 import { worse, type Health } from '../../../shared/model/health.ts';
 import type { MongoMember, MongoSummary } from '../../../shared/model/mongo.ts';
+import { majorityRequirement } from '../../../shared/readings/write-concern.ts';
 import { isBehind } from '../../../shared/readings/reading.ts';
 import type { SetConfig, SetStatus } from './set-status.ts';
 
@@ -44,32 +45,25 @@ export function setHealth(
 
 export type SetVotes = Pick<MongoSummary, 'voters' | 'votersUp' | 'writeMajority'>;
 
-const HOLDS_DATA: ReadonlySet<string> = new Set(['PRIMARY', 'SECONDARY']);
-
 /**
  * Who votes, and whether writes with `w: majority` are answered now, as the server counts. Without the configuration nobody knows how many
- * members vote (hello hides some): then there is no figure.
+ * members vote (hello hides some): then there is no figure. `acknowledging`: ids of the members that a write reaches now.
  */
-export function countVotes(status: SetStatus, config: SetConfig | null): SetVotes {
+export function countVotes(status: SetStatus, config: SetConfig | null, acknowledging: ReadonlySet<number>): SetVotes {
   const voting = votingIds(status, config);
   if (voting === null) return { voters: status.votingMembers, votersUp: null, writeMajority: null };
-  const up = status.members.filter(({ memberId, isUp }) => isUp && voting.has(memberId));
-  const arbiters = status.members.filter(
-    ({ memberId, state }) =>
-      voting.has(memberId) &&
-      (config?.members.find((member) => member.memberId === memberId)?.arbiter ?? state === 'ARBITER'),
-  ).length;
-  const majority = Math.floor(voting.size / 2) + 1;
-  // A delayed member has a vote, and confirms a write only after its delay.
-  const late = new Set(config?.members.filter(({ delaySeconds }) => delaySeconds > 0).map(({ memberId }) => memberId));
+  const { available, needed } = majorityRequirement(
+    status.members.map(({ memberId, state }) => ({
+      arbiter: config?.members.find((member) => member.memberId === memberId)?.arbiter ?? state === 'ARBITER',
+      votes: Number(voting.has(memberId)),
+      tags: {},
+      acknowledges: acknowledging.has(memberId),
+    })),
+  );
   return {
     voters: voting.size,
-    votersUp: up.length,
-    writeMajority: {
-      up: up.filter(({ memberId, state }) => HOLDS_DATA.has(state) && !late.has(memberId)).length,
-      // A majority of the votes, but never more than there are members that can hold a write.
-      needed: status.writeMajority ?? Math.min(majority, voting.size - arbiters),
-    },
+    votersUp: status.members.filter(({ memberId, isUp }) => isUp && voting.has(memberId)).length,
+    writeMajority: { up: available, needed: status.writeMajority ?? needed },
   };
 }
 

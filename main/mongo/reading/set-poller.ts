@@ -9,15 +9,24 @@ import type { MongoTarget } from '../../../shared/model/profile.ts';
 import type { MongoSummary } from '../../../shared/model/mongo.ts';
 import { askOthersInSilence, mostTelling } from '../../connect/most-telling.ts';
 import type { CertificateLife } from '../../connect/tls-files.ts';
-import type { ClientSettings } from '../wire/client-settings.ts';
+import { uriOf, type ClientSettings } from '../wire/client-settings.ts';
+import { closeClient, guardedClient } from '../wire/guarded-client.ts';
 import { composeSet, memberKey, STANDALONE_KEY, type ObservedMember } from './compose-set.ts';
-import { silenceError } from '../../connect/server-error.ts';
+import { notArmedError, silenceError } from '../../connect/server-error.ts';
 import { isFaultHere } from '../errors.ts';
 import { LagMeter, MemberMeter } from './member-figures.ts';
 import type { MemberAddresses } from '../wire/member-addresses.ts';
 import { MemberWatch, type MemberWatchOptions } from './member-watch.ts';
 import { MONGO_PORT, type MongoReading } from '../mongo-access.ts';
-import { statusFromHello, shardsIn, shardText, type MemberStatus, type SetStatus } from './set-status.ts';
+import {
+  awaitsConfiguration,
+  readHello,
+  statusFromHello,
+  shardsIn,
+  shardText,
+  type MemberStatus,
+  type SetStatus,
+} from './set-status.ts';
 import { missingRight } from '../rights.ts';
 import { SlowReads } from './slow-reads.ts';
 import { appError, errorPart, errorWording } from '../../kit/app-error.ts';
@@ -123,6 +132,7 @@ export class SetPoller {
     try {
       const asked = seeds.map(async (seed) => {
         await seed.ask({ withSetStatus: true }, timeoutMs);
+        if (await this.#lacksConfiguration(seed, timeoutMs)) throw notInitiatedError(seed.host);
         if (seed.answer === null) throw seed.error ?? silenceError(errorPart('server.mongo', { where: seed.host }));
         if (seed.answer.hello.isRouter) throw await routerError(seed, timeoutMs);
         if (seed.answer.hello.state === 'ARBITER') throw arbiterError(seed.host);
@@ -141,11 +151,40 @@ export class SetPoller {
         this.#watches.set(key, seed ?? this.#watch(status.name === '' ? first.host : host, state === 'ARBITER'));
       }
     } catch (error) {
-      throw error instanceof AggregateError ? mostTelling(error.errors as unknown[], NOTHING_READ) : error;
+      throw error instanceof AggregateError ? this.#whyNoSeed(error.errors as unknown[]) : error;
     } finally {
       const kept = new Set(this.#watches.values());
       for (const seed of seeds) if (!kept.has(seed)) this.#unwatch(seed);
     }
+  }
+
+  /** A server without a configuration has no users either, so one that refuses the login is asked without it. */
+  async #lacksConfiguration({ answer, error, host }: MemberWatch, timeoutMs: number): Promise<boolean> {
+    if (answer !== null) return this.#options.target.replicaSet !== undefined && awaitsConfiguration(answer.hello);
+    if (error?.code !== 'denied') return false;
+    const client = guardedClient(uriOf([host]), this.#options.settings().unsigned, () => {
+      throw notArmedError();
+    });
+    const hello = client.db('admin').command({ hello: 1 }, { timeoutMS: timeoutMs });
+    return hello
+      .then(
+        (reply) => awaitsConfiguration(readHello(reply)),
+        () => false,
+      )
+      .finally(() => closeClient(client));
+  }
+
+  /** Initiating is offered only where every known server lacks a configuration: beside a silent member it could begin a second set. */
+  #whyNoSeed(errors: readonly unknown[]): AppError {
+    const { target, known } = this.#options;
+    const isNew =
+      known.every((host) => target.seeds.includes(host)) &&
+      errors.every((error) => error instanceof AppError && error.text?.key === 'mongo.notInitiated');
+    if (!isNew || target.replicaSet === undefined) return mostTelling(errors, NOTHING_READ);
+    return appError('bad_request', 'mongo.set-not-initiated', {
+      name: target.replicaSet,
+      servers: target.seeds.join(', '),
+    });
   }
 
   /** Addresses may have gone to another set of the same name since: it has to have most of the members that were known. */
@@ -318,6 +357,11 @@ async function routerError({ client, host }: MemberWatch, timeoutMs: number): Pr
 /** An arbiter has no users: it would hide that the password is wrong everywhere else. */
 function arbiterError(host: string): AppError {
   return appError('unsupported', 'mongo.mongodb-at-arbiter-holds-no', { host });
+}
+
+/** As good as silent: the other members of the set are asked next. */
+function notInitiatedError(host: string): AppError {
+  return appError('unreachable', 'mongo.notInitiated', { server: errorPart('server.mongo', { where: host }) });
 }
 
 const NOTHING_READ = appError('unreachable', 'mongo.no-mongodb-member-profile-could');

@@ -2,6 +2,7 @@
 // reads as absent, and nothing here throws.
 
 import { Double, Int32, Long, ObjectId, MongoServerError, type Document, type MongoClient } from 'mongodb';
+import type { TagCounts, W, WriteConcernModes } from '../../../shared/readings/write-concern.ts';
 
 /** One member as the asked member sees it. */
 export interface MemberStatus {
@@ -41,9 +42,11 @@ export interface MemberConfig {
   readonly hidden: boolean;
   readonly arbiter: boolean;
   readonly delaySeconds: number;
+  readonly tags?: Readonly<Record<string, string>>;
 }
 
 export interface SetConfig {
+  readonly modes?: WriteConcernModes;
   readonly version: number;
   readonly electionTimeoutMs: number | null;
   readonly members: readonly MemberConfig[];
@@ -114,7 +117,39 @@ export function readSetConfig(reply: Document): SetConfig {
     version: numberOf(config['version']) ?? 0,
     electionTimeoutMs: numberOf(settings['electionTimeoutMillis']),
     members: listOf(config['members']).flatMap((row) => memberConfig(row) ?? []),
+    modes: modesIn(config),
   };
+}
+
+/** The custom write concerns of a replica set's configuration. */
+export function modesIn(config: Document): WriteConcernModes {
+  const modes = sectionOf(sectionOf(config, 'settings'), 'getLastErrorModes');
+  return Object.fromEntries(Object.keys(modes).map((name) => [name, tagCountsIn(sectionOf(modes, name))]));
+}
+
+function tagCountsIn(counts: Document): TagCounts {
+  return Object.fromEntries(Object.entries(counts).map(([tag, count]) => [tag, numberOf(count) ?? 0]));
+}
+
+/** The `w` that applies to writes that name none, from serverStatus. Before MongoDB 5 it is 1 unless somebody set another. */
+export function defaultWIn(serverStatus: Document): W | null {
+  if (serverStatus['defaultRWConcern'] === undefined) return null;
+  const w: unknown = sectionOf(sectionOf(serverStatus, 'defaultRWConcern'), 'defaultWriteConcern')['w'] ?? 1;
+  return textOf(w) ?? numberOf(w) ?? tagCountsIn(w as Document);
+}
+
+/** `repl.userWriteBlockMode` of serverStatus while setUserWriteBlockMode is on. */
+const WRITES_BLOCKED = 2;
+/** By `repl.userWriteBlockReason`, where 0 is "Unspecified". */
+const BLOCK_REASONS: Readonly<Record<number, string>> = {
+  1: 'ClusterToClusterMigrationInProgress',
+  2: 'DiskUseThresholdExceeded',
+};
+
+/** Null where user writes are not blocked. */
+export function writeBlockIn(serverStatus: Document): { readonly reason: string | null } | null {
+  const { userWriteBlockMode: mode, userWriteBlockReason: reason } = sectionOf(serverStatus, 'repl');
+  return numberOf(mode) === WRITES_BLOCKED ? { reason: BLOCK_REASONS[numberOf(reason) ?? 0] ?? null } : null;
 }
 
 function memberConfig(row: Document): MemberConfig | undefined {
@@ -130,6 +165,7 @@ function memberConfig(row: Document): MemberConfig | undefined {
     arbiter: row['arbiterOnly'] === true,
     // Called slaveDelay before MongoDB 5.
     delaySeconds: numberOf(row['secondaryDelaySecs']) ?? numberOf(row['slaveDelay']) ?? 0,
+    ...(Object.keys(sectionOf(row, 'tags')).length > 0 && { tags: sectionOf(row, 'tags') }),
   };
 }
 
@@ -157,6 +193,11 @@ function helloState(reply: Document, setName: string | null): Hello['state'] {
   if (reply['secondary'] === true) return 'SECONDARY';
   if (setName === null) return reply['isreplicaset'] === true ? 'OTHER' : 'STANDALONE';
   return reply['isWritablePrimary'] === true || reply['ismaster'] === true ? 'PRIMARY' : 'OTHER';
+}
+
+/** It runs with --replSet, and has no configuration. */
+export function awaitsConfiguration({ setName, state }: Hello): boolean {
+  return setName === null && state === 'OTHER';
 }
 
 /** A document inside a document; empty where there is none. */

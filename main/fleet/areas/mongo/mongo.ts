@@ -10,6 +10,7 @@ import { inStepsBelow } from '../finding.ts';
 import { LATE, rounded, withoutAnswer, withPresence } from '../rows.ts';
 import { mongoEvents } from './events.ts';
 import { mongoProblems } from './problems.ts';
+import { serviceProblems } from './service-problems.ts';
 import { errorWording } from '../../../kit/app-error.ts';
 
 /** Of a member that left its set. */
@@ -22,7 +23,7 @@ export const MONGO: FleetArea = {
     ...joinMembers(before, tick),
     ...(tick.collections.kind === 'read' && { mongoCollections: tick.collections.reading }),
   }),
-  problems: [mongoProblems],
+  problems: [mongoProblems, serviceProblems],
   events: mongoEvents,
   charts: {
     'mongo-lag': (state) => plotted(state, 'lagMs'),

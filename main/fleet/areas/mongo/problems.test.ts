@@ -44,6 +44,7 @@ test('with the data-bearing secondary of a set with an arbiter down, majority wr
     'mongo.majority-writes',
     'mongo.no-spare-voter',
     `mongo.member-down/${memberKey(1)}`,
+    'mongo.no-standby',
   ]);
 });
 

@@ -105,7 +105,8 @@ function priorityProblem({ primary }: MongoSummary, members: readonly MongoMembe
   return [
     finding('attention', 'mongo.priority', {
       values: {
-        ...{ primary: formatAddress(present), preferred: formatAddress(preferred) },
+        primary: formatAddress(present),
+        preferred: formatAddress(preferred),
         priority: priorityOf(preferred),
       },
       runbook: { id: 'mongo.failover', parameters: { successor: preferred.key } },
@@ -113,7 +114,7 @@ function priorityProblem({ primary }: MongoSummary, members: readonly MongoMembe
   ];
 }
 
-function memberProblem(member: MongoMember, { primary }: MongoSummary): Finding | null {
+function memberProblem(member: MongoMember, { mode, primary }: MongoSummary): Finding | null {
   const found = (kind: ProblemKind, values: FindingDetails['values'] = {}): Finding =>
     finding('attention', kind, { subject: member.key, values: { server: formatAddress(member), ...values } });
   const trouble = member.trouble ?? '';
@@ -127,5 +128,7 @@ function memberProblem(member: MongoMember, { primary }: MongoSummary): Finding 
   }
   if (member.presence !== 'live') return null;
   if (member.trouble !== null) return found('mongo.member-partial', { trouble });
-  return WORKING_STATES.has(member.state) ? null : found('mongo.member-state', { state: member.state });
+  return mode === 'standalone' || WORKING_STATES.has(member.state)
+    ? null
+    : found('mongo.member-state', { state: member.state });
 }

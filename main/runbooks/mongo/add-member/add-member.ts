@@ -31,6 +31,7 @@ import {
 } from '../members/configuration.ts';
 import { askNewcomer, mayJoin } from '../members/newcomer.ts';
 import { evenVotes, MOST_VOTERS, votesCheck, votesOf, votesText, withVote } from '../members/votes.ts';
+import { writeConcernCheck } from '../members/write-concern.ts';
 import { setWrites, wouldChangeWrites, WRITES, type Writes } from '../members/writes.ts';
 import { serverAddress } from '../../server-address.ts';
 import { MONGO_PORT } from '../../../mongo/mongo-access.ts';
@@ -110,6 +111,7 @@ export const mongoAddMember = defineRunbook({
       mayJoin(await askNewcomer(context, data.address), data.address, data.wireVersion),
     ),
     votesCheck(joined(data)),
+    writeConcernCheck(joined(data)),
     ...(data.writes === null ? [] : [setWrites(data.writes)]),
     join(data),
     isHeard(data),

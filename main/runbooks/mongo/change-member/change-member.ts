@@ -18,7 +18,8 @@ import {
   type Change,
   type ConfiguredMember,
 } from '../members/configuration.ts';
-import { evenVotes, votesCheck, votesText } from '../members/votes.ts';
+import { evenVotes, standbyWarning, votesCheck, votesText } from '../members/votes.ts';
+import { reconfigureWarnings, writeConcernCheck } from '../members/write-concern.ts';
 import { setWrites, wouldChangeWrites } from '../members/writes.ts';
 
 const SAME = ['same', 'yes', 'no'] as const;
@@ -29,6 +30,7 @@ const Parameters = z.strictObject({
   votes: z.enum(SAME).default('same'),
   hidden: z.enum(SAME).default('same'),
   delaySeconds: z.coerce.number().int().min(0).max(31_536_000).optional(),
+  tags: z.string().trim().max(2_000).default(''),
 });
 
 interface Standing {
@@ -38,10 +40,14 @@ interface Standing {
   readonly delaySeconds: number;
 }
 
+type Tags = Readonly<Record<string, string>>;
+
 interface ChangeData {
   readonly member: MemberName;
   readonly memberId: number;
   readonly wanted: Standing;
+  /** Absent: they stay. */
+  readonly tags?: Tags;
   readonly isNewVoter?: boolean;
   /** What writes wait for is said before, since this would change it. */
   readonly setsWrites?: boolean;
@@ -59,6 +65,7 @@ export const mongoChangeMember = defineRunbook({
     choice('votes', 'same', SAME, { words: 'choice' }),
     choice('hidden', 'same', SAME, { words: 'choice' }),
     field('delaySeconds', 'number'),
+    { ...field('tags', 'text'), rare: true },
   ],
   parameters: Parameters,
   async plan(context, parameters) {
@@ -69,7 +76,8 @@ export const mongoChangeMember = defineRunbook({
     if (now === undefined) throw appError('conflict', 'mongo.member-changed-meanwhile', { label });
     const before = standingOf(now);
     const wanted = wantedOf(before, parameters, now.arbiterOnly === true);
-    const plain: ChangeData = { member: nameOf(member), memberId: member.memberId, wanted };
+    const tags = parameters.tags === '' ? undefined : parseTags(parameters.tags);
+    const plain: ChangeData = { member: nameOf(member), memberId: member.memberId, wanted, ...(tags && { tags }) };
     const after = changeTo(plain)(configuration);
     if (after === null) throw appError('bad_request', 'mongo.member-is-so', { label });
     const data: ChangeData = {
@@ -81,6 +89,7 @@ export const mongoChangeMember = defineRunbook({
       title: text('plan.title', { node: label }),
       changes: [
         { where: label, now: inWords(before), after: inWords(wanted) },
+        ...(tags === undefined ? [] : [{ where: label, now: tagsInWords(tagsOf(now)), after: tagsInWords(tags) }]),
         {
           where: configuration._id,
           now: votesText(configuration.members),
@@ -89,6 +98,9 @@ export const mongoChangeMember = defineRunbook({
       ],
       warnings: [
         ...evenVotes(after.members),
+        ...reconfigureWarnings(reading, configuration, after),
+        ...(wanted.priority === 0 ? standbyWarning(reading, member.key) : []),
+        ...(tags === undefined ? [] : [text('warning.tags', { tags: tagsText(tagsOf(now)) })]),
         ...(data.setsWrites ? [text('warning.writes.majority')] : []),
         ...electionWarning(Object.values(reading.members), member, wanted),
         ...(wanted.delaySeconds > 0 && !wanted.hidden ? [text('warning.delayVisible', { node: label })] : []),
@@ -100,6 +112,7 @@ export const mongoChangeMember = defineRunbook({
   },
   steps: (data: ChangeData): readonly Step[] => [
     votesCheck(changeTo(data)),
+    writeConcernCheck(changeTo(data)),
     mayStayPrimary(data),
     ...(data.setsWrites ? [setWrites('majority')] : []),
     {
@@ -135,15 +148,42 @@ function wantedOf(before: Standing, parameters: z.output<typeof Parameters>, isA
   return { votes, hidden, delaySeconds, priority: cannotLead ? 0 : (parameters.priority ?? before.priority) };
 }
 
-function changeTo({ memberId, wanted }: ChangeData): Change {
+const NO_TAGS = '-';
+
+function parseTags(typed: string): Tags {
+  const tags = new Map<string, string>();
+  for (const pair of typed === NO_TAGS ? [] : typed.split(',')) {
+    const [, name, value] = /^\s*([^=]*[^=\s])\s*=\s*(.*\S)\s*$/.exec(pair) ?? [];
+    if (name === undefined || value === undefined || tags.has(name))
+      throw appError('bad_request', 'mongo.tags-unreadable', { pair: pair.trim() }, { details: { field: 'tags' } });
+    tags.set(name, value);
+  }
+  return Object.fromEntries(tags);
+}
+
+function tagsOf(member: ConfiguredMember): Tags {
+  return (member['tags'] ?? {}) as Tags;
+}
+
+function tagsText(tags: Tags): string {
+  const pairs = Object.entries(tags).map(([name, value]) => `${name}=${value}`);
+  return pairs.toSorted().join(', ') || NO_TAGS;
+}
+
+function tagsInWords(tags: Tags): Text {
+  return text('standing.tags', { tags: tagsText(tags) });
+}
+
+function changeTo({ memberId, wanted, tags }: ChangeData): Change {
   return (now) => {
     const member = now.members.find(({ _id }) => _id === memberId);
     if (member === undefined) throw appError('conflict', 'mongo.member-changed-meanwhile', { label: String(memberId) });
     const is = standingOf(member);
-    if ((Object.keys(wanted) as (keyof Standing)[]).every((name) => is[name] === wanted[name])) return null;
+    const hasTags = tags === undefined || tagsText(tags) === tagsText(tagsOf(member));
+    if (hasTags && (Object.keys(wanted) as (keyof Standing)[]).every((name) => is[name] === wanted[name])) return null;
     const { delaySeconds, ...rest } = wanted;
     const delay = 'slaveDelay' in member ? { slaveDelay: delaySeconds } : { secondaryDelaySecs: delaySeconds };
-    return withMember(now, memberId, { ...member, ...rest, ...delay });
+    return withMember(now, memberId, { ...member, ...rest, ...delay, ...(tags && { tags }) });
   };
 }
 
@@ -174,10 +214,10 @@ const mayStayPrimary = ({ member, wanted }: ChangeData): CheckStep => ({
 });
 
 /** Who gets a vote may lead only after a second change: see `votesFirst`. */
-function commandsOf({ memberId, wanted, isNewVoter }: ChangeData): readonly string[] {
+function commandsOf({ memberId, wanted, tags, isNewVoter }: ChangeData): readonly string[] {
   const steps = isNewVoter && wanted.priority > 0 ? [{ ...wanted, priority: 0 }, wanted] : [wanted];
   return steps.map(({ delaySeconds, ...rest }) => {
-    const fields = JSON.stringify({ ...rest, secondaryDelaySecs: delaySeconds });
+    const fields = JSON.stringify({ ...rest, secondaryDelaySecs: delaySeconds, tags });
     return `c = rs.conf(); Object.assign(c.members.find((m) => m._id === ${memberId}), ${fields}); rs.reconfig(c)`;
   });
 }

@@ -15,6 +15,7 @@ import { plan as planStepDown, type StepDownData } from '../failover/plan.ts';
 import type { Namespace } from '../indexes.ts';
 import { longCommand } from '../long-command.ts';
 import { sparedStep, stepDownSteps } from '../members/by-hand.ts';
+import { stopWarnings } from '../members/write-concern.ts';
 import { majorityCheck } from '../primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 
@@ -43,10 +44,8 @@ export const mongoCompact = defineRunbook({
     const names = [...new Set(typed.split(/[\s,]+/).filter((name) => name !== ''))];
     const collections = names.map(parseNamespace);
     for (const collection of collections) await requireCollection(context, collection);
-    const [{ members, summary }, sizes] = await Promise.all([
-      mongoReading(context),
-      mongoOf(context).readCollections(),
-    ]);
+    const [reading, sizes] = await Promise.all([mongoReading(context), mongoOf(context).readCollections()]);
+    const { members, summary } = reading;
     const isSet = summary.mode === 'replica-set';
     const isPrimary = ({ key }: { readonly key: string }): boolean => isSet && key === summary.primary;
     const all = presentIn(members).filter(({ arbiter }) => !arbiter);
@@ -71,6 +70,7 @@ export const mongoCompact = defineRunbook({
       }),
       warnings: [
         ...(slow.length > 0 ? [text('warning.standsStill', { nodes: slow.map(formatAddress).join(', ') })] : []),
+        ...stopWarnings(reading, slow.map(nameOf)),
         ...(chosen.some(isPrimary) ? [text('warning.election')] : []),
         ...(isSet ? [] : [text('warning.alone')]),
       ],

@@ -53,6 +53,7 @@ function successor(reading: MongoReading, data: StepDownData): Reading {
   const member = findMember(reading, data.successor.key);
   const values = { node: data.successor.label, state: member.state, priority: member.priority ?? '?' };
   if (!canLead(member)) return { ok: false, text: text('successor.notElectable', values) };
+  if (member.isFsyncLocked === true) return { ok: false, text: text('successor.locked', values) };
   const ok = member.state === 'SECONDARY' && member.presence === 'live';
   return { ok, text: text(ok ? 'successor.ok' : 'successor.notReady', values) };
 }

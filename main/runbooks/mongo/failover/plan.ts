@@ -34,6 +34,7 @@ export function canLead(member: MongoMember): boolean {
 export function candidatesOf(reading: MongoReading): readonly MongoMember[] {
   return Object.values(reading.members)
     .filter((member) => member.state === 'SECONDARY' && member.presence === 'live' && canLead(member))
+    .filter(({ isFsyncLocked }) => isFsyncLocked !== true)
     .toSorted((a, b) => lagOf(reading, a) - lagOf(reading, b));
 }
 

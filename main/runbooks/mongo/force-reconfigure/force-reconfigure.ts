@@ -19,6 +19,7 @@ import {
 import { check, field, majorityOf, timeText, verdictOf, wordsIn } from '../../parts.ts';
 import { isTermAgreed, type Configuration, type ConfiguredMember } from '../members/configuration.ts';
 import { evenVotes, votesText } from '../members/votes.ts';
+import { forcedWarnings } from '../members/write-concern.ts';
 
 interface ForceData {
   /** The one with the newest data: it is told first. */
@@ -74,6 +75,7 @@ export const mongoForceReconfigure = defineRunbook({
               text('warning.elsewhere', { nodes }),
             ]),
         ...evenVotes(next.members),
+        ...forcedWarnings(await mongoOf(context).read({ timeoutMs: ANSWER_MS }), next),
       ],
       wayBack: text('wayBack'),
       data,

@@ -15,6 +15,7 @@ import type { Reading, RunbookContext, Step, VerifyStep } from '../../../runbook
 import { majorityOf } from '../../parts.ts';
 import { mongoFailover } from '../failover/failover.ts';
 import { plan as planStepDown, type StepDownData } from '../failover/plan.ts';
+import { harmOfStopping, stopsMajorityWrites } from './write-concern.ts';
 
 /** A member as it is before somebody restarts it. */
 export interface Handled {
@@ -119,7 +120,9 @@ export function sparing(reading: MongoReading, member: Pick<MemberName, 'key' | 
     if (key === member.key) return false;
     const each = reading.members[key]!;
     return (
-      !SERVING.includes(each.state) || (hidden !== true && delaySeconds === 0 && lagOf(reading, each) > FAILOVER_LAG_MS)
+      !SERVING.includes(each.state) ||
+      each.isFsyncLocked === true ||
+      (hidden !== true && delaySeconds === 0 && lagOf(reading, each) > FAILOVER_LAG_MS)
     );
   });
   const isIdle = !SERVING.includes(reading.members[member.key]?.state ?? '');
@@ -127,13 +130,10 @@ export function sparing(reading: MongoReading, member: Pick<MemberName, 'key' | 
     return { ok: true, text: text('spared.majority', { nodes: someOf(lost.map(formatAddress)) }) };
   if (lost.length > 0) return { ok: false, text: text('spared.not', { nodes: someOf(lost.map(formatAddress)) }) };
   if (Object.values(reading.members).length < 3) return { ok: false, text: text('spared.alone') };
-  // An arbiter keeps the primary in office, and acknowledges nothing.
-  const { up, needed } = reading.summary.writeMajority ?? { up: 0, needed: 0 };
-  const isWriter = reading.members[member.key]?.votes !== 0 && reading.members[member.key]?.arbiter === false;
-  return {
-    ok: true,
-    text: text(isWriter && up - (isIdle ? 0 : 1) < needed ? 'spared.writesWait' : 'spared.ok', { node: member.label }),
-  };
+  const shortfall = harmOfStopping(reading, member);
+  if (shortfall !== null) return { ok: true, text: text('spared.defaultWaits', { node: member.label, shortfall }) };
+  const key = stopsMajorityWrites(reading, member) ? 'spared.writesWait' : 'spared.ok';
+  return { ok: true, text: text(key, { node: member.label }) };
 }
 
 /** Unknown votes keep nothing. */

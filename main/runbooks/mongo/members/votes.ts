@@ -2,19 +2,15 @@
 // hold no data, so they help the first and not the second.
 
 import type { MongoReading } from '../../../mongo/mongo-access.ts';
+import { mongoFigure, standbyObstacle } from '../../../../shared/model/mongo.ts';
+import { majorityRequirement, type Requirement } from '../../../../shared/readings/write-concern.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { mongoOf, mongoReading } from '../../../readings/shared-reading.ts';
 import type { CheckStep, Reading } from '../../../runbook/runbook.ts';
 import { check, majorityOf } from '../../parts.ts';
-import {
-  delayOf,
-  isTermAgreed,
-  readConfiguration,
-  withMember,
-  type Change,
-  type ConfiguredMember,
-} from './configuration.ts';
+import { isTermAgreed, readConfiguration, withMember, type Change, type ConfiguredMember } from './configuration.ts';
+import { asAcknowledger } from './write-concern.ts';
 
 export interface Votes {
   readonly voters: number;
@@ -30,9 +26,9 @@ export const MOST_VOTERS = 7;
 
 export function votesOf(members: readonly ConfiguredMember[]): Votes {
   const voting = members.filter(({ votes = 1 }) => votes > 0);
-  const writers = voting.filter(({ arbiterOnly }) => arbiterOnly !== true).length;
+  const writes = majorityRequirement(members.map((member) => asAcknowledger(member, true)));
   const needed = majorityOf(voting.length);
-  return { voters: voting.length, needed, writers, writersNeeded: Math.min(needed, writers) };
+  return { voters: voting.length, needed, writers: writes.configured, writersNeeded: writes.needed };
 }
 
 /** For plans: `3 voting members; 2 keep a primary, 2 with data keep majority writes going`. */
@@ -68,24 +64,25 @@ export function faultOf(
     return text('votes.nobody');
   const up = members.filter(({ _id, votes = 1 }) => votes > 0 && isUp(_id));
   if (up.length < needed) return text('votes.few', { up: up.length, needed });
-  const writes = writersUp(members, isUp);
-  if (writes.lacking > writersUp(now, isUp).lacking) return text('votes.fewWriters', writes);
-  return null;
-}
-
-/** A delayed member acknowledges a write only after its delay. */
-function writersUp(members: readonly ConfiguredMember[], isUp: IsUp) {
-  const isWriter = (member: ConfiguredMember): boolean =>
-    (member.votes ?? 1) > 0 && member.arbiterOnly !== true && delayOf(member) === 0 && isUp(member._id);
-  const up = members.filter(isWriter).length;
-  const needed = votesOf(members).writersNeeded;
-  return { up, needed, lacking: Math.max(0, needed - up) };
+  const [before, after] = [now, members].map((some) =>
+    majorityRequirement(some.map((member) => asAcknowledger(member, isUp(member._id)))),
+  ) as [Requirement, Requirement];
+  const isWorse = after.needed - after.available > Math.max(0, before.needed - before.available);
+  return isWorse ? text('votes.fewWriters', { up: after.available, needed: after.needed }) : null;
 }
 
 /** One vote more costs nothing and would not let one member more fail: so an even number is worth a word. */
 export function evenVotes(members: readonly ConfiguredMember[]): readonly Text[] {
   const { voters } = votesOf(members);
   return voters % 2 === 0 && voters > 0 ? [text('warning.even', { voters })] : [];
+}
+
+/** For a plan after which this member can no longer be elected. */
+export function standbyWarning({ members, figures, summary }: MongoReading, key: string): readonly Text[] {
+  const standbys = Object.values(members).filter(
+    (each) => each.key !== summary.primary && standbyObstacle(each, mongoFigure(figures[each.key], 'lagMs')) === null,
+  );
+  return standbys.length === 1 && standbys[0]!.key === key ? [text('warning.lastStandby')] : [];
 }
 
 export const votesCheck = (change: Change): CheckStep =>

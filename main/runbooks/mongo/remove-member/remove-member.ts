@@ -8,7 +8,8 @@ import { mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
 import { field, wordsIn, verdictOf } from '../../parts.ts';
 import { isChanged, onMajority, readConfiguration, reconfigure, type Change } from '../members/configuration.ts';
-import { evenVotes, votesCheck, votesText } from '../members/votes.ts';
+import { evenVotes, standbyWarning, votesCheck, votesText } from '../members/votes.ts';
+import { reconfigureWarnings, writeConcernCheck } from '../members/write-concern.ts';
 import { setWrites, wouldChangeWrites } from '../members/writes.ts';
 
 interface RemoveData {
@@ -54,6 +55,8 @@ export const mongoRemoveMember = defineRunbook({
       ],
       warnings: [
         ...evenVotes(members),
+        ...reconfigureWarnings(reading, configuration, after),
+        ...standbyWarning(reading, member.key),
         ...(data.setsWrites ? [text('warning.writes.majority')] : []),
         ...(copies < 2 && !member.arbiter ? [text('warning.lastCopy')] : []),
         ...(member.presence === 'live' ? [text('warning.stop', { node: label })] : []),
@@ -76,6 +79,7 @@ export const mongoRemoveMember = defineRunbook({
       },
     },
     votesCheck(without(data)),
+    writeConcernCheck(without(data)),
     ...(data.setsWrites ? [setWrites('majority')] : []),
     {
       kind: 'act',

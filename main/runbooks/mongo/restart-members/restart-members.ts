@@ -9,6 +9,7 @@ import { mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
 import { field, wordsIn } from '../../parts.ts';
 import { byHandSteps, inTurn, turnSteps, type Turn } from '../members/by-hand.ts';
+import { stopWarnings } from '../members/write-concern.ts';
 import { majorityCheck } from '../primary.ts';
 import { upgradeCheck, versionStep } from './upgrade.ts';
 
@@ -48,7 +49,13 @@ export const mongoRestartMembers = defineRunbook({
         now: text('now.state', { state: reading.members[member.key]!.state }),
         after: text(stepDown === null ? 'after.restarted' : 'after.steppedDown'),
       })),
-      warnings: restarts.some(({ stepDown }) => stepDown) ? [text('warning.writes')] : [],
+      warnings: [
+        ...(restarts.some(({ stepDown }) => stepDown) ? [text('warning.writes')] : []),
+        ...stopWarnings(
+          reading,
+          restarts.map(({ member }) => member),
+        ),
+      ],
       wayBack: text('wayBack.stop'),
       data: { version, restarts, areDown: wanted.every(({ state }) => state === 'DOWN') } satisfies RestartData,
     };

@@ -10,6 +10,7 @@ import { mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
 import { check, field, wordsIn } from '../../parts.ts';
 import { byHandSteps, handled, type Handled } from '../members/by-hand.ts';
+import { longStopCheck, stopWarnings } from '../members/write-concern.ts';
 
 interface ResyncData {
   readonly restart: Handled;
@@ -40,7 +41,7 @@ export const mongoResyncMember = defineRunbook({
     return {
       title: text('plan.title', { node: name.label }),
       changes: [{ where: name.label, now: text('now.state', { state: member.state }), after: text('after.copied') }],
-      warnings: [text('warning.load')],
+      warnings: [text('warning.load'), ...stopWarnings(reading, [name])],
       wayBack: text('wayBack'),
       data,
     };
@@ -55,6 +56,7 @@ export const mongoResyncMember = defineRunbook({
       const key = others.length === 0 ? 'copies.none' : others.length === 1 ? 'copies.one' : 'copies.ok';
       return { ok: others.length > 0, text: text(key, { count: others.length }) };
     }),
+    longStopCheck([restart.member]),
     ...byHandSteps(restart, {
       number: 1,
       title: text('manual.resync', { node: restart.member.label }),

@@ -15,6 +15,7 @@ import { check, field, wordsIn } from '../../parts.ts';
 import { specOf } from '../create-index/create-index.ts';
 import { specFromText, specText } from '../indexes.ts';
 import { byHandSteps, inTurn, turnSteps, type Turn } from '../members/by-hand.ts';
+import { longStopCheck, stopWarnings } from '../members/write-concern.ts';
 import { majorityCheck } from '../primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 import type { IndexSpec } from '../reindex/shield.ts';
@@ -48,7 +49,8 @@ export const mongoRollIndex = defineRunbook({
     only: z.string().max(10_000).default(''),
   }),
   async plan(context, { namespace, keys, only }) {
-    const { summary, members } = await mongoReading(context);
+    const reading = await mongoReading(context);
+    const { summary, members } = reading;
     if (summary.mode !== 'replica-set') throw appError('unsupported', 'mongo.server-not-part-replica-set');
     await requireCollection(context, parseNamespace(namespace));
     const spec = specOf({ keys, only, unique: 'false', sparse: 'false', collation: '' });
@@ -66,13 +68,14 @@ export const mongoRollIndex = defineRunbook({
         now: text('now.none'),
         after: text('after.built', { name: spec.name }),
       })),
-      warnings: [text('warning.spare'), text('warning.window')],
+      warnings: [text('warning.spare'), text('warning.window'), ...stopWarnings(reading, lacking.map(nameOf))],
       wayBack: text('wayBack'),
       data: { ...wanted, turns } satisfies RollData,
     };
   },
   steps: (data: RollData): readonly Step[] => [
     majorityCheck(),
+    longStopCheck(data.turns.map(({ member }) => member)),
     windowCheck,
     ...turnSteps(data.turns, (turn, number) => [
       ...byHandSteps(turn, {

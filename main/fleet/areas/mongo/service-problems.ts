@@ -1,0 +1,106 @@
+// Whether a replica set serves its clients: it takes their connections, logins and writes, acknowledges the writes, and has a member that
+// could take over.
+
+import { formatAddress } from '../../../../shared/address.ts';
+import type { AreaTrouble } from '../../../../shared/model/fleet.ts';
+import { presentIn } from '../../../../shared/model/health.ts';
+import {
+  acknowledgersOf,
+  mongoFigure,
+  standbyObstacle,
+  type MongoMember,
+  type MongoRefusal,
+  type MongoSummary,
+} from '../../../../shared/model/mongo.ts';
+import { shortfallOf, writeConcernText } from '../../../../shared/readings/write-concern.ts';
+import { joinedWords } from '../../../../shared/text.ts';
+import { serverWording, shortfallWording } from '../../../../shared/texts/say-server.ts';
+import type { ProblemKind } from '../../../../shared/texts/texts.ts';
+import { finding, type Finding, type ProblemRule } from '../finding.ts';
+
+type LagOf = (member: MongoMember) => number | null;
+
+export const serviceProblems: ProblemRule = ({ state }) => {
+  const summary = state.mongo;
+  if (summary === null) return [];
+  const members = presentIn(state.mongoMembers);
+  const lagOf: LagOf = ({ key }) => mongoFigure(state.mongoFigures[key], 'lagMs');
+  const hasPrimary = summary.mode === 'replica-set' && summary.primary !== null;
+  return [
+    ...(hasPrimary
+      ? [...writeConcernProblem(summary, members, lagOf), ...standbyProblem(summary, members, lagOf)]
+      : []),
+    ...members.filter(({ presence }) => presence === 'live').flatMap((member) => memberProblems(member, summary)),
+  ];
+};
+
+/** `mongo.majority-writes` speaks of `w: "majority"`, whether that is the default or not. */
+function writeConcernProblem(summary: MongoSummary, members: readonly MongoMember[], lagOf: LagOf): Finding[] {
+  const { name: set, defaultW = null, writeConcernModes = null } = summary;
+  if (defaultW === null || defaultW === 'majority' || writeConcernModes === null) return [];
+  const shortfall = shortfallOf(defaultW, writeConcernModes, acknowledgersOf(members, lagOf));
+  if (shortfall === null) return [];
+  const values = { set, w: writeConcernText(defaultW), shortfall: shortfallWording(defaultW, shortfall) };
+  return [finding('critical', 'mongo.write-concern', { cause: shortfall.kind, values })];
+}
+
+/** A set of one member promises no failover, and the scorecard says so. */
+function standbyProblem(
+  { name: set, primary }: MongoSummary,
+  members: readonly MongoMember[],
+  lagOf: LagOf,
+): Finding[] {
+  const others = members.filter(({ key }) => key !== primary);
+  const obstacles = others.map((member) => standbyObstacle(member, lagOf(member)));
+  if (others.length === 0 || obstacles.includes(null)) return [];
+  const reasons = others.map((member, place) =>
+    serverWording({
+      key: `standby.${obstacles[place]}`,
+      values: { server: formatAddress(member), state: member.state },
+    }),
+  );
+  return [finding('attention', 'mongo.no-standby', { values: { set, reasons: joinedWords(reasons) } })];
+}
+
+/** Failed logins may be those of a stranger, so they are never critical. */
+const REFUSALS: Readonly<Record<MongoRefusal['kind'], readonly [ProblemKind, Finding['health']]>> = {
+  logins: ['mongo.sign-ins', 'attention'],
+  writes: ['mongo.writes-refused', 'critical'],
+  wtimeouts: ['mongo.wtimeouts', 'critical'],
+  connections: ['mongo.connections-refused', 'critical'],
+};
+
+function memberProblems(member: MongoMember, { mode, primary }: MongoSummary): Finding[] {
+  const { key: subject, refusals = [], isFsyncLocked = false, writeBlock } = member;
+  const server = formatAddress(member);
+  // It runs with --replSet and names no set.
+  if (mode === 'standalone' && member.state === 'UNKNOWN') return [notInitiated({ servers: server })];
+  const takesWrites = mode === 'standalone' || subject === primary;
+  const found = (health: Finding['health'], kind: ProblemKind, reason: string | null = null): Finding =>
+    finding(takesWrites ? health : 'attention', kind, {
+      subject,
+      grave: takesWrites && health === 'critical',
+      values: { server, reason: reason ?? '' },
+      ...(reason !== null && { cause: 'said' }),
+    });
+  return [
+    ...(isFsyncLocked ? [found('critical', 'mongo.fsync-locked')] : []),
+    ...(takesWrites && writeBlock !== undefined ? [found('critical', 'mongo.writes-blocked', writeBlock.reason)] : []),
+    ...refusals
+      .filter(({ kind }) => takesWrites || kind === 'logins' || kind === 'connections')
+      .map(({ kind, reason }) => found(REFUSALS[kind][1], REFUSALS[kind][0], reason)),
+  ];
+}
+
+/** Null where MongoDB cannot be read for another reason. */
+export function notInitiatedProblem({ text }: AreaTrouble): Finding | null {
+  if (text?.key !== 'mongo.set-not-initiated') return null;
+  return notInitiated({ name: String(text.values?.['name']), servers: String(text.values?.['servers']) });
+}
+
+function notInitiated(parameters: { readonly name?: string; readonly servers: string }): Finding {
+  return finding('critical', 'mongo.not-initiated', {
+    values: parameters,
+    runbook: { id: 'mongo.initiate', parameters },
+  });
+}

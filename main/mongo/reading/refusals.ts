@@ -1,0 +1,145 @@
+// What a member refuses its clients. Its counters say that something was refused, and its log says why. Nothing is written to find out.
+
+import type { Document } from 'mongodb';
+import { isRested } from '../../../shared/clock.ts';
+import type { MongoRefusal } from '../../../shared/model/mongo.ts';
+import { RateMeter } from '../../connect/rate-meter.ts';
+import { OWN_DATABASE } from '../mongo-access.ts';
+import { signInCounts } from './member-figures.ts';
+import { numberOf, sectionOf } from './set-status.ts';
+
+/** A refusal counts for this long. */
+const REFUSAL_WINDOW_MS = 15_000;
+/** The log is up to a megabyte, so it is read only after a counter grew, and no more often than this. */
+const LOG_EVERY_MS = 5_000;
+/** Fewer are a typing error or a single conflict. */
+const MIN_REPEATS = 3;
+/** Transactions that meet a write conflict fail and are retried, so some write commands fail on a healthy server. */
+const MIN_FAILED_SHARE = 0.5;
+const MAX_REASON_LENGTH = 200;
+
+const WRITE_COMMANDS = ['insert', 'update', 'delete', 'findAndModify'];
+type Counter = 'writes' | 'allWrites' | 'wtimeouts' | 'connections';
+
+/** A refusal in the server's log. */
+export interface LoggedRefusal {
+  readonly kind: 'logins' | 'writes' | 'connections';
+  /** By the server's clock. */
+  readonly atMs: number;
+  readonly reason: string;
+}
+
+export class RefusalWatch {
+  readonly #run: (command: Document) => Promise<Document>;
+  readonly #counters = new RateMeter<Counter>(REFUSAL_WINDOW_MS);
+  #logged: readonly LoggedRefusal[] = [];
+  #logReadMs = 0;
+  /** The sum of all failure counters when the log was last read. */
+  #explained = 0;
+
+  /** `run`: on the database `admin` of the member. */
+  constructor(run: (command: Document) => Promise<Document>) {
+    this.#run = run;
+  }
+
+  /** `status`: the member's serverStatus. The first reading has no counters to compare with, and relies on the log. */
+  async read(status: Document, atMs: number): Promise<readonly MongoRefusal[]> {
+    const counts = countsIn(status);
+    this.#counters.take(atMs, String(counts.allWrites === null), counts);
+    const { tried, done } = signInCounts(status);
+    const failures = (tried ?? 0) - (done ?? 0) + (counts.writes ?? 0) + (counts.connections ?? 0);
+    this.#explained = Math.min(this.#explained, failures); // a restart, or a sign-in that was still under way
+    if (failures > this.#explained && isRested(this.#logReadMs + LOG_EVERY_MS, LOG_EVERY_MS, atMs)) {
+      [this.#explained, this.#logReadMs] = [failures, atMs];
+      // Without the right to read the log, the counters still speak.
+      const reply = await this.#run({ getLog: 'global' }).catch((): Document => ({}));
+      this.#logged = refusalsIn(Array.isArray(reply['log']) ? reply['log'] : []);
+    }
+    const sinceMs = Number(status['localTime']) - REFUSAL_WINDOW_MS;
+    const logged = (kind: LoggedRefusal['kind']) =>
+      this.#logged.filter((each) => each.kind === kind && each.atMs > sinceMs);
+    const grown = (name: Counter): number => this.#counters.change(name) ?? 0;
+    const failsWrites = grown('writes') >= Math.max(MIN_REPEATS, grown('allWrites') * MIN_FAILED_SHARE);
+    const isFull = (numberOf(sectionOf(status, 'connections')['available']) ?? 1) <= 0;
+    const refused = {
+      logins: logged('logins').length >= MIN_REPEATS,
+      writes: failsWrites || logged('writes').length >= MIN_REPEATS,
+      connections: isFull || grown('connections') > 0 || logged('connections').length > 0,
+    };
+    return [
+      ...(['logins', 'writes', 'connections'] as const)
+        .filter((kind) => refused[kind])
+        .map((kind) => ({ kind, reason: logged(kind).at(-1)?.reason ?? null })),
+      ...(grown('wtimeouts') > 0 ? [{ kind: 'wtimeouts' as const, reason: null }] : []),
+    ];
+  }
+
+  /** Only currentOp tells of db.fsyncLock(). The lock shows as a reader in serverStatus, so an idle member is not asked. */
+  async isFsyncLocked(status: Document): Promise<boolean> {
+    if (numberOf(sectionOf(sectionOf(status, 'globalLock'), 'activeClients')['readers']) === 0) return false;
+    // Asking for one's own operations needs no privilege, and no operation has this id.
+    const reply = await this.#run({ currentOp: 1, $ownOps: true, opid: -1 }).catch((): Document => ({}));
+    return reply['fsyncLock'] === true;
+  }
+}
+
+function countsIn(status: Document): Readonly<Record<Counter, number | null>> {
+  const metrics = sectionOf(status, 'metrics');
+  const ofWrites = (field: string): number | null =>
+    'commands' in metrics
+      ? WRITE_COMMANDS.reduce((sum, name) => sum + (numberOf(sectionOf(metrics['commands'], name)[field]) ?? 0), 0)
+      : null;
+  return {
+    writes: ofWrites('failed'),
+    allWrites: ofWrites('total'),
+    wtimeouts: numberOf(sectionOf(metrics, 'getLastError')['wtimeouts']),
+    connections: numberOf(sectionOf(status, 'connections')['rejected']),
+  };
+}
+
+/** By the id of a log message: "Authentication failed" (two ids over the versions), "Checking authorization failed", "Connection refused". */
+const LOG_IDS: Readonly<Record<string, LoggedRefusal['kind']>> = {
+  20_249: 'logins',
+  5_286_307: 'logins',
+  20_436: 'writes',
+  22_942: 'connections',
+};
+
+/** `lines`: of `getLog: global`, the oldest first. */
+export function refusalsIn(lines: readonly string[]): readonly LoggedRefusal[] {
+  return lines.flatMap((line) => {
+    const kind = LOG_IDS[/"id":(\d+)/.exec(line)?.[1] ?? ''];
+    const entry = kind === undefined ? null : entryOf(line);
+    if (kind === undefined || entry === null) return [];
+    const reason = REASONS[kind](sectionOf(entry, 'attr'), String(entry['msg']));
+    const atMs = Date.parse(String(sectionOf(entry, 't')['$date']));
+    return reason === null ? [] : [{ kind, atMs, reason: reason.slice(0, MAX_REASON_LENGTH) }];
+  });
+}
+
+/** The server's words, without documents. Null: no client was turned away. */
+const REASONS: Readonly<Record<LoggedRefusal['kind'], (attributes: Document, message: string) => string | null>> = {
+  logins({ user, principalName, db, authenticationDatabase, error, doc }) {
+    // A driver tries SCRAM-SHA-256 before it falls back to the SCRAM-SHA-1 of an old password.
+    if (String(error).startsWith('MechanismUnavailable') || doc?.['application']?.['name'] === 'marsad') return null;
+    return `${String(user ?? principalName)}@${String(db ?? authenticationDatabase)}: ${String(error)}`;
+  },
+  writes({ error }) {
+    const words = String(error?.['errmsg'] ?? error);
+    const [start, command = ''] =
+      /not authorized on \S+ to execute command \{ (\w+): "[^"]*"/.exec(words) ??
+      /command (\w+) requires authentication/i.exec(words) ??
+      [];
+    return WRITE_COMMANDS.includes(command) && !words.includes(`authorized on ${OWN_DATABASE} `) ? start! : null;
+  },
+  connections: (_attributes, message) => message,
+};
+
+/** Null for a line that the server cut off. */
+function entryOf(line: string): Document | null {
+  try {
+    return JSON.parse(line) as Document;
+  } catch {
+    return null;
+  }
+}
