@@ -10,6 +10,7 @@ import ar from './ar.json' with { type: 'json' };
 import type { AuditLog } from './audit-log.ts';
 import en from './en.json' with { type: 'json' };
 import { serverWording } from '../../shared/texts/say-server.ts';
+import { csvCell } from '../../shared/views/csv.ts';
 
 /** What fits into one message of a wire. Older entries are left out, and the document says so. */
 const MOST_CHARACTERS = 2_000_000;
@@ -106,12 +107,6 @@ export function csvOf(entries: readonly AuditEntry[]): string {
 function valueOf(entry: AuditEntry, field: (typeof CSV_FIELDS)[number]): string {
   if (field === 'before' || field === 'after' || field === 'about') return detailWords(entry[field] ?? null);
   return String(entry[field] ?? '');
-}
-
-/** A spreadsheet takes what begins like this for a formula and runs it: an apostrophe makes it text. */
-export function csvCell(value: string): string {
-  const safe = /^[\s]*[=+\-@|%\t\r\n\uFF1D\uFF0B\uFF0D\uFF20]/.test(value) ? `'${value}` : value;
-  return /[",\r\n]/.test(safe) || safe !== value ? `"${safe.replaceAll('"', '""')}"` : safe;
 }
 
 const WORDS = { en, ar } as const;

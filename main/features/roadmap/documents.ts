@@ -4,7 +4,7 @@ import type { Profile } from '../../../shared/model/profile.ts';
 import type { Roadmap, RoadmapTask } from '../../../shared/model/ready/roadmap.ts';
 import type { ExportedDocument } from '../../../shared/model/run.ts';
 import { inBoth, type Language, type Wording } from '../../../shared/text.ts';
-import { csvCell } from '../../audit/export-log.ts';
+import { csvCell } from '../../../shared/views/csv.ts';
 import { cell } from '../../evidence/escape-markdown.ts';
 import { obstacleWords, reasonsOf, stageWords, stateWords, tallyWords, words } from './words.ts';
 

@@ -4,7 +4,7 @@ import type { ExportedDocument } from '../../../shared/model/run.ts';
 import { candidateId, type ClassResults } from '../../../shared/model/school/classroom.ts';
 import { WEIGHTS, type Marks } from '../../../shared/model/school/exam.ts';
 import { wordingsOf, type KeyOf, type Language, type Text } from '../../../shared/text.ts';
-import { csvCell } from '../../audit/export-log.ts';
+import { csvCell } from '../../../shared/views/csv.ts';
 import { cell } from '../../evidence/escape-markdown.ts';
 import { pdfOfMarkdown } from '../../evidence/pdf-of-markdown.ts';
 import { candidateOf } from '../exam/candidate.ts';
@@ -73,13 +73,10 @@ function csvOf({ trainees }: ClassResults): string {
     ...exercises.map((id) => passed.find(({ exerciseId }) => exerciseId === id)?.points),
   ]);
   const lines = [[...head, 'practical', 'standing', ...exercises], ...rows].map((row) =>
-    row.map((value) => safeCell(String(value ?? ''))).join(','),
+    row.map((value) => csvCell(String(value ?? ''))).join(','),
   );
   return `\uFEFF${lines.join('\r\n')}\r\n`;
 }
-
-/** Where a spreadsheet parts its cells at semicolons or tabs, a formula could begin behind one. */
-const safeCell = (value: string): string => csvCell(value.replaceAll(/([;\t][\s"]*)(?=[=+\-@])/g, "$1'"));
 
 function markdownOf({ trainees, questions }: ClassResults, { className, language, nowMs }: Exporting): string {
   const say = (key: KeyOf<typeof en>, values?: Text['values']): string => words(key, values)[language];
