@@ -10,7 +10,7 @@ import { fillUrl } from './http-request.ts';
 import type { Round } from './placed-steps.ts';
 import type { Doing, Polling, ReadingTest } from './plan-data.ts';
 import { wordsFor } from './steps.ts';
-import { fill, fillArgument, wordingOf, type Values } from './wording.ts';
+import { fill, fillArgument, fillParameter, wordingOf, type Values } from './wording.ts';
 import { issueWording } from '../kit/issue-wording.ts';
 import { appError } from '../kit/app-error.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -140,6 +140,6 @@ export async function planCall(call: Call, values: Values, context: RunbookConte
 
 /** Places filled in; empty ones count as not given, as in a form. */
 function filledParameters(call: Call, values: Values): Readonly<Record<string, string>> {
-  const filled = Object.entries(call.with ?? {}).map(([name, value]) => [name, fill(value, values)] as const);
+  const filled = Object.entries(call.with ?? {}).map(([name, value]) => [name, fillParameter(value, values)] as const);
   return Object.fromEntries(filled.filter(([, value]) => value !== ''));
 }

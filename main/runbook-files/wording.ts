@@ -62,6 +62,15 @@ export function fill(
   });
 }
 
+/**
+ * A parameter of a called runbook, which may be a document such as `{at: {$lt: {limit}}}`. Where its braces already come in pairs and none
+ * is doubled at its start, `}}` closes two of them.
+ */
+export function fillParameter(template: string, values: Values): string {
+  const isAsTyped = !template.includes('{{') && template.split('{').length === template.split('}').length;
+  return fill(isAsTyped ? template.replace(PLACE, (found) => (found === '}}' ? '}}}}' : found)) : template, values);
+}
+
 /** One argument of a command. A value cannot become an option the author did not write. */
 export function fillArgument(template: string, values: Values): string {
   const filled = fill(template, values);
