@@ -1,7 +1,9 @@
 // MongoDB's structured log (4.4 and later): one JSON object a line. The id stays the same in every version, while its words change.
 
-import { BSON, type Document } from 'mongodb';
+import type { Document } from 'mongodb';
 import type { Health } from '../../../shared/model/health.ts';
+import { parseServerJson } from '../../mongo/values/extended-json.ts';
+import { jsonText } from '../../mongo/values/print.ts';
 import { Spans, type RawLine } from './lines.ts';
 
 /** All others are as bad as their server says. */
@@ -77,7 +79,7 @@ function lastedMs({ attr }: Document): number | null {
 
 function parsed(text: string): Document | null {
   try {
-    const entry = BSON.EJSON.parse(text) as Document;
+    const entry = parseServerJson(text);
     return typeof entry === 'object' && entry !== null && 'msg' in entry ? entry : null;
   } catch {
     return null; // the server cut it off
@@ -89,7 +91,7 @@ function wordsOf({ msg, attr }: Document): string {
   const told = TOLD.flatMap((name) =>
     about[name] === undefined
       ? []
-      : [`${name}: ${typeof about[name] === 'string' ? about[name] : BSON.EJSON.stringify(about[name] as Document)}`],
+      : [`${name}: ${typeof about[name] === 'string' ? about[name] : jsonText(about[name])}`],
   );
   // An error in full repeats the value of a duplicate key, for example.
   const { codeName } = (about['error'] ?? {}) as Document;
