@@ -15,8 +15,8 @@ export type Style = 'bold' | 'dim' | 'green' | 'yellow' | 'red' | 'cyan';
 
 export interface Printer {
   readonly isJson: boolean;
-  /** The one result: as JSON, or as the lines `human` gives. */
-  result(value: unknown, human: () => readonly string[]): void;
+  /** The one result: as JSON, or as what `human` gives, which is lines or the content of a text file with its own line ends. */
+  result(value: unknown, human: () => readonly string[] | string): void;
   /** One of several documents, each a line of its own. */
   line(value: unknown): void;
   /** A line for people, on stderr: what is being done. Never a result. */
@@ -55,13 +55,10 @@ export function createPrinter({ isJson, stdout, stderr }: PrinterOptions): Print
     isJson,
     result(value, human) {
       clearProgress();
-      stdout.write(
-        isJson
-          ? `${jsonText(value)}\n`
-          : human()
-              .map((line) => `${harmless(line)}\n`)
-              .join(''),
-      );
+      const shown = isJson ? null : human();
+      if (shown === null) stdout.write(`${jsonText(value)}\n`);
+      else if (typeof shown === 'string') stdout.write(shown.replace(FILE_CONTROLS, escaped));
+      else stdout.write(shown.map((line) => `${harmless(line)}\n`).join(''));
     },
     line(value) {
       clearProgress();
@@ -100,6 +97,10 @@ export function style(
 const LINE_PARTS =
   // oxlint-disable-next-line no-control-regex
   /\u001B\[(?:1|2|22|3[1-369])m|[\u0000-\u0008\u000A-\u001F\u007F-\u009F\u2028\u2029\u202A-\u202E]/g;
+
+/** All control characters but tabs and line ends. */
+// oxlint-disable-next-line no-control-regex
+const FILE_CONTROLS = /\r(?!\n)|[\u0000-\u0008\u000B\u000C\u000E-\u001F\u007F-\u009F]/g;
 
 function harmless(line: string): string {
   return line.replace(LINE_PARTS, (found) => {

@@ -25,7 +25,8 @@ export interface ViewCommand<View, Options> {
   /** What `--json` writes of the view. */
   readonly json: Shape<View>;
   read(session: AppSession, options: Options, words: readonly string[]): Promise<View>;
-  lines(view: View, draw: Draw): readonly string[];
+  /** A string is the content of a text file. */
+  lines(view: View, draw: Draw): readonly string[] | string;
   /** 0 without it. */
   exitCode?(view: View): ExitCode;
 }

@@ -20,7 +20,7 @@ export function Code({ children, className = '' }: { readonly children: ReactNod
 }
 
 /** A command as an operator would type it, on its own lines. */
-export function CodeBlock({ children }: { readonly children: string }) {
+export function CodeBlock({ children }: { readonly children: ReactNode }) {
   return (
     <pre
       dir="ltr"

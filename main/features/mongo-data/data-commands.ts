@@ -2,6 +2,7 @@
 
 import { Option, type Command } from 'commander';
 import type { CollectionSample, DocumentPage } from '../../../shared/contract/mongo/data.ts';
+import { isolate } from '../../../shared/text.ts';
 import {
   COLLECTION_COLUMNS,
   collectionsSummary,
@@ -11,9 +12,12 @@ import {
   sampleSummary,
   documentsAsCsv,
 } from '../../../shared/views/mongo/data.ts';
+import { tokensOf, type TokenKind } from '../../../shared/views/mongo/notation.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import { fields } from '../../terminal/json-shape.ts';
 import { typedCount } from '../../terminal/parameters.ts';
+import { printable } from '../../terminal/printable.ts';
+import { style, type Style } from '../../terminal/printer.ts';
 import { addView, type ViewOptions } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import { listShape, listLines, readList } from '../server-lists.ts';
@@ -68,7 +72,7 @@ export function registerFields(program: Command): void {
         },
       ],
       leftOut: t('json.leftOut'),
-      largest: [fields('id', 'bytes')],
+      largest: [fields('id', 'shellId', 'bytes')],
       isLargestOfAll: t('json.largest'),
     },
     async read({ app, signal, ...session }, _options, [namespace = '']) {
@@ -111,7 +115,12 @@ export function registerDocuments(program: Command): void {
       plan: { index: t('json.index'), sortsInMemory: '' },
       tookMs: '',
       hasMore: t('json.more'),
-      documents: [{ id: '', text: t('json.document'), bytes: '' }],
+      documents: [{ id: '', text: t('json.document'), shellId: '', shellText: t('json.shell'), bytes: '' }],
+      otherTypes: {
+        passedOver: t('json.passedOver'),
+        fields: [fields('path', 'expected', 'found', 'count', 'isException')],
+        isLowerBound: '',
+      },
     },
     async read(session, { csv, skip, limit, ...typed }, [namespace = '']) {
       const { app, signal } = session;
@@ -127,16 +136,18 @@ export function registerDocuments(program: Command): void {
         },
         { signal },
       );
+      if (csv) for (const gap of gapsOf(page)) session.printer.note(gap);
       return { ...page, isCsv: csv === true };
     },
     lines: (page, draw) =>
       page.isCsv
-        ? [documentsAsCsv(page.documents).trimEnd()]
+        ? documentsAsCsv(page.documents)
         : [
             ...pageSummary(page).map(draw.say),
-            ...page.documents.flatMap(({ id, text }) => [
+            ...page.documents.flatMap(({ shellId, shellText }) => [
               '',
-              ...(text ?? id).split('\n').map((line) => draw.cell({ value: line })),
+              ...(shellText ?? shellId).split('\n').map((line) => isolate(coloured(line), draw.language)),
+              ...(shellText === null ? [t('tooLarge', { id: shellId })] : []),
             ]),
           ],
   })
@@ -146,4 +157,24 @@ export function registerDocuments(program: Command): void {
     .addOption(new Option('--skip <count>', t('help.documents.skip')).default('0'))
     .addOption(new Option('--limit <count>', t('help.documents.limit')).default('20'))
     .option('--csv', t('help.documents.csv'));
+}
+
+/** What a table lacks. It goes to stderr, because stdout is the table. */
+function gapsOf({ documents, hasMore }: DocumentPage): readonly string[] {
+  const tooLarge = documents.filter(({ text }) => text === null);
+  return [...tooLarge.map(({ shellId }) => t('tooLarge', { id: shellId })), ...(hasMore ? [t('hasMore')] : [])];
+}
+
+const STYLES: Readonly<Record<TokenKind, Style>> = {
+  string: 'green',
+  number: 'yellow',
+  keyword: 'bold',
+  regex: 'red',
+  type: 'cyan',
+};
+
+function coloured(line: string): string {
+  return tokensOf(line)
+    .map(({ kind, text }) => (kind === null ? printable(text) : style(STYLES[kind], printable(text))))
+    .join('');
 }

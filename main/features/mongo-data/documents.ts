@@ -1,26 +1,28 @@
 // A page of documents, as the server has them: their types, their order and their large numbers stay what they are.
 
-import type { Collection, Document } from 'mongodb';
+import type { Collection, Document, Sort } from 'mongodb';
 import type { z } from 'zod';
 import type { DocumentPage, DocumentQuery, FoundDocument } from '../../../shared/contract/mongo/data.ts';
 import { AppError } from '../../../shared/errors.ts';
 import { appError } from '../../kit/app-error.ts';
-import { readableText, lineText } from '../../backup/mongo/bson/document-text.ts';
-import { entriesOf, nearestDocument } from '../../backup/mongo/bson/exact-document.ts';
 import type { Session } from '../../fleet/session.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
 import { parseNamespace } from '../../runbooks/mongo/reindex/plan.ts';
-import { typedDocument } from '../../runbooks/mongo/typed-document.ts';
 import { knownMongo, LOOK } from '../ask-members.ts';
 import { sortsInMemory, winningStages } from '../../mongo/queries/plan-stages.ts';
+import { elementsOf, entriesOf, rawDocument, rawValue } from '../../mongo/values/documents.ts';
+import { countOtherTypes } from '../../mongo/values/other-types.ts';
+import { parseDocument } from '../../mongo/values/parse.ts';
+import { jsonLines, jsonText, shellLines, shellText } from '../../mongo/values/print.ts';
 
 /** The newest there is, and one page from the same member as the next. */
 const FROM = { readPreference: 'primaryPreferred' } as const;
 const ANSWER_MS = 20_000;
 const COUNT_MS = 3_000;
+const OTHER_TYPES_MS = 1_000;
 /** A page ends where it weighs so much, however few documents it has. */
 const PAGE_BYTES = 4 * 1024 * 1024;
-const MOST_SHOWN_BYTES = 256 * 1024;
+const MAX_SHOWN_BYTES = 256 * 1024;
 
 type Query = z.output<typeof DocumentQuery>;
 
@@ -32,8 +34,8 @@ export async function readDocuments(
 ): Promise<DocumentPage> {
   const { mongo } = await knownMongo(session);
   const { database, collection: name } = parseNamespace(namespace);
-  const filter = typedDocument(typed.filter, 'filter');
-  const options = { sort: typedDocument(typed.sort, 'sort'), projection: typedDocument(typed.fields, 'fields') };
+  const filter = parseDocument(typed.filter, 'filter');
+  const options = { sort: sortOf(typed.sort), projection: parseDocument(typed.fields, 'fields') };
   const collection = mongo.client().db(database).collection(name);
   return withMongoErrors(namespace, async () => {
     const beganMs = performance.now();
@@ -51,8 +53,17 @@ export async function readDocuments(
     const tookMs = performance.now() - beganMs;
     if (documents.length === 0) await requireThere(collection);
     const [count, plan] = await Promise.all([countOf(collection, filter), planOf(collection, filter, options.sort)]);
-    return { atMs, documents, hasMore, count, plan, tookMs };
+    // It only explains an empty result, so the page does without it when the server is slow or refuses.
+    const limited = { ...LOOK, timeoutMS: OTHER_TYPES_MS, signal };
+    const otherTypes = count === 0 ? await countOtherTypes(collection, filter, limited).catch(() => null) : null;
+    return { atMs, documents, hasMore, count, plan, tookMs, otherTypes };
   });
+}
+
+/** The driver takes a direction only as a plain number or a word, and keeps the order of integer-like names only in a map. */
+function sortOf(typed: string): Sort {
+  const fields = entriesOf(parseDocument(typed, 'sort'));
+  return new Map(fields.map(([name, way]) => [name, /^-?1$/.test(`${way}`) ? Number(`${way}`) : way])) as Sort;
 }
 
 /** Throws `not_found` for a name that was mistyped: a server answers as if such a collection were empty. */
@@ -64,11 +75,14 @@ export async function requireThere({ db, collectionName: name, namespace }: Coll
 }
 
 export function foundDocument(bytes: Buffer): FoundDocument {
-  const document = nearestDocument(bytes);
-  const id = entriesOf(document).find(([name]) => name === '_id')?.[1];
+  const element = elementsOf(bytes).find(([name]) => name === '_id')?.[1];
+  const id = element && rawValue(element);
+  const isShown = bytes.length <= MAX_SHOWN_BYTES;
   return {
-    id: id === undefined ? '' : lineText(id),
-    text: bytes.length > MOST_SHOWN_BYTES ? null : readableText(document),
+    id: id === undefined ? '' : jsonText(id),
+    text: isShown ? jsonLines(rawDocument(bytes)) : null,
+    shellId: id === undefined ? '' : shellText(id),
+    shellText: isShown ? shellLines(rawDocument(bytes)) : null,
     bytes: bytes.length,
   };
 }
@@ -86,7 +100,7 @@ async function countOf(collection: Collection, filter: Document): Promise<number
 }
 
 /** Null where the user may not ask, or the server has its own words for it. */
-async function planOf(collection: Collection, filter: Document, sort: Document): Promise<DocumentPage['plan']> {
+async function planOf(collection: Collection, filter: Document, sort: Sort): Promise<DocumentPage['plan']> {
   try {
     const told = await collection.find(filter, { sort, ...LOOK }).explain('queryPlanner');
     const stages = winningStages(told);

@@ -3,10 +3,9 @@
 import { ObjectId, type Collection, type Document } from 'mongodb';
 import type { CollectionSample } from '../../../shared/contract/mongo/data.ts';
 import { eachField } from '../../backup/mongo/bson/bson.ts';
-import { lineText } from '../../backup/mongo/bson/document-text.ts';
-import { nearestDocument } from '../../backup/mongo/bson/exact-document.ts';
 import type { Session } from '../../fleet/session.ts';
 import { describeFields, type Sampled } from '../../mongo/queries/describe-fields.ts';
+import { decodeDocument } from '../../mongo/values/documents.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
 import { parseNamespace } from '../../runbooks/mongo/reindex/plan.ts';
 import { knownMongo, LOOK } from '../ask-members.ts';
@@ -41,7 +40,7 @@ export async function sampleCollection(
         sampled
           .toSorted((a, b) => b.length - a.length)
           .slice(0, LARGEST)
-          .map((document) => ({ id: foundDocument(document).id, bytes: document.length })),
+          .map((document) => sizeRow(document, document.length)),
       isLargestOfAll: largest !== null,
     };
   });
@@ -64,7 +63,12 @@ const OBJECT_ID = 0x07;
 
 export function sampledOf(document: Buffer): Sampled {
   const field = [...eachField(document)].find(([name]) => name === '_id')?.[1];
-  return { id: field?.type === OBJECT_ID ? new ObjectId(field.bytes) : null, read: () => nearestDocument(document) };
+  return { id: field?.type === OBJECT_ID ? new ObjectId(field.bytes) : null, read: () => decodeDocument(document) };
+}
+
+function sizeRow(document: Buffer, bytes: number): CollectionSample['largest'][number] {
+  const { id, shellId } = foundDocument(document);
+  return { id, shellId, bytes };
 }
 
 /** Null where looking at all documents takes too long. */
@@ -75,8 +79,10 @@ async function largestOf(collection: Collection): Promise<CollectionSample['larg
     { $limit: LARGEST },
   ];
   try {
-    const rows = await collection.aggregate(stages, { ...LOOK, timeoutMS: LARGEST_MS, promoteValues: false }).toArray();
-    return rows.map(({ _id, bytes }) => ({ id: lineText(_id), bytes: Number(bytes) }));
+    const rows = await collection.aggregate(stages, { ...LOOK, timeoutMS: LARGEST_MS, raw: true }).toArray();
+    return rows
+      .map((raw) => Buffer.from(raw as unknown as Uint8Array))
+      .map((row) => sizeRow(row, Number(decodeDocument(row)['bytes'])));
   } catch {
     return null;
   }

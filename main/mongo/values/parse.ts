@@ -18,6 +18,8 @@ export interface TypedField {
   readonly value: unknown;
   /** The digits, if the value is a number that was typed without a type. */
   readonly digits: string | null;
+  /** The text as typed, if it gives another value each time that it is read: `new Date()`, `ObjectId()`. */
+  readonly volatile: string | null;
 }
 
 /**
@@ -36,7 +38,8 @@ export function parseFields(typed: string, field: string, { isData = false }: Pa
     if (!isDocument(unwrap(documentOf(entries)))) throw new UnreadableText('syntax', trimmed);
     return entries.map(([name, value], index) => {
       const { kind, source } = node.fields[index]![1];
-      return { name, value, digits: kind === 'word' && scalars.isNumber(source) ? source : null };
+      const digits = kind === 'word' && scalars.isNumber(source) ? source : null;
+      return { name, value, digits, volatile: VOLATILE.test(source.replaceAll(QUOTED, '')) ? source : null };
     });
   });
 }
@@ -46,6 +49,8 @@ export function parseValue(typed: string, field: string): unknown {
   return reading(typed, field, () => valueOf(outlineOf(typed), true));
 }
 
+const QUOTED = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'/g;
+const VOLATILE = /\b(?:Date\.now|Date|ISODate|ObjectId|UUID)\s*\(\s*\)/;
 const MAX_QUOTED = 200;
 
 function reading<Result>(typed: string, field: string, read: () => Result): Result {
@@ -152,10 +157,10 @@ function wordOf(word: string): unknown {
 /** Arithmetic, `Date.now()`, joined strings, and functions, which become their source. All of it is computed in doubles. */
 function computed(source: string): unknown {
   if (/^(?:function\b|\(\s*\)\s*=>)/.test(source)) return scalars.evaluate(source);
-  const code = source.replaceAll(/"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|Date\.now\(\)/g, (found) =>
+  const code = source.replaceAll(new RegExp(`${QUOTED.source}|Date\\.now\\(\\)`, 'g'), (found) =>
     found === 'Date.now()' ? String(Date.now()) : found,
   );
-  const unquoted = code.replaceAll(/"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'/g, '');
+  const unquoted = code.replaceAll(QUOTED, '');
   if (/\b(?!(?:new|Date|ISODate)\b)[a-z_$]/i.test(unquoted)) throw new UnreadableText('invalid-value', source);
   const value = scalars.evaluate(code);
   if (typeof value === 'string' && !/\w/.test(unquoted)) return value;

@@ -4,12 +4,22 @@
 import { BSON } from 'mongodb';
 import { BSONType, driverValueOf, elementOf, elementsOf, type Element, type Entry } from './documents.ts';
 import { isWrapperKey } from './extended-json.ts';
+import type { TypedField } from './parse.ts';
 
 /** In mongosh notation, on one line. */
 export const shellText = (value: unknown): string => print(elementOf(value), SHELL, null);
 
 /** In mongosh notation, with a line for each field unless all of them fit on one. */
 export const shellLines = (value: unknown): string => print(elementOf(value), SHELL, '');
+
+/**
+ * Typed fields as a plan shows them. A plan is made again when its run starts and must then read the same, so a value that depends on the
+ * clock or on chance stays as it was typed.
+ */
+export function plannedText(fields: readonly Pick<TypedField, 'name' | 'value' | 'volatile'>[]): string {
+  const parts = fields.map(({ name, value, volatile }) => `${SHELL.name(name)}: ${volatile ?? shellText(value)}`);
+  return parts.length === 0 ? '{}' : `{ ${parts.join(', ')} }`;
+}
 
 /** For programs: relaxed extended JSON on one line, but canonical for each number that a JSON reader would round. */
 export const jsonText = (value: unknown): string => print(elementOf(value), COMPACT_JSON, null);

@@ -4,6 +4,7 @@
 import { useState } from 'react';
 import type { DocumentPage, FoundDocument } from '../../../shared/contract/mongo/data.ts';
 import { documentsAsCsv, pageSummary } from '../../../shared/views/mongo/data.ts';
+import { tokensOf, type TokenKind } from '../../../shared/views/mongo/notation.ts';
 import { Button, ButtonLink, CopyButton } from '../../components/Button.tsx';
 import { Code, CodeBlock } from '../../components/Code.tsx';
 import { TextField } from '../../components/Field.tsx';
@@ -21,7 +22,7 @@ import en from './en.json';
 
 const PAGE = 20;
 const SAVED_AT_ONCE = 1_000;
-const MOST_SAVED = 10_000;
+const MAX_SAVED = 10_000;
 
 const NOTHING = { filter: '', sort: '', fields: '' };
 type Typed = typeof NOTHING;
@@ -126,8 +127,17 @@ function Page({ page, namespace, skip, onSkip, readMore }: PageProps) {
   );
 }
 
+/** Strings are isolated, so that Arabic text does not change places with what stands beside it. */
+const COLOURS: Readonly<Record<TokenKind, string>> = {
+  string: 'text-healthy [unicode-bidi:isolate]',
+  number: 'text-attention',
+  keyword: 'font-semibold',
+  regex: 'text-critical',
+  type: 'text-information',
+};
+
 function ShownDocument({
-  document: { id, text },
+  document: { shellId: id, shellText: text },
   namespace,
 }: {
   readonly document: FoundDocument;
@@ -141,7 +151,17 @@ function ShownDocument({
           <Code>{id}</Code> {t('tooLarge')}
         </p>
       ) : (
-        <CodeBlock>{text}</CodeBlock>
+        <CodeBlock>
+          {tokensOf(text).map(({ kind, text: part }, index) =>
+            kind === null ? (
+              part
+            ) : (
+              <span key={index} className={COLOURS[kind]}>
+                {part}
+              </span>
+            ),
+          )}
+        </CodeBlock>
       )}
       <div className="absolute top-4 right-4 row gap-4">
         {text !== null && <CopyButton text={text} kind="quiet" iconOnly />}
@@ -163,7 +183,7 @@ function SaveButtons({ namespace, readMore }: Pick<PageProps, 'namespace' | 'rea
     setSaving(kind);
     try {
       const documents: FoundDocument[] = [];
-      for (let hasMore = true; hasMore && documents.length < MOST_SAVED;) {
+      for (let hasMore = true; hasMore && documents.length < MAX_SAVED;) {
         const page = await readMore(documents.length);
         documents.push(...page.documents);
         ({ hasMore } = page);
@@ -182,7 +202,7 @@ function SaveButtons({ namespace, readMore }: Pick<PageProps, 'namespace' | 'rea
   };
   return (
     <div className="row gap-8">
-      <span className="small">{t('saveUpTo', { most: MOST_SAVED })}</span>
+      <span className="small">{t('saveUpTo', { most: MAX_SAVED })}</span>
       <Button isPending={saving === 'json'} onPress={() => void save('json')}>
         JSON
       </Button>

@@ -30,7 +30,27 @@ export interface FoundDocument {
   readonly id: string;
   /** Extended JSON with the fields in their order. Null: it is too large to show. */
   readonly text: string | null;
+  /** The same two in mongosh notation, which also keeps the type of each number. */
+  readonly shellId: string;
+  readonly shellText: string | null;
   readonly bytes: number;
+}
+
+/** The documents in which a field has another type than the value that a filter compares it with. */
+export interface OtherTypes {
+  /** The filter does not select them, although they meet its other conditions. */
+  readonly passedOver: number;
+  /** The filter selects them, because its exception (`$ne`, `$nin`, `$not`, `$nor`) cannot apply to them. */
+  readonly notExcepted: number;
+  readonly fields: readonly {
+    readonly path: string;
+    readonly expected: string;
+    readonly found: string;
+    readonly count: number;
+    readonly isException: boolean;
+  }[];
+  /** Counting stopped at its limit. */
+  readonly isLowerBound: boolean;
 }
 
 export interface DocumentPage {
@@ -43,6 +63,8 @@ export interface DocumentPage {
   /** The server finds them like this. `index` null: it reads the whole collection. Null: it does not tell. */
   readonly plan: { readonly index: string | null; readonly sortsInMemory: boolean } | null;
   readonly tookMs: number;
+  /** Counted only when nothing matches. Null: it was not counted, or that took too long. */
+  readonly otherTypes: OtherTypes | null;
 }
 
 /** Tells how a cluster would fare that parts its documents by this field. */
@@ -70,7 +92,7 @@ export interface CollectionSample {
   readonly fields: readonly FieldRow[];
   /** There are so many more fields than a table can hold. */
   readonly leftOut: number;
-  readonly largest: readonly { readonly id: string; readonly bytes: number }[];
+  readonly largest: readonly Pick<FoundDocument, 'id' | 'shellId' | 'bytes'>[];
   /** False: they are the largest of the sample only. */
   readonly isLargestOfAll: boolean;
 }

@@ -7,9 +7,11 @@ import type {
   DocumentPage,
   FieldRow,
   FoundDocument,
+  OtherTypes,
   ShardKeyVerdict,
 } from '../../contract/mongo/data.ts';
 import type { Text } from '../../text.ts';
+import { csvCell } from '../csv.ts';
 import { viewText, type NamedColumn, type Tone } from '../view.ts';
 
 /** A file with more free room than this is worth compacting. */
@@ -71,12 +73,12 @@ export const FIELD_COLUMNS: readonly NamedColumn<FieldRow>[] = [
 ];
 
 export const LARGEST_COLUMNS: readonly NamedColumn<CollectionSample['largest'][number]>[] = [
-  { id: 'id', title: 'mongo.id' },
+  { id: 'id', title: 'mongo.id', value: ({ shellId }) => shellId },
   { id: 'bytes', title: 'mongo.size', as: 'bytes' },
 ];
 
 export const DOCUMENT_COLUMNS: readonly NamedColumn<FoundDocument>[] = [
-  { id: 'id', title: 'mongo.id' },
+  { id: 'id', title: 'mongo.id', value: ({ shellId }) => shellId },
   { id: 'bytes', title: 'mongo.size', as: 'bytes' },
 ];
 
@@ -88,9 +90,12 @@ export function sampleSummary({ sampled, leftOut }: CollectionSample): readonly 
 }
 
 /** Says how many documents match, and how the server finds them. */
-export function pageSummary({ count, plan, tookMs }: DocumentPage): readonly Text[] {
+export function pageSummary({ count, plan, tookMs, otherTypes }: DocumentPage): readonly Text[] {
   return [
     count === null ? viewText('mongo.uncounted') : viewText('mongo.matching', { count }),
+    ...(otherTypes?.passedOver
+      ? [viewText('mongo.otherTypes', { count: otherTypes.passedOver, fields: otherTypesText(otherTypes, false) })]
+      : []),
     ...(plan === null
       ? []
       : [plan.index === null ? viewText('mongo.byScan') : viewText('mongo.byIndex', { index: plan.index })]),
@@ -99,29 +104,30 @@ export function pageSummary({ count, plan, tookMs }: DocumentPage): readonly Tex
   ];
 }
 
+/** `at: string ≠ date (120)` */
+export function otherTypesText({ fields }: OtherTypes, ofExceptions: boolean): string {
+  return fields
+    .filter(({ isException }) => isException === ofExceptions)
+    .map(({ path, found, expected, count }) => `${path}: ${found} ≠ ${expected} (${count})`)
+    .join(', ');
+}
+
 // Documents as a table for spreadsheets: a column for each field at the top, and whole documents inside a cell as JSON.
 
-type Parsed = Readonly<Record<string, unknown>>;
-
-/** RFC 4180. Those that are too large to show have their _id only. */
+/** Documents that are too large to show have only their _id. */
 export function documentsAsCsv(documents: readonly FoundDocument[]): string {
-  const rows = documents.map(({ id, text }) => JSON.parse(text ?? `{"_id":${id}}`) as Parsed);
-  const names = [...new Set(rows.flatMap((row) => Object.keys(row)))];
-  const lines = [names.map(quoted), ...rows.map((row) => names.map((name) => quoted(cellOf(row[name]))))];
-  return lines.map((cells) => `${cells.join(',')}\r\n`).join('');
+  const rows = documents.map(({ id, text }) => new Map(Object.entries(JSON.parse(text ?? `{"_id":${id || null}}`))));
+  const names = [...new Set(rows.flatMap((row) => [...row.keys()]))];
+  const lines = [names.map(csvCell), ...rows.map((row) => names.map((name) => cellOf(row.get(name))))];
+  return rows.length === 0 ? '' : lines.map((cells) => `${cells.join(',')}\r\n`).join('');
 }
 
-/** `{"$oid": "…"}` and its like are the value alone. */
+/** `{"$oid": "…"}` and its like are the value alone. A negative number is not guarded as a formula. */
 function cellOf(value: unknown): string {
   if (value === undefined || value === null) return '';
-  if (typeof value !== 'object') return String(value);
+  if (typeof value !== 'object') return typeof value === 'string' ? csvCell(value) : String(value);
   const entries = Object.entries(value);
   const [name, only] = entries[0] ?? ['', undefined];
-  return entries.length === 1 && name.startsWith('$') && typeof only !== 'object'
-    ? String(only)
-    : JSON.stringify(value);
-}
-
-function quoted(cell: string): string {
-  return /[",\r\n]/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell;
+  if (entries.length !== 1 || !name.startsWith('$') || typeof only === 'object') return csvCell(JSON.stringify(value));
+  return name.startsWith('$number') && /^-[\d.]+(?:E[-+]?\d+)?$/.test(only) ? only : cellOf(only);
 }

@@ -45,6 +45,7 @@ test('documents are found as in mongosh, page by page, and told how', async () =
   const [only] = (await app.call('mongo.documents', { ...query, fields: '{price: 1}' })).documents;
   assert.equal(only!.text, '{ "_id": "order 495", "price": 495 }');
   assert.deepEqual(documentsAsCsv([only!]), '_id,price\r\norder 495,495\r\n');
+  assert.equal(only!.shellText, "{ _id: 'order 495', price: Double(495) }");
 });
 
 test('a document too large to show is named, and what is no query is refused', async () => {
