@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
+import { inspect } from 'node:util';
 import { Double, Long, type Document } from 'mongodb';
 import type { PlannedChange } from '../../../shared/model/run.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -86,7 +87,7 @@ test('what is old is archived as it was, and what changes meanwhile keeps its la
   const expected = await orders.countDocuments(isOld);
   const [{ seen }] = (await bench.plan('mongo.archive', rule)).changes as [PlannedChange];
   assert.deepEqual([seen?.key, seen?.values?.['count']], ['seen.count.samples', expected]);
-  assert.equal(String(seen?.values?.['samples']).match(/"state":"delivered"/g)?.length, 5);
+  assert.equal(String(seen?.values?.['samples']).match(/state: 'delivered'/g)?.length, 5);
   const end = application();
   assertDone(await bench.run('mongo.archive', rule));
   const archived = await assertEachOnce(await end());
@@ -107,10 +108,7 @@ test('the other way round it brings them back, and never over what the applicati
   const written = await end();
   assert.equal(state.run.status, 'incomplete', JSON.stringify(state.run.error));
   const { count, ids } = state.missing['taken']?.values ?? {};
-  assert.ok(
-    String(ids).split(', ').includes(JSON.stringify(stale!._id)),
-    `${String(ids)} names what is different here`,
-  );
+  assert.ok(String(ids).split(', ').includes(inspect(stale!._id)), `${String(ids)} names what is different here`);
   assert.equal((await orders.findOne({ _id: stale!._id }))?.['state'], 'returned');
   assert.deepEqual(await archive.findOne({ _id: stale!._id }), stale, 'the old one is still in the archive');
   // The application may have changed some more in the moment when they came back.
@@ -145,7 +143,7 @@ test('killed in the middle, the next console goes on; a document that was change
   await takeWay(next.engine, runId, 'resume');
   const state = await next.engine.settled(runId);
   assert.equal(state.run.status, 'incomplete', JSON.stringify(state.run.error));
-  assert.equal(state.missing['taken']?.values?.['ids'], JSON.stringify(copied!._id));
+  assert.equal(state.missing['taken']?.values?.['ids'], inspect(copied!._id));
   assert.equal((await archive.findOne({ _id: copied!._id }))?.['version'], copied!['version'], 'neither is replaced');
   await archive.deleteOne({ _id: copied!._id });
   await assertEachOnce(new Map([[copied!._id, Number(copied!['version']) + 1]]));
@@ -193,4 +191,58 @@ test('deleting by rule, through an election; no rule and dates that are none are
   await expiring.createIndex({ at: 1 }, { expireAfterSeconds: 3600 });
   const deadly = await bench.plan('mongo.archive', { ...rule, into: 'shop.expiring' });
   assert.equal(readingOf(deadly, 'check-expiry').ok, false, 'the server would delete at once what arrives there');
+});
+
+test('a collection that would lose or reject the documents is refused as an archive', async () => {
+  const db = client.db('shop');
+  const destinations = {
+    capped: { capped: true, size: 1_000_000 },
+    view: { viewOn: 'orders' },
+    timeseries: { timeseries: { timeField: 'at' } },
+    clustered: { clusteredIndex: { key: { _id: 1 }, unique: true }, expireAfterSeconds: 60 },
+    validator: { validator: { state: { $regex: 'e', $ne: 'open' } } },
+  };
+  for (const [kind, options] of Object.entries(destinations)) {
+    await db.createCollection(kind, options);
+    const plan = await bench.plan('mongo.archive', {
+      namespace: 'shop.orders',
+      only: 'state: open',
+      into: `shop.${kind}`,
+    });
+    assert.deepEqual(readingOf(plan, 'check-expiry'), { ok: false, key: `expiry.${kind}` });
+  }
+  const fitting = { namespace: 'shop.orders', only: 'state: delivered', into: 'shop.validator' };
+  assert.equal(readingOf(await bench.plan('mongo.archive', fitting), 'check-expiry').ok, true);
+});
+
+test('a rule counts the documents that it passes over, or cannot except, because of their type', async () => {
+  const old = new Date(0);
+  const documents = [
+    { at: old, user: 1 },
+    { at: old, user: '2' },
+    { at: old.toISOString(), user: 1 },
+    { at: 0, user: 1 },
+    { at: 0, user: 2 },
+    { at: null, user: 1 },
+  ];
+  await client.db('shop').collection('mixed').insertMany(documents);
+  const plan = await bench.plan('mongo.archive', { ...rule, namespace: 'shop.mixed', only: 'user: {$ne: 2}' });
+  const { passedOver, notExcepted } = plan.steps.find(({ id }) => id === 'check-types')?.reading?.text.values ?? {};
+  assert.deepEqual({ passedOver, notExcepted }, { passedOver: 2, notExcepted: 1 });
+});
+
+test('a run does not end done when the archive no longer holds what was moved', async () => {
+  const db = client.db('shop');
+  const events = db.collection<{ _id: number; old: boolean }>('events');
+  await events.insertMany(Array.from({ length: COUNT }, (_, _id) => ({ _id, old: true })));
+  // The open transaction keeps the run from deleting its last batch.
+  const session = client.startSession();
+  session.startTransaction();
+  await events.deleteOne({ _id: COUNT - 1 }, { session });
+  const runId = await bench.start('mongo.archive', { namespace: 'shop.events', only: 'old: true' });
+  await waitFor(async () => (await events.countDocuments({ _id: 0 })) === 0);
+  await db.collection('events_archive').deleteOne({ _id: 0 } as never);
+  await session.endSession();
+  const { run, missing } = await bench.engine.settled(runId);
+  assert.deepEqual([run.status, missing['lost']?.values?.['count']], ['incomplete', 1]);
 });

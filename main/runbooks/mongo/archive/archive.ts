@@ -3,15 +3,20 @@
 
 import type { Document } from 'mongodb';
 import { z } from 'zod';
+import { AppError } from '../../../../shared/errors.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
-import { shellText } from '../../../backup/mongo/bson/document-text.ts';
+import { otherTypesText } from '../../../../shared/views/mongo/data.ts';
 import { appError } from '../../../kit/app-error.ts';
+import { decodeDocument, documentOf, entriesOf, fromBase64, toBase64 } from '../../../mongo/values/documents.ts';
+import { countOtherTypes } from '../../../mongo/values/other-types.ts';
+import { parseDocument, parseFields } from '../../../mongo/values/parse.ts';
+import { plannedText, shellText } from '../../../mongo/values/print.ts';
 import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { check, choice, field, wordsIn, Duration } from '../../parts.ts';
-import { listIndexes, type Namespace, inTime, collectionOf, LOOK } from '../indexes.ts';
+import { type Namespace, inTime, collectionOf, LOOK, lookAtPresent } from '../indexes.ts';
 import { majorityCheck } from '../primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
-import { typedDocument } from '../typed-document.ts';
+import { keepsDocuments } from './destination.ts';
 import { moveDocuments } from './move-documents.ts';
 
 const ACTIONS = ['archive', 'delete'] as const;
@@ -32,8 +37,10 @@ const Parameters = z.strictObject({
 interface ArchiveData {
   readonly from: Namespace;
   readonly into: Namespace | null;
-  /** What the user typed. */
+  /** The rule in mongosh notation. */
   readonly only: string;
+  /** The rule as BSON in base64. Journals of earlier versions have only the text. */
+  readonly filter?: string;
   /** The field with the date, and how long ago that has to be. */
   readonly date: string | null;
   readonly olderThanMs: number;
@@ -63,16 +70,23 @@ export const mongoArchive = defineRunbook({
   async plan(context, { namespace, what, only, date, olderThan, into: typed }) {
     const from = parseNamespace(namespace);
     await requireCollection(context, from);
-    const filter = typedDocument(only, 'only');
+    const conditions = parseFields(only, 'only');
     const isDated = date.trim() !== '';
-    if (!isDated && Object.keys(filter).length === 0)
+    if (!isDated && conditions.every(({ name }) => name === '$comment'))
       throw appError('bad_request', 'mongo.no-rule', {}, { details: { field: 'only' } });
     if (isDated !== (olderThan !== undefined))
       throw appError('bad_request', 'mongo.half-a-rule', {}, { details: { field: isDated ? 'olderThan' : 'date' } });
     const into = what === 'delete' ? null : parseNamespace(typed === '' ? `${namespace}_archive` : typed);
     const intoName = into === null ? '' : `${into.database}.${into.collection}`;
     if (intoName === namespace) throw appError('bad_request', 'mongo.same-place', {}, { details: { field: 'into' } });
-    const data: ArchiveData = { from, into, only, date: isDated ? date.trim() : null, olderThanMs: olderThan ?? 0 };
+    const data: ArchiveData = {
+      from,
+      into,
+      only: conditions.length === 0 ? '' : plannedText(conditions),
+      filter: toBase64(documentOf(conditions.map(({ name, value }) => [name, value]))),
+      date: isDated ? date.trim() : null,
+      olderThanMs: olderThan ?? 0,
+    };
     const rule = ruleText(data);
     return {
       title: text(`plan.title.${what}`, { namespace, into: intoName }),
@@ -92,7 +106,14 @@ export const mongoArchive = defineRunbook({
   steps: (data: ArchiveData): readonly Step[] => [
     majorityCheck(),
     check('dates', (context) => areDates(context, data)),
-    ...(data.into === null ? [] : [check('expiry', (context) => keepsAll(context, data.into!))]),
+    check('types', (context) => readOtherTypes(context, data)),
+    ...(data.into === null
+      ? []
+      : [
+          check('expiry', (context) =>
+            keepsDocuments(context, { ...data, into: data.into!, filter: filterNow(context, data) }),
+          ),
+        ]),
     {
       kind: 'act',
       id: 'move',
@@ -106,24 +127,31 @@ export const mongoArchive = defineRunbook({
         const filter = filterOf(data, beforeMs);
         const total = (await countOf(context, data.from, filter)) ?? 0;
         const moved = await moveDocuments(context, { from: data.from, into: data.into, filter, total });
-        const { removed, changed, refused, taken } = moved;
+        const { removed, changed, refused, taken, recount } = moved;
         if (refused > 0) await context.missing('refused', text('missing.refused', { count: refused }));
         if (taken.length > 0)
           await context.missing(
             'taken',
             text('missing.taken', { count: taken.length, ids: someOf(taken.map(shellText)) }),
           );
+        if (recount && recount.found < recount.expected)
+          await context.missing('lost', text('missing.lost', { ...recount, count: recount.expected - recount.found }));
         await context.record(DONE, { removed, changed, refused, taken: taken.length });
-        return text('act.done', { count: removed, changed });
+        return text(recount ? 'act.done.counted' : 'act.done', { count: removed, changed, ...recount });
       },
     },
   ],
 });
 
-function filterOf({ only, date }: ArchiveData, beforeMs: number): Document {
-  const filter = typedDocument(only, 'only');
-  return date === null ? filter : { $and: [filter, { [date]: { $lt: new Date(beforeMs) } }] };
+function filterOf({ only, filter: bson, date }: ArchiveData, beforeMs: number): Document {
+  const filter = bson === undefined ? parseDocument(only, 'only') : fromBase64(bson);
+  if (date === null) return filter;
+  const isOld = documentOf([[date, { $lt: new Date(beforeMs) }]]);
+  return only.trim() === '' ? isOld : { $and: [filter, isOld] };
 }
+
+const filterNow = ({ clock }: RunbookContext, data: ArchiveData): Document =>
+  filterOf(data, clock.now() - data.olderThanMs);
 
 function ruleText({ only, date, olderThanMs }: ArchiveData): Text {
   const key = date === null ? 'rule.only' : only.trim() === '' ? 'rule.date' : 'rule.both';
@@ -131,7 +159,7 @@ function ruleText({ only, date, olderThanMs }: ArchiveData): Text {
 }
 
 async function seen(context: RunbookContext, data: ArchiveData): Promise<Text> {
-  const filter = filterOf(data, context.clock.now() - data.olderThanMs);
+  const filter = filterNow(context, data);
   const count = await countOf(context, data.from, filter);
   const samples = count === 0 ? '' : await samplesOf(context, data.from, filter);
   const known = count === null ? 'unknown' : 'count';
@@ -141,11 +169,24 @@ async function seen(context: RunbookContext, data: ArchiveData): Promise<Text> {
 const SAMPLES = 5;
 const SAMPLE_LENGTH = 200;
 
-/** What the rule finds, so that nobody deletes what he did not mean. Empty: finding them takes too long. */
+/** What the rule finds, so that nobody deletes something else by mistake. Empty: finding them takes too long. */
 async function samplesOf(context: RunbookContext, from: Namespace, filter: Document): Promise<string> {
-  const found = await inTime(from, () => collectionOf(context, from).find(filter, LOOK).limit(SAMPLES).toArray());
-  const written = (found ?? []).map(shellText);
-  return written.map((each) => (each.length > SAMPLE_LENGTH ? `${each.slice(0, SAMPLE_LENGTH)}…` : each)).join(' · ');
+  const options = { ...LOOK, raw: true, limit: SAMPLES };
+  const found = await inTime(from, () => collectionOf(context, from).find(filter, options).toArray());
+  return (found ?? []).map((raw) => sampleText(decodeDocument(Buffer.from(raw as unknown as Uint8Array)))).join(' · ');
+}
+
+/** Leaves out whole fields, because a value that is cut short could not be pasted into a filter. */
+function sampleText(document: Document): string {
+  const fields = entriesOf(document);
+  let room = SAMPLE_LENGTH;
+  const shown = fields.filter((entry) => {
+    const { length } = shellText(documentOf([entry]));
+    const fits = length <= room || entry[0] === '_id';
+    if (fits) room -= length;
+    return fits;
+  });
+  return shellText(documentOf(shown)) + (shown.length < fields.length ? ' …' : '');
 }
 
 /** Null: it would take too long. */
@@ -164,28 +205,38 @@ async function areDates(context: RunbookContext, { from, date }: ArchiveData): P
   return { ok, text: text(ok ? 'dates.ok' : 'dates.not', { date }) };
 }
 
-/** An index that lets documents expire would delete old ones within a minute of their arrival, and they are nowhere else. */
-async function keepsAll(context: RunbookContext, into: Namespace): Promise<Reading> {
-  const ready = await listIndexes(context, into).then(
-    (indexes) => [...indexes.ready.values()],
-    (error: unknown) => {
-      if ((error as { readonly code?: unknown }).code === 'not_found') return []; // it is made by the first document
-      throw error;
-    },
-  );
-  const expiring = ready.find((index) => index['expireAfterSeconds'] !== undefined);
-  if (expiring === undefined) return { ok: true, text: text('expiry.none') };
-  const name = String(expiring['name']);
-  return { ok: false, text: text('expiry.there', { name, into: `${into.database}.${into.collection}` }) };
+const OTHER_TYPES_MS = 5_000;
+
+/** It informs and never blocks: a field may well hold several types on purpose. */
+async function readOtherTypes(context: RunbookContext, data: ArchiveData): Promise<Reading> {
+  const unknown = { ok: true, text: text('types.unknown') };
+  if (context.isConfirmed) return unknown;
+  const filter = filterNow(context, data);
+  const found = await lookAtPresent(context, data.from, (options) =>
+    countOtherTypes(collectionOf(context, data.from), filter, { ...options, maxTimeMS: OTHER_TYPES_MS }),
+  ).catch((error: unknown) => {
+    // The server has accepted the rule for the count. It can still refuse one of its paths in an expression.
+    if (error instanceof AppError && !error.retryable) return null;
+    throw error;
+  });
+  if (found === null) return unknown;
+  const { passedOver, notExcepted, isLowerBound } = found;
+  if (passedOver + notExcepted === 0) return isLowerBound ? unknown : { ok: true, text: text('types.same') };
+  const kind = notExcepted === 0 ? 'passedOver' : passedOver === 0 ? 'notExcepted' : 'both';
+  const fields = { fields: otherTypesText(found, false), exceptions: otherTypesText(found, true) };
+  return {
+    ok: true,
+    text: text(`types.${kind}`, { passedOver, notExcepted, ...fields, bound: isLowerBound ? '≥ ' : '' }),
+  };
 }
 
+/** The same filter as `filterOf`, with the age in place of the date that the run will compute. */
 function commandText({ from, into, only, date, olderThanMs }: ArchiveData): string {
-  const conditions = [
-    only.trim(),
-    ...(date === null ? [] : [`${date}: { $lt: new Date(Date.now() - ${olderThanMs}) }`]),
-  ];
-  const rule = `{ ${conditions.filter(Boolean).join(', ')} }`;
+  const cutOff = `{ $lt: new Date(Date.now() - ${olderThanMs}) }`;
+  const isOld = date === null ? null : plannedText([{ name: date, value: null, volatile: cutOff }]);
+  const rule = isOld === null ? only : only.trim() === '' ? isOld : `{ $and: [${only}, ${isOld}] }`;
+  const source = /^[a-z]\w*$/i.test(from.collection) ? from.collection : `getCollection(${shellText(from.collection)})`;
   return into === null
-    ? `db.${from.collection}.deleteMany(${rule})  // in batches, each document only if it is unchanged`
-    : `db.${from.collection}.find(${rule}) → ${into.database}.${into.collection}, compared, then deleted if unchanged`;
+    ? `db.${source}.deleteMany(${rule})  // in batches, each document only if it is unchanged`
+    : `db.${source}.find(${rule}) → ${into.database}.${into.collection}, compared, then deleted if unchanged`;
 }

@@ -2,19 +2,22 @@
 // was copied: whatever is cut in between, it is in one place or in both, and never in none. A copy never replaces a document: who runs this
 // again, or the other way round, may find there what people have changed since.
 
-import { BSON, MongoServerError, type Document, type MongoClient } from 'mongodb';
+import { MongoServerError, type Document, type MongoClient } from 'mongodb';
 import { LAG_GRAVE_MS } from '../../../../shared/readings/reading.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { mongoFigure } from '../../../../shared/model/mongo.ts';
 import { text } from '../../../../shared/text.ts';
 import { eachDocument } from '../../../backup/mongo/bson/bson.ts';
-import { nearestDocument } from '../../../backup/mongo/bson/exact-document.ts';
+import { hasEmptyTimestamp, restoreEmptyTimestamps } from '../../../backup/mongo/bson/insert-raw.ts';
 import { rawDocumentsOf, readRawBatches } from '../../../backup/mongo/bson/raw-batches.ts';
+import { appError } from '../../../kit/app-error.ts';
 import { toMongoError } from '../../../mongo/errors.ts';
+import { elementOf, elementsOf, rawDocument, rawValue, type Element } from '../../../mongo/values/documents.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 import type { Namespace } from '../indexes.ts';
 import { withMongoErrors } from '../primary.ts';
+import { readDestination } from './destination.ts';
 
 export interface Moved {
   readonly removed: number;
@@ -24,6 +27,12 @@ export interface Moved {
   readonly refused: number;
   /** The target has other documents under their `_id`. */
   readonly taken: readonly unknown[];
+}
+
+export interface Recount {
+  /** So many of the moved documents were looked for in the archive at the end, by their `_id`. */
+  readonly expected: number;
+  readonly found: number;
 }
 
 export interface MoveOptions {
@@ -39,16 +48,23 @@ const BATCH = 2000;
 const IN_A_STATEMENT = 100;
 /** A command takes 48 MB, and each document is in it once. */
 const BATCH_BYTES = 8 * 1024 * 1024;
+/** The `_id`s of about six million documents. Later ones are not counted again: the first are the ones that an archive would drop. */
+const MAX_RECOUNTED_BYTES = 128 * 1024 * 1024;
 const GIVE_UP_MS = 120_000;
 /** The server forgets where a reader was who paused for ten minutes. */
 const CURSOR_NOT_FOUND = 43;
 
-export async function moveDocuments(context: StepContext, options: MoveOptions): Promise<Moved> {
+export async function moveDocuments(
+  context: StepContext,
+  options: MoveOptions,
+): Promise<Moved & { readonly recount: Recount | null }> {
   const { from, into, filter, total } = options;
   const client = mongoOf(context).client();
   const others = into === null ? false : await comparesByLanguage(client, into);
   const languages: Languages = { from: await comparesByLanguage(client, from), into: others };
-  const othersKeepUp = pacer(context);
+  const othersKeepUp = pacer(context, into);
+  const movedIds: Element[] = [];
+  let movedIdBytes = 0;
   let moved: Moved = NOTHING;
   let lastGoodMs = context.clock.now();
   /** Sent, and not known to be over. */
@@ -56,7 +72,14 @@ export async function moveDocuments(context: StepContext, options: MoveOptions):
   const move = async (batch: readonly Buffer[], isAgain = false): Promise<void> => {
     open = batch;
     const where = `${from.database}.${from.collection}`;
-    moved = sumOf(moved, await withMongoErrors(where, () => moveBatch(client, options, languages, batch, isAgain)));
+    const { gone, ...counts } = await withMongoErrors(where, () =>
+      moveBatch(client, options, languages, batch, isAgain),
+    );
+    moved = sumOf(moved, counts);
+    if (into !== null && movedIdBytes < MAX_RECOUNTED_BYTES) {
+      movedIds.push(elementOf(gone.map(idOf)));
+      movedIdBytes += movedIds.at(-1)!.bytes.length;
+    }
     open = [];
     lastGoodMs = context.clock.now();
     const done = moved.removed + moved.changed + moved.refused + moved.taken.length;
@@ -77,7 +100,7 @@ export async function moveDocuments(context: StepContext, options: MoveOptions):
           await move(batch);
         }
       }
-      return moved;
+      return { ...moved, recount: into && (await recount(client, into, movedIds)) };
     } catch (thrown) {
       // An election: the new primary goes on with what is left.
       const error = await withMongoErrors(from.database, () => Promise.reject(thrown)).catch((each: unknown) => each);
@@ -88,6 +111,17 @@ export async function moveDocuments(context: StepContext, options: MoveOptions):
       await context.clock.sleep(1_000, context.signal);
     }
   }
+}
+
+/** Each of `idLists` is a BSON array. */
+async function recount(client: MongoClient, into: Namespace, idLists: readonly Element[]): Promise<Recount> {
+  let [expected, found] = [0, 0];
+  for (const ids of idLists) {
+    const command = { count: into.collection, query: { _id: { $in: rawValue(ids) } } };
+    expected += elementsOf(ids.bytes).length;
+    found += Number((await client.db(into.database).command(command))['n']);
+  }
+  return { expected, found };
 }
 
 const NOTHING: Moved = { removed: 0, changed: 0, refused: 0, taken: [] };
@@ -124,11 +158,9 @@ async function moveBatch(
   languages: Languages,
   batch: readonly Buffer[],
   isAgain: boolean,
-): Promise<Moved> {
+): Promise<Moved & { readonly gone: readonly Buffer[] }> {
   const { documents, refused, others } =
-    into === null
-      ? { documents: batch.map(nearestDocument), refused: 0, others: [] }
-      : await copy(client, into, batch, languages.into);
+    into === null ? { documents: batch, refused: 0, others: [] } : await copy(client, into, batch);
   const deleted = await deleteUnchanged(client, from, documents, languages.from);
   const left = deleted === documents.length ? new Set() : await idsIn(client, from, documents);
   // They changed since they were read, go on living, and come again when their time has come.
@@ -139,13 +171,14 @@ async function moveBatch(
   // A new primary may show for a moment what is archived already.
   const stay = others.length === 0 ? new Set() : await idsIn(client, from, others);
   const taken = others.filter((document) => stay.has(idText(document))).map(idOf);
-  return { removed: documents.length - living.length, changed: living.length, refused, taken };
+  const gone = left.size === 0 ? documents : documents.filter((document) => !left.has(idText(document)));
+  return { removed: gone.length, changed: living.length, refused, taken, gone };
 }
 
 async function deleteUnchanged(
   client: MongoClient,
   from: Namespace,
-  documents: readonly Document[],
+  documents: readonly Buffer[],
   byLanguage: boolean,
 ): Promise<number> {
   if (documents.length === 0) return 0;
@@ -153,7 +186,7 @@ async function deleteUnchanged(
   for (let first = 0; first < documents.length; first += IN_A_STATEMENT) {
     const some = documents.slice(first, first + IN_A_STATEMENT);
     deletes.push({
-      q: { _id: { $in: some.map(idOf) }, $expr: { $in: ['$$ROOT', { $literal: some }] } },
+      q: { _id: { $in: some.map(idOf) }, $expr: { $in: ['$$ROOT', { $literal: some.map(rawDocument) }] } },
       limit: 0,
       ...(byLanguage && { collation: { locale: 'simple' } }),
     });
@@ -190,31 +223,28 @@ async function write(
 
 interface Copied {
   /** They are in the target as they are here, by its own word and on a majority of its members. */
-  readonly documents: readonly Document[];
+  readonly documents: readonly Buffer[];
   readonly refused: number;
   /** The target has another document under their `_id`. */
-  readonly others: readonly Document[];
+  readonly others: readonly Buffer[];
 }
 
-async function copy(
-  client: MongoClient,
-  into: Namespace,
-  batch: readonly Buffer[],
-  byLanguage: boolean,
-): Promise<Copied> {
-  const documents = batch.map(nearestDocument);
-  const { refused: failed } = await write(client, into, { insert: into.collection, documents });
+async function copy(client: MongoClient, into: Namespace, documents: readonly Buffer[]): Promise<Copied> {
+  const { refused: failed } = await write(client, into, {
+    insert: into.collection,
+    documents: documents.map(rawDocument),
+  });
+  // An insert replaces an empty timestamp with the current time.
+  const stamped = documents.filter((document, index) => !failed.has(index) && hasEmptyTimestamp(document));
+  await restoreEmptyTimestamps(client, into.database, into.collection, stamped);
   const there = await rawDocumentsOf(client, into.database, {
     find: into.collection,
     filter: { _id: { $in: documents.map(idOf) } },
     readConcern: { level: 'majority' },
   });
   const found = new Set(there.map((bytes) => bytes.toString('base64')));
-  const kept = batch.map((bytes) => found.has(bytes.toString('base64')));
+  const kept = documents.map((bytes) => found.has(bytes.toString('base64')));
   const isKept = (index: number): boolean => kept[index]!;
-  // No driver can send some values of old servers: what arrived instead is no copy. (What an application has changed since stays.)
-  const strays = documents.filter((_, index) => !isKept(index) && !failed.has(index));
-  await deleteUnchanged(client, into, strays, byLanguage);
   const left = documents.filter((_, index) => !isKept(index));
   const ids = left.length === 0 ? new Set() : await idsIn(client, into, left);
   const others = left.filter((document) => ids.has(idText(document)));
@@ -224,11 +254,11 @@ async function copy(
 async function idsIn(
   client: MongoClient,
   { database, collection }: Namespace,
-  documents: readonly Document[],
+  documents: readonly Buffer[],
 ): Promise<ReadonlySet<string>> {
   const filter = { _id: { $in: documents.map(idOf) } };
   const there = await rawDocumentsOf(client, database, { find: collection, filter, projection: { _id: 1 } });
-  return new Set(there.map((bytes) => idText(nearestDocument(bytes))));
+  return new Set(there.map(idText));
 }
 
 async function comparesByLanguage(client: MongoClient, { database, collection }: Namespace): Promise<boolean> {
@@ -236,21 +266,32 @@ async function comparesByLanguage(client: MongoClient, { database, collection }:
   return (found as Document | undefined)?.['options']?.['collation'] !== undefined;
 }
 
-function idText(document: Document): string {
-  return Buffer.from(BSON.serialize({ _id: idOf(document) })).toString('base64');
+function idElement(document: Buffer): Element {
+  return elementsOf(document).find(([name]) => name === '_id')![1];
 }
 
-function idOf(document: Document): unknown {
-  return document instanceof Map ? document.get('_id') : document['_id'];
+function idText(document: Buffer): string {
+  const { type, bytes } = idElement(document);
+  return `${type} ${bytes.toString('base64')}`;
+}
+
+function idOf(document: Buffer): unknown {
+  const { type, bytes } = idElement(document);
+  return rawValue({ type, bytes: Buffer.from(bytes) }); // a copy, which does not keep the whole batch in memory
 }
 
 const LOOK_EVERY_MS = 2_000;
 
-/** Deleting fast is easy for a primary, and hard for those that follow it. What this returns waits for them, and looks only now and then. */
-function pacer(context: StepContext): () => Promise<void> {
+/**
+ * What this returns is called before each batch, and asks the servers only now and then. It waits for secondaries that lag, and throws if
+ * somebody has made the archive capped or given it a TTL since the plan.
+ */
+function pacer(context: StepContext, into: Namespace | null): () => Promise<void> {
   let lookedMs = 0;
   return async () => {
     if (context.clock.now() - lookedMs < LOOK_EVERY_MS) return;
+    if (into !== null && (await readDestination(context, into)).danger !== null)
+      throw appError('blocked', 'mongo.archive-loses', { into: `${into.database}.${into.collection}` });
     for (;;) {
       const reading = await mongoOf(context).read({ timeoutMs: 5_000 });
       lookedMs = context.clock.now();

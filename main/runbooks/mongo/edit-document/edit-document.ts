@@ -4,19 +4,30 @@
 import { hash } from 'node:crypto';
 import { BSON, type Document } from 'mongodb';
 import { z } from 'zod';
+import { AppError } from '../../../../shared/errors.ts';
 import { text } from '../../../../shared/text.ts';
-import { readableText, lineText, shellText } from '../../../backup/mongo/bson/document-text.ts';
-import { documentOf, entriesOf, nearestDocument } from '../../../backup/mongo/bson/exact-document.ts';
 import { rawDocumentsOf } from '../../../backup/mongo/bson/raw-batches.ts';
-import { bsonText, fromBsonText } from '../../../backup/mongo/collections/metadata.ts';
 import { appError } from '../../../kit/app-error.ts';
+import {
+  decodeDocument,
+  documentOf,
+  elementOf,
+  encodeDocument,
+  entriesOf,
+  fieldOf,
+  fromBase64,
+  isDocument,
+  isSameElement,
+  toBase64,
+} from '../../../mongo/values/documents.ts';
+import { parseFields, parseValue, type TypedField } from '../../../mongo/values/parse.ts';
+import { plannedText, shellText } from '../../../mongo/values/print.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { field, verdictOf, wordsIn } from '../../parts.ts';
 import { mongoCall, runCommand, type Namespace } from '../indexes.ts';
 import { MAJORITY, majorityCheck } from '../primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
-import { typedDocument } from '../typed-document.ts';
 
 interface EditData extends Namespace {
   /** `{_id}` as BSON. */
@@ -25,6 +36,8 @@ interface EditData extends Namespace {
   readonly before: string;
   /** Fields by their paths, as BSON. */
   readonly set: string;
+  /** `set` as the plan shows it. Journals of earlier versions lack it. */
+  readonly shown?: string;
   readonly unset: readonly string[];
 }
 
@@ -49,29 +62,30 @@ export const mongoEditDocument = defineRunbook({
   async plan(context, { namespace: typed, id, set: typedSet, unset: typedUnset }) {
     const namespace = parseNamespace(typed);
     await requireCollection(context, namespace);
-    const wanted = typedDocument(`{_id: ${id}}`, 'id', { keepsTypes: true });
+    const wanted = { _id: parseValue(id, 'id') };
     const document = await findDocument(context, namespace, wanted);
     if (document === null) throw appError('not_found', 'mongo.no-such-document', { id, namespace: typed });
-    const set = Object.entries(typedDocument(typedSet, 'set', { keepsTypes: true })).map(
-      ([path, value]) => [path, likeBefore(valueAt(document, path), value)] as const,
-    );
+    const set = parseFields(typedSet, 'set', { isData: true }).map((each) => ({
+      ...each,
+      value: likeBefore(valueAt(document, each.name), each),
+    }));
     const unset = typedUnset.split(/[\s,]+/).filter((path) => path !== '' && valueAt(document, path) !== undefined);
-    const paths = [...set.map(([path]) => path), ...unset];
+    const paths = [...set.map(({ name }) => name), ...unset];
     // Of a list, MongoDB would leave null in the place.
     const inLists = unset.filter((path) => Array.isArray(valueAt(document, path.split('.').slice(0, -1).join('.'))));
     const odd = paths.find((path) => path === '_id' || path.startsWith('$')) ?? inLists[0];
     if (odd !== undefined)
       throw appError('bad_request', 'mongo.field-stays', { path: odd }, { details: { field: 'set' } });
-    const changed = set.filter(([path, value]) => textAt(document, path) !== lineText(value));
+    const changed = set.filter(({ name, value }) => !holds(document, name, value));
     if (changed.length + unset.length === 0) throw appError('bad_request', 'mongo.nothing-to-change');
-    const retyped = changed.filter(([path, value]) => isOtherType(valueAt(document, path), value));
+    const retyped = changed.filter(({ name, value }) => isOtherType(valueAt(document, name), value));
     return {
-      title: text('plan.title', { id, namespace: typed }),
+      title: text('plan.title', { id: shellText(fieldOf(document, '_id')), namespace: typed }),
       changes: [
-        ...changed.map(([path, value]) => ({
+        ...changed.map(({ name: path, value, volatile }) => ({
           where: path,
           now: text('value', { value: textAt(document, path) ?? '–' }),
-          after: text('value', { value: lineText(value) }),
+          after: text('value', { value: volatile ?? shellText(value) }),
         })),
         ...unset.map((path) => ({
           where: path,
@@ -79,13 +93,14 @@ export const mongoEditDocument = defineRunbook({
           after: text('after.gone'),
         })),
       ],
-      warnings: retyped.map(([path]) => text('warning.type', { path })),
+      warnings: retyped.map(({ name: path }) => text('warning.type', { path })),
       wayBack: text('wayBack', { command: undoCommand(namespace, document, paths) }),
       data: {
         ...namespace,
-        id: bsonText(wanted),
+        id: toBase64({ _id: fieldOf(document, '_id') }),
         before: hashOf(document),
-        set: bsonText(documentOf(changed)),
+        set: toBase64(documentOf(changed.map(({ name, value }) => [name, value]))),
+        shown: plannedText(changed),
         unset,
       } satisfies EditData,
     };
@@ -96,11 +111,11 @@ export const mongoEditDocument = defineRunbook({
       kind: 'act',
       id: 'write',
       title: text('act.write'),
-      commands: [{ where: `${data.database}.${data.collection}`, command: readableText(changeOf(data)) }],
+      commands: [{ where: `${data.database}.${data.collection}`, command: commandText(data) }],
       cancellable: false,
       observe: (context) => verdictOf(() => isWritten(context, data)),
       async act(context) {
-        const document = await findDocument(context, data, fromBsonText(data.id));
+        const document = await findDocument(context, data, fromBase64(data.id));
         const hasChanged = document === null || hashOf(document) !== data.before;
         const answer = hasChanged ? { n: 0 } : await runCommand(context, data, commandOf(data, document));
         const [fault] = (answer['writeErrors'] ?? []) as readonly Document[];
@@ -118,36 +133,50 @@ export const mongoEditDocument = defineRunbook({
   ],
 });
 
+/** With `$eq`, a regular expression or an operator that was typed as the `_id` cannot select some other document. */
+const byId = (id: Document): Document => ({ _id: { $eq: id['_id'] } });
+
 async function findDocument(context: RunbookContext, namespace: Namespace, id: Document): Promise<Document | null> {
   const [found] = await mongoCall(namespace, () =>
-    rawDocumentsOf(mongoOf(context).client(), namespace.database, { find: namespace.collection, filter: id, limit: 1 }),
+    rawDocumentsOf(mongoOf(context).client(), namespace.database, {
+      find: namespace.collection,
+      filter: byId(id),
+      limit: 1,
+    }),
   );
-  return found === undefined ? null : nearestDocument(found);
+  return found === undefined ? null : decodeDocument(found);
 }
 
 function changeOf({ set, unset }: EditData): Document {
-  const fields = fromBsonText(set);
+  const fields = fromBase64(set);
   return {
     ...(entriesOf(fields).length === 0 ? {} : { $set: fields }),
     ...(unset.length === 0 ? {} : { $unset: Object.fromEntries(unset.map((path) => [path, ''])) }),
   };
 }
 
+function commandText(data: EditData): string {
+  const parts = entriesOf(changeOf(data)).map(
+    ([name, value]) => `${name}: ${(name === '$set' ? data.shown : undefined) ?? shellText(value)}`,
+  );
+  return `db.getCollection(${shellText(data.collection)}).updateOne(${shellText(fromBase64(data.id))}, { ${parts.join(', ')} })`;
+}
+
 /** Writes only if the document is still this one. */
 function commandOf(data: EditData, document: Document): Document {
-  const unchanged = { ...fromBsonText(data.id), $expr: { $eq: ['$$ROOT', { $literal: document }] } };
+  const unchanged = { ...byId(fromBase64(data.id)), $expr: { $eq: ['$$ROOT', { $literal: document }] } };
   return { update: data.collection, updates: [{ q: unchanged, u: changeOf(data) }], ...MAJORITY };
 }
 
 function hashOf(document: Document): string {
-  return hash('sha256', BSON.serialize(document), 'hex');
+  return hash('sha256', encodeDocument(document), 'hex');
 }
 
 async function isWritten(context: RunbookContext, data: EditData): Promise<boolean> {
-  const document = await findDocument(context, data, fromBsonText(data.id));
+  const document = await findDocument(context, data, fromBase64(data.id));
   if (document === null) return false;
   return (
-    entriesOf(fromBsonText(data.set)).every(([path, value]) => textAt(document, path) === lineText(value)) &&
+    entriesOf(fromBase64(data.set)).every(([path, value]) => holds(document, path, value)) &&
     data.unset.every((path) => valueAt(document, path) === undefined)
   );
 }
@@ -156,32 +185,43 @@ async function isWritten(context: RunbookContext, data: EditData): Promise<boole
 function valueAt(document: unknown, path: string): unknown {
   return path.split('.').reduce<unknown>((at, name) => {
     if (Array.isArray(at)) return at[Number(name)];
-    if (at instanceof Map) return at.get(name);
-    return typeof at === 'object' && at !== null && Object.hasOwn(at, name) ? (at as Document)[name] : undefined;
+    return isDocument(at) ? fieldOf(at, name) : undefined;
   }, document);
 }
 
 function textAt(document: Document, path: string): string | null {
   const value = valueAt(document, path);
-  return value === undefined ? null : lineText(value);
+  return value === undefined ? null : shellText(value);
 }
 
-/** People type `5` for a number of any type. The application expects the type that is there. */
-function likeBefore(before: unknown, value: unknown): unknown {
-  if (value instanceof BSON.Double && before instanceof BSON.Decimal128)
-    return BSON.Decimal128.fromString(String(value.value));
-  if (!(value instanceof BSON.Int32)) return value;
-  if (before instanceof BSON.Double) return new BSON.Double(value.value);
-  if (before instanceof BSON.Long) return BSON.Long.fromNumber(value.value);
-  return before instanceof BSON.Decimal128 ? BSON.Decimal128.fromString(String(value.value)) : value;
+function holds(document: Document, path: string, value: unknown): boolean {
+  const present = valueAt(document, path);
+  return present !== undefined && isSameElement(elementOf(present), elementOf(value));
 }
+
+/** A number that is typed without a type takes the type that the field has, which the application expects, if it fits that type exactly. */
+function likeBefore(before: unknown, { value, digits }: TypedField): unknown {
+  if (digits === null) return value;
+  const type = NUMBER_TYPES.find(([kind]) => before instanceof kind && !(before instanceof BSON.Timestamp))?.[1];
+  if (type === undefined) return value;
+  if (type === 'Double' && value instanceof BSON.Long && BigInt(value.toNumber()) !== value.toBigInt()) return value;
+  try {
+    return parseValue(`${type}('${digits}')`, 'set');
+  } catch (error) {
+    if (error instanceof AppError) return value; // the plan warns that the type changes
+    throw error;
+  }
+}
+
+const NUMBER_TYPES = [
+  [BSON.Int32, 'Int32'],
+  [BSON.Long, 'Long'],
+  [BSON.Double, 'Double'],
+  [BSON.Decimal128, 'Decimal128'],
+] as const;
 
 function isOtherType(before: unknown, value: unknown): boolean {
-  const typeOf = (each: unknown): string =>
-    each === null || typeof each !== 'object'
-      ? typeof each
-      : String((each as Document)['_bsontype'] ?? each.constructor.name);
-  return before !== undefined && before !== null && typeOf(before) !== typeOf(value);
+  return before !== undefined && before !== null && elementOf(before).type !== elementOf(value).type;
 }
 
 function undoCommand({ collection }: Namespace, document: Document, paths: readonly string[]): string {
@@ -192,6 +232,6 @@ function undoCommand({ collection }: Namespace, document: Document, paths: reado
     ...(were.length === 0 ? {} : { $set: set }),
     ...(added.length === 0 ? {} : { $unset: Object.fromEntries(added) }),
   };
-  const id = entriesOf(document).find(([name]) => name === '_id')![1];
-  return `db.getCollection(${JSON.stringify(collection)}).updateOne(${shellText({ _id: id })}, ${shellText(change)})`;
+  const id = fieldOf(document, '_id');
+  return `db.getCollection(${shellText(collection)}).updateOne(${shellText({ _id: id })}, ${shellText(change)})`;
 }

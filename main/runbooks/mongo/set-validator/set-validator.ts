@@ -1,18 +1,20 @@
 // Gives a collection the rule that its documents have to meet. Documents that are there are counted against it first: one that does not
 // fit could not be changed any more.
 
-import { BSON, type Document } from 'mongodb';
+import type { Document } from 'mongodb';
 import { z } from 'zod';
 import { text, type Text } from '../../../../shared/text.ts';
-import { shellText } from '../../../backup/mongo/bson/document-text.ts';
-import { bsonText, fromBsonText } from '../../../backup/mongo/collections/metadata.ts';
+import { rawDocumentsOf } from '../../../backup/mongo/bson/raw-batches.ts';
 import { appError } from '../../../kit/app-error.ts';
+import { decodeDocument, documentOf, entriesOf, fromBase64, toBase64 } from '../../../mongo/values/documents.ts';
+import { parseFields } from '../../../mongo/values/parse.ts';
+import { shellText } from '../../../mongo/values/print.ts';
+import { mongoOf } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { check, choice, field, verdictOf, wordsIn } from '../../parts.ts';
-import { collectionOf, databaseOf, lookAtPresent, mongoCall, runCommand, type Namespace } from '../indexes.ts';
+import { collectionOf, lookAtPresent, mongoCall, runCommand, type Namespace } from '../indexes.ts';
 import { majorityCheck, MAJORITY } from '../primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
-import { typedDocument } from '../typed-document.ts';
 
 const MODES = {
   refuse: { validationLevel: 'strict', validationAction: 'error' },
@@ -24,10 +26,10 @@ type Mode = keyof typeof MODES;
 const MODE_NAMES = Object.keys(MODES) as [Mode, ...Mode[]];
 
 /** More would tell nothing more. */
-const MOST_COUNTED = 1000;
+const MAX_COUNTED = 1000;
 
 interface ValidatorData extends Namespace {
-  /** Its BSON, as `bsonText` writes it. */
+  /** Its BSON in base64. */
   readonly validator: string;
   readonly mode: Mode;
 }
@@ -53,14 +55,14 @@ export const mongoSetValidator = defineRunbook({
     const former = await ruleOf(context, namespace);
     if (written.trim() === '' && isEmpty(former.validator))
       throw appError('bad_request', 'mongo.no-validator', { namespace: typed }, { details: { field: 'validator' } });
-    const validator = written.trim() === '' ? former.validator : typedDocument(written, 'validator');
+    const validator = written.trim() === '' ? former.validator : typedValidator(written);
     const refuses = !isEmpty(validator) && (mode === 'refuse' || mode === 'spare');
     return {
       title: text('plan.title', { namespace: typed }),
       changes: [{ where: typed, now: inWords(former), after: inWords({ validator, mode }) }],
       warnings: refuses ? [text('warning.writes')] : [],
       wayBack: text('wayBack', { validator: shellText(former.validator), mode: former.mode }),
-      data: { ...namespace, validator: bsonText(validator), mode } satisfies ValidatorData,
+      data: { ...namespace, validator: toBase64(validator), mode } satisfies ValidatorData,
     };
   },
   steps: (data: ValidatorData): readonly Step[] => [
@@ -97,37 +99,46 @@ interface Rule {
   readonly mode: Mode;
 }
 
-const isEmpty = (validator: Document): boolean => Object.keys(validator).length === 0;
+const isEmpty = (validator: Document): boolean => entriesOf(validator).length === 0;
+
+/** The server would store `new Date()` as the moment of the run, which is hardly ever what a validator means. */
+function typedValidator(typed: string): Document {
+  const fields = parseFields(typed, 'validator');
+  const part = fields.find(({ volatile }) => volatile !== null)?.volatile;
+  if (part) throw appError('bad_request', 'mongo.volatile-validator', { part }, { details: { field: 'validator' } });
+  return documentOf(fields.map(({ name, value }) => [name, value]));
+}
 
 function inWords({ validator, mode }: Rule): Text {
   return isEmpty(validator) ? text('rule.none') : text(`rule.${mode}`, { validator: shellText(validator) });
 }
 
 function commandOf({ collection, validator, mode }: ValidatorData): Document {
-  return { collMod: collection, validator: fromBsonText(validator), ...MODES[mode] };
+  return { collMod: collection, validator: fromBase64(validator), ...MODES[mode] };
 }
 
 async function ruleOf(context: RunbookContext, namespace: Namespace): Promise<Rule> {
-  const exact = { nameOnly: false, bsonRegExp: true, promoteValues: false } as const;
+  const command = { listCollections: 1, filter: { name: namespace.collection } };
   const [found] = await mongoCall(namespace, () =>
-    databaseOf(context, namespace).listCollections({ name: namespace.collection }, exact).toArray(),
+    rawDocumentsOf(mongoOf(context).client(), namespace.database, command),
   );
-  const { validator = {}, validationLevel: level, validationAction: action } = found?.options ?? {};
+  const options: Document = found === undefined ? {} : decodeDocument(found)['options'];
+  const { validator = {}, validationLevel: level, validationAction: action } = options;
   const mode = level === 'off' ? 'off' : action === 'warn' ? 'warn' : level === 'moderate' ? 'spare' : 'refuse';
   return { validator: validator as Document, mode };
 }
 
 async function isSet(context: RunbookContext, data: ValidatorData): Promise<boolean> {
   const { validator, mode } = await ruleOf(context, data);
-  return mode === data.mode && BSON.EJSON.stringify(validator) === BSON.EJSON.stringify(fromBsonText(data.validator));
+  return mode === data.mode && toBase64(validator) === data.validator;
 }
 
 /** The count also lets the server read the rule, so a rule that it cannot understand stops here. */
 async function documentsFit(context: RunbookContext, data: ValidatorData): Promise<Reading> {
-  const validator = fromBsonText(data.validator);
+  const validator = fromBase64(data.validator);
   if (isEmpty(validator) || data.mode === 'off') return { ok: true, text: text('fit.free') };
   const misfits = await lookAtPresent(context, data, (options) =>
-    collectionOf(context, data).countDocuments({ $nor: [validator] }, { ...options, limit: MOST_COUNTED }),
+    collectionOf(context, data).countDocuments({ $nor: [validator] }, { ...options, limit: MAX_COUNTED }),
   );
   if (misfits === 0) return { ok: true, text: text('fit.all') };
   const ok = data.mode !== 'refuse';

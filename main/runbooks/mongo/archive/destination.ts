@@ -1,0 +1,81 @@
+// Whether a collection keeps what is moved into it. Once a document is deleted from its source, the copy is all that is left of it.
+
+import type { Document } from 'mongodb';
+import { text } from '../../../../shared/text.ts';
+import { rawDocumentsOf } from '../../../backup/mongo/bson/raw-batches.ts';
+import { decodeDocument } from '../../../mongo/values/documents.ts';
+import { mongoOf } from '../../../readings/shared-reading.ts';
+import type { Reading, RunbookContext } from '../../../runbook/runbook.ts';
+import { collectionOf, databaseOf, lookAtPresent, mongoCall, type Namespace } from '../indexes.ts';
+
+export interface Destination {
+  /** Why documents would vanish or change there. Null: it keeps them. */
+  readonly danger: {
+    readonly kind: 'capped' | 'view' | 'timeseries' | 'clustered' | 'there';
+    readonly name?: string;
+  } | null;
+  /** What can make it refuse a document, which then stays in the source. */
+  readonly constraints: readonly string[];
+  readonly isValidated: boolean;
+}
+
+export async function readDestination(context: RunbookContext, into: Namespace): Promise<Destination> {
+  return mongoCall(into, async () => {
+    const [found] = await databaseOf(context, into)
+      .listCollections({ name: into.collection }, { nameOnly: false })
+      .toArray();
+    if (found === undefined) return { danger: null, constraints: [], isValidated: false }; // the first insert creates it
+    const options: Document = found.options ?? {};
+    const refused = (danger: Destination['danger']): Destination => ({ danger, constraints: [], isValidated: false });
+    if (found.type === 'view' || found.type === 'timeseries') return refused({ kind: found.type });
+    if (options['capped']) return refused({ kind: 'capped' });
+    if (options['expireAfterSeconds'] !== undefined) return refused({ kind: 'clustered' });
+    const indexes: readonly Document[] = await collectionOf(context, into).listIndexes().toArray();
+    const expiring = indexes.find((index) => index['expireAfterSeconds'] !== undefined);
+    if (expiring) return refused({ kind: 'there', name: String(expiring['name']) });
+    const isValidated =
+      options['validator'] !== undefined &&
+      options['validationLevel'] !== 'off' &&
+      options['validationAction'] !== 'warn';
+    const unique = indexes.filter((index) => (index['unique'] || index['prepareUnique']) && !index['clustered']);
+    return {
+      danger: null,
+      isValidated,
+      constraints: [
+        ...(isValidated ? ['validator'] : []),
+        ...unique.map((index) => `unique: ${index['name']}`),
+        ...(options['collation'] === undefined ? [] : [`collation: ${options['collation'].locale}`]),
+      ],
+    };
+  });
+}
+
+export async function keepsDocuments(
+  context: RunbookContext,
+  { from, into, filter }: { readonly from: Namespace; readonly into: Namespace; readonly filter: Document },
+): Promise<Reading> {
+  const { danger, constraints, isValidated } = await readDestination(context, into);
+  const values = { into: `${into.database}.${into.collection}` };
+  if (danger) return { ok: false, text: text(`expiry.${danger.kind}`, { ...values, name: danger.name ?? '' }) };
+  const count = isValidated ? await countRejected(context, from, into, filter) : 0;
+  if (count) return { ok: false, text: text('expiry.validator', { ...values, count }) };
+  if (constraints.length === 0) return { ok: true, text: text('expiry.none') };
+  return { ok: true, text: text('expiry.constraints', { ...values, constraints: constraints.join(', ') }) };
+}
+
+/** A validator is a query, so the server can say which documents of the source it rejects. Null: that takes too long. */
+async function countRejected(
+  context: RunbookContext,
+  from: Namespace,
+  into: Namespace,
+  filter: Document,
+): Promise<number | null> {
+  const command = { listCollections: 1, filter: { name: into.collection } };
+  const [found] = await mongoCall(into, () => rawDocumentsOf(mongoOf(context).client(), into.database, command));
+  const { validator = {}, collation } = found === undefined ? {} : decodeDocument(found)['options'];
+  // One query has one collation, and the rule needs that of the source. The run itself reports what the archive then refuses.
+  if (collation !== undefined) return null;
+  return lookAtPresent(context, from, (options) =>
+    collectionOf(context, from).countDocuments({ $and: [filter, { $nor: [validator] }] }, options),
+  );
+}
