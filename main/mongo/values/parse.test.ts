@@ -3,7 +3,8 @@ import { test } from 'node:test';
 import { BSON, type Document } from 'mongodb';
 import type { AppError } from '../../../shared/errors.ts';
 import { parseServerJson } from './extended-json.ts';
-import { parseDocument } from './parse.ts';
+import { parseDocument, parseFields } from './parse.ts';
+import { plannedText } from './print.ts';
 
 const { Binary, BSONRegExp, Decimal128, Double, Long, ObjectId, Timestamp, UUID } = BSON;
 const ID = '65a000000000000000000001';
@@ -60,6 +61,14 @@ test('mongosh notation means what it means in mongosh', () => {
   const beforeMs = Date.now();
   const { now, ago } = parseDocument('{now: new Date(), ago: new Date(Date.now() - 24 * 3600 * 1000)}', 'only');
   for (const atMs of [now.getTime(), ago.getTime() + 86_400_000]) assert.ok(atMs >= beforeMs && atMs <= Date.now());
+});
+
+test('a plan prints what is sent, and only what depends on the clock as it was typed', () => {
+  const typed = '$or: [state: open, {at: {$gt: ISODate("2026-01-02"), $lt: new Date(Date.now() - 5)}}], n: 9007199254740993';
+  assert.equal(
+    plannedText(parseFields(typed, 'only')),
+    "{ $or: [{ state: 'open' }, { at: { $gt: ISODate('2026-01-02T00:00:00.000Z'), $lt: new Date(Date.now() - 5) } }], n: Long('9007199254740993') }",
+  );
 });
 
 test('numbers keep their value and type, and keys their order', () => {

@@ -6,6 +6,7 @@ import { appError } from '../../kit/app-error.ts';
 import { documentOf, entriesOf, fieldOf, isDocument, type Entry } from './documents.ts';
 import { codeOf, timestampFrom, unwrap } from './extended-json.ts';
 import { outlineOf, UnreadableText, type Node } from './outline.ts';
+import { plannedText, shellText } from './print.ts';
 import * as scalars from './scalars.ts';
 
 export interface ParseOptions {
@@ -18,7 +19,7 @@ export interface TypedField {
   readonly value: unknown;
   /** The digits, if the value is a number that was typed without a type. */
   readonly digits: string | null;
-  /** The text as typed, if it gives another value each time that it is read: `new Date()`, `ObjectId()`. */
+  /** Set if a part of the value differs each time it is read, as `new Date()` does: the value in mongosh notation, with that part as typed. */
   readonly volatile: string | null;
 }
 
@@ -37,9 +38,9 @@ export function parseFields(typed: string, field: string, { isData = false }: Pa
     const entries = fieldsOf(node, isData);
     if (!isDocument(unwrap(documentOf(entries)))) throw new UnreadableText('syntax', trimmed);
     return entries.map(([name, value], index) => {
-      const { kind, source } = node.fields[index]![1];
-      const digits = kind === 'word' && scalars.isNumber(source) ? source : null;
-      return { name, value, digits, volatile: VOLATILE.test(source.replaceAll(QUOTED, '')) ? source : null };
+      const part = node.fields[index]![1];
+      const digits = part.kind === 'word' && scalars.isNumber(part.source) ? part.source : null;
+      return { name, value, digits, volatile: volatileText(part, value) };
     });
   });
 }
@@ -52,6 +53,19 @@ export function parseValue(typed: string, field: string): unknown {
 const QUOTED = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'/g;
 const VOLATILE = /\b(?:Date\.now|Date|ISODate|ObjectId|UUID)\s*\(\s*\)/;
 const MAX_QUOTED = 200;
+
+function volatileText(node: Node, value: unknown): string | null {
+  if (node.kind === 'document' && isDocument(value)) {
+    const fields = entriesOf(value).map(([name, each], index) => ({ name, value: each, volatile: volatileText(node.fields[index]![1], each) }));
+    return fields.some(({ volatile }) => volatile !== null) ? plannedText(fields) : null;
+  }
+  if (node.kind === 'array' && Array.isArray(value)) {
+    const items = node.items.map((item, index) => volatileText(item, value[index]));
+    return items.some((item) => item !== null) ? `[${items.map((item, index) => item ?? shellText(value[index])).join(', ')}]` : null;
+  }
+  const isFixedText = node.kind === 'regex' || typeof value === 'string';
+  return !isFixedText && VOLATILE.test(node.source.replaceAll(QUOTED, "''")) ? node.source : null;
+}
 
 function reading<Result>(typed: string, field: string, read: () => Result): Result {
   try {
