@@ -88,7 +88,7 @@ export async function readRecoveryText({ file, signal }: PasswordSource): Promis
   return askSilently(t('recoveryText'), signal);
 }
 
-function hasTerminal(): boolean {
+export function hasTerminal(): boolean {
   return process.stdin.isTTY && process.stderr.isTTY;
 }
 

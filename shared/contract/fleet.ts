@@ -54,6 +54,7 @@ export interface ReadAddress {
   readonly redis?: RedisTarget;
   readonly mongo?: MongoTarget;
   readonly password: string | null;
+  readonly sentinelPassword?: string;
   /** Names of the options that the console does not use. */
   readonly unused: readonly string[];
 }

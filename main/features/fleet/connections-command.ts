@@ -3,11 +3,11 @@
 import { resolve } from 'node:path';
 import { Option, type Command } from 'commander';
 import type { ProfileTest, ServerTest } from '../../../shared/contract/fleet.ts';
-import type { Environment, Profile } from '../../../shared/model/profile.ts';
+import type { Environment, Profile, Secrets } from '../../../shared/model/profile.ts';
 import { sayServer } from '../../../shared/texts/say-server.ts';
 import { appError, errorAdvice } from '../../kit/app-error.ts';
 import { EXIT, type ExitCode } from '../../terminal/exit-codes.ts';
-import { readSecrets, secretsOf } from '../../terminal/passwords.ts';
+import { hasTerminal, readSecrets, secretsOf } from '../../terminal/passwords.ts';
 import { printable, printableText } from '../../terminal/printable.ts';
 import { style } from '../../terminal/printer.ts';
 import { addCommonOptions, runWithApp, stateOf, type AppSession, type CommonOptions } from '../../terminal/session.ts';
@@ -20,8 +20,8 @@ const t = terminalWords(en, ar);
 
 const connectionsJson = (): string => `
 JSON (--json):
-  list: connections[]: id, name, environment, readOnly, fromLab, redis[], mongo[], stores[]
-  add:  id, name, environment, test: ssh, redis, mongo, apps, stores (${t('json.test')})`;
+  list: connections[]: id, name, environment, readOnly, fromLab, redis[], redisDatabase, mongo[], stores[]
+  add:  id, name, environment, redisDatabase, unused[], test: ssh, redis, mongo, apps, stores (${t('json.test')})`;
 
 const COLOURS: Readonly<Record<Environment, string>> = {
   lab: '#3fb68b',
@@ -67,6 +67,7 @@ async function list(session: AppSession): Promise<void> {
   const rows = Object.values(profiles).map(({ profile, readOnly, fromLab }) => ({
     ...{ id: profile.id, name: profile.name, environment: profile.environment, readOnly, fromLab },
     ...{ redis: profile.redis?.seeds ?? [], mongo: profile.mongo?.seeds ?? [] },
+    redisDatabase: redisDatabaseOf(profile),
     stores: profile.stores.map((store) => (store.kind === 'local' ? store.folder : `s3://${store.bucket}`)),
   }));
   const columns = ['id', 'name', 'environment', 'redis', 'mongo', 'stores'] as const;
@@ -75,10 +76,14 @@ async function list(session: AppSession): Promise<void> {
       ? [t('connections.none')]
       : table(
           columns.map((column) => ({ title: t(`connections.${column}`).toUpperCase() })),
-          rows.map((row) => columns.map((column) => printable([row[column]].flat().join(', ')))),
+          rows
+            .map((row) => ({ ...row, redis: row.redis.map((seed) => (row.redisDatabase ? `${seed}/${row.redisDatabase}` : seed)) }))
+            .map((row) => columns.map((column) => printable([row[column]].flat().join(', ')))),
         ),
   );
 }
+
+const redisDatabaseOf = ({ redis }: Profile): number | null => (redis ? (redis.database ?? 0) : null);
 
 async function add(
   session: AppSession,
@@ -89,33 +94,58 @@ async function add(
   const { app, printer, signal } = session;
   const taken = Object.keys((await stateOf(session, 'profiles.watch', {})).profiles);
   const { freeId } = await import('../../../shared/model/profile.ts');
-  const profile: Profile = {
-    ...{ id: freeId(name, taken), name, environment, colour: COLOURS[environment] },
-    ...(await serversOf(session, addresses)),
+  const { unused, ...servers } = await serversOf(session, addresses);
+  if (unused.length > 0) printer.note(t('connections.unused', { options: printable(unused.join(', ')) }));
+  const named: Profile = {
+    id: freeId(name, taken), name, environment, colour: COLOURS[environment],
+    ...servers,
     stores: backups === undefined ? [] : [{ kind: 'local', id: 'local', folder: resolve(backups) }],
   };
-  const { neededSecrets } = await import('../../fleet/profiles/profile-secrets.ts');
-  const secrets = await readSecrets(neededSecrets(profile), { file, given: secretsOf(profile.id), signal });
+  const { profile, secrets } = await withSecrets(named, file, signal);
+  const isNopass = profile.redis?.asksPassword === false;
   const test = untested ? null : await app.call('profiles.test', { profile, secrets }, { signal });
   for (const line of test === null ? [] : linesOf(test)) printer.note(line);
+  if (isNopass && test?.redis?.error?.code === 'denied' && file === undefined && !hasTerminal())
+    throw appError('bad_request', 'terminal.profile-needs-password-no-terminal');
   if (test !== null && !partsOf(test).every(([, { ok }]) => ok))
     throw appError('unreachable', 'fleet.not-added', { name });
   const consent = { confirmation: confirm, reason, approval: null };
   await app.call('profiles.save', { profile, secrets, keepSecrets: false, consent });
-  printer.result({ id: profile.id, name, environment, test }, () => [t('connections.added', { name, id: profile.id })]);
+  const redisDatabase = redisDatabaseOf(profile);
+  printer.result({ id: profile.id, name, environment, redisDatabase, unused, test }, () => [
+    ...(isNopass ? [t('connections.nopass')] : []),
+    ...(redisDatabase ? [t('connections.database', { database: redisDatabase })] : []),
+    t('connections.added', { name, id: profile.id }),
+  ]);
   return EXIT.done;
 }
 
+/** A Redis user for whom no password is given, or an empty one, is taken to have none (`nopass`). */
+async function withSecrets(
+  profile: Profile,
+  file: string | undefined,
+  signal: AbortSignal,
+): Promise<{ readonly profile: Profile; readonly secrets: Secrets }> {
+  const { neededSecrets } = await import('../../fleet/profiles/profile-secrets.ts');
+  const needed = neededSecrets(profile).filter((name) => name !== 'redisPassword' || hasTerminal());
+  const secrets = await readSecrets(needed, { file, given: secretsOf(profile.id), signal });
+  const { redis } = profile;
+  const isNopass = redis?.username !== undefined && !secrets.redisPassword;
+  return { profile: isNopass ? { ...profile, redis: { ...redis, asksPassword: false } } : profile, secrets };
+}
+
 /** Passwords are refused here: every user of the machine can see the arguments of a command. */
-async function serversOf({ app }: AppSession, addresses: readonly string[]): Promise<Pick<Profile, 'redis' | 'mongo'>> {
+async function serversOf({ app }: AppSession, addresses: readonly string[]) {
+  const unused: string[] = [];
   const servers: { redis?: Profile['redis']; mongo?: Profile['mongo'] } = {};
   for (const address of addresses) {
-    const { redis, mongo, password } = await app.call('profiles.readAddress', { address });
-    if (password !== null) throw appError('bad_request', 'fleet.password-in-argument');
+    const { redis, mongo, ...rest } = await app.call('profiles.readAddress', { address });
+    if (rest.password !== null || rest.sentinelPassword !== undefined) throw appError('bad_request', 'fleet.password-in-argument');
     if ((redis && servers.redis) || (mongo && servers.mongo)) throw appError('bad_request', 'fleet.one-address-each');
     Object.assign(servers, redis && { redis }, mongo && { mongo });
+    unused.push(...rest.unused);
   }
-  return servers;
+  return { ...servers, unused };
 }
 
 function partsOf({ ssh, redis, mongo, stores }: ProfileTest): (readonly [string, ServerTest])[] {

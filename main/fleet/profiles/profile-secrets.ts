@@ -118,7 +118,7 @@ export function createProfileSecrets(host: Host): ProfileSecrets {
 export const OPENS_SETS: readonly PasswordName[] = ['backupPassphrase', 'backupKey'];
 
 const NEEDED: Readonly<Record<PasswordName, (profile: Profile) => boolean>> = {
-  redisPassword: ({ redis }) => redis?.username !== undefined || redis?.asksPassword === true,
+  redisPassword: ({ redis }) => redis?.asksPassword === true || (redis?.username !== undefined && redis.asksPassword !== false),
   sentinelPassword: ({ redis }) => redis?.sentinel?.username !== undefined || redis?.sentinel?.asksPassword === true,
   mongoPassword: ({ mongo }) => mongo?.username !== undefined,
   sshPassword: ({ ssh }) => ssh?.asksPassword === true,
@@ -135,14 +135,14 @@ export function withPasswordNeed(
 ): Profile {
   const { redis, ssh } = profile;
   const { sentinel } = redis ?? {};
-  const isRedisAlone = redis !== undefined && redis.username === undefined && redisPassword !== '';
+  const isRedisUnmarked = redis !== undefined && !NEEDED.redisPassword(profile) && redisPassword !== '';
   const isSentinelAlone = sentinel !== undefined && sentinel.username === undefined && sentinelPassword !== '';
   return {
     ...profile,
     ...(redis !== undefined && {
       redis: {
         ...redis,
-        ...(isRedisAlone && { asksPassword: true }),
+        ...(isRedisUnmarked && { asksPassword: true }),
         ...(isSentinelAlone && { sentinel: { ...sentinel, asksPassword: true } }),
       },
     }),
@@ -158,7 +158,7 @@ export function neededSecrets(profile: Profile): PasswordName[] {
 export function withoutForeign(secrets: Secrets, before: Profile | undefined, after: Profile): Secrets {
   const { redisPassword, sentinelPassword, mongoPassword, sshPassword, stores = {}, ...others } = secrets;
   const isSameWay = isSame(wayOf(before, after), wayOf(after, after));
-  const isKept = (part: 'redis' | 'mongo'): boolean => isSameWay && isSame(before?.[part] ?? null, after[part] ?? null);
+  const isKept = (part: 'redis' | 'mongo'): boolean => isSameWay && isSame(serversOf(before, part), serversOf(after, part));
   const kept = Object.entries(stores).filter(([id]) => isSame(addressOf(before, id), addressOf(after, id)));
   return {
     ...others,
@@ -168,6 +168,11 @@ export function withoutForeign(secrets: Secrets, before: Profile | undefined, af
     ...(sshPassword !== undefined && isSameWay ? { sshPassword } : {}),
     ...(kept.length > 0 ? { stores: Object.fromEntries(kept) } : {}),
   };
+}
+
+/** Another database of the same Redis takes the same password. */
+function serversOf(profile: Profile | undefined, part: 'redis' | 'mongo'): unknown {
+  return profile?.[part] === undefined ? null : { ...profile[part], database: null };
 }
 
 /** The SSH host that passwords go through. One whose key is confirmed now was sent nothing before. */

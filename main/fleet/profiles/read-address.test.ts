@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { assert as holds, property, string } from 'fast-check';
+import { assert as holds, asyncProperty, constantFrom, property, shuffledSubarray, string } from 'fast-check';
 import { AppError } from '../../../shared/errors.ts';
 import { readAddress, type Names } from './read-address.ts';
 
@@ -63,10 +63,41 @@ test('Redis addresses', async () => {
     unused: [],
   });
   assert.deepEqual(await readAddress('rediss://console:a%40b@[::1]:7000,redis-2:7001/3?protocol=3'), {
-    redis: { seeds: ['[::1]:7000', 'redis-2:7001'], username: 'console', tls: {} },
+    redis: { seeds: ['[::1]:7000', 'redis-2:7001'], username: 'console', database: 3, tls: {} },
     password: 'a@b',
-    unused: ['/3', 'protocol'],
+    unused: ['protocol'],
   });
+});
+
+test('the options of other Redis clients are used', async () => {
+  assert.deepEqual(await readAddress('redis://a?DB=2&username=u&password=p%40&ssl_ca_certs=/ca.pem&addr=b:7000#x'), {
+    redis: { seeds: ['a:6379', 'b:7000'], username: 'u', database: 2, tls: { caFile: '/ca.pem' } },
+    password: 'p@',
+    unused: ['#…'],
+  });
+  assert.deepEqual((await readAddress('redis://a/1/cache?ssl=false&ssl_ca_certs=/ca.pem')).unused, ['/…', 'ssl_ca_certs']);
+  for (const unclear of ['/2?db=3', '/cache', '?db=-1', '?ssl=maybe', '?user=u&username=v', ':70000'])
+    await assert.rejects(readAddress(`redis://a${unclear}`), { code: 'bad_request' }, unclear);
+});
+
+test('whatever asks for TLS gets it, and options that are not used are named', async () => {
+  const asking = ['ssl=true', 'SSL=True', 'tls=1', 'tls=yes', 'useSSL=true', 'ssl=false&tls=true', 'tlsCAFile=/ca.pem'];
+  const implying = ['ssl_cert_reqs=none', 'tlsInsecure=true', 'verifyPeer=CA', 'scheme=tls'];
+  await holds(
+    asyncProperty(
+      constantFrom('redis://u@h', 'valkey://h/2', 'redis-sentinel://h/shop', 'mongodb://u@h/'),
+      constantFrom(...asking, ...implying),
+      shuffledSubarray(['timeout', 'w', 'appName', 'protocol']),
+      constantFrom('&', ';'),
+      async (start, option, others, separator) => {
+        const query = [...others.map((name) => `${name}=1`), option].join(separator);
+        const { redis, mongo, unused } = await readAddress(`${start}?${query}`);
+        assert.notEqual((redis ?? mongo)?.tls, undefined);
+        assert.deepEqual(unused.slice(0, others.length), others);
+      },
+    ),
+    { seed: 1, numRuns: 300 },
+  );
 });
 
 test('whatever is typed, the error never tells the password', async () => {
@@ -76,6 +107,9 @@ test('whatever is typed, the error never tells the password', async () => {
     'mongodb://u:can@ary%@h/',
     'redis://u:canary@h:notaport',
     'redis://u:canary%zz@h',
+    'redis://u:1/canary@h',
+    'redis://u:1?canary@h',
+    'redis://u:canary@h?password=other',
     'http://u:canary@h',
   ])
     await assert.rejects(readAddress(address), (error) => {
@@ -106,6 +140,6 @@ test('an address of Sentinels, as Lettuce and others write it', async () => {
     assert.deepEqual(await readAddress(address), { redis: expected, password: 'p@ss', unused: [] }, address);
   const secure = await readAddress('rediss-sentinel://a/2?timeout=5s&sentinelMasterId=shop');
   assert.deepEqual(secure.redis?.tls, {});
-  assert.deepEqual(secure.unused, ['/2', 'timeout']);
+  assert.deepEqual([secure.redis?.database, secure.unused], [2, ['timeout']]);
   await assert.rejects(readAddress('redis-sentinel://:secret@a:26379'), { code: 'bad_request' });
 });

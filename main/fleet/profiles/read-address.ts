@@ -4,9 +4,9 @@
 import { resolveSrv, resolveTxt } from 'node:dns/promises';
 import { ConnectionString } from 'mongodb-connection-string-url';
 import type { ReadAddress } from '../../../shared/contract/fleet.ts';
-import { AppError } from '../../../shared/errors.ts';
-import { HostPort, SentinelTarget, type Tls } from '../../../shared/model/profile.ts';
+import { HostPort, RedisDatabase, SentinelTarget } from '../../../shared/model/profile.ts';
 import { appError } from '../../kit/app-error.ts';
+import { AddressOptions, notUnderstood } from './address-options.ts';
 
 export interface Names {
   resolveSrv(name: string): Promise<readonly { readonly name: string; readonly port: number }[]>;
@@ -14,55 +14,40 @@ export interface Names {
 }
 
 const MONGO = /^mongodb(\+srv)?:\/\//i;
-const REDIS = /^(redis|valkey)(s?):\/\//i;
-/** As Lettuce, Spring and others write it: several hosts, and the primary's name as `sentinelMasterId`, as fragment or as path. */
-const SENTINEL = /^(redis|valkey)(s?)[-+]sentinel:\/\//i;
+/** Not parsed as a URL, which cannot have several hosts. */
+const REDIS = /^(?:redis|valkey)(s?)([-+]sentinel)?:\/\/([^/?#]*)([^?#]*)\??([^#]*)#?(.*)$/is;
 
 /** Throws `bad_request` where it is no address, `unreachable` where a `+srv` name cannot be resolved. */
 export async function readAddress(typed: string, names: Names = { resolveSrv, resolveTxt }): Promise<ReadAddress> {
   const address = typed.trim();
   if (MONGO.test(address)) return readMongoAddress(address, names);
-  if (SENTINEL.test(address)) return readSentinelAddress(address);
   if (REDIS.test(address)) return readRedisAddress(address);
   throw appError('bad_request', 'fleet.no-address-redis-or-mongodb');
 }
 
 async function readMongoAddress(address: string, names: Names): Promise<ReadAddress> {
   const url = parsed(() => new ConnectionString(address));
-  const given = url.typedSearchParams<Record<string, string>>();
-  const left = new Map([...given].map(([name, value]) => [name.toLowerCase(), { name, value }]));
-  const take = (name: string): string | undefined => {
-    const value = left.get(name.toLowerCase())?.value;
-    left.delete(name.toLowerCase());
-    return value === '' ? undefined : value;
-  };
+  const options = new AddressOptions(url.search.slice(1));
   const found = url.isSRV ? await lookUp(url.hosts[0]!, names) : { seeds: url.hosts, options: new URLSearchParams() };
-  const wantsTls = take('tls') ?? take('ssl') ?? (url.isSRV ? 'true' : 'false');
-  take('ssl');
-  const keyFile = take('tlsCertificateKeyFile');
-  const caFile = take('tlsCAFile');
-  const username = url.username === '' ? undefined : decoded(url.username);
+  const tls = options.takeTls(url.isSRV ? 'tls-by-default' : 'plain');
+  const username = decoded(url.username) || undefined;
   const database = decoded(url.pathname.replace(/^\//, ''));
-  const authSource =
-    take('authSource') ?? found.options.get('authSource') ?? (username && database ? database : undefined);
-  const replicaSet = take('replicaSet') ?? found.options.get('replicaSet') ?? undefined;
-  if (/^(DEFAULT|SCRAM-SHA-(1|256))$/i.test(left.get('authmechanism')?.value ?? '')) left.delete('authmechanism');
-  const tls: Tls = {
-    ...(caFile === undefined ? {} : { caFile }),
-    ...(keyFile === undefined ? {} : { certFile: keyFile, keyFile }),
-  };
+  const authSource = username && (options.take(['authSource']) ?? found.options.get('authSource') ?? database);
+  const replicaSet = options.take(['replicaSet']) ?? found.options.get('replicaSet');
+  options.takeAll(['authMechanism'], (mechanism) => /^(DEFAULT|SCRAM-SHA-(1|256))$/i.test(mechanism));
   return {
     mongo: {
       seeds: found.seeds.map((host) => withPort(host, 27_017)),
-      ...(replicaSet === undefined ? {} : { replicaSet }),
-      ...(username === undefined ? {} : { username }),
-      ...(username === undefined || authSource === undefined ? {} : { authSource }),
-      ...(wantsTls === 'true' ? { tls } : {}),
+      ...(replicaSet && { replicaSet }),
+      ...(username && { username }),
+      ...(authSource && { authSource }),
+      ...(tls && { tls }),
     },
-    password: url.password === '' ? null : decoded(url.password),
+    password: decoded(url.password) || null,
     unused: [
       ...(database !== '' && authSource !== database ? ['/…'] : []),
-      ...[...left.values()].map(({ name }) => name),
+      ...options.unused,
+      ...(url.hash === '' ? [] : ['#…']),
     ],
   };
 }
@@ -86,47 +71,49 @@ async function lookUp(host: string, names: Names): Promise<{ seeds: string[]; op
 }
 
 function readRedisAddress(address: string): ReadAddress {
-  const [, , secure] = REDIS.exec(address)!;
-  return readRedisHosts(address, secure !== '', 6379);
-}
-
-function readSentinelAddress(address: string): ReadAddress {
-  const [, , secure] = SENTINEL.exec(address)!;
-  const [, place = '', query = '', fragment = ''] = /^([^?#]*)(\?[^#]*)?(?:#(.*))?$/.exec(address) ?? [];
-  const options = new URLSearchParams(query);
-  const [, path = ''] = /^[^:]+:\/\/[^/]*\/?(.*)$/.exec(place) ?? [];
-  const [first = '', ...rest] = path.split('/');
-  const isNamed = !/^\d*$/.test(first);
-  const named = MASTER_OPTIONS.map((option) => options.get(option)).find((name) => name) ?? fragment;
-  const master = named || (isNamed ? decoded(first) : '');
-  if (!SentinelTarget.shape.master.safeParse(master).success)
-    throw appError('bad_request', 'fleet.sentinel-address-unnamed');
-  for (const option of MASTER_OPTIONS) options.delete(option);
-  const [, start = ''] = /^([^:]+:\/\/[^/]*)/.exec(place) ?? [];
-  const database = isNamed ? rest.join('/') : path;
-  const read = readRedisHosts(`${start}/${database}?${options}`, secure !== '', 26_379);
-  return { ...read, redis: { ...read.redis!, sentinel: { master } } };
-}
-
-const MASTER_OPTIONS = ['sentinelMasterId', 'master_name', 'service_name'] as const;
-
-function readRedisHosts(address: string, isSecure: boolean, usualPort: number): ReadAddress {
-  const [, authority = '', rest = ''] = /^[^:]+:\/\/([^/?#]*)(.*)$/.exec(address)!;
+  const [, secure, sentinels, authority = '', path = '', query = '', fragment = ''] = REDIS.exec(address)!;
   const at = authority.lastIndexOf('@');
-  const hosts = authority.slice(at + 1).split(',');
-  // Several hosts are no URL: the first one carries the rest.
-  const url = parsed(() => new URL(`redis://${authority.slice(0, at + 1)}${hosts[0]}${rest}`));
-  const username = decoded(url.username);
-  const database = url.pathname.replace(/^\//, '');
+  const [user = '', ...secret] = authority.slice(0, Math.max(0, at)).split(':');
+  // The rest of a password with an unescaped slash or hash sign.
+  if (`${path}${fragment}`.includes('@')) throw notUnderstood();
+  const options = new AddressOptions(query);
+  const segments = path.split('/').filter((segment) => segment !== '');
+  const named = sentinels && !/^\d*$/.test(segments[0] ?? '') ? decoded(segments.shift()!) : '';
+  const { sentinel, sentinelPassword } = sentinels ? takeSentinel(options, named, fragment) : {};
+  const hosts = [...authority.slice(at + 1).split(','), ...options.takeAll(['addr'])];
+  const database = databaseIn(options.take(['db', 'database'], segments.shift()));
+  const username = options.take(['username', 'user'], decoded(user));
+  const password = options.take(['password', 'pass', 'auth'], decoded(secret.join(':'))) ?? null;
+  const tls = options.takeTls(secure ? 'tls' : 'plain');
   return {
     redis: {
-      seeds: hosts.map((host) => withPort(host, usualPort)),
-      ...(username === '' ? {} : { username }),
-      ...(isSecure ? { tls: {} } : {}),
+      seeds: hosts.map((host) => withPort(host, sentinels ? 26_379 : 6379)),
+      ...(sentinel && { sentinel }),
+      ...(username && { username }),
+      ...(database !== 0 && { database }),
+      ...(tls && { tls }),
     },
-    password: url.password === '' ? null : decoded(url.password),
-    unused: [...(database === '' || database === '0' ? [] : [`/${database}`]), ...new Set(url.searchParams.keys())],
+    password,
+    ...(sentinelPassword && { sentinelPassword }),
+    unused: [...(segments.length > 0 ? ['/…'] : []), ...options.unused, ...(fragment && !sentinels ? ['#…'] : [])],
   };
+}
+
+/** Lettuce, Spring and others give the primary's name as an option, as the fragment or as the first part of the path. */
+function takeSentinel(options: AddressOptions, inPath: string, fragment: string) {
+  if (inPath && fragment && inPath !== fragment)
+    throw appError('bad_request', 'fleet.address-contradicts', { option: 'sentinelMasterId' });
+  const master = options.take(['sentinelMasterId', 'master_name', 'service_name'], inPath || fragment) ?? '';
+  if (!SentinelTarget.shape.master.safeParse(master).success)
+    throw appError('bad_request', 'fleet.sentinel-address-unnamed');
+  const username = options.take(['sentinelUsername']);
+  const sentinel: SentinelTarget = { master, ...(username && { username }) };
+  return { sentinel, sentinelPassword: options.take(['sentinelPassword']) };
+}
+
+function databaseIn(typed = '0'): number {
+  if (/^\d+$/.test(typed) && RedisDatabase.safeParse(Number(typed)).success) return Number(typed);
+  throw appError('bad_request', 'fleet.address-database');
 }
 
 /** The parsers quote what they do not like, which may be the password. */
@@ -144,10 +131,6 @@ function decoded(text: string): string {
 
 function withPort(host: string, port: number): string {
   const place = /(^\[[^\]]*\]|^[^:]*)$/.test(host) ? `${host}:${port}` : host;
-  if (!HostPort.safeParse(place).success) throw notUnderstood();
+  if (!HostPort.safeParse(place).success || Number(place.split(':').at(-1)) > 65_535) throw notUnderstood();
   return place;
-}
-
-function notUnderstood(): AppError {
-  return appError('bad_request', 'fleet.address-cannot-understood');
 }

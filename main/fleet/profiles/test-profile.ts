@@ -5,9 +5,10 @@ import type { ProfileTest, ServerTest } from '../../../shared/contract/fleet.ts'
 import { AppError } from '../../../shared/errors.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import type { AppServer } from '../../../shared/model/app-tier.ts';
-import type { Profile, Secrets } from '../../../shared/model/profile.ts';
+import { databaseOf, type Profile, type Secrets } from '../../../shared/model/profile.ts';
 import type { MongoReading } from '../../mongo/mongo-access.ts';
-import type { RedisReading } from '../../redis/redis-access.ts';
+import { requireDatabase } from '../../redis/keys/databases.ts';
+import type { RedisAccess, RedisReading } from '../../redis/redis-access.ts';
 import type { Tunnel } from '../../connect/tunnel.ts';
 import { appError } from '../../kit/app-error.ts';
 import { readApps } from '../areas/apps/read-apps.ts';
@@ -28,7 +29,7 @@ export async function testProfile(
     const ssh = tunnel && (await testTunnel(tunnel, profile, clock));
     const isThere = ssh === null || ssh.ok;
     const [redisTest, mongoTest, apps] = await Promise.all([
-      redis && isThere ? attempt(clock, async () => describeRedis(await redis.read())) : null,
+      redis && isThere ? attempt(clock, () => testRedis(redis, databaseOf(profile))) : null,
       mongo && isThere ? attempt(clock, async () => describeMongo(await mongo.read())) : null,
       profile.apps ? readApps(profile.apps, new AbortController().signal) : [],
     ]);
@@ -79,6 +80,13 @@ function testOfApp({ why, trafficWhy, version, latencyMs }: AppServer): ServerTe
   if (trafficWhy !== null) return failed(appError('unreachable', 'apps.test-no-traffic', { why: trafficWhy }));
   const found = version === null ? sharedText('tested.app') : sharedText('tested.app.version', { version });
   return { ok: true, found, error: null, tookMs };
+}
+
+async function testRedis(redis: RedisAccess, database: number): Promise<Text> {
+  const reading = await redis.read();
+  const live = Object.values(reading.nodes).find(({ presence }) => presence === 'live');
+  if (live) await requireDatabase(redis, live.id, database);
+  return describeRedis(reading);
 }
 
 function describeRedis({ summary: { mode, version }, nodes: rows }: RedisReading): Text {

@@ -74,10 +74,12 @@ export function ProfileEditor({ profile }: { readonly profile: Profile | null })
     setChanged(true);
     setTest(undefined);
   };
-  const address = useAddress(({ redis, mongo, password }) => {
+  const address = useAddress(({ redis, mongo, password, sentinelPassword = '' }) => {
     change({});
     setDraft((now) => withAddress(now, { redis, mongo }));
-    changeSecret(mongo ? 'mongoPassword' : 'redisPassword', password ?? ''); // one that belonged to another address must not stay
+    // A password that belonged to another address must not stay.
+    const given = mongo ? { mongoPassword: password ?? '' } : { redisPassword: password ?? '', sentinelPassword };
+    setSecrets((now) => ({ ...now, ...given }));
   });
   const wanted = profileOf(draft, takenIds);
   const checked = (): Profile | undefined => {
