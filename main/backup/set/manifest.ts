@@ -164,7 +164,7 @@ export const RedisShardInSet = z.strictObject({
   rdbVersion: Count,
   keys: Count,
   keysWithTtl: Count,
-  /** Keys outside database 0. Only a standalone server has them, and a cluster cannot take them. */
+  /** Keys outside database 0. Standalone servers and Valkey 9 clusters have them. */
   keysElsewhere: Count.default(0),
   functions: Count,
   /** The largest value as the RDB holds it; a server must take it in one piece. Absent in older sets. */

@@ -3,21 +3,18 @@
 
 import { createHash } from 'node:crypto';
 import type { Clock } from '../../../../shared/clock.ts';
-import { AppError } from '../../../../shared/errors.ts';
 import type { RedisAccess, RedisBufferReply } from '../../../redis/redis-access.ts';
-import { type LongReply, withLongReply } from '../../../redis/wire/stream-reply.ts';
 import { ContentHash } from '../../mongo/bson/content-hash.ts';
 import type { RedisInSet } from '../../set/manifest.ts';
 import type { OpenSet } from '../../set/open-set.ts';
 import { readRange } from '../../set/read-file.ts';
 import { MODULE_TYPE } from '../rdb/rdb-grammar.ts';
 import type { LargeRdbEntry, RdbEntry } from '../rdb/rdb-reader.ts';
-import { joined, streamedValueDigest, valueDigest } from '../rdb/value-digest.ts';
-import { DUMP_TAIL_BYTES, expiryQuestion } from './compare-keys.ts';
+import { joined, valueDigest } from '../rdb/value-digest.ts';
+import { expiryQuestion } from './compare-keys.ts';
+import { digestOfDump, digestOfLargeValue, readLargeDigest } from './dump-digest.ts';
 import { readRdbFile } from './each-key.ts';
-import { askIn, familyOf, largestFirst, nameOfKey } from './keys.ts';
-import { isOver } from './keys.ts';
-import { appError } from '../../../kit/app-error.ts';
+import { askIn, familyOf, isOver, largestFirst, nameOfKey } from './keys.ts';
 
 export interface FamilyContent {
   readonly family: string;
@@ -42,13 +39,7 @@ export interface CompareFamiliesOptions {
 const MOST_FAMILIES = 200;
 const BATCH_KEYS = 500;
 const BATCH_BYTES = 4 * 1024 * 1024;
-/**
- * If an element is larger, only name and expiry of its key are compared: that keeps memory bounded. The same holds for what modules wrote.
- */
-const LARGEST_HELD_BYTES = 64 * 1024 * 1024;
 const NO_DIGEST = Buffer.alloc(0);
-/** Redis and Valkey both use some numbers of types. In a DUMP, only Valkey still writes this one. */
-const DUMP_VERSION = 80;
 
 interface Expected extends Pick<RdbEntry, 'key' | 'database' | 'expiresAtMs'> {
   /** Null if only existence and expiry are compared. */
@@ -114,20 +105,12 @@ export async function compareFamilies(options: CompareFamiliesOptions): Promise<
     for (const entry of large) {
       signal.throwIfAborted();
       const { key, database, type } = entry;
-      const value = readRange(set, file, entry);
-      const digest =
-        type === MODULE_TYPE ? null : await streamedValueDigest({ type, rdbVersion }, value, LARGEST_HELD_BYTES);
+      const digest = await digestOfLargeValue({ type, rdbVersion }, readRange(set, file, entry));
       const askedMs = clock.now();
       const [expiry] = await askIn(redis, nodeId, database, [[question.command, key]]);
       if (expiry instanceof Error) throw expiry;
-      const dump = [...(database === 0 ? [] : [['SELECT', String(database)]]), ['DUMP', key]];
-      // The value is hashed as the server sends it.
-      const found = await withLongReply(redis.socketOptions(nodeId), dump, signal, async (reply) => ({
-        isThere: reply !== null,
-        expiry: Number(expiry),
-        digest: reply && (await digestOfLongDump(reply)),
-      }));
-      compare(expectedOf(entry, digest), found, askedMs);
+      const found = await readLargeDigest(redis, { node: nodeId, database, key }, signal);
+      compare(expectedOf(entry, digest), { ...found, expiry: Number(expiry) }, askedMs);
       onKeys(keys);
     }
   }
@@ -143,37 +126,6 @@ function foundOf(expiry: RedisBufferReply | Error | undefined, dump: RedisBuffer
   for (const reply of [expiry, dump]) if (reply instanceof Error) throw reply;
   const isThere = Buffer.isBuffer(dump);
   return { isThere, expiry: Number(expiry), digest: isThere ? digestOfDump(dump) : null };
-}
-
-/** Digests the value in a reply to DUMP. Null for what a module wrote. */
-export function digestOfDump(dump: Buffer): Buffer | null {
-  if (dump.length <= DUMP_TAIL_BYTES) throw noDump();
-  const type = dump[0]!;
-  return type === MODULE_TYPE ? null : valueDigest(type, dump.subarray(1, dump.length - DUMP_TAIL_BYTES), DUMP_VERSION);
-}
-
-async function digestOfLongDump({ bytes, parts }: LongReply): Promise<Buffer | null> {
-  if (bytes <= DUMP_TAIL_BYTES) throw noDump();
-  const iterator = parts[Symbol.asyncIterator]();
-  const { value: first } = (await iterator.next()) as { value: Buffer };
-  const type = first[0]!;
-  if (type === MODULE_TYPE) return null;
-  const value = valueParts(first.subarray(1), iterator, bytes);
-  return streamedValueDigest({ type, rdbVersion: DUMP_VERSION }, value, LARGEST_HELD_BYTES);
-}
-
-/** Leaves out the type before the value, and the version and checksum behind it. */
-async function* valueParts(first: Buffer, rest: AsyncIterator<Buffer>, bytes: number): AsyncGenerator<Buffer> {
-  let left = bytes - 1 - DUMP_TAIL_BYTES;
-  for (let part = first; left > 0; part = (await rest.next()).value as Buffer) {
-    if (part.length > 0) yield part.subarray(0, left);
-    left -= part.length;
-    if (left <= 0) return;
-  }
-}
-
-function noDump(): AppError {
-  return appError('internal', 'backup.redis-answered-dump-none');
 }
 
 class Family {

@@ -3,10 +3,14 @@
 import type { Clock } from '../../../../shared/clock.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import { ErrorReply, encodeCommand, type PlainReply } from '../../../redis/wire/resp.ts';
-import { eachKey, type KeysOptions } from './each-key.ts';
+import { readRange } from '../../set/read-file.ts';
+import { MODULE_TYPE } from '../rdb/rdb-grammar.ts';
+import { valueDigest } from '../rdb/value-digest.ts';
+import { digestOfDump, digestOfLargeValue, DUMP_TAIL_BYTES, readLargeDigest } from './dump-digest.ts';
+import { type ChosenKey, eachKey, type KeysOptions } from './each-key.ts';
 import { KeyBatches } from './key-batches.ts';
-import { messageOf, nameOfKey } from './keys.ts';
-import { isOver } from './keys.ts';
+import { isOver, messageOf, nameOfKey } from './keys.ts';
+import { SlotOwners } from './slot-owners.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 /** Counts keys of the set that exist now. */
@@ -40,7 +44,7 @@ export interface ComparedKeys {
   /** One of those that are missing. */
   readonly missingExample: string | null;
   readonly otherTtl: number;
-  /** Values that were compared byte by byte: one key in {@link SAMPLE_EVERY}, if its kind has only one serialized form. */
+  /** Values whose content was compared: the first {@link FIRST_VALUES}, then one in {@link SAMPLE_EVERY}. */
   readonly sampled: number;
   readonly otherValue: number;
   readonly example: string | null;
@@ -49,10 +53,11 @@ export interface ComparedKeys {
 export const SAMPLE_EVERY = 20;
 const CLOCKS_APART_MS = 60_000;
 const LARGEST_SAMPLE_BYTES = 64 * 1024;
-/** RDB version and checksum at the end of a DUMP. */
-export const DUMP_TAIL_BYTES = 10;
-/** Strings, intsets, ziplists and listpacks give the same bytes when they are written again. Hash tables may not. */
-const ONE_FORM: ReadonlySet<number> = new Set([0, 10, 11, 12, 13, 16, 17, 20]);
+/** Besides the sample, the first values are all compared, so a small restore is compared in full. Replies take memory on the server. */
+export const FIRST_VALUES = 1000;
+const FIRST_VALUES_BYTES = 8 * 1024 * 1024;
+/** Hashes whose fields expire change by themselves. */
+const EXPIRING_FIELDS: ReadonlySet<number> = new Set([22, 23, 24, 25]);
 
 /** Checks for every key that it exists and expires at the same time, and for a sample that it has the same value. */
 export async function compareKeys(options: KeysOptions): Promise<ComparedKeys> {
@@ -60,12 +65,20 @@ export async function compareKeys(options: KeysOptions): Promise<ComparedKeys> {
   let [seen, compared, missing, otherTtl, sampled, otherValue] = [0, 0, 0, 0, 0, 0];
   let example: string | null = null;
   let missingExample: string | null = null;
+  let firstBytes = 0;
+  let smallestLarge: ChosenKey | undefined;
+  const countValue = (key: Buffer, isSame: boolean | null): void => {
+    if (isSame !== null) sampled += 1;
+    if (isSame !== false) return;
+    otherValue += 1;
+    example ??= nameOfKey(key);
+  };
   const question = await expiryQuestion(options.redis, clock);
   const batches = await KeyBatches.create(options);
   try {
     await eachKey(options, (chosen) => {
       if (isOver(chosen, clock)) return undefined;
-      const { key, database, expiresAtMs, type, value } = chosen;
+      const { key, database, expiresAtMs, value } = chosen;
       const askedMs = clock.now();
       const differs = (): void => void (example ??= nameOfKey(key));
       const onExpiry = (reply: PlainReply): void => {
@@ -84,25 +97,53 @@ export async function compareKeys(options: KeysOptions): Promise<ComparedKeys> {
       };
       const waiting = batches.add({ key, database, wire: encodeCommand([question.command, key]), onReply: onExpiry });
       seen += 1;
-      if (seen % SAMPLE_EVERY !== 1 || !ONE_FORM.has(type)) return waiting;
-      if (value === null || value.length > LARGEST_SAMPLE_BYTES) return waiting;
-      const expected = Buffer.concat([Buffer.of(type), value]);
+      if (value === null) {
+        if (smallestLarge === undefined || sizeOf(chosen) < sizeOf(smallestLarge)) smallestLarge = chosen;
+        return waiting;
+      }
+      const isFirst = seen <= FIRST_VALUES && firstBytes + value.length <= FIRST_VALUES_BYTES;
+      if (isFirst) firstBytes += value.length;
+      else if (seen % SAMPLE_EVERY !== 1 || value.length > LARGEST_SAMPLE_BYTES) return waiting;
+      const expected = Buffer.from(value);
       const onDump = (reply: PlainReply): void => {
         const dump = answerOf(reply);
-        if (!Buffer.isBuffer(dump)) return; // gone: counted above
-        sampled += 1;
-        if (dump.subarray(0, dump.length - DUMP_TAIL_BYTES).equals(expected)) return;
-        otherValue += 1;
-        differs();
+        // A key that is gone was counted above.
+        if (Buffer.isBuffer(dump)) countValue(key, isSameValue(chosen, expected, dump));
       };
       const also = batches.add({ key, database, wire: encodeCommand(['DUMP', key]), onReply: onDump });
       return waiting && also ? Promise.all([waiting, also]).then(() => undefined) : (waiting ?? also);
     });
     await batches.finish();
+    // DUMP of a large value blocks the server, so one is compared only if no other value was.
+    if (sampled === 0 && smallestLarge) countValue(smallestLarge.key, await isSameLargeValue(options, smallestLarge));
     return { compared, missing, missingExample, otherTtl, sampled, otherValue, example };
   } finally {
     await batches.close();
   }
+}
+
+const sizeOf = ({ from, to }: ChosenKey): number => to - from;
+
+/** Compares content, because a server may encode or order a value differently. Null if a difference would mean nothing. */
+function isSameValue({ type, rdbVersion }: ChosenKey, value: Buffer, dump: Buffer): boolean | null {
+  if (dump[0] === type && dump.subarray(1, -DUMP_TAIL_BYTES).equals(value)) return true;
+  if (type === MODULE_TYPE) return null;
+  return verdictOf(type, valueDigest(type, value, rdbVersion), digestOfDump(dump));
+}
+
+async function isSameLargeValue({ redis, set, signal }: KeysOptions, chosen: ChosenKey): Promise<boolean | null> {
+  const { file, key, database, type } = chosen;
+  const expected = await digestOfLargeValue(chosen, readRange(set, file, chosen));
+  if (expected === null) return null;
+  const owners = new SlotOwners(redis);
+  await owners.refresh();
+  const { digest } = await readLargeDigest(redis, { node: owners.of(key), database, key }, signal);
+  return digest && verdictOf(type, expected, digest);
+}
+
+function verdictOf(type: number, expected: Buffer, found: Buffer | null): boolean | null {
+  if (found?.equals(expected)) return true;
+  return EXPIRING_FIELDS.has(type) ? null : false;
 }
 
 function answerOf(reply: PlainReply): Exclude<PlainReply, ErrorReply> {

@@ -29,7 +29,7 @@ export interface KeysOptions {
   readonly onKeys: (keys: number) => void;
 }
 
-/** `large`: the target does not take it in one piece. `database`: it is of one that a cluster does not have. */
+/** `large`: the target does not take it in one piece. `database`: the target does not have its database. */
 export type Unfit = 'large' | 'database';
 
 export interface ChosenKey {
@@ -83,8 +83,8 @@ export async function eachKey(
   await atOnce(inSet.shards, FILES_AT_ONCE, readShard, signal);
 }
 
-function whyUnfit(entry: RdbEntry | LargeRdbEntry, { pieceBytes, isCluster }: TargetLimits): Unfit | null {
-  if (isCluster && entry.database !== 0) return 'database';
+function whyUnfit(entry: RdbEntry | LargeRdbEntry, { pieceBytes, databases }: TargetLimits): Unfit | null {
+  if (entry.database >= databases) return 'database';
   const bytes = 'value' in entry ? entry.value.length : entry.to - entry.from;
   return bytes + PAYLOAD_BYTES > pieceBytes ? 'large' : null;
 }

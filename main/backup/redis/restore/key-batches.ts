@@ -3,6 +3,7 @@
 
 import type { Clock } from '../../../../shared/clock.ts';
 import { AppError } from '../../../../shared/errors.ts';
+import { selectError } from '../../../redis/errors.ts';
 import type { CommandPipe, RedisAccess } from '../../../redis/redis-access.ts';
 import { ErrorReply, encodeCommand, type PlainReply } from '../../../redis/wire/resp.ts';
 import { SlotOwners } from './slot-owners.ts';
@@ -56,6 +57,7 @@ export class KeyBatches {
   readonly #open = new Map<string, { owner: string; commands: KeyCommand[]; bytes: number }>();
   readonly #inFlight = new Map<string, Set<Promise<void>>>();
   readonly #pipes = new Map<string, Promise<CommandPipe>>();
+  readonly #selectable = new WeakMap<CommandPipe, Set<number>>();
   #lostConnections = 0;
   #failure: unknown;
 
@@ -77,7 +79,7 @@ export class KeyBatches {
 
   /** If the node has enough to do, returns a promise to wait for. Throws the error of an earlier command. */
   add(command: KeyCommand): Promise<void> | undefined {
-    const owner = this.#ownerOf(command);
+    const owner = this.#owners.of(command.key);
     const home = `${owner}/${command.database}`;
     let batch = this.#open.get(home);
     if (!batch) this.#open.set(home, (batch = { owner, commands: [], bytes: 0 }));
@@ -100,13 +102,13 @@ export class KeyBatches {
   /** Sends one command and waits for its answer. Call this only while nothing else is sent. */
   async sendLarge(command: LargeKeyCommand): Promise<void> {
     const { clock, signal } = this.#options;
-    let node = this.#ownerOf(command);
+    let node = this.#owners.of(command.key);
     let asking = false;
     for (let attempt = 1, again = false; ; attempt += 1) {
       signal.throwIfAborted();
       let reply: PlainReply;
       try {
-        const pipe = await this.#pipe(node);
+        const pipe = await this.#pipeFor(node, command.database);
         if (command.database !== 0) await pipe.exchange(select(command.database), 1);
         if (asking) await pipe.exchange(ASKING, 1);
         reply = await pipe.exchangeParts(command.parts());
@@ -135,11 +137,6 @@ export class KeyBatches {
 
   async #settle(): Promise<void> {
     for (const jobs of this.#inFlight.values()) await Promise.all(jobs);
-  }
-
-  #ownerOf({ key, database }: Pick<KeyCommand, 'key' | 'database'>): string {
-    if (!this.#owners.isCluster || database === 0) return this.#owners.of(key);
-    throw appError('unsupported', 'backup.set-holds-keys-database-cluster', { database });
   }
 
   async #send(owner: string, commands: readonly KeyCommand[]): Promise<void> {
@@ -194,7 +191,7 @@ export class KeyBatches {
     const sent = database === 0 ? wires : [select(database), ...wires, select(0)];
     let replies: readonly PlainReply[];
     try {
-      const pipe = await this.#pipe(node);
+      const pipe = await this.#pipeFor(node, database);
       replies = await pipe.exchange(Buffer.concat(sent), sent.length);
     } catch (error) {
       if (!this.#isLost(node, error)) throw error;
@@ -208,6 +205,22 @@ export class KeyBatches {
       else command.onReply(reply, again);
     });
     return unanswered;
+  }
+
+  /** Tries SELECT by itself first: if it failed inside a batch, the commands after it would run in database 0. */
+  async #pipeFor(node: string, database: number): Promise<CommandPipe> {
+    const pipe = await this.#pipe(node);
+    const selectable = this.#selectable.get(pipe) ?? new Set([0]);
+    this.#selectable.set(pipe, selectable);
+    if (selectable.has(database)) return pipe;
+    const [reply] = await pipe.exchange(Buffer.concat([select(database), select(0)]), 2);
+    if (reply instanceof ErrorReply) {
+      if (/cluster mode/i.test(reply.message))
+        throw appError('unsupported', 'backup.set-holds-keys-database-cluster', { database });
+      throw selectError(new Error(reply.message), this.#options.redis.endpoint(node), database);
+    }
+    selectable.add(database);
+    return pipe;
   }
 
   #pipe(node: string): Promise<CommandPipe> {

@@ -37,7 +37,7 @@ export function largestFirst<Family extends { readonly keys: number; readonly fa
   return families.toSorted((a, b) => b.keys - a.keys || (a.family < b.family ? -1 : 1));
 }
 
-/** What a node answers in one of its databases. */
+/** What a node answers to reads in one of its databases. If it refuses SELECT, that error is every answer. */
 export async function askIn(
   redis: RedisAccess,
   node: string,
@@ -47,7 +47,8 @@ export async function askIn(
 ): Promise<readonly (RedisBufferReply | Error | undefined)[]> {
   if (database === 0) return redis.pipeline(node, commands, { timeoutMs });
   const selected = [['SELECT', String(database)], ...commands, ['SELECT', '0']];
-  return (await redis.pipeline(node, selected, { timeoutMs })).slice(1, -1);
+  const [selection, ...replies] = await redis.pipeline(node, selected, { timeoutMs });
+  return selection instanceof Error ? commands.map(() => selection) : replies.slice(0, -1);
 }
 
 /** Redis's message without the command, which some errors repeat. */

@@ -3,6 +3,7 @@
 import { formatAddress } from '../../../../shared/address.ts';
 import type { Clock } from '../../../../shared/clock.ts';
 import { shardsInUse, type RedisNode } from '../../../../shared/model/redis.ts';
+import { databaseCount } from '../../../redis/keys/databases.ts';
 import { numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import type { ReadingServer } from '../rdb/older-form.ts';
@@ -53,8 +54,8 @@ function formOf(info: ReadonlyMap<string, string>): TargetForm | null {
 export interface TargetLimits {
   /** The smallest of the nodes: a value comes in one piece. */
   readonly pieceBytes: number;
-  /** A cluster has database 0 only. */
-  readonly isCluster: boolean;
+  /** How many numbered databases every node has; Infinity if the user may not ask. */
+  readonly databases: number;
 }
 
 /** As every server has it that was not told otherwise. */
@@ -62,13 +63,16 @@ const PIECE_BYTES = 512 * 1024 * 1024;
 
 /** A user who may not ask gets what is usual. */
 export async function limitsOf(redis: RedisAccess): Promise<TargetLimits> {
+  const primaries = await primariesOf(redis);
+  const isCluster = (await redis.read()).summary.mode === 'cluster';
+  const counts = await Promise.all(primaries.map(({ id }) => databaseCount(redis, id, isCluster)));
   const pieces = await Promise.all(
-    (await primariesOf(redis)).map(async ({ id }) => {
+    primaries.map(async ({ id }) => {
       const reply = await redis.command(id, ['CONFIG', 'GET', 'proto-max-bulk-len']).catch(() => null);
       return Array.isArray(reply) && reply.length === 2 ? Number(reply[1]) : PIECE_BYTES;
     }),
   );
-  return { pieceBytes: Math.min(...pieces), isCluster: (await redis.read()).summary.mode === 'cluster' };
+  return { pieceBytes: Math.min(...pieces), databases: Math.min(...counts.map((count) => count ?? Infinity)) };
 }
 
 export interface Persistence {

@@ -141,14 +141,15 @@ const fitCheck = (data: RestoreData): CheckStep =>
     const limits = await limitsOf(context.redis!);
     const largest = Math.max(0, ...shards.map(({ largestValueBytes }) => largestValueBytes ?? 0));
     const isLarge = largest + PAYLOAD_BYTES > limits.pieceBytes;
-    const elsewhere =
-      limits.isCluster && database !== 0 ? shards.reduce((sum, { keysElsewhere }) => sum + keysElsewhere, 0) : 0;
+    // The manifest counts the keys outside database 0, but does not say in which databases they are.
+    const mayLackDatabase = (database ?? Infinity) >= limits.databases && limits.databases !== Infinity;
+    const elsewhere = mayLackDatabase ? shards.reduce((sum, { keysElsewhere }) => sum + keysElsewhere, 0) : 0;
     const values = { largest, limit: limits.pieceBytes };
     if (!isLarge && elsewhere === 0) return { ok: true, text: text('redisLargest.ok', values) };
     if (leavesUnfit) return { ok: true, text: text('redisLargest.leaves') };
     // Of a set in a bucket only the figures are known, not the keys.
     const unfit = data.fetchFrom
-      ? { large: isLarge ? 1 : 0, database: elsewhere }
+      ? { large: isLarge ? 1 : 0, database: limits.databases === 1 ? elsewhere : 0 }
       : await countUnfit({
           ...{ redis: context.redis!, clock: context.clock, signal: context.signal, limits },
           ...{ set: await context.backups.open(data.set), inSet: manifest.redis!, shiftsToMs: null },

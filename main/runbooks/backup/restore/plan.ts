@@ -281,9 +281,10 @@ function functionsIn({ redis }: Manifest): number {
 function redisChange({ redis }: Manifest, { conflict, ...part }: RedisRestore): Plan['changes'][number] {
   const keys = redis!.shards.reduce((sum, shard) => sum + shard.keys, 0);
   const isPart = part.keys !== undefined || part.database !== undefined;
+  const database = part.database ?? (redis!.shards.some(({ keysElsewhere }) => keysElsewhere > 0) ? null : 0);
   return {
     where: 'Redis',
-    now: text('change.redis.now'),
+    now: database === null ? text('change.redis.nowEverywhere') : text('change.redis.nowIn', { database }),
     after: isPart
       ? text(`change.redis.part.${conflict}`, { pattern: part.keys ?? '*', database: part.database ?? '*' })
       : text(`change.redis.${conflict}`, { keys }),

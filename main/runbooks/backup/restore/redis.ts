@@ -2,7 +2,7 @@
 
 import { AppError } from '../../../../shared/errors.ts';
 import { text } from '../../../../shared/text.ts';
-import { compareKeys, countExisting, SAMPLE_EVERY } from '../../../backup/redis/restore/compare-keys.ts';
+import { compareKeys, countExisting, FIRST_VALUES, SAMPLE_EVERY } from '../../../backup/redis/restore/compare-keys.ts';
 import type { KeysOptions } from '../../../backup/redis/restore/each-key.ts';
 import { librariesOf, loadLibraries } from '../../../backup/redis/restore/functions.ts';
 import { keyPattern } from '../../../backup/redis/restore/key-pattern.ts';
@@ -128,7 +128,7 @@ export const compareRedis = (data: RestoreData): ActStep =>
     title: text('act.redisCompare'),
     commands: [
       { where: 'Redis', command: 'PEXPIRETIME <key>' },
-      { where: 'Redis', command: `DUMP <every ${SAMPLE_EVERY}th key>` },
+      { where: 'Redis', command: `DUMP <the first ${FIRST_VALUES} keys, then every ${SAMPLE_EVERY}th>` },
     ],
     cancellable: true,
     async act(context) {
@@ -155,7 +155,8 @@ export const compareRedis = (data: RestoreData): ActStep =>
       }
       // Of a key that stayed as it was, the time and the value may differ.
       const explained = 2 * (skipped + left) + evicted;
-      if (different - explained > Math.max(1, compared * MOST_CHANGED_SHARE)) {
+      // The server checked each value's checksum when it took it, so another value points to clients and not to damage.
+      if (missing + otherTtl - explained > Math.max(1, compared * MOST_CHANGED_SHARE)) {
         throw appError(
           'damaged',
           'backup.not-set-one',
@@ -164,6 +165,7 @@ export const compareRedis = (data: RestoreData): ActStep =>
         );
       }
       await context.record('redis-equal', different + skipped === 0 && context.recorded('redis-in-part') !== true);
+      await context.record('redis-uncompared', compared > 0 && sampled === 0);
       const isKept = data.redis!.conflict === 'skip' && skipped > 0 && left + evicted === 0 && different <= 2 * skipped;
       await context.record('redis-kept', isKept);
       const reading = isKept

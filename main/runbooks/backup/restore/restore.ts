@@ -119,7 +119,8 @@ const markProven = ({ set, fetchFrom, isWhole, mongo, redis }: RestoreData): Act
     const isRedisEqual = redis === null || context.recorded('redis-equal') === true;
     const keepsFunctions = Number(context.recorded('redis-functions-left') ?? 0) > 0;
     const isMissing = isSomethingMissing(context) || context.recorded('redis-in-part') === true;
-    const isProof = isWhole && isMongoEqual && isRedisEqual && !keepsFunctions && !isMissing;
+    const isUncompared = context.recorded('redis-uncompared') === true;
+    const isProof = !isUncompared && isWhole && isMongoEqual && isRedisEqual && !keepsFunctions && !isMissing;
     if (isProof) {
       const atMs = context.clock.now();
       const startedMs = Number(context.recorded('started') ?? atMs);
@@ -131,6 +132,7 @@ const markProven = ({ set, fetchFrom, isWhole, mongo, redis }: RestoreData): Act
     if (isMissing) return text('prove.missing');
     if (isMongoEqual && context.recorded('redis-kept') === true) return text('prove.kept.keys');
     if (!isMongoEqual || !isRedisEqual) return text('prove.differs');
+    if (isUncompared) return text('prove.uncompared');
     return text(keepsFunctions ? 'prove.kept.functions' : 'prove.part');
   },
 });

@@ -1,0 +1,64 @@
+// Digests values for a comparison by content: those in a set, and those that a server returns to DUMP.
+
+import type { AppError } from '../../../../shared/errors.ts';
+import { appError } from '../../../kit/app-error.ts';
+import type { RedisAccess } from '../../../redis/redis-access.ts';
+import { type LongReply, withLongReply } from '../../../redis/wire/stream-reply.ts';
+import { MODULE_TYPE } from '../rdb/rdb-grammar.ts';
+import { streamedValueDigest, valueDigest } from '../rdb/value-digest.ts';
+
+/** RDB version and checksum at the end of a DUMP. */
+export const DUMP_TAIL_BYTES = 10;
+/** A value with a larger element gets no digest, which keeps memory bounded. */
+const MAX_ELEMENT_BYTES = 64 * 1024 * 1024;
+/** Redis and Valkey both use some numbers of types. In a DUMP, only Valkey still writes this one. */
+const DUMP_VERSION = 80;
+
+/** Null for what a module wrote, and for a value with an element that is too large to hold. */
+export async function digestOfLargeValue(
+  form: { readonly type: number; readonly rdbVersion: number },
+  value: AsyncIterable<Buffer>,
+): Promise<Buffer | null> {
+  return form.type === MODULE_TYPE ? null : streamedValueDigest(form, value, MAX_ELEMENT_BYTES);
+}
+
+/** Digests a large value as the server sends it. */
+export function readLargeDigest(
+  redis: RedisAccess,
+  { node, database, key }: { readonly node: string; readonly database: number; readonly key: Buffer },
+  signal: AbortSignal,
+): Promise<{ readonly isThere: boolean; readonly digest: Buffer | null }> {
+  return withLongReply(redis.inDatabase(database).socketOptions(node), [['DUMP', key]], signal, async (reply) => ({
+    isThere: reply !== null,
+    digest: reply && (await digestOfLongDump(reply)),
+  }));
+}
+
+/** Digests the value in a reply to DUMP. Null for what a module wrote. */
+export function digestOfDump(dump: Buffer): Buffer | null {
+  if (dump.length <= DUMP_TAIL_BYTES) throw noDump();
+  const type = dump[0]!;
+  return type === MODULE_TYPE ? null : valueDigest(type, dump.subarray(1, dump.length - DUMP_TAIL_BYTES), DUMP_VERSION);
+}
+
+async function digestOfLongDump({ bytes, parts }: LongReply): Promise<Buffer | null> {
+  if (bytes <= DUMP_TAIL_BYTES) throw noDump();
+  const iterator = parts[Symbol.asyncIterator]();
+  const { value: first } = (await iterator.next()) as { value: Buffer };
+  const value = valueParts(first.subarray(1), iterator, bytes);
+  return digestOfLargeValue({ type: first[0]!, rdbVersion: DUMP_VERSION }, value);
+}
+
+/** Leaves out the type before the value, and the version and checksum behind it. */
+async function* valueParts(first: Buffer, rest: AsyncIterator<Buffer>, bytes: number): AsyncGenerator<Buffer> {
+  let left = bytes - 1 - DUMP_TAIL_BYTES;
+  for (let part = first; left > 0; part = (await rest.next()).value as Buffer) {
+    if (part.length > 0) yield part.subarray(0, left);
+    left -= part.length;
+    if (left <= 0) return;
+  }
+}
+
+function noDump(): AppError {
+  return appError('internal', 'backup.redis-answered-dump-none');
+}
