@@ -1,8 +1,8 @@
 // How the memory of a cache is used: what each server says of itself, and what a sample of the keys tells. All of it only reads.
 
 import type { UseCell } from '../readings/expiry-outlook.ts';
-import { call, OnProfile } from './define.ts';
-import type { KeyFamily, UnreadNode } from './redis-insight.ts';
+import { call } from './define.ts';
+import { OnDatabase, type InDatabases, type KeyFamily, type UnreadNode } from './redis-insight.ts';
 
 /** Counted since the server started, or since somebody reset its figures. */
 export interface CacheServer {
@@ -29,7 +29,7 @@ export interface FamilyUse extends KeyFamily {
   readonly cells: readonly UseCell[];
 }
 
-export interface CacheReport {
+export interface CacheReport extends InDatabases {
   readonly atMs: number;
   readonly servers: readonly CacheServer[];
   readonly unread: readonly UnreadNode[];
@@ -47,5 +47,5 @@ export interface CacheReport {
 
 export const cacheAdviceContract = {
   /** Looks at a part of the keys, for some seconds at most. */
-  'redis.cacheReport': call<CacheReport>()('read', OnProfile),
+  'redis.cacheReport': call<CacheReport>()('read', OnDatabase),
 };

@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import type { ErrorData } from '../errors.ts';
+import { RedisDatabase } from '../model/profile.ts';
 import type { Wording } from '../text.ts';
 import type { SentinelGroup } from '../sentinel.ts';
 import { call, OnProfile, stream } from './define.ts';
@@ -18,6 +19,13 @@ export interface KeyName {
 export interface DatabaseKeys {
   readonly database: number;
   readonly keys: number;
+}
+
+/** Figures that are about the keys of one database. */
+export interface InDatabases {
+  readonly database: number;
+  /** All that hold keys, on the primaries that answered. */
+  readonly databases: readonly DatabaseKeys[];
 }
 
 /** A figure of all keys, reckoned from those that were seen. */
@@ -75,7 +83,7 @@ export interface ScannedShard {
   readonly why: Wording | null;
 }
 
-export interface KeyScan {
+export interface KeyScan extends InDatabases {
   readonly status: 'none' | 'running' | 'done' | 'stopped' | 'failed';
   readonly startedMs: number | null;
   readonly endedMs: number | null;
@@ -197,6 +205,7 @@ export interface KeyElement {
 
 export interface KeyDetails {
   readonly key: KeyName;
+  readonly database: number;
   /** Matches it and no other, for runbooks about keys. */
   readonly pattern: string;
   readonly slot: number;
@@ -225,27 +234,29 @@ export interface CommandHelp {
 /** What a node answered to a command that somebody typed. */
 export interface TypedAnswer {
   readonly server: string;
+  readonly database: number;
   readonly tookMs: number;
   /** In the way of `redis-cli`; safe to show. */
   readonly text: string;
   readonly isCut: boolean;
 }
 
+/** Without `database`: the connection's. */
+export const OnDatabase = OnProfile.extend({ database: RedisDatabase.optional() });
+
 export const redisInsightContract = {
-  /** The newest scan of the profile's keys; it goes on when nobody watches. */
-  'redis.keyScan': stream<KeyScanState>()(OnProfile, KEY_SCAN_TABLES),
+  /** The databases that hold keys, on the primaries that answer. */
+  'redis.databases': call<readonly DatabaseKeys[]>()('read', OnProfile),
+  /** The newest scan of a database's keys; it goes on when nobody watches. */
+  'redis.keyScan': stream<KeyScanState>()(OnDatabase, KEY_SCAN_TABLES),
   /** `share`: ends when that part of all keys was seen. A scan under way goes on instead. */
-  'redis.startKeyScan': call<null>()(
-    'read',
-    z.strictObject({ profileId: z.string(), share: z.number().positive().max(1).default(1) }),
-  ),
+  'redis.startKeyScan': call<null>()('read', OnDatabase.extend({ share: z.number().positive().max(1).default(1) })),
   /** What was seen so far stays. */
-  'redis.stopKeyScan': call<null>()('read', OnProfile),
+  'redis.stopKeyScan': call<null>()('read', OnDatabase),
   /** Null: there is no such key. */
   'redis.key': call<KeyDetails | null>()(
     'read',
-    z.strictObject({
-      profileId: z.string(),
+    OnDatabase.extend({
       /** The name in base64. */
       key: z.base64().max(6000),
       from: z.string().max(100).default(''),
@@ -264,6 +275,6 @@ export const redisInsightContract = {
   /** `node`: id or `host:port`; empty: the one that has the key. Only commands that read are sent. */
   'redis.ask': call<TypedAnswer>()(
     'read',
-    z.strictObject({ profileId: z.string(), node: z.string().max(300).default(''), command: z.string().max(10_000) }),
+    OnDatabase.extend({ node: z.string().max(300).default(''), command: z.string().max(10_000) }),
   ),
 };

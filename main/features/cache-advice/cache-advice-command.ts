@@ -3,17 +3,19 @@
 import { Option, type Command } from 'commander';
 import { SPAN_NAMES, SPANS, type SpanName } from '../../../shared/readings/expiry-outlook.ts';
 import {
-  adviceOf,
+  adviceInDatabase,
   CACHE_SERVER_COLUMNS,
   expiryOutlooks,
   OUTLOOK_COLUMNS,
   sampleText,
   type AdvisedRunbook,
 } from '../../../shared/views/redis/cache-advice.ts';
+import { databaseNotes } from '../../../shared/views/redis/databases.ts';
 import { viewText } from '../../../shared/views/view.ts';
 import { UNREAD_COLUMNS } from '../../../shared/views/redis/load.ts';
 import { shellWord } from '../../kit/process/shell-words.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
+import { chosenDatabase, databaseOption, type DatabaseOption } from '../../terminal/database-option.ts';
 import { fields } from '../../terminal/json-shape.ts';
 import { addView, type ViewOptions } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
@@ -22,7 +24,7 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-interface AdviceOptions extends ViewOptions {
+interface AdviceOptions extends ViewOptions, DatabaseOption {
   readonly expiry: SpanName;
   readonly after: SpanName;
 }
@@ -45,7 +47,8 @@ export function registerCacheAdvice(program: Command): void {
         },
       ],
       unread: [{ server: '', error: fields('code', 'message', 'hint') }],
-      ...fields('seen', 'total', 'expiryMs', 'afterMs'),
+      databases: [fields('database', 'keys')],
+      ...fields('database', 'seen', 'total', 'expiryMs', 'afterMs'),
       families: [
         {
           ...fields('pattern', 'seen', 'bytesNow', 'bytesAsIs', 'bytesThen', 'keysGone'),
@@ -53,12 +56,13 @@ export function registerCacheAdvice(program: Command): void {
         },
       ],
     },
-    async read(session, { expiry, after }: AdviceOptions) {
+    async read(session, { expiry, after, ...options }: AdviceOptions) {
+      const database = chosenDatabase(options);
       const { profile } = await connectProfile(session);
       const { app, signal } = session;
-      const report = await app.call('redis.cacheReport', { profileId: profile.id }, { signal });
+      const report = await app.call('redis.cacheReport', { profileId: profile.id, database }, { signal });
       const question = { expiryMs: SPANS[expiry], afterMs: SPANS[after] };
-      return { ...report, ...question, advice: adviceOf(report), families: expiryOutlooks(report, question) };
+      return { ...report, ...question, advice: adviceInDatabase(report), families: expiryOutlooks(report, question) };
     },
     lines: (view, draw) => [
       ...(view.advice.length === 0 && view.unread.length === 0 ? [draw.say('advice.none'), ''] : []),
@@ -75,11 +79,13 @@ export function registerCacheAdvice(program: Command): void {
         draw.table(OUTLOOK_COLUMNS, view.families.slice(0, FAMILY_LINES)),
       ),
       draw.say(sampleText(view)),
+      ...databaseNotes(view).map(draw.say),
       draw.say('advice.byFamily'),
     ],
   })
     .addOption(new Option('--expiry <time>', t('help.cache-advice.expiry')).choices(SPAN_NAMES).default('1 d'))
-    .addOption(new Option('--after <time>', t('help.cache-advice.after')).choices(SPAN_NAMES).default('1 d'));
+    .addOption(new Option('--after <time>', t('help.cache-advice.after')).choices(SPAN_NAMES).default('1 d'))
+    .addOption(databaseOption());
 }
 
 /** To be copied into a shell, which must run nothing that stands in the name of a key. */

@@ -9,7 +9,8 @@ export const feature: Feature<typeof cacheAdviceContract> = {
   start: async ({ fleet, clock }) => {
     const { readCacheReport } = await import('./read-report.ts');
     return {
-      'redis.cacheReport': ({ profileId }, { signal }) => readCacheReport(fleet.session(profileId), clock, signal),
+      'redis.cacheReport': ({ profileId, database }, { signal }) =>
+        readCacheReport(fleet.session(profileId), clock, signal, database),
     };
   },
 };

@@ -4,6 +4,7 @@
 import type { Clock } from '../../../shared/clock.ts';
 import type { CacheReport, CacheServer, FamilyUse } from '../../../shared/contract/cache-advice.ts';
 import { spanOf, type UseCell } from '../../../shared/readings/expiry-outlook.ts';
+import { databaseOf } from '../../../shared/model/profile.ts';
 import { holdsKeys, type RedisNode } from '../../../shared/model/redis.ts';
 import { knownRedis, type Session } from '../../fleet/session.ts';
 import { errorWording } from '../../kit/app-error.ts';
@@ -17,6 +18,7 @@ import { keyspaceOf, numberOf, parseInfo, type Info } from '../../redis/reading/
 import { formatAddress } from '../../../shared/address.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { UnreadNode } from '../../../shared/contract/redis-insight.ts';
+import { databasesOf } from '../redis-insight/databases.ts';
 import { askEachNode, type Reply } from '../redis-insight/each-node.ts';
 
 /** An operator waits for the answer, so it takes no longer than this. */
@@ -25,7 +27,12 @@ const MOST_KEYS = 100_000;
 const MOST_OF_NODE = 7_000;
 const LISTED_FAMILIES = 100;
 
-export async function readCacheReport(session: Session, clock: Clock, signal: AbortSignal): Promise<CacheReport> {
+export async function readCacheReport(
+  session: Session,
+  clock: Clock,
+  signal: AbortSignal,
+  wanted?: number,
+): Promise<CacheReport> {
   // This is read before any key is asked for: such a question counts as a hit, too.
   const asked = await askEachNode(session, [['INFO'], ['CLIENT', 'LIST', 'TYPE', 'REPLICA']], signal);
   const infos = asked.answered.map(({ node, server, replies: [info] }) => serverOf(node, server, String(info)));
@@ -34,8 +41,11 @@ export async function readCacheReport(session: Session, clock: Clock, signal: Ab
   const endsMs = performance.now() + LONGEST_MS;
   const most = Math.min(MOST_OF_NODE, Math.ceil(MOST_KEYS / Math.max(1, primaries.length)));
   const isCluster = fleet.redis?.mode === 'cluster';
+  const database = databaseOf(session.profile, wanted);
   const samples = await Promise.all(
-    primaries.map((node) => sampleNode({ redis, clock, signal, node, isCluster, most, endsMs })),
+    primaries.map((node) =>
+      sampleNode({ redis: redis.inDatabase(database), clock, signal, node, isCluster, most, endsMs }),
+    ),
   );
   const parts = samples.flatMap((sample) => ('parts' in sample ? sample.parts : []));
   const unread = samples.flatMap((sample) => ('unread' in sample ? [sample.unread] : []));
@@ -49,6 +59,8 @@ export async function readCacheReport(session: Session, clock: Clock, signal: Ab
     .map(({ replies: [info, replicas] }) => usesSeenMs(parseInfo(String(info)), replicas));
   return {
     atMs: clock.now(),
+    database,
+    databases: databasesOf(asked),
     servers: infos,
     unread: [...asked.unread, ...unread],
     seen: tallies.reduce((sum, { groups }) => sum + groups.seen, 0),

@@ -77,7 +77,10 @@ async function list(session: AppSession): Promise<void> {
       : table(
           columns.map((column) => ({ title: t(`connections.${column}`).toUpperCase() })),
           rows
-            .map((row) => ({ ...row, redis: row.redis.map((seed) => (row.redisDatabase ? `${seed}/${row.redisDatabase}` : seed)) }))
+            .map((row) => ({
+              ...row,
+              redis: row.redis.map((seed) => (row.redisDatabase ? `${seed}/${row.redisDatabase}` : seed)),
+            }))
             .map((row) => columns.map((column) => printable([row[column]].flat().join(', ')))),
         ),
   );
@@ -97,7 +100,10 @@ async function add(
   const { unused, ...servers } = await serversOf(session, addresses);
   if (unused.length > 0) printer.note(t('connections.unused', { options: printable(unused.join(', ')) }));
   const named: Profile = {
-    id: freeId(name, taken), name, environment, colour: COLOURS[environment],
+    id: freeId(name, taken),
+    name,
+    environment,
+    colour: COLOURS[environment],
     ...servers,
     stores: backups === undefined ? [] : [{ kind: 'local', id: 'local', folder: resolve(backups) }],
   };
@@ -140,7 +146,8 @@ async function serversOf({ app }: AppSession, addresses: readonly string[]) {
   const servers: { redis?: Profile['redis']; mongo?: Profile['mongo'] } = {};
   for (const address of addresses) {
     const { redis, mongo, ...rest } = await app.call('profiles.readAddress', { address });
-    if (rest.password !== null || rest.sentinelPassword !== undefined) throw appError('bad_request', 'fleet.password-in-argument');
+    if (rest.password !== null || rest.sentinelPassword !== undefined)
+      throw appError('bad_request', 'fleet.password-in-argument');
     if ((redis && servers.redis) || (mongo && servers.mongo)) throw appError('bad_request', 'fleet.one-address-each');
     Object.assign(servers, redis && { redis }, mongo && { mongo });
     unused.push(...rest.unused);

@@ -42,7 +42,9 @@ async function readWeights(session: AppSession, by: SlotWeight): Promise<SlotWei
   const read = () => app.call('redis.slotWeights', { profileId: profile.id, by }, { signal });
   return read().catch(async (error: unknown) => {
     if (by !== 'memory' || !(error instanceof AppError) || error.code !== 'not_found') throw error;
-    await scanKeys(session, SAMPLE);
+    const databases = await app.call('redis.databases', { profileId: profile.id }, { signal });
+    if (databases.length === 0) await scanKeys(session, SAMPLE);
+    for (const { database } of databases) await scanKeys(session, SAMPLE, database);
     return read();
   });
 }

@@ -5,6 +5,7 @@ import { formatAddress } from '../../../shared/address.ts';
 import type { CommandHelp, TypedAnswer } from '../../../shared/contract/redis-insight.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { presentIn } from '../../../shared/model/health.ts';
+import { databaseOf } from '../../../shared/model/profile.ts';
 import type { Session } from '../../fleet/session.ts';
 import { appError } from '../../kit/app-error.ts';
 import { commandHelp } from '../../redis/typed/command-help.ts';
@@ -16,11 +17,12 @@ const ANSWER_TIMEOUT_MS = 10_000;
 /** `node`: id or `host:port`; empty: the one that has the key. Throws `denied` for what may change a server. */
 export async function askTyped(
   session: Session,
-  { node: wanted, command: line }: { readonly node: string; readonly command: string },
+  typed: { readonly node: string; readonly command: string; readonly database?: number | undefined },
   signal: AbortSignal,
 ): Promise<TypedAnswer> {
   if (session.redis === null) throw appError('not_found', 'fleet.profile-no-redis');
-  const command = splitCommand(line);
+  const command = splitCommand(typed.command);
+  const database = databaseOf(session.profile, typed.database);
   const lifetime = new Lifetime('typed command');
   try {
     const redis = session.redis.forRun({
@@ -32,16 +34,19 @@ export async function askTyped(
       confirm: async () => undefined,
     });
     const nodes = presentIn((await session.reading()).redisNodes);
-    const node = await nodeOfCommand(redis, nodes, { wanted, command });
+    const node = await nodeOfCommand(redis, nodes, { wanted: typed.node, command });
     const startMs = performance.now();
-    const replies = await redis.pipeline(node.id, node.role === 'replica' ? [['READONLY'], command] : [command], {
-      signal,
-      timeoutMs: ANSWER_TIMEOUT_MS,
-    });
+    const replies = await redis
+      .inDatabase(database)
+      .pipeline(node.id, node.role === 'replica' ? [['READONLY'], command] : [command], {
+        signal,
+        timeoutMs: ANSWER_TIMEOUT_MS,
+      });
     const reply = replies.at(-1) ?? null;
     if (reply instanceof Error) throw reply;
     return {
       server: formatAddress(node),
+      database,
       tookMs: performance.now() - startMs,
       ...replyText(withoutSecrets(command, reply)),
     };

@@ -1,6 +1,7 @@
 // Answers the calls and the stream about what Redis is filled and busy with.
 
 import type { redisInsightContract } from '../../../shared/contract/redis-insight.ts';
+import { databaseOf } from '../../../shared/model/profile.ts';
 import type { Session } from '../../fleet/session.ts';
 import { appError } from '../../kit/app-error.ts';
 import { mapError, type Handlers } from '../../kit/handlers.ts';
@@ -8,34 +9,39 @@ import type { Engine } from '../feature.ts';
 import { askTyped, helpFor } from './ask.ts';
 import { readClients } from './clients.ts';
 import { readCommands } from './commands.ts';
+import { readDatabases } from './databases.ts';
 import { readKey } from './key-details.ts';
 import { createKeyScanner, type KeyScanner } from './key-scanner.ts';
 import { readSlowLog } from './slow-log.ts';
 
 export function redisInsightHandlers({ fleet, clock, log }: Engine): Handlers<typeof redisInsightContract> {
-  const scanners = new WeakMap<Session, KeyScanner>();
-  const scannerOf = (profileId: string): { readonly session: Session; readonly scanner: KeyScanner } => {
+  const scanners = new WeakMap<Session, Map<number, KeyScanner>>();
+  const scannerOf = (profileId: string, wanted: number | undefined): KeyScanner => {
     const session = fleet.session(profileId);
+    const database = databaseOf(session.profile, wanted);
+    const ofSession = scanners.get(session) ?? new Map<number, KeyScanner>();
     const scanner =
-      scanners.get(session) ?? createKeyScanner(session, clock, (thrown) => mapError(thrown, 'redis.keyScan', log));
-    scanners.set(session, scanner);
-    return { session, scanner };
+      ofSession.get(database) ??
+      createKeyScanner(session, database, clock, (thrown) => mapError(thrown, 'redis.keyScan', log));
+    scanners.set(session, ofSession.set(database, scanner));
+    return scanner;
   };
   return {
-    'redis.keyScan': ({ profileId }) => {
-      const { session, scanner } = scannerOf(profileId);
-      return { live: scanner.live, ended: session.ended };
-    },
-    'redis.startKeyScan': async ({ profileId, share }) => {
-      await scannerOf(profileId).scanner.start(share);
+    'redis.databases': ({ profileId }, { signal }) => readDatabases(fleet.session(profileId), signal),
+    'redis.keyScan': ({ profileId, database }) => ({
+      live: scannerOf(profileId, database).live,
+      ended: fleet.session(profileId).ended,
+    }),
+    'redis.startKeyScan': async ({ profileId, database, share }) => {
+      await scannerOf(profileId, database).start(share);
       return null;
     },
-    'redis.stopKeyScan': async ({ profileId }) => {
-      await scannerOf(profileId).scanner.stop();
+    'redis.stopKeyScan': async ({ profileId, database }) => {
+      await scannerOf(profileId, database).stop();
       return null;
     },
-    'redis.key': ({ profileId, key, from }, { signal }) =>
-      readKey(fleet.session(profileId), Buffer.from(key, 'base64'), from, signal),
+    'redis.key': ({ profileId, database, key, from }, { signal }) =>
+      readKey(fleet.session(profileId), { database, key: Buffer.from(key, 'base64'), from }, signal),
     'redis.sentinels': ({ profileId }, { signal }) => {
       const { redis } = fleet.session(profileId);
       if (redis === null) throw appError('not_found', 'fleet.profile-no-redis');

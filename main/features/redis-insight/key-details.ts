@@ -2,6 +2,7 @@
 
 import { formatAddress } from '../../../shared/address.ts';
 import type { KeyDetails, KeyElement } from '../../../shared/contract/redis-insight.ts';
+import { databaseOf } from '../../../shared/model/profile.ts';
 import { holdsKeys, type RedisNode } from '../../../shared/model/redis.ts';
 import { hasSlot, slotOfKey } from '../../../shared/slots.ts';
 import { knownRedis, type Session } from '../../fleet/session.ts';
@@ -26,11 +27,13 @@ const LAST_ARRAY_INDEX = String(2n ** 64n - 2n);
 /** `from`: the `next` of the page before. Null where the key is not there. */
 export async function readKey(
   session: Session,
-  key: Buffer,
-  from: string,
+  wanted: { readonly database: number | undefined; readonly key: Buffer; readonly from: string },
   signal: AbortSignal,
 ): Promise<KeyDetails | null> {
-  const { redis, fleet } = await knownRedis(session);
+  const { key, from } = wanted;
+  const database = databaseOf(session.profile, wanted.database);
+  const { redis: access, fleet } = await knownRedis(session);
+  const redis = access.inDatabase(database);
   const slot = slotOfKey(key);
   const node = ownerOf(fleet, slot);
   const ask = (commands: readonly RedisCommand[]) => askAll(redis, node.id, commands, signal);
@@ -51,6 +54,7 @@ export async function readKey(
   const page = await pageOf(ask, { key, type: typeName, length, bytes: size, isLarge, from });
   return {
     key: keyName(key),
+    database,
     pattern: patternOfKey(key),
     slot,
     server: formatAddress(node),

@@ -1,10 +1,11 @@
-// Scans the keys of a profile, all shards at once and replicas first, and keeps what the newest scan found. One scan goes on at a time,
+// Scans the keys of one database, all shards at once and replicas first, and keeps what the newest scan found. One scan goes on at a time,
 // whoever asked for it.
 
 import { formatAddress } from '../../../shared/address.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import {
   KEY_SCAN_TABLES,
+  type InDatabases,
   type KeyScan,
   type KeyScanState,
   type ScannedShard,
@@ -19,8 +20,9 @@ import { hasTableForEachSlot, scanNode, type NodeScan } from '../../redis/keys/s
 import { SlotSizes } from '../../redis/keys/slot-sizes.ts';
 import { estimate, largestFamilies } from '../../redis/keys/summarise.ts';
 import type { RedisAccess } from '../../redis/redis-access.ts';
+import { readDatabases } from './databases.ts';
 import { askAgain, hottestKeys, largestKeys, type AskedAgain, type FoundKey } from './largest-keys.ts';
-import { scannedSlots } from './scanned-slots.ts';
+import { keepScannedSlots } from './scanned-slots.ts';
 
 export interface KeyScanner {
   readonly live: Live<KeyScanState>;
@@ -37,7 +39,7 @@ const TELL_MS = 250;
 const ASK_AGAIN_MS = 15_000;
 const ASK_STOPPED_MS = 2_000;
 
-const NO_SCAN: KeyScan = {
+const NO_SCAN: Omit<KeyScan, keyof InDatabases> = {
   status: 'none',
   startedMs: null,
   endedMs: null,
@@ -63,9 +65,14 @@ interface ShardScan {
 }
 
 /** `mapError`: of whatever was thrown, for those who watch. */
-export function createKeyScanner(session: Session, clock: Clock, mapError: (thrown: unknown) => AppError): KeyScanner {
+export function createKeyScanner(
+  session: Session,
+  database: number,
+  clock: Clock,
+  mapError: (thrown: unknown) => AppError,
+): KeyScanner {
   const state = live<KeyScanState>(
-    { scan: NO_SCAN, families: {}, largest: {}, hottest: {}, shards: {} },
+    { scan: { ...NO_SCAN, database, databases: [] }, families: {}, largest: {}, hottest: {}, shards: {} },
     KEY_SCAN_TABLES,
   );
   let running: { readonly stop: AbortController; readonly ended: Promise<void> } | undefined;
@@ -77,7 +84,7 @@ export function createKeyScanner(session: Session, clock: Clock, mapError: (thro
     running = { stop, ended: ended.promise };
     const startedMs = clock.now();
     state.update(() => ({
-      scan: { ...NO_SCAN, status: 'running', startedMs },
+      scan: { ...NO_SCAN, database, databases: [], status: 'running', startedMs },
       families: {},
       largest: {},
       hottest: {},
@@ -96,11 +103,16 @@ export function createKeyScanner(session: Session, clock: Clock, mapError: (thro
       const { redis, shards, isCluster } = await shardsToScan(session);
       const signal = AbortSignal.any([stop.signal, session.ended]);
       const sizes = isCluster ? new SlotSizes() : null;
-      void scanShards({ redis, clock, mapError, shards, isCluster, share, startedMs, signal, state, sizes })
+      const work = { redis: redis.inDatabase(database), clock, mapError, shards, isCluster, share, startedMs };
+      // Not awaited before the scan: a node that is down must not hold up the others.
+      const databases = readDatabases(session, session.ended).then((found) =>
+        state.update((now) => ({ ...now, scan: { ...now.scan, databases: found } })),
+      );
+      void scanShards({ ...work, signal, state, sizes, databases: databases.catch(() => undefined) })
         .then(() => {
-          const { status, endedMs, share: seenShare } = state.get().state.scan;
-          if (sizes !== null && endedMs !== null && status !== 'failed')
-            scannedSlots.set(session, { sizes, endedMs, share: seenShare });
+          const { scan } = state.get().state;
+          if (sizes !== null && scan.endedMs !== null && scan.status !== 'failed')
+            keepScannedSlots(session, scan, { sizes, endedMs: scan.endedMs, share: scan.share });
         })
         .catch(fail)
         .finally(finish);
@@ -140,6 +152,8 @@ interface Work {
   readonly state: Live<KeyScanState>;
   /** Null outside a cluster. */
   readonly sizes: SlotSizes | null;
+  /** Resolves once the state lists the databases that hold keys. */
+  readonly databases: Promise<void>;
 }
 
 async function scanShards(work: Work): Promise<void> {
@@ -156,7 +170,7 @@ async function scanShards(work: Work): Promise<void> {
     toldMs = performance.now();
   };
   tell('running');
-  await Promise.all(scans.map((scan) => scanShard(scan, work, tellSometimes)));
+  await Promise.all([work.databases, ...scans.map((scan) => scanShard(scan, work, tellSometimes))]);
   const end = signal.aborted ? 'stopped' : scans.every(({ status }) => status === 'failed') ? 'failed' : 'done';
   if (end === 'failed') return tell(end);
   tell('running');
@@ -246,8 +260,11 @@ function stateOf(scans: readonly ShardScan[], work: Work, status: KeyScan['statu
   const tookMs = nowMs - work.startedMs;
   const isWhole = readable.length === scans.length;
   const use = useKnown(work.shards);
+  const { database, databases } = work.state.get().state.scan;
   return {
     scan: {
+      database,
+      databases,
       status,
       startedMs: work.startedMs,
       endedMs: status === 'running' ? null : nowMs,

@@ -13,10 +13,13 @@ import {
   SCANNED_COLUMNS,
   usedKeys,
 } from '../../../shared/views/redis/keys.ts';
+import { databaseNotes, otherDatabases } from '../../../shared/views/redis/databases.ts';
+import { someOf } from '../../../shared/text.ts';
 import { SPAN_NAMES } from '../../../shared/readings/expiry-outlook.ts';
 import { viewText } from '../../../shared/views/view.ts';
 import { appError } from '../../kit/app-error.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
+import { chosenDatabase, databaseOption, type DatabaseOption } from '../../terminal/database-option.ts';
 import { fields } from '../../terminal/json-shape.ts';
 import { addView, type ViewOptions } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
@@ -27,7 +30,7 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-interface KeysOptions extends ViewOptions {
+interface KeysOptions extends ViewOptions, DatabaseOption {
   readonly share: string;
   readonly families: string;
 }
@@ -42,7 +45,8 @@ export function registerKeys(program: Command): void {
     help: t('help.keys.more'),
     json: {
       status: 'done, stopped',
-      ...fields('startedMs', 'endedMs', 'seen', 'total'),
+      databases: [fields('database', 'keys')],
+      ...fields('database', 'startedMs', 'endedMs', 'seen', 'total'),
       share: t('json.keyShare'),
       bytes: estimateShape(),
       withoutExpiry: estimateShape(),
@@ -65,12 +69,13 @@ export function registerKeys(program: Command): void {
       ],
       shards: [{ ...fields('server', 'role', 'status', 'seen', 'total'), error: fields('code', 'message', 'hint') }],
     },
-    read: async (session, { share }: KeysOptions) => keysView(await scanKeys(session, shareOf(share))),
+    read: async (session, options: KeysOptions) =>
+      keysView(await scanKeys(session, shareOf(options.share), chosenDatabase(options))),
     lines: (view, draw) => {
       const failed = view.shards.filter(({ status }) => status === 'failed');
       const used = usedKeys(view);
       return [
-        ...keysSummary(view).map(draw.say),
+        ...[...keysSummary(view), ...databaseNotes(view)].map(draw.say),
         '',
         ...draw.facts(keysFacts(view)),
         '',
@@ -81,7 +86,9 @@ export function registerKeys(program: Command): void {
         ...draw.section('load.unread', draw.table(SCANNED_COLUMNS, failed)),
       ];
     },
-  }).addOption(new Option('--share <percent>', t('help.keys.share')).default('100'));
+  })
+    .addOption(new Option('--share <percent>', t('help.keys.share')).default('100'))
+    .addOption(databaseOption());
 }
 
 /** `--json` prints the others, too. */
@@ -94,7 +101,7 @@ function shareOf(percent: string): number {
   throw appError('bad_request', 'redis.share-of-keys', { percent });
 }
 
-interface KeyOptions extends ViewOptions {
+interface KeyOptions extends ViewOptions, DatabaseOption {
   readonly base64?: true;
   readonly from?: string;
 }
@@ -105,18 +112,24 @@ export function registerKey(program: Command): void {
     description: t('help.key'),
     json: {
       key: keyShape(),
-      ...fields('pattern', 'slot', 'server', 'type', 'encoding', 'ttlMs', 'bytes', 'length'),
+      ...fields('database', 'pattern', 'slot', 'server', 'type', 'encoding', 'ttlMs', 'bytes', 'length'),
       elements: [fields('name', 'value', 'isCut')],
       next: 'for --from',
       hidden: t('json.hidden'),
     },
-    async read(session, { base64, from }, [name = '']) {
+    async read(session, { base64, from = '', ...options }, [name = '']) {
+      const wanted = chosenDatabase(options);
       const { profile } = await connectProfile(session);
       const key = base64 ? name : Buffer.from(name).toString('base64');
       const { app, signal } = session;
-      const details = await app.call('redis.key', { profileId: profile.id, key, from: from ?? '' }, { signal });
-      if (details === null) throw appError('not_found', 'redis.no-such-key', { name });
-      return details;
+      const profileId = profile.id;
+      const database = wanted ?? profile.redis?.database ?? 0;
+      const details = await app.call('redis.key', { profileId, database, key, from }, { signal });
+      if (details !== null) return details;
+      const databases = await app.call('redis.databases', { profileId }, { signal });
+      const others = otherDatabases({ database, databases }).map((each) => each.database);
+      if (others.length === 0) throw appError('not_found', 'redis.no-such-key', { name });
+      throw appError('not_found', 'redis.no-such-key-in-database', { name, database, others: someOf(others) });
     },
     lines: (view, draw) => [
       draw.cell({ value: view.key.text }),
@@ -132,28 +145,25 @@ export function registerKey(program: Command): void {
     ],
   })
     .option('--base64', t('help.key.base64'))
-    .option('--from <position>', t('help.key.from'));
+    .option('--from <position>', t('help.key.from'))
+    .addOption(databaseOption());
 }
 
 // A scan of the keys for a command, which waits for its end.
 
 /** Ctrl-C ends the scan, not the command: what was seen is an answer, too. */
-export async function scanKeys(session: AppSession, share: number): Promise<KeyScanState> {
+export async function scanKeys(session: AppSession, share: number, database?: number): Promise<KeyScanState> {
   const { app, signal } = session;
   const { profile } = await connectProfile(session);
-  const profileId = profile.id;
-  await app.call('redis.startKeyScan', { profileId, share }, { signal });
+  const scanned = { profileId: profile.id, database };
+  await app.call('redis.startKeyScan', { ...scanned, share }, { signal });
   const { promise, resolve, reject } = Promise.withResolvers<KeyScanState>();
-  const stop = (): void => void app.call('redis.stopKeyScan', { profileId }).catch(reject);
+  const stop = (): void => void app.call('redis.stopKeyScan', scanned).catch(reject);
   signal.addEventListener('abort', stop, { once: true });
-  const unwatch = app.watch(
-    'redis.keyScan',
-    { profileId },
-    {
-      onState: (state) => state.scan.endedMs !== null && resolve(state),
-      onEnd: (error) => reject(error ?? appError('cancelled', 'redis.reading-cancelled')),
-    },
-  );
+  const unwatch = app.watch('redis.keyScan', scanned, {
+    onState: (state) => state.scan.endedMs !== null && resolve(state),
+    onEnd: (error) => reject(error ?? appError('cancelled', 'redis.reading-cancelled')),
+  });
   try {
     const state = await promise;
     if (state.scan.error !== null) throw AppError.from(state.scan.error);

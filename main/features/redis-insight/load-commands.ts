@@ -8,6 +8,7 @@ import {
   TROUBLE_COLUMNS,
   unwatchedIn,
 } from '../../../shared/views/redis/load.ts';
+import { chosenDatabase, databaseOption, type DatabaseOption } from '../../terminal/database-option.ts';
 import { fields } from '../../terminal/json-shape.ts';
 import { listShape, listLines, readList } from '../server-lists.ts';
 import { addView, type ViewOptions } from '../../terminal/view-command.ts';
@@ -81,7 +82,7 @@ export function registerCommands(program: Command): void {
 
 // `marsad ask`: one reading command to one Redis node, without another login.
 
-interface AskOptions extends ViewOptions {
+interface AskOptions extends ViewOptions, DatabaseOption {
   readonly node?: string;
 }
 
@@ -90,12 +91,16 @@ export function registerAsk(program: Command): void {
     name: 'ask <command>',
     description: t('help.ask'),
     help: t('help.ask.more'),
-    json: { server: '', tookMs: '', text: t('json.reply'), isCut: '' },
-    async read(session, { node = '' }, [command = '']) {
+    json: { server: '', database: '', tookMs: '', text: t('json.reply'), isCut: '' },
+    async read(session, { node = '', ...options }, [command = '']) {
+      const database = chosenDatabase(options);
+      if (/^\s*select\s/i.test(command)) session.printer.note(t('ask.select'));
       const { app, signal } = session;
       const { profile } = await connectProfile(session);
-      return app.call('redis.ask', { profileId: profile.id, node, command }, { signal });
+      return app.call('redis.ask', { profileId: profile.id, node, database, command }, { signal });
     },
     lines: ({ text }) => text.split('\n'),
-  }).option('--node <host:port>', t('help.ask.node'));
+  })
+    .option('--node <host:port>', t('help.ask.node'))
+    .addOption(databaseOption());
 }

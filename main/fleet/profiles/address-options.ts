@@ -71,7 +71,9 @@ export class AddressOptions {
 
 /** Predis writes `scheme=tls`, and MongoDB's X.509 login needs TLS. */
 function impliesTls({ name, value }: Option): boolean {
-  return ABOUT_TLS.test(lettersOf(name)) || /^(scheme=(tls|rediss)|authMechanism=MONGODB-X509)$/i.test(`${name}=${value}`);
+  return (
+    ABOUT_TLS.test(lettersOf(name)) || /^(scheme=(tls|rediss)|authMechanism=MONGODB-X509)$/i.test(`${name}=${value}`)
+  );
 }
 
 function lettersOf(name: string): string {

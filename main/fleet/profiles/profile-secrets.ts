@@ -118,7 +118,8 @@ export function createProfileSecrets(host: Host): ProfileSecrets {
 export const OPENS_SETS: readonly PasswordName[] = ['backupPassphrase', 'backupKey'];
 
 const NEEDED: Readonly<Record<PasswordName, (profile: Profile) => boolean>> = {
-  redisPassword: ({ redis }) => redis?.asksPassword === true || (redis?.username !== undefined && redis.asksPassword !== false),
+  redisPassword: ({ redis }) =>
+    redis?.asksPassword === true || (redis?.username !== undefined && redis.asksPassword !== false),
   sentinelPassword: ({ redis }) => redis?.sentinel?.username !== undefined || redis?.sentinel?.asksPassword === true,
   mongoPassword: ({ mongo }) => mongo?.username !== undefined,
   sshPassword: ({ ssh }) => ssh?.asksPassword === true,
@@ -158,7 +159,8 @@ export function neededSecrets(profile: Profile): PasswordName[] {
 export function withoutForeign(secrets: Secrets, before: Profile | undefined, after: Profile): Secrets {
   const { redisPassword, sentinelPassword, mongoPassword, sshPassword, stores = {}, ...others } = secrets;
   const isSameWay = isSame(wayOf(before, after), wayOf(after, after));
-  const isKept = (part: 'redis' | 'mongo'): boolean => isSameWay && isSame(serversOf(before, part), serversOf(after, part));
+  const isKept = (part: 'redis' | 'mongo'): boolean =>
+    isSameWay && isSame(serversOf(before, part), serversOf(after, part));
   const kept = Object.entries(stores).filter(([id]) => isSame(addressOf(before, id), addressOf(after, id)));
   return {
     ...others,

@@ -75,7 +75,10 @@ test('the options of other Redis clients are used', async () => {
     password: 'p@',
     unused: ['#…'],
   });
-  assert.deepEqual((await readAddress('redis://a/1/cache?ssl=false&ssl_ca_certs=/ca.pem')).unused, ['/…', 'ssl_ca_certs']);
+  assert.deepEqual((await readAddress('redis://a/1/cache?ssl=false&ssl_ca_certs=/ca.pem')).unused, [
+    '/…',
+    'ssl_ca_certs',
+  ]);
   for (const unclear of ['/2?db=3', '/cache', '?db=-1', '?ssl=maybe', '?user=u&username=v', ':70000'])
     await assert.rejects(readAddress(`redis://a${unclear}`), { code: 'bad_request' }, unclear);
 });

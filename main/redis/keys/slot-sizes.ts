@@ -5,7 +5,18 @@ import type { KeyNames } from './key-names.ts';
 
 export class SlotSizes {
   readonly #bytes = new Float64Array(SLOT_COUNT);
-  readonly #keys = new Uint32Array(SLOT_COUNT);
+  readonly #keys = new Float64Array(SLOT_COUNT);
+
+  /** Several samples as one. `weight`: how many keys one key of that sample stands for. */
+  static joined(samples: readonly { readonly sizes: SlotSizes; readonly weight: number }[]): SlotSizes {
+    const all = new SlotSizes();
+    for (const { sizes, weight } of samples)
+      for (let slot = 0; slot < SLOT_COUNT; slot += 1) {
+        all.#bytes[slot]! += sizes.#bytes[slot]! * weight;
+        all.#keys[slot]! += sizes.#keys[slot]! * weight;
+      }
+    return all;
+  }
 
   add({ bytes: names, starts, ends }: KeyNames, index: number, bytes: number): void {
     const slot = slotOfBytes(names, starts[index]!, ends[index]!);

@@ -5,7 +5,7 @@ import { useState } from 'react';
 import type { CacheReport } from '../../../shared/contract/cache-advice.ts';
 import { SPAN_NAMES, SPANS, type SpanName } from '../../../shared/readings/expiry-outlook.ts';
 import {
-  adviceOf,
+  adviceInDatabase,
   CACHE_SERVER_COLUMNS,
   expiryOutlooks,
   OUTLOOK_COLUMNS,
@@ -27,14 +27,16 @@ import { ViewTable } from '../../views/ViewTable.tsx';
 import { formatDurationIn } from '../../words/format.ts';
 import { useWords } from '../../words/words.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
+import { useDatabase } from '../redis/DatabaseChoice.tsx';
 import en from './en.json';
 
 export function CacheAdvice() {
   const t = useWords(en);
   const say = useViewWords();
   const profileId = useShownProfileId();
-  const { data, error, isAsking, ask } = useAnswer(profileId, (signal) =>
-    call('redis.cacheReport', { profileId }, { signal }),
+  const database = useDatabase();
+  const { data, error, isAsking, ask } = useAnswer(`${profileId} ${database}`, (signal) =>
+    call('redis.cacheReport', { profileId, database }, { signal }),
   );
   if (error) {
     return (
@@ -50,7 +52,7 @@ export function CacheAdvice() {
       </Panel>
     );
   }
-  const advice = adviceOf(data);
+  const advice = adviceInDatabase(data);
   return (
     <>
       <Panel
@@ -125,6 +127,7 @@ function ExpiryPanel({ report }: { readonly report: CacheReport }) {
   const [expiry, setExpiry] = useState<SpanName>('1 d');
   const [after, setAfter] = useState<SpanName>('1 d');
   const choices = SPAN_NAMES.map((value) => ({ value, label: formatDurationIn(SPANS[value]) }));
+  const database = String(report.database);
   const outlooks = expiryOutlooks(report, { expiryMs: SPANS[expiry], afterMs: SPANS[after] });
   return (
     <Panel title={t('outlook')}>
@@ -155,11 +158,14 @@ function ExpiryPanel({ report }: { readonly report: CacheReport }) {
             of: ({ pattern, withoutExpiry }) => (
               <span className="row justify-end gap-4">
                 {withoutExpiry.value > 0 && (
-                  <ButtonLink kind="quiet" href={href('runbooks', 'redis.expire-keys', { pattern, after: expiry })}>
+                  <ButtonLink
+                    kind="quiet"
+                    href={href('runbooks', 'redis.expire-keys', { pattern, after: expiry, database })}
+                  >
                     {t('expire')}
                   </ButtonLink>
                 )}
-                <ButtonLink kind="quiet" href={href('runbooks', 'redis.invalidate-keys', { pattern })}>
+                <ButtonLink kind="quiet" href={href('runbooks', 'redis.invalidate-keys', { pattern, database })}>
                   {t('invalidate')}
                 </ButtonLink>
               </span>

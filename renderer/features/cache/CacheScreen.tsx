@@ -17,6 +17,7 @@ import { ViewFigure, ViewTable } from '../../views/ViewTable.tsx';
 import { WithoutServers } from '../../views/ListPanel.tsx';
 import { useWords } from '../../words/words.ts';
 import { LastCharts } from '../recorder/RecordedCharts.tsx';
+import { DatabaseChoice } from '../redis/DatabaseChoice.tsx';
 import { RedisTabs } from '../redis/RedisTabs.tsx';
 import { CacheAdvice } from './CacheAdvice.tsx';
 import { CacheCharts } from './CacheCharts.tsx';
@@ -45,6 +46,7 @@ export function CacheScreen() {
           </>
         }
       />
+      {tab === 'advice' && <DatabaseChoice />}
       <Body showsAdvice={tab === 'advice'} window={window} />
     </ScreenBody>
   );

@@ -25,7 +25,7 @@ export function useAddress(onRead: (found: ReadAddress) => void): AddressReader 
   const read = (address: string): void => {
     call('profiles.readAddress', { address }).then(
       (found) => {
-        setAnswer({ ...found, password: null, sentinelPassword: undefined });
+        setAnswer({ ...found, password: null, sentinelPassword: '' });
         onRead(found);
       },
       (failure: unknown) => setAnswer(toAppError(failure)),

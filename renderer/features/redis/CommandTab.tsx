@@ -14,12 +14,14 @@ import { href } from '../../route.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { useFleet, useShownProfileId } from '../../stores/profile-store.ts';
 import { useWords } from '../../words/words.ts';
+import { chooseDatabase, DatabaseChoice, useDatabase } from './DatabaseChoice.tsx';
 import en from './en.json';
 
 interface Asked {
   readonly profileId: string;
   readonly command: string;
   readonly node: string;
+  readonly database: number;
   /** Is undefined while the command is under way. */
   readonly answer?: TypedAnswer;
   readonly error?: AppError;
@@ -33,6 +35,7 @@ const keep = (next: readonly Asked[]): void => useHistory.setState(next.slice(0,
 export function CommandTab() {
   const t = useWords(en);
   const profileId = useShownProfileId();
+  const database = useDatabase();
   const [node, setNode] = useState('');
   const [command, setCommand] = useState('');
   /** How far back the arrow keys went; -1: not at all. */
@@ -40,14 +43,19 @@ export function CommandTab() {
   const asked = useHistory().filter((each) => each.profileId === profileId);
   const send = (): void => {
     if (command.trim() === '') return;
-    const one: Asked = { profileId, command, node };
+    const one: Asked = { profileId, command, node, database };
     const settle = (more: Partial<Asked>): void =>
       keep(useHistory.getState().map((each) => (each === one ? { ...one, ...more } : each)));
     keep([one, ...useHistory.getState()]);
     setCommand('');
     setBack(-1);
-    call('redis.ask', { profileId, node, command }).then(
-      (answer) => settle({ answer }),
+    call('redis.ask', { profileId, node, database, command }).then(
+      (answer) => {
+        settle({ answer });
+        // Every command has a connection of its own, so the page has to remember a SELECT.
+        const selected = /^\s*select\s+["']?(\d+)["']?\s*$/i.exec(command)?.[1];
+        if (selected !== undefined) chooseDatabase(profileId, Number(selected));
+      },
       (error: unknown) => settle({ error: toAppError(error) }),
     );
   };
@@ -64,6 +72,7 @@ export function CommandTab() {
   };
   return (
     <>
+      <DatabaseChoice />
       <Panel>
         <div
           className="grid grid-cols-[minmax(0,1fr)_minmax(180px,260px)_auto] gap-12 items-end"
@@ -142,18 +151,30 @@ function Help({ profileId, command }: { readonly profileId: string; readonly com
   );
 }
 
-function Answer({ asked: { command, node, answer, error } }: { readonly asked: Asked }) {
+function Answer({ asked: { command, node, database, answer, error } }: { readonly asked: Asked }) {
   const t = useWords(en);
   const isRefused = error?.code === 'denied' && error.details?.['command'] !== undefined;
   return (
     <Panel
       title={<Code className="whitespace-normal! wrap-anywhere">{command}</Code>}
-      aside={answer && t('answered', { server: answer.server, tookMs: answer.tookMs })}
+      aside={
+        answer &&
+        t('answered', {
+          server: database === 0 ? answer.server : `${answer.server}/${database}`,
+          tookMs: answer.tookMs,
+        })
+      }
     >
       {error && <ErrorNote error={error} />}
       {isRefused && (
         <div className="mt-8">
-          <ButtonLink href={href('runbooks', 'redis.command', { command, ...(node !== '' && { node }) })}>
+          <ButtonLink
+            href={href('runbooks', 'redis.command', {
+              command,
+              database: String(database),
+              ...(node !== '' && { node }),
+            })}
+          >
             {t('asRunbook')}
           </ButtonLink>
         </div>

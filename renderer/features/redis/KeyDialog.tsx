@@ -19,21 +19,24 @@ import { useAnswer } from '../../rpc/use-answer.ts';
 
 export interface KeyDialogProps {
   readonly profileId: string;
+  readonly database: number;
   readonly name: KeyName;
   readonly onClose: () => void;
 }
 
-export function KeyDialog({ profileId, name, onClose }: KeyDialogProps) {
+export function KeyDialog({ profileId, database, name, onClose }: KeyDialogProps) {
   const t = useWords(en);
   const say = useViewWords();
   const [from, setFrom] = useState('');
   const [hasTurned, setHasTurned] = useState(false);
   const key = name.base64 ?? '';
   const { data, error, isAsking, ask } = useAnswer(
-    `${profileId} ${key}`,
-    (signal) => call('redis.key', { profileId, key, from }, { signal }),
+    `${profileId} ${database} ${key}`,
+    (signal) => call('redis.key', { profileId, database, key, from }, { signal }),
     from,
   );
+  const runbook = (id: string, parameters: Readonly<Record<string, string>>): string =>
+    href('runbooks', id, { ...parameters, database: String(database) });
   const next = data?.next ?? '';
   return (
     <Dialog
@@ -46,19 +49,15 @@ export function KeyDialog({ profileId, name, onClose }: KeyDialogProps) {
           {data && (
             <>
               <ButtonLink
-                href={href('runbooks', 'redis.expire-keys', {
+                href={runbook('redis.expire-keys', {
                   pattern: data.pattern,
                   change: data.ttlMs === null ? 'missing' : 'all',
                 })}
               >
                 {t('expire')}
               </ButtonLink>
-              <ButtonLink href={href('runbooks', 'redis.rename-keys', { from: data.pattern })}>
-                {t('rename')}
-              </ButtonLink>
-              <ButtonLink href={href('runbooks', 'redis.delete-keys', { pattern: data.pattern })}>
-                {t('delete')}
-              </ButtonLink>
+              <ButtonLink href={runbook('redis.rename-keys', { from: data.pattern })}>{t('rename')}</ButtonLink>
+              <ButtonLink href={runbook('redis.delete-keys', { pattern: data.pattern })}>{t('delete')}</ButtonLink>
             </>
           )}
           {/* One button that stays: it has the focus while somebody goes through the pages, and the last one leads back. */}

@@ -29,6 +29,7 @@ import { useStream } from '../../stores/use-stream.ts';
 import { useViewWords } from '../../views/view-words.ts';
 import { ViewFigure, ViewTable } from '../../views/ViewTable.tsx';
 import { useWords } from '../../words/words.ts';
+import { DatabaseChoice, useDatabase } from './DatabaseChoice.tsx';
 import en from './en.json';
 import { KeyDialog } from './KeyDialog.tsx';
 
@@ -37,9 +38,15 @@ const SAMPLE = 0.1;
 
 export function KeysTab() {
   const profileId = useShownProfileId();
-  const stream = useStream('redis.keyScan', { profileId });
+  const database = useDatabase();
+  const stream = useStream('redis.keyScan', { profileId, database });
   return (
-    <StreamGate stream={stream}>{(state) => <Keys key={profileId} state={state} profileId={profileId} />}</StreamGate>
+    <>
+      <DatabaseChoice />
+      <StreamGate stream={stream}>
+        {(state) => <Keys key={`${profileId} ${database}`} state={state} profileId={profileId} />}
+      </StreamGate>
+    </>
   );
 }
 
@@ -48,9 +55,10 @@ function Keys({ state, profileId }: { readonly state: KeyScanState; readonly pro
   const [opened, setOpened] = useState<KeyName | null>(null);
   const [refusal, setRefusal] = useState<AppError>();
   const view = keysView(state);
+  const { database } = view;
   const begin = (share: number): void => {
     setRefusal(undefined);
-    call('redis.startKeyScan', { profileId, share }).catch((error: unknown) => setRefusal(toAppError(error)));
+    call('redis.startKeyScan', { profileId, database, share }).catch((error: unknown) => setRefusal(toAppError(error)));
   };
   const start = (
     <>
@@ -75,7 +83,7 @@ function Keys({ state, profileId }: { readonly state: KeyScanState; readonly pro
         <Found view={view} start={start} profileId={profileId} onOpen={setOpened} />
       )}
       <KeyFinder onOpen={setOpened} />
-      {opened && <KeyDialog profileId={profileId} name={opened} onClose={() => setOpened(null)} />}
+      {opened && <KeyDialog profileId={profileId} database={database} name={opened} onClose={() => setOpened(null)} />}
     </>
   );
 }
@@ -91,6 +99,7 @@ function Found({ view, start, profileId, onOpen }: FoundProps) {
   const t = useWords(en);
   const say = useViewWords();
   const [summary, ...more] = keysSummary(view).map(say);
+  const { database } = view;
   const isRunning = view.status === 'running';
   const failed = view.shards.filter(({ status }) => status === 'failed');
   const seenShare = view.total === null || view.total === 0 ? null : Math.min(1, view.seen / view.total);
@@ -113,7 +122,7 @@ function Found({ view, start, profileId, onOpen }: FoundProps) {
           </div>
           <div className="row gap-10">
             {isRunning ? (
-              <Button onPress={() => void call('redis.stopKeyScan', { profileId }).catch(() => undefined)}>
+              <Button onPress={() => void call('redis.stopKeyScan', { profileId, database }).catch(() => undefined)}>
                 {t('stop')}
               </Button>
             ) : (
@@ -148,7 +157,10 @@ function Found({ view, start, profileId, onOpen }: FoundProps) {
             columns={FAMILY_COLUMNS}
             rows={view.families}
             rowKey={({ pattern }) => pattern}
-            actions={{ title: t('actions'), of: (family) => <FamilyActions family={family} /> }}
+            actions={{
+              title: t('actions'),
+              of: (family) => <FamilyActions family={family} database={String(database)} />,
+            }}
           />
         )}
         {view.moreFamilies > 0 && (
@@ -196,22 +208,23 @@ function KeyTable<Row extends LargeKey>({ title, columns, rows, note = null, onO
   );
 }
 
-function FamilyActions({ family: { pattern, types, withoutExpiry } }: { readonly family: KeyFamily }) {
+function FamilyActions({ family, database }: { readonly family: KeyFamily; readonly database: string }) {
+  const { pattern, types, withoutExpiry } = family;
   const t = useWords(en);
   const change = withoutExpiry.value > 0 || types.length === 0 ? 'missing' : 'all';
   const wildcards = pattern.replaceAll(/\\./g, '').replaceAll(/[^*?]/g, '');
   return (
     <span className="row justify-end gap-4">
-      <ButtonLink kind="quiet" href={href('runbooks', 'redis.expire-keys', { pattern, change })}>
+      <ButtonLink kind="quiet" href={href('runbooks', 'redis.expire-keys', { pattern, change, database })}>
         {t('expire')}
       </ButtonLink>
       {/* Which part of the name stays can be said of one star. */}
       {wildcards === '*' && (
-        <ButtonLink kind="quiet" href={href('runbooks', 'redis.rename-keys', { from: pattern })}>
+        <ButtonLink kind="quiet" href={href('runbooks', 'redis.rename-keys', { from: pattern, database })}>
           {t('rename')}
         </ButtonLink>
       )}
-      <ButtonLink kind="quiet" href={href('runbooks', 'redis.delete-keys', { pattern })}>
+      <ButtonLink kind="quiet" href={href('runbooks', 'redis.delete-keys', { pattern, database })}>
         {t('delete')}
       </ButtonLink>
     </span>

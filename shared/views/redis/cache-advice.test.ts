@@ -24,6 +24,8 @@ function report(servers: readonly Partial<CacheServer>[], families: readonly Fam
   return {
     ...{ atMs: 0, unread: [], seen: 100, total: 100, families, moreFamilies: 0 },
     servers: servers.map((server) => ({ ...SERVER, ...server })),
+    database: 0,
+    databases: [],
     largestKey: null,
     idleKnownMs: SPANS['30 d'],
   };

@@ -53,6 +53,15 @@ export function adviceOf(report: CacheReport): readonly Advice[] {
   return advice.sort((a, b) => Number(b.tone === 'critical') - Number(a.tone === 'critical'));
 }
 
+/** The advice, with its runbooks about keys aimed at the database that was sampled: that may not be the connection's. */
+export function adviceInDatabase(report: CacheReport): readonly Advice[] {
+  const aimed = ({ id, parameters }: AdvisedRunbook): AdvisedRunbook =>
+    id === 'redis.expire-keys' || id === 'redis.watch-misses'
+      ? { id, parameters: { ...parameters, database: String(report.database) } }
+      : { id, parameters };
+  return adviceOf(report).map((advice) => ({ ...advice, runbooks: advice.runbooks.map(aimed) }));
+}
+
 /** Only what is missing, and with the time it had left: an old backup would be expired otherwise. */
 const WARMING: AdvisedRunbook = {
   id: 'backup.restore',

@@ -162,7 +162,16 @@ export const SCANNED_COLUMNS: readonly NamedColumn<ScannedShard>[] = [
   { id: 'total', title: 'keys', as: 'number' },
 ];
 
-export function keyFacts({ type, encoding, bytes, length, ttlMs, server, slot }: KeyDetails): readonly Fact[] {
+export function keyFacts({
+  type,
+  encoding,
+  bytes,
+  length,
+  ttlMs,
+  server,
+  database,
+  slot,
+}: KeyDetails): readonly Fact[] {
   return [
     { title: viewText('keys.type'), value: type, as: 'tag' },
     { title: viewText('keys.encoding'), value: encoding },
@@ -170,6 +179,7 @@ export function keyFacts({ type, encoding, bytes, length, ttlMs, server, slot }:
     { title: viewText(type === 'string' ? 'keys.bytes' : 'keys.elements'), value: length, as: 'number' },
     { title: viewText('keys.expiry'), value: ttlMs ?? viewText('keys.never'), as: 'ms' },
     { title: viewText('server'), value: server },
+    { title: viewText('keys.inDatabase'), value: String(database) },
     { title: viewText('keys.slot'), value: String(slot) },
   ];
 }

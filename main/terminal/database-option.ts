@@ -1,0 +1,22 @@
+// `--database` of the commands about Redis keys.
+
+import { Option } from 'commander';
+import { appError } from '../kit/app-error.ts';
+import ar from './ar.json' with { type: 'json' };
+import en from './en.json' with { type: 'json' };
+import { terminalWords } from './words.ts';
+
+const t = terminalWords(en, ar);
+
+export interface DatabaseOption {
+  readonly database?: string;
+}
+
+export const databaseOption = (): Option => new Option('--database <number>', t('help.database'));
+
+/** Undefined stands for the connection's database. */
+export function chosenDatabase({ database }: DatabaseOption): number | undefined {
+  if (database === undefined) return undefined;
+  if (/^\d{1,9}$/.test(database)) return Number(database);
+  throw appError('bad_request', 'redis.database-not-a-number', { database });
+}

@@ -1,0 +1,53 @@
+// Which numbered database the tabs about keys show. They share one choice for each connection, which starts as the connection's own.
+
+import { create } from 'zustand';
+import { databaseOf } from '../../../shared/model/profile.ts';
+import { someOf } from '../../../shared/text.ts';
+import { SelectField } from '../../components/Field.tsx';
+import { call } from '../../rpc/connection.ts';
+import { useAnswer } from '../../rpc/use-answer.ts';
+import { useProfileRow, useShownProfileId } from '../../stores/profile-store.ts';
+import { useWords } from '../../words/words.ts';
+import en from './en.json';
+
+const useChoices = create<Readonly<Record<string, number>>>()(() => ({}));
+
+export function chooseDatabase(profileId: string, database: number): void {
+  useChoices.setState({ [profileId]: database });
+}
+
+export function useDatabase(): number {
+  const profileId = useShownProfileId();
+  const chosen = useChoices((choices) => choices[profileId]);
+  return databaseOf(useProfileRow()?.profile ?? {}, chosen);
+}
+
+/** Offers the databases that hold keys. Shows nothing where database 0 is the only one in use. */
+export function DatabaseChoice() {
+  const t = useWords(en);
+  const profileId = useShownProfileId();
+  const database = useDatabase();
+  const own = databaseOf(useProfileRow()?.profile ?? {});
+  const { data, ask } = useAnswer(profileId, (signal) => call('redis.databases', { profileId }, { signal }));
+  const keys = new Map(data?.map((each) => [each.database, each.keys]));
+  const offered = [...new Set([0, own, database, ...keys.keys()])].sort((a, b) => a - b);
+  if (offered.length === 1) return null;
+  const others = offered.filter((each) => each !== database && keys.has(each));
+  return (
+    <div className="flex flex-wrap items-end gap-12" onFocus={ask}>
+      <div className="w-200">
+        <SelectField
+          label={t('database')}
+          value={String(database)}
+          onChange={(next) => chooseDatabase(profileId, Number(next))}
+          choices={offered.map((each) => ({
+            value: String(each),
+            label: t('databaseNumber', { database: String(each) }),
+            description: data && t('databaseKeys', { keys: keys.get(each) ?? 0 }),
+          }))}
+        />
+      </div>
+      {others.length > 0 && <p className="text-muted mb-8">{t('otherDatabases', { others: someOf(others) })}</p>}
+    </div>
+  );
+}
