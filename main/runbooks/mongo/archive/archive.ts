@@ -205,12 +205,11 @@ async function areDates(context: RunbookContext, { from, date }: ArchiveData): P
   return { ok, text: text(ok ? 'dates.ok' : 'dates.not', { date }) };
 }
 
-const OTHER_TYPES_MS = 5_000;
+const OTHER_TYPES_MS = 15_000;
 
 /** It informs and never blocks: a field may well hold several types on purpose. */
 async function readOtherTypes(context: RunbookContext, data: ArchiveData): Promise<Reading> {
   const unknown = { ok: true, text: text('types.unknown') };
-  if (context.isConfirmed) return unknown;
   const filter = filterNow(context, data);
   const found = await lookAtPresent(context, data.from, (options) =>
     countOtherTypes(collectionOf(context, data.from), filter, { ...options, maxTimeMS: OTHER_TYPES_MS }),
