@@ -36,6 +36,8 @@ export interface OpenRunRequest {
   readonly withoutPrimary?: boolean;
   /** See `Runbook.restartsRedis`. */
   readonly restartsRedis?: boolean;
+  /** See `Runbook.healsRedis`. */
+  readonly healsRedis?: boolean;
   /** See `Runbook.needsNoMajority`. */
   readonly needsNoMajority?: boolean;
   readonly holder: LeaseHolder;
@@ -86,6 +88,8 @@ export interface TakeOptions {
   readonly scopes: readonly LeaseView['scope'][];
   /** See `Runbook.needsNoMajority`. */
   readonly needsNoMajority?: boolean;
+  /** See `Runbook.healsRedis`. */
+  readonly healsRedis?: boolean;
   /** See `OpenRunRequest`. */
   readonly newServers?: readonly string[];
   readonly holder: LeaseHolder;

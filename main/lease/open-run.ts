@@ -91,11 +91,13 @@ export function createOpenRun<Context extends Target>(options: OpenRunOptions<Co
       mine.lease.assertHeld();
     }
 
+    // A busy server refuses CLIENT SETNAME, so the connections of a healing run have no name.
+    const armed = { lifetime, token: request.healsRedis ? null : token, permit: () => permit('redis') };
     return {
       context: {
         ...base,
         assertMayChange,
-        redis: base.redis && redisOf(base.redis, leaseOf('redis'), { lifetime, token, permit: () => permit('redis') }),
+        redis: base.redis && redisOf(base.redis, leaseOf('redis'), armed),
         mongo: leaseOf('mongo')?.part.writes
           ? (base.mongo?.forRun({ lifetime, permit: () => permit('mongo') }) ?? null)
           : base.mongo,
@@ -156,17 +158,23 @@ async function take(part: Part, { redis, mongo }: Target, options: TakePart): Pr
   } catch (error) {
     // A run that only copies may go on while the other kind of server is down, and as a user who may not see leases.
     const isPassable = error instanceof AppError && ['unreachable', 'timeout', 'denied'].includes(error.code);
-    if (part.writes || !isPassable) throw error;
+    const isHealing = part.area === 'redis' && options.healsRedis === true && isUnavailable(error);
+    if (!isHealing && (part.writes || !isPassable)) throw error;
     return {
       ...none,
-      remarks: [errorPart('lease.none', { target: TARGET_NAMES[part.area], message: errorWording(error) })],
+      lease: isHealing ? UNKEPT : null,
+      remarks: [errorPart('lease.none', { target: TARGET_NAMES[part.area], message: errorWording(error as AppError) })],
     };
   }
 }
 
+function isUnavailable(error: unknown): boolean {
+  return error instanceof AppError && ['unreachable', 'timeout', 'limited'].includes(error.code);
+}
+
 interface Armed {
   readonly lifetime: Lifetime;
-  readonly token: string;
+  readonly token: string | null;
   permit(): void;
 }
 
@@ -174,7 +182,7 @@ interface Armed {
 function redisOf(redis: RedisAccess, taken: Taken | undefined, { lifetime, token, permit }: Armed): RedisAccess {
   if (taken === undefined) return redis;
   const { lease, part } = taken;
-  const connectionName = lease === null ? null : runConnectionName(part.scopes, token);
+  const connectionName = lease === null || token === null ? null : runConnectionName(part.scopes, token);
   return redis.forRun({ lifetime, permit, connectionName, confirm: async () => lease?.confirm() });
 }
 

@@ -49,13 +49,14 @@ export async function takeRedisLease(redis: RedisAccess, options: TakeOptions): 
 }
 
 /** `needed`: how many voters must hold it at any moment. */
-async function openVoters(redis: RedisAccess, electorate: readonly string[], { takeOver, signal }: TakeOptions) {
+async function openVoters(redis: RedisAccess, electorate: readonly string[], options: TakeOptions) {
+  const { takeOver, healsRedis, signal } = options;
   const opening = await askEach(electorate, (nodeId) => openVoter(redis, nodeId, { signal }));
   const { answers: voters, failures } = opening;
   const majority = majorityOf(electorate.length);
   if (voters.length >= majority) return { voters, needed: majority, remarks: [] };
   const counted = errorPart('lease.counted', { answering: voters.length, all: electorate.length });
-  if (takeOver !== null && voters.length > 0) {
+  if ((takeOver !== null || healsRedis) && voters.length > 0) {
     return { voters, needed: majorityOf(voters.length), remarks: [errorPart('lease.by-few', { counted })] };
   }
   await closeVoters(voters);

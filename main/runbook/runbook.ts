@@ -199,6 +199,11 @@ export interface Runbook<Parameters extends z.ZodType = z.ZodType, Data = unknow
   /** True if it restarts the only Redis, which would end a lease there. Only the locks of this machine keep other runs away. */
   readonly restartsRedis?: boolean;
   /**
+   * True if the plan repairs a Redis that may be unable to keep a lease, with commands that are safe to send twice. The lease is taken on
+   * the nodes that can keep it, or on none. A lease that another run holds there is still respected. Pure, like `steps`.
+   */
+  healsRedis?(data: Data): boolean;
+  /**
    * True if it goes on while too few members of a MongoDB set acknowledge writes, because it takes a member out or waits for one. Then the
    * primary alone may keep the lease: another console meets it there, too.
    */

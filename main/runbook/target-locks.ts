@@ -64,6 +64,7 @@ export function createTargetLocks(options: RunbookEngineOptions): TargetLocks {
           newServers: runbook.newServers?.(data) ?? [],
           withoutPrimary: runbook.bringsPrimary === true,
           restartsRedis: runbook.restartsRedis === true,
+          healsRedis: runbook.healsRedis?.(data) === true,
           needsNoMajority: runbook.needsNoMajority === true,
           holder: { operator, host: hostname(), pid: process.pid, runId, runbookId: runbook.id },
           mayWrite: !dryRun && runbook.effect !== 'read',

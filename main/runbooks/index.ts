@@ -63,6 +63,8 @@ import { redisFailover } from './redis/failover/failover.ts';
 import { redisFollow } from './redis/follow/follow.ts';
 import { redisGiveUpShard } from './redis/give-up-shard/give-up-shard.ts';
 import { redisInvalidateKeys } from './redis/invalidate-keys/invalidate-keys.ts';
+import { redisKillScript } from './redis/kill-script/kill-script.ts';
+import { redisMeetNodes } from './redis/meet-nodes/meet-nodes.ts';
 import { redisMoveSlots } from './redis/move-slots/move-slots.ts';
 import { redisNodePassword } from './redis/node-password/node-password.ts';
 import { redisRebalance } from './redis/rebalance/rebalance.ts';
@@ -92,6 +94,7 @@ export const library: readonly Runbook[] = [
   redisCreateCluster,
   redisAddNode,
   redisRemoveNode,
+  redisMeetNodes,
   redisGiveUpShard,
   redisFollow,
   redisRestartNodes,
@@ -108,6 +111,7 @@ export const library: readonly Runbook[] = [
   redisDeleteKeys,
   redisWatchMisses,
   redisDisconnectClient,
+  redisKillScript,
   redisCommand,
   mongoFailover,
   mongoInitiate,

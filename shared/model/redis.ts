@@ -143,6 +143,8 @@ export interface RedisNode {
   readonly refusals?: readonly Refusal[];
   /** Why this replica could not replace its primary, even with a working link. */
   readonly replicaFault?: ReplicaFault;
+  /** It answers at `host:port`, and the cluster has another address of it. */
+  readonly hasMoved?: true;
 }
 
 /** Nodes on one machine have the same. By a gateway all may be reached at one address, wherever they are. */
@@ -203,6 +205,11 @@ export function serviceOf(primary: RedisNode): 'served' | 'unserved' | 'unknown'
     case 'gone':
       return 'unserved';
   }
+}
+
+/** It runs, and answers Marsad like every other client with an error such as BUSY. */
+export function refusesEverybody({ refusals }: RedisNode): boolean {
+  return refusals?.some(({ evidence }) => evidence === 'reply') ?? false;
 }
 
 /** `excluded`: it is set to `cluster-replica-no-failover`, and never takes over by itself. `unknown`: the console cannot read how it stands. */
@@ -326,7 +333,7 @@ export const shardsOf = oncePer((nodes: Readonly<Record<string, RedisNode>>): re
 /** The replicas that get a shard's data through another replica, however long the chain is. They are not among its `replicas`. */
 export function chainedReplicasOf(
   nodes: Readonly<Record<string, RedisNode>>,
-  { replicas }: Shard,
+  replicas: readonly RedisNode[],
 ): readonly RedisNode[] {
   const strays = straysOf(nodes).filter(isPresent);
   const below = (above: readonly RedisNode[]): readonly RedisNode[] => {

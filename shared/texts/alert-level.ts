@@ -34,6 +34,7 @@ const ROWS: Readonly<Record<ProblemKind, Row>> = {
   'redis.rejected': { usual: page(0) }, // counted by the server, so that one reading is enough
   // Grave: the server refuses everybody. A refused login may be one stray client.
   'redis.refuses-clients': { usual: notify(1), grave: page(15) },
+  'redis.nodes-moved': { usual: page(15) },
   'redis.user-differs': { usual: notify(5) },
   'redis.replica-unfit': { usual: notify(5) },
   'redis.save-failed': { usual: page(60) },

@@ -11,6 +11,7 @@ import type { ProblemKind } from './texts.ts';
 const HARM: Readonly<Record<ProblemKind, number>> = {
   'redis.unreachable': 1,
   'mongo.unreachable': 1,
+  'redis.nodes-moved': 1.05,
   'redis.primary-down': 1.1,
   'redis.primary-lost': 1.1,
   'redis.stray-primary': 1.1,

@@ -3,7 +3,7 @@
 import { formatAddress } from '../address.ts';
 import type { HeavySlot } from '../contract/fleet.ts';
 import type { FleetState } from '../model/fleet.ts';
-import { redisFigure, serviceOf, shardsOf, type RedisNode, type Shard } from '../model/redis.ts';
+import { chainedReplicasOf, redisFigure, serviceOf, shardsOf, type RedisNode, type Shard } from '../model/redis.ts';
 import {
   countSlots,
   formatRanges,
@@ -37,6 +37,7 @@ export function slotsView(fleet: FleetState, key?: string) {
       service: serviceOf(primary),
       primary,
       replicas,
+      chained: chainedReplicasOf(fleet.redisNodes, replicas),
       keys: redisFigure(fleet.redisFigures[primary.id], 'keys'),
     })),
     moving: rowsIn(fleet.redisNodes)
@@ -170,6 +171,7 @@ export const OWNER: NamedColumn<Owned> = {
 export interface OwnerRow extends Owned {
   readonly slots: number;
   readonly keys: number | null;
+  readonly chained?: readonly RedisNode[];
 }
 
 /** A primary without slots owns nothing: right after a failover the old primary is one for a moment. */
@@ -180,6 +182,7 @@ export function ownerRows({ redisNodes, redisFigures }: Pick<FleetState, 'redisN
       shard,
       slots: countSlots(shard.primary.ranges),
       keys: redisFigure(redisFigures[shard.primary.id], 'keys'),
+      chained: chainedReplicasOf(redisNodes, shard.replicas),
     }));
   const unowned = SLOT_COUNT - rows.reduce((sum, { slots }) => sum + slots, 0);
   return unowned > 0 ? [...rows, { shard: null, slots: unowned, keys: null }] : rows;
@@ -199,7 +202,11 @@ export const SHARD_COLUMNS: readonly NamedColumn<OwnerRow>[] = [
   {
     id: 'replicas',
     title: 'slots.replicas',
-    value: ({ shard }) => shard && (shard.replicas.map(formatAddress).join(', ') || null),
+    value({ shard, chained = [] }) {
+      const direct = shard?.replicas.map(formatAddress).join(', ') || null;
+      if (direct === null || chained.length === 0) return direct;
+      return viewText('slots.chained', { direct, chained: chained.map(formatAddress).join(', ') });
+    },
   },
   { id: 'ranges', title: 'slots.ranges', value: ({ shard }) => shard && formatRanges(shard.primary.ranges) },
 ];

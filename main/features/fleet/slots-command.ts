@@ -68,6 +68,7 @@ export function registerSlots(program: Command): void {
           service: 'served, unserved, unknown',
           primary: PLACE,
           replicas: [PLACE],
+          chained: [PLACE],
         },
       ],
       moving: [{ slot: '', kind: 'migrating, importing', ...fields('nodeId', 'peerId') }],

@@ -64,13 +64,15 @@ export function isSameEndpoint(a: RedisEndpoint, b: RedisEndpoint): boolean {
   return a.host === b.host && a.port === b.port;
 }
 
-/** A seed answered, and the address it announces for itself did not: clients would fail in the same way. */
-export function misannouncedError(
+/** A seed answered, and no node did. If the seed announces another address for itself, clients would fail in the same way. */
+export function whySilent(
   seed: RedisEndpoint,
-  announced: RedisEndpoint,
+  announced: RedisEndpoint | undefined,
   target: RedisTarget,
   why: AppError,
 ): AppError {
+  const isSilent = why.code === 'unreachable' || why.code === 'timeout';
+  if (!isSilent || announced === undefined || isSameEndpoint(seed, announced)) return why;
   const [here, there] = [formatAddress(seed), formatAddress(announced)];
   const isPlainPort = target.tls !== undefined && seed.port !== announced.port;
   const cause = errorPart(isPlainPort ? 'redis.announced.plain' : 'redis.announced.other');

@@ -24,7 +24,7 @@ import { isHeardByMost } from './peer-views.ts';
 import type { ClusterNodeLine } from './parse-cluster-nodes.ts';
 import { numberOf } from './parse-info.ts';
 import type { RedisEndpoint, RedisReading } from '../redis-access.ts';
-import { replicaFaultOf } from './replica-fitness.ts';
+import { replicaFaultOf } from '../health/replica-fitness.ts';
 import { attachedAs } from './replication-group.ts';
 import { lagBehind, NO_LAG_FIGURE, OffsetHistory, type Lag } from './replication-lag.ts';
 import type { Wording } from '../../../shared/text.ts';
@@ -42,6 +42,7 @@ export interface ObservedNode {
   readonly answer: NodeAnswer | null;
   /** Why it cannot be read, or not in full. */
   readonly trouble: AppError | null;
+  readonly hasMoved?: true;
 }
 
 /** `own`: what the console found itself. `peers`: what the others say of a node that did not answer. */
@@ -151,7 +152,8 @@ function isSameSight(a: ObservedNode, b: ObservedNode): boolean {
     a.endpoint === b.endpoint &&
     a.peers === b.peers &&
     a.lastSeenMs === b.lastSeenMs &&
-    a.trouble === b.trouble
+    a.trouble === b.trouble &&
+    a.hasMoved === b.hasMoved
   );
 }
 
@@ -284,8 +286,9 @@ function rowOf(
   const refusals = refusalsOf(node);
   if (refusals.length > 0) Object.assign(row, { refusals });
   if (replicaFault !== null) Object.assign(row, { replicaFault });
+  if (node.hasMoved) Object.assign(row, { hasMoved: true });
   row.health = nodeHealth(row, lag.lagMs ?? lag.leastLagMs);
-  const isElsewhere = line.host !== '' && line.host !== row.host;
+  const isElsewhere = !node.hasMoved && line.host !== '' && line.host !== row.host;
   return isElsewhere ? Object.assign(row, { announcedHost: line.host }) : row;
 }
 
@@ -362,8 +365,10 @@ function standaloneState(rows: readonly RedisNode[]): RedisSummary['state'] {
 }
 
 /** What a screen says of a node that cannot be read. */
-function troubleOf({ line, endpoint, trouble }: ObservedNode): Wording | null {
+function troubleOf({ line, endpoint, trouble, hasMoved }: ObservedNode): Wording | null {
   if (endpoint === null) return errorPart('redis.no-address');
   if (trouble !== null) return errorWording(trouble);
-  return line.flags.includes('fail') ? errorPart('redis.marked-failed', { server: formatAddress(endpoint) }) : null;
+  return line.flags.includes('fail') && !hasMoved
+    ? errorPart('redis.marked-failed', { server: formatAddress(endpoint) })
+    : null;
 }

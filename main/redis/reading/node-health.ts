@@ -19,6 +19,7 @@ export type NodeFacts = Pick<
   | 'loadingMs'
   | 'refusals'
   | 'replicaFault'
+  | 'hasMoved'
 >;
 
 /**
@@ -52,6 +53,7 @@ function isDoubtful(node: NodeFacts, lagMs: number | null): boolean {
     node.flags.includes('noaddr') ||
     node.open.length > 0 ||
     node.refusals !== undefined ||
+    node.hasMoved === true ||
     (node.replicaFault !== undefined && node.replicaFault !== 'priority') ||
     (node.role === 'replica' && node.replicationLink !== null && node.replicationLink !== 'up') ||
     isBehind({ lagMs })

@@ -7,7 +7,7 @@ import { AppError } from '../../../shared/errors.ts';
 import { isBeingMet, STANDALONE_ID, type PeerWord, type RedisMode } from '../../../shared/model/redis.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { rowsIn } from '../../../shared/wire/table.ts';
-import { endpointFinder, isSameEndpoint, misannouncedError } from './addresses.ts';
+import { endpointFinder, isSameEndpoint, whySilent } from './addresses.ts';
 import {
   asSeenByPeers,
   inOrderOf,
@@ -23,12 +23,13 @@ import { discoverFrom, NOTHING_READ } from './discover.ts';
 import { askFewAtATime } from '../../kit/few-at-a-time.ts';
 import { withinTime } from '../../kit/within-time.ts';
 import { openNodeConnection, type ConnectionSettings } from '../wire/node-connection.ts';
+import { MovedNodes } from '../health/moved-nodes.ts';
 import { NodeWatch, type NodeQuestion } from './node-watch.ts';
 import type { ExportedServers } from '../exporter/exported-servers.ts';
 import type { ClusterNodeLine } from './parse-cluster-nodes.ts';
 import type { RedisEndpoint, RedisReading } from '../redis-access.ts';
 import { Sentinels, type SentinelsOptions } from '../sentinel/sentinels.ts';
-import { UserComparison } from './user-comparison.ts';
+import { UserComparison } from '../health/user-comparison.ts';
 import { firstLine, groupWordOn, ReplicationGroup, type GroupAnswers } from './replication-group.ts';
 
 export interface PollerOptions extends SentinelsOptions {
@@ -60,6 +61,7 @@ export class NodePoller {
   #isExact = false;
   #withUsers = false;
   readonly #users = new UserComparison();
+  readonly #moved: MovedNodes;
   readonly #memory = new NodeMemory();
   readonly #watches = new Map<string, NodeWatch>();
   /** Of nodes that have no watch any more. */
@@ -80,6 +82,7 @@ export class NodePoller {
     this.#options = options;
     this.#limits = options.limits ?? LIMITS;
     this.#endpointOf = endpointFinder(options.target, 'address');
+    this.#moved = new MovedNodes(options);
     const { sentinel } = options.target;
     this.sentinels = sentinel === undefined ? null : new Sentinels(options, sentinel.master);
   }
@@ -129,6 +132,7 @@ export class NodePoller {
     if ((!this.#isAnyLive(startMs) && !isTold) || this.#changedMode()) await this.#startOver(startMs, timeoutMs);
     if (this.#mode === 'cluster') await this.#refreshMap(asked, startMs, leftMs);
     else await this.#refreshGroup(startMs, leftMs);
+    await this.#followMoved(startMs, Math.min(leftMs(), MEETING_MS));
     const askedNode = this.#asked ?? STANDALONE_ID;
     const maps = this.#maps(startMs);
     const nodes = this.#observe(startMs, maps);
@@ -193,8 +197,18 @@ export class NodePoller {
     }
     for (const watch of this.#watches.values()) watch.wake();
     await this.#askAll(this.#lines, 'all', timeoutMs);
-    if (!this.#isAnyLive(startMs))
-      throw this.#whySilent(seed, mostTelling([...this.#errors(), ...errors], NOTHING_READ));
+    await this.#followMoved(startMs, timeoutMs);
+    if (this.#isAnyLive(startMs)) return;
+    const announced = this.endpoint(this.#lines.find(({ isMyself }) => isMyself)?.id ?? '');
+    throw whySilent(seed, announced, this.#options.target, mostTelling([...this.#errors(), ...errors], NOTHING_READ));
+  }
+
+  async #followMoved(startMs: number, timeoutMs: number): Promise<void> {
+    if (this.#mode !== 'cluster') return;
+    const sight = { lines: this.#lines, watches: this.#watches, maps: this.#maps(startMs) };
+    if (!(await this.#moved.update(sight, timeoutMs))) return;
+    const askedAt = this.endpoint(this.#asked ?? '') ?? parseAddress(this.#options.target.seeds[0]!);
+    await this.#askAll(this.#adopt(this.#lines, askedAt), 'all', timeoutMs);
   }
 
   /** The only server may restart into cluster mode, or out of it, between two readings. */
@@ -207,15 +221,6 @@ export class NodePoller {
 
   #errors(): AppError[] {
     return [...this.#watches.values()].flatMap((watch) => watch.error ?? []);
-  }
-
-  /** A seed that answers, and a cluster that does not, is a matter of addresses. */
-  #whySilent(seed: RedisEndpoint, error: AppError): AppError {
-    const own = this.#lines.find(({ isMyself }) => isMyself);
-    const announced = own && this.endpoint(own.id);
-    const isSilent = error.code === 'unreachable' || error.code === 'timeout';
-    if (!isSilent || announced === undefined || isSameEndpoint(seed, announced)) return error;
-    return misannouncedError(seed, announced, this.#options.target, error);
   }
 
   #nextAsked(): string | undefined {
@@ -339,13 +344,14 @@ export class NodePoller {
   #adopt(told: readonly ClusterNodeLine[], askedAt: RedisEndpoint): ClusterNodeLine[] {
     const { settings, lifetime, clock } = this.#options;
     this.#asked = told.find((line) => line.isMyself)?.id ?? this.#asked;
+    const placeOf = (line: ClusterNodeLine) => this.#moved.endpointOf(line.id) ?? this.#endpointOf(line, askedAt);
     const isAsBefore = (line: ClusterNodeLine, index: number): boolean =>
-      line.id === this.#lines[index]!.id && isSame(this.#places[index], this.#endpointOf(line, askedAt));
+      line.id === this.#lines[index]!.id && isSame(this.#places[index], placeOf(line));
     const hasNoNews = told.length === this.#lines.length && told.every(isAsBefore);
     const lines = hasNoNews ? told : [...new Map(told.map((line) => [line.id, line])).values()];
     this.#lines = lines;
     if (hasNoNews) return [];
-    this.#places = lines.map((line) => this.#endpointOf(line, askedAt));
+    this.#places = lines.map(placeOf);
     const endpoints = new Map(lines.map(({ id }, index) => [id, this.#places[index] ?? null]));
     for (const [id, watch] of this.#watches) {
       const endpoint = endpoints.get(id);
@@ -371,7 +377,9 @@ export class NodePoller {
       const line = isCluster ? asSeenByPeers(told, maps, watch?.ownLine?.open) : told;
       const own = watch?.presence(startMs) ?? 'down';
       const peers = own === 'live' ? null : isCluster ? peerWordOn(line.id, maps) : wordOfGroup(line);
-      return observe(line, watch, own, peers, watch?.lastSeenMs ?? this.#lastSeen.get(line.id) ?? startMs);
+      const node = observe(line, watch, own, peers, watch?.lastSeenMs ?? this.#lastSeen.get(line.id) ?? startMs);
+      const hasMoved = own === 'live' && watch?.ownLine?.id === line.id && this.#moved.hasMoved(line.id, maps);
+      return hasMoved ? { ...node, presence: own, hasMoved: true } : node;
     });
   }
 

@@ -12,7 +12,7 @@ import { parseClusterNodes, type ClusterNodeLine } from './parse-cluster-nodes.t
 import { ownWordIn, type OwnWord } from './own-word.ts';
 import { InfoText, type Info } from './parse-info.ts';
 import type { ClusterMap } from './peer-views.ts';
-import { ServiceCheck, type Service } from './service-check.ts';
+import { ServiceCheck, type Service } from '../health/service-check.ts';
 import type { Users } from '../acl/user-differences.ts';
 import type { RedisBufferReply, RedisCommand } from '../redis-access.ts';
 

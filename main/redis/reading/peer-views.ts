@@ -35,6 +35,10 @@ const doubtedIn = oncePer((maps: ClusterMaps): ReadonlySet<string> => {
   return doubted;
 });
 
+export function isWithoutAddress(nodeId: string, maps: ClusterMaps): boolean {
+  return doubtedIn(maps).has(nodeId) && linesAbout(nodeId, maps).some(({ flags }) => flags.includes('noaddr'));
+}
+
 /** As nearly all lines are. */
 function isPlain({ flags, linkState }: ClusterNodeLine): boolean {
   return flags.length === 0 && linkState === 'connected';
@@ -50,11 +54,11 @@ export function isHeardByMost({ hearing, asked }: PeerWord): boolean {
   return hearing * 2 > asked;
 }
 
-function isHeard({ linkState, isAwaited, flags }: ClusterNodeLine): boolean {
+export function isHeard({ linkState, isAwaited, flags }: ClusterNodeLine): boolean {
   return linkState === 'connected' && !isAwaited && !flags.some((flag) => /^(fail|noaddr|handshake)/.test(flag));
 }
 
-function linesAbout(nodeId: string, maps: ClusterMaps): ClusterNodeLine[] {
+export function linesAbout(nodeId: string, maps: ClusterMaps): ClusterNodeLine[] {
   const lines: ClusterNodeLine[] = [];
   maps.forEach((map, by) => {
     const line = map.get(nodeId);

@@ -10,6 +10,7 @@ import {
   REDIS_FIGURES,
   redisFigure,
   redisFiguresOf,
+  refusesEverybody,
   machineOf,
   shardsOf,
   successorOf,
@@ -36,6 +37,7 @@ export const redisNodeProblems: ProblemRule = ({ state }) => {
   const nodes = presentIn(state.redisNodes);
   const values = { agreeing, known: agreeing + disagreeing, epoch };
   return [
+    ...movedProblem(nodes.filter(({ hasMoved }) => hasMoved)),
     ...nodes.map((node) => nodeProblem(node, state)).filter((found) => found !== null),
     ...(disagreeing > 0 ? [finding('attention', 'redis.epochs-differ', { values })] : []),
     ...versionProblem(
@@ -44,6 +46,13 @@ export const redisNodeProblems: ProblemRule = ({ state }) => {
     ),
   ];
 };
+
+function movedProblem(moved: readonly RedisNode[]): Finding[] {
+  if (moved.length === 0) return [];
+  const values = { servers: someOf(moved.map(formatAddress).sort(), MOST_NAMED) };
+  const runbook = { id: 'redis.meet-nodes', parameters: {} };
+  return [finding(moved.some(holdsKeys) ? 'critical' : 'attention', 'redis.nodes-moved', { values, runbook })];
+}
 
 function nodeProblem(node: RedisNode, state: FleetState): Finding | null {
   const trouble = node.trouble ?? '';
@@ -61,8 +70,8 @@ function nodeProblem(node: RedisNode, state: FleetState): Finding | null {
       ...(cause && { cause }),
     });
 
-  // It runs and refuses everybody, which is a problem of its own.
-  if (node.refusals?.some(({ evidence }) => evidence === 'reply')) return null;
+  // Such a node runs, and has a problem of its own.
+  if (node.hasMoved || refusesEverybody(node)) return null;
   if (node.presence === 'down') {
     if (node.ranges.length > 0) return null; // a primary that serves slots is told with its shard
     if (!holdsKeys(node))

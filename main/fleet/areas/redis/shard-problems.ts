@@ -9,6 +9,7 @@ import {
   FEWEST_VOTERS,
   isInTouch,
   redisFigure,
+  refusesEverybody,
   shardsOf,
   standbyBlock,
   standbyOf,
@@ -32,7 +33,10 @@ export const redisShardProblems: ProblemRule = ({ state, slotWork = [] }) => {
   );
   return [
     // What helps comes first; what follows from it comes after.
-    ...lost.map((shard) => primaryDown(shard, summary, state, lost.length)),
+    ...lost
+      // A busy primary needs no restart, and its data are not lost.
+      .filter(({ primary }) => !refusesEverybody(primary))
+      .map((shard) => primaryDown(shard, summary, state, lost.length)),
     ...slotProblems(summary, state, slotWork),
     ...slotWork.map(({ runId, runbookId }) =>
       finding('attention', 'redis.slots-moving', { subject: runId, values: { runbook: runbookId }, runId }),

@@ -9,20 +9,26 @@ import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf, redisReading } from '../../../readings/shared-reading.ts';
 import { requireDatabase } from '../../../redis/keys/databases.ts';
+import { nameOf } from '../../../redis/guard.ts';
 import type { RedisCommand } from '../../../redis/redis-access.ts';
 import { nodeOfCommand, splitCommand } from '../../../redis/typed/typed-command.ts';
 import { replyText, withoutSecrets } from '../../../redis/typed/reply-text.ts';
-import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
+import { defineRunbook, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { field, wordsIn } from '../../parts.ts';
+import { busyServers } from '../kill-script/busy-servers.ts';
 import { Database, databaseField, type InDatabase } from '../matching-keys/database.ts';
+import type { ServerName } from '../nodes/meeting.ts';
 import { scopeOf } from './scope.ts';
 
 interface CommandData extends InDatabase {
-  readonly node: { readonly id: string; readonly label: string };
+  readonly node: ServerName;
   /** The command exactly as the operator typed it. */
   readonly command: string;
 }
 
+const KILLING = ['SCRIPT KILL', 'FUNCTION KILL'];
+/** These are needed when Redis may be unable to keep a lease. */
+const HEALING = [...KILLING, 'CLUSTER MEET', 'CLIENT UNPAUSE'];
 const SHOWN_CHARACTERS = 500;
 const ANSWER_TIMEOUT_MS = 60_000;
 
@@ -37,6 +43,7 @@ export const redisCommand = defineRunbook({
     node: z.string().max(300).default(''),
     database: Database,
   }),
+  healsRedis: ({ command }: CommandData) => HEALING.includes(nameOf(splitCommand(command))),
   async plan(context, { node: wanted, command, database: chosen }) {
     const words = splitCommand(command);
     if (carriesSecret(words))
@@ -46,9 +53,8 @@ export const redisCommand = defineRunbook({
         {},
         { advice: 'redis.command-carries-secret.hint' },
       );
-    const nodes = presentIn((await redisReading(context)).nodes);
-    const node = await nodeOfCommand(redisOf(context), nodes, { wanted, command: words, needsKey: true });
-    const label = formatAddress(node);
+    const node = await receiverOf(context, wanted, words);
+    const { label } = node;
     const { database, title } = scopeOf(words, label, databaseOf(context.profile, chosen));
     await requireDatabase(redisOf(context), node.id, database);
     return {
@@ -56,7 +62,7 @@ export const redisCommand = defineRunbook({
       changes: [{ where: label, now: text('change.now'), after: text('change.after') }],
       warnings: [text('warning.unknown')],
       wayBack: text('wayBack'),
-      data: { node: { id: node.id, label }, command, database } satisfies CommandData,
+      data: { node, command, database } satisfies CommandData,
     };
   },
   steps: ({ node, command, database = 0 }: CommandData): readonly Step[] => [
@@ -82,6 +88,14 @@ export const redisCommand = defineRunbook({
     },
   ],
 });
+
+async function receiverOf(context: RunbookContext, wanted: string, command: RedisCommand): Promise<ServerName> {
+  const busy = KILLING.includes(nameOf(command)) ? await busyServers(context, wanted) : [];
+  if (busy.length === 1) return busy[0]!;
+  const nodes = presentIn((await redisReading(context)).nodes);
+  const node = await nodeOfCommand(redisOf(context), nodes, { wanted, command, needsKey: true });
+  return { id: node.id, label: formatAddress(node) };
+}
 
 /** What stands in a plan stands in the journal and in the audit log, too. */
 function carriesSecret(words: RedisCommand): boolean {

@@ -2,6 +2,7 @@
 // again; then they forget its servers. In this order, because a node that owns no slots can be forgotten at any later time.
 
 import { formatAddress } from '../../../../shared/address.ts';
+import { refusesEverybody } from '../../../../shared/model/redis.ts';
 import { slotsIn, SLOT_COUNT } from '../../../../shared/slots.ts';
 import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -17,8 +18,9 @@ import {
   type StepContext,
   type VerifyStep,
 } from '../../../runbook/runbook.ts';
-import { check, field, verdictOf, wordsIn } from '../../parts.ts';
+import { check, field, offer, verdictOf, wordsIn } from '../../parts.ts';
 import { isLost } from '../failover/plan.ts';
+import { movedNodes } from '../meet-nodes/whereabouts.ts';
 import { forgetAct, goneVerify } from '../nodes/forgetting.ts';
 import { clusterWords, ownerOf, ownerSeenBy, type ClusterWords } from '../slots/cluster-words.ts';
 import { giveSlots, type Gift } from '../slots/give-slots.ts';
@@ -62,12 +64,20 @@ export const redisGiveUpShard = defineRunbook({
 /** A server of the shard that may still live has the keys: then nothing is given up. */
 async function isGone(context: RunbookContext, { primary, lost }: GiveUpData): Promise<Reading> {
   const reading = await clusterReading(context);
+  const moved = (await movedNodes(context, reading)).filter(({ nodeId }) => lost.some(({ id }) => id === nodeId));
+  if (moved.length > 0) {
+    const nodes = someOf(moved.map(({ label }) => label));
+    return { ok: false, text: text('lost.moved', { nodes }), offers: [offer('meet', 'redis.meet-nodes')] };
+  }
   const node = reading.nodes[primary.id];
   if (node !== undefined && !isLost(node)) return { ok: false, text: text('lost.not', { node: primary.label }) };
   // One that was promised to be dead may have returned, and be a primary by now.
   const known = lost.flatMap(({ id }) => reading.nodes[id] ?? []);
   const living = [...new Set([...known, ...replicasIn(reading, primary)])].filter((each) => !isLost(each));
   if (living.length > 0) return { ok: false, text: text('lost.replica', { nodes: someOf(living.map(formatAddress)) }) };
+  // The cluster also misses a node that is busy with a script, or one that refuses Marsad while it is cut off.
+  const running = known.find((each) => refusesEverybody(each) || each.troubleCode === 'denied');
+  if (running !== undefined) return { ok: false, text: text('lost.answers', { reason: running.trouble ?? '' }) };
   return { ok: true, text: text('lost.ok', { node: primary.label }) };
 }
 

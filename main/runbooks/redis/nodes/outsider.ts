@@ -67,7 +67,7 @@ function versionIn(info: Info): string {
 }
 
 /** CLUSTER MEET takes no name. The server itself tells at which of its addresses it was reached. */
-function ipOf(address: string, client: string): string {
+export function ipOf(address: string, client: string): string {
   const { host } = parseAddress(address);
   if (isIP(host) !== 0) return host;
   const reached = /(?:^| )laddr=(\S+)/.exec(client)?.[1];

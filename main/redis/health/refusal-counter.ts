@@ -2,7 +2,7 @@
 // Every error code counts unless it is known to be part of normal operation, so a code that a later version introduces is noticed too.
 
 import type { Refusal } from '../../../shared/model/redis.ts';
-import { fieldsBeginning, numberOf, type Info } from './parse-info.ts';
+import { fieldsBeginning, numberOf, type Info } from '../reading/parse-info.ts';
 
 /** Redirections. The server counts them as rejected calls, and clients follow them. */
 const REDIRECTIONS = ['MOVED', 'ASK', 'REDIRECT', 'TRYAGAIN', 'CROSSSLOT'];

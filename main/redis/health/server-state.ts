@@ -2,7 +2,7 @@
 // The rules are the server's own: `processCommand` in server.c and `clusterHandleSlaveFailover` in cluster.c.
 
 import type { Refusal } from '../../../shared/model/redis.ts';
-import { keyspaceOf, numberOf, type Info } from './parse-info.ts';
+import { keyspaceOf, numberOf, type Info } from '../reading/parse-info.ts';
 
 /** Replies of CONFIG GET. A setting that could not be read is absent. */
 export type Settings = ReadonlyMap<string, string>;

@@ -1,9 +1,9 @@
 // Why a replica that answers could not replace its primary, apart from the state of its link. Pure.
 
 import { isOutsideCluster, type ReplicaFault } from '../../../shared/model/redis.ts';
-import type { NodeAnswer } from './node-watch.ts';
-import type { ClusterNodeLine } from './parse-cluster-nodes.ts';
-import { keyspaceOf, numberOf, type Info } from './parse-info.ts';
+import type { NodeAnswer } from '../reading/node-watch.ts';
+import type { ClusterNodeLine } from '../reading/parse-cluster-nodes.ts';
+import { keyspaceOf, numberOf, type Info } from '../reading/parse-info.ts';
 import { countedMemoryBytes } from './server-state.ts';
 
 interface Seen {

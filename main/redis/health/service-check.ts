@@ -9,7 +9,7 @@ import { usersIn } from '../acl/acl-user.ts';
 import type { Users } from '../acl/user-differences.ts';
 import type { RedisBufferReply, RedisCommand } from '../redis-access.ts';
 import type { NodeConnection } from '../wire/node-connection.ts';
-import { InfoText, numberOf, type Info } from './parse-info.ts';
+import { InfoText, numberOf, type Info } from '../reading/parse-info.ts';
 import {
   errorCountsIn,
   isMonitoringCommand,

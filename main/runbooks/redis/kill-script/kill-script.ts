@@ -1,0 +1,70 @@
+// Ends a Lua script or function that blocks a server. The server refuses that once the script has written, so no write is left half done.
+
+import { z } from 'zod';
+import { AppError } from '../../../../shared/errors.ts';
+import { someOf, text } from '../../../../shared/text.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { redisOf } from '../../../readings/shared-reading.ts';
+import { defineRunbook, type ActStep, type Step, type VerifyStep } from '../../../runbook/runbook.ts';
+import { field, verdictOf, wordsIn } from '../../parts.ts';
+import type { ServerName } from '../nodes/meeting.ts';
+import { busyServers, isBusy, isBusyError } from './busy-servers.ts';
+
+interface KillData {
+  readonly servers: readonly ServerName[];
+}
+
+export const redisKillScript = defineRunbook({
+  id: 'redis.kill-script',
+  area: 'redis',
+  effect: 'write',
+  texts: wordsIn(import.meta.dirname),
+  fields: [field('node', 'text')],
+  parameters: z.strictObject({ node: z.string().max(300).default('') }),
+  healsRedis: () => true,
+  async plan(context, { node }) {
+    const servers = await busyServers(context, node);
+    if (servers.length === 0) throw appError('not_found', 'redis.no-busy-script');
+    return {
+      title: text('plan.title', { nodes: someOf(servers.map(({ label }) => label)) }),
+      changes: servers.map(({ label }) => ({ where: label, now: text('change.now'), after: text('change.after') })),
+      warnings: [text('warning.again')],
+      wayBack: text('wayBack'),
+      data: { servers } satisfies KillData,
+    };
+  },
+  steps: ({ servers }: KillData): readonly Step[] => [...servers.map(killAct), servedVerify(servers)],
+});
+
+const killAct = (server: ServerName, index: number): ActStep => ({
+  kind: 'act',
+  id: `kill-${index + 1}`,
+  title: text('act.kill', { node: server.label }),
+  commands: ['SCRIPT KILL', 'FUNCTION KILL'].map((command) => ({ where: server.label, command })),
+  cancellable: false,
+  observe: (context) => verdictOf(async () => !(await isBusy(context, server))),
+  async act(context) {
+    const kill = async (kind: string) => (await redisOf(context).pipeline(server.id, [[kind, 'KILL']]))[0];
+    const first = await kill('SCRIPT');
+    // A running function answers SCRIPT KILL with BUSY.
+    const reply = isBusyError(first) ? await kill('FUNCTION') : first;
+    if (!(reply instanceof AppError) || reply.details?.['reply'] === 'NOTBUSY') return undefined;
+    if (reply.details?.['reply'] !== 'UNKILLABLE') throw reply;
+    throw appError('blocked', 'redis.script-unkillable', { node: server.label });
+  },
+});
+
+const servedVerify = (servers: readonly ServerName[]): VerifyStep => ({
+  kind: 'verify',
+  id: 'served',
+  title: text('verify.served'),
+  timeoutMs: 10_000,
+  pollMs: 100,
+  async read(context) {
+    const answers = await Promise.all(servers.map((server) => isBusy(context, server)));
+    const busy = servers.filter((_, index) => answers[index]).map(({ label }) => label);
+    return busy.length === 0
+      ? { ok: true, text: text('served.ok') }
+      : { ok: false, text: text('served.busy', { nodes: someOf(busy) }) };
+  },
+});

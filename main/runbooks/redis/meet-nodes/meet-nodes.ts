@@ -1,0 +1,181 @@
+// Reconnects a cluster whose nodes came back at new addresses. It only introduces servers whose node ids the cluster has already, so it can
+// neither add a node nor merge two clusters.
+
+import { z } from 'zod';
+import { formatAddress, parseAddress } from '../../../../shared/address.ts';
+import { presentIn } from '../../../../shared/model/health.ts';
+import { isBeingMet } from '../../../../shared/model/redis.ts';
+import { someOf, text } from '../../../../shared/text.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { clusterReading } from '../../../readings/cluster-reading.ts';
+import { redisOf } from '../../../readings/shared-reading.ts';
+import { parseInfo } from '../../../redis/reading/parse-info.ts';
+import type { RedisNodeView } from '../../../redis/redis-access.ts';
+import {
+  defineRunbook,
+  type PlanDraft,
+  type ActStep,
+  type RunbookContext,
+  type Step,
+  type VerifyStep,
+} from '../../../runbook/runbook.ts';
+import { field, verdictOf, wordsIn } from '../../parts.ts';
+import { viewFrom } from '../nodes/meeting.ts';
+import { movedNodes, nodeAt, unmovedNodes, type FoundNode } from './whereabouts.ts';
+
+interface MeetData {
+  /** All nodes that answer. */
+  readonly nodes: readonly FoundNode[];
+  readonly movedIds: readonly string[];
+  /** False if some nodes were found nowhere. The cluster may then stay down. */
+  readonly isComplete: boolean;
+}
+
+interface Pair {
+  readonly from: FoundNode;
+  readonly to: FoundNode;
+}
+
+/** Nodes that do not meet each other hear of a new address within a few node timeouts. */
+const GOSSIP_TIMEOUT_MS = 90_000;
+const POLL_MS = 200;
+const HANDSHAKE_MS = 1000;
+/** In a large cluster gossip connects most pairs. */
+const MAX_MEETINGS = 50;
+
+const Parameters = z.strictObject({ servers: z.string().max(100_000).default('') });
+
+export const redisMeetNodes = defineRunbook({
+  id: 'redis.meet-nodes',
+  area: 'redis',
+  effect: 'write',
+  texts: wordsIn(import.meta.dirname),
+  fields: [field('servers', 'text')],
+  parameters: Parameters,
+  healsRedis: () => true,
+  plan,
+  steps: (data: MeetData): readonly Step[] => [meetAct(data), followAct(data), connectedVerify(data)],
+});
+
+const meetAct = (data: MeetData): ActStep => ({
+  kind: 'act',
+  id: 'meet',
+  title: text('act.meet'),
+  commands: ringOf(data).map(({ from, to }) => ({ where: from.label, command: meetCommand(to).join(' ') })),
+  cancellable: true,
+  observe: (context) => verdictOf(async () => (await unconnectedPairs(context, data)).length === 0),
+  async act(context) {
+    const deadlineMs = performance.now() + GOSSIP_TIMEOUT_MS;
+    for (let pairs = ringOf(data); pairs.length > 0; pairs = await unconnectedPairs(context, data)) {
+      if (performance.now() > deadlineMs) {
+        const names = pairs.map(({ from, to }) => `${from.label} → ${to.label}`);
+        throw appError('timeout', 'redis.not-reconnected', { pairs: someOf(names) });
+      }
+      for (const { from, to } of pairs.slice(0, Math.max(MAX_MEETINGS, data.movedIds.length)))
+        await redisOf(context).command(from.id, meetCommand(to));
+      await context.clock.sleep(HANDSHAKE_MS, context.signal);
+    }
+    return undefined;
+  },
+});
+
+/** A replica that learns the address of its primary from a third node goes on dialling the former one. */
+const followAct = (data: MeetData): ActStep => ({
+  kind: 'act',
+  id: 'follow',
+  title: text('act.follow'),
+  commands: [{ where: 'replicas', command: 'CLUSTER REPLICATE …' }],
+  cancellable: false,
+  observe: (context) => verdictOf(async () => (await misdirectedReplicas(context, data)).length === 0),
+  async act(context) {
+    for (const { replica, primaryId } of await misdirectedReplicas(context, data))
+      await redisOf(context).command(replica.id, ['CLUSTER', 'REPLICATE', primaryId]);
+    return undefined;
+  },
+});
+
+const connectedVerify = ({ nodes, isComplete }: MeetData): VerifyStep => ({
+  kind: 'verify',
+  id: 'served',
+  title: text('verify.served'),
+  timeoutMs: GOSSIP_TIMEOUT_MS,
+  pollMs: POLL_MS,
+  async read(context) {
+    if (!isComplete) {
+      await context.missing('nodes', text('missing.nodes'));
+      return { ok: true, text: text('served.partly') };
+    }
+    const infos = await Promise.all(nodes.map(({ id }) => redisOf(context).command(id, ['CLUSTER', 'INFO'])));
+    const down = nodes.filter((_, index) => !String(infos[index]).includes('cluster_state:ok'));
+    if (down.length === 0) return { ok: true, text: text('served.ok') };
+    return { ok: false, text: text('served.not', { nodes: someOf(down.map(({ label }) => label)) }) };
+  },
+});
+
+async function plan(context: RunbookContext, { servers }: z.output<typeof Parameters>): Promise<PlanDraft<MeetData>> {
+  const reading = await clusterReading(context);
+  if (reading.summary.mode !== 'cluster') throw appError('unsupported', 'redis.only-for-clusters');
+  const addresses = servers.split(/[\s,]+/).flatMap((word) => (word === '' ? [] : [formatAddress(parseAddress(word))]));
+  const named = await Promise.all(addresses.map((address) => nodeAt(context, address)));
+  const foreign = named.find(({ nodeId }) => reading.nodes[nodeId] === undefined);
+  if (foreign) throw appError('bad_request', 'redis.not-of-this-cluster', { server: foreign.label });
+  const moved = [...(await movedNodes(context, reading)), ...named];
+  if (moved.length === 0) throw appError('not_found', 'redis.no-moved-node');
+  const byId = new Map([...unmovedNodes(reading), ...moved].map((node) => [node.nodeId, node]));
+  const nodes = [...byId.values()].toSorted((a, b) => (a.nodeId < b.nodeId ? -1 : 1));
+  const movedIds = [...new Set(moved.map(({ nodeId }) => nodeId))].toSorted();
+  const lost = presentIn(reading.nodes).filter((node) => !byId.has(node.id) && !isBeingMet(node));
+  if (nodes.length < 2) throw appError('not_found', 'redis.no-moved-node');
+  return {
+    title: text('plan.title', { count: movedIds.length }),
+    changes: movedIds.map((id) => ({
+      where: byId.get(id)!.label,
+      now: text('change.now', { id: id.slice(0, 8) }),
+      after: text('change.after', { address: formatAddress(byId.get(id)!.place) }),
+    })),
+    warnings: [
+      text('warning.failover'),
+      ...(lost.length === 0 ? [] : [text('warning.lost', { nodes: someOf(lost.map(formatAddress).toSorted()) })]),
+    ],
+    wayBack: text('wayBack'),
+    data: { nodes, movedIds, isComplete: lost.length === 0 },
+  };
+}
+
+function meetCommand({ place }: FoundNode): string[] {
+  return ['CLUSTER', 'MEET', place.host, String(place.port), String(place.busPort)];
+}
+
+/** Each moved node is met by the node before it. It has to be the receiver: a node corrects its own IP address only when it gets a MEET. */
+function ringOf({ nodes, movedIds }: MeetData): Pair[] {
+  return nodes.flatMap((to, index) => (movedIds.includes(to.nodeId) ? [{ from: nodes.at(index - 1)!, to }] : []));
+}
+
+async function unconnectedPairs(context: RunbookContext, { nodes, movedIds }: MeetData): Promise<Pair[]> {
+  const moved = nodes.filter(({ nodeId }) => movedIds.includes(nodeId));
+  const views = await Promise.all(nodes.map((node) => viewFrom(context, node)));
+  return nodes.flatMap((from, index) =>
+    moved.filter((to) => !isConnected(views[index]!, to)).map((to) => ({ from, to })),
+  );
+}
+
+function isConnected(view: readonly RedisNodeView[], { nodeId, place }: FoundNode): boolean {
+  const line = view.find(({ id }) => id === nodeId);
+  return line?.linkState === 'connected' && formatAddress(line) === formatAddress(place);
+}
+
+async function misdirectedReplicas(context: RunbookContext, { nodes }: MeetData) {
+  const found = await Promise.all(
+    nodes.map(async (replica) => {
+      const own = (await viewFrom(context, replica)).find(({ isMyself }) => isMyself);
+      const primary = nodes.find(({ nodeId }) => nodeId === own?.primary);
+      if (primary === undefined) return [];
+      const info = parseInfo(String(await redisOf(context).command(replica.id, ['INFO', 'replication'])));
+      // With TLS a replica may use another port than the map shows, so a working link settles it.
+      const dialled = formatAddress({ host: info.get('master_host') ?? '', port: Number(info.get('master_port')) });
+      const isRight = info.get('master_link_status') === 'up' || dialled === formatAddress(primary.place);
+      return isRight ? [] : [{ replica, primaryId: primary.nodeId }];
+    }),
+  );
+  return found.flat();
+}

@@ -1,0 +1,55 @@
+// Asks servers which cluster node they are, and at which address their peers can reach them now.
+
+import { formatAddress } from '../../../../shared/address.ts';
+import { presentIn } from '../../../../shared/model/health.ts';
+import { redisOf } from '../../../readings/shared-reading.ts';
+import { serverAt, type RedisReading } from '../../../redis/redis-access.ts';
+import type { RunbookContext } from '../../../runbook/runbook.ts';
+import type { ServerName } from '../nodes/meeting.ts';
+import { ipOf, type MeetingPlace } from '../nodes/outsider.ts';
+
+/** `id` is the name by which Marsad reaches it. */
+export interface FoundNode extends ServerName {
+  readonly nodeId: string;
+  readonly place: MeetingPlace;
+}
+
+const TIMEOUT = { timeoutMs: 2000 } as const;
+
+/** Throws where the server does not answer, or is no cluster node. */
+export async function nodeAt(context: RunbookContext, address: string): Promise<FoundNode> {
+  const [redis, id] = [redisOf(context), serverAt(address)];
+  const own = (await redis.viewOf(id, TIMEOUT)).find(({ isMyself }) => isMyself)!;
+  const questions = [
+    ['CONFIG', 'GET', 'cluster-announce-ip'],
+    ['CLIENT', 'INFO'],
+  ];
+  const [announced, client] = await redis.pipeline(id, questions, TIMEOUT);
+  // Its own line is no help here: it keeps the IP address that the node had before the restart.
+  const host = (Array.isArray(announced) && String(announced[1] ?? '')) || ipOf(address, String(client));
+  return { id, label: address, nodeId: own.id, place: { host, port: own.port, busPort: own.busPort } };
+}
+
+/** The nodes of this cluster that answer, at a seed or elsewhere, although the cluster has a wrong address of them. */
+export async function movedNodes(context: RunbookContext, { nodes }: RedisReading): Promise<readonly FoundNode[]> {
+  const known = presentIn(nodes).filter(({ hasMoved }) => hasMoved);
+  const addresses = new Set([...(context.profile.redis?.seeds ?? []), ...known.map(formatAddress)]);
+  const answers = await Promise.allSettled([...addresses].map((address) => nodeAt(context, address)));
+  return answers
+    .flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []))
+    .filter(({ nodeId, place }) => {
+      const node = nodes[nodeId];
+      if (node === undefined || node.hasMoved) return node !== undefined;
+      return node.presence !== 'live' && node.presence !== 'unread' && formatAddress(place) !== formatAddress(node);
+    });
+}
+
+/** The nodes that answer where the cluster knows them. */
+export function unmovedNodes({ nodes, views }: RedisReading): readonly FoundNode[] {
+  return presentIn(nodes).flatMap((node) => {
+    const own = views[node.id]?.find(({ isMyself }) => isMyself);
+    if (own?.id !== node.id || node.hasMoved) return [];
+    const place = { host: own.host || node.host, port: own.port, busPort: own.busPort };
+    return [{ id: node.id, label: formatAddress(node), nodeId: node.id, place }];
+  });
+}

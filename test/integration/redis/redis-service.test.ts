@@ -1,0 +1,141 @@
+// A Redis is healthy only while it serves its clients, and Marsad can help one that does not. An application with a connection of its own
+// is the judge: the board has to name the error that this application gets.
+
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { initialState, withProblems } from '../../../main/fleet/state.ts';
+import { startRedisNode, type RedisNodeHandle } from '../../../main/lab/servers/redis-node.ts';
+import { formatAddress } from '../../../shared/address.ts';
+import type { Problem } from '../../../shared/model/health.ts';
+import { backupsView, stateAfter, TEST_PROFILE } from '../../fixtures/fleet-rows.ts';
+import { testServers } from '../../fixtures/servers.ts';
+import { waitFor } from '../../fixtures/wait-for.ts';
+import { assertDone, readingOf, runbookBench, type RunbookBench } from '../runbook-bench.ts';
+
+const LAB = initialState({ ...TEST_PROFILE, environment: 'lab' }, false, 1000);
+const SHOP = { name: 'shop', password: 'of-the-shop', rules: '~* +@all' };
+const servers = await testServers();
+
+async function benchOn(...nodes: readonly RedisNodeHandle[]): Promise<RunbookBench> {
+  const dataFolder = await servers.newFolder('bench');
+  return runbookBench({ dataFolder, lifetime: servers.lifetime, redisSeeds: nodes.map(formatAddress) });
+}
+
+async function problemsOn({ context }: RunbookBench): Promise<readonly Problem[]> {
+  const reading = await context.redis!.read();
+  const { problems } = withProblems(stateAfter({ redis: { kind: 'read', reading } }, LAB), backupsView());
+  return Object.values(problems).filter(({ area }) => area === 'redis');
+}
+
+/** Sends the commands on one connection. Returns the code of the first error, or null. */
+async function errorOf(node: RedisNodeHandle, ...commands: readonly (string | readonly string[])[]) {
+  const client = node.connect().on('error', () => undefined);
+  try {
+    for (const command of commands) {
+      const [name, ...parameters] = typeof command === 'string' ? command.split(' ') : command;
+      await client.call(name!, ...parameters);
+    }
+    return null;
+  } catch (error) {
+    return (error as Error).message.split(' ')[0]!;
+  } finally {
+    client.disconnect();
+  }
+}
+
+const writeAsShop = (node: RedisNodeHandle) => errorOf(node, `AUTH shop ${SHOP.password}`, 'SET cart 1');
+
+const FAULTS = [
+  ['NOREPLICAS', 'CONFIG SET min-replicas-to-write 1', 'CONFIG SET min-replicas-to-write 0'],
+  ['OOM', 'CONFIG SET maxmemory 1', 'CONFIG SET maxmemory 0'],
+  ['WRONGPASS', 'ACL SETUSER shop off', 'ACL SETUSER shop on'],
+  ['NOPERM', 'ACL SETUSER shop -set', 'ACL SETUSER shop +set'],
+] as const;
+
+describe('Redis and its clients', { concurrency: true }, () => {
+  for (const [code, fault, repair] of FAULTS)
+    test(`the board names ${code} for as long as the application gets it`, async () => {
+      const node = await servers.redisNode({ users: [SHOP] });
+      const bench = await benchOn(node);
+      assert.equal(await errorOf(node, fault), null);
+      await waitFor(async () => {
+        assert.equal(await writeAsShop(node), code);
+        return (await problemsOn(bench)).some(({ id, health }) => id.endsWith(`/${code}`) && health === 'critical');
+      });
+      assert.equal(await errorOf(node, repair), null);
+      await waitFor(async () => (await writeAsShop(node)) === null && (await problemsOn(bench)).length === 0);
+    });
+
+  test('the mistakes of an application are no refusal', async () => {
+    const node = await servers.redisNode({ users: [SHOP] });
+    const bench = await benchOn(node);
+    const rateLimiter = ['EVAL', 'return redis.error_reply("LIMITED slow down")', '0'];
+    assert.equal(await errorOf(node, 'AUTH shop mistyped'), 'WRONGPASS');
+    // Twice the time after which a refusal is reported.
+    for (const untilMs = performance.now() + 3000; performance.now() < untilMs;) {
+      assert.equal(await writeAsShop(node), null);
+      assert.equal(await errorOf(node, 'LPUSH cart 1'), 'WRONGTYPE');
+      assert.equal(await errorOf(node, `EVALSHA ${'0'.repeat(40)} 0`), 'NOSCRIPT');
+      assert.equal(await errorOf(node, 'SET cart'), 'ERR');
+      assert.equal(await errorOf(node, rateLimiter), 'LIMITED');
+      const refusals = (await problemsOn(bench)).filter(({ id }) => id.startsWith('redis.refuses-clients'));
+      assert.deepEqual(refusals, []);
+    }
+  });
+
+  test('a busy script or function is ended, unless it has written', async () => {
+    const node = await servers.redisNode({ settings: { 'busy-reply-threshold': '20' } });
+    const bench = await benchOn(node);
+    const library = '#!lua name=shop\nredis.register_function("spin", function() while true do end end)';
+    assert.equal(await errorOf(node, ['FUNCTION', 'LOAD', library]), null);
+    const block = async (...command: readonly string[]): Promise<void> => {
+      void errorOf(node, command);
+      await waitFor(async () => (await errorOf(node, 'GET cart')) === 'BUSY');
+    };
+
+    await block('FCALL', 'spin', '0');
+    assertDone(await bench.run('redis.kill-script'));
+    assert.equal(await errorOf(node, 'SET cart 1'), null);
+
+    await block('EVAL', 'while true do end', '0');
+    assertDone(await bench.run('redis.command', { command: 'script kill' }));
+    await waitFor(async () => (await errorOf(node, 'SET cart 1')) === null);
+
+    await block('EVAL', 'redis.call("SET", "cart", 2) while true do end', '0');
+    const { run } = await bench.run('redis.kill-script');
+    await node.kill();
+    assert.deepEqual([run.status, run.error?.text?.key], ['failed', 'redis.script-unkillable']);
+  });
+
+  test('a cluster whose nodes all came back at new addresses is reconnected, and no shard is given up', async () => {
+    const cluster = await servers.redisCluster({ replicasPerPrimary: 0, nodeTimeoutMs: 1000 });
+    await Promise.all(cluster.nodes.map((node) => errorOf(node, 'CLUSTER SAVECONFIG')));
+    await Promise.all(cluster.nodes.map((node) => node.stop()));
+    const moved = await Promise.all(
+      cluster.nodes.map(({ folder }) => startRedisNode({ folder, cluster: { nodeTimeoutMs: 1000 } })),
+    );
+    for (const node of moved) servers.lifetime.add(() => node.stop());
+    const bench = await benchOn(...moved);
+
+    const problems = await waitFor(async () => {
+      const found = await problemsOn(bench);
+      return found.some(({ id }) => id === 'redis.cluster-fail') && found;
+    });
+    assert.deepEqual(
+      problems.filter(({ id }) => /moved|down/.test(id)).map(({ id, runbook }) => [id, runbook?.id]),
+      [['redis.nodes-moved', 'redis.meet-nodes']],
+    );
+    const address = formatAddress(moved[1]!);
+    const giveUp = await bench.plan('redis.give-up-shard', { node: address, consent: address });
+    assert.deepEqual(readingOf(giveUp, 'check-lost'), { ok: false, key: 'lost.moved' });
+    const outsider = await servers.redisNode({ cluster: {} });
+    await assert.rejects(bench.plan('redis.meet-nodes', { servers: formatAddress(outsider) }), { code: 'bad_request' });
+
+    // This console knows one node only, which is too few to keep a lease.
+    const others = moved.slice(1).map(formatAddress).join(', ');
+    assertDone(await (await benchOn(moved[0]!)).run('redis.meet-nodes', { servers: others }));
+    const replies = await Promise.all(moved.map((node) => errorOf(node, 'SET cart 1')));
+    assert.deepEqual(replies.toSorted(), ['MOVED', 'MOVED', null]);
+    await waitFor(async () => !(await problemsOn(bench)).some(({ health }) => health === 'critical'));
+  });
+});
