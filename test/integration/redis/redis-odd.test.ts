@@ -253,10 +253,11 @@ test('connections turned away, refused users and failed saves are problems while
   for (const socket of sockets) socket.on('error', () => undefined); // the server ends those it turns away
   servers.lifetime.add(() => sockets.forEach((socket) => void socket.destroy()));
   sockets[0]!.write(`BGSAVE\r\n${'AUTH somebody wrong\r\n'.repeat(300)}`);
-  const found = await seen('what the server counts', full, (reading) => problemsOf(reading).size >= 4);
+  const found = await seen('what the server counts', full, (reading) => problemsOf(reading).size >= 5);
   assert.deepEqual([...problemsOf(found).keys()].sort(), [
     'redis.clients',
     'redis.refused',
+    'redis.refuses-clients',
     'redis.rejected',
     'redis.save-failed',
   ]);
