@@ -118,7 +118,9 @@ async function exercise(ports: readonly number[], seed: number): Promise<void> {
 
   await runRunbook(on, 'backup.take', { what: 'redis' });
   for (const client of clients.get(0)!) await client.flushall();
-  const restore = await runRunbook(on, 'backup.restore', { set: 'newest', what: 'redis' });
+  await runRunbook(on, 'backup.restore', { set: 'newest', what: 'redis', redisKeys: '*family*' });
+  assert.deepEqual([await keysOn(clients.get(OWN)!), (await keysOn(clients.get(0)!)).size], [model.get(OWN), 0]);
+  const restore = await runRunbook(on, 'backup.restore', { set: 'newest', what: 'redis', redisConflict: 'replace' });
   await assertAsModel('the restore');
   assert.equal(
     valuesCompared(restore),

@@ -102,6 +102,10 @@ export async function plan(context: RunbookContext, asked: Asked): Promise<PlanD
   const collections = collectionsOf(manifest, placed);
   if (until !== undefined) requireFollowable(mode, collections, asked);
   if (mongo && accounts === 'true') requireAccounts(manifest, mode);
+  // A pattern means the keys that the connection's other runbooks see. A whole restore covers all databases.
+  const own = context.profile.redis?.database;
+  const redisDatabase = asked.redisDatabase ?? (asked.redisKeys === undefined ? undefined : own);
+  const reachesOthers = redis && own !== undefined && redisDatabase === undefined;
   const data: RestoreData = {
     set,
     fetchFrom,
@@ -118,7 +122,7 @@ export async function plan(context: RunbookContext, asked: Asked): Promise<PlanD
           }),
         }
       : null,
-    redis: redis ? redisRestore(asked, manifest) : null,
+    redis: redis ? redisRestore({ ...asked, redisDatabase }, manifest) : null,
     bytesPerSecond: rate === undefined ? null : rate * 1e6,
     isWhole:
       (mongo || manifest.mongo === null) &&
@@ -139,6 +143,7 @@ export async function plan(context: RunbookContext, asked: Asked): Promise<PlanD
     ],
     warnings: [
       ...(await warnings(context, manifest, data)),
+      ...(reachesOthers ? [text('warning.redisDatabases', { database: own })] : []),
       ...(leavesRedis ? [redisLeft(manifest)] : []),
       ...(mode === 'in-place' ? unplaceableWarnings(collections, placed, leftOut) : []),
     ],
