@@ -83,8 +83,8 @@ test('a pasted address fills the form, and its password is in no file', async ({
       const clipboardData = new DataTransfer();
       clipboardData.setData('text', address);
       field.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true, cancelable: true }));
-    }, `redis://:canary-81f2@127.0.0.1:${port}/3`);
-    await expect(editor.getByText('Redis was filled in from the address. Not used here: /3.')).toBeVisible();
+    }, `redis://:canary-81f2@127.0.0.1:${port}/0?protocol=3`);
+    await expect(editor.getByText('Redis was filled in from the address. Not used here: protocol.')).toBeVisible();
     await expect(editor.getByRole('textbox', { name: 'Seeds' })).toHaveValue(`127.0.0.1:${port}`);
     await expect(editor.getByLabel('Password', { exact: true })).toHaveValue('canary-81f2');
     await expect(editor).not.toContainText('canary-81f2');
