@@ -64,7 +64,8 @@ test('mongosh notation means what it means in mongosh', () => {
 });
 
 test('a plan prints what is sent, and only what depends on the clock as it was typed', () => {
-  const typed = '$or: [state: open, {at: {$gt: ISODate("2026-01-02"), $lt: new Date(Date.now() - 5)}}], n: 9007199254740993';
+  const typed =
+    '$or: [state: open, {at: {$gt: ISODate("2026-01-02"), $lt: new Date(Date.now() - 5)}}], n: 9007199254740993';
   assert.equal(
     plannedText(parseFields(typed, 'only')),
     "{ $or: [{ state: 'open' }, { at: { $gt: ISODate('2026-01-02T00:00:00.000Z'), $lt: new Date(Date.now() - 5) } }], n: Long('9007199254740993') }",

@@ -56,12 +56,18 @@ const MAX_QUOTED = 200;
 
 function volatileText(node: Node, value: unknown): string | null {
   if (node.kind === 'document' && isDocument(value)) {
-    const fields = entriesOf(value).map(([name, each], index) => ({ name, value: each, volatile: volatileText(node.fields[index]![1], each) }));
+    const fields = entriesOf(value).map(([name, each], index) => ({
+      name,
+      value: each,
+      volatile: volatileText(node.fields[index]![1], each),
+    }));
     return fields.some(({ volatile }) => volatile !== null) ? plannedText(fields) : null;
   }
   if (node.kind === 'array' && Array.isArray(value)) {
     const items = node.items.map((item, index) => volatileText(item, value[index]));
-    return items.some((item) => item !== null) ? `[${items.map((item, index) => item ?? shellText(value[index])).join(', ')}]` : null;
+    return items.some((item) => item !== null)
+      ? `[${items.map((item, index) => item ?? shellText(value[index])).join(', ')}]`
+      : null;
   }
   const isFixedText = node.kind === 'regex' || typeof value === 'string';
   return !isFixedText && VOLATILE.test(node.source.replaceAll(QUOTED, "''")) ? node.source : null;

@@ -15,7 +15,9 @@ export const shellLines = (value: unknown): string => print(elementOf(value), SH
  * Typed fields as a plan shows them. A plan is made again when its run starts and must then read the same, so a value that depends on the
  * clock or on chance stays as it was typed.
  */
-export function plannedText(fields: readonly { readonly name: string; readonly value: unknown; readonly volatile: string | null }[]): string {
+export function plannedText(
+  fields: readonly { readonly name: string; readonly value: unknown; readonly volatile: string | null }[],
+): string {
   const parts = fields.map(({ name, value, volatile }) => `${SHELL.name(name)}: ${volatile ?? shellText(value)}`);
   return parts.length === 0 ? '{}' : `{ ${parts.join(', ')} }`;
 }
