@@ -2,7 +2,10 @@
 
 import { formatAddress } from '../../shared/address.ts';
 import { redisFiguresOf, type RedisNode } from '../../shared/model/redis.ts';
+import { sumOf } from '../../shared/readings/cache-totals.ts';
 import { REDIS_READINGS, REDIS_SHARES } from '../../shared/readings/redis.ts';
+import { lookupsBetween } from '../redis/reading/own-traffic.ts';
+import { numberOf, parseInfo, type Info } from '../redis/reading/parse-info.ts';
 import type { RedisReading } from '../redis/redis-access.ts';
 import { redisOf, redisReading } from './shared-reading.ts';
 import type { RunbookContext } from '../runbook/runbook.ts';
@@ -58,29 +61,32 @@ async function pings(context: RunbookContext, of: string | null): Promise<Readin
 }
 
 /** Two looks at the servers' own counters, a second apart: their rates since some earlier moment would say less. */
-async function counters(context: RunbookContext): Promise<{ hits: number; misses: number; evicted: number } | null> {
+async function twoLooks(context: RunbookContext): Promise<readonly (readonly [before: Info, after: Info])[]> {
   const redis = redisOf(context);
   const nodes = nodesOf(await redisReading(context), null).filter((node) => node.presence === 'live');
-  const sum = async (): Promise<{ hits: number; misses: number; evicted: number }> => {
-    const infos = await Promise.all(
-      nodes.map((node) =>
-        redis.command(node.id, ['INFO', 'stats'], { timeoutMs: PING_TIMEOUT_MS, signal: context.signal }),
-      ),
-    );
-    const count = (info: unknown, name: string): number =>
-      Number(new RegExp(`^${name}:(\\d+)`, 'm').exec(String(info))?.[1] ?? 0);
-    const total = (name: string): number => infos.reduce<number>((all, info) => all + count(info, name), 0);
-    return { hits: total('keyspace_hits'), misses: total('keyspace_misses'), evicted: total('evicted_keys') };
-  };
-  if (nodes.length === 0) return null;
-  const before = await sum();
+  const options = { timeoutMs: PING_TIMEOUT_MS, signal: context.signal };
+  const look = () =>
+    Promise.all(nodes.map(async ({ id }) => parseInfo(String(await redis.command(id, ['INFO', 'all'], options)))));
+  if (nodes.length === 0) return [];
+  const before = await look();
   await context.clock.sleep(SAMPLE_MS, context.signal);
-  const after = await sum();
-  return {
-    hits: after.hits - before.hits,
-    misses: after.misses - before.misses,
-    evicted: after.evicted - before.evicted,
-  };
+  return (await look()).map((after, place) => [before[place]!, after]);
+}
+
+async function hitRate(context: RunbookContext): Promise<ReadingValue> {
+  let [hits, misses] = [0, 0];
+  for (const [before, after] of await twoLooks(context)) {
+    const lookups = lookupsBetween(before, after);
+    if (lookups === null) return { value: null, why: words('ownLookups') };
+    hits += lookups.hits;
+    misses += lookups.misses;
+  }
+  return hits + misses > 0 ? { value: hits / (hits + misses) } : { value: null, why: words('noLookups') };
+}
+
+async function evictedKeys(context: RunbookContext): Promise<ReadingValue> {
+  const evicted = (info: Info): number => numberOf(info, 'evicted_keys') ?? 0;
+  return { value: sumOf((await twoLooks(context)).map(([before, after]) => evicted(after) - evicted(before))) };
 }
 
 export const redisReadings: readonly ReadingDefinition[] = [
@@ -127,16 +133,12 @@ export const redisReadings: readonly ReadingDefinition[] = [
     name: 'redis.hit-rate',
     as: 'percent',
     of: 'none',
-    read: async (context) => {
-      const change = await counters(context);
-      const lookups = change === null ? 0 : change.hits + change.misses;
-      return lookups > 0 ? { value: change!.hits / lookups } : { value: null, why: words('noLookups') };
-    },
+    read: hitRate,
   },
   {
     name: 'redis.evicted',
     as: 'number',
     of: 'none',
-    read: async (context) => ({ value: (await counters(context))?.evicted ?? null }),
+    read: evictedKeys,
   },
 ];

@@ -162,6 +162,8 @@ export interface RedisClient {
 /** Since the servers started, or their statistics were reset. */
 export interface CommandUse {
   readonly command: string;
+  /** Redis does not count by client, so this goes by the command. `tools`: Marsad, exporters and replicas. `both`: Marsad sends it, too. */
+  readonly sender: 'applications' | 'both' | 'tools';
   readonly calls: number;
   readonly totalMs: number;
   readonly meanMs: number;

@@ -17,6 +17,10 @@ export interface CacheTotals {
   readonly all: number;
   /** Hits ÷ lookups over the last minute, 0–1. Null while nobody looks anything up. */
   readonly hitRatio: number | null;
+  /** False while there are too few lookups for the ratio to say anything. */
+  readonly isHitRatioTelling: boolean;
+  /** So much of the last minute is not in the ratio, because Marsad itself looked up keys: the longest time of any server. */
+  readonly leftOutMs: number;
   readonly opsPerSecond: number | null;
   readonly usedMemoryBytes: number | null;
   /** 0: at least one node has no maxmemory, so there is no limit to speak of. */
@@ -36,6 +40,8 @@ export function cacheTotals(view: View): CacheTotals {
     read: totalOf(holders, 'usedMemoryBytes').known,
     all: holders.length,
     hitRatio: hitRatioOf(view),
+    isHitRatioTelling: hasEnoughLookups(view),
+    leftOutMs: lookupsIn(view.redisFigures).leftOutMs,
     opsPerSecond: sum('opsPerSecond'),
     usedMemoryBytes: sum('usedMemoryBytes'),
     maxMemoryBytes: limits.sum,
@@ -58,22 +64,27 @@ export function wholeHitRatio(view: View): number | null {
   return wholeSum(view, 'usedMemoryBytes') === null ? null : hitRatioOf(view);
 }
 
-/** Lookups of every server: replicas answer reads, too. */
-export function lookupsPerSecond({ redisFigures }: View): number {
-  return lookupsIn(redisFigures).perSecond;
+/** With less traffic than this in the whole cluster a hit ratio says nothing. */
+const MIN_LOOKUPS_PER_SECOND = 5;
+
+/** Lookups of every server count: replicas answer reads, too. */
+export function hasEnoughLookups({ redisFigures }: View): boolean {
+  return lookupsIn(redisFigures).perSecond >= MIN_LOOKUPS_PER_SECOND;
 }
 
 function hitRatioOf({ redisFigures }: View): number | null {
   return lookupsIn(redisFigures).hitRatio;
 }
 
-/** Each server's ratio of the last minute is weighed by how much is asked of it now. In a quiet second all count alike. */
+/** Each server's ratio of the last minute is weighed by how much was asked of it. Where that is not known, all count alike. */
 const lookupsIn = oncePer((figures: View['redisFigures']) => {
-  let [perSecond, weighed, weight, ratios, servers] = [0, 0, 0, 0, 0];
+  let [perSecond, weighed, weight, ratios, servers, leftOutMs] = [0, 0, 0, 0, 0, 0];
+  const [ofLookups, ofLeftOut] = [columnOf('lookupsPerSecond'), columnOf('leftOutMs')];
   const [ofRatio, ofHits, ofMisses] = [columnOf('hitRatio'), columnOf('hitsPerSecond'), columnOf('missesPerSecond')];
   for (const row of rowsIn(figures)) {
     const ratio = row[ofRatio] ?? null;
-    const lookups = (row[ofHits] ?? 0) + (row[ofMisses] ?? 0);
+    const lookups = row[ofLookups] ?? (row[ofHits] ?? 0) + (row[ofMisses] ?? 0);
+    leftOutMs = Math.max(leftOutMs, row[ofLeftOut] ?? 0);
     perSecond += lookups;
     if (ratio === null) continue;
     weighed += ratio * lookups;
@@ -81,7 +92,7 @@ const lookupsIn = oncePer((figures: View['redisFigures']) => {
     ratios += ratio;
     servers += 1;
   }
-  return { perSecond, hitRatio: weight > 0 ? weighed / weight : shareOf(ratios, servers) };
+  return { perSecond, leftOutMs, hitRatio: weight > 0 ? weighed / weight : shareOf(ratios, servers) };
 });
 
 /** Outside a cluster a replica has all keys, too: it stands in for a primary that cannot be read. */

@@ -4,7 +4,7 @@ import type { AlertRule } from '../model/alert.ts';
 import type { FleetState } from '../model/fleet.ts';
 import { MONGO_FIGURES, type MongoMember } from '../model/mongo.ts';
 import { REDIS_FIGURES, type FiguresRow } from '../model/redis.ts';
-import { wholeHitRatio, wholeSum } from './cache-totals.ts';
+import { hasEnoughLookups, wholeHitRatio, wholeSum } from './cache-totals.ts';
 import { MONGO_READINGS, type MongoFigure } from './mongo.ts';
 import type { Reading } from './reading.ts';
 import { CLUSTER_TOTALS, RECORDED, type RecordedFigure } from './recorded.ts';
@@ -22,7 +22,7 @@ export function figuresOf(state: FleetState): Figures {
   const collections = Object.values(mongoCollections);
   const ofCluster = (name: (typeof CLUSTER_TOTALS)[number]) =>
     [`cluster.${name}`, [[CLUSTER, wholeSum(state, name)]]] as const;
-  return [
+  const figures: Figures = [
     ...ofServers('redis', REDIS_FIGURES, redisFigures),
     ...(redis === null
       ? []
@@ -36,6 +36,12 @@ export function figuresOf(state: FleetState): Figures {
     ['data.documents', collections.map(({ namespace, documents }) => [namespace, documents] as const)],
     ['console.tookMs', [[CONSOLE, clock.tookMs]]],
   ];
+  if (hasEnoughLookups(state)) return figures;
+  // The ratio of a handful of lookups must neither raise an alert nor stand in a report.
+  return figures.map(([figure, values]) => [
+    figure,
+    figure.endsWith('.hitRatio') ? values.map(([subject]) => [subject, null] as const) : values,
+  ]);
 }
 
 function ofServers(area: string, names: readonly string[], rows: Readonly<Record<string, FiguresRow>>): Figures {

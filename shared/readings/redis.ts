@@ -12,7 +12,7 @@ interface Node {
 
 const isPrimary = ({ role }: Node): boolean => role === 'primary';
 
-/** Rates are per second over the last tick. Null: no figure, and never a guess. */
+/** Rates are per second over the last tick, without the work of Marsad itself. Null: no figure, and never a guess. */
 export const REDIS_READINGS = {
   opsPerSecond: { as: 'rate', title: 'ops', charts: ['cache-cluster'] },
   hitsPerSecond: { as: 'rate', charts: ['cache-cluster'] },
@@ -92,6 +92,10 @@ export const REDIS_READINGS = {
       judge: (_, lagMs) => ({ grave: lagMs > LAG_GRAVE_MS }),
     },
   },
+  /** The mean over the seconds that the hit ratio is of. */
+  lookupsPerSecond: { as: 'rate' },
+  /** So much of the last 60 s is not in the hit ratio, because Marsad itself looked up keys. */
+  leftOutMs: { as: 'ms', grain: 1000 },
 } as const satisfies Readonly<Record<string, Reading<Node>>>;
 
 export type RedisFigure = keyof typeof REDIS_READINGS;

@@ -1,12 +1,9 @@
 // The readings of a cluster, a replica set and the backups as a whole.
 
-import { lookupsPerSecond, wholeHitRatio } from './cache-totals.ts';
+import { hasEnoughLookups, wholeHitRatio } from './cache-totals.ts';
 import type { BackupSet } from '../model/backup.ts';
 import type { FleetState } from '../model/fleet.ts';
 import type { Reading } from './reading.ts';
-
-/** With less traffic than this in the whole cluster a hit ratio says nothing. */
-const LEAST_LOOKUPS_PER_SECOND = 5;
 
 export const REDIS_TOTALS = {
   hitRatio: {
@@ -17,7 +14,7 @@ export const REDIS_TOTALS = {
       below: 0.84,
       goal: 0.85,
       problem: 'redis.hit-ratio',
-      counts: (fleet) => lookupsPerSecond(fleet) >= LEAST_LOOKUPS_PER_SECOND,
+      counts: hasEnoughLookups,
     },
   },
 } as const satisfies Readonly<Record<string, Reading<FleetState, FleetState>>>;

@@ -37,28 +37,29 @@ export const CACHE_COLUMNS = pick(
 );
 
 /** In one sentence; then of how many nodes it is, where some cannot be read. */
-export function cacheSummary({ hitRatio, read, all }: CacheTotals): readonly Text[] {
+export function cacheSummary({ hitRatio, isHitRatioTelling, leftOutMs, read, all }: CacheTotals): readonly Text[] {
   // Rounded up it could read like the goal it has missed.
   const values = { rate: Math.floor((hitRatio ?? 0) * 1000) / 1000, goal: HIT_RATIO_GOAL };
+  const verdict = values.rate >= HIT_RATIO_GOAL ? 'cache.good' : 'cache.low';
+  const withoutRatio = leftOutMs > 0 ? 'cache.notKnown' : 'cache.quiet';
   return [
-    hitRatio === null
-      ? viewText('cache.quiet')
-      : viewText(hitRatio >= HIT_RATIO_GOAL ? 'cache.good' : 'cache.low', values),
+    hitRatio === null ? viewText(withoutRatio) : viewText(isHitRatioTelling ? verdict : 'cache.few', values),
+    ...(leftOutMs > 0 ? [viewText('cache.leftOut', { leftOutMs: Math.ceil(leftOutMs / 1000) * 1000 })] : []),
     ...(read < all ? [viewText('cache.part', { read, all })] : []),
   ];
 }
 
 /** The figures a decision hangs on. */
 export function cacheFacts(totals: CacheTotals): readonly Fact[] {
-  const { read, hitRatio, usedMemoryBytes, maxMemoryBytes } = totals;
+  const { read, hitRatio, isHitRatioTelling, leftOutMs, usedMemoryBytes, maxMemoryBytes } = totals;
   const share = REDIS_SHARES.usedMemory.of(totals);
   return [
     {
       title: viewText('cache.hitRate', { goal: HIT_RATIO_GOAL }),
       value: hitRatio,
       as: 'percent',
-      tone: hitRatio !== null && hitRatio < HIT_RATIO_GOAL ? 'attention' : undefined,
-      missing: viewText(read === 0 ? 'cache.notRead' : 'cache.noLookups'),
+      tone: hitRatio !== null && isHitRatioTelling && hitRatio < HIT_RATIO_GOAL ? 'attention' : undefined,
+      missing: viewText(read === 0 ? 'cache.notRead' : leftOutMs > 0 ? 'cache.ownLookups' : 'cache.noLookups'),
     },
     factOf(REDIS_READINGS.opsPerSecond, totals.opsPerSecond),
     {

@@ -14,6 +14,7 @@ import { hasTableForEachSlot, scanNode } from '../../redis/keys/scan-node.ts';
 import { largestFamilies } from '../../redis/keys/summarise.ts';
 import type { FactsOfKey } from '../../redis/keys/top-keys.ts';
 import type { RedisAccess } from '../../redis/redis-access.ts';
+import { lookupsSinceStart } from '../../redis/reading/own-traffic.ts';
 import { keyspaceOf, numberOf, parseInfo, type Info } from '../../redis/reading/parse-info.ts';
 import { formatAddress } from '../../../shared/address.ts';
 import { AppError } from '../../../shared/errors.ts';
@@ -26,6 +27,8 @@ const LONGEST_MS = 4_000;
 const MOST_KEYS = 100_000;
 const MOST_OF_NODE = 7_000;
 const LISTED_FAMILIES = 100;
+/** Where more lookups than this may be of a restore or a slot move, the counters say nothing of the application. */
+const MAX_DOUBTFUL_SHARE = 0.05;
 
 export async function readCacheReport(
   session: Session,
@@ -33,8 +36,7 @@ export async function readCacheReport(
   signal: AbortSignal,
   wanted?: number,
 ): Promise<CacheReport> {
-  // This is read before any key is asked for: such a question counts as a hit, too.
-  const asked = await askEachNode(session, [['INFO'], ['CLIENT', 'LIST', 'TYPE', 'REPLICA']], signal);
+  const asked = await askEachNode(session, [['INFO', 'all'], ['CLIENT', 'LIST', 'TYPE', 'REPLICA']], signal);
   const infos = asked.answered.map(({ node, server, replies: [info] }) => serverOf(node, server, String(info)));
   const { redis, fleet } = await knownRedis(session);
   const primaries = asked.answered.map(({ node }) => node).filter(holdsKeys);
@@ -76,7 +78,9 @@ function serverOf({ role }: RedisNode, server: string, reply: string): CacheServ
   const info = parseInfo(reply);
   const figure = (name: string): number => numberOf(info, name) ?? 0;
   const { keys, keysWithTtl } = keyspaceOf(info);
-  const [hits, misses] = [figure('keyspace_hits'), figure('keyspace_misses')];
+  const counted = lookupsSinceStart(info);
+  const isMixed = counted.doubtful > (counted.hits + counted.misses) * MAX_DOUBTFUL_SHARE;
+  const { hits, misses } = isMixed ? { hits: 0, misses: 0 } : counted;
   return {
     server,
     role,

@@ -30,7 +30,7 @@ export function registerCache(program: Command): void {
     description: t('help.cache'),
     json: {
       atMs: '',
-      cluster: { read: t('json.read'), all: t('json.all'), ...FIGURES },
+      cluster: { read: t('json.read'), all: t('json.all'), ...FIGURES, ...fields('isHitRatioTelling', 'leftOutMs') },
       nodes: [{ ...fields('nodeId', 'host', 'port', 'maxMemoryPolicy', 'fragmentationRatio', 'clients'), ...FIGURES }],
     },
     read: async (session) => cacheView(await readAreas(session, ['redis'])),

@@ -2,6 +2,7 @@
 
 import type { CommandList, CommandUse, ServerTrouble } from '../../../shared/contract/redis-insight.ts';
 import type { Session } from '../../fleet/session.ts';
+import { senderOf } from '../../redis/reading/own-traffic.ts';
 import { parseInfo } from '../../redis/reading/parse-info.ts';
 import { askEachNode, type NodeReplies, type Reply } from './each-node.ts';
 import { listOf } from '../server-lists.ts';
@@ -34,7 +35,7 @@ export async function readCommands(session: Session, atMs: number, signal: Abort
   };
 }
 
-type NodeUse = Omit<CommandUse, 'share' | 'meanMs'>;
+type NodeUse = Omit<CommandUse, 'sender' | 'share' | 'meanMs'>;
 
 /** `cmdstat_get:calls=1,usec=9,usec_per_call=9.00,rejected_calls=0,failed_calls=0`, `latency_percentiles_usec_get:p50=1,p99=2,p99.9=3` */
 export function usesOf(commandStats: string, latencyStats: string): readonly NodeUse[] {
@@ -65,6 +66,7 @@ export function joinUses(nodes: readonly (readonly NodeUse[])[]): readonly Comma
     const p99s = uses.flatMap(({ p99Ms }) => p99Ms ?? []);
     return {
       command,
+      sender: senderOf(command.toLowerCase().replace(' ', '|')),
       calls,
       totalMs,
       meanMs: calls === 0 ? 0 : totalMs / calls,

@@ -62,6 +62,7 @@ export function registerCommands(program: Command): void {
       rows: [
         {
           ...fields('command', 'calls', 'totalMs', 'meanMs', 'p99Ms'),
+          sender: 'applications, both, tools',
           share: t('json.timeShare'),
           ...fields('failed', 'rejected'),
         },

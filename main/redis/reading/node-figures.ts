@@ -3,18 +3,9 @@
 import { columnOf, REDIS_FIGURES, type FiguresRow } from '../../../shared/model/redis.ts';
 import type { RedisFigure, RedisFigures } from '../../../shared/readings/redis.ts';
 import { RateMeter, StepCounter, type Counts } from '../../connect/rate-meter.ts';
+import { TrafficMeter } from './own-traffic.ts';
 import { isEmpty, keyspaceOf, numberOf, pooled, type Info } from './parse-info.ts';
 import { NO_LAG_FIGURE, type Lag } from './replication-lag.ts';
-
-/** Counters of INFO (CONFIG RESETSTAT sets them back). */
-const COUNTERS = {
-  opsPerSecond: 'total_commands_processed',
-  hitsPerSecond: 'keyspace_hits',
-  missesPerSecond: 'keyspace_misses',
-  expiredPerSecond: 'expired_keys',
-} as const satisfies Partial<Record<RedisFigure, string>>;
-
-type Rate = keyof typeof COUNTERS;
 
 const WINDOW_MS = 60_000;
 /** Counters of which a single busy tick says little. */
@@ -41,7 +32,8 @@ export interface Asked extends Pick<RedisFigures, 'certificateMs' | 'answerMs'> 
 
 /** Remembers the last minute of one node's counters. */
 export class NodeMeter {
-  readonly #rates = new RateMeter<Rate>(WINDOW_MS);
+  readonly #traffic = new TrafficMeter();
+  readonly #expiries = new RateMeter<'keys'>();
   readonly #stream = new RateMeter<'written'>(WINDOW_MS);
   readonly #evictions = new RateMeter<'keys'>(EVICTIONS_WINDOW_MS);
   readonly #slow = new RateMeter<SlowRate>(WINDOW_MS);
@@ -80,22 +72,17 @@ export class NodeMeter {
 
   #measure(info: Info, atMs: number): FiguresRow {
     const life = info.get('run_id') ?? '';
-    this.#rates.take(
-      atMs,
-      life,
-      forEachRate((rate) => numberOf(info, COUNTERS[rate])),
-    );
+    const traffic = this.#traffic.take(info, atMs, life);
+    this.#expiries.take(atMs, life, { keys: numberOf(info, 'expired_keys') });
     const slow = SLOW_RATES.map((rate) => [rate, SLOW_COUNTERS[rate](info)] as const);
     this.#slow.take(atMs, life, Object.fromEntries(slow) as Counts<SlowRate>);
     this.#evictions.take(atMs, life, { keys: numberOf(info, 'evicted_keys') });
-    const hits = this.#rates.change('hitsPerSecond');
-    const misses = this.#rates.change('missesPerSecond');
     const { keys, keysWithTtl } = isEmpty(info) ? { keys: null, keysWithTtl: null } : keyspaceOf(info);
     this.#keys = keys ?? this.#keys;
     const figures: Readonly<Record<RedisFigure, number | null>> = {
-      ...forEachRate((rate) => this.#rates.perSecond(rate)),
+      ...traffic,
+      expiredPerSecond: this.#expiries.perSecond('keys'),
       evictedPerSecond: this.#evictions.average('keys') ?? this.#evictions.perSecond('keys'),
-      hitRatio: hits === null || misses === null || hits + misses === 0 ? null : hits / (hits + misses),
       usedMemoryBytes: numberOf(info, 'used_memory'),
       maxMemoryBytes: numberOf(info, 'maxmemory'),
       keys,
@@ -137,7 +124,7 @@ export class NodeMeter {
   /** Null before Redis 6.2, and while nobody asks anything. */
   #errorShare(info: Info, atMs: number, life: string): number | null {
     const [told, done] = [numberOf(info, 'total_error_replies'), numberOf(info, 'total_commands_processed')];
-    this.#errors.take(atMs, life, { errors: told, commands: done });
+    this.#errors.take(atMs, life, { errors: told, commands: done === null ? null : done - this.#traffic.keyWork });
     const [errors, commands] = [this.#errors.change('errors'), this.#errors.change('commands')];
     return errors === null || !commands ? null : Math.min(1, errors / commands);
   }
@@ -169,8 +156,4 @@ function refusalsIn(info: Info): number | null {
 function failedSavesIn(info: Info): number | null {
   const saves = ['rdb_last_bgsave_status', 'aof_last_write_status'].flatMap((field) => info.get(field) ?? []);
   return saves.length === 0 ? null : saves.filter((status) => status !== 'ok').length;
-}
-
-function forEachRate(figure: (rate: Rate) => number | null): Counts<Rate> {
-  return Object.fromEntries((Object.keys(COUNTERS) as Rate[]).map((rate) => [rate, figure(rate)])) as Counts<Rate>;
 }

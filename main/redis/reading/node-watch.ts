@@ -47,10 +47,10 @@ const RETRY_MS = { first: 250, longest: 800 } as const;
 
 const INFO_SECTIONS: RedisCommand = [
   'INFO',
-  ...['server', 'clients', 'memory', 'persistence', 'stats', 'replication', 'keyspace', 'errorstats'],
+  ...['server', 'clients', 'memory', 'persistence', 'stats', 'replication', 'keyspace', 'errorstats', 'commandstats'],
 ];
 /** Before Redis 7, INFO takes no list. */
-const INFO_PLAIN: RedisCommand = ['INFO'];
+const INFO_PLAIN: RedisCommand = ['INFO', 'all'];
 const SAVE_STATUS = 'rdb_last_bgsave_status';
 const CLUSTER_INFO: RedisCommand = ['CLUSTER', 'INFO'];
 const CLUSTER_NODES: RedisCommand = ['CLUSTER', 'NODES'];

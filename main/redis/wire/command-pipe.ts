@@ -9,6 +9,7 @@ import { ErrorReply, ReplyReader, encodeCommand } from './resp.ts';
 import { selectError, timeoutError, toRedisError } from '../errors.ts';
 import type { Safety } from './node-connection.ts';
 import { openSocket } from './open-socket.ts';
+import { beginsWithExists, WORK_MARK, workMarker } from './work-mark.ts';
 import type { CommandPipe, Pipe, PipeOptions, RedisSocketOptions } from '../redis-access.ts';
 
 const SILENCE_MS = 60_000;
@@ -62,6 +63,7 @@ export async function openPipe<Reply>(
     new Promise((resolve, reject) => {
       if (socket.destroyed) return reject(closed(options));
       safety.permit();
+      if (beginsWithExists(bytes)) markWork();
       waiting.push({ count, replies: [], resolve, reject });
       socket.write(bytes);
     });
@@ -76,10 +78,13 @@ export async function openPipe<Reply>(
     const refusal = new Error(answer.message);
     throw argv[0] === 'SELECT' ? selectError(refusal, options, database) : toRedisError(refusal, options);
   };
+  const markWork = workMarker(() => sayHello(WORK_MARK));
   try {
     if (password !== null) await sayHello('AUTH', ...(username === null ? [] : [username]), password);
     if (database !== 0) await sayHello('SELECT', String(database));
     await sayHello(...(connectionName === null ? ['PING'] : ['CLIENT', 'SETNAME', connectionName]));
+    // By its name the slow log tells Marsad from an application. A user who may not name a connection may read all the same.
+    if (connectionName === null) sayHello('CLIENT', 'SETNAME', 'marsad').catch(() => undefined);
     await safety.confirm?.();
   } catch (error) {
     socket.destroy();

@@ -13,6 +13,7 @@ import { lifeOf, type CertificateLife } from '../../connect/tls-files.ts';
 import { timeoutError, toRedisError } from '../errors.ts';
 import { isKnownToRead, nameOf, parseCommandInfo, reads, type CommandInfo } from '../guard.ts';
 import { openClient, type ClientSettings } from './open-client.ts';
+import { needsMark, WORK_MARK, workMarker } from './work-mark.ts';
 import type { RedisBufferReply, RedisCommand, RedisEndpoint } from '../redis-access.ts';
 import { appError } from '../../kit/app-error.ts';
 
@@ -63,6 +64,8 @@ export function openNodeConnection(
   /** What this server says of commands that were asked after; forgotten with the socket, for it may be another version then. */
   let infos = new Map<string, CommandInfo | undefined>();
 
+  const markWork = workMarker(async () => client?.call(WORK_MARK));
+
   async function open(): Promise<Redis> {
     const { redis, ready } = openClient(endpoint, settings);
     client = redis;
@@ -101,6 +104,7 @@ export function openNodeConnection(
     const redis = await opening;
     const refusal = refusalOf(commands);
     if (refusal !== null) await requireReading(redis, commands, refusal);
+    if (commands.some(needsMark)) markWork();
     // No pause between the permit and the socket.
     const pipeline = redis.pipeline();
     // The client turns replies to some commands in small letters into objects, so names go out in capitals.

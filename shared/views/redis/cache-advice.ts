@@ -150,9 +150,12 @@ function aboutPolicy(primaries: readonly CacheServer[], fullest: CacheServer): r
   ];
 }
 
+/** Of fewer lookups, a handful would decide. */
+const MIN_LOOKUPS = 100;
+
 function aboutHits(primaries: readonly CacheServer[]): readonly Advice[] {
   const [hits, misses] = [total(primaries, 'hits'), total(primaries, 'misses')];
-  const rate = hits + misses === 0 ? 1 : hits / (hits + misses);
+  const rate = hits + misses < MIN_LOOKUPS ? 1 : hits / (hits + misses);
   if (rate >= HIT_RATIO_GOAL) return [];
   const [evicted, expired] = [total(primaries, 'evicted'), total(primaries, 'expired')];
   const reading = viewText('advice.hits.reading', { rate: Math.floor(rate * 1000) / 1000, evicted, expired });

@@ -54,6 +54,7 @@ export const CLIENT_COLUMNS: readonly NamedColumn<RedisClient>[] = [
 
 export const COMMAND_COLUMNS: readonly NamedColumn<CommandUse>[] = [
   { id: 'command', title: 'load.command' },
+  { id: 'sender', title: 'load.sender', value: ({ sender }) => viewText(`load.sender.${sender}`) },
   { id: 'share', title: 'load.share', as: 'percent' },
   { id: 'totalMs', title: 'load.total', as: 'ms' },
   { id: 'calls', title: 'load.calls', as: 'number' },

@@ -5,20 +5,18 @@ import { holdsKeys } from '../../../../shared/model/redis.ts';
 import { CLUSTER } from '../../../../shared/readings/recorded-figures.ts';
 import { HIT_RATIO_GOAL } from '../../../../shared/readings/totals.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
+import { lookupsSinceStart } from '../../../redis/reading/own-traffic.ts';
 import { keyspaceOf, numberOf, type Info } from '../../../redis/reading/parse-info.ts';
 import { DAY_MS, earned, missing, unknown, type Point, type PointContext } from '../point.ts';
 import { keySample } from '../reads/keys.ts';
 import { isWatchedEnough, lastWeek } from '../reads/past.ts';
-import { callsIn, highestBy, nodeInfos, ofAll, redisTraffic, sum, tooQuiet } from '../reads/servers.ts';
+import { highestBy, nodeInfos, ofAll, redisTraffic, sum, tooQuiet } from '../reads/servers.ts';
 import ar from './caching.ar.json' with { type: 'json' };
 import en from './caching.en.json' with { type: 'json' };
 
 const w = wordingsOf(en, ar);
 
 const COMMON = { freshMs: DAY_MS, needs: 'redis' } as const;
-
-/** Redis counts these as hits, and Marsad asks them of thousands of keys. */
-const OWN_LOOKUPS = /^cmdstat_(type|pttl|object)\b/;
 
 const hitRate: Point = {
   ...COMMON,
@@ -31,15 +29,19 @@ const hitRate: Point = {
   async read(context) {
     const infos = await context.once(nodeInfos);
     if (infos.gaps.length > 0) return ofAll(infos.gaps);
-    const total = (of: (info: Info) => number | null): number =>
-      sum(infos.answered.map(({ answer }) => of(answer) ?? 0));
-    const own = total((info) => callsIn(info, (name) => OWN_LOOKUPS.test(name)));
-    const hits = Math.max(0, total((info) => numberOf(info, 'keyspace_hits')) - own);
-    const lookups = hits + total((info) => numberOf(info, 'keyspace_misses'));
+    const ofNodes = infos.answered.map(({ answer }) => lookupsSinceStart(answer));
+    const total = (name: 'hits' | 'misses' | 'doubtful'): number => sum(ofNodes.map((each) => each[name]));
+    const [hits, doubtful] = [total('hits'), total('doubtful')];
+    const lookups = hits + total('misses');
     const counted = { operations: lookups, spanMs: redisTraffic(infos).spanMs };
     const [quiet] = tooQuiet(counted);
     if (quiet !== undefined) return quiet;
     const week = await recordedHits(context);
+    if (week === null && doubtful > 0) {
+      // The verdict must be the same whether all the doubtful lookups were hits, or none.
+      const needed = (lookups - doubtful) * HIT_RATIO_GOAL;
+      if (hits >= needed && hits - doubtful <= needed) return unknown(w('hit-rate.mixed', { doubtful, lookups }));
+    }
     const rate = week?.rate ?? hits / lookups;
     const values = { rate: Math.floor(rate * 1000) / 1000, goal: HIT_RATIO_GOAL };
     const line =

@@ -6,6 +6,7 @@ import { presentIn } from '../../../../shared/model/health.ts';
 import type { Verdict } from '../../../../shared/model/ready/scorecard.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import { numberOf, sectionOf } from '../../../mongo/reading/set-status.ts';
+import { isOwnClientName } from '../../../redis/wire/work-mark.ts';
 import { askEachNode } from '../../redis-insight/each-node.ts';
 import { DAY_MS, earned, missing, unknown, type Point, type PointContext } from '../point.ts';
 import { isWatchedEnough, lastWeek, tooShort, WEEK_MS } from '../reads/past.ts';
@@ -86,7 +87,7 @@ const redisCommands: Point = {
   async read(context) {
     const { call, once, profileId, nowMs } = context;
     const [slow, infos] = await Promise.all([call('redis.slowLog', { profileId }), once(nodeInfos)]);
-    const blocking = slow.rows.filter(({ tookMs, atMs }) => tookMs >= BLOCKS_MS && nowMs - atMs < WEEK_MS);
+    const blocking = slow.rows.filter(({ tookMs, atMs, clientName }) => tookMs >= BLOCKS_MS && nowMs - atMs < WEEK_MS && !isOwnClientName(clientName));
     // Only the name: keys and values belong to the user's customers, and a look is kept.
     const faults = [...Map.groupBy(blocking, ({ command }) => command.split(' ')[0]!.toUpperCase())]
       .filter(([, same]) => same.length >= FEWEST_BLOCKS)

@@ -6,7 +6,7 @@ import { wordingsOf, type Wording } from '../../../../shared/text.ts';
 import { unknown, type PointContext } from '../point.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
-import { gapsOf, nodeInfos } from './servers.ts';
+import { gapsOf } from './servers.ts';
 
 const w = wordingsOf(en, ar);
 
@@ -20,8 +20,7 @@ export interface KeySample {
   readonly keyGaps: readonly Verdict[];
 }
 
-export async function keySample({ call, once, profileId }: PointContext): Promise<KeySample> {
-  await once(nodeInfos); // the counters are read first: a question about a key counts as a hit
+export async function keySample({ call, profileId }: PointContext): Promise<KeySample> {
   const report = await call('redis.cacheReport', { profileId });
   const { seen, total, unread } = report;
   const gaps = gapsOf(unread);

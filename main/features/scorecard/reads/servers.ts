@@ -93,12 +93,12 @@ export function mongoTraffic({ answered }: Told<MongoMember, Document>): Traffic
   return { operations: sum(counts), spanMs: Math.min(...answered.map(({ answer }) => upMsOf(answer))) };
 }
 
-/** What consoles, Sentinels and replicas send, also while no application is there. */
+/** What consoles, Sentinels and replicas send while no application is there, and what Marsad sends to scan, move and restore keys. */
 const WATCHING =
-  /^cmdstat_(acl|auth|client|cluster|command|config|dbsize|hello|info|latency|memory|object|ping|psync|pttl|publish|readonly|replconf|role|scan|select|slowlog|subscribe|time|type)\b/;
+  /^cmdstat_(acl|asking|auth|client|cluster|command|config|dbsize|dump|exists|hello|info|latency|memory|migrate|object|pexpire|pexpireat|pexpiretime|ping|psync|pttl|publish|readonly|replconf|restore|role|scan|select|slowlog|subscribe|time|type|unlink)\b/;
 
 /** `commands`: matches the names of lines such as `cmdstat_get`. */
-export function callsIn(info: Info, commands: (name: string) => boolean): number {
+function callsIn(info: Info, commands: (name: string) => boolean): number {
   const lines = [...info].filter(([name]) => name.startsWith('cmdstat_') && commands(name));
   return sum(lines.map(([, figures]) => Number(/^calls=(\d+)/.exec(figures)?.[1] ?? 0)));
 }

@@ -6,6 +6,7 @@ import { hasSlot, slotOfKey, type SlotRange } from '../../../../shared/slots.ts'
 import { redisOf } from '../../../readings/shared-reading.ts';
 import type { RedisSocketOptions } from '../../../redis/redis-access.ts';
 import { throughTunnel } from '../../../redis/wire/open-socket.ts';
+import { WORK_MARK } from '../../../redis/wire/work-mark.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 import { startWriteProbe, type WriteProbe } from '../../write-probe.ts';
 import type { FailoverData } from './plan.ts';
@@ -26,7 +27,7 @@ export function startRedisProbe(context: StepContext, data: FailoverData): Write
     servers,
     async write(server, counter) {
       access.assertMayWrite();
-      return Number((await clients[server].set(key, counter, 'PX', KEY_TTL_MS, 'GET')) ?? 0);
+      return writeCounter(clients[server], key, counter);
     },
     /** Where MOVED points. */
     nextAfter(error) {
@@ -38,6 +39,13 @@ export function startRedisProbe(context: StepContext, data: FailoverData): Write
       for (const client of Object.values(clients)) client.disconnect();
     },
   });
+}
+
+/** Returns the counter that it replaced. Redis counts that as a lookup, so a mark follows which keeps it out of the hit rate. */
+export async function writeCounter(client: Redis, key: string, counter: number): Promise<number> {
+  const replaced = await client.set(key, counter, 'PX', KEY_TTL_MS, 'GET');
+  client.call(WORK_MARK).catch(() => undefined);
+  return Number(replaced ?? 0);
 }
 
 /** A key that names its run and falls into one of the shard's slots. */

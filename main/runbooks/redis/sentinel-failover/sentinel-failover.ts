@@ -22,7 +22,7 @@ import { requirePrimaryOf, sentinelGroup } from '../sentinels/group.ts';
 import { failoverChecks } from './checks.ts';
 import { holdWrites, PAUSE_MS, type HeldWrites } from './hold-writes.ts';
 import { leadsIn, MODES, Parameters, plan, serverNamed, type SentinelFailoverData } from './plan.ts';
-import { openProbeClient } from '../failover/probe.ts';
+import { openProbeClient, writeCounter } from '../failover/probe.ts';
 
 export const redisSentinelFailover = defineRunbook({
   id: 'redis.sentinel-failover',
@@ -179,7 +179,6 @@ async function doAllFollow(context: RunbookContext, data: SentinelFailoverData):
 
 /** Writes wait while Marsad holds them. */
 const WRITE_TIMEOUT_MS = 15_000;
-const KEY_TTL_MS = 60_000;
 
 /** `leadsTo`: the id of the server that the Sentinels name now. */
 function startSentinelProbe(
@@ -196,7 +195,7 @@ function startSentinelProbe(
     servers,
     async write(server, counter) {
       access.assertMayWrite();
-      return Number((await clients.get(server)!.set(key, counter, 'PX', KEY_TTL_MS, 'GET')) ?? 0);
+      return writeCounter(clients.get(server)!, key, counter);
     },
     nextAfter: leadsTo,
     async cleanUp(server) {

@@ -10,7 +10,8 @@ import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import { requireDatabase } from '../../../redis/keys/databases.ts';
 import { familyOf, coarseFamilyOf } from '../../../redis/keys/key-family.ts';
-import { parseInfo, numberOf } from '../../../redis/reading/parse-info.ts';
+import { lookupsBetween } from '../../../redis/reading/own-traffic.ts';
+import { parseInfo, type Info } from '../../../redis/reading/parse-info.ts';
 import type { KeyEvent, KeyEvents, OnKeyEvent } from '../../../redis/redis-access.ts';
 import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../../runbook/runbook.ts';
 import { field, journalledAct, wordsIn, Duration } from '../../parts.ts';
@@ -117,7 +118,7 @@ async function watch(context: StepContext, { database, forMs, nodes }: Required<
   const listeners = new Map<string, KeyEvents>();
   try {
     for (const { id, label } of nodes) listeners.set(label, await redis.openKeyEvents(id, onEvent));
-    const before = await lookups(context, nodes);
+    const before = await infosOf(context, nodes);
     for (const node of nodes) await redis.command(node.id, ['CONFIG', 'SET', SETTING, withEvents(node.before)]);
     const beganMs = clock.now();
     while (clock.now() - beganMs < forMs && heard() < MOST_EVENTS) {
@@ -126,7 +127,7 @@ async function watch(context: StepContext, { database, forMs, nodes }: Required<
         text('watch.soFar', { missed: counts.missed.total, left: Math.max(0, forMs - clock.now() + beganMs) }),
       );
     }
-    const after = await lookups(context, nodes);
+    const after = await infosOf(context, nodes);
     for (const [label, listener] of listeners)
       if (!listener.isOpen) await context.missing(`deaf ${label}`, text('missing.deaf', { node: label }));
     for (const { node, error } of await putBack(context, nodes)) {
@@ -134,11 +135,10 @@ async function watch(context: StepContext, { database, forMs, nodes }: Required<
       const { label, before: value } = node;
       await context.missing(`setting ${label}`, text('missing.setting', { node: label, value: shown(value) }));
     }
-    // A server that was restarted counts from 0.
-    const grown = (figure: 'hits' | 'misses'): number =>
-      [...after].reduce((sum, [id, now]) => sum + Math.max(0, now[figure] - (before.get(id) ?? now)[figure]), 0);
+    const counted = [...after].map(([id, now]) => lookupsBetween(before.get(id) ?? now, now));
+    const grown = (figure: 'hits' | 'misses'): number => counted.reduce((sum, each) => sum + (each?.[figure] ?? 0), 0);
     const [hits, misses] = [grown('hits'), grown('misses')];
-    const outcome = hits + misses <= 0 ? 'watch.quiet' : 'watch.done';
+    const outcome = counted.includes(null) ? 'watch.mixed' : hits + misses === 0 ? 'watch.quiet' : 'watch.done';
     return text(elsewhere.events === 0 ? outcome : `${outcome}.elsewhere`, {
       elsewhere: elsewhere.events,
       others: someOf([...elsewhere.databases].toSorted((a, b) => a - b)),
@@ -155,17 +155,12 @@ async function watch(context: StepContext, { database, forMs, nodes }: Required<
   }
 }
 
-interface Lookups {
-  readonly hits: number;
-  readonly misses: number;
-}
-
-/** Reads how many lookups each node has counted, by its id. A node that does not answer is left out. */
-async function lookups(context: StepContext, nodes: readonly WatchedNode[]): Promise<ReadonlyMap<string, Lookups>> {
-  const read = async ({ id }: WatchedNode): Promise<readonly [string, Lookups]> => {
-    const info = parseInfo(String(await redisOf(context).command(id, ['INFO', 'stats'])));
-    return [id, { hits: numberOf(info, 'keyspace_hits') ?? 0, misses: numberOf(info, 'keyspace_misses') ?? 0 }];
-  };
+/** By the id of the node. A node that does not answer is left out. */
+async function infosOf(context: StepContext, nodes: readonly WatchedNode[]): Promise<ReadonlyMap<string, Info>> {
+  const read = async ({ id }: WatchedNode): Promise<readonly [string, Info]> => [
+    id,
+    parseInfo(String(await redisOf(context).command(id, ['INFO', 'all']))),
+  ];
   const results = await Promise.allSettled(nodes.map(read));
   return new Map(results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : [])));
 }
