@@ -1,5 +1,6 @@
 // How the memory of a cache is used: what each server says of itself, and what a sample of the keys tells. All of it only reads.
 
+import { z } from 'zod';
 import type { UseCell } from '../readings/expiry-outlook.ts';
 import { call } from './define.ts';
 import { OnDatabase, type InDatabases, type KeyFamily, type UnreadNode } from './redis-insight.ts';
@@ -46,6 +47,6 @@ export interface CacheReport extends InDatabases {
 }
 
 export const cacheAdviceContract = {
-  /** Looks at a part of the keys, for some seconds at most. */
-  'redis.cacheReport': call<CacheReport>()('read', OnDatabase),
+  /** Looks at a part of the keys, for some seconds at most. `isBrief`: at about 2,000, for whoever has not asked for a scan. */
+  'redis.cacheReport': call<CacheReport>()('read', OnDatabase.extend({ isBrief: z.boolean().default(false) })),
 };

@@ -9,8 +9,8 @@ export const feature: Feature<typeof cacheAdviceContract> = {
   start: async ({ fleet, clock }) => {
     const { readCacheReport } = await import('./read-report.ts');
     return {
-      'redis.cacheReport': ({ profileId, database }, { signal }) =>
-        readCacheReport(fleet.session(profileId), clock, signal, database),
+      'redis.cacheReport': ({ profileId, ...wanted }, { signal }) =>
+        readCacheReport(fleet.session(profileId), clock, signal, wanted),
     };
   },
 };

@@ -26,6 +26,9 @@ import { askEachNode, type Reply } from '../redis-insight/each-node.ts';
 const LONGEST_MS = 4_000;
 const MOST_KEYS = 100_000;
 const MOST_OF_NODE = 7_000;
+/** A brief sample is taken unasked, when a screen opens. */
+const BRIEF_KEYS = 2_000;
+const MIN_OF_NODE = 100;
 const LISTED_FAMILIES = 100;
 /** Where more lookups than this may be of a restore or a slot move, the counters say nothing of the application. */
 const MAX_DOUBTFUL_SHARE = 0.05;
@@ -34,14 +37,15 @@ export async function readCacheReport(
   session: Session,
   clock: Clock,
   signal: AbortSignal,
-  wanted?: number,
+  { database: wanted, isBrief }: { readonly database?: number | undefined; readonly isBrief: boolean },
 ): Promise<CacheReport> {
   const asked = await askEachNode(session, [['INFO', 'all'], ['CLIENT', 'LIST', 'TYPE', 'REPLICA']], signal);
   const infos = asked.answered.map(({ node, server, replies: [info] }) => serverOf(node, server, String(info)));
   const { redis, fleet } = await knownRedis(session);
   const primaries = asked.answered.map(({ node }) => node).filter(holdsKeys);
   const endsMs = performance.now() + LONGEST_MS;
-  const most = Math.min(MOST_OF_NODE, Math.ceil(MOST_KEYS / Math.max(1, primaries.length)));
+  const share = Math.ceil((isBrief ? BRIEF_KEYS : MOST_KEYS) / Math.max(1, primaries.length));
+  const most = Math.min(MOST_OF_NODE, Math.max(MIN_OF_NODE, share));
   const isCluster = fleet.redis?.mode === 'cluster';
   const database = databaseOf(session.profile, wanted);
   const samples = await Promise.all(
@@ -139,7 +143,6 @@ async function sampleNode({
   ...access
 }: SampleWork): Promise<{ readonly parts: readonly SampledPart[] } | { readonly unread: UnreadNode }> {
   let parts: readonly SampledPart[] = [];
-  const seen = (): number => parts.reduce((sum, { keys }) => sum + keys.length, 0);
   try {
     const isWhole = await scanNode({
       ...access,
@@ -162,7 +165,8 @@ async function sampleNode({
         }
         if (!isOpen) part.tally.endGroup();
       },
-      goesOn: () => performance.now() < endsMs && seen() < most,
+      maxKeys: most,
+      goesOn: () => performance.now() < endsMs,
     });
     if (isWhole) for (const { tally } of parts) tally.complete();
     return { parts };

@@ -29,6 +29,8 @@ export interface NodeScan {
   readonly clockedBy?: string | null;
   /** Keys to look at; all of them without it. */
   readonly wanted?: KeyPattern;
+  /** The scan ends with the group of keys that reaches this count. */
+  readonly maxKeys?: number;
   /** How many keys there are, of each stratum. */
   onTotals(totals: readonly number[]): void;
   /** `every`: how many keys one stands for whose type and expiry were asked. */
@@ -51,7 +53,7 @@ const BRIEFER = [
 
 /** True when all was seen; false where `goesOn` said no, or a slot was too large. Rejects with the AppError of the node. */
 export async function scanNode(scan: NodeScan): Promise<boolean> {
-  const { redis, clock, nodeId, slots, signal } = scan;
+  const { redis, clock, nodeId, slots, signal, maxKeys = Infinity } = scan;
   const endpoint = redis.endpoint(nodeId);
   const open = async (id: string, role: RedisNode['role']): Promise<KeyPipe> => {
     const opening = redis.openKeyPipe(id, role);
@@ -100,7 +102,7 @@ export async function scanNode(scan: NodeScan): Promise<boolean> {
     let isWhole = true;
     for (;;) {
       // The server works on one page while this process adds up the one before.
-      while (asked.length < PAGES_AT_ONCE && left.size > 0 && scan.goesOn()) {
+      while (asked.length < PAGES_AT_ONCE && left.size > 0 && seen < maxKeys && scan.goesOn()) {
         // The one of which least was seen: whenever somebody stops, all have given their share.
         const [entry] = [...left].toSorted(([, a], [, b]) => shareOf(a) - shareOf(b));
         const [index, stratum] = entry!;
@@ -114,7 +116,8 @@ export async function scanNode(scan: NodeScan): Promise<boolean> {
         if (page.value.some(({ isCut }) => isCut)) isWhole = false;
         stratum.seen += page.value.reduce((sum, { names }) => sum + names.length, 0);
         if (restMs > 0) await clock.sleep(restMs, signal);
-        const groups = page.value.map((group) => only(group, scan.wanted));
+        const groups = firstGroups(page.value, maxKeys - seen).map((group) => only(group, scan.wanted));
+        if (groups.length < page.value.length) isWhole = false;
         const every = scan.isBrief ? BRIEFER.find(({ after }) => seen >= after)!.every : 1;
         const names = groups.map((group) => group.names);
         seen += names.reduce((sum, { length }) => sum + length, 0);
@@ -152,6 +155,12 @@ interface AskedPage {
 
 function shareOf({ seen, total }: { readonly seen: number; readonly total: number }): number {
   return seen / Math.max(1, total);
+}
+
+function firstGroups(groups: readonly KeyGroup[], keys: number): readonly KeyGroup[] {
+  let count = 0;
+  const last = groups.findIndex(({ names }) => (count += names.length) >= keys);
+  return last === -1 ? groups : groups.slice(0, last + 1);
 }
 
 function only(group: KeyGroup, wanted: KeyPattern | undefined): KeyGroup {

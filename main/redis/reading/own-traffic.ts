@@ -11,7 +11,20 @@ import { fieldsBeginning, numberOf, type Info } from './parse-info.ts';
 const GROUPS = {
   /** Consoles, exporters and replicas send these all day. */
   monitoring: [
-    ...['info', 'cluster', 'client', 'config', 'slowlog', 'latency', 'acl', 'command', 'role', 'replconf', 'psync', 'sync'],
+    ...[
+      'info',
+      'cluster',
+      'client',
+      'config',
+      'slowlog',
+      'latency',
+      'acl',
+      'command',
+      'role',
+      'replconf',
+      'psync',
+      'sync',
+    ],
     ...['readonly', 'asking', 'memory|stats', 'memory|doctor'],
   ],
   mark: [WORK_MARK],
@@ -30,7 +43,9 @@ type Group = keyof typeof GROUPS;
 type Calls = Record<Group, number>;
 
 const GROUP_NAMES = Object.keys(GROUPS) as Group[];
-const GROUP_OF = new Map(GROUP_NAMES.flatMap((group) => GROUPS[group].map((name) => [name.toLowerCase(), group] as const)));
+const GROUP_OF = new Map(
+  GROUP_NAMES.flatMap((group) => GROUPS[group].map((name) => [name.toLowerCase(), group] as const)),
+);
 const callsBy = (count: (group: Group) => number): Calls =>
   Object.fromEntries(GROUP_NAMES.map((group) => [group, count(group)])) as Calls;
 const NO_CALLS = callsBy(() => 0);
@@ -86,7 +101,8 @@ function intervalOf(from: Counters, to: Counters): Interval | null {
   return [...Object.values(grown), ...Object.values(calls)].some((count) => count < 0) ? null : { ...grown, calls };
 }
 
-const toolCalls = ({ mark, size, inspection, restore, migrate }: Calls): number => mark + size + inspection + restore + migrate;
+const toolCalls = ({ mark, size, inspection, restore, migrate }: Calls): number =>
+  mark + size + inspection + restore + migrate;
 const probeWrites = ({ set, mark }: Calls): number => Math.min(set, Math.max(0, mark - STRAY_MARKS));
 
 /** For an interval in which Marsad worked on keys. */
@@ -122,8 +138,9 @@ export function lookupsSinceStart(info: Info): Lookups & { readonly doubtful: nu
   const { size, inspection, restore, migrate } = calls ?? NO_CALLS;
   const callsOf = (name: string): number => callsIn(info.get(STAT + name));
   // Applications send TYPE and PTTL, too. Marsad sends no more of them than it has measured, listed or restored keys.
-  const types = Math.min(callsOf('type'), size);
-  const expiries = Math.min(callsOf('pttl') + callsOf('pexpiretime'), size + restore + callsOf('scan') * KEYS_PER_CALL);
+  const listed = size + callsOf('scan') * KEYS_PER_CALL;
+  const types = Math.min(callsOf('type'), listed);
+  const expiries = Math.min(callsOf('pttl') + callsOf('pexpiretime'), listed + restore);
   const left = Math.max(0, hits - inspection - types - expiries);
   const doubtful = Math.min(callsOf('exists'), restore * EXISTS_PER_RESTORE) + Math.min(left, migrate * KEYS_PER_CALL);
   return { hits: left, misses, doubtful: Math.min(doubtful, left + misses) };

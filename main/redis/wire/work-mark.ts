@@ -6,9 +6,21 @@ export const WORK_MARK = 'DBSIZE';
 
 /** Commands on keys that applications send, too. The others that Marsad sends, such as DUMP, are a mark in themselves. */
 export const SHARED_LOOKUPS = ['TYPE', 'PTTL', 'PEXPIRETIME', 'EXISTS'];
-export const SHARED_OTHERS = ['SCAN', 'UNLINK', 'PEXPIRE', 'PEXPIREAT', 'PERSIST', 'RENAME', 'RENAMENX', 'EVAL', 'SELECT'];
+export const SHARED_OTHERS = [
+  'SCAN',
+  'UNLINK',
+  'PEXPIRE',
+  'PEXPIREAT',
+  'PERSIST',
+  'RENAME',
+  'RENAMENX',
+  'EVAL',
+  'SELECT',
+];
 
-const NEEDS_MARK: ReadonlySet<string> = new Set([...SHARED_LOOKUPS, ...SHARED_OTHERS].filter((name) => name !== 'SELECT'));
+const NEEDS_MARK: ReadonlySet<string> = new Set(
+  [...SHARED_LOOKUPS, ...SHARED_OTHERS].filter((name) => name !== 'SELECT'),
+);
 
 /** Well below the time between two readings. */
 const MARK_EVERY_MS = 200;
@@ -17,7 +29,8 @@ export function needsMark([name]: readonly (string | Buffer)[]): boolean {
   return NEEDS_MARK.has(String(name).toUpperCase());
 }
 
-const EXISTS_FIRST = /^(?:\*2\r\n\$6\r\nSELECT\r\n\$\d+\r\n\d+\r\n)?(?:\*1\r\n\$6\r\nASKING\r\n)?\*2\r\n\$6\r\nEXISTS\r\n/;
+const EXISTS_FIRST =
+  /^(?:\*2\r\n\$6\r\nSELECT\r\n\$\d+\r\n\d+\r\n)?(?:\*1\r\n\$6\r\nASKING\r\n)?\*2\r\n\$6\r\nEXISTS\r\n/;
 
 /** Of encoded batches only these need a mark. Any other may be the rest of a transaction, where no command must come between. */
 export function beginsWithExists(batch: Buffer): boolean {

@@ -35,8 +35,11 @@ export function CacheAdvice() {
   const say = useViewWords();
   const profileId = useShownProfileId();
   const database = useDatabase();
-  const { data, error, isAsking, ask } = useAnswer(`${profileId} ${database}`, (signal) =>
-    call('redis.cacheReport', { profileId, database }, { signal }),
+  const [isBrief, setIsBrief] = useState(true);
+  const { data, error, isAsking, ask } = useAnswer(
+    `${profileId} ${database}`,
+    (signal) => call('redis.cacheReport', { profileId, database, isBrief }, { signal }),
+    String(isBrief),
   );
   if (error) {
     return (
@@ -60,6 +63,7 @@ export function CacheAdvice() {
         aside={
           <span className="row gap-10">
             <Age atMs={data.atMs} />
+            {isBrief && data.seen < data.total && <Button onPress={() => setIsBrief(false)}>{t('more')}</Button>}
             <Button isPending={isAsking} onPress={ask}>
               {t('again')}
             </Button>

@@ -39,7 +39,11 @@ test('the scorecard and the roadmap look at no more than 2,000 keys', async () =
 
 test('a key scan, a backup and a key runbook of another console change neither hit rate nor operations', async () => {
   const seen: ReturnType<typeof cacheTotals>[] = [];
-  const stop = watcher.app.subscribe('fleet.watch', { profileId }, { onState: (fleet) => seen.push(cacheTotals(fleet)) });
+  const stop = watcher.app.watch(
+    'fleet.watch',
+    { profileId },
+    { onState: (fleet) => seen.push(cacheTotals(fleet)), onEnd: () => undefined },
+  );
   await waitFor(() => seen.at(-1)?.opsPerSecond === 0);
   // The application finds one key in four.
   await send(400, (index) => ['get', `${index % 4 === 0 ? 'cart' : 'gone'}:${index}`]);

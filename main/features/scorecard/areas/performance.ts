@@ -87,7 +87,9 @@ const redisCommands: Point = {
   async read(context) {
     const { call, once, profileId, nowMs } = context;
     const [slow, infos] = await Promise.all([call('redis.slowLog', { profileId }), once(nodeInfos)]);
-    const blocking = slow.rows.filter(({ tookMs, atMs, clientName }) => tookMs >= BLOCKS_MS && nowMs - atMs < WEEK_MS && !isOwnClientName(clientName));
+    const blocking = slow.rows.filter(
+      ({ tookMs, atMs, clientName }) => tookMs >= BLOCKS_MS && nowMs - atMs < WEEK_MS && !isOwnClientName(clientName),
+    );
     // Only the name: keys and values belong to the user's customers, and a look is kept.
     const faults = [...Map.groupBy(blocking, ({ command }) => command.split(' ')[0]!.toUpperCase())]
       .filter(([, same]) => same.length >= FEWEST_BLOCKS)

@@ -2,7 +2,8 @@
 
 import type { CacheReport } from '../../../../shared/contract/cache-advice.ts';
 import type { Verdict } from '../../../../shared/model/ready/scorecard.ts';
-import { wordingsOf, type Wording } from '../../../../shared/text.ts';
+import { someOf, wordingsOf, type Wording } from '../../../../shared/text.ts';
+import { otherDatabases } from '../../../../shared/views/redis/databases.ts';
 import { unknown, type PointContext } from '../point.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -16,18 +17,20 @@ export interface KeySample {
   readonly extent: Wording;
   /** Of nodes that did not tell. */
   readonly gaps: readonly Verdict[];
-  /** The same, and one where no key was seen. */
+  /** The same, and one where no key was seen, or where other numbered databases hold keys, too. */
   readonly keyGaps: readonly Verdict[];
 }
 
 export async function keySample({ call, profileId }: PointContext): Promise<KeySample> {
-  const report = await call('redis.cacheReport', { profileId });
+  const report = await call('redis.cacheReport', { profileId, isBrief: true });
   const { seen, total, unread } = report;
   const gaps = gapsOf(unread);
+  const databases = otherDatabases(report).map(({ database }) => database);
+  const others = databases.length > 0 ? [unknown(w('keys.databases', { databases: someOf(databases) }))] : [];
   return {
     report,
     extent: seen >= total ? w('keys.all', { seen }) : w('keys.part', { seen, total }),
     gaps,
-    keyGaps: seen === 0 && gaps.length === 0 ? [unknown(w('keys.none'))] : gaps,
+    keyGaps: seen === 0 && gaps.length + others.length === 0 ? [unknown(w('keys.none'))] : [...gaps, ...others],
   };
 }
