@@ -8,6 +8,7 @@ import { AppError } from '../../shared/errors.ts';
 import type { Wording } from '../../shared/text.ts';
 import { appError, errorPart, errorWording } from '../kit/app-error.ts';
 import { readPlain } from '../kit/files/plain-file.ts';
+import { USER_AGENTS } from '../kit/user-agents.ts';
 import { trustSystemAuthorities } from './tls-files.ts';
 
 export interface HttpQuestion {
@@ -44,7 +45,7 @@ export async function askHttp(http: HttpQuestion, signal: AbortSignal): Promise<
       agent: false,
       lookup: lookupElsewhere,
       headers: {
-        'user-agent': 'marsad',
+        'user-agent': USER_AGENTS.plain,
         accept: '*/*',
         ...(http.body === null ? {} : { 'content-type': 'application/json' }),
       },

@@ -3,6 +3,7 @@
 import { Agent, request, type IncomingHttpHeaders } from 'node:http';
 import { Agent as SecureAgent } from 'node:https';
 import { trustSystemAuthorities } from '../connect/tls-files.ts';
+import { USER_AGENTS } from '../kit/user-agents.ts';
 
 export interface HttpRequest {
   /** With its leading slash and its query. */
@@ -40,7 +41,7 @@ export function httpClient(url: string, timeoutMs = 5000): HttpClient {
   function send(asked: HttpRequest, untilMs: number): Promise<HttpAnswer> {
     const { path, method = 'GET', body } = asked;
     const headers = {
-      'user-agent': 'marsad-load',
+      'user-agent': USER_AGENTS.load,
       ...(body !== undefined && { 'content-type': 'application/json' }),
       ...asked.headers,
     };

@@ -1,11 +1,12 @@
-// The hit rate of real visitors, from the newest lines of an access log of nginx. Nothing of a line is kept but its cache status and time.
+// The hit rate of real visitors, from the newest lines of an access log of nginx. Marsad's own requests are left out by their user agent.
+// Nothing of a line is kept but its cache status and time.
 
 import { AppError } from '../../../shared/errors.ts';
 import { tallyOf, type CacheStatus, type CdnAudit } from '../../../shared/model/ready/cdn.ts';
 import { wordingsOf } from '../../../shared/text.ts';
 import { errorWording } from '../../kit/app-error.ts';
 import { openPlain } from '../../kit/files/plain-file.ts';
-import { USER_AGENT } from './audit.ts';
+import { isOwnRequest } from '../../kit/user-agents.ts';
 import { statusOfWord } from './cache-status.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -14,16 +15,22 @@ const words = wordingsOf(en, ar);
 
 const NEWEST_BYTES = 8_000_000;
 const STATUS = /(?<![^\s"=:[])(?:HIT|STALE|UPDATING|REVALIDATED|EXPIRED|MISS|BYPASS)(?![^\s",;\]])/g;
+/** A browser, or a quoted product with its version, such as `"curl/8.5"`. */
+const AGENT = /Mozilla\/\d|"(?!HTTP\/|TLS)[A-Za-z][\w.-]*\/\d/;
 
 export async function readAccessLog(file: string): Promise<NonNullable<CdnAudit['log']>> {
-  let lines: readonly string[];
+  let all: readonly string[];
   try {
-    lines = (await newestLines(file)).filter((line) => !line.includes(USER_AGENT));
+    all = await newestLines(file);
   } catch (error) {
     const reason = error instanceof AppError ? errorWording(error) : ((error as NodeJS.ErrnoException).code ?? '?');
     return { file, ...tallyOf([]), fromMs: null, toMs: null, why: words('log.unread', { file, reason }) };
   }
+  const lines = all.filter((line) => !isOwnRequest(line));
   const tally = tallyOf(lines.map(statusOfLine));
+  const hasAgents = lines.length < all.length || lines.some((line) => AGENT.test(line));
+  if (tally.hitRate !== null && !hasAgents)
+    return { file, ...tallyOf([]), fromMs: null, toMs: null, why: words('log.no-agent', { file }) };
   const why = tally.hitRate === null ? words(lines.length === 0 ? 'log.empty' : 'log.no-status', { file }) : null;
   return { file, ...tally, fromMs: timeOf(lines[0]), toMs: timeOf(lines.at(-1)), why };
 }
@@ -47,7 +54,8 @@ async function newestLines(file: string): Promise<readonly string[]> {
 /** In whatever format the log has. Quoted texts other than one word are the visitor's own, who could write HIT into them. */
 function statusOfLine(line: string): CacheStatus {
   const own = line.replaceAll(/"(?:\\.|[^"\\])*"/g, (quoted) => (/^"\w*"$/.test(quoted) ? quoted : '""'));
-  return statusOfWord(own.match(STATUS)?.at(-1) ?? '');
+  const bare = own.replaceAll(/"\w*"/g, '""');
+  return statusOfWord((bare.match(STATUS) ?? own.match(STATUS))?.at(-1) ?? '');
 }
 
 /** `$time_local` or `$time_iso8601`. */

@@ -5,14 +5,12 @@ import type { SiteTarget } from '../../../shared/model/ready/site.ts';
 import { wordingsOf, type Wording } from '../../../shared/text.ts';
 import { isOnSite } from '../../fleet/profiles/site-of.ts';
 import { atOnce } from '../../kit/at-once.ts';
+import { USER_AGENTS } from '../../kit/user-agents.ts';
 import { judge } from './judge.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 const words = wordingsOf(en, ar);
-
-/** By it the access log tells Marsad's requests from those of visitors. */
-export const USER_AGENT = 'marsad-cdn-audit';
 
 /** The first may fill the cache, so the later ones show whether it keeps the answer. */
 const REQUESTS = 3;
@@ -54,7 +52,7 @@ async function auditOne(site: SiteTarget, address: string, signal: AbortSignal):
 async function ask(url: URL, signal: AbortSignal): Promise<Response | Wording> {
   const late = AbortSignal.timeout(ANSWER_MS);
   try {
-    const options = { headers: { 'user-agent': USER_AGENT }, signal: AbortSignal.any([signal, late]) };
+    const options = { headers: { 'user-agent': USER_AGENTS.cdnAudit }, signal: AbortSignal.any([signal, late]) };
     const answer = await fetch(url, { ...options, redirect: 'manual' });
     // Some caches keep nothing of an answer that nobody read to its end.
     let bytes = 0;

@@ -25,8 +25,9 @@ export async function latestAudit(engine: Engine, profileId: string): Promise<Cd
 export async function auditAndKeep(engine: Engine, profileId: string, signal: AbortSignal): Promise<CdnAudit> {
   const [{ auditAddresses }, { readAccessLog }] = await Promise.all([import('./audit.ts'), import('./access-log.ts')]);
   const site = siteOf(engine.fleet.profile(profileId));
-  const log = site.accessLog === undefined ? null : await readAccessLog(site.accessLog);
   const addresses = await auditAddresses(site, signal);
+  // Read last: the audit's own lines show whether the log names user agents.
+  const log = site.accessLog === undefined ? null : await readAccessLog(site.accessLog);
   const own = tallyOf(addresses.flatMap(({ statuses }) => statuses));
   const audit = { atMs: engine.clock.now(), addresses, own, log };
   await fileOf(engine, profileId).change(() => audit);

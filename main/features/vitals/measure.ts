@@ -10,6 +10,7 @@ import { spreadOf, VITALS, type Device, type Measurement } from '../../../shared
 import { isOnSite } from '../../fleet/profiles/site-of.ts';
 import { appError } from '../../kit/app-error.ts';
 import { withinTime } from '../../kit/within-time.ts';
+import { USER_AGENTS } from '../../kit/user-agents.ts';
 import { adviceOf } from './advice.ts';
 import { findBrowser } from './find-browser.ts';
 import { HAS_INP, HAS_LCP, IDLE_POINT, listeningScript, PageLoad, PAINTED, REPORT } from './page-script.ts';
@@ -94,9 +95,17 @@ function said(error: unknown): { readonly reason: string } {
   return { reason: line.replace(/^\w+\.\w+: /, '').slice(0, 200) };
 }
 
+/** Sites choose what to send by the browser's name, so it stays. */
+async function userAgentOf(browser: Browser): Promise<string> {
+  const session = await browser.newBrowserCDPSession();
+  const { userAgent } = await session.send('Browser.getVersion');
+  await session.detach();
+  return `${userAgent} ${USER_AGENTS.vitals}`;
+}
+
 async function loadOnce(browser: Browser, script: string, order: MeasureOrder): Promise<PageLoad> {
   const { site, address, device, clock, signal } = order;
-  const context = await browser.newContext({ ...SCREENS[device], acceptDownloads: false, serviceWorkers: 'block' });
+  const context = await browser.newContext({ ...SCREENS[device], userAgent: await userAgentOf(browser), acceptDownloads: false, serviceWorkers: 'block' });
   const page = await context.newPage();
   await page.addInitScript(script);
   if (device === 'phone') {

@@ -41,10 +41,15 @@ const Tally = z.object({
 });
 export type Tally = z.infer<typeof Tally>;
 
+/** The requests for which a cache looked. */
+export function lookupsIn({ HIT = 0, STALE = 0, REVALIDATED = 0, EXPIRED = 0, MISS = 0 }: Tally['counts']): number {
+  return HIT + STALE + REVALIDATED + EXPIRED + MISS;
+}
+
 export function tallyOf(statuses: readonly CacheStatus[]): Tally {
   const counts: Tally['counts'] = {};
   for (const status of statuses) counts[status] = (counts[status] ?? 0) + 1;
-  const looked = statuses.length - (counts.BYPASS ?? 0) - (counts.DYNAMIC ?? 0) - (counts.NONE ?? 0);
+  const looked = lookupsIn(counts);
   return { counts, hitRate: looked === 0 ? null : statuses.filter(isHit).length / looked };
 }
 

@@ -111,19 +111,25 @@ test('a purge of nginx counts first, takes only its paths, and the next request 
   await readFile(foreign);
 });
 
-test('the hit rate of visitors comes from the access log, without the audit’s own requests', async () => {
+test('the hit rate of visitors comes from the access log, without any request of Marsad', async () => {
   const site = { ...at(nginx, RULED_PATHS), ...files };
   const logged = (path: string) => waitFor(async () => (await readFile(files.accessLog, 'utf8')).includes(path));
   await get(`${nginx}/api/last-before`);
   await logged('last-before');
   await writeFile(files.accessLog, '');
   await audit(site);
+  const { profileId } = await withSite(site);
+  await app.call('security.probe', { profileId, only: 'site' });
+  await app.call('vitals.measure', { profileId, address: '/index.html', loads: 1 });
   for (let visit = 0; visit < 3; visit += 1) await get(`${nginx}/assets/app.js`);
   await get(`${nginx}/assets/new.js?x=HIT`, { 'user-agent': 'a HIT b' });
   await logged('new.js');
   const { log } = await audit(site);
   assert.deepEqual([log?.counts.HIT, log?.counts.MISS, log?.hitRate], [3, 1, 0.75]);
   assert.ok(log!.fromMs! > 0);
+  const accessLog = join(folder, 'without-agents.log');
+  await writeFile(accessLog, '10.0.0.1 [2026-01-01T00:00:00+00:00] "GET /a.html HTTP/1.1" 200 HIT\n');
+  assert.equal((await audit({ ...site, accessLog })).log!.hitRate, null);
   assert.match((await audit({ ...site, accessLog: '/no/such.log' })).log!.why!.en, /cannot read/);
 });
 

@@ -69,7 +69,7 @@ http {
     server_tokens off;
     server_names_hash_bucket_size 128;
     log_format timed '$remote_addr [$time_iso8601] "$request" $status $body_bytes_sent '
-                     '$request_time $upstream_addr $upstream_cache_status';
+                     '$request_time $upstream_addr $upstream_cache_status "$http_user_agent"';
     access_log ${log === null ? (isTrial ? 'off' : '/dev/stdout timed') : `${log}/access.log timed`};
 
 ${['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `    ${name}_temp_path ${data}/${name};`).join('\n')}

@@ -12,6 +12,7 @@ import { openBare, type Way } from '../../../connect/way.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { systemClock } from '../../../kit/system-clock.ts';
 import { withinTime } from '../../../kit/within-time.ts';
+import { USER_AGENTS } from '../../../kit/user-agents.ts';
 import { codeOf } from '../../../connect/knock.ts';
 
 const ANSWER_MS = 6000;
@@ -76,7 +77,7 @@ export async function visitorOf(home: URL, listed: readonly string[], signal: Ab
       const response = await new Promise<IncomingMessage>((resolve, reject) =>
         (url.protocol === 'https:' ? secure : plain)(url, {
           ...{ agent: false, signal: AbortSignal.any([signal, AbortSignal.timeout(ANSWER_MS)]) },
-          headers: { 'user-agent': 'marsad-security-probe', accept: 'text/html,*/*', ...headers },
+          headers: { 'user-agent': USER_AGENTS.securityProbe, accept: 'text/html,*/*', ...headers },
           lookup: (_name, { all }, done) =>
             process.nextTick(() => (all ? done(null, found) : done(null, reached, isIP(reached)))),
           rejectUnauthorized: false, // a bad certificate is a finding of its own, and nothing secret is sent
