@@ -109,7 +109,7 @@ test('a server that hangs up on everybody has not refused old TLS', async (conte
   );
 });
 
-test('a site that answers every path with its front page has no open paths, and a cloud’s own services are not asked', async (context) => {
+test('a site that answers every path with its front page proves no login', async (context) => {
   const port = await portOf(
     createSite((_, answer) => answer.setHeader('content-type', 'text/html').end('<p>app')),
     context,
@@ -118,7 +118,33 @@ test('a site that answers every path with its front page has no open paths, and 
     const { findings } = await probeSite([address], { ...probing, proofToken: 'token', loginPaths });
     return findings.find(({ probe }) => probe === 'needs-login')!;
   };
-  assert.equal((await statesOf(`http://127.0.0.1:${port}`)).state, 'passed');
+  assert.equal((await statesOf(`http://127.0.0.1:${port}`)).state, 'unknown');
   assert.equal((await statesOf(`http://127.0.0.1:${port}`, '/account')).state, 'unknown');
-  assert.match((await statesOf('http://169.254.169.254/')).says[0]!.en, /own services/);
+});
+
+test('only a private path that is treated unlike the front page proves a login', async (context) => {
+  let statuses = { front: 0, others: 0 };
+  const port = await portOf(
+    createSite(({ url }, answer) => answer.writeHead(url === '/' ? statuses.front : statuses.others).end()),
+    context,
+  );
+  for (const [front, others, loginPaths, probe, wanted] of [
+    [200, 404, [], 'needs-login', 'unknown'],
+    [200, 404, ['/account'], 'needs-login', 'unknown'],
+    [200, 401, [], 'needs-login', 'unknown'],
+    [200, 401, ['/account'], 'needs-login', 'passed'],
+    [200, 403, ['/account'], 'needs-login', 'passed'],
+    [403, 403, ['/account'], 'needs-login', 'unknown'],
+    [404, 404, [], 'cors', 'unknown'],
+    [404, 404, [], 'headers', 'unknown'],
+  ] as const) {
+    statuses = { front, others };
+    const { findings } = await probeSite([`http://127.0.0.1:${port}`], { ...probing, proofToken: '', loginPaths });
+    assert.equal(findings.find((each) => each.probe === probe)!.state, wanted, `${probe} ${front} ${others}`);
+  }
+});
+
+test('a cloud’s own services are not asked', async () => {
+  const { findings } = await probeSite(['http://169.254.169.254/'], { ...probing, proofToken: '', loginPaths: [] });
+  assert.match(findings[0]!.says[0]!.en, /own services/);
 });

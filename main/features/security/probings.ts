@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import type { ProbeRequest, SecurityState } from '../../../shared/contract/ready/security.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
-import { SecurityReport, SitePath, worstFirst } from '../../../shared/model/ready/security.ts';
+import { Finding, SecurityReport, SitePath, worstFirst } from '../../../shared/model/ready/security.ts';
 import { wordingsOf } from '../../../shared/text.ts';
 import { audited } from '../../audit/audited.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -22,8 +22,8 @@ const DAY_MS = 86_400_000;
 const Kept = z.object({
   proofToken: z.string(),
   loginPaths: z.array(SitePath),
-  /** `of`: tells whether the profile still names what was probed. */
-  last: z.object({ of: z.string(), report: SecurityReport }).nullable(),
+  /** `of`: tells whether the profile still names what was probed. `earlier`: the newest findings of what the last probing left out. */
+  last: z.object({ of: z.string(), report: SecurityReport, earlier: z.array(Finding).default([]) }).nullable(),
 });
 
 export const addressesOf = ({ site, apps }: Profile): readonly string[] => [
@@ -116,9 +116,19 @@ export async function probeAndKeep(
 ): Promise<SecurityReport> {
   const profile = engine.fleet.profile(request.profileId);
   const report = await probe(engine, request, signal);
-  await fileOf(engine, profile).change((kept) => ({
-    ...{ ...kept, loginPaths: request.loginPaths ?? kept.loginPaths },
-    last: { of: markOf(profile), report },
+  const of = markOf(profile);
+  const isLeftOut = ({ kind, probe: id }: Finding): boolean =>
+    request.only === (kind === 'site' ? 'databases' : 'site') || (id === 'rate-limit' && request.burstPath === undefined);
+  await fileOf(engine, profile).change(({ last, ...kept }) => ({
+    ...kept,
+    loginPaths: request.loginPaths ?? kept.loginPaths,
+    last: { of, report, earlier: last?.of === of ? [...last.report.findings, ...last.earlier].filter(isLeftOut) : [] },
   }));
   return report;
+}
+
+/** A probing of the site alone, or one without a burst, takes back nothing of what it did not try. */
+export async function earlierFindings(engine: Engine, profile: Profile): Promise<readonly Finding[]> {
+  const { last } = await fileOf(engine, profile).read();
+  return last?.of === markOf(profile) ? last.earlier : [];
 }

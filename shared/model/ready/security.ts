@@ -30,7 +30,7 @@ const Fix = z
   .readonly();
 export type Fix = z.infer<typeof Fix>;
 
-const Finding = z
+export const Finding = z
   .object({
     probe: z.enum(PROBES),
     title: Words,

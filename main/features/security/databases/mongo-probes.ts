@@ -31,6 +31,12 @@ const STATUS = asking({ replSetGetStatus: 1 });
 
 const FIRST_USERS = { id: 'mongo.create-users', parameters: {} };
 
+/** The server lists only the options that it was given. */
+function optionEvidence(name: string, given: unknown, byDefault: unknown): Exchange {
+  const got = given === undefined ? `${name}: – (default: ${String(byDefault)})` : `${name}: ${String(given)}`;
+  return { sent: 'getCmdLineOpts', got };
+}
+
 export function memberProbes(mongo: MongoAccess, member: MongoMember, isInSet: boolean, probing: Probing): Probes {
   const { signal } = probing;
   const way = mongo.wayTo(member.key);
@@ -98,19 +104,20 @@ export function memberProbes(mongo: MongoAccess, member: MongoMember, isInSet: b
     ...(way.tls !== null && tlsProbes(way, fixes, probing)),
     ...versionProbes({ running: lazily(running), holds, upgrade: restart.runbook }, probing.now()),
     async bind() {
-      const { bindIp = 'localhost', bindIpAll = false } = (await started())['net'] ?? {};
-      const addresses = bindIpAll === true ? ['*'] : String(bindIp).split(/\s*,\s*/);
+      const { bindIp, bindIpAll } = (await started())['net'] ?? {};
+      const addresses = bindIpAll === true ? ['*'] : String(bindIp ?? 'localhost').split(/\s*,\s*/);
+      const evidence = bindIpAll === true ? optionEvidence('net.bindIpAll', true, false) : optionEvidence('net.bindIp', bindIp, 'localhost');
       const fix = {
         says: w('fix.bind'),
         lines: 'net:\n  bindIp: localhost,<private-address>',
         ...rolling('mongo.require-login', { listen: 'own' }),
       };
-      return judgeBind(addresses, { sent: 'getCmdLineOpts', got: `net.bindIp: ${addresses.join(',')}` }, fix);
+      return judgeBind(addresses, evidence, fix);
     },
     async 'server-scripts'() {
       if (member.arbiter) return null;
       const isOn = await runsScripts();
-      const evidence = [{ sent: 'getCmdLineOpts', got: `security.javascriptEnabled: ${isOn}` }];
+      const evidence = [optionEvidence('security.javascriptEnabled', (await started())['security']?.javascriptEnabled, true)];
       const fix = { says: w('fix.mongo.scripts'), lines: 'security:\n  javascriptEnabled: false', ...restart };
       return isOn ? failed(w('scripts.on'), evidence, fix) : passed(w('scripts.off'), evidence);
     },

@@ -165,8 +165,11 @@ async function probeCommands(node: Readings): Promise<Outcome> {
   const wrong = strong.filter(({ name }) => name === 'default' || (name !== own && working.has(name)));
   const [first] = wrong;
   if (first === undefined) {
+    // Without the right to name its connections, Marsad cannot tell them from those of an application.
+    const shared = strong.filter(({ name }) => name === own && working.has(name));
+    if (shared.length > 0) return unknown(w('commands.shared', { own }), shared.map(userLine));
     const names = strong.map(({ name }) => name).join(', ');
-    const says = names === '' ? w('commands.nobody') : w('commands.idle', { users: names, own });
+    const says = names === '' ? w('commands.nobody') : w('commands.idle', { users: names });
     return passed(says, (names === '' ? users : strong).map(userLine));
   }
   const says = wrong.map((user) =>

@@ -45,7 +45,8 @@ export async function probeCors(visitor: Visitor, pages: readonly Page[]): Promi
   const trusted = tries.filter(({ isTrusted }) => isTrusted);
   const evidence = (trusted.length > 0 ? trusted : tries).map(({ told }) => told);
   // A limit or a gateway answered in the place of the application. (Many applications refuse a foreign origin with 500.)
-  const isUnasked = tries.some(({ status }) => status === 429 || status > 500);
+  const isUnasked =
+    tries.some(({ status }) => status === 429 || status > 500) || tries.every(({ status }) => status === 404);
   if (trusted.length === 0) return isUnasked ? unknown(w('failing'), evidence) : passed(w('cors.good'), evidence);
   const fix = { says: w('fix.cors'), lines: 'add_header Access-Control-Allow-Origin "https://<your-site>" always;' };
   if (trusted.some(({ withLogin }) => withLogin)) return failed(w('cors.login'), evidence, fix);
@@ -94,13 +95,14 @@ const USUAL_PATHS: Readonly<Record<string, RegExp | null>> = {
   '/actuator/env': /"propertySources"/,
 };
 
-const asksLogin = ({ status, next, body }: Page): boolean =>
-  status === 401 ||
-  status === 403 ||
-  (next !== null && /log-?[io]n|sign[-_]?in|auth|sso/i.test(next.hostname + next.pathname)) ||
-  /<input[^<>]{0,300}type=["']?password/i.test(body);
+const demandsLogin = ({ status, next }: Page): boolean =>
+  status === 401 || (next !== null && /log-?[io]n|sign[-_]?in|auth|sso/i.test(next.hostname + next.pathname));
+/** A firewall that blocks the probe answers 403, too, and some sites have a login form on every page. */
+const hintsAtLogin = ({ status, body }: Page): boolean =>
+  status === 403 || /<input[^<>]{0,300}type=["']?password/i.test(body);
 
-export async function probeLogins(visitor: Visitor, missing: Page, own: readonly string[]): Promise<Outcome> {
+/** Only a path that the user calls private can pass the probe. The usual paths can only fail it: most sites do not have them. */
+export async function probeLogins(visitor: Visitor, front: Page, missing: Page, own: readonly string[]): Promise<Outcome> {
   const tries: { readonly path: string; readonly state: Outcome['state']; readonly told: Exchange }[] = [];
   for (const path of new Set([...own, ...Object.keys(USUAL_PATHS)])) {
     const way = await visitor.follow(new URL(missing.url.origin + path));
@@ -109,7 +111,10 @@ export async function probeLogins(visitor: Visitor, missing: Page, own: readonly
     const isAnyPage = isOk(missing) && headerOf(page, 'content-type') === headerOf(missing, 'content-type');
     const isShown = isOk(page) && !isElsewhere && (USUAL_PATHS[path]?.test(page.body) ?? !isAnyPage);
     const isOpenQuestion = own.includes(path) || page.status === 429 || page.status >= 500;
-    const state = way.some(asksLogin) ? 'passed' : isShown ? 'failed' : isOpenQuestion ? 'unknown' : 'passed';
+    const isUnclearHint = own.includes(path) && hintsAtLogin(front) && front.status === page.status && !isElsewhere;
+    const ofHint = isUnclearHint ? 'unknown' : 'passed';
+    const withoutHint = isShown ? 'failed' : isOpenQuestion ? 'unknown' : 'passed';
+    const state = way.some(demandsLogin) ? 'passed' : way.some(hintsAtLogin) ? ofHint : withoutHint;
     tries.push({ path, state, told: seen(page) });
   }
   const those = (wanted: Outcome['state']) => tries.filter(({ state }) => state === wanted);
@@ -126,7 +131,9 @@ export async function probeLogins(visitor: Visitor, missing: Page, own: readonly
     });
   }
   if (those('unknown').length > 0) return unknown(w('logins.unclear', { paths: paths('unknown') }), evidence);
-  return passed(w('logins.closed', { paths: paths('passed') }), evidence);
+  // The usual paths are closed, so this alone does not stop a pipeline that fails on `high`.
+  if (own.length === 0) return { ...unknown(w('logins.unnamed'), evidence), severity: 'medium' };
+  return passed(w('logins.closed', { paths: own.join(', ') }), evidence);
 }
 
 /** Ends with the first sign of a limit or of trouble. */

@@ -90,8 +90,8 @@ async function probesOf(urls: readonly URL[], listed: readonly string[], probing
   const ifOwn = (probe: () => Promise<Outcome>) => async () => (await refusal()) ?? probe();
   const missing = lazily(() => missingPage(visitor, url));
   const tls = url.protocol === 'https:' ? tlsProbes(visitor.wayTo(url), TLS_FIXES, probing) : null;
-  // The page of an outage says nothing of the headers of the site.
-  const served = pages.filter(({ status }) => status < 500 && status !== 429);
+  // An error page may be of a proxy or a firewall, and says nothing of the headers of the site.
+  const served = pages.filter(({ status }) => status < 400 || status === 401);
   const ofPages = (probe: (all: readonly Page[]) => Outcome | null) => () =>
     served.length > 0
       ? probe(served)
@@ -106,7 +106,7 @@ async function probesOf(urls: readonly URL[], listed: readonly string[], probing
     ...(tls && { ...tls, 'old-protocols': ifOwn(tls['old-protocols']), 'weak-ciphers': ifOwn(tls['weak-ciphers']) }),
     cors: ifOwn(() => probeCors(visitor, here)),
     'error-pages': ifOwn(async () => probeErrorPages(visitor, await missing(), here)),
-    'needs-login': ifOwn(async () => probeLogins(visitor, await missing(), loginPaths)),
+    'needs-login': ifOwn(async () => probeLogins(visitor, front, await missing(), loginPaths)),
     ...(burstPath !== undefined && {
       'rate-limit': ifOwn(() => probeRateLimit(visitor, new URL(url.origin + burstPath))),
     }),
