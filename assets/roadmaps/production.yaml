@@ -25,7 +25,7 @@ weeks:
             title:
               en: Give Redis its settings for production
               ar: ضبط إعدادات Redis للإنتاج
-            evidence: [{ point: setup.redis-settings }, { point: setup.redis-memory }]
+            evidence: [{ point: setup.redis-settings }, { point: setup.redis-memory }, { kit: redis }]
             runbook: redis.configure
           - id: redis-cluster
             title:
@@ -37,7 +37,7 @@ weeks:
             title:
               en: Give every primary a replica
               ar: إضافة عقدة replica لكل عقدة primary
-            evidence: [{ reading: redis.primaries.alone, is: 0 }]
+            evidence: [{ reading: redis.primaries, at-least: 1 }, { reading: redis.primaries.alone, is: 0 }]
             runbook: redis.add-node
           - id: redis-sentinel
             title:
@@ -78,8 +78,8 @@ weeks:
               ar: إبطال القيم المخزّنة عند تغيّر بياناتها
           - id: cache-expiry
             title:
-              en: Give cached keys a TTL that fits them
-              ar: إعطاء مفاتيح الـ cache قيمة TTL مناسبة
+              en: Give cached keys a TTL
+              ar: إعطاء مفاتيح الـ cache قيمة TTL
             evidence: [{ point: caching.expiry }]
             runbook: redis.expire-keys
           - id: cache-warming
@@ -120,8 +120,8 @@ weeks:
             evidence: [{ reading: mongo.secondaries, at-least: 2 }, { reading: mongo.lag.max, below: 10 s }]
           - id: mongo-writes
             title:
-              en: Lose no acknowledged write in a failover
-              ar: عدم فقد أي كتابة مؤكدة عند failover
+              en: Make majority the default write concern
+              ar: جعل majority القيمة الافتراضية لـ write concern
             evidence: [{ point: availability.safe-writes }]
           - id: mongo-reads
             title:
@@ -210,8 +210,8 @@ weeks:
         tasks:
           - id: dashboards
             title:
-              en: Let a Prometheus feed the dashboards
-              ar: تغذية لوحات المتابعة من Prometheus
+              en: Let a Prometheus read every server
+              ar: قراءة كل الخوادم بواسطة Prometheus
             evidence: [{ point: monitoring.prometheus }]
           - id: alert-rules
             title:
@@ -219,14 +219,14 @@ weeks:
               ar: الاتفاق على قواعد التنبيه وحدودها
           - id: notifications
             title:
-              en: Send alerts to a channel that somebody reads
-              ar: إرسال التنبيهات إلى قناة يتابعها أحد
+              en: Send alerts by mail or webhook
+              ar: إرسال التنبيهات بالبريد أو عبر webhook
             evidence: [{ point: monitoring.channel }]
           - id: vitals-weekly
             title:
               en: Measure the Web Vitals every week
               ar: قياس Web Vitals كل أسبوع
-            evidence: [{ vitals: measured, within-days: 7 }]
+            evidence: [{ vitals: weekly, within-days: 8 }]
           - id: reports
             title:
               en: Agree on who reads the weekly report
@@ -308,7 +308,7 @@ weeks:
             title:
               en: Send the headers that protect a browser
               ar: إرسال الترويسات التي تحمي المتصفح
-            evidence: [{ security: headers }]
+            evidence: [{ security: headers }, { security: content-policy }]
           - id: security-csrf
             title:
               en: Test the application against CSRF
@@ -478,11 +478,11 @@ weeks:
             title:
               en: Tune TTLs and memory against evictions
               ar: ضبط TTL والذاكرة لتقليل مفاتيح evicted
-            evidence: [{ point: caching.eviction }]
+            evidence: [{ point: caching.eviction }, { point: caching.expiry }, { reading: redis.evicted, is: 0 }]
           - id: tune-cdn
             title:
-              en: Answer 95 % of the visitors' requests from the CDN
-              ar: خدمة 95 % من طلبات الزوار من CDN
+              en: Answer 95 % of the visitors' cacheable requests from the CDN
+              ar: خدمة 95 % من طلبات الزوار القابلة للتخزين من CDN
             evidence: [{ cdn: hit-rate }]
           - id: tune-limits
             title:

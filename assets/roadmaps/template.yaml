@@ -40,5 +40,6 @@ weeks:
             title: Make the pages fast
             evidence:
               - { cdn: rules } # or caches, hit-rate
-              - { vitals: LCP } # or CLS, INP, FCP, TTFB, measured
+              - { vitals: LCP } # or CLS, INP, FCP, TTFB, measured, weekly
+              - { kit: redis } # or mongod
               - { run: apps.load, parameter: users, at-least: 1000 }

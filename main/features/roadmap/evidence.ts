@@ -6,6 +6,7 @@ import type { Evidence } from '../../../shared/model/ready/roadmap.ts';
 import type { JudgedPoint } from '../../../shared/model/ready/scorecard.ts';
 import type { RunSummary } from '../../../shared/model/run.ts';
 import { inBoth, say, type Wording } from '../../../shared/text.ts';
+import { isOnSite } from '../../fleet/profiles/site-of.ts';
 import { errorAdvice } from '../../kit/app-error.ts';
 import { atOnce } from '../../kit/at-once.ts';
 import { firstState, withinTime } from '../../kit/within-time.ts';
@@ -16,6 +17,7 @@ import { testWords } from '../../runbook-files/test-words.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
 import { latestAudit } from '../cdn/kept-audit.ts';
 import type { Engine } from '../feature.ts';
+import { earlierFindings } from '../security/probings.ts';
 import { measurementsOf } from '../vitals/kept-measurements.ts';
 import type { Asked, PlanTask } from './plan-file.ts';
 import { auditEvidence, DAY_MS, probeEvidence, vitalsEvidence, type Found } from './reports.ts';
@@ -45,6 +47,7 @@ export async function readEvidence(
 ): Promise<readonly TaskEvidence[]> {
   const { clock } = engine;
   const context = await engine.contextOf(profileId, signal);
+  const { profile } = context;
   const atMs = clock.now();
   const withEvidence = tasks.filter(({ evidence }) => evidence !== undefined);
   const all = new Map(
@@ -54,7 +57,7 @@ export async function readEvidence(
   let judged: Promise<readonly JudgedPoint[]> | undefined;
 
   async function read(asked: Asked): Promise<Found> {
-    const { point, reading, run, security, cdn, vitals } = asked;
+    const { point, reading, run, security, cdn, vitals, kit } = asked;
     const age = { nowMs: atMs, days: asked['within-days'] ?? (run === undefined ? REPORT_DAYS : RUN_DAYS) };
     if (point !== undefined) {
       judged ??= engine.self().call('scorecard.judge', { profileId, points }, { signal });
@@ -62,15 +65,19 @@ export async function readEvidence(
     }
     if (reading !== undefined) return readingEvidence({ ...asked, reading }, context);
     if (run !== undefined) return runEvidence(engine, context, run, asked, age);
+    if (kit !== undefined) return kitEvidence(engine, context, kit);
     if (security !== undefined) {
-      return probeEvidence(
-        security,
-        (await engine.self().call('security.last', { profileId }, { signal })).report,
-        age,
-      );
+      const { report, loginPaths, origins } = await engine.self().call('security.last', { profileId }, { signal });
+      const kinds = [
+        ...(['redis', 'mongo'] as const).filter((kind) => profile[kind] !== undefined),
+        ...(origins.length > 0 ? (['site'] as const) : []),
+      ];
+      return probeEvidence(security, report, age, { kinds, loginPaths, earlier: await earlierFindings(engine, profile) });
     }
     if (cdn !== undefined) return auditEvidence(cdn, await latestAudit(engine, profileId), age);
-    return vitalsEvidence(vitals ?? 'measured', await measurementsOf(engine, profileId), age);
+    const { site } = profile;
+    const measurements = (await measurementsOf(engine, profileId)).filter(({ address }) => site && isOnSite(site, new URL(address)));
+    return vitalsEvidence(vitals ?? 'measured', measurements, age);
   }
 
   const readOrSayWhy = async ([key, asked]: readonly [string, Asked]): Promise<readonly [string, Found]> => {
@@ -116,6 +123,20 @@ function pointEvidence(id: string, judged: readonly JudgedPoint[]): Found {
     place: POINT_STATES[state] === 'missing' ? earnsIt : '#/readiness?tab=scorecard',
     ...(staleAtMs !== null && { untilMs: staleAtMs }),
   };
+}
+
+async function kitEvidence(engine: Engine, context: RunbookContext, kind: NonNullable<Asked['kit']>): Promise<Found> {
+  const product = kind === 'redis' ? 'redis' : 'mongo';
+  if (!context[product]) return { state: 'not-used', says: [words(`without.${product}`)], place: null };
+  const { profile, signal } = context;
+  const { servers } = await engine.self().call('provision.compare', { profileId: profile.id, answers: {} }, { signal });
+  const lines = servers.filter((server) => server.kind === kind).flatMap((server) => server.lines);
+  const place = '#/readiness?tab=provisioning';
+  for (const [state, evidence] of [['differs', 'missing'], ['unknown', 'unknown']] as const) {
+    const settings = [...new Set(lines.filter((line) => line.state === state).map(({ setting }) => setting))];
+    if (settings.length > 0) return { state: evidence, says: [words(`kit.${state}`, { settings: settings.join(', ') })], place };
+  }
+  return { state: lines.length > 0 ? 'holds' : 'unknown', says: [words('kit.same', { count: lines.length })], place };
 }
 
 async function readingEvidence(condition: ReadingCondition, context: RunbookContext): Promise<Found> {

@@ -14,7 +14,7 @@ import type { Path } from '../../runbook-files/placed-steps.ts';
 import { readChecked } from '../../runbook-files/read-file.ts';
 import { POINTS } from '../scorecard/catalogue.ts';
 
-const KINDS = ['reading', 'point', 'run', 'security', 'cdn', 'vitals'] as const;
+const KINDS = ['reading', 'point', 'run', 'security', 'cdn', 'vitals', 'kit'] as const;
 type Kind = (typeof KINDS)[number];
 
 /** One of `KINDS`, and beside it what `MAY_STAND_BESIDE` allows. */
@@ -27,7 +27,9 @@ const Asked = z.strictObject({
   parameter: Name.optional(),
   security: z.enum(['no-critical', 'no-high', ...PROBES]).optional(),
   cdn: z.enum(['caches', 'rules', 'hit-rate']).optional(),
-  vitals: z.enum(['measured', ...VITALS]).optional(),
+  vitals: z.enum(['measured', 'weekly', ...VITALS]).optional(),
+  /** Its servers run as the provisioning kit would set them up. */
+  kit: z.enum(['redis', 'mongod']).optional(),
   'within-days': z.int().min(1).max(3650).optional(),
 });
 export type Asked = z.infer<typeof Asked>;
@@ -39,6 +41,7 @@ const MAY_STAND_BESIDE: Readonly<Record<Kind, readonly string[]>> = {
   security: ['within-days'],
   cdn: ['within-days'],
   vitals: ['within-days'],
+  kit: [],
 };
 
 const Owner = z.string().max(80).optional();

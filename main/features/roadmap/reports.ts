@@ -1,7 +1,7 @@
 // What the last security probing, audit of the CDN and measurement of Web Vitals prove. Nothing to look at proves nothing: a report
 // without a finding of the kind that is asked for is not a pass.
 
-import { HIT_RATE_AIM, isHit, type CdnAudit } from '../../../shared/model/ready/cdn.ts';
+import { CDN_RULES, HIT_RATE_AIM, isHit, lookupsIn, type AuditedAddress, type CdnAudit } from '../../../shared/model/ready/cdn.ts';
 import type { Evidence } from '../../../shared/model/ready/roadmap.ts';
 import { isAtLeast, type Finding, type SecurityReport } from '../../../shared/model/ready/security.ts';
 import { vitalText, type Measurement } from '../../../shared/model/ready/vitals.ts';
@@ -10,6 +10,13 @@ import type { Asked } from './plan-file.ts';
 import { words } from './words.ts';
 
 export const DAY_MS = 86_400_000;
+
+/** With fewer requests, chance moves the hit rate by more than three points. */
+const MIN_REQUESTS = 200;
+const MIN_LOADS = 3;
+/** Three weekly measurements, each of which may be a day early or late. */
+const MIN_SERIES_MS = 13 * DAY_MS;
+const MAX_GAP_MS = 8 * DAY_MS;
 
 export interface Found extends Evidence {
   /** When what holds is too old. */
@@ -40,11 +47,28 @@ function ofReport<Report extends { readonly atMs: number }>(
   return { state, says: [when, ...says], place, untilMs };
 }
 
-export function probeEvidence(asked: NonNullable<Asked['security']>, report: SecurityReport | null, age: Age): Found {
+/** What is known beside the last report. */
+interface Probed {
+  /** What the connection has. */
+  readonly kinds: readonly Finding['kind'][];
+  readonly loginPaths: readonly string[];
+  readonly earlier: readonly Finding[];
+}
+
+export function probeEvidence(
+  asked: NonNullable<Asked['security']>,
+  last: SecurityReport | null,
+  age: Age,
+  { kinds = [], loginPaths = [], earlier = [] }: Partial<Probed> = {},
+): Found {
+  const isOfAll = asked === 'no-critical' || asked === 'no-high';
   const isAsked = ({ probe, severity }: Finding): boolean =>
-    asked === 'no-critical' || asked === 'no-high'
-      ? isAtLeast(severity, asked === 'no-high' ? 'high' : 'critical')
-      : probe === asked;
+    isOfAll ? isAtLeast(severity, asked === 'no-high' ? 'high' : 'critical') : probe === asked;
+  // The evidence is as old as its oldest finding.
+  const report = last && {
+    findings: [...last.findings, ...earlier],
+    atMs: Math.min(last.atMs, ...earlier.filter(isAsked).map(({ atMs }) => atMs)),
+  };
   return ofReport('security', report, age, ({ findings }) => {
     const about = findings.filter(isAsked);
     if (about.length === 0) return ['missing', words('security.untried', { probe: asked })];
@@ -56,6 +80,10 @@ export function probeEvidence(asked: NonNullable<Asked['security']>, report: Sec
       if (found.length > 0)
         return [evidence, ...found.map(({ title, target }) => words(`security.${state}`, { title, target }))];
     }
+    const unprobed = kinds.filter((kind) => !findings.some((each) => each.kind === kind && each.state !== 'unknown'));
+    if (isOfAll && unprobed.length > 0) return ['unknown', ...unprobed.map((kind) => words(`security.unprobed.${kind}`))];
+    // A report of an older version passes without a private path.
+    if (asked === 'needs-login' && loginPaths.length === 0) return ['unknown', words('security.noPaths')];
     return ['holds', ...about.map(({ title, target }) => words('security.passed', { title, target }))];
   });
 }
@@ -65,6 +93,9 @@ export function auditEvidence(asked: NonNullable<Asked['cdn']>, audit: CdnAudit 
     if (asked === 'hit-rate') {
       // Marsad's own requests warm the cache that they measure.
       if (log === null || log.hitRate === null) return ['unknown', log?.why ?? words('cdn.noLog')];
+      const requests = lookupsIn(log.counts);
+      if (requests < MIN_REQUESTS) return ['unknown', words('cdn.few', { requests, least: MIN_REQUESTS })];
+      if (log.toMs !== null && log.toMs + age.days * DAY_MS <= age.nowMs) return ['unknown', words('cdn.oldLog', { atMs: log.toMs })];
       return [
         log.hitRate >= HIT_RATE_AIM ? 'holds' : 'missing',
         words('cdn.rate', { rate: log.hitRate, aim: HIT_RATE_AIM }),
@@ -75,15 +106,23 @@ export function auditEvidence(asked: NonNullable<Asked['cdn']>, audit: CdnAudit 
       listed.map(({ address, why }) => words('cdn.address', { address, why: why ?? '' }));
     const unknown = inState('unknown');
     if (asked === 'caches') {
-      const hits = addresses.filter(({ statuses }) => statuses.some(isHit)).length;
-      if (hits === 0 && unknown.length > 0) return ['unknown', ...named(unknown)];
-      return [hits > 0 ? 'holds' : 'missing', words('cdn.hits', { hits, all: addresses.length })];
+      // A cache before one host says nothing of another.
+      const originOf = ({ address, leadsTo }: AuditedAddress) => URL.parse(leadsTo ?? address)?.origin;
+      const hits = addresses.filter(({ statuses }) => statuses.some(isHit));
+      const uncached = addresses.filter((each) => !hits.some((hit) => originOf(hit) === originOf(each)));
+      const said = words('cdn.hits', { hits: hits.length, all: addresses.length });
+      if (hits.length > 0 && uncached.length === 0) return ['holds', said];
+      const unread = uncached.filter(({ state }) => state === 'unknown');
+      return unread.length > 0 ? ['unknown', ...named(unread)] : ['missing', said];
     }
     const wrong = inState('leaks', 'differs');
     if (wrong.length > 0) return ['missing', ...named(wrong)];
     if (unknown.length > 0) return ['unknown', ...named(unknown)];
-    const follow = inState('follows').length;
-    return [follow > 0 ? 'holds' : 'missing', words('cdn.follow', { follow, all: addresses.length })];
+    const following = inState('follows');
+    const said = words('cdn.follow', { follow: following.length, all: addresses.length });
+    if (following.length === 0) return ['missing', said];
+    const untried = CDN_RULES.map(({ path }) => path).filter((path) => !following.some(({ rule }) => rule === path));
+    return untried.length === 0 ? ['holds', said] : ['unknown', said, words('cdn.untried', { rules: untried.join(', ') })];
   });
 }
 
@@ -94,15 +133,26 @@ export function vitalsEvidence(asked: NonNullable<Asked['vitals']>, all: readonl
   const newest = [...new Map(recent.map((each) => [`${each.device} ${each.address}`, each])).values()];
   return ofReport('vitals', oldestFirst.at(-1), age, () => {
     if (asked === 'measured') return ['holds'];
-    const judged = newest.map(({ address, device, figures }) => {
+    if (asked === 'weekly') {
+      const sinceMs = seriesStartMs(oldestFirst.map(({ atMs }) => atMs));
+      const isSeries = oldestFirst.at(-1)!.atMs - sinceMs >= MIN_SERIES_MS;
+      return isSeries ? ['holds', words('vitals.weekly', { sinceMs })] : ['unknown', words('vitals.notWeekly', { sinceMs })];
+    }
+    const judged = newest.map(({ address, device, figures, loads }) => {
       const spread = figures[asked];
       const value = spread === null ? '' : vitalText(asked, spread.median);
       const about = { vital: asked, address, value, device: words(`vitals.${device}`) };
       const state = spread === null ? 'unknown' : spread.rating === 'good' ? 'holds' : 'missing';
+      if (state === 'holds' && loads < MIN_LOADS) return { state: 'unknown', said: words('vitals.few', { ...about, least: MIN_LOADS }) };
       return { state, said: words(`vitals.${state}`, about) };
     });
     const worst =
       (['missing', 'unknown'] as const).find((state) => judged.some((each) => each.state === state)) ?? 'holds';
     return [worst, ...judged.filter(({ state }) => state === worst).map(({ said }) => said)];
   });
+}
+
+/** Where the last series of measurements begins that has no gap of more than a week. `times`: the oldest first. */
+function seriesStartMs(times: readonly number[]): number {
+  return times.findLast((atMs, index) => index === 0 || atMs - times[index - 1]! > MAX_GAP_MS)!;
 }

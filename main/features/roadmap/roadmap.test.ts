@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { CdnAudit } from '../../../shared/model/ready/cdn.ts';
+import { CDN_RULES, type CdnAudit } from '../../../shared/model/ready/cdn.ts';
 import { tasksOf, workingDay, type Evidence } from '../../../shared/model/ready/roadmap.ts';
 import type { Finding, SecurityReport } from '../../../shared/model/ready/security.ts';
 import { spreadOf, type Measurement } from '../../../shared/model/ready/vitals.ts';
@@ -143,44 +143,58 @@ test('probes prove only what they tried, and not for ever', () => {
   for (const none of [null, report(), { ...report({}), atMs: 0 }]) {
     assert.equal(probeEvidence('no-critical', none, AGE).state, 'missing');
   }
+  assert.equal(probeEvidence('no-critical', mixed, AGE, { kinds: ['redis', 'site'] }).state, 'unknown');
+  assert.equal(probeEvidence('needs-login', report({ probe: 'needs-login' }), AGE).state, 'unknown');
+  const afterBurst = (atMs: number) =>
+    probeEvidence('rate-limit', mixed, AGE, { earlier: report({ probe: 'rate-limit', atMs }).findings }).state;
+  assert.deepEqual([AGE.nowMs - DAY_MS, 0].map(afterBurst), ['holds', 'missing']);
 });
 
-test("the rules of a CDN need an address that has one, and its hit rate the visitors' log", () => {
+test("the rules of a CDN need an address for each, and its hit rate enough visitors", () => {
   const audit = (...states: readonly CdnAudit['addresses'][number]['state'][]): CdnAudit => ({
     ...{ atMs: AGE.nowMs, own: { counts: {}, hitRate: 1 }, log: null },
-    addresses: states.map((state) => ({
-      ...{ address: 'a', leadsTo: null, rule: null, state, why: null, cacheControl: null, lifetimeSeconds: null },
+    addresses: states.map((state, index) => ({
+      rule: CDN_RULES[index]?.path ?? null,
+      ...{ address: 'a', leadsTo: null, state, why: null, cacheControl: null, lifetimeSeconds: null },
       statuses: [state === 'follows' ? 'HIT' : 'MISS'],
     })),
   });
   const audits = [
+    audit('follows', 'follows', 'follows', 'follows', 'no-rule'),
     audit('follows', 'no-rule'),
     audit('no-rule'),
     audit('follows', 'leaks'),
     audit('follows', 'unknown'),
   ];
   const states = (asked: 'rules' | 'caches') => audits.map((each) => auditEvidence(asked, each, AGE).state);
-  assert.deepEqual(states('rules'), ['holds', 'missing', 'missing', 'unknown']);
-  assert.deepEqual(states('caches'), ['holds', 'missing', 'holds', 'holds']);
-  const logged = (hitRate: number) => ({
+  assert.deepEqual(states('rules'), ['holds', 'unknown', 'missing', 'missing', 'unknown']);
+  assert.deepEqual(states('caches'), ['holds', 'holds', 'missing', 'holds', 'holds']);
+  const logged = (hitRate: number, requests = 1000, toMs = AGE.nowMs) => ({
     ...audit(),
-    log: { counts: {}, hitRate, file: '', fromMs: 0, toMs: 0, why: null },
+    log: { counts: { HIT: requests * hitRate, MISS: requests * (1 - hitRate) }, hitRate, file: '', fromMs: 0, toMs, why: null },
   });
   assert.deepEqual(
-    [audit('follows'), logged(0.9), logged(0.96)].map((each) => auditEvidence('hit-rate', each, AGE).state),
-    ['unknown', 'missing', 'holds'],
+    [audit('follows'), logged(0.9), logged(0.96), logged(1, 3), logged(1, 1000, 0)].map((each) => auditEvidence('hit-rate', each, AGE).state),
+    ['unknown', 'missing', 'holds', 'unknown', 'unknown'],
   );
 });
 
 test('the newest measurement of every page counts', () => {
   const measured = (address: string, agoMs: number, lcpMs: number): Measurement => ({
-    ...{ atMs: AGE.nowMs - agoMs, address, device: 'phone', browser: '', loads: 1, advice: [] },
+    ...{ atMs: AGE.nowMs - agoMs, address, device: 'phone', browser: '', loads: 3, advice: [] },
     figures: { LCP: spreadOf('LCP', [lcpMs]), CLS: null, INP: null, FCP: null, TTFB: null },
   });
   const mended = [measured('a', 1, 900), measured('a', 2, 9000)];
   assert.equal(vitalsEvidence('LCP', mended, AGE).state, 'holds');
   assert.equal(vitalsEvidence('LCP', [...mended, measured('b', 3, 3000)], AGE).state, 'missing');
   assert.equal(vitalsEvidence('CLS', mended, AGE).state, 'unknown');
+  assert.equal(vitalsEvidence('LCP', [{ ...mended[0]!, loads: 1 }], AGE).state, 'unknown');
+  const weekly = (...daysAgo: readonly number[]) =>
+    vitalsEvidence('weekly', daysAgo.map((days) => measured('a', days * DAY_MS, 900)), { ...AGE, days: 8 }).state;
+  assert.deepEqual(
+    [weekly(0), weekly(0, 1, 2), weekly(0, 7, 21), weekly(1, 8, 15), weekly(9, 16, 23)],
+    ['unknown', 'unknown', 'unknown', 'holds', 'missing'],
+  );
 });
 
 test('what people typed is no formula in a spreadsheet, and breaks no table', () => {
