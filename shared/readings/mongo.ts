@@ -9,7 +9,7 @@ interface Member {
   readonly delaySeconds: number;
 }
 
-/** Rates are per second over the last tick. Null: no figure, and never a guess. */
+/** Rates are per second over the last tick, without what this process sent. Null: no figure, and never a guess. */
 export const MONGO_READINGS = {
   /** Against the primary's last applied entry, by wall clock of the entries. Null for primary, arbiter, down members, and with no primary. */
   lagMs: {

@@ -73,7 +73,7 @@ export function composeSet(observation: SetObservation, memory: SetMemory): Mong
             ...replication,
             ...answer!.machine,
             certificateMs: answer!.certificateMs,
-          });
+          }, answer!.own);
     const configured = config?.members.find(({ memberId }) => memberId === member.status.memberId);
     const row = rowOf(member, observation, configured, lagMs);
     rows.push(row);

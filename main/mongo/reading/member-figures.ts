@@ -5,6 +5,8 @@ import { MONGO_FIGURES } from '../../../shared/model/mongo.ts';
 import type { MongoFigure, MongoFigures } from '../../../shared/readings/mongo.ts';
 import type { FiguresRow } from '../../../shared/model/redis.ts';
 import { RateMeter, type Counts } from '../../connect/rate-meter.ts';
+import { NO_OPERATIONS, OPCOUNTERS, type Opcounter, type Operations } from '../wire/own-operations.ts';
+import { OperationMeter } from './operation-meter.ts';
 import { numberOf, sectionOf, type MemberStatus } from './set-status.ts';
 
 /** Sections of serverStatus that cost the server time and that nobody here reads. Unknown names are ignored by the server. */
@@ -52,29 +54,25 @@ const ANSWERED = ['reads', 'writes'];
 
 /** Remembers the last reading of one member. */
 export class MemberMeter {
-  readonly #rates = new RateMeter<Rate | 'uptimeMs'>();
+  readonly #operations = new OperationMeter();
   readonly #answers = new RateMeter<'micros' | 'count'>();
   readonly #errors = new RateMeter<'errors' | 'operations'>(ERRORS_WINDOW_MS);
   readonly #signIns = new RateMeter<'tried' | 'done'>(SIGN_INS_WINDOW_MS);
 
-  /** Takes a reading in and returns the member's row. `known`: figures that serverStatus does not tell. */
-  row(status: Document, atMs: number, known: Partial<MongoFigures>): FiguresRow {
+  /** Takes a reading in and returns the member's row. `known`: figures that serverStatus does not tell. `sent`: by this process. */
+  row(status: Document, atMs: number, known: Partial<MongoFigures>, sent = NO_OPERATIONS): FiguresRow {
     const operations = sectionOf(status, 'opcounters');
-    const counts = RATES.map((rate) => numberOf(operations[OPERATIONS[rate]]));
-    const uptimeMs = numberOf(status['uptimeMillis']); // falls with every start of the process
-    this.#rates.take(atMs, '', {
-      ...(Object.fromEntries(RATES.map((rate, place) => [rate, counts[place]])) as Counts<Rate>),
-      uptimeMs,
-    });
-    const rates = RATES.map((rate) => [rate, this.#rates.perSecond(rate)] as const);
+    const counts = Object.fromEntries(OPCOUNTERS.map((name) => [name, numberOf(operations[name])])) as Counts<Opcounter>;
+    const { others, own } = this.#operations.take(atMs, { ...counts, uptimeMs: numberOf(status['uptimeMillis']) }, sent);
+    const rates = RATES.map((rate) => [rate, others[OPERATIONS[rate]]] as const);
     const connections = sectionOf(status, 'connections');
     const cache = sectionOf(sectionOf(status, 'wiredTiger'), 'cache');
     const figures: Partial<Record<MongoFigure, number | null>> = {
       ...known,
       ...Object.fromEntries(rates),
       opsPerSecond: sumOf(rates.map(([, rate]) => rate)),
-      responseMs: this.#responseMs(sectionOf(status, 'opLatencies'), atMs),
-      errorShare: this.#errorShare(numberOf(sectionOf(status, 'asserts')['user']), sumOf(counts), atMs),
+      responseMs: this.#responseMs(sectionOf(status, 'opLatencies'), atMs, own),
+      errorShare: this.#errorShare(numberOf(sectionOf(status, 'asserts')['user']), sumOf(Object.values(counts)), atMs),
       connections: numberOf(connections['current']),
       connectionsAvailable: numberOf(connections['available']),
       cacheUsedBytes: numberOf(cache['bytes currently in the cache']),
@@ -87,12 +85,14 @@ export class MemberMeter {
     return MONGO_FIGURES.map((figure) => figures[figure] ?? null);
   }
 
-  #responseMs(latencies: Document, atMs: number): number | null {
+  /** The time of Marsad's operations cannot be subtracted. So there is none while it copies data, or where most operations are its own. */
+  #responseMs(latencies: Document, atMs: number, own: Operations): number | null {
     const sum = (field: string): number | null =>
       sumOf(ANSWERED.map((kind) => numberOf(sectionOf(latencies, kind)[field])));
     this.#answers.take(atMs, '', { micros: sum('latency'), count: sum('ops') });
     const [micros, count] = [this.#answers.perSecond('micros'), this.#answers.perSecond('count')];
-    return micros === null || !count ? null : micros / count / 1000;
+    const isOwn = own.getmore + own.insert > 0 || (own.query + own.update + own.delete) * 2 > (count ?? 0);
+    return micros === null || !count || isOwn ? null : micros / count / 1000;
   }
 
   #errorShare(errors: number | null, operations: number | null, atMs: number): number | null {

@@ -11,6 +11,7 @@ import { withinTime } from '../../kit/within-time.ts';
 import { uriOf, showingCertificate } from '../wire/client-settings.ts';
 import { isNotInSet, isOfRouter, isUnauthorized, isVague, needsSignIn, toMongoError } from '../errors.ts';
 import { closeClient, guardedClient } from '../wire/guarded-client.ts';
+import { ownOperations, type Operations } from '../wire/own-operations.ts';
 import { MachineWatch, NO_MACHINE, type Machine } from './machine.ts';
 import { SERVER_STATUS } from './member-figures.ts';
 import { RefusalWatch } from './refusals.ts';
@@ -22,6 +23,8 @@ export interface MemberAnswer {
   readonly atMs: number;
   /** Null where the user may not run serverStatus. */
   readonly serverStatus: Document | null;
+  /** What this process had sent to the member by then. */
+  readonly own?: Operations;
   readonly hello: Hello;
   /** replSetGetStatus, when it was asked for and allowed. */
   readonly setStatus: SetStatus | null;
@@ -56,6 +59,7 @@ export class MemberWatch extends ServerWatch<MemberAnswer, { readonly withSetSta
   #maySetStatus = true;
   #engineReadMs = 0;
   #closed = false;
+  #processId = '';
   readonly #open: () => MongoClient;
   #certificate: CertificateLife | null = null;
   #certificateSeenMs = 0;
@@ -73,6 +77,9 @@ export class MemberWatch extends ServerWatch<MemberAnswer, { readonly withSetSta
     this.#isArbiter = isArbiter;
     this.#machine = new MachineWatch((command) => this.#run(command), clock);
     this.#wayFailure = wayFailure;
+    this.client.on('serverDescriptionChanged', ({ newDescription: { topologyVersion } }) => {
+      if (topologyVersion) this.#processId = String(topologyVersion.processId);
+    });
     // The monitor notices a refused connection at once; a command would wait for it to come back.
     this.client.on('serverHeartbeatFailed', ({ failure }) => {
       if (this.pending !== undefined || this.answer !== null) this.#note(toMongoError(failure, host));
@@ -117,6 +124,7 @@ export class MemberWatch extends ServerWatch<MemberAnswer, { readonly withSetSta
         this.#serverStatus(),
         withSetStatus && !isAlone ? this.#setStatus() : null,
       ]);
+      const own = ownOperations(this.#processId);
       // Without a set it is a server by itself or a mongos, and only hello tells which.
       const needsHello = serverStatus === null || (serverStatus['repl'] === undefined && !isAlone);
       const hello = needsHello ? await this.#run({ hello: 1 }) : sectionOf(serverStatus, 'repl');
@@ -124,7 +132,7 @@ export class MemberWatch extends ServerWatch<MemberAnswer, { readonly withSetSta
       const atMs = (sentMs + this.clock.now()) / 2;
       const machine = serverStatus === null ? NO_MACHINE : this.#machine.read();
       const certificateMs = this.#certificateMs(atMs);
-      const answer = { atMs, serverStatus, hello: readHello(hello), setStatus, version, machine, certificateMs };
+      const answer = { atMs, serverStatus, own, hello: readHello(hello), setStatus, version, machine, certificateMs };
       if (serverStatus === null) return answer;
       // One after the other: a member at its connection limit has no further connection to give.
       const refusals = await this.#refusals.read(serverStatus, atMs);

@@ -25,6 +25,8 @@ interface WriteOptions {
 
 interface DriverConnection {
   readonly socket: Writable;
+  /** The reply to the handshake. */
+  readonly hello: Document | null;
   on(event: 'clusterTimeReceived', listener: (time: { readonly signature?: { readonly hash?: Binary } }) => void): this;
   command(namespace: Namespace, command: Document, ...rest: unknown[]): Promise<Document>;
   exhaustCommand(namespace: Namespace, command: Document, ...rest: unknown[]): void;
@@ -46,6 +48,7 @@ const { DocumentSequence } = load('mongodb/lib/cmap/commands.js') as {
 };
 
 const NO_DOCUMENT: Document = {};
+const sequenceLengths = new WeakMap<object, number>();
 
 /**
  * A field of a command: `{ insert: 'orders', documents: rawSequence('documents', parts) }`. A part may hold many documents. The parts are not
@@ -54,7 +57,19 @@ const NO_DOCUMENT: Document = {};
 export function rawSequence(field: string, parts: readonly Buffer[]): object {
   const sequence = new DocumentSequence(field);
   for (const part of parts) sequence.push(NO_DOCUMENT, part); // on the wire they have nothing between
+  sequenceLengths.set(sequence, parts.reduce((sum, part) => sum + countDocuments(part), 0));
   return sequence;
+}
+
+/** Of a field such as `documents`, which is an array or a raw sequence. */
+export function documentsIn(field: object): number {
+  return Array.isArray(field) ? field.length : (sequenceLengths.get(field) ?? 0);
+}
+
+function countDocuments(part: Buffer): number {
+  let count = 0;
+  for (let at = 0; at + 4 <= part.length; at += Math.max(4, part.readInt32LE(at))) count += 1;
+  return count;
 }
 
 /** True if who asks this client for a raw reply may free its memory. The connections of any other client keep a part of it. */

@@ -9,6 +9,7 @@ import { notSentError } from '../../connect/server-error.ts';
 import { nameOf, reads } from '../guard.ts';
 import { appError } from '../../kit/app-error.ts';
 import { BulkConnection, type Namespace } from './bulk-connection.ts';
+import { countOperation } from './own-operations.ts';
 
 /** Given the database the command is for. Throws an AppError where it may not be sent. */
 type Permit = (database: string) => void;
@@ -36,6 +37,7 @@ function guardedType(permit: Permit): typeof BulkConnection {
   return class GuardedConnection extends BulkConnection {
     override async command(namespace: Namespace, command: Document, ...rest: unknown[]): Promise<Document> {
       requirePermit(namespace, command, permit);
+      countOperation(this.hello, command);
       return super.command(namespace, withEnd(command), ...rest);
     }
 

@@ -1,0 +1,39 @@
+// The rates of a member's `opcounters`, without what this process sent.
+
+import { RateMeter, type Counts } from '../../connect/rate-meter.ts';
+import { NO_OPERATIONS, OPCOUNTERS, type Opcounter, type Operations } from '../wire/own-operations.ts';
+
+export interface OperationRates {
+  /** Per second. */
+  readonly others: Counts<Opcounter>;
+  readonly own: Operations;
+}
+
+export class OperationMeter {
+  readonly #all = new RateMeter<Opcounter | 'uptimeMs'>();
+  readonly #own = new RateMeter<Opcounter>();
+  #lastMs: number | null = null;
+  #rates: OperationRates | null = null;
+  /** Operations that were sent before the last reading, and that the server had not counted yet. */
+  readonly #inFlight = { ...NO_OPERATIONS };
+
+  /** `uptimeMs` falls with every start of the process. */
+  take(atMs: number, counts: Counts<Opcounter | 'uptimeMs'>, own: Operations): OperationRates {
+    if (this.#rates !== null && atMs === this.#lastMs) return this.#rates;
+    const seconds = (atMs - (this.#lastMs ?? atMs)) / 1000;
+    this.#lastMs = atMs;
+    this.#all.take(atMs, '', counts);
+    this.#own.take(atMs, '', own);
+    const others: Record<Opcounter, number | null> = { ...NO_OPERATIONS };
+    const ownRates = { ...NO_OPERATIONS };
+    for (const counter of OPCOUNTERS) {
+      const all = this.#all.perSecond(counter);
+      const sent = (ownRates[counter] = this.#own.perSecond(counter) ?? 0);
+      const rest = all === null ? 0 : all - sent - this.#inFlight[counter] / seconds;
+      // A command that failed is never counted, so nothing is carried further than one reading.
+      this.#inFlight[counter] = Math.min(Math.max(0, -rest), sent) * seconds;
+      others[counter] = all === null ? null : Math.max(0, Math.round(rest * 1000) / 1000);
+    }
+    return (this.#rates = { others, own: ownRates });
+  }
+}
