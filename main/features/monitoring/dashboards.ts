@@ -1,6 +1,8 @@
 // Dashboards for Grafana: what public ones leave out, which is the cluster as a whole. Data sources are a variable, because a file that is
 // provisioned cannot be asked for one.
 
+import { toolsAtWork } from './figures-there.ts';
+
 interface Panel {
   readonly title: string;
   readonly exprs: Readonly<Record<string, string>>;
@@ -45,7 +47,7 @@ export const DASHBOARDS: readonly Dashboard[] = [
         title: 'Hit rate',
         unit: 'percentunit',
         exprs: {
-          'hit rate': `sum(rate(redis_keyspace_hits_total{${HERE}}[$__rate_interval])) / (sum(rate(redis_keyspace_hits_total{${HERE}}[$__rate_interval])) + sum(rate(redis_keyspace_misses_total{${HERE}}[$__rate_interval])))`,
+          'hit rate': `sum(rate(redis_keyspace_hits_total{${HERE}}[$__rate_interval])) / (sum(rate(redis_keyspace_hits_total{${HERE}}[$__rate_interval])) + sum(rate(redis_keyspace_misses_total{${HERE}}[$__rate_interval]))) unless on () ${toolsAtWork(HERE, '$__rate_interval')}`,
         },
       },
       { title: 'Keys evicted per second', exprs: { '{{instance}}': rate('redis_evicted_keys_total') } },

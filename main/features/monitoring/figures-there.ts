@@ -16,6 +16,13 @@ const rate =
   (metric: string, more = ''): Expression =>
   (of, window) =>
     `rate(${metric}{${of}${more}}[${window}])`;
+/** Redis counts the lookups of a key scan, a restore or a slot move as hits. While those run, this has a series for the server. */
+export const toolsAtWork: Expression = (of, window) =>
+  `(sum without (cmd) (rate(redis_commands_total{${of},cmd=~"memory.usage|object.*|dump|restore.*|migrate"}[${window}])) > 0)`;
+const lookupRate =
+  (metric: string): Expression =>
+  (of, window) =>
+    `(${rate(metric)(of, window)} unless ${toolsAtWork(of, window)})`;
 const level =
   (metric: string, more = ''): Expression =>
   (of) =>
@@ -23,8 +30,8 @@ const level =
 
 const EXPRESSIONS: Readonly<Partial<Record<RecordedFigure, Expression>>> = {
   'redis.opsPerSecond': rate('redis_commands_processed_total'),
-  'redis.hitsPerSecond': rate('redis_keyspace_hits_total'),
-  'redis.missesPerSecond': rate('redis_keyspace_misses_total'),
+  'redis.hitsPerSecond': lookupRate('redis_keyspace_hits_total'),
+  'redis.missesPerSecond': lookupRate('redis_keyspace_misses_total'),
   'redis.evictedPerSecond': rate('redis_evicted_keys_total'),
   'redis.expiredPerSecond': rate('redis_expired_keys_total'),
   'redis.rejectedPerSecond': rate('redis_rejected_connections_total'),
