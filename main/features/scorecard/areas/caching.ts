@@ -2,6 +2,7 @@
 
 import type { Remedy, Verdict } from '../../../../shared/model/ready/scorecard.ts';
 import { holdsKeys } from '../../../../shared/model/redis.ts';
+import type { RunSummary } from '../../../../shared/model/run.ts';
 import { CLUSTER } from '../../../../shared/readings/recorded-figures.ts';
 import { HIT_RATIO_GOAL } from '../../../../shared/readings/totals.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
@@ -9,7 +10,7 @@ import { lookupsSinceStart } from '../../../redis/reading/own-traffic.ts';
 import { keyspaceOf, numberOf, type Info } from '../../../redis/reading/parse-info.ts';
 import { DAY_MS, earned, missing, unknown, type Point, type PointContext } from '../point.ts';
 import { keySample } from '../reads/keys.ts';
-import { isWatchedEnough, lastWeek } from '../reads/past.ts';
+import { isClearOf, isWatchedEnough, lastWeek, runsOf, type WatchedLine } from '../reads/past.ts';
 import { highestBy, nodeInfos, ofAll, redisTraffic, sum, tooQuiet } from '../reads/servers.ts';
 import ar from './caching.ar.json' with { type: 'json' };
 import en from './caching.en.json' with { type: 'json' };
@@ -36,7 +37,11 @@ const hitRate: Point = {
     const counted = { operations: lookups, spanMs: redisTraffic(infos).spanMs };
     const [quiet] = tooQuiet(counted);
     if (quiet !== undefined) return quiet;
-    const week = await recordedHits(context);
+    const loads = await runsOf(context, 'apps.load');
+    const week = await recordedHits(context, loads);
+    const upMs = Math.max(...infos.answered.map(({ answer }) => (numberOf(answer, 'uptime_in_seconds') ?? 0) * 1000));
+    const load = loads.find(({ endedMs }) => (endedMs ?? context.nowMs) >= context.nowMs - upMs);
+    if (week === null && load !== undefined) return unknown(w('hit-rate.load', { atMs: load.startedMs }));
     if (week === null && doubtful > 0) {
       // The verdict must be the same whether all the doubtful lookups were hits, or none.
       const needed = (lookups - doubtful) * HIT_RATIO_GOAL;
@@ -53,12 +58,13 @@ const hitRate: Point = {
 };
 
 /** The counters of a server that has run for a year would hide this week. Null: too little of it was recorded. */
-async function recordedHits(context: PointContext) {
+async function recordedHits(context: PointContext, loads: readonly RunSummary[]) {
   const lineOf = async (name: 'hitsPerSecond' | 'missesPerSecond') =>
     (await lastWeek(context, `cluster.${name}`)).get(CLUSTER);
   const [hits, misses] = await Promise.all([lineOf('hitsPerSecond'), lineOf('missesPerSecond')]);
   if (!isWatchedEnough(hits) || !isWatchedEnough(misses)) return null;
-  const [found, lost] = [hits, misses].map(({ samples }) => sum(samples.map(({ value }) => value))) as [number, number];
+  const usual = ({ samples }: WatchedLine): number => sum(samples.filter(({ atMs }) => isClearOf(loads, atMs)).map(({ value }) => value));
+  const [found, lost] = [usual(hits), usual(misses)];
   return found + lost < hits.samples.length ? null : { rate: found / (found + lost), watchedMs: hits.watchedMs };
 }
 

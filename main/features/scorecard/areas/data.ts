@@ -4,6 +4,7 @@ import { stat } from 'node:fs/promises';
 import { holdsAll, newestFirst, type BackupSet, type BackupStoreState } from '../../../../shared/model/backup.ts';
 import type { Remedy, Verdict } from '../../../../shared/model/ready/scorecard.ts';
 import { restorability, restorableFacts } from '../../../../shared/model/restorable.ts';
+import { MAX_NEXT_TIMES } from '../../../../shared/model/schedule.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import { allOf, DAY_MS, earned, HOUR_MS, KINDS, missing, unknown, type Point, type PointContext } from '../point.ts';
 import ar from './data.ar.json' with { type: 'json' };
@@ -97,7 +98,7 @@ const scheduled: Point = {
   remedy: { place: '#/schedules', says: w('scheduled.add') },
   freshMs: DAY_MS,
   holdsMs: DAILY_MS,
-  async read({ state, profileId, session }) {
+  async read({ state, profileId, session, nowMs }) {
     const { schedules, outcomes } = await state('schedules.watch', {});
     const backups = Object.values(schedules)
       .map(({ schedule }) => schedule)
@@ -106,6 +107,7 @@ const scheduled: Point = {
       KINDS.filter(({ id }) => session[id] !== null).map(({ id, name: kind }) => {
         const own = backups.filter(({ parameters }) => ['all', id].includes(parameters['what'] || 'all'));
         if (own.length === 0) return missing(w('scheduled.none', { kind }));
+        if (!isDaily(own.map((each) => schedules[each.id]!.nextMs), nowMs)) return missing(w('scheduled.seldom', { kind }));
         // "Run now" shows nothing of what happens while nobody is there.
         const [last] = Object.values(outcomes)
           .filter(({ scheduleId, kind: how }) => how !== 'by-hand' && own.some((each) => each.id === scheduleId))
@@ -120,6 +122,13 @@ const scheduled: Point = {
     );
   },
 };
+
+/** `dueTimes`: of each schedule, for the next seven days. A list that was cut off is judged as far as it goes. */
+function isDaily(dueTimes: readonly (readonly number[])[], nowMs: number): boolean {
+  const endMs = Math.min(nowMs + 7 * DAY_MS, ...dueTimes.flatMap((times) => times[MAX_NEXT_TIMES - 1] ?? []));
+  const times = [...dueTimes.flat().filter((atMs) => atMs < endMs), endMs].toSorted((a, b) => a - b);
+  return times.every((atMs, index) => atMs - (times[index - 1] ?? nowMs) <= DAILY_MS);
+}
 
 /** Two folders of one disk are lost together. */
 async function diskOf({ kind, place }: BackupStoreState): Promise<string> {

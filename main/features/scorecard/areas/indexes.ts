@@ -2,7 +2,7 @@
 
 import type { IndexList, IndexRow, SlowQuery } from '../../../../shared/contract/mongo/insight.ts';
 import type { Remedy, Verdict } from '../../../../shared/model/ready/scorecard.ts';
-import { wordingsOf, type Wording } from '../../../../shared/text.ts';
+import { wordingsOf } from '../../../../shared/text.ts';
 import { COUNTED_FOR_MS } from '../../../mongo/queries/live-index.ts';
 import { LOOK } from '../../ask-members.ts';
 import { stoppedExpiry } from '../../mongo-insight/expiry.ts';
@@ -10,7 +10,7 @@ import { readIndexes } from '../../mongo-insight/indexes.ts';
 import { DAY_MS, earned, HOUR_MS, missing, notUsed, unknown, type Point, type PointContext } from '../point.ts';
 import { askCollections, largestCollections, type Measured } from '../reads/collections.ts';
 import { lastDoneMs, runsOf, WEEK_MS } from '../reads/past.ts';
-import { gapsOf, highestBy, memberStatuses, mongoTraffic, ofAll, tooQuiet } from '../reads/servers.ts';
+import { gapsOf, highestBy, logTooShort, memberStatuses, mongoTraffic, ofAll, tooQuiet } from '../reads/servers.ts';
 import ar from './indexes.ar.json' with { type: 'json' };
 import en from './indexes.en.json' with { type: 'json' };
 
@@ -20,12 +20,13 @@ const COMMON = { freshMs: DAY_MS, needs: 'mongo' } as const;
 
 interface Indexes {
   readonly list: IndexList;
-  readonly limits: readonly Wording[];
   readonly gaps: readonly Verdict[];
+  /** Where a collection that was not looked at may have an index. */
+  readonly leftOut: readonly Verdict[];
 }
 
 async function allIndexes({ session, nowMs, signal, once }: PointContext): Promise<Indexes> {
-  const { measured, limits, gaps } = await once(largestCollections);
+  const { measured, gapsAmong, gaps } = await once(largestCollections);
   const list = await readIndexes(
     session,
     nowMs,
@@ -35,7 +36,8 @@ async function allIndexes({ session, nowMs, signal, once }: PointContext): Promi
   const refused = list.refused.map((namespace) => unknown(w('refused', { namespace })));
   // A member that is down has the same indexes as the others. Only its counters are missed.
   const silent = list.unread.length === list.nodes ? gapsOf(list.unread) : [];
-  return { list, limits, gaps: [...gaps, ...refused, ...silent] };
+  const leftOut = gapsAmong(({ indexes }) => indexes.length > 1);
+  return { list, gaps: [...gaps, ...refused, ...silent], leftOut };
 }
 
 const about = ({ namespace, name, keys, because, sizeBytes }: IndexRow) => ({
@@ -114,7 +116,8 @@ const noScans: Point = {
     const traffic = mongoTraffic(statuses);
     const spanMs = Math.min(WEEK_MS, traffic.spanMs, sinceMs === null ? Infinity : Math.max(0, nowMs - sinceMs));
     const gaps = slow.unread.length > 0 ? gapsOf(slow.unread) : statuses.gaps;
-    return ofAll([earned(w('no-scans.none', { spanMs }))], gaps, tooQuiet(traffic));
+    const unread = slowMs === null && gaps.length === 0 ? [unknown(w('no-scans.threshold'))] : [];
+    return ofAll([earned(w('no-scans.none', { spanMs }))], gaps, tooQuiet(traffic), logTooShort(spanMs, traffic), unread);
   },
 };
 
@@ -158,14 +161,14 @@ const noDuplicates: Point = {
   effort: 'day',
   remedy: { runbookId: 'mongo.drop-index' },
   async read(context) {
-    const { list, limits, gaps } = await context.once(allIndexes);
+    const { list, gaps, leftOut } = await context.once(allIndexes);
     const faults = list.rows.flatMap((row): Verdict[] => {
       const key =
         row.finding === 'redundant' ? 'redundant' : onlyFinds(row) && row.kinds.includes('hidden') ? 'hidden' : null;
       return key === null ? [] : [{ ...missing(w(`no-duplicates.${key}`, about(row))), remedy: dropping(row) }];
     });
     const indexes = list.rows.filter(({ finding }) => finding !== 'missing').length;
-    return ofAll([...faults, earned(w('no-duplicates.none', { indexes }), ...limits)], gaps);
+    return ofAll([...faults, earned(w('no-duplicates.none', { indexes }))], gaps, leftOut);
   },
 };
 
@@ -178,9 +181,9 @@ const used: Point = {
   effort: 'day',
   remedy: { runbookId: 'mongo.drop-index' },
   async read(context) {
-    const { list, limits, gaps } = await context.once(allIndexes);
+    const { list, gaps, leftOut } = await context.once(allIndexes);
     const rows = list.rows.filter(onlyFinds);
-    if (rows.length === 0) return gaps.length > 0 ? ofAll(gaps) : notUsed(w('used.none'));
+    if (rows.length === 0) return ofAll([notUsed(w('used.none'))], gaps, leftOut);
     if (list.unread.length > 0) return ofAll(gapsOf(list.unread));
     const faults = rows.flatMap((row): Verdict[] => {
       if (row.uses === null || row.sinceMs === null) return [unknown(w('used.uncounted', about(row)))];
@@ -194,7 +197,7 @@ const used: Point = {
       context.nowMs - (highestBy(rows, ({ sinceMs }) => -(sinceMs ?? Infinity))?.sinceMs ?? 0),
     );
     const inUse = rows.filter(({ uses }) => (uses ?? 0) > 0).length;
-    return ofAll([...faults, earned(w('used.all', { inUse, spanMs }), ...limits)], gaps);
+    return ofAll([...faults, earned(w('used.all', { inUse, spanMs }))], gaps, leftOut);
   },
 };
 
@@ -210,16 +213,16 @@ const expiry: Point = {
   effort: 'hour',
   remedy: { place: '#/mongo?tab=indexes', says: w('expiry.do') },
   async read(context) {
-    const { measured, limits, gaps } = await context.once(largestCollections);
+    const { measured, gapsAmong, gaps } = await context.once(largestCollections);
+    const leftOut = gapsAmong(({ indexes }) => indexes.length > 1);
     const expiring = measured.filter(({ indexes }) => indexes.some(({ ttlSeconds }) => ttlSeconds !== null));
-    if (expiring.length === 0) return gaps.length > 0 ? ofAll(gaps) : notUsed(w('expiry.none'));
+    if (expiring.length === 0) return ofAll([notUsed(w('expiry.none'))], gaps, leftOut);
     const because = await stoppedExpiry(context.session.mongo!.client(), context.nowMs);
     if (because !== null) return missing(w('expiry.stopped', { because }));
     const asked = await askCollections(context, expiring, (each) => expiryOf(each, context.nowMs));
     const verdicts = asked.found.flat();
     if (verdicts.length + asked.gaps.length === 0) return unknown(w('expiry.empty'));
-    const verdict = ofAll(verdicts, gaps, asked.gaps);
-    return verdict.state === 'earned' ? earned(...limits, ...verdict.evidence) : verdict;
+    return ofAll(verdicts, gaps, asked.gaps, leftOut);
   },
 };
 

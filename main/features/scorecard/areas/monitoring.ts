@@ -30,12 +30,20 @@ const watched: Point = {
   async read({ call, profileId, nowMs, session }) {
     // The recorder writes its minutes when a quarter hour is over.
     const toMs = Math.floor(nowMs / STEP_MS) * STEP_MS - 2 * STEP_MS;
-    // A figure that a Prometheus has, too: what it recorded while this console was closed counts.
-    const figure = session.redis === null ? 'mongo.connections' : 'redis.usedMemoryBytes';
     const span = { profileId, fromMs: toMs - WEEK_MS, toMs, points: WEEK_MS / STEP_MS };
-    const { lines, stepMs, prometheus } = await call('recorder.lines', { ...span, figure, most: 20 });
-    const steps = lines[0]?.mean.map((_, step) => lines.some(({ mean }) => mean[step] !== null)) ?? [];
-    const share = steps.filter(Boolean).length / Math.max(1, steps.length);
+    // Figures that a Prometheus has, too: what it recorded while this console was closed counts.
+    const figures = [
+      ...(session.redis === null ? [] : (['redis.usedMemoryBytes'] as const)),
+      ...(session.redis !== null && session.mongo === null ? [] : (['mongo.connections'] as const)),
+    ];
+    const kinds = await Promise.all(
+      figures.map(async (figure) => {
+        const { lines, stepMs, prometheus } = await call('recorder.lines', { ...span, figure, most: 20 });
+        const steps = lines[0]?.mean.map((_, step) => lines.some(({ mean }) => mean[step] !== null)) ?? [];
+        return { share: steps.filter(Boolean).length / Math.max(1, steps.length), stepMs, prometheus };
+      }),
+    );
+    const { share, stepMs, prometheus } = kinds.toSorted((a, b) => a.share - b.share)[0]!;
     const said = share === 0 ? w('watched.nothing') : w('watched.share', { share, stepMs });
     if (share >= LEAST_WATCHED) return earned(said);
     return prometheus === 'silent' ? unknown(said, w('watched.silent')) : missing(said);

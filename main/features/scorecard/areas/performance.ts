@@ -11,7 +11,9 @@ import { askEachNode } from '../../redis-insight/each-node.ts';
 import { DAY_MS, earned, missing, unknown, type Point, type PointContext } from '../point.ts';
 import { isWatchedEnough, lastWeek, tooShort, WEEK_MS } from '../reads/past.ts';
 import {
+  applicationReads,
   gapsOf,
+  logTooShort,
   memberStatuses,
   mongoTraffic,
   nodeInfos,
@@ -63,7 +65,11 @@ const mongoLatency: Point = {
           share: Math.floor((1 - slow) * 1000) / 1000,
           spanMs: upMsOf(answer),
         });
-        return [slow > MOST_SLOW ? missing(line) : earned(line)];
+        if (slow > MOST_SLOW) return [missing(line)];
+        // The quick reads of monitoring must not outweigh the slow ones of an application.
+        const reads = kind === 'reads' ? Math.min(all, applicationReads(answer)) : all;
+        if (reads < FEWEST) return [];
+        return [slow * all > reads * MOST_SLOW ? unknown(line, w('mongo-latency.mixed', { reads })) : earned(line)];
       }),
     );
     return ofAll(verdicts, statuses.gaps);
@@ -108,6 +114,7 @@ const redisCommands: Point = {
       infos.gaps,
       gaps,
       tooQuiet(traffic),
+      logTooShort(spanMs, traffic),
     );
   },
 };

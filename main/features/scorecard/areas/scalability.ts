@@ -10,8 +10,8 @@ import { numberOf, sectionOf } from '../../../mongo/reading/set-status.ts';
 import { numberOf as figureIn, keyspaceOf } from '../../../redis/reading/parse-info.ts';
 import { memoryLimitOf } from '../../recorder/outlook-of.ts';
 import { reachesMs } from '../../recorder/outlook.ts';
-import { DAY_MS, earned, HOUR_MS, missing, notUsed, unknown, type Point, type PointContext } from '../point.ts';
-import { isWatchedEnough, lastWeek, runsOf, tooShort, watchedLines, type WatchedLine } from '../reads/past.ts';
+import { DAY_MS, earned, missing, notUsed, unknown, type Point, type PointContext } from '../point.ts';
+import { isClearOf, isWatchedEnough, lastWeek, runsOf, tooShort, watchedLines, type WatchedLine } from '../reads/past.ts';
 import { adminCommand, askMembers, highestBy, memberStatuses, nodeInfos, ofAll, sum } from '../reads/servers.ts';
 import ar from './scalability.ar.json' with { type: 'json' };
 import en from './scalability.en.json' with { type: 'json' };
@@ -194,15 +194,16 @@ const evenShards: Point = {
       off,
       most: MOST_OFF,
     });
-    return off > MOST_OFF
-      ? { ...missing(line), remedy: { runbookId: 'redis.rebalance', parameters: { by } } }
-      : earned(line);
+    if (off > MOST_OFF) return { ...missing(line), remedy: { runbookId: 'redis.rebalance', parameters: { by } } };
+    return by === 'slots' ? unknown(line, w('even-shards.few', { least: LEAST.keys })) : earned(line);
   },
 };
 
 const TESTED_MS = 90 * DAY_MS;
 /** A load is compared with the peak by the means of so long. */
 const LOAD_STEP_MS = 10_000;
+/** Operations a second. Heartbeats and monitoring alone make nearly so many. */
+const MIN_PEAK = 10;
 
 const loadTest: Point = {
   id: 'scalability.load-test',
@@ -226,6 +227,7 @@ const loadTest: Point = {
     }
     const peak = await peakOf(context, runs);
     if ('state' in peak) return peak;
+    if (peak.value < MIN_PEAK) return unknown(w('load-test.idle', { peak: peak.value }));
     const recent = passed
       .filter(({ startedMs }, place) => place === 0 || context.nowMs - startedMs < TESTED_MS)
       .slice(0, 10);
@@ -244,8 +246,6 @@ const loadTest: Point = {
 
 /** Marsad cannot count the requests of an application, so it compares what arrives at the busier of its databases. */
 async function peakOf(context: PointContext, loads: readonly RunSummary[]) {
-  const isUsual = (atMs: number): boolean =>
-    loads.every(({ startedMs, endedMs }) => atMs + HOUR_MS / 2 < startedMs || atMs > (endedMs ?? startedMs + HOUR_MS));
   const kinds = [
     { product: 'Redis', figure: 'cluster.opsPerSecond' },
     { product: 'MongoDB', figure: 'mongo.opsPerSecond' },
@@ -258,7 +258,7 @@ async function peakOf(context: PointContext, loads: readonly RunSummary[]) {
     .filter(({ line }) => isWatchedEnough(line))
     .map(({ line, ...kind }) => ({
       ...kind,
-      value: Math.max(1, ...line.samples.filter(({ atMs }) => isUsual(atMs)).map(({ value }) => value)),
+      value: Math.max(0, ...line.samples.filter(({ atMs }) => isClearOf(loads, atMs)).map(({ value }) => value)),
     }));
   const longest = highestBy(weeks.flat(), ({ line }) => line.watchedMs);
   return highestBy(peaks, ({ value }) => value) ?? tooShort(context.profile.name, longest?.line);

@@ -27,13 +27,13 @@ const validators: Point = {
   freshMs: DAY_MS,
   needs: 'mongo',
   async read(context) {
-    const { measured, limits, gaps } = await context.once(largestCollections);
+    const { measured, limits, gaps, gapsAmong } = await context.once(largestCollections);
     const large = measured.filter(({ documents }) => documents >= LEAST_DOCUMENTS);
     if (large.length === 0)
       return ofAll(gaps.length > 0 ? gaps : [unknown(w('validators.small', { least: LEAST_DOCUMENTS }))]);
     const open = large.filter((each) => guardOf(each) !== 'refuses');
     if (open.length === 0)
-      return ofAll([earned(w('validators.all', { large: large.length, least: LEAST_DOCUMENTS }), ...limits)], gaps);
+      return ofAll([earned(w('validators.all', { large: large.length, least: LEAST_DOCUMENTS }), ...limits)], gaps, gapsAmong(({ documents }) => documents >= LEAST_DOCUMENTS));
     const lines = open.map((each) =>
       w(guardOf(each) === 'none' ? 'validators.none' : 'validators.idle', {
         namespace: each.namespace,
@@ -152,7 +152,7 @@ const growth: Point = {
   freshMs: DAY_MS,
   needs: 'mongo',
   async read(context) {
-    const { measured, limits, gaps } = await context.once(largestCollections);
+    const { measured, limits, gaps, gapsAmong } = await context.once(largestCollections);
     if (measured.length === 0) return ofAll(gaps);
     const [lines, archives] = await Promise.all([lastWeek(context, 'data.bytes'), runsOf(context, 'mongo.archive')]);
     const longest = highestBy([...lines.values()], ({ watchedMs }) => watchedMs);
@@ -170,6 +170,7 @@ const growth: Point = {
     return ofAll(
       [...faults, earned(w('growth.none', { watchedMs: longest.watchedMs, least: LEAST_GROWING_BYTES }), ...limits)],
       gaps,
+      gapsAmong(({ dataBytes }) => dataBytes >= LEAST_GROWING_BYTES),
     );
   },
 };

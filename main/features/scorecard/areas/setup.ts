@@ -249,11 +249,12 @@ const redisSettings: Point = {
       })),
       ...fileless.map(({ server }) => missing(w('redis-settings.no-file', { server }))),
     ];
+    const untold = infos.answered.filter(({ answer }) => !answer.has('config_file')).map(({ server }) => unknown(w('redis-settings.untold', { server })));
     const alike = w(infos.answered.length === 1 ? 'redis-settings.one' : 'redis-settings.same', {
       nodes: infos.answered.length,
       settings: SHARED_SETTINGS.join(', '),
     });
-    return ofAll([...faults, earned(alike)], infos.gaps.length > 0 ? infos.gaps : gaps);
+    return ofAll([...faults, ...untold, earned(alike)], infos.gaps.length > 0 ? infos.gaps : gaps);
   },
 };
 
@@ -270,7 +271,11 @@ async function differingSettings({ session, signal, fleet }: PointContext) {
     );
     return { setting, values: [...new Set(told)].sort() };
   });
-  return { differing: settings.filter(({ values }) => values.length > 1), gaps: gapsOf(unread) };
+  // A managed server answers with nothing where it hides a setting. Outside a cluster, none may have the last.
+  const hiding = answered
+    .filter(({ replies }) => replies.slice(0, -1).some((reply) => !Array.isArray(reply) || reply.length < 2))
+    .map(({ server }) => unknown(w('redis-settings.untold', { server })));
+  return { differing: settings.filter(({ values }) => values.length > 1), gaps: [...gapsOf(unread), ...hiding] };
 }
 
 export const points: readonly Point[] = [redisMemory, mongoMemory, startupWarnings, versions, redisSettings];

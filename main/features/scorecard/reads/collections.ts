@@ -1,6 +1,7 @@
 // The collections that points look at: the largest ones, so that thousands of them cost the servers no more than two hundred.
 
 import type { Collection, Document } from 'mongodb';
+import type { MongoCollection } from '../../../../shared/model/mongo.ts';
 import type { Verdict } from '../../../../shared/model/ready/scorecard.ts';
 import { wordingsOf, type Wording } from '../../../../shared/text.ts';
 import { AppError } from '../../../../shared/errors.ts';
@@ -40,11 +41,13 @@ export interface Collections {
   readonly limits: readonly Wording[];
   /** One for each that could not be measured, or one where there is none at all. */
   readonly gaps: readonly Verdict[];
+  /** One where a collection that was left out matters, by the figures of the board, or has no figures there. */
+  gapsAmong(matters: (collection: MongoCollection) => boolean): readonly Verdict[];
 }
 
 type Listed = Pick<Measured, 'namespace' | 'collection' | 'options'>;
 
-const nothing = (why: Wording): Collections => ({ measured: [], limits: [], gaps: [unknown(why)] });
+const nothing = (why: Wording): Collections => ({ measured: [], limits: [], gaps: [unknown(why)], gapsAmong: () => [] });
 
 export async function largestCollections(context: PointContext): Promise<Collections> {
   const all = await withMongoErrors(errorPart('server.primary'), () => listAll(context));
@@ -53,10 +56,14 @@ export async function largestCollections(context: PointContext): Promise<Collect
   const chosen = all.length <= MOST_COLLECTIONS ? all : await largestOf(all, context);
   if (chosen === null) return nothing(w('not-measured', { all: all.length }));
   const { found, gaps } = await askCollections(context, chosen, measure);
+  const limits = chosen.length === all.length ? [] : [w('largest-only', { looked: chosen.length, all: all.length })];
+  const board = context.session.fleet.get().state.mongoCollections;
+  const leftOut = all.filter((each) => !chosen.includes(each)).map(({ namespace }) => board[namespace]);
   return {
     measured: found.toSorted((a, b) => b.dataBytes - a.dataBytes),
-    limits: chosen.length === all.length ? [] : [w('largest-only', { looked: chosen.length, all: all.length })],
+    limits,
     gaps,
+    gapsAmong: (matters) => (leftOut.some((each) => each === undefined || matters(each)) ? [unknown(...limits)] : []),
   };
 }
 

@@ -7,7 +7,7 @@ import type { RunSummary } from '../../../../shared/model/run.ts';
 import type { RecordedFigure } from '../../../../shared/readings/recorded.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import { pointsOf, type Point as Sample } from '../../recorder/outlook.ts';
-import { DAY_MS, unknown, type PointContext } from '../point.ts';
+import { DAY_MS, HOUR_MS, unknown, type PointContext } from '../point.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -65,4 +65,9 @@ export async function runsOf({ state, profileId }: PointContext, ...ids: readonl
 /** When such a run on this collection last ended well; 0 if none did. */
 export function lastDoneMs(runs: readonly RunSummary[], namespace: string): number {
   return runs.find(({ status, title }) => status === 'done' && title.values?.['namespace'] === namespace)?.endedMs ?? 0;
+}
+
+/** Whether the quarter of an hour that begins at `atMs` is clear of these runs. */
+export function isClearOf(runs: readonly RunSummary[], atMs: number): boolean {
+  return runs.every(({ startedMs, endedMs }) => atMs + HOUR_MS / 2 < startedMs || atMs > (endedMs ?? startedMs + HOUR_MS));
 }

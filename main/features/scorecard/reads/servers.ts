@@ -10,6 +10,7 @@ import type { Verdict } from '../../../../shared/model/ready/scorecard.ts';
 import type { RedisNode } from '../../../../shared/model/redis.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import { errorAdvice } from '../../../kit/app-error.ts';
+import { isOfUser } from '../../../mongo/queries/slow-log.ts';
 import { numberOf, sectionOf } from '../../../mongo/reading/set-status.ts';
 import { numberOf as figureIn, parseInfo, type Info } from '../../../redis/reading/parse-info.ts';
 import { withMongoErrors } from '../../../runbooks/mongo/primary.ts';
@@ -57,8 +58,12 @@ export async function askMembers<Answer>(
 
 const silent = (server: MongoMember): Verdict => unknown(w('silent', { server: formatAddress(server) }));
 
+/** With `totals` of the command `top`, where the user may run it. */
 export const memberStatuses = (context: PointContext): Promise<Told<MongoMember, Document>> =>
-  askMembers(context, (client) => adminCommand(client, { serverStatus: 1, opLatencies: { histograms: true } }));
+  askMembers(context, async (client) => {
+    const { totals } = await adminCommand(client, { top: 1 }).catch((): Document => ({}));
+    return { ...(await adminCommand(client, { serverStatus: 1, opLatencies: { histograms: true } })), totals };
+  });
 
 export async function nodeInfos({ session, signal }: PointContext): Promise<Told<RedisNode, Info>> {
   if (session.redis === null) return { answered: [], gaps: [] };
@@ -82,13 +87,34 @@ export interface Traffic {
 
 export const upMsOf = (status: Document): number => numberOf(status['uptimeMillis']) ?? 0;
 
-/** Marsad measures collections by aggregations, so those are left out. */
-const QUERIES = ['find', 'insert', 'update', 'delete', 'findAndModify'];
+const callsOf = (status: Document, ...names: readonly string[]): number =>
+  sum(names.map((name) => numberOf(sectionOf(sectionOf(sectionOf(status, 'metrics'), 'commands'), name)['total']) ?? 0));
 
+/** Operations on the server's own collections, and on those in which Marsad keeps its leases and restores its backups. */
+function internalCalls(status: Document, ...kinds: readonly string[]): number {
+  const internal = Object.entries(sectionOf(status, 'totals')).filter(
+    ([namespace]) => !isOfUser(namespace) || /__restore_[a-z0-9_]+\./.test(namespace),
+  );
+  return sum(internal.flatMap(([, use]) => kinds.map((kind) => numberOf(sectionOf(use as Document, kind)['count']) ?? 0)));
+}
+
+/** Aggregations that begin with these are of monitoring. */
+const MONITORING_STAGES = ['$collStats', '$indexStats', '$currentOp'];
+
+/** At least so many of the reads in `opLatencies` are of applications. The rest includes monitoring, replication and backups. */
+export function applicationReads(status: Document): number {
+  const stages = sectionOf(sectionOf(status, 'metrics'), 'aggStageCounters');
+  const monitoring = sum(MONITORING_STAGES.map((stage) => numberOf(stages[stage]) ?? 0));
+  return findsOf(status) + Math.max(0, callsOf(status, 'aggregate') - monitoring) + callsOf(status, 'count', 'distinct');
+}
+
+const findsOf = (status: Document): number => Math.max(0, callsOf(status, 'find') - internalCalls(status, 'queries'));
+
+/** Marsad measures and copies collections by aggregations, so those are left out. */
 export function mongoTraffic({ answered }: Told<MongoMember, Document>): Traffic {
-  const counts = answered.flatMap(({ answer }) => {
-    const commands = sectionOf(sectionOf(answer, 'metrics'), 'commands');
-    return QUERIES.map((name) => numberOf(sectionOf(commands, name)['total']) ?? 0);
+  const counts = answered.map(({ answer }) => {
+    const writes = callsOf(answer, 'insert', 'update', 'delete', 'findAndModify');
+    return findsOf(answer) + Math.max(0, writes - internalCalls(answer, 'insert', 'update', 'remove'));
   });
   return { operations: sum(counts), spanMs: Math.min(...answered.map(({ answer }) => upMsOf(answer))) };
 }
@@ -117,6 +143,13 @@ export function tooQuiet({ operations, spanMs }: Traffic): readonly Verdict[] {
   const needed = Math.max(LEAST_OPERATIONS, Math.round(spanMs / 1000));
   if (!Number.isFinite(spanMs) || operations >= needed) return [];
   return [unknown(w('quiet', { operations, spanMs, least: LEAST_OPERATIONS }))];
+}
+
+const MIN_LOG_MS = 10 * 60_000;
+
+/** A log that has turned over within minutes does not show that something never happens. */
+export function logTooShort(reachesMs: number, { spanMs }: Traffic): readonly Verdict[] {
+  return Number.isFinite(spanMs) && reachesMs < Math.min(MIN_LOG_MS, spanMs / 2) ? [unknown(w('short-log', { reachesMs }))] : [];
 }
 
 export function sum(values: readonly number[]): number {

@@ -64,8 +64,15 @@ export const trials: readonly Trial[] = [
       await client.config('SET', 'bind', '127.0.0.1 127.0.0.2');
       await client.config('SET', 'replica-announce-ip', '127.0.0.2');
       await client.replicaof('127.0.0.1', primary.port);
-      await expect(on, HOSTS, 'earned');
       await expect(on, REDIS, 'missing', /^This connection names neither/);
+      await expect(on, HOSTS, 'missing', /no copy outside 127\.0\.0\.1/);
+      // The console reaches the announced name by its address map alone.
+      await client.config('SET', 'replica-announce-ip', 'second.invalid');
+      await client.replicaof('NO', 'ONE');
+      await client.replicaof('127.0.0.1', primary.port);
+      const { port } = client.options;
+      const addressMap = { [`second.invalid:${port}`]: `127.0.0.1:${port}` };
+      await expect(await console({ profile: { redis: { seeds: [`127.0.0.1:${primary.port}`], addressMap } } }), HOSTS, 'earned');
     },
   },
 ];

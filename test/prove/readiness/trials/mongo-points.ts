@@ -255,7 +255,9 @@ export const trials: readonly Trial[] = [
       await followRemedy(fresh, await bench.expect(fresh, 'schema.validators', 'missing', /shop.zebras/));
       await bench.expect(fresh, 'schema.validators', 'earned', /200 largest of 231 collections/);
       await bench.expect(fresh, 'schema.document-size', 'earned', /measured 519 of 30,199 documents/);
-      await bench.expect(fresh, 'indexes.no-duplicates', 'earned', /200 largest/);
+      await bench.expect(fresh, 'indexes.no-duplicates', 'earned');
+      for (let number = 0; number < 230; number += 1) await shop.collection(`tenant${number}`).createIndex({ at: 1 });
+      await bench.expect(await bench.console({ mongo }), 'indexes.no-duplicates', 'unknown', /200 largest/);
     },
   },
 ];

@@ -105,7 +105,7 @@ export const trials: readonly Trial[] = [
     async run({ servers, console, expect }) {
       const cluster = await servers.redisCluster({ replicasPerPrimary: 0 });
       const on = await console({ redisSeeds: cluster.seeds });
-      await expect(on, 'scalability.even-shards', 'earned', /slots/);
+      await expect(on, 'scalability.even-shards', 'unknown', /slots are even/);
       const redis = cluster.nodes[0]!.connect();
       servers.lifetime.add(() => redis.disconnect());
       // Each node refuses the keys of the others.
