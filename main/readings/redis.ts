@@ -4,7 +4,7 @@ import { formatAddress } from '../../shared/address.ts';
 import { redisFiguresOf, type RedisNode } from '../../shared/model/redis.ts';
 import { sumOf } from '../../shared/readings/cache-totals.ts';
 import { REDIS_READINGS, REDIS_SHARES } from '../../shared/readings/redis.ts';
-import { lookupsBetween } from '../redis/reading/own-traffic.ts';
+import { lookupsBetween } from '../redis/traffic/own-traffic.ts';
 import { numberOf, parseInfo, type Info } from '../redis/reading/parse-info.ts';
 import type { RedisReading } from '../redis/redis-access.ts';
 import { redisOf, redisReading } from './shared-reading.ts';

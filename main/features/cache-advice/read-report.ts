@@ -14,7 +14,7 @@ import { hasTableForEachSlot, scanNode } from '../../redis/keys/scan-node.ts';
 import { largestFamilies } from '../../redis/keys/summarise.ts';
 import type { FactsOfKey } from '../../redis/keys/top-keys.ts';
 import type { RedisAccess } from '../../redis/redis-access.ts';
-import { lookupsSinceStart } from '../../redis/reading/own-traffic.ts';
+import { lookupsSinceStart } from '../../redis/traffic/own-traffic.ts';
 import { keyspaceOf, numberOf, parseInfo, type Info } from '../../redis/reading/parse-info.ts';
 import { formatAddress } from '../../../shared/address.ts';
 import { AppError } from '../../../shared/errors.ts';
@@ -39,7 +39,14 @@ export async function readCacheReport(
   signal: AbortSignal,
   { database: wanted, isBrief }: { readonly database?: number | undefined; readonly isBrief: boolean },
 ): Promise<CacheReport> {
-  const asked = await askEachNode(session, [['INFO', 'all'], ['CLIENT', 'LIST', 'TYPE', 'REPLICA']], signal);
+  const asked = await askEachNode(
+    session,
+    [
+      ['INFO', 'all'],
+      ['CLIENT', 'LIST', 'TYPE', 'REPLICA'],
+    ],
+    signal,
+  );
   const infos = asked.answered.map(({ node, server, replies: [info] }) => serverOf(node, server, String(info)));
   const { redis, fleet } = await knownRedis(session);
   const primaries = asked.answered.map(({ node }) => node).filter(holdsKeys);

@@ -2,7 +2,7 @@
 
 import type { CommandList, CommandUse, ServerTrouble } from '../../../shared/contract/redis-insight.ts';
 import type { Session } from '../../fleet/session.ts';
-import { senderOf } from '../../redis/reading/own-traffic.ts';
+import { senderOf } from '../../redis/traffic/own-traffic.ts';
 import { parseInfo } from '../../redis/reading/parse-info.ts';
 import { askEachNode, type NodeReplies, type Reply } from './each-node.ts';
 import { listOf } from '../server-lists.ts';

@@ -72,11 +72,17 @@ export async function readEvidence(
         ...(['redis', 'mongo'] as const).filter((kind) => profile[kind] !== undefined),
         ...(origins.length > 0 ? (['site'] as const) : []),
       ];
-      return probeEvidence(security, report, age, { kinds, loginPaths, earlier: await earlierFindings(engine, profile) });
+      return probeEvidence(security, report, age, {
+        kinds,
+        loginPaths,
+        earlier: await earlierFindings(engine, profile),
+      });
     }
     if (cdn !== undefined) return auditEvidence(cdn, await latestAudit(engine, profileId), age);
     const { site } = profile;
-    const measurements = (await measurementsOf(engine, profileId)).filter(({ address }) => site && isOnSite(site, new URL(address)));
+    const measurements = (await measurementsOf(engine, profileId)).filter(
+      ({ address }) => site && isOnSite(site, new URL(address)),
+    );
     return vitalsEvidence(vitals ?? 'measured', measurements, age);
   }
 
@@ -132,9 +138,13 @@ async function kitEvidence(engine: Engine, context: RunbookContext, kind: NonNul
   const { servers } = await engine.self().call('provision.compare', { profileId: profile.id, answers: {} }, { signal });
   const lines = servers.filter((server) => server.kind === kind).flatMap((server) => server.lines);
   const place = '#/readiness?tab=provisioning';
-  for (const [state, evidence] of [['differs', 'missing'], ['unknown', 'unknown']] as const) {
+  for (const [state, evidence] of [
+    ['differs', 'missing'],
+    ['unknown', 'unknown'],
+  ] as const) {
     const settings = [...new Set(lines.filter((line) => line.state === state).map(({ setting }) => setting))];
-    if (settings.length > 0) return { state: evidence, says: [words(`kit.${state}`, { settings: settings.join(', ') })], place };
+    if (settings.length > 0)
+      return { state: evidence, says: [words(`kit.${state}`, { settings: settings.join(', ') })], place };
   }
   return { state: lines.length > 0 ? 'holds' : 'unknown', says: [words('kit.same', { count: lines.length })], place };
 }

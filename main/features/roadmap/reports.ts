@@ -1,7 +1,14 @@
 // What the last security probing, audit of the CDN and measurement of Web Vitals prove. Nothing to look at proves nothing: a report
 // without a finding of the kind that is asked for is not a pass.
 
-import { CDN_RULES, HIT_RATE_AIM, isHit, lookupsIn, type AuditedAddress, type CdnAudit } from '../../../shared/model/ready/cdn.ts';
+import {
+  CDN_RULES,
+  HIT_RATE_AIM,
+  isHit,
+  lookupsIn,
+  type AuditedAddress,
+  type CdnAudit,
+} from '../../../shared/model/ready/cdn.ts';
 import type { Evidence } from '../../../shared/model/ready/roadmap.ts';
 import { isAtLeast, type Finding, type SecurityReport } from '../../../shared/model/ready/security.ts';
 import { vitalText, type Measurement } from '../../../shared/model/ready/vitals.ts';
@@ -81,7 +88,8 @@ export function probeEvidence(
         return [evidence, ...found.map(({ title, target }) => words(`security.${state}`, { title, target }))];
     }
     const unprobed = kinds.filter((kind) => !findings.some((each) => each.kind === kind && each.state !== 'unknown'));
-    if (isOfAll && unprobed.length > 0) return ['unknown', ...unprobed.map((kind) => words(`security.unprobed.${kind}`))];
+    if (isOfAll && unprobed.length > 0)
+      return ['unknown', ...unprobed.map((kind) => words(`security.unprobed.${kind}`))];
     // A report of an older version passes without a private path.
     if (asked === 'needs-login' && loginPaths.length === 0) return ['unknown', words('security.noPaths')];
     return ['holds', ...about.map(({ title, target }) => words('security.passed', { title, target }))];
@@ -95,7 +103,8 @@ export function auditEvidence(asked: NonNullable<Asked['cdn']>, audit: CdnAudit 
       if (log === null || log.hitRate === null) return ['unknown', log?.why ?? words('cdn.noLog')];
       const requests = lookupsIn(log.counts);
       if (requests < MIN_REQUESTS) return ['unknown', words('cdn.few', { requests, least: MIN_REQUESTS })];
-      if (log.toMs !== null && log.toMs + age.days * DAY_MS <= age.nowMs) return ['unknown', words('cdn.oldLog', { atMs: log.toMs })];
+      if (log.toMs !== null && log.toMs + age.days * DAY_MS <= age.nowMs)
+        return ['unknown', words('cdn.oldLog', { atMs: log.toMs })];
       return [
         log.hitRate >= HIT_RATE_AIM ? 'holds' : 'missing',
         words('cdn.rate', { rate: log.hitRate, aim: HIT_RATE_AIM }),
@@ -122,7 +131,9 @@ export function auditEvidence(asked: NonNullable<Asked['cdn']>, audit: CdnAudit 
     const said = words('cdn.follow', { follow: following.length, all: addresses.length });
     if (following.length === 0) return ['missing', said];
     const untried = CDN_RULES.map(({ path }) => path).filter((path) => !following.some(({ rule }) => rule === path));
-    return untried.length === 0 ? ['holds', said] : ['unknown', said, words('cdn.untried', { rules: untried.join(', ') })];
+    return untried.length === 0
+      ? ['holds', said]
+      : ['unknown', said, words('cdn.untried', { rules: untried.join(', ') })];
   });
 }
 
@@ -136,14 +147,17 @@ export function vitalsEvidence(asked: NonNullable<Asked['vitals']>, all: readonl
     if (asked === 'weekly') {
       const sinceMs = seriesStartMs(oldestFirst.map(({ atMs }) => atMs));
       const isSeries = oldestFirst.at(-1)!.atMs - sinceMs >= MIN_SERIES_MS;
-      return isSeries ? ['holds', words('vitals.weekly', { sinceMs })] : ['unknown', words('vitals.notWeekly', { sinceMs })];
+      return isSeries
+        ? ['holds', words('vitals.weekly', { sinceMs })]
+        : ['unknown', words('vitals.notWeekly', { sinceMs })];
     }
     const judged = newest.map(({ address, device, figures, loads }) => {
       const spread = figures[asked];
       const value = spread === null ? '' : vitalText(asked, spread.median);
       const about = { vital: asked, address, value, device: words(`vitals.${device}`) };
       const state = spread === null ? 'unknown' : spread.rating === 'good' ? 'holds' : 'missing';
-      if (state === 'holds' && loads < MIN_LOADS) return { state: 'unknown', said: words('vitals.few', { ...about, least: MIN_LOADS }) };
+      if (state === 'holds' && loads < MIN_LOADS)
+        return { state: 'unknown', said: words('vitals.few', { ...about, least: MIN_LOADS }) };
       return { state, said: words(`vitals.${state}`, about) };
     });
     const worst =

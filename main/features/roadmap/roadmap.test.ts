@@ -150,7 +150,7 @@ test('probes prove only what they tried, and not for ever', () => {
   assert.deepEqual([AGE.nowMs - DAY_MS, 0].map(afterBurst), ['holds', 'missing']);
 });
 
-test("the rules of a CDN need an address for each, and its hit rate enough visitors", () => {
+test('the rules of a CDN need an address for each, and its hit rate enough visitors', () => {
   const audit = (...states: readonly CdnAudit['addresses'][number]['state'][]): CdnAudit => ({
     ...{ atMs: AGE.nowMs, own: { counts: {}, hitRate: 1 }, log: null },
     addresses: states.map((state, index) => ({
@@ -171,10 +171,19 @@ test("the rules of a CDN need an address for each, and its hit rate enough visit
   assert.deepEqual(states('caches'), ['holds', 'holds', 'missing', 'holds', 'holds']);
   const logged = (hitRate: number, requests = 1000, toMs = AGE.nowMs) => ({
     ...audit(),
-    log: { counts: { HIT: requests * hitRate, MISS: requests * (1 - hitRate) }, hitRate, file: '', fromMs: 0, toMs, why: null },
+    log: {
+      counts: { HIT: requests * hitRate, MISS: requests * (1 - hitRate) },
+      hitRate,
+      file: '',
+      fromMs: 0,
+      toMs,
+      why: null,
+    },
   });
   assert.deepEqual(
-    [audit('follows'), logged(0.9), logged(0.96), logged(1, 3), logged(1, 1000, 0)].map((each) => auditEvidence('hit-rate', each, AGE).state),
+    [audit('follows'), logged(0.9), logged(0.96), logged(1, 3), logged(1, 1000, 0)].map(
+      (each) => auditEvidence('hit-rate', each, AGE).state,
+    ),
     ['unknown', 'missing', 'holds', 'unknown', 'unknown'],
   );
 });
@@ -190,7 +199,11 @@ test('the newest measurement of every page counts', () => {
   assert.equal(vitalsEvidence('CLS', mended, AGE).state, 'unknown');
   assert.equal(vitalsEvidence('LCP', [{ ...mended[0]!, loads: 1 }], AGE).state, 'unknown');
   const weekly = (...daysAgo: readonly number[]) =>
-    vitalsEvidence('weekly', daysAgo.map((days) => measured('a', days * DAY_MS, 900)), { ...AGE, days: 8 }).state;
+    vitalsEvidence(
+      'weekly',
+      daysAgo.map((days) => measured('a', days * DAY_MS, 900)),
+      { ...AGE, days: 8 },
+    ).state;
   assert.deepEqual(
     [weekly(0), weekly(0, 1, 2), weekly(0, 7, 21), weekly(1, 8, 15), weekly(9, 16, 23)],
     ['unknown', 'unknown', 'unknown', 'holds', 'missing'],

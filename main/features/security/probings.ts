@@ -118,7 +118,8 @@ export async function probeAndKeep(
   const report = await probe(engine, request, signal);
   const of = markOf(profile);
   const isLeftOut = ({ kind, probe: id }: Finding): boolean =>
-    request.only === (kind === 'site' ? 'databases' : 'site') || (id === 'rate-limit' && request.burstPath === undefined);
+    request.only === (kind === 'site' ? 'databases' : 'site') ||
+    (id === 'rate-limit' && request.burstPath === undefined);
   await fileOf(engine, profile).change(({ last, ...kept }) => ({
     ...kept,
     loginPaths: request.loginPaths ?? kept.loginPaths,

@@ -105,7 +105,12 @@ async function userAgentOf(browser: Browser): Promise<string> {
 
 async function loadOnce(browser: Browser, script: string, order: MeasureOrder): Promise<PageLoad> {
   const { site, address, device, clock, signal } = order;
-  const context = await browser.newContext({ ...SCREENS[device], userAgent: await userAgentOf(browser), acceptDownloads: false, serviceWorkers: 'block' });
+  const context = await browser.newContext({
+    ...SCREENS[device],
+    userAgent: await userAgentOf(browser),
+    acceptDownloads: false,
+    serviceWorkers: 'block',
+  });
   const page = await context.newPage();
   await page.addInitScript(script);
   if (device === 'phone') {

@@ -69,11 +69,16 @@ export function composeSet(observation: SetObservation, memory: SetMemory): Mong
     figures[key] =
       serverStatus === null
         ? silentRow(replication)
-        : memory.meterOf(key).row(serverStatus, answer!.atMs, {
-            ...replication,
-            ...answer!.machine,
-            certificateMs: answer!.certificateMs,
-          }, answer!.own);
+        : memory.meterOf(key).row(
+            serverStatus,
+            answer!.atMs,
+            {
+              ...replication,
+              ...answer!.machine,
+              certificateMs: answer!.certificateMs,
+            },
+            answer!.own,
+          );
     const configured = config?.members.find(({ memberId }) => memberId === member.status.memberId);
     const row = rowOf(member, observation, configured, lagMs);
     rows.push(row);

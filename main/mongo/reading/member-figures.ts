@@ -62,8 +62,14 @@ export class MemberMeter {
   /** Takes a reading in and returns the member's row. `known`: figures that serverStatus does not tell. `sent`: by this process. */
   row(status: Document, atMs: number, known: Partial<MongoFigures>, sent = NO_OPERATIONS): FiguresRow {
     const operations = sectionOf(status, 'opcounters');
-    const counts = Object.fromEntries(OPCOUNTERS.map((name) => [name, numberOf(operations[name])])) as Counts<Opcounter>;
-    const { others, own } = this.#operations.take(atMs, { ...counts, uptimeMs: numberOf(status['uptimeMillis']) }, sent);
+    const counts = Object.fromEntries(
+      OPCOUNTERS.map((name) => [name, numberOf(operations[name])]),
+    ) as Counts<Opcounter>;
+    const { others, own } = this.#operations.take(
+      atMs,
+      { ...counts, uptimeMs: numberOf(status['uptimeMillis']) },
+      sent,
+    );
     const rates = RATES.map((rate) => [rate, others[OPERATIONS[rate]]] as const);
     const connections = sectionOf(status, 'connections');
     const cache = sectionOf(sectionOf(status, 'wiredTiger'), 'cache');

@@ -57,7 +57,10 @@ const sequenceLengths = new WeakMap<object, number>();
 export function rawSequence(field: string, parts: readonly Buffer[]): object {
   const sequence = new DocumentSequence(field);
   for (const part of parts) sequence.push(NO_DOCUMENT, part); // on the wire they have nothing between
-  sequenceLengths.set(sequence, parts.reduce((sum, part) => sum + countDocuments(part), 0));
+  sequenceLengths.set(
+    sequence,
+    parts.reduce((sum, part) => sum + countDocuments(part), 0),
+  );
   return sequence;
 }
 

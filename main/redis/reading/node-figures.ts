@@ -3,7 +3,7 @@
 import { columnOf, REDIS_FIGURES, type FiguresRow } from '../../../shared/model/redis.ts';
 import type { RedisFigure, RedisFigures } from '../../../shared/readings/redis.ts';
 import { RateMeter, StepCounter, type Counts } from '../../connect/rate-meter.ts';
-import { TrafficMeter } from './own-traffic.ts';
+import { TrafficMeter } from '../traffic/own-traffic.ts';
 import { isEmpty, keyspaceOf, numberOf, pooled, type Info } from './parse-info.ts';
 import { NO_LAG_FIGURE, type Lag } from './replication-lag.ts';
 

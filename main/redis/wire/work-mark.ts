@@ -1,5 +1,5 @@
 // Redis counts commands, but not who sent them. While Marsad works on keys it therefore also sends DBSIZE, which applications have no use
-// for. Every console sees that counter grow, on whatever machine it runs: see ../reading/own-traffic.ts.
+// for. Every console sees that counter grow, on whatever machine it runs: see ../traffic/own-traffic.ts.
 
 /** It takes constant time, touches no key, and is in the same ACL categories as EXISTS and PTTL. */
 export const WORK_MARK = 'DBSIZE';

@@ -27,7 +27,11 @@ const inserted = async (): Promise<number> =>
 
 test('a backup and its restore are no operations of the server, and those of an application are', async () => {
   const rows: Parameters<typeof mongoFigure>[0][] = [];
-  const stop = app.watch('fleet.watch', { profileId }, { onState: (fleet) => rows.push(...Object.values(fleet.mongoFigures)) });
+  const stop = app.watch(
+    'fleet.watch',
+    { profileId },
+    { onState: (fleet) => rows.push(...Object.values(fleet.mongoFigures)) },
+  );
   const highest = (figure: MongoFigure): number => Math.max(0, ...rows.map((row) => mongoFigure(row, figure) ?? 0));
   await waitFor(() => mongoFigure(rows.at(-1), 'insertsPerSecond') === 0);
   const before = await inserted();

@@ -89,7 +89,9 @@ function sentinels(group: SentinelGroup | undefined): Verdict {
   const counted = w('redis-copies.sentinels', { sentinels: opinions.length });
   if (opinions.length < VOTERS) return { ...missing(counted), remedy: { runbookId: 'redis.sentinel-monitor' } };
   if (opinions.every(({ hasQuorum }) => hasQuorum !== false))
-    return opinions.some(({ hasQuorum }) => hasQuorum) ? earned(counted) : unknown(counted, w('redis-copies.quorum-unread'));
+    return opinions.some(({ hasQuorum }) => hasQuorum)
+      ? earned(counted)
+      : unknown(counted, w('redis-copies.quorum-unread'));
   return { ...missing(w('redis-copies.no-quorum')), remedy: { runbookId: 'redis.sentinel-reset' } };
 }
 
@@ -118,7 +120,8 @@ const redisCopies: Point = {
 };
 
 /** Every loopback address is the same machine. */
-const hostOf = (host: string): string => (/^(?:localhost|::1|127(?:\.\d+){3})$/i.test(host) ? '127.0.0.1' : host.toLowerCase());
+const hostOf = (host: string): string =>
+  /^(?:localhost|::1|127(?:\.\d+){3})$/i.test(host) ? '127.0.0.1' : host.toLowerCase();
 
 function mongoHosts(fleet: FleetState): Verdict {
   if (fleet.mongo!.mode === 'standalone') return mongoAlone();

@@ -6,7 +6,7 @@ import type { RunSummary } from '../../../../shared/model/run.ts';
 import { CLUSTER } from '../../../../shared/readings/recorded-figures.ts';
 import { HIT_RATIO_GOAL } from '../../../../shared/readings/totals.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
-import { lookupsSinceStart } from '../../../redis/reading/own-traffic.ts';
+import { lookupsSinceStart } from '../../../redis/traffic/own-traffic.ts';
 import { keyspaceOf, numberOf, type Info } from '../../../redis/reading/parse-info.ts';
 import { DAY_MS, earned, missing, unknown, type Point, type PointContext } from '../point.ts';
 import { keySample } from '../reads/keys.ts';
@@ -63,7 +63,8 @@ async function recordedHits(context: PointContext, loads: readonly RunSummary[])
     (await lastWeek(context, `cluster.${name}`)).get(CLUSTER);
   const [hits, misses] = await Promise.all([lineOf('hitsPerSecond'), lineOf('missesPerSecond')]);
   if (!isWatchedEnough(hits) || !isWatchedEnough(misses)) return null;
-  const usual = ({ samples }: WatchedLine): number => sum(samples.filter(({ atMs }) => isClearOf(loads, atMs)).map(({ value }) => value));
+  const usual = ({ samples }: WatchedLine): number =>
+    sum(samples.filter(({ atMs }) => isClearOf(loads, atMs)).map(({ value }) => value));
   const [found, lost] = [usual(hits), usual(misses)];
   return found + lost < hits.samples.length ? null : { rate: found / (found + lost), watchedMs: hits.watchedMs };
 }

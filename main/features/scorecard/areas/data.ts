@@ -107,7 +107,13 @@ const scheduled: Point = {
       KINDS.filter(({ id }) => session[id] !== null).map(({ id, name: kind }) => {
         const own = backups.filter(({ parameters }) => ['all', id].includes(parameters['what'] || 'all'));
         if (own.length === 0) return missing(w('scheduled.none', { kind }));
-        if (!isDaily(own.map((each) => schedules[each.id]!.nextMs), nowMs)) return missing(w('scheduled.seldom', { kind }));
+        if (
+          !isDaily(
+            own.map((each) => schedules[each.id]!.nextMs),
+            nowMs,
+          )
+        )
+          return missing(w('scheduled.seldom', { kind }));
         // "Run now" shows nothing of what happens while nobody is there.
         const [last] = Object.values(outcomes)
           .filter(({ scheduleId, kind: how }) => how !== 'by-hand' && own.some((each) => each.id === scheduleId))

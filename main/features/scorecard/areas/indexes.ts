@@ -117,7 +117,13 @@ const noScans: Point = {
     const spanMs = Math.min(WEEK_MS, traffic.spanMs, sinceMs === null ? Infinity : Math.max(0, nowMs - sinceMs));
     const gaps = slow.unread.length > 0 ? gapsOf(slow.unread) : statuses.gaps;
     const unread = slowMs === null && gaps.length === 0 ? [unknown(w('no-scans.threshold'))] : [];
-    return ofAll([earned(w('no-scans.none', { spanMs }))], gaps, tooQuiet(traffic), logTooShort(spanMs, traffic), unread);
+    return ofAll(
+      [earned(w('no-scans.none', { spanMs }))],
+      gaps,
+      tooQuiet(traffic),
+      logTooShort(spanMs, traffic),
+      unread,
+    );
   },
 };
 

@@ -11,7 +11,15 @@ import { numberOf as figureIn, keyspaceOf } from '../../../redis/reading/parse-i
 import { memoryLimitOf } from '../../recorder/outlook-of.ts';
 import { reachesMs } from '../../recorder/outlook.ts';
 import { DAY_MS, earned, missing, notUsed, unknown, type Point, type PointContext } from '../point.ts';
-import { isClearOf, isWatchedEnough, lastWeek, runsOf, tooShort, watchedLines, type WatchedLine } from '../reads/past.ts';
+import {
+  isClearOf,
+  isWatchedEnough,
+  lastWeek,
+  runsOf,
+  tooShort,
+  watchedLines,
+  type WatchedLine,
+} from '../reads/past.ts';
 import { adminCommand, askMembers, highestBy, memberStatuses, nodeInfos, ofAll, sum } from '../reads/servers.ts';
 import ar from './scalability.ar.json' with { type: 'json' };
 import en from './scalability.en.json' with { type: 'json' };

@@ -33,7 +33,11 @@ const validators: Point = {
       return ofAll(gaps.length > 0 ? gaps : [unknown(w('validators.small', { least: LEAST_DOCUMENTS }))]);
     const open = large.filter((each) => guardOf(each) !== 'refuses');
     if (open.length === 0)
-      return ofAll([earned(w('validators.all', { large: large.length, least: LEAST_DOCUMENTS }), ...limits)], gaps, gapsAmong(({ documents }) => documents >= LEAST_DOCUMENTS));
+      return ofAll(
+        [earned(w('validators.all', { large: large.length, least: LEAST_DOCUMENTS }), ...limits)],
+        gaps,
+        gapsAmong(({ documents }) => documents >= LEAST_DOCUMENTS),
+      );
     const lines = open.map((each) =>
       w(guardOf(each) === 'none' ? 'validators.none' : 'validators.idle', {
         namespace: each.namespace,

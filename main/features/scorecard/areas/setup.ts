@@ -249,7 +249,9 @@ const redisSettings: Point = {
       })),
       ...fileless.map(({ server }) => missing(w('redis-settings.no-file', { server }))),
     ];
-    const untold = infos.answered.filter(({ answer }) => !answer.has('config_file')).map(({ server }) => unknown(w('redis-settings.untold', { server })));
+    const untold = infos.answered
+      .filter(({ answer }) => !answer.has('config_file'))
+      .map(({ server }) => unknown(w('redis-settings.untold', { server })));
     const alike = w(infos.answered.length === 1 ? 'redis-settings.one' : 'redis-settings.same', {
       nodes: infos.answered.length,
       settings: SHARED_SETTINGS.join(', '),

@@ -47,7 +47,12 @@ export interface Collections {
 
 type Listed = Pick<Measured, 'namespace' | 'collection' | 'options'>;
 
-const nothing = (why: Wording): Collections => ({ measured: [], limits: [], gaps: [unknown(why)], gapsAmong: () => [] });
+const nothing = (why: Wording): Collections => ({
+  measured: [],
+  limits: [],
+  gaps: [unknown(why)],
+  gapsAmong: () => [],
+});
 
 export async function largestCollections(context: PointContext): Promise<Collections> {
   const all = await withMongoErrors(errorPart('server.primary'), () => listAll(context));

@@ -69,5 +69,7 @@ export function lastDoneMs(runs: readonly RunSummary[], namespace: string): numb
 
 /** Whether the quarter of an hour that begins at `atMs` is clear of these runs. */
 export function isClearOf(runs: readonly RunSummary[], atMs: number): boolean {
-  return runs.every(({ startedMs, endedMs }) => atMs + HOUR_MS / 2 < startedMs || atMs > (endedMs ?? startedMs + HOUR_MS));
+  return runs.every(
+    ({ startedMs, endedMs }) => atMs + HOUR_MS / 2 < startedMs || atMs > (endedMs ?? startedMs + HOUR_MS),
+  );
 }

@@ -88,14 +88,18 @@ export interface Traffic {
 export const upMsOf = (status: Document): number => numberOf(status['uptimeMillis']) ?? 0;
 
 const callsOf = (status: Document, ...names: readonly string[]): number =>
-  sum(names.map((name) => numberOf(sectionOf(sectionOf(sectionOf(status, 'metrics'), 'commands'), name)['total']) ?? 0));
+  sum(
+    names.map((name) => numberOf(sectionOf(sectionOf(sectionOf(status, 'metrics'), 'commands'), name)['total']) ?? 0),
+  );
 
 /** Operations on the server's own collections, and on those in which Marsad keeps its leases and restores its backups. */
 function internalCalls(status: Document, ...kinds: readonly string[]): number {
   const internal = Object.entries(sectionOf(status, 'totals')).filter(
     ([namespace]) => !isOfUser(namespace) || /__restore_[a-z0-9_]+\./.test(namespace),
   );
-  return sum(internal.flatMap(([, use]) => kinds.map((kind) => numberOf(sectionOf(use as Document, kind)['count']) ?? 0)));
+  return sum(
+    internal.flatMap(([, use]) => kinds.map((kind) => numberOf(sectionOf(use as Document, kind)['count']) ?? 0)),
+  );
 }
 
 /** Aggregations that begin with these are of monitoring. */
@@ -105,7 +109,9 @@ const MONITORING_STAGES = ['$collStats', '$indexStats', '$currentOp'];
 export function applicationReads(status: Document): number {
   const stages = sectionOf(sectionOf(status, 'metrics'), 'aggStageCounters');
   const monitoring = sum(MONITORING_STAGES.map((stage) => numberOf(stages[stage]) ?? 0));
-  return findsOf(status) + Math.max(0, callsOf(status, 'aggregate') - monitoring) + callsOf(status, 'count', 'distinct');
+  return (
+    findsOf(status) + Math.max(0, callsOf(status, 'aggregate') - monitoring) + callsOf(status, 'count', 'distinct')
+  );
 }
 
 const findsOf = (status: Document): number => Math.max(0, callsOf(status, 'find') - internalCalls(status, 'queries'));
@@ -149,7 +155,9 @@ const MIN_LOG_MS = 10 * 60_000;
 
 /** A log that has turned over within minutes does not show that something never happens. */
 export function logTooShort(reachesMs: number, { spanMs }: Traffic): readonly Verdict[] {
-  return Number.isFinite(spanMs) && reachesMs < Math.min(MIN_LOG_MS, spanMs / 2) ? [unknown(w('short-log', { reachesMs }))] : [];
+  return Number.isFinite(spanMs) && reachesMs < Math.min(MIN_LOG_MS, spanMs / 2)
+    ? [unknown(w('short-log', { reachesMs }))]
+    : [];
 }
 
 export function sum(values: readonly number[]): number {

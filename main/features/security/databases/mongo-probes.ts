@@ -106,7 +106,10 @@ export function memberProbes(mongo: MongoAccess, member: MongoMember, isInSet: b
     async bind() {
       const { bindIp, bindIpAll } = (await started())['net'] ?? {};
       const addresses = bindIpAll === true ? ['*'] : String(bindIp ?? 'localhost').split(/\s*,\s*/);
-      const evidence = bindIpAll === true ? optionEvidence('net.bindIpAll', true, false) : optionEvidence('net.bindIp', bindIp, 'localhost');
+      const evidence =
+        bindIpAll === true
+          ? optionEvidence('net.bindIpAll', true, false)
+          : optionEvidence('net.bindIp', bindIp, 'localhost');
       const fix = {
         says: w('fix.bind'),
         lines: 'net:\n  bindIp: localhost,<private-address>',
@@ -117,7 +120,9 @@ export function memberProbes(mongo: MongoAccess, member: MongoMember, isInSet: b
     async 'server-scripts'() {
       if (member.arbiter) return null;
       const isOn = await runsScripts();
-      const evidence = [optionEvidence('security.javascriptEnabled', (await started())['security']?.javascriptEnabled, true)];
+      const evidence = [
+        optionEvidence('security.javascriptEnabled', (await started())['security']?.javascriptEnabled, true),
+      ];
       const fix = { says: w('fix.mongo.scripts'), lines: 'security:\n  javascriptEnabled: false', ...restart };
       return isOn ? failed(w('scripts.on'), evidence, fix) : passed(w('scripts.off'), evidence);
     },

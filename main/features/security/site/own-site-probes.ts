@@ -102,7 +102,12 @@ const hintsAtLogin = ({ status, body }: Page): boolean =>
   status === 403 || /<input[^<>]{0,300}type=["']?password/i.test(body);
 
 /** Only a path that the user calls private can pass the probe. The usual paths can only fail it: most sites do not have them. */
-export async function probeLogins(visitor: Visitor, front: Page, missing: Page, own: readonly string[]): Promise<Outcome> {
+export async function probeLogins(
+  visitor: Visitor,
+  front: Page,
+  missing: Page,
+  own: readonly string[],
+): Promise<Outcome> {
   const tries: { readonly path: string; readonly state: Outcome['state']; readonly told: Exchange }[] = [];
   for (const path of new Set([...own, ...Object.keys(USUAL_PATHS)])) {
     const way = await visitor.follow(new URL(missing.url.origin + path));

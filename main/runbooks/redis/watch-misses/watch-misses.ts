@@ -10,7 +10,7 @@ import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import { requireDatabase } from '../../../redis/keys/databases.ts';
 import { familyOf, coarseFamilyOf } from '../../../redis/keys/key-family.ts';
-import { lookupsBetween } from '../../../redis/reading/own-traffic.ts';
+import { lookupsBetween } from '../../../redis/traffic/own-traffic.ts';
 import { parseInfo, type Info } from '../../../redis/reading/parse-info.ts';
 import type { KeyEvent, KeyEvents, OnKeyEvent } from '../../../redis/redis-access.ts';
 import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../../runbook/runbook.ts';

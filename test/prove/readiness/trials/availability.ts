@@ -72,7 +72,11 @@ export const trials: readonly Trial[] = [
       await client.replicaof('127.0.0.1', primary.port);
       const { port } = client.options;
       const addressMap = { [`second.invalid:${port}`]: `127.0.0.1:${port}` };
-      await expect(await console({ profile: { redis: { seeds: [`127.0.0.1:${primary.port}`], addressMap } } }), HOSTS, 'earned');
+      await expect(
+        await console({ profile: { redis: { seeds: [`127.0.0.1:${primary.port}`], addressMap } } }),
+        HOSTS,
+        'earned',
+      );
     },
   },
 ];

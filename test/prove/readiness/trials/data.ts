@@ -29,7 +29,10 @@ export const trials: readonly Trial[] = [
         ...{ cron: `${(new Date().getUTCMinutes() + 30) % 60} * * * *`, timeZone: 'UTC', missed: 'catch-up' as const },
         notify: { on: 'never' as const, channels: [] },
       };
-      await on.app.call('schedules.save', { id: null, schedule: { ...schedule, name: 'Weekly', cron: `0 3 * * ${(new Date().getUTCDay() + 4) % 7}` } });
+      await on.app.call('schedules.save', {
+        id: null,
+        schedule: { ...schedule, name: 'Weekly', cron: `0 3 * * ${(new Date().getUTCDay() + 4) % 7}` },
+      });
       await expect(on, 'data.scheduled', 'missing', /more than a day/);
       await on.app.call('schedules.save', { id: null, schedule });
       await expect(on, 'data.scheduled', 'missing', /by itself yet/);

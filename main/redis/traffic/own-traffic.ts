@@ -5,7 +5,7 @@
 import type { CommandUse } from '../../../shared/contract/redis-insight.ts';
 import { RateMeter } from '../../connect/rate-meter.ts';
 import { SHARED_LOOKUPS, SHARED_OTHERS, WORK_MARK } from '../wire/work-mark.ts';
-import { fieldsBeginning, numberOf, type Info } from './parse-info.ts';
+import { fieldsBeginning, numberOf, type Info } from '../reading/parse-info.ts';
 
 /** Commands by what they tell of their sender. A subcommand belongs to its container unless it is named. */
 const GROUPS = {
