@@ -4,7 +4,7 @@
 
 import type { CommandUse } from '../../../shared/contract/redis-insight.ts';
 import { RateMeter } from '../../connect/rate-meter.ts';
-import { SHARED_LOOKUPS, SHARED_OTHERS, WORK_MARK } from '../wire/work-mark.ts';
+import { LENGTHS, SHARED_LOOKUPS, SHARED_OTHERS, WORK_MARK } from '../wire/work-mark.ts';
 import { fieldsBeginning, numberOf, type Info } from '../reading/parse-info.ts';
 
 /** Commands by what they tell of their sender. A subcommand belongs to its container unless it is named. */
@@ -128,6 +128,7 @@ export function lookupsBetween(before: Info, after: Info): Lookups | null {
 const KEYS_PER_CALL = 1000;
 /** A restore asks whether a key exists in its plan, in its check and in its verification. */
 const EXISTS_PER_RESTORE = 3;
+const LENGTHS_PER_SCAN = 20;
 
 /**
  * What applications looked up since the server started. Marsad asks about keys that it has just listed, so those lookups were hits.
@@ -135,13 +136,15 @@ const EXISTS_PER_RESTORE = 3;
  */
 export function lookupsSinceStart(info: Info): Lookups & { readonly doubtful: number } {
   const { hits = 0, misses = 0, calls = null } = countersOf(info) ?? {};
-  const { size, inspection, restore, migrate } = calls ?? NO_CALLS;
+  const { mark, size, inspection, restore, migrate } = calls ?? NO_CALLS;
   const callsOf = (name: string): number => callsIn(info.get(STAT + name));
   // Applications send TYPE and PTTL, too. Marsad sends no more of them than it has measured, listed or restored keys.
   const listed = size + callsOf('scan') * KEYS_PER_CALL;
   const types = Math.min(callsOf('type'), listed);
   const expiries = Math.min(callsOf('pttl') + callsOf('pexpiretime'), listed + restore);
-  const left = Math.max(0, hits - inspection - types - expiries);
+  const lengthCalls = LENGTHS.reduce((sum, name) => sum + callsOf(name.toLowerCase()), 0);
+  const lengths = Math.min(lengthCalls, size, mark * LENGTHS_PER_SCAN);
+  const left = Math.max(0, hits - inspection - types - expiries - lengths);
   const doubtful = Math.min(callsOf('exists'), restore * EXISTS_PER_RESTORE) + Math.min(left, migrate * KEYS_PER_CALL);
   return { hits: left, misses, doubtful: Math.min(doubtful, left + misses) };
 }

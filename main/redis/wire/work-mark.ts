@@ -4,8 +4,10 @@
 /** It takes constant time, touches no key, and is in the same ACL categories as EXISTS and PTTL. */
 export const WORK_MARK = 'DBSIZE';
 
+/** A scan asks these of its largest keys. */
+export const LENGTHS = ['STRLEN', 'HLEN', 'LLEN', 'SCARD', 'ZCARD', 'XLEN'];
 /** Commands on keys that applications send, too. The others that Marsad sends, such as DUMP, are a mark in themselves. */
-export const SHARED_LOOKUPS = ['TYPE', 'PTTL', 'PEXPIRETIME', 'EXISTS'];
+export const SHARED_LOOKUPS = ['TYPE', 'PTTL', 'PEXPIRETIME', 'EXISTS', ...LENGTHS];
 export const SHARED_OTHERS = [
   'SCAN',
   'UNLINK',
