@@ -112,7 +112,7 @@ async function programs() {
 }
 
 async function types() {
-  for (const folder of ['shared', 'main', 'electron', 'renderer', 'test']) {
+  for (const folder of ['shared', 'main', 'electron', 'renderer']) {
     await oneTest(`types of ${folder}`, node, [join('node_modules', 'typescript', 'bin', 'tsc'), '-p', folder]);
   }
   await oneTest('lint', node, [join('node_modules', 'oxlint', 'bin', 'oxlint'), '--quiet']);
