@@ -1,6 +1,6 @@
 // Lists for screens who holds the leases of a profile's servers. It only reads, and a silent server does not make it fail.
 
-import type { LeaseHolders } from '../../shared/model/run.ts';
+import type { LeaseHolders } from '../../shared/contract/runs.ts';
 import type { MongoAccess } from '../mongo/mongo-access.ts';
 import type { RedisAccess } from '../redis/redis-access.ts';
 import type { LeaseView } from './lease.ts';

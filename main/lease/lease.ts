@@ -3,7 +3,7 @@
 // machines are never compared.
 
 import type { AppError } from '../../shared/errors.ts';
-import type { LeaseArea, LeaseHolder, LeaseView } from '../../shared/model/run.ts';
+import type { LeaseArea, LeaseHolder, LeaseView } from '../../shared/contract/runs.ts';
 import type { Profile } from '../../shared/model/profile.ts';
 import type { MongoAccess } from '../mongo/mongo-access.ts';
 import type { RedisAccess } from '../redis/redis-access.ts';

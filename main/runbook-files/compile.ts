@@ -1,7 +1,6 @@
 // A checked file as a runbook of the engine, like those written in code: planned, confirmed, journalled and resumed alike.
 
 import { z } from 'zod';
-import type { Area } from '../../shared/model/health.ts';
 import type { ParameterField, RunbookInfo } from '../../shared/model/run.ts';
 import { wordsOf } from '../../shared/name-patterns.ts';
 import { CARRIED_WORDS, type Catalogue, text, type Text, wordsText } from '../../shared/text.ts';
@@ -30,6 +29,12 @@ export function compileFile(file: RunbookFile, { hash, origin, find }: CompileOp
     throw appError('not_found', 'runbook-files.calls-no-such-runbook', { runbook: file.runbook, id });
   });
   const parameters = file.parameters ?? [];
+  /** Asks every runbook that the plan calls, with the data of that call. */
+  const ofCalls = <Answer>(data: unknown, ask: (runbook: Runbook, data: unknown) => readonly Answer[]): Answer[] =>
+    (data as FileRunData).steps.flatMap(({ does }) => {
+      const runbook = does.kind === 'call' ? find(does.runbook) : undefined;
+      return does.kind === 'call' && runbook !== undefined ? ask(runbook, does.data) : [];
+    });
   return {
     id: file.runbook,
     area: file.area,
@@ -39,11 +44,17 @@ export function compileFile(file: RunbookFile, { hash, origin, find }: CompileOp
     origin,
     guided: placedSteps(file).some(({ step }) => step.manual !== undefined) || called.some(({ guided }) => guided),
     asksApproval: file.approval === true || called.some(({ asksApproval }) => asksApproval),
-    holds: (data) => holdsOf(file, data as FileRunData, find),
-    locks: (data) =>
-      (data as FileRunData).steps.flatMap(({ does }) =>
-        does.kind === 'call' ? (find(does.runbook)?.locks?.(does.data) ?? []) : [],
-      ),
+    holds: (data) => [...(file.area === 'operations' ? [] : [file.area]), ...ofCalls(data, areasOf)],
+    locks: (data) => ofCalls(data, (runbook, given) => runbook.locks?.(given) ?? []),
+    intends: (data) => [...(file.intends ?? []), ...ofCalls(data, (runbook, given) => runbook.intends?.(given) ?? [])],
+    database(data) {
+      const databases = new Set(
+        ofCalls(data, (runbook, given) =>
+          areasOf(runbook, given).includes('redis') ? [runbook.database?.(given)] : [],
+        ),
+      );
+      return databases.size === 1 ? [...databases][0] : undefined;
+    },
     needsApps: called.some(({ needsApps }) => needsApps === true),
     about: (data) =>
       Object.fromEntries(
@@ -92,15 +103,6 @@ function effectOf(file: RunbookFile, called: readonly Runbook[]): RunbookInfo['e
   const own = placedSteps(file).some(({ step }) => step.http?.changes === true || step.command !== undefined);
   const all = [own ? 'destroy' : 'read', ...called.map(({ effect }) => effect)] as const;
   return EFFECTS[Math.max(...all.map((effect) => EFFECTS.indexOf(effect)))]!;
-}
-
-/** What the file says it is about, and what the plan's calls hold, each by its own data. */
-function holdsOf({ area }: RunbookFile, { steps }: FileRunData, find: FindRunbook): readonly Area[] {
-  const called = steps.flatMap(({ does }) => {
-    const runbook = does.kind === 'call' ? find(does.runbook) : undefined;
-    return does.kind === 'call' && runbook !== undefined ? areasOf(runbook, does.data) : [];
-  });
-  return area === 'operations' ? called : [area, ...called];
 }
 
 function textsOf(file: RunbookFile, called: readonly Runbook[]): RunbookInfo['texts'] {

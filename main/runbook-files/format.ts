@@ -2,6 +2,7 @@
 // What a schema cannot say (a step that is referred to must exist, a reading must be known) stands in lint.ts.
 
 import { z } from 'zod';
+import { INTENTS } from '../runbook/harm/intents.ts';
 
 const LONGEST_TEXT = 8_000;
 const ONE_DAY_MS = 24 * 3_600_000;
@@ -274,6 +275,8 @@ export const RunbookFile = z
     area: z.enum(['redis', 'mongo', 'backup', 'operations']),
     /** A second person must approve every plan of it. */
     approval: z.boolean().optional(),
+    /** What its commands and manual steps change on purpose. The harm check stops the run for every other change. */
+    intends: z.array(z.enum(INTENTS)).optional(),
     /** What to do if it goes wrong, shown while it runs. */
     'way-back': Words.optional(),
     parameters: z.array(FileParameter).max(20).optional(),

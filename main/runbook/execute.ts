@@ -2,8 +2,10 @@
 // succeed, and it never throws: whatever happens becomes the outcome of the run.
 
 import { AppError, isCancelled, type ErrorData } from '../../shared/errors.ts';
-import type { RunStatus } from '../../shared/model/run.ts';
+import type { Aftermath, RunStatus } from '../../shared/model/run.ts';
 import { inBoth, joinedWords, say, text, wordsText, type Language, type Wording } from '../../shared/text.ts';
+import { aftermathOf, harmCheckOf } from './harm/around-run.ts';
+import type { HarmCheck } from './harm/harm-check.ts';
 import type { Verdict } from './records/journal.ts';
 import type { ActStep, CheckStep, Foresight, Step } from './runbook.ts';
 import {
@@ -21,10 +23,22 @@ export interface Outcome {
   /** `interrupted`: the run stays as it is, and can go on later. */
   readonly status: RunStatus;
   readonly error: ErrorData | null;
+  readonly aftermath?: Aftermath;
 }
 
-/** Runs the steps that are not done yet. In a new run, that is all of them. */
+/** Runs the steps that are not done yet, under the harm check. In a new run, that is all of them. */
 export async function runSteps(execution: Execution): Promise<Outcome> {
+  const harm = harmCheckOf(execution);
+  // Where an act can safely stand still for a pause, it can also stop for harm.
+  const untilContinued = (signal: AbortSignal) => execution.untilContinued(signal).then(harm.assertNoHarm);
+  const outcome = await runChecked(execution, { ...execution, untilContinued }, harm).finally(harm.close);
+  if (outcome.status !== 'failed' && (outcome.status === 'interrupted' || harm.found().length === 0)) return outcome;
+  const aftermath = await aftermathOf(execution, harm.found());
+  return aftermath === null ? outcome : { ...outcome, aftermath };
+}
+
+/** Only acts get `stoppable`: what is done is still verified, and cleaning up is never stopped. */
+async function runChecked(execution: Execution, stoppable: Execution, harm: HarmCheck): Promise<Outcome> {
   const { signal, view } = execution;
   let running: Step | null = null;
   try {
@@ -32,11 +46,21 @@ export async function runSteps(execution: Execution): Promise<Outcome> {
       await execution.untilContinued(signal);
       if (Array.isArray(group)) await runChecks(execution, group);
       else {
+        await harm.before(group, signal);
         running = group;
-        await runStep(execution, group);
+        await runStep(group.kind === 'act' ? stoppable : execution, group);
         running = null;
       }
     }
+    // Every step is done, so nothing is rolled back: whether the change is worth its harm is for the operator to decide.
+    const isFinished = await harm.finish(signal);
+    const found = harm.found();
+    if (found.length > 0)
+      return {
+        status: 'incomplete',
+        error: appError('conflict', 'harm.done', { harm: joinedWords(found) }, { retryable: false }).toData(),
+      };
+    if (!isFinished) return { status: 'incomplete', error: appError('cancelled', 'harm.cut-short').toData() };
     const isComplete = Object.keys(view.record().state.missing).length === 0;
     return { status: isComplete ? 'done' : 'incomplete', error: null };
   } catch (thrown) {
@@ -44,6 +68,7 @@ export async function runSteps(execution: Execution): Promise<Outcome> {
     if (interrupted !== null) return interrupted;
     const cancelled = isCancelledBy(signal, thrown);
     const error = endingError(execution, thrown);
+    harm.close(); // a rollback is no harm
     if (running !== null) await writeFailure(execution, running, cancelled).catch(execution.report);
     const leftovers = await cleanUp(execution);
     const isBlocked = error.code === 'blocked' && view.record().begun.length === 0;

@@ -5,6 +5,7 @@ import type { Plan, PlannedStep } from '../../shared/model/run.ts';
 import type { Text } from '../../shared/text.ts';
 import { sharedText } from '../../shared/texts/texts.ts';
 import type { RunbookEngineOptions } from './engine-options.ts';
+import { databaseOfPlan, shardRefusal } from './harm/plan-scope.ts';
 import type { RunList } from './records/run-list.ts';
 import type { RunRecord } from './records/run-record.ts';
 import type { CheckStep, Reading, Runbook, RunbookContext, Step } from './runbook.ts';
@@ -58,7 +59,7 @@ async function planRun(
   const { profile, clock } = context;
   const draft = await runbook.plan(context, parseParameters(runbook, parameters));
   const { data } = draft;
-  const steps = stepsFrom(runbook.steps(data), from);
+  const steps = [...(await shardRefusal(runbook, data, context)), ...stepsFrom(runbook.steps(data), from)];
   if (new Set(steps.map((step) => step.id)).size !== steps.length) {
     throw appError('internal', 'runbook.two-steps-same-id', { id: runbook.id });
   }
@@ -74,6 +75,7 @@ async function planRun(
     title: draft.title,
     effect: draft.onlyAdds === true ? ('write' as const) : runbook.effect,
     target: profile.name,
+    ...databaseOfPlan(runbook, data, profile),
     changes: draft.changes,
     steps: steps.map((step) => toPlannedStep(step, readings.get(step.id))),
     warnings: [...draft.warnings, ...interruptedRunWarnings(options, list, runbook, profile.id, data)],

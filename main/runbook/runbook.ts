@@ -25,6 +25,7 @@ import type { RedisAccess } from '../redis/redis-access.ts';
 import type { BackupCatalogue } from '../backup/catalogue.ts';
 import type { LabHands } from '../class-lab/lab-hands.ts';
 import type { ScratchTargets } from '../scratch/scratch-targets.ts';
+import type { Intent } from './harm/intents.ts';
 import type { ReportedProgress } from './progress.ts';
 import { errorPart, appError } from '../kit/app-error.ts';
 import type { PasswordFiles } from '../kit/files/password-files.ts';
@@ -72,7 +73,7 @@ export interface StepContext extends RunbookContext {
   note(reading: Text): void;
   /** Shows progress. The engine adds the rate and the remaining time. */
   progress(progress: ReportedProgress): void;
-  /** Waits while the run is paused. An act calls it where it can safely stand still. Rejects when the run is cancelled. */
+  /** Waits while the run is paused. An act calls it where it can safely stand still. Rejects when the run is cancelled, or has done harm. */
   untilContinued(): Promise<void>;
   measure(name: string, measure: Measure): void;
   probe(latencyMs: number | null): void;
@@ -185,6 +186,10 @@ export interface PlanDraft<Data> {
 export interface Runbook<Parameters extends z.ZodType = z.ZodType, Data = unknown> extends RunbookInfo {
   /** The servers that a plan is about, if the runbook's area does not tell. Pure, like `steps`. */
   holds?(data: Data): readonly Area[];
+  /** The changes that a plan makes on purpose. The harm check stops the run for all others. Pure, like `steps`. */
+  intends?(data: Data): readonly Intent[];
+  /** The Redis database of a plan about keys. Pure, like `steps`. */
+  database?(data: Data): number | undefined;
   /** What else no two runs may work on at once, and only this machine can lock: its nginx. Pure, like `steps`. */
   locks?(data: Data): readonly string[];
   /** True if it is about application servers. The lab of a rehearsal has none that stand for them. */

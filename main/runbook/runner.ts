@@ -8,7 +8,7 @@ import { createRunControl, serveCommandFiles, type ActiveRun } from './operator-
 import { stepsOfRun } from './planning.ts';
 import type { RunView } from './records/run-list.ts';
 import type { RunbookContext } from './runbook.ts';
-import { toRunError, untilLeasesHeld, type Execution } from './step-context.ts';
+import { NEVER_ABORTED, toRunError, untilLeasesHeld, type Execution } from './step-context.ts';
 import type { HoldRequest, TargetLocks } from './target-locks.ts';
 import { appError } from '../kit/app-error.ts';
 
@@ -46,6 +46,7 @@ export function createRunner(options: RunbookEngineOptions, locks: TargetLocks):
     const { opened, controller, release } = await locks.hold(target);
     let journal: Journal | undefined;
     try {
+      const observer = await options.contextOf(target.profileId, NEVER_ABORTED);
       const entries = [await prepare(opened), ...leaseEntries(opened, takeOver, clock.now())];
       const writing = (journal = await openJournal(dataFolder, runId, options.onJournal));
       await Promise.all(entries.map((entry) => writing.append(entry)));
@@ -62,7 +63,18 @@ export function createRunner(options: RunbookEngineOptions, locks: TargetLocks):
       const active = { view, write, control, controller };
       const over = new AbortController();
       const serving = serveCommandFiles(options, runId, active, over.signal);
-      const execution = { runbook, steps, opened, view, write, untilContinued, untilAnswered, signal, report };
+      const execution = {
+        runbook,
+        steps,
+        opened,
+        observer,
+        view,
+        write,
+        untilContinued,
+        untilAnswered,
+        signal,
+        report,
+      };
       const ended = finish(execution, work).finally(async () => {
         over.abort();
         await serving;

@@ -17,6 +17,8 @@ export interface Execution {
   /** The steps that the plan names, in order. */
   readonly steps: readonly Step[];
   readonly opened: OpenedRun<RunbookContext>;
+  /** The session's connections, which only read. They go on working when the run has lost its leases. */
+  readonly observer: RunbookContext;
   readonly view: RunView;
   readonly write: WriteJournal;
   /** Waits while the run is paused. Rejects with the signal's reason. */

@@ -153,6 +153,8 @@ export interface Plan {
   readonly effect: RunbookInfo['effect'];
   /** What must be typed on a production profile, and passed as --confirm: the profile's name. */
   readonly target: string;
+  /** The Redis database that the plan acts on; `all` where it acts on whole servers. Absent: it is not about Redis. */
+  readonly database?: number | 'all';
   /** Node by node: what it is now, what it will be. */
   readonly changes: readonly PlannedChange[];
   readonly steps: readonly PlannedStep[];
@@ -177,7 +179,7 @@ export type RunStatus =
   | 'waiting' // for an answer to a manual step
   | 'paused' // between two steps, until somebody lets it go on
   | 'done'
-  | 'incomplete' // every step was done, and something could not be: `missing` says what
+  | 'incomplete' // every step was done, and something could not be (`missing`), or harm was done (`aftermath`)
   | 'blocked' // a check failed at run time, nothing was changed
   | 'failed'
   | 'cancelled'
@@ -279,6 +281,16 @@ export interface Measure {
 /** One probe of a failover's write probe: `[ms since the run started, latency in ms or null when the write failed]`. */
 export type ProbePoint = readonly [number, number | null];
 
+/** What a run that failed or did harm has left behind. */
+export interface Aftermath {
+  /** What the harm check found, and how much. */
+  readonly harm: readonly Text[];
+  /** The acts that were cleaned up, in that order, and what that meant. */
+  readonly rollback: readonly { readonly step: Text; readonly done: Text | null }[];
+  /** The state of the servers, read when all of that was over. */
+  readonly now: readonly Text[];
+}
+
 export interface RunState {
   readonly run: RunSummary;
   readonly plan: Plan;
@@ -290,6 +302,7 @@ export interface RunState {
   readonly outputs: Readonly<Record<string, string>>;
   /** What could not be done while the rest was, each by a name of its own. */
   readonly missing: Readonly<Record<string, Text>>;
+  readonly aftermath?: Aftermath;
   /** The manual step an answer is waited for. */
   readonly waitingFor: string | null;
   readonly canPause: boolean;
@@ -365,32 +378,3 @@ export const RUN_HEALTH: Readonly<Record<RunStatus, Health>> = {
   stopped: 'attention',
   interrupted: 'attention',
 };
-
-// Who holds a target, as shown to whoever meets the holder there.
-
-export type LeaseArea = 'redis' | 'mongo';
-
-export interface LeaseHolder {
-  readonly operator: string;
-  readonly host: string;
-  readonly pid: number;
-  readonly runId: string;
-  readonly runbookId: string;
-}
-
-export interface LeaseView {
-  readonly area: LeaseArea;
-  /** `change`: whoever changes servers of this area. `content`: whoever rewrites or copies what they hold. */
-  readonly scope: 'change' | 'content';
-  readonly holder: LeaseHolder;
-  /** Higher than that of every holder before. */
-  readonly fence: string;
-  /** How long ago the holder last gave a sign of life, by the target's own clock; null where it cannot tell. */
-  readonly silentMs: number | null;
-}
-
-export interface LeaseHolders {
-  readonly leases: readonly LeaseView[];
-  /** Targets that could not be asked: whether somebody holds them is not known. */
-  readonly unknown: readonly LeaseArea[];
-}

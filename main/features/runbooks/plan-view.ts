@@ -14,6 +14,7 @@ const t = terminalWords(en, ar);
 
 export const planJson = (): string => `
   runbookId, profileId, parameters, title, effect, target (${t('json.target')}), planHash, createdMs, blocked
+  database (0, 1, … | "all" | null)
   changes[]: where, now, after, seen (${t('json.seen')})
   steps[]: id, kind ("check" | "act" | "verify" | "manual"), title, commands[]: {where, command},
            reading: null or {ok, text}, offers[]: {label, command},
@@ -34,6 +35,7 @@ export function planView(plan: Plan, { texts }: Pick<RunbookInfo, 'texts'>) {
     title: words(plan.title),
     effect: plan.effect,
     target: plan.target,
+    database: plan.database ?? null,
     planHash: plan.hash,
     createdMs: plan.createdMs,
     blocked: plan.blocked,
@@ -77,6 +79,7 @@ const KIND_STYLES: Readonly<Record<PlanView['steps'][number]['kind'], Style>> = 
 export function planLines(plan: PlanView): string[] {
   return [
     style('bold', printableText(plan.title)),
+    printableText(connectionLine(plan)),
     '',
     ...section(
       t('changes'),
@@ -94,6 +97,11 @@ export function planLines(plan: PlanView): string[] {
       ? style('red', t('blocked'))
       : t(plan.needsApproval ? 'approval' : 'plan', { hash: plan.planHash.slice(0, 12) }),
   ];
+}
+
+function connectionLine({ target: name, database }: PlanView): string {
+  if (database === null) return t('connection', { name });
+  return t(database === 'all' ? 'connection.all' : 'connection.database', { name, database });
 }
 
 const READING_INDENT = ' '.repeat(10);

@@ -20,6 +20,7 @@ export const runJson = (): string => `
            foreseen[]: where, now, after (${t('json.foreseen')})
   measures[]: name, label, value, unit ("ms" | "bytes" | "count")
   missing[]: ${t('json.missing')}
+  aftermath (${t('json.aftermath')}): null or {harm[], rollback[], now[], wayBack (or null)}
   result: ${t('json.result')}
   next[]: label, command
   notes[]: atMs, by, stepId (or null), kind ("note" | "handover"), text
@@ -28,7 +29,7 @@ export const runJson = (): string => `
 export type RunResult = ReturnType<typeof runView>;
 
 export function runView(
-  { run, plan, steps, measures, outputs, missing, notes, waitingFor }: RunState,
+  { run, plan, steps, measures, outputs, missing, notes, waitingFor, aftermath }: RunState,
   texts: RunbookInfo['texts'],
 ) {
   const say = runbookWords(texts);
@@ -68,6 +69,15 @@ export function runView(
       unit,
     })),
     missing: Object.values(missing).map((what) => say(what)),
+    aftermath:
+      aftermath === undefined
+        ? null
+        : {
+            harm: aftermath.harm.map((what) => say(what)),
+            rollback: aftermath.rollback.map(({ step, done }) => `${say(step)}: ${done ? say(done) : t('cleanedUp')}`),
+            now: aftermath.now.map((line) => say(line)),
+            wayBack: plan.wayBack === null ? null : say(plan.wayBack),
+          },
     result: outputs,
     next: offerViews(nextOf({ run, plan }), run.profileId, say),
     notes: Object.values(notes).map(({ id: _id, handedOver: _apart, ...note }) => note),
@@ -101,6 +111,7 @@ export function runLines(view: RunResult): string[] {
     ),
     ...section(t('next'), view.next.map(offerLine)),
     ...failureLines(view),
+    ...aftermathLines(view),
   ];
 }
 
@@ -121,6 +132,19 @@ export function wholeRunLines(view: RunResult): string[] {
       view.notes.map(({ by, text }) => printable(`${by}: ${text}`)),
     ),
     ...runLines(view),
+  ];
+}
+
+function aftermathLines({ aftermath, error }: RunResult): string[] {
+  if (aftermath === null) return [];
+  const { harm, rollback, now, wayBack } = aftermath;
+  const isHarmTold = error?.text?.key.startsWith('harm.') === true;
+  return [
+    '',
+    ...section(t('harm'), isHarmTold ? [] : harm.map(printableText)),
+    ...section(t('rollback'), rollback.map(printableText)),
+    ...section(t('stateAfter'), now.map(printableText)),
+    ...section(t('wayBack'), wayBack === null ? [] : [printableText(wayBack)]),
   ];
 }
 

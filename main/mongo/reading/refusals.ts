@@ -83,15 +83,18 @@ export class RefusalWatch {
   }
 }
 
+/** Of all commands that write. Null where the server does not count commands. */
+export function writeCounts(status: Document, field: 'failed' | 'total'): number | null {
+  const metrics = sectionOf(status, 'metrics');
+  if (!('commands' in metrics)) return null;
+  return WRITE_COMMANDS.reduce((sum, name) => sum + (numberOf(sectionOf(metrics['commands'], name)[field]) ?? 0), 0);
+}
+
 function countsIn(status: Document): Readonly<Record<Counter, number | null>> {
   const metrics = sectionOf(status, 'metrics');
-  const ofWrites = (field: string): number | null =>
-    'commands' in metrics
-      ? WRITE_COMMANDS.reduce((sum, name) => sum + (numberOf(sectionOf(metrics['commands'], name)[field]) ?? 0), 0)
-      : null;
   return {
-    writes: ofWrites('failed'),
-    allWrites: ofWrites('total'),
+    writes: writeCounts(status, 'failed'),
+    allWrites: writeCounts(status, 'total'),
     wtimeouts: numberOf(sectionOf(metrics, 'getLastError')['wtimeouts']),
     connections: numberOf(sectionOf(status, 'connections')['rejected']),
   };

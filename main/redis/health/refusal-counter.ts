@@ -52,6 +52,11 @@ export function rejectedCallsIn(commandStats: Info): Counts {
   return countsIn(commandStats, 'cmdstat_', /rejected_calls=(\d+)/);
 }
 
+/** True for the codes that are certainly refusals, as `errorCountsIn` names them. */
+export function isRefusalCode(code: string): boolean {
+  return KNOWN.has(code);
+}
+
 export function isMonitoringCommand(name: string): boolean {
   return MONITORING.test(name);
 }

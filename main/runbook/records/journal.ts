@@ -6,7 +6,15 @@ import { readdir, rename, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { ErrorData } from '../../../shared/errors.ts';
 import type { AuditEvent, AuditHead } from '../../../shared/model/audit.ts';
-import type { Measure, Plan, PlannedChange, ProbePoint, RunStatus, RunSummary } from '../../../shared/model/run.ts';
+import type {
+  Aftermath,
+  Measure,
+  Plan,
+  PlannedChange,
+  ProbePoint,
+  RunStatus,
+  RunSummary,
+} from '../../../shared/model/run.ts';
 import type { Text, Wording } from '../../../shared/text.ts';
 import type { AuditLog } from '../../audit/audit-log.ts';
 import { openLineFile, readLines } from '../../kit/files/line-file.ts';
@@ -103,6 +111,7 @@ export type JournalEvent =
       readonly type: 'end';
       readonly status: RunStatus;
       readonly error: ErrorData | null;
+      readonly aftermath?: Aftermath;
       readonly auditHead: AuditHead | null;
     };
 

@@ -74,7 +74,7 @@ function speakerOf(texts: ReturnType<typeof textsOfRun>, language: Language): Sp
 }
 
 function markdownOf(record: RunRecord, speaker: Speaker): string {
-  const { run, plan, steps, outputs, missing } = record.state;
+  const { run, plan, steps, outputs, missing, aftermath } = record.state;
   const { words, t, as } = speaker;
   const named = ([name, value]: [string, string]): string => `- ${as(name)}: ${as(code(value))}`;
   const section = (title: string, lines: readonly string[]): string[] =>
@@ -84,6 +84,12 @@ function markdownOf(record: RunRecord, speaker: Speaker): string {
     '',
     ...summaryLines(record, speaker),
     '',
+    ...section(t('harm'), bullets(aftermath?.harm.map(words))),
+    ...section(
+      t('rollback'),
+      bullets(aftermath?.rollback.map(({ step, done }) => `${words(step)}: ${done ? words(done) : t('cleanedUp')}`)),
+    ),
+    ...section(t('stateAfter'), bullets(aftermath?.now.map(words))),
     ...section(t('parameters'), Object.entries(plan.parameters).map(named)),
     ...section(
       t('warnings'),
@@ -155,6 +161,10 @@ function summaryLines({ state, leases, remarks, auditHead, decisions }: RunRecor
     ...lineIf('incident', run.incidentId && as(code(run.incidentId))),
     ...lineIf('schedule', run.scheduleId && as(code(run.scheduleId))),
   ];
+}
+
+function bullets(lines: readonly string[] = []): string[] {
+  return lines.map((line) => `- ${oneLine(line)}`);
 }
 
 function changesTable(plan: Plan, { words, t }: Speaker): string[] {

@@ -228,7 +228,9 @@ export function applyEntry(record: RunRecord, entry: JournalEntry): RunRecord {
     case 'end': {
       const ended = withSteps(record, (step) => (step.status === 'pending' ? { ...step, status: 'skipped' } : step));
       const auditHead = entry.auditHead ?? record.auditHead;
-      return withStatus({ ...ended, auditHead }, entry.status, { endedMs: atMs, error: entry.error });
+      const { aftermath } = entry;
+      const told = { ...ended.state, ...(aftermath && { aftermath }) };
+      return withStatus({ ...ended, state: told, auditHead }, entry.status, { endedMs: atMs, error: entry.error });
     }
     default:
       throw appError('damaged', 'runbook.journal-run-entry-version-does');

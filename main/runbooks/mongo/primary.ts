@@ -8,7 +8,6 @@ import { hasMajority } from '../../backup/mongo/copy/moment.ts';
 import { toMongoError } from '../../mongo/errors.ts';
 import type { MemberName } from '../../mongo/member-name.ts';
 import { OWN_DATABASE } from '../../mongo/mongo-access.ts';
-import { isShard } from '../../mongo/reading/set-status.ts';
 import { memberCommand } from '../../readings/mongo-command.ts';
 import { mongoOf } from '../../readings/shared-reading.ts';
 import type { CheckStep, Reading, RunbookContext } from '../../runbook/runbook.ts';
@@ -49,13 +48,11 @@ export const majorityCheck = (): CheckStep => ({
   }),
 });
 
-/** `replaces`: collections of clients are replaced by others. A sharded cluster knows its own by their ids, and would not hear of it. */
-export const mongoTargetCheck = ({ replaces = false } = {}): CheckStep =>
+export const mongoTargetCheck = (): CheckStep =>
   primaryCheck('mongo', async ({ signal }, client) => {
     const hello = await client.db('admin').command({ hello: 1 });
     if (hello['isWritablePrimary'] !== true) return blocked('backup.redis-no-primary-for-writes');
     if (!(await hasMajority(client, signal))) return blocked('backup.no-majority-for-writes');
-    if (replaces && (await isShard(client))) return blocked('backup.shard-not-in-place');
     return { ok: true, text: text('mongo.ok', { host: String(hello['me'] ?? hello['primary'] ?? 'mongod') }) };
   });
 

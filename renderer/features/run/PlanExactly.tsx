@@ -17,8 +17,14 @@ export interface PlanExactlyProps {
 
 export function PlanExactly({ plan, texts }: PlanExactlyProps) {
   const t = useWords(en);
+  const { target: name, database } = plan;
   return (
     <Panel title={t('plan.title')}>
+      <p className="mb-10 font-semibold">
+        {database === undefined
+          ? t('plan.connection', { name })
+          : t(database === 'all' ? 'plan.connectionAll' : 'plan.connectionDatabase', { name, database })}
+      </p>
       <SlotChange changes={plan.changes} />
       {plan.changes.length === 0 ? (
         <p className="text-muted">{t('plan.noChanges')}</p>

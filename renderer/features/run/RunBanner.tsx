@@ -63,6 +63,7 @@ function useSentence(
   const currentIndex = rows.findIndex((row) => row.status === 'running');
   const current = rows[currentIndex];
   const error = run.error;
+  const isHarmed = (state.aftermath?.harm.length ?? 0) > 0;
   const titleOf = (stepId: string | null | undefined): string => {
     const step = rows.find((row) => row.id === stepId);
     return step === undefined ? '' : sayText(step.title, texts);
@@ -90,9 +91,12 @@ function useSentence(
       return { title: t('banner.done', { took }), text: t(doneText(state)) };
     case 'incomplete':
       return {
-        title: t('banner.incomplete', { took }),
-        text: Object.values(state.missing)
-          .map((what) => sayText(what, texts))
+        title: isHarmed ? t('banner.harmed') : t('banner.incomplete', { took }),
+        text: [
+          isHarmed ? sayError(error).hint : sayError(error).message,
+          ...Object.values(state.missing).map((what) => sayText(what, texts)),
+        ]
+          .filter(Boolean)
           .join(' · '),
       };
     case 'blocked':

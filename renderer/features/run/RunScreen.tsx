@@ -22,6 +22,7 @@ import { GuidedRun } from './guided/GuidedRun.tsx';
 import { RunNotes, useNoteDrafts } from './notes/RunNotes.tsx';
 import { PlanExactly } from './PlanExactly.tsx';
 import { RunActions } from './RunActions.tsx';
+import { RunAftermath } from './RunAftermath.tsx';
 import { RunBanner } from './RunBanner.tsx';
 import { RunSteps } from './RunSteps.tsx';
 import { Stopwatch } from './Stopwatch.tsx';
@@ -80,6 +81,7 @@ function Run({ state, isLive }: { readonly state: RunState; readonly isLive: boo
         }
       />
       <RunBanner state={state} rows={rows} texts={texts} nowMs={nowMs} />
+      <RunAftermath state={state} texts={texts} />
       <WaysOut state={state} texts={texts} />
       {isOneStep ? (
         <>

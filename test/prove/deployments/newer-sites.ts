@@ -65,6 +65,20 @@ export const NEWER_SITES: readonly Site[] = [
         name: 'a shard behind a mongos',
         board: 'healthy',
         asks: [{ call: 'mongo.indexes', says: [/customer_1/] }],
+        plans: [
+          {
+            runbook: 'mongo.archive',
+            parameters: { namespace: 'shop.orders', only: '{customer: 1}' },
+            blocked: true,
+            says: [/is a shard/],
+          },
+          {
+            runbook: 'mongo.create-index',
+            parameters: { namespace: 'shop.orders', keys: '{at: 1}' },
+            blocked: true,
+            says: [/is a shard/],
+          },
+        ],
         backup: { then: [], restore: { ends: 'blocked', says: [/is a shard/] } },
       },
     ],

@@ -38,6 +38,7 @@ export const backupCutBack = defineRunbook({
   id: 'backup.cut-back',
   area: 'backup',
   effect: 'destroy',
+  intends: () => ['changes-collections', 'removes-documents'],
   texts: wordsIn(import.meta.dirname, '../cut-over', '../../mongo'),
   fields: [{ ...field('restored', 'mongo-restored'), required: true }],
   parameters: z.strictObject({ restored: z.string().min(1).max(100) }),

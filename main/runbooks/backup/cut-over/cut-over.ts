@@ -39,6 +39,7 @@ export const backupCutOver = defineRunbook({
   id: 'backup.cut-over',
   area: 'backup',
   effect: 'destroy',
+  intends: () => ['changes-collections', 'removes-documents'],
   texts: wordsIn(import.meta.dirname, '../../mongo'),
   fields: [
     { ...field('restored', 'mongo-restored'), required: true },
@@ -90,7 +91,7 @@ export const backupCutOver = defineRunbook({
     const copies = (data.copies ?? []).length > 0;
     const expiring = [...data.entries, ...(data.copies ?? [])].filter(({ expiry }) => expiry);
     return [
-      mongoTargetCheck({ replaces: true }),
+      mongoTargetCheck(),
       stillCheck(data),
       countsCheck(data),
       sameCheck(data),

@@ -40,6 +40,7 @@ export const backupRelease = defineRunbook({
   id: 'backup.release',
   area: 'backup',
   effect: 'destroy',
+  intends: () => ['removes-documents'],
   texts: wordsIn(import.meta.dirname),
   fields: [
     { ...field('restored', 'mongo-restored'), required: true },

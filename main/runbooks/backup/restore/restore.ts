@@ -21,6 +21,10 @@ export const backupRestore = defineRunbook({
   id: 'backup.restore',
   area: 'backup',
   effect: 'destroy',
+  intends: ({ mongo, redis }: RestoreData) => [
+    ...(mongo ? (['changes-collections', 'removes-documents'] as const) : []),
+    ...(redis ? (['removes-keys'] as const) : []),
+  ],
   texts: wordsIn(import.meta.dirname, '../../mongo'),
   fields: RESTORE_FIELDS,
   parameters: Parameters,
@@ -40,7 +44,7 @@ export const backupRestore = defineRunbook({
       setCheck(data),
       ...(mongo
         ? [
-            mongoTargetCheck({ replaces: inPlace }),
+            mongoTargetCheck(),
             rightsCheck(needsOfRestore(targetDatabases(mongo), inPlace)),
             mongoFormCheck(data, mongo),
           ]

@@ -62,6 +62,7 @@ export const mongoAddMember = defineRunbook({
   id: 'mongo.add-member',
   area: 'mongo',
   effect: 'write',
+  intends: () => ['reduces-redundancy'],
   namesNewServers: true,
   texts: wordsIn(import.meta.dirname, '..', '../members'),
   fields: [

@@ -53,6 +53,10 @@ export const mongoArchive = defineRunbook({
   id: 'mongo.archive',
   area: 'mongo',
   effect: 'destroy',
+  intends: ({ into }: ArchiveData) => [
+    'changes-collections',
+    ...(into === null ? (['removes-documents'] as const) : []),
+  ],
   texts: wordsIn(import.meta.dirname, '..'),
   fields: [
     { ...field('namespace', 'mongo-collection', false), required: true },

@@ -57,6 +57,7 @@ export const mongoChangeMember = defineRunbook({
   id: 'mongo.change-member',
   area: 'mongo',
   effect: 'write',
+  intends: () => ['reduces-redundancy'],
   needsNoMajority: true,
   texts: wordsIn(import.meta.dirname, '..', '../members'),
   fields: [

@@ -33,6 +33,7 @@ export const mongoChangeUser = defineRunbook({
   id: 'mongo.change-user',
   area: 'mongo',
   effect: 'write',
+  intends: ({ roles }: ChangeData) => [roles === null ? 'refuses-clients' : 'changes-settings'],
   texts: wordsIn(import.meta.dirname, '..', '../accounts'),
   fields: [
     { ...field('user', 'text', false), required: true },

@@ -53,6 +53,7 @@ export const mongoCreateIndex = defineRunbook({
   id: 'mongo.create-index',
   area: 'mongo',
   effect: 'write',
+  intends: () => ['changes-collections'],
   texts: wordsIn(import.meta.dirname, '..', '../reindex'),
   fields: [
     { ...field('namespace', 'mongo-collection', false), required: true },

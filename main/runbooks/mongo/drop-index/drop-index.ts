@@ -28,6 +28,7 @@ export const mongoDropIndex = defineRunbook({
   id: 'mongo.drop-index',
   area: 'mongo',
   effect: 'write',
+  intends: () => ['changes-collections'],
   texts: wordsIn(import.meta.dirname, '..'),
   fields: [
     { ...field('namespace', 'mongo-collection', false), required: true },

@@ -45,6 +45,7 @@ export const mongoEditDocument = defineRunbook({
   id: 'mongo.edit-document',
   area: 'mongo',
   effect: 'write',
+  intends: () => ['changes-collections'],
   texts: wordsIn(import.meta.dirname, '..'),
   fields: [
     { ...field('namespace', 'mongo-collection', false), required: true },

@@ -22,6 +22,7 @@ export const mongoFailover = defineRunbook({
   id: 'mongo.failover',
   area: 'mongo',
   effect: 'write',
+  intends: () => ['reduces-redundancy'],
   texts: wordsIn(import.meta.dirname),
   fields: [field('successor', 'mongo-member')],
   parameters: Parameters,

@@ -49,6 +49,7 @@ export const mongoForceReconfigure = defineRunbook({
   id: 'mongo.force-reconfigure',
   area: 'mongo',
   effect: 'destroy',
+  intends: () => ['reduces-redundancy'],
   bringsPrimary: true,
   texts: wordsIn(import.meta.dirname, '..', '../members'),
   fields: [field('typed', 'text')],

@@ -32,6 +32,7 @@ export const mongoInitiate = defineRunbook({
   id: 'mongo.initiate',
   area: 'mongo',
   effect: 'write',
+  intends: () => ['reduces-redundancy'],
   bringsPrimary: true,
   namesNewServers: true,
   texts: wordsIn(import.meta.dirname, '../members'),

@@ -42,6 +42,7 @@ export const mongoProfiler = defineRunbook({
   id: 'mongo.profiler',
   area: 'mongo',
   effect: 'write',
+  intends: () => ['removes-documents'],
   texts: wordsIn(import.meta.dirname, '..'),
   fields: [
     choice('level', 'slow', LEVELS, { hasHelp: false, words: 'field.level' }),

@@ -34,6 +34,7 @@ export const mongoReindex = defineRunbook({
   id: 'mongo.reindex',
   area: 'mongo',
   effect: 'destroy',
+  intends: () => ['changes-collections'],
   texts: wordsIn(import.meta.dirname),
   fields: [
     { ...field('namespace', 'mongo-collection', false), required: true },

@@ -32,6 +32,7 @@ export const mongoRemoveMember = defineRunbook({
   id: 'mongo.remove-member',
   area: 'mongo',
   effect: 'write',
+  intends: () => ['reduces-redundancy'],
   needsNoMajority: true,
   texts: wordsIn(import.meta.dirname, '..', '../members'),
   fields: [{ ...field('member', 'mongo-member', false), required: true }],

@@ -51,6 +51,7 @@ export const mongoRequireLogin = defineRunbook({
   id: 'mongo.require-login',
   area: 'mongo',
   effect: 'write',
+  intends: () => ['refuses-clients', 'stops-servers'],
   needsNoMajority: true,
   guided: true,
   texts: WORDS,

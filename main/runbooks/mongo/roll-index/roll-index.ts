@@ -34,6 +34,7 @@ export const mongoRollIndex = defineRunbook({
   id: 'mongo.roll-index',
   area: 'mongo',
   effect: 'write',
+  intends: () => ['changes-collections'],
   needsNoMajority: true,
   guided: true,
   texts: wordsIn(import.meta.dirname, '../failover', '..', '../members', '../create-index'),

@@ -32,6 +32,7 @@ export const mongoRotatePassword = defineRunbook({
   id: 'mongo.rotate-password',
   area: 'mongo',
   effect: 'write',
+  intends: () => ['changes-settings'],
   texts: wordsIn(import.meta.dirname, '..', '../accounts'),
   fields: [{ ...field('user', 'text', false), required: true }],
   parameters: z.strictObject({ user: z.string().min(1).max(200) }),

@@ -38,6 +38,7 @@ export const mongoSetValidator = defineRunbook({
   id: 'mongo.set-validator',
   area: 'mongo',
   effect: 'write',
+  intends: () => ['changes-collections', 'changes-settings'],
   texts: wordsIn(import.meta.dirname, '..'),
   fields: [
     { ...field('namespace', 'mongo-collection', false), required: true },

@@ -14,6 +14,9 @@ export const redisAclUser = defineRunbook({
   id: 'redis.acl-user',
   area: 'redis',
   effect: 'write',
+  intends: ({ change, rules }: AclUserData) => [
+    change === 'delete' || /(^| )off( |$)/i.test(rules ?? '') ? 'refuses-clients' : 'changes-settings',
+  ],
   texts: wordsIn(import.meta.dirname),
   fields: [
     { ...field('user', 'text', false), required: true },

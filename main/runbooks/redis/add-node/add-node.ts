@@ -20,6 +20,7 @@ export const redisAddNode = defineRunbook({
   id: 'redis.add-node',
   area: 'redis',
   effect: 'write',
+  intends: () => ['reduces-redundancy'],
   texts: wordsIn(import.meta.dirname, '../nodes'),
   fields: [
     { ...field('server', 'redis-server'), required: true },

@@ -24,6 +24,8 @@ interface CommandData extends InDatabase {
   readonly node: ServerName;
   /** The command exactly as the operator typed it. */
   readonly command: string;
+  /** It is about the whole server, such as FLUSHALL or CONFIG. */
+  readonly isServerWide?: boolean;
 }
 
 const KILLING = ['SCRIPT KILL', 'FUNCTION KILL'];
@@ -36,6 +38,8 @@ export const redisCommand = defineRunbook({
   id: 'redis.command',
   area: 'redis',
   effect: 'destroy',
+  database: ({ database = 0, isServerWide }: CommandData) => (isServerWide ? undefined : database),
+  intends: () => ['removes-keys', 'changes-settings'],
   texts: wordsIn(import.meta.dirname),
   fields: [{ ...field('command', 'text'), required: true }, field('node', 'text'), databaseField],
   parameters: z.strictObject({
@@ -55,14 +59,14 @@ export const redisCommand = defineRunbook({
       );
     const node = await receiverOf(context, wanted, words);
     const { label } = node;
-    const { database, title } = scopeOf(words, label, databaseOf(context.profile, chosen));
+    const { database, title, isServerWide = false } = scopeOf(words, label, databaseOf(context.profile, chosen));
     await requireDatabase(redisOf(context), node.id, database);
     return {
       title,
       changes: [{ where: label, now: text('change.now'), after: text('change.after') }],
       warnings: [text('warning.unknown')],
       wayBack: text('wayBack'),
-      data: { node, command, database } satisfies CommandData,
+      data: { node, command, database, isServerWide } satisfies CommandData,
     };
   },
   steps: ({ node, command, database = 0 }: CommandData): readonly Step[] => [

@@ -16,6 +16,7 @@ const KEYS_IN_SLOT = /^(COUNT|GET)KEYSINSLOT$/;
 export interface CommandScope {
   /** The database that the connection selects. */
   readonly database: number;
+  readonly isServerWide?: true;
   readonly title: Text;
 }
 
@@ -24,11 +25,15 @@ export function scopeOf(command: RedisCommand, node: string, database: number): 
   const [name = '', ...rest] = command.map((word) => String(word).toUpperCase());
   const values = { name, node };
   if (name === 'SELECT') throw appError('bad_request', 'redis.select-as-command');
-  if (name === 'FLUSHALL') return { database: 0, title: text('plan.allDatabases', values) };
+  if (name === 'FLUSHALL') return { database: 0, isServerWide: true, title: text('plan.allDatabases', values) };
   if (name === 'SWAPDB' && rest.length === 2)
-    return { database: 0, title: text('plan.swap', { ...values, first: rest[0]!, second: rest[1]! }) };
+    return {
+      database: 0,
+      isServerWide: true,
+      title: text('plan.swap', { ...values, first: rest[0]!, second: rest[1]! }),
+    };
   if (SERVER_COMMANDS.has(name) || (name === 'CLUSTER' && !KEYS_IN_SLOT.test(rest[0] ?? '')))
-    return { database: 0, title: text('plan.title', values) };
+    return { database: 0, isServerWide: true, title: text('plan.title', values) };
   const target = targetOf(name, rest);
   if (target === undefined) return { database, title: text('plan.inDatabase', { ...values, database }) };
   return { database, title: text('plan.toDatabase', { ...values, database, target }) };

@@ -18,6 +18,7 @@ export const redisConfigure = defineRunbook({
   id: 'redis.configure',
   area: 'redis',
   effect: 'write',
+  intends: () => ['changes-settings'],
   texts: wordsIn(import.meta.dirname, '../nodes'),
   fields: [
     { ...field('setting', 'text'), required: true },

@@ -25,6 +25,7 @@ export const redisCreateCluster = defineRunbook({
   id: 'redis.create-cluster',
   area: 'redis',
   effect: 'write',
+  intends: () => ['reduces-redundancy'],
   texts: wordsIn(import.meta.dirname, '../nodes'),
   fields: [{ ...field('servers', 'redis-servers'), required: true }, choice('replicas', '1', REPLICAS)],
   parameters: Parameters,

@@ -20,6 +20,8 @@ export const redisDeleteKeys = defineRunbook({
   id: 'redis.delete-keys',
   area: 'redis',
   effect: 'destroy',
+  database: ({ database = 0 }: InDatabase) => database,
+  intends: () => ['removes-keys'],
   texts: wordsIn(import.meta.dirname, '../matching-keys'),
   fields: [patternField, databaseField],
   parameters: z.strictObject({ pattern: Pattern, database: Database }),

@@ -44,6 +44,8 @@ export const redisExpireKeys = defineRunbook({
   id: 'redis.expire-keys',
   area: 'redis',
   effect: 'destroy',
+  database: ({ database = 0 }: InDatabase) => database,
+  intends: () => ['removes-keys'],
   texts: wordsIn(import.meta.dirname, '../matching-keys'),
   fields: [
     patternField,

@@ -19,6 +19,7 @@ export const redisFailover = defineRunbook({
   id: 'redis.failover',
   area: 'redis',
   effect: 'write',
+  intends: () => ['reduces-redundancy'],
   texts: wordsIn(import.meta.dirname),
   fields: [{ ...field('replica', 'redis-replica'), required: true }, choice('mode', 'plain', MODES, { words: 'mode' })],
   parameters: Parameters,

@@ -33,6 +33,7 @@ export const redisFollow = defineRunbook({
   id: 'redis.follow',
   area: 'redis',
   effect: 'write',
+  intends: () => ['removes-keys', 'reduces-redundancy'],
   texts: wordsIn(import.meta.dirname, '../nodes'),
   fields: [{ ...field('replica', 'redis-node'), required: true }, field('primary', 'redis-primary')],
   parameters: Parameters,

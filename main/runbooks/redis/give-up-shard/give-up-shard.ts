@@ -31,6 +31,7 @@ export const redisGiveUpShard = defineRunbook({
   id: 'redis.give-up-shard',
   area: 'redis',
   effect: 'destroy',
+  intends: () => ['removes-keys', 'reduces-redundancy'],
   texts: wordsIn(import.meta.dirname, '../nodes'),
   fields: [
     { ...field('node', 'redis-node'), required: true },

@@ -31,6 +31,8 @@ export const redisInvalidateKeys = defineRunbook({
   id: 'redis.invalidate-keys',
   area: 'redis',
   effect: 'destroy',
+  database: ({ database = 0 }: InDatabase) => database,
+  intends: () => ['removes-keys'],
   texts: wordsIn(import.meta.dirname, '../matching-keys'),
   fields: [patternField, { ...field('within', 'text'), required: true }, databaseField],
   parameters: z.strictObject({ pattern: Pattern, within: Duration, database: Database }),

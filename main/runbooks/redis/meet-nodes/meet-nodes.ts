@@ -49,6 +49,7 @@ export const redisMeetNodes = defineRunbook({
   id: 'redis.meet-nodes',
   area: 'redis',
   effect: 'write',
+  intends: () => ['reduces-redundancy'],
   texts: wordsIn(import.meta.dirname),
   fields: [field('servers', 'text')],
   parameters: Parameters,

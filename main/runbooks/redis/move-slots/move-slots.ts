@@ -21,6 +21,7 @@ export const redisMoveSlots = defineRunbook({
   id: 'redis.move-slots',
   area: 'redis',
   effect: 'write',
+  intends: () => ['reduces-redundancy'],
   texts: wordsIn(import.meta.dirname, '../slots'),
   fields: [
     { ...field('slots', 'text'), required: true },

@@ -36,6 +36,7 @@ export const redisNodePassword = defineRunbook({
   id: 'redis.node-password',
   area: 'redis',
   effect: 'write',
+  intends: () => ['changes-settings'],
   texts: wordsIn(import.meta.dirname),
   fields: [],
   parameters: z.strictObject({}),

@@ -26,6 +26,7 @@ export const redisRebalance = defineRunbook({
   id: 'redis.rebalance',
   area: 'redis',
   effect: 'write',
+  intends: () => ['reduces-redundancy'],
   texts: wordsIn(import.meta.dirname, '../slots'),
   fields: [choice('by', 'keys', BY), field('weights', 'list'), { ...choice('large', 'stay', LARGE), rare: true }],
   parameters: z.strictObject({

@@ -24,6 +24,7 @@ export const redisRemoveNode = defineRunbook({
   id: 'redis.remove-node',
   area: 'redis',
   effect: 'write',
+  intends: () => ['reduces-redundancy'],
   texts: wordsIn(import.meta.dirname, '../nodes'),
   fields: [{ ...field('node', 'redis-node'), required: true }],
   parameters: Parameters,

@@ -32,6 +32,8 @@ export const redisRenameKeys = defineRunbook({
   id: 'redis.rename-keys',
   area: 'redis',
   effect: 'write',
+  database: ({ database = 0 }: InDatabase) => database,
+  intends: () => ['removes-keys'],
   texts: wordsIn(import.meta.dirname, '../matching-keys'),
   fields: [{ ...field('from', 'text'), required: true }, { ...field('to', 'text'), required: true }, databaseField],
   parameters: z.strictObject({ from: Pattern, to: Pattern, database: Database }),

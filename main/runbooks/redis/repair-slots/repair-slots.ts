@@ -46,6 +46,7 @@ export const redisRepairSlots = defineRunbook({
   id: 'redis.repair-slots',
   area: 'redis',
   effect: 'write',
+  intends: () => ['removes-keys', 'reduces-redundancy'],
   texts: wordsIn(import.meta.dirname, '../slots'),
   fields: [
     choice('strays', 'leave', STRAYS),

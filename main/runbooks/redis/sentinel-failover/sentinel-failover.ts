@@ -28,6 +28,7 @@ export const redisSentinelFailover = defineRunbook({
   id: 'redis.sentinel-failover',
   area: 'redis',
   effect: 'write',
+  intends: () => ['reduces-redundancy'],
   texts: wordsIn(import.meta.dirname, '../sentinels', '../failover'),
   fields: [choice('mode', 'plain', MODES, { words: 'sentinelMode' })],
   parameters: Parameters,

@@ -26,6 +26,7 @@ export const roadClusterMode = defineRunbook({
   id: 'road.cluster-mode',
   area: 'redis',
   effect: 'write',
+  intends: () => ['stops-servers'],
   needsApps: true,
   restartsRedis: true,
   guided: true,

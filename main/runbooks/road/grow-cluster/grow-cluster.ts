@@ -27,6 +27,7 @@ export const roadGrowCluster = defineRunbook({
   id: 'road.grow-cluster',
   area: 'redis',
   effect: 'write',
+  intends: () => ['reduces-redundancy'],
   namesNewServers: true,
   texts: wordsIn(import.meta.dirname, '../../redis/nodes', '../../redis/add-node', '..'),
   fields: [{ ...field('servers', 'list'), required: true }],

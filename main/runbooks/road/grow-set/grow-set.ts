@@ -24,6 +24,7 @@ export const roadGrowSet = defineRunbook({
   id: 'road.grow-set',
   area: 'mongo',
   effect: 'write',
+  intends: () => ['reduces-redundancy'],
   namesNewServers: true,
   texts: wordsIn(import.meta.dirname, '../../mongo', '../../mongo/members', '../../mongo/add-member', '..'),
   fields: [{ ...field('servers', 'list'), required: true }],

@@ -24,6 +24,7 @@ export const roadPlainRedis = defineRunbook({
   id: 'road.plain-redis',
   area: 'redis',
   effect: 'write',
+  intends: () => ['stops-servers'],
   needsApps: true,
   restartsRedis: true,
   guided: true,

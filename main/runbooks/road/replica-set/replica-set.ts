@@ -39,6 +39,7 @@ export const roadReplicaSet = defineRunbook({
   id: 'road.replica-set',
   area: 'mongo',
   effect: 'write',
+  intends: () => ['stops-servers'],
   needsApps: true,
   bringsPrimary: true,
   guided: true,

@@ -19,6 +19,7 @@ export const roadSpreadSlots = defineRunbook({
   id: 'road.spread-slots',
   area: 'redis',
   effect: 'write',
+  intends: () => ['reduces-redundancy'],
   guided: true,
   texts: wordsIn(import.meta.dirname, '../../redis/slots', '../../redis/rebalance', '..'),
   fields: [],

@@ -35,6 +35,7 @@ export const roadSwitchApps = defineRunbook({
   id: 'road.switch-apps',
   area: 'operations',
   effect: 'write',
+  intends: () => ['stops-servers'],
   needsApps: true,
   guided: true,
   texts: wordsIn(import.meta.dirname, '../../apps', '..'),

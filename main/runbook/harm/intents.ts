@@ -1,0 +1,19 @@
+// The changes that a runbook can declare. The harm check accepts a declared change, and treats the same change as harm in any other run.
+
+export const INTENTS = [
+  'removes-keys',
+  'evicts-keys',
+  'removes-documents',
+  /** Some logins or commands are to be refused from now on. */
+  'refuses-clients',
+  /** A primary may be left without a replica that can take over. */
+  'reduces-redundancy',
+  /** Servers may be down when the run ends, or no longer answer this connection. */
+  'stops-servers',
+  /** Accepts nothing. Clients feel new settings and users only with their next request, so the check goes on for a moment after the run. */
+  'changes-settings',
+  /** Accepts nothing. Documents, collections or indexes of MongoDB are changed, which is refused on a shard. */
+  'changes-collections',
+] as const;
+
+export type Intent = (typeof INTENTS)[number];

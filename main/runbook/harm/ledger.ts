@@ -1,0 +1,114 @@
+// Follows the counters of one deployment from the start of a run, and knows how fast they grew before it. Pure.
+
+import type { Sample, ServerSample } from './sample.ts';
+
+/** Replicas repeat what their primary does, and would count it again. */
+const OF_PRIMARIES: ReadonlySet<string> = new Set(['expired', 'deleted']);
+/** The shortest time over which a rate is measured before a run. */
+export const WINDOW_MS = 500;
+/** A rate that would have shown this many events in the baseline window is known to have ended if it showed none. */
+const EVENTS_NOT_MISSED = 3;
+
+export class Ledger {
+  readonly baseline: Sample;
+  #latest: Sample;
+  readonly #earlier: Sample;
+  /** The last sample of every server process. */
+  readonly #seen = new Map<string, ServerSample>();
+  /** Counter → server name → growth since the baseline. */
+  readonly #growth = new Map<string, Map<string, number>>();
+  readonly #grewAtMs = new Map<string, number>();
+
+  /** `earlier` opens the baseline window. It may be the baseline itself. */
+  constructor(earlier: Sample, baseline: Sample) {
+    this.#earlier = earlier;
+    this.baseline = this.#latest = baseline;
+    for (const server of baseline.servers) this.#seen.set(server.id, server);
+  }
+
+  get latest(): Sample {
+    return this.#latest;
+  }
+
+  get elapsedMs(): number {
+    return this.#latest.atMs - this.baseline.atMs;
+  }
+
+  /** The counters that have grown. */
+  get counters(): readonly string[] {
+    return [...this.#growth.keys()];
+  }
+
+  add(sample: Sample): void {
+    for (const server of sample.servers) {
+      for (const [counter, count] of growthBetween(this.#seen.get(server.id), server)) {
+        const byServer = this.#growth.get(counter) ?? new Map<string, number>();
+        this.#growth.set(counter, byServer.set(server.name, (byServer.get(server.name) ?? 0) + count));
+        this.#grewAtMs.set(counter, sample.atMs);
+      }
+      this.#seen.set(server.id, sample.area === 'mongo' ? withHighest(this.#seen.get(server.id), server) : server);
+    }
+    this.#latest = sample;
+  }
+
+  /** By the name of the server. */
+  growthOf(counter: string): ReadonlyMap<string, number> {
+    return this.#growth.get(counter) ?? new Map();
+  }
+
+  totalOf(counter: string): number {
+    return sum(this.growthOf(counter).values());
+  }
+
+  quietMs(counter: string): number {
+    return this.#latest.atMs - (this.#grewAtMs.get(counter) ?? -Infinity);
+  }
+
+  /** True if the counter grew in the baseline window. */
+  wasGrowing(counter: string): boolean {
+    return grownBetween(this.#earlier, this.baseline, counter) > 0;
+  }
+
+  /** Per millisecond, since the servers started. */
+  averageRate(counter: string): number {
+    return sum(this.baseline.servers.map((server) => countOf(server, counter) / server.uptimeMs));
+  }
+
+  /** Per millisecond, right before the run. The average stands in for events that are too rare to fall into the window. */
+  usualRate(counter: string): number {
+    const windowMs = Math.max(WINDOW_MS, this.baseline.atMs - this.#earlier.atMs);
+    const measured = grownBetween(this.#earlier, this.baseline, counter) / windowMs;
+    return Math.max(measured, Math.min(this.averageRate(counter), EVENTS_NOT_MISSED / windowMs));
+  }
+}
+
+export function grownBetween(before: Sample, after: Sample, counter: string): number {
+  const known = new Map(before.servers.map((server) => [server.id, server]));
+  return sum(after.servers.map((server) => growthBetween(known.get(server.id), server).get(counter) ?? 0));
+}
+
+export function sum(counts: Iterable<number>): number {
+  return [...counts].reduce((total, count) => total + count, 0);
+}
+
+/** MongoDB's failures are attempts less successes, so they rise and fall with the requests under way. Only a new maximum is growth. */
+function withHighest(before: ServerSample | undefined, after: ServerSample): ServerSample {
+  const highest = Object.entries(after.counters).map(([name, count]) => [
+    name,
+    Math.max(count, before?.counters[name] ?? count),
+  ]);
+  return { ...after, counters: Object.fromEntries(highest) };
+}
+
+function countOf({ counters, isPrimary }: ServerSample, counter: string): number {
+  return isPrimary || !OF_PRIMARIES.has(counter) ? (counters[counter] ?? 0) : 0;
+}
+
+/** What a server counted before its first sample is not of this run. A counter that fell was reset, and is followed from there. */
+function growthBetween(before: ServerSample | undefined, after: ServerSample): ReadonlyMap<string, number> {
+  if (before === undefined) return new Map();
+  const counts = Object.entries(after.counters)
+    .filter(([counter]) => before.isPrimary || after.isPrimary || !OF_PRIMARIES.has(counter))
+    .map(([counter, count]) => [counter, count - (before.counters[counter] ?? 0)] as const);
+  return new Map(counts.filter(([, count]) => count > 0));
+}

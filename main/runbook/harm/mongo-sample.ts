@@ -1,0 +1,120 @@
+// Reads the counters of every MongoDB member for the harm check, and tries one write in Marsad's own database.
+
+import { MongoOperationTimeoutError, MongoServerError, type Document, type MongoClient } from 'mongodb';
+import { formatAddress } from '../../../shared/address.ts';
+import type { MongoMember } from '../../../shared/model/mongo.ts';
+import { inBoth, type Wording } from '../../../shared/text.ts';
+import { errorPart } from '../../kit/app-error.ts';
+import { atOnce } from '../../kit/at-once.ts';
+import { isUnauthorized } from '../../mongo/errors.ts';
+import { OWN_DATABASE, SYSTEM_DATABASES, type MongoAccess } from '../../mongo/mongo-access.ts';
+import { signInCounts } from '../../mongo/reading/member-figures.ts';
+import { writeCounts } from '../../mongo/reading/refusals.ts';
+import type { RunbookContext } from '../runbook.ts';
+import { boardOf, outcomeOf, SAMPLE_TIMEOUT_MS, unlessUnread, type Sample, type ServerSample } from './sample.ts';
+
+const LIMITED = { timeoutMS: SAMPLE_TIMEOUT_MS } as const;
+const DATABASES_AT_ONCE = 4;
+/** The counts come from collection metadata, which drifts after an unclean shutdown, so two members may disagree. */
+const UNCERTAIN_SHARE = 0.1;
+const WRITE_TIMEOUT_MS = 2000;
+
+/** `watchesWrites`: failed writes count as refusals. That is only right for a run that writes no documents itself. */
+export async function sampleMongo(
+  context: RunbookContext,
+  mongo: MongoAccess,
+  watchesWrites: boolean,
+): Promise<Sample> {
+  const outcome = await outcomeOf(mongo.read());
+  const reading = outcome.kind === 'read' ? outcome.reading : null;
+  const members = Object.values(reading?.members ?? {}).filter(
+    ({ presence, arbiter }) => presence === 'live' && !arbiter,
+  );
+  const primary = members.find(({ key }) => key === reading?.summary.primary || reading?.summary.mode === 'standalone');
+  const counting = Promise.resolve(primary && countDocuments(mongo.member(primary.key)).catch(unlessUnread));
+  const [stored = null, writeError, statuses] = await Promise.all([
+    counting,
+    primary && tryWrite(mongo.leaseClient()),
+    Promise.all(members.map((member) => statusOf(mongo.member(member.key)))),
+  ]);
+  return {
+    area: 'mongo',
+    atMs: context.clock.now(),
+    board: boardOf(context, { mongo: outcome }),
+    servers: members.flatMap((member, at) => {
+      const status = statuses[at];
+      return status
+        ? [serverSample(member, status, { isPrimary: member === primary, stored: stored ?? 0, watchesWrites })]
+        : [];
+    }),
+    // Without the counters of the primary, deletions by clients would look like a loss.
+    stored: primary && statuses[members.indexOf(primary)] ? stored : null,
+    ...(writeError !== undefined && { writeError }),
+  };
+}
+
+function statusOf(client: MongoClient): Promise<Document | null> {
+  const withoutLargeSections = { serverStatus: 1, wiredTiger: 0, tcmalloc: 0, locks: 0 };
+  return client.db('admin').command(withoutLargeSections, LIMITED).catch(unlessUnread);
+}
+
+function serverSample(
+  member: MongoMember,
+  status: Document,
+  {
+    isPrimary,
+    stored,
+    watchesWrites,
+  }: { readonly isPrimary: boolean; readonly stored: number; readonly watchesWrites: boolean },
+): ServerSample {
+  const { metrics, opcounters, pid, uptimeMillis } = status;
+  const { tried, done } = signInCounts(status);
+  return {
+    id: `${formatAddress(member)}/${String(pid)}`,
+    name: formatAddress(member),
+    uptimeMs: Number(uptimeMillis) + 1,
+    isPrimary,
+    isFull: false,
+    stored,
+    uncertain: stored * UNCERTAIN_SHARE,
+    counters: {
+      expired: Number(metrics?.ttl?.deletedDocuments ?? 0),
+      deleted: Number(metrics?.document?.deleted ?? 0),
+      AuthenticationFailed: (tried ?? 0) - (done ?? 0),
+      ...(watchesWrites && {
+        WriteCommandFailed: writeCounts(status, 'failed') ?? 0,
+        // A document that a validator rejects fails no command.
+        InsertRejected: Number(opcounters?.insert ?? 0) - Number(metrics?.document?.inserted ?? 0),
+      }),
+    },
+  };
+}
+
+async function countDocuments(client: MongoClient): Promise<number> {
+  const { databases } = await client.db('admin').command({ listDatabases: 1, nameOnly: true }, LIMITED);
+  const names = (databases as { name: string }[]).map(({ name }) => name).filter((name) => !SYSTEM_DATABASES.has(name));
+  const stats = await atOnce(names, DATABASES_AT_ONCE, (name) => client.db(name).command({ dbStats: 1 }, LIMITED));
+  return stats.reduce((sum, { objects }) => sum + Number(objects), 0);
+}
+
+/**
+ * Names no write concern, so the deployment's default applies, as it does to an application's writes. Undefined where Marsad's user may not
+ * write, which says nothing about other clients.
+ */
+async function tryWrite(client: MongoClient): Promise<Wording | null | undefined> {
+  const updates = [{ q: { _id: 'write-probe' }, u: { $inc: { count: 1 } }, upsert: true }];
+  try {
+    const reply = await client.db(OWN_DATABASE).command({ update: 'leases', updates }, { timeoutMS: WRITE_TIMEOUT_MS });
+    const refusal = reply['writeConcernError'] ?? reply['writeErrors']?.[0];
+    return refusal ? reasonOf(refusal) : null;
+  } catch (error) {
+    if (error instanceof MongoOperationTimeoutError)
+      return errorPart('harm.write-timeout', { waitMs: WRITE_TIMEOUT_MS });
+    if (error instanceof MongoServerError && !isUnauthorized(error)) return reasonOf(error.errorResponse);
+    return unlessUnread(error) ?? undefined;
+  }
+}
+
+function reasonOf({ codeName, errmsg }: Document): Wording {
+  return inBoth(() => [codeName, errmsg].filter(Boolean).join(': '));
+}

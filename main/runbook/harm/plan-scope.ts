@@ -1,0 +1,29 @@
+// What the engine adds to every plan about where it acts: the Redis database, and a refusal where MongoDB is one shard of a cluster.
+
+import type { Profile } from '../../../shared/model/profile.ts';
+import type { Plan } from '../../../shared/model/run.ts';
+import { sharedText } from '../../../shared/texts/texts.ts';
+import { isShard } from '../../mongo/reading/set-status.ts';
+import type { CheckStep, Runbook, RunbookContext } from '../runbook.ts';
+import { areasOf } from '../target-locks.ts';
+import { unlessUnread } from './sample.ts';
+
+export function databaseOfPlan(runbook: Runbook, data: unknown, { redis }: Profile): Pick<Plan, 'database'> {
+  if (redis === undefined || !areasOf(runbook, data).includes('redis')) return {};
+  return { database: runbook.database?.(data) ?? 'all' };
+}
+
+/**
+ * A check that never holds, or nothing. What is written to a shard directly bypasses the routers: they do not find new collections, other shards
+ * lack a new index, and a rule meets orphaned documents. A set that does not answer is left to the runbook's own checks.
+ */
+export async function shardRefusal(
+  runbook: Runbook,
+  data: unknown,
+  { mongo }: RunbookContext,
+): Promise<readonly CheckStep[]> {
+  if (mongo === null || !runbook.intends?.(data).includes('changes-collections')) return [];
+  if (!(await isShard(mongo.client()).catch(unlessUnread))) return [];
+  const read = async () => ({ ok: false, text: sharedText('engine.shard.refused') });
+  return [{ kind: 'check', id: 'not-a-shard', title: sharedText('engine.shard'), read }];
+}

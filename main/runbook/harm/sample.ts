@@ -1,0 +1,79 @@
+// What the harm check reads from one deployment at one moment.
+
+import { AppError } from '../../../shared/errors.ts';
+import type { FleetState } from '../../../shared/model/fleet.ts';
+import type { Wording } from '../../../shared/text.ts';
+import type { Outcome } from '../../fleet/area-reader.ts';
+import type { Tick } from '../../fleet/areas/area.ts';
+import { initialState, join, withProblems } from '../../fleet/state.ts';
+import type { RunbookContext } from '../runbook.ts';
+
+export interface Sample {
+  readonly area: 'redis' | 'mongo';
+  readonly atMs: number;
+  /** The board, as it would be for this deployment alone. */
+  readonly board: FleetState;
+  /** The servers that gave their counters. */
+  readonly servers: readonly ServerSample[];
+  /** Keys or documents on all primaries together. Null while one of them cannot be counted. */
+  readonly stored: number | null;
+  /** Why a write with the default write concern was not acknowledged. Null: it was. Absent: it could not be tried. */
+  readonly writeError?: Wording | null;
+}
+
+export interface ServerSample {
+  /** Changes with every restart, as the counters do. */
+  readonly id: string;
+  /** `host:port` */
+  readonly name: string;
+  readonly uptimeMs: number;
+  readonly isPrimary: boolean;
+  /** It is so near its memory limit that it may be evicting. */
+  readonly isFull: boolean;
+  /** Its keys or documents. */
+  readonly stored: number;
+  /** By how many that count may fall unnoticed when another process takes this one's place. */
+  readonly uncertain: number;
+  /** `evicted`, `expired`, `deleted` (requests that can remove something), and the codes of refusals, all since the server started. */
+  readonly counters: Readonly<Record<string, number>>;
+}
+
+/** A server that is silent for longer is left out of the sample. */
+export const SAMPLE_TIMEOUT_MS = 2500;
+
+export async function outcomeOf<Reading>(reading: Promise<Reading>): Promise<Outcome<Reading>> {
+  try {
+    return { kind: 'read', reading: await reading };
+  } catch (error) {
+    if (error instanceof AppError) return { kind: 'failed', error };
+    throw error;
+  }
+}
+
+/** For `catch`: a server that refuses a question or does not answer has no figure. */
+export function unlessUnread(error: unknown): null {
+  if (error instanceof AppError || (error instanceof Error && error.name.startsWith('Mongo'))) return null;
+  throw error;
+}
+
+const UNREAD = { kind: 'same' } as const;
+
+/** Applies the board's own rules to one reading. It does not wait for the board's next tick, which could take longer than a failover. */
+export function boardOf(
+  { profile, clock, proofDays }: RunbookContext,
+  readings: Partial<Pick<Tick, 'redis' | 'mongo'>>,
+): FleetState {
+  const nowMs = clock.now();
+  const state = join(initialState(profile, false, 0), {
+    startedMs: nowMs,
+    endedMs: nowMs,
+    intervalMs: 0,
+    redis: UNREAD,
+    mongo: UNREAD,
+    collections: UNREAD,
+    backups: UNREAD,
+    backupRunning: false,
+    ...readings,
+  });
+  return withProblems(state, { backups: null, oplog: null, hasStore: true, proofDays });
+}

@@ -1,0 +1,204 @@
+// Compares a deployment with how it was before the run, and names what is worse. Pure. harm-check.ts decides when a symptom has lasted long
+// enough to be harm.
+
+import type { Problem } from '../../../shared/model/health.ts';
+import { someOf, type Wording } from '../../../shared/text.ts';
+import { serverWording } from '../../../shared/texts/say-server.ts';
+import type { ProblemKind } from '../../../shared/texts/texts.ts';
+import { errorPart } from '../../kit/app-error.ts';
+import type { Intent } from './intents.ts';
+import { sum, type Ledger } from './ledger.ts';
+
+export interface Symptom {
+  readonly id: string;
+  readonly what: Wording;
+  /** It is harm once it has lasted this long. */
+  readonly patienceMs: number;
+  readonly acceptedBy: readonly Intent[];
+  /**
+   * True for what every restart and failover passes through. Such a state is no safe point, because a later step may be the one that brings the
+   * server back. It is judged when the run ends.
+   */
+  readonly isOutage: boolean;
+}
+
+/** Traffic varies. A counter has to grow this much faster than before. */
+const TOLERANCE = 3;
+/** Covers the gossip of a cluster, an election, and a replica that reconnects. */
+const OUTAGE_MS = 15_000;
+const LASTING_MS = 1500;
+
+/** `hasCommands`: the run starts programs, which the servers cannot tell from clients. */
+export function symptomsOf(ledger: Ledger, hasCommands: boolean): readonly Symptom[] {
+  const problems = newProblems(ledger);
+  const isInOutage = problems.some(({ isOutage }) => isOutage);
+  return [
+    ...evictions(ledger),
+    ...losses(ledger, hasCommands),
+    ...refusals(ledger, isInOutage),
+    ...unacknowledgedWrite(ledger, isInOutage),
+    ...problems,
+  ];
+}
+
+/** A full cache may keep this share of its keys and still be only replacing old entries with new ones. */
+const KEPT_SHARE = 0.75;
+
+function evictions(ledger: Ledger): Symptom[] {
+  const { baseline, latest } = ledger;
+  const hasShrunk = (name: string): boolean => {
+    const [before, now] = [baseline, latest].map(({ servers }) => servers.find((server) => server.name === name));
+    return (now?.stored ?? Infinity) < (before?.stored ?? 0) * KEPT_SHARE;
+  };
+  // In a cache that was evicting already, a move or a peak of writes evicts more, and that is its job as long as it stays full of keys.
+  const evicted = [...ledger.growthOf('evicted')].filter(([name]) => !ledger.wasGrowing('evicted') || hasShrunk(name));
+  const count = sum(evicted.map(([, keys]) => keys));
+  if (count <= usual(ledger, 'evicted')) return [];
+  const what = errorPart('harm.evicted', { count, servers: someOf(evicted.map(([name]) => name)) });
+  return [{ id: 'evicted', what, patienceMs: 0, acceptedBy: ['evicts-keys'], isOutage: false }];
+}
+
+/** One DEL or UNLINK can name many keys. */
+const MULTI_KEY_SHARE = 0.1;
+/** A capped collection drops documents without counting them. */
+const CAPPED_SHARE = 0.01;
+/** The average since a server started understates its busy hours. */
+const PEAK_FACTOR = 10;
+
+function losses(ledger: Ledger, hasCommands: boolean): Symptom[] {
+  const { area, stored: before, servers } = ledger.baseline;
+  const { stored: now } = ledger.latest;
+  if (before === null || now === null) return [];
+  const deletedByClients = Math.min(
+    ledger.totalOf('deleted'),
+    hasCommands ? PEAK_FACTOR * ledger.averageRate('deleted') * ledger.elapsedMs : Infinity,
+  );
+  const isReplaced = ({ id, name }: { id: string; name: string }): boolean =>
+    area === 'mongo'
+      ? !ledger.latest.servers.some((server) => server.id === id && server.isPrimary)
+      : ledger.latest.servers.some((server) => server.name === name && server.id !== id);
+  const uncertain = sum(servers.filter((one) => one.isPrimary && isReplaced(one)).map((one) => one.uncertain));
+  const uncounted = before * (area === 'mongo' ? CAPPED_SHARE : deletedByClients >= 1 ? MULTI_KEY_SHARE : 0);
+  const lost = Math.floor(before - now - ledger.totalOf('expired') - ledger.totalOf('evicted') - deletedByClients);
+  if (lost <= uncertain + uncounted) return [];
+  const what = errorPart(area === 'redis' ? 'harm.keys-lost' : 'harm.documents-lost', { lost, before, now });
+  const acceptedBy = [area === 'redis' ? 'removes-keys' : 'removes-documents'] as const;
+  // The servers are not counted at one instant, so keys that are moving can be missed once.
+  return [{ id: 'lost', what, patienceMs: LASTING_MS, acceptedBy, isOutage: false }];
+}
+
+const DATA_COUNTERS: ReadonlySet<string> = new Set(['evicted', 'expired', 'deleted']);
+const OUTAGE_CODES: ReadonlySet<string> = new Set(['CLUSTERDOWN', 'MASTERDOWN', 'READONLY', 'PAUSE']);
+const ACCESS_CODES: ReadonlySet<string> = new Set(['WRONGPASS', 'NOAUTH', 'NOPERM', 'AuthenticationFailed']);
+/** Refusals have ended when there was none for this long. It is shorter than `LASTING_MS`, so a single one is never harm. */
+const QUIET_MS = 1200;
+/** So many refused logins are no mistyped password, also if the client has given up since. */
+const MANY_DENIALS = 25;
+
+export function isRefusal(counter: string): boolean {
+  return !DATA_COUNTERS.has(counter);
+}
+
+function refusals(ledger: Ledger, isInOutage: boolean): Symptom[] {
+  return ledger.counters.filter(isRefusal).flatMap((code): Symptom[] => {
+    const count = ledger.totalOf(code);
+    const excess = count - usual(ledger, code);
+    const isDenial = ACCESS_CODES.has(code);
+    // After an election, MongoDB may have that many logins under way.
+    const isCertain = isDenial && ledger.baseline.area === 'redis' && excess >= MANY_DENIALS;
+    if (excess <= 0 || (!isCertain && ledger.quietMs(code) > QUIET_MS)) return [];
+    const isOutage = OUTAGE_CODES.has(code) || (isInOutage && !isDenial);
+    return [
+      {
+        id: code,
+        what: errorPart('harm.refused', { count, code, servers: someOf([...ledger.growthOf(code).keys()]) }),
+        patienceMs: isCertain ? 0 : isOutage ? OUTAGE_MS : LASTING_MS,
+        acceptedBy: isOutage ? ['refuses-clients', 'stops-servers'] : ['refuses-clients'],
+        isOutage,
+      },
+    ];
+  });
+}
+
+/** A burst is allowed for as well, by one second more. */
+function usual(ledger: Ledger, counter: string): number {
+  return TOLERANCE * ledger.usualRate(counter) * (ledger.elapsedMs + 1000);
+}
+
+/** Each try takes up to two seconds, and a secondary may be catching up with what the run wrote. */
+const WRITE_MS = 4000;
+
+function unacknowledgedWrite({ baseline, latest }: Ledger, isOutage: boolean): Symptom[] {
+  if (baseline.writeError !== null || !latest.writeError) return [];
+  const what = errorPart('harm.write-concern', { reason: latest.writeError });
+  return [
+    { id: 'write', what, patienceMs: isOutage ? OUTAGE_MS : WRITE_MS, acceptedBy: ['refuses-clients'], isOutage },
+  ];
+}
+
+interface Family {
+  readonly kinds: readonly ProblemKind[];
+  readonly acceptedBy: readonly Intent[];
+  readonly isOutage: boolean;
+}
+
+/**
+ * The problems of the board that mean lost service or lost redundancy; its advice about figures and layout is no harm. Problems are counted by
+ * family, because a run may turn one into another without making anything worse: after a failover, a primary that is down is a node that is down.
+ */
+const FAMILIES: readonly Family[] = [
+  {
+    kinds: ['redis.unreachable', 'redis.primary-down', 'redis.node-down', 'mongo.unreachable', 'mongo.member-down'],
+    acceptedBy: ['stops-servers'],
+    isOutage: true,
+  },
+  {
+    kinds: ['redis.cluster-fail', 'redis.slots-unowned', 'redis.sentinel-quorum', 'redis.stray-primary'],
+    acceptedBy: ['stops-servers'],
+    isOutage: true,
+  },
+  {
+    kinds: ['mongo.no-primary', 'mongo.majority-writes'],
+    acceptedBy: ['stops-servers'],
+    isOutage: true,
+  },
+  {
+    kinds: ['redis.no-healthy-replica', 'redis.link-down', 'redis.replica-unfit', 'mongo.no-standby'],
+    acceptedBy: ['reduces-redundancy', 'stops-servers'],
+    isOutage: true,
+  },
+  { kinds: ['redis.slots-open'], acceptedBy: [], isOutage: true },
+  { kinds: ['redis.user-differs'], acceptedBy: ['refuses-clients'], isOutage: true },
+  {
+    kinds: ['redis.refuses-clients', 'mongo.fsync-locked', 'mongo.writes-blocked'],
+    acceptedBy: ['refuses-clients'],
+    isOutage: false,
+  },
+];
+
+function newProblems(ledger: Ledger): Symptom[] {
+  const { baseline, latest } = ledger;
+  if (baseline.board.trouble[baseline.area] !== null) return [];
+  /** The board reports counted refusals only after a few readings, so it may not have shown those that were going on. */
+  const isJudged = ({ id }: Problem): boolean => {
+    const code = id.split('/').at(-1)!;
+    return !ACCESS_CODES.has(code) && !ledger.wasGrowing(code);
+  };
+  const found = FAMILIES.flatMap((family) => {
+    const [before = [], now = []] = [baseline, latest].map(({ board }) =>
+      Object.values(board.problems).filter((one) => isJudged(one) && family.kinds.some((kind) => isOf(kind, one))),
+    );
+    if (now.length <= before.length) return [];
+    return now.filter(({ id }) => !(id in baseline.board.problems)).map((problem) => ({ problem, ...family }));
+  });
+  const isInOutage = found.some(({ isOutage }) => isOutage);
+  return found.map(({ problem: { id, title }, acceptedBy }) => {
+    const isOutage = isInOutage || OUTAGE_CODES.has(id.split('/').at(-1)!);
+    const what = errorPart('harm.problem', { problem: serverWording(title) });
+    return { id, what, patienceMs: isOutage ? OUTAGE_MS : LASTING_MS, acceptedBy, isOutage };
+  });
+}
+
+function isOf(kind: ProblemKind, { id }: Problem): boolean {
+  return id === kind || id.startsWith(`${kind}/`);
+}

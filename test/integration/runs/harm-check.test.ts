@@ -1,0 +1,167 @@
+// The harm check, on runbook files that it has never heard of. Each runs one command against real servers while an application works, and then
+// leaves a mark. The servers and the application say what happened.
+
+import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
+import { Redis } from 'ioredis';
+import { resolveFiles } from '../../../main/runbook-files/resolve-files.ts';
+import { testServers } from '../../fixtures/servers.ts';
+import { waitFor } from '../../fixtures/wait-for.ts';
+import { runbookBench } from '../runbook-bench.ts';
+
+const servers = await testServers();
+const set = await servers.mongoSet({ members: [{}] });
+const mongo = await set.connect();
+after(() => mongo.close());
+
+/** A runbook file whose first step runs `script`, and whose last step leaves a mark. */
+async function run(target, script, { intends = [], isLast = false } = {}) {
+  const dataFolder = await servers.newFolder('data');
+  const mark = join(dataFolder, 'mark');
+  const command = (id, argv) => ({ id, title: id, command: { argv, changes: true, cwd: import.meta.dirname } });
+  const steps = [
+    command('change', [
+      process.execPath,
+      '--input-type=module',
+      '-e',
+      script.replaceAll(/[{}]/g, '$&$&').replaceAll(/\n\s*/g, ' '),
+    ]),
+    ...(isLast ? [] : [command('mark', ['touch', mark])]),
+  ];
+  const file = { runbook: 'own.change', title: 'Change', summary: 'A test', area: 'operations', intends, steps };
+  const [{ runbook, problems }] = resolveFiles(
+    [],
+    [{ fileName: 'own.yaml', source: JSON.stringify(file), origin: 'own' }],
+  );
+  assert.deepEqual(problems, []);
+  const lifetime = servers.lifetime.child('bench');
+  const bench = await runbookBench({
+    ...target,
+    dataFolder,
+    lifetime,
+    runbooks: () => [runbook],
+    profile: { localCommands: true },
+  });
+  const { run: ended, aftermath } = await bench.run('own.change').finally(() => lifetime.dispose());
+  const harm = aftermath?.harm.map(({ values }) => values.en).join('\n') ?? '';
+  return { status: ended.status, wentOn: existsSync(mark), harm, now: aftermath?.now ?? [] };
+}
+
+/** A server with 2,000 sessions, and an application that signs in as its own user and keeps writing. */
+async function redisWithApplication(
+  context,
+  { settings = {}, work = (client, n) => client.set(`new:${n % 50}`, n) } = {},
+) {
+  const node = await servers.redisNode({ settings, users: [{ name: 'app', password: 'secret', rules: '~* +@all' }] });
+  const admin = node.connect();
+  await admin.eval(`for n = 1, 2000 do redis.call('SET', 'session:' .. n, string.rep('x', 1000)) end`, 0);
+  const client = new Redis({
+    port: node.port,
+    username: 'app',
+    password: 'secret',
+    retryStrategy: () => 50,
+    maxRetriesPerRequest: 0,
+  });
+  client.on('error', () => undefined);
+  let isWorking = true;
+  const working = (async () => {
+    for (let n = 0; isWorking; n += 1) await Promise.all([work(client, n).catch(() => undefined), delay(5)]);
+  })();
+  context.after(async () => {
+    isWorking = false;
+    client.disconnect();
+    admin.disconnect();
+    await working;
+    await node.stop();
+  });
+  const send = (...commands) =>
+    `import { Redis } from 'ioredis';
+     const redis = new Redis(${node.port});
+     for (const command of ${JSON.stringify(commands)}) await redis.call(...command.split(' '));
+     redis.disconnect();`;
+  const counted = async (field) =>
+    Number(new RegExp(`${field}[:=](?:count=)?(\\d+)`).exec(await admin.info())?.[1] ?? 0);
+  return { target: { redisSeeds: [`127.0.0.1:${node.port}`] }, admin, send, counted };
+}
+
+const REDIS_HARM = [
+  {
+    commands: ['CONFIG SET maxmemory-policy allkeys-lru', 'CONFIG SET maxmemory 2mb'],
+    names: /evicted/,
+    intent: 'evicts-keys',
+  },
+  { commands: ['FLUSHALL'], names: /keys fell from 2,0\d\d to/, intent: 'removes-keys' },
+  { commands: ['ACL SETUSER app -set'], names: /NOPERM/, intent: 'refuses-clients' },
+  { commands: ['ACL DELUSER app'], names: /WRONGPASS/ },
+  { commands: ['CONFIG SET min-replicas-to-write 1'], names: /NOREPLICAS/ },
+];
+
+test('Redis', { concurrency: true }, async (parent) => {
+  const cases = REDIS_HARM.map(({ commands, names, intent }) =>
+    parent.test(`${commands.at(-1)} stops the run${intent ? ', unless the file declares it' : ''}`, async (context) => {
+      const { target, send } = await redisWithApplication(context);
+      const { status, wentOn, harm, now } = await run(target, send(...commands));
+      assert.deepEqual({ status, wentOn }, { status: 'failed', wentOn: false });
+      assert.match(harm, names);
+      assert.ok(now.length > 0);
+      if (intent === undefined) return;
+      const other = await redisWithApplication(context);
+      assert.equal((await run(other.target, other.send(...commands), { intends: [intent] })).status, 'done');
+    }),
+  );
+  await Promise.all(cases);
+});
+
+test('harm in the last step is counted as the server counts it, and the run is not done', async (context) => {
+  const { target, send, counted } = await redisWithApplication(context, { work: (client) => client.ping() });
+  const script = send('CONFIG SET maxmemory-policy allkeys-lru', 'CONFIG SET maxmemory 2mb', 'CONFIG SET maxmemory 0');
+  const { status, harm } = await run(target, script, { isLast: true });
+  assert.equal(status, 'incomplete');
+  assert.match(harm, new RegExp(`evicted ${(await counted('evicted_keys')).toLocaleString('en')} keys`));
+});
+
+test('what was going on before is no harm: evictions, refusals, expiry and deletions', async (context) => {
+  const { target, send, counted } = await redisWithApplication(context, {
+    settings: { maxmemory: '3mb', 'maxmemory-policy': 'allkeys-lru' },
+    work: (client, n) =>
+      Promise.allSettled([
+        client.set(`page:${n}`, 'x'.repeat(4000)),
+        client.set(`brief:${n}`, 'x', 'PX', 20),
+        client.del(`session:${n}`),
+        client.auth('nobody', 'wrong'),
+      ]),
+  });
+  await waitFor(async () => (await counted('errorstat_WRONGPASS')) > 10, { what: 'the application is at work' });
+  const before = await counted('evicted_keys');
+  const { status, harm } = await run(target, send('PING'));
+  assert.deepEqual({ status, harm }, { status: 'done', harm: '' });
+  assert.ok((await counted('evicted_keys')) > before);
+});
+
+const onMongo = (work) =>
+  `import { MongoClient } from 'mongodb';
+   const client = new MongoClient('${set.uri}');
+   ${work};
+   await client.close();`;
+const MONGO = { mongo: { seeds: set.seeds, replicaSet: set.name } };
+
+test('MongoDB: documents that no client deleted stop the run', async () => {
+  await mongo
+    .db('shop')
+    .collection('orders')
+    .insertMany(Array.from({ length: 300 }, () => ({})));
+  const { status, wentOn, harm } = await run(MONGO, onMongo(`await client.db('shop').dropCollection('orders')`));
+  assert.deepEqual({ status, wentOn }, { status: 'failed', wentOn: false });
+  assert.match(harm, /documents fell from 300 to 0/);
+});
+
+test('MongoDB: a default write concern that cannot be met is harm', async () => {
+  const script = onMongo(`await client.db('admin').command({ setDefaultRWConcern: 1, defaultWriteConcern: { w: 2 } })`);
+  const { status, wentOn, harm } = await run(MONGO, script);
+  await assert.rejects(mongo.db('shop').collection('orders').insertOne({}), /Not enough data-bearing nodes/);
+  assert.deepEqual({ status, wentOn }, { status: 'failed', wentOn: false });
+  assert.match(harm, /UnsatisfiableWriteConcern/);
+});
