@@ -238,7 +238,10 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
         openEventListener(endpoint(nodeId), { ...login(), ...name, clock, safety }, onEvent, owner),
       openPipe: async (nodeId, options) => openCommandPipe(socketOptions(nodeId), safety, owner, options),
       assertMayWrite: () => safety.permit(),
-      inDatabase: (other) => siblings.get(other) ?? accessOf(run, other, siblings),
+      inDatabase(other) {
+        // `this`, so that a caller who wrapped this access keeps the wrapper.
+        return other === database ? this : (siblings.get(other) ?? accessOf(run, other, siblings));
+      },
       forRun: (options) => accessOf(options),
       leases: {
         nodeIds,

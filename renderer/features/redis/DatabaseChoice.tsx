@@ -43,7 +43,7 @@ export function DatabaseChoice() {
           choices={offered.map((each) => ({
             value: String(each),
             label: t('databaseNumber', { database: String(each) }),
-            description: data && t('databaseKeys', { keys: keys.get(each) ?? 0 }),
+            ...(data && { description: t('databaseKeys', { keys: keys.get(each) ?? 0 }) }),
           }))}
         />
       </div>
