@@ -106,7 +106,10 @@ test('a reading says what the set says', async () => {
 
 test('figures move with the work, lag is small, the delayed member is as late as it should be', async () => {
   await seen('the whole set', isWhole);
-  const orders = writing.client().db('shop').collection('orders');
+  // Not the console's own client: its operations are in no figure.
+  const application = await set.connect();
+  servers.lifetime.add(() => application.close());
+  const orders = application.db('shop').collection('orders');
   const beganMs = Date.now();
   let count = 0;
   const delayed = await seen('the configured delay, and little lag beside it', (reading) => {
