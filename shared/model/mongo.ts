@@ -72,6 +72,8 @@ export interface MongoMember {
   readonly isFsyncLocked?: true;
   /** setUserWriteBlockMode is on. */
   readonly writeBlock?: { readonly reason: string | null };
+  /** It closed this console's connections as soon as they were opened. */
+  readonly closesConnections?: true;
   readonly refusals?: readonly MongoRefusal[];
 }
 

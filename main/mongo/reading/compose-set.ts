@@ -27,6 +27,8 @@ export interface ObservedMember {
   /** The newest answer, however old. */
   readonly answer: MemberAnswer | null;
   readonly trouble: Wording | null;
+  /** It accepts a connection and closes it at once, as a server at its connection limit does. */
+  readonly closesConnections?: boolean;
   /** The fault is here: this machine cannot resolve its name, does not trust its certificate, or is refused. */
   readonly isFaultHere: boolean;
   /** Only this machine may have lost it: for such a fault, or since it has been silent for longer than the others take to notice. */
@@ -134,6 +136,7 @@ function rowOf(
     health: Object.keys(obstacles).length > 0 ? 'attention' : memberHealth(facts, lagMs),
     lastSeenMs: member.lastSeenMs,
     cutOffHere: isCutOffHere(member, set),
+    ...(member.closesConnections === true && { closesConnections: true }),
     priority: config?.priority ?? (isArbiter || own?.isPassive === true ? 0 : null),
     votes: config?.votes ?? (set.votingMembers === set.members.length ? 1 : null),
     hidden: config?.hidden ?? own?.isHidden ?? null,

@@ -18,7 +18,9 @@ const MIN_REPEATS = 3;
 const MIN_FAILED_SHARE = 0.5;
 const MAX_REASON_LENGTH = 200;
 
-const WRITE_COMMANDS = ['insert', 'update', 'delete', 'findAndModify'];
+/** A duplicate key fails a findAndModify as a whole, and locks are built on just that. These only report it for the document. */
+const COUNTED_COMMANDS = ['insert', 'update', 'delete'];
+const WRITE_COMMANDS = [...COUNTED_COMMANDS, 'findAndModify'];
 type Counter = 'writes' | 'allWrites' | 'wtimeouts' | 'connections';
 
 /** A refusal in the server's log. */
@@ -83,18 +85,18 @@ export class RefusalWatch {
   }
 }
 
-/** Of all commands that write. Null where the server does not count commands. */
-export function writeCounts(status: Document, field: 'failed' | 'total'): number | null {
+/** Summed over commands that write. Null where the server does not count commands. */
+export function writeCounts(status: Document, field: 'failed' | 'total', commands = WRITE_COMMANDS): number | null {
   const metrics = sectionOf(status, 'metrics');
   if (!('commands' in metrics)) return null;
-  return WRITE_COMMANDS.reduce((sum, name) => sum + (numberOf(sectionOf(metrics['commands'], name)[field]) ?? 0), 0);
+  return commands.reduce((sum, name) => sum + (numberOf(sectionOf(metrics['commands'], name)[field]) ?? 0), 0);
 }
 
 function countsIn(status: Document): Readonly<Record<Counter, number | null>> {
   const metrics = sectionOf(status, 'metrics');
   return {
-    writes: writeCounts(status, 'failed'),
-    allWrites: writeCounts(status, 'total'),
+    writes: writeCounts(status, 'failed', COUNTED_COMMANDS),
+    allWrites: writeCounts(status, 'total', COUNTED_COMMANDS),
     wtimeouts: numberOf(sectionOf(metrics, 'getLastError')['wtimeouts']),
     connections: numberOf(sectionOf(status, 'connections')['rejected']),
   };
@@ -133,7 +135,8 @@ const REASONS: Readonly<Record<LoggedRefusal['kind'], (attributes: Document, mes
       /not authorized on \S+ to execute command \{ (\w+): "[^"]*"/.exec(words) ??
       /command (\w+) requires authentication/i.exec(words) ??
       [];
-    return WRITE_COMMANDS.includes(command) && !words.includes(`authorized on ${OWN_DATABASE} `) ? start! : null;
+    if (!WRITE_COMMANDS.includes(command) || words.includes(`authorized on ${OWN_DATABASE} `)) return null;
+    return `Unauthorized: ${start!}${start!.includes('{') ? ' … }' : ''}`;
   },
   connections: (_attributes, message) => message,
 };

@@ -286,6 +286,11 @@ export class SetPoller {
       const key = memberKey(status.name, member.memberId);
       const watch = this.#watches.get(key);
       const presence = watch?.presence(startMs) ?? 'late';
+      // A member that has just died behind a tunnel closes connections too, until the others have missed it.
+      const isLongSilent = watch !== undefined && this.#options.clock.now() - watch.lastSeenMs >= HEARTBEATS_MISSED_MS;
+      const closesConnections =
+        watch?.error?.details?.['fault'] === 'connect.closed' && (watch.answer === null || isLongSilent);
+      const isFault = closesConnections || isFaultHere(watch?.error ?? null);
       return {
         key,
         status: member,
@@ -293,10 +298,9 @@ export class SetPoller {
         lastSeenMs: watch?.answer == null ? (member.lastHeardMs ?? watch?.lastSeenMs ?? startMs) : watch.lastSeenMs,
         answer: watch?.answer ?? null,
         trouble: presence === 'live' ? null : troubleOf(watch?.error, member),
-        isFaultHere: watch !== undefined && isFaultHere(watch.error),
-        isLostHere:
-          watch !== undefined &&
-          (isFaultHere(watch.error) || this.#options.clock.now() - watch.lastSeenMs >= HEARTBEATS_MISSED_MS),
+        closesConnections,
+        isFaultHere: isFault,
+        isLostHere: isFault || isLongSilent,
       };
     });
   }

@@ -6,6 +6,8 @@ import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Document } from 'mongodb';
 import { startMongod, type MongodHandle } from '../../../main/lab/servers/mongod.ts';
+import { allRead, redisReading, stateAfter } from '../../fixtures/fleet-rows.ts';
+import { problemsOf } from '../../fixtures/fleet-problems.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { takeWay } from '../../fixtures/take-way.ts';
 import { PATIENCE_MS, waitFor } from '../../fixtures/wait-for.ts';
@@ -149,6 +151,69 @@ test('an arbiter does not change silently what writes wait for; then it leaves',
   assert.equal(concern['defaultWriteConcern'].w, 'majority');
   assertDone(await bench.run('mongo.remove-member', { member }));
   assert.equal(await memberAt(member), undefined);
+});
+
+async function isOnBoard(kind: string): Promise<boolean> {
+  const problems = problemsOf(stateAfter(allRead(redisReading(), await bench.context.mongo!.read())));
+  return problems.some((id) => id.split('/')[0] === kind);
+}
+
+test('the board and the plans judge the default write concern as the server does', async (t) => {
+  const client = await set.connect();
+  const admin = client.db('admin');
+  const setDefault = (w: number | string) =>
+    admin.command({
+      setDefaultRWConcern: 1,
+      defaultWriteConcern: { w, wtimeout: PATIENCE_MS },
+      writeConcern: { w: 1 },
+    });
+  t.after(() => setDefault('majority').finally(() => client.close()));
+  const { config } = await admin.command({ replSetGetConfig: 1 });
+  const { primary } = await admin.command({ hello: 1 });
+  const [west, east] = (config['members'] as Document[])
+    .filter(({ host }) => host !== primary)
+    .map(({ host }) => String(host));
+  for (const member of config['members']) member.tags = { dc: member.host === west ? 'west' : 'east' };
+  config['settings'].getLastErrorModes = { twoCentres: { dc: 2 } };
+  await admin.command({ replSetReconfig: { ...config, version: config['version'] + 1 } });
+
+  for (const w of [3, 4, 'twoCentres']) {
+    await setDefault(w);
+    const fails = await client
+      .db('shop')
+      .command({ insert: 'notes', documents: [{}] })
+      .then(
+        () => false,
+        () => true,
+      );
+    assert.equal(fails, w === 4);
+    await waitFor(async () => (await isOnBoard('mongo.write-concern')) === fails, { what: `the board with w: ${w}` });
+  }
+  const mayGo = async (runbookId: string, parameters: Record<string, string>) =>
+    readingOf(await bench.plan(runbookId, parameters), 'check-writeConcern').ok;
+  for (const [member, isSpare] of [
+    [west!, false],
+    [east!, true],
+  ] as const) {
+    await waitFor(async () => (await mayGo('mongo.remove-member', { member })) === isSpare);
+    assert.equal(await mayGo('mongo.resync-member', { member }), isSpare);
+    assert.equal(await mayGo('mongo.change-member', { member, delaySeconds: '60' }), isSpare);
+    assert.equal(await mayGo('mongo.change-member', { member, tags: 'dc=east, rack=2' }), isSpare);
+  }
+});
+
+test('a primary that is locked or blocks writes is on the board for as long as it is', async (t) => {
+  const client = await set.connect();
+  t.after(() => client.close());
+  const obstacles = [
+    ['mongo.fsync-locked', { fsync: 1, lock: true }, { fsyncUnlock: 1 }],
+    ['mongo.writes-blocked', { setUserWriteBlockMode: 1, global: true }, { setUserWriteBlockMode: 1, global: false }],
+  ] as const;
+  for (const [kind, begin, end] of obstacles) {
+    await client.db('admin').command(begin);
+    await waitFor(() => isOnBoard(kind), { what: kind }).finally(() => client.db('admin').command(end));
+    await waitFor(async () => !(await isOnBoard(kind)), { what: `the end of ${kind}` });
+  }
 });
 
 test('the oplog of every member grows', async () => {

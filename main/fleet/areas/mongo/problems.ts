@@ -118,6 +118,11 @@ function memberProblem(member: MongoMember, { mode, primary }: MongoSummary): Fi
   const found = (kind: ProblemKind, values: FindingDetails['values'] = {}): Finding =>
     finding('attention', kind, { subject: member.key, values: { server: formatAddress(member), ...values } });
   const trouble = member.trouble ?? '';
+  if (member.cutOffHere && member.closesConnections) {
+    const grave = member.key === primary;
+    const details = { subject: member.key, cause: 'closes', grave, values: { server: formatAddress(member) } };
+    return finding(grave ? 'critical' : 'attention', 'mongo.connections-refused', details);
+  }
   if (member.cutOffHere) return found('mongo.member-cut-off', { trouble });
   // Nobody but this machine says so: the user may not read what the set hears.
   if (member.presence === 'down' && member.cutOffHere === null) return found('mongo.member-silent', { trouble });
