@@ -5,10 +5,11 @@ import type { ExplainedQuery } from '../../../shared/contract/mongo/insight.ts';
 import type { Session } from '../../fleet/session.ts';
 import { appError } from '../../kit/app-error.ts';
 import { filledQuery, laterStages, typedShape, unfillable } from '../../mongo/queries/typed-shape.ts';
+import { decodeDocument } from '../../mongo/values/documents.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
 import { parseNamespace } from '../../runbooks/mongo/reindex/plan.ts';
 import { knownMongo, LOOK } from '../ask-members.ts';
-import { explainedQuery, sortsInMemory, winningStages } from '../../mongo/queries/plan-stages.ts';
+import { EXPLAIN_OPTIONS, explainedQuery, sortsInMemory, winningStages } from '../../mongo/queries/plan-stages.ts';
 
 export async function explainQuery(
   session: Session,
@@ -23,10 +24,12 @@ export async function explainQuery(
   const shape = typedShape(query);
   if (shape === null) throw appError('bad_request', 'mongo.no-shape', { query });
   return withMongoErrors(namespace, async () => {
-    const [lender] = await collection.aggregate([{ $sample: { size: 1 } }], LOOK).toArray();
+    const [lender] = await collection.aggregate([{ $sample: { size: 1 } }], { ...LOOK, raw: true }).toArray();
     if (lender === undefined) throw appError('not_found', 'mongo.nothing-to-try', { namespace });
-    const { filter, sort } = filledQuery(shape, lender);
-    const told: Document = await collection.find(filter, { ...LOOK, sort }).explain('executionStats');
+    const { filter, ...options } = filledQuery(shape, decodeDocument(Buffer.from(lender as Uint8Array)));
+    const told: Document = await collection
+      .find(filter, { ...LOOK, ...options, ...EXPLAIN_OPTIONS })
+      .explain('executionStats');
     const stats = explainedQuery(told)['executionStats'] as Document;
     const stages = winningStages(told);
     const reading = stages.filter(({ stage }) => /SCAN|IDHACK/.test(String(stage)));

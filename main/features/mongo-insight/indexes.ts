@@ -1,7 +1,7 @@
 // All indexes of all collections, with what every member counted of their use, and what is worth a look: missing, different from what is
 // declared, redundant, unused, or meant to delete what it cannot.
 
-import type { Document, MongoClient } from 'mongodb';
+import { MongoServerError, type Document, type MongoClient } from 'mongodb';
 import type { IndexFinding, IndexList, IndexRow } from '../../../shared/contract/mongo/insight.ts';
 import type { Session } from '../../fleet/session.ts';
 import { atOnce } from '../../kit/at-once.ts';
@@ -9,27 +9,31 @@ import { systemClock } from '../../kit/system-clock.ts';
 import { withinTime } from '../../kit/within-time.ts';
 import { toMongoError } from '../../mongo/errors.ts';
 import type { MongoAccess } from '../../mongo/mongo-access.ts';
+import { findRedundant } from '../../mongo/queries/ask-planner.ts';
 import {
   buildParameters,
-  correctionOf,
-  declaredAs,
-  declaredKeys,
-  differenceOf,
+  findDeclared,
   parseCatalogue,
-  type DeclaredIndex,
   type IndexCatalogue,
 } from '../../mongo/queries/declared-indexes.ts';
 import {
   beginsWith,
   isUnused,
   keyText,
+  listLiveIndexes,
   liveIndex,
-  redundantTo,
   writtenKey,
   type IndexUse,
   type LiveIndex,
 } from '../../mongo/queries/live-index.ts';
+import {
+  differencesText,
+  differsInExpiry,
+  type IndexDefinition,
+  type IndexMatch,
+} from '../../mongo/queries/same-index.ts';
 import { numberOf } from '../../mongo/reading/set-status.ts';
+import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
 import { askEachMember, knownMongo, LOOK } from '../ask-members.ts';
 import { listOf } from '../server-lists.ts';
 import { expiringNothing, stoppedExpiry } from './expiry.ts';
@@ -78,8 +82,15 @@ export async function readIndexes(
       .toArray()
       .catch(() => []); // the list stands without sizes
     const uses = asked.answered.map(({ answer }) => answer.get(namespace) ?? null);
+    const declared = catalogue[namespace] ?? [];
+    const [found, redundant] = await withMongoErrors(
+      namespace,
+      async () => [await findDeclared(collection, declared, specs), await findRedundant(collection, specs)] as const,
+    );
     return rowsOf(namespace, specs, {
-      declared: catalogue[namespace] ?? [],
+      declared,
+      found,
+      redundant,
       sizes: (stats?.['storageStats']?.['indexSizes'] ?? {}) as Document,
       // A member that did not tell may be the one that uses it.
       uses: [...uses, ...asked.unread.map(() => null), ...unseen],
@@ -118,14 +129,14 @@ async function shardKeysOf(client: MongoClient): Promise<ReadonlyMap<string, Liv
   return new Map(found.map(({ _id, key }) => [_id, liveIndex({ key }).key]));
 }
 
-/** None for a collection that is declared and not made yet. Null: this user may not look. */
+/** None for a collection that is declared and not made yet, or is a view. Null: the server refuses to list them. */
 async function specsOf(collection: ReturnType<typeof collectionOf>): Promise<readonly LiveIndex[] | null> {
   try {
-    return (await collection.listIndexes(LOOK).toArray()).map(liveIndex);
+    return await listLiveIndexes(collection, LOOK);
   } catch (error) {
-    const { code } = toMongoError(error, collection.namespace);
-    if (code === 'not_found') return [];
-    if (code === 'denied') return null;
+    const { code, details } = toMongoError(error, collection.namespace);
+    if (code === 'not_found' || details?.['codeName'] === 'CommandNotSupportedOnView') return [];
+    if (code === 'denied' || (code === 'bad_request' && error instanceof MongoServerError)) return null;
     throw toMongoError(error, collection.namespace);
   }
 }
@@ -172,7 +183,10 @@ function declaredOf({ profile }: Session): { readonly catalogue: IndexCatalogue;
 }
 
 interface Known {
-  readonly declared: readonly DeclaredIndex[];
+  readonly declared: readonly IndexDefinition[];
+  readonly found: ReadonlyMap<IndexDefinition, IndexMatch>;
+  /** By name, with the name of the index that does its work. */
+  readonly redundant: ReadonlyMap<string, string>;
   readonly sizes: Document;
   readonly uses: readonly (Uses | null)[];
   /** Names of TTL indexes on what is no date. */
@@ -185,16 +199,14 @@ interface Known {
 }
 
 /** Judges the indexes of one collection by what is known of them. */
-export function rowsOf(namespace: string, live: readonly LiveIndex[], known: Known): readonly IndexRow[] {
-  const { declared, sizes, nowMs } = known;
-  const found = declaredAs(declared, live);
-  const there = new Set(found.values());
+function rowsOf(namespace: string, live: readonly LiveIndex[], known: Known): readonly IndexRow[] {
+  const { declared, found, sizes } = known;
   return [
     ...live.map((index): IndexRow => {
-      const wanted = found.get(index);
+      const [wanted, match] = [...found].find(([, each]) => each.index === index) ?? [];
       const uses = known.uses.map((each) => each?.get(index.name) ?? null);
-      const correction = wanted === undefined ? null : correctionOf(namespace, wanted, index);
       const isTold = uses.every((use) => use !== null);
+      const difference = wanted && differencesText(wanted, match!);
       return {
         id: `${namespace} ${index.name}`,
         namespace,
@@ -205,53 +217,56 @@ export function rowsOf(namespace: string, live: readonly LiveIndex[], known: Kno
         sizeBytes: numberOf(sizes[index.name]),
         uses: isTold ? uses.reduce((sum, use) => sum + use!.count, 0) : null,
         sinceMs: isTold && uses.length > 0 ? Math.max(...uses.map((use) => use!.sinceMs)) : null,
-        ...findingOf(index, live, {
-          ...{ wanted, uses, isIdle: known.idle.has(index.name), stopped: known.stopped, nowMs },
-          isOfShard: known.shardKey !== null && beginsWith(index.key, known.shardKey),
-        }),
-        ...(correction && { build: correction }),
+        ...(difference
+          ? { finding: 'differs', because: difference }
+          : findingOf(index, wanted !== undefined, uses, known)),
+        ...(wanted && differsInExpiry(wanted, match!) && { build: buildParameters(namespace, wanted) }),
       };
     }),
-    ...declared
-      .filter((wanted) => !there.has(wanted))
-      .map((wanted): IndexRow => {
-        const keys = declaredKeys(wanted);
-        const plain = { ttlSeconds: wanted.expireAfterSeconds ?? null, sizeBytes: null, uses: null, sinceMs: null };
-        return {
-          ...{ id: `${namespace} ${keys}`, namespace, name: wanted.name ?? '', keys, ...plain },
-          kinds: [...(wanted.unique ? (['unique'] as const) : []), 'declared'],
-          finding: 'missing',
-          because: null,
-          build: buildParameters(namespace, wanted),
-        };
-      }),
+    ...missingRows(
+      namespace,
+      declared.filter((wanted) => !found.has(wanted)),
+    ),
   ];
 }
 
-interface Judged {
-  readonly wanted: DeclaredIndex | undefined;
-  readonly uses: readonly (IndexUse | null)[];
-  readonly isIdle: boolean;
-  readonly stopped: string | null;
-  /** It begins with the key of a sharded collection. */
-  readonly isOfShard: boolean;
-  readonly nowMs: number;
+function missingRows(namespace: string, missing: readonly IndexDefinition[]): readonly IndexRow[] {
+  const indexes = missing.map((wanted) => liveIndex({ name: '', ...wanted }));
+  const texts = indexes.map(({ key }) => keyText(key));
+  return indexes.map(({ name, isUnique, ttlSeconds }, place) => {
+    const keys = texts[place]!;
+    return {
+      id: `${namespace} ${keys}${texts.indexOf(keys) === place ? '' : ` ${place}`}`,
+      namespace,
+      name,
+      keys,
+      kinds: [...(isUnique ? (['unique'] as const) : []), 'declared'],
+      ttlSeconds,
+      sizeBytes: null,
+      uses: null,
+      sinceMs: null,
+      finding: 'missing',
+      because: null,
+      build: buildParameters(namespace, missing[place]!),
+    };
+  });
 }
 
 /** What is declared is wanted, however seldom it is used. */
 function findingOf(
   index: LiveIndex,
-  all: readonly LiveIndex[],
-  { wanted, uses, isIdle, stopped, isOfShard, nowMs }: Judged,
+  isDeclared: boolean,
+  uses: readonly (IndexUse | null)[],
+  { idle, stopped, shardKey, redundant, nowMs }: Known,
 ): Pick<IndexRow, 'finding' | 'because'> {
-  const difference = wanted === undefined ? null : differenceOf(wanted, index, all);
-  if (difference !== null) return { finding: 'differs', because: difference };
   if (index.ttlSeconds !== null && stopped !== null) return { finding: 'expiry-stopped', because: stopped };
-  if (isIdle) return { finding: 'expires-nothing', because: null };
-  if (wanted !== undefined || isOfShard) return { finding: null, because: null };
-  const better = redundantTo(index, all);
-  if (better !== null) return { finding: 'redundant', because: better.name };
-  return { finding: isUnused(index, uses, nowMs) ? 'unused' : null, because: null };
+  if (idle.has(index.name)) return { finding: 'expires-nothing', because: null };
+  if (isDeclared || (shardKey !== null && beginsWith(index.key, shardKey))) return { finding: null, because: null };
+  const better = redundant.get(index.name);
+  if (better !== undefined) return { finding: 'redundant', because: better };
+  // It takes over the queries of a redundant index: whoever followed both pieces of advice would be left with neither.
+  const isCover = [...redundant.values()].includes(index.name);
+  return { finding: !isCover && isUnused(index, uses, nowMs) ? 'unused' : null, because: null };
 }
 
 function kindsOf(index: LiveIndex, isWanted: boolean): IndexRow['kinds'] {

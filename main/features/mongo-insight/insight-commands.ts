@@ -44,6 +44,7 @@ export function registerQueries(program: Command): void {
           ...fields('running', 'returned', 'sortsInMemory', 'plans', 'applications', 'servers', 'lastMs', 'indexNow'),
           index: {
             keys: '',
+            collation: '',
             replaces: '',
             why: 'scan, sort',
             matching: t('json.matching'),

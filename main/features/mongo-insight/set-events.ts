@@ -1,10 +1,12 @@
 // What the members wrote down of their set: elections and why, lost offices, rollbacks, members that are too far behind. By the id of the log
 // line, which stays the same in every version, while its words change and its severity says nothing.
 
-import { BSON, type Document, type MongoClient } from 'mongodb';
+import type { Document, MongoClient } from 'mongodb';
 import type { SetEvent } from '../../../shared/contract/mongo/insight.ts';
 import type { ListOf } from '../../../shared/contract/redis-insight.ts';
 import type { Session } from '../../fleet/session.ts';
+import { parseServerJson } from '../../mongo/values/extended-json.ts';
+import { jsonText } from '../../mongo/values/print.ts';
 import { askEachMember, LOOK } from '../ask-members.ts';
 import { listOf } from '../server-lists.ts';
 
@@ -97,7 +99,7 @@ function undidNothing({ attr }: Document): boolean {
 /** Null for a line that the server cut off. */
 function parsed(line: string): Document | null {
   try {
-    return BSON.EJSON.parse(line) as Document;
+    return parseServerJson(line);
   } catch {
     return null;
   }
@@ -108,6 +110,6 @@ function detailOf(attributes: unknown): string {
   const summary = (attributes as Document | undefined)?.['summary'] as Document | undefined;
   const told = summary ?? (attributes as Document | undefined) ?? {};
   return ['term', 'commonPoint', 'totalEntriesRolledBackIncludingNoops', 'rollbackDataFileDirectory']
-    .flatMap((name) => (told[name] === undefined ? [] : [`${name}: ${BSON.EJSON.stringify(told[name])}`]))
+    .flatMap((name) => (told[name] === undefined ? [] : [`${name}: ${jsonText(told[name])}`]))
     .join(', ');
 }

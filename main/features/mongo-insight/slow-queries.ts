@@ -1,13 +1,16 @@
 // Slow queries of all members, ended or still running: those of one shape together, the most costly first, and for the worst of each collection
 // the index worth trying. However many there are, only so many shapes are kept in mind.
 
-import type { Document, MongoClient } from 'mongodb';
+import type { CollationOptions, Document, MongoClient } from 'mongodb';
 import type { SlowQuery, SlowQueryList, SuggestedIndex } from '../../../shared/contract/mongo/insight.ts';
 import type { Session } from '../../fleet/session.ts';
 import { atOnce } from '../../kit/at-once.ts';
-import { adviceText, adviseIndex, indexThereNow } from '../../mongo/queries/index-advice.ts';
-import { liveIndex, type LiveIndex } from '../../mongo/queries/live-index.ts';
+import { normaliseQuery } from '../../mongo/queries/ask-planner.ts';
+import { adviceText, adviseIndex, indexThereNow, type Choice } from '../../mongo/queries/index-advice.ts';
+import { collationText, listLiveIndexes } from '../../mongo/queries/live-index.ts';
 import { shapeOf, type QueryShape } from '../../mongo/queries/query-shape.ts';
+import { defaultCollationIn } from '../../mongo/queries/same-index.ts';
+import { parseDocument } from '../../mongo/values/parse.ts';
 import { askEachMember, knownMongo, LOOK } from '../ask-members.ts';
 import { listOf } from '../server-lists.ts';
 import { readSlowLog, type RunningEntry, type SlowEntry } from '../../mongo/queries/slow-log.ts';
@@ -98,9 +101,9 @@ export async function readSlowQueries(session: Session, atMs: number, signal: Ab
   const found = new SlowQueries();
   for (const { server, answer } of asked.answered) for (const entry of answer.entries) found.add(entry, server);
   const client = (await knownMongo(session)).mongo.client();
-  const live = await liveIndexes(client, found.groups);
-  const advised = await suggestIndexes(client, found.groups, live);
-  const rows = found.groups.map(([id, group]) => rowOf(id, group, advised.get(id) ?? null, live));
+  const choices = await choicesOf(client, found.groups);
+  const advised = await suggestIndexes(client, found.groups, choices);
+  const rows = found.groups.map(([id, group]) => rowOf(id, group, advised.get(id) ?? null, choices.get(id)));
   const sinces = asked.answered.flatMap(({ answer: { sinceMs } }) => sinceMs ?? []);
   const limits = asked.answered.flatMap(({ answer: { slowMs } }) => slowMs ?? []);
   return {
@@ -111,7 +114,7 @@ export async function readSlowQueries(session: Session, atMs: number, signal: Ab
   };
 }
 
-function rowOf(id: string, { shape, ...group }: Group, index: SuggestedIndex | null, live: LiveIndexes): SlowQuery {
+function rowOf(id: string, { shape, ...group }: Group, index: SuggestedIndex | null, choice?: Choice): SlowQuery {
   const ended = group.count - group.running;
   const mean = (sum: number): number | null => (ended === 0 ? null : Math.round(sum / ended));
   return {
@@ -132,19 +135,37 @@ function rowOf(id: string, { shape, ...group }: Group, index: SuggestedIndex | n
     servers: [...group.servers],
     lastMs: group.lastMs,
     index,
-    indexNow: indexThereNow(shape, [...group.plans], live.get(group.namespace) ?? []),
+    indexNow: choice === undefined ? null : indexThereNow(shape, choice),
   };
 }
 
-/** By collection. Null: without the right, or with the collection gone; the list of queries stands by itself. */
-type LiveIndexes = ReadonlyMap<string, readonly LiveIndex[] | null>;
+/** By the ids of the groups. A group has none without the right, or with its collection gone; the list of queries stands by itself. */
+type Choices = ReadonlyMap<string, Choice>;
 
-async function liveIndexes(client: MongoClient, groups: SlowQueries['groups']): Promise<LiveIndexes> {
-  const namespaces = new Set([...worthAdvice(groups), ...groups].map(([, { namespace }]) => namespace));
-  const list = async (namespace: string) =>
-    (await collectionAt(client, namespace).listIndexes(LOOK).toArray()).map(liveIndex);
-  const asked = [...namespaces].slice(0, MOST_ADVISED);
-  return new Map(await atOnce(asked, 4, async (each) => [each, await list(each).catch(() => null)] as const));
+async function choicesOf(client: MongoClient, groups: SlowQueries['groups']): Promise<Choices> {
+  const byNamespace = Map.groupBy(new Map([...worthAdvice(groups), ...groups]), ([, { namespace }]) => namespace);
+  const choices = new Map<string, Choice>();
+  const look = async (namespace: string): Promise<void> => {
+    const collection = collectionAt(client, namespace);
+    const indexes = await listLiveIndexes(collection, LOOK);
+    const spelledOut = new Map<string | null, Document | undefined>([[null, defaultCollationIn(indexes)]]);
+    for (const [id, { shape, plans }] of byNamespace.get(namespace)!) {
+      if (!spelledOut.has(shape.collation)) {
+        const query = await normaliseQuery(collection, {}, collationOption(shape).collation).catch(() => null);
+        if (query === null) continue;
+        spelledOut.set(shape.collation, query.collation);
+      }
+      choices.set(id, { indexes, plans: [...plans], collation: collationText(spelledOut.get(shape.collation)) });
+    }
+  };
+  await atOnce([...byNamespace.keys()].slice(0, MOST_ADVISED), 4, (namespace) =>
+    look(namespace).catch(() => undefined),
+  );
+  return choices;
+}
+
+function collationOption({ collation }: QueryShape): { readonly collation?: CollationOptions } {
+  return collation === null ? {} : { collation: parseDocument(collation, 'collation') as CollationOptions };
 }
 
 function worthAdvice(groups: SlowQueries['groups']): SlowQueries['groups'] {
@@ -160,16 +181,16 @@ function collectionAt(client: MongoClient, namespace: string) {
 async function suggestIndexes(
   client: MongoClient,
   groups: SlowQueries['groups'],
-  live: LiveIndexes,
+  choices: Choices,
 ): Promise<ReadonlyMap<string, SuggestedIndex>> {
-  const worth = worthAdvice(groups).filter(([, { namespace }]) => live.get(namespace));
+  const worth = worthAdvice(groups).filter(([id]) => choices.has(id));
   const suggested = new Map<string, SuggestedIndex>();
   const done = new Set<string>();
   const advised = await atOnce(worth, 4, async ([id, group]) => ({
     id,
     namespace: group.namespace,
     // Without the right, or with the collection gone, there is no advice; the list of queries stands by itself.
-    index: await suggest(client, group, live.get(group.namespace)!).catch(() => null),
+    index: await suggest(client, group, choices.get(id)!).catch(() => null),
   }));
   for (const { id, namespace, index } of advised) {
     if (index === null || done.has(namespace)) continue;
@@ -184,7 +205,7 @@ const SAMPLE = 1_000;
 async function suggest(
   client: MongoClient,
   { namespace, shape, ...group }: Group,
-  indexes: readonly LiveIndex[],
+  choice: Choice,
 ): Promise<SuggestedIndex | null> {
   const collection = collectionAt(client, namespace);
   const ended = group.count - group.running;
@@ -196,7 +217,7 @@ async function suggest(
     sortsInMemory: group.sortsInMemory,
     matching: 0,
   };
-  if (adviseIndex(shape, evidence, indexes) === null) return null; // nothing to look closer at
+  if (adviseIndex(shape, evidence, choice) === null) return null; // nothing to look closer at
   const fields = [...shape.equal, ...shape.range, ...shape.sort.map(([field]) => field)];
   const arrays = Object.fromEntries(fields.map((field, index) => [`f${index}`, { $isArray: `$${field}` }]));
   const sizes = fields.map((field, index) => [`f${index}`, { $avg: { $bsonSize: { v: `$${field}` } } }]);
@@ -213,22 +234,26 @@ async function suggest(
           },
         },
       ],
-      LOOK,
+      { ...LOOK, ...collationOption(shape) },
     )
     .toArray();
   const all = countIn(sample['all']);
   const matching = all === 0 ? null : countIn(sample['matching']) / all;
   const shapes = (sample['arrays'] ?? []) as readonly Document[];
   const isArray = (field: string): boolean => shapes.some((each) => each[`f${fields.indexOf(field)}`] === true);
-  const advice = adviseIndex(shape, { ...evidence, matching }, indexes, isArray);
+  const advice = adviseIndex(shape, { ...evidence, matching }, choice, isArray);
   if (advice === null) return null;
   const [size] = (sample['sizes'] ?? []) as readonly Document[];
   const keyBytes = advice.key.map(([field]) => Number(size?.[`f${fields.indexOf(field)}`]) - EMPTY_BYTES);
   const entryBytes = keyBytes.reduce((sum, each) => sum + Math.max(1, each), ENTRY_BYTES);
   return {
-    ...{ keys: adviceText(advice), replaces: advice.replaces, why: advice.why, matching },
+    keys: adviceText(advice),
+    ...(shape.collation !== null && { collation: shape.collation }),
+    replaces: advice.replaces,
+    why: advice.why,
+    matching,
     bytes: all === 0 ? null : Math.round(entryBytes * (await collection.estimatedDocumentCount(LOOK))),
-    indexes: indexes.length + 1 - advice.replaces.length,
+    indexes: choice.indexes.length + 1 - advice.replaces.length,
   };
 }
 

@@ -5,82 +5,95 @@
 //     - keys: { created_at: 1 }
 //       expireAfterSeconds: 86400
 
-import type { Document } from 'mongodb';
-import { parseDocument } from 'yaml';
+import type { Collection, Document } from 'mongodb';
+import { parseDocument as parseYaml } from 'yaml';
 import { z } from 'zod';
+import { parseDocument } from '../values/parse.ts';
+import { jsonText } from '../values/print.ts';
 import { keyText, liveIndex, type LiveIndex } from './live-index.ts';
-import { differencesOf, differsInExpiry, isSameKey, type IndexDefinition } from './same-index.ts';
+import { matchesOf, type IndexDefinition, type IndexMatch } from './same-index.ts';
 
+const AnyDocument = z.record(z.string(), z.unknown());
+
+/** The options are those of `createIndexes`. */
 const Declared = z.strictObject({
   keys: z.record(z.string().min(1), z.union([z.literal(1), z.literal(-1), z.string()])),
   name: z.string().optional(),
   unique: z.boolean().optional(),
   sparse: z.boolean().optional(),
+  hidden: z.boolean().optional(),
   expireAfterSeconds: z.number().min(0).optional(),
-  partialFilterExpression: z.record(z.string(), z.unknown()).optional(),
-  collation: z.record(z.string(), z.unknown()).optional(),
+  partialFilterExpression: AnyDocument.optional(),
+  collation: AnyDocument.optional(),
+  wildcardProjection: AnyDocument.optional(),
+  weights: z.record(z.string(), z.number()).optional(),
+  default_language: z.string().optional(),
+  language_override: z.string().optional(),
+  textIndexVersion: z.number().optional(),
+  '2dsphereIndexVersion': z.number().optional(),
+  bits: z.number().optional(),
+  min: z.number().optional(),
+  max: z.number().optional(),
+  storageEngine: AnyDocument.optional(),
 });
-export type DeclaredIndex = z.infer<typeof Declared>;
 
 const Catalogue = z.record(z.string().regex(/^[^.\s]+\..+$/, 'write database.collection'), z.array(Declared));
-export type IndexCatalogue = z.infer<typeof Catalogue>;
+
+/** By namespace. */
+export type IndexCatalogue = Readonly<Record<string, readonly IndexDefinition[]>>;
 
 /** Throws an Error that says the line, or the place, and what is wrong there. */
 export function parseCatalogue(text: string): IndexCatalogue {
-  const document = parseDocument(text);
+  const document = parseYaml(text);
   const [fault] = document.errors;
   if (fault) throw new Error(fault.message);
-  const { data, error } = Catalogue.safeParse(document.toJS() ?? {});
-  if (data) return data;
-  const [issue] = error.issues;
-  throw new Error(`${issue!.path.join(' → ')}: ${issue!.message}`);
+  const [issue] = Catalogue.safeParse(document.toJS() ?? {}).error?.issues ?? [];
+  if (issue) throw new Error(`${issue.path.join(' → ')}: ${issue.message}`);
+  // Read once more, so that fields keep their order and 64-bit numbers their digits.
+  const exact = parseYaml(text, { intAsBigInt: true }).toJS({ mapAsMap: true }) as Map<string, unknown[]> | null;
+  return Object.fromEntries([...(exact ?? [])].map(([namespace, indexes]) => [namespace, indexes.map(definitionOf)]));
 }
 
-/** As `createIndexes` takes it. */
-function definitionOf({ keys, ...options }: DeclaredIndex): IndexDefinition {
-  return { key: keys, ...options };
+function definitionOf(declared: unknown): IndexDefinition {
+  const { keys, ...options } = parseDocument(typedText(declared), 'indexes');
+  return { key: keys as Document, ...options };
 }
 
-/** The declared index that each live one is: of two with the same keys, the one that is the same altogether. */
-export function declaredAs(
-  declared: readonly DeclaredIndex[],
+function typedText(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(typedText).join(', ')}]`;
+  if (!(value instanceof Map)) return typeof value === 'string' ? JSON.stringify(value) : String(value);
+  return `{${[...value].map(([name, each]) => `${typedText(String(name))}: ${typedText(each)}`).join(', ')}}`;
+}
+
+/** The live index that each declared one is. One that is exactly as declared goes first, and no index stands for two. */
+export async function findDeclared(
+  collection: Collection,
+  declared: readonly IndexDefinition[],
   live: readonly LiveIndex[],
-): ReadonlyMap<LiveIndex, DeclaredIndex> {
-  return new Map(
-    live.flatMap((index): [LiveIndex, DeclaredIndex][] => {
-      const alike = declared.filter((each) => isSameKey(definitionOf(each), index.definition));
-      const wanted = alike.find((each) => differenceOf(each, index, live) === null) ?? alike[0];
-      return wanted === undefined ? [] : [[index, wanted]];
-    }),
-  );
-}
-
-/** Names what differs: `unique`, `expireAfterSeconds 3600, not 86400`. Null: nothing does. `all`: of the same collection. */
-export function differenceOf(declared: DeclaredIndex, index: LiveIndex, all: readonly LiveIndex[]): string | null {
-  const usual = all.find(({ name }) => name === '_id_')?.definition['collation'] as Document | undefined;
-  const differing = differencesOf(definitionOf(declared), index.definition, usual);
-  return differing.length === 0 ? null : differing.join(', ');
-}
-
-export function declaredKeys(declared: DeclaredIndex): string {
-  return keyText(liveIndex(definitionOf(declared)).key);
-}
-
-/** What `mongo.create-index` takes to correct it where it stands. Null: it has to be built anew. */
-export function correctionOf(namespace: string, declared: DeclaredIndex, { definition }: LiveIndex) {
-  return differsInExpiry(definitionOf(declared), definition) ? buildParameters(namespace, declared) : null;
+): Promise<ReadonlyMap<IndexDefinition, IndexMatch>> {
+  const pairs: [IndexDefinition, IndexMatch][] = [];
+  for (const wanted of declared)
+    for (const match of await matchesOf(collection, wanted, live)) pairs.push([wanted, match]);
+  const found = new Map<IndexDefinition, IndexMatch>();
+  for (const [wanted, match] of pairs.toSorted(([, a], [, b]) => a.differences.length - b.differences.length)) {
+    const isTaken = match.differences.length > 0 && [...found.values()].some(({ index }) => index === match.index);
+    if (!found.has(wanted) && !isTaken) found.set(wanted, match);
+  }
+  return found;
 }
 
 /** What `mongo.create-index` takes to build it. */
-export function buildParameters(namespace: string, declared: DeclaredIndex): Readonly<Record<string, string>> {
-  const { unique, sparse, expireAfterSeconds, partialFilterExpression, collation } = declared;
+export function buildParameters(namespace: string, declared: IndexDefinition): Readonly<Record<string, string>> {
+  const { key, name, unique, sparse, expireAfterSeconds, partialFilterExpression, collation, ...options } = declared;
   return {
     namespace,
-    keys: declaredKeys(declared),
+    keys: keyText(liveIndex({ key }).key),
+    ...(name !== undefined && { name }),
     ...(unique && { unique: 'true' }),
     ...(sparse && { sparse: 'true' }),
     ...(expireAfterSeconds !== undefined && { expireAfterSeconds: String(expireAfterSeconds) }),
-    ...(partialFilterExpression && { only: JSON.stringify(partialFilterExpression) }),
-    ...(collation && { collation: JSON.stringify(collation) }),
+    ...(partialFilterExpression && { only: jsonText(partialFilterExpression) }),
+    ...(collation && { collation: jsonText(collation) }),
+    ...(Object.keys(options).length > 0 && { options: jsonText(options) }),
   };
 }

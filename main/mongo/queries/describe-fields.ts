@@ -3,6 +3,7 @@
 
 import { BSON, type Document } from 'mongodb';
 import type { FieldRow, ShardKeyVerdict } from '../../../shared/contract/mongo/data.ts';
+import { jsonText } from '../values/print.ts';
 
 const MOST_FIELDS = 300;
 /** Of the other fields only the names are kept, and only so many: some applications use ids as names. */
@@ -150,7 +151,7 @@ function placeOf(value: unknown): number | string | null {
 }
 
 function textOf(value: unknown): string {
-  return (typeof value === 'string' ? value : BSON.EJSON.stringify(value)).slice(0, COMPARED);
+  return (typeof value === 'string' ? value : jsonText(value)).slice(0, COMPARED);
 }
 
 function add(counts: Map<string, number>, name: string): void {

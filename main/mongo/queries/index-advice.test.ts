@@ -1,13 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { adviseIndex, indexThereNow, type Evidence } from './index-advice.ts';
-import { keyText, liveIndex } from './live-index.ts';
-import { shapeOf } from './query-shape.ts';
+import { adviseIndex as adviseFor, indexThereNow, type Evidence } from './index-advice.ts';
+import { keyText, liveIndex, type LiveIndex } from './live-index.ts';
+import { shapeOf, type QueryShape } from './query-shape.ts';
 
 const SCAN: Evidence = { examined: 100_000, returned: 5, sortsInMemory: false, matching: 0.001 };
 const SORT: Evidence = { ...SCAN, sortsInMemory: true, matching: 0.5 };
 const find = (filter: object, sort?: object) => shapeOf({ find: 'orders', filter, ...(sort && { sort }) })!;
 const index = (name: string, key: object, more: object = {}) => liveIndex({ v: 2, name, key, ...more });
+const among = (indexes: readonly LiveIndex[], plan = 'COLLSCAN') => ({ indexes, collation: null, plans: [plan] });
+const adviseIndex = (shape: QueryShape, evidence: Evidence, indexes: readonly LiveIndex[], isArray?: () => boolean) =>
+  adviseFor(shape, evidence, among(indexes), isArray);
 
 test('equality, then sort, then range', () => {
   const advice = adviseIndex(find({ total: { $gt: 5 }, user: 1 }, { created: -1 }), SORT, [])!;
@@ -21,9 +24,11 @@ test('a scan for a few documents is the reason, not their sort', () => {
 
 test('an index that is there now is named for queries that ran without it', () => {
   const built = [index('by_user', { user: 1 })];
-  assert.equal(indexThereNow(find({ user: 1 }), ['COLLSCAN'], built), 'by_user');
-  assert.equal(indexThereNow(find({ user: 1 }), ['IXSCAN { user: 1 }'], built), null);
-  assert.equal(indexThereNow(find({ state: 1 }), ['COLLSCAN'], built), null);
+  assert.equal(indexThereNow(find({ user: 1 }), among(built)), 'by_user');
+  assert.equal(indexThereNow(find({ user: 1 }), among(built, 'IXSCAN { user: 1 }')), null);
+  assert.equal(indexThereNow(find({ state: 1 }), among(built)), null);
+  for (const more of [{ collation: { locale: 'en' } }, { sparse: true }, { optionOfALaterVersion: 1 }])
+    assert.equal(indexThereNow(find({ user: 1 }), among([index('other', { user: 1 }, more)])), null);
 });
 
 test('it takes the place of a shorter one, in whose order it begins', () => {
@@ -44,6 +49,7 @@ test('silence where it would not help, or nobody can tell', () => {
   assert.equal(adviseIndex(shape, { ...SCAN, examined: 50 }, []), null, 'small');
   assert.equal(adviseIndex(shape, { ...SCAN, returned: 90_000 }, []), null, 'all is wanted');
   assert.equal(adviseIndex(shape, SCAN, [index('x', { state: 1, other: 1 })]), null, 'it is there');
+  assert.equal(adviseIndex(shapeOf({ find: 'a', filter: { a: 1 }, hint: { $natural: 1 } })!, SCAN, []), null);
   assert.equal(adviseIndex(find({ _id: 1, a: 1 }), SCAN, []), null);
   assert.equal(adviseIndex(find({ $or: [{ a: 1 }, { b: 1 }] }), SCAN, []), null);
   assert.equal(

@@ -1,7 +1,7 @@
 // The one index worth trying for a slow query, or none: an index costs every write, so silence is the better answer where it is not sure to
 // help. Fields come as the manual says: equality, sort, range.
 
-import { beginsWith, isPlainIndex, keyText, type LiveIndex } from './live-index.ts';
+import { beginsWith, isCompleteIndex, isPlainIndex, keyText, type LiveIndex } from './live-index.ts';
 import type { QueryShape } from './query-shape.ts';
 
 export interface Evidence {
@@ -11,6 +11,15 @@ export interface Evidence {
   readonly sortsInMemory: boolean;
   /** Share of the documents that the filter leaves, 0–1, by a sample. Null: not known. */
   readonly matching: number | null;
+}
+
+/** The indexes of a collection, as one query sees them. */
+export interface Choice {
+  readonly indexes: readonly LiveIndex[];
+  /** The collation that the query runs with, in the form of `LiveIndex`. Only an index with the same one finds and sorts its strings. */
+  readonly collation: string | null;
+  /** How the query was served, as the log has it. */
+  readonly plans: readonly string[];
 }
 
 export interface IndexAdvice {
@@ -28,11 +37,11 @@ const WASTED = 10;
 const MOST_MATCHING = 0.1;
 const MOST_FIELDS = 5;
 
-/** `indexes`: of the collection. `isArray`: does a field hold arrays? Two such fields cannot share an index. */
+/** `isArray`: does a field hold arrays? Two such fields cannot share an index. */
 export function adviseIndex(
   shape: QueryShape,
   evidence: Evidence,
-  indexes: readonly LiveIndex[],
+  { indexes, collation, plans }: Choice,
   isArray: (field: string) => boolean = () => false,
 ): IndexAdvice | null {
   if (!shape.isSimple || shape.equal.includes('_id') || evidence.examined < FEW_EXAMINED) return null;
@@ -42,13 +51,19 @@ export function adviseIndex(
   // A sort that is read off an index ends with the page that is wanted, however many match.
   if (!isSorting && !(isWasting && isChoosy)) return null;
 
-  const usable = indexes.filter((index) => isPlainIndex(index) && index.collation === null);
+  const usable = indexes.filter((index) => isPlainIndex(index) && index.collation === collation);
   const key = keyFor(shape, usable);
-  if (key.length === 0 || key.length > MOST_FIELDS || serving(key, shape, indexes)) return null;
+  // An index with another collation serves the query too where it compares no strings, which the plans show.
+  const visible = indexes.filter(
+    (index) => isUsedIn(plans, index) || (index.collation === collation && !index.isHidden && !index.isPartial),
+  );
+  if (key.length === 0 || key.length > MOST_FIELDS || visible.some((index) => fits(index, key, shape))) return null;
   if (key.filter(([field]) => isArray(field)).length > 1) return null;
   return {
     key,
-    replaces: usable.filter((index) => beginsWith(key, index.key)).map(({ name }) => name),
+    replaces: usable
+      .filter((index) => beginsWith(key, index.key) && !key.slice(index.key.length).some(([field]) => isArray(field)))
+      .map(({ name }) => name),
     why: isWasting && isChoosy ? 'scan' : 'sort', // beside a scan, sorting the few that are left costs nothing
   };
 }
@@ -73,27 +88,26 @@ function inOrderOf(usable: readonly LiveIndex[], equal: readonly string[]): read
   return [...start, ...equal.filter((field) => !start.includes(field))];
 }
 
-/** An index with the same fields to begin with is there already: what is slow has another reason. */
-function serving(key: LiveIndex['key'], { equal }: QueryShape, indexes: readonly LiveIndex[]): LiveIndex | undefined {
-  const rest = key.slice(equal.length);
-  return indexes.find((index) => {
-    if (index.isHidden || index.isPartial || index.collation !== null) return false;
-    const start = index.key.slice(0, equal.length).map(([field]) => field);
-    if (start.length < equal.length || !equal.every((field) => start.includes(field))) return false;
-    return rest.length === 0 || beginsWith(index.key.slice(equal.length), rest);
-  });
+/** The index begins with the fields of this key, of which the equal ones may stand in any order. */
+function fits(index: LiveIndex, key: LiveIndex['key'], { equal }: QueryShape): boolean {
+  const start = index.key.slice(0, equal.length).map(([field]) => field);
+  if (!equal.every((field) => start.includes(field))) return false;
+  if (index.key.some(([, kind]) => typeof kind === 'string' && kind !== 'hashed')) return false;
+  return beginsWith(index.key.slice(equal.length), key.slice(equal.length));
 }
 
-/** The name of the index that would be advised, where it is there and some of the queries ran without it. `plans`: as the log has them. */
-export function indexThereNow(
-  shape: QueryShape,
-  plans: readonly string[],
-  indexes: readonly LiveIndex[],
-): string | null {
-  const key = shape.isSimple && !shape.equal.includes('_id') ? keyFor(shape, []) : [];
+function isUsedIn(plans: readonly string[], { key }: LiveIndex): boolean {
   const bare = (written: string): string => written.replaceAll(/[\s"']/g, '');
-  const fitting = key.length === 0 ? [] : indexes.filter((index) => serving(key, shape, [index]));
-  const ranWithout = plans.some((plan) => !fitting.some((index) => bare(plan).includes(bare(keyText(index.key)))));
+  return plans.some((plan) => bare(plan).includes(bare(keyText(key))));
+}
+
+/** The name of the index that would be advised, where it is there and some of the queries ran without it. */
+export function indexThereNow(shape: QueryShape, { indexes, collation, plans }: Choice): string | null {
+  const key = shape.isSimple && !shape.equal.includes('_id') ? keyFor(shape, []) : [];
+  const fitting = indexes.filter(
+    (index) => key.length > 0 && isCompleteIndex(index) && index.collation === collation && fits(index, key, shape),
+  );
+  const ranWithout = plans.some((plan) => !fitting.some((index) => isUsedIn([plan], index)));
   return ranWithout ? (fitting[0]?.name ?? null) : null;
 }
 

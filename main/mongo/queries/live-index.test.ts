@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { COUNTED_FOR_MS, isUnused, liveIndex, redundantTo, keyText, writtenKey } from './live-index.ts';
+import { COUNTED_FOR_MS, coversOf, isUnused, liveIndex, keyText, writtenKey, type LiveIndex } from './live-index.ts';
 
 const index = (name: string, key: object, more: object = {}) => liveIndex({ v: 2, name, key, ...more });
+const redundantTo = (short: LiveIndex, all: readonly LiveIndex[]) => coversOf(short, all)[0] ?? null;
 
 test('an index is redundant only to a longer one that promises nothing else', () => {
   const short = index('a', { a: 1 });
@@ -13,6 +14,9 @@ test('an index is redundant only to a longer one that promises nothing else', ()
   assert.equal(redundantTo(long, [short, long]), null);
   for (const more of [
     { unique: true },
+    { unique: 1 },
+    { prepareUnique: true },
+    { optionOfALaterVersion: true },
     { sparse: true },
     { hidden: true },
     { expireAfterSeconds: 5 },
@@ -39,8 +43,8 @@ test('unused is what no member used for a month, and what promises nothing', () 
   assert.equal(isUnused(index('a', { a: 1 }), [never, never], nowMs), true);
   for (const other of [null, { count: 1, sinceMs: 0 }, { count: 0, sinceMs: nowMs - 1000 }])
     assert.equal(isUnused(index('a', { a: 1 }), [never, other], nowMs), false);
-  assert.equal(isUnused(index('a', { a: 1 }, { unique: true }), [never], nowMs), false);
-  assert.equal(isUnused(index('a', { a: 1 }, { expireAfterSeconds: 1 }), [never], nowMs), false);
+  for (const more of [{ unique: true }, { prepareUnique: true }, { expireAfterSeconds: 1 }, { clustered: true }])
+    assert.equal(isUnused(index('a', { a: 1 }, more), [never], nowMs), false, JSON.stringify(more));
 });
 
 test('a text index is shown by its fields', () => {

@@ -1,58 +1,99 @@
-// An index as the rules about indexes see it, and what they decide: which other one does its work, and whether anybody needs it.
+// An index as the server lists it, and the advice that follows from that: which other index does its work, and whether anybody uses it.
 
-import type { Document } from 'mongodb';
+import type { Collection, Document } from 'mongodb';
 import { numberOf } from '../reading/set-status.ts';
+import { decodeDocument, entriesOf, fieldOf } from '../values/documents.ts';
+import { jsonText } from '../values/print.ts';
 
 export interface LiveIndex {
   readonly name: string;
   /** The fields stand in their order, with `1`, `-1`, or the kind of the index. */
   readonly key: readonly (readonly [field: string, kind: number | string])[];
+  /** It refuses duplicates. One with `prepareUnique` does so too, although older duplicates remain. */
   readonly isUnique: boolean;
   readonly isSparse: boolean;
   readonly isPartial: boolean;
   readonly isHidden: boolean;
   readonly ttlSeconds: number | null;
-  /** Null: compares bytes, as all do that say nothing. */
+  /** As the server spells it out. Null: the simple collation, which compares bytes. */
   readonly collation: string | null;
-  /** As the server tells it. */
   readonly definition: Document;
+}
+
+/** The definitions keep their BSON types and the order of their fields. */
+export async function listLiveIndexes(collection: Collection, options: object): Promise<LiveIndex[]> {
+  const rows = (await collection.listIndexes({ ...options, raw: true }).toArray()) as Uint8Array[];
+  return rows.map((bytes) => liveIndex(decodeDocument(Buffer.from(bytes))));
 }
 
 /** `spec`: of listIndexes. */
 export function liveIndex(spec: Document): LiveIndex {
-  const collation: unknown = spec['collation']?.['locale'];
   return {
     name: String(spec['name']),
-    key: Object.entries((spec['key'] ?? {}) as Document).map(([field, kind]) => [
-      field,
-      typeof kind === 'string' ? kind : Math.sign(numberOf(kind) ?? 1),
-    ]),
-    isUnique: spec['unique'] === true || spec['name'] === '_id_',
-    isSparse: spec['sparse'] === true,
+    key: entriesOf((spec['key'] ?? {}) as Document).map(([field, kind]) => [field, kindOf(kind)]),
+    isUnique: isOn(spec['unique']) || isOn(spec['prepareUnique']) || spec['name'] === '_id_',
+    isSparse: isOn(spec['sparse']),
     isPartial: spec['partialFilterExpression'] !== undefined,
-    isHidden: spec['hidden'] === true,
+    isHidden: isOn(spec['hidden']),
     ttlSeconds: numberOf(spec['expireAfterSeconds']),
-    collation: collation === undefined ? null : JSON.stringify(spec['collation']),
+    collation: collationText(spec['collation']),
     definition: spec,
   };
 }
 
-/** Only sorts and finds: it promises nothing, leaves nothing out, and anybody may use it. */
-export function isPlainIndex(index: LiveIndex): boolean {
-  const { isUnique, isSparse, isPartial, isHidden, ttlSeconds, key } = index;
-  if (isUnique || isSparse || isPartial || isHidden || ttlSeconds !== null) return false;
-  // A field that is called like a number may stand elsewhere than it was written (JavaScript puts such names first).
-  return key.every(([field, kind]) => typeof kind === 'number' && !/^\d+$/.test(field));
+/** The server takes any negative number for descending, and any other for ascending. */
+function kindOf(kind: unknown): number | string {
+  if (typeof kind === 'string') return kind;
+  return Number(String(kind)) < 0 ? -1 : 1;
 }
 
-/** `{status: 1, created: -1}` */
+/** Older servers kept a flag as it was given, so `unique: 1` still occurs. */
+export function isOn(flag: unknown): boolean {
+  return flag !== undefined && flag !== null && flag !== false && Number(String(flag)) !== 0;
+}
+
+export function collationText(collation: Document | undefined): string | null {
+  return collation === undefined || fieldOf(collation, 'locale') === 'simple' ? null : jsonText(collation);
+}
+
+/** Advice is given only on indexes whose every option is named here. */
+const UNDERSTOOD_OPTIONS: ReadonlySet<string> = new Set([
+  ...['v', 'key', 'name', 'ns', 'background', 'collation'],
+  ...['unique', 'prepareUnique', 'sparse', 'partialFilterExpression', 'hidden', 'expireAfterSeconds'],
+  ...['weights', 'default_language', 'language_override', 'textIndexVersion'],
+  ...['2dsphereIndexVersion', 'bits', 'min', 'max', 'wildcardProjection'],
+]);
+
+function isUnderstood({ definition }: LiveIndex): boolean {
+  return entriesOf(definition).every(([option]) => UNDERSTOOD_OPTIONS.has(option));
+}
+
+/** It has every document in the order of its fields, and the planner may use it. */
+export function isCompleteIndex(index: LiveIndex): boolean {
+  const { isSparse, isPartial, isHidden, key } = index;
+  if (isSparse || isPartial || isHidden || !isUnderstood(index)) return false;
+  return key.every(([field, kind]) => typeof kind === 'number' && !field.endsWith('$**'));
+}
+
+function hasDuty({ isUnique, definition }: LiveIndex): boolean {
+  return isUnique || definition['expireAfterSeconds'] !== undefined;
+}
+
+/** It only finds and sorts: it neither enforces uniqueness nor deletes documents. */
+export function isPlainIndex(index: LiveIndex): boolean {
+  return isCompleteIndex(index) && !hasDuty(index);
+}
+
+/** `{status: 1, created: -1}`, which `parseDocument` reads back. */
 export function keyText(key: LiveIndex['key']): string {
-  return `{${key.map(([field, kind]) => `${field}: ${typeof kind === 'string' ? `"${kind}"` : kind}`).join(', ')}}`;
+  const nameOf = (field: string): string =>
+    /^[\p{L}\p{N}_$][\p{L}\p{N}_$.*-]*$/u.test(field) ? field : JSON.stringify(field);
+  return `{${key.map(([field, kind]) => `${nameOf(field)}: ${JSON.stringify(kind)}`).join(', ')}}`;
 }
 
 /** As people write it: the server keeps the fields of a text index apart, and `_fts` in their place. */
 export function writtenKey({ key, definition }: LiveIndex): LiveIndex['key'] {
-  const texts = Object.keys(definition['weights'] ?? {}).map((field) => [field, 'text'] as const);
+  const texts = entriesOf(definition['weights'] ?? {}).map(([field]) => [field, 'text'] as const);
   if (texts.length === 0) return key;
   return key.flatMap((part) => (part[0] === '_fts' ? texts : part[0] === '_ftsx' ? [] : [part]));
 }
@@ -67,17 +108,18 @@ export function beginsWith(key: LiveIndex['key'], start: LiveIndex['key']): bool
   return turns.every((turn) => turn === turns[0] && turn !== 0);
 }
 
-/** The index that does all the work of this one, or null. Neither may promise anything else. */
-export function redundantTo(index: LiveIndex, all: readonly LiveIndex[]): LiveIndex | null {
-  if (!isPlainIndex(index)) return null;
-  const isBetter = (other: LiveIndex): boolean =>
-    other.name !== index.name &&
-    isPlainIndex(other) &&
-    other.collation === index.collation &&
-    beginsWith(other.key, index.key) &&
-    // Of two that are the same but for their direction, one stays.
-    (other.key.length > index.key.length || other.name < index.name);
-  return all.find(isBetter) ?? null;
+/** The indexes whose definitions say that they do all the work of this one. Only the server knows whether they do: see `findRedundant`. */
+export function coversOf(index: LiveIndex, all: readonly LiveIndex[]): readonly LiveIndex[] {
+  if (!isPlainIndex(index)) return [];
+  return all.filter(
+    (other) =>
+      other.name !== index.name &&
+      isPlainIndex(other) &&
+      other.collation === index.collation &&
+      beginsWith(other.key, index.key) &&
+      // Of two that are the same but for their direction, one stays.
+      (other.key.length > index.key.length || other.name < index.name),
+  );
 }
 
 /** What one member counted. */
@@ -91,6 +133,6 @@ export const COUNTED_FOR_MS = 30 * 86_400_000;
 
 /** `uses`: of every member with data; null for one that did not tell. */
 export function isUnused(index: LiveIndex, uses: readonly (IndexUse | null)[], nowMs: number): boolean {
-  if (index.isUnique || index.ttlSeconds !== null || uses.length === 0) return false;
+  if (hasDuty(index) || !isUnderstood(index) || uses.length === 0) return false;
   return uses.every((use) => use !== null && use.count === 0 && nowMs - use.sinceMs >= COUNTED_FOR_MS);
 }

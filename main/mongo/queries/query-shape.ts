@@ -2,6 +2,7 @@
 // out for good: they are other people's data, and no list needs them.
 
 import { BSON, type Document } from 'mongodb';
+import { shellText } from '../values/print.ts';
 
 export type SortField = readonly [field: string, direction: 1 | -1];
 
@@ -14,7 +15,9 @@ export interface QueryShape {
   /** Fields that have to lie between values, or to match a pattern. */
   readonly range: readonly string[];
   readonly sort: readonly SortField[];
-  /** False where no single index could serve it as a whole: `$or`, places on earth, words, expressions. */
+  /** The one that the query names, as `parseDocument` reads it. Null: it has that of its collection. */
+  readonly collation: string | null;
+  /** False where no new index could serve it as a whole: `$or`, geospatial and text search, expressions, a hint. */
   readonly isSimple: boolean;
   /** The query sent it. It is tried on a sample, and nobody is shown it. */
   readonly filter: Document;
@@ -35,9 +38,11 @@ export function shapeOf(command: Document): QueryShape | null {
       ? [[field, Number(direction) < 0 ? -1 : 1]]
       : [],
   );
+  const collation = collationOf(document(command['collation']));
   const words = [
     textOf(filter),
     ...(order.length > 0 ? [`sort {${order.map(([field, direction]) => `${field}: ${direction}`).join(', ')}}`] : []),
+    ...(collation === null ? [] : [`collation ${collation}`]),
     ...stages,
   ];
   return {
@@ -45,10 +50,24 @@ export function shapeOf(command: Document): QueryShape | null {
     text: words.join(' '),
     ...fields,
     sort: order,
+    collation,
     // A sort by a score or an expression cannot be read off an index.
-    isSimple: fields.isSimple && order.length === Object.keys(sort).length,
+    isSimple: fields.isSimple && order.length === Object.keys(sort).length && !hasHint(command),
     filter,
   };
+}
+
+function collationOf(collation: Document): string | null {
+  const fields = Object.entries(collation).filter(([name]) => name !== 'version');
+  // The locale comes first and the rest by name, so that the text does not depend on the driver.
+  const rank = ([name]: readonly [string, unknown]): string => (name === 'locale' ? '' : name);
+  return fields.length === 0
+    ? null
+    : shellText(Object.fromEntries(fields.toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1))));
+}
+
+function hasHint({ hint }: Document): boolean {
+  return typeof hint === 'string' || Object.keys(document(hint)).length > 0;
 }
 
 interface Parts {
@@ -126,7 +145,7 @@ function fieldsOf(filter: Document): Fields {
 
   function lookAt(field: string, value: unknown, depth: number): void {
     if (!isOperators(value)) {
-      (value instanceof RegExp || value instanceof BSON.BSONRegExp ? range : equal).add(field);
+      (isRegex(value) ? range : equal).add(field);
       return;
     }
     for (const [operator, operand] of Object.entries(value)) {
@@ -146,7 +165,11 @@ function fieldsOf(filter: Document): Fields {
 }
 
 function isFew(values: unknown): boolean {
-  return Array.isArray(values) && values.length <= FEW_VALUES && !values.some((value) => value instanceof RegExp);
+  return Array.isArray(values) && values.length <= FEW_VALUES && !values.some(isRegex);
+}
+
+function isRegex(value: unknown): boolean {
+  return value instanceof RegExp || value instanceof BSON.BSONRegExp;
 }
 
 /** The same for filters that say the same in another order. */

@@ -1,37 +1,76 @@
-// Whether an index is the one that was asked for. The server adds to what it was told: a version, the weights of a text index, the whole of a
-// collation. So only what was asked for is compared.
+// Whether a collection has the index that somebody asks for. The server first puts the collation and the filter of both into its own form,
+// so that its answers are compared with its answers.
 
-import { BSON, type Document } from 'mongodb';
+import { MongoServerError, type Collection, type Document } from 'mongodb';
 import { numberOf } from '../reading/set-status.ts';
-import { keyText, liveIndex, type LiveIndex } from './live-index.ts';
+import { documentOf, entriesOf, fieldOf, isDocument } from '../values/documents.ts';
+import { jsonText } from '../values/print.ts';
+import { normaliseQuery, SIMPLE_COLLATION } from './ask-planner.ts';
+import { isOn, keyText, liveIndex, type LiveIndex } from './live-index.ts';
 
 /** As `createIndexes` takes it, and as `listIndexes` tells it. */
 export type IndexDefinition = Document;
 
+/** An index with the key that was asked for. */
+export interface IndexMatch {
+  readonly index: LiveIndex;
+  /** The options in which it differs. */
+  readonly differences: readonly string[];
+}
+
+/** The closest comes first. `live`: all indexes of the collection. */
+export async function matchesOf(
+  collection: Collection,
+  wanted: IndexDefinition,
+  live: readonly LiveIndex[],
+): Promise<readonly IndexMatch[]> {
+  const alike = live.filter(({ definition }) => isSameKey(wanted, definition));
+  if (alike.length === 0) return [];
+  const asked = await normalised(collection, withCollation(wanted, live));
+  const matches: IndexMatch[] = [];
+  for (const index of alike) {
+    const found = index.isPartial ? await normalised(collection, asListed(index.definition)) : index.definition;
+    matches.push({ index, differences: differencesOf(asked, found) });
+  }
+  return matches.toSorted((a, b) => a.differences.length - b.differences.length);
+}
+
+/** A listed index that names no collation has the simple one, whereas `createIndexes` would give it that of the collection. */
+export function asListed<Definition extends IndexDefinition>(definition: Definition): Definition {
+  return { ...definition, collation: definition['collation'] ?? SIMPLE_COLLATION };
+}
+
+/** The collection's default collation, which its `_id` index always has. */
+export function defaultCollationIn(live: readonly LiveIndex[]): Document | undefined {
+  const id = live.find(({ name, definition }) => name === '_id_' || definition['clustered'] !== undefined);
+  return id === undefined || id.collation === null ? undefined : id.definition['collation'];
+}
+
+/** Names the collation that the index gets. The server refuses a text or 2d index that would inherit one. */
+export function withCollation<Definition extends IndexDefinition>(
+  wanted: Definition,
+  live: readonly LiveIndex[],
+): Definition {
+  const inherited = defaultCollationIn(live);
+  if (wanted['collation'] !== undefined || inherited === undefined) return wanted;
+  const isBinary = liveIndex(wanted).key.some(([, kind]) => kind === 'text' || kind === '2d');
+  return { ...wanted, collation: isBinary ? SIMPLE_COLLATION : inherited };
+}
+
+/** What the server cannot read stays as it is, and then differs from whatever the server has. */
+async function normalised(collection: Collection, definition: IndexDefinition): Promise<IndexDefinition> {
+  const { partialFilterExpression: filter, collation } = definition;
+  if (filter === undefined && collation === undefined) return definition;
+  const query = await normaliseQuery(collection, filter ?? {}, collation).catch((error: unknown) => {
+    if (error instanceof MongoServerError) return null;
+    throw error;
+  });
+  if (query === null) return definition;
+  return { ...definition, collation: query.collation, ...(filter && { partialFilterExpression: query.filter }) };
+}
+
 export function isSameKey(wanted: IndexDefinition, live: IndexDefinition): boolean {
   return keyText(storedKey(liveIndex(wanted).key)) === keyText(storedKey(liveIndex(live).key));
-}
-
-/** What differs, in the server's words. `usual`: the collation of the collection, which an index has that names none. */
-export function differencesOf(wanted: IndexDefinition, live: IndexDefinition, usual?: Document): readonly string[] {
-  const [expected, found] = [wanted, live].map(({ expireAfterSeconds }) => numberOf(expireAfterSeconds));
-  return [
-    ...['unique', 'sparse'].filter((name) => (wanted[name] === true) !== (live[name] === true)),
-    ...(plain(wanted['partialFilterExpression']) === plain(live['partialFilterExpression'])
-      ? []
-      : ['partialFilterExpression']),
-    ...(hasCollation(live, wanted['collation'], usual) ? [] : ['collation']),
-    ...(textFields(wanted) === textFields(live) ? [] : [`text: ${textFields(live)}`]),
-    ...(expected === found ? [] : [`expireAfterSeconds ${found ?? '–'}, not ${expected ?? '–'}`]),
-  ];
-}
-
-/** Both delete what is old, and nothing but their time differs: then the server changes it without a new build. */
-export function differsInExpiry(wanted: IndexDefinition, live: IndexDefinition, usual?: Document): boolean {
-  const { expireAfterSeconds } = live;
-  const times = [wanted['expireAfterSeconds'], expireAfterSeconds].map(numberOf);
-  if (times.includes(null) || times[0] === times[1]) return false;
-  return isSameKey(wanted, live) && differencesOf({ ...wanted, expireAfterSeconds }, live, usual).length === 0;
 }
 
 /** The server keeps all text fields of an index under one name, and the fields themselves among their weights. */
@@ -42,29 +81,65 @@ function storedKey(key: LiveIndex['key']): LiveIndex['key'] {
   return [...others.slice(0, first), ['_fts', 'text'], ['_ftsx', 1], ...others.slice(first)];
 }
 
-function textFields({ key, weights }: IndexDefinition): string {
-  const named = Object.entries((key ?? {}) as Document).filter(([field, kind]) => kind === 'text' && field !== '_fts');
-  const fields = [...named.map(([field]) => field), ...Object.keys((weights ?? {}) as Document)];
-  return [...new Set(fields)].toSorted().join(', ');
+type Comparison = (wanted: IndexDefinition, live: IndexDefinition, option: string) => boolean;
+
+const byFlag: Comparison = (wanted, live, option) => isOn(wanted[option]) === isOn(live[option]);
+const byValue: Comparison = (wanted, live, option) => comparable(wanted[option]) === comparable(live[option]);
+
+/** These count also where they were not asked for. Any other option counts only where it was: the server fills in defaults of its own. */
+const ALWAYS_COMPARED: Readonly<Record<string, Comparison>> = {
+  unique: (wanted, live) => live['name'] === '_id_' || byFlag(wanted, live, 'unique'),
+  sparse: byFlag,
+  partialFilterExpression: byValue,
+  collation: ({ collation: wanted = SIMPLE_COLLATION }, { collation: live = SIMPLE_COLLATION }) =>
+    // The version is that of the server's ICU library, which an upgrade may change.
+    entriesOf(wanted).every(([name, value]) => name === 'version' || comparable(value) === comparable(live[name])),
+  weights: (wanted, live) => comparable(weightsOf(wanted)) === comparable(weightsOf(live)),
+  wildcardProjection: byValue,
+  expireAfterSeconds: byValue,
+};
+const NEVER_COMPARED: ReadonlySet<string> = new Set(['v', 'key', 'name', 'ns', 'background']);
+
+/** The options in which two indexes with the same key differ. */
+export function differencesOf(wanted: IndexDefinition, live: IndexDefinition): readonly string[] {
+  return Object.keys({ ...ALWAYS_COMPARED, ...wanted }).filter((option) => {
+    const isSame = ALWAYS_COMPARED[option] ?? (typeof wanted[option] === 'boolean' ? byFlag : byValue);
+    return !NEVER_COMPARED.has(option) && !isSame(wanted, live, option);
+  });
 }
 
-const SIMPLE = { locale: 'simple' };
+/** The server keeps two indexes with one key apart by these options. */
+export const SIGNATURE_OPTIONS = ['collation', 'partialFilterExpression', 'wildcardProjection', 'unique', 'sparse'];
 
-function hasCollation({ collation }: IndexDefinition, wanted: unknown, usual: Document = SIMPLE): boolean {
-  const live = (collation ?? SIMPLE) as Document;
-  if (wanted === undefined) return plain(live) === plain(usual);
-  return Object.entries(wanted as Document).every(([name, value]) => plain(live[name]) === plain(value));
+/** Both delete what is old, and only their time differs: the server changes that without a new build. */
+export function differsInExpiry(wanted: IndexDefinition, { index, differences }: IndexMatch): boolean {
+  const isBothTtl = wanted['expireAfterSeconds'] !== undefined && index.ttlSeconds !== null;
+  return isBothTtl && differences.join() === 'expireAfterSeconds';
 }
 
-/** The same for the same values, whatever their types and the order of the names. */
-function plain(value: unknown): string {
+/** `unique, expireAfterSeconds 3600, not 86400` */
+export function differencesText(wanted: IndexDefinition, { index, differences }: IndexMatch): string {
+  const inWords = (option: string): string => {
+    const fields = entriesOf(weightsOf(index.definition)).map(([field]) => field);
+    if (option === 'weights' && wanted['weights'] === undefined) return `text: ${fields.toSorted().join(', ')}`;
+    if (option !== 'expireAfterSeconds') return option;
+    return `${option} ${index.ttlSeconds ?? '–'}, not ${numberOf(wanted[option]) ?? '–'}`;
+  };
+  return differences.map(inWords).join(', ');
+}
+
+/** A text field weighs 1 unless `weights` says otherwise. */
+function weightsOf(definition: IndexDefinition): Document {
+  const weights = (definition['weights'] ?? {}) as Document;
+  const unweighted = liveIndex(definition).key.filter(
+    ([field, kind]) => kind === 'text' && field !== '_fts' && fieldOf(weights, field) === undefined,
+  );
+  return documentOf([...entriesOf(weights), ...unweighted.map(([field]) => [field, 1] as const)]);
+}
+
+/** The same for equal numbers of any type, and for the same fields in another order. Inside a value of a filter, the order counts. */
+function comparable(value: unknown): string {
   if (value === undefined) return '';
-  return JSON.stringify(inOrder(JSON.parse(BSON.EJSON.stringify(value, { relaxed: true }))));
-}
-
-function inOrder(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(inOrder);
-  if (typeof value !== 'object' || value === null) return value;
-  const entries = Object.entries(value).map(([name, each]) => [name, inOrder(each)] as const);
-  return Object.fromEntries(entries.toSorted(([a], [b]) => (a < b ? -1 : 1)));
+  if (!isDocument(value)) return jsonText(value);
+  return jsonText(documentOf(entriesOf(value).toSorted(([a], [b]) => (a < b ? -1 : 1))));
 }

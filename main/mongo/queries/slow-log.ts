@@ -1,9 +1,10 @@
 // What a member wrote down of slow operations: in its log, of which it keeps the last thousand lines in memory, and in the profiler of every
 // database that has it on. An operation that is in both counts once.
 
-import { BSON, type Document, type MongoClient } from 'mongodb';
+import type { Document, MongoClient } from 'mongodb';
 import { SYSTEM_DATABASES } from '../mongo-access.ts';
 import { numberOf } from '../reading/set-status.ts';
+import { parseServerJson } from '../values/extended-json.ts';
 import { shapeOf } from './query-shape.ts';
 
 export interface SlowEntry {
@@ -136,7 +137,7 @@ const SLOW_QUERY_ID = '"id":51803';
 export function entryOfLine(line: string): SlowEntry | null {
   if (!line.includes(SLOW_QUERY_ID)) return null;
   try {
-    const { attr, t } = BSON.EJSON.parse(line) as Document;
+    const { attr, t } = parseServerJson(line);
     return entryOf(attr as Document, Number(attr['durationMillis'] ?? 0), new Date(t as Date).getTime());
   } catch {
     return null;

@@ -1,16 +1,19 @@
 // The shape of a query, read back from its text, and filled with values of a document: a query like those that were slow, for which nobody's
 // values had to be kept.
 
-import type { Document } from 'mongodb';
+import type { CollationOptions, Document } from 'mongodb';
 import { parse } from 'yaml';
+import { parseDocument } from '../values/parse.ts';
 
 export interface TypedShape {
   readonly filter: Document;
   readonly sort: Document;
+  readonly collation?: CollationOptions;
 }
 
 const PLACE = '?';
 const LATER_STAGES = /(?<=\})( \$\w+)+$/;
+const COLLATION = /(?<=\})\s+collation\s+(\{[^{}]*\})\s*$/;
 
 /** The stages of a pipeline behind its filter and its sort: `$lookup $group`. Only their names were kept. */
 export function laterStages(text: string): string | null {
@@ -22,24 +25,28 @@ export function unfillable(text: string): string | null {
   return /[{ ](\$(?:where|expr|text|jsonSchema)):/.exec(text)?.[1] ?? null;
 }
 
-/** `{user: ?, at: {$gt: ?}} sort {at: -1}`. Null: it is no such text. */
+/** `{user: ?, at: {$gt: ?}} sort {at: -1} collation {locale: 'en'}`. Null: it is no such text. */
 export function typedShape(whole: string): TypedShape | null {
-  const text = whole.replace(LATER_STAGES, '');
+  const [text = '', collation] = whole.replace(LATER_STAGES, '').split(COLLATION);
   const [filter = '', sort = '{}'] = text.split(/\}\s+sort\s+(?=\{)/);
   try {
     const parsed = [filter === text ? filter : `${filter}}`, sort.replace(/\}[^}]*$/, '}')].map(
       (part) => parse(part.replaceAll(/\?(?=\s*[,}\]])/g, `"${PLACE}"`)) as unknown,
     );
     if (!parsed.every(isPlain)) return null;
-    return { filter: parsed[0] as Document, sort: parsed[1] as Document };
+    return {
+      filter: parsed[0] as Document,
+      sort: parsed[1] as Document,
+      ...(collation && { collation: parseDocument(collation, 'query') as CollationOptions }),
+    };
   } catch {
     return null;
   }
 }
 
 /** Every place takes the value that this document has there, so that it is found. What it lacks is looked for as missing. */
-export function filledQuery({ filter, sort }: TypedShape, document: Document): TypedShape {
-  return { filter: filled(filter, document), sort };
+export function filledQuery(shape: TypedShape, document: Document): TypedShape {
+  return { ...shape, filter: filled(shape.filter, document) };
 }
 
 function filled(filter: Document, document: Document): Document {

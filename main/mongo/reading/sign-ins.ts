@@ -1,6 +1,7 @@
 // Who is signed in at a member now, and who was, as far as its log still tells.
 
-import { BSON, type Document, type MongoClient } from 'mongodb';
+import type { Document, MongoClient } from 'mongodb';
+import { parseServerJson } from '../values/extended-json.ts';
 
 export interface SignedIn {
   readonly connections: number;
@@ -102,7 +103,7 @@ export function signInsIn(lines: readonly string[]): PastSignIns {
 /** Null for a line that the server cut off. */
 function entryOf(line: string): Document | null {
   try {
-    return BSON.EJSON.parse(line) as Document;
+    return parseServerJson(line);
   } catch {
     return null;
   }

@@ -3,11 +3,14 @@
 
 import type { AggregateOptions, Collection, Db, Document } from 'mongodb';
 import { AppError } from '../../../shared/errors.ts';
-import { nearestDocument } from '../../backup/mongo/bson/exact-document.ts';
 import { rawDocumentsOf } from '../../backup/mongo/bson/raw-batches.ts';
 import { withoutNamespace } from '../../backup/mongo/collections/list-collections.ts';
-import { bsonText, fromBsonText, fromJsonText } from '../../backup/mongo/collections/metadata.ts';
+import { fromJsonText } from '../../backup/mongo/collections/metadata.ts';
 import { toMongoError } from '../../mongo/errors.ts';
+import { liveIndex, type LiveIndex } from '../../mongo/queries/live-index.ts';
+import { asListed } from '../../mongo/queries/same-index.ts';
+import { decodeDocument, fromBase64, toBase64 } from '../../mongo/values/documents.ts';
+import { shellText } from '../../mongo/values/print.ts';
 import { mongoOf } from '../../readings/shared-reading.ts';
 import type { RunbookContext, StepContext } from '../../runbook/runbook.ts';
 import type { IndexSpec } from './reindex/shield.ts';
@@ -29,12 +32,12 @@ const WORKED_MS = 30_000;
 
 /** What is journalled of a spec, and what two specs are compared by: its BSON, as extended JSON loses the order of numeric names. */
 export function specText(spec: IndexSpec): string {
-  return bsonText(withoutNamespace(spec));
+  return toBase64(withoutNamespace(spec));
 }
 
 /** Also from journals of before, which hold extended JSON. */
 export function specFromText(value: string): IndexSpec {
-  return (value.startsWith('{') ? fromJsonText(value) : fromBsonText(value)) as IndexSpec;
+  return (value.startsWith('{') ? fromJsonText(value) : fromBase64(value)) as IndexSpec;
 }
 
 export function isSameSpec(spec: IndexSpec | undefined, planned: string): boolean {
@@ -89,6 +92,11 @@ export function runCommand(context: RunbookContext, namespace: Namespace, comman
   return mongoCall(namespace, () => databaseOf(context, namespace).command(command));
 }
 
+/** A command as it can be pasted into mongosh. */
+export function pastedCommand({ database }: Namespace, command: Document): string {
+  return `db.getSiblingDB(${JSON.stringify(database)}).runCommand(${shellText(command)})`;
+}
+
 export async function isOutsideSet(context: RunbookContext, namespace: Namespace): Promise<boolean> {
   return (await runCommand(context, namespace, { hello: 1 }))['setName'] === undefined;
 }
@@ -98,7 +106,7 @@ export function listIndexes(context: RunbookContext, namespace: Namespace): Prom
     // Everything as the server has it: a key written as 1.0 is built again as 1.0, and in its order.
     const command = { listIndexes: namespace.collection, includeIndexBuildInfo: true };
     const rows = await rawDocumentsOf(mongoOf(context).client(), namespace.database, command);
-    const entries = rows.map(nearestDocument).map((row) => ({
+    const entries = rows.map(decodeDocument).map((row) => ({
       spec: (row['spec'] ?? row) as IndexSpec,
       isBuilding: row['indexBuildInfo'] !== undefined,
     }));
@@ -109,6 +117,10 @@ export function listIndexes(context: RunbookContext, namespace: Namespace): Prom
   });
 }
 
+export async function readyIndexes(context: RunbookContext, namespace: Namespace): Promise<readonly LiveIndex[]> {
+  return [...(await listIndexes(context, namespace)).ready.values()].map(liveIndex);
+}
+
 /** Builds on all voting members before it is ready on any, but waits no longer than `leaveOutMs` for one that is away. Goes on through an election; throws when the build fails. */
 export async function buildIndexes(
   context: StepContext,
@@ -116,10 +128,7 @@ export async function buildIndexes(
   specs: readonly IndexSpec[],
   leaveOutMs = LEAVE_OUT_MS,
 ): Promise<void> {
-  const indexes = specs.map((spec) => ({
-    ...withoutNamespace(spec),
-    collation: spec['collation'] ?? { locale: 'simple' },
-  }));
+  const indexes = specs.map((spec) => asListed(withoutNamespace(spec)));
   const watching = new AbortController();
   const names = specs.map(({ name }) => name);
   const watch = watchBuild(context, namespace, { names, leaveOutMs, signal: watching.signal });

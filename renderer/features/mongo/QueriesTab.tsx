@@ -8,6 +8,7 @@ import {
   replacedText,
   SLOW_QUERY_COLUMNS,
   slowQueriesSummary,
+  suggestedParameters,
   suggestionText,
 } from '../../../shared/views/mongo/insight.ts';
 import { Button, ButtonLink } from '../../components/Button.tsx';
@@ -114,7 +115,7 @@ function Suggestion({ query }: { readonly query: SlowQuery }) {
   const say = useViewWords();
   const cost = indexCostText(query);
   const replaced = replacedText(query);
-  const parameters = { namespace: query.namespace, keys: query.index!.keys };
+  const parameters = suggestedParameters(query.namespace, query.index!);
   return (
     <li className="row flex-wrap justify-between gap-x-16 gap-y-8">
       <div className="flex-[1_1_420px] min-w-0">

@@ -10,6 +10,8 @@ import type { ListOf } from '../redis-insight.ts';
 export interface SuggestedIndex {
   /** `{user: 1, created: -1}`, as the runbook `mongo.create-index` takes it. */
   readonly keys: string;
+  /** Where the query names a collation, the index needs the same one. */
+  readonly collation?: string;
   /** Nobody needs these indexes beside it. */
   readonly replaces: readonly string[];
   readonly why: 'scan' | 'sort';

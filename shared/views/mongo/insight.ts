@@ -10,6 +10,7 @@ import type {
   SetEvent,
   SlowQuery,
   SlowQueryList,
+  SuggestedIndex,
   WithoutMember,
 } from '../../contract/mongo/insight.ts';
 import { text, type Text } from '../../text.ts';
@@ -55,10 +56,16 @@ export function slowQueriesSummary({ sinceMs, slowMs, leastSlowMs }: SlowQueryLi
 /** Below this share a sample finds one document or none, and tells no figure. */
 const FEW = 0.01;
 
+/** What `mongo.create-index` and `mongo.try-index` take for the suggested index. */
+export function suggestedParameters(namespace: string, { keys, collation }: SuggestedIndex): Record<string, string> {
+  return { namespace, keys, ...(collation !== undefined && { collation }) };
+}
+
 /** Says what the index would do. */
 export function suggestionText({ index, namespace }: SlowQuery): Text | null {
   if (index === null) return null;
-  const { keys, why, matching } = index;
+  const { collation, why, matching } = index;
+  const keys = collation === undefined ? index.keys : `${index.keys}, {collation: ${collation}}`;
   if (why === 'scan' && matching !== null && matching < FEW)
     return viewText('mongo.suggest.few', { keys, namespace, most: FEW });
   return viewText(`mongo.suggest.${why}`, { keys, namespace, matching: matching ?? 0 });

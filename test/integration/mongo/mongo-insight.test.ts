@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MongoClient } from 'mongodb';
 import { OWN_DATABASE } from '../../../main/mongo/mongo-access.ts';
+import { suggestedParameters } from '../../../shared/views/mongo/insight.ts';
 import { poolFindings } from '../../../shared/views/mongo/pool-settings.ts';
 import { startConsole, runRunbook } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -91,9 +92,11 @@ test('slow queries come together by shape, without their values, and the worst g
   assert.deepEqual([before.documentsRead, before.returned], [5_000, 10]);
   assert.doesNotMatch(JSON.stringify(list), /card/);
 
+  await orders.createIndex({ state: 'text' }); // the trial has the indexes of the collection, of whatever kind
   const trial = { namespace: found.namespace, keys: found.index!.keys, query: '{user: ?}' };
   const { measures } = await runRunbook(console, 'mongo.try-index', trial);
   assert.deepEqual([measures['without.read']?.value, measures['withIt.read']?.value], [5_000, 10]);
+  await orders.dropIndex('state_text');
   assert.equal(await orders.indexExists('user_1'), false, 'it was tried elsewhere');
 
   await runRunbook(console, 'mongo.create-index', { namespace: found.namespace, keys: found.index!.keys });
@@ -112,6 +115,27 @@ test('slow queries come together by shape, without their values, and the worst g
   const { indexSizes } = await client.db('shop').command({ collStats: 'orders' });
   const share = found.index!.bytes! / indexSizes['user_1'];
   assert.ok(share > 0.3 && share < 3, `the estimate is ${share} of what it takes`);
+});
+
+test('the index for a query with a collation has it too, and is built beside one that has not', async () => {
+  const shop = client.db('shop');
+  const collation = { locale: 'en', strength: 2 };
+  const people = shop.collection('people');
+  await people.insertMany(Array.from({ length: 500 }, (_, index) => ({ mail: `Ü${index}@x` })));
+  await people.createIndex({ mail: 1 });
+  await shop.command({ profile: 0, slowms: -1 });
+  for (const mail of ['ü497@X', 'ü498@X', 'ü499@X']) await people.findOne({ mail }, { collation });
+  await shop.command({ profile: 0, slowms: 100 });
+  const row = async () =>
+    (await app.call('mongo.slowQueries', { profileId })).rows.find(({ namespace }) => namespace === 'shop.people')!;
+  const { index, indexNow, namespace, shape } = await row();
+  assert.equal(indexNow, null);
+  assert.equal((await app.call('mongo.explain', { profileId, namespace, shape })).plan, 'COLLSCAN');
+  await runRunbook(console, 'mongo.create-index', suggestedParameters(namespace, index!));
+  const explained = await people.find({ mail: 'u1@X' }, { collation, enableUtf8Validation: false }).explain();
+  assert.equal(explained['queryPlanner'].winningPlan.inputStage?.indexName, 'mail_1_en');
+  assert.equal((await app.call('mongo.explain', { profileId, namespace, shape })).documentsRead, 1);
+  assert.equal((await row()).indexNow, 'mail_1_en');
 });
 
 test('indexes: missing, redundant, and meant to delete what has no date', async () => {
@@ -215,7 +239,7 @@ test('an index is hidden before it is dropped, and duplicates are found before a
   const drop = { ...index, action: 'drop' };
   const look = { profileId, runbookId: 'mongo.drop-index', parameters: drop };
   const { wayBack, steps } = await app.call('runbooks.plan', look);
-  const again = '{"createIndexes":"orders","indexes":[{"v":2,"key":{"state":1},"name":"state_1"}]}';
+  const again = "{ createIndexes: 'orders', indexes: [{ v: 2, key: { state: 1 }, name: 'state_1' }] }";
   assert.equal(
     wayBack?.values?.['command'],
     `db.getSiblingDB("shop").runCommand(${again})`,

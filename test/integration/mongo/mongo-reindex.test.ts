@@ -323,7 +323,7 @@ test('on a standalone server reIndex itself does it', async () => {
   await collection.insertMany(Array.from({ length: 100 }, (_, n) => ({ n })));
   await collection.createIndexes([{ key: { n: 1 }, unique: true }, { key: { n: 'hashed' } }]);
   const plan = await alone.plan('mongo.reindex', { namespace: 'shop.orders' });
-  assert.match(plan.steps.find((step) => step.id === 'reindex')!.commands[0]!.command, /"reIndex":"orders"/);
+  assert.match(plan.steps.find((step) => step.id === 'reindex')!.commands[0]!.command, /reIndex: 'orders'/);
   assertDone(await alone.run('mongo.reindex', { namespace: 'shop.orders' }));
   assert.equal((await collection.indexes()).length, 3);
 });

@@ -3,6 +3,7 @@
 import type { IndexList, IndexRow, SlowQuery } from '../../../../shared/contract/mongo/insight.ts';
 import type { Remedy, Verdict } from '../../../../shared/model/ready/scorecard.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
+import { suggestedParameters } from '../../../../shared/views/mongo/insight.ts';
 import { COUNTED_FOR_MS } from '../../../mongo/queries/live-index.ts';
 import { LOOK } from '../../ask-members.ts';
 import { stoppedExpiry } from '../../mongo-insight/expiry.ts';
@@ -131,7 +132,7 @@ function scanning({ namespace, shape, count, meanMs, index }: SlowQuery): Verdic
   const verdict = missing(w('no-scans.found', { namespace, shape, times: count, meanMs }));
   return index === null
     ? verdict
-    : { ...verdict, remedy: { runbookId: 'mongo.create-index', parameters: { namespace, keys: index.keys } } };
+    : { ...verdict, remedy: { runbookId: 'mongo.create-index', parameters: suggestedParameters(namespace, index) } };
 }
 
 /** The log of a busy member turns over within minutes. `inLog`: of these collections it still tells, and tells more. */

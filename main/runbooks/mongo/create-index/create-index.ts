@@ -5,8 +5,10 @@ import type { Document } from 'mongodb';
 import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { keyText, liveIndex, redundantTo } from '../../../mongo/queries/live-index.ts';
-import { differencesOf, differsInExpiry, isSameKey } from '../../../mongo/queries/same-index.ts';
+import { SIMPLE_COLLATION } from '../../../mongo/queries/ask-planner.ts';
+import { coversOf, keyText, liveIndex } from '../../../mongo/queries/live-index.ts';
+import { differsInExpiry, matchesOf } from '../../../mongo/queries/same-index.ts';
+import { entriesOf } from '../../../mongo/values/documents.ts';
 import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { check, Duration, field, wordsIn } from '../../parts.ts';
 import {
@@ -18,15 +20,16 @@ import {
   specText,
   lookAtPresent,
   collectionOf,
+  mongoCall,
+  pastedCommand,
+  readyIndexes,
 } from '../indexes.ts';
 import { majorityCheck } from '../primary.ts';
 import { builds, members } from '../reindex/checks.ts';
-import { typedDocument } from '../typed-document.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
-import type { IndexSpec } from '../reindex/shield.ts';
 import { LEAVE_OUT_MS } from '../watch-build.ts';
+import { placeIndex } from './definition.ts';
 import { fewExpired, otherExpiry, planOtherExpiry, type Expiring } from './expiry.ts';
-import { shellText } from '../../../backup/mongo/bson/document-text.ts';
 
 const Parameters = z.strictObject({
   namespace: z.string().regex(/^[^.\s$]+\.[^\s$]+$/, 'write database.collection'),
@@ -36,6 +39,8 @@ const Parameters = z.strictObject({
   sparse: z.enum(['true', 'false']).default('false'),
   only: z.string().max(10_000).default(''),
   collation: z.string().max(1_000).default(''),
+  name: z.string().max(1_000).default(''),
+  options: z.string().max(10_000).default(''),
   acceptDeletes: z.enum(['true', 'false']).default('false'),
   acceptUnseen: z.enum(['true', 'false']).default('false'),
   leaveOutAfter: Duration.default(LEAVE_OUT_MS),
@@ -63,6 +68,8 @@ export const mongoCreateIndex = defineRunbook({
     { ...field('only', 'text'), rare: true },
     { ...field('sparse', 'boolean'), rare: true },
     { ...field('collation', 'text'), rare: true },
+    { ...field('name', 'text'), rare: true },
+    { ...field('options', 'text'), rare: true },
     { ...field('acceptDeletes', 'boolean'), rare: true },
     { ...field('acceptUnseen', 'boolean'), rare: true },
     { ...field('leaveOutAfter', 'text'), rare: true },
@@ -71,25 +78,29 @@ export const mongoCreateIndex = defineRunbook({
   async plan(context, parameters) {
     const namespace = parseNamespace(parameters.namespace);
     await requireCollection(context, namespace);
-    const spec = specOf(parameters);
-    const { ready } = await listIndexes(context, namespace);
-    const there = [...ready.values()].map(liveIndex);
-    const wanted = liveIndex(spec);
+    const there = await readyIndexes(context, namespace);
+    const { spec, collation, matches, rival } = await mongoCall(namespace, () =>
+      placeIndex(collectionOf(context, namespace), parameters, there),
+    );
+    const wanted = liveIndex({ ...spec, collation });
     const acceptDeletes = parameters.acceptDeletes === 'true';
-    const timed = there.find(({ definition }) => differsInExpiry(spec, definition, usualIn(ready)));
-    if (timed !== undefined) return planOtherExpiry(namespace, timed, { spec, acceptDeletes });
-    const same = there.find(({ name, definition }) => name === spec.name || isSameKey(spec, definition));
-    if (same !== undefined) throw appError('conflict', 'mongo.index-there', { name: same.name }, { retryable: false });
+    const timed = matches.find((match) => differsInExpiry(spec, match));
+    if (timed !== undefined) return planOtherExpiry(namespace, timed.index, { spec, acceptDeletes });
+    if (rival !== undefined)
+      throw appError('conflict', 'mongo.index-there', { name: rival.name }, { retryable: false });
     const isAlone = await isOutsideSet(context, namespace);
-    const better = redundantTo(wanted, there);
-    const replaced = there.filter((index) => redundantTo(index, [wanted]) !== null).map(({ name }) => name);
+    const [better] = coversOf(wanted, there);
+    const replaced = there.filter((index) => coversOf(index, [wanted]).length > 0).map(({ name }) => name);
     return {
       title: text('plan.title', { keys: keyText(wanted.key), namespace: parameters.namespace }),
       changes: [
         { where: parameters.namespace, now: text('now.none'), after: text('after.built', { name: spec.name }) },
       ],
       warnings: [
-        ...(better === null ? [] : [text('warning.redundant', { name: better.name })]),
+        ...matches.map(({ index, differences }) =>
+          text('warning.beside', { name: index.name, options: differences.join(', ') }),
+        ),
+        ...(better === undefined ? [] : [text('warning.redundant', { name: better.name })]),
         ...(replaced.length === 0 ? [] : [text('warning.replaces', { names: replaced.join(', ') })]),
         ...(wanted.ttlSeconds === null ? [] : [text('warning.ttl', { ttlMs: wanted.ttlSeconds * 1000 })]),
         ...(isAlone ? [] : [text('warning.leaveOut', { leaveOutMs: parameters.leaveOutAfter })]),
@@ -108,9 +119,9 @@ export const mongoCreateIndex = defineRunbook({
   steps: (data: CreateData): readonly Step[] => {
     const spec = specFromText(data.spec);
     const isThere = async (context: RunbookContext): Promise<boolean> => {
-      const { ready } = await listIndexes(context, data);
-      const live = ready.get(spec.name);
-      return live !== undefined && isSameKey(spec, live) && differencesOf(spec, live, usualIn(ready)).length === 0;
+      const live = await readyIndexes(context, data);
+      const matches = await mongoCall(data, () => matchesOf(collectionOf(context, data), spec, live));
+      return matches.some(({ index, differences }) => index.name === spec.name && differences.length === 0);
     };
     const expired = check('expired', (context) => fewExpired(context, data));
     const isBuilt: Step = {
@@ -120,7 +131,11 @@ export const mongoCreateIndex = defineRunbook({
       timeoutMs: 30_000,
       pollMs: 250,
       async read(context) {
-        const ok = await isThere(context);
+        // The server may store a value in another form than it was given. What it built from this definition is the index.
+        const ok =
+          context.recorded('built') === true
+            ? (await listIndexes(context, data)).ready.has(spec.name)
+            : await isThere(context);
         return { ok, text: text(ok ? 'there.ok' : 'there.not') };
       },
     };
@@ -138,11 +153,11 @@ export const mongoCreateIndex = defineRunbook({
         commands: [
           {
             where: `${data.database}.${data.collection}`,
-            command: `db.getSiblingDB(${JSON.stringify(data.database)}).runCommand(${shellText({
+            command: pastedCommand(data, {
               createIndexes: data.collection,
               indexes: [spec],
               ...(!data.isAlone && { commitQuorum: 'votingMembers' }),
-            })})`,
+            }),
           },
         ],
         cancellable: true,
@@ -164,41 +179,10 @@ export const mongoCreateIndex = defineRunbook({
   },
 });
 
-type Typed = Pick<
-  z.output<typeof Parameters>,
-  'keys' | 'unique' | 'sparse' | 'expireAfterSeconds' | 'only' | 'collation'
->;
-
-/** Throws `bad_request` for keys that are no index. */
-export function specOf({ keys, unique, sparse, expireAfterSeconds, only, collation }: Typed): IndexSpec {
-  const key = typedDocument(keys, 'keys');
-  const entries = Object.entries(key);
-  const isKind = (kind: unknown): boolean => kind === 1 || kind === -1 || typeof kind === 'string';
-  // JavaScript puts names of digits first, whatever order they were written in.
-  if (entries.length === 0 || entries.some(([name, kind]) => !isKind(kind) || /^\d+$/.test(name)))
-    throw appError('bad_request', 'mongo.no-index-keys', { keys }, { details: { field: 'keys' } });
-  if (expireAfterSeconds !== undefined && entries.length > 1)
-    throw appError('bad_request', 'mongo.ttl-one-field', {}, { details: { field: 'expireAfterSeconds' } });
-  return {
-    v: 2,
-    key,
-    name: entries.map(([name, kind]) => `${name}_${String(kind)}`).join('_'),
-    ...(unique === 'true' && { unique: true }),
-    ...(sparse === 'true' && { sparse: true }),
-    ...(expireAfterSeconds !== undefined && { expireAfterSeconds }),
-    ...(only.trim() !== '' && { partialFilterExpression: typedDocument(only, 'only') }),
-    ...(collation.trim() !== '' && { collation: typedDocument(collation, 'collation') }),
-  };
-}
-
-/** The collation that an index has when it names none. */
-const usualIn = (ready: ReadonlyMap<string, Document>): Document | undefined =>
-  ready.get('_id_')?.['collation'] as Document | undefined;
-
 /** A build that fails does so at its very end. Where nobody could look, that needs consent. */
 async function noDuplicates(context: RunbookContext, data: CreateData): Promise<Reading> {
-  const { key, partialFilterExpression: only = {}, sparse, collation } = specFromText(data.spec);
-  const fields = Object.keys(key);
+  const { key, partialFilterExpression: only = {}, sparse, collation = SIMPLE_COLLATION } = specFromText(data.spec);
+  const fields = entriesOf(key).map(([name]) => name);
   const values = Object.fromEntries(fields.map((name, index) => [`k${index}`, entryOf(`$${name}`)]));
   const pipeline = [
     { $match: only as Document },
@@ -211,7 +195,7 @@ async function noDuplicates(context: RunbookContext, data: CreateData): Promise<
   ];
   const found = await lookAtPresent(context, data, (options) =>
     collectionOf(context, data)
-      .aggregate(pipeline, { allowDiskUse: true, ...options, ...(collation && { collation }) })
+      .aggregate(pipeline, { allowDiskUse: true, ...options, collation })
       .toArray(),
   );
   const { acceptUnseen: ok = false } = data;

@@ -3,9 +3,17 @@
 import type { Document } from 'mongodb';
 import { text } from '../../../../shared/text.ts';
 import type { LiveIndex } from '../../../mongo/queries/live-index.ts';
-import { shellText } from '../../../backup/mongo/bson/document-text.ts';
+import { entriesOf } from '../../../mongo/values/documents.ts';
 import type { ActStep, PlanDraft, Reading, RunbookContext } from '../../../runbook/runbook.ts';
-import { collectionOf, lookAtPresent, runCommand, specFromText, specText, type Namespace } from '../indexes.ts';
+import {
+  collectionOf,
+  lookAtPresent,
+  pastedCommand,
+  runCommand,
+  specFromText,
+  specText,
+  type Namespace,
+} from '../indexes.ts';
 import type { IndexSpec } from '../reindex/shield.ts';
 
 export interface Expiring extends Namespace {
@@ -21,11 +29,15 @@ const MOST_AT_ONCE = 10_000;
 
 /** What nobody could count may be everything: that needs the same consent as too many. */
 export async function fewExpired(context: RunbookContext, data: Expiring): Promise<Reading> {
-  const { key, expireAfterSeconds, partialFilterExpression: only = {} } = specFromText(data.spec);
+  const { key, expireAfterSeconds, partialFilterExpression: only = {}, collation } = specFromText(data.spec);
   const before = new Date(context.clock.now() - Number(expireAfterSeconds) * 1000);
-  const filter = { $and: [{ [Object.keys(key)[0]!]: { $lt: before } }, only as Document] };
+  const filter = { $and: [{ [entriesOf(key)[0]![0]]: { $lt: before } }, only as Document] };
   const count = await lookAtPresent(context, data, (options) =>
-    collectionOf(context, data).countDocuments(filter, { limit: MOST_AT_ONCE + 1, ...options }),
+    collectionOf(context, data).countDocuments(filter, {
+      limit: MOST_AT_ONCE + 1,
+      ...options,
+      ...(collation && { collation }),
+    }),
   );
   if (count !== null && count <= MOST_AT_ONCE) return { ok: true, text: text('expired.few', { count }) };
   const found = count === null ? 'unknown' : 'many';
@@ -61,7 +73,7 @@ export function otherExpiry(data: Expiring, isDone: (context: RunbookContext) =>
     commands: [
       {
         where: `${data.database}.${data.collection}`,
-        command: `db.getSiblingDB(${JSON.stringify(data.database)}).runCommand(${shellText(command)})`,
+        command: pastedCommand(data, command),
       },
     ],
     cancellable: false,

@@ -4,14 +4,23 @@
 import { z } from 'zod';
 import { text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { liveIndex } from '../../../mongo/queries/live-index.ts';
+import { liveIndex, type LiveIndex } from '../../../mongo/queries/live-index.ts';
+import { asListed, defaultCollationIn } from '../../../mongo/queries/same-index.ts';
+import { shellText } from '../../../mongo/values/print.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { check, choice, field, wordsIn } from '../../parts.ts';
-import { dropIndexes, listIndexes, runCommand, specFromText, specText, type Namespace } from '../indexes.ts';
+import {
+  dropIndexes,
+  listIndexes,
+  pastedCommand,
+  runCommand,
+  specFromText,
+  specText,
+  type Namespace,
+} from '../indexes.ts';
 import { majorityCheck } from '../primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 import type { IndexSpec } from '../reindex/shield.ts';
-import { shellText } from '../../../backup/mongo/bson/document-text.ts';
 import { hiddenSince, slowSince } from './watched.ts';
 
 const ACTIONS = ['hide', 'drop', 'show'] as const;
@@ -73,10 +82,15 @@ export const mongoDropIndex = defineRunbook({
         ...(action !== 'show' && index.ttlSeconds !== null ? [text(`warning.ttl.${action}`)] : []),
       ],
       wayBack:
-        action === 'drop' ? text('wayBack.drop', { command: buildAgain(namespace, spec) }) : text(`wayBack.${action}`),
+        action === 'drop'
+          ? text('wayBack.drop', { command: buildAgain(namespace, spec, [...ready.values()].map(liveIndex)) })
+          : text(`wayBack.${action}`),
       data: {
         ...namespace,
-        ...{ action, name, spec: specText(spec), acceptVisible: acceptVisible === 'true' },
+        action,
+        name,
+        spec: specText(spec),
+        acceptVisible: acceptVisible === 'true',
       } satisfies DropData,
     };
   },
@@ -115,9 +129,9 @@ function commandOf({ action, collection, name }: DropData) {
   return { collMod: collection, index: { name, hidden: action === 'hide' } };
 }
 
-function buildAgain({ database, collection }: Namespace, { hidden: _hidden, ...spec }: IndexSpec): string {
-  const body = { createIndexes: collection, indexes: [spec] };
-  return `db.getSiblingDB(${JSON.stringify(database)}).runCommand(${shellText(body)})`;
+function buildAgain(namespace: Namespace, { hidden: _hidden, ...spec }: IndexSpec, all: readonly LiveIndex[]): string {
+  const index = defaultCollationIn(all) === undefined ? spec : asListed(spec);
+  return pastedCommand(namespace, { createIndexes: namespace.collection, indexes: [index] });
 }
 
 async function isDone(context: RunbookContext, data: DropData): Promise<boolean> {

@@ -25,7 +25,8 @@ import {
 } from '../indexes.ts';
 import { differingIndexes, Parameters, plan, type PlannedIndex, type ReindexData } from './plan.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { shellText } from '../../../backup/mongo/bson/document-text.ts';
+import { shellText } from '../../../mongo/values/print.ts';
+import { asListed } from '../../../mongo/queries/same-index.ts';
 import { majorityTime } from '../../../backup/mongo/copy/moment.ts';
 import { isUnauthorized } from '../../../mongo/errors.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
@@ -189,7 +190,11 @@ function changed({ name }: PlannedIndex): AppError {
 }
 
 function createCommand(data: ReindexData, specs: readonly string[]) {
-  return { createIndexes: data.collection, indexes: specs.map(specFromText), commitQuorum: 'votingMembers' };
+  return {
+    createIndexes: data.collection,
+    indexes: specs.map(specFromText).map(asListed),
+    commitQuorum: 'votingMembers',
+  };
 }
 
 function command(data: ReindexData, body: object) {
@@ -247,7 +252,7 @@ async function restoreMissing(context: StepContext, data: ReindexData): Promise<
   const { ready } = await listIndexes(context, data);
   const missing = data.indexes.filter(({ name }) => !ready.has(name));
   if (missing.length === 0) return;
-  const indexes = missing.map(({ spec }) => ({ collation: { locale: 'simple' }, ...specFromText(spec) }));
+  const indexes = missing.map(({ spec }) => asListed(specFromText(spec)));
   await runCommand(context, data, { createIndexes: data.collection, indexes });
 }
 

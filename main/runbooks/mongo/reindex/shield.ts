@@ -6,7 +6,8 @@
 
 import { createHash } from 'node:crypto';
 import type { Document } from 'mongodb';
-import { documentOf, entriesOf } from '../../../backup/mongo/bson/exact-document.ts';
+import { isOn, liveIndex } from '../../../mongo/queries/live-index.ts';
+import { documentOf, entriesOf, isDocument } from '../../../mongo/values/documents.ts';
 
 /** An index as listIndexes gives it. */
 export interface IndexSpec extends Document {
@@ -39,8 +40,9 @@ export function isShieldName(name: string): boolean {
 }
 
 export function shieldingOf(spec: IndexSpec, serverMajor: number): Shielding {
-  const query = spec['hidden'] === true ? 'needless' : queryShield(spec);
-  const unique = spec['unique'] !== true ? 'needless' : uniqueShield(spec, serverMajor);
+  const { isHidden, isUnique } = liveIndex(spec);
+  const query = isHidden ? 'needless' : queryShield(spec);
+  const unique = !isUnique ? 'needless' : uniqueShield(spec, serverMajor);
   return {
     shields: [query, unique].filter((shield) => typeof shield === 'object') as IndexSpec[],
     gaps: [
@@ -77,14 +79,19 @@ function wildcardShield(
     };
   }
   const projection = entriesOf((spec['wildcardProjection'] ?? {}) as Document);
-  const isInclusion = projection.some(([field, value]) => field !== '_id' && Number(value) !== 0);
+  const others = projection.filter(([field]) => field !== '_id');
+  const isInclusion = (others.length > 0 ? others : projection).some(([, value]) => includes(value));
   return { key: spec.key, wildcardProjection: documentOf([...projection, [SHIELD_FIELD, isInclusion ? 1 : 0]]) };
+}
+
+function includes(projected: unknown): boolean {
+  return isDocument(projected) ? entriesOf(projected).some(([, value]) => includes(value)) : isOn(projected);
 }
 
 function uniqueShield(spec: IndexSpec, serverMajor: number): IndexSpec | 'none' {
   const fields = entriesOf(spec.key).map(([field]) => field);
   if (serverMajor < 5) return 'none';
-  const isSparse = spec['sparse'] === true;
+  const isSparse = isOn(spec['sparse']);
   if (isSparse && fields.length > 1 && serverMajor < 6) return 'none'; // needs $or in a filter
   const { sparse: _sparse, partialFilterExpression, ...options } = shared(spec);
   const every = { _id: { $exists: true } };
@@ -95,7 +102,8 @@ function uniqueShield(spec: IndexSpec, serverMajor: number): IndexSpec | 'none' 
     key: spec.key,
     name: shieldName('guard', spec),
     ...options,
-    unique: true,
+    // Such an index may hold old duplicates, over which a unique one cannot be built.
+    ...(isOn(spec['unique']) ? { unique: true } : { prepareUnique: true }),
     hidden: true,
     partialFilterExpression: hasId ? { $and: [filter, every] } : documentOf([...parts, ...entriesOf(every)]),
   };

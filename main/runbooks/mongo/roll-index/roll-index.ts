@@ -3,22 +3,19 @@
 
 import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
-import { shellText } from '../../../backup/mongo/bson/document-text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { nameOf, type MemberName } from '../../../mongo/member-name.ts';
-import { keyText, liveIndex } from '../../../mongo/queries/live-index.ts';
-import { differencesOf, isSameKey } from '../../../mongo/queries/same-index.ts';
-import { memberCommand } from '../../../readings/mongo-command.ts';
-import { mongoReading } from '../../../readings/shared-reading.ts';
+import { keyText, listLiveIndexes, liveIndex } from '../../../mongo/queries/live-index.ts';
+import { matchesOf, withCollation } from '../../../mongo/queries/same-index.ts';
+import { mongoOf, mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type RunbookContext, type Step, type VerifyStep } from '../../../runbook/runbook.ts';
 import { check, field, wordsIn } from '../../parts.ts';
-import { specOf } from '../create-index/create-index.ts';
-import { specFromText, specText } from '../indexes.ts';
+import { specOf } from '../create-index/definition.ts';
+import { pastedCommand, readyIndexes, specFromText, specText } from '../indexes.ts';
 import { byHandSteps, inTurn, turnSteps, type Turn } from '../members/by-hand.ts';
 import { longStopCheck, stopWarnings } from '../members/write-concern.ts';
-import { majorityCheck } from '../primary.ts';
+import { majorityCheck, withMongoErrors } from '../primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
-import type { IndexSpec } from '../reindex/shield.ts';
 
 interface Wanted {
   readonly database: string;
@@ -54,7 +51,7 @@ export const mongoRollIndex = defineRunbook({
     const { summary, members } = reading;
     if (summary.mode !== 'replica-set') throw appError('unsupported', 'mongo.server-not-part-replica-set');
     await requireCollection(context, parseNamespace(namespace));
-    const spec = specOf({ keys, only, unique: 'false', sparse: 'false', collation: '' });
+    const spec = withCollation(specOf({ keys, only }), await readyIndexes(context, parseNamespace(namespace)));
     const wanted: Wanted = { ...parseNamespace(namespace), spec: specText(spec) };
     const holders = Object.values(members).filter(({ arbiter }) => !arbiter);
     const found = await Promise.all(holders.map((member) => indexOn(context, nameOf(member), wanted)));
@@ -95,9 +92,8 @@ const windowCheck = check('window', async (context) => {
   return { ok: true, text: ms === null ? text('window.unknown') : text('window.is', { ms }) };
 });
 
-function buildCommand({ database, collection, spec }: Wanted): string {
-  const command = shellText({ createIndexes: collection, indexes: [specFromText(spec)] });
-  return `db.getSiblingDB(${JSON.stringify(database)}).runCommand(${command})`;
+function buildCommand(wanted: Wanted): string {
+  return pastedCommand(wanted, { createIndexes: wanted.collection, indexes: [specFromText(wanted.spec)] });
 }
 
 /** A member that was only restarted has no index, and the next one must not leave the set for nothing. */
@@ -115,15 +111,13 @@ const builtStep = (member: MemberName, wanted: Wanted, number: number): VerifySt
 });
 
 /** `other`: one with its name or its fields is there, and differs. */
-async function indexOn(context: RunbookContext, member: MemberName, wanted: Wanted) {
-  const { database, collection } = wanted;
+function indexOn(context: RunbookContext, member: MemberName, wanted: Wanted): Promise<'none' | 'same' | 'other'> {
   const spec = specFromText(wanted.spec);
-  const listed = await memberCommand(context, member, { listIndexes: collection }, { database, timeoutMs: 5_000 });
-  const all = listed['cursor']['firstBatch'] as readonly IndexSpec[];
-  const live = all.find((index) => index.name === spec.name || isSameKey(spec, index));
-  if (live === undefined) return 'none';
-  const usual = all.find(({ name }) => name === '_id_')?.['collation'];
-  return live.name === spec.name && isSameKey(spec, live) && differencesOf(spec, live, usual).length === 0
-    ? 'same'
-    : 'other';
+  const collection = mongoOf(context).member(member.key).db(wanted.database).collection(wanted.collection);
+  return withMongoErrors(member.label, async () => {
+    const live = await listLiveIndexes(collection, { timeoutMS: 5_000 });
+    const matches = await matchesOf(collection, spec, live);
+    if (matches.some(({ index, differences }) => index.name === spec.name && differences.length === 0)) return 'same';
+    return matches.length > 0 || live.some(({ name }) => name === spec.name) ? 'other' : 'none';
+  });
 }

@@ -1,24 +1,28 @@
 // Measures what an index would bring before anybody builds it: a sample of the documents goes to a server on this machine that is thrown away
 // afterwards, and the query runs there without the index and with it. The values it looks for come from the sample itself.
 
-import type { Collection, Document } from 'mongodb';
+import { MongoServerError, type CollationOptions, type Collection, type Document } from 'mongodb';
 import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
-import { nearestDocument } from '../../../backup/mongo/bson/exact-document.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { liveIndex } from '../../../mongo/queries/live-index.ts';
+import { listLiveIndexes, type LiveIndex } from '../../../mongo/queries/live-index.ts';
+import { EXPLAIN_OPTIONS, winningStages } from '../../../mongo/queries/plan-stages.ts';
+import { asListed, defaultCollationIn } from '../../../mongo/queries/same-index.ts';
 import { filledQuery, typedShape } from '../../../mongo/queries/typed-shape.ts';
+import { decodeDocument } from '../../../mongo/values/documents.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Step, type StepContext } from '../../../runbook/runbook.ts';
 import { check, field, journalledAct, wordsIn } from '../../parts.ts';
-import { listIndexes, type Namespace } from '../indexes.ts';
+import { placeIndex, specOf } from '../create-index/definition.ts';
+import { readyIndexes, type Namespace } from '../indexes.ts';
 import { withMongoErrors } from '../primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
-import { typedDocument } from '../typed-document.ts';
 
 interface TryData extends Namespace {
   readonly keys: string;
   readonly query: string;
+  /** Of the index. Absent in runs of older versions. */
+  readonly collation?: string;
 }
 
 const SAMPLE = 50_000;
@@ -35,16 +39,18 @@ export const mongoTryIndex = defineRunbook({
     { ...field('namespace', 'mongo-collection', false), required: true },
     { ...field('keys', 'text'), required: true },
     { ...field('query', 'text'), required: true },
+    { ...field('collation', 'text'), rare: true },
   ],
   parameters: z.strictObject({
     namespace: z.string().regex(/^[^.\s$]+\.[^\s$]+$/, 'write database.collection'),
     keys: z.string().min(1).max(2_000),
     query: z.string().min(1).max(10_000),
+    collation: z.string().max(1_000).default(''),
   }),
-  async plan(context, { namespace: typed, keys, query }) {
+  async plan(context, { namespace: typed, keys, query, collation }) {
     const namespace = parseNamespace(typed);
     await requireCollection(context, namespace);
-    typedDocument(keys, 'keys');
+    specOf({ keys, collation });
     if (typedShape(query) === null)
       throw appError('bad_request', 'mongo.no-shape', { query }, { details: { field: 'query' } });
     return {
@@ -52,7 +58,7 @@ export const mongoTryIndex = defineRunbook({
       changes: [],
       warnings: [text('warning.sample', { count: SAMPLE })],
       wayBack: null,
-      data: { ...namespace, keys, query } satisfies TryData,
+      data: { ...namespace, keys, query, collation } satisfies TryData,
     };
   },
   steps: (data: TryData): readonly Step[] => [
@@ -73,32 +79,63 @@ async function tryOut(context: StepContext, data: TryData) {
   const { signal } = context;
   context.note(text('try.starting'));
   const scratch = await context.scratch.open({
-    ...{ mongo: true, redis: false, signal },
+    mongo: true,
+    redis: false,
+    signal,
     onWaiting: () => context.note(text('try.waiting')),
   });
   try {
-    const copy = scratch.mongo!.client().db('trial').collection(data.collection);
+    const live = await readyIndexes(context, data);
+    const inherited = withoutVersion(defaultCollationIn(live));
+    const copy = await scratch
+      .mongo!.client()
+      .db('trial')
+      .createCollection('sample', inherited && { collation: inherited });
     const sample = await copySample(context, data, copy);
     if (sample.length === 0)
       throw appError('not_found', 'mongo.nothing-to-try', { namespace: `${data.database}.${data.collection}` });
-    const { ready } = await listIndexes(context, data);
-    // Unique ones as plain ones: they serve queries all the same.
-    for (const { name, key, isPartial, isHidden } of [...ready.values()].map(liveIndex))
-      if (name !== '_id_' && !isPartial && !isHidden) await copy.createIndex(Object.fromEntries(key) as never);
-    const without = await measure(copy, data, sample);
-    await copy.createIndex(typedDocument(data.keys, 'keys') as never);
-    const withIt = await measure(copy, data, sample);
+    const uncopied = await copyIndexes(live, copy);
+    const { without, withIt } = await withMongoErrors(copy.namespace, async () => {
+      const { spec, rival } = await placeIndex(copy, data, await listLiveIndexes(copy, {}));
+      const { name } = rival ?? spec;
+      const before = await measure(copy, data, sample, name);
+      if (rival === undefined) await copy.db.command({ createIndexes: copy.collectionName, indexes: [spec] });
+      return { without: before, withIt: await measure(copy, data, sample, name) };
+    });
     for (const [name, { tookMs, examined }] of Object.entries({ without, withIt })) {
       context.measure(`${name}.time`, { label: text(`measure.${name}.time`), value: tookMs, unit: 'ms' });
       context.measure(`${name}.read`, { label: text(`measure.${name}.read`), value: examined, unit: 'count' });
     }
     const times = without.tookMs / Math.max(withIt.tookMs, 0.01);
-    return withIt.isUsed
+    const result = withIt.isUsed
       ? text(times >= 1.2 ? 'tried.faster' : 'tried.same', { times, before: without.tookMs, after: withIt.tookMs })
       : text('tried.unused');
+    return uncopied.length === 0 ? result : text('tried.incomplete', { names: uncopied.join(', ') });
   } finally {
     await scratch.close();
   }
+}
+
+/** The server of the trial may have another ICU library, and refuses a collation of any other version. */
+function withoutVersion(collation: Document | undefined): CollationOptions | undefined {
+  if (collation === undefined) return undefined;
+  const { version: _version, ...rest } = collation;
+  return rest as CollationOptions;
+}
+
+/** Builds what the planner may use, without expiry, which would delete the sample. Returns the names of those that the server refused. */
+async function copyIndexes(live: readonly LiveIndex[], copy: Collection): Promise<readonly string[]> {
+  const refused: string[] = [];
+  for (const { name, isHidden, definition } of live) {
+    if (isHidden || name === '_id_' || definition['clustered'] !== undefined) continue;
+    const { expireAfterSeconds: _ttl, ns: _namespace, collation, ...rest } = asListed(definition);
+    const index = { ...rest, collation: withoutVersion(collation) };
+    await copy.db.command({ createIndexes: copy.collectionName, indexes: [index] }).catch((error: unknown) => {
+      if (!(error instanceof MongoServerError)) throw error;
+      refused.push(name);
+    });
+  }
+  return refused;
 }
 
 /** Those that were chosen at random, decoded: the values to look for come from them. */
@@ -125,7 +162,7 @@ async function copySample(
     for await (const raw of found) {
       context.signal.throwIfAborted();
       const buffer = Buffer.from(raw as unknown as Uint8Array);
-      const document = nearestDocument(buffer);
+      const document = decodeDocument(buffer);
       batch.push(document);
       if (kept.length < QUERIES) kept.push(document);
       [bytes, count] = [bytes + buffer.length, count + 1];
@@ -144,20 +181,21 @@ function ignoreTwins(error: unknown): void {
   if ((error as { readonly code?: unknown }).code !== 11_000) throw error;
 }
 
-async function measure(copy: Collection, { keys, query }: TryData, sample: readonly Document[]) {
-  const wanted = JSON.stringify(typedDocument(keys, 'keys'));
+async function measure(copy: Collection, { query }: TryData, sample: readonly Document[], name: string) {
   const took: number[] = [];
   let examined = 0;
   let isUsed = false;
   for (const document of sample) {
-    const { filter, sort } = filledQuery(typedShape(query)!, document);
-    const { executionStats } = (await copy.find(filter, { sort }).limit(100).explain('executionStats')) as Document;
-    took.push(Number(executionStats.executionTimeMillis));
-    examined += Number(executionStats.totalDocsExamined);
-    isUsed ||= JSON.stringify(executionStats).includes(`"keyPattern":${wanted}`);
+    const { filter, ...options } = filledQuery(typedShape(query)!, document);
+    const explained = (await copy
+      .find(filter, { ...options, ...EXPLAIN_OPTIONS })
+      .limit(100)
+      .explain('executionStats')) as Document;
+    examined += Number(explained['executionStats'].totalDocsExamined);
+    isUsed ||= winningStages(explained).some(({ indexName }) => indexName === name);
     const beganMs = performance.now();
-    await copy.find(filter, { sort }).limit(100).toArray();
-    took[took.length - 1] = performance.now() - beganMs;
+    await copy.find(filter, options).limit(100).toArray();
+    took.push(performance.now() - beganMs);
   }
   return {
     tookMs: took.toSorted((a, b) => a - b)[Math.floor(took.length / 2)]!,
