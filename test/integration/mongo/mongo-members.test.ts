@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { mkdir, rename, rm } from 'node:fs/promises';
 import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
+import { runInThisContext } from 'node:vm';
 import type { Document } from 'mongodb';
 import { startMongod, type MongodHandle } from '../../../main/lab/servers/mongod.ts';
 import { allRead, redisReading, stateAfter } from '../../fixtures/fleet-rows.ts';
@@ -292,7 +293,7 @@ test('an index is built member by member, each outside the set, and a later run 
     servers.lifetime.add(() => alone.stop());
     const [, command] = /runCommand\((.*)\)$/.exec(String(guide?.how?.values?.['command']))!;
     const client = await alone.connect();
-    await client.db('shop').command(JSON.parse(command!));
+    await client.db('shop').command(runInThisContext(`(${command!})`) as Document);
     await client.close();
     await shutDown(alone);
     await member.restart();

@@ -101,7 +101,7 @@ test('every kind of index is built anew with the same definition', async () => {
   assertDone(state);
   assert.deepEqual(await specsOf(collection), before);
   const commands = plan.steps.flatMap((step) => step.commands.map(({ command }) => command)).join('\n');
-  assert.match(commands, /"key":\{"10":1,"9":-1\},"name":"numeric_names"/);
+  assert.match(commands, /key: \{ '?10'?: 1, '?9'?: -1 \}, name: 'numeric_names'/);
   assert.equal(plan.changes.length, KINDS.length);
   console.log(`reindex of ${KINDS.length} indexes, 3000 documents: ${state.run.endedMs! - state.run.startedMs} ms`);
 });
