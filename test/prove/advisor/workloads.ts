@@ -2,7 +2,7 @@
 
 import type { Collection, Document, MongoClient } from 'mongodb';
 import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
-import { typedDocument } from '../../../main/runbooks/mongo/typed-document.ts';
+import { parseDocument } from '../../../main/mongo/values/parse.ts';
 import type { App } from '../../../main/app.ts';
 import { oneOf } from '../proof.ts';
 
@@ -61,7 +61,7 @@ export async function judgeWorkloads(bench: AdvisorBench, count: number) {
     }
     const collection = collectionOf(workload);
     const now = await costOf(collection, workload, null);
-    const advised = await costOf(collection, workload, Object.entries(typedDocument(advice.keys, 'keys')) as never);
+    const advised = await costOf(collection, workload, Object.entries(parseDocument(advice.keys, 'keys')) as never);
     const costs: number[] = [];
     for (const key of candidates(workload)) costs.push(await costOf(collection, workload, key));
     const best = Math.min(...costs);
