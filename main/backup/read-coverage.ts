@@ -1,13 +1,32 @@
 // Finds out to which moments MongoDB can be restored, from the sets and slices in the stores of a profile.
 
+import type { MongoClient } from 'mongodb';
+import type { Clock } from '../../shared/clock.ts';
 import { coverageOf } from '../../shared/backups/coverage.ts';
-import type { Moment } from '../../shared/backups/moment.ts';
+import { compareMoments, later, type Moment } from '../../shared/backups/moment.ts';
 import { holdsAll, type BackupSet, type BackupStoreState } from '../../shared/model/backup.ts';
 import type { BaseSet, Coverage, Slice } from '../../shared/model/coverage.ts';
+import { withinTime } from '../kit/within-time.ts';
 import type { BackupCatalogue, SetCatalogue } from './catalogue.ts';
+import { oldestEntry } from './mongo/oplog/slice-range.ts';
 
 export async function readCoverage(backups: BackupCatalogue, profileId: string): Promise<Coverage> {
   return (await readOplog(backups, profileId)).coverage;
+}
+
+const OPLOG_TIMEOUT_MS = 3000;
+
+/** Adds whether a slice could still extend it. The stores can be asked while the servers are down, so without an answer it stays as it is. */
+export async function withOutrun(
+  coverage: Coverage,
+  mongo: { client(): MongoClient } | null,
+  clock: Clock,
+): Promise<Coverage> {
+  if (mongo === null || coverage.spans.length === 0) return coverage;
+  const ask = async () => oldestEntry(mongo.client());
+  const oldest = await withinTime(ask(), { clock, timeoutMs: OPLOG_TIMEOUT_MS }).catch(() => null);
+  const end = coverage.spans.map(({ to }) => to).reduce(later);
+  return oldest && compareMoments(oldest.at, end) > 0 ? { ...coverage, outrun: true } : coverage;
 }
 
 /** What the saving of the oplog is judged by. */

@@ -56,6 +56,8 @@ export interface Coverage {
   readonly spans: readonly Span[];
   /** Between the spans. */
   readonly gaps: readonly Gap[];
+  /** The server's oplog no longer reaches back to the last span, so no slice can extend it. Absent: it does, or that is not known. */
+  readonly outrun?: true;
 }
 
 /** How one moment would be restored. */

@@ -20,7 +20,7 @@ export interface BarPart {
 const THINNEST = 0.004;
 
 /** From the first moment that can be restored until now. Empty where there is none. */
-export function barParts({ spans, gaps }: Coverage, nowMs: number): readonly BarPart[] {
+export function barParts({ spans, gaps, outrun }: Coverage, nowMs: number): readonly BarPart[] {
   const times = spans.flatMap(({ from, to }) => [msOfMoment(from), msOfMoment(to)]);
   if (times.length === 0) return [];
   const [first, last] = [Math.min(...times), Math.max(...times)];
@@ -33,7 +33,7 @@ export function barParts({ spans, gaps }: Coverage, nowMs: number): readonly Bar
   const parts = [
     ...gaps.map(({ from, to, reason }) => place(reason, msOfMoment(from), msOfMoment(to))),
     ...spans.map(({ from, to }) => place('span', msOfMoment(from), msOfMoment(to))),
-    ...(end > last ? [place('since', last, end)] : []),
+    ...(end > last ? [place(outrun ? 'outrun' : 'since', last, end)] : []),
   ];
   return parts.sort((a, b) => a.fromMs - b.fromMs || a.toMs - b.toMs);
 }
@@ -60,8 +60,9 @@ export function answerWords(coverage: Coverage, moment: Moment): Answer {
       const other = each === null ? null : answerFor(coverage, each);
       return other?.possible ? [other.point] : [];
     });
-    const isLater = answer.before !== null && answer.after === null;
-    return { words: viewText('coverage.no'), point: null, near, isLater };
+    const isAfterAll = answer.before !== null && answer.after === null;
+    if (isAfterAll && coverage.outrun) return { words: viewText('coverage.outrun'), point: null, near, isLater: false };
+    return { words: viewText('coverage.no'), point: null, near, isLater: isAfterAll };
   }
   const { set, slices } = answer.point;
   const sum = (figure: 'entries' | 'sizeBytes'): number => slices.reduce((total, slice) => total + slice[figure], 0);

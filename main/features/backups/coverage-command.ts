@@ -40,6 +40,7 @@ export function registerCoverage(backups: Command): void {
         },
       ],
       gaps: [{ ...fields('from', 'to'), reason: 'not-saved, outrun, rollback, missing' }],
+      outrun: 'true',
       answer: '--at: {possible: true, point: {moment, set, slices[]}} | {possible: false, before, after}',
     },
     async read(session, { at }: CoverageOptions) {
@@ -61,6 +62,7 @@ export function registerCoverage(backups: Command): void {
           'coverage.title',
           parts.map((part) => draw.health(part.kind === 'span' ? 'healthy' : 'attention', partWords(part))),
         ),
+        ...(coverage.outrun ? [draw.command('run backup.take')] : []),
         ...(asked === null
           ? []
           : [

@@ -4,7 +4,7 @@ import type { backupKeysContract } from '../../../shared/contract/backup-keys.ts
 import type { backupsContract } from '../../../shared/contract/backups.ts';
 import { audited } from '../../audit/audited.ts';
 import { readRestoresLeft } from '../../backup/mongo/in-place/find-restored.ts';
-import { readCoverage } from '../../backup/read-coverage.ts';
+import { readCoverage, withOutrun } from '../../backup/read-coverage.ts';
 import { readRedisSettings } from '../../backup/redis/copy/server-settings.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import { toMongoError } from '../../mongo/errors.ts';
@@ -15,7 +15,10 @@ export function backupsHandlers(engine: Engine): Handlers<typeof backupsContract
   const { fleet } = engine;
   return {
     ...keyHandlers(engine),
-    'backups.coverage': async ({ profileId }) => readCoverage((await fleet.storesOf(profileId)).backups, profileId),
+    'backups.coverage': async ({ profileId }) => {
+      const coverage = await readCoverage((await fleet.storesOf(profileId)).backups, profileId);
+      return withOutrun(coverage, fleet.sessionOf(profileId)?.mongo ?? null, engine.clock);
+    },
     'backups.restoresLeft': async ({ profileId }) => {
       const { mongo } = fleet.session(profileId);
       if (mongo === null) return [];

@@ -36,7 +36,7 @@ export function CoveragePanel({ sets }: { readonly sets: readonly BackupSet[] })
     <Panel title={say('coverage.title')} aside={<HelpLink task="restore-to-a-moment" />}>
       <div className={styles.coverage}>
         <Bar parts={barParts(coverage, nowMs)} />
-        {!hasSlices && (
+        {!hasSlices && !coverage.outrun && (
           <p className={styles.muted}>
             {say('coverage.noSlices')}{' '}
             <a href={href('runbooks', 'backup.oplog-slice')} className={styles.link}>

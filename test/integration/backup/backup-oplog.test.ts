@@ -5,8 +5,9 @@ import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { before as beforeAll, test } from 'node:test';
 import type { MongoClient } from 'mongodb';
-import { readCoverage, readOplog, readSlices } from '../../../main/backup/read-coverage.ts';
+import { readCoverage, readOplog, readSlices, withOutrun } from '../../../main/backup/read-coverage.ts';
 import { verifySet } from '../../../main/backup/verify-set.ts';
+import { systemClock } from '../../../main/kit/system-clock.ts';
 import { initialState } from '../../../main/fleet/state.ts';
 import { oplogProblems } from '../../../main/fleet/areas/backups/oplog-problems.ts';
 import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
@@ -140,8 +141,12 @@ test('writes the oplog does not have any more are said; a new set is asked for, 
   const { reading } = plan.steps.find(({ id }) => id === 'check-range')!;
   assert.match(inEnglish(reading?.text.values?.['reason']), /dropped writes/);
   const otherClient = await other.connect();
+  const isOutrun = async () =>
+    (await withOutrun(await readCoverage(own.catalogue, 'bench'), { client: () => otherClient }, systemClock)).outrun;
+  assert.equal(await isOutrun(), true);
   await otherClient.db('shop').collection<{ _id: number }>('orders').insertOne({ _id: 1 });
   await own.take({ what: 'mongo' });
+  assert.equal(await isOutrun(), undefined);
   await otherClient.db('shop').collection<{ _id: number }>('orders').insertOne({ _id: 2 });
   await otherClient.close();
   await slice(own);

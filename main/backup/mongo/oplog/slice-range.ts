@@ -91,7 +91,7 @@ async function findEntry(client: MongoClient, at: Moment): Promise<OpTime | null
   return entry && opTimeOf(entry);
 }
 
-async function oldestEntry(client: MongoClient): Promise<OpTime> {
+export async function oldestEntry(client: MongoClient): Promise<OpTime> {
   const entry = await find(client, {});
   if (entry) return opTimeOf(entry);
   throw appError('unsupported', 'backup.mongodb-no-oplog');
