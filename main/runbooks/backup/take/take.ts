@@ -40,6 +40,7 @@ export const backupTake = defineRunbook({
       warnings: [
         ...(data.encrypts ? [text('warning.encrypted')] : []),
         ...(mongo ? [text('warning.mongo'), text('warning.pause')] : []),
+        ...(mongo && data.mongoAccounts === 'databases' ? [text('warning.adminAccounts')] : []),
         ...(redis ? [text('warning.redis')] : []),
       ],
       wayBack: text('wayBack'),
