@@ -19,11 +19,14 @@ import {
 } from './restores/history.ts';
 import { connectTo } from './restores/server.ts';
 import { type Case, shrink } from './restores/shrink.ts';
-import { tryHistory, type World } from './restores/trial.ts';
+import { SourceCrashed, tryHistory, type World } from './restores/trial.ts';
 import { upTo } from './restores/values.ts';
 
 const VERSIONS = ['6.0', '8.0', '8.3'] as const;
 type Version = (typeof VERSIONS)[number];
+
+/** `npm test` does not download MongoDB 8.3, so its few seeds go to the other two. */
+const MIN_COUNT_FOR_ALL = 10;
 
 /** Shrinking takes as long as dozens of seeds, so only the first kinds of failure get it. */
 const MAX_SHRUNK = Number(process.env['MARSAD_HISTORIES_SHRUNK'] ?? 3);
@@ -36,15 +39,21 @@ interface Tally {
   compared: number;
   /** Commands and options that the server accepted at least once. */
   readonly words: Set<string>;
+  /** Seeds that are not judged, because a command of the history itself ended the server. */
+  readonly crashes: string[];
 }
 
 /** By kind of failure: where it was seen, and its first case. */
 type Failures = Map<string, { readonly seeds: string[]; readonly example: Case }>;
 
 export const prove: Prove = async (count, { seed: first = 1, only = '', budgetMs = Infinity } = {}) => {
-  const versions = VERSIONS.filter((version) => version.startsWith(only));
+  const versions =
+    only === '' && count < MIN_COUNT_FOR_ALL
+      ? VERSIONS.slice(0, 2)
+      : VERSIONS.filter((version) => version.startsWith(only));
   const failures: Failures = new Map();
   const rows = [['MongoDB', 'seeds', 'hold', 'commands', 'commands and options', 'restores', 'collections compared']];
+  const crashes: string[][] = [];
   const all = { seeds: 0, holding: 0, compared: 0 };
   for (const [turn, version] of versions.entries()) {
     const seeds = Array.from({ length: count }, (_, index) => first + index).filter(
@@ -56,10 +65,15 @@ export const prove: Prove = async (count, { seed: first = 1, only = '', budgetMs
     const tally = await proveOn(version, seeds, failures, budgetMs / versions.length);
     const figures = [tally.seeds, tally.holding, tally.commands, tally.words.size, tally.restores, tally.compared];
     rows.push([version, ...figures.map(String)]);
+    crashes.push(...tally.crashes.map((crash) => [crash]));
     for (const figure of ['seeds', 'holding', 'compared'] as const) all[figure] += tally[figure];
   }
   return {
-    rows: [...rows, ...[...failures].flatMap(([kind, { seeds, example }]) => reportOf(kind, seeds, example))],
+    rows: [
+      ...rows,
+      ...crashes,
+      ...[...failures].flatMap(([kind, { seeds, example }]) => reportOf(kind, seeds, example)),
+    ],
     closing: `${all.holding} of ${all.seeds} histories are restored as the server said they were.`,
     holds: failures.size === 0 && all.compared > 0,
   };
@@ -71,15 +85,26 @@ async function proveOn(
   failures: Failures,
   budgetMs: number,
 ): Promise<Tally> {
-  const lifetime = new Lifetime(`histories on ${version}`);
-  const tally: Tally = { seeds: 0, holding: 0, commands: 0, restores: 0, compared: 0, words: new Set() };
+  let lifetime = new Lifetime('histories');
+  const tally: Tally = { seeds: 0, holding: 0, commands: 0, restores: 0, compared: 0, words: new Set(), crashes: [] };
   const endMs = performance.now() + budgetMs;
   try {
-    const world = await startWorld(version, lifetime);
+    let world = await startWorld(version, lifetime);
     for (const seed of seeds) {
       const random = seededRandom(seed);
       const restores = inventRestores(random);
-      const outcome = await tryHistory(world, inventHistory(castOf(random, world.server)), restores);
+      const outcome = await tryHistory(world, inventHistory(castOf(random, world.server)), restores).catch(
+        (error: unknown) => {
+          if (!(error instanceof SourceCrashed)) throw error;
+          tally.crashes.push(shortened(`Seed ${seed} is not judged: MongoDB ${version} crashed at ${error.message}`));
+        },
+      );
+      if (!outcome) {
+        await lifetime.dispose();
+        lifetime = new Lifetime('histories');
+        world = await startWorld(version, lifetime);
+        continue;
+      }
       tally.seeds += 1;
       tally.holding += Number(outcome.failures.length === 0);
       tally.commands += outcome.accepted.length;

@@ -74,12 +74,15 @@ export function collectionOptions(random: Random): Options {
   const checked = { ...common, ...validation(random, 0.25), ...some(random, 0.15, preImages(random)) };
   const size = anyNumber(random, oneOf(random, [1000, 4096, 1_000_000]));
   const clusteredIndex = { key: { _id: 1 }, unique: true, ...some(random, 0.5, { name: 'by id' }) };
+  // MongoDB 8.3 crashes when a time series is created with the collation `simple`, which is the default anyway.
+  const { collation: given, ...ofSeries } = common;
+  const isSimple = (given as Options | undefined)?.['locale'] === 'simple';
   return oneOf<Options>(random, [
     checked,
     checked,
     { ...checked, capped: true, size, ...some(random, 0.5, { max: anyNumber(random, 2 + upTo(random, 6)) }) },
     { ...checked, ...expiry, clusteredIndex },
-    { ...common, ...expiry, timeseries: seriesOptions(random) },
+    { ...(isSimple ? ofSeries : common), ...expiry, timeseries: seriesOptions(random) },
   ]);
 }
 

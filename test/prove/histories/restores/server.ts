@@ -9,6 +9,8 @@ const OP_MSG = 2013;
 /** Header, flags and the kind of the one section. */
 const BODY_AT = 21;
 
+export class ConnectionClosed extends Error {}
+
 export interface Server {
   /** One command at a time. Returns the reply, also when it is a refusal. */
   send(database: string, command: Options | Value, more?: Options): Promise<Value>;
@@ -32,8 +34,8 @@ export async function connectTo(port: number, lifetime: Lifetime): Promise<Serve
     socket.write(Buffer.concat([...[BODY_AT + bytes.length, 0, 0, OP_MSG, 0].map(int32), Buffer.alloc(1), bytes]));
     let reply = Buffer.alloc(0);
     while (reply.length < 4 || reply.length < reply.readInt32LE()) {
-      const { done, value } = await chunks.next();
-      if (done) throw new Error(`the server closed the connection at ${valueOf(command)}`);
+      const { done, value } = await chunks.next().catch(() => ({ done: true, value: null }));
+      if (done) throw new ConnectionClosed(String(valueOf(command)));
       reply = Buffer.concat([reply, value]);
     }
     return new Value(0x03, reply.subarray(BODY_AT));

@@ -5,7 +5,7 @@ import type { AppError } from '../../../../shared/errors.ts';
 import type { RunState } from '../../../../shared/model/run.ts';
 import type { TestConsole } from '../../../fixtures/console.ts';
 import { type Command, type Restore, runStep, type Step } from './history.ts';
-import type { Server } from './server.ts';
+import { ConnectionClosed, type Server } from './server.ts';
 import { type Collection, databasesOf, type Difference, differenceOf, type State, stateOf, usersOf } from './state.ts';
 
 export interface World {
@@ -34,6 +34,9 @@ interface Past {
 }
 
 type Parameters = Readonly<Record<string, string>>;
+
+/** A command of the history ended the server. MongoDB has bugs of its own, and a generator finds them. */
+export class SourceCrashed extends Error {}
 
 class Fault extends Error {
   readonly difference: Difference;
@@ -67,7 +70,12 @@ export async function tryHistory(
   };
   const live = async (): Promise<void> => {
     for await (const step of history) {
-      const accepted = typeof step === 'string' ? [] : await runStep(server, step);
+      const accepted =
+        typeof step === 'string'
+          ? []
+          : await runStep(server, step).catch((error: unknown) => {
+              throw error instanceof ConnectionClosed ? new SourceCrashed(error.message) : error;
+            });
       outcome.accepted.push(...accepted);
       if (typeof step === 'string' || accepted.length > 0) outcome.steps.push(step);
       if (typeof step === 'string') pasts.set(step, await pastOf(world, pasts.get('backup')));
@@ -191,6 +199,8 @@ function requireUsers(wanted: readonly string[], found: readonly string[], run: 
     throw new Fault({ kind: 'proven without its users', detail: lost.join(', ') });
 }
 
+const MAX_PLANS = 3;
+
 /** The run has to end done, or name exactly the collections that it cannot put in place. */
 async function runToEnd(
   { marsad: { app, profileId } }: World,
@@ -199,12 +209,20 @@ async function runToEnd(
   blocked: readonly Collection[] = [],
 ): Promise<RunState> {
   const request = { profileId, runbookId, parameters };
-  const { runId } = await app
-    .call('runbooks.plan', request)
-    .then(({ hash }) => app.call('runbooks.start', { ...request, planHash: hash, confirmation: '', reason: 'a proof' }))
-    .catch((error: AppError) => {
-      throw new Fault({ kind: `${runbookId} is refused (${error.code})`, detail: error.message });
-    });
+  const start = async (triesLeft: number): Promise<{ readonly runId: string }> => {
+    const { hash, blocked: isBlocked } = await app.call('runbooks.plan', request);
+    // On a busy machine a reading can be late, which blocks a plan or changes it. An operator would plan again.
+    if (isBlocked && triesLeft > 0) return start(triesLeft - 1);
+    return app
+      .call('runbooks.start', { ...request, planHash: hash, confirmation: '', reason: 'a proof' })
+      .catch((error: AppError) => {
+        if (error.code !== 'conflict' || triesLeft === 0) throw error;
+        return start(triesLeft - 1);
+      });
+  };
+  const { runId } = await start(MAX_PLANS).catch((error: AppError) => {
+    throw new Fault({ kind: `${runbookId} is refused (${error.code})`, detail: error.message });
+  });
   const state = await new Promise<RunState>((resolve, reject) => {
     const onState = (now: RunState): void => {
       if (now.run.endedMs === null) return;
