@@ -3,7 +3,7 @@
 
 import { BSON, MongoServerError, type Document } from 'mongodb';
 import type { DumpedCollection, FoundMoment, KeptDump } from '../mongo/copy/dump-collection.ts';
-import { nearestDocument } from '../mongo/bson/exact-document.ts';
+import { fromBase64 } from '../../mongo/values/documents.ts';
 import type { FoundCollection } from '../mongo/collections/list-collections.ts';
 import { repeatWhenBrokenOff } from '../mongo/server-errors.ts';
 import { timeText } from '../mongo/copy/moment.ts';
@@ -84,5 +84,5 @@ function toBytes(found: FoundCollection): string {
 }
 
 function fromBytes(bytes: string): FoundCollection {
-  return nearestDocument(Buffer.from(bytes, 'base64')) as unknown as FoundCollection;
+  return fromBase64(bytes) as unknown as FoundCollection;
 }

@@ -27,6 +27,9 @@ export const jsonText = (value: unknown): string => print(elementOf(value), COMP
 
 export const jsonLines = (value: unknown): string => print(elementOf(value), SPACED_JSON, '');
 
+/** Canonical extended JSON on one line, as MongoDB's tools write it. */
+export const canonicalJsonText = (value: unknown): string => print(elementOf(value), CANONICAL_JSON, null);
+
 interface Notation {
   readonly space: string;
   name(name: string): string;
@@ -183,10 +186,18 @@ function jsonScalar(element: Element): string {
   }
 }
 
+function canonicalScalar(element: Element): string {
+  const { type, bytes } = element;
+  if (type === BSONType.date) return `{"$date":{"$numberLong":"${bytes.readBigInt64LE()}"}}`;
+  const isNumber = type === BSONType.int || type === BSONType.long || type === BSONType.double;
+  return isNumber ? BSON.EJSON.stringify(driverValueOf(element), { relaxed: false }) : jsonScalar(element);
+}
+
 const SHELL: Notation = {
   space: ' ',
   name: (name) => (/^[A-Za-z_$][\w$]*$/.test(name) ? name : quoted(name)),
   scalar: shellScalar,
 };
 const COMPACT_JSON: Notation = { space: '', name: (name) => JSON.stringify(name), scalar: jsonScalar };
+const CANONICAL_JSON: Notation = { ...COMPACT_JSON, scalar: canonicalScalar };
 const SPACED_JSON: Notation = { ...COMPACT_JSON, space: ' ' };

@@ -3,7 +3,9 @@
 
 import type { PlannedCommand } from '../../../shared/model/run.ts';
 import { text } from '../../../shared/text.ts';
+import type { Expiry } from '../../backup/mongo/collections/expiry.ts';
 import { namespaceOf, type Place } from '../../backup/mongo/collections/names.ts';
+import { copyCollection } from '../../backup/mongo/in-place/copy-collection.ts';
 import { findRestored, type FoundRestore } from '../../backup/mongo/in-place/find-restored.ts';
 import {
   bearerOf,
@@ -24,6 +26,8 @@ import {
   type RestoredCollection,
   type RestoredRecord,
 } from '../../backup/mongo/in-place/restored-record.ts';
+import type { IndexFaults } from '../../backup/mongo/restore/build-indexes.ts';
+import { dropCollection } from '../../backup/mongo/restore/load-collection.ts';
 import { mongoOf } from '../../readings/shared-reading.ts';
 import type { RunbookContext, StepContext } from '../../runbook/runbook.ts';
 import { withMongoErrors } from '../mongo/primary.ts';
@@ -120,7 +124,7 @@ async function beginPlacing(
     const placement = {
       database,
       name,
-      restored: identityOf(restored, names.get(database)!.get(sideCollection(id, name))),
+      restored: identityOf(restored, names.get(database)!.get(sideCollection(id, { database, name }))),
       was: live === undefined ? null : bearerOf(live),
     };
     placements.push(placement);
@@ -134,4 +138,51 @@ async function beginPlacing(
 /** As it is now: one that was brought from another database has another identity since. */
 function identityOf(restored: Bearer, waiting: Entry | undefined): Bearer {
   return restored.type === 'collection' && waiting ? bearerOf(waiting) : restored;
+}
+
+/** Returns whether there were any. The run then ends incomplete. */
+export async function tellIndexFaults(context: StepContext, place: Place, faults: IndexFaults): Promise<boolean> {
+  const where = namespaceOf(place);
+  const { refused, different } = faults;
+  if (refused.length > 0)
+    await context.missing(`${where} indexes`, text('missing.indexes', { where, indexes: refused.join(', ') }));
+  if (different.length > 0)
+    await context.missing(
+      `${where} different indexes`,
+      text('missing.indexes.different', { where, indexes: different.join(', ') }),
+    );
+  return refused.length + different.length > 0;
+}
+
+/** What MongoDB cannot rename: it is copied to its own name, which is free. */
+export interface CopiedEntry extends Place {
+  readonly at: Place;
+  readonly expiry?: Expiry;
+}
+
+const copied = (at: Place): string => `copied ${namespaceOf(at)}`;
+
+/** Both were found equal. */
+export function isCopied(context: StepContext, at: Place): boolean {
+  return context.recorded(copied(at)) === true;
+}
+
+/** The original is dropped when both were found equal. Stored functions beside go with their database instead. */
+export async function copyToName(
+  context: StepContext,
+  { at, expiry, ...to }: CopiedEntry,
+  onIndexes: (faults: IndexFaults) => Promise<unknown>,
+): Promise<void> {
+  const client = mongoOf(context).client();
+  const begun = `copying ${namespaceOf(to)}`;
+  if (!isCopied(context, at)) {
+    if (context.recorded(begun) !== true) {
+      if ((await readNames(client, to.database, to.name)).has(to.name))
+        throw appError('conflict', 'backup.somebody-taken-name-meanwhile');
+      await context.record(begun, true);
+    }
+    await onIndexes(await copyCollection({ client, from: at, to, expiry, signal: context.signal }));
+    await context.record(copied(at), true);
+  }
+  if (!at.name.startsWith('system.')) await dropCollection(client, at);
 }

@@ -271,8 +271,10 @@ test('what a server refuses is named, and everything else comes back', async () 
   ]);
   const own = await bench();
   const { id: set } = await adopt(own, { path: dump });
+  let restored = '';
   for (const mode of ['in-place', 'beside']) {
-    const { run: ended, missing } = await own.run('backup.restore', { set, mode });
+    const { run: ended, missing, outputs } = await own.run('backup.restore', { set, mode });
+    restored = outputs['restored']!;
     assert.equal(ended.status, 'incomplete', JSON.stringify(ended.error));
     assert.deepEqual(Object.keys(missing).sort(), [
       'refused.impossible',
@@ -290,8 +292,16 @@ test('what a server refuses is named, and everything else comes back', async () 
     );
   }
   assert.equal((await own.catalogue.learntOf(set)).proven, null, 'the backup is not proven by it');
+  const cutOver = await own.run('backup.cut-over', { restored });
+  assert.equal(cutOver.plan.warnings[0]?.key, 'warning.incomplete');
+  assert.equal(cutOver.run.status, 'incomplete');
+  assert.deepEqual(Object.keys(cutOver.missing).sort(), [
+    'refused.impossible',
+    'refused.same',
+    'refused.seen',
+    'refused.twice',
+  ]);
   await client.db(database).dropDatabase();
-  await client.db(await sideOf(database)).dropDatabase();
 });
 
 test('a dump that changes after it was looked at is another one', async () => {

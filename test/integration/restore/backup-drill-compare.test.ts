@@ -41,7 +41,12 @@ test('every kind of difference is seen in MongoDB', async () => {
   const compare = async (): Promise<readonly string[]> =>
     (
       await compareDatabases({
-        ...{ client, set: open, collections, placeOf, pace: FREE_PACE, signal: new AbortController().signal },
+        client,
+        set: open,
+        collections,
+        placeOf: ({ database, name }) => ({ database: placeOf(database), name }),
+        pace: FREE_PACE,
+        signal: new AbortController().signal,
         onDocuments: () => undefined,
       })
     ).map(({ kind, where }) => `${kind} ${where}`);

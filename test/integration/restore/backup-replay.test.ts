@@ -132,6 +132,7 @@ async function replayInterrupted(
         own: ownNames([]),
         only: null,
         placeOf: ({ name }) => ({ database: side, name }),
+        scratchName: 'scratch',
         from,
         async onPoint(point) {
           mayEnd();

@@ -192,32 +192,25 @@ async function makeAnother(): Promise<void> {
   await client.db('later').collection('things').createIndex({ n: 1 });
 }
 
-for (const [index, name] of [
-  'documents',
-  'collections',
-  'indexes and options',
-  'transactions',
-  'another database',
-].entries()) {
-  test(`up to ${name}: every collection, index, option and view is as it was then`, async () => {
-    const moment = moments[index]!;
-    const parameters = { set: base, what: 'mongo', until: moment.at };
-    const { warnings } = await bench.engine.plan('bench', 'backup.restore', parameters);
-    assert.ok(warnings.some(({ key }) => key === 'warning.replayAccounts'));
-    const state = await bench.run('backup.restore', parameters);
-    assertDone(state);
-    const { accountChanges } = state.steps['mongo-replay']!.reading!.values!;
-    assert.equal(accountChanges, name === 'another database' ? 1 : 0, 'users that were made since are left out');
-    const { databases } = await client.db('admin').admin().listDatabases({ nameOnly: true });
-    const sideOf = (database: string) =>
-      databases.map((each) => each.name).find((each) => each.startsWith(`${database}__restore_`));
-    assert.deepEqual(lasting(await describeDatabase(client, sideOf('shop')!)), lasting(moment.shop));
-    assert.deepEqual(await expiryBeside(state.outputs['restored']!), expiryIn(moment.shop));
-    const later = sideOf('later');
-    assert.deepEqual(later === undefined ? moments[0]!.later : await describeDatabase(client, later), moment.later);
-    for (const side of [sideOf('shop'), later]) if (side !== undefined) await client.db(side).dropDatabase();
-  });
-}
+// The proof of histories restores to other points in time. This one has a transaction of several entries and a new user behind it.
+test('up to the last moment: every collection, index, option and view is as it was then', async () => {
+  const moment = moments.at(-1)!;
+  const parameters = { set: base, what: 'mongo', until: moment.at };
+  const { warnings } = await bench.engine.plan('bench', 'backup.restore', parameters);
+  assert.ok(warnings.some(({ key }) => key === 'warning.replayAccounts'));
+  const state = await bench.run('backup.restore', parameters);
+  assertDone(state);
+  const { accountChanges } = state.steps['mongo-replay']!.reading!.values!;
+  assert.equal(accountChanges, 1, 'users that were made since are left out');
+  const { databases } = await client.db('admin').admin().listDatabases({ nameOnly: true });
+  const sideOf = (database: string) =>
+    databases.map((each) => each.name).find((each) => each.startsWith(`${database}__restore_`));
+  assert.deepEqual(lasting(await describeDatabase(client, sideOf('shop')!)), lasting(moment.shop));
+  assert.deepEqual(await expiryBeside(state.outputs['restored']!), expiryIn(moment.shop));
+  const later = sideOf('later');
+  assert.deepEqual(await describeDatabase(client, later!), moment.later);
+  for (const side of [sideOf('shop'), later]) if (side !== undefined) await client.db(side).dropDatabase();
+});
 
 const EXPIRY = /"expireAfterSeconds":(\d+),|,"expireAfterSeconds":(\d+)/g;
 
@@ -311,6 +304,7 @@ test('a moment that is not covered is refused, with the nearest that are; so is 
   const plan = (until: string, more = {}) =>
     bench.engine.plan('bench', 'backup.restore', { set: base, what: 'mongo', until, ...more });
   await assert.rejects(plan('4000000000.0'), { code: 'bad_request', message: /cannot be restored from the backup/ });
+  await assert.rejects(plan(moments[1]!.at, { collections: 'shop.doomed' }), { details: { field: 'collections' } });
   await assert.rejects(plan('1000.0'), { code: 'bad_request' });
   await assert.rejects(plan('yesterday'), { code: 'bad_request', message: /no date and time/ });
   await assert.rejects(plan(moments[0]!.at, { mode: 'in-place' }), {

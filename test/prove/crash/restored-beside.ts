@@ -33,11 +33,11 @@ export async function leaveBeside(client: MongoClient, database: string): Promis
 /** In place, with the old ones kept. */
 export async function leavePlaced(client: MongoClient, database: string): Promise<void> {
   if (await isThere(client)) return;
-  await makeIn(client, database, { database, nameOf: (name) => sideCollection(RESTORED_ID, name) });
+  await makeIn(client, database, { database, nameOf: (name) => sideCollection(RESTORED_ID, { database, name }) });
   const names = await readNames(client, database);
   const placements = NAMES.map((name) => ({
     ...{ database, name },
-    restored: bearerOf(names.get(sideCollection(RESTORED_ID, name))!),
+    restored: bearerOf(names.get(sideCollection(RESTORED_ID, { database, name }))!),
     was: bearerOf(names.get(name)!),
   }));
   await remember(client, placements);

@@ -3,13 +3,16 @@
 
 import { Int32, type MongoClient } from 'mongodb';
 import { z } from 'zod';
-import type { Metadata } from './metadata.ts';
+import { isMadeWithCollection, type Metadata } from './metadata.ts';
 
 export const Expiry = z.object({
   /** The collection's own time, as time series and clustered collections have it. */
   seconds: z.number().nullable(),
-  /** The times of indexes, by name. */
-  indexes: z.record(z.string(), z.number()),
+  /** The times of indexes, by name. `z.record` would drop an index that is called `__proto__`. */
+  indexes: z.custom<Record<string, number>>(
+    (value) =>
+      typeof value === 'object' && value !== null && Object.values(value).every((each) => typeof each === 'number'),
+  ),
 });
 export type Expiry = z.output<typeof Expiry>;
 
@@ -21,7 +24,7 @@ const FAR_SECONDS = 1_600_000_000;
 /** Null if its documents never expire. */
 export function expiryOf({ options, indexes }: Metadata): Expiry | null {
   const { expireAfterSeconds } = options;
-  const expiring = indexes.filter((spec) => spec['expireAfterSeconds'] !== undefined);
+  const expiring = indexes.filter((spec) => spec['expireAfterSeconds'] !== undefined && !isMadeWithCollection(spec));
   if (expireAfterSeconds === undefined && expiring.length === 0) return null;
   return {
     seconds: expireAfterSeconds === undefined ? null : Number(expireAfterSeconds),
@@ -47,8 +50,8 @@ export function withExpiry({ options, indexes }: Metadata, expiry: Expiry | unde
   return {
     options: expiry.seconds === null ? options : { ...options, expireAfterSeconds: expiry.seconds },
     indexes: indexes.map((spec) => {
-      const seconds = expiry.indexes[String(spec['name'])];
-      return seconds === undefined ? spec : { ...spec, expireAfterSeconds: new Int32(seconds) };
+      const name = String(spec['name']);
+      return Object.hasOwn(expiry.indexes, name) ? { ...spec, expireAfterSeconds: expiry.indexes[name] } : spec;
     }),
   };
 }

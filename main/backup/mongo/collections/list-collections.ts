@@ -5,7 +5,7 @@ import { atOnce } from '../../../kit/at-once.ts';
 import { isUnauthorized } from '../../../mongo/errors.ts';
 import { SYSTEM_DATABASES } from '../../../mongo/mongo-access.ts';
 import { type OwnNames, readOwnNames } from '../../../mongo/own-names.ts';
-import { nearestDocument } from '../bson/exact-document.ts';
+import { decodeDocument } from '../../../mongo/values/documents.ts';
 import { rawDocumentsOf } from '../bson/raw-batches.ts';
 import type { Place } from './names.ts';
 
@@ -76,7 +76,7 @@ export async function listCollections(
   wanted?: (entry: Document) => boolean,
 ): Promise<readonly FoundCollection[]> {
   const isWanted = wanted ?? ofUser(await readOwnNames(client));
-  const entries = (await rawDocumentsOf(client, database, { listCollections: 1 })).map(nearestDocument);
+  const entries = (await rawDocumentsOf(client, database, { listCollections: 1 })).map(decodeDocument);
   const uuids = new Map(entries.map((entry) => [String(entry.name), uuidOf(entry)]));
   const found = await atOnce(entries.filter(isWanted), INDEX_LISTS_AT_ONCE, async (entry) => {
     const { name, type = 'collection', options = {} } = entry;
@@ -108,7 +108,7 @@ function uuidOf({ info }: Document): string | null {
 
 export async function listIndexes(client: MongoClient, database: string, name: string): Promise<readonly Document[]> {
   const specs = await rawDocumentsOf(client, database, { listIndexes: name });
-  return specs.map(nearestDocument).map(withoutNamespace);
+  return specs.map(decodeDocument).map(withoutNamespace);
 }
 
 /** Servers before MongoDB 4.4 put the namespace into every spec. */

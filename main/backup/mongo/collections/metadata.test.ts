@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { BSON, Double, Int32, Long } from 'mongodb';
-import { nearestDocument } from '../bson/exact-document.ts';
-import { bsonText, fromJsonText, metadataText, parseMetadata } from './metadata.ts';
+import { dateOf, decodeDocument, toBase64 } from '../../../mongo/values/documents.ts';
+import { fromJsonText, metadataText, parseMetadata } from './metadata.ts';
 
-const options = nearestDocument(
+const options = decodeDocument(
   Buffer.from(
     BSON.serialize({
       viewOn: 'people',
@@ -14,6 +14,7 @@ const options = nearestDocument(
         {
           $match: { mail: { $regex: '@', $nin: ['a@x'] }, n: { $gt: new Double(1), $in: [/a/i, Long.fromNumber(1)] } },
         },
+        { $match: { ends: dateOf(2n ** 63n - 1n) } },
         {
           $project: new Map([
             ['10', 1],
@@ -29,13 +30,14 @@ test('a definition comes back to the byte', () => {
   const indexes = [{ v: new Int32(2), key: { _id: new Int32(1) }, name: '_id_' }];
   const content = metadataText({ database: 'shop', name: 'seen', type: 'view', uuid: null, options, indexes });
   const parsed = parseMetadata(content);
-  assert.equal(bsonText(parsed.options), bsonText(options));
-  assert.deepEqual(parsed.indexes.map(bsonText), indexes.map(bsonText));
+  assert.equal(toBase64(parsed.options), toBase64(options));
+  assert.deepEqual(parsed.indexes.map(toBase64), indexes.map(toBase64));
   assert.match(
     JSON.stringify(JSON.parse(content).options),
     /"\$regex":"@","\$nin":\["a@x"\]/,
     'mongorestore reads it too',
   );
+  assert.ok(content.includes('{"ends":{"$date":{"$numberLong":"9223372036854775807"}}}'));
 });
 
 test('sets of older versions, and dumps, hold text alone: operators beside $regex are read', () => {

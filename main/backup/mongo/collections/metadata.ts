@@ -3,8 +3,9 @@
 // names.
 
 import { BSON, type Document } from 'mongodb';
-import { nearestDocument } from '../bson/exact-document.ts';
-import { type FoundCollection, withoutNamespace } from './list-collections.ts';
+import { fromBase64, toBase64 } from '../../../mongo/values/documents.ts';
+import { canonicalJsonText, jsonText } from '../../../mongo/values/print.ts';
+import type { FoundCollection } from './list-collections.ts';
 
 export interface Metadata {
   readonly indexes: readonly Document[];
@@ -13,33 +14,22 @@ export interface Metadata {
 
 /** Writes the metadata file as mongodump does, so that mongorestore can read it. `definition` holds the same as BSON. */
 export function metadataText({ name, type, options, uuid, indexes }: Omit<FoundCollection, 'storedUuid'>): string {
-  return BSON.EJSON.stringify(
-    {
-      ...(Object.keys(options).length === 0 ? {} : { options }),
-      indexes,
-      ...(uuid === null ? {} : { uuid }),
-      collectionName: name,
-      type,
-      definition: bsonText({ options, indexes }),
-    },
-    { relaxed: false },
-  );
+  return canonicalJsonText({
+    ...(Object.keys(options).length === 0 ? {} : { options }),
+    indexes,
+    ...(uuid === null ? {} : { uuid }),
+    collectionName: name,
+    type,
+    definition: toBase64({ options, indexes }),
+  });
 }
 
 /** Older sets have no `definition`. */
 export function parseMetadata(content: string): Metadata {
   const { definition } = JSON.parse(content) as { readonly definition?: unknown };
-  const whole = typeof definition === 'string' ? fromBsonText(definition) : fromJsonText(content);
+  const whole = typeof definition === 'string' ? fromBase64(definition) : fromJsonText(content);
   const { indexes = [], options = {} } = whole as Partial<Metadata>;
   return { indexes, options };
-}
-
-export function bsonText(document: Document): string {
-  return Buffer.from(BSON.serialize(document)).toString('base64');
-}
-
-export function fromBsonText(content: string): Document {
-  return nearestDocument(Buffer.from(content, 'base64'));
 }
 
 const REGEX = '$regex';
@@ -78,26 +68,28 @@ export function isMadeWithCollection({ name, clustered }: Document): boolean {
   return name === '_id_' || clustered !== undefined;
 }
 
-/** Makes index specs comparable: neither the order of options nor the namespaces of older servers count. */
-export function comparableIndexes(specs: readonly Document[]): string {
-  return specs
-    .map(withoutNamespace)
-    .map((spec) => bsonText(Object.fromEntries(Object.entries(spec).sort(([a], [b]) => (a < b ? -1 : 1)))))
+/** A server keeps these exactly as given. */
+const VERBATIM: ReadonlySet<string> = new Set(['pipeline', 'validator', 'key', 'partialFilterExpression']);
+/** Older servers list them, and they change nothing. */
+const OBSOLETE: ReadonlySet<string> = new Set(['autoIndexId', 'uuid', 'ns', 'background']);
+/** Whether a server lists an option that is off depends on its version, and on the command that last changed it. */
+const OFF: ReadonlySet<string> = new Set(['false', '{"locale":"simple"}']);
+
+/** The order of options does not count, and a number that is only a setting counts by its value: `size: 4096` is the same in any type. */
+function comparable(definition: Document): string {
+  return Object.entries(definition)
+    .filter(([name, value]) => !OBSOLETE.has(name) && !OFF.has(jsonText(value)))
+    .map(([name, value]) => (VERBATIM.has(name) ? toBase64({ [name]: value }) : jsonText({ [name]: value })))
     .sort()
-    .join('\n');
+    .join(' ');
 }
 
-/** A server keeps these exactly as given. */
-const VERBATIM: ReadonlySet<string> = new Set(['pipeline', 'validator']);
-
-/** Compares other numbers by value: `size: 4096` is the same in any type. */
-function comparableOptions({ options }: Pick<Metadata, 'options'>): string {
-  return Object.entries(options)
-    .filter(([name]) => name !== 'autoIndexId' && name !== 'uuid')
-    .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([name, value]) =>
-      VERBATIM.has(name) ? bsonText({ [name]: value }) : BSON.EJSON.stringify({ [name]: value }),
-    )
+/** Equal for two answers of `listIndexes` that mean the same. The index that comes with a collection follows from its options. */
+export function comparableIndexes(specs: readonly Document[]): string {
+  return specs
+    .filter((spec) => !isMadeWithCollection(spec))
+    .map(comparable)
+    .sort()
     .join('\n');
 }
 
@@ -105,6 +97,6 @@ function comparableOptions({ options }: Pick<Metadata, 'options'>): string {
 export function differencesOf(a: Metadata, b: Metadata): readonly ('indexes' | 'options')[] {
   return [
     ...(comparableIndexes(a.indexes) === comparableIndexes(b.indexes) ? [] : ['indexes' as const]),
-    ...(comparableOptions(a) === comparableOptions(b) ? [] : ['options' as const]),
+    ...(comparable(a.options) === comparable(b.options) ? [] : ['options' as const]),
   ];
 }

@@ -3,6 +3,7 @@
 
 import type { Document, MongoClient } from 'mongodb';
 import { isUnauthorized } from '../../../mongo/errors.ts';
+import { entriesOf } from '../../../mongo/values/documents.ts';
 import type { Metadata } from './metadata.ts';
 
 const COLLECTION_OPTIONS: Readonly<Record<string, string>> = {
@@ -27,7 +28,7 @@ export function newerThan(version: string, { options, indexes }: Metadata): read
 }
 
 function ofIndex({ name, key, prepareUnique }: Document): readonly Newer[] {
-  const fields = Object.keys(key as Document);
+  const fields = entriesOf(key as Document).map(([field]) => field);
   const hasWildcard = fields.some((field) => field === '$**' || field.endsWith('.$**'));
   const features = [
     ...(prepareUnique === true ? [{ what: 'prepareUnique', since: '6.0' }] : []),

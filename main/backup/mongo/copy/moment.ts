@@ -1,7 +1,8 @@
 // Chooses the one moment that a copy shows, and finds out which collections there were. A server cannot list the past, so it is asked
 // before and after: what is the same in both answers was there in between.
 
-import { BSON, type Document, type MongoClient, MongoError, type Timestamp } from 'mongodb';
+import { type MongoClient, MongoError, type Timestamp } from 'mongodb';
+import { toBase64 } from '../../../mongo/values/documents.ts';
 import type { Clock } from '../../../../shared/clock.ts';
 import type { Between } from '../../../../shared/model/backup.ts';
 import { type FoundCollection, listCollections, listUserDatabases } from '../collections/list-collections.ts';
@@ -87,7 +88,7 @@ export async function listAll({
 }
 
 function comparable(collection: FoundCollection): string {
-  return BSON.EJSON.stringify(collection as unknown as Document, { relaxed: false });
+  return toBase64(collection);
 }
 
 /**

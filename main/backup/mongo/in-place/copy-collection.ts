@@ -9,7 +9,8 @@ import { insertRaw } from '../bson/insert-raw.ts';
 import { batchSizeOf, readRawBatches } from '../bson/raw-batches.ts';
 import { type Expiry, startExpiry, withExpiry } from '../collections/expiry.ts';
 import { listCollections, storedName, type FoundCollection } from '../collections/list-collections.ts';
-import { buildIndexes, createCollection, differenceOf, readContent } from '../restore/load-collection.ts';
+import { buildIndexes, type IndexFaults } from '../restore/build-indexes.ts';
+import { createCollection, differenceOf, readContent } from '../restore/load-collection.ts';
 import { namespaceOf, type Place } from '../collections/names.ts';
 import { readNames } from './put-in-place.ts';
 
@@ -22,7 +23,13 @@ export interface CopyCollectionOptions {
 }
 
 /** Can be repeated: it leaves what is there already. Throws `damaged` if the two differ in the end. */
-export async function copyCollection({ client, from, to, expiry, signal }: CopyCollectionOptions): Promise<void> {
+export async function copyCollection({
+  client,
+  from,
+  to,
+  expiry,
+  signal,
+}: CopyCollectionOptions): Promise<IndexFaults> {
   const [found] = await listCollections(client, from.database, ({ name }) => name === from.name);
   if (!found) throw damaged('damage.collection-gone', { database: from.database, name: from.name });
   if (!(await readNames(client, to.database, to.name)).has(to.name)) await createCollection(client, to, found);
@@ -36,9 +43,9 @@ export async function copyCollection({ client, from, to, expiry, signal }: CopyC
       await insertRaw(client, to.database, target, { parts, documents: parts.length, bytes: array.length });
   }
   await requireSame(client, found.type, from, to, signal);
-  const { setName } = await client.db('admin').command({ hello: 1 });
-  await buildIndexes(client, to, withExpiry(found, expiry), { isReplicaSet: setName !== undefined, signal });
+  const faults = await buildIndexes(client, to, withExpiry(found, expiry), signal);
   if (expiry) await startExpiry(client, to, { ...expiry, indexes: {} });
+  return faults;
 }
 
 async function requireSame(

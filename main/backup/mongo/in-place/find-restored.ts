@@ -8,7 +8,7 @@ import { listDatabases } from '../collections/list-collections.ts';
 import { namespaceOf, type Place } from '../collections/names.ts';
 import { figuresOf } from './collection-figures.ts';
 import { bearerOf, bears, type Entry, type Names, type Placement, readNames } from './put-in-place.ts';
-import { beforeCollection, sideCollection, sideDatabase } from './restore-names.ts';
+import { beforeCollection, besidePlace, sideCollection } from './restore-names.ts';
 import { readRestoredRecords, type RestoredCollection, type RestoredRecord } from './restored-record.ts';
 
 /** A collection with a working name. The id tells it from another one that may get the name later. */
@@ -91,8 +91,8 @@ function locate(id: string, collection: RestoredCollection, all: AllNames): Loca
   const live = find(at);
   const found = { ...collection, at, uuid: null, live: live ?? null, canGoBack: false };
   // A record is written once everything is there, so the name alone tells whose collection it is.
-  const waiting = { database, name: sideCollection(id, name) };
-  const beside = { database: sideDatabase(id, database), name };
+  const waiting = { database, name: sideCollection(id, at) };
+  const beside = besidePlace(id, { ...at, type: restored.type });
   for (const place of [beside, waiting]) {
     const entry = find(place);
     const state = place === beside ? 'beside' : 'waiting';
@@ -101,7 +101,7 @@ function locate(id: string, collection: RestoredCollection, all: AllNames): Loca
   if (was !== undefined && restored.type !== 'timeseries' && bears(live, restored)) {
     const isSame = was?.type === 'view' && restored.type === 'view' && was.definition === restored.definition;
     const canGoBack =
-      was?.type === 'collection' ? bears(find({ database, name: beforeCollection(id, name) }), was) : !isSame;
+      was?.type === 'collection' ? bears(find({ database, name: beforeCollection(id, at) }), was) : !isSame;
     return { ...found, state: 'placed', uuid: live?.uuid ?? null, live: null, canGoBack };
   }
   // A view that went back has no side name. Only its definition is left.

@@ -2,9 +2,9 @@
 // it leaves what is already right. Never drops documents.
 
 import { type Document, type MongoClient, MongoServerError } from 'mongodb';
-import { nearestDocument } from '../bson/exact-document.ts';
+import { decodeDocument, fromBase64, toBase64 } from '../../../mongo/values/documents.ts';
 import { rawDocumentsOf } from '../bson/raw-batches.ts';
-import { bsonText, fromBsonText, fromJsonText } from '../collections/metadata.ts';
+import { fromJsonText } from '../collections/metadata.ts';
 import type { Place } from '../collections/names.ts';
 import { isElection, LONGEST_LOSS_MS, pauseBeforeNextTry } from '../server-errors.ts';
 import { beforeCollection, sideCollection } from './restore-names.ts';
@@ -31,7 +31,7 @@ export async function readNames(client: MongoClient, database: string, name?: st
   const filter = name === undefined ? {} : { name };
   const entries = await rawDocumentsOf(client, database, { listCollections: 1, filter });
   return new Map(
-    entries.map(nearestDocument).map(({ name, type, options, info }) => [
+    entries.map(decodeDocument).map(({ name, type, options, info }) => [
       String(name),
       {
         type: (type ?? 'collection') as Entry['type'],
@@ -59,7 +59,7 @@ export function bearerOf({ type, options, uuid }: Entry): Bearer {
 }
 
 export function viewDefinition({ viewOn, pipeline, collation }: Document): string {
-  return bsonText({ viewOn, pipeline: pipeline ?? [], ...(collation === undefined ? {} : { collation }) });
+  return toBase64({ viewOn, pipeline: pipeline ?? [], ...(collation === undefined ? {} : { collation }) });
 }
 
 export interface Exchanged {
@@ -103,7 +103,7 @@ export async function areInPlace(client: MongoClient, placements: readonly Place
 
 export function bears(entry: Entry | undefined, bearer: Bearer): boolean {
   if (entry?.type !== bearer.type) return false;
-  if (bearer.type === 'view') return viewDefinition(entry.options) === bsonText(parse(bearer));
+  if (bearer.type === 'view') return viewDefinition(entry.options) === toBase64(parse(bearer));
   return bearer.uuid === null || entry.uuid === bearer.uuid;
 }
 
@@ -127,10 +127,11 @@ async function exchange(
   [waiting, aside]: readonly (typeof sideCollection)[],
   { client, id, settle }: ExchangeOptions,
 ): Promise<Exchanged> {
-  const changes = wanted.map((each): Change => {
-    const { name } = each;
-    return { ...each, from: waiting!(id, name), aside: (number) => aside!(id, name, number) };
-  });
+  const changes = wanted.map((each): Change => ({
+    ...each,
+    from: waiting!(id, each),
+    aside: (number) => aside!(id, each, number),
+  }));
   const watch = new GapWatch();
   let renamed = 0;
   await throughElections(async () => {
@@ -217,7 +218,7 @@ async function putAside(client: MongoClient, change: Change, names: Names, watch
 /** MongoDB can change everything of a view except its collation. */
 function canBecome(view: Entry, comes: Bearer | null): comes is Bearer {
   if (comes?.type !== 'view') return false;
-  const collationOf = ({ collation }: Document): string => bsonText({ collation });
+  const collationOf = ({ collation }: Document): string => toBase64({ collation });
   return collationOf(view.options) === collationOf(parse(comes));
 }
 
@@ -229,7 +230,7 @@ async function changeView(client: MongoClient, database: string, name: string, v
 /** Older versions noted extended JSON. */
 function parse(view: Bearer): Document {
   if (view.type !== 'view') return {};
-  return view.definition.startsWith('{') ? (fromJsonText(view.definition) as Document) : fromBsonText(view.definition);
+  return view.definition.startsWith('{') ? (fromJsonText(view.definition) as Document) : fromBase64(view.definition);
 }
 
 async function rename(client: MongoClient, database: string, from: string, to: string): Promise<void> {

@@ -2,9 +2,10 @@
 // name: renaming inside one database only changes the catalogue, but renaming across databases copies every document and locks both.
 
 import { createHash } from 'node:crypto';
+import type { Place } from '../collections/names.ts';
 
-const LONGEST_NAMESPACE_BYTES = 255;
-const LONGEST_DATABASE_BYTES = 63;
+const MAX_NAMESPACE_BYTES = 255;
+const MAX_DATABASE_BYTES = 63;
 const SIDE = '__restore_';
 const BEFORE = '__before_';
 
@@ -16,14 +17,32 @@ export function shortIdOf(runId: string): string {
     .toLowerCase();
 }
 
+/** The buckets of a time series have a longer name than the series, and need room for it. */
+export interface TypedPlace extends Place {
+  readonly type?: string;
+}
+
 /** `number`, from 2 on: tells apart what clients made under the same name during a rename. */
-export function sideCollection(id: string, collection: string, number = 1): string {
-  return `${SIDE}${numbered(id, number)}.${collection}`;
+export function sideCollection(id: string, collection: TypedPlace, number = 1): string {
+  // A server refuses every name with `.system.` in it.
+  if (collection.name === 'system.js') return `${SIDE}${numbered(id, 0)}.js`;
+  return fittingName({ ...collection, name: `${SIDE}${numbered(id, number)}.${collection.name}` });
 }
 
 /** The name under which the old collection is kept. */
-export function beforeCollection(id: string, collection: string, number = 1): string {
-  return `${BEFORE}${numbered(id, number)}.${collection}`;
+export function beforeCollection(id: string, collection: Place, number = 1): string {
+  return fittingName({ database: collection.database, name: `${BEFORE}${numbered(id, number)}.${collection.name}` });
+}
+
+/** Where a restore beside puts a collection. */
+export function besidePlace(id: string, collection: TypedPlace): Place {
+  const database = sideDatabase(id, collection.database);
+  return { database, name: fittingName({ ...collection, database }) };
+}
+
+/** A name under which a definition is tried for a moment. No restored collection waits under it. */
+export function scratchCollection(id: string): string {
+  return `${SIDE}${numbered(id, 2)}.scratch`;
 }
 
 function numbered(id: string, number: number): string {
@@ -35,18 +54,21 @@ export function isSideCollection(collection: string): boolean {
   return collection.startsWith(SIDE) || collection.startsWith(BEFORE);
 }
 
-/** A name that would be too long is cut, and gets a hash to tell it from others. */
 export function sideDatabase(id: string, database: string): string {
   const suffix = `${SIDE}${id}`;
-  if (Buffer.byteLength(database + suffix) <= LONGEST_DATABASE_BYTES) return database + suffix;
-  const ending = `_${createHash('sha256').update(database).digest('hex').slice(0, 8)}${suffix}`;
-  let start = database;
-  while (Buffer.byteLength(start + ending) > LONGEST_DATABASE_BYTES) start = [...start].slice(0, -1).join('');
-  return start + ending;
+  return shortened(database, MAX_DATABASE_BYTES - suffix.length) + suffix;
 }
 
-/** True if a server allows names that long. */
-export function hasRoomForNames(database: string, collection: string): boolean {
-  const longest = `${database}.${sideCollection('12345678', collection, 2)}`;
-  return Buffer.byteLength(longest) <= LONGEST_NAMESPACE_BYTES;
+function fittingName({ database, name, type }: TypedPlace): string {
+  const prefix = `${database}.${type === 'timeseries' ? 'system.buckets.' : ''}`;
+  return shortened(name, MAX_NAMESPACE_BYTES - Buffer.byteLength(prefix));
+}
+
+/** A name that is too long keeps its beginning, and gets a hash to tell it from others. */
+function shortened(name: string, maxBytes: number): string {
+  if (Buffer.byteLength(name) <= maxBytes) return name;
+  const ending = `_${createHash('sha256').update(name).digest('hex').slice(0, 8)}`;
+  const letters = [...name];
+  while (Buffer.byteLength(letters.join('') + ending) > maxBytes) letters.pop();
+  return letters.join('') + ending;
 }

@@ -33,6 +33,8 @@ const RestoredRecord = z.object({
   restoredMs: z.number(),
   by: z.string(),
   collections: z.array(RestoredCollection),
+  /** Namespaces that the restore left out, or restored without some documents or indexes. */
+  incomplete: z.array(z.string()).optional(),
 });
 
 export type RestoredCollection = z.output<typeof RestoredCollection>;

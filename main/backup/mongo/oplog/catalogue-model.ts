@@ -1,10 +1,14 @@
 // Keeps track of the collections while an oplog is replayed, with their options and indexes. Indexes are built afterwards: a TTL index
-// would delete documents, and a unique one would refuse what later entries put right.
+// would delete documents, and a unique one would refuse what later entries put right. Where an entry does not hold the spec that the source
+// listed from then on, the server works it out on an empty collection.
 
-import { Int32, type Document } from 'mongodb';
+import type { Document, MongoClient } from 'mongodb';
 import type { Wording } from '../../../../shared/text.ts';
+import { listIndexes, storedName } from '../collections/list-collections.ts';
 import { isMadeWithCollection, type Metadata } from '../collections/metadata.ts';
-import { seriesName } from '../collections/names.ts';
+import { type Place, seriesName } from '../collections/names.ts';
+import { dropDefaultIndex, indexBuilder, isAccepted } from '../restore/build-indexes.ts';
+import { createCollection, dropCollection } from '../restore/load-collection.ts';
 
 export interface ModelledCollection extends Metadata {
   readonly database: string;
@@ -15,30 +19,36 @@ export interface ModelledCollection extends Metadata {
   readonly leftOut?: string | Wording;
 }
 
+/** Where the empty collection is made, and dropped again. */
+export interface Scratch {
+  readonly client: MongoClient;
+  readonly at: Place;
+  readonly signal: AbortSignal;
+}
+
 /** Makes the collection that `create` of the oplog describes. */
-export function created(database: string, { create, idIndex, ...options }: Document): ModelledCollection {
+export function created(database: string, { create, idIndex, temp: _temp, ...options }: Document): ModelledCollection {
   const series = seriesName(String(create));
-  const { temp: _temporary, autoIndexId: _obsolete, ...kept } = options;
-  if (series === null) {
-    const clustered = kept['clusteredIndex'] as Document | undefined;
-    const indexes = clustered ? [{ ...clustered, clustered: true }] : idIndex ? [idIndex as Document] : [];
-    return { database, name: String(create), type: 'collection', options: kept, indexes };
-  }
-  const { timeseries, expireAfterSeconds, collation, storageEngine } = kept;
-  const own = {
-    timeseries,
-    ...(expireAfterSeconds !== undefined && { expireAfterSeconds }),
-    ...(collation && { collation }),
-    ...(storageEngine && { storageEngine }),
-  };
+  if (series === null)
+    return { database, name: String(create), type: 'collection', options, indexes: idIndex ? [idIndex] : [] };
+  // The server gives these two to the buckets of every time series.
+  const { validator: _validator, clusteredIndex: _clustered, ...own } = options;
   return { database, name: series, type: 'timeseries', options: own, indexes: [] };
 }
 
-/** Adds the index of `createIndexes` or `commitIndexBuild`, and replaces one of the same name. */
-export function withIndex(collection: ModelledCollection, spec: Document): ModelledCollection {
-  const own = collection.type === 'timeseries' ? ofSeries(spec, collection.options) : spec;
-  const others = collection.indexes.filter(({ name }) => name !== own['name']);
-  return { ...collection, indexes: [...others, own] };
+/** Adds the index of `createIndexes` or `commitIndexBuild`. For a time series the oplog has it as it is on the buckets. */
+export async function withIndex(
+  collection: ModelledCollection,
+  spec: Document,
+  scratch: Scratch,
+): Promise<ModelledCollection> {
+  if (collection.type !== 'timeseries') return withSpec(collection, spec);
+  const { client, at, signal } = scratch;
+  const buckets = { ...at, name: storedName({ ...at, type: collection.type }) };
+  const listed = await listedAfter(collection, spec['name'], scratch, async () => {
+    await (await indexBuilder(client, buckets, collection.options, signal)).create([spec]);
+  });
+  return withSpec(collection, listed ?? spec['originalSpec'] ?? spec);
 }
 
 export function withoutIndex(collection: ModelledCollection, name: string): ModelledCollection {
@@ -46,31 +56,41 @@ export function withoutIndex(collection: ModelledCollection, name: string): Mode
   return { ...collection, indexes: collection.indexes.filter(isKept) };
 }
 
-/** `change`: the field `index` of `collMod`. */
-export function withChangedIndex(collection: ModelledCollection, change: Document): ModelledCollection {
-  const { name, keyPattern: _named, hidden, expireAfterSeconds, ...rest } = change;
-  // The oplog has a long here, but an index that is built has an int.
-  const expiry = expireAfterSeconds === undefined ? {} : { expireAfterSeconds: new Int32(Number(expireAfterSeconds)) };
-  const indexes = collection.indexes.map((index) => {
-    if (index['name'] !== name) return index;
-    const { hidden: _before, ...others } = index;
-    const isHidden = hidden === undefined ? index['hidden'] === true : hidden === true;
-    return { ...others, ...rest, ...expiry, ...(isHidden && { hidden: true }) };
+/** `change` is the field `index` of `collMod`. */
+export async function withChangedIndex(
+  collection: ModelledCollection,
+  change: Document,
+  scratch: Scratch,
+): Promise<ModelledCollection> {
+  const spec = collection.indexes.find(({ name }) => name === change['name']);
+  if (spec === undefined) return collection;
+  const listed = await listedAfter(collection, spec['name'], scratch, async () => {
+    const builder = await indexBuilder(scratch.client, scratch.at, collection.options, scratch.signal);
+    await builder.create([spec]);
+    await builder.modify(change);
   });
-  return { ...collection, indexes };
+  return withSpec(collection, listed ?? { ...spec, ...change });
 }
 
-/** The server builds it on the buckets, but whoever makes it names the fields of the measurements. */
-function ofSeries(spec: Document, { timeseries }: Document): Document {
-  const { originalSpec, ...own } = spec;
-  if (originalSpec) return originalSpec as Document;
-  const meta = String((timeseries as Document)['metaField'] ?? '');
-  const key: Document = {};
-  for (const [field, direction] of Object.entries(own['key'] as Document)) {
-    const [, end, measured] = /^control\.(min|max)\.(.*)$/.exec(field) ?? [];
-    if (field === 'meta' || field.startsWith('meta.')) key[meta + field.slice('meta'.length)] = direction;
-    else if (measured !== undefined && !Object.hasOwn(key, measured)) key[measured] = direction;
-    else if (end === undefined) key[field] = direction;
-  }
-  return { ...own, key };
+/** It keeps the place of an index of the same name. */
+function withSpec(collection: ModelledCollection, spec: Document): ModelledCollection {
+  const byName = new Map([...collection.indexes, spec].map((each) => [each['name'], each]));
+  return { ...collection, indexes: [...byName.values()] };
+}
+
+/** Undefined if the server refuses the work, as an older one may. It will then refuse the index at the end, too, where that is reported. */
+async function listedAfter(
+  { options, leftOut }: ModelledCollection,
+  index: unknown,
+  { client, at }: Scratch,
+  work: () => Promise<void>,
+): Promise<Document | undefined> {
+  if (leftOut !== undefined) return undefined;
+  const empty = { options, indexes: [] };
+  await dropCollection(client, at); // An interrupted attempt may have left it.
+  await createCollection(client, at, empty);
+  await dropDefaultIndex(client, at, empty);
+  const listed = (await isAccepted(work())) ? await listIndexes(client, at.database, at.name) : [];
+  await dropCollection(client, at);
+  return listed.find(({ name }) => name === index);
 }

@@ -15,7 +15,7 @@ export interface BatchedOperation {
 
 export interface OperationBatchOptions {
   readonly client: MongoClient;
-  /** In this collection a document may already be gone when it is changed. */
+  /** In this collection, as the oplog calls it, a document may already be gone when it is changed. */
   readonly mayLack: (namespace: string) => boolean;
   /** An interrupted attempt may have applied these and later ones. Then a document may already be gone. */
   readonly isRepeated: () => boolean;
@@ -87,7 +87,7 @@ export class OperationBatch {
       return true;
     } catch (error) {
       if (!isUpdateFailed(error) && !(await this.#isGone(each, error))) throw error;
-      if (this.#options.isRepeated() || this.#options.mayLack(String(each.operation['ns']))) return false;
+      if (this.#options.isRepeated() || this.#options.mayLack(namespaceOf(each.to))) return false;
       throw appError('damaged', 'backup.lacks-document-changed', { ns: namespaceOf(each.to) }, { cause: error });
     }
   }

@@ -2,17 +2,25 @@
 // side databases only. Returns the collections and indexes that result; indexes are built later. A collection that the server refuses is
 // left out, and the rest goes on. On the way it notes points where another attempt can continue.
 
-import { MongoServerError, type Document, type MongoClient } from 'mongodb';
+import type { Document, MongoClient } from 'mongodb';
 import { AppError } from '../../../../shared/errors.ts';
 import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
 import type { OwnNames } from '../../../mongo/own-names.ts';
+import { decodeDocument, rawDocument } from '../../../mongo/values/documents.ts';
 import { hasEmptyTimestamp, restoreEmptyTimestamps } from '../bson/insert-raw.ts';
-import { exactDocument, nearestDocument, rawDocument } from '../bson/exact-document.ts';
 import { storedName } from '../collections/list-collections.ts';
 import { namedPlaceOf, namespaceOf, placeOf, seriesName, type Place } from '../collections/names.ts';
-import { createCollection } from '../restore/load-collection.ts';
+import type { TypedPlace } from '../in-place/restore-names.ts';
+import { createCollection, dropCollection } from '../restore/load-collection.ts';
 import { isRefusal, reasonOf } from '../server-errors.ts';
-import { created, withChangedIndex, withIndex, withoutIndex, type ModelledCollection } from './catalogue-model.ts';
+import {
+  created,
+  withChangedIndex,
+  withIndex,
+  withoutIndex,
+  type ModelledCollection,
+  type Scratch,
+} from './catalogue-model.ts';
 import { commandOf, innerOperations, partOfTransaction, type Entry, type Operation } from './entries.ts';
 import { OperationBatch } from './operation-batch.ts';
 import { CannotGoOn, isRepeatable, ReplayPoints, type NewPoint, type ReplayPoint } from './replay-point.ts';
@@ -34,7 +42,9 @@ export interface ReplayOptions {
   /** Only these collections, as `database.collection`. `needed`: followed on the way; `asked`: wanted in the end. Null for all. */
   readonly only: { readonly needed: ReadonlySet<string>; readonly asked: ReadonlySet<string> } | null;
   /** Where a collection of that name is made. */
-  readonly placeOf: (collection: Place) => Place;
+  readonly placeOf: (collection: TypedPlace) => Place;
+  /** A free name in the database that a collection is made in. */
+  readonly scratchName: string;
   /** Where an interrupted attempt stopped. Its collections count, not those of the set. */
   readonly from: ReplayPoint | null;
   /** The replay waits until the point is noted. */
@@ -43,7 +53,6 @@ export interface ReplayOptions {
   readonly onOperations: (count: number) => void;
 }
 
-const NAMESPACE_NOT_FOUND = 26;
 /** Only their end counts, or they do not change documents. */
 const WITHOUT_EFFECT = /^(startIndexBuild|abortIndexBuild|commitTransaction|abortTransaction|dbCheck)$/;
 
@@ -127,8 +136,7 @@ class Replaying {
     if (operation.op === 'n') return;
     if (operation.op === 'c') return this.#command(operation, isInside);
     const { namespace } = operation;
-    const stored = placeOf(namespace);
-    const { database, name } = stored;
+    const { database, name } = placeOf(namespace);
     if (!this.#isWanted(database)) return;
     if (name === 'system.views') return this.#changeView(database, operation);
     const named = namedPlaceOf(namespace);
@@ -142,7 +150,8 @@ class Replaying {
     if (!isRepeatable(collection)) await this.#points.lose();
     this.#points.count();
     const { op, o, o2 } = operation;
-    const place = this.#options.placeOf(stored);
+    const side = this.#options.placeOf(collection);
+    const place = { ...side, name: storedName({ ...side, type: collection.type }) };
     const of = { op, ns: namespaceOf(place), o: rawDocument(o), ...(op === 'u' && o2 && { o2: rawDocument(o2) }) };
     await this.#batch.add({ operation: of, to: named, bytes: o.length });
     // A change keeps empty timestamps, because its values are nested.
@@ -165,7 +174,13 @@ class Replaying {
     // An earlier point would still count on it.
     await this.#points.lose();
     const { database, name } = place;
-    const known = this.#find(place) ?? { database, name, type: 'collection', options: {}, indexes: [] };
+    const known: ModelledCollection = this.#find(place) ?? {
+      database,
+      name,
+      type: 'collection',
+      options: {},
+      indexes: [],
+    };
     if (known.type !== 'view') await this.#dropThere(known);
     this.#put({ ...known, leftOut: reasonOf(error) });
   }
@@ -181,12 +196,15 @@ class Replaying {
     if (MUST_STAND_ALONE.has(command)) await this.#points.alone(isInside);
     else await this.#batch.flush();
     this.#points.collectionsChanged();
-    const named = String(nearestDocument(operation.o)[command]);
+    const o = decodeDocument(operation.o);
+    const named = String(o[command]);
     const place = { database, name: seriesName(named) ?? named };
     const isOfOne = command !== 'renameCollection' && command !== 'dropDatabase';
     if (isOfOne && !this.#isNeeded(place)) return;
     try {
-      await this.#define(command, place, exactDocument(operation.o));
+      // MongoDB 8.0 keeps options of `collMod` that older members do not know outside of the command.
+      const later = operation.o2 && decodeDocument(operation.o2)['backwardsIncompatibleCollModParameters'];
+      await this.#define(command, place, later ? { ...o, ...later } : o);
     } catch (error) {
       if (command !== 'create' && this.#find(place) === undefined) throw error;
       await this.#leaveOut(place, error);
@@ -208,13 +226,13 @@ class Replaying {
         return this.#rename(String(o[command]), String(o['to']));
       case 'createIndexes': {
         const { createIndexes: _collection, ...spec } = o;
-        return this.#change(known, (collection) => withIndex(collection, spec));
+        return this.#addIndexes(known, [spec]);
       }
       case 'commitIndexBuild':
-        return this.#change(known, (collection) => (o['indexes'] as Document[]).reduce(withIndex, collection));
+        return this.#addIndexes(known, o['indexes'] as Document[]);
       case 'dropIndexes':
       case 'deleteIndexes':
-        return this.#change(known, (collection) => withoutIndex(collection, String(o['index'])));
+        return known && this.#put(withoutIndex(known, String(o['index'])));
       case 'collMod':
         return this.#modify(known, o);
       default:
@@ -236,13 +254,8 @@ class Replaying {
     if (isThere) await this.#dropThere(collection);
   }
 
-  async #dropThere(collection: Place): Promise<void> {
-    try {
-      const place = this.#options.placeOf(collection);
-      await this.#run(place.database, { drop: place.name });
-    } catch (error) {
-      if (!(error instanceof MongoServerError && error.code === NAMESPACE_NOT_FOUND)) throw error;
-    }
+  #dropThere(collection: ModelledCollection): Promise<void> {
+    return dropCollection(this.#options.client, this.#options.placeOf(collection));
   }
 
   async #rename(from: string, to: string): Promise<void> {
@@ -260,7 +273,7 @@ class Replaying {
   }
 
   async #renameThere(moved: ModelledCollection, target: Place): Promise<void> {
-    const [now, then] = [this.#options.placeOf(moved), this.#options.placeOf(target)];
+    const [now, then] = [this.#options.placeOf(moved), this.#options.placeOf({ ...moved, ...target })];
     const stored = ({ database, name }: Place): string =>
       namespaceOf({ database, name: storedName({ name, type: moved.type }) });
     const renaming = { renameCollection: stored(now), to: stored(then), dropTarget: true };
@@ -280,7 +293,7 @@ class Replaying {
 
   async #modify(known: ModelledCollection | undefined, { collMod: _name, index, ...options }: Document): Promise<void> {
     if (!known) return;
-    if (index) this.#put(withChangedIndex(known, index as Document));
+    if (index) this.#put(await withChangedIndex(known, index as Document, this.#scratchFor(known)));
     const { expireAfterSeconds, ...others } = options;
     const now = this.#find(known)!;
     if (expireAfterSeconds !== undefined) {
@@ -293,14 +306,14 @@ class Replaying {
   }
 
   async #changeView(database: string, { op, o, o2 }: Operation): Promise<void> {
-    const { _id } = nearestDocument(op === 'u' ? o2! : o);
+    const { _id } = decodeDocument(op === 'u' ? o2! : o);
     const place = { database, name: String(_id).slice(database.length + 1) };
     const isSeries = this.#find(place)?.type === 'timeseries';
     if (isSeries || !this.#isNeeded(place)) return; // a series has a view of its own
     this.#points.collectionsChanged();
     if (op === 'd') return void this.#collections.delete(namespaceOf(place));
     try {
-      const { _id: _same, ...options } = exactDocument(o);
+      const { _id: _same, ...options } = decodeDocument(o);
       if (Object.hasOwn(options, '$v')) throw unsupported('backup.cannot-replayed.view', { view: String(_id) });
       this.#put({ ...place, type: 'view', options, indexes: [] });
     } catch (error) {
@@ -312,8 +325,14 @@ class Replaying {
     return this.#options.client.db(database).command({ ...command, writeConcern: { w: 'majority' } });
   }
 
-  #change(known: ModelledCollection | undefined, change: (collection: ModelledCollection) => ModelledCollection): void {
-    if (known) this.#put(change(known));
+  async #addIndexes(known: ModelledCollection | undefined, specs: readonly Document[]): Promise<void> {
+    if (!known) return;
+    for (const spec of specs) this.#put(await withIndex(this.#find(known)!, spec, this.#scratchFor(known)));
+  }
+
+  #scratchFor(collection: ModelledCollection): Scratch {
+    const { client, signal, scratchName: name } = this.#options;
+    return { client, signal, at: { database: this.#options.placeOf(collection).database, name } };
   }
 
   #put(collection: ModelledCollection): void {

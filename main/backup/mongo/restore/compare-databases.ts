@@ -22,8 +22,8 @@ export interface CompareDatabasesOptions {
   readonly client: MongoClient;
   readonly set: OpenSet;
   readonly collections: readonly MongoCollectionInSet[];
-  /** Where a database of the set was restored to. */
-  readonly placeOf: (database: string) => string;
+  /** Where a collection of the set was restored to. */
+  readonly placeOf: (collection: MongoCollectionInSet) => Place;
   readonly pace: Pace;
   readonly signal: AbortSignal;
   readonly onDocuments: (documents: number, bytes: number) => void;
@@ -34,10 +34,10 @@ export function compareDatabases(options: CompareDatabasesOptions): Promise<read
   const { client, collections, placeOf } = options;
   return withPool(async (pool) => {
     const differences: MongoDifference[] = [];
-    for (const [database, mine] of Map.groupBy(collections, (each) => each.database)) {
-      const found = await listCollections(client, placeOf(database));
+    for (const [database, mine] of Map.groupBy(collections, (each) => placeOf(each).database)) {
+      const found = await listCollections(client, database);
       for (const collection of mine) {
-        const there = found.find(({ name }) => name === collection.name);
+        const there = found.find(({ name }) => name === placeOf(collection).name);
         const kinds =
           there?.type === collection.type ? await compareOne(collection, there, pool, options) : ['missing'];
         differences.push(...kinds.map((kind) => ({ kind, where: namespaceOf(collection) }) as MongoDifference));
@@ -53,7 +53,7 @@ async function compareOne(
   pool: WorkerPool,
   options: CompareDatabasesOptions,
 ) {
-  const at = { database: options.placeOf(collection.database), name: collection.name };
+  const at = options.placeOf(collection);
   const metadata = await readMetadata(options.set, collection);
   const hasDocuments = collection.dataFile !== null;
   const content = hasDocuments && differenceOf(await readContent({ ...options, collection, at, pool }), collection);

@@ -1,6 +1,6 @@
-// Makes one collection of a set again: options, documents, and later its indexes.
+// Makes one collection of a set again: its options and its documents.
 
-import type { Document, MongoClient } from 'mongodb';
+import { type Document, type MongoClient, MongoServerError } from 'mongodb';
 import { appError } from '../../../kit/app-error.ts';
 import { isUnauthorized } from '../../../mongo/errors.ts';
 import { CHUNK_BYTES, freeChunk } from '../../set/compression.ts';
@@ -16,12 +16,14 @@ import { addHashes, ContentHash, hashKindOf, type HashKind } from '../bson/conte
 import { insertRaw } from '../bson/insert-raw.ts';
 import { batchSizeOf, readRawBatches } from '../bson/raw-batches.ts';
 import { type DocumentRun, documentRuns } from '../bson/split-documents.ts';
-import { listIndexes, storedName, withoutNamespace } from '../collections/list-collections.ts';
-import { comparableIndexes, isMadeWithCollection, parseMetadata, type Metadata } from '../collections/metadata.ts';
+import { changeLimits, exceededCaps } from '../collections/limits.ts';
+import { storedName } from '../collections/list-collections.ts';
+import { parseMetadata, type Metadata } from '../collections/metadata.ts';
 import type { Place } from '../collections/names.ts';
 import { isRefusal, type Refused } from '../server-errors.ts';
 
 const BATCHES_AT_ONCE = 2;
+const NAMESPACE_NOT_FOUND = 26;
 /** There is already another document with this _id. */
 const DUPLICATE_KEY = 11_000;
 
@@ -38,7 +40,27 @@ export async function readMetadata(set: OpenSet, { metadataFile }: MongoCollecti
  */
 export async function createCollection(client: MongoClient, to: Destination, { options }: Metadata): Promise<void> {
   const { autoIndexId: _obsolete, uuid: _uuid, expireAfterSeconds: _later, ...rest } = options;
-  await client.db(to.database).command({ create: to.name, ...rest, writeConcern: { w: 'majority' } });
+  const run = (command: Document) => client.db(to.database).command({ ...command, writeConcern: { w: 'majority' } });
+  const { capped: _capped, size, ...uncapped } = rest;
+  // Only `convertToCapped` can give a clustered collection a size.
+  const isConverted = size !== undefined && rest['clusteredIndex'] !== undefined;
+  await run({ create: to.name, ...(isConverted ? uncapped : rest) });
+  if (isConverted) await run({ convertToCapped: to.name, size });
+}
+
+/** Does nothing if there is no such collection. */
+export async function dropCollection(client: MongoClient, { database, name }: Place): Promise<void> {
+  const majority = { writeConcern: { w: 'majority' } };
+  try {
+    // A server refuses to drop stored functions, except as an entry of an oplog.
+    if (name === 'system.js')
+      await client
+        .db('admin')
+        .command({ applyOps: [{ op: 'c', ns: `${database}.$cmd`, o: { drop: name } }], ...majority });
+    else await client.db(database).command({ drop: name, ...majority });
+  } catch (error) {
+    if (!(error instanceof MongoServerError && error.code === NAMESPACE_NOT_FOUND)) throw error;
+  }
 }
 
 export interface LoadOptions {
@@ -55,6 +77,15 @@ export interface LoadOptions {
  * because order is part of it.
  */
 export async function loadDocuments(options: LoadOptions, metadata: Metadata): Promise<Refused | null> {
+  const { client, collection, to } = options;
+  const limits = exceededCaps(metadata, collection);
+  await changeLimits(client, to, limits, 'lift');
+  const refused = await insertDocuments(options, metadata);
+  await changeLimits(client, to, limits, 'reinstate');
+  return refused;
+}
+
+async function insertDocuments(options: LoadOptions, metadata: Metadata): Promise<Refused | null> {
   const { client, set, collection, to, signal, onDocuments } = options;
   if (collection.dataFile === null) return null;
   const hash = new ContentHash(hashKindOf(collection.contentHash));
@@ -179,66 +210,6 @@ export async function readContent(options: ReadContentOptions): Promise<Content>
     onDocuments(documents, bytes);
   }
   return digest.end();
-}
-
-/** Builds all indexes and compares them with the set. Returns the names of those that the server refuses. */
-export async function buildIndexes(
-  client: MongoClient,
-  at: Destination,
-  { indexes, options }: Metadata,
-  { isReplicaSet, signal }: { readonly isReplicaSet: boolean; readonly signal: AbortSignal },
-): Promise<readonly string[]> {
-  const staying = await dropUnaskedIndex(client, at, { indexes, options });
-  const specs = indexes.filter((spec) => !isMadeWithCollection(spec)).map(withoutNamespace);
-  const build = async (some: readonly Document[]): Promise<void> => {
-    const command = {
-      createIndexes: at.name,
-      indexes: some,
-      // A member that is down must not delay a restore.
-      ...(isReplicaSet ? { commitQuorum: 'majority', writeConcern: { w: 'majority' } } : {}),
-    };
-    // Without a majority the server waits for ever. The run ends that when it loses its lease.
-    await client.db(at.database).command(command, { signal });
-  };
-  const refused = new Set<unknown>();
-  const buildOrRefuse = (some: readonly Document[], onRefused: () => unknown): Promise<unknown> =>
-    build(some).catch((error: unknown) => {
-      if (!isRefusal(error)) throw error;
-      return onRefused();
-    });
-  const oneByOne = async (): Promise<void> => {
-    for (const spec of specs) await buildOrRefuse([spec], () => refused.add(spec['name']));
-  };
-  if (specs.length > 0) await buildOrRefuse(specs, oneByOne);
-  const built = (await listIndexes(client, at.database, at.name)).filter(({ name }) => name !== staying);
-  if (comparableIndexes(built) !== comparableIndexes(indexes.filter(({ name }) => !refused.has(name)))) {
-    throw damaged('damage.indexes-not-those-set-after', { database: at.database, name: at.name });
-  }
-  return [...refused].map(String);
-}
-
-/**
- * From MongoDB 6.3 a new time series gets an index by itself, which the saved one may lack, or have under another name. Returns its name if
- * it has to stay: the role `restore` may drop no index, and one index more is no reason to give up the series.
- */
-async function dropUnaskedIndex(
-  client: MongoClient,
-  at: Destination,
-  { indexes, options }: Metadata,
-): Promise<string | null> {
-  const { metaField, timeField } = (options['timeseries'] ?? {}) as Document;
-  if (metaField === undefined) return null;
-  const index = `${metaField}_1_${timeField}_1`;
-  const named = (specs: readonly Document[]) => specs.filter(({ name }) => name === index);
-  const there = named(await listIndexes(client, at.database, at.name));
-  if (there.length === 0 || comparableIndexes(there) === comparableIndexes(named(indexes))) return null;
-  try {
-    await client.db(at.database).command({ dropIndexes: at.name, index, writeConcern: { w: 'majority' } });
-    return null;
-  } catch (error) {
-    if (!isUnauthorized(error)) throw error;
-    return index;
-  }
 }
 
 /** Hashes documents in the workers, as a server sends them. */

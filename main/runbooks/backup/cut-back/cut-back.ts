@@ -69,7 +69,7 @@ function changesOf(context: RunbookContext, { id, placements }: CutBackData): Pr
   return onPrimary((_context, client) =>
     atOnce(placements, READ_AT_ONCE, async (each) => {
       const { database, name, was, restored } = each;
-      const old = was?.type === 'collection' ? { database, name: beforeCollection(id, name) } : null;
+      const old = was?.type === 'collection' ? { database, name: beforeCollection(id, { database, name }) } : null;
       const now = restored.type === 'collection' ? await figuresOf(client, each) : null;
       return {
         where: namespaceOf(each),
@@ -107,8 +107,8 @@ const putBack = ({ id, placements }: CutBackData): ActStep => {
     id: 'put-back',
     title: text('act.putBack'),
     commands: collections.flatMap(({ database, name, was }) => [
-      rename(database, name, sideCollection(id, name)),
-      ...(was?.type === 'collection' ? [rename(database, beforeCollection(id, name), name)] : []),
+      rename(database, name, sideCollection(id, { database, name })),
+      ...(was?.type === 'collection' ? [rename(database, beforeCollection(id, { database, name }), name)] : []),
     ]),
     cancellable: false,
     cleanUpTitle: text('cleanUp.putBack'),

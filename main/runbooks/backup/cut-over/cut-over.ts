@@ -4,8 +4,9 @@
 import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
 import { startExpiry } from '../../../backup/mongo/collections/expiry.ts';
+import { changeLimits, limitsOf, type Limit } from '../../../backup/mongo/collections/limits.ts';
 import { namespaceOf, type Place } from '../../../backup/mongo/collections/names.ts';
-import { copyCollection } from '../../../backup/mongo/in-place/copy-collection.ts';
+import { figuresOf } from '../../../backup/mongo/in-place/collection-figures.ts';
 import { areInPlace, readNames, throughElections } from '../../../backup/mongo/in-place/put-in-place.ts';
 import { beforeCollection, sideCollection } from '../../../backup/mongo/in-place/restore-names.ts';
 import { readRestoredRecords } from '../../../backup/mongo/in-place/restored-record.ts';
@@ -22,14 +23,24 @@ import {
   withMongoErrors,
 } from '../../mongo/primary.ts';
 import { field, journalledAct, wordsIn } from '../../parts.ts';
-import { placeAll, placeBack, placementsOf, rememberRestored, renameCommand, restoredNamed } from '../restored.ts';
+import {
+  copyToName,
+  isCopied,
+  tellIndexFaults,
+  placeAll,
+  placeBack,
+  placementsOf,
+  rememberRestored,
+  renameCommand,
+  restoredNamed,
+} from '../restored.ts';
 import { countsCheck, sameCheck, spaceCheck, stillCheck } from './checks.ts';
 import {
   changesOf,
   chooseWaiting,
+  incompleteAmong,
   isElsewhere,
   warningsOf,
-  type CopiedEntry,
   type CutOverData,
   type CutOverEntry,
 } from './plan.ts';
@@ -56,9 +67,11 @@ export const backupCutOver = defineRunbook({
     const waiting = chooseWaiting(found, collections);
     const chosen = [...waiting.placed, ...waiting.copied];
     const client = mongoOf(context).client();
+    const incomplete = incompleteAmong(found, collections);
     const data: CutOverData = {
       id: found.id,
       acceptDifferences: acceptDifferences === 'true',
+      ...(incomplete.length > 0 && { incomplete }),
       copies: waiting.copied.map(({ database, name, at, expiry }) => ({
         database,
         name,
@@ -66,7 +79,12 @@ export const backupCutOver = defineRunbook({
         ...(expiry && { expiry }),
       })),
       entries: waiting.placed.map(({ database, name, at, uuid, live, documents, expiry, restored: { type } }) => ({
-        ...{ database, name, at, uuid, documents, ...(expiry && { expiry }) },
+        database,
+        name,
+        at,
+        uuid,
+        documents,
+        ...(expiry && { expiry }),
         type: type === 'view' ? 'view' : 'collection',
         live: live && { type: live.type, uuid: live.uuid },
       })),
@@ -117,7 +135,9 @@ const bringBeside = ({ id, entries }: CutOverData): ActStep => {
   return journalledAct('brought', {
     id: 'bring',
     title: text('act.bring'),
-    commands: away.map(({ database, name, at }) => renameCommand(at, { database, name: sideCollection(id, name) })),
+    commands: away.map(({ database, name, at }) =>
+      renameCommand(at, { database, name: sideCollection(id, { database, name }) }),
+    ),
     cancellable: true,
     act: onPrimary(async (context) => {
       if (context.recorded('bringing') !== true) {
@@ -142,7 +162,7 @@ async function requireFree(context: StepContext, id: string, away: readonly CutO
   for (const [database, mine] of Map.groupBy(away, (each) => each.database)) {
     const names = await readNames(client, database);
     for (const { name, at } of mine) {
-      const side = sideCollection(id, name);
+      const side = sideCollection(id, { database, name });
       if (names.has(side) && (await readNames(client, at.database, at.name)).has(at.name))
         taken.push(`${database}.${side}`);
     }
@@ -154,14 +174,25 @@ async function requireFree(context: StepContext, id: string, away: readonly CutO
 /** Interrupted in the middle, the server removes its half copy by itself; a whole one whose original is still there is made anew. */
 async function bringOne(context: StepContext, id: string, { database, name, at }: CutOverEntry): Promise<void> {
   const client = mongoOf(context).client();
-  const side = sideCollection(id, name);
-  const isBrought = (await readNames(client, database, side)).has(side);
-  if (!(await readNames(client, at.database, at.name)).has(at.name)) {
-    if (isBrought) return;
-    throw appError('conflict', 'backup.gone', { namespaceOf: namespaceOf(at) });
-  }
-  const command = { renameCollection: namespaceOf(at), to: `${database}.${side}`, dropTarget: isBrought, ...MAJORITY };
-  await client.db('admin').command(command);
+  const side = { database, name: sideCollection(id, { database, name }) };
+  const exists = async (place: Place): Promise<boolean> =>
+    (await readNames(client, place.database, place.name)).has(place.name);
+  const lifted = `lifted ${namespaceOf(at)}`;
+  let limits = context.recorded(lifted) as readonly Limit[] | undefined;
+  const isBrought = await exists(side);
+  if (await exists(at)) {
+    limits ??= await limitsOf(client, at, await figuresOf(client, at));
+    if (limits.length > 0) await context.record(lifted, limits);
+    try {
+      await changeLimits(client, at, limits, 'lift');
+      const names = { renameCollection: namespaceOf(at), to: namespaceOf(side) };
+      await client.db('admin').command({ ...names, dropTarget: isBrought, ...MAJORITY });
+    } catch (error) {
+      if (isRefusal(error)) await changeLimits(client, at, limits, 'reinstate');
+      throw error;
+    }
+  } else if (!isBrought) throw appError('conflict', 'backup.gone', { namespaceOf: namespaceOf(at) });
+  await changeLimits(client, side, limits ?? [], 'reinstate');
 }
 
 const placeBeside = (data: CutOverData): ActStep => {
@@ -174,9 +205,9 @@ const placeBeside = (data: CutOverData): ActStep => {
     title: text('act.place'),
     commands: collections.flatMap(({ database, name, live }) => [
       ...(live?.type === 'collection'
-        ? [renameCommand({ database, name }, { database, name: beforeCollection(id, name) })]
+        ? [renameCommand({ database, name }, { database, name: beforeCollection(id, { database, name }) })]
         : []),
-      renameCommand({ database, name: sideCollection(id, name) }, { database, name }),
+      renameCommand({ database, name: sideCollection(id, { database, name }) }, { database, name }),
     ]),
     cancellable: false,
     cleanUpTitle: text('cleanUp.place'),
@@ -188,6 +219,7 @@ const placeBeside = (data: CutOverData): ActStep => {
     act: onPrimary(async (context) => {
       const wasBegun = placementsOf(context) !== undefined;
       if (!wasBegun) await throughElections(() => rememberFromServer(context, id));
+      for (const where of data.incomplete ?? []) await context.missing(where, text('missing.restore', { where }));
       const placed = await placeAll(context, (each) => chosen.has(namespaceOf(each)));
       const { longestGapMs: gapMs, tookMs, latecomers } = placed;
       const key = wasBegun ? 'place.resumed' : latecomers > 0 ? 'place.late' : 'place.done';
@@ -253,7 +285,10 @@ const copyBeside = ({ copies = [] }: CutOverData): ActStep =>
       let collections = 0;
       for (const entry of copies) {
         try {
-          await throughElections(() => copyOne(context, entry), context.signal);
+          await throughElections(
+            () => copyToName(context, entry, (faults) => tellIndexFaults(context, entry, faults)),
+            context.signal,
+          );
           collections += 1;
         } catch (error) {
           if (!isRefusal(error)) throw error;
@@ -267,28 +302,6 @@ const copyBeside = ({ copies = [] }: CutOverData): ActStep =>
       return text('copy.done', { collections });
     }),
   });
-
-const copied = (at: Place): string => `copied ${namespaceOf(at)}`;
-
-/** Both were found equal. */
-function isCopied(context: StepContext, at: Place): boolean {
-  return context.recorded(copied(at)) === true;
-}
-
-/** The one beside goes when both were found equal; stored functions, which nobody may drop, go with their database. */
-async function copyOne(context: StepContext, { at, expiry, ...to }: CopiedEntry): Promise<void> {
-  const client = mongoOf(context).client();
-  const begun = `copying ${namespaceOf(to)}`;
-  if (isCopied(context, at)) return;
-  if (context.recorded(begun) !== true) {
-    if ((await readNames(client, to.database, to.name)).has(to.name))
-      throw appError('conflict', 'backup.somebody-taken-name-meanwhile');
-    await context.record(begun, true);
-  }
-  await copyCollection({ client, from: at, to, expiry, signal: context.signal });
-  await context.record(copied(at), true);
-  if (!at.name.startsWith('system.')) await client.db(at.database).dropCollection(at.name, MAJORITY);
-}
 
 const letExpire = ({ entries }: CutOverData): ActStep => {
   const expiring = entries.flatMap(({ expiry, ...place }) => (expiry ? [{ ...place, expiry }] : []));
@@ -311,9 +324,18 @@ const letExpire = ({ entries }: CutOverData): ActStep => {
     ]),
     cancellable: false,
     act: onPrimary(async (context, client) => {
-      for (const { database, name, expiry } of expiring)
-        await throughElections(() => startExpiry(client, { database, name }, expiry), context.signal);
-      return text('expire.done', { collections: expiring.length });
+      let collections = 0;
+      for (const { expiry, ...place } of expiring) {
+        try {
+          await throughElections(() => startExpiry(client, place, expiry), context.signal);
+          collections += 1;
+        } catch (error) {
+          if (!isRefusal(error)) throw error;
+          const where = namespaceOf(place);
+          await context.missing(`${where} TTL`, text('missing.expiry', { where, reason: reasonOf(error) }));
+        }
+      }
+      return text('expire.done', { collections });
     }),
   });
 };

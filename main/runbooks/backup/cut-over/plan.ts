@@ -14,9 +14,9 @@ import {
   type LocatedCollection,
 } from '../../../backup/mongo/in-place/find-restored.ts';
 import type { Entry, Placement } from '../../../backup/mongo/in-place/put-in-place.ts';
-import { hasRoomForNames } from '../../../backup/mongo/in-place/restore-names.ts';
 import { atOnce } from '../../../kit/at-once.ts';
 import { timeText } from '../../parts.ts';
+import type { CopiedEntry } from '../restored.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 export interface CutOverEntry extends Place {
@@ -30,17 +30,13 @@ export interface CutOverEntry extends Place {
   readonly expiry?: Expiry;
 }
 
-/** What MongoDB cannot rename: it is copied to its own name, which is free. */
-export interface CopiedEntry extends Place {
-  readonly at: Place;
-  readonly expiry?: Expiry;
-}
-
 export interface CutOverData {
   readonly id: string;
   readonly entries: readonly CutOverEntry[];
   /** Absent: none. */
   readonly copies?: readonly CopiedEntry[];
+  /** Namespaces that the restore left out or did not restore completely. */
+  readonly incomplete?: readonly string[];
   readonly acceptDifferences: boolean;
 }
 
@@ -69,8 +65,7 @@ export function chooseWaiting(found: FoundRestore, patterns: string | undefined)
   const chosen = waiting.filter((each) => words === null || words.some((word) => matches(word, namespaceOf(each))));
   const wayOf = (each: LocatedCollection): keyof Waiting => {
     if (!canBePlaced(each)) return each.live === null && each.state === 'beside' ? 'copied' : 'left';
-    const hasRoom = each.restored.type !== 'collection' || hasRoomForNames(each.database, each.name);
-    return each.live?.type !== 'timeseries' && hasRoom ? 'placed' : 'left';
+    return each.live?.type !== 'timeseries' ? 'placed' : 'left';
   };
   const { placed = [], copied = [], left = [] } = Object.groupBy(chosen, wayOf);
   if (left.length > 0 && (words !== null || placed.length + copied.length === 0))
@@ -83,6 +78,12 @@ export function chooseWaiting(found: FoundRestore, patterns: string | undefined)
       { advice: waiting.length === 0 ? 'backup.in-place-already.hint' : 'backup.waiting.hint' },
     );
   return { placed, copied, left };
+}
+
+/** What the restore lacks of the collections that are asked for. */
+export function incompleteAmong({ record }: FoundRestore, patterns: string | undefined): readonly string[] {
+  const isAsked = (namespace: string): boolean => wordsOf(patterns ?? '*').some((word) => matches(word, namespace));
+  return (record?.incomplete ?? []).filter(isAsked);
 }
 
 const READ_AT_ONCE = 8;
@@ -128,11 +129,12 @@ function indexesOf(shapes: Awaited<ReturnType<typeof shapesOf>>, place: Paramete
 
 export function warningsOf(
   { record, kept }: FoundRestore,
-  { entries, copies = [] }: CutOverData,
+  { entries, copies = [], incomplete = [] }: CutOverData,
   left: readonly LocatedCollection[],
 ): readonly Text[] {
   const expiring = [...entries, ...copies].filter(({ expiry }) => expiry);
   return [
+    ...(incomplete.length > 0 ? [text('warning.incomplete', { names: incomplete.join(', ') })] : []),
     text('warning.lost', { moment: timeText(record!.momentMs) }),
     text('warning.gap'),
     ...(entries.some(isElsewhere) ? [text('warning.brings')] : []),

@@ -4,7 +4,7 @@
 import type { DrillVerdict } from '../../../../shared/model/backup.ts';
 import { text, type Wording } from '../../../../shared/text.ts';
 import { accountCollections, isAccounts } from '../../../backup/mongo/collections/names.ts';
-import { shortIdOf, sideDatabase } from '../../../backup/mongo/in-place/restore-names.ts';
+import { shortIdOf, besidePlace } from '../../../backup/mongo/in-place/restore-names.ts';
 import { compareAccounts, compareDatabases } from '../../../backup/mongo/restore/compare-databases.ts';
 import { compareFamilies } from '../../../backup/redis/restore/compare-families.ts';
 import type { Manifest } from '../../../backup/set/manifest.ts';
@@ -121,7 +121,7 @@ async function compareMongo(context: StepContext, set: OpenSet) {
   const differences = await withMongoErrors(errorPart('drill.server'), async () => [
     ...(await compareDatabases({
       ...{ client, set, collections, pace, signal },
-      placeOf: (database) => sideDatabase(id, database),
+      placeOf: (collection) => besidePlace(id, collection),
       onDocuments: (_documents, bytes) => read.add(bytes),
     })),
     ...(await compareAccounts({ client, collections: all, pace, signal })),

@@ -10,6 +10,7 @@ import { namespaceOf } from '../../../backup/mongo/collections/names.ts';
 import { figuresOf } from '../../../backup/mongo/in-place/collection-figures.ts';
 import { findRestored, type FoundRestore, type LeftCollection } from '../../../backup/mongo/in-place/find-restored.ts';
 import { readNames } from '../../../backup/mongo/in-place/put-in-place.ts';
+import { beforeCollection } from '../../../backup/mongo/in-place/restore-names.ts';
 import { forgetRestored } from '../../../backup/mongo/in-place/restored-record.ts';
 import { atOnce } from '../../../kit/at-once.ts';
 import { parseWorkingName } from '../../../mongo/own-names.ts';
@@ -115,8 +116,11 @@ const notNeededCheck = ({ collections }: ReleaseData): CheckStep =>
       const names = await readNames(client, database);
       for (const { name } of mine) {
         const working = parseWorkingName(name);
-        if (working?.kind === 'before' && !names.has(working.collection))
-          needed.push(`${database}.${working.collection}`);
+        if (working?.kind !== 'before' || names.has(working.collection)) continue;
+        // A very long name is kept in a shortened form.
+        const isKeptFor = (live: string): boolean =>
+          beforeCollection(working.id, { database, name: live }, working.number) === name;
+        if (![...names.keys()].some(isKeptFor)) needed.push(`${database}.${working.collection}`);
       }
     }
     return needed.length === 0

@@ -7,9 +7,9 @@ import type { Moment } from '../../../../shared/backups/moment.ts';
 import { matches, wordsOf } from '../../../../shared/name-patterns.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
 import type { Metadata } from '../../../backup/mongo/collections/metadata.ts';
-import { namespaceOf } from '../../../backup/mongo/collections/names.ts';
+import { namespaceOf, placeOf } from '../../../backup/mongo/collections/names.ts';
 import { readNames, type Names } from '../../../backup/mongo/in-place/put-in-place.ts';
-import { hasRoomForNames, isSideCollection } from '../../../backup/mongo/in-place/restore-names.ts';
+import { isSideCollection } from '../../../backup/mongo/in-place/restore-names.ts';
 import type { Destination } from '../../../backup/mongo/restore/load-collection.ts';
 import type { Manifest, MongoCollectionInSet, MongoMissing } from '../../../backup/set/manifest.ts';
 import { SYSTEM_DATABASES } from '../../../mongo/mongo-access.ts';
@@ -43,6 +43,8 @@ export interface RestoreData {
     readonly databases: readonly string[];
     /** Only these of them, as `database.collection`; absent: all. */
     readonly only?: readonly string[];
+    /** Those of the choice that were created after the set, and come from the oplog alone. */
+    readonly younger?: readonly string[];
     /** What is called otherwise when it is restored: name in the set → name on the servers. */
     readonly names?: Readonly<Record<string, string>>;
     readonly mode: 'beside' | 'in-place';
@@ -53,6 +55,8 @@ export interface RestoreData {
     readonly makesDirect?: true;
     /** Users and roles too. */
     readonly accounts: boolean;
+    /** They are asked for, but the set was taken without those of `admin`. */
+    readonly lacksAdminAccounts?: true;
     /** What was written after the set, up to a moment; absent: the set as it is. */
     readonly replay?: {
       readonly upTo: Moment;
@@ -74,13 +78,19 @@ export interface RestoreData {
 interface LeftOut {
   /** `database.collection` on the servers. */
   readonly where: string;
-  /** Its name is in use and cannot be given up, or too long for a second one. */
+  /** Its name is in use and cannot be given up, or, in plans of older versions, too long for a second one. */
   readonly reason: 'taken' | 'long';
 }
 
 /** MongoDB renames no time series and no `system.js`: in place they are made under their own names, where those are free. */
 export function cannotBeRenamed({ name, type }: Pick<MongoCollectionInSet, 'name' | 'type'>): boolean {
   return type === 'timeseries' || name === 'system.js';
+}
+
+/** True if the name is in use, and either what has it or what is to get it cannot be renamed. */
+export function isTaken(names: Names, restored: Pick<MongoCollectionInSet, 'name' | 'type'>): boolean {
+  const live = names.get(restored.name);
+  return live !== undefined && (live.type === 'timeseries' || cannotBeRenamed(restored));
 }
 
 /** The chosen collections, in the set's order. */
@@ -109,7 +119,7 @@ export interface MadeCollection extends Pick<MongoCollectionInSet, 'database' | 
 }
 
 /** What of MongoDB is restored, and under which names. */
-export type MongoChoice = Pick<NonNullable<RestoreData['mongo']>, 'databases' | 'only' | 'names'>;
+export type MongoChoice = Pick<NonNullable<RestoreData['mongo']>, 'databases' | 'only' | 'younger' | 'names'>;
 
 interface Wanted {
   /** `shop, other` */
@@ -120,27 +130,37 @@ interface Wanted {
   readonly rename?: string | undefined;
 }
 
-/** Throws `bad_request` naming the word that fits nothing in the set, or that is no name. */
-export function chooseCollections(manifest: Manifest, wanted: Wanted): MongoChoice {
-  const databases = chooseDatabases(manifest, wanted.databases);
-  const inDatabases = (manifest.mongo?.collections ?? []).filter(({ database }) => databases.includes(database));
+/** True if the set alone cannot tell what is meant: a pattern or an unknown name may stand for something that was created after it. */
+export function mayNameYounger({ mongo }: Manifest, { databases = '', collections = '' }: Wanted): boolean {
+  const inSet = new Set(mongo?.collections.map(namespaceOf));
+  return (
+    wordsOf(databases).some((name) => !mongo?.databases.includes(name)) ||
+    wordsOf(collections).some((name) => !inSet.has(name))
+  );
+}
+
+/** `created` are namespaces that were given after the set. Throws `bad_request` naming the word that fits nothing, or that is no name. */
+export function chooseCollections(manifest: Manifest, wanted: Wanted, created: readonly string[] = []): MongoChoice {
+  const inSet = new Set(manifest.mongo?.collections.map(namespaceOf));
+  const known = [...new Set([...inSet, ...created])].map(placeOf);
+  const databases = chooseDatabases(manifest, wanted.databases, created);
+  const inDatabases = known.filter(({ database }) => databases.includes(database));
   if (wanted.collections === undefined) return withNames({ databases }, inDatabases, wanted.rename);
-  const chosen = new Set<MongoCollectionInSet>();
-  for (const pattern of wordsOf(wanted.collections)) {
-    const fitting = inDatabases.filter((each) => matches(pattern, namespaceOf(each)));
-    if (fitting.length === 0)
-      throw noSuch('collections', `no collection “${pattern}”`, manifest.id, inDatabases.map(namespaceOf));
-    for (const each of fitting) chosen.add(each);
-  }
-  const collections = inDatabases.filter((each) => chosen.has(each));
   const patterns = wordsOf(wanted.collections);
+  const all = inDatabases.map(namespaceOf);
+  const unknown = patterns.find((pattern) => !all.some((namespace) => matches(pattern, namespace)));
+  if (unknown !== undefined) throw noSuch('collections', `no collection “${unknown}”`, manifest.id, all);
+  const isAsked = (namespace: string): boolean => patterns.some((pattern) => matches(pattern, namespace));
+  const chosen = all.filter(isAsked);
+  const collections = chosen.map(placeOf);
+  const younger = chosen.filter((namespace) => !inSet.has(namespace));
   const missing = (manifest.mongo?.missing ?? []).map(({ namespace }) => namespace); // the plan names them
-  const only = [
-    ...collections.map(namespaceOf),
-    ...missing.filter((namespace) => patterns.some((pattern) => matches(pattern, namespace))),
-  ];
   return withNames(
-    { databases: databases.filter((name) => collections.some(({ database }) => database === name)), only },
+    {
+      databases: databases.filter((name) => collections.some(({ database }) => database === name)),
+      only: [...new Set([...chosen, ...missing.filter(isAsked)])],
+      ...(younger.length > 0 && { younger }),
+    },
     collections,
     wanted.rename,
   );
@@ -157,8 +177,12 @@ export function targetDatabases({ databases, names = {} }: MongoChoice): readonl
   return [...new Set([...databases, ...Object.values(names).map((name) => destinationOf(name).database)])];
 }
 
-function chooseDatabases({ mongo, id }: Manifest, wanted: string | undefined): readonly string[] {
-  const inSet = mongo?.databases ?? [];
+function chooseDatabases(
+  { mongo, id }: Manifest,
+  wanted: string | undefined,
+  created: readonly string[],
+): readonly string[] {
+  const inSet = [...new Set([...(mongo?.databases ?? []), ...created.map((each) => placeOf(each).database)])];
   if (wanted === undefined) return inSet;
   const names = wordsOf(wanted);
   const stranger = names.find((name) => !inSet.includes(name));
@@ -168,7 +192,7 @@ function chooseDatabases({ mongo, id }: Manifest, wanted: string | undefined): r
 
 function withNames(
   choice: Omit<MongoChoice, 'names'>,
-  collections: readonly MongoCollectionInSet[],
+  collections: readonly Destination[],
   rename: string | undefined,
 ): MongoChoice {
   if (rename === undefined) return choice;
@@ -218,56 +242,45 @@ function destinationOf(namespace: string): Destination {
     : { database: namespace.slice(0, dot), name: namespace.slice(dot + 1) };
 }
 
-/** Throws `unsupported` where nothing would be left. */
-export async function withoutUnplaceable(
+export interface Placing {
+  readonly choice: MongoChoice;
+  readonly leftOut: readonly LeftOut[];
+  readonly warnings: readonly Text[];
+}
+
+/**
+ * What of the choice can be put in place. With a replay nothing is left out yet, because the oplog may give a name to another kind of
+ * collection. Throws `unsupported` where nothing would be left.
+ */
+export async function planPlacing(
   context: RunbookContext,
   collections: readonly MongoCollectionInSet[],
   choice: MongoChoice,
-): Promise<{ readonly choice: MongoChoice; readonly leftOut: readonly LeftOut[] }> {
+  isReplayed: boolean,
+): Promise<Placing> {
+  const younger = (choice.younger ?? []).map((each) => ({ ...placeOf(each), type: 'collection' as const }));
+  const all = [...collections, ...younger].map((each) => ({
+    from: namespaceOf(each),
+    type: each.type,
+    ...targetOf(choice, each),
+  }));
   const names = new Map<string, Names>();
-  const leftOut: LeftOut[] = [];
-  const only: string[] = [];
-  for (const collection of collections) {
-    const { database, name } = targetOf(choice, collection);
-    const where = `${database}.${name}`;
-    if (cannotBeRenamed(collection)) {
-      if (!names.has(database))
-        names.set(database, await withMongoErrors(database, () => readNames(mongoOf(context).client(), database)));
-      if (names.get(database)!.has(name)) {
-        leftOut.push({ where, reason: 'taken' });
-        continue;
-      }
-    } else if (collection.type === 'collection' && !hasRoomForNames(database, name)) {
-      leftOut.push({ where, reason: 'long' });
-      continue;
-    }
-    only.push(`${collection.database}.${collection.name}`);
-  }
-  if (leftOut.length === 0) return { choice, leftOut };
-  const isHere = (namespace: string): boolean => collections.some((each) => namespaceOf(each) === namespace);
-  const lacking = (choice.only ?? []).filter((namespace) => !isHere(namespace));
-  if (only.length > 0) return { choice: { ...choice, only: [...only, ...lacking] }, leftOut };
-  const { where, reason } = leftOut[0]!;
-  throw appError('unsupported', reason === 'taken' ? 'backup.place-taken' : 'backup.name-too-long', { where });
-}
-
-export function unplaceableWarnings(
-  collections: readonly MongoCollectionInSet[],
-  choice: MongoChoice,
-  leftOut: readonly LeftOut[],
-): readonly Text[] {
-  const named = (reason: LeftOut['reason']): string =>
-    leftOut
-      .filter((each) => each.reason === reason)
-      .map(({ where }) => where)
-      .join(', ');
-  const direct = collections.filter(cannotBeRenamed).map((each) => {
-    const { database, name } = targetOf(choice, each);
-    return `${database}.${name}`;
-  });
-  return [
-    ...(named('taken') ? [text('warning.taken', { names: named('taken') })] : []),
-    ...(named('long') ? [text('warning.long', { names: named('long') })] : []),
-    ...(direct.length > 0 ? [text('warning.direct', { names: direct.join(', ') })] : []),
-  ];
+  for (const database of new Set(all.map((each) => each.database)))
+    names.set(database, await withMongoErrors(database, () => readNames(mongoOf(context).client(), database)));
+  const { taken = [], free = [] } = Object.groupBy(all, (each) =>
+    isTaken(names.get(each.database)!, each) ? 'taken' : 'free',
+  );
+  const warning = (key: string, places: readonly Destination[]): Text[] =>
+    places.length === 0 ? [] : [text(key, { names: places.map(namespaceOf).join(', ') })];
+  const warnings = [...warning('warning.taken', taken), ...warning('warning.direct', free.filter(cannotBeRenamed))];
+  if (taken.length === 0) return { choice, leftOut: [], warnings };
+  const where = namespaceOf(taken[0]!);
+  if (free.length === 0 && !isReplayed) throw appError('unsupported', 'backup.place-taken', { where });
+  if (taken.every((each) => isTaken(names.get(each.database)!, { ...each, type: 'collection' })) && free.length === 0)
+    throw appError('unsupported', 'backup.cannot-put-place-at-moment', { name: where });
+  if (isReplayed) return { choice, leftOut: [], warnings };
+  const unwanted = new Set(taken.map(({ from }) => from));
+  const only = (choice.only ?? all.map(({ from }) => from)).filter((namespace) => !unwanted.has(namespace));
+  const leftOut = taken.map((each): LeftOut => ({ where: namespaceOf(each), reason: 'taken' }));
+  return { choice: { ...choice, only }, leftOut, warnings };
 }

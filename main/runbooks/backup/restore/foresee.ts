@@ -6,6 +6,7 @@ import type { PlannedChange } from '../../../../shared/model/run.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import type { FoundCollection } from '../../../backup/mongo/collections/list-collections.ts';
 import { differencesOf } from '../../../backup/mongo/collections/metadata.ts';
+import { namespaceOf, placeOf } from '../../../backup/mongo/collections/names.ts';
 import { shapesOf } from '../../../backup/mongo/in-place/collection-figures.ts';
 import { readNames, type Entry } from '../../../backup/mongo/in-place/put-in-place.ts';
 import { readMetadata } from '../../../backup/mongo/restore/load-collection.ts';
@@ -46,18 +47,28 @@ export async function foreseeMongo(context: StepContext, data: RestoreData): Pro
         after: afterOf(mongo, collection, live, { indexes: metadata.indexes.length, differences }),
       });
     });
-    const kept = await untouched(client, mongo, targets);
-    const replaced = targets.filter(({ database, name }) => shapes.has(`${database}.${name}`)).length;
+    const younger = (mongo.younger ?? []).map((namespace) => targetOf(mongo, placeOf(namespace)));
+    const liveYounger = await shapesOf(client, younger);
+    const youngerRows = await atOnce(younger.slice(0, MOST_ROWS), READ_AT_ONCE, async (place) => ({
+      where: namespaceOf(place),
+      now: await nowOf(client, liveYounger.get(namespaceOf(place)), place),
+      after: text('after.younger'),
+    }));
+    const kept = await untouched(client, mongo, [...targets, ...younger]);
+    const replaced =
+      targets.filter(({ database, name }) => shapes.has(`${database}.${name}`)).length + liveYounger.size;
+    const collections = targets.length + younger.length;
     return {
       text: text(`foresee.mongo.${mongo.mode}`, {
-        collections: targets.length,
+        collections,
         replaced,
-        created: targets.length - replaced,
+        created: collections - replaced,
         kept: kept.length,
       }),
       changes: [
         ...targets.flatMap(({ database, name }) => rows.get(`${database}.${name}`) ?? []),
         ...(targets.length > MOST_ROWS ? [rest(targets.length - MOST_ROWS)] : []),
+        ...youngerRows,
         ...kept.slice(0, MOST_ROWS).map((where) => ({ where, now: text('now.there'), after: text('after.stays') })),
         ...(kept.length > MOST_ROWS ? [rest(kept.length - MOST_ROWS)] : []),
       ],

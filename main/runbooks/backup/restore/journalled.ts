@@ -3,12 +3,15 @@
 
 import { compareMoments } from '../../../../shared/backups/moment.ts';
 import { text, type Text, type Wording } from '../../../../shared/text.ts';
-import { bsonText, fromBsonText, fromJsonText } from '../../../backup/mongo/collections/metadata.ts';
+import { fromJsonText } from '../../../backup/mongo/collections/metadata.ts';
 import { namespaceOf } from '../../../backup/mongo/collections/names.ts';
 import type { ModelledCollection } from '../../../backup/mongo/oplog/catalogue-model.ts';
 import type { NewPoint, ReplayPoint } from '../../../backup/mongo/oplog/replay-point.ts';
 import { isRefusal, reasonOf, type Refused } from '../../../backup/mongo/server-errors.ts';
+import type { IndexFaults } from '../../../backup/mongo/restore/build-indexes.ts';
+import { fromBase64, toBase64 } from '../../../mongo/values/documents.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
+import { tellIndexFaults } from '../restored.ts';
 import type { MadeCollection, RestoreData } from './choice.ts';
 
 interface Place {
@@ -17,6 +20,7 @@ interface Place {
 }
 
 const ANY = 'mongo-missing';
+const INCOMPLETE = 'mongo-incomplete';
 
 const leftOut = (where: string): string => `mongo-left-out ${where}`;
 
@@ -35,7 +39,29 @@ export function isLeftOut(context: StepContext, place: Place): boolean {
 
 export async function tellMissing(context: StepContext, place: Place, what: Text): Promise<void> {
   await context.missing(namespaceOf(place), what);
+  await noteLacking(context, place);
+}
+
+/** Collections are worked on at the same time, and each adds to the list that the one before it wrote. */
+const listing = new WeakMap<StepContext, Promise<void>>();
+
+async function noteLacking(context: StepContext, place: Place): Promise<void> {
+  const add = (): Promise<void> =>
+    context.record(INCOMPLETE, [...new Set([...incompleteOf(context), namespaceOf(place)])]);
+  listing.set(context, listing.get(context)?.then(add) ?? add());
+  await listing.get(context);
   await context.record(ANY, true);
+}
+
+/** Namespaces that were left out, or restored without some of their documents or indexes. */
+export function incompleteOf(context: StepContext): readonly string[] {
+  return (context.recorded(INCOMPLETE) as readonly string[] | undefined) ?? [];
+}
+
+/** In place: its name is in use, and cannot be taken over. */
+export async function leaveOutTaken(context: StepContext, place: Place, target: Place): Promise<void> {
+  await tellMissing(context, target, text('missing.taken', { where: namespaceOf(target) }));
+  await context.record(leftOut(namespaceOf(place)), true);
 }
 
 /** Throws again what is not about this collection alone. */
@@ -81,11 +107,8 @@ export function refusedOf(context: StepContext, place: Place): Refused | null {
   return (context.recorded(refusedIn(namespaceOf(place))) as Refused | undefined) ?? null;
 }
 
-export async function noteIndexes(context: StepContext, place: Place, indexes: readonly string[]): Promise<void> {
-  if (indexes.length === 0) return;
-  const where = namespaceOf(place);
-  await context.missing(`${where} indexes`, text('missing.indexes', { where, indexes: indexes.join(', ') }));
-  await context.record(ANY, true);
+export async function noteIndexes(context: StepContext, place: Place, faults: IndexFaults): Promise<void> {
+  if (await tellIndexFaults(context, place, faults)) await noteLacking(context, place);
 }
 
 const COLLECTIONS = 'replayed';
@@ -153,10 +176,10 @@ export async function forgetPoints(context: StepContext): Promise<void> {
 type Recorded = readonly string[] | string;
 
 function textOf(collections: readonly ModelledCollection[]): Recorded {
-  return collections.map(bsonText);
+  return collections.map(toBase64);
 }
 
 function collectionsOf(recorded: Recorded): readonly ModelledCollection[] {
   if (typeof recorded === 'string') return fromJsonText(recorded) as readonly ModelledCollection[];
-  return recorded.map((each) => fromBsonText(each) as ModelledCollection);
+  return recorded.map((each) => fromBase64(each) as ModelledCollection);
 }

@@ -5,19 +5,27 @@ import type { MongoClient } from 'mongodb';
 import { msOfMoment } from '../../../../shared/backups/moment.ts';
 import { text } from '../../../../shared/text.ts';
 import { expiryOf, startExpiry, withoutExpiry } from '../../../backup/mongo/collections/expiry.ts';
-import { namespaceOf } from '../../../backup/mongo/collections/names.ts';
+import { namespaceOf, placeOf } from '../../../backup/mongo/collections/names.ts';
 import { readNames, viewDefinition, type Names } from '../../../backup/mongo/in-place/put-in-place.ts';
-import { shortIdOf, sideCollection, sideDatabase } from '../../../backup/mongo/in-place/restore-names.ts';
+import {
+  besidePlace,
+  scratchCollection,
+  shortIdOf,
+  sideCollection,
+  sideDatabase,
+  type TypedPlace,
+} from '../../../backup/mongo/in-place/restore-names.ts';
 import {
   forgetRestored,
   noteRestore,
   type RestoredCollection,
   type RestoredRecord,
 } from '../../../backup/mongo/in-place/restored-record.ts';
+import { buildIndexes } from '../../../backup/mongo/restore/build-indexes.ts';
 import {
-  buildIndexes,
   compareDocuments,
   createCollection,
+  dropCollection,
   loadDocuments,
   readMetadata,
   type Destination,
@@ -38,6 +46,7 @@ import { openPaced } from '../stored-set.ts';
 import {
   cannotBeRenamed,
   collectionsOf,
+  isTaken,
   missingOf,
   targetDatabases,
   targetOf,
@@ -47,8 +56,10 @@ import {
 import { foreseeMongo } from './foresee.ts';
 import {
   databasesOfReplay,
+  incompleteOf,
   isLeftOut,
   leaveOut,
+  leaveOutTaken,
   neededNames,
   noteIndexes,
   noteRefused,
@@ -77,7 +88,7 @@ export interface RestoreWork {
   readonly made: readonly MadeCollection[];
   /** What it is called in the end. */
   targetOf(collection: Destination): Destination;
-  sideOf(collection: Pick<MongoCollectionInSet, 'database' | 'name'>): Destination;
+  sideOf(collection: TypedPlace): Destination;
 }
 
 export async function restoreWork(context: StepContext, data: RestoreData): Promise<RestoreWork> {
@@ -87,16 +98,16 @@ export async function restoreWork(context: StepContext, data: RestoreData): Prom
   const inPlace = mongo.mode === 'in-place';
   const needed = neededNames(context);
   const all = collectionsOf(set.manifest, needed ? { ...mongo, only: needed } : mongo);
-  const isDirect = (collection: MongoCollectionInSet): boolean => inPlace && cannotBeRenamed(collection);
+  // A replay needs them under side names, too. They are copied from there.
+  const isDirect = (collection: MongoCollectionInSet): boolean =>
+    inPlace && !mongo.replay && cannotBeRenamed(collection);
   const loaded = all.filter((collection) => !isDirect(collection));
   return {
     client: context.mongo!.client(),
     set,
-    made:
-      replayedCollections(context) ??
-      loaded
-        .filter((collection) => !isLeftOut(context, collection))
-        .map((each) => ({ ...each, metadata: () => readMetadata(set, each) })),
+    made: (
+      replayedCollections(context) ?? loaded.map((each) => ({ ...each, metadata: () => readMetadata(set, each) }))
+    ).filter((collection) => !isLeftOut(context, collection)),
     loaded,
     stored: loaded.filter(({ type }) => type !== 'view'),
     direct: all.filter(isDirect),
@@ -105,8 +116,8 @@ export async function restoreWork(context: StepContext, data: RestoreData): Prom
     inPlace,
     targetOf: (collection) => targetOf(mongo, collection),
     sideOf(collection) {
-      const { database, name } = targetOf(mongo, collection);
-      return inPlace ? { database, name: sideCollection(id, name) } : { database: sideDatabase(id, database), name };
+      const target = { ...collection, ...targetOf(mongo, collection) };
+      return inPlace ? { database: target.database, name: sideCollection(id, target) } : besidePlace(id, target);
     },
   };
 }
@@ -214,10 +225,8 @@ export const indexMongo = (data: RestoreData): ActStep =>
     title: text('act.index'),
     cancellable: true,
     act: onPrimary(async (context) => {
+      await leaveOutUnplaceable(context, await restoreWork(context, data));
       const work = await restoreWork(context, data);
-      // As the server says: a profile need not name the set.
-      const { setName } = await work.client.db('admin').command({ hello: 1 });
-      const isReplicaSet = setName !== undefined;
       let indexes = 0;
       let lasting = 0;
       const stored = work.made.filter(({ type }) => type !== 'view');
@@ -226,13 +235,18 @@ export const indexMongo = (data: RestoreData): ActStep =>
         context.signal.throwIfAborted();
         const metadata = await collection.metadata();
         const side = work.sideOf(collection);
-        const wanted = work.inPlace ? metadata : withoutExpiry(metadata);
-        const refused = await buildIndexes(work.client, side, wanted, { isReplicaSet, signal: context.signal });
-        await noteIndexes(context, collection, refused);
+        const isFinal = work.inPlace && !cannotBeRenamed(collection);
+        const faults = await buildIndexes(
+          work.client,
+          side,
+          isFinal ? metadata : withoutExpiry(metadata),
+          context.signal,
+        );
+        await noteIndexes(context, collection, faults);
         const expiry = expiryOf(metadata);
-        if (expiry !== null && work.inPlace) await startExpiry(work.client, side, { ...expiry, indexes: {} });
+        if (expiry !== null && isFinal) await startExpiry(work.client, side, { ...expiry, indexes: {} });
         if (expiry !== null && !work.inPlace) lasting += 1;
-        indexes += metadata.indexes.length - refused.length;
+        indexes += metadata.indexes.length - faults.refused.length - faults.different.length;
         done += 1;
         context.progress({ done, total: stored.length, unit: 'files', detail: null });
       });
@@ -245,10 +259,24 @@ export const indexMongo = (data: RestoreData): ActStep =>
     }),
   });
 
+/** After a replay it is known only now what each name stands for. One that cannot be taken over must not hold up the others. */
+async function leaveOutUnplaceable(context: StepContext, work: RestoreWork): Promise<void> {
+  if (!work.inPlace) return;
+  for (const [database, mine] of Map.groupBy(work.made, (each) => work.targetOf(each).database)) {
+    const names = await readNames(work.client, database);
+    for (const collection of mine) {
+      const target = work.targetOf(collection);
+      if (!isTaken(names, { ...collection, ...target })) continue;
+      await leaveOutTaken(context, collection, target);
+      await dropCollection(work.client, work.sideOf(collection));
+    }
+  }
+}
+
 /** In place a view is only tried, under a name that no collection waits under: what a server refuses must not hold up the exchange. */
 async function makeView({ client, id, inPlace, sideOf }: RestoreWork, view: MadeCollection): Promise<void> {
   const side = sideOf(view);
-  const to = inPlace ? { ...side, name: sideCollection(id, 'view', 2) } : side;
+  const to = inPlace ? { ...side, name: scratchCollection(id) } : side;
   if (!(await readNames(client, to.database, to.name)).has(to.name))
     await createCollection(client, to, await view.metadata());
   if (inPlace) await client.db(to.database).command({ drop: to.name, ...MAJORITY });
@@ -260,7 +288,9 @@ async function recordOf(context: StepContext, { set, mongo }: RestoreData, work:
   const upTo = mongo!.replay?.upTo ?? work.set.manifest.mongo!.clusterTime;
   const names = new Map<string, Names>();
   const collections: RestoredCollection[] = [];
-  for (const collection of made.filter((each) => !isLeftOut(context, each))) {
+  const isRecorded = (each: MadeCollection): boolean =>
+    !isLeftOut(context, each) && !(work.inPlace && cannotBeRenamed(each));
+  for (const collection of made.filter(isRecorded)) {
     const side = sideOf(collection);
     if (!names.has(side.database)) names.set(side.database, await readNames(client, side.database));
     const found = names.get(side.database)!.get(side.name);
@@ -281,6 +311,9 @@ async function recordOf(context: StepContext, { set, mongo }: RestoreData, work:
       ...(expiry && { expiry }),
     });
   }
+  const lacking = incompleteOf(context).map((namespace) => namespaceOf(finallyAt(placeOf(namespace))));
+  const notInSet = missingOf(work.set.manifest, mongo!).map(({ namespace }) => namespace);
+  const incomplete = [...new Set([...lacking, ...notInSet])];
   return {
     id,
     set,
@@ -288,6 +321,7 @@ async function recordOf(context: StepContext, { set, mongo }: RestoreData, work:
     restoredMs: context.clock.now(),
     by: context.operator,
     collections,
+    ...(incomplete.length > 0 && { incomplete }),
   };
 }
 

@@ -5,11 +5,11 @@ import type { MongoClient } from 'mongodb';
 import { text } from '../../../../shared/text.ts';
 import { mergeAccounts } from '../../../backup/mongo/collections/accounts.ts';
 import { expiryOf, startExpiry } from '../../../backup/mongo/collections/expiry.ts';
-import { ACCOUNT_DATABASE, accountCollections } from '../../../backup/mongo/collections/names.ts';
-import { areInPlace, readNames } from '../../../backup/mongo/in-place/put-in-place.ts';
+import { ACCOUNT_DATABASE, accountCollections, type Place } from '../../../backup/mongo/collections/names.ts';
+import { areInPlace, readNames, throughElections } from '../../../backup/mongo/in-place/put-in-place.ts';
 import { forgetRestored } from '../../../backup/mongo/in-place/restored-record.ts';
+import { buildIndexes } from '../../../backup/mongo/restore/build-indexes.ts';
 import {
-  buildIndexes,
   compareDocuments,
   createCollection,
   loadDocuments,
@@ -22,9 +22,9 @@ import { parseWorkingName } from '../../../mongo/own-names.ts';
 import type { ActStep, StepContext } from '../../../runbook/runbook.ts';
 import { MAJORITY, onPrimary } from '../../mongo/primary.ts';
 import { journalledAct } from '../../parts.ts';
-import { placeAll, placeBack, placementsOf } from '../restored.ts';
-import { targetDatabases, type RestoreData } from './choice.ts';
-import { isSomethingMissing, leaveOut, noteIndexes, tellMissing } from './journalled.ts';
+import { copyToName, placeAll, placeBack, placementsOf } from '../restored.ts';
+import { cannotBeRenamed, targetDatabases, type MadeCollection, type RestoreData } from './choice.ts';
+import { isSomethingMissing, leaveOut, noteIndexes, replayedCollections, tellMissing } from './journalled.ts';
 import { restoreWork, type RestoreWork } from './mongo.ts';
 import { appError } from '../../../kit/app-error.ts';
 
@@ -103,8 +103,8 @@ async function keptCollections(
   return found.flat();
 }
 
-export const makeDirect = (data: RestoreData): ActStep =>
-  journalledAct('mongo-direct', {
+export const makeDirect = (data: RestoreData): ActStep => ({
+  ...journalledAct('mongo-direct', {
     id: 'mongo-direct',
     title: text('act.direct'),
     // What is begun bears the name clients use.
@@ -112,16 +112,27 @@ export const makeDirect = (data: RestoreData): ActStep =>
     act: onPrimary(async (context) => {
       const work = await restoreWork(context, data);
       let collections = 0;
-      for (const collection of work.direct) {
-        try {
-          if (await makeOne(context, data, work, collection)) collections += 1;
-        } catch (error) {
-          await leaveOut(context, data, collection, error);
-        }
-      }
+      const make = async (collection: Place, making: Promise<boolean>): Promise<void> => {
+        if (await making.catch((error: unknown) => leaveOut(context, data, collection, error))) collections += 1;
+      };
+      for (const each of work.direct) await make(each, makeOne(context, data, work, each));
+      for (const each of work.made.filter(cannotBeRenamed)) await make(each, copyReplayed(context, work, each));
       return text('direct.done', { collections });
     }),
-  });
+  }),
+  ...(data.mongo!.replay && { when: async (context) => replayedCollections(context)?.some(cannotBeRenamed) ?? false }),
+});
+
+async function copyReplayed(context: StepContext, work: RestoreWork, collection: MadeCollection): Promise<true> {
+  const to = work.targetOf(collection);
+  const expiry = expiryOf(await collection.metadata());
+  const entry = { ...to, at: work.sideOf(collection), ...(expiry && { expiry }) };
+  await throughElections(
+    () => copyToName(context, entry, (faults) => noteIndexes(context, to, faults)),
+    context.signal,
+  );
+  return true;
+}
 
 /** False where somebody else has taken the name meanwhile. */
 async function makeOne(
@@ -153,9 +164,7 @@ async function makeOne(
   } finally {
     await pool.close();
   }
-  const { setName } = await client.db('admin').command({ hello: 1 });
-  const refused = await buildIndexes(client, to, metadata, { isReplicaSet: setName !== undefined, signal });
-  await noteIndexes(context, to, refused);
+  await noteIndexes(context, to, await buildIndexes(client, to, metadata, signal));
   const expiry = expiryOf(metadata);
   if (expiry !== null) await startExpiry(client, to, { ...expiry, indexes: {} });
   return true;

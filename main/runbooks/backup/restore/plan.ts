@@ -5,7 +5,7 @@ import { AppError } from '../../../../shared/errors.ts';
 import type { ParameterField, Plan } from '../../../../shared/model/run.ts';
 import { momentText } from '../../../../shared/backups/moment.ts';
 import { text, type Text } from '../../../../shared/text.ts';
-import { accountCollections } from '../../../backup/mongo/collections/names.ts';
+import { accountCollections, placeOf } from '../../../backup/mongo/collections/names.ts';
 import { readNames } from '../../../backup/mongo/in-place/put-in-place.ts';
 import { persistenceOf } from '../../../backup/redis/restore/target.ts';
 import type { Manifest, MongoCollectionInSet } from '../../../backup/set/manifest.ts';
@@ -19,16 +19,16 @@ import {
   cannotBeRenamed,
   chooseCollections,
   collectionsOf,
+  mayNameYounger,
   missingOf,
+  planPlacing,
   targetDatabases,
   targetOf,
-  unplaceableWarnings,
-  withoutUnplaceable,
   type MongoChoice,
   type RedisRestore,
   type RestoreData,
 } from './choice.ts';
-import { planReplay } from './replay.ts';
+import { namesCreatedIn, planReplay } from './replay.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 
 export const Parameters = z.strictObject({
@@ -94,13 +94,18 @@ export async function plan(context: RunbookContext, asked: Asked): Promise<PlanD
   const leavesRedis = couldRedis && what === 'usual' && mongo && mode === 'beside' && !namesKeys;
   const redis = couldRedis && !leavesRedis;
   if (!mongo && !redis) throw nothingToRestore(set, what, manifest);
-  const chosen = mongo ? chooseCollections(manifest, asked) : { databases: [] };
-  const { choice: placed, leftOut } =
-    mode === 'in-place'
-      ? await withoutUnplaceable(context, collectionsOf(manifest, chosen), chosen)
-      : { choice: chosen, leftOut: [] };
+  if (until !== undefined) requireFollowable(mode, asked);
+  const replay = mongo && until !== undefined ? await planReplay(context, manifest, { ...asked, until }) : undefined;
+  const created = replay && mayNameYounger(manifest, asked) ? await namesCreatedIn(context, manifest, replay) : [];
+  const chosen = mongo ? chooseCollections(manifest, asked, created) : { databases: [] };
+  const {
+    choice: placed,
+    leftOut,
+    warnings: ofPlacing,
+  } = mode === 'in-place'
+    ? await planPlacing(context, collectionsOf(manifest, chosen), chosen, replay !== undefined)
+    : { choice: chosen, leftOut: [], warnings: [] };
   const collections = collectionsOf(manifest, placed);
-  if (until !== undefined) requireFollowable(mode, collections, asked);
   if (mongo && accounts === 'true') requireAccounts(manifest, mode);
   // A pattern means the keys that the connection's other runbooks see. A whole restore covers all databases.
   const own = context.profile.redis?.database;
@@ -115,11 +120,11 @@ export async function plan(context: RunbookContext, asked: Asked): Promise<PlanD
           mode,
           keepOld: keepOld === 'true',
           ...(leftOut.length > 0 && { leftOut }),
-          ...(mode === 'in-place' && collections.some(cannotBeRenamed) && { makesDirect: true as const }),
+          ...(mode === 'in-place' && (replay || collections.some(cannotBeRenamed)) && { makesDirect: true as const }),
           accounts: accounts === 'true',
-          ...(until !== undefined && {
-            replay: await planReplay(context, manifest, { ...asked, until }),
-          }),
+          ...(accounts === 'true' &&
+            manifest.parameters['mongoAccounts'] === 'databases' && { lacksAdminAccounts: true as const }),
+          ...(replay && { replay }),
         }
       : null,
     redis: redis ? redisRestore({ ...asked, redisDatabase }, manifest) : null,
@@ -145,7 +150,7 @@ export async function plan(context: RunbookContext, asked: Asked): Promise<PlanD
       ...(await warnings(context, manifest, data)),
       ...(reachesOthers ? [text('warning.redisDatabases', { database: own })] : []),
       ...(leavesRedis ? [redisLeft(manifest)] : []),
-      ...(mode === 'in-place' ? unplaceableWarnings(collections, placed, leftOut) : []),
+      ...ofPlacing,
     ],
     wayBack: text(wayBackKey(data)),
     onlyAdds: data.mongo?.mode === 'beside' && !data.mongo.accounts && data.redis === null,
@@ -160,17 +165,11 @@ function wayBackKey({ mongo, redis }: RestoreData): string {
   return redis === null ? 'wayBack.onlyBeside' : 'wayBack.beside';
 }
 
-/** Collections that were made since the set are only known at the end: too late to give them new names, or to put them in place. */
+/** What is replaced or renamed has to be known to the plan, which reads the oplog only for collections that are named. */
 function requireFollowable(
   mode: 'beside' | 'in-place',
-  chosen: readonly MongoCollectionInSet[],
   { collections, rename }: Pick<Asked, 'collections' | 'rename'>,
 ): void {
-  const fixed = mode === 'in-place' && collections !== undefined ? chosen.find(cannotBeRenamed) : undefined;
-  if (fixed !== undefined) {
-    const name = `${fixed.database}.${fixed.name}`;
-    throw appError('unsupported', 'backup.cannot-put-place-at-moment', { name });
-  }
   if (collections !== undefined || (rename === undefined && mode === 'beside')) return;
   const what = errorPart(rename === undefined ? 'backup.in-place' : 'backup.new-names');
   throw appError(
@@ -210,7 +209,8 @@ async function mongoChanges(
 ): Promise<Plan['changes']> {
   const client = mongo!.client();
   const own = await withMongoErrors(errorPart('server.primary'), () => readOwnNames(client));
-  const placed = collections.map((collection) => ({
+  const younger = (chosen.younger ?? []).map((namespace) => ({ ...placeOf(namespace), documents: 0 }));
+  const placed = [...collections, ...younger].map((collection) => ({
     ...targetOf(chosen, collection),
     documents: collection.documents,
   }));
@@ -327,9 +327,11 @@ async function warnings(
     ...(data.mongo && !data.mongo.replay ? momentWarnings(mongo) : []),
     ...(data.mongo?.mode === 'in-place' ? [inPlaceWarning(data.mongo.replay)] : []),
     ...(data.mongo?.replay ? [replayWarning(data.mongo.replay)] : []),
+    ...(data.mongo?.younger ? [text('warning.younger', { names: data.mongo.younger.join(', ') })] : []),
     ...(data.mongo?.replay ? [text('warning.replayAccounts')] : []),
     ...(data.mongo?.replay && data.redis ? [text('warning.replayRedis')] : []),
     ...(data.mongo?.accounts ? [text('warning.accounts')] : []),
+    ...(data.mongo?.lacksAdminAccounts ? [text('warning.accounts.admin')] : []),
     ...(data.redis ? [text('warning.redis')] : []),
     ...(nodes.some(({ keeps }) => keeps === 'nothing') && !data.redis?.saves ? [text('warning.redisNotKept')] : []),
     ...(data.redis?.shiftsTimes ? [text('warning.redisTimes')] : []),

@@ -4,23 +4,25 @@
 import { answerFor, slicesFrom } from '../../../../shared/backups/coverage.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { momentText, msOfMoment, parseMoment, type Moment } from '../../../../shared/backups/moment.ts';
+import type { Coverage } from '../../../../shared/model/coverage.ts';
 import { text } from '../../../../shared/text.ts';
-import { storedName } from '../../../backup/mongo/collections/list-collections.ts';
-import { namespaceOf, placeOf } from '../../../backup/mongo/collections/names.ts';
+import { namedPlaceOf, namespaceOf, placeOf } from '../../../backup/mongo/collections/names.ts';
+import { scratchCollection } from '../../../backup/mongo/in-place/restore-names.ts';
 import type { ModelledCollection } from '../../../backup/mongo/oplog/catalogue-model.ts';
-import { entriesOf } from '../../../backup/mongo/oplog/entries.ts';
+import { entriesOf, type Entry } from '../../../backup/mongo/oplog/entries.ts';
+import { newNames } from '../../../backup/mongo/oplog/new-names.ts';
 import { CannotGoOn } from '../../../backup/mongo/oplog/replay-point.ts';
 import { replay } from '../../../backup/mongo/oplog/replay.ts';
 import { namesBehind, survey } from '../../../backup/mongo/oplog/survey.ts';
-import { readMetadata, type Destination } from '../../../backup/mongo/restore/load-collection.ts';
-import { readCoverage } from '../../../backup/read-coverage.ts';
+import { readMetadata } from '../../../backup/mongo/restore/load-collection.ts';
+import { readCoverage, withOutrun } from '../../../backup/read-coverage.ts';
 import { sliceHeader } from '../../../backup/set/manifest-figures.ts';
 import type { DumpInSet, Manifest, MongoMissing } from '../../../backup/set/manifest.ts';
 import type { OpenSet } from '../../../backup/set/open-set.ts';
 import { faultIn, verifySet } from '../../../backup/verify-set.ts';
 import { readOwnNames } from '../../../mongo/own-names.ts';
 import type { ActStep, RunbookContext, StepContext } from '../../../runbook/runbook.ts';
-import { onPrimary } from '../../mongo/primary.ts';
+import { onPrimary, withMongoErrors } from '../../mongo/primary.ts';
 import { journalledAct } from '../../parts.ts';
 import { damagedSet } from '../stored-set.ts';
 import { missingOf, type RestoreData } from './choice.ts';
@@ -50,7 +52,7 @@ type Replay = NonNullable<NonNullable<RestoreData['mongo']>['replay']>;
 
 /** Throws `bad_request` where the moment cannot be reached from that set, with the nearest that can. */
 export async function planReplay(
-  { backups, profile }: RunbookContext,
+  { backups, profile, clock, mongo: servers }: RunbookContext,
   { id, profileId, mongo }: Manifest,
   { until, databases, collections }: WantedReplay,
 ): Promise<Replay> {
@@ -64,7 +66,8 @@ export async function planReplay(
   if (ofDump) return replayOfDump(ofDump, upTo, databases === undefined);
   const coverage = await readCoverage(backups, profileId);
   const slices = slicesFrom(coverage, id, upTo);
-  if (slices === null || !mongo?.clusterTime) throw notCovered(id, upTo, answerFor(coverage, upTo));
+  if (slices === null || !mongo?.clusterTime)
+    throw notCovered(id, upTo, await withOutrun(coverage, profileId === profile.id ? servers : null, clock));
   if (profileId !== profile.id) throw appError('bad_request', 'backup.set-taken-from-another-profile');
   return {
     upTo,
@@ -96,7 +99,8 @@ function replayOfDump({ upTo }: NonNullable<DumpInSet['oplog']>, typed: Moment, 
   return { upTo, after: BEFORE_ALL, slices: [], isOfDump: true, everyDatabase };
 }
 
-function notCovered(id: string, moment: Moment, answer: ReturnType<typeof answerFor>): AppError {
+function notCovered(id: string, moment: Moment, coverage: Coverage): AppError {
+  const answer = answerFor(coverage, moment);
   const details = { details: OF_MOMENT };
   const about = { moment: momentText(moment), id };
   if (answer.possible)
@@ -106,9 +110,38 @@ function notCovered(id: string, moment: Moment, answer: ReturnType<typeof answer
   );
   if (near.length === 0) return appError('bad_request', 'backup.moment-none-near', about, details);
   // What came after the last slice is mostly still in the servers' oplog.
-  const isLater = answer.before !== null && answer.after === null;
+  const isLater = answer.before !== null && answer.after === null && !coverage.outrun;
   const key = isLater ? 'backup.moment-later' : 'backup.moment-near';
   return appError('bad_request', key, { ...about, near: near.join(', ') }, details);
+}
+
+/** Reads the slices for what users have created since the set. A slice from a bucket lies on this machine only while it is read. */
+export async function namesCreatedIn(
+  context: RunbookContext,
+  { id }: Manifest,
+  replayOf: Replay,
+): Promise<readonly string[]> {
+  const { backups, signal } = context;
+  const { slices, after, upTo, isOfDump } = replayOf;
+  async function* entries(): AsyncGenerator<Entry> {
+    if (isOfDump) yield* entriesOf([await backups.open(id)], upTo);
+    for (const slice of slices) {
+      const store = await backups.oplog.holderOf(slice.id);
+      const isHere = (await store.folderOf(slice.id)) !== null;
+      try {
+        signal.throwIfAborted();
+        yield* entriesOf([await openSlice(context, slice.id)], upTo);
+      } finally {
+        if (!isHere) await store.dropFetched(slice.id);
+      }
+    }
+  }
+  const own = await withMongoErrors(errorPart('server.primary'), () => readOwnNames(context.mongo!.client()));
+  return [...(await newNames(entries(), after))].sort().filter((namespace) => {
+    const { database, name } = placeOf(namespace);
+    const isOfServer = name.startsWith('system.') && name !== 'system.js';
+    return !isOfServer && !own.hasDatabase(database) && !own.hasCollection(name);
+  });
 }
 
 /** Also brings those here that lie in a bucket. */
@@ -142,7 +175,7 @@ export const verifySlices = (data: RestoreData, { slices, upTo, after }: Replay)
     },
   });
 
-async function openSlice({ backups: { oplog }, signal }: StepContext, id: string): Promise<OpenSet> {
+async function openSlice({ backups: { oplog }, signal }: RunbookContext, id: string): Promise<OpenSet> {
   const store = await oplog.holderOf(id);
   if ((await store.folderOf(id)) === null) await store.fetch(id, { signal });
   return oplog.open(id);
@@ -186,7 +219,7 @@ async function replayFrom(context: StepContext, data: RestoreData, replayOf: Rep
     await compareBeside(context, data);
   }
   await context.record('replay-begun', true);
-  const { client, set, loaded, sideOf } = await restoreWork(context, data);
+  const { client, id, set, loaded, sideOf } = await restoreWork(context, data);
   const opened = isOfDump ? [set] : await Promise.all(slices.map((slice) => openSlice(context, slice.id)));
   const paced = opened.map((slice) => ({ ...slice, ...(set.pace && { pace: set.pace }) }));
   const found = await survey(entriesOf(opened, upTo), after);
@@ -194,7 +227,6 @@ async function replayFrom(context: StepContext, data: RestoreData, replayOf: Rep
   const isWanted = (database: string): boolean =>
     data.mongo!.databases.includes(database) || (everyDatabase && !own.hasDatabase(database));
   await recordDatabases(context, [...found.databases].filter(isWanted));
-  const placed = (place: Destination): string => namespaceOf(sideOf(place));
   let operations = from?.operations ?? 0;
   const collections = await replay({
     client,
@@ -219,9 +251,9 @@ async function replayFrom(context: StepContext, data: RestoreData, replayOf: Rep
     ],
     apart: new Set([
       ...(isOfDump
-        ? loaded.map((each) => placed({ database: each.database, name: storedName(each) }))
-        : (set.manifest.mongo?.apart ?? []).map(({ namespace }) => placed(placeOf(namespace)))),
-      ...loaded.filter((each) => refusedOf(context, each) !== null).map(placed),
+        ? loaded.map(namespaceOf)
+        : (set.manifest.mongo?.apart ?? []).map(({ namespace }) => namespaceOf(namedPlaceOf(namespace)))),
+      ...loaded.filter((each) => refusedOf(context, each) !== null).map(namespaceOf),
     ]),
     isWanted,
     own,
@@ -229,6 +261,7 @@ async function replayFrom(context: StepContext, data: RestoreData, replayOf: Rep
       ? { needed: new Set(neededNames(context) ?? data.mongo!.only), asked: new Set(data.mongo!.only) }
       : null,
     placeOf: sideOf,
+    scratchName: scratchCollection(id),
     from,
     onPoint: (point) => recordPoint(context, point),
     signal: context.signal,

@@ -132,7 +132,7 @@ const markProven = ({ set, fetchFrom, isWhole, mongo, redis }: RestoreData): Act
       await (await readFrom(context, set, fetchFrom)).learn(set, { proven });
     }
     await context.record('proof', isProof);
-    if (isProof) return text('prove.done');
+    if (isProof) return text(mongo?.lacksAdminAccounts ? 'prove.noAdminAccounts' : 'prove.done');
     if (isMissing) return text('prove.missing');
     if (isMongoEqual && context.recorded('redis-kept') === true) return text('prove.kept.keys');
     if (!isMongoEqual || !isRedisEqual) return text('prove.differs');

@@ -1,0 +1,53 @@
+// Some limits bind only new writes, so a collection may rightly hold documents that break them. A copy of it, by a restore or by a rename
+// across databases, would refuse or delete those documents. Such limits are lifted while it is copied.
+
+import type { Document, MongoClient } from 'mongodb';
+import { listCollections } from './list-collections.ts';
+import type { Metadata } from './metadata.ts';
+import type { Place } from './names.ts';
+
+/** Options of two `collMod` commands, as plain JSON for the journal. */
+export interface Limit {
+  readonly lift: Document;
+  readonly reinstate: Document;
+}
+
+interface Size {
+  readonly documents: number;
+  readonly sizeBytes: number;
+}
+
+/** After `collMod` has lowered a limit, a capped collection exceeds it until the next insert. It always keeps one document. */
+export function exceededCaps({ options }: Pick<Metadata, 'options'>, { documents, sizeBytes }: Size): readonly Limit[] {
+  const caps = [
+    { option: 'cappedSize', cap: Number(options['size']), needed: sizeBytes },
+    { option: 'cappedMax', cap: Number(options['max']), needed: documents },
+  ];
+  return caps
+    .filter(({ cap, needed }) => cap > 0 && needed > cap && documents > 1)
+    .map(({ option, cap, needed }) => ({ lift: { [option]: needed }, reinstate: { [option]: cap } }));
+}
+
+/** An index with `prepareUnique` refuses new duplicates, and may hold old ones. */
+export async function limitsOf(client: MongoClient, at: Place, size: Size): Promise<readonly Limit[]> {
+  const [found] = await listCollections(client, at.database, ({ name }) => name === at.name);
+  if (!found) return [];
+  const prepared = found.indexes.filter(({ prepareUnique }) => prepareUnique === true);
+  return [
+    ...exceededCaps(found, size),
+    ...prepared.map(({ name }) => ({
+      lift: { index: { name, prepareUnique: false } },
+      reinstate: { index: { name, prepareUnique: true } },
+    })),
+  ];
+}
+
+export async function changeLimits(
+  client: MongoClient,
+  { database, name }: Place,
+  limits: readonly Limit[],
+  change: keyof Limit,
+): Promise<void> {
+  for (const limit of limits)
+    await client.db(database).command({ collMod: name, ...limit[change], writeConcern: { w: 'majority' } });
+}

@@ -1,0 +1,41 @@
+// Finds the collections and views that were created after a backup, so that a restore to a point in time can be asked for them by name.
+
+import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
+import { fieldsOf, stringOf } from '../bson/bson.ts';
+import { namedPlaceOf, namespaceOf, placeOf } from '../collections/names.ts';
+import { commandOf, innerOperations, type Entry, type Operation } from './entries.ts';
+
+/** Namespaces that were given after `after` and are still in use at the last entry. */
+export async function newNames(entries: AsyncIterable<Entry>, after: Moment): Promise<ReadonlySet<string>> {
+  const names = new Set<string>();
+  for await (const entry of entries) if (compareMoments(entry.at, after) > 0) follow(names, entry);
+  return names;
+}
+
+function follow(names: Set<string>, operation: Operation): void {
+  const { op, namespace, o } = operation;
+  const isView = namespace.endsWith('.system.views') && placeOf(namespace).name === 'system.views';
+  if (op !== 'c' && !isView) return;
+  const { database } = placeOf(namespace);
+  const field = (name: string): string => stringOf(fieldsOf(o), name);
+  const named = (stored: string): string => namespaceOf(namedPlaceOf(stored));
+  switch (isView ? op : commandOf(operation)) {
+    case 'i':
+      return void names.add(field('_id'));
+    case 'd':
+      return void names.delete(field('_id'));
+    case 'create':
+      if (field('create') !== 'system.views') names.add(named(`${database}.${field('create')}`));
+      return;
+    case 'drop':
+      return void names.delete(named(`${database}.${field('drop')}`));
+    case 'renameCollection':
+      names.delete(named(field('renameCollection')));
+      return void names.add(named(field('to')));
+    case 'dropDatabase':
+      for (const name of names) if (name.startsWith(`${database}.`)) names.delete(name);
+      return;
+    case 'applyOps':
+      for (const inner of innerOperations(operation)) follow(names, inner);
+  }
+}

@@ -1,0 +1,98 @@
+// Builds indexes from the specs that a server listed, and compares what it lists afterwards with them. An index that is refused or comes
+// out differently is named, and never stops the others.
+
+import type { Document, MongoClient } from 'mongodb';
+import { isUnauthorized } from '../../../mongo/errors.ts';
+import { listIndexes, withoutNamespace } from '../collections/list-collections.ts';
+import { comparableIndexes, isMadeWithCollection, type Metadata } from '../collections/metadata.ts';
+import type { Place } from '../collections/names.ts';
+import { isRefusal } from '../server-errors.ts';
+
+/** Names of indexes. */
+export interface IndexFaults {
+  readonly refused: readonly string[];
+  /** They exist, but the server lists them otherwise than the source did. */
+  readonly different: readonly string[];
+}
+
+export async function buildIndexes(
+  client: MongoClient,
+  at: Place,
+  { indexes, options }: Metadata,
+  signal: AbortSignal,
+): Promise<IndexFaults> {
+  const specs = indexes.filter((spec) => !isMadeWithCollection(spec)).map(withoutNamespace);
+  await dropDefaultIndex(client, at, { indexes, options });
+  if (specs.length === 0) return { refused: [], different: [] };
+  const builder = await indexBuilder(client, at, options, signal);
+  // Together they take one scan of the collection.
+  const areAccepted = await isAccepted(builder.create(specs));
+  for (const spec of areAccepted ? [] : specs) await isAccepted(builder.create([spec]));
+  const built = new Map((await listIndexes(client, at.database, at.name)).map((spec) => [spec['name'], spec]));
+  const differs = (spec: Document): boolean =>
+    built.has(spec['name']) && comparableIndexes([built.get(spec['name'])!]) !== comparableIndexes([spec]);
+  return {
+    refused: specs.filter(({ name }) => !built.has(name)).map(({ name }) => String(name)),
+    different: specs.filter(differs).map(({ name }) => String(name)),
+  };
+}
+
+/** False if the server refuses it. Throws if the server cannot work now. */
+export function isAccepted(work: Promise<unknown>): Promise<boolean> {
+  return work.then(
+    () => true,
+    (error: unknown) => {
+      if (!isRefusal(error)) throw error;
+      return false;
+    },
+  );
+}
+
+export interface IndexBuilder {
+  create(specs: readonly Document[]): Promise<void>;
+  /** `change` is the field `index` of `collMod`. */
+  modify(change: Document): Promise<void>;
+}
+
+/** `options` are those of the collection. */
+export async function indexBuilder(
+  client: MongoClient,
+  at: Place,
+  options: Document,
+  signal: AbortSignal,
+): Promise<IndexBuilder> {
+  const { setName } = await client.db('admin').command({ hello: 1 });
+  const run = async (command: Document): Promise<void> => {
+    // Without a majority the server waits for ever. The run ends that when it loses its lease.
+    await client.db(at.database).command({ ...command, writeConcern: { w: 'majority' } }, { signal });
+  };
+  // A server lists no collation for an index that compares bytes, but a spec without one inherits the collection's.
+  const asListed = (spec: Document): Document =>
+    options['collation'] && !spec['collation'] ? { ...spec, collation: { locale: 'simple' } } : spec;
+  const create: IndexBuilder['create'] = (specs) =>
+    run({
+      createIndexes: at.name,
+      indexes: specs.map(asListed),
+      // A member that is down must not delay a restore.
+      ...(setName !== undefined && { commitQuorum: 'majority' }),
+    });
+  return { create, modify: (index) => run({ collMod: at.name, index }) };
+}
+
+/**
+ * From MongoDB 6.3 a new time series gets an index by itself, which the saved one may lack, or have under another name. The role `restore`
+ * may drop no index, and one index more is no reason to give up the series.
+ */
+export async function dropDefaultIndex(client: MongoClient, at: Place, { indexes, options }: Metadata): Promise<void> {
+  const { metaField, timeField } = (options['timeseries'] ?? {}) as Document;
+  if (metaField === undefined) return;
+  const index = `${metaField}_1_${timeField}_1`;
+  const named = (specs: readonly Document[]) => specs.filter(({ name }) => name === index);
+  const there = named(await listIndexes(client, at.database, at.name));
+  if (there.length === 0 || comparableIndexes(there) === comparableIndexes(named(indexes))) return;
+  try {
+    await client.db(at.database).command({ dropIndexes: at.name, index, writeConcern: { w: 'majority' } });
+  } catch (error) {
+    if (!isUnauthorized(error)) throw error;
+  }
+}
