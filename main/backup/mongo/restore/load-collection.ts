@@ -41,11 +41,12 @@ export async function readMetadata(set: OpenSet, { metadataFile }: MongoCollecti
 export async function createCollection(client: MongoClient, to: Destination, { options }: Metadata): Promise<void> {
   const { autoIndexId: _obsolete, uuid: _uuid, expireAfterSeconds: _later, ...rest } = options;
   const run = (command: Document) => client.db(to.database).command({ ...command, writeConcern: { w: 'majority' } });
-  const { capped: _capped, size, ...uncapped } = rest;
+  const { capped: _capped, size, max, ...uncapped } = rest;
   // Only `convertToCapped` can give a clustered collection a size.
   const isConverted = size !== undefined && rest['clusteredIndex'] !== undefined;
   await run({ create: to.name, ...(isConverted ? uncapped : rest) });
   if (isConverted) await run({ convertToCapped: to.name, size });
+  if (isConverted && max !== undefined) await run({ collMod: to.name, cappedMax: max });
 }
 
 /** Does nothing if there is no such collection. */
