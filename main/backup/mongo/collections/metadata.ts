@@ -42,6 +42,7 @@ const HIDDEN = '\uE000$regex';
  */
 export function fromJsonText(content: string): unknown {
   const hidden = JSON.stringify(hide(JSON.parse(content)));
+  // oxlint-disable-next-line no-restricted-properties -- the files of mongodump hold canonical extended JSON
   return show(BSON.EJSON.parse(hidden, { relaxed: false }));
 }
 
