@@ -113,7 +113,7 @@ test('figures move with the work, lag is small, the delayed member is as late as
   const beganMs = Date.now();
   let count = 0;
   const delayed = await seen('the configured delay, and little lag beside it', (reading) => {
-    void orders.insertOne({ number: (count += 1) });
+    orders.insertOne({ number: (count += 1) }).catch(() => undefined); // the last one may outlive the test
     const lagMs = figure(reading, 'test-rs/3', 'lagMs') ?? 0;
     const isWorking =
       (figure(reading, 'test-rs/0', 'insertsPerSecond') ?? 0) > 0 &&
