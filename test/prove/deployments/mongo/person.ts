@@ -2,6 +2,7 @@
 
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { runInThisContext } from 'node:vm';
 import { startMongod, type MongodHandle } from '../../../../main/lab/servers/mongod.ts';
 import type { Lifetime } from '../../../../shared/lifetime.ts';
 import type { PlannedStep } from '../../../../shared/model/run.ts';
@@ -36,7 +37,7 @@ export async function workOn(
     const client = await alone.connect();
     await client
       .db(JSON.parse(database!))
-      .command(JSON.parse(command!))
+      .command(runInThisContext(`(${command!})`))
       .finally(() => client.close());
     await shutDown(alone);
   }
