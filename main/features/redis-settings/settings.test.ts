@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { usersIn } from '../../redis/acl/acl-user.ts';
-import { parseConfigFile } from './config-file.ts';
+import { parseConfigFile } from '../../runbooks/redis/configure/config-file.ts';
 import { comparable, settingName } from '../../runbooks/redis/configure/settings.ts';
 import { compareSettings, type NodeSettings } from './settings.ts';
 import { loginOf } from '../../redis/acl/node-logins.ts';

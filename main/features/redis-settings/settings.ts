@@ -5,7 +5,7 @@ import type { Session } from '../../fleet/session.ts';
 import { parseInfo } from '../../redis/reading/parse-info.ts';
 import { kindOf, comparable, settingName } from '../../runbooks/redis/configure/settings.ts';
 import { askEachNode, type Reply } from '../redis-insight/each-node.ts';
-import { settingsInFile, type FileSettings } from './config-file.ts';
+import { settingsInFile, type FileSettings } from '../../runbooks/redis/configure/config-file.ts';
 
 export async function readSettings(session: Session, atMs: number, signal: AbortSignal): Promise<SettingList> {
   const questions = [

@@ -9,6 +9,7 @@ import { redisCli } from '../nodes/redis-cli.ts';
 import { changeEverywhere, isChanged, putBack, saveEverywhere } from './change-user.ts';
 import { aclChecks, canStillSignIn } from './checks.ts';
 import { Parameters, plan, type AclUserData } from './plan.ts';
+import { IMPACT_FIELD } from '../parity/findings.ts';
 
 export const redisAclUser = defineRunbook({
   id: 'redis.acl-user',
@@ -17,13 +18,14 @@ export const redisAclUser = defineRunbook({
   intends: ({ change, rules }: AclUserData) => [
     change === 'delete' || /(^| )off( |$)/i.test(rules ?? '') ? 'refuses-clients' : 'changes-settings',
   ],
-  texts: wordsIn(import.meta.dirname),
+  texts: wordsIn(import.meta.dirname, '../parity'),
   fields: [
     { ...field('user', 'text', false), required: true },
     choice('change', 'set', ['set', 'copy', 'retire', 'delete'], { hasHelp: false }),
     { ...field('rules', 'text'), when: { name: 'change', in: ['set'] } },
     { ...field('password', 'password-hash'), when: { name: 'change', in: ['set'] } },
     { ...field('from', 'redis-node', false), when: { name: 'change', in: ['copy'] } },
+    IMPACT_FIELD,
   ],
   parameters: Parameters,
   plan,

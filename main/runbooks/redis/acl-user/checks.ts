@@ -9,7 +9,7 @@ import type { CheckStep, Reading, RunbookContext, StepContext } from '../../../r
 import { check } from '../../parts.ts';
 import { signInAnew } from '../nodes/passwords.ts';
 import { clientsOf, readAclNodes, silentNodes, type AclNode } from './acl-nodes.ts';
-import { targetsOf, type AclUserData } from './plan.ts';
+import { targetsOf, userImpact, type AclUserData } from './plan.ts';
 
 export function aclChecks(data: AclUserData): readonly CheckStep[] {
   return [
@@ -24,6 +24,7 @@ export function aclChecks(data: AclUserData): readonly CheckStep[] {
     ...(data.change === 'retire'
       ? [check('clients', async (context) => hasOtherPassword(context, data, await readAclNodes(context)))]
       : []),
+    userImpact.check(data),
   ];
 }
 

@@ -12,6 +12,10 @@ import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { clientsOf, readAclNodes, type AclNode } from './acl-nodes.ts';
 import { isForbiddenRule, targetOf, type Change } from './target.ts';
+import { harmful, Impact, type WithImpact } from '../parity/findings.ts';
+import { refusedUsers } from '../parity/compare-access.ts';
+import { clientImpact } from '../parity/parity.ts';
+import { redisOf } from '../../../readings/shared-reading.ts';
 
 export const Parameters = z.strictObject({
   user: z
@@ -28,6 +32,7 @@ export const Parameters = z.strictObject({
     .regex(/^[0-9a-f]{64}$/, 'SHA-256')
     .optional(),
   from: z.string().optional(),
+  impact: Impact,
 });
 
 export interface ChangedNode extends ServerName {
@@ -36,7 +41,7 @@ export interface ChangedNode extends ServerName {
   readonly wasOn: boolean | null;
 }
 
-export interface AclUserData {
+export interface AclUserData extends WithImpact {
   readonly user: string;
   readonly change: Change['kind'];
   readonly rules: string | null;
@@ -58,7 +63,10 @@ export async function plan(
   const nodes = await readAclNodes(context);
   const from = change === 'copy' ? await sourceOf(context, parameters) : null;
   const data: AclUserData = {
-    ...{ user, change, from },
+    user,
+    change,
+    from,
+    impact: parameters.impact,
     rules: change === 'set' ? rules : null,
     password: change === 'set' ? password : null,
     nodes: nodes.map(({ id, label, keeps, users }) => ({ id, label, keeps, wasOn: users.get(user)?.isOn ?? null })),
@@ -80,6 +88,7 @@ export async function plan(
       after: described(future(label)),
     })),
     warnings: [
+      ...(await userImpact.warnings(context, data)),
       ...(password !== null && isOpen ? [text('warning.open', { user })] : []),
       ...(password !== null && isOpen && isOwn ? [text('warning.own', { user })] : []),
       ...(password !== null && isOpen && user === 'default' ? [text('warning.protected')] : []),
@@ -92,6 +101,33 @@ export async function plan(
     data,
   };
 }
+
+/**
+ * Finds applications that are signed in as the user and would be refused. Other checks protect Marsad, replicas and Sentinels. No server
+ * tells which password a client used, so retiring old ones cannot be judged here.
+ */
+export const userImpact = clientImpact(async (context, data: AclUserData) => {
+  if (data.change === 'retire') return [];
+  const { user } = data;
+  const nodes = await readAclNodes(context);
+  const target = targetsOf(data, nodes);
+  const only = (version: AclUser | undefined) => new Map(version === undefined ? [] : [[user, version]]);
+  const affected = await Promise.all(
+    nodes.map(async (node) => {
+      if (node.marsad === user) return [];
+      const refused = await refusedUsers(
+        redisOf(context),
+        [node.id],
+        only(node.users.get(user)),
+        only(target(node.label)),
+      );
+      const clients = refused.length === 0 ? [] : await clientsOf(context, [node], user);
+      return clients.some((line) => !/ flags=[A-Za-z]*[SM]| name=sentinel-/.test(line)) ? [node.label] : [];
+    }),
+  );
+  const labels = affected.flat();
+  return labels.length === 0 ? [] : [harmful('lockedOut', { user, nodes: someOf(labels) })];
+});
 
 async function sourceOf(context: RunbookContext, { from }: z.output<typeof Parameters>): Promise<ServerName> {
   if (from === undefined) throw appError('bad_request', 'redis.user-copy-from');

@@ -1,4 +1,4 @@
-// An empty server joins the cluster. The order matters: functions first, then everybody gets to know it, and only then does it follow a
+// An empty server joins the cluster. The order matters: users and functions first, then everybody gets to know it, and only then does it follow a
 // primary: a replica cannot follow whom it has not heard of.
 
 import { text } from '../../../../shared/text.ts';
@@ -13,19 +13,22 @@ import { acquaint, liveMembers, nodeIdOf, strangersAmong, type ServerName } from
 import { isOlder, readiness, readOutsider } from '../nodes/outsider.ts';
 import { canSignIn } from '../nodes/passwords.ts';
 import { redisCli } from '../nodes/redis-cli.ts';
-import { Parameters, plan, ROLES, type AddData } from './plan.ts';
+import { Parameters, plan, ROLES } from './plan.ts';
 import { isCalm } from '../nodes/meeting.ts';
+import { IMPACT_FIELD } from '../parity/findings.ts';
+import { joinImpact, usersAct, type AddData } from './users.ts';
 
 export const redisAddNode = defineRunbook({
   id: 'redis.add-node',
   area: 'redis',
   effect: 'write',
   intends: () => ['reduces-redundancy'],
-  texts: wordsIn(import.meta.dirname, '../nodes'),
+  texts: wordsIn(import.meta.dirname, '../nodes', '../parity'),
   fields: [
     { ...field('server', 'redis-server'), required: true },
     choice('role', 'replica', ROLES),
     { ...field('primary', 'redis-primary'), when: { name: 'role', in: ['replica'] } },
+    IMPACT_FIELD,
   ],
   parameters: Parameters,
   plan,
@@ -33,6 +36,8 @@ export const redisAddNode = defineRunbook({
     check('server', async (context) => readiness(context, data.server.label, await clusterNow(context))),
     check('password', async (context) => canSignIn(context, [...(await liveMembers(context)), data.server])),
     check('calm', isCalm),
+    joinImpact.check(data),
+    usersAct(data),
     ...(data.primary === null ? [functionsAct(data.server)] : []),
     {
       kind: 'act',

@@ -9,9 +9,11 @@ import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { serverAt, type RedisReading } from '../../../redis/redis-access.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
 import { hostsOf, neediestPrimary, replicasOf, requirePrimary } from '../nodes/following.ts';
-import { nodeIdOf, type ServerName } from '../nodes/meeting.ts';
+import { nodeIdOf } from '../nodes/meeting.ts';
 import { offer } from '../../parts.ts';
 import { serverAddress } from '../../server-address.ts';
+import { Impact } from '../parity/findings.ts';
+import { joinImpact, type AddData } from './users.ts';
 
 export const ROLES = ['replica', 'primary'] as const;
 
@@ -19,17 +21,12 @@ export const Parameters = z.strictObject({
   server: serverAddress(6379),
   role: z.enum(ROLES).default('replica'),
   primary: z.string().optional(),
+  impact: Impact,
 });
-
-export interface AddData {
-  readonly server: ServerName;
-  /** The primary that it will follow; null: it becomes a primary itself. */
-  readonly primary: ServerName | null;
-}
 
 export async function plan(
   context: RunbookContext,
-  { server: address, role, primary: wanted }: z.output<typeof Parameters>,
+  { server: address, role, primary: wanted, impact }: z.output<typeof Parameters>,
 ): Promise<PlanDraft<AddData>> {
   const reading = await clusterReading(context);
   if (reading.summary.mode !== 'cluster') throw appError('unsupported', 'redis.only-for-clusters');
@@ -43,7 +40,13 @@ export async function plan(
     ? text('after.chosen', { primary: label, replicas: replicasOf(reading, primary.id).length })
     : text(`after.${role}`, { primary: label });
   const silent = Object.values(reading.nodes).filter(({ presence }) => presence !== 'live');
+  const data: AddData = {
+    server: { id: serverAt(address), label: address },
+    primary: primary === null ? null : { id: primary.id, label },
+    impact,
+  };
   const warnings: Text[] = [
+    ...(await joinImpact.warnings(context, data)),
     ...(primary !== null && hosts.get(primary.id) === host ? [text('warning.sameHost', { host })] : []),
     ...(silent.length > 0 ? [text('warning.silent', { nodes: someOf(silent.map(formatAddress)) })] : []),
     ...(primary === null ? [text('warning.noSlots')] : []),
@@ -55,10 +58,7 @@ export async function plan(
     warnings,
     wayBack: text('wayBack', { server: address }),
     next: await nextFor(context, address, primary),
-    data: {
-      server: { id: serverAt(address), label: address },
-      primary: primary === null ? null : { id: primary.id, label },
-    },
+    data,
   };
 }
 

@@ -8,6 +8,8 @@ import { check, field, journalledAct, wordsIn } from '../../parts.ts';
 import { redisCli } from '../nodes/redis-cli.ts';
 import { signInAnew } from '../nodes/passwords.ts';
 import { Parameters, plan, settingOn, shown, type ConfiguredNode, type ConfigureData } from './plan.ts';
+import { IMPACT_FIELD } from '../parity/findings.ts';
+import { settingImpact } from './impact.ts';
 
 /** The journal's name for what the nodes made of the value: `64mb` reads back as a number of bytes. */
 const AS_READ = 'as-read';
@@ -19,10 +21,11 @@ export const redisConfigure = defineRunbook({
   area: 'redis',
   effect: 'write',
   intends: () => ['changes-settings'],
-  texts: wordsIn(import.meta.dirname, '../nodes'),
+  texts: wordsIn(import.meta.dirname, '../nodes', '../parity'),
   fields: [
     { ...field('setting', 'text'), required: true },
     { ...field('value', 'text'), required: true },
+    IMPACT_FIELD,
   ],
   parameters: Parameters,
   plan,
@@ -32,6 +35,7 @@ export const redisConfigure = defineRunbook({
       const isSame = now.every((value, index) => value === data.nodes[index]!.before);
       return { ok: isSame, text: text(isSame ? 'same.ok' : 'same.changed') };
     }),
+    settingImpact.check(data),
     {
       kind: 'act',
       id: 'set',

@@ -12,6 +12,8 @@ import { parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { driftOf, kindOf, numberIn } from './settings.ts';
+import { Impact, type WithImpact } from '../parity/findings.ts';
+import { settingImpact } from './impact.ts';
 
 export const Parameters = z.strictObject({
   setting: z
@@ -20,6 +22,7 @@ export const Parameters = z.strictObject({
     .toLowerCase()
     .regex(/^[a-z][a-z0-9_-]*$/, 'maxmemory-policy'),
   value: z.string().transform((value) => (value === '""' ? '' : value)),
+  impact: Impact,
 });
 
 export interface ConfiguredNode extends ServerName {
@@ -28,7 +31,7 @@ export interface ConfiguredNode extends ServerName {
   readonly hasFile: boolean;
 }
 
-export interface ConfigureData {
+export interface ConfigureData extends WithImpact {
   readonly setting: string;
   readonly value: string;
   /** Replicas first: what goes wrong goes wrong there. */
@@ -37,7 +40,7 @@ export interface ConfigureData {
 
 export async function plan(
   context: RunbookContext,
-  { setting, value }: z.output<typeof Parameters>,
+  { setting, value, impact }: z.output<typeof Parameters>,
 ): Promise<PlanDraft<ConfigureData>> {
   const kind = kindOf(setting);
   if (kind !== 'common') throw appError('bad_request', `redis.setting-${kind}`, { setting, value: shown(value) });
@@ -66,6 +69,7 @@ export async function plan(
   const fuller = nodes.filter(({ id }) => limit && (redisFigure(figures[id], 'usedMemoryBytes') ?? 0) > limit);
   const drift = driftOf(settings).filter((name) => name !== setting);
   const old = [...new Set(nodes.map(({ before }) => before))];
+  const data: ConfigureData = { setting, value, nodes, impact };
   return {
     title: text('plan.title', { setting, value: shown(value) }),
     changes: nodes.map(({ label, before }) => ({
@@ -75,13 +79,14 @@ export async function plan(
     })),
     warnings: [
       ...(fuller.length > 0 ? [text('warning.evicts', { nodes: someOf(fuller.map(({ label }) => label)) })] : []),
+      ...(await settingImpact.warnings(context, data)),
       ...(old.length > 1 ? [text('warning.differs', { setting, values: someOf(old.map(shown), 5) })] : []),
       ...(fileless.length > 0 ? [text('warning.noFile', { nodes: someOf(fileless) })] : []),
       ...(silent.length > 0 ? [text('warning.silent', { nodes: someOf(silent.map(formatAddress)) })] : []),
       ...(drift.length > 0 ? [text('warning.drift', { settings: someOf(drift) })] : []),
     ],
     wayBack: text('wayBack', { setting, values: someOf(old.map(shown), 5) }),
-    data: { setting, value, nodes },
+    data,
   };
 }
 

@@ -26,7 +26,7 @@ export const redisCreateCluster = defineRunbook({
   area: 'redis',
   effect: 'write',
   intends: () => ['reduces-redundancy'],
-  texts: wordsIn(import.meta.dirname, '../nodes'),
+  texts: wordsIn(import.meta.dirname, '../nodes', '../parity'),
   fields: [{ ...field('servers', 'redis-servers'), required: true }, choice('replicas', '1', REPLICAS)],
   parameters: Parameters,
   plan,

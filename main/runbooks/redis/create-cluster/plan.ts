@@ -12,6 +12,8 @@ import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { serverAddresses } from '../../server-address.ts';
 import { layOut, LEAST_PRIMARIES, type Place } from './layout.ts';
+import { warningsIn } from '../parity/findings.ts';
+import { compareNodes, type NodePair } from '../parity/parity.ts';
 
 export const REPLICAS = ['0', '1', '2'] as const;
 
@@ -55,10 +57,24 @@ export async function plan(
           ? text('after.replica', { primary: follows! })
           : text('after.primary', { slots: formatRanges([slots]) }),
     })),
-    warnings: warningsOf(places),
+    warnings: [...warningsOf(places), ...(await differencesAmong(context, servers))],
     wayBack: text('wayBack'),
     data: { places },
   };
+}
+
+/** No client depends on these servers yet, so differences only warn. Any of them may hold a user that the others lack. */
+async function differencesAmong(context: RunbookContext, servers: readonly string[]): Promise<readonly Text[]> {
+  const [first, ...others] = servers.map(nameOf);
+  const pairs = others.map((node): NodePair => ({ serving: first!, node, role: 'peer' }));
+  const [forth, back] = await Promise.all([
+    compareNodes(context, pairs),
+    compareNodes(
+      context,
+      pairs.map(({ serving, node, role }) => ({ serving: node, node: serving, role })),
+    ),
+  ]);
+  return warningsIn([...forth, ...back.filter(({ isHarmful }) => isHarmful)], { impact: 'accept' });
 }
 
 function warningsOf(places: readonly Place[]): readonly Text[] {

@@ -9,7 +9,7 @@ import { numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisReading } from '../../../redis/redis-access.ts';
 import type { CheckStep, Reading, RunbookContext } from '../../../runbook/runbook.ts';
 import { checksNamed, majorityOf } from '../../parts.ts';
-import { findNode, isLost, slotOwners, type FailoverData } from './plan.ts';
+import { failoverImpact, findNode, isLost, slotOwners, type FailoverData } from './plan.ts';
 
 type Look = (reading: RedisReading, data: FailoverData, context: RunbookContext) => Reading | Promise<Reading>;
 
@@ -18,7 +18,10 @@ export function failoverChecks(data: FailoverData): readonly CheckStep[] {
   const checks = checksNamed(looks, async (look, context) => look(await clusterReading(context), data, context));
   // Without the primary these two prove less, and their titles must not promise more.
   const provesLess = ({ id }: CheckStep): boolean => data.mode !== 'plain' && (id === 'link' || id === 'lag');
-  return checks.map((step) => (provesLess(step) ? { ...step, title: text(`check.${step.id}Forced`) } : step));
+  return [
+    ...checks.map((step) => (provesLess(step) ? { ...step, title: text(`check.${step.id}Forced`) } : step)),
+    failoverImpact.check(data),
+  ];
 }
 
 function replica(reading: RedisReading, data: FailoverData): Reading {

@@ -12,6 +12,7 @@ import { failoverChecks } from './checks.ts';
 import { MODES, neededAgreement, Parameters, plan, saysPromoted, type FailoverData, type NodeName } from './plan.ts';
 import { startRedisProbe } from './probe.ts';
 import { appError } from '../../../kit/app-error.ts';
+import { IMPACT_FIELD } from '../parity/findings.ts';
 
 const VIEW_TIMEOUT_MS = 1000;
 
@@ -20,8 +21,12 @@ export const redisFailover = defineRunbook({
   area: 'redis',
   effect: 'write',
   intends: () => ['reduces-redundancy'],
-  texts: wordsIn(import.meta.dirname),
-  fields: [{ ...field('replica', 'redis-replica'), required: true }, choice('mode', 'plain', MODES, { words: 'mode' })],
+  texts: wordsIn(import.meta.dirname, '../parity'),
+  fields: [
+    { ...field('replica', 'redis-replica'), required: true },
+    choice('mode', 'plain', MODES, { words: 'mode' }),
+    IMPACT_FIELD,
+  ],
   parameters: Parameters,
   plan,
   steps: (data: FailoverData): readonly Step[] => [

@@ -11,6 +11,8 @@ import type { RedisNodeView, RedisReading } from '../../../redis/redis-access.ts
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
 import { majorityOf } from '../../parts.ts';
 import { appError } from '../../../kit/app-error.ts';
+import { Impact, type WithImpact } from '../parity/findings.ts';
+import { clientImpact, compareNodes } from '../parity/parity.ts';
 
 export const MODES = ['plain', 'force', 'takeover'] as const;
 
@@ -20,7 +22,7 @@ export interface NodeName {
   readonly label: string;
 }
 
-export interface FailoverData {
+export interface FailoverData extends WithImpact {
   readonly mode: (typeof MODES)[number];
   readonly replica: NodeName;
   readonly primary: NodeName;
@@ -66,6 +68,21 @@ export function saysPromoted(view: readonly RedisNodeView[], data: FailoverData)
 export const Parameters = z.strictObject({
   replica: z.string().min(1),
   mode: z.enum(MODES).default('plain'),
+  impact: Impact,
+});
+
+/** If the primary is lost, another one stands in for it, and nothing blocks: a successor that serves some clients is better than none. */
+export const failoverImpact = clientImpact(async (context, { mode, primary, replica }: FailoverData) => {
+  const reading = await clusterReading(context);
+  if (mode === 'plain' && reading.nodes[primary.id]?.presence === 'live')
+    return compareNodes(context, [{ serving: primary, node: replica, role: 'successor' }]);
+  const [other] = slotOwners(reading)
+    .filter(({ presence }) => presence === 'live')
+    .toSorted((a, b) => (a.id < b.id ? -1 : 1));
+  if (other === undefined || reading.nodes[replica.id]?.presence !== 'live') return [];
+  const serving = { id: other.id, label: formatAddress(other) };
+  const findings = await compareNodes(context, [{ serving, node: replica, role: 'peer' }]);
+  return findings.map((finding) => ({ ...finding, isHarmful: false }));
 });
 
 export async function plan(
@@ -83,6 +100,17 @@ export async function plan(
   const isPrimaryLost = isLost(primary);
   const { lacksBytes } = replica;
   const members = Object.values(reading.nodes);
+  const data: FailoverData = {
+    mode: parameters.mode,
+    replica: { id: replica.id, label: names.replica },
+    primary: { id: primary.id, label: names.primary },
+    epochBefore: primary.configEpoch,
+    ranges: primary.ranges,
+    nodes: members.map((node) => ({ id: node.id, label: formatAddress(node) })),
+    liveNodes: members.filter((node) => node.presence === 'live').length,
+    ...(lacksBytes !== undefined && { lacksBytes }),
+    impact: parameters.impact,
+  };
   return {
     title: text('plan.title', names),
     changes: [
@@ -101,18 +129,10 @@ export async function plan(
     warnings: [
       ...(lacksBytes === undefined ? [] : [text('warning.lacks', { ...names, lacksBytes })]),
       ...(parameters.mode === 'plain' ? [] : [text(`warning.${parameters.mode}`)]),
+      ...(await failoverImpact.warnings(context, data)),
     ],
     wayBack: text(isPrimaryLost ? 'wayBack.lost' : 'wayBack', names),
-    data: {
-      mode: parameters.mode,
-      replica: { id: replica.id, label: names.replica },
-      primary: { id: primary.id, label: names.primary },
-      epochBefore: primary.configEpoch,
-      ranges: primary.ranges,
-      nodes: members.map((node) => ({ id: node.id, label: formatAddress(node) })),
-      liveNodes: members.filter((node) => node.presence === 'live').length,
-      ...(lacksBytes !== undefined && { lacksBytes }),
-    },
+    data,
   };
 }
 

@@ -21,27 +21,38 @@ import { isCalm } from '../nodes/meeting.ts';
 import { copiesStep, followAct, hostsOf, listedStep, neediestPrimary, requirePrimary } from '../nodes/following.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { isOlder, readOutsider } from '../nodes/outsider.ts';
+import { Impact, IMPACT_FIELD, type WithImpact } from '../parity/findings.ts';
+import { clientImpact, compareNodes, leavingShard } from '../parity/parity.ts';
 
-interface FollowData {
+interface FollowData extends WithImpact {
   readonly replica: ServerName;
   readonly primary: ServerName;
 }
 
-const Parameters = z.strictObject({ replica: z.string().min(1), primary: z.string().optional() });
+const Parameters = z.strictObject({ replica: z.string().min(1), primary: z.string().optional(), impact: Impact });
+
+const followImpact = clientImpact(async (context, { replica, primary }: FollowData) => {
+  const findings = await Promise.all([
+    compareNodes(context, [{ serving: primary, node: replica, role: 'replica' }]),
+    leavingShard(context, replica),
+  ]);
+  return findings.flat();
+});
 
 export const redisFollow = defineRunbook({
   id: 'redis.follow',
   area: 'redis',
   effect: 'write',
   intends: () => ['removes-keys', 'reduces-redundancy'],
-  texts: wordsIn(import.meta.dirname, '../nodes'),
-  fields: [{ ...field('replica', 'redis-node'), required: true }, field('primary', 'redis-primary')],
+  texts: wordsIn(import.meta.dirname, '../nodes', '../parity'),
+  fields: [{ ...field('replica', 'redis-node'), required: true }, field('primary', 'redis-primary'), IMPACT_FIELD],
   parameters: Parameters,
   plan,
   steps: (data: FollowData): readonly Step[] => [
     check('replica', (context) => holdsOnlyCopies(context, data)),
     check('primary', (context) => canBeFollowed(context, data)),
     check('calm', isCalm),
+    followImpact.check(data),
     followAct('follow', text('act.follow', { replica: data.replica.label, primary: data.primary.label }), [data]),
     copiesStep('copies', text('verify.copies'), [data.replica]),
     listedStep({ server: data.replica, primary: data.primary }),
@@ -64,6 +75,11 @@ async function plan(context: RunbookContext, wanted: z.output<typeof Parameters>
     throw appError('bad_request', 'redis.follows-already', names);
   }
   const before = reading.nodes[replica.primary ?? ''];
+  const data: FollowData = {
+    replica: { id: replica.id, label: names.replica },
+    primary: { id: primary.id, label: names.primary },
+    impact: wanted.impact,
+  };
   return {
     title: text('plan.title', names),
     changes: [
@@ -76,12 +92,10 @@ async function plan(context: RunbookContext, wanted: z.output<typeof Parameters>
     warnings: [
       ...leftAlone(reading, replica, before),
       ...(hosts.get(primary.id) === host ? [text('warning.sameHost', { host })] : []),
+      ...(await followImpact.warnings(context, data)),
     ],
     wayBack: before === undefined ? null : text('wayBack', { replica: names.replica, before: formatAddress(before) }),
-    data: {
-      replica: { id: replica.id, label: names.replica },
-      primary: { id: primary.id, label: names.primary },
-    },
+    data,
   };
 }
 

@@ -11,10 +11,12 @@ import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
 import { findNode, isLost } from '../failover/plan.ts';
 import { hostsOf, neediestPrimary, type Following } from '../nodes/following.ts';
 import type { ServerName } from '../nodes/meeting.ts';
+import { Impact, type WithImpact } from '../parity/findings.ts';
+import { clientImpact, compareNodes, leavingShard } from '../parity/parity.ts';
 
-export const Parameters = z.strictObject({ node: z.string().min(1) });
+export const Parameters = z.strictObject({ node: z.string().min(1), impact: Impact });
 
-export interface RemoveData {
+export interface RemoveData extends WithImpact {
   readonly node: ServerName;
   /** The same server by its address: a reset gives it another id. Null where the cluster has lost that. */
   readonly server: ServerName | null;
@@ -24,9 +26,20 @@ export interface RemoveData {
   readonly silent: readonly string[];
 }
 
+export const removalImpact = clientImpact(async (context, { node, replicas }: RemoveData) => {
+  const findings = await Promise.all([
+    leavingShard(context, node),
+    compareNodes(
+      context,
+      replicas.map(({ replica, primary }) => ({ serving: primary, node: replica, role: 'replica' })),
+    ),
+  ]);
+  return findings.flat();
+});
+
 export async function plan(
   context: RunbookContext,
-  { node: wanted }: z.output<typeof Parameters>,
+  { node: wanted, impact }: z.output<typeof Parameters>,
 ): Promise<PlanDraft<RemoveData>> {
   const reading = await clusterReading(context);
   if (reading.summary.mode !== 'cluster') throw appError('unsupported', 'redis.only-for-clusters');
@@ -37,6 +50,8 @@ export async function plan(
   const isLive = node.presence === 'live';
   const others = Object.values(reading.nodes).filter(({ id }) => id !== node.id);
   const silent = others.filter(({ presence }) => presence !== 'live').map(formatAddress);
+  const server = node.port === 0 ? null : { id: serverAt(label), label };
+  const data: RemoveData = { node: { id: node.id, label }, server, replicas, silent, impact };
   return {
     title: text('plan.title', { node: label }),
     changes: [
@@ -52,14 +67,9 @@ export async function plan(
         after: text('now.replica', { primary: primary.label }),
       })),
     ],
-    warnings: warningsOf(reading, node, silent),
+    warnings: [...warningsOf(reading, node, silent), ...(await removalImpact.warnings(context, data))],
     wayBack: text(isLive ? 'wayBack' : 'wayBack.silent', { node: label }),
-    data: {
-      node: { id: node.id, label },
-      server: node.port === 0 ? null : { id: serverAt(label), label },
-      replicas,
-      silent,
-    },
+    data,
   };
 }
 

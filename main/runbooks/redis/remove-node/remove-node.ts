@@ -18,20 +18,22 @@ import { forgetAct, goneVerify, type Leaving } from '../nodes/forgetting.ts';
 import { liveMembers, viewFrom, type ServerName } from '../nodes/meeting.ts';
 import { readOutsider } from '../nodes/outsider.ts';
 import { redisCli } from '../nodes/redis-cli.ts';
-import { Parameters, plan, type RemoveData } from './plan.ts';
+import { Parameters, plan, removalImpact, type RemoveData } from './plan.ts';
+import { IMPACT_FIELD } from '../parity/findings.ts';
 
 export const redisRemoveNode = defineRunbook({
   id: 'redis.remove-node',
   area: 'redis',
   effect: 'write',
   intends: () => ['reduces-redundancy'],
-  texts: wordsIn(import.meta.dirname, '../nodes'),
-  fields: [{ ...field('node', 'redis-node'), required: true }],
+  texts: wordsIn(import.meta.dirname, '../nodes', '../parity'),
+  fields: [{ ...field('node', 'redis-node'), required: true }, IMPACT_FIELD],
   parameters: Parameters,
   plan,
   steps: (data: RemoveData): readonly Step[] => [
     check('slots', (context) => ownsNothing(context, data.node)),
     check('keys', (context) => holdsNothing(context, data)),
+    removalImpact.check(data),
     ...(data.replicas.length === 0
       ? []
       : [

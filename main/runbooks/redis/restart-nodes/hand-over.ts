@@ -9,7 +9,7 @@ import { linkOf } from '../nodes/following.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { failoverChecks as sentinelChecks } from '../sentinel-failover/checks.ts';
 import { redisSentinelFailover } from '../sentinel-failover/sentinel-failover.ts';
-import type { Restart } from './plan.ts';
+import type { Restart } from './restart-data.ts';
 
 interface HandOver {
   readonly primary: ServerName;

@@ -12,37 +12,19 @@ import type { RedisReading } from '../../../redis/redis-access.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
 import { settingOn, shown } from '../configure/plan.ts';
 import { comparable, settingName, kindOf } from '../configure/settings.ts';
-import { findNode, plan as planFailover, type FailoverData } from '../failover/plan.ts';
-import type { ServerName } from '../nodes/meeting.ts';
-import { plan as planSentinelFailover, type SentinelFailoverData } from '../sentinel-failover/plan.ts';
+import { findNode, plan as planFailover } from '../failover/plan.ts';
+import { plan as planSentinelFailover } from '../sentinel-failover/plan.ts';
+import { Impact, type WithImpact } from '../parity/findings.ts';
+import { restartImpact, settingsBefore } from './impact.ts';
+import type { Restart, RestartData, WantedSetting } from './restart-data.ts';
 
 const SETTING = /^([a-z][a-z0-9_-]*)(?:\s*=\s*|\s+)(\S.*)$/i;
 
 export const Parameters = z.strictObject({
   nodes: z.string().optional(),
   setting: z.string().trim().regex(SETTING, 'tcp-backlog 1024').optional(),
+  impact: Impact,
 });
-
-/** What each node must say of itself after its restart. */
-export interface WantedSetting {
-  readonly name: string;
-  readonly value: string;
-}
-
-export interface Restart {
-  readonly node: ServerName;
-  /** The process that is to end: every start of a server has its own. */
-  readonly runId: string;
-  /** Takes over before a primary with slots restarts. Null: nobody could. */
-  readonly failover?: FailoverData | null;
-  /** The same where Sentinels lead. */
-  readonly sentinelFailover?: SentinelFailoverData;
-}
-
-export interface RestartData {
-  readonly restarts: readonly Restart[];
-  readonly setting?: WantedSetting | null;
-}
 
 export async function plan(
   context: RunbookContext,
@@ -54,7 +36,8 @@ export async function plan(
   const setting = parameters.setting === undefined ? null : settingIn(parameters.setting);
   const named = choose(reading, parameters.nodes);
   const chosen = setting === null ? named : await withoutSetting(context, named, setting);
-  const restarts = await Promise.all(chosen.map((node) => restartOf(context, reading, node)));
+  const restarts = await Promise.all(chosen.map((node) => restartOf(context, reading, node, parameters)));
+  const data: RestartData = { restarts, setting, impact: parameters.impact };
   const hasFailover = restarts.some(({ failover, sentinelFailover }) => failover ?? sentinelFailover);
   return {
     title: text('plan.title', { nodes: restarts.length }),
@@ -69,9 +52,10 @@ export async function plan(
     warnings: [
       ...(hasFailover ? [text('warning.roles')] : []),
       ...(chosen.length < named.length ? [text('warning.haveSetting', { nodes: named.length - chosen.length })] : []),
+      ...(await restartImpact.warnings(context, data)),
     ],
     wayBack: text('wayBack'),
-    data: { restarts, setting },
+    data,
   };
 }
 
@@ -115,19 +99,25 @@ function choose({ nodes }: RedisReading, wanted: string | undefined): readonly R
   );
 }
 
-async function restartOf(context: RunbookContext, reading: RedisReading, node: RedisNode): Promise<Restart> {
+async function restartOf(
+  context: RunbookContext,
+  reading: RedisReading,
+  node: RedisNode,
+  { impact }: WithImpact,
+): Promise<Restart> {
   const name = { id: node.id, label: formatAddress(node) };
   const runId = await runIdOf(context, node.id).catch(() => ''); // one that is down is refused by a check
-  if (node.role === 'replica') return { node: name, runId };
+  const restart = { node: name, runId, settings: await settingsBefore(context, name) };
+  if (node.role === 'replica') return restart;
   if (reading.summary.mode !== 'cluster') {
-    const { data } = await planSentinelFailover(context, { mode: 'plain' });
-    return { node: name, runId, sentinelFailover: data };
+    const { data } = await planSentinelFailover(context, { mode: 'plain', impact });
+    return { ...restart, sentinelFailover: data };
   }
-  if (node.ranges.length === 0) return { node: name, runId };
+  if (node.ranges.length === 0) return restart;
   const successor = successorOf(reading, node);
-  if (successor === undefined) return { node: name, runId, failover: null };
-  const { data } = await planFailover(context, { replica: successor.id, mode: 'plain' });
-  return { node: name, runId, failover: data };
+  if (successor === undefined) return { ...restart, failover: null };
+  const { data } = await planFailover(context, { replica: successor.id, mode: 'plain', impact });
+  return { ...restart, failover: data };
 }
 
 async function runIdOf(context: RunbookContext, id: string): Promise<string> {

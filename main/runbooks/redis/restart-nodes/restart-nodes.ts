@@ -14,7 +14,10 @@ import { isCalm } from '../nodes/meeting.ts';
 import { linkOf } from '../nodes/following.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { handOverSteps } from './hand-over.ts';
-import { isSame, Parameters, plan, type Restart, type RestartData, type WantedSetting } from './plan.ts';
+import { isSame, Parameters, plan } from './plan.ts';
+import { IMPACT_FIELD } from '../parity/findings.ts';
+import { keptCheck, restartImpact } from './impact.ts';
+import type { Restart, RestartData, WantedSetting } from './restart-data.ts';
 
 /** Loading and copying a large shard takes its time. */
 const BACK_MS = 3_600_000;
@@ -25,20 +28,22 @@ export const redisRestartNodes = defineRunbook({
   area: 'redis',
   effect: 'write',
   guided: true,
-  texts: wordsIn(import.meta.dirname, '../sentinels', '../sentinel-failover', '../failover', '../nodes'),
-  fields: [field('nodes', 'redis-nodes'), field('setting', 'text')],
+  texts: wordsIn(import.meta.dirname, '../sentinels', '../sentinel-failover', '../failover', '../nodes', '../parity'),
+  fields: [field('nodes', 'redis-nodes'), field('setting', 'text'), IMPACT_FIELD],
   parameters: Parameters,
   plan,
-  steps: ({ restarts, setting = null }: RestartData): readonly Step[] => [
+  steps: (data: RestartData): readonly Step[] => [
     check('up', (context) => areAllUp(context)),
-    check('successors', async () => haveSuccessors(restarts)),
+    check('successors', async () => haveSuccessors(data.restarts)),
     check('calm', isCalm),
-    ...restarts.flatMap((restart, index) => stepsOf(restart, index + 1, setting)),
+    restartImpact.check(data),
+    ...data.restarts.flatMap((restart, index) => stepsOf(restart, index + 1, data)),
   ],
 });
 
-function stepsOf(restart: Restart, number: number, setting: WantedSetting | null): readonly Step[] {
+function stepsOf(restart: Restart, number: number, data: RestartData): readonly Step[] {
   const { node } = restart;
+  const { setting = null } = data;
   const phase = text('phase.node', { node: node.label });
   const how =
     setting === null
@@ -85,6 +90,7 @@ function stepsOf(restart: Restart, number: number, setting: WantedSetting | null
         return back.ok && setting !== null ? hasSetting(context, node, setting) : back;
       },
     },
+    keptCheck(restart, number, data),
   ];
   return steps.map((step) => ({ ...step, phase }));
 }

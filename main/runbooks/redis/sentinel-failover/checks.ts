@@ -8,13 +8,13 @@ import { redisReading } from '../../../readings/shared-reading.ts';
 import type { CheckStep, Reading, RunbookContext } from '../../../runbook/runbook.ts';
 import { checksNamed } from '../../parts.ts';
 import { mostAgree, noFailoverNow, sentinelGroup } from '../sentinels/group.ts';
-import type { SentinelFailoverData } from './plan.ts';
+import { successorImpact, type SentinelFailoverData } from './plan.ts';
 
 type Look = (context: RunbookContext, data: SentinelFailoverData) => Promise<Reading>;
 
 export function failoverChecks(data: SentinelFailoverData): readonly CheckStep[] {
   const looks: Readonly<Record<string, Look>> = { agree: mostAgree, rest: noFailoverNow, primary, successor, lag };
-  return checksNamed(looks, (look, context) => look(context, data));
+  return [...checksNamed(looks, (look, context) => look(context, data)), successorImpact.check(data)];
 }
 
 /** One that only this console does not reach may be taking writes: without it they would be lost. */

@@ -10,6 +10,8 @@ import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { isOlder } from '../nodes/outsider.ts';
 import { nameOf, requirePrimaryOf, sentinelGroup } from '../sentinels/group.ts';
+import { Impact, type WithImpact } from '../parity/findings.ts';
+import { clientImpact, compareNodes } from '../parity/parity.ts';
 
 export const MODES = ['plain', 'force'] as const;
 
@@ -19,7 +21,7 @@ export const MODES = ['plain', 'force'] as const;
  */
 export type Keeping = 'coordinated' | 'paused' | 'bare';
 
-export interface SentinelFailoverData {
+export interface SentinelFailoverData extends WithImpact {
   readonly master: string;
   readonly mode: (typeof MODES)[number];
   readonly keeping: Keeping;
@@ -31,13 +33,23 @@ export interface SentinelFailoverData {
   readonly primaryAddress: string;
   /** Those that answered when it was planned. */
   readonly replicas: readonly ServerName[];
+  /** The replicas that the Sentinels may choose. Journals of older versions lack it. */
+  readonly successors?: readonly ServerName[];
 }
 
-export const Parameters = z.strictObject({ mode: z.enum(MODES).default('plain') });
+export const Parameters = z.strictObject({ mode: z.enum(MODES).default('plain'), impact: Impact });
+
+/** A primary that is lost cannot be compared with. */
+export const successorImpact = clientImpact((context, { mode, primary, successors = [] }: SentinelFailoverData) =>
+  compareNodes(
+    context,
+    mode === 'force' ? [] : successors.map((node) => ({ serving: primary, node, role: 'successor' })),
+  ),
+);
 
 export async function plan(
   context: RunbookContext,
-  { mode }: z.output<typeof Parameters>,
+  { mode, impact }: z.output<typeof Parameters>,
 ): Promise<PlanDraft<SentinelFailoverData>> {
   const group = await sentinelGroup(context);
   const primaryAddress = requirePrimaryOf(group);
@@ -51,6 +63,21 @@ export async function plan(
   const successors = successorsIn(group).map(({ address }) => address);
   const names = { primary: formatAddress(primary), successor: someOf(successors) || '?', master: group.master };
   const isLost = primary.presence === 'down';
+  const servers = {
+    primary: { id: primary.id, label: names.primary },
+    primaryAddress,
+    replicas: replicas.map((node) => ({ id: node.id, label: formatAddress(node) })),
+  };
+  const data: SentinelFailoverData = {
+    ...servers,
+    master: group.master,
+    mode,
+    impact,
+    keeping,
+    leader: nameOf(leader),
+    sentinels: group.sentinels.map(nameOf),
+    successors: successors.flatMap((address) => serverNamed(servers, address) ?? []),
+  };
   return {
     title: text('plan.title', names),
     changes: [
@@ -64,14 +91,10 @@ export async function plan(
     warnings: [
       ...(keeping === 'bare' ? [text(mode === 'force' ? 'warning.force' : 'warning.bare')] : []),
       ...(successors.length > 1 ? [text('warning.several', names)] : []),
+      ...(await successorImpact.warnings(context, data)),
     ],
     wayBack: text('wayBack', names),
-    data: {
-      ...{ master: group.master, mode, keeping, leader: nameOf(leader), primaryAddress },
-      sentinels: group.sentinels.map(nameOf),
-      primary: { id: primary.id, label: names.primary },
-      replicas: replicas.map((node) => ({ id: node.id, label: formatAddress(node) })),
-    },
+    data,
   };
 }
 
@@ -105,7 +128,7 @@ async function keepingOf(
 
 /** The server of the group that a Sentinel calls by this address; it may be reached at another from here. */
 export function serverNamed(
-  { primary, primaryAddress, replicas }: SentinelFailoverData,
+  { primary, primaryAddress, replicas }: Pick<SentinelFailoverData, 'primary' | 'primaryAddress' | 'replicas'>,
   address: string,
 ): ServerName | undefined {
   if (address === primaryAddress) return primary;

@@ -9,7 +9,7 @@ import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
 import { field, wordsIn } from '../../parts.ts';
 import { redisAddNode } from '../../redis/add-node/add-node.ts';
-import type { AddData } from '../../redis/add-node/plan.ts';
+import type { AddData } from '../../redis/add-node/users.ts';
 import { layOut, LEAST_PRIMARIES } from '../../redis/create-cluster/layout.ts';
 import { nameOf } from '../../redis/create-cluster/plan.ts';
 import { serverAddresses } from '../../server-address.ts';
@@ -29,7 +29,7 @@ export const roadGrowCluster = defineRunbook({
   effect: 'write',
   intends: () => ['reduces-redundancy'],
   namesNewServers: true,
-  texts: wordsIn(import.meta.dirname, '../../redis/nodes', '../../redis/add-node', '..'),
+  texts: wordsIn(import.meta.dirname, '../../redis/nodes', '../../redis/parity', '../../redis/add-node', '..'),
   fields: [{ ...field('servers', 'list'), required: true }],
   parameters: z.strictObject({ servers: serverAddresses('7001-7005') }),
   async plan(context, { servers }) {

@@ -1,12 +1,12 @@
 // What the configuration file of a node says. No server tells that, so it is known only of nodes on this machine.
 
 import { isAbsolute } from 'node:path';
-import type { UnknownFile } from '../../../shared/contract/redis-settings.ts';
-import { readPlain } from '../../kit/files/plain-file.ts';
-import { commandLineOf } from '../../kit/process/process-identity.ts';
-import type { Info } from '../../redis/reading/parse-info.ts';
-import { splitCommand } from '../../redis/typed/typed-command.ts';
-import { settingName } from '../../runbooks/redis/configure/settings.ts';
+import type { UnknownFile } from '../../../../shared/contract/redis-settings.ts';
+import { readPlain } from '../../../kit/files/plain-file.ts';
+import { commandLineOf } from '../../../kit/process/process-identity.ts';
+import type { Info } from '../../../redis/reading/parse-info.ts';
+import { splitCommand } from '../../../redis/typed/typed-command.ts';
+import { settingName } from './settings.ts';
 import usual from './usual-settings.json' with { type: 'json' };
 
 /** By the names of {@link settingName}. */
@@ -26,6 +26,12 @@ export async function settingsInFile(info: Info): Promise<FileSettings | Unknown
   } catch {
     return 'unreadable';
   }
+}
+
+/** The names of the users in the ACL file, or else in the configuration file, of a node on this machine. Null if the file cannot be read. */
+export async function usersInFiles(info: Info, aclFile: string): Promise<ReadonlySet<string> | null> {
+  const lines = await linesOf(aclFile || (info.get('config_file') ?? '')).catch(() => null);
+  return lines && new Set(lines.flatMap((line) => /^\s*user\s+"?([^\s"]+)/i.exec(line)?.[1] ?? []));
 }
 
 const MOST_INCLUDED = 20;

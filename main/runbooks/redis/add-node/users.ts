@@ -1,0 +1,84 @@
+// Compares a joining server with the cluster, and gives it the ACL users that it lacks: Redis does not replicate them.
+
+import { formatAddress } from '../../../../shared/address.ts';
+import { someOf, text } from '../../../../shared/text.ts';
+import { clusterReading } from '../../../readings/cluster-reading.ts';
+import { redisOf } from '../../../readings/shared-reading.ts';
+import { allows } from '../../../redis/acl/acl-rules.ts';
+import { setUser, type AclUser } from '../../../redis/acl/acl-user.ts';
+import { userDifferences } from '../../../redis/acl/user-differences.ts';
+import type { ActStep, RunbookContext, StepContext } from '../../../runbook/runbook.ts';
+import { journalledAct } from '../../parts.ts';
+import { slotOwners } from '../failover/plan.ts';
+import type { ServerName } from '../nodes/meeting.ts';
+import { notable, type WithImpact } from '../parity/findings.ts';
+import { traitsOf } from '../parity/node-traits.ts';
+import { clientImpact, compareNodes, unlessSilent, type NodePair } from '../parity/parity.ts';
+
+export interface AddData extends WithImpact {
+  readonly server: ServerName;
+  /** The primary that it will follow; null: it becomes a primary itself. */
+  readonly primary: ServerName | null;
+}
+
+const SAVE_TIMEOUT_MS = 20_000;
+
+/** Its own primary if that one serves clients, else any primary that does. */
+async function pairOf(context: RunbookContext, { server, primary }: AddData): Promise<NodePair | undefined> {
+  const owners = slotOwners(await clusterReading(context))
+    .filter(({ presence }) => presence === 'live')
+    .toSorted((a, b) => (a.id < b.id ? -1 : 1));
+  const own = owners.find(({ id }) => id === primary?.id);
+  const serving = own ?? owners[0];
+  if (serving === undefined) return undefined;
+  return { serving: { id: serving.id, label: formatAddress(serving) }, node: server, role: own ? 'replica' : 'peer' };
+}
+
+/** The users that the server lacks, if Marsad may create them there. Users that it has are never overwritten. */
+async function usersToCopy(context: RunbookContext, pair: NodePair): Promise<readonly AclUser[]> {
+  const [{ users }, node] = await Promise.all([traitsOf(context, pair.serving), traitsOf(context, pair.node)]);
+  if (users === null || node.users === null) return [];
+  if (!allows(node.users.get(node.marsad ?? '')?.rules ?? '', 'acl|setuser')) return [];
+  return userDifferences(users, node.users).flatMap(({ user, kind }) => (kind === 'missing' ? [users.get(user)!] : []));
+}
+
+export const joinImpact = clientImpact(async (context, data: AddData) => {
+  const pair = await pairOf(context, data);
+  if (pair === undefined) return [];
+  return unlessSilent(data.server, async () => {
+    const copied = (await usersToCopy(context, pair)).map(({ name }) => name);
+    const left = (await compareNodes(context, [pair]))
+      .filter((finding) => !copied.includes(String(finding.text.values?.['user'])))
+      // The offered runbooks reach only members. A primary without slots serves nobody, and a slot move compares it again.
+      .map((finding) => ({ text: finding.text, isHarmful: finding.isHarmful && pair.role === 'replica' }));
+    const values = { node: data.server.label, serving: pair.serving.label, users: someOf(copied) };
+    return copied.length === 0 ? left : [notable('usersCopied', values), ...left];
+  });
+});
+
+export function usersAct(data: AddData): ActStep {
+  return journalledAct(`users ${data.server.label}`, {
+    id: 'users',
+    title: text('act.users'),
+    cancellable: true,
+    async act(context) {
+      const pair = await pairOf(context, data);
+      const users = pair === undefined ? [] : await usersToCopy(context, pair);
+      if (users.length === 0) return text('users.none');
+      for (const user of users) await redisOf(context).command(data.server.id, setUser(user));
+      const isSaved = await saveUsers(context, data.server);
+      return text(isSaved ? 'users.saved' : 'users.unsaved', { users: someOf(users.map(({ name }) => name)) });
+    },
+  });
+}
+
+async function saveUsers(context: StepContext, server: ServerName): Promise<boolean> {
+  const { settings, info } = await traitsOf(context, server);
+  const hasAclFile = Boolean(settings?.get('aclfile'));
+  if (!hasAclFile && !info.get('config_file')) return false;
+  const save = hasAclFile ? ['ACL', 'SAVE'] : ['CONFIG', 'REWRITE'];
+  const [reply] = await redisOf(context).pipeline(server.id, [save], { timeoutMs: SAVE_TIMEOUT_MS });
+  if (!(reply instanceof Error)) return true;
+  await context.missing(`users ${server.label}`, text('users.notSaved', { node: server.label, reason: reply.message }));
+  return false;
+}

@@ -1,0 +1,105 @@
+// Whether the logins and commands that work on one node also work on another.
+
+import { AppError } from '../../../../shared/errors.ts';
+import { someOf } from '../../../../shared/text.ts';
+import { splitRules } from '../../../redis/acl/acl-rules.ts';
+import { effectOf, knownToAll, type Categories } from '../../../redis/acl/effective-rules.ts';
+import { userDifferences, type UserDifference, type Users } from '../../../redis/acl/user-differences.ts';
+import type { RedisAccess } from '../../../redis/redis-access.ts';
+import { offer } from '../../parts.ts';
+import { harmful, notable, type Finding } from './findings.ts';
+import type { NodeTraits } from './node-traits.ts';
+
+export async function userFindings(
+  redis: RedisAccess,
+  serving: NodeTraits,
+  node: NodeTraits,
+): Promise<readonly Finding[]> {
+  if (serving.users === null || node.users === null) return [notable('usersUnread', {})];
+  const refused = await refusedUsers(redis, [serving.id, node.id], serving.users, node.users);
+  return refused.map(({ user, kind }) =>
+    harmful(
+      `user.${kind}`,
+      { user, node: node.label, serving: serving.label },
+      offer('copyUser', 'redis.acl-user', { user, change: 'copy', from: serving.label }),
+    ),
+  );
+}
+
+/** Like {@link userDifferences}, but other rules count only if they take a right away. `nodeIds`: the nodes that interpret the rules. */
+export async function refusedUsers(
+  redis: RedisAccess,
+  nodeIds: readonly string[],
+  before: Users,
+  after: Users,
+): Promise<readonly UserDifference[]> {
+  const differences = userDifferences(before, after);
+  if (differences.every(({ kind }) => kind !== 'rules')) return differences;
+  const tables = await Promise.all(nodeIds.map((id) => categoriesOf(redis, id))).catch((error: unknown) => {
+    if (error instanceof AppError && error.code === 'denied') return null;
+    throw error;
+  });
+  if (tables === null) return differences;
+  const known = knownToAll(tables);
+  return differences.filter(({ user, kind }) => {
+    if (kind !== 'rules') return true;
+    const granted = splitRules(effectOf(after.get(user)!.rules, tables.at(-1)!, known));
+    return !grantsAll(granted, splitRules(effectOf(before.get(user)!.rules, tables[0]!, known)));
+  });
+}
+
+async function categoriesOf(redis: RedisAccess, nodeId: string): Promise<Categories> {
+  const namesIn = (reply: unknown): readonly string[] => (Array.isArray(reply) ? reply.map(String) : []);
+  const names = namesIn(await redis.command(nodeId, ['ACL', 'CAT']));
+  const lists = await redis.pipeline(
+    nodeId,
+    names.map((name) => ['ACL', 'CAT', name]),
+  );
+  return new Map(names.map((name, index) => [name, namesIn(lists[index])]));
+}
+
+/** Both lists hold command names, key and channel patterns, selectors, and on Valkey a `db=` restriction. */
+function grantsAll(granted: readonly string[], needed: readonly string[]): boolean {
+  const databases = (rights: readonly string[]) =>
+    rights
+      .find((right) => right.startsWith('db='))
+      ?.slice(3)
+      .split(',');
+  const allowed = databases(granted);
+  if (allowed !== undefined && !databases(needed)?.every((number) => allowed.includes(number))) return false;
+  const prefixes = granted.filter((right) => /^[~&%][^*?[\\]*\*$/.test(right)).map((right) => right.slice(0, -1));
+  const isCovered = (right: string): boolean =>
+    prefixes.some((prefix) => right.startsWith(prefix) || right.replace(/^%[RW]/, '').startsWith(prefix));
+  return needed.every((right) => right.startsWith('db=') || granted.includes(right) || isCovered(right));
+}
+
+/** Operators, other nodes and Marsad send these, and they are often disabled on purpose. */
+const ADMIN_COMMANDS =
+  /^(acl|bg\w+|cluster|command|config|debug|flush\w+|keys|latency|migrate|module|monitor|p?sync|repl\w+|restore-asking|save|slaveof|slowlog)$/;
+
+/** Commands that `serving` has executed and `node` does not know: it has renamed them, lacks their module, or is older. */
+export async function commandFindings(
+  redis: RedisAccess,
+  serving: NodeTraits,
+  node: NodeTraits,
+): Promise<readonly Finding[]> {
+  const counted = [...serving.info].flatMap(([field]) => /^cmdstat_([^|]+)/.exec(field)?.[1] ?? []);
+  const used = [...new Set(counted)].filter((name) => !ADMIN_COMMANDS.test(name));
+  // INFO counts a renamed command under its original name, which `serving` does not know either.
+  const lacking = await unknownAt(redis, node.id, used);
+  const unknownToBoth = await unknownAt(redis, serving.id, lacking);
+  const lost = lacking.filter((name) => !unknownToBoth.includes(name)).toSorted();
+  if (lost.length === 0) return [];
+  return [harmful('commands', { node: node.label, serving: serving.label, commands: someOf(lost).toUpperCase() })];
+}
+
+/** The commands that the node does not know. Empty if it does not say. */
+export async function unknownAt(
+  redis: RedisAccess,
+  nodeId: string,
+  commands: readonly string[],
+): Promise<readonly string[]> {
+  if (commands.length === 0) return [];
+  const [entries] = await redis.pipeline(nodeId, [['COMMAND', 'INFO', ...commands]]);
+  return Array.isArray(entries) ? commands.filter((_, index) => entries[index] === null) : [];
+}

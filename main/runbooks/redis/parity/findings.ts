@@ -1,0 +1,59 @@
+// What a plan has found out about its effect on clients, and how that becomes a check and warnings. A finding that would refuse clients or
+// lose their keys blocks the plan, unless the operator passes `impact=accept`. Every other finding is a warning.
+
+import { z } from 'zod';
+import type { ParameterField, RunbookOffer } from '../../../../shared/model/run.ts';
+import { inBoth, say, text, type Text } from '../../../../shared/text.ts';
+import type { Reading } from '../../../runbook/runbook.ts';
+import { choice, wordsIn } from '../../parts.ts';
+
+export interface Finding {
+  /** Warnings are part of the plan's hash, so this holds no figure that changes by itself. */
+  readonly text: Text;
+  readonly isHarmful: boolean;
+  readonly offer?: RunbookOffer;
+}
+
+const IMPACTS = ['block', 'accept'] as const;
+export const Impact = z.enum(IMPACTS).optional();
+export const IMPACT_FIELD: ParameterField = { ...choice('impact', 'block', IMPACTS), rare: true };
+
+/** Part of a plan's data. Journals of older versions lack it. */
+export interface WithImpact {
+  readonly impact?: z.output<typeof Impact>;
+}
+
+const WORDS = wordsIn(import.meta.dirname);
+const MAX_LISTED = 8;
+
+export const harmful = (key: string, values: Text['values'], offer?: RunbookOffer): Finding => ({
+  text: text(`finding.${key}`, values),
+  isHarmful: true,
+  ...(offer && { offer }),
+});
+
+export const notable: typeof harmful = (...finding) => ({ ...harmful(...finding), isHarmful: false });
+
+/** The findings that do not block. */
+export function warningsIn(findings: readonly Finding[], { impact }: WithImpact): readonly Text[] {
+  return distinct(findings.filter(({ isHarmful }) => !isHarmful || impact === 'accept').map((each) => each.text));
+}
+
+export function readingOf(findings: readonly Finding[], { impact }: WithImpact): Reading {
+  const blocking = impact === 'accept' ? [] : findings.filter(({ isHarmful }) => isHarmful);
+  if (blocking.length === 0) return { ok: true, text: text(findings.length === 0 ? 'impact.none' : 'impact.warned') };
+  return {
+    ok: false,
+    text: text('impact.blocks', { findings: listed(blocking) }),
+    offers: distinct(blocking.flatMap(({ offer }) => offer ?? [])).slice(0, MAX_LISTED),
+  };
+}
+
+function listed(findings: readonly Finding[]) {
+  const sentences = distinct(findings.map((each) => each.text)).slice(0, MAX_LISTED);
+  return inBoth((language) => sentences.map((each) => say(WORDS[language], each, language)).join(' '));
+}
+
+function distinct<Item>(items: readonly Item[]): readonly Item[] {
+  return [...new Map(items.map((item) => [JSON.stringify(item), item])).values()];
+}

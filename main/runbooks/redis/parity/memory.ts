@@ -1,0 +1,41 @@
+// A node's memory as its eviction logic sees it. Pure.
+
+import { keyspaceOf, numberOf, type Info } from '../../../redis/reading/parse-info.ts';
+
+/** The share of maxmemory from which a node counts as full. Plans fill no node beyond it. */
+export const FULL_SHARE = 0.9;
+/** With fewer expiring keys than this, a volatile policy is about to run out of keys to evict. */
+const MIN_VOLATILE_SHARE = 0.1;
+
+export interface Memory {
+  /** What counts against maxmemory: replication and AOF buffers do not. */
+  readonly used: number;
+  /** 0 means no limit. */
+  readonly limit: number;
+  readonly policy: string;
+  readonly evicted: number;
+  readonly keys: number;
+  readonly keysWithTtl: number;
+}
+
+export function memoryIn(info: Info): Memory {
+  return {
+    used: (numberOf(info, 'used_memory') ?? 0) - (numberOf(info, 'mem_not_counted_for_evict') ?? 0),
+    limit: numberOf(info, 'maxmemory') ?? 0,
+    policy: info.get('maxmemory_policy') ?? 'noeviction',
+    evicted: numberOf(info, 'evicted_keys') ?? 0,
+    ...keyspaceOf(info),
+  };
+}
+
+export const isFull = ({ used, limit }: Memory): boolean => limit > 0 && used >= limit * FULL_SHARE;
+
+/** False if the node would answer writes with OOM once it is full. */
+export function canEvict({ policy, keys, keysWithTtl }: Memory): boolean {
+  return policy.startsWith('volatile') ? keysWithTtl > keys * MIN_VOLATILE_SHARE : policy !== 'noeviction';
+}
+
+/** A cache that is full and has been evicting: making room for new keys is its normal work. */
+export function isEvictingCache(memory: Memory): boolean {
+  return isFull(memory) && memory.evicted > 0 && canEvict(memory);
+}
