@@ -87,6 +87,8 @@ export interface KeyPipe {
   namesIn(slots: readonly SlotCount[]): Promise<readonly KeyNames[]>;
   /** In the order of the names; null for a key that is gone. Of all of them the size, of each `every`th the type and the expiry, too. */
   factsOf(names: readonly KeyNames[], every?: number): Promise<readonly (KeyFacts | null)[]>;
+  /** MEMORY USAGE alone. `isExact`: of up to 10,000 elements of a collection instead of five. */
+  sizesOf(names: readonly KeyNames[], isExact: boolean): Promise<readonly (number | null)[]>;
   /** How often they are used, where an LFU policy counts: up to 255, ever slower. A replica counts only what it is told to write. */
   frequenciesOf(names: readonly KeyNames[]): Promise<readonly (number | null)[]>;
   /** How long ago each `every`th was read or written, in ms, where no LFU policy counts instead. Only a primary knows of reads. */

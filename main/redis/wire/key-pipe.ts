@@ -125,6 +125,11 @@ export async function openKeyPipe(
       }
       return facts;
     },
+    async sizesOf(names, isExact) {
+      for (const some of names)
+        for (let index = 0; index < some.length; index += 1) questions.add(isExact ? 'exactSize' : 'size', some, index);
+      return (await questions.sendTo(pipe)).map(known).map((bytes) => (typeof bytes === 'number' ? bytes : null));
+    },
     frequenciesOf: (names) => figuresOf('frequency', names),
     async idleTimesOf(names, every) {
       const seconds = await figuresOf('idleTime', names, every);

@@ -8,13 +8,16 @@ import type { KeyReply } from './key-replies.ts';
 /** What stands before the length of the key. */
 const QUESTIONS = {
   size: Buffer.from('*3\r\n$6\r\nMEMORY\r\n$5\r\nUSAGE\r\n$'),
+  exactSize: Buffer.from('*5\r\n$6\r\nMEMORY\r\n$5\r\nUSAGE\r\n$'),
   type: Buffer.from('*2\r\n$4\r\nTYPE\r\n$'),
   expiry: Buffer.from('*2\r\n$4\r\nPTTL\r\n$'),
   frequency: Buffer.from('*3\r\n$6\r\nOBJECT\r\n$4\r\nFREQ\r\n$'),
   idleTime: Buffer.from('*3\r\n$6\r\nOBJECT\r\n$8\r\nIDLETIME\r\n$'),
 } as const;
+/** Follows the key in `exactSize`. With all elements, one huge collection would block the server. */
+const SAMPLES = Buffer.from('$7\r\nSAMPLES\r\n$5\r\n10000\r\n');
 /** Before and after the key. */
-const MOST_FRAME_BYTES = 64;
+const MOST_FRAME_BYTES = 96;
 const [RETURN, LINE_FEED, ZERO] = [13, 10, 48];
 
 export class KeyQuestions {
@@ -36,6 +39,7 @@ export class KeyQuestions {
     for (let at = start; at < nameEnd; at += 1) bytes[end++] = names[at]!;
     bytes[end++] = RETURN;
     bytes[end++] = LINE_FEED;
+    if (question === 'exactSize') end += SAMPLES.copy(bytes, end);
     this.#end = end;
     this.#count += 1;
   }

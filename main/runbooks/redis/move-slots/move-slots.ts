@@ -11,9 +11,10 @@ import type { RedisReading } from '../../../redis/redis-access.ts';
 import { defineRunbook, type RunbookContext } from '../../../runbook/runbook.ts';
 import { choice, field, wordsIn } from '../../parts.ts';
 import { findNode } from '../failover/plan.ts';
-import { draftOf, ownersOf, slotsNode, type MoveData, type PlannedMove } from '../slots/plan.ts';
+import { ownersOf, slotsNode, type MoveData, type PlannedMove } from '../slots/plan.ts';
 import { countKeys } from '../slots/slot-keys.ts';
-import { moveSteps } from '../slots/steps.ts';
+import { moveSteps, planMoves } from '../slots/steps.ts';
+import { Impact, IMPACT_FIELD } from '../parity/findings.ts';
 
 export const LARGE = ['stay', 'move'] as const;
 
@@ -22,21 +23,21 @@ export const redisMoveSlots = defineRunbook({
   area: 'redis',
   effect: 'write',
   intends: () => ['reduces-redundancy'],
-  texts: wordsIn(import.meta.dirname, '../slots'),
+  texts: wordsIn(import.meta.dirname, '../slots', '../parity'),
   fields: [
     { ...field('slots', 'text'), required: true },
     { ...field('to', 'redis-primary'), required: true },
-    { ...choice('large', 'stay', LARGE), rare: true },
+    { ...choice('large', 'stay', LARGE), rare: true }, IMPACT_FIELD,
   ],
-  parameters: z.strictObject({ slots: z.string().min(1), to: z.string().min(1), large: z.enum(LARGE).default('stay') }),
-  async plan(context, { slots, to, large }) {
+  parameters: z.strictObject({ slots: z.string().min(1), to: z.string().min(1), large: z.enum(LARGE).default('stay'), impact: Impact }),
+  async plan(context, { slots, to, large, impact }) {
     const reading = await clusterReading(context);
     const receiver = receiverOf(reading, to);
     const chosen = parseSlots(slots);
     const moves = await movesTo(context, reading, receiver, chosen);
     if (moves.length === 0)
       throw appError('bad_request', 'redis.slots-there-already', { node: formatAddress(receiver) });
-    return draftOf(reading, { moves, movesLarge: large === 'move' });
+    return planMoves(context, { moves, movesLarge: large === 'move', impact });
   },
   steps: (data: MoveData) => moveSteps(data),
 });

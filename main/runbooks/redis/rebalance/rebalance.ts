@@ -12,10 +12,11 @@ import type { RedisReading } from '../../../redis/redis-access.ts';
 import { defineRunbook } from '../../../runbook/runbook.ts';
 import { choice, field, wordsIn } from '../../parts.ts';
 import { LARGE } from '../move-slots/move-slots.ts';
-import { draftOf, ownersOf, slotsNode, type MoveData } from '../slots/plan.ts';
+import { ownersOf, slotsNode, type MoveData } from '../slots/plan.ts';
 import { countKeys } from '../slots/slot-keys.ts';
-import { moveSteps } from '../slots/steps.ts';
+import { moveSteps, planMoves } from '../slots/steps.ts';
 import { balance, isAsGood, loadOfSlot, type Holder, type Transfer } from './shares.ts';
+import { Impact, IMPACT_FIELD } from '../parity/findings.ts';
 
 const BY = ['keys', 'memory', 'slots'] as const;
 
@@ -27,14 +28,14 @@ export const redisRebalance = defineRunbook({
   area: 'redis',
   effect: 'write',
   intends: () => ['reduces-redundancy'],
-  texts: wordsIn(import.meta.dirname, '../slots'),
-  fields: [choice('by', 'keys', BY), field('weights', 'list'), { ...choice('large', 'stay', LARGE), rare: true }],
+  texts: wordsIn(import.meta.dirname, '../slots', '../parity'),
+  fields: [choice('by', 'keys', BY), field('weights', 'list'), { ...choice('large', 'stay', LARGE), rare: true }, IMPACT_FIELD],
   parameters: z.strictObject({
     by: z.enum(BY).default('keys'),
     weights: z.string().default(''),
-    large: z.enum(LARGE).default('stay'),
+    large: z.enum(LARGE).default('stay'), impact: Impact,
   }),
-  async plan(context, { by, weights, large }) {
+  async plan(context, { by, weights, large, impact }) {
     const reading = await clusterReading(context);
     const owners = ownersOf(reading);
     const given = weightsOf(owners, weights);
@@ -63,7 +64,7 @@ export const redisRebalance = defineRunbook({
       ranges: toRanges(slots),
       keys: slots.reduce((sum, slot) => sum + (keys.get(from)!.get(slot) ?? 0), 0),
     }));
-    return draftOf(reading, { moves, movesLarge: large === 'move' });
+    return planMoves(context, { moves, movesLarge: large === 'move', impact });
   },
   steps: (data: MoveData) => moveSteps(data),
 });

@@ -3,6 +3,7 @@
 import { formatAddress } from '../../../../shared/address.ts';
 import { SLOT_COUNT, slotsIn } from '../../../../shared/slots.ts';
 import { appError } from '../../../kit/app-error.ts';
+import { databasesInUse } from '../../../redis/keys/databases.ts';
 import { serverAt, type RedisAccess, type RedisNodeView } from '../../../redis/redis-access.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import {
@@ -12,7 +13,7 @@ import {
   type ClusterWords,
   type NodeWords,
 } from '../slots/cluster-words.ts';
-import { countKeys } from '../slots/slot-keys.ts';
+import { countKeys, sumOf } from '../slots/slot-keys.ts';
 import type { SlotFacts } from './diagnosis.ts';
 
 const ALL = [{ from: 0, to: SLOT_COUNT - 1 }] as const;
@@ -124,8 +125,8 @@ function successorsOf({ followed }: ClusterWords, former: string): readonly stri
 /** Most nodes hold no key beside those of their own slots, and their number of keys tells so. */
 async function countAll(redis: RedisAccess, { id, self }: NodeWords): Promise<ReadonlyMap<number, number>> {
   const own = await countKeys(redis, id, slotsIn(self.ranges));
-  const size = Number(await redis.command(id, ['DBSIZE']));
-  return size === [...own.values()].reduce((sum, count) => sum + count, 0) ? own : countKeys(redis, id, slotsIn(ALL));
+  const size = sumOf((await databasesInUse(redis, [{ id }])).map(({ keys }) => keys));
+  return size === sumOf(own.values()) ? own : countKeys(redis, id, slotsIn(ALL));
 }
 
 // Finds primaries that have slots while most of the cluster has forgotten them. To the others it looks as if nobody had these slots. Given away,

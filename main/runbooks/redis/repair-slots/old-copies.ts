@@ -2,7 +2,7 @@
 // importing. But to finish a move that never was would bring back every key that clients have deleted since.
 
 import type { RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
-import { OPEN_AT_ONCE } from '../slots/lane.ts';
+import { OPEN_AT_ONCE } from '../slots/slot-keys.ts';
 import { unaskedHolders, type SlotFacts } from './diagnosis.ts';
 
 const KEYS_A_SLOT = 100;

@@ -23,8 +23,8 @@ import { giveSlots } from '../slots/give-slots.ts';
 import { ownersOf, slotsNode, type SlotsNode } from '../slots/plan.ts';
 import { withPatience, puttingTimeoutsBack } from '../large-keys/node-timeout.ts';
 import { nameReplaced, nameStaying, STAYING } from '../slots/steps.ts';
-import { isSame, loginFor } from '../slots/migrate-keys.ts';
-import { keysInSlots } from '../slots/slot-keys.ts';
+import { evictingAmong, receiverImpact } from '../slots/safety/checks.ts';
+import { adoptStrays } from './adopt-strays.ts';
 
 const STRAYS = ['leave', 'adopt'] as const;
 /** What is mended may show what lay below it: a slot without an owner gets one, and another node has keys of it. */
@@ -38,6 +38,8 @@ interface RepairData {
   readonly chosen: string | null;
   /** The plan decides this once: a half-repaired node looks otherwise. Journals of older versions lack it. */
   readonly outdated?: readonly string[];
+  /** The receivers that evict already. Journals of older versions lack it. */
+  readonly evicting?: readonly string[];
   readonly adopts: boolean;
   readonly movesLarge: boolean;
 }
@@ -47,7 +49,7 @@ export const redisRepairSlots = defineRunbook({
   area: 'redis',
   effect: 'write',
   intends: () => ['removes-keys', 'reduces-redundancy'],
-  texts: wordsIn(import.meta.dirname, '../slots'),
+  texts: wordsIn(import.meta.dirname, '../slots', '../parity'),
   fields: [
     choice('strays', 'leave', STRAYS),
     { ...field('owner', 'redis-primary'), rare: true },
@@ -74,7 +76,12 @@ export const redisRepairSlots = defineRunbook({
     });
     const repairs = cases.map(({ repair }) => repair);
     if (repairs.length === 0) throw appError('bad_request', 'redis.no-slot-to-repair');
+    const moves = movesIn(repairs, nodes, strays === 'adopt');
+    const { evicting, warnings } = await evictingAmong(context, moves.map(({ to }) => to));
+    // Clients are sent to the receiver of an open slot already, so its differences are no reason to leave the slot open.
+    const differences = await receiverImpact.warnings(context, { moves, impact: 'accept' });
     const data: RepairData = {
+      evicting,
       repairs,
       nodes,
       emptiest,
@@ -86,13 +93,26 @@ export const redisRepairSlots = defineRunbook({
     return {
       title: text('plan.title', { slots: repairs.length }),
       changes: alikeIn(cases).map((alike) => ({ ...changeOf(alike, data), seen: seenOf(alike, data) })),
-      warnings: warningsOf(cases, data),
+      warnings: [...warningsOf(cases, data), ...warnings, ...differences],
       wayBack: null,
       data,
     };
   },
   steps: (data: RepairData) => [repairAct(data), wellVerify(data)],
 });
+
+/** The pairs of nodes between which keys will travel. */
+function movesIn(repairs: readonly Repair[], nodes: RepairData['nodes'], adopts: boolean) {
+  return kindsOf(repairs).flatMap(([repair]) => {
+    const [from, to] =
+      repair?.kind === 'finish'
+        ? [nodes[repair.from], nodes[repair.to]]
+        : repair?.kind === 'strays' && adopts
+          ? [nodes[repair.at], nodes[repair.owner]]
+          : [];
+    return from && to ? [{ from, to }] : [];
+  });
+}
 
 function emptiestOf(primaries: readonly RedisNode[]): string {
   return primaries.toSorted((a, b) => countSlots(a.ranges) - countSlots(b.ranges))[0]!.id;
@@ -239,6 +259,7 @@ const repairAct = (data: RepairData): ActStep =>
             clock: context.clock,
             signal: context.signal,
             movesLarge: data.movesLarge,
+            evicting: data.evicting,
             leavesHalf: true,
             aroundLarge: (bytes, work) => withPatience(context, bytes, work),
             untilContinued: () => context.untilContinued(),
@@ -274,7 +295,7 @@ async function mendAll(context: StepContext, data: RepairData, removed: Buffer[]
 async function mend(
   context: StepContext,
   alike: readonly Repair[],
-  { nodes }: RepairData,
+  { nodes, evicting = [] }: RepairData,
   removed: Buffer[],
 ): Promise<void> {
   const redis = redisOf(context);
@@ -289,7 +310,10 @@ async function mend(
   context.signal.throwIfAborted();
   if (repair.kind === 'close') await mark(repair.at, 'STABLE');
   if (repair.kind === 'own') await giveSlots(redis, { slots, by: repair.by }, Object.keys(nodes));
-  if (repair.kind === 'strays') for (const slot of slots) await adoptStrays(context, { ...repair, slot }, removed);
+  if (repair.kind === 'strays') for (const slot of slots) {
+context.signal.throwIfAborted();
+await adoptStrays(redis, { ...repair, slot }, evicting, removed);
+}
   if (repair.kind === 'tell') {
     await backClaim(redis, repair.owner, slots);
     await mark(repair.at, 'NODE', repair.owner);
@@ -321,33 +345,3 @@ const wellVerify = (data: RepairData): VerifyStep => ({
     return { ok: left.length === 0, text: text('repaired.is', { left: left.length }) };
   },
 });
-
-// Keys of a slot on a node that does not own it: clients never see them, and they would come back to life if the slot ever went there. Those that
-// the owner lacks are given to it; of those that both have, the owner's counts.
-
-/** `removed`: gets the keys whose copy there had another value than the owner's, and is gone now. */
-async function adoptStrays(
-  context: StepContext,
-  { slot, at, owner }: Extract<Repair, { kind: 'strays' }>,
-  removed: Buffer[],
-): Promise<void> {
-  context.signal.throwIfAborted();
-  const redis = redisOf(context);
-  const address = (await redis.viewOf(at)).find(({ id }) => id === owner);
-  if (address === undefined) throw appError('conflict', 'redis.slots-changed-hands', { node: at });
-  const login = loginFor(redis, at);
-  // Only a node that is importing a slot may touch keys of it.
-  await redis.command(at, ['CLUSTER', 'SETSLOT', String(slot), 'IMPORTING', owner]);
-  try {
-    for (const key of (await keysInSlots(redis, at, [slot])).get(slot)!) {
-      const place = [address.host, String(address.port), key, '0', '30000'];
-      const [reply] = await redis.pipeline(at, [['MIGRATE', ...place, ...login]], { timeoutMs: 60_000 });
-      if (!(reply instanceof Error)) continue;
-      if (!/BUSYKEY/.test(reply.message)) throw reply;
-      if (!(await isSame({ redis, from: owner, to: at }, key))) removed.push(key);
-      await redis.pipeline(at, [['ASKING'], ['UNLINK', key]]);
-    }
-  } finally {
-    await redis.command(at, ['CLUSTER', 'SETSLOT', String(slot), 'STABLE']);
-  }
-}

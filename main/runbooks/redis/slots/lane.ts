@@ -6,21 +6,18 @@
 import type { Clock } from '../../../../shared/clock.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { toRedisError } from '../../../redis/errors.ts';
-import type { CommandPipe, KeyPipe, RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
+import { databasesIn } from '../../../redis/keys/databases.ts';
+import type { CommandPipe, RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
 import { openAt, ownerSeenBy, type NodeWords } from './cluster-words.ts';
 import { untilReceiverWins } from './epochs.ts';
 import { Handover, sendAll, setSlot } from './handover.ts';
 import { migrateKeys, type OpenRoute, type Route } from './migrate-keys.ts';
 import { moveNatively } from './native/move.ts';
-import { paceAt, type Pace, type Parcel } from './pace.ts';
 import type { Pair } from './pairs.ts';
 import { copyWatch } from './receiver-copy.ts';
-import { countKeys, sizedKeysIn } from './slot-keys.ts';
+import { guardRoom } from './safety/room-guard.ts';
+import { countKeys, groupsOf, loadOf, SlotReader, type SlotKeys } from './slot-keys.ts';
 
-/** At most so many slots are open between two nodes at a time. Commands on several keys of an open slot may get TRYAGAIN. */
-export const OPEN_AT_ONCE = 32;
-/** Of a group that has more, the keys are read and held bit by bit. */
-const KEYS_AT_ONCE = 5000;
 /** A key of this size stops both servers for so long that the cluster may take them for dead. */
 export const LARGE_BYTES = 50_000_000;
 /** Longer than the owner itself waits for the receiver. */
@@ -40,6 +37,8 @@ export interface LaneOptions {
   readonly redis: RedisAccess;
   readonly clock: Clock;
   readonly signal: AbortSignal;
+  /** Receivers that evict already, and may evict to make room. */
+  readonly evicting?: readonly string[] | undefined;
   /** Is called between two groups of slots, when none is open. */
   untilContinued(): Promise<void>;
   /** `bytes`: what these keys took at their owner; null: not known. */
@@ -52,94 +51,76 @@ export interface LaneOptions {
   onGroup(): void;
 }
 
-interface Lane extends OpenRoute {
+interface Lane extends Route {
+  readonly source: CommandPipe;
   readonly target: CommandPipe;
-  readonly sizes: KeyPipe;
-  readonly pace: Pace;
+  readonly reader: SlotReader;
   readonly handover: Handover;
   readonly signal: AbortSignal;
+  /** MIGRATE sends keys of the database that its connection has selected. */
+  routeIn(database: number): Promise<OpenRoute>;
 }
 
 export async function moveAlong({ from, to, slots }: Pair, options: LaneOptions): Promise<void> {
   const address = from.sees.find(({ id }) => id === to.id);
   if (address === undefined) throw newsUnderWay(to.id);
   const { redis, clock, signal, onMoved, onReplaced } = options;
-  const route: Route = { redis, clock, from: from.id, to: to.id, address, onMoved, onReplaced };
+  const ends = { redis, clock, from: from.id, to: to.id };
   const isOpen = slots.some((slot) => openAt(from, slot) ?? openAt(to, slot));
-  const untilCopied = copyWatch(route, to, signal);
+  const untilCopied = copyWatch(ends, to, signal);
   if (!isOpen) await options.untilContinued().then(untilCopied);
-  await untilReceiverWins(route, signal);
+  await untilReceiverWins(ends, signal);
+  const replicas = to.sees.filter(({ primary, flags }) => primary === to.id && !flags.includes('fail'));
+  const mayEvict = options.evicting?.includes(to.id) ?? false;
+  const room = await guardRoom(redis, { ...ends, replicas: replicas.map(({ id }) => id), mayEvict });
+  const route: Route = { ...ends, address, room, onMoved, onReplaced };
   if (!isOpen && (await moveNatively(route, slots, signal))) return options.onGroup();
   const silenceMs = options.staying === null ? SILENCE_OF_LARGE_MS : SILENCE_MS;
-  const groups = groupsOf(slots, await countKeys(redis, from.id, slots));
-  const pipes: (CommandPipe | KeyPipe)[] = [];
-  const opened = async <Pipe extends CommandPipe | KeyPipe>(opening: Promise<Pipe>): Promise<Pipe> => {
-    const pipe = await opening;
-    pipes.push(pipe);
-    return pipe;
+  const counts = await countKeys(redis, from.id, slots);
+  const connections: { close(): void }[] = [];
+  const opened = async <Connection extends { close(): void }>(opening: Promise<Connection>): Promise<Connection> => {
+    const connection = await opening;
+    connections.push(connection);
+    return connection;
   };
+  const routes = new Map<number, OpenRoute>();
+  async function routeIn(database: number): Promise<OpenRoute> {
+    const access = redis.inDatabase(database);
+    const source = routes.get(database)?.source ?? (await opened(access.openPipe(from.id, { silenceMs })));
+    return routes.set(database, { ...route, redis: access, database, source }).get(database)!;
+  }
   try {
-    const source = await opened(redis.openPipe(from.id, { silenceMs }));
+    const { source } = await routeIn(0);
     const target = await opened(redis.openPipe(to.id, { silenceMs }));
-    const sizes = await opened(redis.openKeyPipe(from.id, 'primary', { silenceMs }));
-    const pace = await paceAt(sizes);
-    const lane: Lane = { ...route, source, target, sizes, pace, signal, handover: new Handover(route, target) };
-    for (const group of groups) {
+    const reader = await opened(SlotReader.open(redis, from.id, { silenceMs, isExact: room.isTight }));
+    const lane: Lane = { ...route, source, target, reader, signal, routeIn, handover: new Handover(route, target) };
+    for (const group of groupsOf(slots, counts)) {
       signal.throwIfAborted();
       await options.untilContinued();
       // An open slot does not wait: clients feel it.
       if (!group.some((slot) => openAt(from, slot) ?? openAt(to, slot))) await untilCopied();
-      const keys = await sizedKeysIn(sizes, group, pace);
-      await moveGroup(lane, { from, to, slots: group }, keys, options.staying);
+      const found = await reader.keysIn(group);
+      if (options.staying !== null) keepLarge([from, to], found, options.staying);
+      const going = found.filter(({ slot }) => !options.staying?.has(slot));
+      await room.require(loadOf(going, counts));
+      await moveGroup(lane, { from, to, slots: group.filter((slot) => !options.staying?.has(slot)) }, going);
       options.onGroup();
       if (options.isEnough()) break;
     }
   } finally {
-    for (const pipe of pipes) pipe.close();
+    for (const connection of connections) connection.close();
   }
-}
-
-export function groupsOf(
-  slots: readonly number[],
-  counts: ReadonlyMap<number, number>,
-): readonly (readonly number[])[] {
-  const groups: number[][] = [];
-  let keys = 0;
-  for (const slot of slots) {
-    const count = counts.get(slot) ?? 0;
-    const group = groups.at(-1);
-    if (group === undefined || group.length === OPEN_AT_ONCE || keys + count > KEYS_AT_ONCE) {
-      groups.push([slot]);
-      keys = count;
-    } else {
-      group.push(slot);
-      keys += count;
-    }
-  }
-  return groups;
 }
 
 /** No slot of it is open afterwards. */
-async function moveGroup(
-  lane: Lane,
-  { from, to, slots: all }: Pair,
-  found: ReadonlyMap<number, Parcel>,
-  staying: LaneOptions['staying'],
-): Promise<void> {
-  if (staying !== null) keepLarge([from, to], found, staying);
-  const slots = all.filter((slot) => !staying?.has(slot));
+async function moveGroup(lane: Lane, { from, to, slots }: Pair, first: readonly SlotKeys[]): Promise<void> {
   await openSlots(lane, { from, to, slots });
-  let keys = found;
-  for (let left = slots; left.length > 0;) {
-    await migrateKeys(
-      lane,
-      left.map((slot) => keys.get(slot) ?? []),
-      lane.pace,
-    );
+  for (let found = first; found.length > 0; ) {
+    for (const [database, own] of Map.groupBy(found, (each) => each.database))
+      await migrateKeys(await lane.routeIn(database), own.map(({ keys }) => keys), lane.reader.pace);
     // It waits before the count: the handover must follow that at once.
     await untilReceiverWins(lane, lane.signal);
-    left = await slotsWithKeys(lane.redis, from.id, left);
-    if (left.length > 0) keys = await sizedKeysIn(lane.sizes, left, lane.pace);
+    found = await lane.reader.keysIn(await slotsWithKeys(lane, [...new Set(found.map(({ slot }) => slot))]));
   }
   // From here on it is the new owner's. It must hear of it first: only an importing node raises its epoch, by which the others believe it.
   await lane.handover.give(slots);
@@ -149,13 +130,13 @@ async function moveGroup(
 
 function keepLarge(
   ends: readonly NodeWords[],
-  found: ReadonlyMap<number, Parcel>,
+  found: readonly SlotKeys[],
   staying: Map<number, LargeKey>,
 ): void {
-  for (const [slot, keys] of found) {
+  for (const { slot, keys } of found) {
     const [large] = keys.filter(({ bytes }) => bytes >= LARGE_BYTES).toSorted((a, b) => b.bytes - a.bytes);
     const isHalf = ends.some((end) => openAt(end, slot) !== undefined);
-    if (large !== undefined) staying.set(slot, { slot, isHalf, ...large });
+    if (large !== undefined && large.bytes > (staying.get(slot)?.bytes ?? 0)) staying.set(slot, { slot, isHalf, ...large });
   }
 }
 
@@ -178,14 +159,20 @@ async function openSlots(lane: Lane, { from, to, slots }: Pair): Promise<void> {
 }
 
 /** By the word of the owner itself, and only while it is one: a replica has no say, and its count may be behind. */
-async function slotsWithKeys(redis: RedisAccess, owner: string, slots: readonly number[]): Promise<number[]> {
-  const [role, ...counts] = await redis.pipeline(owner, [
+async function slotsWithKeys({ redis, from, reader }: Lane, slots: readonly number[]): Promise<number[]> {
+  const [role, keyspace, ...counts] = await redis.pipeline(from, [
     ['ROLE'],
+    ['INFO', 'keyspace'],
     ...slots.map((slot): RedisCommand => ['CLUSTER', 'COUNTKEYSINSLOT', String(slot)]),
   ]);
   const isPrimary = Array.isArray(role) && String(role[0]) === 'master';
-  if (!isPrimary || counts.some((count) => typeof count !== 'number')) throw newsUnderWay(owner);
-  return slots.filter((_, index) => counts[index] !== 0);
+  if (!isPrimary || keyspace instanceof Error || counts.some((count) => typeof count !== 'number'))
+    throw newsUnderWay(from);
+  // A client may have begun to use another database since the move started. Keys left there would be deleted at the handover.
+  const databases = databasesIn([String(keyspace)]).map(({ database }) => database);
+  await reader.include(databases);
+  const inAll = databases.some((database) => database !== 0) ? await countKeys(redis, from, slots) : undefined;
+  return slots.filter((slot, index) => (inAll?.get(slot) ?? counts[index]) !== 0);
 }
 
 /** `CLUSTER SETSLOT` for each of them. Throws the first refusal. */

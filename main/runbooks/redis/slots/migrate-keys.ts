@@ -1,12 +1,15 @@
 // Takes all keys of open slots from their owner to the node that shall have them.
 
 import { encodeCommands, ErrorReply } from '../../../redis/wire/resp.ts';
+import { formatAddress } from '../../../../shared/address.ts';
 import type { Clock } from '../../../../shared/clock.ts';
 import type { AppError } from '../../../../shared/errors.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { toRedisError } from '../../../redis/errors.ts';
 import type { CommandPipe, RedisAccess, RedisEndpoint } from '../../../redis/redis-access.ts';
 import type { Pace, Parcel } from './pace.ts';
+import type { RoomGuard } from './safety/room-guard.ts';
+import { loadOfKeys } from './slot-keys.ts';
 
 /** The owner waits so long for a word of the other server, and answers nobody meanwhile. It must not be taken for dead. */
 const SILENCE_MS = 1000;
@@ -23,15 +26,17 @@ export interface Route {
   readonly to: string;
   /** Where `from` reaches `to`: it makes the connection, not the console. */
   readonly address: RedisEndpoint;
+  readonly room: RoomGuard;
   /** Says how many more keys have arrived, and what they take; null: nobody has looked. */
   onMoved(keys: number, bytes: number | null): void;
   /** The key was on both nodes with different values. The owner's value stays, because clients wrote only there meanwhile. */
   onReplaced(key: Buffer): void;
 }
 
-/** With a connection to the owner on which nothing else waits. */
+/** With a connection to the owner on which nothing else waits. It and `redis` have selected `database`. */
 export interface OpenRoute extends Route {
   readonly source: CommandPipe;
+  readonly database: number;
 }
 
 /**
@@ -40,6 +45,8 @@ export interface OpenRoute extends Route {
  */
 export async function migrateKeys(route: OpenRoute, slots: Iterable<Parcel>, pace: Pace): Promise<void> {
   for (const load of pace.loadsOf(slots)) {
+    const keys = load.flat();
+    await route.room.recheck(loadOfKeys(keys));
     const beganMs = performance.now();
     const faults = await send(route, load);
     const tookMs = performance.now() - beganMs;
@@ -47,7 +54,6 @@ export async function migrateKeys(route: OpenRoute, slots: Iterable<Parcel>, pac
     if (faults.some((fault) => fault !== null && /IOERR/.test(fault)))
       await route.clock.sleep(Math.min(LONGEST_REST_MS, tookMs * REST_AFTER_SILENCE));
     for (const [index, fault] of faults.entries()) if (fault !== null) await sendOneByOne(route, load[index]!, fault);
-    const keys = load.flat();
     route.onMoved(
       keys.length,
       keys.reduce((sum, { bytes }) => sum + bytes, 0),
@@ -87,14 +93,14 @@ export function loginFor(redis: RedisAccess, from: string): readonly string[] {
 
 /** What the server says of each parcel; null: done, also where all of its keys have expired meanwhile. */
 async function send(
-  { redis, from, address, source }: OpenRoute,
+  { redis, from, address, source, database }: OpenRoute,
   load: readonly Parcel[],
   options: readonly string[] = [],
 ): Promise<readonly (string | null)[]> {
   const login = loginFor(redis, from);
   const commands = load.map((keys) => {
     const silenceMs = SILENCE_MS + keys.reduce((sum, { bytes }) => sum + bytes, 0) / LEAST_BYTES_PER_MS;
-    const place = [address.host, String(address.port), '', '0', String(Math.ceil(silenceMs))];
+    const place = [address.host, String(address.port), '', String(database), String(Math.ceil(silenceMs))];
     return ['MIGRATE', ...place, ...options, ...login, 'KEYS', ...keys.map(({ key }) => key)];
   });
   const replies = await source.exchange(encodeCommands(commands), load.length);
@@ -103,9 +109,11 @@ async function send(
 
 /** After a lost answer (IOERR) the key is on its old place or on both, never nowhere. */
 function refused({ redis, from, to }: Route, fault: string): AppError {
-  if (/OOM|maxmemory/.test(fault)) return appError('limited', 'redis.no-room-for-keys', { to });
+  if (/OOM|maxmemory/.test(fault)) return appError('limited', 'redis.no-room-for-keys', { to: formatAddress(redis.endpoint(to)) });
   const [, ofReceiver] = /replied with error: (.*)/.exec(fault) ?? [];
   const error = toRedisError(new Error(ofReceiver ?? fault), redis.endpoint(ofReceiver === undefined ? from : to));
-  // Trying again gives nobody a right.
-  return error.code === 'denied' ? error : appError('conflict', 'redis.keys-not-taken', { from, to, fault });
+  if (/DUMP payload version|DB index is out of range|SELECT is not allowed/.test(fault))
+    return appError('unsupported', 'redis.keys-not-taken', { from, to, fault });
+  // Trying again gives nobody a right or a command.
+  return error.code === 'denied' || error.code === 'unsupported' ? error : appError('conflict', 'redis.keys-not-taken', { from, to, fault });
 }

@@ -9,6 +9,7 @@ import type { RedisReading } from '../../../redis/redis-access.ts';
 import type { PlanDraft } from '../../../runbook/runbook.ts';
 import { offer } from '../../parts.ts';
 import type { WantedMove } from './pairs.ts';
+import type { WithImpact } from '../parity/findings.ts';
 
 export interface SlotsNode {
   readonly id: string;
@@ -24,9 +25,11 @@ export interface PlannedMove {
   readonly keys: number;
 }
 
-export interface MoveData {
+export interface MoveData extends WithImpact {
   readonly moves: readonly PlannedMove[];
   readonly movesLarge: boolean;
+  /** The receivers that evict already, with their replicas. Journals of older versions lack it. */
+  readonly evicting?: readonly string[];
 }
 
 /** Always in the same order: a plan is made again before it runs, and must be the same. */

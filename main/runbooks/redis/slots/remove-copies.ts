@@ -9,7 +9,7 @@ import type { RedisAccess } from '../../../redis/redis-access.ts';
 import { isOlder } from '../nodes/outsider.ts';
 import { clusterWords, ownerOf, type ClusterWords } from './cluster-words.ts';
 import type { WantedMove } from './pairs.ts';
-import { countKeys, keysInSlots } from './slot-keys.ts';
+import { countKeys, databasesOf, keysInSlot } from './slot-keys.ts';
 
 export async function removeCopies(
   redis: RedisAccess,
@@ -31,12 +31,16 @@ async function removeAll(
   redis: RedisAccess,
   { node, slot, owner }: { readonly node: string; readonly slot: number; readonly owner: string },
 ): Promise<void> {
-  const keys = (await keysInSlots(redis, node, [slot])).get(slot)!;
   // Only a node that is importing a slot may touch keys of it.
   await redis.command(node, ['CLUSTER', 'SETSLOT', String(slot), 'IMPORTING', owner]);
   try {
-    const [, refusal] = await redis.pipeline(node, [['ASKING'], ['UNLINK', ...keys]]);
-    if (refusal instanceof Error) throw refusal;
+    for (const database of await databasesOf(redis, node)) {
+      const access = redis.inDatabase(database);
+      const keys = await keysInSlot(access, node, slot);
+      if (keys.length === 0) continue;
+      const [, refusal] = await access.pipeline(node, [['ASKING'], ['UNLINK', ...keys]]);
+      if (refusal instanceof Error) throw refusal;
+    }
   } finally {
     await redis.command(node, ['CLUSTER', 'SETSLOT', String(slot), 'STABLE']);
   }

@@ -1,62 +1,189 @@
-// Which keys a node has in its slots, and how large they are.
+// Which keys a node has in its slots, and how large they are. On Valkey 9 a slot spans all databases, but every command here sees only one.
 
+import { databasesInUse } from '../../../redis/keys/databases.ts';
 import type { KeyNames } from '../../../redis/keys/key-names.ts';
-import type { KeyPipe, RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
-import type { Pace, Parcel } from './pace.ts';
+import type { KeyPipe, PipeOptions, RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
+import { paceAt, type Pace, type Parcel } from './pace.ts';
 
+/** At most so many slots are open between two nodes at a time. Commands on several keys of an open slot may get TRYAGAIN. */
+export const OPEN_AT_ONCE = 32;
+/** Of a group that has more, the keys are read and held bit by bit. */
+const KEYS_AT_ONCE = 5000;
 const KEYS_A_SLOT = 100_000;
 const ANSWER_MS = 60_000;
+/** MEMORY USAGE leaves out a key's share of the hash tables, and its expiry. */
+const KEY_OVERHEAD_BYTES = 32;
 
-/** Keys in each of these slots, by the node's own count. */
+export function sumOf(numbers: Iterable<number>): number {
+  let sum = 0;
+  for (const number of numbers) sum += number;
+  return sum;
+}
+
+/** Database 0, and the others that hold keys. */
+export async function databasesOf(redis: RedisAccess, node: string): Promise<readonly number[]> {
+  const used = await databasesInUse(redis, [{ id: node }]);
+  return [...new Set([0, ...used.map(({ database }) => database)])];
+}
+
+/** Keys in each of these slots, in all databases, by the node's own count. */
 export async function countKeys(
   redis: RedisAccess,
   node: string,
   slots: readonly number[],
 ): Promise<ReadonlyMap<number, number>> {
-  if (slots.length === 0) return new Map();
-  const pipe = await redis.openKeyPipe(node, 'primary');
-  try {
-    const counts = await pipe.countsOf(slots);
-    return new Map(slots.map((slot, index) => [slot, counts[index]!]));
-  } finally {
-    pipe.close();
+  const totals = new Map(slots.map((slot) => [slot, 0]));
+  if (slots.length === 0) return totals;
+  for (const database of await databasesOf(redis, node)) {
+    const pipe = await redis.inDatabase(database).openKeyPipe(node, 'primary');
+    const counts = await pipe.countsOf(slots).finally(() => pipe.close());
+    for (const [index, slot] of slots.entries()) totals.set(slot, totals.get(slot)! + counts[index]!);
   }
+  return totals;
 }
 
-/** By the word of that node. Of a slot with more than 100,000, the first. */
-export async function keysInSlots(
-  redis: RedisAccess,
-  node: string,
+/** The names in one slot, in the database of this access. Of a slot with more than 100,000, the first. */
+export async function keysInSlot(redis: RedisAccess, node: string, slot: number): Promise<readonly Buffer[]> {
+  const command: RedisCommand = ['CLUSTER', 'GETKEYSINSLOT', String(slot), String(KEYS_A_SLOT)];
+  const reply = await redis.commandBuffer(node, command, { timeoutMs: ANSWER_MS });
+  return Array.isArray(reply) ? reply.filter((key) => Buffer.isBuffer(key)) : [];
+}
+
+export function groupsOf(
   slots: readonly number[],
-): Promise<ReadonlyMap<number, readonly Buffer[]>> {
-  const ask = (slot: number): RedisCommand => ['CLUSTER', 'GETKEYSINSLOT', String(slot), String(KEYS_A_SLOT)];
-  const replies = await redis.pipeline(node, slots.map(ask), { timeoutMs: ANSWER_MS });
-  return new Map(
-    slots.map((slot, index) => {
-      const reply = replies[index] ?? null;
-      if (reply instanceof Error) throw reply;
-      return [slot, Array.isArray(reply) ? reply.filter((key) => Buffer.isBuffer(key)) : []];
+  counts: ReadonlyMap<number, number>,
+): readonly (readonly number[])[] {
+  const groups: number[][] = [];
+  let keys = 0;
+  for (const slot of slots) {
+    const count = counts.get(slot) ?? 0;
+    const group = groups.at(-1);
+    if (group === undefined || group.length === OPEN_AT_ONCE || keys + count > KEYS_AT_ONCE) {
+      groups.push([slot]);
+      keys = count;
+    } else {
+      group.push(slot);
+      keys += count;
+    }
+  }
+  return groups;
+}
+
+/** The keys of one slot in one database. */
+export interface SlotKeys {
+  readonly slot: number;
+  readonly database: number;
+  readonly keys: Parcel;
+}
+
+/** What keys will take at their receiver. */
+export interface Load {
+  readonly bytes: number;
+  readonly largest: number;
+}
+
+export function loadOfKeys(keys: Parcel): Load {
+  let [bytes, largest] = [0, 0];
+  for (const key of keys) {
+    bytes += key.bytes + KEY_OVERHEAD_BYTES;
+    largest = Math.max(largest, key.bytes);
+  }
+  return { bytes, largest };
+}
+
+export function totalOf(loads: readonly Load[]): Load {
+  return { bytes: sumOf(loads.map(({ bytes }) => bytes)), largest: Math.max(0, ...loads.map(({ largest }) => largest)) };
+}
+
+/** A slot with more keys than one listing holds is scaled up to its count. */
+export function loadOf(found: readonly SlotKeys[], counts: ReadonlyMap<number, number>): Load {
+  return totalOf(
+    found.map(({ slot, keys }) => {
+      const { bytes, largest } = loadOfKeys(keys);
+      const scale = keys.length < KEYS_A_SLOT ? 1 : Math.max(1, (counts.get(slot) ?? 0) / keys.length);
+      return { bytes: bytes * scale, largest };
     }),
   );
 }
 
-/** With the bytes of each key as the server reckons them, which looks at five elements of a collection. */
-export async function sizedKeysIn(
-  pipe: KeyPipe,
-  slots: readonly number[],
-  { questions }: Pace,
-): Promise<ReadonlyMap<number, Parcel>> {
-  const asked = slots.map((slot) => ({ slot, count: KEYS_A_SLOT }));
-  const found: KeyNames[] = [];
-  for (let from = 0; from < asked.length; from += questions.slots)
-    found.push(...(await pipe.namesIn(asked.slice(from, from + questions.slots))));
-  const sizes: number[] = [];
-  for (const some of inPortions(found, questions.sizes))
-    for (const facts of await pipe.factsOf(some, Infinity)) sizes.push(facts?.bytes ?? 0); // it is gone
-  let at = 0;
-  const parcelOf = ({ bytes: names, starts, ends }: KeyNames): Parcel =>
-    starts.map((start, index) => ({ key: names.subarray(start, ends[index]), bytes: sizes[at++]! }));
-  return new Map(slots.map((slot, index) => [slot, parcelOf(found[index]!)]));
+export interface ReaderOptions extends PipeOptions {
+  /** True: collections are sized by thousands of their elements instead of five, which takes the server longer. */
+  readonly isExact: boolean;
+}
+
+/** Lists and sizes the keys of slots, in portions small enough that the node's clients do not feel it. */
+export class SlotReader {
+  readonly #pipes = new Map<number, KeyPipe>();
+  readonly #open: (database: number) => Promise<KeyPipe>;
+  readonly #isExact: boolean;
+  readonly pace: Pace;
+
+  private constructor(open: (database: number) => Promise<KeyPipe>, first: KeyPipe, pace: Pace, isExact: boolean) {
+    this.#open = open;
+    this.#pipes.set(0, first);
+    this.pace = pace;
+    this.#isExact = isExact;
+  }
+
+  static async open(redis: RedisAccess, node: string, options: ReaderOptions): Promise<SlotReader> {
+    const open = (database: number) => redis.inDatabase(database).openKeyPipe(node, 'primary', options);
+    const first = await open(0);
+    try {
+      const reader = new SlotReader(open, first, await paceAt(first), options.isExact);
+      await reader.include(await databasesOf(redis, node));
+      return reader;
+    } catch (error) {
+      first.close();
+      throw error;
+    }
+  }
+
+  /** Reads these databases too from now on. */
+  async include(databases: readonly number[]): Promise<void> {
+    for (const database of databases)
+      if (!this.#pipes.has(database)) this.#pipes.set(database, await this.#open(database));
+  }
+
+  async keysIn(slots: readonly number[]): Promise<readonly SlotKeys[]> {
+    const found: SlotKeys[] = [];
+    for (const [database, pipe] of this.#pipes) {
+      const parcels = await this.#sizedKeys(pipe, slots);
+      found.push(...slots.map((slot, index) => ({ slot, database, keys: parcels[index]! })));
+    }
+    return found;
+  }
+
+  close(): void {
+    for (const pipe of this.#pipes.values()) pipe.close();
+  }
+
+  async #sizedKeys(pipe: KeyPipe, slots: readonly number[]): Promise<readonly Parcel[]> {
+    const { questions } = this.pace;
+    const asked = slots.map((slot) => ({ slot, count: KEYS_A_SLOT }));
+    const found: KeyNames[] = [];
+    for (let from = 0; from < asked.length; from += questions.slots)
+      found.push(...(await pipe.namesIn(asked.slice(from, from + questions.slots))));
+    const sizes: number[] = [];
+    for (const some of inPortions(found, questions.sizes))
+      for (const bytes of await pipe.sizesOf(some, this.#isExact)) sizes.push(bytes ?? 0); // it is gone
+    let at = 0;
+    return found.map(({ bytes: names, starts, ends }) =>
+      starts.map((start, index) => ({ key: names.subarray(start, ends[index]), bytes: sizes[at++]! })),
+    );
+  }
+}
+
+/** What these slots of a node take. It reads every key. */
+export async function sizeSlots(redis: RedisAccess, node: string, counts: ReadonlyMap<number, number>): Promise<Load> {
+  const reader = await SlotReader.open(redis, node, { isExact: true });
+  const loads: Load[] = [];
+  try {
+    const filled = [...counts.keys()].filter((slot) => counts.get(slot) !== 0);
+    for (const group of groupsOf(filled, counts)) loads.push(loadOf(await reader.keysIn(group), counts));
+  } finally {
+    reader.close();
+  }
+  return totalOf(loads);
 }
 
 /** The same names in the same order, `most` of them in each portion but the last. */

@@ -1,39 +1,46 @@
 // The steps of every run that moves slots.
 
 import { formatAddress } from '../../../../shared/address.ts';
-import { redisFigure } from '../../../../shared/model/redis.ts';
+import { AppError } from '../../../../shared/errors.ts';
 import { countSlots, formatRanges, hasSlot, slotsIn, toRanges } from '../../../../shared/slots.ts';
 import { someOf, text } from '../../../../shared/text.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
-import type { ActStep, CheckStep, Step, StepContext, VerifyStep } from '../../../runbook/runbook.ts';
+import type { ActStep, CheckStep, PlanDraft, RunbookContext, Step, StepContext, VerifyStep } from '../../../runbook/runbook.ts';
 import { check, offer } from '../../parts.ts';
-import { clusterWords } from './cluster-words.ts';
+import { clusterWords, presentPrimary } from './cluster-words.ts';
 import { expectedLoad } from './expected-load.ts';
 import type { LargeKey } from './lane.ts';
-import { largeKeysIn } from '../large-keys/large-keys.ts';
 import { createMoveProgress } from './move-progress.ts';
 import { isAgreed, isMoved, moveSlots } from './move.ts';
 import { movesByItself } from './native/move.ts';
 import { withPatience, puttingTimeoutsBack } from '../large-keys/node-timeout.ts';
 import type { WantedMove } from './pairs.ts';
-import { wantedOf, type MoveData } from './plan.ts';
-import { countKeys } from './slot-keys.ts';
+import { draftOf, wantedOf, type MoveData } from './plan.ts';
+import { evictingAmong, migrateCheck, receiverImpact, roomCheck, surveyFor } from './safety/checks.ts';
+import { countKeys, sumOf } from './slot-keys.ts';
 import { printableBytes } from '../../../redis/keys/key-name.ts';
 
-/** What keys may fill of a receiver's maxmemory: beyond it, it evicts or refuses. */
-const MOST_FULL = 0.9;
 /** Kept in the journal and shown; the rest is only counted. */
 const NAMED_KEYS = 20;
 const SHOWN_BYTES = 120;
 /** In the journal: slots that stay where they are, for a large key. */
 export const STAYING = 'staying';
 
+/** The plan of a move, with what its receivers would do differently. */
+export async function planMoves(
+  context: RunbookContext,
+  wanted: Omit<MoveData, 'evicting'>,
+): Promise<PlanDraft<MoveData>> {
+  const { evicting, warnings } = await evictingAmong(context, wanted.moves.map(({ to }) => to));
+  const data = { ...wanted, evicting };
+  const draft = draftOf(await clusterReading(context), data);
+  return { ...draft, warnings: [...draft.warnings, ...warnings, ...(await receiverImpact.warnings(context, data))] };
+}
+
 export function moveSteps(data: MoveData): readonly Step[] {
-  return [
-    ...[wellCheck(data), closedCheck(data), cleanCheck(data), roomCheck(data), largeCheck(data)],
-    ...[moveAct(data), agreedVerify(data)],
-  ];
+  const checks = [wellCheck, closedCheck, cleanCheck, receiverImpact.check, migrateCheck, roomCheck, largeCheck];
+  return [...checks.map((step) => step(data)), moveAct(data), agreedVerify(data), countedVerify(data)];
 }
 
 /** A move tells all primaries that own slots, and its receivers. It can do without the others, and names them. */
@@ -103,33 +110,13 @@ function cleanCheck({ moves }: MoveData): CheckStep {
   });
 }
 
-function roomCheck({ moves }: MoveData): CheckStep {
-  return check('room', async (context) => {
-    const { figures } = await clusterReading(context);
-    for (const id of new Set(moves.map(({ to }) => to.id))) {
-      const limit = redisFigure(figures[id], 'maxMemoryBytes');
-      const used = redisFigure(figures[id], 'usedMemoryBytes') ?? 0;
-      if (limit === null || limit === 0) continue;
-      const coming = moves
-        .filter(({ to }) => to.id === id)
-        .reduce((sum, { from, keys }) => {
-          const bytes = redisFigure(figures[from.id], 'usedMemoryBytes') ?? 0;
-          return sum + (bytes * keys) / Math.max(1, redisFigure(figures[from.id], 'keys') ?? 1);
-        }, 0);
-      const node = moves.find(({ to }) => to.id === id)!.to.label;
-      if (used + coming > limit * MOST_FULL)
-        return { ok: false, text: text('room.not', { node, coming: Math.round(coming), used, limit }) };
-    }
-    return { ok: true, text: text('room.ok') };
-  });
-}
-
 /** Names large keys before somebody agrees that they travel. It never blocks. */
-function largeCheck({ moves, movesLarge }: MoveData): CheckStep {
+function largeCheck(data: MoveData): CheckStep {
+  const { moves, movesLarge } = data;
   return check('large', async (context) => {
     const redis = redisOf(context);
     if (await movesByItself(redis, moves)) return { ok: true, text: text('large.native') };
-    const { found, seen, keys } = await largeKeysIn(redis, moves, context.isConfirmed === true || 'runId' in context);
+    const { large: found, seen, keys } = await surveyFor(context, data);
     if (found.length === 0)
       return { ok: true, text: text(seen < keys ? 'large.noneSeen' : 'large.none', { seen, keys }) };
     const names = someOf(found.map(largeName), NAMED_KEYS);
@@ -173,13 +160,28 @@ async function move(context: StepContext, data: MoveData) {
     clock: context.clock,
     signal: context.signal,
     movesLarge: data.movesLarge,
+    evicting: data.evicting,
     untilContinued: () => context.untilContinued(),
     onMoved: (keys, bytes) => progress.moved(keys, bytes),
     onReplaced: (key) => void replaced.push(key),
     aroundLarge: (bytes, work) => withPatience(context, bytes, work),
-  }).finally(() => nameReplaced(context, replaced));
+  })
+    .catch(async (error: unknown) => {
+      if (error instanceof AppError && error.code === 'limited') await nameStopped(context, wanted);
+      throw error;
+    })
+    .finally(() => nameReplaced(context, replaced));
   await nameStaying(context, staying);
   return progress.summary();
+}
+
+/** Says where a move stands that a full receiver has stopped. */
+async function nameStopped(context: StepContext, wanted: readonly WantedMove[]): Promise<void> {
+  const words = await clusterWords(redisOf(context), context.signal);
+  const moved = wanted.filter((each) => isMoved(words, each)).length;
+  const open = toRanges([...new Set(words.primaries.flatMap(({ self }) => self.open.map(({ slot }) => slot)))]);
+  const values = { moved, all: wanted.length, open: formatRanges(open) };
+  await context.missing('stopped', text(open.length === 0 ? 'missing.stopped' : 'missing.stoppedOpen', values));
 }
 
 export async function nameStaying(context: StepContext, staying: readonly LargeKey[]): Promise<void> {
@@ -218,5 +220,32 @@ const agreedVerify = (data: MoveData): VerifyStep => ({
     const wanted = leftOf(context, data);
     const left = wanted.filter((move) => !isMoved(words, move) || !isAgreed(words, move)).length;
     return { ok: left === 0, text: text('agreed.is', { done: wanted.length - left, all: wanted.length }) };
+  },
+});
+
+/** Counts the keys of the moved slots at both ends. Clients write and keys expire meanwhile, so only the former owners' count is exact. */
+const countedVerify = (data: MoveData): VerifyStep => ({
+  kind: 'verify',
+  id: 'counted',
+  title: text('verify.counted'),
+  timeoutMs: 30_000,
+  pollMs: 200,
+  async read(context) {
+    const redis = redisOf(context);
+    const words = await clusterWords(redis, context.signal);
+    const moved = new Set(leftOf(context, data).map(({ slot }) => slot));
+    const counts = await Promise.all(
+      data.moves.map(({ from, to, ranges }) => {
+        const slots = slotsIn(ranges).filter((slot) => moved.has(slot));
+        const receiver = presentPrimary(words, to.id, to.replicas)?.id ?? to.id;
+        const former = presentPrimary(words, from.id, from.replicas)?.id;
+        const keysAt = async (node: string) => sumOf((await countKeys(redis, node, slots)).values());
+        // An owner that gave away its last slot follows the receiver now.
+        return Promise.all([keysAt(receiver), former === undefined || former === receiver ? 0 : keysAt(former)]);
+      }),
+    );
+    const [arrived, left] = [sumOf(counts.map(([keys]) => keys)), sumOf(counts.map(([, keys]) => keys))];
+    const planned = sumOf(data.moves.map(({ keys }) => keys));
+    return { ok: left === 0, text: text('counted.is', { arrived, left, planned }) };
   },
 });

@@ -21,7 +21,7 @@ export const roadSpreadSlots = defineRunbook({
   effect: 'write',
   intends: () => ['reduces-redundancy'],
   guided: true,
-  texts: wordsIn(import.meta.dirname, '../../redis/slots', '../../redis/rebalance', '..'),
+  texts: wordsIn(import.meta.dirname, '../../redis/slots', '../../redis/parity', '../../redis/rebalance', '..'),
   fields: [],
   parameters: z.strictObject({}),
   async plan(context) {

@@ -8,13 +8,15 @@ import { keyspaceOf, parseInfo } from '../../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../../redis/redis-access.ts';
 import type { Route } from '../migrate-keys.ts';
 import { DIALECTS, migrationsIn, type Dialect, type Migration } from './dialects.ts';
-import { countKeys } from '../slot-keys.ts';
+import { countKeys, sizeSlots } from '../slot-keys.ts';
 
 const LOOK_EVERY_MS = 100;
 /** A server that goes on trying by itself gets so long until we stop it. */
 const LONGEST_FAILING_MS = 30_000;
 /** Between two of these a run can be paused, and says how far it is. */
 const KEYS_AT_ONCE = 250_000;
+/** The servers do not say how much is still to come, so a move is cancelled once its receiver is full. */
+const ANY_MORE = { bytes: 1, largest: 0 };
 
 /**
  * Moves the first of these slots; the caller looks again at what is left. False where these servers have no such thing, or where old keys of these
@@ -33,8 +35,11 @@ export async function moveNatively(route: Route, slots: readonly number[], signa
     onMoved(0, null);
     throw lookAgain;
   }
-  const { group, keys } = firstOf(slots, await countKeys(redis, from, slots));
+  const counts = await countKeys(redis, from, slots);
+  const { group, keys } = firstOf(slots, counts);
   if ([...(await countKeys(redis, to, group)).values()].some((count) => count > 0)) return false;
+  if (route.room.isTight)
+    await route.room.require(await sizeSlots(redis, from, new Map(group.map((slot) => [slot, counts.get(slot)!]))));
   const ranges = toRanges(group).flatMap((range) => [String(range.from), String(range.to)]);
   const known = new Set(before.map(({ id }) => id));
   const arrivals = await watchArrivals(route, group, keys);
@@ -52,9 +57,11 @@ export async function moveNatively(route: Route, slots: readonly number[], signa
     return false;
   }
   const isOwn = ({ id, ranges: all }: Migration): boolean => !known.has(id) && hasSlot(all, group[0]!);
-  const own = await untilEnded(route, dialect, [dialect.at], isOwn, signal, arrivals.look).catch(
+  const look = () => route.room.recheck(ANY_MORE).then(arrivals.look);
+  const own = await untilEnded(route, dialect, [dialect.at], isOwn, signal, look).catch(
     async (error: unknown) => {
-      if (signal.aborted) await cancel(route, dialect, [dialect.at]).catch(() => undefined); // it may just have ended
+      const isFull = error instanceof AppError && error.code === 'limited';
+      if (signal.aborted || isFull) await cancel(route, dialect, [dialect.at]).catch(() => undefined); // it may just have ended
       throw error;
     },
   );

@@ -1,0 +1,152 @@
+// What the receivers of slots must offer before anything moves: room for the very keys that come, and the right to take them.
+
+import { formatAddress } from '../../../../../shared/address.ts';
+import { someOf, text, type Text } from '../../../../../shared/text.ts';
+import { clusterReading } from '../../../../readings/cluster-reading.ts';
+import { redisOf } from '../../../../readings/shared-reading.ts';
+import type { CheckStep, RunbookContext } from '../../../../runbook/runbook.ts';
+import { check, offer } from '../../../parts.ts';
+import type { ServerName } from '../../nodes/meeting.ts';
+import { unknownAt } from '../../parity/compare-access.ts';
+import type { WithImpact } from '../../parity/findings.ts';
+import { FULL_SHARE, isEvictingCache, memoryIn, type Memory } from '../../parity/memory.ts';
+import { traitsOf } from '../../parity/node-traits.ts';
+import { clientImpact, compareNodes, type NodePair } from '../../parity/parity.ts';
+import { movesByItself } from '../native/move.ts';
+import type { MoveData, PlannedMove, SlotsNode } from '../plan.ts';
+import { sumOf, totalOf } from '../slot-keys.ts';
+import { fits, isTighter, mayOverflow } from './room-guard.ts';
+import { surveyOf, type Survey } from './survey.ts';
+
+const MEGABYTE = 2 ** 20;
+
+interface Handovers extends WithImpact {
+  readonly moves: readonly Pick<PlannedMove, 'from' | 'to'>[];
+}
+
+const memoryOf = async (context: RunbookContext, node: ServerName): Promise<Memory> =>
+  memoryIn((await traitsOf(context, node)).info);
+
+async function liveReplicas(context: RunbookContext, { replicas }: SlotsNode): Promise<readonly ServerName[]> {
+  const { nodes } = await clusterReading(context);
+  return replicas.flatMap((id) => (nodes[id]?.presence === 'live' ? [{ id, label: formatAddress(nodes[id]) }] : []));
+}
+
+/** A receiver's replicas serve these clients only after a failover, which compares them again. So their differences only warn. */
+export const receiverImpact = clientImpact(async (context, { moves }: Handovers) => {
+  const each = moves.map(async ({ from, to }) => {
+    const replicas = (await liveReplicas(context, to)).map((node): NodePair => ({ serving: to, node, role: 'peer' }));
+    const [own, ofReplicas] = await Promise.all([
+      compareNodes(context, [{ serving: from, node: to, role: 'receiver' }]),
+      compareNodes(context, replicas),
+    ]);
+    return [...own, ...ofReplicas.map((finding) => ({ ...finding, isHarmful: false }))];
+  });
+  return (await Promise.all(each)).flat();
+});
+
+/** The receivers that are full and evict already. A move may evict there, and the plan says so. */
+export async function evictingAmong(
+  context: RunbookContext,
+  receivers: readonly SlotsNode[],
+): Promise<{ readonly evicting: readonly string[]; readonly warnings: readonly Text[] }> {
+  const distinct = [...new Map(receivers.map((node) => [node.id, node])).values()];
+  // Another check refuses a receiver that does not answer.
+  const areCaches = await Promise.all(distinct.map((node) => memoryOf(context, node).then(isEvictingCache, () => false)));
+  const caches = distinct.filter((_, index) => areCaches[index]);
+  return {
+    evicting: caches.flatMap(({ id, replicas }) => [id, ...replicas]),
+    warnings: caches.length === 0 ? [] : [text('warning.evicting', { nodes: someOf(caches.map(({ label }) => label)) })],
+  };
+}
+
+interface Limited extends ServerName {
+  readonly memory: Memory;
+  readonly moves: readonly PlannedMove[];
+}
+
+/** The receivers, and replicas of theirs, for which it depends on the sizes of the keys whether they have room. */
+async function tightNodes(context: RunbookContext, { moves: all, evicting = [] }: MoveData): Promise<readonly Limited[]> {
+  const byReceiver = Map.groupBy(all, ({ to }) => to.id);
+  const each = [...byReceiver.values()].map(async (moves): Promise<readonly Limited[]> => {
+    const { to } = moves[0]!;
+    if (evicting.includes(to.id)) return [];
+    const nodes = [to, ...(await liveReplicas(context, to))];
+    const [own, ...replicas] = await Promise.all(
+      nodes.map(async (node) => ({ ...node, moves, memory: await memoryOf(context, node) })),
+    );
+    const owners = await Promise.all(moves.map(({ from }) => memoryOf(context, from)));
+    return [own!, ...replicas.filter(({ memory }) => isTighter(memory, own!.memory))].filter(({ memory }) =>
+      mayOverflow(memory, sumOf(owners.map(({ used }) => used))),
+    );
+  });
+  return (await Promise.all(each)).flat();
+}
+
+export async function surveyFor(context: RunbookContext, data: MoveData): Promise<Survey> {
+  return surveyOf(context, data.moves, (await tightNodes(context, data)).length > 0);
+}
+
+export function roomCheck(data: MoveData): CheckStep {
+  return check('room', async (context) => {
+    const tight = await tightNodes(context, data);
+    if (tight.length === 0) return { ok: true, text: text(data.evicting?.length ? 'room.evicting' : 'room.ok') };
+    const { loads, seen, keys } = await surveyFor(context, data);
+    for (const { label, memory, moves } of tight) {
+      const { bytes: coming, largest } = totalOf(moves.map((move) => loads[data.moves.indexOf(move)]!));
+      if (fits(memory, { bytes: coming, largest })) continue;
+      const { used, limit } = memory;
+      const needed = Math.ceil((used + coming + 2 * largest) / FULL_SHARE / MEGABYTE);
+      const limits = Object.values((await clusterReading(context)).nodes).map(async (node) =>
+        node.presence === 'live' ? (await memoryOf(context, { id: node.id, label: formatAddress(node) })).limit : limit,
+      );
+      // That runbook sets one value on all nodes, which must not lower the limit of any.
+      const isRaise = (await Promise.all(limits)).every((each) => each > 0 && each <= needed * MEGABYTE);
+      const offers = isRaise ? [offer('configure', 'redis.configure', { setting: 'maxmemory', value: `${needed}mb` })] : [];
+      return { ok: false, text: text('room.not', { node: label, coming, used, limit }), offers };
+    }
+    return { ok: true, text: text('room.sized', { coming: totalOf(loads).bytes, seen, keys }) };
+  });
+}
+
+/** MIGRATE signs in at the receiver as Marsad's user, and sends these there. The arguments are placeholders for ACL DRYRUN. */
+const AT_OWNER = [['MIGRATE', 'host', '0', 'key', '0', '0']];
+const AT_RECEIVER = [
+  ['SELECT', '0'],
+  ['RESTORE-ASKING', 'key', '0', 'value'],
+];
+
+export function migrateCheck({ moves }: MoveData): CheckStep {
+  return check('migrate', async (context) => {
+    const each = moves
+      .filter(({ keys }) => keys > 0)
+      .map(async (move) => {
+        const refused = await Promise.all([
+          refusedAt(context, move.from, AT_OWNER),
+          refusedAt(context, move.to, AT_RECEIVER),
+        ]);
+        return refused.flat().length === 0 || (await movesByItself(redisOf(context), [move])) ? [] : refused.flat();
+      });
+    const [refusal] = (await Promise.all(each)).flat();
+    return { ok: refusal === undefined, text: refusal ?? text('migrate.ok') };
+  });
+}
+
+async function refusedAt(
+  context: RunbookContext,
+  node: ServerName,
+  commands: readonly (readonly string[])[],
+): Promise<readonly Text[]> {
+  const redis = redisOf(context);
+  const names = commands.map(([name]) => name!);
+  const [unknown, { marsad: user, info }] = await Promise.all([unknownAt(redis, node.id, names), traitsOf(context, node)]);
+  if (unknown.length > 0) return [text('migrate.unknown', { node: node.label, command: unknown[0]! })];
+  if (user === null || info.get('redis_version')?.startsWith('6.')) return []; // ACL DRYRUN came with Redis 7
+  const replies = await redis.pipeline(
+    node.id,
+    commands.map((command) => ['ACL', 'DRYRUN', user, ...command]),
+  );
+  return names
+    .filter((_, index) => Buffer.isBuffer(replies[index]) && /' command/.test(String(replies[index])))
+    .map((command) => text('migrate.denied', { node: node.label, command, user, rule: `+${command.toLowerCase()}` }));
+}

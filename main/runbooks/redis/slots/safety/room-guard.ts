@@ -1,0 +1,89 @@
+// Stops a move before its receiver would evict a key or refuse a write. Clients and operators change a node's memory while slots move, so
+// the guard reads it again before every group of slots, and every few milliseconds within one.
+
+import { formatAddress } from '../../../../../shared/address.ts';
+import { appError } from '../../../../kit/app-error.ts';
+import { InfoText } from '../../../../redis/reading/parse-info.ts';
+import type { RedisAccess } from '../../../../redis/redis-access.ts';
+import { canEvict, FULL_SHARE, memoryIn, type Memory } from '../../parity/memory.ts';
+import type { Load } from '../slot-keys.ts';
+
+const RECHECK_MS = 20;
+/** A node without maxmemory is only watched for getting one. */
+const RECHECK_UNLIMITED_MS = 200;
+const REPLICA_TIMEOUT_MS = 2000;
+
+/** While a key arrives, the receiver also holds its serialised form and the copy for its replicas. */
+export function fits({ used, limit }: Memory, { bytes, largest }: Load): boolean {
+  return limit === 0 || bytes === 0 || (used + bytes <= limit * FULL_SHARE && used + bytes + 2 * largest <= limit);
+}
+
+/** A replica with less maxmemory than its primary would evict the new keys when it takes over. */
+export function isTighter(replica: Memory, primary: Memory): boolean {
+  return replica.limit > 0 && (primary.limit === 0 || replica.limit < primary.limit);
+}
+
+/** True if the owner holds more than the node has room for. Only then do the sizes of the keys decide anything. */
+export function mayOverflow(node: Memory, ownerBytes: number): boolean {
+  return !fits(node, { bytes: ownerBytes, largest: ownerBytes });
+}
+
+export async function readMemory(redis: RedisAccess, node: string, timeoutMs?: number): Promise<Memory> {
+  const sections = ['memory', 'stats', 'keyspace'].map((section) => ['INFO', section]);
+  const replies = await redis.pipeline(node, sections, timeoutMs === undefined ? {} : { timeoutMs });
+  for (const reply of replies) if (reply instanceof Error) throw reply;
+  return memoryIn(new InfoText(replies.map(String).join('')));
+}
+
+export interface RoomGuard {
+  /** True if sampled sizes are not good enough. */
+  readonly isTight: boolean;
+  /** Rejects with `limited` unless this much more fits now. */
+  require(load: Load): Promise<void>;
+  /** The same, for a part of what was required before. It does nothing while the last reading is fresh. */
+  recheck(load: Load): Promise<void>;
+}
+
+export interface GuardedMove {
+  readonly from: string;
+  readonly to: string;
+  readonly replicas: readonly string[];
+  /** The plan found the receiver evicting already, and said that the move would evict more. */
+  readonly mayEvict: boolean;
+}
+
+export async function guardRoom(redis: RedisAccess, { from, to, replicas, mayEvict }: GuardedMove): Promise<RoomGuard> {
+  // The move can do without a replica that does not answer.
+  const readReplicas = async (ids: readonly string[]) => {
+    const read = (id: string) => readMemory(redis, id, REPLICA_TIMEOUT_MS).then((memory) => [{ id, memory }]);
+    return (await Promise.all(ids.map((id) => read(id).catch(() => [])))).flat();
+  };
+  const [owner, first, all] = await Promise.all([
+    readMemory(redis, from),
+    readMemory(redis, to),
+    readReplicas(mayEvict ? [] : replicas),
+  ]);
+  let tighter = all.filter(({ memory }) => isTighter(memory, first));
+  let isLimited = first.limit > 0 || tighter.length > 0;
+  let readAtMs = performance.now();
+
+  async function check(load: Load, freshMs: number): Promise<void> {
+    if (performance.now() - readAtMs < (isLimited ? freshMs : RECHECK_UNLIMITED_MS)) return;
+    const [own, copies] = await Promise.all([readMemory(redis, to), readReplicas(tighter.map(({ id }) => id))]);
+    tighter = copies;
+    isLimited = own.limit > 0 || tighter.length > 0;
+    readAtMs = performance.now();
+    if (mayEvict && canEvict(own)) return;
+    const full = [{ id: to, memory: own }, ...tighter].find(({ memory }) => !fits(memory, load));
+    if (full === undefined) return;
+    const { used, limit } = full.memory;
+    const node = formatAddress(redis.endpoint(full.id));
+    throw appError('limited', 'redis.receiver-full', { node, used, limit, coming: Math.round(load.bytes) });
+  }
+
+  return {
+    isTight: !mayEvict && [first, ...tighter.map(({ memory }) => memory)].some((each) => mayOverflow(each, owner.used)),
+    require: (load) => check(load, 0),
+    recheck: (load) => check(load, RECHECK_MS),
+  };
+}

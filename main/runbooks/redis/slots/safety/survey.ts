@@ -1,0 +1,96 @@
+// Sizes the keys that a plan would move. It takes a few seconds at most: slots that it has not reached are estimated from the others, and
+// the move sizes every key again before it sends it.
+
+import { slotsIn } from '../../../../../shared/slots.ts';
+import { redisOf } from '../../../../readings/shared-reading.ts';
+import type { RedisAccess } from '../../../../redis/redis-access.ts';
+import type { RunbookContext } from '../../../../runbook/runbook.ts';
+import { LARGE_BYTES, type LargeKey } from '../lane.ts';
+import type { PlannedMove } from '../plan.ts';
+import { countKeys, groupsOf, loadOf, SlotReader, sumOf, type Load } from '../slot-keys.ts';
+
+const MAX_SURVEY_MS = 4000;
+const FRESH_MS = 30_000;
+/** The groups are visited in this many passes over the whole range, so that a survey that runs out of time has seen all parts of it. */
+const PASSES = 16;
+
+export interface Survey {
+  readonly large: readonly LargeKey[];
+  /** How many of the keys were sized. */
+  readonly seen: number;
+  readonly keys: number;
+  /** In the order of the moves. */
+  readonly loads: readonly Load[];
+}
+
+interface Known {
+  readonly question: string;
+  readonly survey: Promise<Survey>;
+  readonly context: WeakRef<RunbookContext>;
+  readonly startedMs: number;
+}
+
+let newest: Known | undefined;
+
+/** The checks of a plan share one survey, and the start of the confirmed plan reuses it while it is fresh. */
+export function surveyOf(context: RunbookContext, moves: readonly PlannedMove[], isExact: boolean): Promise<Survey> {
+  const question = JSON.stringify([isExact, moves.map(({ from, ranges }) => [from.id, ranges])]);
+  const mayReuse = context.isConfirmed === true || 'runId' in context || newest?.context.deref() === context;
+  if (mayReuse && newest?.question === question && performance.now() - newest.startedMs < FRESH_MS)
+    return newest.survey;
+  const survey = surveyAll(redisOf(context), moves, isExact);
+  newest = { question, survey, context: new WeakRef(context), startedMs: performance.now() };
+  survey.catch(() => (newest = undefined));
+  return survey;
+}
+
+async function surveyAll(redis: RedisAccess, moves: readonly PlannedMove[], isExact: boolean): Promise<Survey> {
+  const parts = new Map<PlannedMove, Survey>();
+  const byOwner = [...Map.groupBy(moves, ({ from }) => from.id).values()];
+  await Promise.all(
+    byOwner.map(async (own) => {
+      for (const move of own) parts.set(move, await surveyMove(redis, move, isExact, MAX_SURVEY_MS / own.length));
+    }),
+  );
+  const all = moves.map((move) => parts.get(move)!);
+  return {
+    large: all.flatMap(({ large }) => large).toSorted((a, b) => b.bytes - a.bytes),
+    seen: sumOf(all.map(({ seen }) => seen)),
+    keys: sumOf(all.map(({ keys }) => keys)),
+    loads: all.flatMap(({ loads }) => loads),
+  };
+}
+
+async function surveyMove(
+  redis: RedisAccess,
+  { from, ranges }: PlannedMove,
+  isExact: boolean,
+  limitMs: number,
+): Promise<Survey> {
+  const counts = await countKeys(redis, from.id, slotsIn(ranges));
+  const filled = [...counts.keys()].filter((slot) => counts.get(slot) !== 0);
+  const groups = [...groupsOf(filled, counts).entries()].toSorted(([a], [b]) => (a % PASSES) - (b % PASSES));
+  const large: LargeKey[] = [];
+  let [seen, covered, bytes, largest] = [0, 0, 0, 0];
+  const reader = await SlotReader.open(redis, from.id, { isExact });
+  const untilMs = performance.now() + limitMs;
+  try {
+    for (const [, group] of groups) {
+      if (performance.now() > untilMs) break;
+      const found = await reader.keysIn(group);
+      const load = loadOf(found, counts);
+      bytes += load.bytes;
+      largest = Math.max(largest, load.largest);
+      covered += sumOf(group.map((slot) => counts.get(slot)!));
+      for (const { slot, keys } of found) {
+        seen += keys.length;
+        for (const key of keys) if (key.bytes >= LARGE_BYTES) large.push({ slot, isHalf: false, ...key });
+      }
+    }
+  } finally {
+    reader.close();
+  }
+  const keys = sumOf(counts.values());
+  const loads = [{ bytes: Math.round((bytes * keys) / Math.max(1, covered)), largest }];
+  return { large, seen: Math.min(seen, keys), keys, loads };
+}
