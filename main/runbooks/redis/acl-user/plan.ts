@@ -12,7 +12,7 @@ import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { clientsOf, readAclNodes, type AclNode } from './acl-nodes.ts';
 import { isForbiddenRule, targetOf, type Change } from './target.ts';
-import { harmful, Impact, type WithImpact } from '../parity/findings.ts';
+import { harmful, Impact, notable, type WithImpact } from '../parity/findings.ts';
 import { refusedUsers } from '../parity/compare-access.ts';
 import { clientImpact } from '../parity/parity.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
@@ -104,10 +104,9 @@ export async function plan(
 
 /**
  * Finds applications that are signed in as the user and would be refused. Other checks protect Marsad, replicas and Sentinels. No server
- * tells which password a client used, so retiring old ones cannot be judged here.
+ * tells which password a client used, so retiring old ones only warns.
  */
 export const userImpact = clientImpact(async (context, data: AclUserData) => {
-  if (data.change === 'retire') return [];
   const { user } = data;
   const nodes = await readAclNodes(context);
   const target = targetsOf(data, nodes);
@@ -126,7 +125,8 @@ export const userImpact = clientImpact(async (context, data: AclUserData) => {
     }),
   );
   const labels = affected.flat();
-  return labels.length === 0 ? [] : [harmful('lockedOut', { user, nodes: someOf(labels) })];
+  if (labels.length === 0) return [];
+  return [data.change === 'retire' ? notable('oldPassword', { user }) : harmful('lockedOut', { user, nodes: someOf(labels) })];
 });
 
 async function sourceOf(context: RunbookContext, { from }: z.output<typeof Parameters>): Promise<ServerName> {

@@ -35,7 +35,7 @@ async function liveReplicas(context: RunbookContext, { replicas }: SlotsNode): P
 /** A receiver's replicas serve these clients only after a failover, which compares them again. So their differences only warn. */
 export const receiverImpact = clientImpact(async (context, { moves }: Handovers) => {
   const each = moves.map(async ({ from, to }) => {
-    const replicas = (await liveReplicas(context, to)).map((node): NodePair => ({ serving: to, node, role: 'peer' }));
+    const replicas = (await liveReplicas(context, to)).map((node): NodePair => ({ serving: from, node, role: 'peer' }));
     const [own, ofReplicas] = await Promise.all([
       compareNodes(context, [{ serving: from, node: to, role: 'receiver' }]),
       compareNodes(context, replicas),

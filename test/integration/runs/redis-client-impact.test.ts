@@ -1,0 +1,168 @@
+// Plans that would send clients to a node that refuses them, or make it evict, are blocked. Each case is judged by what the servers answer.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Redis } from 'ioredis';
+import { moveSlots } from '../../../main/runbooks/redis/slots/move.ts';
+import type { Plan } from '../../../shared/model/run.ts';
+import { testServers, type TestClusterOptions } from '../../fixtures/servers.ts';
+import { lacksTestServer } from '../../fixtures/test-servers.ts';
+import { assertDone, clusterBench, readingOf } from '../runbook-bench.ts';
+
+const servers = await testServers();
+
+/** The hash tags `3`, `f` and `b` lie in slots 1584, 3168 and 3300 of the first primary, and `c` in slot 7365 of the second. */
+async function scene(options: TestClusterOptions) {
+  const { cluster, bench } = await clusterBench(servers, options);
+  const nodes = Object.values((await bench.context.redis!.read()).nodes).map((node) => {
+    const client = cluster.byId.get(node.id)!.connect();
+    servers.lifetime.add(() => client.disconnect());
+    return { ...node, client };
+  });
+  const [owner, receiver] = nodes
+    .filter(({ ranges }) => ranges.length > 0)
+    .toSorted((a, b) => a.ranges[0]!.from - b.ranges[0]!.from);
+  const replicaOf = ({ id }: { id: string }) => nodes.find(({ primary }) => primary === id)!;
+  return { bench, nodes, owner: owner!, receiver: receiver!, replicaOf };
+}
+
+const FILL = "for i = 1, ARGV[1] do redis.call('set', KEYS[1] .. i, string.rep('x', ARGV[2]), 'ex', 86400) end";
+const fill = (client: Redis, prefix: string, keys: number, bytes: number) => client.eval(FILL, 1, prefix, keys, bytes);
+const figure = async (client: Redis, name: string): Promise<number> =>
+  Number(new RegExp(`\\n${name}:(\\d+)`).exec(await client.info())![1]);
+const leaveRoom = async (client: Redis, bytes: number) =>
+  client.config('SET', 'maxmemory', (await figure(client, 'used_memory')) + bytes);
+const warningsOf = ({ warnings }: Plan): readonly string[] => warnings.map(({ key }) => key);
+
+const shared = await scene({});
+
+test('what would refuse clients blocks a failover and a move, and is a warning once it is accepted', async () => {
+  const { bench, nodes, owner, receiver, replicaOf } = shared;
+  const replica = replicaOf(owner);
+  const app = ['ACL', 'SETUSER', 'app', 'reset', 'on', '>secret', '~cart:*', '+@read', '+@write'] as const;
+  const send = (client: Redis, [name, ...words]: readonly string[]) => client.call(name!, ...words);
+  for (const { client } of nodes) await send(client, app);
+  const change = (...rules: string[]) => [['ACL', 'SETUSER', 'app', ...rules], app] as const;
+  const set = (name: string, value: string, back: string) =>
+    [value, back].map((each) => ['CONFIG', 'SET', name, each]) as [string[], string[]];
+  const cases = [
+    ['finding.user.missing', true, [['ACL', 'DELUSER', 'app'], app]],
+    ['finding.user.disabled', true, change('off')],
+    ['finding.user.password', true, change('resetpass', '>other')],
+    ['finding.user.rules', true, change('-set')],
+    ['finding.user.rules', true, change('resetkeys', '~cart:1*')],
+    [undefined, false, change('+@admin', 'resetkeys', '~c*')],
+    ['finding.minReplicas', true, set('min-replicas-to-write', '2', '0')],
+    ['finding.settings', false, set('notify-keyspace-events', 'Ex', '')],
+  ] as const;
+  for (const [runbook, node, parameters] of [
+    ['redis.failover', replica, { replica: replica.id }],
+    ['redis.move-slots', receiver, { slots: '0', to: receiver.id }],
+  ] as const)
+    for (const [key, blocks, [harm, undo]] of cases) {
+      await send(node.client, harm);
+      const what = `${runbook}: ${harm.join(' ')}`;
+      assert.equal(readingOf(await bench.plan(runbook, parameters), 'check-impact').ok, !blocks, what);
+      const accepted = await bench.plan(runbook, { ...parameters, impact: 'accept' });
+      assert.deepEqual([readingOf(accepted, 'check-impact').ok, warningsOf(accepted)[0]], [true, key], what);
+      await send(node.client, undo);
+    }
+});
+
+test('changes that the present clients would not survive are blocked', async () => {
+  const { bench, owner, replicaOf } = shared;
+  const replica = replicaOf(owner);
+  const assertFinds = async (key: string, runbook: string, parameters: Record<string, string>): Promise<void> => {
+    assert.equal(readingOf(await bench.plan(runbook, parameters), 'check-impact').ok, false, runbook);
+    assert.ok(warningsOf(await bench.plan(runbook, { ...parameters, impact: 'accept' })).includes(key), runbook);
+  };
+  await assertFinds('finding.belowUse', 'redis.configure', { setting: 'maxmemory', value: '100kb' });
+  await assertFinds('finding.minReplicas', 'redis.configure', { setting: 'min-replicas-to-write', value: '2' });
+
+  await replica.client.config('SET', 'maxmemory', '100kb');
+  await assertFinds('finding.tooSmall', 'redis.failover', { replica: replica.id });
+  await replica.client.config('SET', 'maxmemory', '0');
+
+  await owner.client.config('SET', 'min-replicas-to-write', '1');
+  await assertFinds('finding.minReplicas', 'redis.remove-node', { node: replica.id });
+  await assertFinds('finding.minReplicas', 'redis.follow', { replica: replica.id });
+  await assertFinds('finding.minReplicas', 'redis.restart-nodes', { nodes: replica.id });
+  await owner.client.config('SET', 'min-replicas-to-write', '0');
+
+  await replica.client.acl('SETUSER', 'unsaved', 'on', '>secret', '+ping');
+  await assertFinds('finding.unsavedUsers', 'redis.restart-nodes', { nodes: replica.id });
+  const application = replica.client.duplicate({ username: 'unsaved', password: 'secret', enableReadyCheck: false });
+  await application.ping();
+  await assertFinds('finding.lockedOut', 'redis.acl-user', { user: 'unsaved', change: 'delete' });
+  application.disconnect();
+  await replica.client.acl('DELUSER', 'unsaved');
+});
+
+test('a move is sized by its own keys, and stops before the receiver evicts', async () => {
+  const { bench, owner, receiver, replicaOf } = shared;
+  await fill(owner.client, '{f}small:', 2000, 10);
+  await fill(owner.client, '{b}report:', 20, 500_000);
+  await fill(receiver.client, '{c}session:', 1000, 1000);
+  const large = { slots: '3300', to: receiver.id };
+  const roomFor = async (parameters: typeof large) =>
+    readingOf(await bench.plan('redis.move-slots', parameters), 'check-room').ok;
+
+  await leaveRoom(replicaOf(receiver).client, 5_000_000);
+  assert.equal(await roomFor(large), false, 'the replica would evict when it takes over');
+  await replicaOf(receiver).client.config('SET', 'maxmemory', '0');
+
+  await receiver.client.config('SET', 'maxmemory-policy', 'volatile-lru');
+  await leaveRoom(receiver.client, 5_000_000);
+  assert.deepEqual([await roomFor(large), await roomFor({ ...large, slots: '3168' })], [false, true]);
+
+  // As if the room had gone after the plan. The small slot and the large one are in different groups.
+  const to = { id: receiver.id, replicas: [] };
+  const moving = moveSlots(
+    Array.from({ length: 133 }, (_, index) => ({ slot: 3168 + index, to })),
+    {
+      redis: bench.context.redis!,
+      clock: bench.context.clock,
+      signal: bench.context.signal,
+      movesLarge: false,
+      untilContinued: async () => undefined,
+      onMoved: () => undefined,
+      onReplaced: () => undefined,
+      aroundLarge: (_, work) => work(),
+    },
+  );
+  await assert.rejects(moving, { code: 'limited' });
+  assert.equal(await figure(receiver.client, 'evicted_keys'), 0);
+  assert.deepEqual([await owner.client.dbsize(), await receiver.client.dbsize()], [20, 3000]);
+  assert.doesNotMatch(String(await owner.client.cluster('NODES')), /->-/);
+
+  await owner.client.acl('SETUSER', 'default', '-migrate');
+  assert.equal(readingOf(await bench.plan('redis.move-slots', large), 'check-migrate').key, 'migrate.denied');
+  await owner.client.acl('SETUSER', 'default', '+@all');
+
+  // A cache that evicts already may evict more.
+  for (let turn = 0; (await figure(receiver.client, 'evicted_keys')) === 0; turn += 1)
+    await fill(receiver.client, `{c}page:${turn}:`, 100, 1000);
+  await fill(owner.client, '{3}page:', 50, 100);
+  const small = { slots: '0-3000', to: receiver.id };
+  assert.ok(warningsOf(await bench.plan('redis.move-slots', small)).includes('warning.evicting'));
+  assertDone(await bench.run('redis.move-slots', small));
+});
+
+test('Valkey moves the keys of all databases', { skip: await lacksTestServer('valkey-9.1') }, async () => {
+  const settings = { 'cluster-databases': '4' };
+  const { bench, owner, receiver } = await scene({ version: 'valkey-9.1', replicasPerPrimary: 0, settings });
+  await fill(owner.client, '{b}', 3, 10);
+  for (const { client } of [owner, receiver]) await client.select(2);
+  await fill(owner.client, '{b}', 5, 10);
+  await fill(owner.client, '{f}', 7, 10);
+
+  const native = await bench.run('redis.move-slots', { slots: '3168', to: receiver.id });
+  assertDone(native);
+  assert.deepEqual(native.steps['counted']!.reading!.values, { arrived: 7, left: 0, planned: 7 });
+
+  // A slot that is open already moves key by key.
+  await receiver.client.cluster('SETSLOT', 3300, 'IMPORTING', owner.id);
+  await owner.client.cluster('SETSLOT', 3300, 'MIGRATING', receiver.id);
+  assertDone(await bench.run('redis.repair-slots'));
+  assert.match(await receiver.client.info('keyspace'), /db0:keys=3,.*db2:keys=12,/s);
+});
