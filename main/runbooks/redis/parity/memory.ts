@@ -4,8 +4,8 @@ import { keyspaceOf, numberOf, type Info } from '../../../redis/reading/parse-in
 
 /** The share of maxmemory from which a node counts as full. Plans fill no node beyond it. */
 export const FULL_SHARE = 0.9;
-/** With fewer expiring keys than this, a volatile policy is about to run out of keys to evict. */
-const MIN_VOLATILE_SHARE = 0.1;
+/** With a smaller share of expiring keys, a volatile policy is about to run out of keys to evict. */
+const MIN_VOLATILE_SHARE = 0.02;
 
 export interface Memory {
   /** What counts against maxmemory: replication and AOF buffers do not. */

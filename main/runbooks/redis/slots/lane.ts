@@ -20,6 +20,8 @@ import { countKeys, groupsOf, loadOf, SlotReader, type SlotKeys } from './slot-k
 
 /** A key of this size stops both servers for so long that the cluster may take them for dead. */
 export const LARGE_BYTES = 50_000_000;
+/** Between two groups the servers answer only short commands, one node at a time. About this share of that time is their clients'. */
+const FREE_SHARE = 0.5;
 /** Longer than the owner itself waits for the receiver. */
 const SILENCE_MS = 15_000;
 const SILENCE_OF_LARGE_MS = 600_000;
@@ -57,6 +59,8 @@ interface Lane extends Route {
   readonly reader: SlotReader;
   readonly handover: Handover;
   readonly signal: AbortSignal;
+  /** When the last keys had arrived. */
+  sentAtMs: number;
   /** MIGRATE sends keys of the database that its connection has selected. */
   routeIn(database: number): Promise<OpenRoute>;
 }
@@ -93,7 +97,8 @@ export async function moveAlong({ from, to, slots }: Pair, options: LaneOptions)
     const { source } = await routeIn(0);
     const target = await opened(redis.openPipe(to.id, { silenceMs }));
     const reader = await opened(SlotReader.open(redis, from.id, { silenceMs, isExact: room.isTight }));
-    const lane: Lane = { ...route, source, target, reader, signal, routeIn, handover: new Handover(route, target) };
+    const handover = new Handover(route, target);
+    const lane: Lane = { ...route, source, target, reader, signal, routeIn, handover, sentAtMs: performance.now() };
     for (const group of groupsOf(slots, counts)) {
       signal.throwIfAborted();
       await options.untilContinued();
@@ -115,9 +120,11 @@ export async function moveAlong({ from, to, slots }: Pair, options: LaneOptions)
 /** No slot of it is open afterwards. */
 async function moveGroup(lane: Lane, { from, to, slots }: Pair, first: readonly SlotKeys[]): Promise<void> {
   await openSlots(lane, { from, to, slots });
+  lane.reader.pace.rested((performance.now() - lane.sentAtMs) * FREE_SHARE);
   for (let found = first; found.length > 0; ) {
     for (const [database, own] of Map.groupBy(found, (each) => each.database))
       await migrateKeys(await lane.routeIn(database), own.map(({ keys }) => keys), lane.reader.pace);
+    lane.sentAtMs = performance.now();
     // It waits before the count: the handover must follow that at once.
     await untilReceiverWins(lane, lane.signal);
     found = await lane.reader.keysIn(await slotsWithKeys(lane, [...new Set(found.map(({ slot }) => slot))]));

@@ -54,3 +54,11 @@ test('clients get time for themselves, and more where a server was slow', () => 
   assert.ok(sum >= 43 && sum <= 45.1, String(sum));
   assert.equal(pace.took(40, [keysOf(20, 200)]), 40);
 });
+
+test('free time between two groups counts as rest, but a long wait is not saved up', () => {
+  const pace = new Pace(0);
+  pace.rested(60_000);
+  const rests = Array.from({ length: 20 }, () => pace.took(1, [keysOf(20, 200)]));
+  const sum = rests.reduce((all, ms) => all + ms, 0);
+  assert.ok(rests.slice(0, 10).every((ms) => ms === 0) && sum > 3 && sum <= 5.1, String(rests));
+});

@@ -11,6 +11,8 @@ const SHARE_OF_WAY = 0.25;
 /** Of the time that keys take, clients get so much for themselves, and all of it again where a server was slow. */
 const REST_SHARE = 0.45;
 const SLOW_MS = 8;
+/** So much free time is remembered. With more, a long wait would excuse a long stretch without any rest. */
+const MAX_CREDIT_MS = 4;
 /** No timer is more exact. */
 const SHORTEST_REST_MS = 2;
 /** What a key and a command take beside the bytes, in bytes that take as long. */
@@ -84,11 +86,16 @@ export class Pace {
     const ownMs = Math.max(0.01, ms - this.#wayMs);
     const bytes = load.reduce((sum, keys) => sum + COMMAND_BYTES + weightOf(keys), 0);
     this.#bytesPerMs += (bytes / ownMs - this.#bytesPerMs) * NEWEST_SHARE;
-    this.#owedMs = Math.max(0, this.#owedMs + ownMs * (ownMs > SLOW_MS ? 1 : REST_SHARE) - this.#wayMs);
+    this.#owedMs += Math.max(-Math.max(0, this.#owedMs), ownMs * (ownMs > SLOW_MS ? 1 : REST_SHARE) - this.#wayMs);
     if (this.#owedMs < SHORTEST_REST_MS) return 0;
     const restMs = this.#owedMs;
     this.#owedMs = 0;
     return restMs;
+  }
+
+  /** Counts time in which no keys travelled and the servers were free for their clients. */
+  rested(ms: number): void {
+    this.#owedMs = Math.max(-MAX_CREDIT_MS, this.#owedMs - ms);
   }
 
   get #room(): number {

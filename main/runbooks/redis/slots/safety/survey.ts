@@ -1,8 +1,9 @@
 // Sizes the keys that a plan would move. It takes a few seconds at most: slots that it has not reached are estimated from the others, and
-// the move sizes every key again before it sends it.
+// the move sizes every key again before it sends it. If only large keys matter, it ends once the owner has too little other data to hold one.
 
 import { slotsIn } from '../../../../../shared/slots.ts';
 import { redisOf } from '../../../../readings/shared-reading.ts';
+import { numberOf, parseInfo } from '../../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../../redis/redis-access.ts';
 import type { RunbookContext } from '../../../../runbook/runbook.ts';
 import { LARGE_BYTES, type LargeKey } from '../lane.ts';
@@ -13,13 +14,17 @@ const MAX_SURVEY_MS = 4000;
 const FRESH_MS = 30_000;
 /** The groups are visited in this many passes over the whole range, so that a survey that runs out of time has seen all parts of it. */
 const PASSES = 16;
+/** MEMORY USAGE samples collections, so only the sizes of small keys are certain. */
+const MAX_CERTAIN_BYTES = 1000;
+/** At most this much of a key's size is overhead, which used_memory_dataset leaves out. */
+const MAX_OVERHEAD_BYTES = 80;
 
 export interface Survey {
   readonly large: readonly LargeKey[];
-  /** How many of the keys were sized. */
+  /** How many of the keys were sized, or are known not to be large. */
   readonly seen: number;
   readonly keys: number;
-  /** In the order of the moves. */
+  /** In the order of the moves. Only an exact survey has them all. */
   readonly loads: readonly Load[];
 }
 
@@ -71,12 +76,14 @@ async function surveyMove(
   const filled = [...counts.keys()].filter((slot) => counts.get(slot) !== 0);
   const groups = [...groupsOf(filled, counts).entries()].toSorted(([a], [b]) => (a % PASSES) - (b % PASSES));
   const large: LargeKey[] = [];
+  const memory = parseInfo(String(await redis.command(from.id, ['INFO', 'memory'])));
+  let unexplained = isExact ? Infinity : (numberOf(memory, 'used_memory_dataset') ?? Infinity);
   let [seen, covered, bytes, largest] = [0, 0, 0, 0];
   const reader = await SlotReader.open(redis, from.id, { isExact });
   const untilMs = performance.now() + limitMs;
   try {
     for (const [, group] of groups) {
-      if (performance.now() > untilMs) break;
+      if (performance.now() > untilMs || unexplained < LARGE_BYTES) break;
       const found = await reader.keysIn(group);
       const load = loadOf(found, counts);
       bytes += load.bytes;
@@ -84,7 +91,10 @@ async function surveyMove(
       covered += sumOf(group.map((slot) => counts.get(slot)!));
       for (const { slot, keys } of found) {
         seen += keys.length;
-        for (const key of keys) if (key.bytes >= LARGE_BYTES) large.push({ slot, isHalf: false, ...key });
+        for (const key of keys) {
+          if (key.bytes >= LARGE_BYTES) large.push({ slot, isHalf: false, ...key });
+          if (key.bytes <= MAX_CERTAIN_BYTES) unexplained -= Math.max(0, key.bytes - MAX_OVERHEAD_BYTES);
+        }
       }
     }
   } finally {
@@ -92,5 +102,5 @@ async function surveyMove(
   }
   const keys = sumOf(counts.values());
   const loads = [{ bytes: Math.round((bytes * keys) / Math.max(1, covered)), largest }];
-  return { large, seen: Math.min(seen, keys), keys, loads };
+  return { large, seen: unexplained < LARGE_BYTES ? keys : Math.min(seen, keys), keys, loads };
 }
