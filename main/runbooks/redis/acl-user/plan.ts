@@ -126,7 +126,9 @@ export const userImpact = clientImpact(async (context, data: AclUserData) => {
   );
   const labels = affected.flat();
   if (labels.length === 0) return [];
-  return [data.change === 'retire' ? notable('oldPassword', { user }) : harmful('lockedOut', { user, nodes: someOf(labels) })];
+  return [
+    data.change === 'retire' ? notable('oldPassword', { user }) : harmful('lockedOut', { user, nodes: someOf(labels) }),
+  ];
 });
 
 async function sourceOf(context: RunbookContext, { from }: z.output<typeof Parameters>): Promise<ServerName> {

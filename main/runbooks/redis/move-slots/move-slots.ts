@@ -27,9 +27,15 @@ export const redisMoveSlots = defineRunbook({
   fields: [
     { ...field('slots', 'text'), required: true },
     { ...field('to', 'redis-primary'), required: true },
-    { ...choice('large', 'stay', LARGE), rare: true }, IMPACT_FIELD,
+    { ...choice('large', 'stay', LARGE), rare: true },
+    IMPACT_FIELD,
   ],
-  parameters: z.strictObject({ slots: z.string().min(1), to: z.string().min(1), large: z.enum(LARGE).default('stay'), impact: Impact }),
+  parameters: z.strictObject({
+    slots: z.string().min(1),
+    to: z.string().min(1),
+    large: z.enum(LARGE).default('stay'),
+    impact: Impact,
+  }),
   async plan(context, { slots, to, large, impact }) {
     const reading = await clusterReading(context);
     const receiver = receiverOf(reading, to);

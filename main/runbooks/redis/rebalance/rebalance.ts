@@ -29,11 +29,17 @@ export const redisRebalance = defineRunbook({
   effect: 'write',
   intends: () => ['reduces-redundancy'],
   texts: wordsIn(import.meta.dirname, '../slots', '../parity'),
-  fields: [choice('by', 'keys', BY), field('weights', 'list'), { ...choice('large', 'stay', LARGE), rare: true }, IMPACT_FIELD],
+  fields: [
+    choice('by', 'keys', BY),
+    field('weights', 'list'),
+    { ...choice('large', 'stay', LARGE), rare: true },
+    IMPACT_FIELD,
+  ],
   parameters: z.strictObject({
     by: z.enum(BY).default('keys'),
     weights: z.string().default(''),
-    large: z.enum(LARGE).default('stay'), impact: Impact,
+    large: z.enum(LARGE).default('stay'),
+    impact: Impact,
   }),
   async plan(context, { by, weights, large, impact }) {
     const reading = await clusterReading(context);

@@ -77,7 +77,10 @@ export const redisRepairSlots = defineRunbook({
     const repairs = cases.map(({ repair }) => repair);
     if (repairs.length === 0) throw appError('bad_request', 'redis.no-slot-to-repair');
     const moves = movesIn(repairs, nodes, strays === 'adopt');
-    const { evicting, warnings } = await evictingAmong(context, moves.map(({ to }) => to));
+    const { evicting, warnings } = await evictingAmong(
+      context,
+      moves.map(({ to }) => to),
+    );
     // Clients are sent to the receiver of an open slot already, so its differences are no reason to leave the slot open.
     const differences = await receiverImpact.warnings(context, { moves, impact: 'accept' });
     const data: RepairData = {
@@ -310,10 +313,11 @@ async function mend(
   context.signal.throwIfAborted();
   if (repair.kind === 'close') await mark(repair.at, 'STABLE');
   if (repair.kind === 'own') await giveSlots(redis, { slots, by: repair.by }, Object.keys(nodes));
-  if (repair.kind === 'strays') for (const slot of slots) {
-context.signal.throwIfAborted();
-await adoptStrays(redis, { ...repair, slot }, evicting, removed);
-}
+  if (repair.kind === 'strays')
+    for (const slot of slots) {
+      context.signal.throwIfAborted();
+      await adoptStrays(redis, { ...repair, slot }, evicting, removed);
+    }
   if (repair.kind === 'tell') {
     await backClaim(redis, repair.owner, slots);
     await mark(repair.at, 'NODE', repair.owner);

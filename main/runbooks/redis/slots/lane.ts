@@ -121,9 +121,13 @@ export async function moveAlong({ from, to, slots }: Pair, options: LaneOptions)
 async function moveGroup(lane: Lane, { from, to, slots }: Pair, first: readonly SlotKeys[]): Promise<void> {
   await openSlots(lane, { from, to, slots });
   lane.reader.pace.rested((performance.now() - lane.sentAtMs) * FREE_SHARE);
-  for (let found = first; found.length > 0; ) {
+  for (let found = first; found.length > 0;) {
     for (const [database, own] of Map.groupBy(found, (each) => each.database))
-      await migrateKeys(await lane.routeIn(database), own.map(({ keys }) => keys), lane.reader.pace);
+      await migrateKeys(
+        await lane.routeIn(database),
+        own.map(({ keys }) => keys),
+        lane.reader.pace,
+      );
     lane.sentAtMs = performance.now();
     // It waits before the count: the handover must follow that at once.
     await untilReceiverWins(lane, lane.signal);
@@ -135,15 +139,12 @@ async function moveGroup(lane: Lane, { from, to, slots }: Pair, first: readonly 
   await tell(lane, 'from', slots, 'NODE', to.id).catch(() => undefined);
 }
 
-function keepLarge(
-  ends: readonly NodeWords[],
-  found: readonly SlotKeys[],
-  staying: Map<number, LargeKey>,
-): void {
+function keepLarge(ends: readonly NodeWords[], found: readonly SlotKeys[], staying: Map<number, LargeKey>): void {
   for (const { slot, keys } of found) {
     const [large] = keys.filter(({ bytes }) => bytes >= LARGE_BYTES).toSorted((a, b) => b.bytes - a.bytes);
     const isHalf = ends.some((end) => openAt(end, slot) !== undefined);
-    if (large !== undefined && large.bytes > (staying.get(slot)?.bytes ?? 0)) staying.set(slot, { slot, isHalf, ...large });
+    if (large !== undefined && large.bytes > (staying.get(slot)?.bytes ?? 0))
+      staying.set(slot, { slot, isHalf, ...large });
   }
 }
 

@@ -109,11 +109,14 @@ async function send(
 
 /** After a lost answer (IOERR) the key is on its old place or on both, never nowhere. */
 function refused({ redis, from, to }: Route, fault: string): AppError {
-  if (/OOM|maxmemory/.test(fault)) return appError('limited', 'redis.no-room-for-keys', { to: formatAddress(redis.endpoint(to)) });
+  if (/OOM|maxmemory/.test(fault))
+    return appError('limited', 'redis.no-room-for-keys', { to: formatAddress(redis.endpoint(to)) });
   const [, ofReceiver] = /replied with error: (.*)/.exec(fault) ?? [];
   const error = toRedisError(new Error(ofReceiver ?? fault), redis.endpoint(ofReceiver === undefined ? from : to));
   if (/DUMP payload version|DB index is out of range|SELECT is not allowed/.test(fault))
     return appError('unsupported', 'redis.keys-not-taken', { from, to, fault });
   // Trying again gives nobody a right or a command.
-  return error.code === 'denied' || error.code === 'unsupported' ? error : appError('conflict', 'redis.keys-not-taken', { from, to, fault });
+  return error.code === 'denied' || error.code === 'unsupported'
+    ? error
+    : appError('conflict', 'redis.keys-not-taken', { from, to, fault });
 }

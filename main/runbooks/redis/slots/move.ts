@@ -116,7 +116,9 @@ const noWay = (slot: number) => appError('unreachable', 'redis.slot-has-no-owner
 
 /** A refusal that no waiting mends. */
 export function isFinal(error: unknown): boolean {
-  return error instanceof AppError && ['cancelled', 'denied', 'limited', 'unsupported', 'internal'].includes(error.code);
+  return (
+    error instanceof AppError && ['cancelled', 'denied', 'limited', 'unsupported', 'internal'].includes(error.code)
+  );
 }
 
 export function isMoved(words: ClusterWords, { slot, to }: WantedMove): boolean {

@@ -92,7 +92,10 @@ export function loadOfKeys(keys: Parcel): Load {
 }
 
 export function totalOf(loads: readonly Load[]): Load {
-  return { bytes: sumOf(loads.map(({ bytes }) => bytes)), largest: Math.max(0, ...loads.map(({ largest }) => largest)) };
+  return {
+    bytes: sumOf(loads.map(({ bytes }) => bytes)),
+    largest: Math.max(0, ...loads.map(({ largest }) => largest)),
+  };
 }
 
 /** A slot with more keys than one listing holds is scaled up to its count. */

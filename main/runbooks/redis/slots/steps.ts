@@ -6,7 +6,15 @@ import { countSlots, formatRanges, hasSlot, slotsIn, toRanges } from '../../../.
 import { someOf, text } from '../../../../shared/text.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
-import type { ActStep, CheckStep, PlanDraft, RunbookContext, Step, StepContext, VerifyStep } from '../../../runbook/runbook.ts';
+import type {
+  ActStep,
+  CheckStep,
+  PlanDraft,
+  RunbookContext,
+  Step,
+  StepContext,
+  VerifyStep,
+} from '../../../runbook/runbook.ts';
 import { check, offer } from '../../parts.ts';
 import { clusterWords, presentPrimary } from './cluster-words.ts';
 import { expectedLoad } from './expected-load.ts';
@@ -32,7 +40,10 @@ export async function planMoves(
   context: RunbookContext,
   wanted: Omit<MoveData, 'evicting'>,
 ): Promise<PlanDraft<MoveData>> {
-  const { evicting, warnings } = await evictingAmong(context, wanted.moves.map(({ to }) => to));
+  const { evicting, warnings } = await evictingAmong(
+    context,
+    wanted.moves.map(({ to }) => to),
+  );
   const data = { ...wanted, evicting };
   const draft = draftOf(await clusterReading(context), data);
   return { ...draft, warnings: [...draft.warnings, ...warnings, ...(await receiverImpact.warnings(context, data))] };

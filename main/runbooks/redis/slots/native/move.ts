@@ -58,13 +58,11 @@ export async function moveNatively(route: Route, slots: readonly number[], signa
   }
   const isOwn = ({ id, ranges: all }: Migration): boolean => !known.has(id) && hasSlot(all, group[0]!);
   const look = () => route.room.recheck(ANY_MORE).then(arrivals.look);
-  const own = await untilEnded(route, dialect, [dialect.at], isOwn, signal, look).catch(
-    async (error: unknown) => {
-      const isFull = error instanceof AppError && error.code === 'limited';
-      if (signal.aborted || isFull) await cancel(route, dialect, [dialect.at]).catch(() => undefined); // it may just have ended
-      throw error;
-    },
-  );
+  const own = await untilEnded(route, dialect, [dialect.at], isOwn, signal, look).catch(async (error: unknown) => {
+    const isFull = error instanceof AppError && error.code === 'limited';
+    if (signal.aborted || isFull) await cancel(route, dialect, [dialect.at]).catch(() => undefined); // it may just have ended
+    throw error;
+  });
   // This server keeps no list of what has ended: the nodes are asked who owns the slots now.
   if (own === undefined) throw lookAgain;
   if (own.state !== 'done') {

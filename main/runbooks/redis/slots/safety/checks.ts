@@ -52,11 +52,14 @@ export async function evictingAmong(
 ): Promise<{ readonly evicting: readonly string[]; readonly warnings: readonly Text[] }> {
   const distinct = [...new Map(receivers.map((node) => [node.id, node])).values()];
   // Another check refuses a receiver that does not answer.
-  const areCaches = await Promise.all(distinct.map((node) => memoryOf(context, node).then(isEvictingCache, () => false)));
+  const areCaches = await Promise.all(
+    distinct.map((node) => memoryOf(context, node).then(isEvictingCache, () => false)),
+  );
   const caches = distinct.filter((_, index) => areCaches[index]);
   return {
     evicting: caches.flatMap(({ id, replicas }) => [id, ...replicas]),
-    warnings: caches.length === 0 ? [] : [text('warning.evicting', { nodes: someOf(caches.map(({ label }) => label)) })],
+    warnings:
+      caches.length === 0 ? [] : [text('warning.evicting', { nodes: someOf(caches.map(({ label }) => label)) })],
   };
 }
 
@@ -66,7 +69,10 @@ interface Limited extends ServerName {
 }
 
 /** The receivers, and replicas of theirs, for which it depends on the sizes of the keys whether they have room. */
-async function tightNodes(context: RunbookContext, { moves: all, evicting = [] }: MoveData): Promise<readonly Limited[]> {
+async function tightNodes(
+  context: RunbookContext,
+  { moves: all, evicting = [] }: MoveData,
+): Promise<readonly Limited[]> {
   const byReceiver = Map.groupBy(all, ({ to }) => to.id);
   const each = [...byReceiver.values()].map(async (moves): Promise<readonly Limited[]> => {
     const { to } = moves[0]!;
@@ -102,7 +108,9 @@ export function roomCheck(data: MoveData): CheckStep {
       );
       // That runbook sets one value on all nodes, which must not lower the limit of any.
       const isRaise = (await Promise.all(limits)).every((each) => each > 0 && each <= needed * MEGABYTE);
-      const offers = isRaise ? [offer('configure', 'redis.configure', { setting: 'maxmemory', value: `${needed}mb` })] : [];
+      const offers = isRaise
+        ? [offer('configure', 'redis.configure', { setting: 'maxmemory', value: `${needed}mb` })]
+        : [];
       return { ok: false, text: text('room.not', { node: label, coming, used, limit }), offers };
     }
     return { ok: true, text: text('room.sized', { coming: totalOf(loads).bytes, seen, keys }) };
@@ -139,7 +147,10 @@ async function refusedAt(
 ): Promise<readonly Text[]> {
   const redis = redisOf(context);
   const names = commands.map(([name]) => name!);
-  const [unknown, { marsad: user, info }] = await Promise.all([unknownAt(redis, node.id, names), traitsOf(context, node)]);
+  const [unknown, { marsad: user, info }] = await Promise.all([
+    unknownAt(redis, node.id, names),
+    traitsOf(context, node),
+  ]);
   if (unknown.length > 0) return [text('migrate.unknown', { node: node.label, command: unknown[0]! })];
   if (user === null || info.get('redis_version')?.startsWith('6.')) return []; // ACL DRYRUN came with Redis 7
   const replies = await redis.pipeline(
