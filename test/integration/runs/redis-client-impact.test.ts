@@ -98,7 +98,7 @@ test('changes that the present clients would not survive are blocked', async () 
   await replica.client.acl('DELUSER', 'unsaved');
 });
 
-test('a move is sized by its own keys, and stops before the receiver evicts', async () => {
+test('a move is sized by its own keys, and stops before the receiver evicts', async (context) => {
   const { bench, owner, receiver, replicaOf } = shared;
   await fill(owner.client, '{f}small:', 2000, 10);
   await fill(owner.client, '{b}report:', 20, 500_000);
@@ -140,10 +140,13 @@ test('a move is sized by its own keys, and stops before the receiver evicts', as
   await owner.client.acl('SETUSER', 'default', '+@all');
 
   // A cache that evicts already may evict more.
-  for (let turn = 0; (await figure(receiver.client, 'evicted_keys')) === 0; turn += 1)
-    await fill(receiver.client, `{c}page:${turn}:`, 100, 1000);
+  let pages = 0;
+  const writePages = (count: number) => fill(receiver.client, `{c}page:${(pages += 1)}:`, count, 1000);
+  while ((await figure(receiver.client, 'evicted_keys')) === 0) await writePages(100);
+  const traffic = setInterval(() => void writePages(5).catch(() => undefined), 20);
+  context.after(() => clearInterval(traffic));
   await fill(owner.client, '{3}page:', 50, 100);
-  const small = { slots: '0-3000', to: receiver.id };
+  const small = { slots: '1584', to: receiver.id };
   assert.ok(warningsOf(await bench.plan('redis.move-slots', small)).includes('warning.evicting'));
   assertDone(await bench.run('redis.move-slots', small));
 });

@@ -9,13 +9,14 @@ import { redisCli } from '../nodes/redis-cli.ts';
 import { changeEverywhere, isChanged, putBack, saveEverywhere } from './change-user.ts';
 import { aclChecks, canStillSignIn } from './checks.ts';
 import { Parameters, plan, type AclUserData } from './plan.ts';
-import { IMPACT_FIELD } from '../parity/findings.ts';
+import { acceptedIn, IMPACT_FIELD } from '../parity/findings.ts';
 
 export const redisAclUser = defineRunbook({
   id: 'redis.acl-user',
   area: 'redis',
   effect: 'write',
-  intends: ({ change, rules }: AclUserData) => [
+  intends: ({ change, rules, impact }: AclUserData) => [
+    ...acceptedIn({ impact }),
     change === 'delete' || /(^| )off( |$)/i.test(rules ?? '') ? 'refuses-clients' : 'changes-settings',
   ],
   texts: wordsIn(import.meta.dirname, '../parity'),

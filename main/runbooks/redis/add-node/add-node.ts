@@ -15,14 +15,14 @@ import { canSignIn } from '../nodes/passwords.ts';
 import { redisCli } from '../nodes/redis-cli.ts';
 import { Parameters, plan, ROLES } from './plan.ts';
 import { isCalm } from '../nodes/meeting.ts';
-import { IMPACT_FIELD } from '../parity/findings.ts';
+import { acceptedIn, IMPACT_FIELD } from '../parity/findings.ts';
 import { joinImpact, usersAct, type AddData } from './users.ts';
 
 export const redisAddNode = defineRunbook({
   id: 'redis.add-node',
   area: 'redis',
   effect: 'write',
-  intends: () => ['reduces-redundancy'],
+  intends: (data: AddData) => ['reduces-redundancy', ...acceptedIn(data)],
   texts: wordsIn(import.meta.dirname, '../nodes', '../parity'),
   fields: [
     { ...field('server', 'redis-server'), required: true },

@@ -8,7 +8,7 @@ import { check, field, journalledAct, wordsIn } from '../../parts.ts';
 import { redisCli } from '../nodes/redis-cli.ts';
 import { signInAnew } from '../nodes/passwords.ts';
 import { Parameters, plan, settingOn, shown, type ConfiguredNode, type ConfigureData } from './plan.ts';
-import { IMPACT_FIELD } from '../parity/findings.ts';
+import { acceptedIn, IMPACT_FIELD } from '../parity/findings.ts';
 import { settingImpact } from './impact.ts';
 
 /** The journal's name for what the nodes made of the value: `64mb` reads back as a number of bytes. */
@@ -20,7 +20,7 @@ export const redisConfigure = defineRunbook({
   id: 'redis.configure',
   area: 'redis',
   effect: 'write',
-  intends: () => ['changes-settings'],
+  intends: (data: ConfigureData) => ['changes-settings', ...acceptedIn(data)],
   texts: wordsIn(import.meta.dirname, '../nodes', '../parity'),
   fields: [
     { ...field('setting', 'text'), required: true },

@@ -12,7 +12,7 @@ import { failoverChecks } from './checks.ts';
 import { MODES, neededAgreement, Parameters, plan, saysPromoted, type FailoverData, type NodeName } from './plan.ts';
 import { startRedisProbe } from './probe.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { IMPACT_FIELD } from '../parity/findings.ts';
+import { acceptedIn, IMPACT_FIELD } from '../parity/findings.ts';
 
 const VIEW_TIMEOUT_MS = 1000;
 
@@ -20,7 +20,7 @@ export const redisFailover = defineRunbook({
   id: 'redis.failover',
   area: 'redis',
   effect: 'write',
-  intends: () => ['reduces-redundancy'],
+  intends: (data: FailoverData) => ['reduces-redundancy', ...acceptedIn(data)],
   texts: wordsIn(import.meta.dirname, '../parity'),
   fields: [
     { ...field('replica', 'redis-replica'), required: true },

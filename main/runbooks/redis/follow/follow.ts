@@ -21,7 +21,7 @@ import { isCalm } from '../nodes/meeting.ts';
 import { copiesStep, followAct, hostsOf, listedStep, neediestPrimary, requirePrimary } from '../nodes/following.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { isOlder, readOutsider } from '../nodes/outsider.ts';
-import { Impact, IMPACT_FIELD, type WithImpact } from '../parity/findings.ts';
+import { acceptedIn, Impact, IMPACT_FIELD, type WithImpact } from '../parity/findings.ts';
 import { clientImpact, compareNodes, leavingShard } from '../parity/parity.ts';
 
 interface FollowData extends WithImpact {
@@ -43,7 +43,7 @@ export const redisFollow = defineRunbook({
   id: 'redis.follow',
   area: 'redis',
   effect: 'write',
-  intends: () => ['removes-keys', 'reduces-redundancy'],
+  intends: (data: FollowData) => ['removes-keys', 'reduces-redundancy', ...acceptedIn(data)],
   texts: wordsIn(import.meta.dirname, '../nodes', '../parity'),
   fields: [{ ...field('replica', 'redis-node'), required: true }, field('primary', 'redis-primary'), IMPACT_FIELD],
   parameters: Parameters,

@@ -14,7 +14,7 @@ import { findNode } from '../failover/plan.ts';
 import { ownersOf, slotsNode, type MoveData, type PlannedMove } from '../slots/plan.ts';
 import { countKeys } from '../slots/slot-keys.ts';
 import { moveSteps, planMoves } from '../slots/steps.ts';
-import { Impact, IMPACT_FIELD } from '../parity/findings.ts';
+import { acceptedIn, Impact, IMPACT_FIELD } from '../parity/findings.ts';
 
 export const LARGE = ['stay', 'move'] as const;
 
@@ -22,7 +22,7 @@ export const redisMoveSlots = defineRunbook({
   id: 'redis.move-slots',
   area: 'redis',
   effect: 'write',
-  intends: () => ['reduces-redundancy'],
+  intends: (data: MoveData) => ['reduces-redundancy', ...acceptedIn(data)],
   texts: wordsIn(import.meta.dirname, '../slots', '../parity'),
   fields: [
     { ...field('slots', 'text'), required: true },

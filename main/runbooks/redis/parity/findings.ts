@@ -6,6 +6,7 @@ import type { ParameterField, RunbookOffer } from '../../../../shared/model/run.
 import { inBoth, say, text, type Text } from '../../../../shared/text.ts';
 import type { Reading } from '../../../runbook/runbook.ts';
 import { choice, wordsIn } from '../../parts.ts';
+import type { Intent } from '../../../runbook/harm/intents.ts';
 
 export interface Finding {
   /** Warnings are part of the plan's hash, so this holds no figure that changes by itself. */
@@ -21,6 +22,11 @@ export const IMPACT_FIELD: ParameterField = { ...choice('impact', 'block', IMPAC
 /** Part of a plan's data. Journals of older versions lack it. */
 export interface WithImpact {
   readonly impact?: z.output<typeof Impact>;
+}
+
+/** The harm check must not stop a run for what its operator has accepted. */
+export function acceptedIn({ impact }: WithImpact): readonly Intent[] {
+  return impact === 'accept' ? ['evicts-keys', 'refuses-clients'] : [];
 }
 
 const WORDS = wordsIn(import.meta.dirname);

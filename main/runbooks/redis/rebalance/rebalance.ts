@@ -16,7 +16,7 @@ import { ownersOf, slotsNode, type MoveData } from '../slots/plan.ts';
 import { countKeys } from '../slots/slot-keys.ts';
 import { moveSteps, planMoves } from '../slots/steps.ts';
 import { balance, isAsGood, loadOfSlot, type Holder, type Transfer } from './shares.ts';
-import { Impact, IMPACT_FIELD } from '../parity/findings.ts';
+import { acceptedIn, Impact, IMPACT_FIELD } from '../parity/findings.ts';
 
 const BY = ['keys', 'memory', 'slots'] as const;
 
@@ -27,7 +27,7 @@ export const redisRebalance = defineRunbook({
   id: 'redis.rebalance',
   area: 'redis',
   effect: 'write',
-  intends: () => ['reduces-redundancy'],
+  intends: (data: MoveData) => ['reduces-redundancy', ...acceptedIn(data)],
   texts: wordsIn(import.meta.dirname, '../slots', '../parity'),
   fields: [
     choice('by', 'keys', BY),

@@ -19,13 +19,13 @@ import { liveMembers, viewFrom, type ServerName } from '../nodes/meeting.ts';
 import { readOutsider } from '../nodes/outsider.ts';
 import { redisCli } from '../nodes/redis-cli.ts';
 import { Parameters, plan, removalImpact, type RemoveData } from './plan.ts';
-import { IMPACT_FIELD } from '../parity/findings.ts';
+import { acceptedIn, IMPACT_FIELD } from '../parity/findings.ts';
 
 export const redisRemoveNode = defineRunbook({
   id: 'redis.remove-node',
   area: 'redis',
   effect: 'write',
-  intends: () => ['reduces-redundancy'],
+  intends: (data: RemoveData) => ['reduces-redundancy', ...acceptedIn(data)],
   texts: wordsIn(import.meta.dirname, '../nodes', '../parity'),
   fields: [{ ...field('node', 'redis-node'), required: true }, IMPACT_FIELD],
   parameters: Parameters,

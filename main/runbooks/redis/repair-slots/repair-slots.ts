@@ -23,7 +23,8 @@ import { giveSlots } from '../slots/give-slots.ts';
 import { ownersOf, slotsNode, type SlotsNode } from '../slots/plan.ts';
 import { withPatience, puttingTimeoutsBack } from '../large-keys/node-timeout.ts';
 import { nameReplaced, nameStaying, STAYING } from '../slots/steps.ts';
-import { evictingAmong, receiverImpact } from '../slots/safety/checks.ts';
+import { evictingAmong } from '../slots/safety/evicting.ts';
+import { receiverImpact } from '../slots/safety/checks.ts';
 import { adoptStrays } from './adopt-strays.ts';
 
 const STRAYS = ['leave', 'adopt'] as const;

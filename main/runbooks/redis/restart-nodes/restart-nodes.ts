@@ -15,7 +15,7 @@ import { linkOf } from '../nodes/following.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { handOverSteps } from './hand-over.ts';
 import { isSame, Parameters, plan } from './plan.ts';
-import { IMPACT_FIELD } from '../parity/findings.ts';
+import { acceptedIn, IMPACT_FIELD } from '../parity/findings.ts';
 import { keptCheck, restartImpact } from './impact.ts';
 import type { Restart, RestartData, WantedSetting } from './restart-data.ts';
 
@@ -27,6 +27,7 @@ export const redisRestartNodes = defineRunbook({
   id: 'redis.restart-nodes',
   area: 'redis',
   effect: 'write',
+  intends: acceptedIn,
   guided: true,
   texts: wordsIn(import.meta.dirname, '../sentinels', '../sentinel-failover', '../failover', '../nodes', '../parity'),
   fields: [field('nodes', 'redis-nodes'), field('setting', 'text'), IMPACT_FIELD],

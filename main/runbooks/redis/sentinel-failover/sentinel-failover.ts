@@ -23,13 +23,13 @@ import { failoverChecks } from './checks.ts';
 import { holdWrites, PAUSE_MS, type HeldWrites } from './hold-writes.ts';
 import { leadsIn, MODES, Parameters, plan, serverNamed, type SentinelFailoverData } from './plan.ts';
 import { openProbeClient, writeCounter } from '../failover/probe.ts';
-import { IMPACT_FIELD } from '../parity/findings.ts';
+import { acceptedIn, IMPACT_FIELD } from '../parity/findings.ts';
 
 export const redisSentinelFailover = defineRunbook({
   id: 'redis.sentinel-failover',
   area: 'redis',
   effect: 'write',
-  intends: () => ['reduces-redundancy'],
+  intends: (data: SentinelFailoverData) => ['reduces-redundancy', ...acceptedIn(data)],
   texts: wordsIn(import.meta.dirname, '../sentinels', '../failover', '../parity'),
   fields: [choice('mode', 'plain', MODES, { words: 'sentinelMode' }), IMPACT_FIELD],
   parameters: Parameters,

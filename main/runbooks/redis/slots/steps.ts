@@ -25,7 +25,8 @@ import { movesByItself } from './native/move.ts';
 import { withPatience, puttingTimeoutsBack } from '../large-keys/node-timeout.ts';
 import type { WantedMove } from './pairs.ts';
 import { draftOf, wantedOf, type MoveData } from './plan.ts';
-import { evictingAmong, migrateCheck, receiverImpact, roomCheck, surveyFor } from './safety/checks.ts';
+import { evictingAmong } from './safety/evicting.ts';
+import { migrateCheck, receiverImpact, roomCheck, surveyFor } from './safety/checks.ts';
 import { countKeys, sumOf } from './slot-keys.ts';
 import { printableBytes } from '../../../redis/keys/key-name.ts';
 
@@ -43,6 +44,7 @@ export async function planMoves(
   const { evicting, warnings } = await evictingAmong(
     context,
     wanted.moves.map(({ to }) => to),
+    wanted,
   );
   const data = { ...wanted, evicting };
   const draft = draftOf(await clusterReading(context), data);

@@ -1,7 +1,7 @@
 // What the receivers of slots must offer before anything moves: room for the very keys that come, and the right to take them.
 
 import { formatAddress } from '../../../../../shared/address.ts';
-import { someOf, text, type Text } from '../../../../../shared/text.ts';
+import { text, type Text } from '../../../../../shared/text.ts';
 import { clusterReading } from '../../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../../readings/shared-reading.ts';
 import type { CheckStep, RunbookContext } from '../../../../runbook/runbook.ts';
@@ -44,24 +44,6 @@ export const receiverImpact = clientImpact(async (context, { moves }: Handovers)
   });
   return (await Promise.all(each)).flat();
 });
-
-/** The receivers that are full and evict already. A move may evict there, and the plan says so. */
-export async function evictingAmong(
-  context: RunbookContext,
-  receivers: readonly SlotsNode[],
-): Promise<{ readonly evicting: readonly string[]; readonly warnings: readonly Text[] }> {
-  const distinct = [...new Map(receivers.map((node) => [node.id, node])).values()];
-  // Another check refuses a receiver that does not answer.
-  const areCaches = await Promise.all(
-    distinct.map((node) => memoryOf(context, node).then(isEvictingCache, () => false)),
-  );
-  const caches = distinct.filter((_, index) => areCaches[index]);
-  return {
-    evicting: caches.flatMap(({ id, replicas }) => [id, ...replicas]),
-    warnings:
-      caches.length === 0 ? [] : [text('warning.evicting', { nodes: someOf(caches.map(({ label }) => label)) })],
-  };
-}
 
 interface Limited extends ServerName {
   readonly memory: Memory;
@@ -111,7 +93,11 @@ export function roomCheck(data: MoveData): CheckStep {
       const offers = isRaise
         ? [offer('configure', 'redis.configure', { setting: 'maxmemory', value: `${needed}mb` })]
         : [];
-      return { ok: false, text: text('room.not', { node: label, coming, used, limit }), offers };
+      return {
+        ok: false,
+        text: text(isEvictingCache(memory) ? 'room.idleCache' : 'room.not', { node: label, coming, used, limit }),
+        offers,
+      };
     }
     return { ok: true, text: text('room.sized', { coming: totalOf(loads).bytes, seen, keys }) };
   });

@@ -1,0 +1,51 @@
+// Tells a busy cache, which evicts all day and may evict for a move too, from a node that is merely full.
+
+import { someOf, text, type Text } from '../../../../../shared/text.ts';
+import { redisOf } from '../../../../readings/shared-reading.ts';
+import type { RunbookContext } from '../../../../runbook/runbook.ts';
+import type { WithImpact } from '../../parity/findings.ts';
+import { isEvictingCache, memoryIn } from '../../parity/memory.ts';
+import { traitsOf } from '../../parity/node-traits.ts';
+import type { SlotsNode } from '../plan.ts';
+import { readMemory } from './room-guard.ts';
+
+const MAX_WATCH_MS = 2500;
+const POLL_MS = 100;
+/** A plan is made again when it starts, and must come out the same even if the cache evicts in bursts. */
+const REMEMBER_MS = 300_000;
+
+/** When each node was last seen evicting, by node id. */
+const seenEvictingMs = new Map<string, number>();
+
+/** The receivers at which the move may evict, with their replicas. With `impact=accept` a full cache need not be evicting right now. */
+export async function evictingAmong(
+  context: RunbookContext,
+  receivers: readonly SlotsNode[],
+  { impact }: WithImpact = {},
+): Promise<{ readonly evicting: readonly string[]; readonly warnings: readonly Text[] }> {
+  const distinct = [...new Map(receivers.map((node) => [node.id, node])).values()];
+  const mayEvict = async (node: SlotsNode): Promise<boolean> => {
+    const memory = memoryIn((await traitsOf(context, node)).info);
+    return isEvictingCache(memory) && (impact === 'accept' || evictsMore(context, node.id, memory.evicted));
+  };
+  // Another check refuses a receiver that does not answer.
+  const verdicts = await Promise.all(distinct.map((node) => mayEvict(node).catch(() => false)));
+  const caches = distinct.filter((_, index) => verdicts[index]);
+  const nodes = someOf(caches.map(({ label }) => label));
+  return {
+    evicting: caches.flatMap(({ id, replicas }) => [id, ...replicas]),
+    warnings: caches.length === 0 ? [] : [text('warning.evicting', { nodes })],
+  };
+}
+
+async function evictsMore(context: RunbookContext, id: string, evicted: number): Promise<boolean> {
+  const { clock, signal } = context;
+  if (clock.now() - (seenEvictingMs.get(id) ?? -Infinity) < REMEMBER_MS) return true;
+  for (const untilMs = clock.now() + MAX_WATCH_MS; clock.now() < untilMs;) {
+    await clock.sleep(POLL_MS, signal);
+    if ((await readMemory(redisOf(context), id)).evicted === evicted) continue;
+    seenEvictingMs.set(id, clock.now());
+    return true;
+  }
+  return false;
+}
