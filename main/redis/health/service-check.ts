@@ -44,6 +44,7 @@ export class ServiceCheck {
   readonly #counter = new RefusalCounter();
   /** By the name of the question. */
   readonly #refusedAtMs = new Map<string, number>();
+  #ownDenials = 0;
   #changes: number | null = null;
   #listedMs = -Infinity;
   #pausedSinceMs: number | null = null;
@@ -75,6 +76,11 @@ export class ServiceCheck {
       isPastValidity: isPastValidity(info, settings),
       isSavingOff: settings.get('save') === '',
     };
+  }
+
+  /** How many of these questions got NOPERM. The server counts them like the refusals of any client. */
+  get ownDenials(): number {
+    return this.#ownDenials;
   }
 
   /** Null where ACL LIST is refused. */
@@ -137,7 +143,9 @@ export class ServiceCheck {
     if (commands.length === 0 || !this.#isOver(this.#refusedAtMs.get(question) ?? -Infinity, REST_AFTER_REFUSAL_MS))
       return [];
     const replies = await this.#connection.send(commands, { timeoutMs: DOWN_AFTER_MS });
-    const error = replies.find((reply) => reply instanceof AppError);
+    const errors = replies.filter((reply) => reply instanceof AppError);
+    this.#ownDenials += errors.filter(({ details }) => details?.['reply'] === 'NOPERM').length;
+    const [error] = errors;
     if (error === undefined) return replies as RedisBufferReply[];
     if (!error.retryable) this.#refusedAtMs.set(question, this.#clock.now());
     return [];

@@ -12,6 +12,7 @@ import { parseClusterNodes, type ClusterNodeLine } from './parse-cluster-nodes.t
 import { ownWordIn, type OwnWord } from './own-word.ts';
 import { InfoText, type Info } from './parse-info.ts';
 import type { ClusterMap } from './peer-views.ts';
+import { errorCountsIn } from '../health/refusal-counter.ts';
 import { ServiceCheck, type Service } from '../health/service-check.ts';
 import type { Users } from '../acl/user-differences.ts';
 import type { RedisBufferReply, RedisCommand } from '../redis-access.ts';
@@ -98,6 +99,7 @@ export class NodeWatch extends ServerWatch<NodeAnswer, NodeQuestion> {
     const sentMs = this.clock.now();
     this.#seeNewCertificate(sentMs);
     const commands = [this.#info, ...(isCluster ? [CLUSTER_INFO] : []), ...(withMap ? [CLUSTER_NODES] : [])];
+    const { ownDenials } = this.#service;
     const [replies, users] = await Promise.all([
       this.connection.send(commands, { timeoutMs: DOWN_AFTER_MS }),
       withUsers ? this.#service.users() : null,
@@ -122,7 +124,7 @@ export class NodeWatch extends ServerWatch<NodeAnswer, NodeQuestion> {
     return {
       atMs,
       tookMs: 2 * (atMs - sentMs),
-      info: service.isSavingOff ? new Map([...said].filter(([field]) => field !== SAVE_STATUS)) : said,
+      info: withoutNoise(said, service, ownDenials),
       word,
       service,
       users,
@@ -147,6 +149,16 @@ export class NodeWatch extends ServerWatch<NodeAnswer, NodeQuestion> {
     if (error.code === 'denied') return REST_AFTER_DENIED_MS;
     return Math.min(RETRY_MS.longest, RETRY_MS.first * 2 ** (this.#failures - 1));
   }
+}
+
+/** Leaves out what would look like trouble: the status of a snapshot that nobody needs, and the refusals of Marsad's own questions. */
+function withoutNoise(info: Info, { isSavingOff }: Service, ownDenials: number): Info {
+  if (!isSavingOff && ownDenials === 0) return info;
+  const fields = new Map(info);
+  if (isSavingOff) fields.delete(SAVE_STATUS);
+  const denials = errorCountsIn(info).get('NOPERM');
+  if (denials !== undefined) fields.set('errorstat_NOPERM', `count=${Math.max(0, denials - ownDenials)}`);
+  return fields;
 }
 
 function textOrError(reply: RedisBufferReply | AppError): string | AppError {

@@ -120,12 +120,13 @@ export const REDIS_CLUSTER_SITES: readonly Site[] = [
         name: 'nodes on which one user has other rules, or is missing',
         steps: ['1: ACL SETUSER shop on nopass ~cart:* +@read', '2: ACL SETUSER shop on nopass ~* +@all'],
         undo: ['all: ACL DELUSER shop'],
-        board: 'healthy',
+        board: 'attention',
+        says: [/user shop differs/],
         runs: [
           {
             runbook: 'redis.acl-user',
             parameters: { user: 'shop', change: 'copy', from: '{id 1}' },
-            says: [/6 nodes have it/, /saved on 6 nodes/],
+            says: [/changed on 6 nodes/, /saved on 6 nodes/],
           },
           { runbook: 'redis.acl-user', parameters: { user: 'shop', change: 'delete' } },
         ],
