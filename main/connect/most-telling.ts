@@ -12,14 +12,22 @@ const SILENT: readonly ErrorCode[] = ['unreachable', 'timeout'];
  */
 export function mostTelling(errors: readonly unknown[], otherwise: AppError): AppError {
   const known = errors.filter((error) => error instanceof AppError);
-  const rank = ({ code }: AppError): number => (TELLING.includes(code) ? TELLING.indexOf(code) : TELLING.length);
+  const rank = (error: AppError): number => {
+    const code = isBusy(error) ? 'limited' : error.code;
+    return TELLING.includes(code) ? TELLING.indexOf(code) : TELLING.length;
+  };
   const first = known.toSorted((a, b) => rank(a) - rank(b))[0] ?? otherwise;
   return known.some(({ message }) => message !== first.message) ? asOneOfSeveral(first) : first;
 }
 
+/** Such a server has the code of a silent one, but it has said why it does not serve. */
+function isBusy({ details }: AppError): boolean {
+  return details?.['reply'] === 'BUSY';
+}
+
 function asOneOfSeveral(error: AppError): AppError {
   const { code, retryable, details } = error;
-  if (!SILENT.includes(code) || details?.['several'] === true) return error;
+  if (!SILENT.includes(code) || isBusy(error) || details?.['several'] === true) return error;
   return appError(
     code,
     'connect.none-servers-can-read-example',

@@ -144,7 +144,8 @@ export class NodeWatch extends ServerWatch<NodeAnswer, NodeQuestion> {
   /** Longer each time. */
   protected restAfter(error: AppError): number {
     this.connection.drop();
-    this.lastError = error.code === 'timeout' ? this.silence() : error;
+    const isSilence = error.code === 'timeout' && error.details?.['reply'] === undefined; // BUSY has that code too
+    this.lastError = isSilence ? this.silence() : error;
     this.#failures += 1;
     if (error.code === 'denied') return REST_AFTER_DENIED_MS;
     return Math.min(RETRY_MS.longest, RETRY_MS.first * 2 ** (this.#failures - 1));

@@ -64,11 +64,20 @@ export function openNodeConnection(
   /** What this server says of commands that were asked after; forgotten with the socket, for it may be another version then. */
   let infos = new Map<string, CommandInfo | undefined>();
 
+  /** A server at `maxclients` says so once and hangs up. Whichever command comes first takes that for its reply. */
+  let turnedAway: Error | null = null;
+
+  function noteTurnedAway(error: unknown): void {
+    if (error instanceof Error && error.message.includes('ERR max number of clients')) turnedAway = error;
+  }
+
   const markWork = workMarker(async () => client?.call(WORK_MARK));
 
   async function open(): Promise<Redis> {
     const { redis, ready } = openClient(endpoint, settings);
     client = redis;
+    turnedAway = null;
+    redis.on('error', noteTurnedAway);
     redis.once('close', () => {
       if (client === redis) forget();
     });
@@ -76,7 +85,7 @@ export function openNodeConnection(
       await ready;
       certificate = redis.stream instanceof TLSSocket ? lifeOf(redis.stream.getPeerCertificate()) : null;
       // Not waited for: a user who may not name a connection may read all the same.
-      if (settings.name === undefined) redis.call('CLIENT', 'SETNAME', WATCHING).catch(() => undefined);
+      if (settings.name === undefined) redis.call('CLIENT', 'SETNAME', WATCHING).catch(noteTurnedAway);
       await safety.confirm?.();
       return redis;
     } catch (error) {
@@ -112,6 +121,7 @@ export function openNodeConnection(
     const replies = (await pipeline.exec()) ?? [];
     return replies.map(([error, reply]) => {
       if (error === null) return reply as RedisBufferReply;
+      noteTurnedAway(error);
       // Only words of the server are an answer; anything else means that the connection broke.
       if (error.name !== 'ReplyError') throw error;
       return toRedisError(error, endpoint);
@@ -153,7 +163,10 @@ export function openNodeConnection(
     try {
       return await withinTime(exchanged, { clock, timeoutMs, signal, late: () => timeoutError(endpoint, timeoutMs) });
     } catch (error) {
-      throw toRedisError(error, endpoint);
+      throw toRedisError(
+        error instanceof AppError && error.code === 'cancelled' ? error : (turnedAway ?? error),
+        endpoint,
+      );
     }
   }
 

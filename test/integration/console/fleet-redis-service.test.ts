@@ -83,6 +83,22 @@ describe('Redis and its clients', { concurrency: true }, () => {
     }
   });
 
+  test('a primary that turns Marsad away like everybody else is not taken for a lost one', async () => {
+    const primary = await servers.redisNode({ settings: { 'busy-reply-threshold': '20' } });
+    const replica = await servers.redisNode({ settings: { replicaof: `${primary.host} ${primary.port}` } });
+    const bench = await benchOn(replica);
+    const named = (kind: RegExp, on = bench) =>
+      waitFor(async () => (await problemsOn(on)).some(({ id }) => kind.test(id)), { what: String(kind) });
+    await waitFor(async () => (await bench.context.redis!.read()).summary.health === 'healthy');
+
+    void errorOf(primary, ['EVAL', 'while true do end', '0']);
+    await named(/^redis\.refuses-clients\/.*\/BUSY$/);
+    assertDone(await bench.run('redis.kill-script'));
+
+    assert.equal(await errorOf(primary, 'CONFIG SET maxclients 1'), null);
+    await named(/^redis\.rejected\//, await benchOn(replica));
+  });
+
   test('a busy script or function is ended, unless it has written', async () => {
     const node = await servers.redisNode({ settings: { 'busy-reply-threshold': '20' } });
     const bench = await benchOn(node);
