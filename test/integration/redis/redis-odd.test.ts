@@ -121,6 +121,7 @@ test('a shard that is down keeps its slots; without a majority nobody takes over
   await handleOf(first!.primary).kill();
   const minority = await seen('the cluster to lose it', access, (now) => {
     const problem = problemsOf(now).get('redis.primary-down');
+    if (now.nodes[first!.replicas[0]!.id]!.presence !== 'live') return false; // late on a busy machine
     return now.summary.votersUp === 1 && problem !== undefined && now.nodes[first!.primary.id]!.flags.includes('fail?');
   });
   const state = withProblems(stateAfter({ redis: { kind: 'read', reading: minority } }), backupsView());
