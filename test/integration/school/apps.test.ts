@@ -62,6 +62,14 @@ test('a deployment fails no request, and a broken version is taken back before i
   assert.deepEqual(versions(), ['2', '2']);
   await assert.rejects(runRunbook(desk, 'apps.deploy', { version: BROKEN, within: '1 s' }), /ended failed.*HTTP 500/);
   assert.deepEqual([versions(), await file()], [['2', '2'], original]);
+  const { runs } = await firstState(app, 'runs.watch', {}, { ...WAIT, holds: () => true });
+  const runId = Object.values(runs).find(({ status }) => status === 'failed').id;
+  const { aftermath } = await firstState(app, 'run.watch', { runId }, { ...WAIT, holds: () => true });
+  assert.ok(aftermath.rollback.some(({ done }) => done?.key === 'cleanUp.deploy'));
+  assert.deepEqual(
+    aftermath.now.map(({ values }) => values.en),
+    ['web-1', 'web-2'].map((name) => `${name} is in service: healthy, version 2`),
+  );
   const { total, failures } = await run.stop();
   assert.deepEqual(failures, []);
   assert.ok(total.answered > 0);
