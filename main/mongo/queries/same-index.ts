@@ -100,9 +100,23 @@ const ALWAYS_COMPARED: Readonly<Record<string, Comparison>> = {
 };
 const NEVER_COMPARED: ReadonlySet<string> = new Set(['v', 'key', 'name', 'ns', 'background']);
 
+/** These mean something for one kind of index only. From any other kind, a server may drop them. */
+const KIND_OF_OPTION: Readonly<Record<string, string>> = {
+  '2dsphereIndexVersion': '2dsphere',
+  bits: '2d',
+  min: '2d',
+  max: '2d',
+  weights: 'text',
+  default_language: 'text',
+  language_override: 'text',
+  textIndexVersion: 'text',
+};
+
 /** The options in which two indexes with the same key differ. */
 export function differencesOf(wanted: IndexDefinition, live: IndexDefinition): readonly string[] {
+  const kinds = liveIndex(live).key.map(([, kind]) => kind);
   return Object.keys({ ...ALWAYS_COMPARED, ...wanted }).filter((option) => {
+    if (option in KIND_OF_OPTION && !kinds.includes(KIND_OF_OPTION[option]!)) return false;
     const isSame = ALWAYS_COMPARED[option] ?? (typeof wanted[option] === 'boolean' ? byFlag : byValue);
     return !NEVER_COMPARED.has(option) && !isSame(wanted, live, option);
   });
