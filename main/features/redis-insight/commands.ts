@@ -2,7 +2,7 @@
 
 import type { CommandList, CommandUse, ServerTrouble } from '../../../shared/contract/redis-insight.ts';
 import type { Session } from '../../fleet/session.ts';
-import { senderOf } from '../../redis/traffic/own-traffic.ts';
+import { ownErrors, senderOf } from '../../redis/traffic/own-traffic.ts';
 import { parseInfo } from '../../redis/reading/parse-info.ts';
 import { askEachNode, type NodeReplies, type Reply } from './each-node.ts';
 import { listOf } from '../server-lists.ts';
@@ -83,11 +83,12 @@ function tellsTroubles({ replies: [, , errors, latest] }: NodeReplies): boolean 
 }
 
 function troublesOf({ server, replies }: NodeReplies): readonly ServerTrouble[] {
-  const [, , errors, latest] = replies;
+  const [stats, , errors, latest] = replies;
   const errorRows = [...parseInfo(textOf(errors))].flatMap(([field, value]): readonly ServerTrouble[] => {
     if (!field.startsWith('errorstat_')) return [];
     const name = field.slice('errorstat_'.length);
-    const count = pairsOf(value).get('count') ?? 0;
+    const count = (pairsOf(value).get('count') ?? 0) - (name === 'ERR' ? ownErrors(parseInfo(textOf(stats))) : 0);
+    if (count <= 0) return [];
     return [{ id: `error ${name}`, kind: 'error', name, server, nodes: 1, count, worstMs: null, lastMs: null }];
   });
   const latencyRows = (Array.isArray(latest) ? latest : []).flatMap((event): readonly ServerTrouble[] => {

@@ -3,7 +3,7 @@
 import { columnOf, REDIS_FIGURES, type FiguresRow } from '../../../shared/model/redis.ts';
 import type { RedisFigure, RedisFigures } from '../../../shared/readings/redis.ts';
 import { RateMeter, StepCounter, type Counts } from '../../connect/rate-meter.ts';
-import { TrafficMeter } from '../traffic/own-traffic.ts';
+import { ownErrors, TrafficMeter } from '../traffic/own-traffic.ts';
 import { isEmpty, keyspaceOf, numberOf, pooled, type Info } from './parse-info.ts';
 import { NO_LAG_FIGURE, type Lag } from './replication-lag.ts';
 
@@ -124,7 +124,10 @@ export class NodeMeter {
   /** Null before Redis 6.2, and while nobody asks anything. */
   #errorShare(info: Info, atMs: number, life: string): number | null {
     const [told, done] = [numberOf(info, 'total_error_replies'), numberOf(info, 'total_commands_processed')];
-    this.#errors.take(atMs, life, { errors: told, commands: done === null ? null : done - this.#traffic.keyWork });
+    this.#errors.take(atMs, life, {
+      errors: told === null ? null : told - ownErrors(info),
+      commands: done === null ? null : done - this.#traffic.keyWork,
+    });
     const [errors, commands] = [this.#errors.change('errors'), this.#errors.change('commands')];
     return errors === null || !commands ? null : Math.min(1, errors / commands);
   }

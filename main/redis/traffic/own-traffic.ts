@@ -124,6 +124,12 @@ export function lookupsBetween(before: Info, after: Info): Lookups | null {
   return { hits: interval.hits, misses: interval.misses };
 }
 
+/** Marsad sends READONLY and CLUSTER to any server, and one outside a cluster answers with ERR. */
+export function ownErrors(info: Info): number {
+  const stats = ['readonly', 'cluster'].flatMap((name) => fieldsBeginning(info, STAT + name));
+  return stats.reduce((sum, [, stat]) => sum + Number(/failed_calls=(\d+)/.exec(stat)?.[1] ?? 0), 0);
+}
+
 /** Marsad asks for about so many keys with one SCAN, and moves at most so many with one MIGRATE. */
 const KEYS_PER_CALL = 1000;
 /** A restore asks whether a key exists in its plan, in its check and in its verification. */
