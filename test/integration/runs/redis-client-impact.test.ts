@@ -42,6 +42,7 @@ test('what would refuse clients blocks a failover and a move, and is a warning o
   const app = ['ACL', 'SETUSER', 'app', 'reset', 'on', '>secret', '~cart:*', '+@read', '+@write'] as const;
   const send = (client: Redis, [name, ...words]: readonly string[]) => client.call(name!, ...words);
   for (const { client } of nodes) await send(client, app);
+  await owner.client.get('{b}cart');
   const change = (...rules: string[]) => [['ACL', 'SETUSER', 'app', ...rules], app] as const;
   const set = (name: string, value: string, back: string) =>
     [value, back].map((each) => ['CONFIG', 'SET', name, each]) as [string[], string[]];
@@ -49,7 +50,8 @@ test('what would refuse clients blocks a failover and a move, and is a warning o
     ['finding.user.missing', true, [['ACL', 'DELUSER', 'app'], app]],
     ['finding.user.disabled', true, change('off')],
     ['finding.user.password', true, change('resetpass', '>other')],
-    ['finding.user.rules', true, change('-set')],
+    ['finding.user.rules', true, change('-get')],
+    ['finding.user.unusedRules', false, change('-geoadd')],
     ['finding.user.rules', true, change('resetkeys', '~cart:1*')],
     [undefined, false, change('+@admin', 'resetkeys', '~c*')],
     ['finding.minReplicas', true, set('min-replicas-to-write', '2', '0')],

@@ -14,6 +14,7 @@ import { clientsOf, readAclNodes, type AclNode } from './acl-nodes.ts';
 import { isForbiddenRule, targetOf, type Change } from './target.ts';
 import { harmful, Impact, notable, type WithImpact } from '../parity/findings.ts';
 import { refusedUsers } from '../parity/compare-access.ts';
+import { traitsOf } from '../parity/node-traits.ts';
 import { clientImpact } from '../parity/parity.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 
@@ -116,11 +117,12 @@ export const userImpact = clientImpact(async (context, data: AclUserData) => {
       if (node.marsad === user) return [];
       const refused = await refusedUsers(
         redisOf(context),
-        [node.id],
+        [await traitsOf(context, node)],
         only(node.users.get(user)),
         only(target(node.label)),
       );
-      const clients = refused.length === 0 ? [] : await clientsOf(context, [node], user);
+      const isHarmless = refused.every(({ kind }) => kind === 'unusedRules');
+      const clients = isHarmless ? [] : await clientsOf(context, [node], user);
       return clients.some((line) => !/ flags=[A-Za-z]*[SM]| name=sentinel-/.test(line)) ? [node.label] : [];
     }),
   );

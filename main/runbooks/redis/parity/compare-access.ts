@@ -16,9 +16,9 @@ export async function userFindings(
   node: NodeTraits,
 ): Promise<readonly Finding[]> {
   if (serving.users === null || node.users === null) return [notable('usersUnread', {})];
-  const refused = await refusedUsers(redis, [serving.id, node.id], serving.users, node.users);
+  const refused = await refusedUsers(redis, [serving, node], serving.users, node.users);
   return refused.map(({ user, kind }) =>
-    harmful(
+    (kind === 'unusedRules' ? notable : harmful)(
       `user.${kind}`,
       { user, node: node.label, serving: serving.label },
       offer('copyUser', 'redis.acl-user', { user, change: 'copy', from: serving.label }),
@@ -26,25 +26,35 @@ export async function userFindings(
   );
 }
 
-/** Like {@link userDifferences}, but other rules count only if they take a right away. `nodeIds`: the nodes that interpret the rules. */
+export interface RefusedUser {
+  readonly user: string;
+  /** `unusedRules`: it loses only commands that the serving node has never executed. */
+  readonly kind: UserDifference['kind'] | 'unusedRules';
+}
+
+/** Like {@link userDifferences}, but other rules count only if they take a right away. `nodes`: who interprets the rules before and after. */
 export async function refusedUsers(
   redis: RedisAccess,
-  nodeIds: readonly string[],
+  nodes: readonly [NodeTraits, ...NodeTraits[]],
   before: Users,
   after: Users,
-): Promise<readonly UserDifference[]> {
+): Promise<readonly RefusedUser[]> {
   const differences = userDifferences(before, after);
   if (differences.every(({ kind }) => kind !== 'rules')) return differences;
-  const tables = await Promise.all(nodeIds.map((id) => categoriesOf(redis, id))).catch((error: unknown) => {
+  const tables = await Promise.all(nodes.map(({ id }) => categoriesOf(redis, id))).catch((error: unknown) => {
     if (error instanceof AppError && error.code === 'denied') return null;
     throw error;
   });
   if (tables === null) return differences;
   const known = knownToAll(tables);
-  return differences.filter(({ user, kind }) => {
-    if (kind !== 'rules') return true;
+  const isUnused = (right: string): boolean => known.has(right) && !nodes[0].info.has(`cmdstat_${right}`);
+  return differences.flatMap(({ user, kind }): readonly RefusedUser[] => {
+    if (kind !== 'rules') return [{ user, kind }];
     const granted = splitRules(effectOf(after.get(user)!.rules, tables.at(-1)!, known));
-    return !grantsAll(granted, splitRules(effectOf(before.get(user)!.rules, tables[0]!, known)));
+    const needed = splitRules(effectOf(before.get(user)!.rules, tables[0]!, known));
+    if (grantsAll(granted, needed)) return [];
+    const inUse = needed.filter((right) => !isUnused(right));
+    return [{ user, kind: grantsAll(granted, inUse) ? 'unusedRules' : 'rules' }];
   });
 }
 
