@@ -4,7 +4,7 @@ import { someOf, text, type Text } from '../../../../../shared/text.ts';
 import { redisOf } from '../../../../readings/shared-reading.ts';
 import type { RunbookContext } from '../../../../runbook/runbook.ts';
 import type { WithImpact } from '../../parity/findings.ts';
-import { isEvictingCache, memoryIn } from '../../parity/memory.ts';
+import { isEvictingCache, memoryIn, type Memory } from '../../parity/memory.ts';
 import { traitsOf } from '../../parity/node-traits.ts';
 import type { SlotsNode } from '../plan.ts';
 import { readMemory } from './room-guard.ts';
@@ -26,7 +26,7 @@ export async function evictingAmong(
   const distinct = [...new Map(receivers.map((node) => [node.id, node])).values()];
   const mayEvict = async (node: SlotsNode): Promise<boolean> => {
     const memory = memoryIn((await traitsOf(context, node)).info);
-    return isEvictingCache(memory) && (impact === 'accept' || evictsMore(context, node.id, memory.evicted));
+    return isEvictingCache(memory) && (impact === 'accept' || evictsMore(context, node.id, memory));
   };
   // Another check refuses a receiver that does not answer.
   const verdicts = await Promise.all(distinct.map((node) => mayEvict(node).catch(() => false)));
@@ -38,12 +38,14 @@ export async function evictingAmong(
   };
 }
 
-async function evictsMore(context: RunbookContext, id: string, evicted: number): Promise<boolean> {
+/** A full cache that gains keys counts too: it is only using up the slack that its last evictions left. */
+async function evictsMore(context: RunbookContext, id: string, before: Memory): Promise<boolean> {
   const { clock, signal } = context;
   if (clock.now() - (seenEvictingMs.get(id) ?? -Infinity) < REMEMBER_MS) return true;
   for (const untilMs = clock.now() + MAX_WATCH_MS; clock.now() < untilMs;) {
     await clock.sleep(POLL_MS, signal);
-    if ((await readMemory(redisOf(context), id)).evicted === evicted) continue;
+    const { evicted, keys } = await readMemory(redisOf(context), id);
+    if (evicted === before.evicted && keys <= before.keys) continue;
     seenEvictingMs.set(id, clock.now());
     return true;
   }
