@@ -37,6 +37,12 @@ export const PROOFS: Readonly<Record<string, ProofEntry>> = {
     smallCount: 400,
     load: () => import('./audit.ts'),
   },
+  clients: {
+    shows:
+      'the board names why an application is refused, and after a run that is done it is served and has all its data',
+    fullCount: 500,
+    load: () => import('./clients.ts'),
+  },
   crash: {
     shows: 'a console killed at any journal write loses nothing, and the next one brings the run to an end',
     fullCount: 1_000,
