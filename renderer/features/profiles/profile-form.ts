@@ -1,6 +1,14 @@
 // A profile as a form holds it (texts) and back, with what is wrong said per field. Pure; the contract's schema has the last word.
 
 import { type AppsDraft, appsDraft, appsOf, type AppsProblems } from './apps-form.ts';
+import {
+  databaseIn,
+  isMasterName,
+  type RedisLoginDraft,
+  redisLoginOf,
+  type SentinelDraft,
+  sentinelOf,
+} from './redis-form.ts';
 import { type SiteDraft, siteDraft, siteOf, type SiteProblems } from './site-form.ts';
 import { type SshDraft, type SshProblems, sshDraft, sshOf } from './ssh-form.ts';
 import {
@@ -8,13 +16,10 @@ import {
   freeId,
   MongoTarget,
   Profile,
-  RedisDatabase,
-  SentinelTarget,
   type ApprovalRule,
   type Approver,
   type Environment,
   type PasswordName,
-  type RedisTarget,
   type Secrets,
   type Tls,
 } from '../../../shared/model/profile.ts';
@@ -29,41 +34,6 @@ import {
   USUAL_DAYS,
 } from './s3-form.ts';
 
-// The part of a connection that leads through Sentinels, as the form holds it, and back.
-
-export interface SentinelDraft {
-  /** Empty: the seeds are the servers themselves, and no Sentinels. */
-  readonly sentinelMaster: string;
-  readonly sentinelUsername: string;
-  readonly sentinelAsksPassword: boolean;
-}
-
-/** An empty one is right, too. */
-function isMasterName(typed: string): boolean {
-  return typed.trim() === '' || SentinelTarget.shape.master.safeParse(typed.trim()).success;
-}
-
-function sentinelOf(draft: SentinelDraft): { sentinel?: SentinelTarget } {
-  const master = draft.sentinelMaster.trim();
-  if (master === '') return {};
-  const username = draft.sentinelUsername.trim();
-  if (username !== '') return { sentinel: { master, username } };
-  return { sentinel: { master, ...(draft.sentinelAsksPassword && { asksPassword: true }) } };
-}
-
-/** Nothing for an empty field; undefined where it is no number of a database. */
-function databaseIn(typed: string): Pick<RedisTarget, 'database'> | undefined {
-  if (typed.trim() === '') return {};
-  const database = Number(typed);
-  return /^\s*\d+\s*$/.test(typed) && RedisDatabase.safeParse(database).success ? { database } : undefined;
-}
-
-function redisLoginOf(draft: ProfileDraft): Pick<RedisTarget, 'username' | 'asksPassword'> {
-  const username = draft.redisUsername.trim();
-  if (username === '') return draft.redisAsksPassword ? { asksPassword: true } : {};
-  return { username, ...(draft.redisNoPassword && { asksPassword: false }) };
-}
-
 export interface TlsDraft {
   readonly isOn: boolean;
   readonly caFile: string;
@@ -72,17 +42,13 @@ export interface TlsDraft {
   readonly serverName: string;
 }
 
-export interface ProfileDraft extends SentinelDraft {
+export interface ProfileDraft extends SentinelDraft, RedisLoginDraft {
   readonly id: string;
   readonly name: string;
   readonly environment: Environment;
   readonly colour: string;
   readonly hasRedis: boolean;
   readonly redisSeeds: string;
-  readonly redisUsername: string;
-  readonly redisAsksPassword: boolean;
-  /** The user has no password (`nopass`). */
-  readonly redisNoPassword: boolean;
   readonly redisDatabase: string;
   readonly redisTls: TlsDraft;
   readonly addressMap: string;

@@ -6,6 +6,7 @@ import type { RunSummary } from '../../../../shared/model/run.ts';
 import { CLUSTER } from '../../../../shared/readings/recorded-figures.ts';
 import { HIT_RATIO_GOAL } from '../../../../shared/readings/totals.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
+import { otherDatabases } from '../../../../shared/views/redis/databases.ts';
 import { lookupsSinceStart } from '../../../redis/traffic/own-traffic.ts';
 import { keyspaceOf, numberOf, type Info } from '../../../redis/reading/parse-info.ts';
 import { DAY_MS, earned, missing, unknown, type Point, type PointContext } from '../point.ts';
@@ -191,7 +192,8 @@ async function wholeScan({ state, profileId, nowMs }: PointContext, otherwise: V
   if (scan.endedMs === null || bytes === undefined || nowMs - scan.endedMs > SCAN_HOLDS_MS) return otherwise;
   const line = w('large-keys.scanned', { atMs: scan.endedMs, seen: scan.seen, bytes });
   if (bytes >= LARGE_KEY_BYTES) return missing(line);
-  return scan.status === 'done' && (scan.share ?? 0) >= 1 ? { ...earned(line), happenedAtMs: scan.endedMs } : otherwise;
+  const isWhole = scan.status === 'done' && (scan.share ?? 0) >= 1 && otherDatabases(scan).length === 0;
+  return isWhole ? { ...earned(line), happenedAtMs: scan.endedMs } : otherwise;
 }
 
 export const points: readonly Point[] = [hitRate, eviction, expiry, largeKeys];

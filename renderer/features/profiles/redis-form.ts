@@ -1,0 +1,43 @@
+// The Redis part of a connection as the form holds it, and back: its Sentinels, its login and its database.
+
+import { RedisDatabase, SentinelTarget, type RedisTarget } from '../../../shared/model/profile.ts';
+
+export interface RedisLoginDraft {
+  readonly redisUsername: string;
+  readonly redisAsksPassword: boolean;
+  /** The user has no password (`nopass`). */
+  readonly redisNoPassword: boolean;
+}
+
+export interface SentinelDraft {
+  /** Empty: the seeds are the servers themselves, and no Sentinels. */
+  readonly sentinelMaster: string;
+  readonly sentinelUsername: string;
+  readonly sentinelAsksPassword: boolean;
+}
+
+/** An empty one is right, too. */
+export function isMasterName(typed: string): boolean {
+  return typed.trim() === '' || SentinelTarget.shape.master.safeParse(typed.trim()).success;
+}
+
+export function sentinelOf(draft: SentinelDraft): { sentinel?: SentinelTarget } {
+  const master = draft.sentinelMaster.trim();
+  if (master === '') return {};
+  const username = draft.sentinelUsername.trim();
+  if (username !== '') return { sentinel: { master, username } };
+  return { sentinel: { master, ...(draft.sentinelAsksPassword && { asksPassword: true }) } };
+}
+
+/** Nothing for an empty field; undefined where it is no number of a database. */
+export function databaseIn(typed: string): Pick<RedisTarget, 'database'> | undefined {
+  if (typed.trim() === '') return {};
+  const database = Number(typed);
+  return /^\s*\d+\s*$/.test(typed) && RedisDatabase.safeParse(database).success ? { database } : undefined;
+}
+
+export function redisLoginOf(draft: RedisLoginDraft): Pick<RedisTarget, 'username' | 'asksPassword'> {
+  const username = draft.redisUsername.trim();
+  if (username === '') return draft.redisAsksPassword ? { asksPassword: true } : {};
+  return { username, ...(draft.redisNoPassword && { asksPassword: false }) };
+}
