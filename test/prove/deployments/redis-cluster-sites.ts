@@ -96,7 +96,7 @@ export const REDIS_CLUSTER_SITES: readonly Site[] = [
           {
             runbook: 'redis.move-slots',
             parameters: { slots: '0-99', to: '{id 2}' },
-            ends: 'failed',
+            ends: 'blocked',
             says: [/MIGRATE/],
           },
         ],
