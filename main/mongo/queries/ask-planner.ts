@@ -38,10 +38,7 @@ export async function normaliseQuery(
   return planner && { filter: planner['parsedQuery'] ?? filter, collation: planner['collation'] ?? SIMPLE_COLLATION };
 }
 
-/**
- * By name, the indexes that another one replaces, each with that other one. A longer index replaces none where one of its further fields
- * holds arrays: it has a key for each element, so a query would read more keys.
- */
+/** By name, the indexes that another one replaces, each with that other one. */
 export async function findRedundant(
   collection: Collection,
   indexes: readonly LiveIndex[],
@@ -49,16 +46,33 @@ export async function findRedundant(
   const arrayPaths = new Map<LiveIndex, Document>();
   const redundant = new Map<string, string>();
   for (const index of indexes) {
-    for (const cover of coversOf(index, indexes)) {
-      if (!arrayPaths.has(cover)) arrayPaths.set(cover, await multiKeyPathsOf(collection, cover));
-      const paths = cover.key.map(([field]) => fieldOf(arrayPaths.get(cover)!, field) as unknown[] | undefined);
-      const isFlat = paths.every(
-        (path, place) => path !== undefined && (place < index.key.length || path.length === 0),
-      );
-      if (isFlat && !redundant.has(index.name)) redundant.set(index.name, cover.name);
-    }
+    const covers = coversOf(index, indexes);
+    if (covers.length === 0) continue;
+    // Without the index, the planner may take any of these. For a count or a distinct it does so without a trial.
+    const heirs = indexes.filter((other) => other !== index && !other.isHidden && sharedFields(index, other) > 0);
+    for (const heir of heirs) if (!arrayPaths.has(heir)) arrayPaths.set(heir, await multiKeyPathsOf(collection, heir));
+    if (heirs.some((heir) => readsMore(heir, index, arrayPaths.get(heir)!))) continue;
+    const cover = covers.find((each) =>
+      each.key.every(([field]) => fieldOf(arrayPaths.get(each)!, field) !== undefined),
+    );
+    if (cover !== undefined) redundant.set(index.name, cover.name);
   }
   return redundant;
+}
+
+/** How many fields both begin with. */
+function sharedFields({ key }: LiveIndex, other: LiveIndex): number {
+  const first = key.findIndex(([field], place) => other.key[place]?.[0] !== field);
+  return first === -1 ? key.length : first;
+}
+
+/** An index has a key for each element of an array in its further fields. With another collation, it fetches the values of later fields. */
+function readsMore(heir: LiveIndex, index: LiveIndex, arrayPaths: Document): boolean {
+  const shared = sharedFields(index, heir);
+  const holdsArrays = (field: string): boolean => ((fieldOf(arrayPaths, field) ?? []) as unknown[]).length > 0;
+  return (
+    heir.key.slice(shared).some(([field]) => holdsArrays(field)) || (shared > 1 && heir.collation !== index.collation)
+  );
 }
 
 /** For each field of the index, the paths at which it holds arrays. Empty where that is not known, as of an index that is still being built. */
