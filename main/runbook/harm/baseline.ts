@@ -4,12 +4,7 @@
 import type { Clock } from '../../../shared/clock.ts';
 import { grownBetween, Ledger, sum, WINDOW_MS } from './ledger.ts';
 import type { Sample } from './sample.ts';
-import { isRefusal } from './symptoms.ts';
-
-/** A cache that is written in batches evicts in bursts. */
-const MAX_WINDOW_MS = 2500;
-/** Fewer refusals since the servers started are no stream. */
-const MIN_REFUSALS = 5;
+import { isEvicting, isRefusal, MIN_REFUSALS } from './symptoms.ts';
 
 interface BaselineOptions {
   sample(): Promise<Sample>;
@@ -22,21 +17,17 @@ interface BaselineOptions {
 export async function openLedger({ sample, known, clock, signal }: BaselineOptions): Promise<Ledger> {
   const first = await sample();
   const isKnown = known !== undefined && first.servers.every(({ id }) => known.servers.some((one) => one.id === id));
-  const inDoubt = countersInUse(first).filter((counter) => !isKnown || grownBetween(known, first, counter) > 0);
-  if (inDoubt.length === 0) return new Ledger(first, first);
-  for (;;) {
-    await clock.sleep(WINDOW_MS, signal);
-    const ledger = new Ledger(first, await sample());
-    const isOver = ledger.baseline.atMs - first.atMs >= MAX_WINDOW_MS;
-    if (isOver || !inDoubt.includes('evicted') || ledger.wasGrowing('evicted')) return ledger;
-  }
+  const isInDoubt = countersInUse(first).some((counter) => !isKnown || grownBetween(known, first, counter) > 0);
+  if (!isInDoubt) return new Ledger(first, first);
+  await clock.sleep(WINDOW_MS, signal);
+  return new Ledger(first, await sample());
 }
 
-function countersInUse({ servers }: Sample): readonly string[] {
+function countersInUse(sample: Sample): readonly string[] {
+  const { servers } = sample;
   const codes = new Set(servers.flatMap(({ counters }) => Object.keys(counters)).filter(isRefusal));
-  const mayBeEvicting = servers.some(({ isFull, counters }) => isFull && counters['evicted']! > 0);
   return [
     ...[...codes].filter((code) => sum(servers.map(({ counters }) => counters[code] ?? 0)) >= MIN_REFUSALS),
-    ...(mayBeEvicting ? ['evicted'] : []),
+    ...(isEvicting(sample) ? ['evicted'] : []),
   ];
 }

@@ -8,6 +8,7 @@ import type { ProblemKind } from '../../../shared/texts/texts.ts';
 import { errorPart } from '../../kit/app-error.ts';
 import type { Intent } from './intents.ts';
 import { sum, type Ledger } from './ledger.ts';
+import type { Sample } from './sample.ts';
 
 export interface Symptom {
   readonly id: string;
@@ -41,21 +42,30 @@ export function symptomsOf(ledger: Ledger, hasCommands: boolean): readonly Sympt
   ];
 }
 
-/** A full cache may keep this share of its keys and still be only replacing old entries with new ones. */
-const KEPT_SHARE = 0.75;
+/** A full cache that loses less than this share of its keys is only replacing old entries with new ones. */
+const REPLACED_SHARE = 0.25;
 
 function evictions(ledger: Ledger): Symptom[] {
   const { baseline, latest } = ledger;
-  const hasShrunk = (name: string): boolean => {
-    const [before, now] = [baseline, latest].map(({ servers }) => servers.find((server) => server.name === name));
-    return (now?.stored ?? Infinity) < (before?.stored ?? 0) * KEPT_SHARE;
+  const hasShrunk = (name: string, evicted: number): boolean => {
+    const [before = 0, now = before] = [baseline, latest].map(
+      ({ servers }) => servers.find((server) => server.name === name)?.stored,
+    );
+    return Math.min(evicted, before - now) > before * REPLACED_SHARE;
   };
-  // In a cache that was evicting already, a move or a peak of writes evicts more, and that is its job as long as it stays full of keys.
-  const evicted = [...ledger.growthOf('evicted')].filter(([name]) => !ledger.wasGrowing('evicted') || hasShrunk(name));
+  // In a cache that evicts already, a move or a peak of writes evicts more, and that is its job as long as it stays full of keys.
+  const evicted = [...ledger.growthOf('evicted')].filter(
+    ([name, keys]) => !isEvicting(baseline) || hasShrunk(name, keys),
+  );
   const count = sum(evicted.map(([, keys]) => keys));
   if (count <= usual(ledger, 'evicted')) return [];
   const what = errorPart('harm.evicted', { count, servers: someOf(evicted.map(([name]) => name)) });
   return [{ id: 'evicted', what, patienceMs: 0, acceptedBy: ['evicts-keys'], isOutage: false }];
+}
+
+/** After a failover, the node that is full and the node that has evicted are not the same. */
+export function isEvicting({ servers }: Sample): boolean {
+  return servers.some(({ isFull }) => isFull) && servers.some(({ counters }) => (counters['evicted'] ?? 0) > 0);
 }
 
 /** One DEL or UNLINK can name many keys. */
@@ -92,6 +102,8 @@ const OUTAGE_CODES: ReadonlySet<string> = new Set(['CLUSTERDOWN', 'MASTERDOWN', 
 const ACCESS_CODES: ReadonlySet<string> = new Set(['WRONGPASS', 'NOAUTH', 'NOPERM', 'AuthenticationFailed']);
 /** Refusals have ended when there was none for this long. It is shorter than `LASTING_MS`, so a single one is never harm. */
 const QUIET_MS = 1200;
+/** Fewer are no stream: every replica that connects is refused once, and MongoDB counts a login as failed until it is complete. */
+export const MIN_REFUSALS = 5;
 /** So many refused logins are no mistyped password, also if the client has given up since. */
 const MANY_DENIALS = 25;
 
@@ -112,7 +124,7 @@ function refusals(ledger: Ledger, isInOutage: boolean): Symptom[] {
       {
         id: code,
         what: errorPart('harm.refused', { count, code, servers: someOf([...ledger.growthOf(code).keys()]) }),
-        patienceMs: isCertain ? 0 : isOutage ? OUTAGE_MS : LASTING_MS,
+        patienceMs: excess < MIN_REFUSALS ? Infinity : isCertain ? 0 : isOutage ? OUTAGE_MS : LASTING_MS,
         acceptedBy: isOutage ? ['refuses-clients', 'stops-servers'] : ['refuses-clients'],
         isOutage,
       },

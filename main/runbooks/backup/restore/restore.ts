@@ -29,6 +29,7 @@ export const backupRestore = defineRunbook({
   fields: RESTORE_FIELDS,
   parameters: Parameters,
   plan,
+  database: ({ redis }: RestoreData) => redis?.database,
   holds: ({ mongo, redis }: RestoreData) => [
     ...(mongo ? ['mongo' as const] : []),
     ...(redis ? ['redis' as const] : []),
