@@ -10,6 +10,8 @@ export interface ProofEntry {
   readonly smallCount?: number;
   /** In `npm test`, for proofs whose single try takes long. */
   readonly smallBudgetMs?: number;
+  /** In `npm test`: the first seed, where the usual one begins with slow cases. */
+  readonly smallSeed?: number;
   load(): Promise<{ readonly prove: Prove }>;
 }
 
@@ -41,6 +43,8 @@ export const PROOFS: Readonly<Record<string, ProofEntry>> = {
     shows:
       'the board names why an application is refused, and after a run that is done it is served and has all its data',
     fullCount: 500,
+    smallCount: 6,
+    smallSeed: 6,
     load: () => import('./clients.ts'),
   },
   crash: {

@@ -30,6 +30,7 @@ const KINDS_OF_CODE: Readonly<Record<string, RegExp>> = {
   WRONGPASS: /^redis\.refused:/,
   NOPERM: /^redis\.refused:/,
   MAXCLIENTS: /^redis\.rejected:|max number of clients/,
+  TIMEOUT: /with PAUSE/,
   UNREACHABLE: /^redis\.(primary-down|primary-lost|unreachable):/,
   NoPrimary: /^mongo\.(no-primary|unreachable):/,
   AuthenticationFailed: /^mongo\.sign-ins:/,
