@@ -16,6 +16,7 @@ import {
   linesOf,
   shortened,
   type Step,
+  USERS,
 } from './restores/history.ts';
 import { connectTo } from './restores/server.ts';
 import { type Case, shrink } from './restores/shrink.ts';
@@ -93,12 +94,14 @@ async function proveOn(
     for (const seed of seeds) {
       const random = seededRandom(seed);
       const restores = inventRestores(random);
-      const outcome = await tryHistory(world, inventHistory(castOf(random, world.server)), restores).catch(
-        (error: unknown) => {
-          if (!(error instanceof SourceCrashed)) throw error;
-          tally.crashes.push(shortened(`Seed ${seed} is not judged: MongoDB ${version} crashed at ${error.message}`));
-        },
-      );
+      const outcome = await tryHistory(
+        world,
+        inventHistory(castOf(random, world.server), seed % 2 === 0),
+        restores,
+      ).catch((error: unknown) => {
+        if (!(error instanceof SourceCrashed)) throw error;
+        tally.crashes.push(shortened(`Seed ${seed} is not judged: MongoDB ${version} crashed at ${error.message}`));
+      });
       if (!outcome) {
         await lifetime.dispose();
         lifetime = new Lifetime('histories');
@@ -144,10 +147,11 @@ async function startWorld(version: Version, lifetime: Lifetime): Promise<World> 
   };
 }
 
-async function* inventHistory(cast: Cast): AsyncGenerator<Step> {
+async function* inventHistory(cast: Cast, hasUsers: boolean): AsyncGenerator<Step> {
   async function* steps(least: number, most: number): AsyncGenerator<Step> {
     for (let left = least + upTo(cast.random, most - least); left > 0; left -= 1) yield await inventStep(cast);
   }
+  if (hasUsers) yield USERS;
   yield* steps(3, 25);
   yield 'backup';
   yield* steps(3, 30);

@@ -162,13 +162,17 @@ function replacement(random: Random, place: Place, other: Place): Command {
   ]);
 }
 
+const USER = { createUser: 'app', pwd: 'only-in-this-proof', roles: [], mechanisms: ['SCRAM-SHA-1'] };
+
+/** Applications sign in at `admin` or at their own database. */
+export const USERS: Commands = { commands: ['admin', 'shop'].map((database) => on({ database }, USER)) };
+
 function rareCommand(random: Random, place: Place): Command {
-  const user = { createUser: 'app', pwd: 'only-in-this-proof', roles: [], mechanisms: ['SCRAM-SHA-1'] };
   return oneOf(random, [
     on(place, { dropDatabase: 1 }),
     on(place, { insert: 'system.js', documents: [{ _id: `twice${upTo(random, 3)}`, value: CODE }] }),
-    on(place, user),
-    on({ database: 'admin' }, user),
+    on(place, USER),
+    on({ database: 'admin' }, USER),
   ]);
 }
 
