@@ -5,7 +5,7 @@ import { type Document, type MongoClient, MongoServerError } from 'mongodb';
 import { decodeDocument, fromBase64, toBase64 } from '../../../mongo/values/documents.ts';
 import { rawDocumentsOf } from '../bson/raw-batches.ts';
 import { fromJsonText } from '../collections/metadata.ts';
-import type { Place } from '../collections/names.ts';
+import { namespaceOf, type Place } from '../collections/names.ts';
 import { isElection, LONGEST_LOSS_MS, pauseBeforeNextTry } from '../server-errors.ts';
 import { beforeCollection, sideCollection } from './restore-names.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -127,7 +127,7 @@ async function exchange(
   [waiting, aside]: readonly (typeof sideCollection)[],
   { client, id, settle }: ExchangeOptions,
 ): Promise<Exchanged> {
-  const changes = wanted.map((each): Change => ({
+  const changes = inOrderOfUse(wanted).map((each): Change => ({
     ...each,
     from: waiting!(id, each),
     aside: (number) => aside!(id, each, number),
@@ -147,6 +147,19 @@ async function exchange(
   });
   const { longestGapMs, tookMs, latecomers } = watch;
   return { renamed, longestGapMs, tookMs, latecomers };
+}
+
+/** A server checks a new view against what it reads from. If that were still the old one, it might see a cycle or another collation. */
+function inOrderOfUse(wanted: readonly Wanted[]): readonly Wanted[] {
+  const views = new Map(wanted.filter(({ comes }) => comes?.type === 'view').map((each) => [namespaceOf(each), each]));
+  const ordered = wanted.filter(({ comes }) => comes?.type !== 'view');
+  const add = (view: Wanted | undefined): void => {
+    if (view === undefined || !views.delete(namespaceOf(view))) return;
+    add(views.get(`${view.database}.${parse(view.comes!)['viewOn']}`));
+    ordered.push(view);
+  };
+  for (const view of views.values()) add(view);
+  return ordered;
 }
 
 async function exchangeOne(client: MongoClient, change: Change, known: Names, watch: GapWatch): Promise<number> {
