@@ -66,9 +66,10 @@ export async function indexBuilder(
     // Without a majority the server waits for ever. The run ends that when it loses its lease.
     await client.db(at.database).command({ ...command, writeConcern: { w: 'majority' } }, { signal });
   };
-  // A server lists no collation for an index that compares bytes, but a spec without one inherits the collection's.
-  const asListed = (spec: Document): Document =>
-    options['collation'] && !spec['collation'] ? { ...spec, collation: { locale: 'simple' } } : spec;
+  // A server lists no collation for an index that compares bytes, but a spec without one inherits the collection's. An index of
+  // version 1 inherits none, and takes none.
+  const inherits = ({ collation, v }: Document): boolean => options['collation'] && !collation && Number(v) !== 1;
+  const asListed = (spec: Document): Document => (inherits(spec) ? { ...spec, collation: { locale: 'simple' } } : spec);
   const create: IndexBuilder['create'] = (specs) =>
     run({
       createIndexes: at.name,
