@@ -136,7 +136,7 @@ export function wholeRunLines(view: RunResult): string[] {
 }
 
 function aftermathLines({ aftermath, error }: RunResult): string[] {
-  if (aftermath === null) return [];
+  if (!aftermath) return [];
   const { harm, rollback, now, wayBack } = aftermath;
   const isHarmTold = error?.text?.key.startsWith('harm.') === true;
   return [
