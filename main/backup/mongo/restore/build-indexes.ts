@@ -69,7 +69,12 @@ export async function indexBuilder(
   // A server lists no collation for an index that compares bytes, but a spec without one inherits the collection's. An index of
   // version 1 inherits none, and takes none.
   const inherits = ({ collation, v }: Document): boolean => options['collation'] && !collation && Number(v) !== 1;
-  const asListed = (spec: Document): Document => (inherits(spec) ? { ...spec, collation: { locale: 'simple' } } : spec);
+  const asListed = (spec: Document): Document => {
+    // A partial index of a time series lists the collation that it inherited, and is refused if it names one.
+    const { collation: _inherited, ...rest } = spec;
+    if (options['timeseries'] && spec['partialFilterExpression']) return rest;
+    return inherits(spec) ? { ...spec, collation: { locale: 'simple' } } : spec;
+  };
   const create: IndexBuilder['create'] = (specs) =>
     run({
       createIndexes: at.name,
