@@ -84,8 +84,9 @@ export function openNodeConnection(
     try {
       await ready;
       certificate = redis.stream instanceof TLSSocket ? lifeOf(redis.stream.getPeerCertificate()) : null;
-      // Not waited for: a user who may not name a connection may read all the same.
-      if (settings.name === undefined) redis.call('CLIENT', 'SETNAME', WATCHING).catch(noteTurnedAway);
+      // A user who may not name a connection may read all the same. The reply is awaited because a second write to a server that has hung up
+      // fails the socket before the server's reason is read.
+      if (settings.name === undefined) await redis.call('CLIENT', 'SETNAME', WATCHING).catch(noteTurnedAway);
       await safety.confirm?.();
       return redis;
     } catch (error) {

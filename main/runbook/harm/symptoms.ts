@@ -182,7 +182,7 @@ const FAMILIES: readonly Family[] = [
   { kinds: ['redis.slots-open'], acceptedBy: [], isOutage: true },
   { kinds: ['redis.user-differs'], acceptedBy: ['refuses-clients'], isOutage: true },
   {
-    kinds: ['redis.refuses-clients', 'mongo.fsync-locked', 'mongo.writes-blocked'],
+    kinds: ['redis.refuses-clients', 'redis.rejected', 'mongo.fsync-locked', 'mongo.writes-blocked'],
     acceptedBy: ['refuses-clients'],
     isOutage: false,
   },
@@ -192,8 +192,8 @@ function newProblems(ledger: Ledger): Symptom[] {
   const { baseline, latest } = ledger;
   if (baseline.board.trouble[baseline.area] !== null) return [];
   /** The board reports counted refusals only after a few readings, so it may not have shown those that were going on. */
-  const isJudged = ({ id }: Problem): boolean => {
-    const code = id.split('/').at(-1)!;
+  const isJudged = (problem: Problem): boolean => {
+    const code = isOf('redis.rejected', problem) ? 'maxclients' : problem.id.split('/').at(-1)!;
     return !ACCESS_CODES.has(code) && !ledger.wasGrowing(code);
   };
   const found = FAMILIES.flatMap((family) => {

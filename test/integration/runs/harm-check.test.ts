@@ -97,6 +97,8 @@ const REDIS_HARM = [
   { commands: ['ACL SETUSER app -set'], names: /NOPERM/, intent: 'refuses-clients' },
   { commands: ['ACL DELUSER app'], names: /WRONGPASS/ },
   { commands: ['CONFIG SET min-replicas-to-write 1'], names: /NOREPLICAS/ },
+  // The application keeps its connection, so no counter grows.
+  { commands: ['CONFIG SET maxclients 2'], names: /connections/ },
 ];
 
 test('Redis', { concurrency: true }, async (parent) => {
