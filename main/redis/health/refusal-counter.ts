@@ -90,8 +90,11 @@ export class RefusalCounter {
     if (sample !== null && isContinued)
       for (const [refusal, count] of refusalsBetween(this.#sample, sample, hasWritten)) this.#add(refusal, count, atMs);
     this.#sample = sample ?? this.#sample;
-    for (const [code, episode] of this.#episodes)
-      if (atMs - episode.seenMs.at(-1)! > quietAfterMs(episode)) this.#episodes.delete(code);
+    for (const [code, episode] of this.#episodes) {
+      // Otherwise the few readings that happen to fall between two writes would add up to a refusal.
+      const isDisproved = hasWritten && episode.refusal.evidence === 'script';
+      if (isDisproved || atMs - episode.seenMs.at(-1)! > quietAfterMs(episode)) this.#episodes.delete(code);
+    }
   }
 
   refusals(): Refusal[] {

@@ -1,0 +1,19 @@
+// Error codes of scripts, which the server counts without saying whether they are refusals.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { RefusalCounter } from './refusal-counter.ts';
+
+/** A script answers LIMITED in every reading. `writes` says in which readings the server also took a write. */
+function codesAfter(writes: readonly boolean[]): string[] {
+  const counter = new RefusalCounter();
+  for (const [at, hasWritten] of writes.entries())
+    counter.take(at * 1000, { errors: new Map([['LIMITED', at]]), rejected: new Map() }, hasWritten);
+  return counter.refusals().map(({ code }) => code);
+}
+
+test('the code of a script is a refusal only while no write succeeds', () => {
+  assert.deepEqual(codesAfter([true, false, false, false]), ['LIMITED']);
+  assert.deepEqual(codesAfter([true, false, true, false, true, false]), []);
+  assert.deepEqual(codesAfter([true, false, false, false, true]), []);
+});
