@@ -10,24 +10,29 @@ interface BaselineOptions {
   sample(): Promise<Sample>;
   /** The last sample of an earlier run. A counter that has not moved since needs no window. */
   readonly known: Sample | undefined;
+  /** The rate of deletions is needed too, to tell those of clients from those of the run's own commands. */
+  readonly hasCommands: boolean;
   readonly clock: Clock;
   readonly signal: AbortSignal;
 }
 
-export async function openLedger({ sample, known, clock, signal }: BaselineOptions): Promise<Ledger> {
+export async function openLedger({ sample, known, hasCommands, clock, signal }: BaselineOptions): Promise<Ledger> {
   const first = await sample();
   const isKnown = known !== undefined && first.servers.every(({ id }) => known.servers.some((one) => one.id === id));
-  const isInDoubt = countersInUse(first).some((counter) => !isKnown || grownBetween(known, first, counter) > 0);
+  const isInDoubt = countersInUse(first, hasCommands).some(
+    (counter) => !isKnown || grownBetween(known, first, counter) > 0,
+  );
   if (!isInDoubt) return new Ledger(first, first);
   await clock.sleep(WINDOW_MS, signal);
   return new Ledger(first, await sample());
 }
 
-function countersInUse(sample: Sample): readonly string[] {
+function countersInUse(sample: Sample, hasCommands: boolean): readonly string[] {
   const { servers } = sample;
   const codes = new Set(servers.flatMap(({ counters }) => Object.keys(counters)).filter(isRefusal));
   return [
     ...[...codes].filter((code) => sum(servers.map(({ counters }) => counters[code] ?? 0)) >= MIN_REFUSALS),
     ...(isEvicting(sample) ? ['evicted'] : []),
+    ...(hasCommands && servers.some(({ counters }) => counters['deleted']! > 0) ? ['deleted'] : []),
   ];
 }

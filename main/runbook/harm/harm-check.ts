@@ -44,7 +44,7 @@ const RECHECK_MS = 200;
 const MAX_WAIT_MS = 30_000;
 /** The time that clients get to run into a change. */
 const AFTER_COMMAND_MS = 100;
-const AFTER_RUN_MS = 400;
+const AFTER_RUN_MS = 300;
 /** The board calls CLIENT PAUSE a problem only after a few seconds. */
 const BOARD_DECIDES_MS = 3500;
 
@@ -67,7 +67,7 @@ export function startHarmCheck({ context, areas, intents, hasCommands, report }:
 
   const opening = Promise.all(
     samplers.map(({ sample, access }) =>
-      openLedger({ sample, known: lastSamples.get(access), clock, signal: closed.signal }),
+      openLedger({ sample, known: lastSamples.get(access), hasCommands, clock, signal: closed.signal }),
     ),
   );
   keepLooking().catch((error: unknown) => closed.signal.aborted || report(error));
@@ -137,6 +137,8 @@ export function startHarmCheck({ context, areas, intents, hasCommands, report }:
     async finish(signal) {
       isFinishing = true;
       try {
+        // A pause shows only between two samples with no write in between.
+        if (changesRules) await decide(AFTER_COMMAND_MS, signal);
         await decide(changesRules ? AFTER_RUN_MS : 0, signal);
         const untilMs = clock.now() + BOARD_DECIDES_MS;
         while (changesRules && harm.size === 0 && (await opening).some(isBoardUndecided) && clock.now() < untilMs)

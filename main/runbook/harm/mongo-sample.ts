@@ -11,12 +11,18 @@ import { OWN_DATABASE, SYSTEM_DATABASES, type MongoAccess } from '../../mongo/mo
 import { signInCounts } from '../../mongo/reading/member-figures.ts';
 import { writeCounts } from '../../mongo/reading/refusals.ts';
 import type { RunbookContext } from '../runbook.ts';
-import { boardOf, outcomeOf, SAMPLE_TIMEOUT_MS, unlessUnread, type Sample, type ServerSample } from './sample.ts';
+import {
+  boardOf,
+  outcomeOf,
+  SAMPLE_TIMEOUT_MS,
+  unlessUnread,
+  type Sample,
+  type ServerSample,
+  type Stock,
+} from './sample.ts';
 
 const LIMITED = { timeoutMS: SAMPLE_TIMEOUT_MS } as const;
 const DATABASES_AT_ONCE = 4;
-/** The counts come from collection metadata, which drifts after an unclean shutdown, so two members may disagree. */
-const UNCERTAIN_SHARE = 0.1;
 const WRITE_TIMEOUT_MS = 2000;
 
 /** `watchesWrites`: failed writes count as refusals. That is only right for a run that writes no documents itself. */
@@ -31,24 +37,22 @@ export async function sampleMongo(
     ({ presence, arbiter }) => presence === 'live' && !arbiter,
   );
   const primary = members.find(({ key }) => key === reading?.summary.primary || reading?.summary.mode === 'standalone');
-  const counting = Promise.resolve(primary && countDocuments(mongo.member(primary.key)).catch(unlessUnread));
-  const [stored = null, writeError, statuses] = await Promise.all([
-    counting,
+  const [stock = null, writeError] = await Promise.all([
+    primary && countDocuments(mongo.member(primary.key)).catch(unlessUnread),
     primary && tryWrite(mongo.leaseClient()),
-    Promise.all(members.map((member) => statusOf(mongo.member(member.key)))),
   ]);
+  // Read after the documents were counted, the counters include every deletion that the count has missed.
+  const statuses = await Promise.all(members.map((member) => statusOf(mongo.member(member.key))));
   return {
     area: 'mongo',
     atMs: context.clock.now(),
     board: boardOf(context, { mongo: outcome }),
     servers: members.flatMap((member, at) => {
       const status = statuses[at];
-      return status
-        ? [serverSample(member, status, { isPrimary: member === primary, stored: stored ?? 0, watchesWrites })]
-        : [];
+      return status ? [serverSample(member, status, { isPrimary: member === primary, watchesWrites })] : [];
     }),
     // Without the counters of the primary, deletions by clients would look like a loss.
-    stored: primary && statuses[members.indexOf(primary)] ? stored : null,
+    stock: primary && statuses[members.indexOf(primary)] ? stock : null,
     ...(writeError !== undefined && { writeError }),
   };
 }
@@ -61,11 +65,7 @@ function statusOf(client: MongoClient): Promise<Document | null> {
 function serverSample(
   member: MongoMember,
   status: Document,
-  {
-    isPrimary,
-    stored,
-    watchesWrites,
-  }: { readonly isPrimary: boolean; readonly stored: number; readonly watchesWrites: boolean },
+  { isPrimary, watchesWrites }: { readonly isPrimary: boolean; readonly watchesWrites: boolean },
 ): ServerSample {
   const { metrics, opcounters, pid, uptimeMillis } = status;
   const { tried, done } = signInCounts(status);
@@ -75,26 +75,25 @@ function serverSample(
     uptimeMs: Number(uptimeMillis) + 1,
     isPrimary,
     isFull: false,
-    stored,
-    uncertain: stored * UNCERTAIN_SHARE,
+    keys: 0,
     counters: {
       expired: Number(metrics?.ttl?.deletedDocuments ?? 0),
       deleted: Number(metrics?.document?.deleted ?? 0),
       AuthenticationFailed: (tried ?? 0) - (done ?? 0),
       ...(watchesWrites && {
-        WriteCommandFailed: writeCounts(status, 'failed') ?? 0,
+        failedWrites: writeCounts(status, 'failed') ?? 0,
         // A document that a validator rejects fails no command.
-        InsertRejected: Number(opcounters?.insert ?? 0) - Number(metrics?.document?.inserted ?? 0),
+        rejectedInserts: Number(opcounters?.insert ?? 0) - Number(metrics?.document?.inserted ?? 0),
       }),
     },
   };
 }
 
-async function countDocuments(client: MongoClient): Promise<number> {
+async function countDocuments(client: MongoClient): Promise<ReadonlyMap<string, Stock>> {
   const { databases } = await client.db('admin').command({ listDatabases: 1, nameOnly: true }, LIMITED);
   const names = (databases as { name: string }[]).map(({ name }) => name).filter((name) => !SYSTEM_DATABASES.has(name));
   const stats = await atOnce(names, DATABASES_AT_ONCE, (name) => client.db(name).command({ dbStats: 1 }, LIMITED));
-  return stats.reduce((sum, { objects }) => sum + Number(objects), 0);
+  return new Map(stats.map(({ objects }, at) => [names[at]!, { count: Number(objects), expiring: Number(objects) }]));
 }
 
 /**

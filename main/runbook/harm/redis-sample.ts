@@ -2,11 +2,20 @@
 
 import { formatAddress } from '../../../shared/address.ts';
 import type { RedisNode } from '../../../shared/model/redis.ts';
-import { fieldsBeginning, InfoText, numberOf, type Info } from '../../redis/reading/parse-info.ts';
+import { fieldsBeginning, InfoText, numberOf } from '../../redis/reading/parse-info.ts';
 import { errorCountsIn, isRefusalCode } from '../../redis/health/refusal-counter.ts';
 import type { RedisAccess } from '../../redis/redis-access.ts';
 import type { RunbookContext } from '../runbook.ts';
-import { boardOf, outcomeOf, SAMPLE_TIMEOUT_MS, unlessUnread, type Sample, type ServerSample } from './sample.ts';
+import { sum } from './ledger.ts';
+import {
+  boardOf,
+  outcomeOf,
+  SAMPLE_TIMEOUT_MS,
+  unlessUnread,
+  type Sample,
+  type ServerSample,
+  type Stock,
+} from './sample.ts';
 
 /** Commands that can remove a key, also by taking its last element. FLUSHALL and FLUSHDB are never routine. */
 const REMOVING = /^cmdstat_[^|]*(del|unlink|pop|rem|trim|expire|move|rename|store$|getex)[^|]*$/i;
@@ -26,38 +35,51 @@ export async function sampleRedis(context: RunbookContext, redis: RedisAccess): 
     atMs: context.clock.now(),
     board: boardOf(context, { redis: outcome }),
     servers,
-    stored: isCounted ? primaries.reduce((sum, { stored }) => sum + stored, 0) : null,
+    stock: isCounted ? stockOf(primaries) : null,
   };
 }
 
-async function sampleNode(redis: RedisAccess, node: RedisNode): Promise<ServerSample | null> {
+interface NodeSample extends ServerSample {
+  /** The lines of INFO keyspace. */
+  readonly keyspace: readonly (readonly [database: string, line: string])[];
+}
+
+function stockOf(primaries: readonly NodeSample[]): ReadonlyMap<string, Stock> {
+  const stock = new Map<string, Stock>();
+  for (const [field, line] of primaries.flatMap(({ keyspace }) => keyspace)) {
+    const database = field.slice('db'.length);
+    const { count = 0, expiring = 0 } = stock.get(database) ?? {};
+    stock.set(database, { count: count + partOf(line, 'keys'), expiring: expiring + partOf(line, 'expires') });
+  }
+  return stock;
+}
+
+async function sampleNode(redis: RedisAccess, node: RedisNode): Promise<NodeSample | null> {
   if (node.presence !== 'live') return null;
   const replies = await redis.pipeline(node.id, [['INFO'], ['INFO', 'commandstats']], { timeoutMs: SAMPLE_TIMEOUT_MS });
   const info = new InfoText(replies.filter((reply) => !(reply instanceof Error)).join(''));
   if (info.get('loading') !== '0') return null;
   const figure = (field: string): number => numberOf(info, field) ?? 0;
+  const keyspace = [...fieldsBeginning(info, 'db')].filter(([field]) => /^db\d+$/.test(field));
+  const removing = [...fieldsBeginning(info, 'cmdstat_')].filter(([field]) => REMOVING.test(field));
   return {
     id: info.get('run_id') ?? node.id,
     name: formatAddress(node),
     uptimeMs: (figure('uptime_in_seconds') + 1) * 1000,
     isPrimary: info.get('role') === 'master',
     isFull: figure('maxmemory') > 0 && figure('used_memory') >= figure('maxmemory') * FULL_SHARE,
-    stored: sumOf(info, 'db', /^db\d+$/, 'keys'),
-    // Keys that expire while a server restarts are dropped as it loads, and no counter has them.
-    uncertain: sumOf(info, 'db', /^db\d+$/, 'expires'),
+    keys: sum(keyspace.map(([, line]) => partOf(line, 'keys'))),
+    keyspace,
     counters: {
       evicted: figure('evicted_keys'),
       expired: figure('expired_keys') + figure('expired_subkeys') + figure('expired_fields'),
-      deleted: sumOf(info, 'cmdstat_', REMOVING, 'calls'),
+      deleted: sum(removing.map(([, line]) => partOf(line, 'calls'))),
       ...Object.fromEntries([...errorCountsIn(info)].filter(([code]) => isRefusalCode(code))),
     },
   };
 }
 
-/** Adds up one part of lines such as `db0:keys=3,expires=1`. */
-function sumOf(info: Info, prefix: string, fields: RegExp, part: string): number {
-  const pattern = new RegExp(`(?:^|,)${part}=(\\d+)`);
-  return [...fieldsBeginning(info, prefix)]
-    .filter(([field]) => fields.test(field))
-    .reduce((sum, [, value]) => sum + Number(pattern.exec(value)?.[1] ?? 0), 0);
+/** One figure of a line such as `keys=3,expires=1`. */
+function partOf(line: string, name: string): number {
+  return Number(new RegExp(`(?:^|,)${name}=(\\d+)`).exec(line)?.[1] ?? 0);
 }

@@ -15,10 +15,17 @@ export interface Sample {
   readonly board: FleetState;
   /** The servers that gave their counters. */
   readonly servers: readonly ServerSample[];
-  /** Keys or documents on all primaries together. Null while one of them cannot be counted. */
-  readonly stored: number | null;
+  /** By database, on all primaries together. Null while one of them cannot be counted. */
+  readonly stock: ReadonlyMap<string, Stock> | null;
   /** Why a write with the default write concern was not acknowledged. Null: it was. Absent: it could not be tried. */
   readonly writeError?: Wording | null;
+}
+
+/** The keys or documents of one database. */
+export interface Stock {
+  readonly count: number;
+  /** At most so many of them can expire. */
+  readonly expiring: number;
 }
 
 export interface ServerSample {
@@ -30,10 +37,8 @@ export interface ServerSample {
   readonly isPrimary: boolean;
   /** It is so near its memory limit that it may be evicting. */
   readonly isFull: boolean;
-  /** Its keys or documents. */
-  readonly stored: number;
-  /** By how many that count may fall unnoticed when another process takes this one's place. */
-  readonly uncertain: number;
+  /** Of a Redis node: its keys in all databases. */
+  readonly keys: number;
   /** `evicted`, `expired`, `deleted` (requests that can remove something), and the codes of refusals, all since the server started. */
   readonly counters: Readonly<Record<string, number>>;
 }

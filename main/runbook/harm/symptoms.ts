@@ -49,7 +49,7 @@ function evictions(ledger: Ledger): Symptom[] {
   const { baseline, latest } = ledger;
   const hasShrunk = (name: string, evicted: number): boolean => {
     const [before = 0, now = before] = [baseline, latest].map(
-      ({ servers }) => servers.find((server) => server.name === name)?.stored,
+      ({ servers }) => servers.find((server) => server.name === name)?.keys,
     );
     return Math.min(evicted, before - now) > before * REPLACED_SHARE;
   };
@@ -75,26 +75,34 @@ const CAPPED_SHARE = 0.01;
 /** The average since a server started understates its busy hours. */
 const PEAK_FACTOR = 10;
 
+/** MongoDB's counts come from collection metadata, which drifts after an unclean shutdown, so two members may disagree. */
+const DRIFT_SHARE = 0.1;
+
+/** The counters of a server are for all of its databases, so each database may use the whole of them to explain its loss. */
 function losses(ledger: Ledger, hasCommands: boolean): Symptom[] {
-  const { area, stored: before, servers } = ledger.baseline;
-  const { stored: now } = ledger.latest;
-  if (before === null || now === null) return [];
-  const deletedByClients = Math.min(
-    ledger.totalOf('deleted'),
-    hasCommands ? PEAK_FACTOR * ledger.averageRate('deleted') * ledger.elapsedMs : Infinity,
+  const { baseline, latest } = ledger;
+  const isRedis = baseline.area === 'redis';
+  const usualDeletions = Math.max(
+    usual(ledger, 'deleted'),
+    PEAK_FACTOR * ledger.averageRate('deleted') * ledger.elapsedMs,
   );
-  const isReplaced = ({ id, name }: { id: string; name: string }): boolean =>
-    area === 'mongo'
-      ? !ledger.latest.servers.some((server) => server.id === id && server.isPrimary)
-      : ledger.latest.servers.some((server) => server.name === name && server.id !== id);
-  const uncertain = sum(servers.filter((one) => one.isPrimary && isReplaced(one)).map((one) => one.uncertain));
-  const uncounted = before * (area === 'mongo' ? CAPPED_SHARE : deletedByClients >= 1 ? MULTI_KEY_SHARE : 0);
-  const lost = Math.floor(before - now - ledger.totalOf('expired') - ledger.totalOf('evicted') - deletedByClients);
-  if (lost <= uncertain + uncounted) return [];
-  const what = errorPart(area === 'redis' ? 'harm.keys-lost' : 'harm.documents-lost', { lost, before, now });
-  const acceptedBy = [area === 'redis' ? 'removes-keys' : 'removes-documents'] as const;
-  // The servers are not counted at one instant, so keys that are moving can be missed once.
-  return [{ id: 'lost', what, patienceMs: LASTING_MS, acceptedBy, isOutage: false }];
+  const deleted = Math.min(ledger.totalOf('deleted'), hasCommands ? usualDeletions : Infinity);
+  const isReplaced = baseline.servers.some(
+    ({ id, isPrimary }) => isPrimary && !latest.servers.some((now) => now.id === id && (isRedis || now.isPrimary)),
+  );
+  const uncountedShare = isRedis ? (deleted >= 1 ? MULTI_KEY_SHARE : 0) : isReplaced ? DRIFT_SHARE : CAPPED_SHARE;
+  return [...(baseline.stock ?? [])].flatMap(([database, { count: before, expiring }]): Symptom[] => {
+    if (latest.stock === null) return [];
+    const now = latest.stock.get(database)?.count ?? 0;
+    // Keys that expire while Redis restarts are dropped as it loads, and no counter has them.
+    const expired = Math.min(expiring, isRedis && isReplaced ? Infinity : ledger.totalOf('expired'));
+    const lost = Math.floor(before - now - expired - ledger.totalOf('evicted') - deleted);
+    if (lost <= before * uncountedShare) return [];
+    const what = errorPart(isRedis ? 'harm.keys-lost' : 'harm.documents-lost', { database, lost, before, now });
+    const acceptedBy = [isRedis ? 'removes-keys' : 'removes-documents'] as const;
+    // The servers are not counted at one instant, so keys that are moving can be missed once.
+    return [{ id: `lost/${database}`, what, patienceMs: LASTING_MS, acceptedBy, isOutage: false }];
+  });
 }
 
 const DATA_COUNTERS: ReadonlySet<string> = new Set(['evicted', 'expired', 'deleted']);
@@ -123,7 +131,11 @@ function refusals(ledger: Ledger, isInOutage: boolean): Symptom[] {
     return [
       {
         id: code,
-        what: errorPart('harm.refused', { count, code, servers: someOf([...ledger.growthOf(code).keys()]) }),
+        what: errorPart(code === 'failedWrites' || code === 'rejectedInserts' ? `harm.${code}` : 'harm.refused', {
+          count,
+          code,
+          servers: someOf([...ledger.growthOf(code).keys()]),
+        }),
         patienceMs: excess < MIN_REFUSALS ? Infinity : isCertain ? 0 : isOutage ? OUTAGE_MS : LASTING_MS,
         acceptedBy: isOutage ? ['refuses-clients', 'stops-servers'] : ['refuses-clients'],
         isOutage,

@@ -93,8 +93,9 @@ const REDIS_HARM = [
     names: /evicted/,
     intent: 'evicts-keys',
   },
-  { commands: ['FLUSHALL'], names: /keys fell from 2,0\d\d to/, intent: 'removes-keys' },
+  { commands: ['FLUSHALL'], names: /keys in database 0 fell from 2,0\d\d to/, intent: 'removes-keys' },
   { commands: ['ACL SETUSER app -set'], names: /NOPERM/, intent: 'refuses-clients' },
+  { commands: ['SWAPDB 0 5'], names: /keys in database 0 fell/ },
   { commands: ['ACL DELUSER app'], names: /WRONGPASS/ },
   { commands: ['CONFIG SET min-replicas-to-write 1'], names: /NOREPLICAS/ },
   // The application keeps its connection, so no counter grows.
@@ -157,7 +158,21 @@ test('MongoDB: documents that no client deleted stop the run', async () => {
     .insertMany(Array.from({ length: 300 }, () => ({})));
   const { status, wentOn, harm } = await run(MONGO, onMongo(`await client.db('shop').dropCollection('orders')`));
   assert.deepEqual({ status, wentOn }, { status: 'failed', wentOn: false });
-  assert.match(harm, /documents fell from 300 to 0/);
+  assert.match(harm, /documents in database shop fell from 300 to 0/);
+});
+
+test('MongoDB: what a client has been deleting is no loss, however long the server was idle', async () => {
+  const queue = mongo.db('jobs').collection('queue');
+  await queue.insertMany(Array.from({ length: 20_000 }, (_, n) => ({ _id: n })));
+  let isWorking = true;
+  const working = (async () => {
+    for (let n = 0; isWorking; n += 20) await Promise.all([queue.deleteMany({ _id: { $lt: n } }), delay(50)]);
+  })();
+  await waitFor(async () => (await queue.estimatedDocumentCount()) < 20_000, { what: 'the first deletion' });
+  const { status, harm } = await run(MONGO, 'setTimeout(() => undefined, 1000)', { isLast: true });
+  isWorking = false;
+  await working;
+  assert.deepEqual({ status, harm }, { status: 'done', harm: '' });
 });
 
 test('MongoDB: a default write concern that cannot be met is harm', async () => {
