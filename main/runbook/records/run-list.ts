@@ -72,8 +72,9 @@ export async function createRunList(
       const record = await loadRun(dataFolder, runId);
       if (record === null || isOwn(runId)) continue;
       const view = views.get(runId);
-      if (view) view.change(() => record);
-      else add(record);
+      // A short run of this process may have begun and ended while its journal was being read.
+      if (!view) add(record);
+      else if (!isOver(view.record().state.run.status)) view.change(() => record);
     }
   }
 
