@@ -135,6 +135,14 @@ test('a cache that is nearly full is not emptied to make room, and whoever accep
   assert.match(again, /open true redisRoom\.ok/, 'keys that are there take nothing more');
 });
 
+test('no backup is planned whose replication backlog would make the server refuse writes', async () => {
+  const { client, bench } = await start({ settings: { maxmemory: '8mb', 'repl-backlog-size': '10mb' } });
+  const isBlocked = async () => (await bench.engine.plan('bench', 'backup.take', {})).blocked;
+  assert.equal(await isBlocked(), true);
+  await client.config('SET', 'repl-backlog-size', '1mb');
+  assert.equal(await isBlocked(), false);
+});
+
 test('a server that keeps nothing says so, and a snapshot at the end brings the keys back after a restart', async () => {
   const [from, to] = [await start(), await start({ settings: { save: '""', appendonly: 'no' } })];
   await from.client.set('key', 'v');

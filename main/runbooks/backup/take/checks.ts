@@ -8,6 +8,7 @@ import { text } from '../../../../shared/text.ts';
 import { findDenied, listUserDatabases } from '../../../backup/mongo/collections/list-collections.ts';
 import { hasMajority } from '../../../backup/mongo/copy/moment.ts';
 import { figuresOf } from '../../../backup/mongo/in-place/collection-figures.ts';
+import { requireRoomForBacklog } from '../../../backup/redis/copy/backlog-room.ts';
 import { requireCopyable } from '../../../backup/redis/copy/replication-stream.ts';
 import { readSlotLayout, shardSources } from '../../../backup/redis/copy/shard-sources.ts';
 import { sumOf } from '../../../backup/set/files.ts';
@@ -48,7 +49,9 @@ export const coverageCheck = ({ redisFrom }: TakeData): CheckStep =>
     const reading = await redis!.read();
     const sources = shardSources(reading, redisFrom);
     await readSlotLayout(redis!, reading);
-    await Promise.all(sources.map(({ node }) => requireCopyable(redis!, node)));
+    await Promise.all(
+      sources.flatMap(({ node }) => [requireCopyable(redis!, node), requireRoomForBacklog(redis!, node)]),
+    );
     const slots = reading.summary.mode === 'cluster' ? reading.summary.slotsCovered : SLOT_COUNT;
     return { ok: true, text: text('redis.ok', { shards: sources.length, slots }) };
   });
