@@ -89,12 +89,14 @@ function failoverTo(name: string, mode: string, index: number): Line<RedisSite> 
   });
 }
 
+export const addShard: Runs = (draw) => [
+  addNode('primary', 0),
+  moveTo(draw, 'the newest primary', async (site) => (await site.withRole('master')).at(-1)),
+];
+
 export const growCluster: Runs = (draw) =>
   draw.chance(0.6)
-    ? [
-        addNode('primary', 0),
-        moveTo(draw, 'the newest primary', async (site) => (await site.withRole('master')).at(-1)),
-      ]
+    ? addShard(draw)
     : [addNode('replica', draw.int(0, 2)), failoverTo('the newest replica', 'plain', -1)];
 
 export const failover: Runs = (draw) => {

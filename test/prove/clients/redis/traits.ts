@@ -88,7 +88,8 @@ export function traitsOf({ topology, replicas }: Shape): Trait<RedisSite>[] {
       site.isRisky = true;
       for (const node of await standingBy(site)) await node.send('ACL', ...change);
     });
-    return { lines: [line], related: promotions };
+    const growth = topology === 'cluster' && draw.chance(0.5) ? runs.addShard(draw) : [];
+    return { lines: [line, ...growth], related: promotions };
   };
 
   const unfitStandby: Trait<RedisSite> = (draw) => {
