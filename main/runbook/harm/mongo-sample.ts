@@ -1,11 +1,13 @@
 // Reads the counters of every MongoDB member for the harm check, and tries one write in Marsad's own database.
 
-import { MongoOperationTimeoutError, MongoServerError, type Document, type MongoClient } from 'mongodb';
+import { MongoServerError, type Document, type MongoClient } from 'mongodb';
 import { formatAddress } from '../../../shared/address.ts';
 import type { MongoMember } from '../../../shared/model/mongo.ts';
+import type { Clock } from '../../../shared/clock.ts';
 import { inBoth, type Wording } from '../../../shared/text.ts';
-import { errorPart } from '../../kit/app-error.ts';
+import { appError, errorPart } from '../../kit/app-error.ts';
 import { atOnce } from '../../kit/at-once.ts';
+import { withinTime } from '../../kit/within-time.ts';
 import { isUnauthorized } from '../../mongo/errors.ts';
 import { OWN_DATABASE, SYSTEM_DATABASES, type MongoAccess } from '../../mongo/mongo-access.ts';
 import { signInCounts } from '../../mongo/reading/member-figures.ts';
@@ -24,6 +26,7 @@ import {
 const LIMITED = { timeoutMS: SAMPLE_TIMEOUT_MS } as const;
 const DATABASES_AT_ONCE = 4;
 const WRITE_TIMEOUT_MS = 2000;
+const MAX_TIME_EXPIRED = 50;
 
 /** `watchesWrites`: failed writes count as refusals. That is only right for a run that writes no documents itself. */
 export async function sampleMongo(
@@ -39,7 +42,7 @@ export async function sampleMongo(
   const primary = members.find(({ key }) => key === reading?.summary.primary || reading?.summary.mode === 'standalone');
   const [stock = null, writeError] = await Promise.all([
     primary && countDocuments(mongo.member(primary.key)).catch(unlessUnread),
-    primary && tryWrite(mongo.leaseClient()),
+    primary && tryWrite(mongo.leaseClient(), context.clock),
   ]);
   // Read after the documents were counted, the counters include every deletion that the count has missed.
   const statuses = await Promise.all(members.map((member) => statusOf(mongo.member(member.key))));
@@ -100,14 +103,17 @@ async function countDocuments(client: MongoClient): Promise<ReadonlyMap<string, 
  * Names no write concern, so the deployment's default applies, as it does to an application's writes. Undefined where Marsad's user may not
  * write, which says nothing about other clients.
  */
-async function tryWrite(client: MongoClient): Promise<Wording | null | undefined> {
+async function tryWrite(client: MongoClient, clock: Clock): Promise<Wording | null | undefined> {
   const updates = [{ q: { _id: 'write-probe' }, u: { $inc: { count: 1 } }, upsert: true }];
+  // The driver's `timeoutMS` does not end the wait for a write concern, and the default may have no `wtimeout`.
+  const write = client.db(OWN_DATABASE).command({ update: 'leases', updates, maxTimeMS: WRITE_TIMEOUT_MS });
+  const silence = appError('timeout', 'kit.no-answer-time');
   try {
-    const reply = await client.db(OWN_DATABASE).command({ update: 'leases', updates }, { timeoutMS: WRITE_TIMEOUT_MS });
+    const reply = await withinTime(write, { clock, timeoutMs: 2 * WRITE_TIMEOUT_MS, late: () => silence });
     const refusal = reply['writeConcernError'] ?? reply['writeErrors']?.[0];
     return refusal ? reasonOf(refusal) : null;
   } catch (error) {
-    if (error instanceof MongoOperationTimeoutError)
+    if (error === silence || (error instanceof MongoServerError && error.code === MAX_TIME_EXPIRED))
       return errorPart('harm.write-timeout', { waitMs: WRITE_TIMEOUT_MS });
     if (error instanceof MongoServerError && !isUnauthorized(error)) return reasonOf(error.errorResponse);
     return unlessUnread(error) ?? undefined;
