@@ -166,6 +166,8 @@ export class RedisSite implements Site {
     const settings = {
       save: '""',
       'repl-diskless-sync-delay': '0',
+      // The backlog counts against maxmemory, and Valkey's default of 10 MB would leave a small cache no room.
+      'repl-backlog-size': '1mb',
       ...(topology === 'cluster' && { 'cluster-enabled': 'yes', 'cluster-node-timeout': former ? '3000' : '15000' }),
       ...(topology === 'cluster' && version === 'valkey-9.1' && { 'cluster-databases': '16' }),
       ...(hasLogin && { requirepass: DEFAULT_PASSWORD, masterauth: DEFAULT_PASSWORD }),
