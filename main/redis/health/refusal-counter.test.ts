@@ -17,3 +17,12 @@ test('the code of a script is a refusal only while no write succeeds', () => {
   assert.deepEqual(codesAfter([true, false, true, false, true, false]), []);
   assert.deepEqual(codesAfter([true, false, false, false, true]), []);
 });
+
+test('commands with wrong arguments do not turn the code of a script into a refusal', () => {
+  const counter = new RefusalCounter();
+  for (let at = 0; at < 6; at += 1) {
+    const errors = new Map(Object.entries({ LIMITED: at, ERR: at }));
+    counter.take(at * 1000, { errors, rejected: new Map([['set', at]]) }, true);
+  }
+  assert.deepEqual(counter.refusals(), []);
+});

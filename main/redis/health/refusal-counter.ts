@@ -136,7 +136,8 @@ function refusalsBetween(before: CounterSample | null, after: CounterSample, has
   const ofMonitoring = sum(rejected.filter(([name]) => isMonitoringCommand(name)));
   const ofClients = rejected.filter(([name]) => !isMonitoringCommand(name));
   const commands = ofClients.map(([name]) => name.replace('|', ' ').toUpperCase());
-  const explained = sum(errors.filter(([code]) => REDIRECTIONS.includes(code) || KNOWN.has(code)));
+  // A wrong number of arguments is a rejected call too, and answers ERR.
+  const explained = sum(errors.filter(([code]) => code === 'ERR' || REDIRECTIONS.includes(code) || KNOWN.has(code)));
   return errors.flatMap(([code, count]): [Refusal, number][] => {
     // A refused login or connection is no rejected call.
     if (code === 'WRONGPASS' || code === 'maxclients') return [[{ code, evidence: 'counters' }, count]];
