@@ -99,6 +99,12 @@ export function anyDocument(random: Random): Value {
     ['mail', `${oneOf(random, ['a', 'A', 'é'])}${upTo(random, 300)}@example.test`],
     ['place', [upTo(random, 9), upTo(random, 9)]],
     ...(isLarge ? [['large', binary(0, Buffer.alloc(300_000, 7))] as const] : []),
-    ...anyFields(random, 0),
+    ...withOneX(anyFields(random, 0)),
   );
+}
+
+/** Updates set `x`. Of two such fields an update changes the first and its oplog entry both, so the oplog cannot repeat that history. */
+function withOneX(fields: readonly [string, Written][]): [string, Written][] {
+  const first = fields.findIndex(([name]) => name === 'x');
+  return fields.map(([name, value], index) => [name === 'x' && index > first ? 'y' : name, value]);
 }
