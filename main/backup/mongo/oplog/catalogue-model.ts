@@ -43,14 +43,14 @@ export async function withIndex(
   scratch: Scratch,
 ): Promise<ModelledCollection> {
   if (collection.type !== 'timeseries') return withSpec(collection, spec);
-  // Where the server keeps the spec of the measurements beside it, that is the one it lists.
-  if (spec['originalSpec']) return withSpec(collection, spec['originalSpec']);
   const { client, at, signal } = scratch;
-  const buckets = { ...at, name: storedName({ ...at, type: collection.type }) };
+  // Beside some indexes the server keeps the spec that it was given for the measurements.
+  const original = spec['originalSpec'] as Document | undefined;
+  const target = original ? at : { ...at, name: storedName({ ...at, type: collection.type }) };
   const listed = await listedAfter(collection, spec['name'], scratch, async () => {
-    await (await indexBuilder(client, buckets, collection.options, signal)).create([spec]);
+    await (await indexBuilder(client, target, collection.options, signal)).create([original ?? spec]);
   });
-  return withSpec(collection, listed ?? spec);
+  return withSpec(collection, listed ?? original ?? spec);
 }
 
 export function withoutIndex(collection: ModelledCollection, name: string): ModelledCollection {
