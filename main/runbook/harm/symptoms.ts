@@ -75,9 +75,6 @@ const CAPPED_SHARE = 0.01;
 /** The average since a server started understates its busy hours. */
 const PEAK_FACTOR = 10;
 
-/** MongoDB's counts come from collection metadata, which drifts after an unclean shutdown, so two members may disagree. */
-const DRIFT_SHARE = 0.1;
-
 /** The counters of a server are for all of its databases, so each database may use the whole of them to explain its loss. */
 function losses(ledger: Ledger, hasCommands: boolean): Symptom[] {
   const { baseline, latest } = ledger;
@@ -90,12 +87,14 @@ function losses(ledger: Ledger, hasCommands: boolean): Symptom[] {
   const isReplaced = baseline.servers.some(
     ({ id, isPrimary }) => isPrimary && !latest.servers.some((now) => now.id === id && (isRedis || now.isPrimary)),
   );
-  const uncountedShare = isRedis ? (deleted >= 1 ? MULTI_KEY_SHARE : 0) : isReplaced ? DRIFT_SHARE : CAPPED_SHARE;
+  // MongoDB's counts come from collection metadata, which an unclean shutdown leaves behind by any amount.
+  if (!isRedis && isReplaced) return [];
+  const uncountedShare = isRedis ? (deleted >= 1 ? MULTI_KEY_SHARE : 0) : CAPPED_SHARE;
   return [...(baseline.stock ?? [])].flatMap(([database, { count: before, expiring }]): Symptom[] => {
     if (latest.stock === null) return [];
     const now = latest.stock.get(database)?.count ?? 0;
     // Keys that expire while Redis restarts are dropped as it loads, and no counter has them.
-    const expired = Math.min(expiring, isRedis && isReplaced ? Infinity : ledger.totalOf('expired'));
+    const expired = Math.min(expiring, isReplaced ? Infinity : ledger.totalOf('expired'));
     const lost = Math.floor(before - now - expired - ledger.totalOf('evicted') - deleted);
     if (lost <= before * uncountedShare) return [];
     const what = errorPart(isRedis ? 'harm.keys-lost' : 'harm.documents-lost', { database, lost, before, now });
