@@ -195,10 +195,18 @@ export async function runStep(server: Server, { commands, end }: Commands): Prom
   for (const [index, command] of commands.entries()) {
     const more = end ? { ...transaction, ...(index === 0 && { startTransaction: true }) } : {};
     if (isAccepted(await server.send(command.database, command.body, more))) accepted.push(command);
+    else if (command.body.get('timeseries') && command.body.get('create')) await dropOrphanedBuckets(server, command);
   }
   if (end === undefined) return accepted;
   const ending = on({ database: 'admin' }, { [end]: 1 });
   return isAccepted(await server.send('admin', ending.body, transaction)) ? [...accepted, ending] : [];
+}
+
+/** A refused time series can leave its buckets behind. The server then answers for them when asked about a collection of that name. */
+async function dropOrphanedBuckets(server: Server, { database, body }: Command): Promise<void> {
+  const name = body.get('create')!.string();
+  const [entry] = await server.list(database, { listCollections: 1, filter: { name } });
+  if (entry === undefined) await server.send(database, { drop: `system.buckets.${name}` });
 }
 
 const MAX_LINE = 400;
