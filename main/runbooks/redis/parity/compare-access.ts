@@ -47,7 +47,8 @@ export async function refusedUsers(
   });
   if (tables === null) return differences;
   const known = knownToAll(tables);
-  const isUnused = (right: string): boolean => known.has(right) && !nodes[0].info.has(`cmdstat_${right}`);
+  const isUnused = (right: string): boolean =>
+    known.has(right) && (OF_TOOLS.test(right) || !nodes[0].info.has(`cmdstat_${right}`));
   return differences.flatMap(({ user, kind }): readonly RefusedUser[] => {
     if (kind !== 'rules') return [{ user, kind }];
     const granted = splitRules(effectOf(after.get(user)!.rules, tables.at(-1)!, known));
@@ -57,6 +58,10 @@ export async function refusedUsers(
     return [{ user, kind: grantsAll(granted, inUse) ? 'unusedRules' : 'rules' }];
   });
 }
+
+/** INFO commandstats does not say who sent a command. Marsad and replicas send these, so their counts say nothing about an application. */
+const OF_TOOLS =
+  /^(acl|bgsave|client|config|info|lastsave|latency|memory|migrate|module|p?sync|replconf|restore|restore-asking|role|slowlog)(\||$)|^cluster\|(?!slots|shards|nodes)/;
 
 async function categoriesOf(redis: RedisAccess, nodeId: string): Promise<Categories> {
   const namesIn = (reply: unknown): readonly string[] => (Array.isArray(reply) ? reply.map(String) : []);
