@@ -36,6 +36,9 @@ export const redisKillScript = defineRunbook({
   steps: ({ servers }: KillData): readonly Step[] => [...servers.map(killAct), servedVerify(servers)],
 });
 
+const END_TIMEOUT_MS = 5000;
+const END_POLL_MS = 20;
+
 const killAct = (server: ServerName, index: number): ActStep => ({
   kind: 'act',
   id: `kill-${index + 1}`,
@@ -48,7 +51,12 @@ const killAct = (server: ServerName, index: number): ActStep => ({
     const first = await kill('SCRIPT');
     // A running function answers SCRIPT KILL with BUSY.
     const reply = isBusyError(first) ? await kill('FUNCTION') : first;
-    if (!(reply instanceof AppError) || reply.details?.['reply'] === 'NOTBUSY') return undefined;
+    if (!(reply instanceof AppError) || reply.details?.['reply'] === 'NOTBUSY') {
+      // OK only means that the script is marked. It ends a moment later.
+      const untilMs = context.clock.now() + END_TIMEOUT_MS;
+      while ((await isBusy(context, server)) && context.clock.now() < untilMs) await context.clock.sleep(END_POLL_MS);
+      return undefined;
+    }
     if (reply.details?.['reply'] !== 'UNKILLABLE') throw reply;
     throw appError('blocked', 'redis.script-unkillable', { node: server.label });
   },
