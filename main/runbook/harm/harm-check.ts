@@ -100,6 +100,8 @@ export function startHarmCheck({ context, areas, intents, hasCommands, report }:
         symptomsOf(ledger, hasCommands).map((one) => ({ ...one, id: ledger.baseline.area + one.id })),
       )
       .filter(({ acceptedBy }) => !acceptedBy.some((intent) => intents.includes(intent)))
+      // The board compares users only now and then, so a difference that is older than the run can look new.
+      .filter(({ id }) => changesRules || !id.includes('redis.user-differs/'))
       .filter(({ isOutage }) => isFinishing || !isOutage);
     sinceMs = new Map(symptoms.map(({ id }) => [id, sinceMs.get(id) ?? nowMs]));
     for (const { id, what, patienceMs } of symptoms)
