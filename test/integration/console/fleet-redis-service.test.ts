@@ -142,7 +142,8 @@ describe('Redis and its clients', { concurrency: true }, () => {
       [['redis.nodes-moved', 'redis.meet-nodes']],
     );
     const address = formatAddress(moved[1]!);
-    const giveUp = await bench.plan('redis.give-up-shard', { node: address, consent: address });
+    // A node is known by its new address once that seed has answered.
+    const giveUp = await waitFor(() => bench.plan('redis.give-up-shard', { node: address, consent: address }));
     assert.deepEqual(readingOf(giveUp, 'check-lost'), { ok: false, key: 'lost.moved' });
     const outsider = await servers.redisNode({ cluster: {} });
     await assert.rejects(bench.plan('redis.meet-nodes', { servers: formatAddress(outsider) }), { code: 'bad_request' });

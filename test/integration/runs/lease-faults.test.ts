@@ -37,7 +37,6 @@ test('mongo: an election does not cost the lease', async () => {
   });
   assert.equal(refusal(await grace.ask({ do: 'open', names: namesOf('mongo') })).code, 'conflict');
   await ada.ask({ do: 'close' });
-  await primary.restart();
 });
 
 test('mongo: a lease given back while there is no primary is free as soon as there is one, though its holder lives on', async () => {
