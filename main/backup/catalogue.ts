@@ -18,11 +18,19 @@ import { storeError } from './set/errors.ts';
 import type { Manifest } from './set/manifest.ts';
 import { openDocument, type OpenSet, openSet, toBackupSet } from './set/open-set.ts';
 import type { Room } from './set/room.ts';
+import { folderFiles } from './set/set-files.ts';
 import type { Verification } from './set/verification.ts';
 import { createLocalStore } from './stores/local-store.ts';
 import type { SetStore, StoredSet, Unfinished } from './stores/set-store.ts';
 import { appError, errorWording } from '../kit/app-error.ts';
 import { joinedWords } from '../../shared/text.ts';
+
+export interface SetReading {
+  /** The store whose copy is read. Default: the one that holds the set. */
+  readonly storeId?: string | null | undefined;
+  /** Ends requests that are under way. */
+  readonly signal?: AbortSignal;
+}
 
 /** One kind of sets in the stores of a profile. */
 export interface SetCatalogue {
@@ -43,8 +51,8 @@ export interface SetCatalogue {
   learn(setId: string, change: Partial<Verification>): Promise<void>;
   /** The folder of a set on this machine: in its store, or where it was made or fetched to. Throws `not_found`. */
   folderOf(setId: string): Promise<string>;
-  /** Opens a set for reading on this machine. Throws `not_found`, `damaged`, `unsupported`, `denied` without its key. */
-  open(setId: string): Promise<OpenSet>;
+  /** Opens a set for reading. Throws `not_found`, `damaged`, `unsupported`, `denied` without its key. */
+  open(setId: string, reading?: SetReading): Promise<OpenSet>;
   /** Encrypts new sets and opens encrypted ones. */
   readonly keys: BackupKeys;
   /** Where new sets of a store are made, and the free space there; without an id of the first store. Throws `not_found`, `unreachable`. */
@@ -154,7 +162,7 @@ function openCatalogue(options: PartOptions, keys: BackupKeys): SetCatalogue {
   return {
     read,
     list: async () => newestFirst(Object.values((await read()).sets)),
-    open: async (setId) => openSet(await folderOf(setId), keys),
+    open: async (setId) => openSet(folderFiles(await folderOf(setId)), keys),
     keys,
     expire() {
       for (const store of opened.values()) store.then((each) => each.expire()).catch(() => undefined); // told when it is read

@@ -14,10 +14,11 @@ import type { FileFault } from '../../shared/model/backup.ts';
 import { errorPart, errorWording } from '../kit/app-error.ts';
 import { atOnce } from '../kit/at-once.ts';
 import { unlessAborted } from '../kit/within-time.ts';
-import { requireOnlyFiles, sumOf } from './set/files.ts';
+import { sumOf } from './set/files.ts';
+import type { SetFiles } from './set/set-files.ts';
 
 export interface VerifyOptions {
-  readonly setFolder: string;
+  readonly files: SetFiles;
   readonly keys: BackupKeys;
   /** Checks only these files and does not look for extra ones. Default: all. */
   readonly only?: (file: SetFile) => boolean;
@@ -43,10 +44,10 @@ export interface Verified {
 }
 
 export async function verifySet(options: VerifyOptions): Promise<Verified> {
-  const { setFolder, keys, only, onlyBytesOf, signal, onProgress } = options;
+  const { files: source, keys, only, onlyBytesOf, signal, onProgress } = options;
   let set: OpenSet;
   try {
-    set = await openSet(setFolder, keys);
+    set = await openSet(source, keys);
   } catch (error) {
     if (!(error instanceof AppError) || !['damaged', 'not_found', 'unsupported'].includes(error.code)) throw error;
     return { manifest: null, faults: [faultIn(MANIFEST_FILE, errorWording(error))], files: 0, bytes: 0 };
@@ -54,10 +55,8 @@ export async function verifySet(options: VerifyOptions): Promise<Verified> {
   const { manifest, seal } = set;
   const files = only ? manifest.files.filter(only) : manifest.files;
   const totalBytes = sumOf(files);
-  const faults: FileFault[] = [
-    ...missingFromManifest(manifest),
-    ...(only ? [] : await extraFiles(setFolder, manifest)),
-  ];
+  const sizes = await source.sizes();
+  const faults: FileFault[] = [...missingFromManifest(manifest), ...(only ? [] : extraFiles(sizes, manifest))];
   const pool = new WorkerPool();
   const stop = (): void => void pool.close();
   signal.addEventListener('abort', stop, { once: true });
@@ -69,24 +68,18 @@ export async function verifySet(options: VerifyOptions): Promise<Verified> {
       const { path } = file;
       const content = onlyBytesOf?.(file) === true ? null : contentOf(path);
       const task = {
-        kind: 'check',
-        setFolder,
         file,
+        foundBytes: sizes.get(path) ?? 0,
         seal,
         content,
         hash: hashKindOf(contentHashOf(file, manifest) ?? ''),
       } as const;
       const onBytes = (bytes: number): void => {
+        signal.throwIfAborted();
         doneBytes += bytes;
         onProgress?.({ doneBytes: Math.min(doneBytes, totalBytes), totalBytes, file: path });
       };
-      const onOwnBytes = (bytes: number): void => {
-        signal.throwIfAborted();
-        onBytes(bytes);
-      };
-      // Documents can be checked in any order, so all workers share the chunks of one file. Other files are each a worker's task.
-      const isShared = content === 'bson' && file.chunks !== undefined;
-      const checked = await (isShared ? checkFile(task, onOwnBytes, pool) : pool.run(task, { onBytes }));
+      const checked = await checkFile(source, task, onBytes, pool);
       faults.push(...faultsOf(file, checked, manifest));
     };
     await unlessAborted(signal, atOnce(files, pool.size, check)); // a file system that is gone never answers
@@ -159,8 +152,8 @@ function missingFromManifest({ mongo, redis, oplog, files }: Manifest): FileFaul
   return missing.map((file) => faultIn(file, errorPart('damage.no-hash')));
 }
 
-async function extraFiles(setFolder: string, { files }: Manifest): Promise<FileFault[]> {
+function extraFiles(sizes: ReadonlyMap<string, number>, { files }: Manifest): FileFault[] {
   const known = new Set([...files.map(({ path }) => path), MANIFEST_FILE, VERIFICATION_FILE]);
-  const extra = (await requireOnlyFiles(setFolder)).filter((path) => !known.has(path));
+  const extra = [...sizes.keys()].filter((path) => !known.has(path));
   return extra.map((file) => faultIn(file, errorPart('damage.not-of-backup')));
 }

@@ -15,6 +15,7 @@ import { serversIn, type TestServers } from '../fixtures/servers.ts';
 import { backupBench } from '../integration/backup-bench.ts';
 import { EDITS, type Named, type Unharmed } from './hostile/damage-edits.ts';
 import { oneOf, seededRandom, type Prove } from './proof.ts';
+import { folderFiles } from '../../main/backup/set/set-files.ts';
 
 const SEED = 20_261_121;
 /** Three chunks of documents and two of keys, of bytes that do not pack. */
@@ -93,12 +94,12 @@ async function makeWorlds(servers: TestServers): Promise<World[]> {
         return bench.catalogue.open((await bench.take()).id);
       };
       const [older, set] = [await take(), await take()];
-      const unharmed = join(await servers.newFolder('unharmed'), basename(set.folder));
-      await cp(set.folder, unharmed, { recursive: true });
+      const unharmed = join(await servers.newFolder('unharmed'), basename(set.files.place));
+      await cp(set.files.place, unharmed, { recursive: true });
       worlds.push({
-        folder: set.folder,
+        folder: set.files.place,
         unharmed: { folder: unharmed, files: set.manifest.files },
-        older: { folder: older.folder, files: older.manifest.files },
+        older: { folder: older.files.place, files: older.manifest.files },
         keys: bench.catalogue.keys,
         contents: new Map(
           await Promise.all(
@@ -130,7 +131,7 @@ async function tryEdit(
 
 /** What verification tells, file by file; null where it finds nothing. */
 async function isFound({ folder, keys }: World): Promise<ReadonlyMap<string, string> | null> {
-  const { faults } = await verifySet({ setFolder: folder, keys, signal: new AbortController().signal });
+  const { faults } = await verifySet({ files: folderFiles(folder), keys, signal: new AbortController().signal });
   return faults.length === 0 ? null : new Map(faults.map(({ file, reason }) => [file, reason]));
 }
 
@@ -143,7 +144,7 @@ function isNamed(told: ReadonlyMap<string, string>, { file, chunk }: Named): boo
 async function readsAsIfWhole({ folder, keys, contents }: World): Promise<boolean> {
   let set: OpenSet;
   try {
-    set = await openSet(folder, keys);
+    set = await openSet(folderFiles(folder), keys);
   } catch (error) {
     if (error instanceof AppError) return false;
     throw error;

@@ -13,6 +13,7 @@ import { FileWriter, writeText } from './file-writer.ts';
 import { NEW_MANIFEST, type SetFile } from './manifest.ts';
 import type { OpenSet } from './open-set.ts';
 import { readFile } from './read-file.ts';
+import { folderFiles } from './set-files.ts';
 
 const pool = new WorkerPool();
 const folder = await mkdtemp(join(tmpdir(), 'marsad-format-'));
@@ -33,7 +34,7 @@ function setOf(file: SetFile): OpenSet {
     parameters: {},
   } as const;
   const manifest = { ...NEW_MANIFEST, ...about, startedMs: 1, finishedMs: 2, mongo: null, redis: null, files: [file] };
-  return { folder, manifest, seal: null };
+  return { files: folderFiles(folder), manifest, seal: null };
 }
 
 async function read(file: SetFile): Promise<Buffer> {
@@ -44,7 +45,7 @@ async function read(file: SetFile): Promise<Buffer> {
 
 for (const compression of COMPRESSIONS) {
   test(`${compression}: portions of any size come back as they were, in chunks`, async () => {
-    const writer = await FileWriter.create({ setFolder: folder, compression, pool, seal: null }, 'a.bson');
+    const writer = await FileWriter.create({ files: folderFiles(folder), compression, pool, seal: null }, 'a.bson');
     for (let from = 0; from < CONTENT.length; from += 1_000_003)
       await writer.write(CONTENT.subarray(from, from + 1_000_003));
     const file = await writer.finish();
@@ -58,7 +59,7 @@ for (const compression of COMPRESSIONS) {
 
   test(`${compression}: an empty file has one chunk`, async () => {
     const file = await (
-      await FileWriter.create({ setFolder: folder, compression, pool, seal: null }, 'empty.bson')
+      await FileWriter.create({ files: folderFiles(folder), compression, pool, seal: null }, 'empty.bson')
     ).finish();
     assert.equal(file.chunks?.stored.length, 1);
     assert.equal((await read(file)).length, 0);
@@ -67,13 +68,20 @@ for (const compression of COMPRESSIONS) {
 
 test('a small file gives back the memory it was written in, and is read into little', async (t) => {
   const [take, give] = [t.mock.method(pool.slabs, 'take'), t.mock.method(pool.slabs, 'give')];
-  const file = await writeText({ setFolder: folder, compression: 'zstd', pool, seal: null }, 'small.json', '{}');
+  const file = await writeText(
+    { files: folderFiles(folder), compression: 'zstd', pool, seal: null },
+    'small.json',
+    '{}',
+  );
   assert.deepEqual([take.mock.callCount(), give.mock.callCount()], [1, 1]);
   for await (const { buffer } of readFile(setOf(file), file.path)) assert.ok(buffer.byteLength < 100_000);
 });
 
 test('a damaged chunk is named, and none of its bytes are handed out', async () => {
-  const writer = await FileWriter.create({ setFolder: folder, compression: 'zstd', pool, seal: null }, 'b.bson');
+  const writer = await FileWriter.create(
+    { files: folderFiles(folder), compression: 'zstd', pool, seal: null },
+    'b.bson',
+  );
   await writer.write(CONTENT);
   const file = await writer.finish();
   const path = join(folder, file.path);
@@ -92,7 +100,10 @@ test('a damaged chunk is named, and none of its bytes are handed out', async () 
 });
 
 test('a chunk that unpacks to more than a chunk holds is refused', async () => {
-  const writer = await FileWriter.create({ setFolder: folder, compression: 'none', pool, seal: null }, 'c.bson');
+  const writer = await FileWriter.create(
+    { files: folderFiles(folder), compression: 'none', pool, seal: null },
+    'c.bson',
+  );
   const { pack } = await import('./compression.ts');
   await writer.write(Buffer.from(pack(Buffer.alloc(64 * 1024 * 1024), 'zstd')));
   const plain = await writer.finish();

@@ -2,24 +2,24 @@
 // counts only once it is on disk.
 
 import { createHash, randomBytes } from 'node:crypto';
-import { type FileHandle, mkdir, open, rm } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
 import type { Lanes, PackedChunk } from '../workers/tasks.ts';
 import type { WorkerPool } from '../workers/worker-pool.ts';
 import { CHUNK_BYTES, type Compression, packedName } from './compression.ts';
-import { storeError } from './errors.ts';
 import type { SetFile } from './manifest.ts';
 import type { RoomWatch } from './room.ts';
 import { type FileSeal, SALT_BYTES, sealOfFile, type SetSeal } from './seal.ts';
+import type { FileSink, SetFiles } from './set-files.ts';
 
 export interface SetFormat {
-  readonly setFolder: string;
+  readonly files: SetFiles;
   readonly compression: Compression;
   readonly pool: WorkerPool;
   /** Null if the set is not encrypted. */
   readonly seal: SetSeal | null;
   /** Asked before every chunk. If it is absent, the disk is written until it is full. */
   readonly room?: RoomWatch;
+  /** About how many plain bytes the next file gets, if that is known. A bucket chooses the size of its parts by it. */
+  readonly fileBytes?: number;
 }
 
 /** Receives, chunk by chunk and in order, the hash of the documents given to `addDocument`. */
@@ -28,7 +28,7 @@ export type OnDocuments = (lanes: Lanes) => void;
 interface OpenFile {
   readonly path: string;
   readonly compression: Compression;
-  readonly handle: FileHandle;
+  readonly sink: FileSink;
 }
 
 interface Filling {
@@ -68,14 +68,8 @@ export class FileWriter {
   static async create(format: SetFormat, name: string, onDocuments?: OnDocuments): Promise<FileWriter> {
     const { path: packed, compression } = packedName(format.seal ? hiddenName(name) : name, format.compression);
     const path = format.seal ? `${packed}.enc` : packed;
-    const target = join(format.setFolder, path);
-    try {
-      await mkdir(dirname(target), { recursive: true, mode: 0o700 });
-      const handle = await open(target, 'wx', 0o600);
-      return new FileWriter(format, { path, compression, handle }, onDocuments);
-    } catch (error) {
-      throw storeError(error, path);
-    }
+    const sink = await format.files.create(path, format.fileBytes);
+    return new FileWriter(format, { path, compression, sink }, onDocuments);
   }
 
   /** Before packing. */
@@ -111,25 +105,19 @@ export class FileWriter {
 
   /** Resolves when the file is on disk. A file without bytes has one empty chunk. */
   async finish(): Promise<SetFile> {
-    const { path, compression, handle } = this.#file;
-    try {
-      await this.#sendChunk(true);
-      while (this.#packing.length > 0) await this.#writeNext();
-      await handle.sync();
-    } catch (error) {
-      throw storeError(error, path);
-    } finally {
-      await handle.close();
-    }
+    const { path, compression, sink } = this.#file;
+    await this.#sendChunk(true);
+    while (this.#packing.length > 0) await this.#writeNext();
+    const sha256 = this.#hash.digest('hex');
+    await sink.finish(sha256);
     const salt = this.#seal && { salt: this.#salt.toString('hex') };
     const chunks = { compression, plainBytes: this.#plainBytes, stored: this.#stored, ...salt };
-    return { path, sizeBytes: this.#sizeBytes, sha256: this.#hash.digest('hex'), chunks };
+    return { path, sizeBytes: this.#sizeBytes, sha256, chunks };
   }
 
   /** Removes the unfinished file. */
-  async abandon(): Promise<void> {
-    await this.#file.handle.close().catch(() => undefined);
-    await rm(join(this.#format.setFolder, this.#file.path), { force: true });
+  abandon(): Promise<void> {
+    return this.#file.sink.abandon();
   }
 
   #newChunk(): Filling {
@@ -159,13 +147,8 @@ export class FileWriter {
     this.#sizeBytes += storedBytes;
     this.#stored.push([storedBytes, sha256]);
     if (lanes) this.#onDocuments?.(lanes);
-    const { path, handle } = this.#file;
     await this.#format.room?.require(storedBytes);
-    try {
-      for (let at = 0; at < storedBytes;) at += (await handle.write(stored, at)).bytesWritten;
-    } catch (error) {
-      throw storeError(error, path);
-    }
+    await this.#file.sink.write(stored);
     this.#format.pool.slabs.give(slab);
   }
 }

@@ -1,18 +1,17 @@
 // Opens a set for reading: where it lies, its manifest, and the key for its files. The header can be read without any key.
 
-import { basename } from 'node:path';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { BackupKeys } from '../keys/backup-keys.ts';
-import { damaged, storeError } from './errors.ts';
-import { requireOnlyFiles } from './files.ts';
+import { damaged } from './errors.ts';
 import { aboutOf, sizeOf, type Contents } from './manifest-figures.ts';
 import { asManifest, Manifest, MANIFEST_FILE, parseDocument, readDocument, type StoredFile } from './manifest.ts';
 import type { SetSeal } from './seal.ts';
 import { holdsOf, openManifest, SealedManifest, type SetDocument } from './sealed-manifest.ts';
+import type { SetFiles } from './set-files.ts';
 import type { Verification } from './verification.ts';
 
 export interface OpenSet {
-  readonly folder: string;
+  readonly files: SetFiles;
   readonly manifest: Manifest;
   /** Null if the set is not encrypted. */
   readonly seal: SetSeal | null;
@@ -31,18 +30,15 @@ export interface SetHeader extends Contents, Pick<BackupSet, 'id' | 'profileId' 
  * Throws `not_found`, `unsupported`, `damaged` (also if the folder has another set's name), and `denied` without the key of an encrypted
  * set.
  */
-export async function openSet(folder: string, keys: BackupKeys): Promise<OpenSet> {
-  await requireOnlyFiles(folder).catch((error: unknown) => {
-    throw storeError(error, folder);
-  });
-  const document = await readSetDocument(folder);
+export async function openSet(files: SetFiles, keys: BackupKeys): Promise<OpenSet> {
+  const document = parseSetDocument(await files.manifestText());
   const { id } = headerOf(document);
-  if (id !== basename(folder)) throw damaged('damage.another-set', { file: MANIFEST_FILE, id });
-  return { folder, ...(await openDocument(document, keys)) };
+  if (id !== files.name) throw damaged('damage.another-set', { file: MANIFEST_FILE, id });
+  return { files, ...(await openDocument(document, keys)) };
 }
 
 /** Throws `damaged`, and `denied` without the key of an encrypted set. */
-export async function openDocument(document: SetDocument, keys: BackupKeys): Promise<Omit<OpenSet, 'folder'>> {
+export async function openDocument(document: SetDocument, keys: BackupKeys): Promise<Omit<OpenSet, 'files'>> {
   if ('manifest' in document) return { manifest: document.manifest, seal: null };
   const { id, key } = document.sealed;
   const seal = { setId: id, dataKey: await keys.open(id, key) };

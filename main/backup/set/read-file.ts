@@ -1,17 +1,16 @@
 // Reads a file of a set as the plain bytes that were written to it. A chunk is checked before any byte of it is returned.
 
 import { hash } from 'node:crypto';
-import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { openPlain, streamPlain } from '../../kit/files/plain-file.ts';
 import { CHUNK_BYTES, freeChunk, unpack } from './compression.ts';
 import { errorPart } from '../../kit/app-error.ts';
 import type { Wording } from '../../../shared/text.ts';
-import { damaged, reasonOf, storeError } from './errors.ts';
+import { damaged, reasonOf } from './errors.ts';
 import type { FileChunks, SetFile } from './manifest.ts';
 import type { OpenSet } from './open-set.ts';
 import { type ChunkPlace, type FileSeal, openChunk, sealOfFile, type SetSeal } from './seal.ts';
+import { readStored, type SetFiles } from './set-files.ts';
 
 const UNPACKED_BYTES = 256 * 1024;
 
@@ -20,13 +19,14 @@ export async function* readFile(set: OpenSet, path: string, firstChunk = 0): Asy
   const file = set.manifest.files.find((each) => each.path === path);
   if (!file) throw damaged('damage.manifest-has-no-hash-for', { path });
   if (file.chunks === undefined) {
-    for await (const part of readStream(join(set.folder, path))) {
+    for await (const part of readStream(set.files, file)) {
       await set.pace?.(part.length);
       yield part;
     }
     return;
   }
-  for await (const chunk of readChunks(set.folder, file, file.chunks, set.seal, firstChunk)) {
+  const pieces = readPieces(set.files, path, file.chunks, firstChunk);
+  for await (const chunk of readChunks(pieces, file, file.chunks, set.seal, firstChunk)) {
     if ('fault' in chunk) throw damaged('damage.in-file', { path, fault: chunk.fault });
     if (chunk.stored.buffer !== chunk.plain.buffer) freeChunk(chunk.stored);
     await set.pace?.(chunk.plain.length);
@@ -91,33 +91,33 @@ export interface StoredChunk {
   readonly where: Wording;
 }
 
+/** The stored bytes of each chunk from `firstChunk` on, unchecked. */
+export function readPieces(files: SetFiles, path: string, { stored }: FileChunks, firstChunk = 0) {
+  const lengths = stored.map(([bytes]) => bytes);
+  return files.read(path, offsetOf(stored, firstChunk), lengths.slice(firstChunk));
+}
+
+function offsetOf(stored: FileChunks['stored'], chunk: number): number {
+  return stored.slice(0, chunk).reduce((sum, [bytes]) => sum + bytes, 0);
+}
+
 /** Checks every chunk in order against its hash. Goes on after a fault, since later chunks do not depend on it. */
 export async function* readStoredChunks(
-  setFolder: string,
-  path: string,
+  pieces: AsyncIterable<Buffer>,
   { stored: chunks }: FileChunks,
   firstChunk = 0,
 ): AsyncGenerator<StoredChunk> {
-  const handle = await openPlain(join(setFolder, path)).catch((error: unknown) => {
-    throw storeError(error, path);
-  });
-  try {
-    let offset = 0;
-    for (const [index, [storedBytes, sha256]] of chunks.entries()) {
-      const from = offset;
-      offset += storedBytes;
-      if (index < firstChunk) continue;
-      const place = { index, isLast: index === chunks.length - 1 };
-      const where = errorPart('damage.chunk', { number: index + 1, all: chunks.length, from, to: offset });
-      const bytes = Buffer.allocUnsafe(storedBytes);
-      const { bytesRead } = await handle.read(bytes, 0, storedBytes, from);
-      const stored = bytes.subarray(0, bytesRead);
-      const isSame = bytesRead === storedBytes && hash('sha256', stored, 'hex') === sha256;
-      const fault = bytesRead < storedBytes ? 'damage.chunk-cut' : 'damage.chunk-changed';
-      yield { stored, place, where, ...(!isSame && { fault: errorPart(fault, { where }) }) };
-    }
-  } finally {
-    await handle.close();
+  let index = firstChunk;
+  let from = offsetOf(chunks, firstChunk);
+  for await (const stored of pieces) {
+    const [storedBytes, sha256] = chunks[index]!;
+    const place = { index, isLast: index === chunks.length - 1 };
+    const where = errorPart('damage.chunk', { number: index + 1, all: chunks.length, from, to: from + storedBytes });
+    const isSame = stored.length === storedBytes && hash('sha256', stored, 'hex') === sha256;
+    const fault = stored.length < storedBytes ? 'damage.chunk-cut' : 'damage.chunk-changed';
+    index += 1;
+    from += storedBytes;
+    yield { stored, place, where, ...(!isSame && { fault: errorPart(fault, { where }) }) };
   }
 }
 
@@ -125,14 +125,14 @@ export type ReadChunk = { readonly stored: Buffer } & ({ readonly plain: Buffer 
 
 /** Every chunk in order: unpacked, or with its fault. */
 export async function* readChunks(
-  setFolder: string,
+  pieces: AsyncIterable<Buffer>,
   { path }: SetFile,
   chunks: FileChunks,
   setSeal: SetSeal | null,
   firstChunk = 0,
 ): AsyncGenerator<ReadChunk> {
   const seal = setSeal && sealOfFile(setSeal, path, Buffer.from(chunks.salt ?? '', 'hex'));
-  for await (const chunk of readStoredChunks(setFolder, path, chunks, firstChunk)) {
+  for await (const chunk of readStoredChunks(pieces, chunks, firstChunk)) {
     const { stored, fault } = chunk;
     yield { stored, ...(fault === undefined ? await plainOf(chunk, chunks, seal) : { fault }) };
   }
@@ -151,9 +151,9 @@ async function plainOf({ stored, place, where }: StoredChunk, chunks: FileChunks
 }
 
 /** For sets of format version 1, whose files are hashed as a whole and checked before use. */
-export function readStream(path: string): AsyncIterable<Buffer> {
-  if (!path.endsWith('.gz')) return streamPlain(path);
-  const source = Readable.from(streamPlain(path));
+export function readStream(files: SetFiles, file: SetFile): AsyncIterable<Buffer> {
+  if (!file.path.endsWith('.gz')) return readStored(files, file);
+  const source = Readable.from(readStored(files, file), { objectMode: false });
   const gunzip = createGunzip({ chunkSize: UNPACKED_BYTES });
   source.on('error', (error) => gunzip.destroy(error));
   gunzip.on('close', () => source.destroy());

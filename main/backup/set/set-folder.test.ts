@@ -9,6 +9,7 @@ import { WorkerPool } from '../workers/worker-pool.ts';
 import { FileWriter } from './file-writer.ts';
 import { type Manifest, manifestText, NEW_MANIFEST, type SetFile } from './manifest.ts';
 import { finishPartial, openPartial, removePartial, setIdOf } from './set-folder.ts';
+import { folderFiles } from './set-files.ts';
 
 const pool = new WorkerPool();
 after(() => pool.close());
@@ -32,7 +33,7 @@ function manifestOf(files: SetFile[]): Manifest {
 }
 
 async function write(folder: string, path: string, content: string): Promise<SetFile> {
-  const file = await FileWriter.create({ setFolder: folder, compression: 'none', pool, seal: null }, path);
+  const file = await FileWriter.create({ files: folderFiles(folder), compression: 'none', pool, seal: null }, path);
   await file.write(Buffer.from(content));
   return file.finish();
 }

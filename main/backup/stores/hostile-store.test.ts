@@ -13,6 +13,7 @@ import { manifestText, NEW_MANIFEST } from '../set/manifest.ts';
 import { systemClock } from '../../kit/system-clock.ts';
 import { createLocalStore } from './local-store.ts';
 import type { SetStore } from './set-store.ts';
+import { folderFiles } from '../set/set-files.ts';
 
 const ONLY_UNIX = { skip: process.platform === 'win32' };
 const SETS = ['2026-11-20T14-00-00Z-aaaa', '2026-11-20T15-00-00Z-bbbb', '2026-11-20T16-00-00Z-cccc'] as const;
@@ -92,14 +93,14 @@ test('a link inside a set leads nowhere: not when it is read, copied or written 
 
   await symlink(join(home, 'secret'), join(set, 'verification.json'));
   await assert.rejects(store.learn(GOOD, { proven: null }), refused);
-  await assert.rejects(openSet(set, NO_KEYS), refused);
+  await assert.rejects(openSet(folderFiles(set), NO_KEYS), refused);
   await rm(join(set, 'verification.json'));
 
   const other = join(home, 'copies');
   const copies = createLocalStore({ id: 'copies', folder: other, makesParents: true, clock: systemClock });
   await rename(join(set, 'redis'), join(home, 'redis'));
   await symlink(join(home, 'redis'), join(set, 'redis'));
-  await assert.rejects(openSet(set, NO_KEYS), refused);
+  await assert.rejects(openSet(folderFiles(set), NO_KEYS), refused);
   await assert.rejects(copies.put(GOOD, set, { signal: new AbortController().signal }, null), refused);
 
   // Somebody who expects the copy has prepared its folder, so that its files land elsewhere.

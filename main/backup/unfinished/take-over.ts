@@ -1,12 +1,10 @@
 // Goes on with what an earlier try left in a partial folder. It keeps only files that the journal names and that are byte for byte what was
 // written. Everything else is removed.
 
-import { rm } from 'node:fs/promises';
-import { join } from 'node:path';
 import type { DumpedRedis } from '../redis/copy/dump-redis.ts';
-import { filesOfSet, sha256Of, sizeOnDisk } from '../set/files.ts';
 import type { SetFile } from '../set/manifest.ts';
 import type { SetSeal } from '../set/seal.ts';
+import type { SetFiles } from '../set/set-files.ts';
 import { OWNER_FILE, UNFINISHED_FILE } from '../set/set-folder.ts';
 import {
   openLine,
@@ -31,7 +29,9 @@ export interface KeptParts {
 }
 
 export interface TakeOver {
+  /** Where the journal lies. */
   readonly folder: string;
+  readonly files: SetFiles;
   readonly begin: Begin;
   readonly seal: SetSeal | null;
   /** True if this process wrote all of it. Then nothing has to be read again. */
@@ -41,12 +41,12 @@ export interface TakeOver {
 
 /** Throws `damaged` if the journal of an encrypted set was changed. */
 export async function takeOver(options: TakeOver): Promise<{ kept: KeptParts; writer: UnfinishedWriter }> {
-  const { folder, begin, seal } = options;
+  const { folder, files, begin, seal } = options;
   const read = await readUnfinished(folder);
   const opened = read?.begin.id === begin.id ? openLines(read, seal) : [];
-  const lines: Opened[] = [];
-  for (const each of opened) if (await isWhole(each, options)) lines.push(each);
-  await removeOthers(folder, lines);
+  const intact = await intactOf(opened.flatMap(filesOf), options);
+  const lines = opened.filter((each) => filesOf(each).every(({ path }) => intact.has(path)));
+  await removeOthers(files, lines);
   return { kept: keptParts(lines), writer: await writeUnfinished(folder, begin, lines, seal) };
 }
 
@@ -60,16 +60,10 @@ export function openLines(read: UnfinishedLines, seal: SetSeal | null): readonly
   });
 }
 
-async function isWhole({ line, content }: Opened, { folder, isOwn, signal }: TakeOver): Promise<boolean> {
-  for (const { path, sizeBytes, sha256 } of filesOf({ line, content })) {
-    signal.throwIfAborted();
-    if ((await sizeOnDisk(join(folder, path))) !== sizeBytes) return false;
-    if (isOwn) continue;
-    const found = await sha256Of(join(folder, path), signal).catch(() => null); // what cannot be read is not what was written
-    signal.throwIfAborted();
-    if (found !== sha256) return false;
-  }
-  return true;
+async function intactOf(named: readonly SetFile[], { files, isOwn, signal }: TakeOver): Promise<ReadonlySet<string>> {
+  if (!isOwn) return files.intact(named, signal);
+  const sizes = await files.sizes();
+  return new Set(named.filter(({ path, sizeBytes }) => sizes.get(path) === sizeBytes).map(({ path }) => path));
 }
 
 function filesOf({ line: { kind }, content }: Opened): readonly SetFile[] {
@@ -77,10 +71,10 @@ function filesOf({ line: { kind }, content }: Opened): readonly SetFile[] {
   return kind === 'collection' ? ((content as Contents['collection']).written?.files ?? []) : [];
 }
 
-async function removeOthers(folder: string, lines: readonly Opened[]): Promise<void> {
+async function removeOthers(files: SetFiles, lines: readonly Opened[]): Promise<void> {
   const finished = lines.flatMap(filesOf).map(({ path }) => path);
   const named = new Set([OWNER_FILE, UNFINISHED_FILE, ...finished]);
-  for (const { path } of await filesOfSet(folder)) if (!named.has(path)) await rm(join(folder, path), { force: true });
+  for (const path of (await files.sizes()).keys()) if (!named.has(path)) await files.remove(path);
 }
 
 export function keptParts(lines: readonly Opened[]): KeptParts {

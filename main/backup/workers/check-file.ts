@@ -2,61 +2,73 @@
 // what keeps the file from being read at all is thrown.
 
 import { createHash } from 'node:crypto';
-import { stat } from 'node:fs/promises';
-import { join } from 'node:path';
-import { streamPlain } from '../../kit/files/plain-file.ts';
 import { RdbReader } from '../redis/rdb/rdb-reader.ts';
 import { AppError } from '../../../shared/errors.ts';
 import { joinedWords, type Wording } from '../../../shared/text.ts';
 import { errorPart } from '../../kit/app-error.ts';
 import { freeChunk } from '../set/compression.ts';
 import { reasonOf, storeError } from '../set/errors.ts';
-import type { FileChunks } from '../set/manifest.ts';
 import {
   readChunks,
+  readPieces,
   readStoredChunks,
   readStream,
   SmallText,
   type ReadChunk,
   type StoredChunk,
 } from '../set/read-file.ts';
+import { readStored, type SetFiles } from '../set/set-files.ts';
 import { DocumentsCheck } from './check-documents.ts';
-import type { CheckedFile, Task } from './tasks.ts';
+import { servePieces } from './piece-port.ts';
+import type { CheckedFile, FileCheck } from './tasks.ts';
 import type { WorkerPool } from './worker-pool.ts';
 
 const FAULTS_IN_WORDS = 3;
 
-type CheckTask = Extract<Task, { kind: 'check' }>;
 type OnBytes = (bytes: number) => void;
 
-/** With a `pool`, this thread only reads the file, and the workers check its documents. */
-export async function checkFile(task: CheckTask, onBytes: OnBytes, pool: WorkerPool | null): Promise<CheckedFile> {
-  const { chunks } = task.file;
+/** This thread reads the file. `onBytes` may throw to stop it. */
+export async function checkFile(
+  files: SetFiles,
+  task: FileCheck,
+  onBytes: OnBytes,
+  pool: WorkerPool,
+): Promise<CheckedFile> {
+  const { file, content } = task;
   try {
-    if (chunks === undefined) return await checkWhole(task, onBytes);
-    return await checkChunks(task, chunks, onBytes, contentReader(task, chunks.plainBytes, pool));
+    if (file.chunks === undefined) return await checkWhole(files, task, onBytes);
+    const pieces = counted(readPieces(files, file.path, file.chunks), onBytes);
+    // Documents can be checked in any order, so all workers share the chunks of one file. Other files are each a worker's task.
+    if (content === 'bson' || content === 'metadata') return await checkChunks(task, pieces, pool);
+    return await servePieces(pieces, (port) => pool.run({ ...task, kind: 'check', port }));
   } catch (error) {
-    return { fault: evidenceIn(storeError(error, task.file.path)), bson: null, rdb: null };
+    return { fault: evidenceIn(storeError(error, file.path)), bson: null, rdb: null };
+  }
+}
+
+async function* counted(pieces: AsyncIterable<Buffer>, onBytes: OnBytes): AsyncGenerator<Buffer> {
+  for await (const piece of pieces) {
+    onBytes(piece.length);
+    yield piece;
   }
 }
 
 /** Goes on after a damaged chunk, because the others do not depend on it, and names each damaged one. */
-async function checkChunks(
-  task: CheckTask,
-  chunks: FileChunks,
-  onBytes: OnBytes,
-  reader: ContentReader | null,
+export async function checkChunks(
+  task: FileCheck,
+  pieces: AsyncIterable<Buffer>,
+  pool: WorkerPool | null,
 ): Promise<CheckedFile> {
+  const { file, seal } = task;
+  const chunks = file.chunks!;
+  const reader = contentReader(task, chunks.plainBytes, pool);
   const faults: Wording[] = [];
-  const size = await compareSize(task);
+  const size = compareSize(task);
   if (size !== null) faults.push(size);
   const sum = createHash('sha256');
   let damagedChunks = 0;
-  const { setFolder, file, seal } = task;
-  const all =
-    reader === null ? readStoredChunks(setFolder, file.path, chunks) : readChunks(setFolder, file, chunks, seal);
+  const all = reader === null ? readStoredChunks(pieces, chunks) : readChunks(pieces, file, chunks, seal);
   for await (const chunk of oneAhead<StoredChunk | ReadChunk>(all)) {
-    onBytes(chunk.stored.length);
     sum.update(chunk.stored);
     if ('fault' in chunk) {
       damagedChunks += 1;
@@ -93,30 +105,31 @@ async function* oneAhead<Value>(values: AsyncGenerator<Value>): AsyncGenerator<V
 }
 
 /** For sets of format version 1. */
-async function checkWhole(task: CheckTask, onBytes: OnBytes): Promise<CheckedFile> {
-  const path = join(task.setFolder, task.file.path);
+async function checkWhole(files: SetFiles, task: FileCheck, onBytes: OnBytes): Promise<CheckedFile> {
   const reader = contentReader(task, task.file.path.endsWith('.gz') ? undefined : task.file.sizeBytes, null);
   const faults: Wording[] = [];
   const sum = createHash('sha256');
-  for await (const part of streamPlain(path)) {
+  for await (const part of readStored(files, task.file)) {
     sum.update(part);
     onBytes(part.length);
   }
-  const size = await compareSize(task);
+  const size = compareSize(task);
   if (size !== null) faults.push(size);
   else if (sum.digest('hex') !== task.file.sha256) faults.push(errorPart('damage.changed'));
   if (reader === null) return endOf(reader, faults);
   try {
-    for await (const part of readStream(path)) await reader.push(part);
+    for await (const part of readStream(files, task.file)) {
+      onBytes(0);
+      await reader.push(part);
+    }
   } catch (error) {
-    faults.push(reasonOf(error));
+    faults.push(evidenceIn(error));
     return { fault: joinedWords(faults), bson: null, rdb: null };
   }
   return endOf(reader, faults);
 }
 
-async function compareSize({ setFolder, file: { path, sizeBytes } }: CheckTask): Promise<Wording | null> {
-  const { size } = await stat(join(setFolder, path));
+function compareSize({ foundBytes: size, file: { sizeBytes } }: FileCheck): Wording | null {
   if (size < sizeBytes) return errorPart('damage.cut', { found: size, written: sizeBytes });
   if (size > sizeBytes) return errorPart('damage.too-long', { found: size, written: sizeBytes });
   return null;
@@ -148,7 +161,7 @@ interface ContentReader {
 
 /** Checks the structure of the plain bytes as they come by, and trusts none of them. `plainBytes`: their number, if it is known. */
 function contentReader(
-  { content, hash }: CheckTask,
+  { content, hash }: FileCheck,
   plainBytes: number | undefined,
   pool: WorkerPool | null,
 ): ContentReader | null {

@@ -1,5 +1,6 @@
 // What worker threads do for a backup: everything that takes processor time and does not need the event loop.
 
+import type { MessagePort } from 'node:worker_threads';
 import type { ErrorData } from '../../../shared/errors.ts';
 import type { Wording } from '../../../shared/text.ts';
 import type { HashKind } from '../mongo/bson/content-hash.ts';
@@ -31,17 +32,19 @@ export type Task =
       /** Null if the set is not encrypted. */
       readonly seal: FileSeal | null;
     }
-  /** Reads a file and checks its size, every hash and the structure of its content. */
-  | {
-      readonly kind: 'check';
-      readonly setFolder: string;
-      readonly file: SetFile;
-      readonly seal: SetSeal | null;
-      /** Null: the content stays packed, and its structure is not checked. */
-      readonly content: Content | null;
-      /** Documents are hashed in this way. Other content ignores it. */
-      readonly hash: HashKind;
-    };
+  /** Checks every hash of a file in chunks, and the structure of its content. The chunks come through `port`. */
+  | ({ readonly kind: 'check'; readonly port: MessagePort } & FileCheck);
+
+export interface FileCheck {
+  readonly file: SetFile;
+  /** How large it is in the store. */
+  readonly foundBytes: number;
+  readonly seal: SetSeal | null;
+  /** Null: the content stays packed, and its structure is not checked. */
+  readonly content: Content | null;
+  /** Documents are hashed in this way. Other content ignores it. */
+  readonly hash: HashKind;
+}
 
 export type Content = 'bson' | 'rdb' | 'metadata';
 
@@ -89,9 +92,7 @@ export interface TaskResults {
 export type TaskResult = TaskResults[keyof TaskResults];
 
 export type FromWorker =
-  | { readonly id: number; readonly progressBytes: number }
-  | { readonly id: number; readonly result: TaskResult }
-  | { readonly id: number; readonly error: ErrorData };
+  { readonly id: number; readonly result: TaskResult } | { readonly id: number; readonly error: ErrorData };
 
 export interface Order {
   readonly id: number;

@@ -2,7 +2,7 @@
 
 import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
-import type { Worker } from 'node:worker_threads';
+import type { Transferable, Worker } from 'node:worker_threads';
 import { AppError } from '../../../shared/errors.ts';
 import { CHUNK_BYTES } from '../set/compression.ts';
 import type { FromWorker, Order, Task, TaskResults, ToWorker } from './tasks.ts';
@@ -12,8 +12,7 @@ import { spareWorkers } from './spare-workers.ts';
 const MOST_WORKERS = 4;
 interface Job {
   readonly message: Order;
-  readonly transfer: ArrayBuffer[];
-  readonly onBytes: ((bytes: number) => void) | undefined;
+  readonly transfer: Transferable[];
   readonly resolve: (result: never) => void;
   readonly reject: (error: unknown) => void;
 }
@@ -45,15 +44,13 @@ export class WorkerPool {
     this.size = isGentle ? 1 : Math.min(availableParallelism(), MOST_WORKERS);
   }
 
-  run<Kind extends Task['kind']>(
-    task: Extract<Task, { kind: Kind }>,
-    options: { readonly onBytes?: (bytes: number) => void } = {},
-  ): Promise<TaskResults[Kind]> {
+  run<Kind extends Task['kind']>(task: Extract<Task, { kind: Kind }>): Promise<TaskResults[Kind]> {
     return new Promise((resolve, reject) => {
       if (this.#isClosed) return reject(appError('cancelled', 'backup.backups-workers-were-stopped'));
       const message = { id: (this.#nextId += 1), task };
-      const transfer = 'slab' in task ? [task.slab.buffer] : [];
-      this.#queue.push({ message, transfer, onBytes: options.onBytes, resolve, reject });
+      const given: Task = task;
+      const transfer = [given.kind === 'check' ? given.port : given.slab.buffer];
+      this.#queue.push({ message, transfer, resolve, reject });
       this.#feed();
     });
   }
@@ -100,7 +97,6 @@ export class WorkerPool {
   #onMessage(worker: Worker, message: FromWorker): void {
     const job = this.#busy.get(worker);
     if (!job) return;
-    if ('progressBytes' in message) return job.onBytes?.(message.progressBytes);
     this.#busy.delete(worker);
     this.#idle.push(worker);
     if ('error' in message) job.reject(AppError.from(message.error));

@@ -8,7 +8,8 @@ import { hashDocuments } from '../mongo/bson/content-hash.ts';
 import { freeChunk, pack } from '../set/compression.ts';
 import { sealChunk } from '../set/seal.ts';
 import { inspectDocuments } from './check-documents.ts';
-import { checkFile } from './check-file.ts';
+import { checkChunks } from './check-file.ts';
+import { receivePieces } from './piece-port.ts';
 import type { Digest, FromWorker, Inspected, PackedChunk, Task, TaskResult, ToWorker } from './tasks.ts';
 import { appError } from '../../kit/app-error.ts';
 
@@ -18,20 +19,11 @@ const port = parentPort!;
 if ((workerData as { isGentle: boolean }).isGentle && process.platform === 'linux')
   setPriority(constants.priority.PRIORITY_LOW);
 
-let isEnding = false;
-
 port.on('message', (message: ToWorker) => {
-  if (message === 'end') {
-    isEnding = true;
-    return port.close();
-  }
+  if (message === 'end') return port.close();
   const { id, task } = message;
   const answer = (said: FromWorker, transfer: ArrayBuffer[] = []): void => port.postMessage(said, transfer);
-  const onBytes = (progressBytes: number): void => {
-    if (isEnding) throw appError('cancelled', 'backup.backups-workers-were-stopped');
-    answer({ id, progressBytes });
-  };
-  run(task, onBytes).then(
+  run(task).then(
     (result) => answer({ id, result }, 'slab' in result ? [result.slab.buffer] : []),
     (error: unknown) => {
       const known =
@@ -43,7 +35,7 @@ port.on('message', (message: ToWorker) => {
   );
 });
 
-async function run(task: Task, onBytes: (bytes: number) => void): Promise<TaskResult> {
+async function run(task: Task): Promise<TaskResult> {
   switch (task.kind) {
     case 'digest':
       return digest(task);
@@ -52,7 +44,7 @@ async function run(task: Task, onBytes: (bytes: number) => void): Promise<TaskRe
     case 'pack':
       return packChunk(task);
     case 'check':
-      return checkFile(task, onBytes, null);
+      return checkChunks(task, receivePieces(task.port), null);
   }
 }
 

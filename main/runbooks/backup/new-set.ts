@@ -26,6 +26,7 @@ import { headerOf } from '../../backup/set/open-set.ts';
 import { watchRoom, type RoomWatch } from '../../backup/set/room.ts';
 import type { SetSeal } from '../../backup/set/seal.ts';
 import { sealedManifestText } from '../../backup/set/sealed-manifest.ts';
+import { folderFiles } from '../../backup/set/set-files.ts';
 import {
   finishPartial,
   listPartials,
@@ -149,10 +150,10 @@ export async function openPart(
 ): Promise<SetFormat & { readonly room: RoomWatch }> {
   const set = setUnderWay(context) ?? (await beginSet(context, catalogue, { startedMs: dated?.startedMs }));
   const { folder: storeFolder } = await catalogue.store(store);
-  const folder = await openPartial(storeFolder, set.id, context.clock.now());
-  await rm(join(folder, part), { recursive: true, force: true });
+  const files = folderFiles(await openPartial(storeFolder, set.id, context.clock.now()));
+  await files.remove(part);
   const room = watchRoom(storeFolder, expectedBytes);
-  return { setFolder: folder, compression, pool, seal: await sealOf(catalogue, set), room };
+  return { files, compression, pool, seal: await sealOf(catalogue, set), room };
 }
 
 /** Its id is in the journal after this. `earlier`: the unfinished set this run goes on with. `startedMs`: where it is not now. */
@@ -272,7 +273,7 @@ export const readBack = ({ store: storeId }: Pick<UnderWayData, 'store'>): ActSt
   async act(context) {
     const { id } = setUnderWay(context)!;
     const { folder } = await context.backups.store(storeId);
-    const { verified, reading } = await readSet(context, id, join(folder, id), 'backup.take');
+    const { verified, reading } = await readSet(context, id, folderFiles(join(folder, id)), 'backup.take');
     const store = await context.backups.find(storeId);
     if (await store.has(id)) await store.learn(id, { verified });
     else await writeVerification(join(folder, id), { verified }); // it is only made here, and not in its bucket yet

@@ -6,6 +6,7 @@ import { isolate, joinedWords, text, type Text } from '../../../shared/text.ts';
 import { filesOfSet, sumOf } from '../../backup/set/files.ts';
 import { sizeOf } from '../../backup/set/manifest-figures.ts';
 import { headerOf, type OpenSet } from '../../backup/set/open-set.ts';
+import type { SetFiles } from '../../backup/set/set-files.ts';
 import type { Verification } from '../../backup/set/verification.ts';
 import type { SetStore } from '../../backup/stores/set-store.ts';
 import { faultIn, type VerifyOptions, verifySet } from '../../backup/verify-set.ts';
@@ -115,11 +116,11 @@ export function countBytes({ progress }: StepContext, expected: number) {
 /** Reads the files of a set, every byte of them. `options`: of a restore, which needs only some. */
 export function readBytes(
   context: StepContext,
-  setFolder: string,
+  files: SetFiles,
   options: Pick<VerifyOptions, 'only' | 'onlyBytesOf'> = {},
 ): ReturnType<typeof verifySet> {
   return verifySet({
-    setFolder,
+    files,
     keys: context.backups.keys,
     signal: context.signal,
     onProgress: ({ doneBytes, totalBytes, file }) =>
@@ -132,10 +133,10 @@ export function readBytes(
 export async function readSet(
   context: StepContext,
   set: string,
-  setFolder: string,
+  source: SetFiles,
   by = 'backup.verify',
 ): Promise<{ readonly verified: NonNullable<Verification['verified']>; readonly reading: Text }> {
-  const { faults, files, bytes } = await readBytes(context, setFolder);
+  const { faults, files, bytes } = await readBytes(context, source);
   context.measure('faults', { label: text('measure.faults'), value: faults.length, unit: 'count' });
   const { unconfirmed } = (await context.backups.list()).find(({ id }) => id === set)?.mongo ?? {};
   return {
@@ -206,12 +207,23 @@ export const verifyThere = ({ set, to }: { readonly set: string; readonly to: st
   },
 });
 
+interface ChosenCopy {
+  readonly set: string;
+  /** The bucket that it is read from. Null or absent: a store on this machine. */
+  readonly fetchFrom?: string | null | undefined;
+}
+
+/** Opens the copy of the set that the plan chose. */
+export function openChosen({ backups, signal }: RunbookContext, { set, fetchFrom }: ChosenCopy): Promise<OpenSet> {
+  return backups.open(set, { storeId: fetchFrom, signal });
+}
+
 /** The set, giving its bytes no faster than asked for, and none while the run is paused. */
 export async function openPaced(
   context: StepContext,
-  { set, bytesPerSecond }: { readonly set: string; readonly bytesPerSecond: number | null },
+  data: ChosenCopy & { readonly bytesPerSecond: number | null },
 ): Promise<OpenSet> {
   const { untilContinued, signal } = context;
-  const pace = createPace({ bytesPerSecond, untilContinued });
-  return { ...(await context.backups.open(set)), pace: (bytes) => pace.take(bytes, signal) };
+  const pace = createPace({ bytesPerSecond: data.bytesPerSecond, untilContinued });
+  return { ...(await openChosen(context, data)), pace: (bytes) => pace.take(bytes, signal) };
 }

@@ -318,7 +318,7 @@ test('a dump that changes after it was looked at is another one', async () => {
   await symlink(folder, join(dirname(folder), 'link'));
   const set = await adopt(own, { path: join(dirname(folder), 'link') });
   const { faults } = await verifySet({
-    setFolder: await own.catalogue.folderOf(set.id),
+    files: (await own.catalogue.open(set.id)).files,
     keys: own.catalogue.keys,
     signal: new AbortController().signal,
   });

@@ -25,6 +25,7 @@ import {
 } from '../backup-bench.ts';
 import { describeDatabase } from '../backup-mongo-data.ts';
 import { consoleAfter, killWhen, startConsoleToKill, type ConsoleTarget } from '../killed-console.ts';
+import { folderFiles } from '../../../main/backup/set/set-files.ts';
 
 const servers = await testServers();
 let options: Omit<BackupBenchOptions, 'lifetime' | 'dataFolder'>;
@@ -83,7 +84,7 @@ test('a disk that fills up during the backup: an error with a way out, no set, n
   const dump = dumpMongo({
     source: { client: () => client, renew: async () => undefined },
     databases: ['shop'],
-    format: { setFolder, compression: 'gzip', pool, seal: null },
+    format: { files: folderFiles(setFolder), compression: 'gzip', pool, seal: null },
     level: 'snapshot',
     clock: systemClock,
     signal,

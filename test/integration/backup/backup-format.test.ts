@@ -121,7 +121,10 @@ test('sets of a passphrase and of another key are given the key of the profile; 
   const sets = [await bySomeKey.take({ what: 'redis' }), await sealing.take({ what: 'redis' })];
   const clear = await bench.take({ what: 'redis' });
   const bytesOf = async ({ id }: BackupSet): Promise<unknown> => {
-    const { folder, manifest } = await rotating.catalogue.open(id);
+    const {
+      files: { place: folder },
+      manifest,
+    } = await rotating.catalogue.open(id);
     return Promise.all(manifest.files.map(async ({ path }) => hash('sha256', await readFile(join(folder, path)))));
   };
   const rotating = await newBench(PASSPHRASE, { keyId: keyIdOf(key), recoveryText: texts });
@@ -146,7 +149,10 @@ test('sets of a passphrase and of another key are given the key of the profile; 
 
 test('a set of format version 1 verifies and comes back, and damage in it is found', async () => {
   const { id } = await bench.take({ compression: 'gzip' });
-  const { folder, manifest } = await bench.catalogue.open(id);
+  const {
+    files: { place: folder },
+    manifest,
+  } = await bench.catalogue.open(id);
   const files = manifest.files.map(({ chunks: _later, ...file }) => file);
   await writeFile(join(folder, 'manifest.json'), manifestText({ ...manifest, formatVersion: 1, files }));
   await verifyAndRestore(id);

@@ -32,7 +32,10 @@ before(async () => {
 });
 
 test('a set holds every user database as mongodump writes it', async () => {
-  const { folder, manifest } = await bench.catalogue.open(set.id);
+  const {
+    files: { place: folder },
+    manifest,
+  } = await bench.catalogue.open(set.id);
   assert.deepEqual(set.mongo?.databases, ['other', 'shop']);
   assert.equal(set.redis, null);
   const orders = manifest.mongo!.collections.find(({ name }) => name === 'orders')!;

@@ -17,6 +17,7 @@ import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { inEnglish } from '../../fixtures/view-words.ts';
 import { assertDone, backupBench, type BackupBench, type BackupBenchOptions } from '../backup-bench.ts';
+import { folderFiles } from '../../../main/backup/set/set-files.ts';
 
 const servers = await testServers();
 let set: MongoSetHandle;
@@ -96,7 +97,11 @@ for (const [how, passphrase, rounds] of [
     assert.deepEqual([spans[0]!.from, spans[0]!.to], [base?.mongo?.moment, slices.at(-1)!.upTo]);
     for (const { id } of slices) {
       const setFolder = await own.catalogue.oplog.folderOf(id);
-      const { faults } = await verifySet({ setFolder, keys: own.catalogue.keys, signal: new AbortController().signal });
+      const { faults } = await verifySet({
+        files: folderFiles(setFolder),
+        keys: own.catalogue.keys,
+        signal: new AbortController().signal,
+      });
       assert.deepEqual(faults, []);
     }
   });

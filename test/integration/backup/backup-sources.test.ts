@@ -12,6 +12,7 @@ import { waitFor } from '../../fixtures/wait-for.ts';
 import { inEnglish } from '../../fixtures/view-words.ts';
 import { readFile } from 'node:fs/promises';
 import { backupBench } from '../backup-bench.ts';
+import { folderFiles } from '../../../main/backup/set/set-files.ts';
 
 const servers = await testServers();
 const signal = new AbortController().signal;
@@ -33,7 +34,7 @@ test('a shard behind TLS and a password, and one whose password is wrong', async
   };
   const pool = new WorkerPool();
   servers.lifetime.add(() => pool.close());
-  const format = { setFolder, compression: 'zstd', pool, seal: null } as const;
+  const format = { files: folderFiles(setFolder), compression: 'zstd', pool, seal: null } as const;
   const dump = (password: string) =>
     dumpShard({
       socket: { ...socket, password },

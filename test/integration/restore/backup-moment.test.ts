@@ -18,6 +18,7 @@ import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
+import { folderFiles } from '../../../main/backup/set/set-files.ts';
 
 const servers = await testServers();
 const signal = new AbortController().signal;
@@ -54,7 +55,7 @@ async function dump(options: Partial<DumpMongoOptions>): Promise<Dump> {
     const dumped = await dumpMongo({
       source: { client: () => client, renew: async () => undefined },
       databases: ['shop'],
-      format: { setFolder, compression: 'gzip', pool, seal: null },
+      format: { files: folderFiles(setFolder), compression: 'gzip', pool, seal: null },
       level: 'snapshot',
       rangeBytes: 3_000_000,
       clock: systemClock,

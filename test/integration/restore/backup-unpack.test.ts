@@ -110,7 +110,10 @@ test('nothing is written over, and what does not end leaves nothing', async () =
   const nowhere = await bench.run('backup.unpack', { set: set.id, folder: join(full, 'no', 'where') }).catch(String);
   assert.match(JSON.stringify(nowhere), /is no folder/);
 
-  const { manifest, folder: setFolder } = await bench.catalogue.open(set.id);
+  const {
+    manifest,
+    files: { place: setFolder },
+  } = await bench.catalogue.open(set.id);
   const orders = manifest.mongo!.collections.find(({ name }) => name === 'orders')!;
   const stored = join(setFolder, orders.dataFile!);
   const bytes = await readFile(stored);

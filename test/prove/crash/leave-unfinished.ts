@@ -11,6 +11,7 @@ import { noteStopped, readUnfinished, writeUnfinished } from '../../../main/back
 import { PROFILE_ID } from '../../fixtures/console.ts';
 import { BACKUP_KEY, FORMER_KEY } from './console.ts';
 import type { World } from './world.ts';
+import { folderFiles } from '../../../main/backup/set/set-files.ts';
 
 const keys: BackupKeys = createBackupKeys({
   settings: { encryption: 'key', keyId: keyIdOf(BACKUP_KEY) },
@@ -20,7 +21,7 @@ const keys: BackupKeys = createBackupKeys({
 /** One, in the place of any other. */
 export async function leaveUnfinished({ store, setId }: World): Promise<void> {
   await removeUnfinished(store);
-  const { manifest } = await openSet(join(store, setId), keys);
+  const { manifest } = await openSet(folderFiles(join(store, setId)), keys);
   const redis = manifest.redis!;
   const startedMs = Date.now();
   const id = setIdOf(startedMs, String(startedMs));

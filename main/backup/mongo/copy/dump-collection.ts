@@ -2,8 +2,6 @@
 // so if the collection cannot be read as it was at the common moment.
 
 import { MongoServerError, type Document, type MongoClient, type Timestamp } from 'mongodb';
-import { rm } from 'node:fs/promises';
-import { join } from 'node:path';
 import type { Clock } from '../../../../shared/clock.ts';
 import type { SetFormat } from '../../set/file-writer.ts';
 import type { MongoApart, MongoCollectionInSet, MongoMissing, SetFile } from '../../set/manifest.ts';
@@ -141,7 +139,7 @@ async function writeByItself(found: FoundCollection, options: Options): Promise<
 
 async function write(found: FoundCollection, reading: Reading, options: DumpUnderWay): Promise<Written> {
   const { database, name, type } = found;
-  const { setFolder } = options.format;
+  const { files } = options.format;
   const metadata = await writeMetadata(options.format, found);
   const base = { database, name, type, indexes: found.indexes.length, metadataFile: metadata.path };
   if (type === 'view') {
@@ -169,12 +167,12 @@ async function write(found: FoundCollection, reading: Reading, options: DumpUnde
         (await isWhole(found, reading.at, documents, options))
       )
         return { collection: { ...base, ...content, dataFile: file.path }, files: [file, metadata] };
-      await rm(join(setFolder, file.path), { force: true });
+      await files.remove(file.path);
     }
     throw appError('conflict', 'backup.other-documents-than-can-read', { namespaceOf: namespaceOf(found) });
   } catch (error) {
     over.abort();
-    await rm(join(setFolder, metadata.path), { force: true });
+    await files.remove(metadata.path);
     throw error;
   }
 }

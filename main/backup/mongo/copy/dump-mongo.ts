@@ -1,7 +1,5 @@
 // Copies every user collection into a set, all as they were at one moment, several at a time. Changes nothing on the servers.
 
-import { rm } from 'node:fs/promises';
-import { join } from 'node:path';
 import type { Between } from '../../../../shared/model/backup.ts';
 import { errorWording } from '../../../kit/app-error.ts';
 import { atOnce } from '../../../kit/at-once.ts';
@@ -61,7 +59,7 @@ export async function dumpMongo(options: DumpMongoOptions): Promise<DumpedMongo>
       if (!(error instanceof MomentLost)) throw error;
       kept = undefined;
       options.onRestart?.(error.namespace, error.reason);
-      await rm(join(format.setFolder, MONGO_FOLDER), { recursive: true, force: true });
+      await format.files.remove(MONGO_FOLDER);
     }
   }
 }

@@ -9,6 +9,7 @@ import { WorkerPool } from '../../workers/worker-pool.ts';
 import { ContentHash } from '../bson/content-hash.ts';
 import { DocumentsDigest } from '../restore/load-collection.ts';
 import { DocumentsFile } from './write-documents.ts';
+import { folderFiles } from '../../set/set-files.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'marsad-documents-'));
 const pool = new WorkerPool();
@@ -31,7 +32,10 @@ const expected = new ContentHash();
 for (const document of documents) expected.add(document);
 
 test('every document counts once, wherever chunks end', async () => {
-  const file = await DocumentsFile.create({ setFolder: folder, compression: 'zstd', pool, seal: null }, 'a.bson');
+  const file = await DocumentsFile.create(
+    { files: folderFiles(folder), compression: 'zstd', pool, seal: null },
+    'a.bson',
+  );
   let told = 0;
   for (const reply of replies) told += (await file.write(reply)).bytes;
   const written = await file.finish();

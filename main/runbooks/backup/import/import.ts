@@ -6,6 +6,7 @@ import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
 import { sizeOf } from '../../../backup/set/manifest-figures.ts';
 import { headerOf, openSet, readSetDocument } from '../../../backup/set/open-set.ts';
+import { folderFiles } from '../../../backup/set/set-files.ts';
 import { defineRunbook, type ActStep, type CheckStep, type Step } from '../../../runbook/runbook.ts';
 import { blocked, check, field, journalledAct, timeText, wordsIn } from '../../parts.ts';
 import { copyCheck, copyInto, damagedSet, readBytes, verifyThere } from '../stored-set.ts';
@@ -27,7 +28,7 @@ export const backupImport = defineRunbook({
   async plan({ backups, profile }, { folder: typed, to: wantedTo }) {
     const folder = resolve(typed);
     const to = await backups.find(wantedTo);
-    const { manifest } = await openSet(folder, backups.keys); // without its key nobody could verify it: said now
+    const { manifest } = await openSet(folderFiles(folder), backups.keys); // without its key nobody could verify it: said now
     const { id, profileId, startedMs } = manifest;
     if (headerOf(await readSetDocument(folder)).oplog) {
       throw appError('unsupported', 'backup.slice-oplog-no-set', { id });
@@ -63,7 +64,7 @@ export const backupImport = defineRunbook({
 
 const sourceCheck = ({ set, folder }: ImportData): CheckStep =>
   check('source', async ({ backups }) => {
-    const { manifest } = await openSet(folder, backups.keys);
+    const { manifest } = await openSet(folderFiles(folder), backups.keys);
     return manifest.id === set
       ? { ok: true, text: text('source.ok', { files: manifest.files.length, bytes: sizeOf(manifest) }) }
       : blocked('backup.folder-holds-other-set', { folder, id: manifest.id });
@@ -75,7 +76,7 @@ const verifyAll = ({ set, folder }: ImportData): ActStep =>
     title: text('act.verify'),
     cancellable: true,
     async act(context) {
-      const { faults, files, bytes } = await readBytes(context, folder);
+      const { faults, files, bytes } = await readBytes(context, folderFiles(folder));
       if (faults.length > 0) throw damagedSet(set, faults);
       return text('verify.done', { files, bytes });
     },

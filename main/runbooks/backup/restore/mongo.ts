@@ -42,7 +42,7 @@ import type { ActStep, StepContext } from '../../../runbook/runbook.ts';
 import { MAJORITY, onPrimary } from '../../mongo/primary.ts';
 import { journalledAct } from '../../parts.ts';
 import { placementsOf, rememberRestored } from '../restored.ts';
-import { openPaced } from '../stored-set.ts';
+import { openChosen, openPaced } from '../stored-set.ts';
 import {
   cannotBeRenamed,
   collectionsOf,
@@ -166,7 +166,7 @@ export const loadMongo = (data: RestoreData): ActStep =>
     act: onPrimary(async (context) => {
       for (const { where, reason } of data.mongo?.leftOut ?? [])
         await context.missing(where, text(`missing.${reason}`, { where }));
-      const { manifest } = await context.backups.open(data.set);
+      const { manifest } = await openChosen(context, data);
       for (const { namespace: where, reason } of missingOf(manifest, data.mongo!))
         await context.missing(where, text('missing.notInSet', { where, reason }));
       const loaded = await loadBeside(context, data);

@@ -19,7 +19,7 @@ import { numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import type { ActStep, StepContext } from '../../../runbook/runbook.ts';
 import { journalledAct } from '../../parts.ts';
-import { openPaced } from '../stored-set.ts';
+import { openChosen, openPaced } from '../stored-set.ts';
 import type { RedisRestore, RestoreData } from './choice.ts';
 import { foreseeRedis } from './foresee.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -107,7 +107,7 @@ export const restoreRedis = (data: RestoreData): ActStep => {
       });
       for (const [index, { why, ...values }] of left.entries())
         await context.missing(`redis-${why}-${index}`, text(`redis.left.${why}`, { ...values }));
-      const modules = modulesWithMore(await context.backups.open(data.set), data.redis!);
+      const modules = modulesWithMore(await openChosen(context, data), data.redis!);
       if (modules.length > 0) {
         await context.missing('redis-modules', text('redis.left.more', { modules: modules.join(', ') }));
         await context.record('redis-in-part', true);
@@ -232,7 +232,7 @@ export const restoreFunctions = (data: RestoreData): ActStep => {
     commands: [{ where: 'Redis', command: `FUNCTION LOAD ${replaces ? 'REPLACE ' : ''}<code>` }],
     cancellable: true,
     async act(context) {
-      const set = await context.backups.open(data.set);
+      const set = await openChosen(context, data);
       try {
         const libraries = await librariesOf(set, set.manifest.redis!);
         const options = { replaces, signal: context.signal };

@@ -153,9 +153,9 @@ export const verifySlices = (data: RestoreData, { slices, upTo, after }: Replay)
     async act(context) {
       let bytes = 0;
       for (const [index, { id, link }] of slices.entries()) {
-        const { manifest, folder: setFolder } = await openSlice(context, id);
+        const { manifest, files } = await openSlice(context, id);
         const { faults, bytes: read } = await verifySet({
-          setFolder,
+          files,
           keys: context.backups.oplog.keys,
           signal: context.signal,
         });
@@ -178,7 +178,7 @@ export const verifySlices = (data: RestoreData, { slices, upTo, after }: Replay)
 async function openSlice({ backups: { oplog }, signal }: RunbookContext, id: string): Promise<OpenSet> {
   const store = await oplog.holderOf(id);
   if ((await store.folderOf(id)) === null) await store.fetch(id, { signal });
-  return oplog.open(id);
+  return oplog.open(id, { signal });
 }
 
 export const replayMongo = (data: RestoreData, replayOf: Replay): ActStep => ({

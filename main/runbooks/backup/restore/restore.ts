@@ -7,7 +7,7 @@ import type { SetStore } from '../../../backup/stores/set-store.ts';
 import { defineRunbook, type ActStep, type Step, type StepContext } from '../../../runbook/runbook.ts';
 import { mongoTargetCheck, needsOfRestore, rightsCheck } from '../../mongo/primary.ts';
 import { journalledAct, wordsIn } from '../../parts.ts';
-import { damagedSet, fetchSet, forgetFetched, readBytes, setCheck } from '../stored-set.ts';
+import { damagedSet, fetchSet, forgetFetched, openChosen, readBytes, setCheck } from '../stored-set.ts';
 import { mongoFormCheck, redisChecks } from './checks.ts';
 import { collectionsOf, targetDatabases, type RestoreData } from './choice.ts';
 import { isSomethingMissing } from './journalled.ts';
@@ -82,7 +82,7 @@ const verifyBeforeRestore = ({ set, fetchFrom, mongo, redis }: RestoreData): Act
     cancellable: true,
     async act(context) {
       const startedMs = context.clock.now();
-      const { folder: setFolder, manifest } = await context.backups.open(set);
+      const { files: source, manifest } = await openChosen(context, { set, fetchFrom });
       const shards = new Set(redis ? manifest.redis?.shards.map(({ file }) => file) : []);
       const used = new Set([
         ...(mongo
@@ -94,7 +94,7 @@ const verifyBeforeRestore = ({ set, fetchFrom, mongo, redis }: RestoreData): Act
         ...(mongo?.replay?.isOfDump ? [manifest.mongo?.dump?.oplog?.file] : []),
         ...shards,
       ]);
-      const { faults, files, bytes } = await readBytes(context, setFolder, {
+      const { faults, files, bytes } = await readBytes(context, source, {
         only: ({ path }) => used.has(path),
         // Documents are loaded beside, and compared before they count. Keys go among those in use.
         onlyBytesOf: ({ path }) => !shards.has(path),

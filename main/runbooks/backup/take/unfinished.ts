@@ -1,7 +1,6 @@
 // A part of a set while it is taken. What is finished is noted in the set itself, so that a run that fails leaves something to
 // go on from; what was cancelled, and what holds nothing finished, is removed.
 
-import { rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { AppError, isCancelled } from '../../../../shared/errors.ts';
 import { text, type Text } from '../../../../shared/text.ts';
@@ -11,6 +10,7 @@ import { sizeOnDisk } from '../../../backup/set/files.ts';
 import { checkpointOf, sizeOf } from '../../../backup/set/manifest-figures.ts';
 import { MANIFEST_FILE, type MongoInSet, type SetFile } from '../../../backup/set/manifest.ts';
 import { watchRoom, type RoomWatch } from '../../../backup/set/room.ts';
+import { folderFiles } from '../../../backup/set/set-files.ts';
 import {
   isWrittenHere,
   openPartial,
@@ -69,19 +69,23 @@ async function openAndTake(
   const seal = await sealOf(backups, set);
   const isOwn = await isWrittenHere(partialFolder(storeFolder, set.id));
   const folder = await openPartial(storeFolder, set.id, clock.now());
+  const files = folderFiles(folder);
   const header = { format: 'marsad-unfinished', formatVersion: 1, ...set, profileId: profile.id } as const;
-  const { kept, writer } = await takeOver({ folder, begin: header, seal, isOwn, signal });
+  const { kept, writer } = await takeOver({ folder, files, begin: header, seal, isOwn, signal });
   const pool = new WorkerPool(data);
   try {
     await writer.append('asked', { atMs: clock.now(), runId }, { operator, parameters: data.parameters });
     const reading = await work({
       format: (expectedBytes) => ({
-        ...{ setFolder: folder, compression: data.compression, pool, seal },
+        files,
+        compression: data.compression,
+        pool,
+        seal,
         room: watchRoom(storeFolder, expectedBytes),
       }),
       kept,
       note: writer.append,
-      clear: (part) => rm(join(folder, part), { recursive: true, force: true }),
+      clear: files.remove,
     });
     await writer.close();
     return reading;

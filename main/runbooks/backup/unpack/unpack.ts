@@ -8,6 +8,7 @@ import { someOf, text } from '../../../../shared/text.ts';
 import { shortIdOf } from '../../../backup/mongo/in-place/restore-names.ts';
 import { storeError } from '../../../backup/set/errors.ts';
 import type { Manifest } from '../../../backup/set/manifest.ts';
+import type { OpenSet } from '../../../backup/set/open-set.ts';
 import { openDocument } from '../../../backup/set/open-set.ts';
 import { requireRoom } from '../../../backup/set/room.ts';
 import { filesToUnpack, firstMissing, unpackSet } from '../../../backup/unpack-set.ts';
@@ -22,7 +23,7 @@ import {
   type VerifyStep,
 } from '../../../runbook/runbook.ts';
 import { blocked, check, field, wordsIn } from '../../parts.ts';
-import { chosenCopy, countBytes, damagedSet, fetchSet, forgetFetched, STORE_FIELD } from '../stored-set.ts';
+import { chosenCopy, countBytes, damagedSet, fetchSet, forgetFetched, openChosen, STORE_FIELD } from '../stored-set.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 interface UnpackData {
@@ -127,12 +128,12 @@ const unpack = (data: UnpackData): ActStep => ({
       : 'not-done',
   cleanUp: (context) => rm(partialOf(context, data), { recursive: true, force: true }),
   async act(context) {
-    const { set, folder, plainBytes } = data;
-    const opened = await context.backups.open(set);
+    const { folder, plainBytes } = data;
+    const opened = await openChosen(context, data);
     const partial = partialOf(context, data);
     await context.record('begun', true);
     await rm(partial, { recursive: true, force: true });
-    await verifyWhatHasNoChunks(context, set);
+    await verifyWhatHasNoChunks(context, opened);
     await mkdir(partial, { mode: 0o700 }).catch((error: unknown) => {
       throw storeError(error, partial);
     });
@@ -152,15 +153,14 @@ const unpack = (data: UnpackData): ActStep => ({
 });
 
 /** Files of format version 1 are checked as a whole, before anything of them is used. */
-async function verifyWhatHasNoChunks({ backups, signal }: StepContext, set: string): Promise<void> {
-  const setFolder = await backups.folderOf(set);
+async function verifyWhatHasNoChunks({ backups, signal }: StepContext, { files, manifest }: OpenSet): Promise<void> {
   const { faults } = await verifySet({
-    setFolder,
+    files,
     keys: backups.keys,
     only: ({ chunks }) => chunks === undefined,
     signal,
   });
-  if (faults.length > 0) throw damagedSet(set, faults);
+  if (faults.length > 0) throw damagedSet(manifest.id, faults);
 }
 
 /** Only onto nothing, or onto a folder that is empty. */

@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
+import { folderFiles } from '../../../backup/set/set-files.ts';
 import { defineRunbook, type ActStep, type Step } from '../../../runbook/runbook.ts';
 import { field, journalledAct, wordsIn } from '../../parts.ts';
 import { chosenCopy, damagedSet, fetchSet, forgetFetched, readSet, STORE_FIELD } from '../stored-set.ts';
@@ -62,7 +63,7 @@ function readEverything({ set, store: storeId }: VerifyData): ActStep {
     async act(context) {
       const store = storeId === undefined ? await context.backups.holderOf(set) : await context.backups.find(storeId);
       const setFolder = (await store.folderOf(set)) ?? (await context.backups.folderOf(set));
-      const { verified, reading } = await readSet(context, set, setFolder);
+      const { verified, reading } = await readSet(context, set, folderFiles(setFolder));
       const written = store.learn(set, { verified });
       if (!verified.ok) {
         await written.catch(() => undefined); // a store that cannot be written must not hide the damage

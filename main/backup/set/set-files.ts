@@ -1,0 +1,132 @@
+// The files of one set, wherever they lie. Everything that reads or writes a set does so through this handle, so a folder and a bucket are
+// the same to it. Paths use `/` and are relative to the set.
+
+import { createHash } from 'node:crypto';
+import { mkdir, open, rm, stat } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { openPlain } from '../../kit/files/plain-file.ts';
+import { storeError } from './errors.ts';
+import { requireOnlyFiles, sizeOnDisk, type LocalFile } from './files.ts';
+import { readManifestText, type SetFile } from './manifest.ts';
+
+export interface SetFiles {
+  /** The last part of `place`. Of a complete set it is the id. */
+  readonly name: string;
+  /** A folder, or `s3://bucket/prefix/id`. */
+  readonly place: string;
+  /** The size of every file by its path. Throws `not_found`, and `damaged` if a folder holds anything but files and folders. */
+  sizes(): Promise<ReadonlyMap<string, number>>;
+  /** Throws `not_found`, `damaged`, `limited`. */
+  manifestText(): Promise<string>;
+  /**
+   * Reads on from byte `from`, and yields one buffer for each of `lengths`, which the caller owns. Where the file ends early, the buffers
+   * are shorter or empty. Throws `not_found`.
+   */
+  read(path: string, from: number, lengths: readonly number[]): AsyncGenerator<Buffer>;
+  /** `expectedBytes`: about the most that will be written, if that is known. Throws `conflict` if the file exists. */
+  create(path: string, expectedBytes?: number): Promise<FileSink>;
+  /** Removes a file, or a folder with everything in it. It need not exist. */
+  remove(path: string): Promise<void>;
+  /** The paths of those files that are still as they were written. */
+  intact(files: readonly SetFile[], signal: AbortSignal): Promise<ReadonlySet<string>>;
+}
+
+/** A file that is written in order. */
+export interface FileSink {
+  /** The caller may reuse `bytes`, and call again, once it has resolved. */
+  write(bytes: Uint8Array): Promise<void>;
+  /** `sha256`: of all that was written, in hex. */
+  finish(sha256: string): Promise<void>;
+  /** Removes what was written. */
+  abandon(): Promise<void>;
+}
+
+const PIECE_BYTES = 1024 * 1024;
+
+/** The stored bytes of a file, up to the size that it should have. */
+export function readStored(files: SetFiles, { path, sizeBytes }: LocalFile): AsyncGenerator<Buffer> {
+  const length = Math.ceil(sizeBytes / PIECE_BYTES);
+  const lengths = Array.from({ length }, (_, index) => Math.min(PIECE_BYTES, sizeBytes - index * PIECE_BYTES));
+  return files.read(path, 0, lengths);
+}
+
+export function folderFiles(folder: string): SetFiles {
+  const files: SetFiles = {
+    name: basename(folder),
+    place: folder,
+    async sizes() {
+      const paths = await requireOnlyFiles(folder).catch(failIn(folder));
+      const sizes = await Promise.all(paths.map(async (path) => [path, await sizeOnDisk(join(folder, path))] as const));
+      return new Map(sizes.filter(([, size]) => size >= 0));
+    },
+    async manifestText() {
+      await requireOnlyFiles(folder).catch(failIn(folder));
+      return readManifestText(folder);
+    },
+    read: (path, from, lengths) => readPieces(folder, path, from, lengths),
+    create: (path) => createFile(folder, path).catch(failIn(path)),
+    remove: (path) => rm(join(folder, path), { recursive: true, force: true }),
+    async intact(wanted, signal) {
+      const found = new Set<string>();
+      for (const file of wanted) {
+        // A file that cannot be read is not what was written.
+        if (await isIntact(file, signal).catch(() => false)) found.add(file.path);
+        signal.throwIfAborted();
+      }
+      return found;
+    },
+  };
+
+  async function isIntact(file: SetFile, signal: AbortSignal): Promise<boolean> {
+    if ((await stat(join(folder, file.path))).size !== file.sizeBytes) return false;
+    const hash = createHash('sha256');
+    for await (const bytes of readStored(files, file)) {
+      signal.throwIfAborted();
+      hash.update(bytes);
+    }
+    return hash.digest('hex') === file.sha256;
+  }
+
+  return files;
+}
+
+const failIn =
+  (path: string) =>
+  (error: unknown): never => {
+    throw storeError(error, path);
+  };
+
+async function* readPieces(folder: string, path: string, from: number, lengths: readonly number[]) {
+  const handle = await openPlain(join(folder, path)).catch(failIn(path));
+  try {
+    let at = from;
+    for (const length of lengths) {
+      const bytes = Buffer.allocUnsafe(length);
+      const { bytesRead } = await handle.read(bytes, 0, length, at).catch(failIn(path));
+      at += length;
+      yield bytes.subarray(0, bytesRead);
+    }
+  } finally {
+    await handle.close();
+  }
+}
+
+async function createFile(folder: string, path: string): Promise<FileSink> {
+  const target = join(folder, path);
+  await mkdir(dirname(target), { recursive: true, mode: 0o700 });
+  const handle = await open(target, 'wx', 0o600);
+  return {
+    async write(bytes) {
+      for (let at = 0; at < bytes.length;) at += (await handle.write(bytes, at).catch(failIn(path))).bytesWritten;
+    },
+    finish: () =>
+      handle
+        .sync()
+        .finally(() => handle.close())
+        .catch(failIn(path)),
+    async abandon() {
+      await handle.close().catch(() => undefined);
+      await rm(target, { force: true });
+    },
+  };
+}
