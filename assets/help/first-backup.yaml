@@ -24,5 +24,7 @@ trouble:
     ar: توقفت في منتصفها. تظهر على أنها غير مكتملة، لا على أنها نسخة. أكملها عبر **متابعة نسخة احتياطية غير مكتملة** أو احذفها.
   - en: The user may not read a database. The backup stops before it begins. Grant the right, or choose to leave that database out.
     ar: لا يحق للمستخدم قراءة إحدى قواعد البيانات. يتوقف النسخ قبل أن يبدأ. امنح الصلاحية، أو اختر استثناء تلك القاعدة.
+  - en: The backup is empty or much smaller than before. Old backups are not deleted meanwhile. Restore what was lost, or run **Accept a smaller backup**.
+    ar: النسخة فارغة أو أصغر بكثير من السابق. لا تُحذف النسخ القديمة في هذه الأثناء. استعد ما فُقد، أو نفّذ **قبول نسخة احتياطية أصغر**.
 next: [prove-backup, schedule]
 more: [docs/backups.md#taking-one]

@@ -2,6 +2,7 @@
 // with copies.
 
 import { isAbsolute, join } from 'node:path';
+import { withShrinks } from '../../shared/backups/shrink.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { AppError } from '../../shared/errors.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
@@ -116,13 +117,14 @@ function openCatalogue(options: PartOptions, keys: BackupKeys): SetCatalogue {
     const sets: Record<string, BackupSet> = {};
     for (const { state, sets: stored } of readings) {
       for (const { header, learnt } of stored) {
-        const copy = { store: state.id, ...learnt };
-        const before = sets[header.id];
-        sets[header.id] = before
-          ? { ...before, copies: [...before.copies, copy] }
-          : { ...toBackupSet(header, state.id, learnt), copies: [copy] };
+        const { accepted, ...checks } = learnt;
+        const set = sets[header.id] ?? { ...toBackupSet(header, state.id, learnt), copies: [] };
+        const isLatest = accepted !== undefined && accepted.atMs > (set.accepted?.atMs ?? -1);
+        const copies = [...set.copies, { store: state.id, ...checks }];
+        sets[header.id] = { ...set, copies, ...(isLatest && { accepted }) };
       }
     }
+    for (const set of withShrinks(Object.values(sets))) sets[set.id] = set;
     const states = await Promise.all(readings.map(withWayOn));
     const inOrder = profile.stores.flatMap(({ id }) => states.filter((state) => state.id === id));
     return { stores: Object.fromEntries(inOrder.map((state) => [state.id, state])), sets };

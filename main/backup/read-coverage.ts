@@ -2,9 +2,9 @@
 
 import type { MongoClient } from 'mongodb';
 import type { Clock } from '../../shared/clock.ts';
-import { coverageOf } from '../../shared/backups/coverage.ts';
-import { compareMoments, later, type Moment } from '../../shared/backups/moment.ts';
-import { holdsAll, type BackupSet, type BackupStoreState } from '../../shared/model/backup.ts';
+import { baseOf, coverageOf } from '../../shared/backups/coverage.ts';
+import { compareMoments, later } from '../../shared/backups/moment.ts';
+import type { BackupSet, BackupStoreState } from '../../shared/model/backup.ts';
 import type { BaseSet, Coverage, Slice } from '../../shared/model/coverage.ts';
 import { withinTime } from '../kit/within-time.ts';
 import type { BackupCatalogue, SetCatalogue } from './catalogue.ts';
@@ -65,14 +65,7 @@ function slicesOf(sets: readonly BackupSet[], profileId: string): readonly Saved
   );
 }
 
-function baseOf(id: string, moment: Moment, mongo: Pick<BackupSet, 'mongo'>['mongo']): BaseSet {
-  return { id, moment, ...(!holdsAll({ mongo }) && { lacks: true }) };
-}
-
-/** Sets that show one moment of MongoDB and are not known to be damaged. */
+/** Sets that the oplog can be replayed on, and that are not known to be damaged. */
 export function basesOf(sets: readonly BackupSet[], profileId: string): readonly BaseSet[] {
-  return sets.flatMap(({ id, mongo, verified, profileId: of }) => {
-    const moment = mongo?.moment;
-    return of === profileId && moment && verified?.ok !== false ? [baseOf(id, moment, mongo)] : [];
-  });
+  return sets.flatMap((set) => (set.profileId === profileId && set.verified?.ok !== false && baseOf(set)) || []);
 }

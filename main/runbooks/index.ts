@@ -7,6 +7,7 @@ import { appsDeploy } from './apps/deploy/deploy.ts';
 import { appsDrain } from './apps/drain/drain.ts';
 import { appsLoad } from './apps/load/load.ts';
 import { appsUndrain } from './apps/undrain/undrain.ts';
+import { backupAcceptSize } from './backup/accept-size/accept-size.ts';
 import { backupAdoptDump } from './backup/adopt-dump/adopt-dump.ts';
 import { backupCopy } from './backup/copy/copy.ts';
 import { backupCutBack } from './backup/cut-back/cut-back.ts';
@@ -137,6 +138,7 @@ export const library: readonly Runbook[] = [
   backupAdoptDump,
   backupUnpack,
   backupRetain,
+  backupAcceptSize,
   backupRotateKey,
   mongoArchive,
   mongoTryIndex,

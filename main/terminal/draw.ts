@@ -49,7 +49,10 @@ export function drawIn(language: Language): Draw {
     const { key, values = {} } = typeof text === 'string' ? { key: text } : text;
     // Finished sentences bring their own isolates.
     const made = key === 'words' ? printableText : printable;
-    const safe = Object.entries(values).map(([name, value]) => [name, typeof value === 'string' ? made(value) : value]);
+    const safe = Object.entries(values).map(([name, value]) => {
+      if (typeof value === 'object') return [name, { ...value, [language]: printableText(value[language]) }];
+      return [name, typeof value === 'string' ? made(value) : value];
+    });
     return sayIn(WORDS[language], { key, values: Object.fromEntries(safe) }, language);
   };
   /** In Arabic, what stands side by side in a line would change places. */

@@ -1,9 +1,21 @@
 // Sets and slices → spans that can be restored, with the gaps between them. Pure: the same answer for the screen, the command
 // line, the plan of a restore, and whoever wants to know which slice needs which.
 
+import { holdsAll, type BackupSet } from '../model/backup.ts';
+import { inconsistencyOf } from './marks.ts';
 import { compareMoments, later } from './moment.ts';
 import type { Moment } from './moment.ts';
 import type { BaseSet, Coverage, Gap, RestoreAnswer, Slice, Span } from '../model/coverage.ts';
+
+/**
+ * Null unless the set is of one point in time. The exception is an older set in which only capped collections were read later: the
+ * replay allows for those, and the slices that were saved after such a set must stay usable.
+ */
+export function baseOf(set: BackupSet): BaseSet | null {
+  const reason = inconsistencyOf(set, 'mongo');
+  if (!set.mongo?.moment || (reason !== undefined && reason !== 'capped')) return null;
+  return { id: set.id, moment: set.mongo.moment, ...(!holdsAll(set) && { lacks: true }) };
+}
 
 /** `slices` in any order, each once. A slice whose chain does not reach back to a set helps nobody. */
 export function coverageOf(sets: readonly BaseSet[], slices: readonly Slice[]): Coverage {

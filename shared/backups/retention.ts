@@ -1,11 +1,13 @@
 // Which sets of a store stay and which go, by the store's rule and by what must never be lost: one decision, for the plan, the
 // removal itself and the screen. Pure; it knows neither folders nor buckets.
 
-import { answerFor, coverageOf } from './coverage.ts';
-import { holdsAll, type BackupSet, type SetCopy } from '../model/backup.ts';
+import { answerFor, baseOf, coverageOf } from './coverage.ts';
+import { holdsAll, newestFirst, type BackupSet, type SetCopy } from '../model/backup.ts';
 import type { Slice } from '../model/coverage.ts';
 import type { Profile, Retention } from '../model/profile.ts';
+import { inconsistencyOf, SIDES, type Side } from './marks.ts';
 import { compareMoments, earlier, momentOfMs } from './moment.ts';
+import { holdsOn, isAcceptedFor, withShrinks, type Hold } from './shrink.ts';
 
 /** What a set stays for: a part of the store's rule, or because it must not be lost. */
 export type Keeper = 'days' | 'count' | 'daily' | 'weekly' | 'monthly' | 'yearly' | Guard;
@@ -13,10 +15,12 @@ export type Keeper = 'days' | 'count' | 'daily' | 'weekly' | 'monthly' | 'yearly
  * `newest`: the newest set of the store that is not known to be damaged, and where no majority confirmed it, the newest of those that
  * one did. `verified`: the newest of the store that was read whole, one that was confirmed before others.
  * `proven`: the newest of all that a restore was compared equal of. `needed`: the moments of the store's days cannot all be restored without it.
+ * `consistent`: the newest of the store that is of one point in time. `held`: a set of the same side shrank, and nobody has accepted that.
+ * `accepted`: it carries the acceptance without which later sets would count as shrunk again.
  */
-export type Guard = 'newest' | 'verified' | 'proven' | 'needed';
+export type Guard = (typeof GUARDS)[number];
 
-const GUARDS: readonly Keeper[] = ['newest', 'verified', 'proven', 'needed'] satisfies readonly Guard[];
+const GUARDS = ['newest', 'verified', 'proven', 'needed', 'consistent', 'held', 'accepted'] as const;
 
 export interface SetFate {
   readonly set: BackupSet;
@@ -31,24 +35,26 @@ export interface StoreFates {
   readonly rule: Retention;
   /** Newest first; only sets of this profile. */
   readonly fates: readonly SetFate[];
+  readonly holds: readonly Hold[];
 }
 
 const DAY_MS = 86_400_000;
 
 /** Of every store that has a rule; the others keep everything. `sets`, `slices`: of all stores. */
 export function retentionOf(
-  { id: profileId, stores }: Pick<Profile, 'id' | 'stores'>,
+  profile: Pick<Profile, 'id' | 'stores' | Side>,
   sets: readonly BackupSet[],
   slices: readonly Slice[],
   nowMs: number,
 ): readonly StoreFates[] {
+  const { id: profileId, stores } = profile;
   const own = sets
     .filter((set) => set.profileId === profileId)
     .sort((a, b) => b.startedMs - a.startedMs || (a.id < b.id ? 1 : -1));
   const proven = own.find((set) => set.copies.some((copy) => copy.proven !== null && isSound(copy)));
-  const keepers = new Map(
-    stores.map(({ id, keep }) => [id, keep ? keepersOf(heldIn(id, own), keep, proven, slices, nowMs) : null] as const),
-  );
+  const holds = holdsOn(own, profileId);
+  const known = { own, proven, holds, slices, nowMs, sides: SIDES.filter((side) => profile[side] !== undefined) };
+  const keepers = new Map(stores.map(({ id, keep }) => [id, keep ? keepersOf(heldIn(id, own), keep, known) : null]));
   const stays = (storeId: string, setId: string): boolean => keepers.get(storeId)?.get(setId)?.length !== 0;
   return stores.flatMap(({ id, keep }) => {
     if (keep === undefined) return [];
@@ -59,20 +65,22 @@ export function retentionOf(
         copy.store !== id && isSound(copy) && stays(copy.store, set.id) ? [copy.store] : [],
       ),
     }));
-    return [{ store: id, rule: keep, fates }];
+    return [{ store: id, rule: keep, fates, holds }];
   });
 }
 
 /**
  * Slices of a store that no moment of its days is restored with: those that end before the set `setNeededFor` names, or before
  * the days themselves where no set does. A rule without days keeps them from the oldest set that stays. The last slice always
- * stays: the next one goes on from it. Oldest first.
+ * stays: the next one goes on from it. None goes while a set of MongoDB is held. Oldest first.
  */
 export function slicesOver({ rule, fates }: StoreFates, slices: readonly Slice[], nowMs: number): readonly Slice[] {
+  if (fates.some(({ set, keptBy }) => set.mongo !== null && keptBy.includes('held'))) return [];
   const inOrder = [...slices].sort((a, b) => compareMoments(a.upTo, b.upTo));
-  const bases = fates.flatMap(({ set: { mongo }, keptBy }) =>
-    mongo?.moment ? [{ moment: mongo.moment, keptBy }] : [],
-  );
+  const bases = fates.flatMap(({ set, keptBy }) => {
+    const base = baseOf(set);
+    return base === null ? [] : [{ moment: base.moment, keptBy }];
+  });
   const ofDays = rule.days === undefined ? undefined : momentOfMs(nowMs - rule.days * DAY_MS);
   const staying = bases.filter((base) => !goes(base)).map(({ moment }) => moment);
   const first =
@@ -88,7 +96,7 @@ export function goes({ keptBy }: Pick<SetFate, 'keptBy'>): boolean {
 
 /** Its time is over by the rule, and still it stays. */
 export function isGuarded({ keptBy }: Pick<SetFate, 'keptBy'>): boolean {
-  return !goes({ keptBy }) && keptBy.every((keeper) => GUARDS.includes(keeper));
+  return !goes({ keptBy }) && keptBy.every((keeper) => GUARDS.some((guard) => guard === keeper));
 }
 
 /** The moment a set brings back: of MongoDB where it has one, else when it was begun. */
@@ -106,9 +114,7 @@ function setNeededFor(
   slices: readonly Slice[],
   nowMs: number,
 ): string | null {
-  const bases = sets.flatMap(({ id, mongo }) =>
-    mongo?.moment ? [{ id, moment: mongo.moment, ...(!holdsAll({ mongo }) && { lacks: true as const }) }] : [],
-  );
+  const bases = sets.flatMap((set) => baseOf(set) ?? []);
   const answer = answerFor(coverageOf(bases, slices), momentOfMs(nowMs - days * DAY_MS));
   return answer.possible ? answer.point.set.id : null;
 }
@@ -131,45 +137,104 @@ function isSound({ verified, drill }: SetCopy): boolean {
   return verified?.ok !== false && drill?.ok !== false;
 }
 
+/** What is known beyond one store. */
+interface Known {
+  /** The sets of the profile in all stores. */
+  readonly own: readonly BackupSet[];
+  readonly proven: BackupSet | undefined;
+  readonly holds: readonly Hold[];
+  readonly slices: readonly Slice[];
+  /** The kinds of servers that the profile has now. */
+  readonly sides: readonly Side[];
+  readonly nowMs: number;
+}
+
 /** `held`: newest first. */
-function keepersOf(
-  held: readonly Held[],
-  rule: Retention,
-  proven: BackupSet | undefined,
-  slices: readonly Slice[],
-  nowMs: number,
-): ReadonlyMap<string, readonly Keeper[]> {
+function keepersOf(held: readonly Held[], rule: Retention, known: Known): ReadonlyMap<string, readonly Keeper[]> {
+  const { proven, holds, slices, sides, nowMs } = known;
   const kept = new Map<string, Keeper[]>(held.map(({ set }) => [set.id, []]));
-  const keep = (found: Held | undefined, by: Keeper): void => void (found && kept.get(found.set.id)?.push(by));
+  const keep = (by: Keeper, found: readonly (Held | undefined)[]): void => {
+    for (const each of new Set(found)) if (each) kept.get(each.set.id)?.push(by);
+  };
+  const withId = (id: string | null | undefined) => held.filter(({ set }) => set.id === id);
   // What is known to be damaged takes nobody's place; only its days keep it, to be looked at.
   const sound = held.filter(({ copy }) => isSound(copy));
+  // The rule also applies to each side by itself: neither a set of Redis alone nor an adopted dump takes the place of a backup of MongoDB.
+  const takenOf = (side: Side) => sound.filter(({ set }) => set[side] !== null && !set.isAdopted);
+  const fromEach = (choose: (series: readonly Held[]) => readonly (Held | undefined)[]) =>
+    [sound, ...sides.map(takenOf)].flatMap(choose);
 
-  if (rule.days !== undefined)
-    for (const each of held) if (each.set.startedMs > nowMs - rule.days * DAY_MS) keep(each, 'days');
-  for (const each of sound.slice(0, rule.count ?? 0)) keep(each, 'count');
-  for (const period of ['daily', 'weekly', 'monthly', 'yearly'] as const)
-    for (const each of newestOfEach(sound, PERIODS[period]).slice(0, rule[period] ?? 0)) keep(each, period);
-
-  // An election may take back what is unconfirmed, and a set may lack what could not be read.
-  const whole = sound.filter(({ set }) => set.mongo?.unconfirmed !== true && holdsAll(set));
-  for (const each of new Set([sound[0], whole[0]])) keep(each, 'newest');
-  keep(
-    [...whole, ...sound].find(({ copy }) => copy.verified?.ok === true),
-    'verified',
-  );
-  keep(
-    held.find(({ set }) => set.id === proven?.id),
-    'proven',
-  );
-  if (rule.days !== undefined) {
-    const ofSound = sound.map(({ set }) => set);
-    const needed = setNeededFor(rule.days, ofSound, slices, nowMs);
+  const { days, count = 0 } = rule;
+  if (days !== undefined)
     keep(
-      held.find(({ set }) => set.id === needed),
-      'needed',
+      'days',
+      held.filter(({ set }) => set.startedMs > nowMs - days * DAY_MS),
     );
-  }
+  keep(
+    'count',
+    fromEach((series) => series.slice(0, count)),
+  );
+  for (const period of ['daily', 'weekly', 'monthly', 'yearly'] as const)
+    keep(
+      period,
+      fromEach((series) => newestOfEach(series, PERIODS[period]).slice(0, rule[period] ?? 0)),
+    );
+
+  keep(
+    'newest',
+    fromEach((series) => [series[0], series.find(isWhole)]),
+  );
+  keep(
+    'verified',
+    fromEach((series) => [[...series.filter(isWhole), ...series].find(({ copy }) => copy.verified?.ok)]),
+  );
+  keep('proven', withId(proven?.id));
+  if (days !== undefined)
+    keep(
+      'needed',
+      withId(
+        setNeededFor(
+          days,
+          sound.map(({ set }) => set),
+          slices,
+          nowMs,
+        ),
+      ),
+    );
+  keep(
+    'consistent',
+    sides.map((side) => displacedConsistent(takenOf(side), side)),
+  );
+  keep(
+    'held',
+    held.filter(({ set }) => holds.some(({ side }) => set[side] !== null)),
+  );
+  const going = held.filter(({ set }) => kept.get(set.id)?.length === 0);
+  keep('accepted', neededAcceptances(going, known));
   return kept;
+}
+
+/** An election may take back what is unconfirmed, and a set may lack what could not be read. */
+function isWhole({ set }: Held): boolean {
+  return set.mongo?.unconfirmed !== true && holdsAll(set);
+}
+
+/** The last consistent set of a side, unless it stays as the newest anyway. One that lacks nothing comes first. */
+function displacedConsistent(series: readonly Held[], side: Side): Held | undefined {
+  const consistent = series.filter(({ set }) => inconsistencyOf(set, side) === undefined);
+  const last = consistent.find(isWhole) ?? consistent[0];
+  return last === series[0] || last === series.find(isWhole) ? undefined : last;
+}
+
+/** Those of `going` that carry the last acceptance of a side, if the sets that remain would start a hold without them. */
+function neededAcceptances(going: readonly Held[], { own, holds }: Known): readonly Held[] {
+  const last = SIDES.map((side) => newestFirst(own).find((set) => isAcceptedFor(set, side)));
+  const carriers = going.filter(({ set }) => last.includes(set));
+  if (carriers.length === 0) return [];
+  // A copy in another store remains, but the acceptance must not depend on it: that store may be cleaned up next.
+  const gone = new Set(going.filter(({ set }) => set.copies.length === 1 || set.accepted).map(({ set }) => set));
+  const remaining = withShrinks(own.filter((set) => !gone.has(set)));
+  return holdsOn(remaining, own[0]!.profileId).length > holds.length ? carriers : [];
 }
 
 /** In UTC: the same wherever the console runs. A week is named by its Monday. */

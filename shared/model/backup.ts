@@ -1,6 +1,7 @@
 // A backup set as the console lists it. The manifest (the truth on disk) is in main/backup; this is what screens need of it.
 
 import type { ErrorCode } from '../errors.ts';
+import type { Inconsistency, Omission, SetSizes, Shrink, Side } from '../backups/marks.ts';
 import type { Moment } from '../backups/moment.ts';
 import type { Wording } from '../text.ts';
 import type { SlotRange } from '../slots.ts';
@@ -67,6 +68,17 @@ export interface BackupSet {
   } | null;
   /** Of a slice of the oplog, which holds neither. Slices are not among the sets. */
   readonly oplog?: SliceHeader;
+  /** Why it is not of one point in time: at most one reason for each side. Absent: it is consistent. */
+  readonly inconsistent?: readonly Inconsistency[] | undefined;
+  /** Absent in encrypted sets of older versions, as is `sizes`. */
+  readonly leftOut?: readonly Omission[] | undefined;
+  readonly sizes?: SetSizes | undefined;
+  /** It was made of files that somebody brought, not read from the servers of its profile. */
+  readonly isAdopted?: true | undefined;
+  /** Where it is empty or much smaller than earlier sets. The catalogue works this out from all sets; it is not stored. */
+  readonly shrinks?: readonly Shrink[];
+  /** From whichever copy has one. */
+  readonly accepted?: SizeAcceptance | undefined;
   /** Last verification of this very content. Null: never verified. */
   readonly verified: {
     readonly atMs: number;
@@ -80,6 +92,15 @@ export interface BackupSet {
   readonly proven: { readonly atMs: number; readonly by: string; readonly tookMs: number } | null;
   /** Last restore drill that came to a verdict. */
   readonly drill: DrillVerdict | null;
+}
+
+/** Somebody said that a set is rightly as small as it is. Later sets are compared with it, and no longer with those before it. */
+export interface SizeAcceptance {
+  readonly atMs: number;
+  /** Operator. */
+  readonly by: string;
+  readonly runId: string;
+  readonly sides: readonly Side[];
 }
 
 /** What a restore drill found: the set restored into servers of its own, and compared. Bears no name of anything in the set. */

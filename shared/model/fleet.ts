@@ -1,5 +1,6 @@
 // The one snapshot everything is joined into, and its tables. It travels as `fleet.watch`.
 
+import type { Inconsistency, Side } from '../backups/marks.ts';
 import { AppError, type ErrorCode } from '../errors.ts';
 import type { Text } from '../text.ts';
 import type { AppServer } from './app-tier.ts';
@@ -23,6 +24,10 @@ export interface BackupSummary {
   readonly lastSetMs: number | null;
   readonly lastVerifiedMs: number | null;
   readonly totalBytes: number;
+  /** The sides of which a set is empty or much smaller, and not accepted. */
+  readonly shrunk: readonly Side[];
+  /** Why the newest set of a side is not consistent. */
+  readonly inconsistent: readonly Inconsistency[];
   /** A set being written now. */
   readonly running: boolean;
 }

@@ -10,11 +10,15 @@ import {
   type LeftCollections,
   type RestoreLeft,
 } from '../model/backup.ts';
-import type { Health } from '../model/health.ts';
+import type { BackupSummary } from '../model/fleet.ts';
+import { worse, type Health } from '../model/health.ts';
 import { heldElsewhere, restorability, restorableFacts } from '../model/restorable.ts';
+import { inconsistencyWords, leftOutWords, shrinksWords, shrinkWords } from '../backups/mark-words.ts';
+import { isInherent, SIDE_NAMES, sideOf } from '../backups/marks.ts';
+import { openShrinks } from '../backups/shrink.ts';
 import { goes, type StoreFates } from '../backups/retention.ts';
 import { roundedAge, type Text, wordsText } from '../text.ts';
-import { counted, pick, toneOf, viewText, type Columns, type Fact, type Shown } from './view.ts';
+import { counted, pick, toneOf, viewText, type Columns, type Fact, type Shown, type ViewKey } from './view.ts';
 
 export type BackupsView = ReturnType<typeof backupsView>;
 
@@ -26,7 +30,10 @@ export function backupsView(state: BackupsState, nowMs: number, proofDays: numbe
     stores: Object.values(state.stores),
     sets,
     /** Of the newest. */
-    promise: facts === undefined ? null : { ...facts, state: restorability(facts, nowMs, proofDays) },
+    promise:
+      facts === undefined
+        ? null
+        : { ...facts, state: restorability(facts, nowMs, proofDays), inconsistent: sets[0]?.inconsistent ?? [] },
     lastProven: sets.find((set) => restorability(restorableFacts(set), nowMs, proofDays) === 'proven')?.id ?? null,
     heldElsewhere: elsewhere && { part: elsewhere.part, set: elsewhere.last.id },
   };
@@ -53,10 +60,64 @@ export function promiseWords(
       : [viewText(`promise.lacks.${elsewhere.part}`, { moment: restorableFacts(byId(elsewhere.set)).momentMs })]),
   ];
   const health = { proven: 'healthy', stale: 'attention', never: 'unknown', failed: 'critical' } as const;
+  const newest = byId(promise.set);
+  const marks = [
+    ...openShrinks(newest)
+      .slice(0, 1)
+      .map((shrink) => viewText('promise.shrunk', { what: shrinkWords(shrink) })),
+    ...promise.inconsistent.map((reason) => viewText('promise.inconsistent', { why: inconsistencyWords(reason) })),
+  ];
   return {
-    health: state === 'proven' && remarks.length > 0 ? 'attention' : health[state],
-    words: [sentence, ...remarks],
+    health: worse(state === 'proven' && remarks.length > 0 ? 'attention' : health[state], healthOfMarks(newest)),
+    words: [sentence, ...marks, ...remarks],
   };
+}
+
+function healthOfMarks(set: BackupSet): Health {
+  return openShrinks(set).length > 0 ? 'attention' : healthOfConsistency(set);
+}
+
+/** Where no backup of these servers could be better, the set is neither called healthy nor made an alarm. */
+function healthOfConsistency({ inconsistent = [] }: BackupSet): Health {
+  if (inconsistent.length === 0) return 'healthy';
+  return inconsistent.every(isInherent) ? 'unknown' : 'attention';
+}
+
+export interface MarkSection {
+  readonly title: ViewKey;
+  /** `unknown`: plain information. */
+  readonly health: Health;
+  readonly lines: readonly Text[];
+}
+
+/** What the details of a set say about its marks. Sections without a line are left out. */
+export function markSections(set: BackupSet): readonly MarkSection[] {
+  const { shrinks = [], inconsistent = [], accepted } = set;
+  const isOpen = openShrinks(set).length > 0;
+  const acceptance = accepted
+    ? [viewText('mark.accepted', { by: accepted.by, at: accepted.atMs })]
+    : shrinks.slice(0, 1).map(() => viewText('mark.acceptedLater'));
+  const sections: readonly MarkSection[] = [
+    {
+      title: 'mark.shrunk.title',
+      health: isOpen ? 'attention' : 'unknown',
+      lines: [...shrinksWords(isOpen ? openShrinks(set) : shrinks).map(wordsText), ...(isOpen ? [] : acceptance)],
+    },
+    {
+      title: 'mark.inconsistent.title',
+      health: healthOfConsistency(set),
+      lines: inconsistent.map(inconsistencyWords).map(wordsText),
+    },
+    { title: 'mark.leftOut.title', health: 'unknown', lines: leftOutWords(set).map(wordsText) },
+  ];
+  return sections.filter(({ lines }) => lines.length > 0);
+}
+
+/** For the board, which has a problem only where another backup could be better. */
+export function boardNotices(summary: BackupSummary | null): readonly Text[] {
+  return (summary?.inconsistent ?? []).map((reason) =>
+    viewText('backup.inconsistent', { kind: SIDE_NAMES[sideOf(reason)], why: inconsistencyWords(reason) }),
+  );
 }
 
 /** What can be said of a set, the strongest first. */
@@ -71,6 +132,25 @@ export function trustOf({ verified, proven, drill }: Pick<BackupSet, 'verified' 
 
 export function healthOfTrust(trust: Trust): Health {
   return ({ proven: 'healthy', verified: 'healthy', unverified: 'unknown', damaged: 'critical' } as const)[trust];
+}
+
+/** How far the set was checked, together with its marks: a restore that compares equal does not make up for those. */
+export function standingOf(set: BackupSet): { readonly health: Health; readonly words: readonly Text[] } {
+  const trust = trustOf(set);
+  return {
+    health: worse(healthOfTrust(trust), healthOfMarks(set)),
+    words: [viewText(`trust.${trust}`), ...markWords(set)],
+  };
+}
+
+/** The marks of a set in a word or two each, for lists. */
+export function markWords(set: BackupSet): readonly Text[] {
+  const [shrink] = openShrinks(set);
+  const isEmpty = (set.mongo?.documents ?? 0) + (set.redis?.keys ?? 0) === 0;
+  return [
+    ...(shrink ? [viewText(isEmpty ? 'mark.empty' : 'mark.shrunk')] : []),
+    ...(set.inconsistent ? [viewText('mark.inconsistent')] : []),
+  ];
 }
 
 export function countTrust(sets: readonly BackupSet[]) {
@@ -150,8 +230,8 @@ const COLUMNS: Columns<SetRow> = {
   redis: { title: 'backup.redis', value: ({ redis }) => redis && counted('keys', redis.keys) },
   trust: {
     title: 'backup.checked',
-    value: ({ trust }) => viewText(`trust.${trust}`),
-    tone: ({ trust }) => toneOf(healthOfTrust(trust)),
+    value: (set) => standingOf(set).words,
+    tone: (set) => toneOf(standingOf(set).health),
   },
 };
 

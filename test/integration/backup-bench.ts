@@ -10,6 +10,7 @@ import { createMongoAccess } from '../../main/mongo/create-mongo-access.ts';
 import { createRedisAccess } from '../../main/redis/create-redis-access.ts';
 import { createRunbookEngine, type RunbookEngine } from '../../main/runbook/runbook-engine.ts';
 import { createScratchTargets } from '../../main/scratch/scratch-targets.ts';
+import { backupAcceptSize } from '../../main/runbooks/backup/accept-size/accept-size.ts';
 import { backupAdoptDump } from '../../main/runbooks/backup/adopt-dump/adopt-dump.ts';
 import { backupCutOver } from '../../main/runbooks/backup/cut-over/cut-over.ts';
 import { backupDrill } from '../../main/runbooks/backup/drill/drill.ts';
@@ -117,7 +118,7 @@ export async function backupBench({
   const library = createRunbookLibrary(() => [
     ...[backupCopy, backupDrill, backupImport, backupOplogSlice, backupRestore, backupRetain],
     ...[backupAdoptDump, backupResume, backupRotateKey, backupTake, backupUnpack, backupVerify],
-    ...[backupCutBack, backupCutOver, backupRelease],
+    ...[backupAcceptSize, backupCutBack, backupCutOver, backupRelease],
   ]);
   const contextOf = (_profileId: string, signal: AbortSignal): RunbookContext => ({
     profile,

@@ -5,6 +5,7 @@ import type { SliceHeader } from '../../../shared/model/coverage.ts';
 import { msOfMoment } from '../../../shared/backups/moment.ts';
 import { countSlots } from '../../../shared/slots.ts';
 import { accountCollections } from '../mongo/collections/names.ts';
+import { marksOf, type SetMarks } from '../set-marks.ts';
 import { checksumOf, type Manifest, type MongoCollectionInSet, type MongoInSet, type StoredFile } from './manifest.ts';
 
 /**
@@ -23,12 +24,14 @@ export function sizeOf({ files }: { readonly files: readonly StoredFile[] }): nu
 }
 
 /** The figures of a set that a list shows. */
-export type Contents = Pick<BackupSet, 'mongo' | 'redis' | 'oplog' | 'checkpoint'>;
+export type Contents = Pick<BackupSet, 'mongo' | 'redis' | 'oplog' | 'checkpoint'> & SetMarks;
 
-export function aboutOf({ id, mongo, redis, oplog, files }: Manifest): Contents {
+export function aboutOf(manifest: Manifest): Contents {
+  const { id, mongo, redis, oplog, files } = manifest;
   const moment = mongo?.consistency === 'point-in-time' ? mongo.clusterTime : null;
   return {
     checkpoint: checkpointOf({ mongo, redis }),
+    ...marksOf(manifest),
     ...(oplog && { oplog: sliceHeader(id, oplog, files) }),
     mongo: mongo && {
       version: mongo.version,

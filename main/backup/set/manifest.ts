@@ -146,6 +146,8 @@ export const MongoInSet = z.strictObject({
   unconfirmed: z.literal(true).optional(),
   /** What there was and is not in the set. Absent if it holds all of it. */
   missing: z.array(MongoMissing).min(1).optional(),
+  /** Users and roles were wanted, and the user of the backup was not allowed to read them. */
+  accountsDenied: z.literal(true).optional(),
   startedMs: Count,
   finishedMs: Count,
   /** User databases, including empty ones, which a dump would leave out, and those that are missing. */

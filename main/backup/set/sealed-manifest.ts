@@ -2,13 +2,36 @@
 // manifest itself is encrypted and authenticated together with the header. Names are only in the encrypted part.
 
 import { z } from 'zod';
+import { INCONSISTENCIES, OMISSIONS } from '../../../shared/backups/marks.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import { WrappedKey } from '../keys/wrapped-key.ts';
+import { marksOf, marksWithoutNames, type SetMarks } from '../set-marks.ts';
 import { damaged } from './errors.ts';
 import { aboutOf, sliceHeader, type Contents } from './manifest-figures.ts';
-import { Between, Count, manifestText, Manifest, NEW_MANIFEST, OplogInSet, StoredFile, Tool } from './manifest.ts';
+import {
+  Between,
+  Count,
+  manifestText,
+  Manifest,
+  NEW_MANIFEST,
+  OplogInSet,
+  RedisShardInSet,
+  StoredFile,
+  Tool,
+} from './manifest.ts';
 import { deriveKey, openText, sealText, type SetSeal } from './seal.ts';
 import { appError } from '../../kit/app-error.ts';
+
+const Marks = z.strictObject({
+  inconsistent: z.array(z.enum(INCONSISTENCIES)).optional(),
+  leftOut: z.array(z.strictObject({ kind: z.enum(OMISSIONS), names: z.tuple([]) })),
+  sizes: z.strictObject({
+    bytes: z.strictObject({ mongo: Count, redis: Count }),
+    databases: z.array(z.strictObject({ name: z.null(), documents: Count, isPartial: z.boolean() })),
+    shards: z.array(RedisShardInSet.pick({ ranges: true, keys: true, keysWithTtl: true, keysElsewhere: true })),
+  }),
+  isAdopted: z.literal(true).optional(),
+});
 
 const Header = z.strictObject({
   format: z.literal('marsad-set'),
@@ -44,6 +67,8 @@ const Header = z.strictObject({
     }).optional(),
     /** Absent in older sets. */
     checkpoint: Between.optional(),
+    /** Absent before format 4, and in a slice. */
+    marks: Marks.optional(),
   }),
   files: z.array(StoredFile),
 });
@@ -68,6 +93,8 @@ export function sealedManifestText(manifest: Manifest, key: WrappedKey, seal: Se
       redis,
       ...(oplog && { oplog }),
       ...(checkpoint && { checkpoint: { fromMs: checkpoint.fromMs, toMs: checkpoint.toMs } }),
+      // Parsing puts the fields in the order in which a reader gets them.
+      ...((mongo ?? redis) && { marks: Marks.parse(marksWithoutNames(marksOf(manifest))) }),
     },
     files: manifest.files.map(({ path, sizeBytes, sha256 }) => ({ path, sizeBytes, sha256 })),
   };
@@ -90,8 +117,15 @@ export function holdsOf({ id, holds, files }: SealedManifest): Contents {
     mongo: mongo && { ...mongo, moment: mongo.moment ?? null, replicaSet: '', databases: [] },
     redis,
     checkpoint,
+    ...(holds.marks ?? olderMarks(holds)),
     ...(oplog && { oplog: sliceHeader(id, oplog, files) }),
   };
+}
+
+/** An older header tells only that MongoDB has no common moment. */
+function olderMarks({ mongo }: Header['holds']): SetMarks {
+  if (mongo?.momentMs !== null) return {};
+  return { inconsistent: [mongo.unconfirmed ? 'no-majority' : 'several-times'] };
 }
 
 /** Without names. The order of the fields matters: the seal covers the text of the header. */

@@ -1,8 +1,9 @@
 // What was learnt about a set after it was written: whether it verified, whether a restore compared equal, what the last drill found. The
-// file lies beside the manifest and is copied with the set. Losing it does no harm.
+// file lies beside the manifest and is copied with the set. Losing it loses no data.
 
 import { join } from 'node:path';
 import { z } from 'zod';
+import { SIDES } from '../../../shared/backups/marks.ts';
 import { readPlain, replacePlain } from '../../kit/files/plain-file.ts';
 import { storeError } from './errors.ts';
 
@@ -46,6 +47,10 @@ const Verification = z.object({
     })
     .nullable()
     .default(null),
+  /** Without it a set that shrank holds retention. */
+  accepted: z
+    .object({ atMs: z.number(), by: z.string(), runId: z.string(), sides: z.array(z.enum(SIDES)).readonly() })
+    .optional(),
 });
 export type Verification = z.infer<typeof Verification>;
 

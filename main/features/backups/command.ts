@@ -1,7 +1,11 @@
 // `marsad backups`: the sets of every store, newest first, and what an interrupted backup left behind.
 
 import type { Command } from 'commander';
-import type { BackupsState, BackupStoreState } from '../../../shared/model/backup.ts';
+import type { BackupSet, BackupsState, BackupStoreState } from '../../../shared/model/backup.ts';
+import { wordsText } from '../../../shared/text.ts';
+import { leftOutWords } from '../../../shared/backups/mark-words.ts';
+import { INCONSISTENCIES, OMISSIONS } from '../../../shared/backups/marks.ts';
+import { holdsOn } from '../../../shared/backups/shrink.ts';
 import { goes, retentionOf, type StoreFates } from '../../../shared/backups/retention.ts';
 import {
   backupsView,
@@ -23,6 +27,7 @@ import { registerCoverage } from './coverage-command.ts';
 import { registerLeft } from './left-command.ts';
 import { registerRemove } from './remove-command.ts';
 import { registerSettings } from './settings-command.ts';
+import { registerShow } from './show-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -77,6 +82,18 @@ export function registerBackups(program: Command): void {
             accounts: '',
           },
           redis: fields('version', 'shards', 'keys', 'slotsCovered'),
+          inconsistent: t('json.inconsistent', { reasons: INCONSISTENCIES.join(', ') }),
+          leftOut: [{ kind: OMISSIONS.join(', '), names: '' }],
+          sizes: {
+            bytes: fields('mongo', 'redis'),
+            databases: [fields('name', 'documents', 'isPartial')],
+            shards: [{ ranges: [fields('from', 'to')], ...fields('keys', 'keysWithTtl', 'keysElsewhere') }],
+          },
+          isAdopted: '',
+          shrinks: [
+            { side: t('json.shrinks'), ...fields('of', 'name', 'before', 'now', 'comparedWith', 'isAccepted') },
+          ],
+          accepted: fields('atMs', 'by', 'runId', 'sides'),
           verified: VERIFIED,
           proven: { atMs: t('json.proven'), ...fields('by', 'tookMs') },
           drill: DRILL,
@@ -85,11 +102,12 @@ export function registerBackups(program: Command): void {
       promise: {
         set: t('json.newest'),
         state: 'proven, stale, never, failed',
-        ...fields('momentMs', 'provenMs', 'tookMs', 'failedMs'),
+        ...fields('momentMs', 'provenMs', 'tookMs', 'failedMs', 'inconsistent'),
       },
       lastProven: t('json.backup'),
       heldElsewhere: { part: t('json.part'), set: t('json.holder') },
       pastTime: t('json.pastTime'),
+      retentionHolds: [{ side: t('json.holds'), set: t('json.backup') }],
     },
     async read(session) {
       const { profile } = await connectProfile(session);
@@ -103,6 +121,7 @@ export function registerBackups(program: Command): void {
       return {
         ...backupsView(state, nowMs, settings.proofDays),
         pastTime: Object.fromEntries(retention.map((fates) => [fates.store, overIn(fates)])),
+        retentionHolds: holdsOn(Object.values(state.sets), profile.id).map(({ side, set }) => ({ side, set: set.id })),
         retention,
         nowMs,
       };
@@ -115,15 +134,25 @@ export function registerBackups(program: Command): void {
           (view.promise?.state === 'proven' ? '' : draw.command(way)),
         '',
         ...view.stores.flatMap((store) => storeLines(store, view.pastTime[store.id] ?? [], draw)),
+        ...[...new Set(view.retentionHolds.map(({ set }) => set))].map(
+          (set) =>
+            draw.health('attention', viewText('store.held')) + draw.command(`plan backup.accept-size set=${set}`),
+        ),
         '',
         ...draw.section('backup.sets', draw.table(NAMED_SET_COLUMNS, setRows(view.sets, view.retention, view.nowMs))),
+        ...view.sets.slice(0, 1).flatMap((newest) => leftOutLines(newest, draw)),
       ];
     },
   });
+  registerShow(backups);
   registerCoverage(backups);
   registerRemove(backups);
   registerSettings(backups);
   registerLeft(backups);
+}
+
+function leftOutLines(newest: BackupSet, draw: Draw): readonly string[] {
+  return draw.section('mark.leftOut.newest', leftOutWords(newest).map(wordsText).map(draw.say));
 }
 
 function overIn({ fates }: StoreFates): readonly string[] {

@@ -8,7 +8,7 @@ import { REDIS_FIGURES } from '../../../shared/model/redis.ts';
 import type { RunSummary } from '../../../shared/model/run.ts';
 import { problemsInOrder } from '../../../shared/texts/problem-order.ts';
 import { sayServer } from '../../../shared/texts/say-server.ts';
-import { backupFacts } from '../../../shared/views/backups.ts';
+import { backupFacts, boardNotices } from '../../../shared/views/backups.ts';
 import {
   areaView,
   FLEET_MEMBERS,
@@ -68,7 +68,17 @@ export function registerFleet(program: Command): void {
           },
         ],
       },
-      backups: fields('health', 'sets', 'verifiedSets', 'lastSetMs', 'lastVerifiedMs', 'totalBytes', 'running'),
+      backups: fields(
+        'health',
+        'sets',
+        'verifiedSets',
+        'lastSetMs',
+        'lastVerifiedMs',
+        'totalBytes',
+        'shrunk',
+        'inconsistent',
+        'running',
+      ),
       openRuns: [fields('runId', 'runbookId', 'status', 'startedMs')],
     },
     async read(session) {
@@ -94,7 +104,10 @@ export function registerFleet(program: Command): void {
         ...draw.section('fleet.openRuns', openRuns.map(openRunLine(draw))),
         ...area('redis', () => [...facts(redisFacts(fleet)), ...draw.table(FLEET_NODES, redis?.nodes ?? [])]),
         ...area('mongo', () => [...facts(mongoFacts(fleet)), ...draw.table(FLEET_MEMBERS, mongo?.members ?? [])]),
-        ...area('backup', () => draw.facts(Object.values(backupFacts(sets, Date.now())))),
+        ...area('backup', () => [
+          ...draw.facts(Object.values(backupFacts(sets, Date.now()))),
+          ...boardNotices(fleet.backups).map(draw.say),
+        ]),
       ];
     },
   });

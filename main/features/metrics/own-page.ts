@@ -1,5 +1,6 @@
 // What no exporter knows: what Marsad has found out about each connection it watches.
 
+import { sideOf, SIDES } from '../../../shared/backups/marks.ts';
 import type { MetricsPage } from '../../../shared/contract/metrics.ts';
 import { isAnyServerRead, type FleetState } from '../../../shared/model/fleet.ts';
 import type { Problem } from '../../../shared/model/health.ts';
@@ -41,6 +42,14 @@ export function ownPage(all: readonly Watched[], nowMs: number): Promise<Metrics
     put('mongo_oplog_window_seconds', 'How far the oplog reaches back.', secondsOf(mongo?.oplogWindowMs));
     put('backup_newest_timestamp_seconds', 'When the newest backup was taken.', secondsOf(backups?.lastSetMs));
     put('backup_verified_timestamp_seconds', 'When a backup was last verified.', secondsOf(backups?.lastVerifiedMs));
+    for (const part of SIDES) {
+      const isShrunk = backups && Number(backups.shrunk.includes(part));
+      put('backup_shrunk', 'Whether a backup is empty or much smaller than before, and not accepted.', isShrunk, {
+        part,
+      });
+      const isInconsistent = backups && Number(backups.inconsistent.some((reason) => sideOf(reason) === part));
+      put('backup_inconsistent', 'Whether the newest backup is not of one point in time.', isInconsistent, { part });
+    }
   }
   return page.print();
 }

@@ -253,6 +253,16 @@ export const PROMETHEUS_RULES: readonly PrometheusRule[] = [
     speaks: { 'marsad_backup_newest_timestamp_seconds{connection="c"}': -100_000 },
   },
   {
+    alert: 'BackupShrunk',
+    expr: 'marsad_backup_shrunk == 1',
+    for: '1m',
+    severity: 'warning',
+    summary: 'A backup of {{ $labels.connection }} ({{ $labels.part }}) is empty or much smaller than before',
+    runbook: 'backup.accept-size',
+    silent: { 'marsad_backup_shrunk{connection="c",part="redis"}': 0 },
+    speaks: { 'marsad_backup_shrunk{connection="c",part="redis"}': 1 },
+  },
+  {
     alert: 'NobodyWatches',
     expr: 'absent(marsad_reading_age_seconds) or marsad_reading_age_seconds > 120',
     for: '2m',

@@ -6,6 +6,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, rm, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { Redis } from 'ioredis';
 import { createS3Store } from '../../../main/backup/stores/s3-store.ts';
 import { writeVerification } from '../../../main/backup/set/verification.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
@@ -224,4 +225,33 @@ test('slices of the oplog go once no kept moment needs them; the last one stays'
     (await bench.catalogue.oplog.list()).map(({ id }) => id),
     [last, recent],
   );
+});
+
+test('an emptied server holds retention until its set is accepted; a machine without the key sees both', async () => {
+  const { port } = await servers.redisNode({ settings: { 'repl-diskless-sync-delay': '0' } });
+  const redis = new Redis({ host: '127.0.0.1', port });
+  servers.lifetime.add(() => redis.disconnect());
+  const storeFolder = await servers.newFolder('store');
+  const place = { lifetime: servers.lifetime, storeFolder, keep: { count: 1 }, redisSeeds: [`127.0.0.1:${port}`] };
+  const elsewhere = async () => backupBench({ ...place, dataFolder: await servers.newFolder('data') });
+  const bench = await backupBench({
+    ...place,
+    dataFolder: await servers.newFolder('data'),
+    passphrase: 'several words',
+  });
+  await redis.eval("for i = 1, 500 do redis.call('set', i, i) end", 0);
+  const full = await bench.take();
+  await assert.rejects(bench.engine.plan('bench', 'backup.accept-size', { set: full.id }), { code: 'bad_request' });
+  await redis.flushall();
+  assert.match(JSON.stringify((await bench.run('backup.take')).steps), /size\.shrunk/);
+  const last = await bench.take();
+
+  const other = await elsewhere();
+  assertDone(await other.run('backup.retain'));
+  assert.equal((await listed(other)).length, 3);
+  assertDone(await other.run('backup.accept-size', { set: 'newest' }));
+  const third = await elsewhere();
+  assertDone(await third.run('backup.retain'));
+  assert.deepEqual(await listed(third), [last.id]);
+  assert.equal((await bench.take()).shrinks, undefined);
 });

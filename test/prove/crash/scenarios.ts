@@ -13,7 +13,7 @@ import type { ServerHandle } from '../../../main/lab/servers/server-process.ts';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
 import { isSideCollection } from '../../../main/backup/mongo/in-place/restore-names.ts';
 import { PROFILE_ID } from '../../fixtures/console.ts';
-import { makeEmptySet } from '../../fixtures/backup/empty-set.ts';
+import { emptySetId, makeEmptySet, makeSetOfKeys } from '../../fixtures/backup/empty-set.ts';
 import { writeDumpFolder } from '../../fixtures/backup/mongodump-files.ts';
 import { BACKUP_KEY, FORMER_KEY, secondStoreOf } from './console.ts';
 import { leaveUnfinished, removeUnfinished, unfinishedIn } from './leave-unfinished.ts';
@@ -238,6 +238,18 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
     victim: mongoPrimary,
     prepare: async ({ store }) => {
       for (const daysAgo of [40, 50]) await makeEmptySet(store, daysAgo, PROFILE_ID);
+    },
+  },
+  'backup.accept-size': {
+    parameters: async () => ({ set: emptySetId(2) }),
+    victim: mongoPrimary,
+    prepare: async ({ store }) => {
+      await rm(join(store, emptySetId(2)), { recursive: true, force: true });
+      await makeSetOfKeys(store, 3, PROFILE_ID, 5000);
+      await makeSetOfKeys(store, 2, PROFILE_ID, 0);
+    },
+    tidy: async ({ store }) => {
+      for (const daysAgo of [2, 3]) await rm(join(store, emptySetId(daysAgo)), { recursive: true, force: true });
     },
   },
   'backup.rotate-key': {

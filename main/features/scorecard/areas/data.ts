@@ -1,11 +1,14 @@
 // Data management: whether the data can be brought back. Redis and MongoDB are judged apart, because a backup may hold only one of them.
 
 import { stat } from 'node:fs/promises';
+import { inconsistencyWords, shrinkWords } from '../../../../shared/backups/mark-words.ts';
+import { inconsistencyOf, isInherent, type Side } from '../../../../shared/backups/marks.ts';
+import { openShrinks } from '../../../../shared/backups/shrink.ts';
 import { holdsAll, newestFirst, type BackupSet, type BackupStoreState } from '../../../../shared/model/backup.ts';
 import type { Remedy, Verdict } from '../../../../shared/model/ready/scorecard.ts';
 import { restorability, restorableFacts } from '../../../../shared/model/restorable.ts';
 import { MAX_NEXT_TIMES } from '../../../../shared/model/schedule.ts';
-import { wordingsOf } from '../../../../shared/text.ts';
+import { wordingsOf, type Wording } from '../../../../shared/text.ts';
 import { allOf, DAY_MS, earned, HOUR_MS, KINDS, missing, unknown, type Point, type PointContext } from '../point.ts';
 import ar from './data.ar.json' with { type: 'json' };
 import en from './data.en.json' with { type: 'json' };
@@ -17,6 +20,7 @@ const DAILY_MS = 26 * HOUR_MS;
 const TAKE: Remedy = { runbookId: 'backup.take' };
 
 interface Kept {
+  readonly side: Side;
   /** `Redis` or `MongoDB` */
   readonly kind: string;
   /** Whole, and not known to be bad. */
@@ -45,7 +49,7 @@ const ofBackups =
       const sets = all.filter((set) => restorability(restorableFacts(set), nowMs, proofDays) !== 'failed');
       const [newest] = sets;
       if (newest === undefined) return { ...missing(w(all.length > 0 ? 'all-bad' : 'none', { kind })), remedy: TAKE };
-      return judge({ kind, sets, newest, all, stores }, context);
+      return judge({ side: id, kind, sets, newest, all, stores }, context);
     });
     const verdict = allOf(await Promise.all(verdicts));
     const unread = Object.values(stores).flatMap(({ place, trouble }) =>
@@ -53,6 +57,20 @@ const ofBackups =
     );
     return verdict.state === 'missing' && unread.length > 0 ? unknown(...unread) : verdict;
   };
+
+/** Empty if that side of the set is consistent. */
+function inconsistencyEvidence(set: BackupSet, { side, kind }: Kept): readonly Wording[] {
+  const reason = inconsistencyOf(set, side);
+  if (reason === undefined) return [];
+  return [w('inconsistent', { kind, atMs: restorableFacts(set).momentMs, why: inconsistencyWords(reason) })];
+}
+
+/** A set that is not consistent earns a point only where these servers can give no better one. */
+function isBestPossible(set: BackupSet, { side }: Kept, { fleet }: PointContext): boolean {
+  const reason = inconsistencyOf(set, side);
+  if (reason === undefined || (side === 'mongo' && fleet.mongo?.mode === 'standalone')) return true;
+  return isInherent(reason) && (reason !== 'standalone' || fleet.mongo === null);
+}
 
 const recentBackup: Point = {
   id: 'data.recent-backup',
@@ -63,9 +81,22 @@ const recentBackup: Point = {
   remedy: TAKE,
   freshMs: DAY_MS,
   holdsMs: DAILY_MS,
-  read: ofBackups(({ kind, newest }) => {
-    const atMs = restorableFacts(newest).momentMs;
-    return { ...earned(w('recent-backup.taken', { kind, atMs })), happenedAtMs: atMs };
+  read: ofBackups((kept, context) => {
+    const { side, kind, sets, newest } = kept;
+    const [shrink] = openShrinks(newest, side);
+    if (shrink !== undefined) {
+      const shrunk = w('recent-backup.shrunk', {
+        kind,
+        atMs: restorableFacts(newest).momentMs,
+        what: shrinkWords(shrink),
+      });
+      return { ...missing(shrunk), remedy: { runbookId: 'backup.accept-size', parameters: { set: newest.id } } };
+    }
+    const marked = inconsistencyEvidence(newest, kept);
+    const usable = sets.find((set) => isBestPossible(set, kept, context));
+    if (usable === undefined) return missing(...marked);
+    const atMs = restorableFacts(usable).momentMs;
+    return { ...earned(w('recent-backup.taken', { kind, atMs }), ...marked), happenedAtMs: atMs };
   }),
 };
 
@@ -77,15 +108,21 @@ const proven: Point = {
   effort: 'minutes',
   remedy: { runbookId: 'backup.drill', parameters: { set: 'newest' } },
   freshMs: DAY_MS,
-  read: ofBackups(({ kind, sets, all, newest }, { engine }) => {
+  read: ofBackups((kept, context) => {
+    const { kind, sets, all, newest } = kept;
     const remedy = { runbookId: 'backup.drill', parameters: { set: newest.id } };
-    const [last] = sets.flatMap((set) => set.proven ?? []).toSorted((a, b) => b.atMs - a.atMs);
+    const tested = sets.filter((set) => set.proven !== null).toSorted((a, b) => b.proven!.atMs - a.proven!.atMs);
+    const best = tested.find((set) => isBestPossible(set, kept, context));
+    const last = best?.proven ?? undefined;
     const failedMs = Math.max(0, ...all.map(({ drill }) => (drill?.ok === false ? drill.endedMs : 0)));
     if (failedMs > (last?.atMs ?? 0)) return { ...missing(w('proven.failed', { kind, atMs: failedMs })), remedy };
-    if (last === undefined) return { ...missing(w('proven.never', { kind })), remedy };
+    if (tested[0] === undefined) return { ...missing(w('proven.never', { kind })), remedy };
+    const marked = inconsistencyEvidence(best ?? tested[0], kept);
+    if (last === undefined)
+      return { ...missing(...marked), remedy: isBestPossible(newest, kept, context) ? remedy : TAKE };
     const { atMs, tookMs } = last;
-    const holdsMs = engine.settings.get().proofDays * DAY_MS;
-    return { ...earned(w('proven.done', { kind, atMs, tookMs })), happenedAtMs: atMs, holdsMs, remedy };
+    const holdsMs = context.engine.settings.get().proofDays * DAY_MS;
+    return { ...earned(w('proven.done', { kind, atMs, tookMs }), ...marked), happenedAtMs: atMs, holdsMs, remedy };
   }),
 };
 

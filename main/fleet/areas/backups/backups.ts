@@ -1,30 +1,34 @@
 // The backups of a profile in the fleet: one row, as screens look at the sets themselves.
 
-import { holdsAll, type BackupsState } from '../../../../shared/model/backup.ts';
+import { inconsistencyOf, SIDES } from '../../../../shared/backups/marks.ts';
+import { holdsOn } from '../../../../shared/backups/shrink.ts';
+import { holdsAll, newestFirst, type BackupsState } from '../../../../shared/model/backup.ts';
 import type { BackupSummary, FleetState } from '../../../../shared/model/fleet.ts';
 import type { FleetEvent } from '../../../../shared/model/health.ts';
 import type { FleetArea } from '../area.ts';
 import { event } from '../event.ts';
+import { markProblems } from './mark-problems.ts';
 import { oplogProblems } from './oplog-problems.ts';
 import { setProblems } from './set-problems.ts';
 
 export const BACKUPS: FleetArea = {
   name: 'backup',
   part: 'backups',
-  join({ backups: before }, { backups, backupRunning: running }) {
-    if (backups.kind === 'read') return { backups: { ...summaryOf(backups.reading), running } };
+  join({ backups: before, profile }, { backups, backupRunning: running }) {
+    if (backups.kind === 'read') return { backups: { ...summaryOf(backups.reading, profile.id), running } };
     if (before === null) return {};
     return { backups: { ...before, running, ...(backups.kind === 'failed' && { health: 'unknown' }) } };
   },
-  problems: [setProblems, oplogProblems],
+  problems: [setProblems, markProblems, oplogProblems],
   events: backupEvents,
   charts: {},
 };
 
 /** Health comes later, with the problems. */
-function summaryOf({ sets }: BackupsState): BackupSummary {
+function summaryOf({ sets }: BackupsState, profileId: string): BackupSummary {
   const all = Object.values(sets);
   const verified = all.filter((set) => set.verified?.ok === true);
+  const own = newestFirst(all.filter((set) => set.profileId === profileId));
   return {
     health: 'healthy',
     sets: all.length,
@@ -32,6 +36,8 @@ function summaryOf({ sets }: BackupsState): BackupSummary {
     lastSetMs: latest(all.filter(holdsAll).map((set) => set.finishedMs)),
     lastVerifiedMs: latest(verified.map((set) => set.verified?.atMs ?? 0)),
     totalBytes: all.reduce((sum, set) => sum + set.sizeBytes, 0),
+    shrunk: holdsOn(own, profileId).map(({ side }) => side),
+    inconsistent: SIDES.flatMap((side) => inconsistencyOf(own.find((set) => set[side] !== null) ?? {}, side) ?? []),
     running: false,
   };
 }

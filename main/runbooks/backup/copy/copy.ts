@@ -98,6 +98,8 @@ const copySet = ({ set, from, to }: CopyData): ActStep => ({
     const done = await copyInto(context, to, set, folder, isDamaged ? null : proven);
     const target = await backups.find(to);
     if (isDamaged) await target.learn(set, { verified }); // else it would take the place of a sound one
+    const { accepted } = (await backups.list()).find(({ id }) => id === set) ?? {};
+    if (accepted) await target.learn(set, { accepted });
     await target.dropMade(set);
     return done;
   },

@@ -20,7 +20,6 @@ import {
   chooseCollections,
   collectionsOf,
   mayNameYounger,
-  missingOf,
   planPlacing,
   targetDatabases,
   targetOf,
@@ -28,6 +27,7 @@ import {
   type RedisRestore,
   type RestoreData,
 } from './choice.ts';
+import { markWarnings } from './mark-warnings.ts';
 import { namesCreatedIn, planReplay } from './replay.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 
@@ -147,6 +147,7 @@ export async function plan(context: RunbookContext, asked: Asked): Promise<PlanD
       ...(data.redis?.functions ? [functionsChange(manifest, data.redis.functions)] : []),
     ],
     warnings: [
+      ...(await markWarnings(context, manifest, data)),
       ...(await warnings(context, manifest, data)),
       ...(reachesOthers ? [text('warning.redisDatabases', { database: own })] : []),
       ...(leavesRedis ? [redisLeft(manifest)] : []),
@@ -323,8 +324,6 @@ async function warnings(
   return [
     ...(profileId === profile.id ? [] : [text('warning.otherProfile', { profileId })]),
     ...(data.mongo && mongo?.unconfirmed ? [text('warning.unconfirmed')] : []),
-    ...(data.mongo ? missingWarnings(manifest, data.mongo) : []),
-    ...(data.mongo && !data.mongo.replay ? momentWarnings(mongo) : []),
     ...(data.mongo?.mode === 'in-place' ? [inPlaceWarning(data.mongo.replay)] : []),
     ...(data.mongo?.replay ? [replayWarning(data.mongo.replay)] : []),
     ...(data.mongo?.younger ? [text('warning.younger', { names: data.mongo.younger.join(', ') })] : []),
@@ -337,19 +336,6 @@ async function warnings(
     ...(data.redis?.shiftsTimes ? [text('warning.redisTimes')] : []),
     ...(data.redis && !data.redis.functions && functionsIn(manifest) > 0 ? [text('warning.functions')] : []),
   ];
-}
-
-function missingWarnings(manifest: Manifest, chosen: MongoChoice): readonly Text[] {
-  const names = missingOf(manifest, chosen).map(({ namespace }) => namespace);
-  return names.length === 0 ? [] : [text('warning.missing', { names: names.join(', ') })];
-}
-
-/** Of what is restored without a replay. */
-function momentWarnings(mongo: Manifest['mongo']): readonly Text[] {
-  if (mongo?.consistency !== 'each-collection') return [];
-  const { oplog } = mongo.dump ?? {};
-  if (!oplog) return [text('warning.moments')];
-  return [text('warning.moments'), text('warning.dumpOplog', { moment: momentText(oplog.upTo), until: oplog.upTo })];
 }
 
 /** What is kept but not restored begins where the restored data ends. */

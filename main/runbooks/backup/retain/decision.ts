@@ -4,6 +4,7 @@
 import type { Slice } from '../../../../shared/model/coverage.ts';
 import type { Retention } from '../../../../shared/model/profile.ts';
 import { goes, isGuarded, retentionOf, slicesOver, type SetFate } from '../../../../shared/backups/retention.ts';
+import type { Hold } from '../../../../shared/backups/shrink.ts';
 import { readSlices } from '../../../backup/read-coverage.ts';
 import type { SetStore } from '../../../backup/stores/set-store.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
@@ -17,8 +18,9 @@ export interface StoreDecision {
   readonly held: number;
   /** Oldest first. */
   readonly goes: readonly SetFate[];
-  /** Their time is over by the rule, and they stay all the same. */
+  /** Their time is over by the rule, and they stay all the same. Those that a hold keeps are not listed one by one. */
   readonly guarded: readonly SetFate[];
+  readonly holds: readonly Hold[];
   readonly locked: readonly { readonly set: SetFate['set']; readonly untilMs: number }[];
   /** Slices of the oplog that no kept moment needs, oldest first. */
   readonly slices: readonly Slice[];
@@ -50,7 +52,8 @@ export async function readFates(
         rule: own.rule,
         held: own.fates.length,
         goes: over.filter((_, at) => !isLocked(at)),
-        guarded: own.fates.filter(isGuarded),
+        guarded: own.fates.filter((fate) => isGuarded(fate) && !fate.keptBy.includes('held')),
+        holds: own.holds,
         locked: over.flatMap(({ set }, at) => (isLocked(at) ? [{ set, untilMs: until[at]! }] : [])),
         slices: await free(
           backups,

@@ -4,8 +4,11 @@
 import { z } from 'zod';
 import type { Retention } from '../../../../shared/model/profile.ts';
 import type { Plan } from '../../../../shared/model/run.ts';
+import { shrinkWords } from '../../../../shared/backups/mark-words.ts';
+import { SIDE_NAMES } from '../../../../shared/backups/marks.ts';
 import { momentText } from '../../../../shared/backups/moment.ts';
 import { restorePointMs, type SetFate } from '../../../../shared/backups/retention.ts';
+import { holdsOn } from '../../../../shared/backups/shrink.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import { OPLOG_PART, type BackupCatalogue, type SetCatalogue } from '../../../backup/catalogue.ts';
 import { setIdIn } from '../../../backup/set/set-folder.ts';
@@ -60,11 +63,10 @@ export const backupRetain = defineRunbook({
     const sets = decisions.reduce((sum, { goes }) => sum + goes.length, 0);
     const slices = decisions.reduce((sum, each) => sum + each.slices.length, 0);
     const unfinished = decisions.reduce((sum, each) => sum + each.unfinished.length, 0);
+    const isHeld = decisions.some(({ holds }) => holds.length > 0);
+    const withoutSets = slices > 0 ? text('plan.slices', { slices }) : text(isHeld ? 'plan.held' : 'plan.none');
     return {
-      title:
-        sets + unfinished === 0 && slices > 0
-          ? text('plan.slices', { slices })
-          : text(`plan.${whichOf(sets, unfinished)}`, { sets, unfinished }),
+      title: sets + unfinished === 0 ? withoutSets : text(`plan.${whichOf(sets, unfinished)}`, { sets, unfinished }),
       changes: decisions.flatMap(changesOf),
       warnings: await warningsOf(context, decisions),
       wayBack: text('wayBack'),
@@ -144,6 +146,9 @@ async function warningsOf(
   const oldest = own.filter((set) => !isLost(set)).map(restorePointMs);
   const lost = own.filter(isLost).length;
   return [
+    ...(decisions[0]?.holds ?? []).map(({ side, set, shrink }) =>
+      text('warning.hold', { kind: SIDE_NAMES[side], set: set.id, what: shrinkWords(shrink) }),
+    ),
     ...(lost > 0 ? [text('warning.points', { lost, oldest: timeText(Math.min(...oldest)) })] : []),
     ...decisions.flatMap(({ store, guarded, locked }) => [
       ...guarded.map(({ set, keptBy }) => text(`warning.${keptBy.at(-1)}`, { set: set.id, store: store.id })),
@@ -179,9 +184,12 @@ function whichOf(sets: number, unfinished: number): 'both' | 'sets' | 'unfinishe
 }
 
 const readableCheck = ({ id, sets }: PlannedStore): CheckStep =>
-  checkStep(`check-${id}`, text('check.store', { store: id }), async ({ backups }) => {
+  checkStep(`check-${id}`, text('check.store', { store: id }), async ({ backups, profile }) => {
     const { sets: held } = await (await backups.find(id)).read();
-    return { ok: true, text: text('store.ok', { held: held.length, goes: sets.length }) };
+    const figures = { held: held.length, goes: sets.length };
+    // A scheduled run shows its steps and not its plan, so the hold is said here too.
+    const [hold] = holdsOn(await backups.list(), profile.id);
+    return { ok: true, text: hold ? text('store.held', { ...figures, set: hold.set.id }) : text('store.ok', figures) };
   });
 
 /** What goes of a store: sets with what was left unfinished, or slices of the oplog. */

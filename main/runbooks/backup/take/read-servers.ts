@@ -162,6 +162,7 @@ export const takeMongo = (data: TakeData): ActStep => ({
         apart: [...apart],
         ...(isUnconfirmed && { unconfirmed: true }),
         ...(missing.length > 0 && { missing }),
+        ...(lacksAccounts && { accountsDenied: true }),
         startedMs,
         finishedMs: context.clock.now(),
         databases: [...databases, ...denied.keys()].sort(),

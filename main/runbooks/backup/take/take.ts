@@ -7,6 +7,7 @@ import { wordsIn } from '../../parts.ts';
 import { copyTaken, keyCheck, othersCheck, readBack, storeCheck, verifyListed } from '../new-set.ts';
 import { copyCheck } from '../stored-set.ts';
 import { coverageCheck, mongoCheck, spaceCheck } from './checks.ts';
+import { compareSize } from './compare-size.ts';
 import { holdsOfTake, prepareTake, TAKE_FIELDS, TakeParameters, type TakeData } from './plan.ts';
 import { takeMongo, takeRedis } from './read-servers.ts';
 import { failedBefore, finishSet } from './unfinished.ts';
@@ -75,4 +76,5 @@ export const actsOfTake = (data: TakeData): readonly Step[] => [
   ...(data.verifies ? [readBack(data)] : []),
   ...(data.copies ?? []).map((store) => copyTaken(data, store)),
   verifyListed(data),
+  compareSize,
 ];

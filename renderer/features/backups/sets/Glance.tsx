@@ -2,13 +2,13 @@
 
 import type { BackupSet, BackupsState } from '../../../../shared/model/backup.ts';
 import { Panel } from '../../../components/Screen.tsx';
-import { backupFacts, countTrust, type Trust } from '../../../../shared/views/backups.ts';
+import { backupFacts, countTrust } from '../../../../shared/views/backups.ts';
 import { useNow } from '../../../stores/now-store.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { ViewFigure } from '../../../views/ViewTable.tsx';
 import { formatDateTime } from '../../../words/format.ts';
 import { useWords } from '../../../words/words.ts';
-import { stripBars } from './set-strip.ts';
+import { stripBars, type StripBar } from './set-strip.ts';
 import en from '../en.json';
 import styles from './Glance.module.css';
 
@@ -20,7 +20,7 @@ export interface GlanceProps {
   readonly onSelect: (id: string) => void;
 }
 
-const TRUSTS: readonly Trust[] = ['proven', 'verified', 'unverified', 'damaged'];
+const TRUSTS: readonly StripBar['trust'][] = ['proven', 'verified', 'unverified', 'marked', 'damaged'];
 
 export function Glance({ state, sets, selectedId, onSelect }: GlanceProps) {
   const t = useWords(en);

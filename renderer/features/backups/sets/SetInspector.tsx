@@ -14,6 +14,7 @@ import { href } from '../../../route.ts';
 import { Facts } from '../../../components/Figure.tsx';
 import { RedisSettingsDialog } from '../RedisSettingsDialog.tsx';
 import { SetChecks } from './SetChecks.tsx';
+import { SetMarks } from './SetMarks.tsx';
 import { TrustWord } from './SetTable.tsx';
 import en from '../en.json';
 import styles from './SetInspector.module.css';
@@ -43,6 +44,7 @@ export function SetInspector({ set, retention }: SetInspectorProps) {
           <ButtonLink href={href('runbooks', 'backup.unpack', { set: set.id })}>{t('sets.unpack')}</ButtonLink>
           <CopyButton kind="quiet" label={t('set.copyId')} text={set.id} />
         </div>
+        <SetMarks set={set} />
         <Facts
           facts={[
             [t('set.id'), <Code key="id">{set.id}</Code>],

@@ -2,7 +2,7 @@
 
 import type { BackupSet } from '../../../../shared/model/backup.ts';
 import type { StoreFates } from '../../../../shared/backups/retention.ts';
-import { healthOfTrust, SET_COLUMNS, setRows, trustOf } from '../../../../shared/views/backups.ts';
+import { SET_COLUMNS, setRows, standingOf } from '../../../../shared/views/backups.ts';
 import { HealthWord } from '../../../components/Health.tsx';
 import { href } from '../../../route.ts';
 import { useNow } from '../../../stores/now-store.ts';
@@ -60,6 +60,6 @@ export function SetTable({ sets, retention, selectedId, onSelect }: SetTableProp
 /** What can be said of a set, in the one health grammar. */
 export function TrustWord({ set }: { readonly set: BackupSet }) {
   const say = useViewWords();
-  const trust = trustOf(set);
-  return <HealthWord health={healthOfTrust(trust)}>{say(`trust.${trust}`)}</HealthWord>;
+  const { health, words } = standingOf(set);
+  return <HealthWord health={health}>{words.map(say).join(' · ')}</HealthWord>;
 }

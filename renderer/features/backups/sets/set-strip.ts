@@ -1,14 +1,15 @@
 // The strip of sets over time: one bar per set, its height the size, its colour what is known of it. Pure.
 
 import { newestFirst, type BackupSet } from '../../../../shared/model/backup.ts';
-import { trustOf, type Trust } from '../../../../shared/views/backups.ts';
+import { standingOf, trustOf, type Trust } from '../../../../shared/views/backups.ts';
 
 export interface StripBar {
   readonly id: string;
   readonly finishedMs: number;
   /** 0 … 1 of the largest set; never so low that it cannot be seen. */
   readonly height: number;
-  readonly trust: Trust;
+  /** `marked`: not consistent, or shrunk. */
+  readonly trust: Trust | 'marked';
 }
 
 const LOWEST = 0.08;
@@ -21,6 +22,13 @@ export function stripBars(sets: readonly BackupSet[], limit = 60): StripBar[] {
     id: set.id,
     finishedMs: set.finishedMs,
     height: Math.max(LOWEST, set.sizeBytes / largest),
-    trust: trustOf(set),
+    trust: barTrust(set),
   }));
+}
+
+/** A set with a mark never has the colour of a proven one. */
+function barTrust(set: BackupSet): StripBar['trust'] {
+  const trust = trustOf(set);
+  if (standingOf(set).health === 'attention') return 'marked';
+  return trust === 'proven' && set.inconsistent ? 'verified' : trust;
 }

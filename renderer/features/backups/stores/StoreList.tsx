@@ -11,6 +11,7 @@ import { Code } from '../../../components/Code.tsx';
 import { HealthWord } from '../../../components/Health.tsx';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
+import { AcceptLink } from '../sets/SetMarks.tsx';
 import { RemoveUnfinishedDialog, type UnfinishedFolder } from './RemoveUnfinishedDialog.tsx';
 import { UnfinishedList } from './UnfinishedList.tsx';
 import en from '../en.json';
@@ -71,7 +72,7 @@ function Store({ store, fates, onRemove }: StoreProps) {
 const PARTS = ['days', 'count', 'daily', 'weekly', 'monthly', 'yearly'] as const;
 
 /** How long a store keeps its backups, and how many are past their time: with the way to look at them before they go. */
-function StoreRule({ fates: { store, rule, fates } }: { readonly fates: StoreFates }) {
+function StoreRule({ fates: { store, rule, fates, holds } }: { readonly fates: StoreFates }) {
   const t = useWords(en);
   const say = useViewWords();
   const parts = PARTS.flatMap((part) => (rule[part] === undefined ? [] : [t(`keep.${part}`, { number: rule[part] })]));
@@ -79,6 +80,12 @@ function StoreRule({ fates: { store, rule, fates } }: { readonly fates: StoreFat
   return (
     <>
       <p className={styles.muted}>{t('keep.rule', { parts: parts.join(' · ') })}</p>
+      {holds[0] && (
+        <div className={styles.folder}>
+          <HealthWord health="attention">{say('store.held')}</HealthWord>
+          <AcceptLink setId={holds[0].set.id} />
+        </div>
+      )}
       {count > 0 && (
         <div className={styles.folder}>
           <span>{say(viewText('store.over', { count }))}</span>

@@ -7,6 +7,7 @@ import { Code } from '../../../components/Code.tsx';
 import { HealthMark } from '../../../components/Health.tsx';
 import { Skeleton } from '../../../components/States.tsx';
 import { formatDateTime, formatSize } from '../../../words/format.ts';
+import { useViewWords } from '../../../views/view-words.ts';
 import { useWords, type Say } from '../../../words/words.ts';
 import { href } from '../../../route.ts';
 import { ChoiceRows, type ChoiceGroup, type ChoiceRow } from './ChoiceRows.tsx';
@@ -141,8 +142,14 @@ export function DatabaseField({ offered, ...field }: TargetFieldProps<Collection
 
 const HEALTH_OF_VERIFICATION = { ok: 'healthy', failed: 'critical', never: 'unknown' } as const;
 
+function healthOf(set: SetOption) {
+  if (set.marks.length > 0 && set.verification !== 'failed') return 'attention';
+  return isProven(set) ? 'healthy' : HEALTH_OF_VERIFICATION[set.verification];
+}
+
 export function SetField({ offered, ...field }: TargetFieldProps<SetOption>) {
   const t = useWords(en);
+  const say = useViewWords();
   if (offered === null) return <Skeleton lines={3} height={30} />;
   const rows: ChoiceRow[] = offered.map((set) => ({
     value: set.value,
@@ -152,8 +159,10 @@ export function SetField({ offered, ...field }: TargetFieldProps<SetOption>) {
       <Age key="age" atMs={set.finishedMs} />,
       formatSize(set.sizeBytes),
       t(`form.holds.${holds(set)}`),
-      isProven(set) ? t('form.proven') : t(`form.verification.${set.verification}`),
-      <HealthMark key="health" health={isProven(set) ? 'healthy' : HEALTH_OF_VERIFICATION[set.verification]} />,
+      [isProven(set) ? t('form.proven') : t(`form.verification.${set.verification}`), ...set.marks.map(say)].join(
+        ' · ',
+      ),
+      <HealthMark key="health" health={healthOf(set)} />,
     ],
   }));
   const empty = (

@@ -1,6 +1,8 @@
 // What a form field can really be set to, read from the fleet and the backup stores as they are now.
 // Pure data with raw figures; the control puts them into words.
 
+import type { Text } from '../../../../shared/text.ts';
+import { markWords } from '../../../../shared/views/backups.ts';
 import { formatAddress } from '../../../../shared/address.ts';
 import { newestFirst, type BackupSet, type BackupStoreState } from '../../../../shared/model/backup.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
@@ -152,6 +154,8 @@ export interface SetOption {
   readonly sizeBytes: number;
   readonly verification: 'ok' | 'failed' | 'never';
   readonly proven: boolean;
+  /** Not consistent, or shrunk. */
+  readonly marks: readonly Text[];
   readonly store: string;
   readonly holdsMongo: boolean;
   readonly holdsRedis: boolean;
@@ -165,6 +169,7 @@ export function setOptions(sets: Readonly<Record<string, BackupSet>>): SetOption
     sizeBytes: set.sizeBytes,
     verification: set.verified === null ? ('never' as const) : set.verified.ok ? ('ok' as const) : ('failed' as const),
     proven: set.proven !== null,
+    marks: markWords(set),
     store: set.store,
     holdsMongo: set.mongo !== null,
     holdsRedis: set.redis !== null,

@@ -1,0 +1,112 @@
+// Derives from a manifest what a list of sets must say about it: whether it is consistent, what it leaves out, and the figures that
+// the next set is compared with. Sets of every format get their marks here, whatever their writer knew of them.
+
+import type { Inconsistency, Omission, SetSizes } from '../../shared/backups/marks.ts';
+import type { BackupSet } from '../../shared/model/backup.ts';
+import { placeOf } from './mongo/collections/names.ts';
+import type { Manifest, MongoInSet } from './set/manifest.ts';
+
+export type SetMarks = Pick<BackupSet, 'inconsistent' | 'leftOut' | 'sizes' | 'isAdopted'>;
+
+/** A slice of the oplog has none. */
+export function marksOf(manifest: Manifest): SetMarks {
+  if (manifest.mongo === null && manifest.redis === null) return {};
+  const inconsistent = inconsistenciesOf(manifest);
+  return {
+    ...(inconsistent.length > 0 && { inconsistent }),
+    leftOut: omissionsOf(manifest),
+    sizes: sizesOf(manifest),
+    ...(isAdopted(manifest) && { isAdopted: true }),
+  };
+}
+
+function isAdopted({ mongo, redis }: Manifest): boolean {
+  return mongo?.dump !== undefined || redis?.members.length === 0;
+}
+
+/** At most one reason for each side. Empty if the set is consistent. */
+export function inconsistenciesOf({ mongo, redis }: Pick<Manifest, 'mongo' | 'redis'>): readonly Inconsistency[] {
+  const ofMongo = mongo && mongoInconsistency(mongo);
+  return [...(ofMongo ? [ofMongo] : []), ...(String(redis?.consistency) === 'each-key' ? (['scan'] as const) : [])];
+}
+
+function mongoInconsistency(
+  mongo: MongoInSet & { inconsistency?: Inconsistency | undefined; shard?: unknown },
+): Inconsistency | null {
+  if (mongo.inconsistency !== undefined) return mongo.inconsistency;
+  if (mongo.shard !== undefined) return 'shard';
+  if (mongo.consistency === 'point-in-time') {
+    if (mongo.apart.length === 0) return null;
+    return mongo.apart.every(({ reason }) => reason === 'capped') ? 'capped' : 'several-times';
+  }
+  if (mongo.dump !== undefined) return mongo.dump.oplog === null ? 'dump' : 'dump-oplog';
+  if (mongo.unconfirmed) return 'no-majority';
+  return mongo.replicaSet === '' ? 'standalone' : 'several-times';
+}
+
+export function omissionsOf(manifest: Manifest): readonly Omission[] {
+  const { mongo, redis, parameters } = manifest;
+  const modules = (redis?.shards ?? []).flatMap((shard) => Object.entries(shard.modules ?? {}));
+  const withMoreData = [...new Set(modules.filter(([, { hasMore }]) => hasMore).map(([name]) => name))];
+  const when = (isLeftOut: unknown, kind: Omission['kind'], names: readonly string[] = []): Omission[] =>
+    isLeftOut ? [{ kind, names }] : [];
+  const accounts = mongo && (mongo.accountsDenied ? 'denied' : parameters['mongoAccounts']);
+  return [
+    ...when(parameters['what'] === 'redis', 'mongo'),
+    ...when(parameters['what'] === 'mongo', 'redis'),
+    ...when(
+      mongo?.missing,
+      'unreadable',
+      mongo?.missing?.map(({ namespace }) => namespace),
+    ),
+    ...when(mongo && 'shard' in mongo, 'other-shards'),
+    ...when(mongo?.dump, 'not-dumped'),
+    ...when(accounts === 'databases', 'admin-accounts'),
+    ...when(accounts === 'none', 'accounts'),
+    ...when(accounts === 'denied', 'accounts-denied'),
+    ...when(withMoreData.length > 0, 'module-data', withMoreData),
+  ];
+}
+
+function sizesOf({ mongo, redis, files }: Manifest): SetSizes {
+  const byDatabase = Map.groupBy(mongo?.collections ?? [], ({ database }) => database);
+  const partial = new Set(
+    mongo?.missing?.map(({ namespace }) => (namespace.includes('.') ? placeOf(namespace).database : namespace)),
+  );
+  const databases = mongo?.databases ?? [];
+  const shards = redis?.shards ?? [];
+  const rdbFiles = new Set(shards.map(({ file }) => file));
+  return {
+    bytes: {
+      mongo: sum(databases.flatMap((name) => byDatabase.get(name) ?? []).map(({ sizeBytes }) => sizeBytes)),
+      redis: sum(
+        files.filter(({ path }) => rdbFiles.has(path)).map((file) => file.chunks?.plainBytes ?? file.sizeBytes),
+      ),
+    },
+    databases: databases.map((name) => ({
+      name,
+      documents: sum((byDatabase.get(name) ?? []).map(({ documents }) => documents)),
+      isPartial: partial.has(name),
+    })),
+    shards: shards.map(({ ranges, keys, keysWithTtl, keysElsewhere }) => ({
+      ranges,
+      keys,
+      keysWithTtl,
+      keysElsewhere,
+    })),
+  };
+}
+
+function sum(values: readonly number[]): number {
+  return values.reduce((total, value) => total + value, 0);
+}
+
+/** For the clear header of an encrypted set. The databases are sorted by size, so that their order does not hint at their names. */
+export function marksWithoutNames({ leftOut, sizes, ...marks }: SetMarks): SetMarks {
+  const databases = sizes?.databases.map((each) => ({ ...each, name: null })).sort((a, b) => b.documents - a.documents);
+  return {
+    ...marks,
+    ...(leftOut && { leftOut: leftOut.map(({ kind }) => ({ kind, names: [] })) }),
+    ...(sizes && databases && { sizes: { ...sizes, databases } }),
+  };
+}

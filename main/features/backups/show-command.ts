@@ -1,0 +1,51 @@
+// `marsad backups show`: one set, with why it is not consistent, where it shrank and what it leaves out.
+
+import type { Command } from 'commander';
+import { openShrinks } from '../../../shared/backups/shrink.ts';
+import { newestFirst, type BackupSet, type BackupsState } from '../../../shared/model/backup.ts';
+import { markSections, NAMED_SET_COLUMNS, setRows } from '../../../shared/views/backups.ts';
+import { appError } from '../../kit/app-error.ts';
+import { connectProfile } from '../../terminal/choose-profile.ts';
+import { drawIn, type Draw } from '../../terminal/draw.ts';
+import { addCommonOptions, runWithApp, stateOf, type CommonOptions } from '../../terminal/session.ts';
+import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
+import ar from './ar.json' with { type: 'json' };
+import en from './en.json' with { type: 'json' };
+
+const t = terminalWords(en, ar);
+
+export function registerShow(backups: Command): void {
+  addCommonOptions(backups.command('show <set>'))
+    .description(t('help.backups.show'))
+    .addHelpText('after', `\n${t('help.backups.show.more')}`)
+    .action((wanted: string, _: CommonOptions, command: Command) =>
+      runWithApp(command.optsWithGlobals<CommonOptions>(), async (session) => {
+        const { profile } = await connectProfile(session);
+        const isRead = ({ stores }: BackupsState): boolean => Object.keys(stores).length >= profile.stores.length;
+        const { sets } = await stateOf(session, 'backups.watch', { profileId: profile.id }, isRead);
+        const set = newestFirst(Object.values(sets)).find(({ id, profileId }) =>
+          wanted === 'newest' ? profileId === profile.id : id === wanted,
+        );
+        if (set === undefined) throw appError('not_found', 'backup.no-backup-set', { setId: wanted });
+        const draw = drawIn(spokenLanguage());
+        session.printer.result(set, () => [
+          ...draw.table(NAMED_SET_COLUMNS, setRows([set], [], Date.now())),
+          '',
+          ...markLines(set, draw),
+        ]);
+      }),
+    );
+}
+
+function markLines(set: BackupSet, draw: Draw): readonly string[] {
+  const way = openShrinks(set).length > 0 ? [draw.command(`plan backup.accept-size set=${set.id}`).trim(), ''] : [];
+  return [
+    ...markSections(set).flatMap(({ title, health, lines }) =>
+      draw.section(
+        title,
+        lines.map((line) => (health === 'unknown' ? draw.say(line) : draw.health(health, line))),
+      ),
+    ),
+    ...way,
+  ];
+}

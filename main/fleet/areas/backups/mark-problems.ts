@@ -1,0 +1,39 @@
+// Says when backups come on time and are sound, yet would not bring the data back: they shrank, or are not of one point in time.
+
+import { inconsistencyWords, shrinkWords } from '../../../../shared/backups/mark-words.ts';
+import { inconsistencyOf, isInherent, SIDE_NAMES } from '../../../../shared/backups/marks.ts';
+import { holdsOn } from '../../../../shared/backups/shrink.ts';
+import { newestFirst, type BackupSet } from '../../../../shared/model/backup.ts';
+import type { FleetState } from '../../../../shared/model/fleet.ts';
+import { finding, type Finding, type ProblemRule } from '../finding.ts';
+
+export const markProblems: ProblemRule = ({ state, backups }) => {
+  if (backups === null) return [];
+  const own = Object.values(backups.sets).filter(({ profileId }) => profileId === state.profile.id);
+  return [...shrinkProblems(own, state.profile.id), ...consistencyProblems(own, state)];
+};
+
+/** The subject is the side, so that one more empty night is the same problem and no new alert. */
+function shrinkProblems(sets: readonly BackupSet[], profileId: string): Finding[] {
+  const holds = holdsOn(sets, profileId);
+  return holds.flatMap(({ side, set, shrink, isNewest }, index) => {
+    const runbook = { id: 'backup.accept-size', parameters: { set: set.id } };
+    const values = { kind: SIDE_NAMES[side], set: set.id, what: shrinkWords(shrink) };
+    if (shrink.of === 'empty')
+      return holds[index - 1]?.shrink.of === 'empty' ? [] : [finding('attention', 'backup.empty', { values, runbook })];
+    const [health, cause] = isNewest ? (['critical', 'newest'] as const) : (['attention', 'earlier'] as const);
+    return [finding(health, 'backup.shrunk', { subject: side, cause, values, runbook })];
+  });
+}
+
+/** Where no backup could be better, the mark stays on the backups' card and raises no alarm. Redis has no other kind of mark. */
+function consistencyProblems(sets: readonly BackupSet[], { mongo }: FleetState): Finding[] {
+  const newest = newestFirst(sets).find((set) => set.mongo !== null);
+  const reason = newest && inconsistencyOf(newest, 'mongo');
+  if (newest === undefined || reason === undefined || mongo === null) return [];
+  // The servers decide: a standalone server may have become a replica set since, and an older set may not say what it was taken from.
+  if (mongo.mode === 'standalone' || (isInherent(reason) && reason !== 'standalone')) return [];
+  const values = { set: newest.id, why: inconsistencyWords(reason) };
+  const runbook = { id: 'backup.take', parameters: {} };
+  return [finding('attention', 'backup.not-consistent', { values, runbook })];
+}

@@ -1,0 +1,133 @@
+// Accepts that a set is rightly as small as it is, which ends the hold on retention. The acceptance is written beside every copy of
+// the set, so that any machine that reads one of its stores sees it. Nothing is deleted here.
+
+import { z } from 'zod';
+import { shrinksWords, shrinkWords } from '../../../../shared/backups/mark-words.ts';
+import { SIDES, type Side } from '../../../../shared/backups/marks.ts';
+import { goes, retentionOf } from '../../../../shared/backups/retention.ts';
+import { holdsOn, isAcceptedFor, openShrinks, withShrinks } from '../../../../shared/backups/shrink.ts';
+import { AppError } from '../../../../shared/errors.ts';
+import type { BackupSet } from '../../../../shared/model/backup.ts';
+import { text, wordsText, type Text } from '../../../../shared/text.ts';
+import { readSlices } from '../../../backup/read-coverage.ts';
+import { appError, errorWording } from '../../../kit/app-error.ts';
+import { defineRunbook, type ActStep, type RunbookContext, type VerifyStep } from '../../../runbook/runbook.ts';
+import { field, wordsIn } from '../../parts.ts';
+import { chosenSet } from '../stored-set.ts';
+
+interface AcceptData {
+  readonly set: string;
+  readonly sides: readonly Side[];
+  readonly stores: readonly string[];
+  /** What is being accepted, for the audit log. */
+  readonly findings: readonly string[];
+}
+
+export const backupAcceptSize = defineRunbook({
+  id: 'backup.accept-size',
+  area: 'backup',
+  // It changes no server, but it lets retention delete: whoever may only read must not do that.
+  effect: 'write',
+  texts: wordsIn(import.meta.dirname),
+  fields: [{ ...field('set', 'backup-set'), required: true }],
+  parameters: z.strictObject({ set: z.string().min(1) }),
+  async plan(context, asked) {
+    const { backups, profile } = context;
+    backups.expire();
+    const id = await chosenSet(context, asked.set);
+    const sets = (await backups.list()).filter(({ profileId }) => profileId === profile.id);
+    const set = sets.find((each) => each.id === id);
+    if (set === undefined) throw appError('not_found', 'backup.no-backup-set', { setId: id });
+    // The list is newest first. The acceptance covers this set and those before it.
+    const covered = set.isAdopted ? [] : holdsOn(sets.slice(sets.indexOf(set)), profile.id);
+    const holds = covered.filter(({ side }) => set[side] !== null);
+    if (holds.length === 0) throw nothingToAccept(set, sets);
+    const sides = holds.map(({ side }) => side);
+    const findings = shrinksWords(holds.flatMap(({ set: shrunk, side }) => openShrinks(shrunk, side)));
+    const stores = set.copies.map(({ store }) => store);
+    return {
+      title: text('plan.title', { set: id }),
+      changes: await Promise.all(
+        stores.map(async (store) => ({
+          where: `${(await backups.find(store)).place}/${id}`,
+          now: text('change.now'),
+          after: text('change.after'),
+        })),
+      ),
+      warnings: [...findings.map(wordsText), ...(await consequences(context, sets, set, sides))],
+      wayBack: text('wayBack'),
+      data: { set: id, sides, stores, findings: findings.map(({ en }) => en) },
+    };
+  },
+  holds: () => [],
+  about: ({ set, sides, stores, findings }: AcceptData) => ({ set, sides, stores, findings }),
+  steps: (data: AcceptData) => [...data.stores.map((store) => writeInto(store, data)), isAccepted(data)],
+});
+
+function nothingToAccept(set: BackupSet, sets: readonly BackupSet[]): AppError {
+  const [hold] = holdsOn(sets, set.profileId);
+  const options = { details: { field: 'set' } };
+  return hold === undefined
+    ? appError('bad_request', 'backup.no-size-to-accept', {}, options)
+    : appError('bad_request', 'backup.size-of-other-set', { set: set.id, other: hold.set.id }, options);
+}
+
+/** What retention would do once the set is accepted. */
+async function consequences(
+  { backups, profile, clock }: RunbookContext,
+  sets: readonly BackupSet[],
+  set: BackupSet,
+  sides: readonly Side[],
+): Promise<readonly Text[]> {
+  const accepted = { atMs: 0, by: '', runId: '', sides: [...sides, ...(set.accepted?.sides ?? [])] };
+  const after = withShrinks(sets.map((each) => (each === set ? { ...set, accepted } : each)));
+  const stores = retentionOf(profile, after, await readSlices(backups.oplog, profile.id), clock.now());
+  const expired = new Set(stores.flatMap(({ fates }) => fates.filter(goes).map((fate) => fate.set.id)));
+  const lastLarge = new Set(sets.flatMap((each) => openShrinks(each)).map(({ comparedWith }) => comparedWith));
+  return [
+    ...(expired.size > 0 ? [text('warning.expires', { expired: expired.size })] : []),
+    ...[...lastLarge].filter((id) => expired.has(id)).map((id) => text('warning.lastLarge', { set: id })),
+    ...holdsOn(after, profile.id).map((hold) =>
+      text('warning.stillHeld', { set: hold.set.id, what: shrinkWords(hold.shrink) }),
+    ),
+  ];
+}
+
+/** One copy is enough to end the hold, so a store that cannot be written does not stop the others. */
+const writeInto = (storeId: string, { set, sides, stores }: AcceptData): ActStep => ({
+  kind: 'act',
+  id: `accept-${storeId}`,
+  title: text('act.accept', { store: storeId }),
+  cancellable: false,
+  async observe({ backups, runId }) {
+    const { accepted } = await (await backups.find(storeId)).learnt(set);
+    return accepted?.runId === runId ? 'done' : 'not-done';
+  },
+  async act(context) {
+    const { backups, clock, operator, runId } = context;
+    const earlier = (await backups.list()).find(({ id }) => id === set);
+    const all = SIDES.filter((side) => sides.includes(side) || (earlier && isAcceptedFor(earlier, side)));
+    try {
+      const store = await backups.find(storeId);
+      await store.learn(set, { accepted: { atMs: clock.now(), by: operator, runId, sides: all } });
+    } catch (error) {
+      if (stores.length === 1 || !(error instanceof AppError)) throw error;
+      await context.missing(storeId, text('missing.store', { store: storeId, reason: errorWording(error) }));
+    }
+    return undefined;
+  },
+});
+
+const isAccepted = ({ set, sides }: AcceptData): VerifyStep => ({
+  kind: 'verify',
+  id: 'accepted',
+  title: text('verify.accepted'),
+  timeoutMs: 5000,
+  pollMs: 500,
+  async read({ backups }) {
+    backups.expire();
+    const listed = (await backups.list()).find(({ id }) => id === set);
+    const ok = listed !== undefined && sides.every((side) => isAcceptedFor(listed, side));
+    return { ok, text: text(ok ? 'accepted.yes' : 'accepted.no', { set }) };
+  },
+});

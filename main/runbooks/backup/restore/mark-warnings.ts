@@ -1,0 +1,54 @@
+// What the plan of a restore says about the set itself, as far as it concerns what is restored: that it is not consistent, that it
+// shrank, and what it leaves out.
+
+import { inconsistencyWords, omissionWords, shrinksWords } from '../../../../shared/backups/mark-words.ts';
+import { sideOf, type Omission } from '../../../../shared/backups/marks.ts';
+import { momentText } from '../../../../shared/backups/moment.ts';
+import { openShrinks } from '../../../../shared/backups/shrink.ts';
+import { text, type Text } from '../../../../shared/text.ts';
+import { inconsistenciesOf, omissionsOf } from '../../../backup/set-marks.ts';
+import type { Manifest } from '../../../backup/set/manifest.ts';
+import type { RunbookContext } from '../../../runbook/runbook.ts';
+import { missingOf, type RestoreData } from './choice.ts';
+
+export async function markWarnings(
+  context: RunbookContext,
+  manifest: Manifest,
+  data: RestoreData,
+): Promise<readonly Text[]> {
+  const listed = (await context.backups.list()).find(({ id }) => id === manifest.id);
+  const shrinks = openShrinks(listed ?? {}).filter(({ side }) => data[side] !== null);
+  return [
+    ...consistencyWarnings(manifest, data),
+    ...shrinksWords(shrinks).map((what) => text('warning.shrunk', { what })),
+    ...omissionsOf(manifest).flatMap((omission) => omissionWarnings(omission, context, manifest, data)),
+  ];
+}
+
+function consistencyWarnings(manifest: Manifest, data: RestoreData): readonly Text[] {
+  return inconsistenciesOf(manifest).flatMap((reason) => {
+    // The replay of its own oplog is what makes a dump consistent.
+    if (data[sideOf(reason)] === null || (reason === 'dump-oplog' && data.mongo?.replay)) return [];
+    const upTo = reason === 'dump-oplog' ? manifest.mongo?.dump?.oplog?.upTo : undefined;
+    return [
+      text('warning.inconsistent', { why: inconsistencyWords(reason) }),
+      ...(upTo === undefined ? [] : [text('warning.dumpOplog', { moment: momentText(upTo), until: upTo })]),
+    ];
+  });
+}
+
+function omissionWarnings(
+  omission: Omission,
+  context: RunbookContext,
+  manifest: Manifest,
+  { mongo, redis }: RestoreData,
+): readonly Text[] {
+  const said = [text('warning.leftOut', { what: omissionWords(omission) })];
+  if (omission.kind === 'mongo' || omission.kind === 'redis') return context[omission.kind] === null ? [] : said;
+  if (omission.kind === 'module-data') return redis === null ? [] : said;
+  if (mongo === null) return [];
+  if (omission.kind === 'admin-accounts' && mongo.lacksAdminAccounts) return []; // said with the warning about users
+  if (omission.kind !== 'unreadable') return said;
+  const names = missingOf(manifest, mongo).map(({ namespace }) => namespace);
+  return names.length === 0 ? [] : [text('warning.missing', { names: names.join(', ') })];
+}

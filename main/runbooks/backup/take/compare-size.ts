@@ -1,0 +1,27 @@
+// Tells whoever took a set that it is empty or much smaller than earlier ones. The set itself is sound, so the run still ends as done.
+
+import { shrinksWords } from '../../../../shared/backups/mark-words.ts';
+import { holdsOn, openShrinks } from '../../../../shared/backups/shrink.ts';
+import { inBoth, text } from '../../../../shared/text.ts';
+import type { VerifyStep } from '../../../runbook/runbook.ts';
+import { setUnderWay } from '../new-set.ts';
+
+export const compareSize: VerifyStep = {
+  kind: 'verify',
+  id: 'size',
+  title: text('verify.size'),
+  timeoutMs: 5000,
+  pollMs: 500,
+  async read(context) {
+    const sets = await context.backups.list();
+    const taken = sets.find(({ id }) => id === setUnderWay(context)?.id);
+    const lines = shrinksWords(taken ? openShrinks(taken) : []);
+    if (taken && lines.length > 0) {
+      await context.output('shrunk', taken.id);
+      const what = inBoth((language) => lines.map((line) => line[language]).join(' '));
+      return { ok: true, text: text('size.shrunk', { set: taken.id, what }) };
+    }
+    const [hold] = holdsOn(sets, context.profile.id);
+    return { ok: true, text: hold ? text('size.stillHeld', { set: hold.set.id }) : text('size.usual') };
+  },
+};

@@ -1,0 +1,39 @@
+// What to know before relying on a set: that it shrank, why it is not consistent, and what it leaves out.
+
+import { openShrinks } from '../../../../shared/backups/shrink.ts';
+import type { BackupSet } from '../../../../shared/model/backup.ts';
+import { markSections } from '../../../../shared/views/backups.ts';
+import { ButtonLink } from '../../../components/Button.tsx';
+import { HealthMark } from '../../../components/Health.tsx';
+import { href } from '../../../route.ts';
+import { useViewWords } from '../../../views/view-words.ts';
+import { useWords } from '../../../words/words.ts';
+import en from '../en.json';
+import styles from './SetChecks.module.css';
+
+export function SetMarks({ set }: { readonly set: BackupSet }) {
+  const say = useViewWords();
+  return markSections(set).map(({ title, health, lines }) => (
+    <section key={title}>
+      <h3 className={styles.title}>{say(title)}</h3>
+      <ul className={styles.checks}>
+        {lines.map(say).map((line) => (
+          <li key={line}>
+            {health !== 'unknown' && <HealthMark health={health} />}
+            <span>{line}</span>
+          </li>
+        ))}
+        {title === 'mark.shrunk.title' && openShrinks(set).length > 0 && (
+          <li>
+            <AcceptLink setId={set.id} />
+          </li>
+        )}
+      </ul>
+    </section>
+  ));
+}
+
+export function AcceptLink({ setId }: { readonly setId: string }) {
+  const t = useWords(en);
+  return <ButtonLink href={href('runbooks', 'backup.accept-size', { set: setId })}>{t('sets.accept')}</ButtonLink>;
+}
