@@ -84,7 +84,8 @@ const recentBackup: Point = {
   read: ofBackups((kept, context) => {
     const { side, kind, sets, newest } = kept;
     const [shrink] = openShrinks(newest, side);
-    if (shrink !== undefined) {
+    // A backup of servers that never held anything lacks nothing.
+    if (shrink !== undefined && shrink.of !== 'empty') {
       const shrunk = w('recent-backup.shrunk', {
         kind,
         atMs: restorableFacts(newest).momentMs,

@@ -1,5 +1,6 @@
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
+import { withShrinks } from '../../../../shared/backups/shrink.ts';
 import type { BackupSet, BackupsState } from '../../../../shared/model/backup.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { say } from '../../../../shared/text.ts';
@@ -107,4 +108,18 @@ test('the class lab is not warned of having no backup, but a connection that onl
     problemsOf({ ...state, profile: { ...state.profile, id: 'class-lab', environment } }, backups);
   assert.ok(!problemsIn('lab').includes('backup.none'));
   assert.ok(problemsIn('production').includes('backup.none'));
+});
+
+test('a set that shrank is a problem, and one that is not consistent wherever the servers could give a better one', () => {
+  const find = (sets: readonly BackupSet[], mode: 'replica-set' | 'standalone' = 'replica-set'): string[] => {
+    const backups = backupsWith(withShrinks(sets));
+    const state = stateAfter(allRead(redisReading(), mongoReading(), backups));
+    return problemsOf({ ...state, mongo: { ...state.mongo!, mode } }, backups).filter((id) => id.startsWith('backup.'));
+  };
+  const before = backupSet({ id: 'before', finishedMs: backupSet().finishedMs - 1 });
+  assert.deepEqual(find([before, backupSet({ redis: { ...before.redis!, keys: 0 } })]), ['backup.shrunk/redis']);
+  assert.deepEqual(find([backupSet({ inconsistent: ['several-times'] })]), ['backup.not-consistent']);
+  assert.deepEqual(find([backupSet({ inconsistent: ['standalone'] })]), ['backup.not-consistent']);
+  assert.deepEqual(find([backupSet({ inconsistent: ['standalone'] })], 'standalone'), []);
+  assert.deepEqual(find([backupSet({ inconsistent: ['shard', 'scan'] })]), []);
 });
