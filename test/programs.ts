@@ -8,7 +8,7 @@ import { findMonitoring } from '../main/lab/servers/monitoring.ts';
 import { findOpenSsh } from './fixtures/network/ssh-host.ts';
 import { electronRuntime } from './fixtures/page/electron-runtime.ts';
 import { findCompose, findLogrotate, findSystemd } from './fixtures/ready/kit.ts';
-import { findTestServer, lacksTestServer, SERVER_VERSIONS } from './fixtures/test-servers.ts';
+import { findMinio, findTestServer, lacksTestServer, SERVER_VERSIONS } from './fixtures/test-servers.ts';
 
 const PROGRAMS: readonly ProgramName[] = [
   'redis-server',
@@ -65,4 +65,8 @@ async function ofTests(): Promise<void> {
     });
 }
 
-await Promise.all([ofTheLab(), ofTests()]);
+await Promise.all([
+  ofTheLab(),
+  ofTests(),
+  bring('minio', async () => `minio (for tests: ${(await findMinio()) ?? 'no client for conda-forge'})`),
+]);

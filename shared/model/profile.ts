@@ -145,6 +145,11 @@ export const S3Store = z.strictObject({
 });
 export type S3Store = z.infer<typeof S3Store>;
 
+/** Objects of these classes cannot be read until they are restored in the bucket, which takes hours. */
+export function isArchiveClass(storageClass: string | undefined): boolean {
+  return /^(GLACIER|DEEP_ARCHIVE)$/i.test(storageClass?.trim() ?? '');
+}
+
 export const StoreTarget = z.discriminatedUnion('kind', [LocalStore, S3Store]);
 export type StoreTarget = z.infer<typeof StoreTarget>;
 

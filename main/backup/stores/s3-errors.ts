@@ -10,6 +10,8 @@ const FAULTS = {
   'no-credentials': 'denied',
   certificate: 'denied',
   network: 'unreachable',
+  silent: 'unreachable',
+  proxy: 'unreachable',
   full: 'limited',
   changed: 'damaged',
   region: 'bad_request',
@@ -19,6 +21,9 @@ const FAULTS = {
   clock: 'denied',
   'too-large': 'limited',
   'storage-class': 'bad_request',
+  'no-lock': 'bad_request',
+  encryption: 'denied',
+  archived: 'blocked',
   'slow-down': 'limited',
   cannot: 'unsupported',
   other: 'unreachable',
@@ -49,32 +54,65 @@ const BY_NAME: Readonly<Record<string, Fault>> = {
   BadDigest: 'changed',
   XAmzContentChecksumMismatch: 'changed',
   InvalidStorageClass: 'storage-class',
+  InvalidDigest: 'changed',
+  XAmzContentSHA256Mismatch: 'changed',
+  InvalidObjectState: 'archived',
+  ObjectLockConfigurationNotFoundError: 'no-lock',
   SlowDown: 'slow-down',
+  ERR_PROXY_TUNNEL: 'proxy',
 };
 
 const BY_STATUS: Readonly<Record<number, Fault>> = {
   301: 'region',
   401: 'credentials',
   403: 'refuses',
+  407: 'proxy',
+  429: 'slow-down',
   501: 'cannot',
   507: 'full',
 };
 
+const MAX_WORDS_LENGTH = 500;
 const NETWORK_NAMES = /^(TimeoutError|NetworkingError|RequestTimeout|InternalError|ServiceUnavailable)$/;
 
 /** A server that refuses a request may close the connection before it has read all of it. Then only the cut is seen, not the refusal. */
 export function isCut(error: unknown): boolean {
-  const { code = '' } = error as { readonly code?: string };
+  const { code = '' } = failureOf(error);
   return ['ECONNRESET', 'EPIPE', 'ECONNABORTED'].includes(code);
 }
 
-/** `path`: what the request was about. Mapped errors and cancelling pass through. */
-export function s3Error(error: unknown, place: string, path: string): Error {
-  if (error instanceof AppError || (error instanceof Error && isCancelled(error))) return error;
-  const fault = faultOf(error as S3Failure);
-  const { name, message } = error as S3Failure;
-  const said = [name, message].filter(Boolean).join(': ') || '?';
-  return appError(FAULTS[fault], `s3.${fault}`, { place, path, said }, { cause: error });
+/** The HTTP status, if the endpoint answered at all. */
+export function statusOf(error: unknown): number | undefined {
+  return failureOf(error).$metadata?.httpStatusCode;
+}
+
+/** The object is in an archive class, and cannot be read until it is restored in the bucket. It is not damaged. */
+export function isArchived(error: unknown): boolean {
+  return error instanceof AppError && error.text?.key === 's3.archived';
+}
+
+/** The endpoint does not take this kind of checksum. A checksum that does not match is another matter. */
+export function refusesChecksum(error: unknown): boolean {
+  const failure = failureOf(error);
+  const status = statusOf(error);
+  return status === 501 || (status === 400 && faultOf(failure) === 'other' && /checksum/i.test(wordsOf(failure)));
+}
+
+export interface FailedRequest {
+  readonly place: string;
+  /** What the request was about. */
+  readonly path: string;
+  /** The proxy that it went through. */
+  readonly proxy: string | undefined;
+}
+
+/** Cancelling passes through. */
+export function s3Error(error: unknown, { place, path, proxy }: FailedRequest): Error {
+  if (error instanceof Error && isCancelled(error)) return error;
+  const own = faultOf(error as S3Failure);
+  const fault = own === 'network' && proxy !== undefined && statusOf(error) === undefined ? 'proxy' : own;
+  const values = { place, path, said: wordsOf(error as S3Failure), ...(fault === 'proxy' && { proxy }) };
+  return appError(FAULTS[fault], `s3.${fault}`, values, { cause: error });
 }
 
 interface S3Failure {
@@ -84,10 +122,31 @@ interface S3Failure {
   readonly $metadata?: { readonly httpStatusCode?: number };
 }
 
-function faultOf({ name = '', code = '', $metadata }: S3Failure): Fault {
+/** The SDK's own error, also from inside one that is in words already. */
+function failureOf(error: unknown): S3Failure {
+  return ((error instanceof AppError ? error.cause : error) ?? {}) as S3Failure;
+}
+
+/** What the endpoint said, as one line of limited length. An answer to HEAD, or a proxy's HTML page, has only its status. */
+function wordsOf({ name = '', message = '', code, $metadata }: S3Failure): string {
+  const status = $metadata?.httpStatusCode;
+  if (status === undefined) return (message || code || name || '?').slice(0, MAX_WORDS_LENGTH);
+  const isUnread = message === 'UnknownError' || message.includes('Deserialization error');
+  const words = isUnread ? `HTTP ${status}` : [name, message].filter(Boolean).join(': ');
+  return words
+    .replace(/[\p{C}\s]+/gu, ' ')
+    .replace(/[. ]+$/, '')
+    .slice(0, MAX_WORDS_LENGTH);
+}
+
+function faultOf({ name = '', code = '', message = '', $metadata }: S3Failure): Fault {
+  const status = $metadata?.httpStatusCode;
+  if (name === 'TimeoutError' && message.includes('inactivity')) return 'silent';
+  if (status !== undefined && /\bKMS\b|\bkms:/.test(`${name} ${message}`)) return 'encryption';
+  if (status === 400 && /missing object ?lock/i.test(message)) return 'no-lock';
   const own = BY_NAME[name] ?? BY_NAME[code];
   if (own) return own;
   const way = wayFault(code);
   if (way !== undefined) return way.isTls ? 'certificate' : 'network';
-  return NETWORK_NAMES.test(name) ? 'network' : (BY_STATUS[$metadata?.httpStatusCode ?? 0] ?? 'other');
+  return NETWORK_NAMES.test(name) ? 'network' : (BY_STATUS[status ?? 0] ?? 'other');
 }

@@ -2,16 +2,7 @@
 // is asked for them, so another console can go on. Every part and every object has a checksum that the server recomputes, and a download is
 // hashed again: no file can differ from its original.
 
-import {
-  CompleteMultipartUploadCommand,
-  CreateMultipartUploadCommand,
-  GetObjectCommand,
-  HeadObjectCommand,
-  ListPartsCommand,
-  UploadPartCommand,
-  type CompletedPart,
-  type Part,
-} from '@aws-sdk/client-s3';
+import { HeadObjectCommand } from '@aws-sdk/client-s3';
 import { createHash, type Hash } from 'node:crypto';
 import { mkdir, rm, type FileHandle } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -20,12 +11,13 @@ import { damaged, storeError } from '../set/errors.ts';
 import { sizeOnDisk } from '../set/files.ts';
 import type { StoredFile } from '../set/manifest.ts';
 import type { Bucket } from './s3-bucket.ts';
-import { asStored, pagesOf, writeObject } from './s3-objects.ts';
+import { MAX_PARTS, openUpload } from './s3-multipart.ts';
+import { writeObject } from './s3-objects.ts';
+import { readObject } from './s3-read.ts';
 import type { SetWork } from './set-store.ts';
 import { appError } from '../../kit/app-error.ts';
 
 const PART_BYTES = 8 * 1024 * 1024;
-const MOST_PARTS = 10_000;
 /** For one file. Together with the number of files at once this limits memory and connections. */
 const PARTS_AT_ONCE = 3;
 
@@ -35,8 +27,8 @@ export interface FileUpload extends SetWork {
   readonly sizeBytes: number;
   /** Below the store's prefix. */
   readonly path: string;
-  /** What the bucket has at that path: an object of this size, or an unfinished upload. */
-  readonly present: { readonly sizeBytes: number | undefined; readonly uploadId: string | undefined };
+  /** What the bucket has at that path: an object of this size. */
+  readonly present: { readonly sizeBytes: number | undefined };
 }
 
 /** Returns the SHA-256 of the whole file in hex. */
@@ -70,49 +62,14 @@ async function uploadParts(handle: FileHandle, upload: FileUpload): Promise<stri
       return hash.digest('hex');
     }
   }
-  const UploadId = present.uploadId ?? (await beginUpload(upload));
-  const kept = present.uploadId === undefined ? new Map<number, Part>() : await keptParts(upload, UploadId);
+  const multipart = await openUpload(bucket, path, { signal, resumes: true });
   const hash = createHash('sha256');
-  const Parts = await sendParts(handle, upload, { UploadId, kept, hash });
-  const command = new CompleteMultipartUploadCommand({
-    ...bucket.at(path),
-    UploadId,
-    ChecksumType: 'COMPOSITE',
-    MultipartUpload: { Parts },
-  });
-  await bucket.send(path, command, signal);
-  return hash.digest('hex');
-}
-
-interface PartsUpload {
-  readonly UploadId: string;
-  /** Parts that the bucket already has, by number. */
-  readonly kept: ReadonlyMap<number, Part>;
-  /** Receives the whole file on the way. */
-  readonly hash: Hash;
-}
-
-/** Reads in order and sends a few parts at a time. The first failure stops the reading, and parts on their way are waited for. */
-async function sendParts(handle: FileHandle, upload: FileUpload, { UploadId, kept, hash }: PartsUpload) {
-  const { bucket, path, signal, onBytes } = upload;
-  const parts: CompletedPart[] = [];
   const onTheWay = new Set<Promise<void>>();
   const failures: unknown[] = [];
-  for await (const { PartNumber, bytes, digest } of partsOf(handle, upload, hash)) {
-    const ChecksumSHA256 = digest.toString('base64');
-    const { ETag, Size, ChecksumSHA256: before } = kept.get(PartNumber) ?? {};
-    if (ETag !== undefined && Size === bytes.length && before === ChecksumSHA256) {
-      parts[PartNumber - 1] = { PartNumber, ETag, ChecksumSHA256 };
-      onBytes?.(bytes.length);
-      continue;
-    }
-    const what = { ...bucket.at(path), UploadId, PartNumber, Body: bytes, ContentLength: bytes.length, ChecksumSHA256 };
-    const sending = bucket
-      .send(path, new UploadPartCommand(what), signal)
-      .then((done) => {
-        parts[PartNumber - 1] = { PartNumber, ETag: done.ETag, ChecksumSHA256 };
-        onBytes?.(bytes.length);
-      })
+  for await (const { PartNumber, bytes } of partsOf(handle, upload, hash)) {
+    const sending = multipart
+      .send(PartNumber, bytes)
+      .then(() => onBytes?.(bytes.length))
       .catch((error: unknown) => void failures.push(error))
       .finally(() => onTheWay.delete(sending));
     onTheWay.add(sending);
@@ -121,32 +78,8 @@ async function sendParts(handle: FileHandle, upload: FileUpload, { UploadId, kep
   }
   await Promise.all(onTheWay);
   if (failures.length > 0) throw failures[0];
-  return parts;
-}
-
-async function beginUpload({ bucket, path, signal }: FileUpload): Promise<string> {
-  const command = new CreateMultipartUploadCommand({
-    ...bucket.at(path),
-    ChecksumAlgorithm: 'SHA256',
-    ChecksumType: 'COMPOSITE',
-    ...asStored(bucket),
-  });
-  const { UploadId } = await bucket.send(path, command, signal);
-  if (UploadId !== undefined) return UploadId;
-  throw appError('unsupported', 'backup.named-no-upload', { place: bucket.place, path });
-}
-
-async function keptParts({ bucket, path, signal }: FileUpload, UploadId: string): Promise<ReadonlyMap<number, Part>> {
-  const pages = pagesOf(
-    bucket,
-    path,
-    (marker) => bucket.send(path, new ListPartsCommand({ ...bucket.at(path), UploadId, ...marker }), signal),
-    ({ IsTruncated, NextPartNumberMarker: PartNumberMarker }) =>
-      IsTruncated === true && PartNumberMarker !== undefined && { PartNumberMarker },
-  );
-  const kept = new Map<number, Part>();
-  for await (const { Parts } of pages) for (const part of Parts ?? []) kept.set(part.PartNumber ?? 0, part);
-  return kept;
+  await multipart.complete();
+  return hash.digest('hex');
 }
 
 /** True if the bucket already has exactly these bytes, by the checksum it keeps. */
@@ -161,8 +94,8 @@ async function isThere({ bucket, path, sizeBytes, present, signal }: FileUpload,
 async function compositeOf(handle: FileHandle, upload: FileUpload, hash: Hash): Promise<string> {
   const ofParts = createHash('sha256');
   let count = 0;
-  for await (const { digest, PartNumber } of partsOf(handle, upload, hash)) {
-    ofParts.update(digest);
+  for await (const { bytes, PartNumber } of partsOf(handle, upload, hash)) {
+    ofParts.update(createHash('sha256').update(bytes).digest());
     count = PartNumber;
   }
   return `${ofParts.digest('base64')}-${count}`;
@@ -171,12 +104,12 @@ async function compositeOf(handle: FileHandle, upload: FileUpload, hash: Hash): 
 /** Splits the file into parts, always in the same way: whole MB, and no more parts than S3 takes. `hash` receives all of them. */
 async function* partsOf(handle: FileHandle, { sizeBytes, path, signal }: FileUpload, hash: Hash) {
   const mega = 1024 * 1024;
-  const partBytes = Math.max(PART_BYTES, Math.ceil(sizeBytes / MOST_PARTS / mega) * mega);
+  const partBytes = Math.max(PART_BYTES, Math.ceil(sizeBytes / MAX_PARTS / mega) * mega);
   for (let from = 0, PartNumber = 1; from < sizeBytes; from += partBytes, PartNumber += 1) {
     signal.throwIfAborted();
     const bytes = await readExactly(handle, from, Math.min(partBytes, sizeBytes - from), path);
     hash.update(bytes);
-    yield { PartNumber, bytes, digest: createHash('sha256').update(bytes).digest() };
+    yield { PartNumber, bytes };
   }
 }
 
@@ -222,19 +155,10 @@ export async function fetchFile({ bucket, key, file, folder, signal, onBytes }: 
   async function append(from: number): Promise<void> {
     const handle = await openPlain(target, { to: 'append' });
     try {
-      if (file.sizeBytes > 0) {
-        await bucket.ask(key, signal, async (client, options) => {
-          const range = from === 0 ? {} : { Range: `bytes=${from}-` };
-          const { Body } = await client.send(new GetObjectCommand({ ...bucket.at(key), ...range }), options);
-          let rest = file.sizeBytes - from;
-          for await (const bytes of Body as AsyncIterable<Buffer>) {
-            rest -= bytes.length;
-            if (rest < 0) throw damaged('damage.longer-what-uploaded', { place: bucket.place, key }); // it may have no end
-            hash.update(bytes);
-            await handle.writeFile(bytes);
-            onBytes?.(bytes.length);
-          }
-        });
+      for await (const bytes of readObject(bucket, key, { from, length: file.sizeBytes - from, signal })) {
+        hash.update(bytes);
+        await handle.writeFile(bytes);
+        onBytes?.(bytes.length);
       }
       await handle.sync();
     } finally {

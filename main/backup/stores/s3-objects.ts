@@ -1,7 +1,8 @@
-// Lists, reads, writes and removes small objects of a bucket. Large files are in s3-files.ts.
+// Lists, reads, writes and removes small objects of a bucket. Large files are written by s3-multipart.ts and read by s3-read.ts.
 
 import {
   AbortMultipartUploadCommand,
+  DeleteObjectCommand,
   DeleteObjectsCommand,
   GetObjectCommand,
   HeadObjectCommand,
@@ -13,16 +14,18 @@ import {
 } from '@aws-sdk/client-s3';
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
+import { AppError } from '../../../shared/errors.ts';
 import { damaged } from '../set/errors.ts';
 import { LARGEST_MANIFEST_BYTES } from '../set/manifest.ts';
 import { SmallText } from '../set/read-file.ts';
 import type { Bucket } from './s3-bucket.ts';
+import { refusesChecksum, statusOf } from './s3-errors.ts';
 import { appError } from '../../kit/app-error.ts';
 
 /** The most that S3 takes in one request. */
-const REMOVED_AT_ONCE = 1000;
+const MAX_KEYS_PER_DELETE = 1000;
 /** A page holds up to a thousand names. */
-const MOST_PAGES = 2000;
+const MAX_PAGES = 2000;
 
 export interface StoredObject {
   readonly sizeBytes: number;
@@ -47,9 +50,9 @@ export async function listObjects(
 }
 
 /** What looks like folders at the top of the store. */
-export async function listFolders(bucket: Bucket): Promise<readonly string[]> {
+export async function listFolders(bucket: Bucket, signal?: AbortSignal): Promise<readonly string[]> {
   const found: string[] = [];
-  for await (const page of objectPages(bucket, '/', { ...bucket.below(''), Delimiter: '/' })) {
+  for await (const page of objectPages(bucket, '/', { ...bucket.below(''), Delimiter: '/' }, signal)) {
     const paths = page.CommonPrefixes?.map(({ Prefix }) => pathOf(bucket, Prefix, '')) ?? [];
     found.push(...paths.filter((path) => path !== null).map((path) => path.replace(/\/$/, '')));
   }
@@ -66,6 +69,7 @@ function objectPages(bucket: Bucket, about: string, what: ListObjectsV2CommandIn
 }
 
 export interface Upload {
+  readonly path: string;
   readonly id: string;
   readonly atMs: number;
 }
@@ -76,20 +80,38 @@ export async function listUploads(
   start: string,
   signal?: AbortSignal,
 ): Promise<ReadonlyMap<string, Upload>> {
-  const found = new Map<string, Upload>();
+  const uploads = (await allUploads(bucket, start, signal)).toSorted((one, other) => one.atMs - other.atMs);
+  return new Map(uploads.map((upload) => [upload.path, upload]));
+}
+
+/**
+ * MinIO takes a prefix for an exact key, and so finds nothing below a folder. Without a prefix it lists the uploads of the whole bucket that
+ * began since its last restart. It finds older ones by their exact key only, and removes them by itself after a day.
+ */
+async function allUploads(bucket: Bucket, start: string, signal?: AbortSignal): Promise<readonly Upload[]> {
+  const { Prefix } = bucket.below(start);
+  const found = await uploadsWithPrefix(bucket, start, Prefix, signal);
+  if (found.length > 0 || !Prefix.endsWith('/') || bucket.target.endpoint === undefined) return found;
+  return uploadsWithPrefix(bucket, start, '', signal).catch((error: unknown) => {
+    if (error instanceof AppError && error.code === 'denied') return []; // The key may be limited to the store's prefix.
+    throw error;
+  });
+}
+
+async function uploadsWithPrefix(bucket: Bucket, start: string, Prefix: string, signal?: AbortSignal) {
+  const found: Upload[] = [];
+  const what = { Bucket: bucket.target.bucket, Prefix };
   const pages = pagesOf(
     bucket,
     start,
-    (marker) => bucket.send(start, new ListMultipartUploadsCommand({ ...bucket.below(start), ...marker }), signal),
+    (marker) => bucket.send(start, new ListMultipartUploadsCommand({ ...what, ...marker }), signal),
     ({ IsTruncated, NextKeyMarker: KeyMarker, NextUploadIdMarker: UploadIdMarker }) =>
       IsTruncated === true && KeyMarker !== undefined && { KeyMarker, UploadIdMarker },
   );
   for await (const { Uploads } of pages) {
-    for (const { Key, UploadId, Initiated } of Uploads ?? []) {
+    for (const { Key, UploadId: id, Initiated } of Uploads ?? []) {
       const path = pathOf(bucket, Key, start);
-      if (path === null || UploadId === undefined) continue;
-      const atMs = Initiated?.getTime() ?? 0;
-      if ((found.get(path)?.atMs ?? -1) < atMs) found.set(path, { id: UploadId, atMs });
+      if (path !== null && id !== undefined) found.push({ path, id, atMs: Initiated?.getTime() ?? 0 });
     }
   }
   return found;
@@ -105,12 +127,16 @@ export interface ObjectVersion {
   readonly versionId?: string;
 }
 
-export async function listVersions(bucket: Bucket, start: string): Promise<readonly ObjectVersion[]> {
+export async function listVersions(
+  bucket: Bucket,
+  start: string,
+  signal?: AbortSignal,
+): Promise<readonly ObjectVersion[]> {
   const found: ObjectVersion[] = [];
   const pages = pagesOf(
     bucket,
     start,
-    (marker) => bucket.send(start, new ListObjectVersionsCommand({ ...bucket.below(start), ...marker })),
+    (marker) => bucket.send(start, new ListObjectVersionsCommand({ ...bucket.below(start), ...marker }), signal),
     ({ IsTruncated, NextKeyMarker: KeyMarker, NextVersionIdMarker: VersionIdMarker }) =>
       IsTruncated === true && KeyMarker !== undefined && { KeyMarker, VersionIdMarker },
   );
@@ -131,7 +157,7 @@ export async function* pagesOf<Page, Marker extends object>(
   next: (page: Page) => Marker | false,
 ): AsyncGenerator<Page> {
   let marker: Marker | undefined;
-  for (let count = 0; count < MOST_PAGES; count += 1) {
+  for (let count = 0; count < MAX_PAGES; count += 1) {
     const page = await ask(marker);
     yield page;
     const following = next(page);
@@ -170,25 +196,39 @@ export interface WriteOptions {
   readonly signal?: AbortSignal;
   /** True for files of the set itself, which get the storage class and the lock of the store's settings. What changes later does not. */
   readonly isLocked: boolean;
+  /** True for the small files that every listing reads. They get the lock but not the storage class, which may be an archive class. */
+  readonly inDefaultClass?: boolean;
   /** Its SHA-256 in base64, if known. */
   readonly checksum?: string;
 }
 
+/** Returns the version that was written, in a bucket that keeps versions. */
 export async function writeObject(
   bucket: Bucket,
   path: string,
   content: string | Buffer,
-  { signal, isLocked, checksum }: WriteOptions,
-): Promise<void> {
-  const bytes = typeof content === 'string' ? Buffer.from(content) : content;
-  const command = new PutObjectCommand({
+  { signal, isLocked, inDefaultClass = false, checksum }: WriteOptions,
+): Promise<string | undefined> {
+  const Body = typeof content === 'string' ? Buffer.from(content) : content;
+  const object = {
     ...bucket.at(path),
-    Body: bytes,
-    ContentLength: bytes.length,
-    ChecksumSHA256: checksum ?? createHash('sha256').update(bytes).digest('base64'),
-    ...(isLocked ? asStored(bucket) : {}),
-  });
-  await bucket.send(path, command, signal);
+    Body,
+    ContentLength: Body.length,
+    ...(isLocked && asStored(bucket)),
+    ...(inDefaultClass && { StorageClass: undefined }),
+  };
+  if (bucket.checksums.object === 'sha256') {
+    const ChecksumSHA256 = checksum ?? createHash('sha256').update(Body).digest('base64');
+    try {
+      return (await bucket.send(path, new PutObjectCommand({ ...object, ChecksumSHA256 }), signal)).VersionId;
+    } catch (error) {
+      if (!refusesChecksum(error)) throw error;
+    }
+  }
+  const ContentMD5 = createHash('md5').update(Body).digest('base64');
+  const { VersionId } = await bucket.send(path, new PutObjectCommand({ ...object, ContentMD5 }), signal);
+  bucket.checksums.object = 'md5';
+  return VersionId;
 }
 
 /** Storage class and lock for everything that belongs to a set. */
@@ -203,24 +243,64 @@ export function asStored({ clock, target: { storageClass, objectLock } }: Bucket
   };
 }
 
-/** Throws `denied` if an object lock or a missing right protects some of them. */
-export async function removeObjects(bucket: Bucket, objects: readonly ObjectVersion[]): Promise<void> {
-  for (let from = 0; from < objects.length; from += REMOVED_AT_ONCE) {
-    const some = objects.slice(from, from + REMOVED_AT_ONCE);
-    const Objects = some.map(({ path, versionId: VersionId }) => ({ Key: bucket.keyOf(path), VersionId }));
-    const command = new DeleteObjectsCommand({ Bucket: bucket.target.bucket, Delete: { Objects, Quiet: true } });
-    const { Errors = [] } = await bucket.send(some[0]?.path ?? '', command);
-    const [first] = Errors;
-    if (first === undefined) continue;
-    const values = { place: bucket.place, kept: Errors.length, code: first.Code };
-    throw appError('denied', 'backup.s3-objects-kept', values);
-  }
+export interface Removal {
+  /** True if the bucket keeps versions and has only hidden the objects behind delete markers, so that no space was freed. */
+  readonly keptVersions: boolean;
 }
 
-/** Aborts unfinished uploads below `start`, whose parts take up space until then. */
-export async function abortUploads(bucket: Bucket, start: string): Promise<void> {
-  for (const [path, { id: UploadId }] of await listUploads(bucket, start)) {
-    const command = new AbortMultipartUploadCommand({ ...bucket.at(path), UploadId });
-    await bucket.send(path, command);
+/** Throws `denied` if an object lock or a missing right protects some of them. */
+export async function removeObjects(
+  bucket: Bucket,
+  objects: readonly ObjectVersion[],
+  signal?: AbortSignal,
+): Promise<Removal> {
+  let keptVersions = false;
+  for (let from = 0; from < objects.length; from += MAX_KEYS_PER_DELETE) {
+    const some = objects.slice(from, from + MAX_KEYS_PER_DELETE);
+    const madeMarkers = await removeTogether(bucket, some, signal).catch((error: unknown) => {
+      // Google Cloud Storage, for one, has no DeleteObjects.
+      if (![400, 405, 501].includes(statusOf(error) ?? 0)) throw error;
+      return removeOneByOne(bucket, some, signal);
+    });
+    keptVersions ||= madeMarkers && some.some(({ versionId }) => versionId === undefined);
+  }
+  return { keptVersions };
+}
+
+/** True if the answer names a delete marker. */
+async function removeTogether(bucket: Bucket, objects: readonly ObjectVersion[], signal?: AbortSignal) {
+  const Objects = objects.map(({ path, versionId: VersionId }) => ({ Key: bucket.keyOf(path), VersionId }));
+  const command = new DeleteObjectsCommand({ Bucket: bucket.target.bucket, Delete: { Objects } });
+  const { Deleted = [], Errors = [] } = await bucket.send(objects[0]?.path ?? '', command, signal);
+  const [first] = Errors;
+  if (first === undefined) return Deleted.some(({ DeleteMarker }) => DeleteMarker === true);
+  const code = [first.Code, first.Message].filter(Boolean).join(': ');
+  throw appError('denied', 'backup.s3-objects-kept', { place: bucket.place, kept: Errors.length, code });
+}
+
+async function removeOneByOne(bucket: Bucket, objects: readonly ObjectVersion[], signal?: AbortSignal) {
+  let madeMarkers = false;
+  for (const { path, versionId: VersionId } of objects) {
+    const { DeleteMarker } = await bucket.send(
+      path,
+      new DeleteObjectCommand({ ...bucket.at(path), VersionId }),
+      signal,
+    );
+    madeMarkers ||= DeleteMarker === true;
+  }
+  return madeMarkers;
+}
+
+/** Aborts all unfinished uploads below `start`, whose parts take up space until then. */
+export async function abortUploads(bucket: Bucket, start: string, signal?: AbortSignal): Promise<void> {
+  for (const { path, id } of await allUploads(bucket, start, signal)) await abortUpload(bucket, path, id, signal);
+}
+
+/** An upload that is gone already is no error. */
+export async function abortUpload(bucket: Bucket, path: string, UploadId: string, signal?: AbortSignal): Promise<void> {
+  try {
+    await bucket.send(path, new AbortMultipartUploadCommand({ ...bucket.at(path), UploadId }), signal);
+  } catch (error) {
+    if (statusOf(error) !== 404) throw error;
   }
 }

@@ -13,7 +13,7 @@ import { requireRoom } from '../set/room.ts';
 import { NOTHING_LEARNT, VERIFICATION_FILE, verificationText, type Verification } from '../set/verification.ts';
 import type { Bucket } from './s3-bucket.ts';
 import { fetchFile, uploadFile } from './s3-files.ts';
-import { listObjects, listUploads, readText, writeObject, type StoredObject, type Upload } from './s3-objects.ts';
+import { listObjects, readText, writeObject, type StoredObject } from './s3-objects.ts';
 import type { SetWork } from './set-store.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import type { Wording } from '../../../shared/text.ts';
@@ -33,17 +33,14 @@ export async function uploadSet(
   const { signal } = work;
   const local = await filesOfSet(setFolder);
   const present = await listObjects(bucket, `${setId}/`, signal);
-  const uploads = local.some(({ sizeBytes }) => sizeBytes > 0)
-    ? await listUploads(bucket, `${setId}/`, signal)
-    : new Map<string, Upload>();
   const files = await atOnce(local, FILES_AT_ONCE, async ({ path: name, sizeBytes }): Promise<StoredFile> => {
     const path = `${setId}/${name}`;
-    const before = { sizeBytes: present.get(path)?.sizeBytes, uploadId: uploads.get(path)?.id };
+    const before = { sizeBytes: present.get(path)?.sizeBytes };
     const sha256 = await uploadFile({ ...work, bucket, file: join(setFolder, name), sizeBytes, path, present: before });
     return { path: name, sizeBytes, sha256 };
   });
-  const write = (name: string, content: string, isLocked: boolean): Promise<void> =>
-    writeObject(bucket, `${setId}/${name}`, content, { signal, isLocked });
+  const write = (name: string, content: string, isLocked: boolean) =>
+    writeObject(bucket, `${setId}/${name}`, content, { signal, isLocked, inDefaultClass: true });
   await write(OBJECTS_FILE, `${JSON.stringify({ files } satisfies z.infer<typeof Objects>, null, 1)}\n`, true);
   await write(VERIFICATION_FILE, verificationText({ ...NOTHING_LEARNT, proven }), false);
   // Somebody may have removed unfinished files before the upload went on.

@@ -2,7 +2,6 @@
 // manifest never changes, so it is read once.
 
 import { mkdir, readdir, rm } from 'node:fs/promises';
-import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import type { Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
@@ -23,6 +22,7 @@ import {
 } from '../set/verification.ts';
 import { describeUnfinished } from '../unfinished/journal.ts';
 import { openBucket, type Bucket } from './s3-bucket.ts';
+import { isArchived } from './s3-errors.ts';
 import {
   abortUploads,
   listFolders,
@@ -35,11 +35,11 @@ import {
   writeObject,
   type ObjectVersion,
 } from './s3-objects.ts';
+import { probeBucket } from './s3-probe.ts';
 import { fetchSet, incompletenessOf, notThere, uploadSet } from './s3-set.ts';
 import type { SetStore, StoredSet, StoreReading, Unfinished } from './set-store.ts';
 import type { SetDocument } from '../set/sealed-manifest.ts';
-import { appError, errorPart, errorWording } from '../../kit/app-error.ts';
-import { sharedText } from '../../../shared/texts/texts.ts';
+import { appError, errorAdvice, errorPart, errorWording } from '../../kit/app-error.ts';
 import type { Wording } from '../../../shared/text.ts';
 
 /** Every request costs money, so a bucket is not read again sooner. What this console changes shows at once. */
@@ -114,6 +114,8 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
           return document && { header: headerOf(document), learnt: await learnt(setId) };
         } catch (error) {
           if (!(error instanceof AppError)) throw error;
+          if (isArchived(error))
+            return { trouble: errorPart('backup.trouble-with', { name: setId, trouble: errorAdvice(error) }) };
           if (error.code === 'damaged' || error.code === 'unsupported')
             return { trouble: errorPart('backup.trouble-with', { name: setId, trouble: errorWording(error) }) };
           throw error;
@@ -214,15 +216,7 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
       forget(setId);
     },
     dropMade: (setId) => rm(join(madeFolder, setId), { recursive: true, force: true }),
-    async test() {
-      const probe = `.marsad-test-${randomUUID()}`;
-      const found = (await listFolders(bucket)).filter(isSetId);
-      await writeObject(bucket, probe, probe, { isLocked: false });
-      const read = await readText(bucket, probe);
-      await removeObjects(bucket, [{ path: probe }]);
-      if (read !== probe) throw damaged('damage.gave-back-something-else-written', { place: bucket.place });
-      return sharedText('tested.store', { place: bucket.place, backups: found.length });
-    },
+    test: () => probeBucket(bucket),
     async removeUnfinished(name) {
       if (!isSetId(name)) {
         await removeUnfinishedFolder(madeFolder, name);
@@ -239,7 +233,7 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
     lockedUntilMs: async (setId) =>
       target.objectLock === undefined ? null : lockedUntilMs(bucket, `${setId}/${MANIFEST_FILE}`),
     async replaceManifest(setId, document) {
-      await writeObject(bucket, `${setId}/${MANIFEST_FILE}`, document, { isLocked: true });
+      await writeObject(bucket, `${setId}/${MANIFEST_FILE}`, document, { isLocked: true, inDefaultClass: true });
       forget(setId);
       await dropFetched(setId); // it has the manifest of before
     },

@@ -13,6 +13,7 @@ import type { S3Store, StoreKeys } from '../../../shared/model/profile.ts';
 import { smallDisk } from '../../fixtures/faults.ts';
 import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
 import { s3Server, type S3Server } from '../../fixtures/backup/s3-server.ts';
+import { httpGateway } from '../../fixtures/network/http-gateway.ts';
 import { testServers } from '../../fixtures/servers.ts';
 
 const SET = '2026-11-20T02-00-00Z-k3f9';
@@ -86,7 +87,9 @@ const work = () => ({ signal: new AbortController().signal });
 test('a set that was cut in the middle of an upload is none, and the next try sends only what is missing', async (context) => {
   const server = serverOf(context);
   if (!server) return;
-  const target = { ...server.target, prefix: 'cut' };
+  const gateway = await httpGateway(servers.lifetime, server.port);
+  const partsSent = (): number => gateway.requests.filter(({ url }) => url?.includes('partNumber=')).length;
+  const target = { ...server.target, endpoint: gateway.url, prefix: 'cut' };
   const folder = await makeSet();
   const first = await openStore(target, server.keys);
   const cut = new AbortController();
@@ -99,11 +102,11 @@ test('a set that was cut in the middle of an upload is none, and the next try se
   assert.deepEqual((await first.read()).sets, []);
   assert.deepEqual(await unfinishedIn(first), [SET]);
 
-  const sentBefore = await server.count('UploadPart');
+  const sentBefore = partsSent();
   assert.ok(sentBefore >= 2, `${sentBefore} parts were sent`);
   const second = await openStore(target, server.keys);
   await second.put(SET, folder, work(), null);
-  assert.ok((await server.count('UploadPart')) < sentBefore + PARTS, 'parts that are there are not sent again');
+  assert.ok(partsSent() < sentBefore + PARTS, 'parts that are there are not sent again');
   const reading = await second.read();
   assert.deepEqual(
     reading.sets.map(({ header }) => header.id),

@@ -1,0 +1,79 @@
+// Tries on a bucket every kind of request that a backup, a restore and retention will send, and leaves nothing behind.
+
+import { randomUUID } from 'node:crypto';
+import { buffer } from 'node:stream/consumers';
+import { AppError } from '../../../shared/errors.ts';
+import { isArchiveClass } from '../../../shared/model/profile.ts';
+import { joinedWords, type Text } from '../../../shared/text.ts';
+import { sharedText } from '../../../shared/texts/texts.ts';
+import { errorPart } from '../../kit/app-error.ts';
+import { damaged } from '../set/errors.ts';
+import { isSetId } from '../set/set-folder.ts';
+import type { Bucket } from './s3-bucket.ts';
+import { openUpload } from './s3-multipart.ts';
+import { listFolders, listVersions, removeObjects, writeObject } from './s3-objects.ts';
+import { readObject } from './s3-read.ts';
+
+/** Returns what was found, with a warning about whatever works but will surprise later. Throws the first refusal. */
+export async function probeBucket(bucket: Bucket, signal = new AbortController().signal): Promise<Text> {
+  const { place, target } = bucket;
+  const path = `.marsad-test-${randomUUID()}`;
+  const backups = (await listFolders(bucket, signal)).filter(isSetId).length;
+  // Retention removes the versions of locked objects, and has to list them for that.
+  if (target.objectLock !== undefined) await listVersions(bucket, path, signal);
+  const { keptVersions, isLeft } = await probeObject(bucket, path, signal);
+  await probeUpload(bucket, path, signal);
+  const warnings = [
+    ...(keptVersions && target.objectLock === undefined ? [errorPart('s3.warning.versions')] : []),
+    ...(isArchiveClass(target.storageClass) ? [errorPart('s3.warning.archive', { name: target.storageClass! })] : []),
+    ...(isLeft ? [errorPart('s3.warning.left', { path })] : []),
+  ];
+  if (warnings.length === 0) return sharedText('tested.store', { place, backups });
+  return sharedText('tested.store.warned', { place, backups, warnings: joinedWords(warnings) });
+}
+
+/** Writes, reads a range, and deletes. If the bucket encrypts with KMS, this needs the rights to its key as well. */
+async function probeObject(bucket: Bucket, path: string, signal: AbortSignal) {
+  const content = Buffer.from(path);
+  const versionId = await writeObject(bucket, path, content, { isLocked: false, signal });
+  try {
+    const read = await buffer(readObject(bucket, path, { from: 1, length: content.length - 2, signal }));
+    if (!read.equals(content.subarray(1, -1)))
+      throw damaged('damage.gave-back-something-else-written', { place: bucket.place });
+  } catch (error) {
+    await removeProbe(bucket, path, versionId).catch(() => undefined); // The first error says more.
+    throw error;
+  }
+  return removeProbe(bucket, path, versionId);
+}
+
+/** `isLeft`: a hidden version stays, because the bucket locks every new object or the key may not remove versions. */
+async function removeProbe(bucket: Bucket, path: string, versionId: string | undefined) {
+  const { keptVersions } = await removeObjects(bucket, [{ path }]);
+  if (!keptVersions && versionId === undefined) return { keptVersions, isLeft: false };
+  try {
+    await removeObjects(bucket, await listVersions(bucket, path));
+    return { keptVersions, isLeft: false };
+  } catch (error) {
+    if (error instanceof AppError && ['denied', 'unsupported'].includes(error.code))
+      return { keptVersions, isLeft: keptVersions };
+    throw error;
+  }
+}
+
+/**
+ * The upload carries the storage class and the lock, which the endpoint checks when it begins. It is aborted and never completed: a locked
+ * object could not be removed, and an archived one is billed for months.
+ */
+async function probeUpload(bucket: Bucket, path: string, signal: AbortSignal): Promise<void> {
+  let upload = await openUpload(bucket, path, { signal });
+  try {
+    await upload.send(1, Buffer.from(path));
+    // Finding it again takes the rights to list uploads and their parts.
+    upload = await openUpload(bucket, path, { signal, resumes: true });
+  } catch (error) {
+    await upload.abort().catch(() => undefined); // The first error says more.
+    throw error;
+  }
+  await upload.abort();
+}
