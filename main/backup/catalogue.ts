@@ -19,7 +19,6 @@ import { storeError } from './set/errors.ts';
 import type { Manifest } from './set/manifest.ts';
 import { openDocument, type OpenSet, openSet, toBackupSet } from './set/open-set.ts';
 import type { Room } from './set/room.ts';
-import { folderFiles } from './set/set-files.ts';
 import type { Verification } from './set/verification.ts';
 import { createLocalStore } from './stores/local-store.ts';
 import type { SetStore, StoredSet, Unfinished } from './stores/set-store.ts';
@@ -50,7 +49,7 @@ export interface SetCatalogue {
   learntOf(setId: string): Promise<Verification>;
   /** Notes what was learnt about the copy that is read. */
   learn(setId: string, change: Partial<Verification>): Promise<void>;
-  /** The folder of a set on this machine: in its store, or where it was made or fetched to. Throws `not_found`. */
+  /** The folder of a set on this machine: in its store, or where an earlier version made it for a bucket. Throws `not_found`. */
   folderOf(setId: string): Promise<string>;
   /** Opens a set for reading. Throws `not_found`, `damaged`, `unsupported`, `denied` without its key. */
   open(setId: string, reading?: SetReading): Promise<OpenSet>;
@@ -69,9 +68,9 @@ export interface BackupCatalogue extends SetCatalogue {
 
 export interface BackupCatalogueOptions {
   readonly profile: Profile;
-  /** Relative folders of stores lie here, and sets that go to a bucket are made here. */
+  /** Relative folders of stores lie here, and the journals of unfinished sets in buckets. */
   readonly dataFolder: string;
-  /** Sets that are read from a bucket lie here meanwhile. */
+  /** Earlier versions downloaded sets to here. */
   readonly cacheFolder: string;
   /** Keys of S3 stores by id, where they are known. */
   readonly storeKeys: Readonly<Record<string, StoreKeys>>;
@@ -152,9 +151,8 @@ function openCatalogue(options: PartOptions, keys: BackupKeys): SetCatalogue {
     throw failure ?? noSuchSet(setId);
   };
 
-  /** A copy that was fetched on purpose comes before one that lies here anyway. */
   const folderOf = async (setId: string): Promise<string> => {
-    for (const target of targets.toReversed()) {
+    for (const target of targets) {
       const folder = await (await open(target)).folderOf(setId);
       if (folder !== null) return folder;
     }
@@ -164,7 +162,10 @@ function openCatalogue(options: PartOptions, keys: BackupKeys): SetCatalogue {
   return {
     read,
     list: async () => newestFirst(Object.values((await read()).sets)),
-    open: async (setId) => openSet(folderFiles(await folderOf(setId)), keys),
+    async open(setId, { storeId, signal } = {}) {
+      const store = await (storeId ? open(findTarget(storeId)) : holderOf(setId));
+      return openSet(await store.files(setId, signal), keys);
+    },
     keys,
     expire() {
       for (const store of opened.values()) store.then((each) => each.expire()).catch(() => undefined); // told when it is read

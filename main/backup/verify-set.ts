@@ -12,10 +12,10 @@ import { WorkerPool } from './workers/worker-pool.ts';
 import { countOf, type Noun, type Wording } from '../../shared/text.ts';
 import type { FileFault } from '../../shared/model/backup.ts';
 import { errorPart, errorWording } from '../kit/app-error.ts';
-import { atOnce } from '../kit/at-once.ts';
 import { unlessAborted } from '../kit/within-time.ts';
 import { sumOf } from './set/files.ts';
-import type { SetFiles } from './set/set-files.ts';
+import { isBucketFailure } from './set/errors.ts';
+import { forEachFile, type SetFiles } from './set/set-files.ts';
 
 export interface VerifyOptions {
   readonly files: SetFiles;
@@ -49,6 +49,7 @@ export async function verifySet(options: VerifyOptions): Promise<Verified> {
   try {
     set = await openSet(source, keys);
   } catch (error) {
+    if (isBucketFailure(error)) throw error;
     if (!(error instanceof AppError) || !['damaged', 'not_found', 'unsupported'].includes(error.code)) throw error;
     return { manifest: null, faults: [faultIn(MANIFEST_FILE, errorWording(error))], files: 0, bytes: 0 };
   }
@@ -82,7 +83,7 @@ export async function verifySet(options: VerifyOptions): Promise<Verified> {
       const checked = await checkFile(source, task, onBytes, pool);
       faults.push(...faultsOf(file, checked, manifest));
     };
-    await unlessAborted(signal, atOnce(files, pool.size, check)); // a file system that is gone never answers
+    await unlessAborted(signal, forEachFile(files, pool.size, check)); // a file system that is gone never answers
     signal.throwIfAborted();
   } catch (error) {
     throw signal.aborted ? signal.reason : error;

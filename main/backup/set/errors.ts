@@ -42,6 +42,11 @@ export function storeError(error: unknown, path: string): AppError {
   }
 }
 
+/** The bucket did not answer, or refused. That says nothing about what is stored in it. */
+export function isBucketFailure(error: unknown): boolean {
+  return error instanceof AppError && error.text?.key.startsWith('s3.') === true;
+}
+
 /** Why something could not be read, as evidence of damage. */
 export function reasonOf(error: unknown): Wording {
   if (error instanceof AppError) return errorWording(error);

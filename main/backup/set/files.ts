@@ -3,12 +3,9 @@
 
 import { open, readdir, stat, type FileHandle } from 'node:fs/promises';
 import { dirname, join, relative, sep } from 'node:path';
-import { createHash } from 'node:crypto';
 import { AppError } from '../../../shared/errors.ts';
-import { streamPlain, syncFolder } from '../../kit/files/plain-file.ts';
+import { syncFolder } from '../../kit/files/plain-file.ts';
 import { storeError } from './errors.ts';
-import { MANIFEST_FILE } from './manifest.ts';
-import { VERIFICATION_FILE } from './verification.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import type { Wording } from '../../../shared/text.ts';
 
@@ -25,29 +22,14 @@ export function notOnlyFiles(path: string): AppError {
   return appError('damaged', 'backup.neither-file-nor-folder-no', { path });
 }
 
-/** The manifest is copied last, and a verification belongs to one copy. */
-const NOT_CARRIED = new Set([MANIFEST_FILE, VERIFICATION_FILE]);
-
 export interface LocalFile {
   /** With `/`, below the set's folder. */
   readonly path: string;
   readonly sizeBytes: number;
 }
 
-/** Throws `damaged` if it contains anything but files and folders. */
-export async function filesOfSet(setFolder: string): Promise<readonly LocalFile[]> {
-  const paths = (await requireOnlyFiles(setFolder)).filter((path) => !NOT_CARRIED.has(path)).sort();
-  return Promise.all(paths.map(async (path) => ({ path, sizeBytes: (await stat(join(setFolder, path))).size })));
-}
-
 export function sumOf(files: readonly { readonly sizeBytes: number }[]): number {
   return files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
-}
-
-export async function sha256Of(file: string, signal: AbortSignal): Promise<string> {
-  const hash = createHash('sha256');
-  for await (const bytes of streamPlain(file, { signal })) hash.update(bytes);
-  return hash.digest('hex');
 }
 
 /** -1 if the file does not exist. If it cannot be looked at, throws as {@link storeError} says. */

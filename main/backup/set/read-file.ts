@@ -14,9 +14,19 @@ import { readStored, type SetFiles } from './set-files.ts';
 
 const UNPACKED_BYTES = 256 * 1024;
 
+type Pieces = AsyncIterable<Buffer> | Iterable<Buffer>;
+
+const filesByPath = new WeakMap<readonly SetFile[], ReadonlyMap<string, SetFile>>();
+
+/** By an index, as a search for each of 20,000 files would take seconds. */
+function fileAt({ manifest: { files } }: OpenSet, path: string): SetFile | undefined {
+  if (!filesByPath.has(files)) filesByPath.set(files, new Map(files.map((file) => [file.path, file])));
+  return filesByPath.get(files)!.get(path);
+}
+
 /** The plain bytes of the set's file at `path`; of a file in chunks, from `firstChunk` on. Throws `damaged` and names the damaged chunk. */
 export async function* readFile(set: OpenSet, path: string, firstChunk = 0): AsyncGenerator<Buffer> {
-  const file = set.manifest.files.find((each) => each.path === path);
+  const file = fileAt(set, path);
   if (!file) throw damaged('damage.manifest-has-no-hash-for', { path });
   if (file.chunks === undefined) {
     for await (const part of readStream(set.files, file)) {
@@ -25,7 +35,8 @@ export async function* readFile(set: OpenSet, path: string, firstChunk = 0): Asy
     }
     return;
   }
-  const pieces = readPieces(set.files, path, file.chunks, firstChunk);
+  const cached = firstChunk === 0 ? set.files.cached?.(path) : undefined;
+  const pieces = cached ? [Buffer.from(cached)] : readPieces(set.files, path, file.chunks, firstChunk);
   for await (const chunk of readChunks(pieces, file, file.chunks, set.seal, firstChunk)) {
     if ('fault' in chunk) throw damaged('damage.in-file', { path, fault: chunk.fault });
     if (chunk.stored.buffer !== chunk.plain.buffer) freeChunk(chunk.stored);
@@ -36,7 +47,7 @@ export async function* readFile(set: OpenSet, path: string, firstChunk = 0): Asy
 
 /** The plain bytes from `from` to `to`. Earlier chunks are not read. */
 export async function* readRange(set: OpenSet, path: string, { from, to }: { from: number; to: number }) {
-  const file = set.manifest.files.find((each) => each.path === path);
+  const file = fileAt(set, path);
   const firstChunk = file?.chunks === undefined ? 0 : Math.floor(from / CHUNK_BYTES);
   let at = firstChunk * CHUNK_BYTES;
   for await (const plain of readFile(set, path, firstChunk)) {
@@ -103,7 +114,7 @@ function offsetOf(stored: FileChunks['stored'], chunk: number): number {
 
 /** Checks every chunk in order against its hash. Goes on after a fault, since later chunks do not depend on it. */
 export async function* readStoredChunks(
-  pieces: AsyncIterable<Buffer>,
+  pieces: Pieces,
   { stored: chunks }: FileChunks,
   firstChunk = 0,
 ): AsyncGenerator<StoredChunk> {
@@ -125,7 +136,7 @@ export type ReadChunk = { readonly stored: Buffer } & ({ readonly plain: Buffer 
 
 /** Every chunk in order: unpacked, or with its fault. */
 export async function* readChunks(
-  pieces: AsyncIterable<Buffer>,
+  pieces: Pieces,
   { path }: SetFile,
   chunks: FileChunks,
   setSeal: SetSeal | null,

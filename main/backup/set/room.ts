@@ -48,6 +48,9 @@ export interface RoomWatch {
   freeBytes(): number | null;
 }
 
+/** For a bucket, which does not tell its free space. */
+export const UNLIMITED_ROOM: RoomWatch = { require: () => Promise.resolve(), freeBytes: () => null };
+
 /** `expectedBytes`: the most that will be written; null if nobody knows. */
 export function watchRoom(folder: string, expectedBytes: number | null): RoomWatch {
   let written = 0;

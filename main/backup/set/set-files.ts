@@ -4,10 +4,12 @@
 import { createHash } from 'node:crypto';
 import { mkdir, open, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { AppError } from '../../../shared/errors.ts';
+import { atOnce } from '../../kit/at-once.ts';
 import { openPlain } from '../../kit/files/plain-file.ts';
 import { storeError } from './errors.ts';
 import { requireOnlyFiles, sizeOnDisk, type LocalFile } from './files.ts';
-import { readManifestText, type SetFile } from './manifest.ts';
+import { readManifestText, type SetFile, type StoredFile } from './manifest.ts';
 
 export interface SetFiles {
   /** The last part of `place`. Of a complete set it is the id. */
@@ -23,12 +25,16 @@ export interface SetFiles {
    * are shorter or empty. Throws `not_found`.
    */
   read(path: string, from: number, lengths: readonly number[]): AsyncGenerator<Buffer>;
+  /** The stored bytes of a small file, if they were kept from an earlier `read`. Not for a verification. */
+  cached?(path: string): Buffer | undefined;
   /** `expectedBytes`: about the most that will be written, if that is known. Throws `conflict` if the file exists. */
   create(path: string, expectedBytes?: number): Promise<FileSink>;
+  /** Resolves when every finished file is durable, and throws if one of them failed. Needed only where writes are deferred. */
+  flush(): Promise<void>;
   /** Removes a file, or a folder with everything in it. It need not exist. */
   remove(path: string): Promise<void>;
   /** The paths of those files that are still as they were written. */
-  intact(files: readonly SetFile[], signal: AbortSignal): Promise<ReadonlySet<string>>;
+  intact(files: readonly StoredFile[], signal: AbortSignal): Promise<ReadonlySet<string>>;
 }
 
 /** A file that is written in order. */
@@ -42,6 +48,27 @@ export interface FileSink {
 }
 
 const PIECE_BYTES = 1024 * 1024;
+/** A small file costs a round trip and little else, so many are under way together. */
+export const SMALL_FILES_AT_ONCE = 16;
+const SMALL_FILE_BYTES = 256 * 1024;
+
+type Sized = Pick<SetFile, 'sizeBytes' | 'chunks'>;
+
+/** Works on the small files first, many at a time, and then on `largeAtOnce` of the others at a time. Fails as `atOnce` does. */
+export async function forEachFile<File extends Sized>(
+  files: readonly File[],
+  largeAtOnce: number,
+  work: (file: File, stopped: AbortSignal) => Promise<void>,
+  signal?: AbortSignal,
+): Promise<void> {
+  const { small = [], large = [] } = Object.groupBy(files, (file) => (isSmall(file) ? 'small' : 'large'));
+  await atOnce(small, SMALL_FILES_AT_ONCE, work, signal);
+  await atOnce(large, largeAtOnce, work, signal);
+}
+
+export function isSmall({ sizeBytes, chunks }: Sized): boolean {
+  return Math.max(sizeBytes, chunks?.plainBytes ?? 0) <= SMALL_FILE_BYTES;
+}
 
 /** The stored bytes of a file, up to the size that it should have. */
 export function readStored(files: SetFiles, { path, sizeBytes }: LocalFile): AsyncGenerator<Buffer> {
@@ -65,6 +92,7 @@ export function folderFiles(folder: string): SetFiles {
     },
     read: (path, from, lengths) => readPieces(folder, path, from, lengths),
     create: (path) => createFile(folder, path).catch(failIn(path)),
+    flush: () => Promise.resolve(),
     remove: (path) => rm(join(folder, path), { recursive: true, force: true }),
     async intact(wanted, signal) {
       const found = new Set<string>();
@@ -77,7 +105,7 @@ export function folderFiles(folder: string): SetFiles {
     },
   };
 
-  async function isIntact(file: SetFile, signal: AbortSignal): Promise<boolean> {
+  async function isIntact(file: StoredFile, signal: AbortSignal): Promise<boolean> {
     if ((await stat(join(folder, file.path))).size !== file.sizeBytes) return false;
     const hash = createHash('sha256');
     for await (const bytes of readStored(files, file)) {
@@ -88,6 +116,16 @@ export function folderFiles(folder: string): SetFiles {
   }
 
   return files;
+}
+
+/** As `SetFiles.sizes`, but empty if the folder does not exist. */
+export function sizesIn(folder: string): Promise<ReadonlyMap<string, number>> {
+  return folderFiles(folder)
+    .sizes()
+    .catch((error: unknown) => {
+      if (error instanceof AppError && error.code === 'not_found') return new Map();
+      throw error;
+    });
 }
 
 const failIn =

@@ -5,11 +5,20 @@ import { createHash } from 'node:crypto';
 import { lstat, mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
+import type { Wording } from '../../../shared/text.ts';
 import { readPlain, replacePlain, syncFolder } from '../../kit/files/plain-file.ts';
 import { mayBeAlive, ownIdentity } from '../../kit/process/process-identity.ts';
 import { storeError } from './errors.ts';
-import { firstIncomplete, notOnlyFiles, requireOnlyFiles, sizeOnDisk, syncFolders, writeDurably } from './files.ts';
-import { type Manifest, MANIFEST_FILE } from './manifest.ts';
+import {
+  firstIncomplete,
+  type LocalFile,
+  notOnlyFiles,
+  requireOnlyFiles,
+  sizeOnDisk,
+  syncFolders,
+  writeDurably,
+} from './files.ts';
+import { MANIFEST_FILE } from './manifest.ts';
 import { appError } from '../../kit/app-error.ts';
 
 const PARTIAL = '.partial';
@@ -76,13 +85,16 @@ export async function openPartial(storeFolder: string, setId: string, nowMs: num
  * Writes the manifest (`document`: its text, clear or sealed), makes sure that everything is on disk, and gives the folder its name. Throws
  * `conflict` if a file is not as it was written: somebody may have removed it before the run went on.
  */
-export async function finishPartial(storeFolder: string, manifest: Manifest, document: string): Promise<string> {
+export async function finishPartial(
+  storeFolder: string,
+  manifest: { readonly id: string; readonly files: readonly LocalFile[] },
+  document: string,
+): Promise<string> {
   const partial = partialFolder(storeFolder, manifest.id);
   const folder = join(storeFolder, manifest.id);
   try {
     const missing = await firstIncomplete(manifest.files, (path) => sizeOnDisk(join(partial, path)));
-    if (missing !== null)
-      throw appError('conflict', 'backup.unfinished-set-not-written', { missing }, { retryable: false });
+    if (missing !== null) throw notAsWritten(missing);
     await removeOwner(partial);
     await writeDurably(join(partial, MANIFEST_FILE), 'w', (file) => file.writeFile(document));
     await rm(join(partial, UNFINISHED_FILE), { force: true });
@@ -93,6 +105,10 @@ export async function finishPartial(storeFolder: string, manifest: Manifest, doc
   } catch (error) {
     throw storeError(error, manifest.id);
   }
+}
+
+export function notAsWritten(missing: Wording): Error {
+  return appError('conflict', 'backup.unfinished-set-not-written', { missing }, { retryable: false });
 }
 
 /** Removes the note of who writes, right before the folder gets its name. */
@@ -116,8 +132,8 @@ export async function listPartials(storeFolder: string): Promise<readonly Partia
   return Promise.all(partials.map(async ({ name }) => ({ name, writer: await livingWriter(join(storeFolder, name)) })));
 }
 
-/** Removes what an interrupted backup left. Throws `bad_request` for anything else, `conflict` while it is being written. */
-export async function removeUnfinishedFolder(storeFolder: string, name: string): Promise<void> {
+/** Throws `bad_request` unless it is what an interrupted backup left, and `conflict` while it is being written. */
+export async function requireAbandoned(storeFolder: string, name: string): Promise<void> {
   if (!isPartial(name)) {
     throw appError('bad_request', 'backup.not-what-interrupted-backup-leaves', { name });
   }
@@ -126,7 +142,6 @@ export async function removeUnfinishedFolder(storeFolder: string, name: string):
   const { writer } = found;
   if (writer)
     throw appError('conflict', 'backup.being-written-now-by-process', { name, pid: writer.pid, host: writer.host });
-  await rm(join(storeFolder, name), { recursive: true, force: true });
 }
 
 async function livingWriter(folder: string): Promise<PartialFolder['writer']> {

@@ -10,6 +10,8 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { systemClock } from '../../kit/system-clock.ts';
 import { createS3Store, type OpenS3Store } from './s3-store.ts';
+import { createLocalStore } from './local-store.ts';
+import { manifestText, NEW_MANIFEST } from '../set/manifest.ts';
 
 const SET = '2026-11-20T14-00-00Z-aaaa';
 const XML = '<?xml version="1.0" encoding="UTF-8"?>';
@@ -43,14 +45,33 @@ function pour(response: ServerResponse, part: string): void {
 }
 
 const listing = (inside: string): string => `${XML}<ListBucketResult>${inside}</ListBucketResult>`;
-const fetching = (store: OpenS3Store): Promise<string> => store.fetch(SET, { signal: new AbortController().signal });
 
-/** A bucket whose set consists of these objects. */
+async function fetching({ store, root }: { store: OpenS3Store; root: string }): Promise<void> {
+  const here = createLocalStore({ id: 'here', folder: join(root, 'a', 'b'), makesParents: true, clock: systemClock });
+  await here.put(SET, await store.files(SET), { signal: new AbortController().signal }, null);
+}
+
+const MANIFEST = manifestText({
+  ...NEW_MANIFEST,
+  tool: { name: 'marsad', version: '1.2.3' },
+  id: SET,
+  profileId: 'orders',
+  operator: 'tester',
+  parameters: {},
+  startedMs: 1,
+  finishedMs: 2,
+  mongo: null,
+  redis: null,
+  files: [{ path: 'redis/keys', sizeBytes: 4, sha256: NONE }],
+});
+
+/** A bucket whose set consists of one object of four bytes. */
 const objects =
-  (files: unknown, content: (response: ServerResponse) => void): RequestListener =>
+  (path: string, content: (response: ServerResponse) => void): RequestListener =>
   ({ url = '' }, response) => {
-    if (url.includes('objects.json')) response.end(JSON.stringify({ files }));
-    else if (url.includes('manifest.json')) response.end('{}');
+    const entry = `<Contents><Key>sets/${SET}/${path}</Key><Size>4</Size></Contents>`;
+    if (url.includes('list-type')) response.end(listing(entry));
+    else if (url.includes('manifest.json')) response.end(MANIFEST);
     else content(response);
   };
 
@@ -84,20 +105,19 @@ test('entities of XML are not opened, and names that lead elsewhere are no sets'
 test('a set that names files outside of itself, or gives other bytes than it says, is refused', async (context) => {
   const outside = await hostile(
     context,
-    objects([{ path: '../../../escaped', sizeBytes: 4, sha256: NONE }], (response) => response.end('evil')),
+    objects('../../escaped', (response) => response.end('evil')),
   );
-  await assert.rejects(fetching(outside.store), { code: 'damaged' });
-  const file = { path: 'redis/keys', sizeBytes: 4, sha256: NONE };
+  await assert.rejects(fetching(outside), { code: 'damaged' });
   const longer = await hostile(
     context,
-    objects([file], (response) => pour(response, 'x'.repeat(65_536))),
+    objects('redis/keys', (response) => pour(response, 'x'.repeat(65_536))),
   );
-  await assert.rejects(fetching(longer.store), { code: 'damaged', message: /longer than/ });
+  await assert.rejects(fetching(longer), { code: 'damaged', message: /longer than/ });
   const shorter = await hostile(
     context,
-    objects([file], (response) => response.end('x')),
+    objects('redis/keys', (response) => response.end('x')),
   );
-  await assert.rejects(fetching(shorter.store), { code: 'damaged', message: /SHA-256/ });
+  await assert.rejects(fetching(shorter), { code: 'damaged', message: /SHA-256/ });
   for (const { root } of [outside, longer, shorter]) {
     const made = await readdir(root, { recursive: true });
     assert.deepEqual(

@@ -101,14 +101,14 @@ test('a link inside a set leads nowhere: not when it is read, copied or written 
   await rename(join(set, 'redis'), join(home, 'redis'));
   await symlink(join(home, 'redis'), join(set, 'redis'));
   await assert.rejects(openSet(folderFiles(set), NO_KEYS), refused);
-  await assert.rejects(copies.put(GOOD, set, { signal: new AbortController().signal }, null), refused);
+  await assert.rejects(copies.put(GOOD, folderFiles(set), { signal: new AbortController().signal }, null), refused);
 
   // Somebody who expects the copy has prepared its folder, so that its files land elsewhere.
   const from = await makeSet(BAD);
   const target = createLocalStore({ id: 'target', folder: join(folder, 'in'), makesParents: true, clock: systemClock });
   await mkdir(join(folder, 'in', `${BAD}.partial`), { recursive: true });
   await symlink(home, join(folder, 'in', `${BAD}.partial`, 'redis'));
-  const put = (): Promise<void> => target.put(BAD, from, { signal: new AbortController().signal }, null);
+  const put = (): Promise<void> => target.put(BAD, folderFiles(from), { signal: new AbortController().signal }, null);
   await assert.rejects(put(), refused);
   await rm(join(folder, 'in', `${BAD}.partial`), { recursive: true });
   await symlink(home, join(folder, 'in', `${BAD}.partial`));

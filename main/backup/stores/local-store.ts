@@ -1,6 +1,6 @@
 // A store in a folder of this machine. A folder that is not a complete, undamaged set is reported as trouble, never as a set.
 
-import { copyFile, mkdir, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { randomUUID } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import type { Clock } from '../../../shared/clock.ts';
@@ -9,28 +9,22 @@ import { headerOf, readSetDocument, type SetHeader } from '../set/open-set.ts';
 import { MANIFEST_FILE } from '../set/manifest.ts';
 import {
   isSetId,
+  finishPartial,
   listPartials,
   openPartial,
   partialFolder,
   removeOwner,
-  removeUnfinishedFolder,
-  UNFINISHED_FILE,
+  removePartial,
+  requireAbandoned,
 } from '../set/set-folder.ts';
 import { requireRoom, roomIn, watchRoom } from '../set/room.ts';
 import { replacePlain, syncFolder } from '../../kit/files/plain-file.ts';
 import { readVerification, writeVerification } from '../set/verification.ts';
 import { describeUnfinished } from '../unfinished/journal.ts';
-import {
-  filesOfSet,
-  firstIncomplete,
-  isMissing,
-  sha256Of,
-  sizeOnDisk,
-  sumOf,
-  syncFolders,
-  writeDurably,
-} from '../set/files.ts';
-import type { SetStore, SetWork, StoredSet } from './set-store.ts';
+import { firstIncomplete, isMissing, sizeOnDisk, sumOf } from '../set/files.ts';
+import { folderFiles, sizesIn, type SetFiles } from '../set/set-files.ts';
+import { copyFiles, prepareCopy } from './copy-files.ts';
+import type { SetCopy, SetStore, StoredSet } from './set-store.ts';
 import { appError, errorPart, errorWording } from '../../kit/app-error.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 import type { Wording } from '../../../shared/text.ts';
@@ -144,15 +138,22 @@ export function createLocalStore({ id, folder, makesParents, isPart, clock }: Lo
     learn: async (setId, change) => writeVerification(await requireFolder(setId), change),
     workFolder: () => told(folder, async () => ({ folder, ...(await roomIn(folder)) })),
     folderOf,
-    fetch: requireFolder,
+    files: async (setId) => folderFiles(await requireFolder(setId)),
+    cacheSmallFiles: () => undefined,
     dropFetched: () => Promise.resolve(),
-    put: (setId, setFolder, work, proven) =>
+    async begin(setId) {
+      const partial = await told(folder, () => openPartial(folder, setId, clock.now()));
+      return { folder: partial, files: folderFiles(partial), watchRoom: (expected) => watchRoom(folder, expected) };
+    },
+    sizesOf: async (setId) => sizesIn((await folderOf(setId)) ?? partialFolder(folder, setId)),
+    finish: async (manifest, document) => void (await finishPartial(folder, manifest, document)),
+    discard: (setId) => removePartial(folder, setId),
+    put: (setId, source, work, proven) =>
       told(setId, async () => {
         if ((await sizeOnDisk(join(folder, setId, MANIFEST_FILE))) >= 0) return;
-        await copySet(setId, setFolder, folder, clock, work);
+        await copySet(setId, source, folder, clock, work);
         if (proven) await writeVerification(join(folder, setId), { proven });
       }),
-    dropMade: () => Promise.resolve(),
     test: () =>
       told(folder, async () => {
         const probe = join(folder, `.write-probe-${randomUUID()}`);
@@ -164,7 +165,10 @@ export function createLocalStore({ id, folder, makesParents, isPart, clock }: Lo
         const count = (await readdir(folder)).filter(isSetId).length;
         return sharedText('tested.store', { place: folder, backups: count });
       }),
-    removeUnfinished: (name) => removeUnfinishedFolder(folder, name),
+    async removeUnfinished(name) {
+      await requireAbandoned(folder, name);
+      await rm(join(folder, name), { recursive: true, force: true });
+    },
     lockedUntilMs: () => Promise.resolve(null),
     replaceManifest: (setId, document) =>
       told(setId, async () => {
@@ -184,48 +188,28 @@ export function createLocalStore({ id, folder, makesParents, isPart, clock }: Lo
   };
 }
 
-/** After a failure the folder belongs to nobody: it can be removed, and the next try goes on from it. */
-async function copySet(setId: string, from: string, storeFolder: string, clock: Clock, work: SetWork): Promise<void> {
-  const partial = await openPartial(storeFolder, setId, clock.now());
+/**
+ * Every copied file is read back and compared; the manifest comes last. After a failure the folder belongs to nobody: it can be removed,
+ * and the next try goes on from it.
+ */
+async function copySet(id: string, source: SetFiles, storeFolder: string, clock: Clock, work: SetCopy): Promise<void> {
+  const { signal, onBytes } = work;
+  const partial = await openPartial(storeFolder, id, clock.now());
   try {
-    await copyFiles(from, partial, work);
+    const target = folderFiles(partial);
+    const { document, kept, rest, hashes } = await prepareCopy(source, target, work);
+    await requireRoom(storeFolder, sumOf(rest));
+    const room = watchRoom(storeFolder, sumOf(rest));
+    const beforeWrite = (bytes: number): Promise<void> => room.require(bytes).then(() => onBytes?.(bytes));
+    const copied = await copyFiles({ source, target, rest, hashes, signal, beforeWrite });
+    const intact = await target.intact(copied, signal);
+    const wrong = copied.find(({ path }) => !intact.has(path));
+    if (wrong) throw damaged('damage.copy-in-not-what-written', { path: wrong.path, storeFolder });
+    await finishPartial(storeFolder, { id, files: [...kept, ...copied] }, document);
   } catch (error) {
     await removeOwner(partial);
     throw error;
   }
-  await rename(partial, join(storeFolder, setId));
-  await syncFolder(storeFolder);
-}
-
-/** Copies file by file, reads each back and compares it; the manifest comes last. Correct files of an earlier try are kept. */
-async function copyFiles(from: string, partial: string, { signal, onBytes }: SetWork): Promise<void> {
-  await rm(join(partial, UNFINISHED_FILE), { force: true }); // of a backup that was begun there
-  const storeFolder = dirname(partial);
-  const files = await filesOfSet(from);
-  const total = sumOf(files);
-  await requireRoom(storeFolder, total - sumOf(await filesOfSet(partial)));
-  const room = watchRoom(storeFolder, total);
-  const copy = async (path: string): Promise<void> => {
-    await copyFile(join(from, path), join(partial, path));
-    await writeDurably(join(partial, path), 'r+', async () => undefined);
-  };
-  for (const { path, sizeBytes } of files) {
-    signal.throwIfAborted();
-    const target = join(partial, path);
-    const wanted = await sha256Of(join(from, path), signal);
-    await mkdir(dirname(target), { recursive: true, mode: 0o700 });
-    const isKept = (await sizeOnDisk(target)) === sizeBytes && (await sha256Of(target, signal)) === wanted;
-    if (!isKept) {
-      await room.require(sizeBytes);
-      await copy(path);
-      if ((await sha256Of(target, signal)) !== wanted)
-        throw damaged('damage.copy-in-not-what-written', { path, storeFolder });
-    }
-    onBytes?.(sizeBytes);
-  }
-  await copy(MANIFEST_FILE);
-  await removeOwner(partial);
-  await syncFolders(partial, files);
 }
 
 /** The store's folder is missing, but its parent exists. */

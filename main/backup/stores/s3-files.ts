@@ -1,168 +1,156 @@
-// Uploads and downloads large files. After a cut, parts that arrived are recognized by their SHA-256 and not sent again. The bucket itself
-// is asked for them, so another console can go on. Every part and every object has a checksum that the server recomputes, and a download is
-// hashed again: no file can differ from its original.
+// The files of one set as objects of a bucket. Nothing of them touches the local disk.
 
 import { HeadObjectCommand } from '@aws-sdk/client-s3';
-import { createHash, type Hash } from 'node:crypto';
-import { mkdir, rm, type FileHandle } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
-import { openPlain, streamPlain } from '../../kit/files/plain-file.ts';
-import { damaged, storeError } from '../set/errors.ts';
-import { sizeOnDisk } from '../set/files.ts';
-import type { StoredFile } from '../set/manifest.ts';
-import type { Bucket } from './s3-bucket.ts';
-import { MAX_PARTS, openUpload } from './s3-multipart.ts';
-import { writeObject } from './s3-objects.ts';
-import { readObject } from './s3-read.ts';
-import type { SetWork } from './set-store.ts';
+import { setMaxListeners } from 'node:events';
 import { appError } from '../../kit/app-error.ts';
+import { atOnce } from '../../kit/at-once.ts';
+import { MANIFEST_FILE, type StoredFile } from '../set/manifest.ts';
+import { SMALL_FILES_AT_ONCE, type FileSink, type SetFiles } from '../set/set-files.ts';
+import type { Bucket } from './s3-bucket.ts';
+import { listObjects, readText, removeObjects } from './s3-objects.ts';
+import { readRanges } from './s3-ranges.ts';
+import { notThere, OBJECTS_FILE } from './s3-set.ts';
+import { ObjectSink } from './s3-sink.ts';
 
-const PART_BYTES = 8 * 1024 * 1024;
-/** For one file. Together with the number of files at once this limits memory and connections. */
-const PARTS_AT_ONCE = 3;
+/**
+ * A request that is cut off may still create its object a moment later, after the clean-up has looked. So writes that are under way get
+ * this long to end by themselves.
+ */
+const GRACE_MS = 3000;
+const MAX_CACHED_FILE_BYTES = 64 * 1024;
+const MAX_CACHED_BYTES = 16 * 1024 * 1024;
 
-export interface FileUpload extends SetWork {
-  readonly bucket: Bucket;
-  readonly file: string;
-  readonly sizeBytes: number;
-  /** Below the store's prefix. */
-  readonly path: string;
-  /** What the bucket has at that path: an object of this size. */
-  readonly present: { readonly sizeBytes: number | undefined };
-}
+/** The small files of one set, kept from the moment a restore verifies them. It reads some of them several times. */
+export class SmallFileCache {
+  readonly #files = new Map<string, Buffer>();
+  #bytes = 0;
 
-/** Returns the SHA-256 of the whole file in hex. */
-export async function uploadFile(upload: FileUpload): Promise<string> {
-  const handle = await openPlain(upload.file).catch((error: unknown) => {
-    throw storeError(error, upload.path);
-  });
-  try {
-    return await (upload.sizeBytes <= PART_BYTES ? uploadWhole(handle, upload) : uploadParts(handle, upload));
-  } finally {
-    await handle.close();
+  get(path: string): Buffer | undefined {
+    return this.#files.get(path);
+  }
+
+  offer(path: string, bytes: Buffer): void {
+    const isTooLarge = bytes.length > Math.min(MAX_CACHED_FILE_BYTES, MAX_CACHED_BYTES - this.#bytes);
+    if (isTooLarge || this.#files.has(path)) return;
+    this.#files.set(path, Buffer.from(new Uint8Array(bytes).buffer));
+    this.#bytes += bytes.length;
   }
 }
 
-async function uploadWhole(handle: FileHandle, upload: FileUpload): Promise<string> {
-  const { bucket, path, sizeBytes, signal, onBytes } = upload;
-  const bytes = await readExactly(handle, 0, sizeBytes, path);
-  const digest = createHash('sha256').update(bytes).digest();
-  const checksum = digest.toString('base64');
-  if (!(await isThere(upload, checksum))) await writeObject(bucket, path, bytes, { signal, isLocked: true, checksum });
-  onBytes?.(sizeBytes);
-  return digest.toString('hex');
+export interface BucketFilesOptions {
+  readonly signal?: AbortSignal | undefined;
+  readonly cache?: SmallFileCache | undefined;
+  /** See `DraftOptions`. */
+  readonly defersWrites?: boolean | undefined;
+  /** True for a copy: parts of a large file survive a failure, and are not sent again. */
+  readonly resumes?: boolean;
+  /** The bucket has confirmed this many more bytes. */
+  readonly onBytes?: ((bytes: number) => void) | undefined;
 }
 
-async function uploadParts(handle: FileHandle, upload: FileUpload): Promise<string> {
-  const { bucket, path, sizeBytes, present, signal, onBytes } = upload;
-  if (present.sizeBytes === sizeBytes) {
-    const hash = createHash('sha256');
-    if (await isThere(upload, await compositeOf(handle, upload, hash))) {
-      onBytes?.(sizeBytes);
-      return hash.digest('hex');
-    }
-  }
-  const multipart = await openUpload(bucket, path, { signal, resumes: true });
-  const hash = createHash('sha256');
-  const onTheWay = new Set<Promise<void>>();
+export function bucketFiles(bucket: Bucket, setId: string, options: BucketFilesOptions = {}): SetFiles {
+  const { signal = new AbortController().signal, cache, defersWrites = false, resumes = false, onBytes } = options;
+  const keyOf = (path: string): string => `${setId}/${path}`;
+  const created = new Set<string>();
+  /** Files that are finished for their writer, and still on their way. */
+  const deferred = new Set<Promise<void>>();
   const failures: unknown[] = [];
-  for await (const { PartNumber, bytes } of partsOf(handle, upload, hash)) {
-    const sending = multipart
-      .send(PartNumber, bytes)
-      .then(() => onBytes?.(bytes.length))
-      .catch((error: unknown) => void failures.push(error))
-      .finally(() => onTheWay.delete(sending));
-    onTheWay.add(sending);
-    if (onTheWay.size >= PARTS_AT_ONCE) await Promise.race(onTheWay);
-    if (failures.length > 0) break;
-  }
-  await Promise.all(onTheWay);
-  if (failures.length > 0) throw failures[0];
-  await multipart.complete();
-  return hash.digest('hex');
-}
+  let signals: Pick<ConstructorParameters<typeof ObjectSink>[2], 'signal' | 'requestSignal'> | undefined;
 
-/** True if the bucket already has exactly these bytes, by the checksum it keeps. */
-async function isThere({ bucket, path, sizeBytes, present, signal }: FileUpload, checksum: string): Promise<boolean> {
-  if (present.sizeBytes !== sizeBytes) return false;
-  const command = new HeadObjectCommand({ ...bucket.at(path), ChecksumMode: 'ENABLED' });
-  const { ContentLength, ChecksumSHA256 } = await bucket.send(path, command, signal);
-  return ContentLength === sizeBytes && ChecksumSHA256 === checksum;
-}
+  const throwIfFailed = (): void => {
+    if (failures.length > 0) throw failures[0];
+  };
 
-/** S3's checksum of an object made of parts: the hash of the parts' hashes, and their number. */
-async function compositeOf(handle: FileHandle, upload: FileUpload, hash: Hash): Promise<string> {
-  const ofParts = createHash('sha256');
-  let count = 0;
-  for await (const { bytes, PartNumber } of partsOf(handle, upload, hash)) {
-    ofParts.update(createHash('sha256').update(bytes).digest());
-    count = PartNumber;
-  }
-  return `${ofParts.digest('base64')}-${count}`;
-}
+  const defer = async (sink: ObjectSink, sha256: string): Promise<void> => {
+    while (deferred.size >= SMALL_FILES_AT_ONCE) await Promise.race(deferred);
+    throwIfFailed();
+    const finishing: Promise<void> = sink
+      .finish(sha256)
+      .catch((error: unknown) => {
+        failures.push(error);
+        return sink.abandon();
+      })
+      .finally(() => deferred.delete(finishing));
+    deferred.add(finishing);
+  };
 
-/** Splits the file into parts, always in the same way: whole MB, and no more parts than S3 takes. `hash` receives all of them. */
-async function* partsOf(handle: FileHandle, { sizeBytes, path, signal }: FileUpload, hash: Hash) {
-  const mega = 1024 * 1024;
-  const partBytes = Math.max(PART_BYTES, Math.ceil(sizeBytes / MAX_PARTS / mega) * mega);
-  for (let from = 0, PartNumber = 1; from < sizeBytes; from += partBytes, PartNumber += 1) {
-    signal.throwIfAborted();
-    const bytes = await readExactly(handle, from, Math.min(partBytes, sizeBytes - from), path);
-    hash.update(bytes);
-    yield { PartNumber, bytes };
-  }
-}
+  const sizes = async (): Promise<ReadonlyMap<string, number>> => {
+    await Promise.all(deferred);
+    const objects = [...(await listObjects(bucket, keyOf(''), signal))];
+    const all = objects.map(([key, { sizeBytes }]) => [key.slice(setId.length + 1), sizeBytes] as const);
+    // Some tools make an empty object for each folder.
+    return new Map(all.filter(([path]) => path !== OBJECTS_FILE && path !== '' && !path.endsWith('/')));
+  };
 
-async function readExactly(handle: FileHandle, from: number, length: number, path: string): Promise<Buffer> {
-  const bytes = Buffer.allocUnsafe(length);
-  for (let done = 0; done < length;) {
-    const { bytesRead } = await handle.read(bytes, done, length - done, from + done).catch((error: unknown) => {
-      throw storeError(error, path);
-    });
-    if (bytesRead === 0) throw appError('damaged', 'backup.became-shorter-while-uploaded', { path });
-    done += bytesRead;
-  }
-  return bytes;
-}
-
-export interface FileFetch extends SetWork {
-  readonly bucket: Bucket;
-  readonly key: string;
-  readonly file: StoredFile;
-  readonly folder: string;
-}
-
-/** Goes on where an earlier try was cut off, even inside a file. Throws `damaged` if the bucket does not hold what was uploaded. */
-export async function fetchFile({ bucket, key, file, folder, signal, onBytes }: FileFetch): Promise<void> {
-  const target = join(folder, file.path);
-  const hash = createHash('sha256');
-  try {
-    await mkdir(dirname(target), { recursive: true, mode: 0o700 });
-    let have = await sizeOnDisk(target);
-    if (have > file.sizeBytes) await rm(target);
-    have = have < 0 || have > file.sizeBytes ? 0 : have;
-    if (have > 0) for await (const bytes of streamPlain(target, { signal })) hash.update(bytes);
-    onBytes?.(have);
-    if (have < file.sizeBytes || file.sizeBytes === 0) await append(have);
-  } catch (error) {
-    signal.throwIfAborted();
-    throw storeError(error, file.path);
-  }
-  if (hash.digest('hex') === file.sha256) return;
-  await rm(target, { force: true });
-  throw damaged('damage.not-what-uploaded-sha-256', { place: bucket.place, key });
-
-  async function append(from: number): Promise<void> {
-    const handle = await openPlain(target, { to: 'append' });
-    try {
-      for await (const bytes of readObject(bucket, key, { from, length: file.sizeBytes - from, signal })) {
-        hash.update(bytes);
-        await handle.writeFile(bytes);
-        onBytes?.(bytes.length);
+  return {
+    name: setId,
+    place: `${bucket.place}/${setId}`,
+    sizes,
+    async manifestText() {
+      const content = await readText(bucket, keyOf(MANIFEST_FILE), signal);
+      if (content === null) throw notThere(bucket, setId);
+      return content;
+    },
+    async *read(path, from, lengths) {
+      if (created.has(path)) await Promise.all(deferred);
+      for await (const piece of readRanges(bucket, keyOf(path), { from, lengths }, signal)) {
+        if (from === 0 && lengths.length === 1 && piece.length === lengths[0]) cache?.offer(path, piece);
+        yield piece;
       }
-      await handle.sync();
-    } finally {
-      await handle.close();
-    }
-  }
+    },
+    cached: (path) => cache?.get(path),
+    async create(path, expectedBytes): Promise<FileSink> {
+      throwIfFailed();
+      if (created.has(path)) throw appError('conflict', 'backup.something-name-already', { path });
+      created.add(path);
+      signals ??= signalsOf(signal);
+      const sink = new ObjectSink(bucket, keyOf(path), { ...signals, expectedBytes, resumes, onBytes });
+      return {
+        write: (bytes) => sink.write(bytes),
+        finish: (sha256) => (defersWrites ? defer(sink, sha256) : sink.finish(sha256)),
+        abandon() {
+          created.delete(path);
+          return sink.abandon();
+        },
+      };
+    },
+    async flush() {
+      await Promise.all(deferred);
+      throwIfFailed();
+    },
+    async remove(path) {
+      await Promise.all(deferred);
+      const isMeant = (each: string): boolean => each === path || each.startsWith(`${path}/`);
+      const keys = [...(await listObjects(bucket, keyOf(path), signal)).keys()];
+      const objects = keys.filter((key) => isMeant(key.slice(setId.length + 1))).map((key) => ({ path: key }));
+      await removeObjects(bucket, objects, signal);
+      for (const each of created) if (isMeant(each)) created.delete(each);
+    },
+    async intact(files, stop) {
+      const present = await sizes();
+      const whole = files.filter(({ path, sizeBytes }) => present.get(path) === sizeBytes);
+      const check = (file: StoredFile, stopped: AbortSignal) => hasChecksum(bucket, keyOf(file.path), file, stopped);
+      const verdicts = await atOnce(whole, SMALL_FILES_AT_ONCE, check, stop);
+      return new Set(whole.filter((_, index) => verdicts[index]).map(({ path }) => path));
+    },
+  };
+}
+
+function signalsOf(outer: AbortSignal) {
+  const signal = AbortSignal.any([outer]);
+  const late = new AbortController();
+  setMaxListeners(0, signal, late.signal);
+  outer.addEventListener('abort', () => setTimeout(() => late.abort(outer.reason), GRACE_MS).unref(), { once: true });
+  return { signal, requestSignal: late.signal };
+}
+
+/**
+ * Nothing is downloaded. An object exists only once the bucket has checked every part of it, so where the bucket has no SHA-256 of the
+ * whole, as for a multipart upload, its size has to do.
+ */
+async function hasChecksum(bucket: Bucket, key: string, { sha256 }: StoredFile, signal: AbortSignal): Promise<boolean> {
+  const command = new HeadObjectCommand({ ...bucket.at(key), ChecksumMode: 'ENABLED' });
+  const { ChecksumSHA256, ETag = '' } = await bucket.send(key, command, signal);
+  const isOfParts = ETag.includes('-') || ChecksumSHA256?.includes('-') === true;
+  return !ChecksumSHA256 || isOfParts || ChecksumSHA256 === Buffer.from(sha256, 'hex').toString('base64');
 }

@@ -1,5 +1,4 @@
-// A store in a bucket. New sets are made in a folder of this machine and then uploaded. To read a set here, it is downloaded first. A
-// manifest never changes, so it is read once.
+// A store in a bucket. Sets are streamed to and from it. A manifest never changes, so it is read once.
 
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -12,7 +11,8 @@ import { sizeOnDisk, sumOf } from '../set/files.ts';
 import { MANIFEST_FILE } from '../set/manifest.ts';
 import { headerOf, parseSetDocument } from '../set/open-set.ts';
 import { roomIn } from '../set/room.ts';
-import { isSetId, listPartials, removePartial, removeUnfinishedFolder } from '../set/set-folder.ts';
+import { folderFiles, sizesIn } from '../set/set-files.ts';
+import { isSetId, listPartials, partialFolder, removePartial, requireAbandoned, setIdIn } from '../set/set-folder.ts';
 import {
   NOTHING_LEARNT,
   parseVerification,
@@ -21,8 +21,11 @@ import {
   type Verification,
 } from '../set/verification.ts';
 import { describeUnfinished } from '../unfinished/journal.ts';
+import { copyFiles, prepareCopy } from './copy-files.ts';
 import { openBucket, type Bucket } from './s3-bucket.ts';
+import { createDrafts } from './s3-drafts.ts';
 import { isArchived } from './s3-errors.ts';
+import { bucketFiles, SmallFileCache } from './s3-files.ts';
 import {
   abortUploads,
   listFolders,
@@ -36,7 +39,7 @@ import {
   type ObjectVersion,
 } from './s3-objects.ts';
 import { probeBucket } from './s3-probe.ts';
-import { fetchSet, incompletenessOf, notThere, uploadSet } from './s3-set.ts';
+import { completeSet, firstMissing, incompletenessOf, notThere } from './s3-set.ts';
 import type { SetStore, StoredSet, StoreReading, Unfinished } from './set-store.ts';
 import type { SetDocument } from '../set/sealed-manifest.ts';
 import { appError, errorAdvice, errorPart, errorWording } from '../../kit/app-error.ts';
@@ -52,7 +55,9 @@ export interface S3StoreOptions {
   /** The keys of this store, if the console knows them. */
   readonly keys: StoreKeys | undefined;
   readonly clock: Clock;
+  /** Holds the journals of unfinished sets. Earlier versions made whole sets there. */
   readonly madeFolder: string;
+  /** Earlier versions downloaded sets to there. */
   readonly fetchedFolder: string;
   /** True for slices of the oplog: one request for each would cost money and tell nothing. */
   readonly learnsNothing?: boolean;
@@ -67,6 +72,7 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
   const bucket = openBucket(target, keys, clock);
   const documents = new Map<string, SetDocument>();
   const learntOf = new Map<string, { readonly atMs: number; readonly learnt: Verification }>();
+  let cached: { readonly setId: string; readonly files: SmallFileCache } | undefined;
   let last: { readonly atMs: number; readonly reading: StoreReading } | undefined;
 
   const find = async (setId: string): Promise<SetDocument | null> => {
@@ -124,10 +130,15 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
     );
     const begun = [...names, ...(await uploadsOf(bucket)), ...(await readdir(madeFolder).catch(() => []))];
     const complete = new Set(names.filter((_, index) => found[index] !== null));
-    const partials = (await listPartials(madeFolder).catch(() => [])).filter(({ writer }) => writer === null);
+    const partials = await listPartials(madeFolder).catch(() => []);
+    // The objects of a set that this machine began are listed under the name of its journal's folder, and not while it is written.
+    const ownIds = new Set(partials.map(({ name }) => setIdIn(name)));
+    const abandoned = partials.filter(({ writer }) => writer === null).map(({ name }) => name);
+    for (const name of abandoned.filter((each) => complete.has(setIdIn(each))))
+      await removePartial(madeFolder, setIdIn(name)); // its writer ended right after the manifest
     const unfinished = new Set([
-      ...begun.filter((setId) => isSetId(setId) && !complete.has(setId)),
-      ...partials.map(({ name }) => name),
+      ...begun.filter((setId) => isSetId(setId) && !complete.has(setId) && !ownIds.has(setId)),
+      ...abandoned.filter((name) => !complete.has(setIdIn(name))),
     ]);
     return {
       sets: found.flatMap((each) => (each === null || 'trouble' in each ? [] : [each])),
@@ -144,6 +155,7 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
   };
 
   const dropFetched = async (setId: string): Promise<void> => {
+    if (cached?.setId === setId) cached = undefined;
     await rm(join(fetchedFolder, setId), { recursive: true, force: true });
     await rm(join(fetchedFolder, `${setId}.partial`), { recursive: true, force: true });
   };
@@ -162,6 +174,22 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
     await abortUploads(bucket, `${setId}/`);
     await dropFetched(setId);
   };
+
+  const isComplete = async (setId: string): Promise<boolean> => {
+    forget(setId);
+    return (await find(setId)) !== null;
+  };
+
+  const removeIncomplete = async (setId: string): Promise<void> => {
+    if (!(await isComplete(setId))) await removeAll(setId);
+  };
+
+  const drafts = createDrafts({ bucket, folder: madeFolder, removeIncomplete });
+
+  const folderOf = async (setId: string): Promise<string | null> =>
+    isSetId(setId) && (await sizeOnDisk(join(madeFolder, setId, MANIFEST_FILE))) >= 0 ? join(madeFolder, setId) : null;
+
+  const dropMade = (setId: string): Promise<void> => rm(join(madeFolder, setId), { recursive: true, force: true });
 
   return {
     id: target.id,
@@ -199,36 +227,46 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
         throw storeError(error, madeFolder);
       }
     },
-    async folderOf(setId) {
-      for (const folder of [fetchedFolder, madeFolder])
-        if ((await sizeOnDisk(join(folder, setId, MANIFEST_FILE))) >= 0) return join(folder, setId);
-      return null;
+    folderOf,
+    async files(setId, signal) {
+      if (!isSetId(setId)) throw notThere(bucket, setId);
+      const folder = await folderOf(setId);
+      if (folder !== null && !(await isComplete(setId))) return folderFiles(folder);
+      return bucketFiles(bucket, setId, { signal, cache: cached?.setId === setId ? cached.files : undefined });
     },
-    async fetch(setId, work) {
-      const folder = join(fetchedFolder, setId);
-      await fetchSet(bucket, setId, folder, work);
-      return folder;
+    cacheSmallFiles(setId) {
+      cached = { setId, files: new SmallFileCache() };
     },
     dropFetched,
-    async put(setId, setFolder, work, proven) {
-      forget(setId);
-      if ((await find(setId)) === null) await uploadSet(bucket, setId, setFolder, { ...work, proven });
-      forget(setId);
+    begin: (setId, draft) => drafts.begin(setId, draft).finally(() => forget(setId)),
+    async sizesOf(setId) {
+      const here = await sizesIn((await folderOf(setId)) ?? partialFolder(madeFolder, setId));
+      return new Map([...(await bucketFiles(bucket, setId).sizes()), ...here]);
     },
-    dropMade: (setId) => rm(join(madeFolder, setId), { recursive: true, force: true }),
+    finish: (manifest, document) => drafts.finish(manifest, document).finally(() => forget(manifest.id)),
+    discard: (setId) => drafts.discard(setId).finally(() => forget(setId)),
+    async put(setId, source, work, proven) {
+      if (!(await isComplete(setId))) {
+        const { signal, onBytes } = work;
+        const objects = bucketFiles(bucket, setId, { signal, onBytes, resumes: true });
+        const { document, kept, rest, hashes } = await prepareCopy(source, objects, work);
+        const files = [...kept, ...(await copyFiles({ source, target: objects, rest, hashes, signal }))];
+        const missing = await firstMissing(bucket, setId, files, signal);
+        if (missing !== null) throw appError('conflict', 'backup.while-uploaded', { missing });
+        await completeSet(bucket, setId, { files, document, proven, signal });
+        forget(setId);
+      }
+      await dropMade(setId);
+    },
     test: () => probeBucket(bucket),
     async removeUnfinished(name) {
-      if (!isSetId(name)) {
-        await removeUnfinishedFolder(madeFolder, name);
-      } else {
-        forget(name);
-        if ((await find(name)) !== null)
-          throw appError('bad_request', 'backup.complete-set-removes-only-what', { name });
-        await removeAll(name);
-        await rm(join(madeFolder, name), { recursive: true, force: true });
-        await removePartial(madeFolder, name);
-      }
-      last = undefined;
+      const setId = setIdIn(name);
+      const partial = (await listPartials(madeFolder).catch(() => [])).find((each) => setIdIn(each.name) === setId);
+      if (!isSetId(name) || partial !== undefined) await requireAbandoned(madeFolder, partial?.name ?? name);
+      if (isSetId(name) && (await isComplete(name)))
+        throw appError('bad_request', 'backup.complete-set-removes-only-what', { name });
+      await drafts.discard(setId).finally(() => forget(setId));
+      await dropMade(setId);
     },
     lockedUntilMs: async (setId) =>
       target.objectLock === undefined ? null : lockedUntilMs(bucket, `${setId}/${MANIFEST_FILE}`),

@@ -2,8 +2,10 @@
 
 import type { UnfinishedSet } from '../../../shared/model/backup.ts';
 import type { StoreTarget } from '../../../shared/model/profile.ts';
+import type { Manifest } from '../set/manifest.ts';
 import type { SetHeader } from '../set/open-set.ts';
-import type { Room } from '../set/room.ts';
+import type { Room, RoomWatch } from '../set/room.ts';
+import type { SetFiles } from '../set/set-files.ts';
 import type { Verification } from '../set/verification.ts';
 import type { SetDocument } from '../set/sealed-manifest.ts';
 import type { Text, Wording } from '../../../shared/text.ts';
@@ -31,6 +33,29 @@ export interface SetWork {
   readonly onBytes?: (bytes: number) => void;
 }
 
+export interface SetCopy extends SetWork {
+  /** True if the source is known to be damaged. Its files are then copied as they are, and not compared with the manifest. */
+  readonly isDamaged?: boolean;
+}
+
+export interface DraftOptions {
+  readonly signal: AbortSignal;
+  /**
+   * Lets a bucket upload a finished file in the background, so that small files do not each wait for a round trip. Whoever asks for it
+   * calls `files.flush` before relying on them.
+   */
+  readonly defersWrites?: boolean;
+}
+
+/** A set while it is written. */
+export interface SetDraft {
+  /** On this machine. It holds the journal of what is finished, and the note of who writes. */
+  readonly folder: string;
+  readonly files: SetFiles;
+  /** `expectedBytes`: the most that will be written; null if nobody knows. */
+  watchRoom(expectedBytes: number | null): RoomWatch;
+}
+
 export interface SetStore {
   readonly id: string;
   readonly kind: StoreTarget['kind'];
@@ -47,18 +72,26 @@ export interface SetStore {
   incompleteness(setId: string): Promise<Wording | null>;
   learnt(setId: string): Promise<Verification>;
   learn(setId: string, change: Partial<Verification>): Promise<void>;
-  /** The folder of this machine where new sets of this store are made, and the free space there. */
+  /** The folder of this machine that holds the store's unfinished sets (of a bucket only their journals), and the free space there. */
   workFolder(): Promise<{ readonly folder: string } & Room>;
-  /** Where all files of the set lie on this machine; null if they do not. */
+  /** Where all files of the set lie on this machine. For a bucket that is so only if an earlier version made it and could not upload it. */
   folderOf(setId: string): Promise<string | null>;
-  /** Downloads the set and checks every file; goes on where an earlier try ended. Returns the folder. */
-  fetch(setId: string, work: SetWork): Promise<string>;
-  /** Deletes what `fetch` downloaded. The set itself stays. */
+  /** The files of a complete set. `signal` ends requests that are under way. If there is no such set, this or their use throws `not_found`. */
+  files(setId: string, signal?: AbortSignal): Promise<SetFiles>;
+  /** From now on a bucket keeps the small files of this set in memory as they are read, in place of another set's. */
+  cacheSmallFiles(setId: string): void;
+  /** Forgets those files, and deletes a copy that an earlier version downloaded. The set itself stays. */
   dropFetched(setId: string): Promise<void>;
-  /** Copies a whole set from its folder into the store; goes on where an earlier try ended. `proven`: what is known of this content. */
-  put(setId: string, setFolder: string, work: SetWork, proven: Verification['proven']): Promise<void>;
-  /** Deletes what was made in `workFolder` once the store has the set. */
-  dropMade(setId: string): Promise<void>;
+  /** Begins a set, or takes over what an earlier try left of it. */
+  begin(setId: string, options: DraftOptions): Promise<SetDraft>;
+  /** The size of every file that the set has so far, whether it is finished or not. */
+  sizesOf(setId: string): Promise<ReadonlyMap<string, number>>;
+  /** Makes a begun set complete. `document`: the text of its manifest. Throws `conflict` if a file is not as it was written. */
+  finish(manifest: Manifest, document: string): Promise<void>;
+  /** Removes all of a set that this process began and does not finish. A complete set stays. */
+  discard(setId: string): Promise<void>;
+  /** Copies a whole set into the store; goes on where an earlier try ended. `proven`: what is known of this content. */
+  put(setId: string, source: SetFiles, work: SetCopy, proven: Verification['proven']): Promise<void>;
   /** Writes, reads and removes a small file. Returns what was found, in a few words. */
   test(): Promise<Text>;
   /** Removes what an interrupted backup or copy left. Refuses a complete set. */

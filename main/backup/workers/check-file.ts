@@ -7,7 +7,7 @@ import { AppError } from '../../../shared/errors.ts';
 import { joinedWords, type Wording } from '../../../shared/text.ts';
 import { errorPart } from '../../kit/app-error.ts';
 import { freeChunk } from '../set/compression.ts';
-import { reasonOf, storeError } from '../set/errors.ts';
+import { isBucketFailure, reasonOf, storeError } from '../set/errors.ts';
 import {
   readChunks,
   readPieces,
@@ -17,7 +17,7 @@ import {
   type ReadChunk,
   type StoredChunk,
 } from '../set/read-file.ts';
-import { readStored, type SetFiles } from '../set/set-files.ts';
+import { isSmall, readStored, type SetFiles } from '../set/set-files.ts';
 import { DocumentsCheck } from './check-documents.ts';
 import { servePieces } from './piece-port.ts';
 import type { CheckedFile, FileCheck } from './tasks.ts';
@@ -38,8 +38,8 @@ export async function checkFile(
   try {
     if (file.chunks === undefined) return await checkWhole(files, task, onBytes);
     const pieces = counted(readPieces(files, file.path, file.chunks), onBytes);
-    // Documents can be checked in any order, so all workers share the chunks of one file. Other files are each a worker's task.
-    if (content === 'bson' || content === 'metadata') return await checkChunks(task, pieces, pool);
+    // Documents can be checked in any order, so all workers share the chunks of one file. Other large files are each a worker's task.
+    if (content === 'bson' || isSmall(file)) return await checkChunks(task, pieces, pool);
     return await servePieces(pieces, (port) => pool.run({ ...task, kind: 'check', port }));
   } catch (error) {
     return { fault: evidenceIn(storeError(error, file.path)), bson: null, rdb: null };
@@ -145,8 +145,9 @@ async function endOf(reader: ContentReader | null, faults: readonly Wording[]): 
   }
 }
 
-/** That the work was stopped, or that a worker died, says nothing of the file. */
+/** That the work was stopped, that a worker died or that a bucket cannot be reached says nothing of the file. */
 function evidenceIn(error: unknown): Wording {
+  if (isBucketFailure(error)) throw error;
   if (error instanceof AppError && ['cancelled', 'internal'].includes(error.code)) throw error;
   return reasonOf(error);
 }

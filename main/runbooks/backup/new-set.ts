@@ -4,6 +4,7 @@
 
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { AppError } from '../../../shared/errors.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import { wordsOf } from '../../../shared/name-patterns.ts';
 import { text, type Wording } from '../../../shared/text.ts';
@@ -12,31 +13,15 @@ import type { WrappedKey } from '../../backup/keys/wrapped-key.ts';
 import type { Compression } from '../../backup/set/compression.ts';
 import { storeError } from '../../backup/set/errors.ts';
 import type { SetFormat } from '../../backup/set/file-writer.ts';
-import { sizeOnDisk } from '../../backup/set/files.ts';
 import { sizeOf } from '../../backup/set/manifest-figures.ts';
-import {
-  MANIFEST_FILE,
-  manifestText,
-  NEW_MANIFEST,
-  TOOL_VERSION,
-  type Manifest,
-  type SetFile,
-} from '../../backup/set/manifest.ts';
+import { manifestText, NEW_MANIFEST, TOOL_VERSION, type Manifest, type SetFile } from '../../backup/set/manifest.ts';
 import { headerOf } from '../../backup/set/open-set.ts';
-import { watchRoom, type RoomWatch } from '../../backup/set/room.ts';
+import type { RoomWatch } from '../../backup/set/room.ts';
 import type { SetSeal } from '../../backup/set/seal.ts';
 import { sealedManifestText } from '../../backup/set/sealed-manifest.ts';
-import { folderFiles } from '../../backup/set/set-files.ts';
-import {
-  finishPartial,
-  listPartials,
-  openPartial,
-  partialFolder,
-  removePartial,
-  setIdOf,
-} from '../../backup/set/set-folder.ts';
+import { listPartials, setIdOf } from '../../backup/set/set-folder.ts';
 import { writeVerification, type Verification } from '../../backup/set/verification.ts';
-import type { SetStore } from '../../backup/stores/set-store.ts';
+import type { DraftOptions, SetStore } from '../../backup/stores/set-store.ts';
 import type { WorkerPool } from '../../backup/workers/worker-pool.ts';
 import type { ActStep, CheckStep, RunbookContext, StepContext, VerifyStep } from '../../runbook/runbook.ts';
 import { check } from '../parts.ts';
@@ -112,6 +97,8 @@ export const roomCheck = (
   madeFree: (context: RunbookContext) => Promise<number> = async () => 0,
 ): CheckStep =>
   check('space', async (context) => {
+    const { kind, place } = await context.backups.find(store);
+    if (kind === 's3') return { ok: true, text: text('space.bucket', { place }) };
     const { freeBytes: free, reserveBytes: reserve } = await context.backups.store(store);
     const need = Math.max(0, Math.ceil((await bytesOf(context)) * SPACE_MARGIN) - (await madeFree(context)));
     const ok = free >= need + reserve;
@@ -138,7 +125,7 @@ export function setUnderWay(context: StepContext): SetUnderWay | undefined {
   return context.recorded('set') as SetUnderWay | undefined;
 }
 
-/** The folder this run writes into, without what an earlier attempt left of this part. Its name is in the journal before it exists.
+/** The set this run writes into, without what an earlier attempt left of this part. Its name is in the journal before it exists.
  * `expectedBytes`: of this part, at most. */
 export async function openPart(
   context: StepContext,
@@ -147,13 +134,14 @@ export async function openPart(
   part: string,
   pool: WorkerPool,
   expectedBytes: number | null,
+  options: Pick<DraftOptions, 'defersWrites'> = {},
 ): Promise<SetFormat & { readonly room: RoomWatch }> {
   const set = setUnderWay(context) ?? (await beginSet(context, catalogue, { startedMs: dated?.startedMs }));
-  const { folder: storeFolder } = await catalogue.store(store);
-  const files = folderFiles(await openPartial(storeFolder, set.id, context.clock.now()));
+  const { files, watchRoom } = await (
+    await catalogue.find(store)
+  ).begin(set.id, { ...options, signal: context.signal });
   await files.remove(part);
-  const room = watchRoom(storeFolder, expectedBytes);
-  return { files, compression, pool, seal: await sealOf(catalogue, set), room };
+  return { files, compression, pool, seal: await sealOf(catalogue, set), room: watchRoom(expectedBytes) };
 }
 
 /** Its id is in the journal after this. `earlier`: the unfinished set this run goes on with. `startedMs`: where it is not now. */
@@ -179,7 +167,6 @@ export async function finishUnderWay(
   content: Pick<Manifest, 'mongo' | 'redis' | 'oplog' | 'files'>,
 ): Promise<Manifest> {
   const set = setUnderWay(context)!;
-  const { folder } = await catalogue.store(store);
   const manifest: Manifest = {
     ...NEW_MANIFEST,
     tool: { name: 'marsad', version: TOOL_VERSION },
@@ -193,13 +180,18 @@ export async function finishUnderWay(
   };
   const seal = await sealOf(catalogue, set);
   const document = seal ? sealedManifestText(manifest, set.key!, seal) : manifestText(manifest);
-  await finishPartial(folder, manifest, document);
+  await (await catalogue.find(store)).finish(manifest, document);
   return manifest;
 }
 
 export async function removeUnfinished(context: StepContext, catalogue: SetCatalogue, store: string): Promise<void> {
   const set = setUnderWay(context);
-  if (set) await removePartial((await catalogue.store(store)).folder, set.id);
+  if (set) await (await catalogue.find(store)).discard(set.id);
+}
+
+/** A bucket's default retention protects unfinished sets too. They stay listed, and must not stop the next backup. */
+export function unlessProtected(error: unknown): void {
+  if (!(error instanceof AppError) || error.code !== 'denied') throw error;
 }
 
 export async function sealOf(catalogue: SetCatalogue, { id, key }: SetUnderWay): Promise<SetSeal | null> {
@@ -216,24 +208,22 @@ export async function observePiece(
   const set = setUnderWay(context);
   const piece = context.recorded(name) as { readonly files: readonly SetFile[] } | undefined;
   if (!set || !piece) return 'not-done';
-  const { folder } = await catalogue.store(store);
-  for (const home of [partialFolder(folder, set.id), join(folder, set.id)]) {
-    const sizes = await Promise.all(piece.files.map(({ path }) => sizeOnDisk(join(home, path))));
-    if (sizes.every((size, index) => size === piece.files[index]!.sizeBytes)) return 'done';
-  }
-  return 'not-done';
+  const sizes = await (await catalogue.find(store)).sizesOf(set.id);
+  return piece.files.every(({ path, sizeBytes }) => sizes.get(path) === sizeBytes) ? 'done' : 'not-done';
 }
 
-/** Done when the set has its manifest. */
+/** True if the set has its manifest. */
+export async function isFinished(store: SetStore, setId: string): Promise<boolean> {
+  return (await store.folderOf(setId)) !== null || store.has(setId);
+}
+
 export async function observeFinished(
   context: StepContext,
   catalogue: SetCatalogue,
   store: string,
 ): Promise<'done' | 'not-done'> {
   const set = setUnderWay(context);
-  if (!set) return 'not-done';
-  const { folder } = await catalogue.store(store);
-  return (await sizeOnDisk(join(folder, set.id, MANIFEST_FILE))) < 0 ? 'not-done' : 'done';
+  return set && (await isFinished(await catalogue.find(store), set.id)) ? 'done' : 'not-done';
 }
 
 export async function observeCopied(
@@ -253,10 +243,9 @@ export const copyTaken = (data: Pick<UnderWayData, 'store'>, storeId: string): A
   observe: (context) => observeCopied(context, context.backups, storeId),
   async act(context) {
     const { id } = setUnderWay(context)!;
-    const done = await copyInto(context, storeId, id, await context.backups.folderOf(id), null);
-    const store = await context.backups.find(storeId);
-    await learnVerified(context, store, id);
-    if (storeId === data.store) await store.dropMade(id);
+    const source = await (await context.backups.find(data.store)).files(id, context.signal);
+    const done = await copyInto(context, storeId, source, { proven: null });
+    await learnVerified(context, await context.backups.find(storeId), id);
     return done;
   },
 });
@@ -272,16 +261,27 @@ export const readBack = ({ store: storeId }: Pick<UnderWayData, 'store'>): ActSt
   observe: async (context) => (context.recorded(VERIFIED) === undefined ? 'not-done' : 'done'),
   async act(context) {
     const { id } = setUnderWay(context)!;
-    const { folder } = await context.backups.store(storeId);
-    const { verified, reading } = await readSet(context, id, folderFiles(join(folder, id)), 'backup.take');
     const store = await context.backups.find(storeId);
+    const files = await store.files(id, context.signal);
+    const read = await readSet(context, id, files, 'backup.take').catch(unlessArchived);
+    if (read === null) {
+      await context.record(VERIFIED, null);
+      return text('read.archived');
+    }
+    const { verified, reading } = read;
     if (await store.has(id)) await store.learn(id, { verified });
-    else await writeVerification(join(folder, id), { verified }); // it is only made here, and not in its bucket yet
+    else await writeVerification(files.place, { verified }); // an earlier version made it here, and has not uploaded it yet
     if (!verified.ok) throw damagedSet(id, verified.faults);
     await context.record(VERIFIED, verified);
     return reading;
   },
 });
+
+/** Objects of an archive storage class cannot be read back. */
+function unlessArchived(error: unknown): null {
+  if (error instanceof AppError && error.text?.key === 's3.archived') return null;
+  throw error;
+}
 
 /** Of this very content, which was read before it was copied. */
 async function learnVerified(context: StepContext, store: SetStore, id: string): Promise<void> {

@@ -1,19 +1,20 @@
-// What runbooks about a stored set share: which set is meant, that it is whole, bringing it here from a bucket, reading every byte
+// What runbooks about a stored set share: which set is meant, that it is whole, opening it in a bucket, reading every byte
 // of it, and copying it into a store.
 
-import { AppError } from '../../../shared/errors.ts';
+import type { AppError } from '../../../shared/errors.ts';
 import { isolate, joinedWords, text, type Text } from '../../../shared/text.ts';
-import { filesOfSet, sumOf } from '../../backup/set/files.ts';
+import { sumOf } from '../../backup/set/files.ts';
 import { sizeOf } from '../../backup/set/manifest-figures.ts';
 import { headerOf, type OpenSet } from '../../backup/set/open-set.ts';
 import type { SetFiles } from '../../backup/set/set-files.ts';
 import type { Verification } from '../../backup/set/verification.ts';
+import { filesToCopy } from '../../backup/stores/copy-files.ts';
 import type { SetStore } from '../../backup/stores/set-store.ts';
-import { faultIn, type VerifyOptions, verifySet } from '../../backup/verify-set.ts';
+import { type VerifyOptions, verifySet } from '../../backup/verify-set.ts';
 import { createPace } from '../../backup/workers/pace.ts';
 import type { ActStep, CheckStep, RunbookContext, StepContext, VerifyStep } from '../../runbook/runbook.ts';
 import { blocked, blocks, check, checkStep, field, journalledAct } from '../parts.ts';
-import { appError, errorPart, errorWording } from '../../kit/app-error.ts';
+import { appError, errorPart } from '../../kit/app-error.ts';
 import type { FileFault } from '../../../shared/model/backup.ts';
 
 const NEWEST = 'newest';
@@ -57,38 +58,20 @@ export const setCheck = ({ set, fetchFrom }: { readonly set: string; readonly fe
 
 export const STORE_FIELD = field('store', 'backup-store');
 
-/** `anew`: also where an earlier run has left it here, since it is the bucket's copy that is asked about. */
-export const fetchSet = (set: string, from: string, how: 'anew' | 'once'): ActStep => ({
-  kind: 'act',
-  id: 'fetch',
-  title: text('act.fetch', { store: from }),
-  cancellable: true,
-  observe: async (context) =>
-    context.recorded('fetched') === true && (await (await context.backups.find(from)).folderOf(set)) !== null
-      ? 'done'
-      : 'not-done',
-  async act(context) {
-    const store = await context.backups.find(from);
-    if (how === 'anew' && context.recorded('fetch-begun') !== true) await store.dropFetched(set);
-    await context.record('fetch-begun', true);
-    const fetched = countBytes(context, sizeOf(headerOf(await store.document(set))));
-    try {
-      await store.fetch(set, { signal: context.signal, onBytes: (bytes) => fetched.add(bytes) });
-    } catch (error) {
-      if (error instanceof AppError && error.code === 'damaged') {
-        const by = `fetch · ${context.operator}`;
-        const faults = [faultIn(set, errorWording(error))];
-        // A store that cannot be written must not hide the damage.
-        await store
-          .learn(set, { verified: { atMs: context.clock.now(), ok: false, by, faults } })
-          .catch(() => undefined);
-      }
-      throw error;
-    }
-    await context.record('fetched', true);
-    return text('fetch.done', { bytes: fetched.done() });
-  },
-});
+/** Nothing is downloaded here: later steps stream what they need. `once`: what a verification reads of small files is not fetched again. */
+export const fetchSet = (set: string, from: string, how: 'anew' | 'once'): ActStep =>
+  journalledAct('fetched', {
+    id: 'fetch',
+    title: text('act.fetch', { store: from }),
+    cancellable: true,
+    async act(context) {
+      const store = await context.backups.find(from);
+      const header = headerOf(await store.document(set));
+      await store.dropFetched(set);
+      if (how === 'once') store.cacheSmallFiles(set);
+      return text('fetch.done', { bytes: sizeOf(header) });
+    },
+  });
 
 export const forgetFetched = (set: string, from: string): ActStep =>
   journalledAct('forgotten', {
@@ -179,15 +162,15 @@ export const copyCheck = (storeId: string): CheckStep =>
 export async function copyInto(
   context: StepContext,
   storeId: string,
-  set: string,
-  setFolder: string,
-  proven: Verification['proven'],
+  source: SetFiles,
+  { proven, isDamaged = false }: { readonly proven: Verification['proven']; readonly isDamaged?: boolean },
 ): Promise<Text> {
   const store = await context.backups.find(storeId);
-  const files = await filesOfSet(setFolder);
+  const files = await filesToCopy(source);
   const total = sumOf(files);
   const copied = countBytes(context, total);
-  await store.put(set, setFolder, { signal: context.signal, onBytes: (bytes) => copied.add(bytes) }, proven);
+  const work = { signal: context.signal, isDamaged, onBytes: (bytes: number) => copied.add(bytes) };
+  await store.put(source.name, source, work, proven);
   return text('copy.done', { files: files.length, bytes: total });
 }
 

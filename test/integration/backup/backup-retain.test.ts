@@ -17,6 +17,7 @@ import { DAY_MS, emptySetId, makeEmptySet } from '../../fixtures/backup/empty-se
 import { s3Server } from '../../fixtures/backup/s3-server.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { assertDone, backupBench, inStore, type BackupBench } from '../backup-bench.ts';
+import { folderFiles } from '../../../main/backup/set/set-files.ts';
 
 const PROVEN = { atMs: 1, by: 'tester', tookMs: 1 };
 
@@ -137,7 +138,7 @@ test('7 days here, 30 in a bucket: each store by its own rule; a right that is r
   const seed = createS3Store({ target, keys, clock: systemClock, madeFolder: made, fetchedFolder: made });
   servers.lifetime.add(seed.close);
   const signal = new AbortController().signal;
-  for (const id of ids.values()) await seed.put(id, join(made, id), { signal }, null);
+  for (const id of ids.values()) await seed.put(id, folderFiles(join(made, id)), { signal }, null);
 
   const bench = await backupBench({
     ...{ dataFolder, lifetime: servers.lifetime, keep: { days: 7 } },
@@ -187,7 +188,7 @@ test('what an object lock keeps is said with its end, and what is free of it goe
     });
     servers.lifetime.add(store.close);
     const id = await makeSet(made, daysAgo);
-    await store.put(id, join(made, id), { signal }, null);
+    await store.put(id, folderFiles(join(made, id)), { signal }, null);
     return id;
   };
   const newest = await put(1, true);

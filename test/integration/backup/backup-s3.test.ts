@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { appendFile, copyFile, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { appendFile, copyFile, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { before, test, type TestContext } from 'node:test';
 import { manifestText, NEW_MANIFEST } from '../../../main/backup/set/manifest.ts';
@@ -15,6 +15,8 @@ import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
 import { s3Server, type S3Server } from '../../fixtures/backup/s3-server.ts';
 import { httpGateway } from '../../fixtures/network/http-gateway.ts';
 import { testServers } from '../../fixtures/servers.ts';
+import { folderFiles } from '../../../main/backup/set/set-files.ts';
+import { createLocalStore } from '../../../main/backup/stores/local-store.ts';
 
 const SET = '2026-11-20T02-00-00Z-k3f9';
 const PART_BYTES = 8 * 1024 * 1024;
@@ -79,6 +81,14 @@ async function makeSet(): Promise<string> {
   return folder;
 }
 
+/** Copies the set into a new folder. */
+async function download(store: OpenS3Store): Promise<string> {
+  const folder = await servers.newFolder('here');
+  const here = createLocalStore({ id: 'here', folder, makesParents: true, clock: systemClock });
+  await here.put(SET, await store.files(SET), work(), null);
+  return join(folder, SET);
+}
+
 const unfinishedIn = async (store: OpenS3Store): Promise<readonly string[]> =>
   (await store.read()).unfinished.map(({ name }) => name);
 
@@ -98,14 +108,14 @@ test('a set that was cut in the middle of an upload is none, and the next try se
     sent += bytes;
     if (sent > PART_BYTES * 2) cut.abort(new Error('cut'));
   };
-  await assert.rejects(first.put(SET, folder, { signal: cut.signal, onBytes }, null), /cut/);
+  await assert.rejects(first.put(SET, folderFiles(folder), { signal: cut.signal, onBytes }, null), /cut/);
   assert.deepEqual((await first.read()).sets, []);
   assert.deepEqual(await unfinishedIn(first), [SET]);
 
   const sentBefore = partsSent();
   assert.ok(sentBefore >= 2, `${sentBefore} parts were sent`);
   const second = await openStore(target, server.keys);
-  await second.put(SET, folder, work(), null);
+  await second.put(SET, folderFiles(folder), work(), null);
   assert.ok(partsSent() < sentBefore + PARTS, 'parts that are there are not sent again');
   const reading = await second.read();
   assert.deepEqual(
@@ -115,7 +125,7 @@ test('a set that was cut in the middle of an upload is none, and the next try se
   assert.deepEqual(reading.unfinished, []);
   assert.equal(await second.incompleteness(SET), null);
 
-  const fetched = await second.fetch(SET, work());
+  const fetched = await download(second);
   for (const path of await readdir(join(folder, 'mongo', 'shop')))
     assert.deepEqual(
       await readFile(join(fetched, 'mongo', 'shop', path)),
@@ -126,37 +136,6 @@ test('a set that was cut in the middle of an upload is none, and the next try se
   assert.deepEqual((await second.read()).sets, []);
 });
 
-test('a fetch that was cut goes on inside the file, and bytes that changed in the bucket are found', async (context) => {
-  const server = serverOf(context);
-  if (!server) return;
-  const target = { ...server.target, prefix: 'fetch' };
-  const store = await openStore(target, server.keys);
-  const folder = await makeSet();
-  await store.put(SET, folder, work(), null);
-  const cut = new AbortController();
-  let received = 0;
-  const onBytes = (bytes: number): void => {
-    received += bytes;
-    if (received > PART_BYTES) cut.abort(new Error('cut'));
-  };
-  await assert.rejects(store.fetch(SET, { signal: cut.signal, onBytes }), /cut/);
-  assert.equal(await store.folderOf(SET), null, 'what is not complete is not offered');
-  await store.fetch(SET, work());
-  assert.ok(await store.folderOf(SET));
-
-  await store.dropFetched(SET);
-  const object = join(server.folder, 'buckets', 'backups', 'fetch', SET, 'mongo', 'shop', 'large.bson.gz');
-  const bytes = await readFile(object);
-  bytes[PART_BYTES + 3]! ^= 1;
-  await writeFile(object, bytes);
-  await assert.rejects(store.fetch(SET, work()), {
-    code: 'damaged',
-    message: /large\.bson\.gz is not what was uploaded/,
-  });
-  await rm(object);
-  assert.match((await store.incompleteness(SET))?.en ?? '', /large\.bson\.gz is missing/);
-});
-
 test('what is unfinished can be removed, with its parts', async (context) => {
   const server = serverOf(context);
   if (!server) return;
@@ -165,7 +144,7 @@ test('what is unfinished can be removed, with its parts', async (context) => {
   const cut = new AbortController();
   const folder = await makeSet();
   await assert.rejects(
-    store.put(SET, folder, { signal: cut.signal, onBytes: () => cut.abort(new Error('cut')) }, null),
+    store.put(SET, folderFiles(folder), { signal: cut.signal, onBytes: () => cut.abort(new Error('cut')) }, null),
     /cut/,
   );
   store.expire();
@@ -224,7 +203,7 @@ test('credentials that are revoked in the middle end the upload with words, and 
   const keys = { ...own.keys };
   const store = await openStore(own.target, keys);
   const onBytes = (): void => void (keys.secretAccessKey = 'rotated');
-  await assert.rejects(store.put(SET, folder, { signal: new AbortController().signal, onBytes }, null), {
+  await assert.rejects(store.put(SET, folderFiles(folder), { signal: new AbortController().signal, onBytes }, null), {
     code: 'denied',
     message: /does not accept the credentials/,
   });
@@ -258,7 +237,10 @@ test('a full bucket is said to be full, and the set is not listed', async (conte
   const own = await s3Server(servers, { root: disk.folder });
   if ('unavailable' in own) return;
   const store = await openStore(own.target, own.keys);
-  await assert.rejects(store.put(SET, await makeSet(), work(), null), { code: 'limited', message: /is full/ });
+  await assert.rejects(store.put(SET, folderFiles(await makeSet()), work(), null), {
+    code: 'limited',
+    message: /is full/,
+  });
   assert.deepEqual((await store.read()).sets, []);
 });
 
@@ -271,7 +253,7 @@ test('object lock and storage class reach the bucket', async (context) => {
     { ...own.target, storageClass: 'STANDARD', objectLock: { mode: 'governance', days: 1 } },
     own.keys,
   );
-  await store.put(SET, await makeSet(), work(), null);
+  await store.put(SET, folderFiles(await makeSet()), work(), null);
   assert.equal(await store.incompleteness(SET), null);
   const lock = await own.lockOf(`${own.target.prefix}/${SET}/manifest.json`);
   assert.equal(lock, 'GOVERNANCE');

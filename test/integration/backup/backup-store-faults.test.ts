@@ -15,8 +15,8 @@ import { smallDisk } from '../../fixtures/faults.ts';
 import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
 import { s3Server, type S3Server, type S3ServerOptions } from '../../fixtures/backup/s3-server.ts';
 import { testServers } from '../../fixtures/servers.ts';
-import { waitFor } from '../../fixtures/wait-for.ts';
 import { assertDone, backupBench, type BackupBench, type BackupBenchOptions } from '../backup-bench.ts';
+import { folderFiles } from '../../../main/backup/set/set-files.ts';
 
 const SET = '2026-11-20T02-00-00Z-k3f9';
 const PART_BYTES = 8 * 1024 * 1024;
@@ -78,7 +78,7 @@ test('a bucket that is cut off, and comes back with another authority: each is s
   let killed: Promise<void> | undefined;
   const onBytes = (): void => void (killed ??= server.kill('SIGKILL'));
   await assert.rejects(
-    store.put(SET, set, { ...work(), onBytes }, null),
+    store.put(SET, folderFiles(set), { ...work(), onBytes }, null),
     tells('unreachable', /cannot be reached/, /uploaded so far is kept/),
   );
   await killed;
@@ -88,7 +88,7 @@ test('a bucket that is cut off, and comes back with another authority: each is s
   await copyFile(others.keyFile, tls.keyFile);
   await server.restart();
   const untrusted = tells('denied', /certificate that is not trusted/, /authority was changed/);
-  await assert.rejects(store.put(SET, set, work(), null), untrusted);
+  await assert.rejects(store.put(SET, folderFiles(set), work(), null), untrusted);
   await assert.rejects(store.read(), untrusted);
 
   await appendFile(caFile, await readFile(others.caFile));
@@ -96,7 +96,7 @@ test('a bucket that is cut off, and comes back with another authority: each is s
   const { sets, unfinished } = await store.read();
   assert.deepEqual([sets, unfinished.map(({ name }) => name)], [[], [SET]]);
   const sent = await server.count('UploadPart');
-  await store.put(SET, set, work(), null);
+  await store.put(SET, folderFiles(set), work(), null);
   assert.ok((await server.count('UploadPart')) - sent < PARTS, 'parts that are there are not sent again');
   assert.equal(await store.incompleteness(SET), null);
 });
@@ -137,35 +137,18 @@ async function fillTo(folder: string, freeBytes: number): Promise<() => Promise<
   return () => rm(filler);
 }
 
-test('a bucket without room, then with a revoked key: the set that was made stays here until it is there', async (context) => {
+test('a bucket without room: the backup fails, leaves nothing, and the next one goes through', async (context) => {
   const disk = await smallDisk(servers.lifetime, join(await servers.newFolder('disk'), 'small'), 24 * 1024 * 1024);
   if ('unavailable' in disk) return context.skip(disk.unavailable);
   const server = await bucket(context, { root: disk.folder });
   if (!server) return;
-  // The SDK reads the key for every signature.
-  const keys = { ...server.keys };
-  const bench = await redisBench({ stores: [server.target], withoutLocal: true, storeKeys: { offsite: keys } });
+  const bench = await redisBench({ stores: [server.target], withoutLocal: true, storeKeys: { offsite: server.keys } });
   const free = await fillTo(disk.folder, 400_000);
-  assertFailed(await bench.run('backup.take'), 'limited', /is full or over its quota/, /then copy again/);
-  const { setId } = await leftIn(bench, 'offsite');
-
+  assertFailed(await bench.run('backup.take'), 'limited', /is full or over its quota/, /Free space/);
+  const { sets, stores } = await bench.catalogue.read();
+  assert.deepEqual([sets, stores['offsite']?.unfinished], [{}, []]);
   await free();
-  const runId = await bench.start('backup.copy', { set: setId, to: 'offsite' });
-  await waitFor(() => bench.engine.run(runId).get().state.steps['copy']?.status === 'running', { intervalMs: 1 });
-  keys.secretAccessKey = 'rotated';
-  assertFailed(
-    await bench.engine.settled(runId),
-    'denied',
-    /does not accept the credentials/,
-    /rotated or deleted key/,
-  );
-  keys.secretAccessKey = server.keys.secretAccessKey;
-  assert.equal((await leftIn(bench, 'offsite')).setId, setId);
-
-  assertDone(await bench.run('backup.copy', { set: setId, to: 'offsite' }));
-  assertDone(await bench.run('backup.verify', { set: setId }));
-  const { stores } = await bench.catalogue.read();
-  assert.deepEqual(stores['offsite']?.unfinished, []);
+  assertDone(await bench.run('backup.take'));
 });
 
 test('a second folder without room: the copy stops before it is full, can be removed, and goes through with room', async (context) => {

@@ -13,7 +13,6 @@ import { writeText, type SetFormat } from '../../set/file-writer.ts';
 import type { RedisShardInSet, SetFile } from '../../set/manifest.ts';
 import type { OpenSet } from '../../set/open-set.ts';
 import { readText } from '../../set/read-file.ts';
-import { appError } from '../../../kit/app-error.ts';
 
 const ServerSettings = z.strictObject({
   /** The lines of ACL LIST. Null if the profile's user may not read them. */
@@ -86,11 +85,8 @@ function jsonOf(content: string): unknown {
   }
 }
 
-/** For each shard. Throws `blocked` if no store on this machine holds the set. */
+/** For each shard. */
 export async function readRedisSettings(backups: SetCatalogue, setId: string): Promise<readonly RedisSettingsInSet[]> {
-  const holder = await backups.holderOf(setId);
-  const folder = holder.kind === 'local' ? true : await holder.folderOf(setId);
-  if (folder === null) throw appError('blocked', 'backup.set-lies-only', { place: holder.place });
   const set = await backups.open(setId);
   return Promise.all(
     (set.manifest.redis?.shards ?? []).map(async (shard) => ({

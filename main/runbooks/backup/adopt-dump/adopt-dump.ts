@@ -161,12 +161,16 @@ export const adopt = (data: AdoptData): ActStep => ({
     const pool = new WorkerPool();
     const read = countBytes(context, dump.sizeBytes);
     try {
+      const format = await openPart(context, context.backups, data, MONGO_FOLDER, pool, data.needsBytes, {
+        defersWrites: true,
+      });
       const { collections, files, oplog } = await adoptDump(dump, {
-        format: await openPart(context, context.backups, data, MONGO_FOLDER, pool, data.needsBytes),
+        format,
         signal: context.signal,
         pace: () => context.untilContinued(),
         onRead: (bytes, namespace) => read.add(bytes, text('reading', { namespace })),
       });
+      await format.files.flush();
       const ofUsers = collections.filter((each) => !isAccounts(each));
       const mongo: MongoInSet = {
         version: dump.serverVersion,

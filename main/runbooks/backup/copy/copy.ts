@@ -3,25 +3,28 @@
 import { z } from 'zod';
 import { AppError } from '../../../../shared/errors.ts';
 import { text } from '../../../../shared/text.ts';
+import { folderFiles } from '../../../backup/set/set-files.ts';
 import { readVerification } from '../../../backup/set/verification.ts';
 import type { SetStore } from '../../../backup/stores/set-store.ts';
+import { faultIn } from '../../../backup/verify-set.ts';
 import {
   defineRunbook,
   type ActStep,
   type CheckStep,
   type RunbookContext,
   type Step,
+  type StepContext,
 } from '../../../runbook/runbook.ts';
 import { blocks, check, field, wordsIn } from '../../parts.ts';
 import { chosenSet, copyCheck, copyInto, fetchSet, forgetFetched, verifyThere } from '../stored-set.ts';
-import { appError } from '../../../kit/app-error.ts';
+import { appError, errorWording } from '../../../kit/app-error.ts';
 
 interface CopyData {
   readonly set: string;
-  /** Null: it was made on this machine and is in no store yet. */
+  /** Null: an earlier version made it on this machine, and could not upload it. */
   readonly from: string | null;
   readonly to: string;
-  /** True if it must be brought to this machine first. */
+  /** True if it is read from a bucket. */
   readonly fetches: boolean;
 }
 
@@ -56,7 +59,7 @@ export const backupCopy = defineRunbook({
   steps: (data: CopyData): readonly Step[] => [
     sourceCheck(data),
     copyCheck(data.to),
-    ...(data.fetches ? [fetchSet(data.set, data.from!, 'once')] : []),
+    ...(data.fetches ? [fetchSet(data.set, data.from!, 'anew')] : []),
     copySet(data),
     verifyThere(data),
     ...(data.fetches ? [forgetFetched(data.set, data.from!)] : []),
@@ -92,15 +95,27 @@ const copySet = ({ set, from, to }: CopyData): ActStep => ({
   async act(context) {
     const { backups } = context;
     const source = from === null ? null : await backups.find(from);
-    const folder = (await source?.folderOf(set)) ?? (await backups.folderOf(set));
-    const { verified, proven } = source === null ? await readVerification(folder) : await source.learnt(set);
+    const files = await (source?.files(set, context.signal) ?? backups.folderOf(set).then(folderFiles));
+    const learnt = source === null ? await readVerification(files.place) : await source.learnt(set);
+    const { verified, proven } = learnt;
     const isDamaged = verified?.ok === false;
-    const done = await copyInto(context, to, set, folder, isDamaged ? null : proven);
+    const copying = copyInto(context, to, files, { proven: isDamaged ? null : proven, isDamaged });
+    const done = await copying.catch((error: unknown) => noteDamage(context, source, set, error));
     const target = await backups.find(to);
     if (isDamaged) await target.learn(set, { verified }); // else it would take the place of a sound one
     const { accepted } = (await backups.list()).find(({ id }) => id === set) ?? {};
     if (accepted) await target.learn(set, { accepted });
-    await target.dropMade(set);
     return done;
   },
 });
+
+/** A file that differs from the manifest marks the copy it was read from. Throws the error in any case. */
+async function noteDamage(context: StepContext, source: SetStore | null, set: string, error: unknown): Promise<never> {
+  const file = error instanceof AppError ? error.details?.['damagedFile'] : undefined;
+  if (error instanceof AppError && typeof file === 'string') {
+    const faults = [faultIn(file, errorWording(error))];
+    const verified = { atMs: context.clock.now(), ok: false, by: `backup.copy · ${context.operator}`, faults };
+    await source?.learn(set, { verified }).catch(() => undefined); // a store that cannot be written must not hide the damage
+  }
+  throw error;
+}

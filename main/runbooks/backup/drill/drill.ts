@@ -8,7 +8,6 @@ import { restorableFacts } from '../../../../shared/model/restorable.ts';
 import { joinedWords, text, type Wording } from '../../../../shared/text.ts';
 import { isOlder } from '../../../backup/mongo/collections/needed-version.ts';
 import { settingOf } from '../../../lab/programs/programs.ts';
-import { sizeOf } from '../../../backup/set/manifest-figures.ts';
 import type { Manifest } from '../../../backup/set/manifest.ts';
 import { defineRunbook, type ActStep, type CheckStep, type Step, type StepContext } from '../../../runbook/runbook.ts';
 import { checkStep, field, journalledAct, wordsIn } from '../../parts.ts';
@@ -41,7 +40,7 @@ export const backupDrill = defineRunbook({
       fetchFrom,
       mongo: mongo && { version: mongo.version },
       redis: redis && { version: redis.version },
-      needs: needsOf(manifest, fetchFrom === null ? 0 : sizeOf(manifest)),
+      needs: needsOf(manifest),
     };
     const counts = {
       documents: mongo?.collections.reduce((sum, { documents }) => sum + documents, 0) ?? 0,
@@ -60,8 +59,7 @@ export const backupDrill = defineRunbook({
   steps: (data: DrillData): readonly Step[] => [setCheck(data), programsCheck(data), roomCheck(data), drill(data)],
 });
 
-/** `fetchedBytes`: what is brought to this machine first. */
-function needsOf({ mongo, redis, files }: Manifest, fetchedBytes: number): DrillData['needs'] {
+function needsOf({ mongo, redis, files }: Manifest): DrillData['needs'] {
   const plainBytes = (path: string): number => {
     const file = files.find((each) => each.path === path);
     return file?.chunks?.plainBytes ?? file?.sizeBytes ?? 0;
@@ -69,7 +67,7 @@ function needsOf({ mongo, redis, files }: Manifest, fetchedBytes: number): Drill
   const documents = mongo?.collections.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) ?? 0;
   const keys = redis?.shards.reduce((sum, { file }) => sum + plainBytes(file), 0) ?? 0;
   return {
-    diskBytes: fetchedBytes + (mongo === null ? 0 : Math.ceil(documents * DISK_PER_BYTE) + EMPTY_MONGO_BYTES),
+    diskBytes: mongo === null ? 0 : Math.ceil(documents * DISK_PER_BYTE) + EMPTY_MONGO_BYTES,
     memoryBytes: Math.ceil(keys * MEMORY_PER_BYTE) + (mongo === null ? 0 : MONGO_MEMORY_BYTES),
   };
 }
@@ -202,7 +200,7 @@ async function restoreAndCompare(context: StepContext, data: DrillData, startedM
     return {
       restoredMs,
       isWhole: !isInPart(inside) && !(await lacksAnything(context, data)),
-      ...(await compareWithSet(inside, await openPaced(inside, { set: data.set, bytesPerSecond: null }))),
+      ...(await compareWithSet(inside, await openPaced(inside, { ...data, bytesPerSecond: null }))),
     };
   } catch (error) {
     if (signal.aborted) throw signal.reason;

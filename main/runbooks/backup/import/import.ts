@@ -90,7 +90,7 @@ const copyIn = ({ set, folder, to }: ImportData): ActStep => ({
   cancellable: true,
   observe: async ({ backups }) => ((await (await backups.find(to)).has(set)) ? 'done' : 'not-done'),
   async act(context) {
-    const done = await copyInto(context, to, set, folder, null);
+    const done = await copyInto(context, to, folderFiles(folder), { proven: null });
     await context.output('set', set);
     return done;
   },

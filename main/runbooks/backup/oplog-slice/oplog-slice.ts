@@ -37,6 +37,7 @@ import {
   setUnderWay,
   storeCheck,
   type UnderWayData,
+  unlessProtected,
 } from '../new-set.ts';
 import { copyCheck, countBytes } from '../stored-set.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -219,7 +220,7 @@ function sayGap(error: unknown): never {
 async function removeAbandoned({ backups }: StepContext, { store }: SliceData): Promise<void> {
   const unfinished = (await backups.oplog.read()).stores[store]?.unfinished ?? [];
   for (const { name } of unfinished.filter((each) => each.name !== each.setId))
-    await backups.oplog.removeUnfinished(store, name);
+    await backups.oplog.removeUnfinished(store, name).catch(unlessProtected);
 }
 
 const finishSlice = (data: SliceData): ActStep => ({
@@ -247,11 +248,6 @@ const copySlices = (data: SliceData, storeId: string): ActStep => ({
   cancellable: true,
   when: hasEntries,
   observe: (context) => observeCopied(context, context.backups.oplog, storeId),
-  /** In a bucket's own folder it is of no use: the next slice holds it all. */
-  async cleanUp(context) {
-    const set = setUnderWay(context);
-    if (set && storeId === data.store) await (await context.backups.oplog.find(storeId)).dropMade(set.id);
-  },
   async act(context) {
     const { oplog } = context.backups;
     const { id: own } = setUnderWay(context)!;
@@ -261,12 +257,10 @@ const copySlices = (data: SliceData, storeId: string): ActStep => ({
       .toSorted((a, b) => compareMoments(a.oplog?.upTo ?? '0.0', b.oplog?.upTo ?? '0.0'));
     let copied = 0;
     for (const id of [...others.map((set) => set.id), own]) {
-      const folder = await oplog.folderOf(id).catch(() => null); // only in another bucket: not for this run to fetch
-      if (folder === null && id !== own) continue;
-      await target.put(id, folder ?? (await oplog.folderOf(id)), { signal: context.signal }, null);
+      const source = await (id === own ? oplog.find(data.store) : oplog.holderOf(id));
+      await target.put(id, await source.files(id, context.signal), { signal: context.signal }, null);
       copied += 1;
     }
-    if (storeId === data.store) await target.dropMade(own);
     return text('copy.done', { slices: copied });
   },
 });

@@ -115,7 +115,7 @@ function notCovered(id: string, moment: Moment, coverage: Coverage): AppError {
   return appError('bad_request', key, { ...about, near: near.join(', ') }, details);
 }
 
-/** Reads the slices for what users have created since the set. A slice from a bucket lies on this machine only while it is read. */
+/** Reads the slices for what users have created since the set. */
 export async function namesCreatedIn(
   context: RunbookContext,
   { id }: Manifest,
@@ -126,14 +126,8 @@ export async function namesCreatedIn(
   async function* entries(): AsyncGenerator<Entry> {
     if (isOfDump) yield* entriesOf([await backups.open(id)], upTo);
     for (const slice of slices) {
-      const store = await backups.oplog.holderOf(slice.id);
-      const isHere = (await store.folderOf(slice.id)) !== null;
-      try {
-        signal.throwIfAborted();
-        yield* entriesOf([await openSlice(context, slice.id)], upTo);
-      } finally {
-        if (!isHere) await store.dropFetched(slice.id);
-      }
+      signal.throwIfAborted();
+      yield* entriesOf([await openSlice(context, slice.id)], upTo);
     }
   }
   const own = await withMongoErrors(errorPart('server.primary'), () => readOwnNames(context.mongo!.client()));
@@ -144,7 +138,6 @@ export async function namesCreatedIn(
   });
 }
 
-/** Also brings those here that lie in a bucket. */
 export const verifySlices = (data: RestoreData, { slices, upTo, after }: Replay): ActStep =>
   journalledAct('oplog-verified', {
     id: 'verify-oplog',
@@ -175,9 +168,7 @@ export const verifySlices = (data: RestoreData, { slices, upTo, after }: Replay)
     },
   });
 
-async function openSlice({ backups: { oplog }, signal }: RunbookContext, id: string): Promise<OpenSet> {
-  const store = await oplog.holderOf(id);
-  if ((await store.folderOf(id)) === null) await store.fetch(id, { signal });
+function openSlice({ backups: { oplog }, signal }: RunbookContext, id: string): Promise<OpenSet> {
   return oplog.open(id, { signal });
 }
 
@@ -201,7 +192,6 @@ export const replayMongo = (data: RestoreData, replayOf: Replay): ActStep => ({
     for (const each of all.collections) if (each.leftOut !== undefined) await tellLeftOut(context, each, each.leftOut);
     const collections = all.collections.filter(({ leftOut }) => leftOut === undefined);
     await recordReplayed(context, collections);
-    await forget(context, replayOf.slices);
     const moment = momentText(replayOf.upTo);
     const figures = { operations, collections: collections.length, moment, accountChanges };
     return text(accountChanges === 0 ? 'replay.done' : 'replay.done.accounts', figures);
@@ -272,11 +262,6 @@ async function replayFrom(context: StepContext, data: RestoreData, replayOf: Rep
     },
   });
   return { operations, collections, accountChanges: found.accountChanges };
-}
-
-/** What was brought from a bucket; the slices themselves stay. */
-async function forget({ backups: { oplog } }: StepContext, slices: Replay['slices']): Promise<void> {
-  for (const { id } of slices) await (await oplog.holderOf(id)).dropFetched(id);
 }
 
 /** Writes to it are passed over, until somebody drops it. Of a whole database nobody knows the collections. */

@@ -74,6 +74,7 @@ export const takeRedis = (data: TakeData): ActStep => ({
         onEnd: (source) => progress.end(nameOf(source)),
       });
       const figures = { keys: keysOf(piece), shards: sources.length };
+      await format.files.flush();
       await part.note('redis', { atMs: context.clock.now(), ...figures }, { ...piece, files: [...piece.files] });
       await context.record('redis', piece);
       return text('redis.done', { ...figures, bytes: sumOf(piece.files) });

@@ -1,23 +1,15 @@
 // A part of a set while it is taken. What is finished is noted in the set itself, so that a run that fails leaves something to
 // go on from; what was cancelled, and what holds nothing finished, is removed.
 
-import { basename, join } from 'node:path';
+import { basename } from 'node:path';
 import { AppError, isCancelled } from '../../../../shared/errors.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import type { DumpedRedis } from '../../../backup/redis/copy/dump-redis.ts';
 import type { SetFormat } from '../../../backup/set/file-writer.ts';
-import { sizeOnDisk } from '../../../backup/set/files.ts';
 import { checkpointOf, sizeOf } from '../../../backup/set/manifest-figures.ts';
-import { MANIFEST_FILE, type MongoInSet, type SetFile } from '../../../backup/set/manifest.ts';
-import { watchRoom, type RoomWatch } from '../../../backup/set/room.ts';
-import { folderFiles } from '../../../backup/set/set-files.ts';
-import {
-  isWrittenHere,
-  openPartial,
-  partialFolder,
-  removeOwner,
-  removePartial,
-} from '../../../backup/set/set-folder.ts';
+import { type MongoInSet, type SetFile } from '../../../backup/set/manifest.ts';
+import type { RoomWatch } from '../../../backup/set/room.ts';
+import { isWrittenHere, partialFolder, removeOwner } from '../../../backup/set/set-folder.ts';
 import {
   describeUnfinished,
   noteStopped,
@@ -30,9 +22,11 @@ import type { ActStep, StepContext } from '../../../runbook/runbook.ts';
 import {
   beginSet,
   finishUnderWay,
+  isFinished,
   observeFinished,
   sealOf,
   setUnderWay,
+  unlessProtected,
   type SetUnderWay,
   type UnderWayData,
 } from '../new-set.ts';
@@ -65,11 +59,11 @@ async function openAndTake(
   const { backups, profile, operator, runId, clock, signal } = context;
   const { folder: storeFolder } = await backups.store(data.store);
   const set = setUnderWay(context) ?? (await begin(context, data));
-  if ((await sizeOnDisk(join(storeFolder, set.id, MANIFEST_FILE))) >= 0) throw finishedAlready(set);
+  const store = await backups.find(data.store);
+  if (await isFinished(store, set.id)) throw finishedAlready(set);
   const seal = await sealOf(backups, set);
   const isOwn = await isWrittenHere(partialFolder(storeFolder, set.id));
-  const folder = await openPartial(storeFolder, set.id, clock.now());
-  const files = folderFiles(folder);
+  const { folder, files, watchRoom } = await store.begin(set.id, { signal, defersWrites: true });
   const header = { format: 'marsad-unfinished', formatVersion: 1, ...set, profileId: profile.id } as const;
   const { kept, writer } = await takeOver({ folder, files, begin: header, seal, isOwn, signal });
   const pool = new WorkerPool(data);
@@ -81,15 +75,17 @@ async function openAndTake(
         compression: data.compression,
         pool,
         seal,
-        room: watchRoom(storeFolder, expectedBytes),
+        room: watchRoom(expectedBytes),
       }),
       kept,
       note: writer.append,
       clear: files.remove,
     });
+    await files.flush();
     await writer.close();
     return reading;
   } catch (error) {
+    await files.flush().catch(() => undefined); // whoever goes on finds what is missing
     await writer.close().catch(() => undefined); // what it could not write is not noted
     throw error;
   } finally {
@@ -104,8 +100,8 @@ function finishedAlready({ id }: SetUnderWay): AppError {
 /** A new set takes the place of those that failed before: they hold no part it does not, and would fill the disk one by one. */
 async function begin(context: StepContext, data: TakeData): Promise<SetUnderWay> {
   if (data.resumes === undefined) {
-    const { folder } = await context.backups.store(data.store);
-    for (const { setId } of await failedBefore(context, data)) await removePartial(folder, setId);
+    const store = await context.backups.find(data.store);
+    for (const { setId } of await failedBefore(context, data)) await store.discard(setId).catch(unlessProtected);
   }
   return beginSet(context, context.backups, { earlier: data.resumes });
 }
@@ -178,7 +174,7 @@ export async function cleanUpTaken(
   const { folder } = await context.backups.store(store);
   const partial = partialFolder(folder, set.id);
   const isKept = context.recorded(KEPT) === true;
-  if (!isKept && resumes === undefined) return removePartial(folder, set.id);
+  if (!isKept && resumes === undefined) return (await context.backups.find(store)).discard(set.id);
   try {
     const { code, message } = appError('cancelled', 'backup.was-cancelled');
     const why = { code, message, hint: null };

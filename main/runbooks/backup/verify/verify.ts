@@ -2,7 +2,6 @@
 
 import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
-import { folderFiles } from '../../../backup/set/set-files.ts';
 import { defineRunbook, type ActStep, type Step } from '../../../runbook/runbook.ts';
 import { field, journalledAct, wordsIn } from '../../parts.ts';
 import { chosenCopy, damagedSet, fetchSet, forgetFetched, readSet, STORE_FIELD } from '../stored-set.ts';
@@ -11,7 +10,7 @@ interface VerifyData {
   readonly set: string;
   /** The store whose copy is read. Absent in runs of older versions: the first that holds it. */
   readonly store?: string;
-  /** The store it must be fetched from first. */
+  /** The bucket that it is read from. */
   readonly fetchFrom?: string | null;
 }
 
@@ -62,8 +61,7 @@ function readEverything({ set, store: storeId }: VerifyData): ActStep {
     cancellable: true,
     async act(context) {
       const store = storeId === undefined ? await context.backups.holderOf(set) : await context.backups.find(storeId);
-      const setFolder = (await store.folderOf(set)) ?? (await context.backups.folderOf(set));
-      const { verified, reading } = await readSet(context, set, folderFiles(setFolder));
+      const { verified, reading } = await readSet(context, set, await store.files(set, context.signal));
       const written = store.learn(set, { verified });
       if (!verified.ok) {
         await written.catch(() => undefined); // a store that cannot be written must not hide the damage

@@ -1,0 +1,136 @@
+// Streams one file of unknown length into an object: in one request if it fits into a part, else as a multipart upload whose parts are sent
+// while the next one fills.
+
+import { PartMemory } from './part-memory.ts';
+import type { Bucket } from './s3-bucket.ts';
+import { openUpload, type MultipartUpload } from './s3-multipart.ts';
+import { writeObject } from './s3-objects.ts';
+
+const MIB = 1024 * 1024;
+const PART_BYTES = 8 * MIB;
+/** Of S3's 10,000 parts, this many have one size, as Cloudflare R2 requires. The rest are for a file that outgrows its estimate. */
+const EQUAL_PARTS = 9000;
+const PARTS_PER_DOUBLING = 125;
+const ESTIMATE_MARGIN = 1.1;
+/** A file up to this size is copied to memory of its own, and does not wait for a part. */
+const SMALL_BYTES = 256 * 1024;
+
+const memory = new PartMemory();
+
+/** Parts are numbered from 1. */
+export function partBytes(partNumber: number, expectedBytes = 0): number {
+  const first = Math.max(PART_BYTES, Math.ceil((expectedBytes * ESTIMATE_MARGIN) / EQUAL_PARTS / MIB) * MIB);
+  return first * 2 ** Math.ceil(Math.max(0, partNumber - EQUAL_PARTS) / PARTS_PER_DOUBLING);
+}
+
+export interface SinkOptions {
+  /** No request begins after it. */
+  readonly signal: AbortSignal;
+  /** Ends the requests that are under way. */
+  readonly requestSignal: AbortSignal;
+  readonly expectedBytes: number | undefined;
+  /** True if the same bytes may be sent again later. Parts then survive a failure, and those of an earlier try are used. */
+  readonly resumes: boolean;
+  /** The bucket has confirmed this many more bytes. */
+  readonly onBytes: ((bytes: number) => void) | undefined;
+}
+
+export class ObjectSink {
+  readonly #bucket: Bucket;
+  readonly #path: string;
+  readonly #options: SinkOptions;
+  readonly #sending = new Set<Promise<void>>();
+  readonly #failures: unknown[] = [];
+  /** The first bytes, for as long as the file may be a small one. */
+  #small: Buffer = Buffer.alloc(0);
+  #part: Buffer | null = null;
+  #filled = 0;
+  #sentParts = 0;
+  readonly #abandoned = new AbortController();
+  #upload: Promise<MultipartUpload> | undefined;
+
+  constructor(bucket: Bucket, path: string, options: SinkOptions) {
+    this.#bucket = bucket;
+    this.#path = path;
+    this.#options = options;
+  }
+
+  async write(bytes: Uint8Array): Promise<void> {
+    this.#throwIfFailed();
+    if (this.#part === null && this.#sentParts === 0 && this.#small.length + bytes.length <= SMALL_BYTES) {
+      this.#small = Buffer.concat([this.#small, bytes]);
+      return;
+    }
+    for (let at = 0; at < bytes.length;) {
+      // A full part waits for the next byte, so that the last part is never empty.
+      if (this.#filled === this.#part?.length) this.#sendPart();
+      const part = this.#part ?? (await this.#takePart());
+      const length = Math.min(bytes.length - at, part.length - this.#filled);
+      part.set(bytes.subarray(at, at + length), this.#filled);
+      this.#filled += length;
+      at += length;
+    }
+  }
+
+  /** Resolves when the object exists. `sha256`: of the whole file, in hex. */
+  async finish(sha256: string): Promise<void> {
+    this.#throwIfFailed();
+    if (this.#sentParts === 0) return this.#sendWhole(Buffer.from(sha256, 'hex').toString('base64'));
+    this.#sendPart();
+    await Promise.all(this.#sending);
+    this.#throwIfFailed();
+    await (await this.#upload!).complete();
+  }
+
+  /** Never throws: an upload that cannot be aborted now is aborted when its set is resumed or removed. */
+  async abandon(): Promise<void> {
+    this.#abandoned.abort();
+    if (this.#part !== null) memory.give(this.#detachPart().part);
+    await Promise.all(this.#sending);
+    if (!this.#options.resumes) await this.#upload?.then((upload) => upload.abort()).catch(() => undefined);
+  }
+
+  #throwIfFailed(): void {
+    this.#options.signal.throwIfAborted();
+    if (this.#failures.length > 0) throw this.#failures[0];
+  }
+
+  async #takePart(): Promise<Buffer> {
+    const { signal, expectedBytes } = this.#options;
+    const waiting = AbortSignal.any([signal, this.#abandoned.signal]);
+    this.#part = await memory.take(partBytes(this.#sentParts + 1, expectedBytes), waiting);
+    this.#filled = this.#small.copy(this.#part);
+    this.#small = Buffer.alloc(0);
+    return this.#part;
+  }
+
+  #detachPart(): { readonly part: Buffer; readonly bytes: Buffer } {
+    const part = this.#part!;
+    this.#part = null;
+    return { part, bytes: part.subarray(0, this.#filled) };
+  }
+
+  async #sendWhole(checksum: string): Promise<void> {
+    const { requestSignal: signal, onBytes } = this.#options;
+    const put = async (bytes: Buffer): Promise<void> => {
+      await writeObject(this.#bucket, this.#path, bytes, { signal, isLocked: true, checksum });
+      onBytes?.(bytes.length);
+    };
+    if (this.#part === null) return put(this.#small);
+    const { part, bytes } = this.#detachPart();
+    await memory.sendAndGive(part, () => put(bytes));
+  }
+
+  #sendPart(): void {
+    const { requestSignal: signal, resumes, onBytes } = this.#options;
+    const { part, bytes } = this.#detachPart();
+    const partNumber = (this.#sentParts += 1);
+    const upload = (this.#upload ??= openUpload(this.#bucket, this.#path, { signal, resumes }));
+    const sending: Promise<void> = memory
+      .sendAndGive(part, async () => (await upload).send(partNumber, bytes))
+      .then(() => onBytes?.(bytes.length))
+      .catch((error: unknown) => void this.#failures.push(error))
+      .finally(() => this.#sending.delete(sending));
+    this.#sending.add(sending);
+  }
+}
