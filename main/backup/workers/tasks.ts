@@ -4,7 +4,7 @@ import type { MessagePort } from 'node:worker_threads';
 import type { ErrorData } from '../../../shared/errors.ts';
 import type { Wording } from '../../../shared/text.ts';
 import type { HashKind } from '../mongo/bson/content-hash.ts';
-import type { RdbSummary } from '../redis/rdb/rdb-reader.ts';
+import type { RdbSummary } from '../redis/rdb/rdb-summary.ts';
 import type { Compression } from '../set/compression.ts';
 import type { SetFile } from '../set/manifest.ts';
 import type { ChunkPlace, FileSeal, SetSeal } from '../set/seal.ts';

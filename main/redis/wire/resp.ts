@@ -29,6 +29,11 @@ const MINUS = 45;
 const ZERO = 48;
 const MAX_LINE_BYTES = 64 * 1024;
 
+/** One buffer for the most common reply. */
+const OK = Buffer.from('OK');
+const isOk = (bytes: Buffer, from: number, to: number): boolean =>
+  to - from === 2 && bytes[from] === OK[0] && bytes[from + 1] === OK[1];
+
 export class ReplyReader {
   #rest: Buffer = Buffer.alloc(0);
   /** The bulk string that is awaited may need more than one portion: nothing is looked at before all of it is here. */
@@ -56,14 +61,16 @@ export class ReplyReader {
     this.#neededBytes = 0;
     let at = 0;
     while (at < bytes.length) {
-      const end = bytes.indexOf(LINE_FEED, at);
-      if (end < 0) {
+      // Lines are short: a loop finds their end sooner than a call of indexOf does.
+      let end = at;
+      while (end < bytes.length && bytes[end] !== LINE_FEED) end += 1;
+      if (end === bytes.length) {
         if (bytes.length - at > MAX_LINE_BYTES) throw notRedis();
         break;
       }
       let next = end + 1;
       const kind = bytes[at];
-      if (kind === STATUS) onReply(bytes.subarray(at + 1, end - 1));
+      if (kind === STATUS) onReply(isOk(bytes, at + 1, end - 1) ? OK : bytes.subarray(at + 1, end - 1));
       else if (kind === NUMBER) onReply(numberIn(bytes, at + 1, end - 1));
       else if (kind === ERROR) onReply(new ErrorReply(bytes.toString('utf8', at + 1, end - 1)));
       else if (kind === BULK) {

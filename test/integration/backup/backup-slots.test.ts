@@ -5,7 +5,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Redis } from 'ioredis';
 import { KeyBatches } from '../../../main/backup/redis/restore/key-batches.ts';
-import { ErrorReply, encodeCommand } from '../../../main/redis/wire/resp.ts';
+import { commandHead } from '../../../main/redis/wire/command-writer.ts';
+import { ErrorReply } from '../../../main/redis/wire/resp.ts';
 import { createRedisAccess } from '../../../main/redis/create-redis-access.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import { slotOfKey } from '../../../shared/slots.ts';
@@ -24,7 +25,13 @@ test('MOVED and ASK are followed', async () => {
     clock: systemClock,
   });
   const redis = writingRedis(reading, servers.lifetime);
-  const batches = await KeyBatches.create({ redis, clock: systemClock, signal: new AbortController().signal });
+  const answered: string[] = [];
+  const options = { redis, clock: systemClock, signal: new AbortController().signal };
+  const batches = await KeyBatches.create<string>(options, (reply, name, key) => {
+    assert.ok(!(reply instanceof ErrorReply), String(reply));
+    assert.equal(key().toString(), name);
+    answered.push(name);
+  });
   const { nodes } = await redis.read();
   const ids = Object.values(nodes)
     .sort((a, b) => a.ranges[0]!.from - b.ranges[0]!.from)
@@ -48,20 +55,17 @@ test('MOVED and ASK are followed', async () => {
       (range) => range.from <= slotOfKey(moved) && slotOfKey(moved) <= range.to,
     ),
   );
-  let answers = 0;
   for (const name of names.slice(0, 2000)) {
     await batches.add({
       key: Buffer.from(name),
       database: 0,
-      wire: encodeCommand(['SET', name, 'v']),
-      onReply: (reply) => {
-        assert.ok(!(reply instanceof ErrorReply), String(reply));
-        answers += 1;
-      },
+      head: commandHead('SET', 3),
+      rest: (out) => out.argument(Buffer.from('v')),
+      note: name,
     });
   }
   await batches.finish();
-  assert.equal(answers, 2000);
+  assert.deepEqual(answered.sort(), names.slice(0, 2000).sort());
   assert.equal(await clients.get(to)!.call('GET', moved), 'v');
   const importer = clients.get(to)!;
   await importer.call('ASKING');

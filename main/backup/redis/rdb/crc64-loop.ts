@@ -9,6 +9,8 @@ const INPUT_AT = CHECKSUM_AT + 8;
 const PAGE_BYTES = 64 * 1024;
 const PAGES = 3;
 const INPUT_BYTES = PAGES * PAGE_BYTES - INPUT_AT;
+/** So few bytes are copied faster one by one than through a view of them. */
+const SHORT_BYTES = 64;
 
 const I32 = 0x7f;
 const I64 = 0x7e;
@@ -136,6 +138,10 @@ export function crc64Loop(polynomial: bigint): Crc64Loop {
   return {
     checksum: new Int32Array(memory.buffer, CHECKSUM_AT, 2),
     update(bytes, from, to) {
+      if (to - from <= SHORT_BYTES) {
+        for (let at = from; at < to; at += 1) all[INPUT_AT + at - from] = bytes[at]!;
+        return update(INPUT_AT, INPUT_AT + Math.max(0, to - from));
+      }
       for (let at = from; at < to; at += INPUT_BYTES) {
         const part = bytes.subarray(at, Math.min(to, at + INPUT_BYTES));
         all.set(part, INPUT_AT);

@@ -4,6 +4,15 @@ import { crc64Loop, type Crc64Loop } from './crc64-loop.ts';
 
 const OF_REDIS = crc64Loop(0x95ac9329ac4bc9b5n);
 
+/** Writes the checksum of `bytes[from, to)` behind them. It makes no object, as a restore needs one for every key. */
+export function appendCrc64(bytes: Buffer, from: number, to: number): void {
+  const { checksum } = OF_REDIS;
+  checksum[0] = checksum[1] = 0;
+  OF_REDIS.update(bytes, from, to);
+  bytes.writeInt32LE(checksum[0], to);
+  bytes.writeInt32LE(checksum[1], to + 4);
+}
+
 /** `update` accepts bytes in any portions. */
 export class Crc64 {
   readonly #loop: Crc64Loop;

@@ -3,7 +3,7 @@
 
 import { damaged } from '../../set/errors.ts';
 import { NEED_MORE, RdbCursor } from './rdb-cursor.ts';
-import { ARRAY_TYPE, isOfValkey, isStream, STREAM } from './rdb-grammar.ts';
+import { ARRAY_TYPE, hasTemplate, isOfValkey, isStream, STREAM, TEMPLATE } from './rdb-grammar.ts';
 import { type Collection, collectionOf, type Elements, MORE } from './value-elements.ts';
 
 export interface WrittenValue {
@@ -13,7 +13,7 @@ export interface WrittenValue {
   readonly value: Buffer;
 }
 
-/** What a server can read: an RDB version of Redis up to 14, or of Valkey from 80 on. */
+/** What a server can read: an RDB version of Redis up to 15, or of Valkey from 80 on. */
 export interface ReadingServer {
   readonly rdbVersion: number;
 }
@@ -21,7 +21,7 @@ export interface ReadingServer {
 /** The first RDB version that knows a type. All other types are older than any server in use. */
 const SINCE: Readonly<Record<number, number>> = {
   ...{ 5: 8, 7: 8, 14: 7, 15: 9, 16: 10, 17: 10, 18: 10, 19: 10, 20: 11, 21: 11 },
-  ...{ 22: 12, 23: 12, 24: 12, 25: 12, 26: 13, 27: 14, 28: 14 },
+  ...{ 22: 12, 23: 12, 24: 12, 25: 12, 26: 13, 27: 14, 28: 14, 29: 15, 31: 15 },
 };
 const OLDEST = 6;
 const VALKEY = 80;
@@ -33,13 +33,14 @@ export function payloadVersion(type: number, rdbVersion: number): number {
 }
 
 export function isRead(type: number, rdbVersion: number, by: ReadingServer): boolean {
+  if (type === TEMPLATE.listpackById || type === TEMPLATE.arrayById) return false; // only inside their file
   if (type > LAST_COMMON_TYPE && isOfValkey(rdbVersion) !== isOfValkey(by.rdbVersion)) return false;
   return payloadVersion(type, rdbVersion) <= by.rdbVersion;
 }
 
 /** True if {@link olderForm} may have one. Fields that expire have one only for servers that know such fields. */
 export function hasOlderForm(type: number, by: ReadingServer): boolean {
-  if (type === ARRAY_TYPE) return false;
+  if (type === ARRAY_TYPE || hasTemplate(type)) return false;
   if (type > LAST_COMMON_TYPE && !isStream(type)) return by.rdbVersion >= 12;
   return type >= 16;
 }
@@ -173,7 +174,7 @@ function* whole<Element>(elements: Elements<Element>): Generator<Element> {
 const COUNT_BYTES = 9;
 
 /** Writes into one piece of memory that grows, because elements are many and small. Their count stands before them. */
-class ValueWriter {
+export class ValueWriter {
   #bytes: Buffer;
   #at = COUNT_BYTES;
   #count = 0;

@@ -103,6 +103,12 @@ export class RdbCursor {
     return { storedBytes, bytes: storedBytes, isPacked: false };
   }
 
+  /** The next string, without a copy where it is stored as it is. */
+  borrowedString(): Buffer {
+    if ((this.bytes[this.at] ?? 0) >= 0xc0) return this.string();
+    return this.bytes.subarray(this.skip(this.length()), this.at);
+  }
+
   /** Copies and unpacks the next string. */
   string(): Buffer {
     const first = this.byte();

@@ -9,6 +9,7 @@ import { appError } from '../../../kit/app-error.ts';
 export const isOfValkey = (version: number): boolean => version >= 80;
 
 export const OPCODE = {
+  hashTemplate: 0xf2, // Redis only, from 8.10
   slotImport: 0xf3, // Valkey only
   keyMetadata: 0xf3, // Redis only, from 8.6
   slotInfo: 0xf4,
@@ -36,6 +37,12 @@ type Repeated = 'array' | readonly Part[];
 /** The number of the module's data type comes first. */
 export const MODULE_TYPE = 7;
 export const ARRAY_TYPE = 28;
+export const HASH_TYPE = 4;
+
+/** The forms of a hash with a template: how its values are kept, and whether it names its fields itself. See hash-templates.ts. */
+export const TEMPLATE = { listpack: 29, listpackById: 30, array: 31, arrayById: 32 } as const;
+export const TEMPLATE_VERSION = 15;
+export const hasTemplate = (type: number): boolean => type >= TEMPLATE.listpack && type <= TEMPLATE.arrayById;
 
 /** The forms of a stream, each named after what it added to the one before. */
 export const STREAM = { first: 15, counters: 19, activeTimes: 21, producers: 26, givenBack: 27 } as const;
@@ -145,6 +152,8 @@ export function partsOf(cursor: RdbCursor, type: number, version: number): reado
   const parts = partsOfValue(type, version);
   if (parts !== undefined) return parts;
   if (type === OLD_MODULE_TYPE) throw moduleRefused(cursor.number64());
+  // Of this version only descriptions are known, so a type that they lack need not be damage.
+  if (version === TEMPLATE_VERSION) throw appError('unsupported', 'backup.rdb-type-unknown', { type, version });
   throw cursor.fail('damage.there-no-value-type', { type });
 }
 

@@ -1,11 +1,13 @@
 // Reads an RDB as it arrives, in any portions. It checks structure and checksum, and hands out each key with its raw value. For a value
 // that is too large to be held it only tells where it lies. Trusts nothing in its input.
 
-import { AppError } from '../../../../shared/errors.ts';
 import { damaged } from '../../set/errors.ts';
 import { Crc64 } from './crc64.ts';
+import { HashTemplates } from './hash-templates.ts';
 import { NEED_MORE, RdbCursor } from './rdb-cursor.ts';
 import {
+  HASH_TYPE,
+  hasTemplate,
   isEmptyAux,
   isOfValkey,
   KEY_METADATA,
@@ -16,7 +18,9 @@ import {
   type Part,
   partsOf,
   skipParts,
+  TEMPLATE_VERSION,
 } from './rdb-grammar.ts';
+import { type RdbSummary, RdbTally } from './rdb-summary.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 interface RdbKey {
@@ -26,8 +30,9 @@ interface RdbKey {
   readonly expiresAtMs: number | null;
 }
 
+/** Its key and value lie in the bytes that were pushed, so copy what you keep. */
 export interface RdbEntry extends RdbKey {
-  /** The serialized value as in the file. It is only valid during the call, so copy what you keep. */
+  /** Serialized, as RESTORE takes it. */
   readonly value: Buffer;
 }
 
@@ -37,36 +42,12 @@ export interface LargeRdbEntry extends RdbKey {
   readonly to: number;
 }
 
-export interface ModuleInRdb {
-  readonly keys: number;
-  /** The module keeps more than keys (indexes, settings). Only a server that loads the whole RDB gets that back. */
-  readonly hasMore: boolean;
-}
-
-export interface RdbSummary {
-  readonly version: number;
-  readonly keys: number;
-  readonly keysWithTtl: number;
-  /** In databases other than 0. */
-  readonly keysElsewhere: number;
-  readonly functions: number;
-  /** As written in the file. */
-  readonly largestValueBytes: number;
-  /** What a type means depends on the version. */
-  readonly keysByType: Readonly<Record<number, number>>;
-  /** What modules wrote, by the name of their data type. */
-  readonly modules: Readonly<Record<string, ModuleInRdb>>;
-  readonly bytes: number;
-  /** False if the server writes none (`rdbchecksum no`). */
-  readonly hasChecksum: boolean;
-  /** What the server says about itself: `redis-ver`, `used-mem`, … */
-  readonly about: Readonly<Record<string, string>>;
-}
-
 export interface RdbReaderOptions {
   readonly onKey?: (entry: RdbEntry | LargeRdbEntry) => void;
   /** The source of a library of functions. */
   readonly onFunctions?: (code: Buffer) => void;
+  /** Bytes behind the end of the RDB, such as the commands of an AOF. Without it they are damage. */
+  readonly onRest?: (bytes: Buffer) => void;
   /** The size of the file, if it is known. A length that points past the end is then refused at once. */
   readonly totalBytes?: number;
 }
@@ -75,18 +56,18 @@ const HEADER_BYTES = 9;
 const CHECKSUM_BYTES = 8;
 const OLDEST_VERSION = 5;
 const METADATA_VERSION = 13;
-const NEWEST_VERSION = 14;
+const NEWEST_VERSION = 15;
 /** The first version of Valkey's own format. Later versions of Valkey send it to a replica that calls itself Valkey 9.0. */
 const VALKEY_VERSION = 80;
 /** A larger value is skipped as it arrives. */
 export const LARGE_VALUE_BYTES = 4 * 1024 * 1024;
+/** A hash with a template can only be rewritten while it is held. */
+const LARGE_TEMPLATE_VALUE_BYTES = 32 * 1024 * 1024;
 /** Names of keys and libraries of functions must be held in any case. */
 const MOST_HELD_BYTES = 64 * 1024 * 1024;
 /** Most records are shorter. */
 const JOINED_BYTES = 1024;
 const NOTHING = Buffer.alloc(0);
-/** Servers have a handful, but a malicious file could name one in every byte. */
-const MOST_MODULES = 64;
 
 type State = 'header' | 'records' | 'large-value' | 'checksum' | 'over';
 
@@ -103,36 +84,25 @@ interface OpenValue {
   readonly from: number;
 }
 
-function slotsArriving(): AppError {
-  return appError('conflict', 'backup.slots-were-their-way-shard');
-}
-
 export class RdbReader {
   readonly #cursor = new RdbCursor();
   readonly #checksum = new Crc64();
-  readonly #onKey: RdbReaderOptions['onKey'];
-  readonly #onFunctions: RdbReaderOptions['onFunctions'];
-  readonly #totalBytes: number | undefined;
+  readonly #templates = new HashTemplates();
+  readonly #summary = new RdbTally();
+  readonly #options: RdbReaderOptions;
   #state: State = 'header';
   #waiting: Buffer[] = [];
   #waitingBytes = 0;
   #neededBytes = HEADER_BYTES;
   #database = 0;
-  readonly #summary = {
-    ...{ version: 0, keys: 0, keysWithTtl: 0, keysElsewhere: 0, functions: 0, largestValueBytes: 0, hasChecksum: true },
-    keysByType: {} as Record<number, number>,
-    modules: {} as Record<string, ModuleInRdb>,
-    about: {} as Record<string, string>,
-  };
+  #restBytes = 0;
   #isLast = false;
   /** The value that is being read, once its beginning is known. */
   #open: OpenValue | null = null;
   #large: LargeValue | null = null;
 
   constructor(options: RdbReaderOptions = {}) {
-    this.#onKey = options.onKey;
-    this.#onFunctions = options.onFunctions;
-    this.#totalBytes = options.totalBytes;
+    this.#options = options;
   }
 
   /** The bytes are only borrowed. Throws `damaged`, `unsupported` or `limited`. */
@@ -168,7 +138,7 @@ export class RdbReader {
     const restBytes = this.#state === 'over' ? 0 : rest.length - this.#read(rest);
     if (this.#state !== 'over')
       throw damaged('damage.file-ends-before-rdb-does', { offset: this.#cursor.base + restBytes });
-    return { ...this.#summary, bytes: this.#cursor.base };
+    return { ...this.#summary, bytes: this.#cursor.base - this.#restBytes };
   }
 
   get version(): number {
@@ -177,6 +147,10 @@ export class RdbReader {
 
   get keys(): number {
     return this.#summary.keys;
+  }
+
+  get about(): RdbSummary['about'] {
+    return this.#summary.about;
   }
 
   /** Reads all that is whole, and returns how many bytes that were. */
@@ -199,7 +173,8 @@ export class RdbReader {
       this.#neededBytes = 1;
     } catch (error) {
       if (error !== NEED_MORE) throw error;
-      if (this.#open !== null && this.#large === null && cursor.needed - start > LARGE_VALUE_BYTES)
+      const largeBytes = hasTemplate(this.#open?.type ?? 0) ? LARGE_TEMPLATE_VALUE_BYTES : LARGE_VALUE_BYTES;
+      if (this.#open !== null && this.#large === null && cursor.needed - start > largeBytes)
         start = this.#beginLargeValue(cursor, this.#open, start);
       this.#waitFor(cursor.needed - start, cursor.bytes.length - start);
     }
@@ -211,9 +186,9 @@ export class RdbReader {
   /** Each wait at least doubles the window. Reading a long record again for every chunk would take quadratic time. */
   #waitFor(neededBytes: number, windowBytes: number): void {
     const leftBytes =
-      this.#totalBytes === undefined
+      this.#options.totalBytes === undefined
         ? Infinity
-        : this.#totalBytes - this.#cursor.base - (this.#cursor.bytes.length - windowBytes);
+        : this.#options.totalBytes - this.#cursor.base - (this.#cursor.bytes.length - windowBytes);
     if (neededBytes > leftBytes) throw this.#cursor.fail('damage.length-points-past-end-file');
     if (neededBytes > MOST_HELD_BYTES) {
       throw appError('limited', 'backup.name-key-takes-bytes-or', { neededBytes });
@@ -233,7 +208,9 @@ export class RdbReader {
       case 'checksum':
         return this.#readChecksum(cursor);
       case 'over':
-        throw cursor.fail('damage.there-bytes-after-end-rdb');
+        if (!this.#options.onRest) throw cursor.fail('damage.there-bytes-after-end-rdb');
+        this.#restBytes += cursor.bytes.length - cursor.at;
+        return this.#options.onRest(cursor.bytes.subarray(cursor.skip(cursor.bytes.length - cursor.at)));
     }
   }
 
@@ -273,14 +250,10 @@ export class RdbReader {
         cursor.skipNumber();
         cursor.skipNumber();
         return cursor.skipNumber();
-      case OPCODE.aux: {
-        const name = cursor.string().toString('utf8');
-        const value = cursor.string().toString('utf8');
-        if (Object.keys(this.#summary.about).length < 64) this.#summary.about[name] = value;
-        return;
-      }
+      case OPCODE.aux:
+        return this.#summary.addAbout(cursor.string().toString('utf8'), cursor.string().toString('utf8'));
       case OPCODE.function:
-        if (this.#onFunctions) this.#onFunctions(cursor.string());
+        if (this.#options.onFunctions) this.#options.onFunctions(cursor.string());
         else cursor.skipString();
         this.#summary.functions += 1;
         return;
@@ -288,8 +261,10 @@ export class RdbReader {
         throw appError('unsupported', 'backup.rdb-holds-functions-release-candidate');
       case OPCODE.moduleAux:
         return this.#readModuleAux(cursor);
+      case OPCODE.hashTemplate:
+        return this.version === TEMPLATE_VERSION ? this.#templates.define(cursor) : this.#readKey(cursor, opcode);
       case OPCODE.slotImport:
-        if (isOfValkey(this.#summary.version)) throw slotsArriving();
+        if (isOfValkey(this.#summary.version)) throw appError('conflict', 'backup.slots-were-their-way-shard');
         return this.#readKey(cursor, opcode);
       default:
         this.#readKey(cursor, opcode);
@@ -317,35 +292,40 @@ export class RdbReader {
       else if (type === OPCODE.keyMetadata && this.version >= METADATA_VERSION) this.#skipMetadata(cursor);
       else break;
     }
+    const { onKey } = this.#options;
     let key: Buffer | null = null;
-    if (this.#onKey) key = cursor.string();
+    if (onKey) key = cursor.borrowedString();
     else cursor.skipString();
     const from = cursor.at;
-    const parts = partsOf(cursor, type, this.#summary.version);
+    const isTemplate = hasTemplate(type) && this.version === TEMPLATE_VERSION;
+    const parts = isTemplate ? this.#templates.partsOf(cursor, type) : partsOf(cursor, type, this.version);
     const module = type === MODULE_TYPE ? moduleName(cursor.number64()) : null;
     cursor.at = from;
     this.#open = { key, type, module, parts, expiresAtMs, from: cursor.base + from };
     skipParts(cursor, parts);
-    this.#count(cursor, this.#open);
-    this.#onKey?.({
-      database: this.#database,
-      key: key!,
-      type,
-      value: cursor.bytes.subarray(from, cursor.at),
-      expiresAtMs,
-    });
+    const database = this.#database;
+    if (!isTemplate) {
+      this.#count(cursor, this.#open);
+      return onKey?.({ database, key: key!, type, value: cursor.bytes.subarray(from, cursor.at), expiresAtMs });
+    }
+    cursor.at = from;
+    const value = this.#templates.plainHash(cursor, type);
+    this.#open = null;
+    this.#summary.addKey(HASH_TYPE, value.length, database, expiresAtMs !== null);
+    onKey?.({ database, key: key!, type: HASH_TYPE, value, expiresAtMs });
   }
 
   /** The key is restored without it, and the restore says so, as of all that modules keep beside their keys. */
   #skipMetadata(cursor: RdbCursor): void {
     skipParts(cursor, KEY_METADATA);
-    this.#summary.modules['keymeta'] = { keys: 0, hasMore: true };
+    this.#summary.addOfModule('keymeta', false);
   }
 
   /** Continues after the key's name without keeping the value. Returns the place in the window. */
-  #beginLargeValue(cursor: RdbCursor, { parts, from }: OpenValue, start: number): number {
-    cursor.at = from - cursor.base;
-    this.#large = new LargeValue(parts);
+  #beginLargeValue(cursor: RdbCursor, open: OpenValue, start: number): number {
+    this.#open = { ...open, key: open.key && Buffer.from(open.key) };
+    cursor.at = open.from - cursor.base;
+    this.#large = new LargeValue(open.parts);
     this.#state = 'large-value';
     try {
       for (;;) {
@@ -365,23 +345,13 @@ export class RdbReader {
     this.#count(cursor, this.#open!);
     this.#large = null;
     this.#state = 'records';
-    if (type !== null) this.#onKey?.({ database: this.#database, key: key!, type, expiresAtMs, from, to });
+    if (type !== null) this.#options.onKey?.({ database: this.#database, key: key!, type, expiresAtMs, from, to });
   }
 
   #count(cursor: RdbCursor, { type, module, expiresAtMs, from }: OpenValue): void {
-    const summary = this.#summary;
-    const { modules, keysByType } = summary;
     this.#open = null;
-    if (module !== null && (Object.hasOwn(modules, module) || Object.keys(modules).length < MOST_MODULES)) {
-      const { keys, hasMore } = modules[module] ?? { keys: 0, hasMore: false };
-      modules[module] = { keys: type === null ? keys : keys + 1, hasMore: hasMore || type === null };
-    }
-    if (type === null) return;
-    keysByType[type] = (keysByType[type] ?? 0) + 1;
-    summary.keys += 1;
-    summary.largestValueBytes = Math.max(summary.largestValueBytes, cursor.base + cursor.at - from);
-    if (expiresAtMs !== null) summary.keysWithTtl += 1;
-    if (this.#database !== 0) summary.keysElsewhere += 1;
+    if (module !== null) this.#summary.addOfModule(module, type !== null);
+    if (type !== null) this.#summary.addKey(type, cursor.base + cursor.at - from, this.#database, expiresAtMs !== null);
   }
 
   #readChecksum(cursor: RdbCursor): void {

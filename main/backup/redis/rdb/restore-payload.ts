@@ -1,7 +1,8 @@
 // Makes a key's value as RESTORE takes it and DUMP gives it: type, raw value, RDB version, and a CRC-64 over all of it. Also makes the
 // whole command for the socket.
 
-import { Crc64 } from './crc64.ts';
+import { commandHead, type CommandWriter } from '../../../redis/wire/command-writer.ts';
+import { appendCrc64, Crc64 } from './crc64.ts';
 
 const TYPE_BYTES = 1;
 const VERSION_BYTES = 2;
@@ -24,24 +25,31 @@ export function restorePayload(type: number, value: Uint8Array, rdbVersion: numb
   return payload;
 }
 
-/** Makes `RESTORE key ms payload [REPLACE] [ABSTTL]` in one piece of memory. */
-export function restoreCommand(options: RestoreOptions, value: Uint8Array): Buffer {
-  const { key, type, rdbVersion } = options;
-  const head = headOf(options);
-  const middle = middleOf(options, value.length);
-  const tail = tailOf(options);
-  const command = Buffer.allocUnsafe(
-    head.length + key.length + middle.length + value.length + PAYLOAD_BYTES + tail.length,
-  );
-  let at = command.write(head, 'latin1');
-  at += key.copy(command, at);
-  at += command.write(middle, at, 'latin1');
-  at = writePayload(command, at, type, value, rdbVersion);
-  command.write(tail, at, 'latin1');
-  return command;
+const HEADS = [4, 5, 6].map((words) => commandHead('RESTORE', words));
+const REPLACE = Buffer.from('$7\r\nREPLACE\r\n');
+const ABSTTL = Buffer.from('$6\r\nABSTTL\r\n');
+
+/** What stands before the key in `RESTORE key ms payload [REPLACE] [ABSTTL]`. */
+export function restoreHead({ expiresAtMs, replaces }: RestoreOptions): Buffer {
+  return HEADS[Number(replaces) + Number(expiresAtMs !== null)]!;
 }
 
-/** The same for a value that arrives in portions. */
+/** Writes what follows the key. */
+export function writeRestoreArguments(out: CommandWriter, options: RestoreOptions, value: Uint8Array): void {
+  const { type, rdbVersion, expiresAtMs, replaces } = options;
+  // The last moment that a server takes, 2^63 - 1, becomes a number beyond it.
+  if (expiresAtMs !== null && !Number.isSafeInteger(expiresAtMs)) out.argument(Buffer.from(expiryText(expiresAtMs)));
+  else out.numberArgument(expiresAtMs ?? 0);
+  const from = out.blankArgument(value.length + PAYLOAD_BYTES);
+  writePayload(out.bytes, from, type, value, rdbVersion);
+  if (replaces) out.raw(REPLACE);
+  if (expiresAtMs !== null) out.raw(ABSTTL);
+}
+
+const LAST_MOMENT = 2n ** 63n - 1n;
+const expiryText = (atMs: number): string => String(BigInt(atMs) < LAST_MOMENT ? BigInt(atMs) : LAST_MOMENT);
+
+/** The whole command, for a value that arrives in portions. */
 export async function* restoreCommandParts(
   options: RestoreOptions,
   valueBytes: number,
@@ -50,7 +58,8 @@ export async function* restoreCommandParts(
   const { key, type, rdbVersion } = options;
   const checksum = new Crc64();
   const opening = Buffer.concat([
-    Buffer.from(headOf(options)),
+    restoreHead(options),
+    Buffer.from(`$${key.length}\r\n`),
     key,
     Buffer.from(middleOf(options, valueBytes)),
     Buffer.of(type),
@@ -67,13 +76,8 @@ export async function* restoreCommandParts(
   yield Buffer.concat([version, checksum.digest(), Buffer.from(tailOf(options))]);
 }
 
-function headOf({ key, expiresAtMs, replaces }: RestoreOptions): string {
-  const words = 4 + (replaces ? 1 : 0) + (expiresAtMs === null ? 0 : 1);
-  return `*${words}\r\n$7\r\nRESTORE\r\n$${key.length}\r\n`;
-}
-
 function middleOf({ expiresAtMs }: RestoreOptions, valueBytes: number): string {
-  const ms = String(expiresAtMs ?? 0);
+  const ms = expiryText(expiresAtMs ?? 0);
   return `\r\n$${ms.length}\r\n${ms}\r\n$${valueBytes + PAYLOAD_BYTES}\r\n`;
 }
 
@@ -81,11 +85,8 @@ function tailOf({ expiresAtMs, replaces }: RestoreOptions): string {
   return `\r\n${replaces ? '$7\r\nREPLACE\r\n' : ''}${expiresAtMs === null ? '' : '$6\r\nABSTTL\r\n'}`;
 }
 
-/** Returns where the payload ends. */
-function writePayload(target: Buffer, from: number, type: number, value: Uint8Array, rdbVersion: number): number {
+function writePayload(target: Buffer, from: number, type: number, value: Uint8Array, rdbVersion: number): void {
   target[from] = type;
   target.set(value, from + TYPE_BYTES);
-  const covered = target.writeUInt16LE(rdbVersion, from + TYPE_BYTES + value.length);
-  target.set(new Crc64().update(target, from, covered).digest(), covered);
-  return covered + CRC_BYTES;
+  appendCrc64(target, from, target.writeUInt16LE(rdbVersion, from + TYPE_BYTES + value.length));
 }

@@ -2,7 +2,7 @@
 
 import { damaged } from '../../set/errors.ts';
 import { NEED_MORE, type RdbCursor } from './rdb-cursor.ts';
-import { ARRAY_NUMBER_BYTES, arrayElementKind, arrayHead, isOfValkey, STREAM } from './rdb-grammar.ts';
+import { ARRAY_NUMBER_BYTES, arrayElementKind, arrayHead, isOfValkey, STREAM, TEMPLATE } from './rdb-grammar.ts';
 
 const TIME_BYTES = 8;
 const STREAM_ID_BYTES = 16;
@@ -204,6 +204,29 @@ export function* array(cursor: RdbCursor): Generator<Buffer | More> {
   }
 }
 
+/** The field names that a hash with a template carries itself: in a listpack (form 0), or counted (form 1). */
+export function templateFields(cursor: RdbCursor): readonly Buffer[] {
+  const form = cursor.length();
+  if (form > 1) throw cursor.fail('damage.hash-template');
+  const fields = form === 0 ? [...listpackElements(cursor.string())] : stringsAt(cursor, cursor.length());
+  if (fields.length === 0) throw cursor.fail('damage.hash-template');
+  return fields;
+}
+
+/** One value for each field. A listpack of them begins with the id of the template. */
+export function templateValues(cursor: RdbCursor, type: number, fields: number): readonly Buffer[] {
+  if (type === TEMPLATE.array || type === TEMPLATE.arrayById) return stringsAt(cursor, fields);
+  const values = [...listpackElements(cursor.string())].slice(1);
+  if (values.length !== fields) throw cursor.fail('damage.hash-template');
+  return values;
+}
+
+function stringsAt(cursor: RdbCursor, count: number): readonly Buffer[] {
+  const read: Buffer[] = [];
+  while (read.length < count) read.push(cursor.string());
+  return read;
+}
+
 export type Collection =
   | { readonly kind: 'list'; readonly elements: Elements }
   /** Parts of an element: of a sorted set also its score; of a hash its value and, if it expires, the time in milliseconds. */
@@ -247,6 +270,12 @@ export function* collectionOf(type: number, rdbVersion: number, cursor: RdbCurso
     case 25:
       if (type === 25) yield* need(cursor, () => cursor.skip(TIME_BYTES));
       return { kind: 'hash', elements: groups(listpackElements(yield* stringAt(cursor)), 3) };
+    case TEMPLATE.listpack:
+    case TEMPLATE.array: {
+      const fields = yield* need(cursor, () => templateFields(cursor));
+      const values = yield* need(cursor, () => templateValues(cursor, type, fields.length));
+      return { kind: 'hash', elements: fields.map((field, index) => [field, values[index]!]) };
+    }
     default:
       throw cursor.fail('damage.there-no-value-type', { type });
   }
@@ -258,7 +287,7 @@ const END = 0xff;
  * Listpacks, ziplists and intsets are the packed forms in which Redis keeps small collections inside one string. Elements come out as a
  * client would see them.
  */
-function* listpackElements(bytes: Buffer): Generator<Buffer> {
+export function* listpackElements(bytes: Buffer): Generator<Buffer> {
   let at = 6; // bytes, count
   while (byteAt(bytes, at) !== END) {
     const { element, size } = listpackEntry(bytes, at);

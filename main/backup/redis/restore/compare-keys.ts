@@ -2,8 +2,10 @@
 
 import type { Clock } from '../../../../shared/clock.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
-import { ErrorReply, encodeCommand, type PlainReply } from '../../../redis/wire/resp.ts';
+import { commandHead } from '../../../redis/wire/command-writer.ts';
+import { ErrorReply, type PlainReply } from '../../../redis/wire/resp.ts';
 import { readRange } from '../../set/read-file.ts';
+import type { WrittenValue } from '../rdb/older-form.ts';
 import { MODULE_TYPE } from '../rdb/rdb-grammar.ts';
 import { valueDigest } from '../rdb/value-digest.ts';
 import { digestOfDump, digestOfLargeValue, DUMP_TAIL_BYTES, readLargeDigest } from './dump-digest.ts';
@@ -13,23 +15,24 @@ import { isOver, messageOf, nameOfKey } from './keys.ts';
 import { SlotOwners } from './slot-owners.ts';
 import { appError } from '../../../kit/app-error.ts';
 
+const EXISTS = commandHead('EXISTS', 2);
+const DUMP = commandHead('DUMP', 2);
+
 /** Counts keys of the set that exist now. */
 export async function countExisting(
   options: KeysOptions,
 ): Promise<{ readonly existing: number; readonly example: string | null }> {
   let existing = 0;
   let example: string | null = null;
-  const batches = await KeyBatches.create(options);
+  const batches = await KeyBatches.create<null>(options, (reply, _note, key) => {
+    if (answerOf(reply) !== 1) return;
+    existing += 1;
+    example ??= nameOfKey(key());
+  });
   try {
     await eachKey(options, (chosen) => {
       if (isOver(chosen, options.clock)) return undefined;
-      const { key, database } = chosen;
-      const onReply = (reply: PlainReply): void => {
-        if (answerOf(reply) !== 1) return;
-        existing += 1;
-        example ??= nameOfKey(key);
-      };
-      return batches.add({ key, database, wire: encodeCommand(['EXISTS', key]), onReply });
+      return batches.add({ key: chosen.key, database: chosen.database, head: EXISTS, note: null });
     });
     await batches.finish();
     return { existing, example };
@@ -59,6 +62,9 @@ const FIRST_VALUES_BYTES = 8 * 1024 * 1024;
 /** Hashes whose fields expire change by themselves. */
 const EXPIRING_FIELDS: ReadonlySet<number> = new Set([22, 23, 24, 25]);
 
+/** What a reply is compared with: an expiry, or a value. Null: a key that never expires, as most do, needs no object. */
+type Expected = { readonly expiresAtMs: number; readonly askedMs: number } | WrittenValue | null;
+
 /** Checks for every key that it exists and expires at the same time, and for a sample that it has the same value. */
 export async function compareKeys(options: KeysOptions): Promise<ComparedKeys> {
   const { clock } = options;
@@ -74,28 +80,33 @@ export async function compareKeys(options: KeysOptions): Promise<ComparedKeys> {
     example ??= nameOfKey(key);
   };
   const question = await expiryQuestion(options.redis, clock);
-  const batches = await KeyBatches.create(options);
+  const head = commandHead(question.command, 2);
+  const batches = await KeyBatches.create<Expected>(options, (reply, expected, key) => {
+    const answer = answerOf(reply);
+    if (expected !== null && 'value' in expected) {
+      // A key that is gone is counted by the answer about its expiry.
+      if (Buffer.isBuffer(answer)) countValue(key(), isSameValue(expected, answer));
+      return;
+    }
+    const expiresAtMs = expected?.expiresAtMs ?? null;
+    if (answer === NO_KEY) {
+      // The server's clock may be ahead of ours.
+      if (expiresAtMs !== null && expiresAtMs <= clock.now() + CLOCKS_APART_MS) return;
+      missing += 1;
+      missingExample ??= nameOfKey(key());
+      example ??= missingExample;
+    } else if (!question.isAt(Number(answer), expiresAtMs, expected?.askedMs ?? 0)) {
+      otherTtl += 1;
+      example ??= nameOfKey(key());
+    }
+    compared += 1;
+  });
   try {
     await eachKey(options, (chosen) => {
       if (isOver(chosen, clock)) return undefined;
-      const { key, database, expiresAtMs, value } = chosen;
-      const askedMs = clock.now();
-      const differs = (): void => void (example ??= nameOfKey(key));
-      const onExpiry = (reply: PlainReply): void => {
-        const answer = Number(answerOf(reply));
-        if (answer === NO_KEY) {
-          // The server's clock may be ahead of ours.
-          if (expiresAtMs !== null && expiresAtMs <= clock.now() + CLOCKS_APART_MS) return;
-          missing += 1;
-          missingExample ??= nameOfKey(key);
-          differs();
-        } else if (!question.isAt(answer, expiresAtMs, askedMs)) {
-          otherTtl += 1;
-          differs();
-        }
-        compared += 1;
-      };
-      const waiting = batches.add({ key, database, wire: encodeCommand([question.command, key]), onReply: onExpiry });
+      const { key, database, type, rdbVersion, expiresAtMs, value } = chosen;
+      const note = expiresAtMs === null ? null : { expiresAtMs, askedMs: clock.now() };
+      const waiting = batches.add({ key, database, head, note });
       seen += 1;
       if (value === null) {
         if (smallestLarge === undefined || sizeOf(chosen) < sizeOf(smallestLarge)) smallestLarge = chosen;
@@ -104,13 +115,7 @@ export async function compareKeys(options: KeysOptions): Promise<ComparedKeys> {
       const isFirst = seen <= FIRST_VALUES && firstBytes + value.length <= FIRST_VALUES_BYTES;
       if (isFirst) firstBytes += value.length;
       else if (seen % SAMPLE_EVERY !== 1 || value.length > LARGEST_SAMPLE_BYTES) return waiting;
-      const expected = Buffer.from(value);
-      const onDump = (reply: PlainReply): void => {
-        const dump = answerOf(reply);
-        // A key that is gone was counted above.
-        if (Buffer.isBuffer(dump)) countValue(key, isSameValue(chosen, expected, dump));
-      };
-      const also = batches.add({ key, database, wire: encodeCommand(['DUMP', key]), onReply: onDump });
+      const also = batches.add({ key, database, head: DUMP, note: { type, rdbVersion, value: Buffer.from(value) } });
       return waiting && also ? Promise.all([waiting, also]).then(() => undefined) : (waiting ?? also);
     });
     await batches.finish();
@@ -125,7 +130,7 @@ export async function compareKeys(options: KeysOptions): Promise<ComparedKeys> {
 const sizeOf = ({ from, to }: ChosenKey): number => to - from;
 
 /** Compares content, because a server may encode or order a value differently. Null if a difference would mean nothing. */
-function isSameValue({ type, rdbVersion }: ChosenKey, value: Buffer, dump: Buffer): boolean | null {
+function isSameValue({ type, rdbVersion, value }: WrittenValue, dump: Buffer): boolean | null {
   if (dump[0] === type && dump.subarray(1, -DUMP_TAIL_BYTES).equals(value)) return true;
   if (type === MODULE_TYPE) return null;
   return verdictOf(type, valueDigest(type, value, rdbVersion), digestOfDump(dump));

@@ -3,10 +3,12 @@
 import type { Clock } from '../../../../shared/clock.ts';
 import { atOnce } from '../../../kit/at-once.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
+import { freeChunk } from '../../set/compression.ts';
 import { RedisShardInSet, type RedisInSet } from '../../set/manifest.ts';
 import type { OpenSet } from '../../set/open-set.ts';
 import { readFile } from '../../set/read-file.ts';
-import { type LargeRdbEntry, type RdbEntry, RdbReader, type RdbSummary } from '../rdb/rdb-reader.ts';
+import { type LargeRdbEntry, type RdbEntry, RdbReader } from '../rdb/rdb-reader.ts';
+import type { RdbSummary } from '../rdb/rdb-summary.ts';
 import { PAYLOAD_BYTES } from '../rdb/restore-payload.ts';
 import type { KeyFilter } from './key-pattern.ts';
 import type { TargetLimits } from './target.ts';
@@ -36,6 +38,7 @@ export interface ChosenKey {
   readonly file: string;
   readonly rdbVersion: number;
   readonly database: number;
+  /** Borrowed like `value`, unless that is null. */
   readonly key: Buffer;
   readonly type: number;
   /** When the key expires in the target. */
@@ -48,6 +51,14 @@ export interface ChosenKey {
 
 /** Each file takes about 20 MB of memory. */
 const FILES_AT_ONCE = 4;
+const REPORT_EVERY_MS = 50;
+/**
+ * A chunk holds up to 200,000 small keys. Read in slices of about so many keys, their entries die young instead of filling the heap. The
+ * slices grow with the values, because a value that spans two is copied.
+ */
+const SLICE_KEYS = 256;
+const MIN_SLICE_BYTES = 8 * 1024;
+const MAX_SLICE_BYTES = 4 * 1024 * 1024;
 
 /** If `onKey` returns a promise, waits for it. */
 export async function eachKey(
@@ -56,7 +67,11 @@ export async function eachKey(
   onUnfit?: (why: Unfit, key: Buffer, database: number) => void,
 ): Promise<void> {
   const { set, inSet, filter, database, limits, shiftsToMs, signal, onKeys } = options;
-  let keys = 0;
+  let [keys, reportAtMs] = [0, 0];
+  const report = (): void => {
+    reportAtMs = performance.now() + REPORT_EVERY_MS;
+    onKeys(keys);
+  };
   const readShard = async ({ file, startedMs }: RedisShardInSet, stopped: AbortSignal): Promise<void> => {
     const shiftMs = shiftsToMs === null ? 0 : Math.max(0, shiftsToMs - startedMs);
     await readRdbFile(set, file, async (entries, rdbVersion) => {
@@ -69,18 +84,29 @@ export async function eachKey(
           continue;
         }
         const expiresAtMs = entry.expiresAtMs === null ? null : entry.expiresAtMs + shiftMs;
-        const value = 'value' in entry ? { value: entry.value, from: 0, to: 0 } : { value: null, ...entry };
         const { key, type } = entry;
-        const chosen = { ...value, file, rdbVersion, database: entry.database, key, type, expiresAtMs };
+        const isHeld = 'value' in entry;
+        const chosen: ChosenKey = {
+          file,
+          rdbVersion,
+          database: entry.database,
+          key,
+          type,
+          expiresAtMs,
+          value: isHeld ? entry.value : null,
+          from: isHeld ? 0 : entry.from,
+          to: isHeld ? 0 : entry.to,
+        };
         const waiting = onKey(chosen);
         if (waiting) await waiting;
       }
       stopped.throwIfAborted();
       keys += entries.length;
-      onKeys(keys);
+      if (performance.now() >= reportAtMs) report();
     });
   };
   await atOnce(inSet.shards, FILES_AT_ONCE, readShard, signal);
+  report();
 }
 
 function whyUnfit(entry: RdbEntry | LargeRdbEntry, { pieceBytes, databases }: TargetLimits): Unfit | null {
@@ -107,12 +133,20 @@ export async function readRdbFile(
   onKeys: (entries: readonly (RdbEntry | LargeRdbEntry)[], rdbVersion: number) => Promise<void>,
 ): Promise<RdbSummary> {
   let entries: (RdbEntry | LargeRdbEntry)[] = [];
+  // The portions of an older file may share their memory.
+  const isInChunks = set.manifest.files.some((file) => file.path === path && file.chunks !== undefined);
+  let sliceBytes = MIN_SLICE_BYTES;
   const reader = new RdbReader({ onKey: (entry) => entries.push(entry) });
   for await (const plain of readFile(set, path)) {
-    reader.push(plain);
-    const read = entries;
-    entries = [];
-    await onKeys(read, reader.version);
+    for (let at = 0; at < plain.length;) {
+      reader.push(plain.subarray(at, (at += sliceBytes)));
+      const fitting = (sliceBytes * SLICE_KEYS) / Math.max(entries.length, SLICE_KEYS / 2);
+      sliceBytes = Math.min(MAX_SLICE_BYTES, Math.max(MIN_SLICE_BYTES, Math.floor(fitting)));
+      const read = entries;
+      entries = [];
+      await onKeys(read, reader.version);
+    }
+    if (isInChunks) freeChunk(plain);
   }
   const summary = reader.end();
   await onKeys(entries, reader.version);

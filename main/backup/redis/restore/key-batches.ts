@@ -6,22 +6,18 @@ import { AppError } from '../../../../shared/errors.ts';
 import { selectError } from '../../../redis/errors.ts';
 import type { CommandPipe, RedisAccess } from '../../../redis/redis-access.ts';
 import { ErrorReply, encodeCommand, type PlainReply } from '../../../redis/wire/resp.ts';
+import { CommandBatch, type KeyCommand } from './command-batch.ts';
 import { SlotOwners } from './slot-owners.ts';
 import { appError } from '../../../kit/app-error.ts';
 
-export interface KeyCommand {
-  readonly key: Buffer;
-  readonly database: number;
-  readonly wire: Buffer;
-  /**
-   * Gets errors that are answers (BUSYKEY, …), but never those about slots. `again`: the command was sent before, and its answer was lost.
-   * It may have been executed then.
-   */
-  readonly onReply: (reply: PlainReply, again: boolean) => void;
-}
+/**
+ * Gets errors that are answers (BUSYKEY, …), but never those about slots. `key` may be called during the call only. `again`: the command was
+ * sent before, and its answer was lost. It may have been executed then.
+ */
+export type OnReply<Note> = (reply: PlainReply, note: Note, key: () => Buffer, again: boolean) => void;
 
 /** A command with too many bytes to be held. They are read again each time it is sent. */
-export interface LargeKeyCommand extends Omit<KeyCommand, 'wire'> {
+export interface LargeKeyCommand<Note> extends Pick<KeyCommand<Note>, 'key' | 'database' | 'note'> {
   readonly parts: () => AsyncIterable<Buffer>;
 }
 
@@ -31,7 +27,7 @@ export interface KeyBatchesOptions {
   readonly signal: AbortSignal;
 }
 
-const BATCH_COMMANDS = 500;
+const BATCH_COMMANDS = 1000;
 const BATCH_BYTES = 512 * 1024;
 /** The server works on one batch while the next arrives. */
 const BATCHES_AT_ONCE_PER_NODE = 4;
@@ -42,8 +38,16 @@ const SLOT_ANSWERS = /^(MOVED|ASK|TRYAGAIN|CLUSTERDOWN|LOADING|READONLY|MASTERDO
 const ASKING = encodeCommand(['ASKING']);
 const select = (database: number): Buffer => encodeCommand(['SELECT', String(database)]);
 
+/** Commands of one batch that go to one node. `indexes` null: all of them. */
+interface Sending<Note> {
+  readonly batch: CommandBatch<Note>;
+  readonly database: number;
+  readonly indexes: readonly number[] | null;
+}
+
 interface Unanswered {
-  readonly command: KeyCommand;
+  /** In its batch. */
+  readonly index: number;
   readonly reply: ErrorReply | null;
   /** The node that refused, or was lost. */
   readonly node: string;
@@ -51,25 +55,29 @@ interface Unanswered {
   readonly error: AppError;
 }
 
-export class KeyBatches {
+export class KeyBatches<Note> {
   readonly #options: KeyBatchesOptions;
   readonly #owners: SlotOwners;
-  readonly #open = new Map<string, { owner: string; commands: KeyCommand[]; bytes: number }>();
+  readonly #onReply: OnReply<Note>;
+  /** By node and database. */
+  readonly #open = new Map<string, Map<number, CommandBatch<Note>>>();
+  readonly #spare: CommandBatch<Note>[] = [];
   readonly #inFlight = new Map<string, Set<Promise<void>>>();
   readonly #pipes = new Map<string, Promise<CommandPipe>>();
   readonly #selectable = new WeakMap<CommandPipe, Set<number>>();
   #lostConnections = 0;
   #failure: unknown;
 
-  private constructor(options: KeyBatchesOptions, owners: SlotOwners) {
+  private constructor(options: KeyBatchesOptions, owners: SlotOwners, onReply: OnReply<Note>) {
     this.#options = options;
     this.#owners = owners;
+    this.#onReply = onReply;
   }
 
-  static async create(options: KeyBatchesOptions): Promise<KeyBatches> {
+  static async create<Note>(options: KeyBatchesOptions, onReply: OnReply<Note>): Promise<KeyBatches<Note>> {
     const owners = new SlotOwners(options.redis);
     await owners.refresh();
-    return new KeyBatches(options, owners);
+    return new KeyBatches(options, owners, onReply);
   }
 
   /** Connections that broke so far. If a replica replaced such a node, what the node had answered may be lost. */
@@ -78,29 +86,31 @@ export class KeyBatches {
   }
 
   /** If the node has enough to do, returns a promise to wait for. Throws the error of an earlier command. */
-  add(command: KeyCommand): Promise<void> | undefined {
-    const owner = this.#owners.of(command.key);
-    const home = `${owner}/${command.database}`;
-    let batch = this.#open.get(home);
-    if (!batch) this.#open.set(home, (batch = { owner, commands: [], bytes: 0 }));
-    batch.commands.push(command);
-    batch.bytes += command.wire.length;
-    if (batch.commands.length < BATCH_COMMANDS && batch.bytes < BATCH_BYTES) return undefined;
-    this.#open.delete(home);
-    return this.#send(owner, batch.commands);
+  add(command: KeyCommand<Note>): Promise<void> | undefined {
+    const { key, database } = command;
+    const owner = this.#owners.of(key);
+    let open = this.#open.get(owner);
+    if (!open) this.#open.set(owner, (open = new Map()));
+    let batch = open.get(database);
+    if (!batch) open.set(database, (batch = this.#spare.pop() ?? new CommandBatch()));
+    batch.add(command);
+    if (batch.notes.length < BATCH_COMMANDS && batch.sizeBytes < BATCH_BYTES) return undefined;
+    open.delete(database);
+    return this.#send(owner, { batch, database, indexes: null });
   }
 
   /** Waits until everything that was added has been answered. */
   async finish(): Promise<void> {
-    const open = [...this.#open.values()];
+    const open = [...this.#open];
     this.#open.clear();
-    for (const { owner, commands } of open) await this.#send(owner, commands);
+    for (const [owner, batches] of open)
+      for (const [database, batch] of batches) await this.#send(owner, { batch, database, indexes: null });
     await this.#settle();
     if (this.#failure !== undefined) throw this.#failure;
   }
 
   /** Sends one command and waits for its answer. Call this only while nothing else is sent. */
-  async sendLarge(command: LargeKeyCommand): Promise<void> {
+  async sendLarge(command: LargeKeyCommand<Note>): Promise<void> {
     const { clock, signal } = this.#options;
     let node = this.#owners.of(command.key);
     let asking = false;
@@ -113,7 +123,7 @@ export class KeyBatches {
         if (asking) await pipe.exchange(ASKING, 1);
         reply = await pipe.exchangeParts(command.parts());
         if (command.database !== 0) await pipe.exchange(select(0), 1);
-        if (!isOfSlot(reply)) return command.onReply(reply, again);
+        if (!isOfSlot(reply)) return this.#onReply(reply, command.note, () => command.key, again);
       } catch (error) {
         if (!this.#isLost(node, error) || attempt > TRIES) throw error;
         reply = null;
@@ -139,71 +149,81 @@ export class KeyBatches {
     for (const jobs of this.#inFlight.values()) await Promise.all(jobs);
   }
 
-  async #send(owner: string, commands: readonly KeyCommand[]): Promise<void> {
+  async #send(owner: string, sending: Sending<Note>): Promise<void> {
     const jobs = this.#inFlight.get(owner) ?? new Set();
     this.#inFlight.set(owner, jobs);
     while (jobs.size >= BATCHES_AT_ONCE_PER_NODE) await Promise.race(jobs);
     if (this.#failure !== undefined) throw this.#failure;
-    const job: Promise<void> = this.#deliver(owner, commands)
+    const job: Promise<void> = this.#deliver(owner, sending)
       .catch((error: unknown) => void (this.#failure ??= error))
       .finally(() => jobs.delete(job));
     jobs.add(job);
   }
 
-  async #deliver(owner: string, commands: readonly KeyCommand[]): Promise<void> {
-    let left = await this.#exchange(owner, commands);
+  async #deliver(owner: string, sending: Sending<Note>): Promise<void> {
+    let left = await this.#exchange(owner, sending);
     for (let attempt = 1; left.length > 0; attempt += 1) {
       if (attempt > TRIES) throw left[0]!.error;
       await this.#options.clock.sleep(PAUSE_MS, this.#options.signal);
       await this.#refresh();
-      left = await this.#sendAgain(left);
+      left = await this.#sendAgain(sending, left);
     }
+    const { batch } = sending;
+    if (batch.sizeBytes > 2 * BATCH_BYTES) return; // its memory is more than the next ones need
+    batch.clear();
+    this.#spare.push(batch);
   }
 
   /** Sends each unanswered command to its present owner. Returns those whose slot has no owner yet. */
-  async #sendAgain(unanswered: readonly Unanswered[]): Promise<Unanswered[]> {
-    const homes = new Map<string, { node: string; asking: boolean; again: boolean; commands: KeyCommand[] }>();
+  async #sendAgain(sending: Sending<Note>, unanswered: readonly Unanswered[]): Promise<Unanswered[]> {
+    const homes = new Map<string, { node: string; asking: boolean; again: boolean; indexes: number[] }>();
     const left: Unanswered[] = [];
     for (const each of unanswered) {
-      const { command, reply, again, node: from } = each;
-      const importer = reply?.word === 'ASK' ? await this.#importerOf(command.key, from) : undefined;
-      const node = importer ?? this.#owners.find(command.key);
+      const { index, reply, again, node: from } = each;
+      const key = sending.batch.keyAt(index);
+      const importer = reply?.word === 'ASK' ? await this.#importerOf(key, from) : undefined;
+      const node = importer ?? this.#owners.find(key);
       if (node === undefined) {
         left.push(each);
         continue;
       }
       const asking = importer !== undefined;
       const name = `${node}/${asking}/${again}`;
-      const home = homes.get(name) ?? { node, asking, again, commands: [] };
+      const home = homes.get(name) ?? { node, asking, again, indexes: [] };
       homes.set(name, home);
-      home.commands.push(command);
+      home.indexes.push(index);
     }
-    for (const { node, commands, asking, again } of homes.values())
-      left.push(...(await this.#exchange(node, commands, asking, again)));
+    for (const { node, indexes, asking, again } of homes.values())
+      left.push(...(await this.#exchange(node, { ...sending, indexes }, asking, again)));
     return left;
   }
 
   /** Returns the commands that must be sent again. */
-  async #exchange(node: string, commands: readonly KeyCommand[], asking = false, again = false): Promise<Unanswered[]> {
+  async #exchange(node: string, sending: Sending<Note>, asking = false, again = false): Promise<Unanswered[]> {
     this.#options.signal.throwIfAborted();
-    const database = commands[0]!.database;
-    const wires = asking ? commands.flatMap(({ wire }) => [ASKING, wire]) : commands.map(({ wire }) => wire);
+    const { batch, database, indexes } = sending;
+    const count = indexes?.length ?? batch.notes.length;
+    const wires = indexes?.flatMap((each) => [...(asking ? [ASKING] : []), batch.wireAt(each)]) ?? [batch.bytes];
     const sent = database === 0 ? wires : [select(database), ...wires, select(0)];
+    const first = database === 0 ? 0 : 1;
     let replies: readonly PlainReply[];
     try {
       const pipe = await this.#pipeFor(node, database);
-      replies = await pipe.exchange(Buffer.concat(sent), sent.length);
+      const bytes = sent.length === 1 ? sent[0]! : Buffer.concat(sent);
+      replies = await pipe.exchange(bytes, (asking ? 2 * count : count) + 2 * first);
     } catch (error) {
       if (!this.#isLost(node, error)) throw error;
-      return commands.map((command) => ({ command, reply: null, node, again: true, error }));
+      return (indexes ?? [...batch.notes.keys()]).map((index) => ({ index, reply: null, node, again: true, error }));
     }
-    const first = database === 0 ? 0 : 1;
     const unanswered: Unanswered[] = [];
-    commands.forEach((command, index) => {
-      const reply = replies[first + (asking ? 2 * index + 1 : index)] ?? null;
-      if (isOfSlot(reply)) unanswered.push({ command, reply, node, again, error: slotAnswer(reply, node) });
-      else command.onReply(reply, again);
-    });
+    let index = 0;
+    const key = (): Buffer => batch.keyAt(index);
+    for (let place = 0; place < count; place += 1) {
+      index = indexes?.[place] ?? place;
+      const reply = replies[first + (asking ? 2 * place + 1 : place)] ?? null;
+      if (isOfSlot(reply)) unanswered.push({ index, reply, node, again, error: slotAnswer(reply, node) });
+      else this.#onReply(reply, batch.notes[index]!, key, again);
+    }
     return unanswered;
   }
 

@@ -2,12 +2,13 @@
 // when it did, or shifted by a given time. Keys that are not chosen are never touched.
 
 import { AppError } from '../../../../shared/errors.ts';
-import { ErrorReply, type PlainReply } from '../../../redis/wire/resp.ts';
+import type { CommandWriter } from '../../../redis/wire/command-writer.ts';
+import { ErrorReply } from '../../../redis/wire/resp.ts';
 import { readRange } from '../../set/read-file.ts';
 import { isRead, olderForm, payloadVersion, type WrittenValue } from '../rdb/older-form.ts';
 import { RdbCursor } from '../rdb/rdb-cursor.ts';
 import { MODULE_TYPE, moduleName } from '../rdb/rdb-grammar.ts';
-import { restoreCommand, restoreCommandParts } from '../rdb/restore-payload.ts';
+import { restoreCommandParts, restoreHead, writeRestoreArguments } from '../rdb/restore-payload.ts';
 import { type ChosenKey, eachKey, type KeysOptions, type Unfit } from './each-key.ts';
 import { KeyBatches } from './key-batches.ts';
 import { isOver, messageOf, nameOfKey, REST } from './keys.ts';
@@ -74,22 +75,21 @@ async function restoreOnce(options: RestoreKeysOptions): Promise<RestoredKeys & 
   const replaces = conflict === 'replace';
   const left = new KeysLeft();
   const large: ChosenKey[] = [];
-  const onReplyFor =
-    (key: Buffer, module: string | null) =>
-    (reply: PlainReply, again: boolean): void => {
-      if (!(reply instanceof ErrorReply)) restored += 1;
-      else if (reply.word === 'BUSYKEY' && conflict === 'skip') skipped += 1;
-      else if (reply.word === 'BUSYKEY' && again) restored += 1;
-      else if (STOPPING.has(reply.word)) throw explain(reply, key);
-      else left.add(module === null ? 'refused' : 'module', module ?? messageOf(reply), key, explain(reply, key));
-    };
-  const batches = await KeyBatches.create(options);
+  // The note of a command is the data type of the module that wrote its value.
+  const batches = await KeyBatches.create<string | null>(options, (reply, module, key, again) => {
+    if (!(reply instanceof ErrorReply)) restored += 1;
+    else if (reply.word === 'BUSYKEY' && conflict === 'skip') skipped += 1;
+    else if (reply.word === 'BUSYKEY' && again) restored += 1;
+    else if (STOPPING.has(reply.word)) throw explain(reply, key());
+    else left.add(module === null ? 'refused' : 'module', module ?? messageOf(reply), key(), explain(reply, key()));
+  });
   const send = (chosen: ChosenKey, value: Buffer): Promise<void> | undefined => {
     const { key, database, type, rdbVersion, expiresAtMs } = chosen;
     const written = writtenFor(form, { type, rdbVersion, value });
     if (written === null) return void left.add('form', form!.name, key, noForm(form!, key));
-    const wire = restoreCommand({ key, expiresAtMs, replaces, ...written }, written.value);
-    return batches.add({ key, database, wire, onReply: onReplyFor(key, moduleOf(type, value)) });
+    const command = { key, type: written.type, rdbVersion: written.rdbVersion, expiresAtMs, replaces };
+    const rest = (out: CommandWriter): void => writeRestoreArguments(out, command, written.value);
+    return batches.add({ key, database, head: restoreHead(command), rest, note: moduleOf(type, value) });
   };
   try {
     const take = (chosen: ChosenKey): Promise<void> | undefined => {
@@ -118,7 +118,7 @@ async function restoreOnce(options: RestoreKeysOptions): Promise<RestoredKeys & 
       await batches.sendLarge({
         key,
         database,
-        onReply: onReplyFor(key, module),
+        note: module,
         parts: () => restoreCommandParts(command, to - from, abortable(readRange(set, file, { from, to }), signal)),
       });
     }
@@ -131,8 +131,8 @@ async function restoreOnce(options: RestoreKeysOptions): Promise<RestoredKeys & 
 
 /** Null if the target has no form for it. What cannot be read is sent as it is: the server decides. */
 function writtenFor(form: TargetForm | null, written: WrittenValue): WrittenValue | null {
-  const { type, rdbVersion } = written;
-  const asItIs = { ...written, rdbVersion: payloadVersion(type, rdbVersion) };
+  const { type, rdbVersion, value } = written;
+  const asItIs = { type, value, rdbVersion: payloadVersion(type, rdbVersion) };
   if (form === null || isRead(type, rdbVersion, form)) return asItIs;
   try {
     return olderForm(written, form);

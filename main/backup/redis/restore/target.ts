@@ -6,6 +6,7 @@ import { shardsInUse, type RedisNode } from '../../../../shared/model/redis.ts';
 import { databaseCount } from '../../../redis/keys/databases.ts';
 import { numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
+import { isOlder } from '../../mongo/collections/needed-version.ts';
 import type { ReadingServer } from '../rdb/older-form.ts';
 import { appError } from '../../../kit/app-error.ts';
 
@@ -22,8 +23,8 @@ export interface TargetForm extends ReadingServer {
 
 /** The first server version that reads a version of the RDB. */
 const RDB_VERSIONS = {
-  Redis: { 8.8: 14, 8.6: 13, 7.4: 12, 7.2: 11, 7: 10, 5: 9, 4: 8 },
-  Valkey: { 9: 80, 7.2: 11 },
+  Redis: { '8.10': 15, '8.8': 14, '8.6': 13, '7.4': 12, '7.2': 11, '7.0': 10, '5.0': 9, '4.0': 8 },
+  Valkey: { '9.0': 80, '7.2': 11 },
 } as const;
 
 /** The form that the oldest primary reads: a set may come from a newer version, or from Valkey. Null if no primary tells its version. */
@@ -38,13 +39,13 @@ export async function targetForm(redis: RedisAccess): Promise<TargetForm | null>
   return known.sort((a, b) => a.rdbVersion - b.rdbVersion)[0] ?? null;
 }
 
-function formOf(info: ReadonlyMap<string, string>): TargetForm | null {
+/** From a reply to INFO. Null if it tells no version. */
+export function formOf(info: ReadonlyMap<string, string>): TargetForm | null {
   const ofValkey = info.get('valkey_version');
   const version = ofValkey ?? info.get('redis_version');
-  const [major, minor] = (version ?? '').split('.').map(Number);
-  if (version === undefined || !Number.isInteger(major)) return null;
+  if (version === undefined || !/^\d/.test(version)) return null;
   const server = ofValkey === undefined ? 'Redis' : 'Valkey';
-  const isRead = ([since]: [string, number]): boolean => major! + (minor ?? 0) / 10 >= Number(since);
+  const isRead = ([since]: [string, number]): boolean => !isOlder(version, since);
   const read = Object.entries(RDB_VERSIONS[server])
     .filter(isRead)
     .map(([, rdbVersion]) => rdbVersion);

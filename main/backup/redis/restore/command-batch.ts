@@ -1,0 +1,57 @@
+// Commands on one key each, encoded one after another into one piece of memory. A restore sends millions, and a buffer for each would
+// cost more time in the garbage collector than the server needs to execute them.
+
+import { CommandWriter } from '../../../redis/wire/command-writer.ts';
+
+export interface KeyCommand<Note> {
+  /** Copied at once, so it may be borrowed. */
+  readonly key: Buffer;
+  readonly database: number;
+  /** What stands before the key: see `commandHead`. */
+  readonly head: Buffer;
+  /** Writes the arguments behind the key. It is called at once. */
+  readonly rest?: (out: CommandWriter) => void;
+  /** Comes back with the reply. It must not refer to borrowed memory. */
+  readonly note: Note;
+}
+
+export class CommandBatch<Note> {
+  readonly #out = new CommandWriter();
+  /** For each command: where its key begins and ends, and where it ends itself. */
+  #places: number[] = [];
+  notes: Note[] = [];
+
+  get bytes(): Buffer {
+    return this.#out.written();
+  }
+
+  get sizeBytes(): number {
+    return this.#out.at;
+  }
+
+  add({ key, head, rest, note }: KeyCommand<Note>): void {
+    const out = this.#out;
+    out.raw(head);
+    out.argument(key);
+    const keyEnd = out.at - 2;
+    rest?.(out);
+    this.#places.push(keyEnd - key.length, keyEnd, out.at);
+    this.notes.push(note);
+  }
+
+  /** Like `wireAt`: valid until the batch is cleared. */
+  keyAt(index: number): Buffer {
+    return this.#out.bytes.subarray(this.#places[3 * index], this.#places[3 * index + 1]);
+  }
+
+  wireAt(index: number): Buffer {
+    return this.#out.bytes.subarray(this.#places[3 * index - 1] ?? 0, this.#places[3 * index + 2]);
+  }
+
+  /** Keeps its memory for the next commands. */
+  clear(): void {
+    this.#out.at = 0;
+    this.#places = [];
+    this.notes = [];
+  }
+}
