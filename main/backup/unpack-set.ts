@@ -2,8 +2,9 @@
 // configuration of its node. Every byte is checked before it is written. It needs no server and leaves the set as it is.
 
 import { mkdir } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { aclFileText, configurationText } from '../../shared/backups/redis-files.ts';
+import { respelled } from './set/case-twins.ts';
 import { damaged, storeError } from './set/errors.ts';
 import type { OpenSet } from './set/open-set.ts';
 import { readFile } from './set/read-file.ts';
@@ -74,17 +75,20 @@ export async function unpackSet(set: OpenSet, { folder, signal, onBytes }: Unpac
 /** The first file that is not there at full length; null if all are. */
 export async function firstMissing(folder: string, manifest: Manifest): Promise<string | null> {
   for (const { path, sizeBytes } of filesToUnpack(manifest)) {
-    const size = await sizeOnDisk(join(folder, path));
+    const other = await sizeOnDisk(join(folder, respelled(path) ?? path));
+    const size = other >= 0 ? other : await sizeOnDisk(join(folder, path));
     if (size < 0 || (sizeBytes !== null && size !== sizeBytes)) return path;
   }
   return null;
 }
 
-/** If two names differ in case only, it says so and overwrites neither. */
+/** On a disk that ignores case, `orders` beside `Orders` gets a spelling that mongorestore reads as the same name. */
 async function write(target: string, signal: AbortSignal, fill: Fill): Promise<void> {
   try {
     await mkdir(dirname(target), { recursive: true, mode: 0o700 });
-    await writeDurably(target, 'wx', (file) => fill((bytes) => file.writeFile(bytes)));
+    const isTaken = (await sizeOnDisk(target)) >= 0;
+    const name = (isTaken ? respelled(basename(target)) : null) ?? basename(target);
+    await writeDurably(join(dirname(target), name), 'wx', (file) => fill((bytes) => file.writeFile(bytes)));
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOSPC')
       throw appError('limited', 'backup.disk-full-writing', { target }, { cause: error });

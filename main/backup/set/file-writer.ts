@@ -2,13 +2,17 @@
 // counts only once it is on disk.
 
 import { createHash, randomBytes } from 'node:crypto';
+import { AppError } from '../../../shared/errors.ts';
 import type { Lanes, PackedChunk } from '../workers/tasks.ts';
 import type { WorkerPool } from '../workers/worker-pool.ts';
+import { respelled } from './case-twins.ts';
 import { CHUNK_BYTES, type Compression, packedName } from './compression.ts';
 import type { SetFile } from './manifest.ts';
 import type { RoomWatch } from './room.ts';
 import { type FileSeal, SALT_BYTES, sealOfFile, type SetSeal } from './seal.ts';
 import type { FileSink, SetFiles } from './set-files.ts';
+
+const CROWDED_SLABS = 12;
 
 export interface SetFormat {
   readonly files: SetFiles;
@@ -62,14 +66,24 @@ export class FileWriter {
 
   /**
    * `name` uses `/` and lies inside the set's folder; the ending for its packing is added. In an encrypted set only its first folder and
-   * its ending remain. Throws `conflict` if the file exists: on file systems that ignore case, `Orders` and `orders` would overwrite each
-   * other.
+   * its ending remain. Throws `conflict` if the file exists. On a disk that ignores case, `orders` beside `Orders` gets another name.
    */
   static async create(format: SetFormat, name: string, onDocuments?: OnDocuments): Promise<FileWriter> {
     const { path: packed, compression } = packedName(format.seal ? hiddenName(name) : name, format.compression);
     const path = format.seal ? `${packed}.enc` : packed;
-    const sink = await format.files.create(path, format.fileBytes);
-    return new FileWriter(format, { path, compression, sink }, onDocuments);
+    const create = async (at: string): Promise<FileWriter> =>
+      new FileWriter(
+        format,
+        { path: at, compression, sink: await format.files.create(at, format.fileBytes) },
+        onDocuments,
+      );
+    try {
+      return await create(path);
+    } catch (error) {
+      const isTaken = error instanceof AppError && error.code === 'conflict';
+      if (!isTaken || format.seal || (await format.files.sizes()).has(path)) throw error;
+      return create(respelled(path) ?? packedName(hiddenName(name), format.compression).path);
+    }
   }
 
   /** Before packing. */
@@ -134,8 +148,11 @@ export class FileWriter {
     const job = pool.run({ kind: 'pack', slab, bytes, documents, compression, place, seal: this.#seal });
     job.catch(() => undefined); // awaited in its turn
     this.#packing.push(job);
-    // A file that is written alone keeps all workers busy. Beside others it holds less memory.
-    const most = (): number => (pool.slabs.lent > pool.size ? Math.max(1, pool.size - 1) : pool.size);
+    // A file that is written alone keeps all workers busy. Beside others it holds less memory, and among many only one chunk.
+    const most = (): number => {
+      if (pool.slabs.lent > CROWDED_SLABS) return 0;
+      return pool.slabs.lent > pool.size ? Math.max(1, pool.size - 1) : pool.size;
+    };
     while (this.#packing.length > most()) await this.#writeNext();
     if (!isLast) this.#chunk = this.#newChunk();
   }

@@ -6,7 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { WorkerPool } from '../workers/worker-pool.ts';
-import { FileWriter } from './file-writer.ts';
+import { storeError } from './errors.ts';
+import { FileWriter, writeText } from './file-writer.ts';
 import { type Manifest, manifestText, NEW_MANIFEST, type SetFile } from './manifest.ts';
 import { finishPartial, openPartial, removePartial, setIdOf } from './set-folder.ts';
 import { folderFiles } from './set-files.ts';
@@ -61,6 +62,28 @@ test('a file is never written over another of the same name', async () => {
   try {
     await write(store, 'mongo/shop/orders.bson', 'first');
     await assert.rejects(write(store, 'mongo/shop/orders.bson', 'second'), { code: 'conflict' });
+  } finally {
+    await rm(store, { recursive: true });
+  }
+});
+
+test('on a disk that ignores case, names that differ only in case get files that decode to them', async () => {
+  const store = await mkdtemp(join(tmpdir(), 'marsad-set-'));
+  const disk = folderFiles(store);
+  const taken = new Set<string>();
+  const create: typeof disk.create = async (path) => {
+    if (taken.has(path.toLowerCase())) throw storeError({ code: 'EEXIST' }, path);
+    taken.add(path.toLowerCase());
+    return disk.create(path);
+  };
+  const format = { files: { ...disk, create }, compression: 'gzip', pool, seal: null } as const;
+  try {
+    for (const name of ['Orders', 'orders', 'ORDERS', 'oRders', '%C3%A9a', '%C3%A9A']) {
+      const { path } = await writeText(format, `mongo/shop/${name}.bson`, name);
+      assert.equal(decodeURIComponent(path), decodeURIComponent(`mongo/shop/${name}.bson.gz`));
+    }
+    for (const letter of ['a', 'A']) await writeText(format, `mongo/shop/${letter.repeat(230)}.bson`, letter);
+    assert.equal((await disk.sizes()).size, 8);
   } finally {
     await rm(store, { recursive: true });
   }

@@ -141,7 +141,8 @@ export async function openPart(
     await catalogue.find(store)
   ).begin(set.id, { ...options, signal: context.signal });
   await files.remove(part);
-  return { files, compression, pool, seal: await sealOf(catalogue, set), room: watchRoom(expectedBytes) };
+  const seal = await sealOf(catalogue, set);
+  return { files, compression, pool, seal, room: watchRoom(expectedBytes), fileBytes: expectedBytes ?? 0 };
 }
 
 /** Its id is in the journal after this. `earlier`: the unfinished set this run goes on with. `startedMs`: where it is not now. */

@@ -35,15 +35,14 @@ const READ_AT_ONCE = 8;
 
 /** What an older server refuses is named before; the rest is restored. */
 export const mongoFormCheck = ({ set, fetchFrom }: RestoreData, choice: MongoChoice): CheckStep =>
-  check('mongoForm', async ({ backups, mongo }) => {
+  check('mongoForm', async ({ backups, mongo, signal }) => {
     const version = await withMongoErrors(errorPart('server.primary'), () => versionOf(mongo!.client()));
     const manifest = await backups.manifestOf(set, fetchFrom ?? undefined);
     const from = manifest.mongo!.version;
     const values = { version, from };
     if (/^\d/.test(from) && !isOlder(version, from.split('.', 2).join('.')))
       return { ok: true, text: text('mongoForm.ok', values) };
-    if (fetchFrom) return { ok: true, text: text('mongoForm.elsewhere', values) };
-    const opened = await backups.open(set);
+    const opened = await backups.open(set, { storeId: fetchFrom, signal });
     const names: string[] = [];
     await atOnce(collectionsOf(manifest, choice), READ_AT_ONCE, async (collection) => {
       const { database, name } = targetOf(choice, collection);

@@ -18,17 +18,17 @@ import { atOnce } from '../../../kit/at-once.ts';
 import { readOwnNames } from '../../../mongo/own-names.ts';
 import type { Foresight, StepContext } from '../../../runbook/runbook.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
+import { openChosen } from '../stored-set.ts';
 import { collectionsOf, targetDatabases, targetOf, type RedisRestore, type RestoreData } from './choice.ts';
-import { appError, errorPart } from '../../../kit/app-error.ts';
+import { errorPart } from '../../../kit/app-error.ts';
 
 /** More than a screen is read of; the rest is one row. */
 const MOST_ROWS = 500;
 const READ_AT_ONCE = 8;
 
 export async function foreseeMongo(context: StepContext, data: RestoreData): Promise<Foresight> {
-  requireHere(data);
   const mongo = data.mongo!;
-  const set = await context.backups.open(data.set);
+  const set = await openChosen(context, data);
   const client = context.mongo!.client();
   return withMongoErrors(errorPart('server.primary'), async () => {
     const wanted = collectionsOf(set.manifest, mongo);
@@ -128,7 +128,6 @@ const rest = (more: number): PlannedChange => ({
 
 /** Every key is counted; whether it exists is asked of all, or of every n-th where there are very many. */
 export async function foreseeRedis(options: KeysOptions, data: RestoreData): Promise<Foresight> {
-  requireHere(data);
   const inSet = options.inSet.shards.reduce((sum, { keys }) => sum + keys, 0);
   const everyNth = Math.max(1, Math.ceil(inSet / ASKED_OF_ALL));
   const families = await foreseeKeys(options, everyNth);
@@ -165,10 +164,4 @@ function foreseenFamily(family: ForeseenKeys, conflict: RedisRestore['conflict']
       over: family.over,
     }),
   };
-}
-
-/** Nothing is fetched for a look. */
-function requireHere({ fetchFrom, set }: RestoreData): void {
-  if (!fetchFrom) return;
-  throw appError('unsupported', 'backup.set-lies-store-would-fetched', { set, fetchFrom });
 }

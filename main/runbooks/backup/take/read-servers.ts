@@ -57,7 +57,8 @@ export const takeRedis = (data: TakeData): ActStep => ({
       const total = await redisBytes(context);
       context.note(text('redis.waiting'));
       const nameOf = ({ node }: ShardSource): string => formatAddress(node);
-      const format = part.format(total);
+      // Shards are seldom of one size, so each may be twice the average.
+      const format = { ...part.format(total), fileBytes: Math.min(total, (2 * total) / sources.length) };
       const detail = spaceLeft(format.room);
       const progress = createPartsProgress({ report: context.progress, unit: 'bytes', total, detail });
       const piece = await dumpRedis({
