@@ -27,7 +27,7 @@ function isAdopted({ mongo, redis }: Manifest): boolean {
 /** At most one reason for each side. Empty if the set is consistent. */
 export function inconsistenciesOf({ mongo, redis }: Pick<Manifest, 'mongo' | 'redis'>): readonly Inconsistency[] {
   const ofMongo = mongo && mongoInconsistency(mongo);
-  return [...(ofMongo ? [ofMongo] : []), ...(String(redis?.consistency) === 'each-key' ? (['scan'] as const) : [])];
+  return [...(ofMongo ? [ofMongo] : []), ...(redis?.consistency === 'each-key' ? (['scan'] as const) : [])];
 }
 
 function mongoInconsistency(

@@ -180,6 +180,10 @@ export const RedisShardInSet = z.strictObject({
   /** Users and configuration of the node. Absent in older sets. */
   settingsFile: SetPath.optional(),
   hasChecksum: z.boolean(),
+  /** The node had functions, and refused FUNCTION DUMP to the scan. */
+  functionsDenied: z.literal(true).optional(),
+  /** The file or AOF manifest that the shard was made from. `readFrom` then names no server. */
+  adoptedFrom: z.string().optional(),
   replicationId: z.string().nullable(),
   replicationOffset: Count.nullable(),
   startedMs: Count,
@@ -192,7 +196,8 @@ export type RedisShardInSet = z.infer<typeof RedisShardInSet>;
 export const RedisInSet = z.strictObject({
   version: z.string(),
   mode: z.enum(['cluster', 'standalone']),
-  consistency: z.literal('each-shard'),
+  /** `each-shard`: each shard is of one point in time. `each-key`: it was read by SCAN, and each key is of a time of its own. */
+  consistency: z.enum(['each-shard', 'each-key']),
   members: z.array(
     z.strictObject({
       id: z.string(),

@@ -144,10 +144,10 @@ export function lookupsSinceStart(info: Info): Lookups & { readonly doubtful: nu
   const { hits = 0, misses = 0, calls = null } = countersOf(info) ?? {};
   const { mark, size, inspection, restore, migrate } = calls ?? NO_CALLS;
   const callsOf = (name: string): number => callsIn(info.get(STAT + name));
-  // Applications send TYPE and PTTL, too. Marsad sends no more of them than it has measured, listed or restored keys.
+  // Applications send TYPE and PTTL, too. Marsad sends no more of them than it has measured, listed, dumped or restored keys.
   const listed = size + callsOf('scan') * KEYS_PER_CALL;
   const types = Math.min(callsOf('type'), listed);
-  const expiries = Math.min(callsOf('pttl') + callsOf('pexpiretime'), listed + restore);
+  const expiries = Math.min(callsOf('pttl') + callsOf('pexpiretime'), listed + restore + callsOf('dump'));
   const lengthCalls = LENGTHS.reduce((sum, name) => sum + callsOf(name.toLowerCase()), 0);
   const lengths = Math.min(lengthCalls, size, mark * LENGTHS_PER_SCAN);
   const left = Math.max(0, hits - inspection - types - expiries - lengths);

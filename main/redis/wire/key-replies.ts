@@ -12,6 +12,8 @@ const [STATUS, ERROR, NUMBER, BULK, LIST] = [...Buffer.from('+-:$*')];
 const RETURN = 13;
 const MINUS = 45;
 const ZERO = 48;
+/** Above any of 64 bits: a key may expire at the last moment that they can hold. */
+const MAX_INTEGER = 2 ** 64;
 const MAX_LINE_BYTES = 64 * 1024;
 
 /** A list whose names are not all here. */
@@ -95,7 +97,7 @@ export class KeyReplyReader {
       if (digit < 0 || digit > 9) throw notRedis();
       value = value * 10 + digit;
     }
-    if (value > Number.MAX_SAFE_INTEGER) throw notRedis();
+    if (value > (bytes[this.#at] === NUMBER ? MAX_INTEGER : Number.MAX_SAFE_INTEGER)) throw notRedis();
     if (at + 2 > this.#end) return undefined;
     this.#at = at + 2;
     return isNegative ? -value : value;

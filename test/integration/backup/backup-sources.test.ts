@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { dumpShard } from '../../../main/backup/redis/copy/dump-redis.ts';
+import { dumpShard } from '../../../main/backup/redis/copy/dump-shard.ts';
 import { WorkerPool } from '../../../main/backup/workers/worker-pool.ts';
 import { FREE_PACE } from '../../../main/backup/workers/pace.ts';
 

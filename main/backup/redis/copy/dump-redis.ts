@@ -3,20 +3,29 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import type { Clock } from '../../../../shared/clock.ts';
+import { AppError } from '../../../../shared/errors.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { atOnce } from '../../../kit/at-once.ts';
 import { numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
-import type { RedisAccess, RedisReading, RedisSocketOptions } from '../../../redis/redis-access.ts';
-import { damaged } from '../../set/errors.ts';
-import { FileWriter, type SetFormat } from '../../set/file-writer.ts';
+import type { RedisAccess, RedisReading } from '../../../redis/redis-access.ts';
+import type { SetFormat } from '../../set/file-writer.ts';
 import { RedisShardInSet, type RedisInSet, type SetFile } from '../../set/manifest.ts';
 import type { Pace } from '../../workers/pace.ts';
-import { RdbReader } from '../rdb/rdb-reader.ts';
-import { withReplicationStream } from './replication-stream.ts';
+import { scanShard } from '../scan/scan-shard.ts';
+import { dumpShard, figuresOfCopy } from './dump-shard.ts';
 import { readServerSettings, writeServerSettings } from './server-settings.ts';
-import { readSlotLayout, requireSameLayout, type ShardSource } from './shard-sources.ts';
+import { readSlotLayout, requireSameLayout, type ShardSource, type SlotLayout } from './shard-sources.ts';
+
+/** `psync`: as a replica gets it, each shard of one point in time. `scan`: key by key, for servers that refuse that. */
+export const REDIS_METHODS = ['psync', 'scan'] as const;
+export type RedisMethod = (typeof REDIS_METHODS)[number];
+
+/** A scan has no point in time to keep, and each shard takes about 20 MB of memory. */
+const SCANS_AT_ONCE = 4;
+const LAYOUT_CHECK_MS = 5000;
 
 export interface DumpRedisOptions {
+  readonly method: RedisMethod;
   readonly redis: RedisAccess;
   readonly reading: RedisReading;
   readonly sources: readonly ShardSource[];
@@ -38,14 +47,17 @@ export interface DumpedRedis {
 export async function dumpRedis(options: DumpRedisOptions): Promise<DumpedRedis> {
   const { redis, reading, sources, signal } = options;
   const layout = await readSlotLayout(redis, reading);
-  const dump = (source: ShardSource, stopped: AbortSignal) => dumpSource(source, { ...options, signal: stopped });
-  const done = await atOnce(sources, sources.length, dump, signal);
+  const isScan = options.method === 'scan';
+  const onPage = layoutWatch(options, layout);
+  const dump = (source: ShardSource, stopped: AbortSignal) =>
+    dumpSource(source, { ...options, signal: stopped }, onPage);
+  const done = await atOnce(sources, isScan ? SCANS_AT_ONCE : sources.length, dump, signal);
   await requireSameLayout(redis, layout);
   return {
     redis: {
       version: reading.summary.version,
       mode: reading.summary.mode,
-      consistency: 'each-shard',
+      consistency: isScan ? 'each-key' : 'each-shard',
       members: Object.values(reading.nodes).map(({ id, host, port, role, primary }) => ({
         id,
         host,
@@ -59,7 +71,19 @@ export async function dumpRedis(options: DumpRedisOptions): Promise<DumpedRedis>
   };
 }
 
-async function dumpSource(source: ShardSource, options: DumpRedisOptions) {
+/** Ends a long scan as soon as slots move. A node that is slow to answer does not end it: the check at the end decides. */
+function layoutWatch({ redis, clock }: DumpRedisOptions, layout: SlotLayout): () => Promise<void> {
+  let nextMs = clock.now() + LAYOUT_CHECK_MS;
+  return async () => {
+    if (layout === '' || clock.now() < nextMs) return;
+    nextMs = clock.now() + LAYOUT_CHECK_MS;
+    await requireSameLayout(redis, layout).catch((error: unknown) => {
+      if (!(error instanceof AppError) || error.code === 'conflict') throw error;
+    });
+  };
+}
+
+async function dumpSource(source: ShardSource, options: DumpRedisOptions, onPage: () => Promise<void>) {
   const { redis, format, clock, signal, pace, onBegin, onBytes, onEnd } = options;
   const { shard, node, file: path } = source;
   const startedMs = clock.now();
@@ -70,33 +94,25 @@ async function dumpSource(source: ShardSource, options: DumpRedisOptions) {
     onBegin(source, bytes);
   };
   const work = { path, format, pace, signal, onSize, onBytes: (bytes: number) => onBytes(source, bytes) };
-  const { file, rdb, ...replication } = await dumpShard({ socket: redis.socketOptions(node.id), ...work });
+  const socket = redis.socketOptions(node.id);
+  const ranges = options.reading.summary.mode === 'cluster' ? shard.primary.ranges : null;
+  const isScan = options.method === 'scan';
+  const copy = await (isScan ? scanShard({ ...work, socket, ranges, clock, onPage }) : dumpShard({ ...work, socket }));
+  if (isScan) begunMs = clock.now(); // its keys are of any time until now
   const settings = await readServerSettings(redis, node.id, format.seal !== null);
   const settingsFile = await writeServerSettings(format, path.replace(/\.rdb$/, '.metadata.json'), settings);
   onEnd(source);
-  const memoryBytes = Number(rdb.about['used-mem']);
   const inSet: RedisShardInSet = {
     primary: shard.primary.id,
     ranges: shard.primary.ranges.map(({ from, to }) => ({ from, to })),
     readFrom: { nodeId: node.id, role: node.role, host: node.host, port: node.port },
-    file: file.path,
-    rdbVersion: rdb.version,
-    keys: rdb.keys,
-    keysWithTtl: rdb.keysWithTtl,
-    keysElsewhere: rdb.keysElsewhere,
-    functions: rdb.functions,
-    largestValueBytes: rdb.largestValueBytes,
-    keysByType: { ...rdb.keysByType },
-    ...(Object.keys(rdb.modules).length > 0 && { modules: { ...rdb.modules } }),
-    ...(Number.isSafeInteger(memoryBytes) && memoryBytes >= 0 && { memoryBytes }),
+    ...figuresOfCopy(copy),
     settingsFile: settingsFile.path,
-    hasChecksum: rdb.hasChecksum,
-    ...replication,
     startedMs,
     begunMs,
     finishedMs: clock.now(),
   };
-  return { inSet, files: [file, settingsFile] };
+  return { inSet, files: [copy.file, settingsFile] };
 }
 
 const CATCH_UP_MS = 30_000;
@@ -121,48 +137,4 @@ async function untilInStep({ shard: { primary }, node }: ShardSource, { redis, c
       throw appError('blocked', 'backup.shard-no-replica-step-with', { primary: formatAddress(primary) });
     await clock.sleep(LOOK_AGAIN_MS, signal);
   }
-}
-
-export interface DumpShardOptions {
-  readonly socket: RedisSocketOptions;
-  readonly format: SetFormat;
-  /** Its name in the set, without the ending for its packing. */
-  readonly path: string;
-  readonly signal: AbortSignal;
-  readonly pace: Pace;
-  /** Called once with the length of the RDB; null if the server does not know it. */
-  readonly onSize?: (bytes: number | null) => void;
-  readonly onBytes: (bytes: number) => void;
-}
-
-/** A server sends a few kilobytes at a time: nobody needs to hear of each. */
-const TOLD_BYTES = 1024 * 1024;
-
-/** Copies the RDB of one shard as the server sends it, and checks its structure and checksum on the way. */
-export function dumpShard(options: DumpShardOptions) {
-  const { socket, format, path, pace, signal, onSize, onBytes } = options;
-  return withReplicationStream(socket, signal, async ({ totalBytes, replicationId, offset, chunks }) => {
-    onSize?.(totalBytes);
-    const file = await FileWriter.create(format, path);
-    try {
-      const reader = new RdbReader(totalBytes === null ? {} : { totalBytes });
-      let untold = 0;
-      for await (const chunk of chunks()) {
-        await pace.take(chunk.length, signal);
-        reader.push(chunk);
-        await file.write(chunk);
-        untold += chunk.length;
-        if (untold < TOLD_BYTES) continue;
-        onBytes(untold);
-        untold = 0;
-      }
-      onBytes(untold);
-      const rdb = reader.end();
-      if (rdb.bytes !== file.plainBytes) throw damaged('damage.server-sent-more-one-rdb');
-      return { file: await file.finish(), rdb, replicationId, replicationOffset: offset };
-    } catch (error) {
-      await file.abandon();
-      throw error;
-    }
-  });
 }

@@ -114,6 +114,7 @@ function refused(reply: string, where: string): AppError {
     return appError('denied', 'backup.does-not-allow-user-copy', { where, message });
   }
   if (/^ERR unknown command/i.test(message)) return notCopyable(where, 'PSYNC');
+  if (/^ERR .*\b(not allowed|not supported|unsupported|disabled)\b/i.test(message)) return notCopyable(where, 'PSYNC');
   return appError(
     'unreachable',
     'backup.does-not-give-data-now',

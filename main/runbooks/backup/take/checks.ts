@@ -2,6 +2,7 @@
 
 import type { MongoClient } from 'mongodb';
 import { formatAddress } from '../../../../shared/address.ts';
+import { AppError } from '../../../../shared/errors.ts';
 import { cacheTotals } from '../../../../shared/readings/cache-totals.ts';
 import { SLOT_COUNT } from '../../../../shared/slots.ts';
 import { text } from '../../../../shared/text.ts';
@@ -11,11 +12,12 @@ import { figuresOf } from '../../../backup/mongo/in-place/collection-figures.ts'
 import { requireRoomForBacklog } from '../../../backup/redis/copy/backlog-room.ts';
 import { requireCopyable } from '../../../backup/redis/copy/replication-stream.ts';
 import { readSlotLayout, shardSources } from '../../../backup/redis/copy/shard-sources.ts';
+import { disturbsEviction, requireScannable } from '../../../backup/redis/scan/scan-checks.ts';
 import { sumOf } from '../../../backup/set/files.ts';
 import { isUnauthorized, toMongoError } from '../../../mongo/errors.ts';
 import type { CheckStep, RunbookContext } from '../../../runbook/runbook.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
-import { blocks, check, checkStep } from '../../parts.ts';
+import { blocks, check, checkStep, offer } from '../../parts.ts';
 import { mongoSource } from '../mongo-source.ts';
 import { roomCheck } from '../new-set.ts';
 import type { TakeData } from './plan.ts';
@@ -44,16 +46,26 @@ export const mongoCheck = ({ mongoFrom, leavesDenied }: TakeData): CheckStep =>
     (error) => blocks(errorAdvice(error)),
   );
 
-export const coverageCheck = ({ redisFrom }: TakeData): CheckStep =>
+export const coverageCheck = ({ redisFrom, redisBy, parameters }: TakeData): CheckStep =>
   check('redis', async ({ redis }) => {
     const reading = await redis!.read();
-    const sources = shardSources(reading, redisFrom);
+    const nodes = shardSources(reading, redisFrom).map(({ node }) => node);
     await readSlotLayout(redis!, reading);
-    await Promise.all(
-      sources.flatMap(({ node }) => [requireCopyable(redis!, node), requireRoomForBacklog(redis!, node)]),
-    );
     const slots = reading.summary.mode === 'cluster' ? reading.summary.slotsCovered : SLOT_COUNT;
-    return { ok: true, text: text('redis.ok', { shards: sources.length, slots }) };
+    const figures = { shards: nodes.length, slots };
+    if (redisBy === 'scan') {
+      await Promise.all(nodes.map((node) => requireScannable(redis!, node)));
+      const disturbed = await Promise.all(nodes.map((node) => disturbsEviction(redis!, node)));
+      return { ok: true, text: text(disturbed.includes(true) ? 'redis.ok.touches' : 'redis.ok', figures) };
+    }
+    try {
+      await Promise.all(nodes.flatMap((node) => [requireCopyable(redis!, node), requireRoomForBacklog(redis!, node)]));
+    } catch (error) {
+      if (!(error instanceof AppError)) throw error;
+      const offers = [offer('scan', 'backup.take', { ...parameters, redisBy: 'scan' })];
+      return { ...blocks(errorAdvice(error)), offers };
+    }
+    return { ok: true, text: text('redis.ok', figures) };
   });
 
 export const spaceCheck = (data: TakeData): CheckStep =>

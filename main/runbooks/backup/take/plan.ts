@@ -7,6 +7,7 @@ import { encryptsSets } from '../../../../shared/model/profile.ts';
 import type { ParameterField, PlannedCommand } from '../../../../shared/model/run.ts';
 import { wordsOf } from '../../../../shared/name-patterns.ts';
 import type { AccountChoice } from '../../../backup/mongo/collections/accounts.ts';
+import { REDIS_METHODS, type RedisMethod } from '../../../backup/redis/copy/dump-redis.ts';
 import { REDIS_SOURCES, shardSources, type RedisSource } from '../../../backup/redis/copy/shard-sources.ts';
 import { COMPRESSIONS, type Compression } from '../../../backup/set/compression.ts';
 import type { SetStore } from '../../../backup/stores/set-store.ts';
@@ -26,6 +27,8 @@ export interface TakeData {
   /** Further stores it goes to, the one it is made for last. Absent in runs of older versions. */
   readonly copies?: readonly string[];
   readonly redisFrom: RedisSource;
+  /** Absent in runs of older versions, which used PSYNC. */
+  readonly redisBy?: RedisMethod;
   readonly mongoFrom: SourceChoice;
   readonly mongoAccounts: AccountChoice;
   /** Goes on without the databases that this user may not read. */
@@ -48,6 +51,7 @@ export const TakeParameters = z.strictObject({
   what: z.enum(['all', 'mongo', 'redis']).default('all'),
   store: z.string().optional(),
   redisFrom: z.enum(REDIS_SOURCES).default('auto'),
+  redisBy: z.enum(REDIS_METHODS).default('psync'),
   compression: z.enum(COMPRESSIONS).default('zstd'),
   mongoFrom: z.enum(SOURCES).default('secondary-preferred'),
   /** Seconds. */
@@ -86,6 +90,7 @@ export const TAKE_FIELDS: readonly ParameterField[] = [
   choice('what', 'all', ['all', 'mongo', 'redis'], { hasHelp: false }),
   field('store', 'backup-stores'),
   { ...choice('redisFrom', 'auto', REDIS_SOURCES), when: ofRedis },
+  { ...choice('redisBy', 'psync', REDIS_METHODS), when: ofRedis, rare: true },
   { ...choice('mongoFrom', 'secondary-preferred', SOURCES), when: ofMongo },
   { ...field('mongoLag', 'number'), when: ofSecondary },
   { ...field('mongoTags', 'list'), when: ofSecondary },
@@ -116,6 +121,7 @@ export async function prepareTake(
     store: (await context.backups.store(made.id)).id,
     copies: copies.map(({ id }) => id),
     redisFrom,
+    redisBy: parameters.redisBy,
     compression,
     encrypts: encryptsSets(context.profile),
     verifies: parameters.verify === 'true',
@@ -127,7 +133,7 @@ export async function prepareTake(
     parameters: { ...stringsOf(parameters), store: stores.map(({ id }) => id).join(',') },
     commands: {
       mongo: mongo ? mongoCommands(context, parameters.mongoFrom, compression) : [],
-      redis: redis ? await redisCommands(context, redisFrom) : [],
+      redis: redis ? await redisCommands(context, redisFrom, parameters.redisBy) : [],
     },
   };
   return { data, stores };
@@ -157,14 +163,19 @@ function mongoCommands(
 }
 
 /** Where a cluster cannot be read now, the checks say so; the plan then names no nodes. */
-async function redisCommands({ redis }: RunbookContext, from: RedisSource): Promise<readonly PlannedCommand[]> {
+async function redisCommands(
+  { redis }: RunbookContext,
+  from: RedisSource,
+  by: RedisMethod,
+): Promise<readonly PlannedCommand[]> {
   const reading = await redis?.read().catch(() => null);
   if (!reading) return [];
+  const command = by === 'scan' ? 'SCAN <cursor>; DUMP <key>' : 'PSYNC ? -1';
   try {
     return shardSources(reading, from)
       .map(({ shard: { primary }, node }) => ({
         where: formatAddress(primary),
-        command: node === primary ? 'PSYNC ? -1' : 'PSYNC ? -1 (on a replica of it)',
+        command: node === primary ? command : `${command} (on a replica of it)`,
       }))
       .sort((a, b) => (a.where < b.where ? -1 : 1));
   } catch (error) {

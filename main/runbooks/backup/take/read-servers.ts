@@ -55,25 +55,29 @@ export const takeRedis = (data: TakeData): ActStep => ({
       const reading = await redis.read({ signal: context.signal });
       const sources = shardSources(reading, data.redisFrom);
       const total = await redisBytes(context);
-      context.note(text('redis.waiting'));
+      const method = data.redisBy ?? 'psync';
+      if (method === 'psync') context.note(text('redis.waiting'));
       const nameOf = ({ node }: ShardSource): string => formatAddress(node);
       // Shards are seldom of one size, so each may be twice the average.
       const format = { ...part.format(total), fileBytes: Math.min(total, (2 * total) / sources.length) };
       const detail = spaceLeft(format.room);
       const progress = createPartsProgress({ report: context.progress, unit: 'bytes', total, detail });
       const piece = await dumpRedis({
+        method,
         redis,
         reading,
         sources,
         format,
         clock: context.clock,
         signal: context.signal,
-        // Not held by a pause: a server gives up on whoever reads nothing for its repl-timeout.
-        pace: createPace(data),
+        // PSYNC is not held by a pause: a server gives up on whoever reads nothing for its repl-timeout.
+        pace: createPace(method === 'scan' ? { ...data, untilContinued: context.untilContinued } : data),
         onBegin: (source, bytes) => progress.begin(nameOf(source), bytes),
         onBytes: (source, bytes) => progress.add(nameOf(source), bytes),
         onEnd: (source) => progress.end(nameOf(source)),
       });
+      if (piece.redis.shards.some(({ functionsDenied }) => functionsDenied))
+        await context.missing('redis-functions', text('redis.noFunctions'));
       const figures = { keys: keysOf(piece), shards: sources.length };
       await format.files.flush();
       await part.note('redis', { atMs: context.clock.now(), ...figures }, { ...piece, files: [...piece.files] });

@@ -42,7 +42,7 @@ export const backupTake = defineRunbook({
         ...(data.encrypts ? [text('warning.encrypted')] : []),
         ...(mongo ? [text('warning.mongo'), text('warning.pause')] : []),
         ...(mongo && data.mongoAccounts === 'databases' ? [text('warning.adminAccounts')] : []),
-        ...(redis ? [text('warning.redis')] : []),
+        ...(redis ? [text(data.redisBy === 'scan' ? 'warning.redisScan' : 'warning.redis')] : []),
       ],
       wayBack: text('wayBack'),
       data,

@@ -1,0 +1,110 @@
+// Makes an RDB of replies to DUMP. A reply holds a value as an RDB does, followed by a version and a checksum.
+
+import { appError } from '../../../kit/app-error.ts';
+import type { LongReply } from '../../../redis/wire/stream-reply.ts';
+import type { FileWriter } from '../../set/file-writer.ts';
+import { Crc64 } from '../rdb/crc64.ts';
+import { RdbCursor } from '../rdb/rdb-cursor.ts';
+import { isOfValkey, KEY_METADATA, OPCODE, skipParts } from '../rdb/rdb-grammar.ts';
+import { RdbReader } from '../rdb/rdb-reader.ts';
+import type { RdbSummary } from '../rdb/rdb-summary.ts';
+import { DUMP_TAIL_BYTES } from '../restore/dump-digest.ts';
+
+export interface ScannedKey {
+  readonly key: Buffer;
+  readonly expiresAtMs: number | null;
+}
+
+export interface DumpedKey extends ScannedKey {
+  readonly dump: Buffer;
+}
+
+const LAST_MOMENT = 2n ** 63n - 1n;
+
+export class RdbWriter {
+  readonly #file: FileWriter;
+  readonly #checksum = new Crc64();
+  /** Reads what is written, so that no file is finished which cannot be restored. */
+  readonly #reader = new RdbReader();
+  readonly #usualVersion: number;
+  #isBegun = false;
+  #database: number | null = null;
+
+  /** The file gets the version of the first DUMP. `usualVersion` counts where none is held before the first bytes are written. */
+  constructor(file: FileWriter, usualVersion: number) {
+    this.#file = file;
+    this.#usualVersion = usualVersion;
+  }
+
+  /** `dump`: the reply to FUNCTION DUMP, which consists of whole records. Call it before any key is added. */
+  addFunctions(dump: Buffer): Promise<void> {
+    return this.#write([dump.subarray(0, -DUMP_TAIL_BYTES)], dump);
+  }
+
+  async addKeys(database: number, keys: readonly DumpedKey[]): Promise<void> {
+    if (keys.length === 0) return;
+    const parts = this.#select(database);
+    for (const each of keys) {
+      if (each.dump.length <= DUMP_TAIL_BYTES) throw appError('internal', 'backup.redis-answered-dump-none');
+      parts.push(...recordOf(each, each.dump.subarray(0, -DUMP_TAIL_BYTES)));
+    }
+    await this.#write(parts, keys[0]!.dump);
+  }
+
+  /** Writes a value as it arrives. */
+  async addLargeKey(database: number, key: ScannedKey, { bytes, parts }: LongReply): Promise<void> {
+    const valueBytes = bytes - DUMP_TAIL_BYTES;
+    let at = 0;
+    for await (const part of parts) {
+      const value = part.subarray(0, Math.max(0, valueBytes - at));
+      await this.#write(at === 0 ? [...this.#select(database), ...recordOf(key, value)] : [value]);
+      at += part.length;
+    }
+  }
+
+  async end(): Promise<RdbSummary> {
+    await this.#write([Buffer.of(OPCODE.end)]);
+    await this.#write([this.#checksum.digest()]);
+    return this.#reader.end();
+  }
+
+  #select(database: number): Buffer[] {
+    if (database === this.#database) return [];
+    this.#database = database;
+    return [Buffer.of(OPCODE.selectDatabase), lengthOf(database)];
+  }
+
+  async #write(parts: readonly Buffer[], dump?: Buffer): Promise<void> {
+    const bytes = Buffer.concat(this.#isBegun ? parts : [this.#header(dump), ...parts]);
+    this.#isBegun = true;
+    this.#checksum.update(bytes);
+    this.#reader.push(bytes);
+    await this.#file.write(bytes);
+  }
+
+  #header(dump: Buffer | undefined): Buffer {
+    const version = dump?.readUInt16LE(dump.length - DUMP_TAIL_BYTES) ?? this.#usualVersion;
+    return Buffer.from(`${isOfValkey(version) ? 'VALKEY' : 'REDIS0'}${String(version).padStart(3, '0')}`);
+  }
+}
+
+/** In a file the key stands between the type and the value. What modules attached to the key comes before the type. */
+function recordOf({ key, expiresAtMs }: ScannedKey, value: Buffer): Buffer[] {
+  const cursor = new RdbCursor();
+  cursor.bytes = value;
+  while (cursor.byte() === OPCODE.keyMetadata) skipParts(cursor, KEY_METADATA);
+  const record = [value.subarray(0, cursor.at), lengthOf(key.length), key, value.subarray(cursor.at)];
+  if (expiresAtMs === null) return record;
+  const expiry = Buffer.allocUnsafe(9);
+  expiry[0] = OPCODE.expiresMs;
+  expiry.writeBigInt64LE(BigInt(expiresAtMs) < LAST_MOMENT ? BigInt(expiresAtMs) : LAST_MOMENT, 1);
+  return [expiry, ...record];
+}
+
+function lengthOf(length: number): Buffer {
+  if (length < 0x40) return Buffer.of(length);
+  const bytes = Buffer.allocUnsafe(5);
+  bytes[0] = 0x80;
+  bytes.writeUInt32BE(length, 1);
+  return bytes;
+}

@@ -1,0 +1,115 @@
+// The connection of a scan to one node. It only reads. A scan may take hours and be paused, so it connects again where the connection was
+// closed, as long as the same process answers: a cursor means nothing to another one.
+
+import { formatAddress } from '../../../../shared/address.ts';
+import type { Clock } from '../../../../shared/clock.ts';
+import { AppError } from '../../../../shared/errors.ts';
+import type { Lifetime } from '../../../../shared/lifetime.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { toRedisError } from '../../../redis/errors.ts';
+import { KeyNames } from '../../../redis/keys/key-names.ts';
+import { parseInfo } from '../../../redis/reading/parse-info.ts';
+import type { Pipe, RedisCommand, RedisSocketOptions } from '../../../redis/redis-access.ts';
+import { openPipe } from '../../../redis/wire/command-pipe.ts';
+import { type KeyReply, KeyReplyReader } from '../../../redis/wire/key-replies.ts';
+import { encodeCommands, ErrorReply } from '../../../redis/wire/resp.ts';
+import { type LongReply, withLongReply } from '../../../redis/wire/stream-reply.ts';
+
+export interface ScanConnectionOptions {
+  readonly socket: RedisSocketOptions;
+  readonly isCluster: boolean;
+  readonly lifetime: Lifetime;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+}
+
+const SILENCE_MS = 60_000;
+/** Longer than a failover, during which a cluster answers CLUSTERDOWN. */
+const PATIENCE_MS = 30_000;
+const RETRY_MS = 500;
+const TRANSIENT = /^(LOADING|BUSY|CLUSTERDOWN|MASTERDOWN)$/;
+const MOVING = /^(MOVED|ASK|TRYAGAIN)$/;
+/** From Redis 7.2 on it keeps DUMP from counting as a use of the key for eviction. */
+const NO_TOUCH = ['CLIENT', 'NO-TOUCH', 'ON'];
+
+export class ScanConnection {
+  readonly #options: ScanConnectionOptions;
+  #pipe: Pipe<KeyReply> | null = null;
+  #database = 0;
+  #runId: string | null = null;
+  /** The settings of a connection that this node accepts. */
+  #modes: readonly RedisCommand[] = [];
+
+  constructor(options: ScanConnectionOptions) {
+    this.#options = options;
+  }
+
+  select(database: number): void {
+    if (database !== this.#database) this.#close();
+    this.#database = database;
+  }
+
+  /** Refusals come back in place. Throws `conflict` if a key has moved to another shard. */
+  async ask(commands: readonly RedisCommand[]): Promise<readonly KeyReply[]> {
+    const { clock, signal } = this.#options;
+    for (let untilMs: number | undefined; ; await clock.sleep(RETRY_MS, signal)) {
+      signal.throwIfAborted();
+      try {
+        const pipe = this.#pipe ?? (await this.#open());
+        const replies = await pipe.exchange(encodeCommands(commands), commands.length);
+        for (const reply of replies) {
+          if (!(reply instanceof ErrorReply)) continue;
+          if (MOVING.test(reply.word)) throw appError('conflict', 'backup.slots-moved-between-shards-while');
+          if (TRANSIENT.test(reply.word)) this.accepted(reply);
+        }
+        return replies;
+      } catch (error) {
+        signal.throwIfAborted();
+        this.#close();
+        untilMs ??= clock.now() + PATIENCE_MS;
+        const mayPass = error instanceof AppError && ['unreachable', 'timeout'].includes(error.code);
+        if (!mayPass || clock.now() > untilMs) throw error;
+      }
+    }
+  }
+
+  /** Throws if the reply is a refusal. */
+  accepted(reply: KeyReply | undefined): Exclude<KeyReply, ErrorReply> {
+    if (reply instanceof ErrorReply) throw toRedisError(new Error(reply.message), this.#options.socket);
+    return reply ?? null;
+  }
+
+  /** DUMP on a socket of its own. `use` gets null if the key is gone. */
+  dumpLarge(key: Buffer, use: (reply: LongReply | null) => Promise<number>): Promise<number> {
+    return withLongReply(this.#place(), [...this.#modes, ['DUMP', key]], this.#options.signal, use);
+  }
+
+  #place(): RedisSocketOptions {
+    return { ...this.#options.socket, database: this.#database, connectionName: null };
+  }
+
+  async #open(): Promise<Pipe<KeyReply>> {
+    const { socket, isCluster, lifetime } = this.#options;
+    const piping = { safety: { permit: () => undefined }, lifetime, silenceMs: SILENCE_MS };
+    this.#pipe = await openPipe(this.#place(), { ...piping, reader: new KeyReplyReader() });
+    // A primary needs READONLY as well, because it may become a replica meanwhile.
+    const modes = [NO_TOUCH, ...(isCluster ? [['READONLY']] : [])];
+    const [info, ...answers] = await this.#pipe.exchange(encodeCommands([['INFO'], ...modes]), modes.length + 1);
+    this.#modes = modes.filter((_, index) => !(answers[index] instanceof ErrorReply));
+    const runId = parseInfo(String(bulkOf(this.accepted(info)))).get('run_id') ?? '';
+    this.#runId ??= runId;
+    if (runId !== this.#runId)
+      throw appError('conflict', 'backup.scan-server-changed', { where: formatAddress(socket) });
+    return this.#pipe;
+  }
+
+  #close(): void {
+    this.#pipe?.close();
+    this.#pipe = null;
+  }
+}
+
+/** The bytes of a bulk string; null for any other reply. */
+export function bulkOf(reply: KeyReply | undefined): Buffer | null {
+  return reply instanceof KeyNames ? reply.bytes.subarray(reply.starts[0], reply.ends[0]) : null;
+}
