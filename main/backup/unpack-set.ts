@@ -96,7 +96,8 @@ async function write(target: string, signal: AbortSignal, fill: Fill): Promise<v
   }
 }
 
-function stemOf({ ranges, readFrom: { host, port } }: RedisShardInSet): string {
+function stemOf({ primary, adoptedFrom, ranges, readFrom: { host, port } }: RedisShardInSet): string {
+  if (adoptedFrom !== undefined) return `redis/${primary}`;
   return `redis/${ranges[0]?.from ?? 0}-${host.replaceAll(/[^\w.-]/g, '_')}-${port}`;
 }
 

@@ -176,7 +176,13 @@ async function startAndFillRedis(context: StartContext, shape: RedisShape, progr
 
 function redisSettings({ scratch }: KeeperOptions): Readonly<Record<string, string>> {
   if (scratch === null) return REDIS_SETTINGS;
-  return { appendonly: 'no', maxmemory: String(scratch.redisMemoryBytes), 'maxmemory-policy': 'noeviction' };
+  return {
+    appendonly: 'no',
+    maxmemory: String(scratch.redisMemoryBytes),
+    'maxmemory-policy': 'noeviction',
+    databases: '1024', // a backup may come from a server with more than the usual 16
+    ...(scratch.enablesDebug && { 'enable-debug-command': 'local' }),
+  };
 }
 
 async function startAndFillMongo(context: StartContext, shape: MongoShape, program: string): Promise<LabMongo | null> {

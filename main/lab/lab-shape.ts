@@ -63,6 +63,8 @@ export const KeeperOptions = z.strictObject({
   shape: LabShape.nullable(),
   size: z.strictObject({ documents: z.number().int().positive(), keys: z.number().int().positive() }),
   /** Null: filled with sample data. Else empty, and so that nothing but a restore decides what is in it. */
-  scratch: z.strictObject({ redisMemoryBytes: z.number().int().positive() }).nullable(),
+  scratch: z
+    .strictObject({ redisMemoryBytes: z.number().int().positive(), enablesDebug: z.boolean().optional() })
+    .nullable(),
 });
 export type KeeperOptions = z.infer<typeof KeeperOptions>;

@@ -9,6 +9,7 @@ import { appsLoad } from './apps/load/load.ts';
 import { appsUndrain } from './apps/undrain/undrain.ts';
 import { backupAcceptSize } from './backup/accept-size/accept-size.ts';
 import { backupAdoptDump } from './backup/adopt-dump/adopt-dump.ts';
+import { backupAdoptRdb } from './backup/adopt-rdb/adopt-rdb.ts';
 import { backupCopy } from './backup/copy/copy.ts';
 import { backupCutBack } from './backup/cut-back/cut-back.ts';
 import { backupCutOver } from './backup/cut-over/cut-over.ts';
@@ -136,6 +137,7 @@ export const library: readonly Runbook[] = [
   backupCopy,
   backupImport,
   backupAdoptDump,
+  backupAdoptRdb,
   backupUnpack,
   backupRetain,
   backupAcceptSize,

@@ -34,6 +34,8 @@ export interface ScratchTarget {
 }
 
 export interface OpenScratchOptions extends ScratchKinds {
+  /** Redis accepts DEBUG, by which it loads an AOF. */
+  readonly allowsDebug?: boolean;
   readonly signal: AbortSignal;
   /** Called if another console of this machine has its servers running, and this one has to wait. */
   readonly onWaiting: () => void;
@@ -64,12 +66,14 @@ export function createScratchTargets({
 }): ScratchTargets {
   const folder = join(cacheFolder, 'scratch');
 
-  async function start({ redis, mongo, signal }: OpenScratchOptions): Promise<ScratchTarget> {
+  async function start({ redis, mongo, allowsDebug, signal }: OpenScratchOptions): Promise<ScratchTarget> {
+    // Before Redis 7 DEBUG is always allowed, and the setting is unknown.
+    const enablesDebug = allowsDebug === true && Number.parseInt((await findProgram('redis-server')).version, 10) >= 7;
     const lab = await startLab({
       paths: { cache: cacheFolder },
       folder: join(folder, randomUUID()),
       shape: { redis: redis ? { mode: 'standalone' } : null, mongo: mongo ? { mode: 'standalone' } : null },
-      scratch: { redisMemoryBytes: Math.floor(process.availableMemory() * REDIS_SHARE) },
+      scratch: { redisMemoryBytes: Math.floor(process.availableMemory() * REDIS_SHARE), enablesDebug },
       load: 'off',
       signal,
     });

@@ -12,6 +12,7 @@ import { createRunbookEngine, type RunbookEngine } from '../../main/runbook/runb
 import { createScratchTargets } from '../../main/scratch/scratch-targets.ts';
 import { backupAcceptSize } from '../../main/runbooks/backup/accept-size/accept-size.ts';
 import { backupAdoptDump } from '../../main/runbooks/backup/adopt-dump/adopt-dump.ts';
+import { backupAdoptRdb } from '../../main/runbooks/backup/adopt-rdb/adopt-rdb.ts';
 import { backupCutOver } from '../../main/runbooks/backup/cut-over/cut-over.ts';
 import { backupDrill } from '../../main/runbooks/backup/drill/drill.ts';
 import { backupOplogSlice } from '../../main/runbooks/backup/oplog-slice/oplog-slice.ts';
@@ -117,7 +118,7 @@ export async function backupBench({
   });
   const library = createRunbookLibrary(() => [
     ...[backupCopy, backupDrill, backupImport, backupOplogSlice, backupRestore, backupRetain],
-    ...[backupAdoptDump, backupResume, backupRotateKey, backupTake, backupUnpack, backupVerify],
+    ...[backupAdoptDump, backupAdoptRdb, backupResume, backupRotateKey, backupTake, backupUnpack, backupVerify],
     ...[backupAcceptSize, backupCutBack, backupCutOver, backupRelease],
   ]);
   const contextOf = (_profileId: string, signal: AbortSignal): RunbookContext => ({

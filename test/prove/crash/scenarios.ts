@@ -227,6 +227,13 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
     victim: mongoPrimary,
     prepare: ({ store }) => writeDumpFolder(dumpBeside(store)),
   },
+  'backup.adopt-rdb': {
+    parameters: async ({ store }) => ({ path: `${dumpBeside(store)}.rdb` }),
+    victim: mongoPrimary,
+    // One string, the end, and no checksum.
+    prepare: ({ store }) =>
+      writeFile(`${dumpBeside(store)}.rdb`, Buffer.from(`REDIS0009\0\x01k\x01v\xff${'\0'.repeat(8)}`, 'latin1')),
+  },
   'backup.unpack': {
     parameters: async ({ setId, store }) => ({ set: setId, folder: unpackedBeside(store) }),
     victim: mongoPrimary,

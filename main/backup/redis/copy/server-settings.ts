@@ -90,7 +90,7 @@ export async function readRedisSettings(backups: SetCatalogue, setId: string): P
   const set = await backups.open(setId);
   return Promise.all(
     (set.manifest.redis?.shards ?? []).map(async (shard) => ({
-      node: formatAddress(shard.readFrom),
+      node: shard.adoptedFrom ?? formatAddress(shard.readFrom),
       ranges: shard.ranges,
       settings: await readSettingsOf(set, shard),
     })),

@@ -121,7 +121,7 @@ function datesOf({ beganMs, endedMs }: Dump, nowMs: number): AdoptData['dated'] 
   return { startedMs: Math.min(beganMs, nowMs), finishedMs: Math.min(endedMs, nowMs) };
 }
 
-function typedDate(taken: string, nowMs: number): AdoptData['dated'] {
+export function typedDate(taken: string, nowMs: number): AdoptData['dated'] {
   const atMs = /^\d{4}-\d\d-\d\d/.test(taken.trim()) ? Date.parse(taken.trim()) : Number.NaN;
   if (Number.isNaN(atMs) || atMs > nowMs || atMs < 0) {
     throw appError('bad_request', 'backup.no-date-time-past', { taken }, { details: { field: 'taken' } });

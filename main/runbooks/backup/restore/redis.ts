@@ -112,7 +112,9 @@ export const restoreRedis = (data: RestoreData): ActStep => {
         await context.missing('redis-modules', text('redis.left.more', { modules: modules.join(', ') }));
         await context.record('redis-in-part', true);
       }
-      if (left.length > 0) await context.record('redis-in-part', true);
+      const lacksFunctions = lacksAskedFunctions(await openPaced(context, data), data.redis!);
+      if (lacksFunctions) await context.missing('redis-functions', text('redis.left.functions'));
+      if (left.length > 0 || lacksFunctions) await context.record('redis-in-part', true);
       await context.record('redis-skipped', skipped);
       // Those that do not fit are not compared, either.
       await context.record('redis-left', keysIn(left.filter(({ why }) => why !== 'large' && why !== 'database')));
@@ -186,6 +188,12 @@ function modulesWithMore({ manifest }: OpenSet, { keys, database }: RedisRestore
   if (keys !== undefined || database !== undefined) return [];
   const modules = manifest.redis!.shards.flatMap((shard) => Object.entries(shard.modules ?? {}));
   return [...new Set(modules.flatMap(([name, { hasMore }]) => (hasMore ? [name] : [])))].sort();
+}
+
+/** The server refused them to the scan that made the set. */
+function lacksAskedFunctions({ manifest }: OpenSet, { keys, database }: RedisRestore): boolean {
+  const isWhole = keys === undefined && database === undefined;
+  return isWhole && manifest.redis!.shards.some(({ functionsDenied }) => functionsDenied);
 }
 
 const keysIn = (left: readonly LeftKeys[]): number => left.reduce((sum, { keys }) => sum + keys, 0);

@@ -1,0 +1,164 @@
+// Writes the RDB files and AOFs of a user into a set. An RDB is kept byte for byte; an AOF with commands becomes the RDB that a server
+// makes of it. All files are checked before the first byte is written.
+
+import type { Clock } from '../../../../shared/clock.ts';
+import { appError } from '../../../kit/app-error.ts';
+import type { RedisAccess } from '../../../redis/redis-access.ts';
+import { damaged } from '../../set/errors.ts';
+import { FileWriter, type SetFormat } from '../../set/file-writer.ts';
+import type { RedisShardInSet } from '../../set/manifest.ts';
+import { readChunks, readPieces } from '../../set/read-file.ts';
+import { FREE_PACE } from '../../workers/pace.ts';
+import type { DumpedRedis } from '../copy/dump-redis.ts';
+import { type CopiedShard, dumpShard, figuresOfCopy } from '../copy/dump-shard.ts';
+import { MODULE_TYPE } from '../rdb/rdb-grammar.ts';
+import { RdbReader } from '../rdb/rdb-reader.ts';
+import type { RdbSummary } from '../rdb/rdb-summary.ts';
+import { valueDigest } from '../rdb/value-digest.ts';
+import type { FoundShard } from './find-shards.ts';
+import { loadAof } from './load-aof.ts';
+import { naming, type PartContent, plainBytesOf, readPart } from './read-part.ts';
+import { type KeySurvey, type SurveyedShard, surveyKeys } from './survey-keys.ts';
+
+export interface DatedShard extends FoundShard {
+  /** When its data was current. */
+  readonly takenMs: number;
+}
+
+export interface AdoptShardsOptions {
+  /** Called once, when the files have passed their checks. */
+  readonly openFormat: () => Promise<SetFormat>;
+  /** Runs `use` on an empty standalone server of this machine that allows DEBUG. */
+  readonly withServer: <Result>(use: (redis: RedisAccess) => Promise<Result>) => Promise<Result>;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  /** Every file is read twice. */
+  readonly onBytes: (bytes: number, path: string) => Promise<void>;
+}
+
+export interface AdoptedShards extends DumpedRedis {
+  readonly survey: KeySurvey;
+  /** Files whose RDB has no checksum. */
+  readonly unsealed: readonly string[];
+}
+
+export async function adoptShards(shards: readonly DatedShard[], options: AdoptShardsOptions): Promise<AdoptedShards> {
+  const contents: (readonly PartContent[])[] = [];
+  for (const shard of shards) contents.push(await checkShard(shard, options));
+  const format = await options.openFormat();
+  const copies: CopiedShard[] = [];
+  for (const [index, shard] of shards.entries()) {
+    const parts = contents[index]!;
+    const name = `redis/shard-${index + 1}.rdb`;
+    const rdb = parts.every(({ commands }) => commands.count === 0) ? parts[0]!.rdb : null;
+    const sized = { ...format, fileBytes: parts.reduce((sum, { plainBytes }) => sum + plainBytes, 0) };
+    copies.push(await (rdb ? copyRdb(shard, rdb, sized, name, options) : convertAof(shard, sized, name, options)));
+  }
+  await format.files.flush();
+  const written = copies.map((copy, index) => surveyed(shards[index]!.path, copy, format, options.signal));
+  const survey = await surveyKeys(written, options.clock.now());
+  const versions = copies.map(({ rdb }) => rdb.about['valkey-ver'] ?? rdb.about['redis-ver'] ?? '');
+  return {
+    redis: {
+      version: versions.toSorted((a, b) => b.localeCompare(a, 'en', { numeric: true }))[0]!,
+      mode: shards.length > 1 && survey.isDisjoint ? 'cluster' : 'standalone',
+      consistency: 'each-shard',
+      members: [],
+      shards: copies.map((copy, index) => inSet(shards[index]!, copy, index)),
+    },
+    files: copies.map(({ file }) => file),
+    survey,
+    unsealed: shards.filter((_, index) => contents[index]![0]!.rdb?.hasChecksum === false).map(({ path }) => path),
+  };
+}
+
+async function checkShard({ parts }: FoundShard, { signal, onBytes }: AdoptShardsOptions) {
+  const contents: PartContent[] = [];
+  for (const { path } of parts) {
+    const content = await readPart(path, signal, (bytes) => onBytes(bytes.length, path));
+    // The increments of an AOF may be empty, but an empty file by itself is what a failed copy leaves.
+    const isEmpty = content.plainBytes === 0 && (parts.length === 1 || /\.rdb(\.gz)?$/i.test(path));
+    if (isEmpty || (content.rdb !== null && contents.length > 0))
+      throw appError('bad_request', 'backup.no-redis-file', { path });
+    if (content.rdb?.hasChecksum === false) await naming(path, () => checkValues(path, signal));
+    contents.push(content);
+  }
+  return contents;
+}
+
+/** Without a checksum only the structure can show damage, and a server may crash on a damaged listpack that RESTORE gives it. */
+async function checkValues(path: string, signal: AbortSignal): Promise<void> {
+  const reader: RdbReader = new RdbReader({
+    onRest: () => undefined,
+    onKey(entry) {
+      if ('value' in entry && entry.type !== MODULE_TYPE) valueDigest(entry.type, entry.value, reader.version);
+    },
+  });
+  for await (const bytes of plainBytesOf(path, signal)) reader.push(bytes);
+  reader.end();
+}
+
+async function copyRdb(
+  { parts }: FoundShard,
+  checked: RdbSummary,
+  format: SetFormat,
+  name: string,
+  { signal, onBytes }: AdoptShardsOptions,
+): Promise<CopiedShard> {
+  const { path } = parts[0]!;
+  const file = await FileWriter.create(format, name);
+  try {
+    const rdb = await naming(path, async () => {
+      const reader = new RdbReader({ totalBytes: checked.bytes });
+      for await (const bytes of plainBytesOf(path, signal)) {
+        const own = bytes.subarray(0, checked.bytes - file.plainBytes);
+        reader.push(own);
+        await file.write(own);
+        await onBytes(bytes.length, path);
+      }
+      return reader.end();
+    });
+    return { file: await file.finish(), rdb, replicationId: null, replicationOffset: null };
+  } catch (error) {
+    await file.abandon();
+    throw error;
+  }
+}
+
+function convertAof(shard: FoundShard, format: SetFormat, path: string, options: AdoptShardsOptions) {
+  const { clock, signal } = options;
+  return options.withServer(async (redis): Promise<CopiedShard> => {
+    const [node] = Object.keys((await redis.read()).nodes) as [string];
+    await loadAof(shard, { redis, node, clock, signal, onBytes: (bytes) => options.onBytes(bytes, shard.path) });
+    const socket = redis.socketOptions(node);
+    const copy = await dumpShard({ socket, format, path, signal, pace: FREE_PACE, onBytes: () => undefined });
+    return { ...copy, replicationId: null, replicationOffset: null };
+  });
+}
+
+function surveyed(path: string, { file }: CopiedShard, { files, seal }: SetFormat, signal: AbortSignal): SurveyedShard {
+  return {
+    path,
+    async eachKey(onKey) {
+      const reader = new RdbReader({ onKey });
+      for await (const chunk of readChunks(readPieces(files, file.path, file.chunks!, 0), file, file.chunks!, seal)) {
+        signal.throwIfAborted();
+        if ('fault' in chunk) throw damaged('damage.in-file', { path: file.path, fault: chunk.fault });
+        reader.push(chunk.plain);
+      }
+      reader.end();
+    },
+  };
+}
+
+function inSet({ path, takenMs }: DatedShard, copy: CopiedShard, index: number): RedisShardInSet {
+  return {
+    primary: `shard-${index + 1}`,
+    ranges: [],
+    readFrom: { nodeId: '', role: 'primary', host: '', port: 0 },
+    adoptedFrom: path,
+    ...figuresOfCopy(copy),
+    startedMs: takenMs,
+    finishedMs: takenMs,
+  };
+}

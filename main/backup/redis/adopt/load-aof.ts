@@ -1,0 +1,135 @@
+// Has a scratch server load a copy of an AOF, so that its commands mean exactly what Redis makes of them. The server loads a file rather
+// than being sent the commands, because no key expires while it loads: a key that a later command keeps alive is not lost.
+
+import { open, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Clock } from '../../../../shared/clock.ts';
+import { AppError } from '../../../../shared/errors.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { parseCommandInfo } from '../../../redis/guard.ts';
+import { fieldsBeginning, numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
+import type { RedisAccess } from '../../../redis/redis-access.ts';
+import { encodeCommand, ErrorReply } from '../../../redis/wire/resp.ts';
+import { storeError } from '../../set/errors.ts';
+import { isOfValkey } from '../rdb/rdb-grammar.ts';
+import { formOf } from '../restore/target.ts';
+import type { FoundShard } from './find-shards.ts';
+import { type PartContent, readPart } from './read-part.ts';
+
+export interface LoadAofOptions {
+  /** An empty standalone server on this machine that allows DEBUG. */
+  readonly redis: RedisAccess;
+  readonly node: string;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  readonly onBytes: (bytes: number) => Promise<void>;
+}
+
+/** What servers write to an AOF beside commands with the flag `write`. Of XGROUP only the subcommands have it. */
+const OTHER_COMMANDS = new Set([
+  'XGROUP',
+  'SELECT',
+  'MULTI',
+  'EXEC',
+  'FUNCTION',
+  'SCRIPT',
+  'PFCOUNT',
+  'PUBLISH',
+  'SPUBLISH',
+]);
+/** The last version of the RDB that both Redis and Valkey read. */
+const LAST_COMMON_VERSION = 11;
+/** A server starts each file in database 0. */
+const SELECT_FIRST = encodeCommand(['SELECT', '0']);
+const POLL_MS = 200;
+/** A server that loads answers INFO between commands, so only a very slow command keeps it silent. */
+const SILENCE_MS = 10 * 60_000;
+const LONGEST_LOAD_MS = 24 * 3_600_000;
+
+/** Resolves once the server holds the data. Throws `unsupported`, `damaged`, `limited`. */
+export async function loadAof(shard: FoundShard, options: LoadAofOptions): Promise<void> {
+  const { redis, node } = options;
+  const [, folder] = (await redis.command(node, ['CONFIG', 'GET', 'dir'])) as string[];
+  const copy = join(folder!, 'appendonly.aof');
+  const contents = await joinParts(shard, copy, options);
+  const form = formOf(parseInfo(String(await redis.command(node, ['INFO', 'server']))))!;
+  const values = { path: shard.path, server: form.name };
+  const version = contents[0]!.rdb?.version ?? 0;
+  const isOtherKind = version > LAST_COMMON_VERSION && isOfValkey(version) !== isOfValkey(form.rdbVersion);
+  if (version > form.rdbVersion || isOtherKind)
+    throw appError('unsupported', 'backup.aof-needs-other-server', { ...values, what: `RDB ${version}` });
+  const names = new Set(contents.flatMap(({ commands }) => [...commands.names]));
+  await requireDataCommands([...names], values, options);
+  await redis.command(node, ['CONFIG', 'SET', 'aof-load-truncated', 'no']);
+  await redis.command(node, ['DEBUG', 'SET-ACTIVE-EXPIRE', '0']); // `redisTimes=shift` can bring expired keys back
+  await redis.command(node, ['CONFIG', 'RESETSTAT']);
+  const isLoaded = await load(options).catch((error: unknown) => {
+    // A server exits on what it cannot load.
+    if (error instanceof AppError && error.code === 'unreachable') return false;
+    throw error;
+  });
+  if (!isLoaded) throw appError('unsupported', 'backup.aof-not-loaded', values);
+  // A server goes on after a command that fails, as one of a newer version may.
+  const stats = parseInfo(String(await redis.command(node, ['INFO', 'commandstats'])));
+  const errors = parseInfo(String(await redis.command(node, ['INFO', 'errorstats'])));
+  const failed = fieldsBeginning(stats, 'cmdstat_').filter(([, stat]) => /failed_calls=[1-9]/.test(stat));
+  if (failed.length > 0 || fieldsBeginning(errors, 'errorstat_').length > 0)
+    throw appError('unsupported', 'backup.aof-not-loaded', values);
+  await rm(copy, { force: true });
+}
+
+/** Every version loads a single file, and the parts of an AOF are valid one after the other. */
+async function joinParts({ parts }: FoundShard, copy: string, { signal, onBytes }: LoadAofOptions) {
+  const failInCopy = (error: unknown): never => {
+    throw storeError(error, copy);
+  };
+  const file = await open(copy, 'wx', 0o600).catch(failInCopy);
+  try {
+    const contents: PartContent[] = [];
+    for (const { path } of parts) {
+      const write = async (bytes: Buffer): Promise<void> => {
+        await file.writeFile(bytes).catch(failInCopy);
+        await onBytes(bytes.length);
+      };
+      contents.push(await readPart(path, signal, write));
+      await file.writeFile(SELECT_FIRST).catch(failInCopy);
+    }
+    return contents;
+  } finally {
+    await file.close();
+  }
+}
+
+/** A server runs whatever an AOF says, without any access control. So the file may change keys, but not reach a disk or another host. */
+async function requireDataCommands(
+  names: readonly string[],
+  values: { readonly path: string; readonly server: string },
+  { redis, node }: LoadAofOptions,
+): Promise<void> {
+  const infos = await redis.commandBuffer(node, ['COMMAND', 'INFO', ...names]);
+  for (const [index, command] of names.entries()) {
+    const flags = parseCommandInfo(Array.isArray(infos) ? infos[index] : undefined)?.flags;
+    if (flags === undefined)
+      throw appError('unsupported', 'backup.aof-needs-other-server', { ...values, what: command });
+    const writesKeys = flags.has('write') && !flags.has('admin') && command !== 'MIGRATE';
+    if (!writesKeys && !OTHER_COMMANDS.has(command))
+      throw appError('unsupported', 'backup.aof-command-refused', { path: values.path, command });
+  }
+}
+
+/** A server ignores maxmemory while it loads, so its memory is watched from here. */
+async function load({ redis, node, clock, signal }: LoadAofOptions): Promise<boolean> {
+  const pipe = await redis.openPipe(node, { silenceMs: LONGEST_LOAD_MS });
+  try {
+    const loading = pipe.exchange(encodeCommand(['DEBUG', 'LOADAOF']), 1);
+    for (;;) {
+      const replies = await Promise.race([loading, clock.sleep(POLL_MS, signal)]);
+      if (replies) return !(replies[0] instanceof ErrorReply);
+      const info = parseInfo(String(await redis.command(node, ['INFO', 'memory'], { signal, timeoutMs: SILENCE_MS })));
+      const limit = numberOf(info, 'maxmemory') || Infinity;
+      if ((numberOf(info, 'used_memory') ?? 0) > limit) throw appError('limited', 'backup.aof-too-large', { limit });
+    }
+  } finally {
+    pipe.close();
+  }
+}

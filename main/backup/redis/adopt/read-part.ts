@@ -1,0 +1,120 @@
+// Reads one file of a user: an RDB, the commands of an AOF, or an RDB followed by commands. It may be packed with gzip. The content
+// decides what it is, not the name.
+
+import { Readable } from 'node:stream';
+import { createGunzip } from 'node:zlib';
+import { AppError } from '../../../../shared/errors.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { streamPlain } from '../../../kit/files/plain-file.ts';
+import { reasonOf } from '../../set/errors.ts';
+import { RdbReader } from '../rdb/rdb-reader.ts';
+import type { RdbSummary } from '../rdb/rdb-summary.ts';
+import { AofCommands } from './aof-commands.ts';
+import { failOn } from './find-shards.ts';
+
+export interface PartContent {
+  readonly rdb: RdbSummary | null;
+  readonly commands: Pick<AofCommands, 'count' | 'names'>;
+  /** Unpacked. */
+  readonly plainBytes: number;
+}
+
+const GZIP_MAGIC = Buffer.of(0x1f, 0x8b);
+const UNPACKED_BYTES = 256 * 1024;
+/** `redis-cli --rdb -` cannot remove the mark that ends a transfer from its output. */
+const TRANSFER_MARK = /^[0-9a-f]{40}$/;
+const MARK_BYTES = 40;
+
+export async function* plainBytesOf(path: string, signal: AbortSignal): AsyncGenerator<Buffer> {
+  const stored = (): AsyncGenerator<Buffer> => streamPlain(path, { signal, mayBeLink: true });
+  let isPacked = false;
+  for await (const first of stored()) {
+    isPacked = first.subarray(0, GZIP_MAGIC.length).equals(GZIP_MAGIC);
+    break;
+  }
+  if (!isPacked) return yield* stored();
+  const source = Readable.from(stored(), { objectMode: false });
+  const gunzip = createGunzip({ chunkSize: UNPACKED_BYTES });
+  source.on('error', (error) => gunzip.destroy(error));
+  gunzip.on('close', () => source.destroy());
+  yield* source.pipe(gunzip) as AsyncIterable<Buffer>;
+}
+
+/** Names the file in what goes wrong while it is read. */
+export async function naming<Result>(path: string, read: () => Promise<Result>): Promise<Result> {
+  try {
+    return await read();
+  } catch (error) {
+    const code = String((error as NodeJS.ErrnoException).code);
+    if (code === 'damaged' || code.startsWith('Z_'))
+      throw appError('damaged', 'backup.redis-file-damaged', { path, what: reasonOf(error) }, { cause: error });
+    if (error instanceof AppError || !code.startsWith('E')) throw error;
+    return failOn(path)(error);
+  }
+}
+
+/** Checks all of a file. `onBytes` gets its plain bytes in order. Throws `damaged`, `unsupported`, `bad_request`. */
+export function readPart(
+  path: string,
+  signal: AbortSignal,
+  onBytes: (bytes: Buffer) => Promise<void>,
+): Promise<PartContent> {
+  return naming(path, async () => {
+    const commands = new AofCommands();
+    const rest = new BehindRdb(commands);
+    let reader: RdbReader | null = null;
+    let plainBytes = 0;
+    for await (const bytes of plainBytesOf(path, signal)) {
+      if (plainBytes === 0 && isRdb(path, bytes)) reader = new RdbReader({ onRest: (more) => rest.push(more) });
+      plainBytes += bytes.length;
+      (reader ?? commands).push(bytes);
+      await onBytes(bytes);
+    }
+    const rdb = reader?.end() ?? null;
+    rest.end();
+    commands.end();
+    return { rdb, commands, plainBytes };
+  });
+}
+
+/** What follows an RDB is commands, unless it is the mark of a transfer and nothing else. */
+class BehindRdb {
+  readonly #commands: AofCommands;
+  /** Null once there is more than a mark. */
+  #held: Buffer | null = Buffer.alloc(0);
+
+  constructor(commands: AofCommands) {
+    this.#commands = commands;
+  }
+
+  push(bytes: Buffer): void {
+    if (this.#held === null) return this.#commands.push(bytes);
+    this.#held = Buffer.concat([this.#held, bytes]);
+    if (this.#held.length > MARK_BYTES) this.end();
+  }
+
+  end(): void {
+    if (this.#held !== null && !TRANSFER_MARK.test(this.#held.toString('latin1'))) this.#commands.push(this.#held);
+    this.#held = null;
+  }
+}
+
+/** What the server wrote about itself at the start of an RDB; empty for a file of commands. */
+export function readAbout(path: string, signal: AbortSignal): Promise<RdbSummary['about']> {
+  return naming(path, async () => {
+    const reader = new RdbReader({ onRest: () => undefined });
+    for await (const bytes of plainBytesOf(path, signal)) {
+      if (isRdb(path, bytes)) reader.push(bytes);
+      break;
+    }
+    return reader.about;
+  });
+}
+
+/** False for commands. Throws `bad_request` for anything else. */
+function isRdb(path: string, first: Buffer): boolean {
+  const start = first.toString('latin1', 0, 6);
+  if (/^(REDIS|VALKEY)/.test(start)) return true;
+  if (/^(\*\d|#TS:)/.test(start)) return false;
+  throw appError('bad_request', 'backup.no-redis-file', { path });
+}
