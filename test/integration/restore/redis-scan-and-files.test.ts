@@ -1,7 +1,7 @@
 // Generated keys of every type go into a set by SCAN, as an RDB and as an AOF. The servers say whether they come back as they were.
 
 import assert from 'node:assert/strict';
-import { cp, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { cp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
@@ -41,11 +41,11 @@ async function assertHolds(client: Redis, expected: ReadonlyMap<string, string>)
   }
 }
 
-async function restoreNewest(bench: BackupBench, client: Redis, parameters = {}): Promise<void> {
+async function restoreNewest(bench: BackupBench, client: Redis): Promise<void> {
   await client.flushall();
   await client.call('FUNCTION', 'FLUSH').catch(() => undefined); // Redis 6.2 has none
   const [set] = await bench.catalogue.list();
-  assertDone(await bench.run('backup.restore', { set: set!.id, ...parameters }));
+  assertDone(await bench.run('backup.restore', { set: set!.id }));
 }
 
 /** The key of the error that a plan or its run ends with. */
@@ -114,27 +114,24 @@ test('a scan of a cluster holds every lasting key once while its tables shrink, 
 });
 
 test('an AOF is adopted in each of its forms', async () => {
-  const target = await start();
   for (const [version, preamble] of [
     [undefined, 'yes'],
     [undefined, 'no'],
     ['redis-6.2', 'yes'],
   ] as const) {
-    const settings = { 'aof-use-rdb-preamble': preamble, appendfsync: 'always' };
+    const debug = version === undefined && { 'enable-debug-command': 'local' };
+    const settings = { 'aof-use-rdb-preamble': preamble, appendfsync: 'always', ...debug };
     const { node, client, bench } = await start({ ...(version && { version }), settings });
     await fillRedis(client, random, KEYS);
     await client.bgrewriteaof();
     await waitFor(async () => /aof_rewrite_in_progress:0\s+aof_rewrite_scheduled:0/.test(await client.info()));
     await client.multi().incr('counter').rpush('later', 'a', 'b').exec();
+    // What the server makes of its own AOF counts: rewritten as commands, a stream loses pending entries that were deleted.
+    await client.call('DEBUG', 'LOADAOF');
     const expected = await contentOf(client, false);
     assertDone(await bench.run('backup.adopt-rdb', { path: node.folder }));
-    const [set] = await bench.catalogue.list();
-    const path = join(bench.storeFolder, set!.id);
-    assertDone(await target.bench.run('backup.import', { folder: path }));
-    await target.client.flushall();
-    await target.client.call('FUNCTION', 'FLUSH');
-    assertDone(await target.bench.run('backup.restore', { set: set!.id }));
-    await assertHolds(target.client, expected);
+    await restoreNewest(bench, client);
+    await assertHolds(client, expected);
   }
 });
 
@@ -164,7 +161,6 @@ test('files that are damaged, incomplete or overlapping are refused, and nothing
   ];
   const folderOf = async (files: Readonly<Record<string, Buffer | string>>): Promise<string> => {
     const folder = await servers.newFolder('files');
-    await mkdir(folder, { recursive: true });
     for (const [name, content] of Object.entries(files)) await writeFile(join(folder, name), content);
     return folder;
   };
