@@ -8,18 +8,20 @@ import { respelled } from './set/case-twins.ts';
 import { damaged, storeError } from './set/errors.ts';
 import type { OpenSet } from './set/open-set.ts';
 import { readFile } from './set/read-file.ts';
-import type { Manifest, RedisShardInSet } from './set/manifest.ts';
+import type { Manifest, MongoCollectionInSet, RedisShardInSet } from './set/manifest.ts';
 import { storedName } from './mongo/collections/list-collections.ts';
 import { dataFile, metadataFile, MONGO_FOLDER } from './mongo/collections/names.ts';
+import { oplogForTools } from './mongo/oplog/oplog-for-tools.ts';
+import { readDocuments } from './mongo/restore/load-collection.ts';
 import { readSettingsOf } from './redis/copy/server-settings.ts';
 import { sizeOnDisk, writeDurably } from './set/files.ts';
 import { appError } from '../kit/app-error.ts';
 
-/** A file to write, and the file of the set it comes from. */
+/** A file to write, and where in the set its bytes come from. */
 export interface UnpackedFile {
   readonly path: string;
-  readonly from: string;
-  /** Null if an older set does not tell before it is unpacked. */
+  read(set: OpenSet): AsyncIterable<Buffer>;
+  /** Null if the set does not tell before it is unpacked. */
   readonly sizeBytes: number | null;
 }
 
@@ -37,12 +39,20 @@ export function filesToUnpack(manifest: Manifest): readonly UnpackedFile[] {
   const sizes = new Map(manifest.files.map(({ path, chunks }) => [path, chunks?.plainBytes ?? null]));
   const one = (path: string, from: string): UnpackedFile => ({
     path: inside(path),
-    from,
+    read: (set) => readFile(set, from),
     sizeBytes: sizes.get(from) ?? null,
   });
+  const documentsOf = (collection: MongoCollectionInSet): UnpackedFile => ({
+    path: inside(dataFile(collection.database, storedName(collection))),
+    read: (set) => readDocuments(set, collection),
+    sizeBytes: collection.sizeBytes,
+  });
+  // Also where it is empty, so that the same command restores every set that is one point in time.
+  const hasOplog = mongo?.oplog !== undefined || (mongo?.consistency === 'point-in-time' && !mongo.dump);
   return [
+    ...(hasOplog ? [{ path: `${MONGO_FOLDER}/oplog.bson`, read: oplogForTools, sizeBytes: null }] : []),
     ...(mongo?.collections ?? []).flatMap((each) => [
-      ...(each.dataFile === null ? [] : [one(dataFile(each.database, storedName(each)), each.dataFile)]),
+      ...(each.type === 'view' ? [] : [documentsOf(each)]),
       one(metadataFile(each.database, each.name), each.metadataFile),
     ]),
     ...(mongo?.dump?.oplog ? [one(`${MONGO_FOLDER}/oplog.bson`, mongo.dump.oplog.file)] : []),
@@ -53,9 +63,9 @@ export function filesToUnpack(manifest: Manifest): readonly UnpackedFile[] {
 /** `folder` exists and is empty. Resolves when everything is on disk. Throws `damaged` and names the damaged chunk. */
 export async function unpackSet(set: OpenSet, { folder, signal, onBytes }: UnpackOptions): Promise<void> {
   const writeTo = (path: string, fill: Fill): Promise<void> => write(join(folder, path), signal, fill);
-  for (const { path, from } of filesToUnpack(set.manifest)) {
+  for (const { path, read } of filesToUnpack(set.manifest)) {
     await writeTo(path, async (append) => {
-      for await (const bytes of readFile(set, from)) {
+      for await (const bytes of read(set)) {
         signal.throwIfAborted();
         await append(bytes);
         onBytes(bytes.length, path);

@@ -3,8 +3,9 @@
 import { AppError } from '../../shared/errors.ts';
 import { openSet, type OpenSet } from './set/open-set.ts';
 import type { BackupKeys } from './keys/backup-keys.ts';
+import { dataFilesOf } from './mongo/collections/data-files.ts';
 import { hashKindOf } from './mongo/bson/content-hash.ts';
-import { MANIFEST_FILE, MongoCollectionInSet, type Manifest, type SetFile } from './set/manifest.ts';
+import { MANIFEST_FILE, type DocumentsInFile, type Manifest, type SetFile } from './set/manifest.ts';
 import { VERIFICATION_FILE } from './set/verification.ts';
 import type { CheckedFile, Content } from './workers/tasks.ts';
 import { checkFile } from './workers/check-file.ts';
@@ -58,6 +59,7 @@ export async function verifySet(options: VerifyOptions): Promise<Verified> {
   const totalBytes = sumOf(files);
   const sizes = await source.sizes();
   const faults: FileFault[] = [...missingFromManifest(manifest), ...(only ? [] : extraFiles(sizes, manifest))];
+  const contents = new Map(documentFilesOf(manifest).map((each) => [each.file, each]));
   const pool = new WorkerPool();
   const stop = (): void => void pool.close();
   signal.addEventListener('abort', stop, { once: true });
@@ -73,7 +75,7 @@ export async function verifySet(options: VerifyOptions): Promise<Verified> {
         foundBytes: sizes.get(path) ?? 0,
         seal,
         content,
-        hash: hashKindOf(contentHashOf(file, manifest) ?? ''),
+        hash: hashKindOf((contents.get(path) ?? oplogIn(file, manifest))?.contentHash ?? ''),
       } as const;
       const onBytes = (bytes: number): void => {
         signal.throwIfAborted();
@@ -81,7 +83,7 @@ export async function verifySet(options: VerifyOptions): Promise<Verified> {
         onProgress?.({ doneBytes: Math.min(doneBytes, totalBytes), totalBytes, file: path });
       };
       const checked = await checkFile(source, task, onBytes, pool);
-      faults.push(...faultsOf(file, checked, manifest));
+      faults.push(...faultsOf(file, checked, manifest, contents.get(path)));
     };
     await unlessAborted(signal, forEachFile(files, pool.size, check)); // a file system that is gone never answers
     signal.throwIfAborted();
@@ -102,20 +104,24 @@ function contentOf(path: string): Content {
 
 const oplogIn = ({ path }: SetFile, { oplog, mongo }: Manifest) =>
   [oplog, mongo?.dump?.oplog].find((each) => each?.file === path);
-const collectionIn = ({ path }: SetFile, { mongo }: Manifest) =>
-  mongo?.collections.find(({ dataFile }) => dataFile === path);
-const contentHashOf = (file: SetFile, manifest: Manifest): string | undefined =>
-  (collectionIn(file, manifest) ?? oplogIn(file, manifest))?.contentHash;
+
+function documentFilesOf({ mongo }: Pick<Manifest, 'mongo'>): readonly DocumentsInFile[] {
+  return [...(mongo?.collections ?? []).flatMap(dataFilesOf), ...(mongo?.oplog?.parts ?? [])];
+}
 
 /** Compares the content of a file with what the manifest says of it. */
-function faultsOf(checked: SetFile, { fault, bson, rdb }: CheckedFile, manifest: Manifest): FileFault[] {
+function faultsOf(
+  checked: SetFile,
+  { fault, bson, rdb }: CheckedFile,
+  manifest: Manifest,
+  documents?: DocumentsInFile,
+): FileFault[] {
   const { path } = checked;
-  const collection = collectionIn(checked, manifest);
   const shard = manifest.redis?.shards.find(({ file }) => file === path);
   const oplog = oplogIn(checked, manifest);
   const reasons = [
     fault,
-    bson && collection && otherDocuments(bson, collection),
+    bson && documents && otherDocuments(bson, documents),
     bson && oplog && bson.contentHash !== oplog.contentHash && errorPart('damage.other-entries'),
     rdb && shard && rdb.keys !== shard.keys && otherCount(rdb.keys, shard.keys, 'keys'),
   ];
@@ -124,7 +130,7 @@ function faultsOf(checked: SetFile, { fault, bson, rdb }: CheckedFile, manifest:
     .map((reason) => faultIn(path, reason));
 }
 
-function otherDocuments(found: NonNullable<CheckedFile['bson']>, written: MongoCollectionInSet): Wording | null {
+function otherDocuments(found: NonNullable<CheckedFile['bson']>, written: DocumentsInFile): Wording | null {
   if (found.documents !== written.documents) return otherCount(found.documents, written.documents, 'documents');
   if (found.bytes !== written.sizeBytes)
     return errorPart('damage.other-size', { found: found.bytes, written: written.sizeBytes });
@@ -145,7 +151,8 @@ export function faultIn(file: string, said: Wording): FileFault {
 function missingFromManifest({ mongo, redis, oplog, files }: Manifest): FileFault[] {
   const listed = new Set<string | null | undefined>([null, undefined, ...files.map(({ path }) => path)]);
   const named = [
-    ...(mongo?.collections ?? []).flatMap(({ dataFile, metadataFile }) => [metadataFile, dataFile]),
+    ...(mongo?.collections ?? []).map(({ metadataFile }) => metadataFile),
+    ...documentFilesOf({ mongo }).map(({ file }) => file),
     ...(redis?.shards ?? []).flatMap(({ file, settingsFile }) => [file, settingsFile]),
     ...[oplog?.file, mongo?.dump?.oplog?.file],
   ];

@@ -27,8 +27,9 @@ export function isBrokenOff(error: unknown): boolean {
   return isElection(error) || (error instanceof MongoServerError && CURSOR_CODES.has(Number(error.code)));
 }
 
-export function pauseBeforeNextTry(signal?: AbortSignal): Promise<void> {
-  return sleep(PAUSE_MS, undefined, signal ? { signal } : {});
+/** `tries`: how often it was tried, for a state that mostly comes within milliseconds. The pause grows with it. */
+export function pauseBeforeNextTry(signal?: AbortSignal, tries = Infinity): Promise<void> {
+  return sleep(Math.min(2 ** tries, PAUSE_MS), undefined, signal ? { signal } : {});
 }
 
 /** Repeats work that only reads while it is broken off. */

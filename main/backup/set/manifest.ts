@@ -60,6 +60,34 @@ export const SetFile = StoredFile.extend({ chunks: FileChunks.optional() }).refi
 );
 export type SetFile = z.infer<typeof SetFile>;
 
+/** A file of BSON documents, with what it must hold. */
+export const DocumentsInFile = z.strictObject({
+  file: SetPath,
+  documents: Count,
+  sizeBytes: Count,
+  contentHash: z.string(),
+});
+export type DocumentsInFile = z.infer<typeof DocumentsInFile>;
+
+/** The source's own count of a collection at a cluster time. */
+export const ServerCount = z.strictObject({ clusterTime: MomentText, documents: Count });
+export type ServerCount = z.infer<typeof ServerCount>;
+
+/** Tells which writes of the set's oplog the files of a collection lack. */
+export const CollectionReplay = z.strictObject({
+  /** In hex. The oplog names the collection by it, whatever it was called at the time. */
+  uuid: z.string(),
+  /**
+   * Ranges of _id in their order, each up to the next. `from` is the BSON document `{_id}` in base64, and null for the first. The files hold
+   * every write to a range up to its `clusterTime`.
+   */
+  ranges: z.array(z.strictObject({ from: z.base64().nullable(), clusterTime: MomentText })).min(1),
+  /** False if the files may hold later writes, too. */
+  isExact: z.boolean(),
+  counted: ServerCount.nullable(),
+});
+export type CollectionReplay = z.infer<typeof CollectionReplay>;
+
 export const MongoCollectionInSet = z.strictObject({
   database: z.string(),
   name: z.string(),
@@ -73,9 +101,13 @@ export const MongoCollectionInSet = z.strictObject({
   /** `snapshot`: the collection as it was at one moment (`clusterTime`). `majority`, `local`: it was read while writes went on. */
   readConcern: z.enum(['snapshot', 'majority', 'local']),
   clusterTime: z.string().nullable(),
-  /** Null for views. */
+  /** Null for views, and if it has `segments`. */
   dataFile: SetPath.nullable(),
+  /** The files of a collection that was read in parts. The figures above are their sums. */
+  segments: z.array(DocumentsInFile).optional(),
   metadataFile: SetPath,
+  /** Present if the set's oplog holds writes to it. */
+  replay: CollectionReplay.optional(),
 });
 export type MongoCollectionInSet = z.infer<typeof MongoCollectionInSet>;
 
@@ -126,8 +158,8 @@ export const MongoInSet = z.strictObject({
   replicaSet: z.string(),
   members: z.array(z.strictObject({ key: z.string(), host: z.string(), port: Count, state: z.string() })),
   /**
-   * What the set promises. `point-in-time`: all collections are as they were at `clusterTime`, except capped ones. `each-collection`: each
-   * collection is consistent by itself.
+   * What the set promises. `point-in-time`: a restore gives all collections as they were at `clusterTime`, except those
+   * in `apart`. `each-collection`: they are of different times.
    */
   consistency: z.enum(['point-in-time', 'each-collection']),
   /** The moment as `seconds.increment`. Null in older sets, and if the server keeps no history. */
@@ -137,6 +169,12 @@ export const MongoInSet = z.strictObject({
    * after. Absent in older sets, and if there was no primary.
    */
   asOf: Between.optional(),
+  /** The writes that were made during the copy. Absent if the files of the collections alone are as of `clusterTime`. */
+  oplog: z.strictObject({ after: MomentText, parts: z.array(DocumentsInFile) }).optional(),
+  /** Why the set is not one point in time of the whole deployment. */
+  inconsistency: z.enum(['standalone', 'no-oplog-access', 'oplog-outrun', 'shard']).optional(),
+  /** The replica set is one shard of a sharded cluster. */
+  shard: z.literal(true).optional(),
   /** Collections that are not from that moment. */
   apart: z.array(MongoApart).default([]),
   /**

@@ -16,6 +16,7 @@ import {
   MongoApart,
   MongoCollectionInSet,
   RedisInSet,
+  ServerCount,
   SetFile,
 } from '../set/manifest.ts';
 import { deriveKey, openText, sealText, type SetSeal } from '../set/seal.ts';
@@ -36,6 +37,9 @@ const Begin = z.strictObject({
 });
 export type Begin = z.infer<typeof Begin>;
 
+/** `file` is null if there were no documents. */
+const inFile = { file: SetFile.nullable(), documents: Count, sizeBytes: Count, contentHash: z.string() };
+
 /** What a kind of line contains; encrypted if the set is. */
 const CONTENTS = {
   /** How the set was asked for. */
@@ -47,7 +51,7 @@ const CONTENTS = {
   }),
   /** MongoDB begins, or begins anew: earlier lines of collections no longer count. `found`: one BSON document each, in base64. */
   moment: z.strictObject({
-    clusterTime: z.string(),
+    clusterTime: z.string().nullable(),
     /** By the clock of the machine that took it; null if nobody can say. */
     asOf: Between.nullable(),
     databases: z.array(z.string()),
@@ -56,11 +60,31 @@ const CONTENTS = {
     accounts: z.array(z.base64()).nullable(),
     unsettled: z.array(z.string()),
   }),
-  collection: z.strictObject({
-    namespace: z.string(),
-    /** Null if a client dropped it before it could be read. */
-    written: z.strictObject({ collection: MongoCollectionInSet, files: z.array(SetFile) }).nullable(),
-    apart: MongoApart.nullable(),
+  /** The bounds between the ranges in which a collection is read. `key` is its UUID, or else its namespace. */
+  ranges: z.strictObject({ key: z.string(), bounds: z.array(z.base64()) }),
+  segment: z.strictObject({
+    key: z.string(),
+    from: z.base64().nullable(),
+    to: z.base64().nullable(),
+    readConcern: MongoCollectionInSet.shape.readConcern,
+    clusterTime: z.string().nullable(),
+    ...inFile,
+  }),
+  /** All its segments are written. The second form is that of older versions, which had no segments. */
+  collection: z.union([
+    z.strictObject({ key: z.string(), counted: ServerCount.nullable() }),
+    z.strictObject({
+      namespace: z.string(),
+      written: z.strictObject({ collection: MongoCollectionInSet, files: z.array(SetFile) }).nullable(),
+      apart: MongoApart.nullable(),
+    }),
+  ]),
+  oplog: z.strictObject({
+    after: z.string(),
+    upTo: z.string(),
+    ...inFile,
+    created: z.array(z.string()),
+    written: z.array(z.string()),
   }),
   stopped: z.strictObject({ message: z.string(), hint: z.string().nullable() }),
 };
@@ -73,6 +97,9 @@ const Line = z.discriminatedUnion('kind', [
   z.strictObject({ ...line, kind: z.literal('redis'), shards: Count, keys: Count }),
   z.strictObject({ ...line, kind: z.literal('moment'), collections: Count }),
   z.strictObject({ ...line, kind: z.literal('collection'), documents: Count }),
+  z.strictObject({ ...line, kind: z.literal('ranges') }),
+  z.strictObject({ ...line, kind: z.literal('segment') }),
+  z.strictObject({ ...line, kind: z.literal('oplog') }),
   z.strictObject({ ...line, kind: z.literal('stopped'), code: z.enum(ERROR_CODES) }),
 ]);
 export type Line = z.infer<typeof Line>;
@@ -223,7 +250,9 @@ export async function describeUnfinished(name: string, folder: string): Promise<
   const last = <Each extends Kind>(kind: Each) => lines.findLast((line): line is Of<Each> => line.kind === kind);
   const redis = last('redis');
   const moment = last('moment');
-  const collections = lines.slice(moment ? lines.indexOf(moment) : 0).filter((line) => line.kind === 'collection');
+  const since = lines.slice(moment ? lines.indexOf(moment) : 0);
+  const collections = since.filter((line) => line.kind === 'collection');
+  const hasDocuments = collections.length > 0 || since.some(({ kind }) => kind === 'segment');
   const asked = last('asked');
   const end = lines.at(-1);
   const documents = collections.reduce((sum, each) => sum + each.documents, 0);
@@ -234,10 +263,12 @@ export async function describeUnfinished(name: string, folder: string): Promise<
     profileId: begin.profileId,
     holds: {
       redis: redis ? { shards: redis.shards, keys: redis.keys } : null,
-      mongo: moment ? { collections: collections.length, of: moment.collections, documents } : null,
+      mongo: moment
+        ? { collections: Math.min(collections.length, moment.collections), of: moment.collections, documents }
+        : null,
     },
     stopped: isStopped ? { atMs: end.atMs, code: end.code, message, runId: asked.runId } : null,
-    isNoted: asked !== undefined && (redis !== undefined || collections.length > 0),
+    isNoted: asked !== undefined && (redis !== undefined || hasDocuments),
   };
 }
 

@@ -20,12 +20,17 @@ import {
 
 export interface KeptParts {
   readonly redis: DumpedRedis | null;
-  /** Finished collections of one moment. */
-  readonly mongo: {
-    readonly begunMs: number;
-    readonly moment: Contents['moment'];
-    readonly collections: readonly Contents['collection'][];
-  } | null;
+  readonly mongo: KeptMongo | null;
+}
+
+/** The lines of MongoDB since its copy began. */
+export interface KeptMongo {
+  readonly begunMs: number;
+  readonly moment: Contents['moment'];
+  readonly ranges: readonly Contents['ranges'][];
+  readonly segments: readonly Contents['segment'][];
+  readonly collections: readonly Contents['collection'][];
+  readonly oplog: readonly Contents['oplog'][];
 }
 
 export interface TakeOver {
@@ -54,7 +59,7 @@ export async function takeOver(options: TakeOver): Promise<{ kept: KeptParts; wr
 export function openLines(read: UnfinishedLines, seal: SetSeal | null): readonly Opened[] {
   const lastMoment = read.lines.findLastIndex(({ kind }) => kind === 'moment');
   return read.lines.flatMap((line, index) => {
-    const isVoid = index < lastMoment && (line.kind === 'moment' || line.kind === 'collection');
+    const isVoid = index < lastMoment && line.kind !== 'redis';
     if (isVoid || line.kind === 'asked' || line.kind === 'stopped') return [];
     return [{ line, content: openLine({ begin: read.begin, line, index }, seal) }];
   });
@@ -66,9 +71,10 @@ async function intactOf(named: readonly SetFile[], { files, isOwn, signal }: Tak
   return new Set(named.filter(({ path, sizeBytes }) => sizes.get(path) === sizeBytes).map(({ path }) => path));
 }
 
-function filesOf({ line: { kind }, content }: Opened): readonly SetFile[] {
-  if (kind === 'redis') return (content as Contents['redis']).files;
-  return kind === 'collection' ? ((content as Contents['collection']).written?.files ?? []) : [];
+function filesOf({ content }: Opened): readonly SetFile[] {
+  if ('files' in content) return content.files;
+  if ('file' in content) return content.file ? [content.file] : [];
+  return 'namespace' in content ? (content.written?.files ?? []) : [];
 }
 
 async function removeOthers(files: SetFiles, lines: readonly Opened[]): Promise<void> {
@@ -82,8 +88,14 @@ export function keptParts(lines: readonly Opened[]): KeptParts {
     lines.filter(({ line }) => line.kind === kind).map(({ content }) => content as Contents[Each]);
   const begun = lines.find(({ line }) => line.kind === 'moment');
   const [moment] = contents('moment');
-  return {
-    redis: contents('redis').at(-1) ?? null,
-    mongo: begun && moment ? { begunMs: begun.line.atMs, moment, collections: contents('collection') } : null,
-  };
+  const mongo = begun &&
+    moment && {
+      begunMs: begun.line.atMs,
+      moment,
+      ranges: contents('ranges'),
+      segments: contents('segment'),
+      collections: contents('collection'),
+      oplog: contents('oplog'),
+    };
+  return { redis: contents('redis').at(-1) ?? null, mongo: mongo ?? null };
 }

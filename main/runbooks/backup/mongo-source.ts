@@ -5,7 +5,7 @@ import { LAG_GRAVE_MS } from '../../../shared/readings/reading.ts';
 import { formatAddress } from '../../../shared/address.ts';
 import { AppError } from '../../../shared/errors.ts';
 import { mongoFigure, type MongoMember } from '../../../shared/model/mongo.ts';
-import type { DumpSource } from '../../backup/mongo/copy/read-collection.ts';
+import type { DumpSource } from '../../backup/mongo/copy/snapshots.ts';
 import type { MongoAccess, MongoReading } from '../../mongo/mongo-access.ts';
 import { withMongoErrors } from '../mongo/primary.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';

@@ -77,17 +77,20 @@ export function needsOfExpiry(databases: readonly string[]): readonly Need[] {
   return [...new Set(databases)].map((database) => ({ database, actions: ['collMod'], role: 'dbAdmin' }));
 }
 
-export function needsOfRestore(databases: readonly string[], isInPlace: boolean): readonly Need[] {
+/** `hasOplog`: the writes that were made during the backup are replayed. */
+export function needsOfRestore(databases: readonly string[], isInPlace: boolean, hasOplog = false): readonly Need[] {
   const making = ['createCollection', 'insert', 'createIndex', 'dropCollection'];
   const reading = ['find', 'listIndexes'];
+  const replaying = hasOplog ? ['update', 'remove'] : [];
   if (isInPlace) {
-    const actions = [...making, ...reading, 'renameCollectionSameDB'];
+    const actions = [...making, ...reading, ...replaying, 'renameCollectionSameDB'];
     return [OWN, ...databases.map((database) => ({ database, actions, role: 'readWrite' }))];
   }
   return [
     OWN,
     { database: null, actions: making, role: 'restore' },
     { database: null, actions: reading, role: 'readAnyDatabase' },
+    { database: null, actions: replaying, role: 'readWriteAnyDatabase' },
   ];
 }
 

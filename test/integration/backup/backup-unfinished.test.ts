@@ -7,10 +7,9 @@ import { join } from 'node:path';
 import { before, test, type TestContext } from 'node:test';
 import { Redis } from 'ioredis';
 import type { MongoClient } from 'mongodb';
+import { timestampOf } from '../../../main/backup/mongo/oplog/slice-range.ts';
 import { UNFINISHED_FILE } from '../../../main/backup/set/set-folder.ts';
 import { readUnfinished } from '../../../main/backup/unfinished/journal.ts';
-import { say } from '../../../shared/text.ts';
-import { backupResume } from '../../../main/runbooks/backup/resume/resume.ts';
 import type { BackupSet, UnfinishedSet } from '../../../shared/model/backup.ts';
 import { smallDisk } from '../../fixtures/faults.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -116,10 +115,10 @@ async function failInTheMiddle({ bench, fill, free }: Small): Promise<Unfinished
   return left;
 }
 
-/** What the checks of the plan say. */
+/** The keys of what the checks of the plan say. */
 async function readings({ engine }: BackupBench, setId: string): Promise<string> {
   const { steps } = await engine.plan('bench', 'backup.resume', { set: setId });
-  return steps.map(({ reading }) => (reading ? say(backupResume.texts.en, reading.text) : '')).join('\n');
+  return steps.map(({ reading }) => reading?.text.key).join('\n');
 }
 
 async function assertWhole(bench: BackupBench, setId: string): Promise<BackupSet> {
@@ -143,7 +142,7 @@ test('a backup that found the disk full is finished at its own moment: what was 
   const begun = journal?.lines.find(({ kind }) => kind === 'moment');
   for (const name of COLLECTIONS) await client.db('shop').collection(name).insertOne({ index: 1e6, later: true });
   try {
-    assert.match(await readings(bench, left.setId), /servers still know that moment/);
+    assert.match(await readings(bench, left.setId), /mongoRest\.kept/);
     assertDone(await bench.run('backup.resume', { set: left.setId }));
     const set = await assertWhole(bench, left.setId);
     assert.equal(set.mongo?.documents, COLLECTIONS.length * DOCUMENTS, 'nothing of later');
@@ -197,7 +196,7 @@ test('a finished file that is not what was written is read again; the next backu
   assert.deepEqual(await inStore(bench), [next.id]);
 });
 
-test('a moment the servers have forgotten is said before the start, and all of MongoDB is read anew', async (context) => {
+test('a backup whose snapshot the servers have dropped keeps what it has, and its oplog brings that up to date', async (context) => {
   const small = await smallBench(context);
   if (!small) return;
   const { bench } = small;
@@ -207,17 +206,32 @@ test('a moment the servers have forgotten is said before the start, and all of M
   await window(0);
   try {
     await client.db('shop').collection('a').insertOne({ index: 1e6, later: true });
+    const { lines } = (await readUnfinished(join(bench.storeFolder, left.name)))!;
+    const { clusterTime } = lines.find(({ kind }) => kind === 'moment')!.content as { clusterTime: string };
+    const read = { find: 'a', readConcern: { level: 'snapshot', atClusterTime: timestampOf(clusterTime) } };
     await waitFor(async () => {
       await client.db('shop').collection('other').insertOne({});
-      return /servers have forgotten that moment/.test(await readings(bench, left.setId));
+      return client
+        .db('shop')
+        .command(read)
+        .then(
+          () => false,
+          ({ code }) => code === 239,
+        );
     });
+    assert.match(await readings(bench, left.setId), /mongoRest\.kept/);
     await window(300);
     assertDone(await bench.run('backup.resume', { set: left.setId }));
     const set = await assertWhole(bench, left.setId);
     const { mongo } = await bench.catalogue.manifestOf(set.id);
     assert.equal(mongo?.consistency, 'point-in-time');
-    assert.equal(mongo.collections.find(({ name }) => name === 'a')?.documents, DOCUMENTS + 1);
+    assert.equal(mongo.collections.find(({ name }) => name === 'a')?.documents, DOCUMENTS);
     assert.deepEqual(mongo.apart, []);
+    const restored = await bench.run('backup.restore', { set: set.id, what: 'mongo' });
+    assertDone(restored);
+    const side = client.db(`shop__restore_${restored.outputs['restored']}`);
+    assert.equal(await side.collection('a').countDocuments(), DOCUMENTS + 1);
+    await side.dropDatabase();
   } finally {
     await window(300);
     await client.db('shop').collection('a').deleteMany({ later: true });

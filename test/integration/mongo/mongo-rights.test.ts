@@ -4,9 +4,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { listCollections } from '../../../main/backup/mongo/collections/list-collections.ts';
-import { readCollection } from '../../../main/backup/mongo/copy/read-collection.ts';
+import { readRawBatches } from '../../../main/backup/mongo/bson/raw-batches.ts';
+import { placeToRead } from '../../../main/backup/mongo/copy/read-segments.ts';
 import { majorityTime } from '../../../main/backup/mongo/copy/moment.ts';
-import { FREE_PACE } from '../../../main/backup/workers/pace.ts';
 import { say } from '../../../shared/text.ts';
 import { testKeyFile } from '../../fixtures/faults.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -96,10 +96,8 @@ test('read by name, a collection that was dropped and made anew is not taken for
   const at = await majorityTime({ client, signal });
   const read = async (): Promise<number> => {
     let bytes = 0;
-    const source = { client: () => client, renew: async () => undefined };
-    const options = { source, found: found!, level: 'snapshot', at, rangeBytes: 1e9, isGentle: true } as const;
-    for await (const { array } of readCollection({ ...options, pace: FREE_PACE, onBegin: () => undefined, signal }))
-      bytes += array.length;
+    const options = { client, ...placeToRead(found!), level: 'snapshot', at, batchSize: 10, signal } as const;
+    for await (const { array } of readRawBatches(options)) bytes += array.length;
     return bytes;
   };
   const ofMoment = await read();
@@ -112,7 +110,7 @@ test('read by name, a collection that was dropped and made anew is not taken for
   // From MongoDB 7 a server remembers which collection bore a name at a moment.
   const { version } = await admin.db('admin').command({ buildInfo: 1 });
   if (Number.parseInt(version, 10) >= 7) assert.equal(await read(), ofMoment);
-  else await assert.rejects(read(), { code: 246 });
+  else await assert.rejects(read(), ({ code }: { code: number }) => code === 246 || code === 361);
 });
 
 test('a restore says in its plan what is missing, and works with restore, reading, and the console’s own database', async () => {

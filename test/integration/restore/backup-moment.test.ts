@@ -7,10 +7,11 @@ import { join } from 'node:path';
 import { before, test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import { BSON, type Document, type MongoClient } from 'mongodb';
-import { type DumpMongoOptions, hadDocuments } from '../../../main/backup/mongo/copy/dump-collection.ts';
-import { type DumpedMongo, dumpMongo } from '../../../main/backup/mongo/copy/dump-mongo.ts';
+import { dataFilesOf } from '../../../main/backup/mongo/collections/data-files.ts';
+import { hadDocuments } from '../../../main/backup/mongo/copy/count-documents.ts';
+import { type DumpedMongo, dumpMongo, type DumpMongoOptions } from '../../../main/backup/mongo/copy/dump-mongo.ts';
 import { listCollections } from '../../../main/backup/mongo/collections/list-collections.ts';
-import { confirmedTime } from '../../../main/backup/mongo/copy/moment.ts';
+import { confirmedTime, timeText } from '../../../main/backup/mongo/copy/moment.ts';
 import { DocumentSplitter } from '../../../main/backup/mongo/bson/split-documents.ts';
 import { WorkerPool } from '../../../main/backup/workers/worker-pool.ts';
 import { createPace } from '../../../main/backup/workers/pace.ts';
@@ -63,7 +64,11 @@ async function dump(options: Partial<DumpMongoOptions>): Promise<Dump> {
       onBatch: () => undefined,
       ...options,
     });
-    return { ...dumped, documents: (name) => documentsIn(join(setFolder, `mongo/shop/${name}.bson.gz`)) };
+    const documents = async (name: string): Promise<readonly Document[]> => {
+      const files = dataFilesOf(dumped.collections.find((each) => each.name === name)!);
+      return (await Promise.all(files.map(({ file }) => documentsIn(join(setFolder, file))))).flat();
+    };
+    return { ...dumped, documents };
   } finally {
     await pool.close();
   }
@@ -135,32 +140,7 @@ test('an index that is built and an option that changes do not disturb; the meta
   await client.db('shop').collection('c').dropIndex('index_1');
 });
 
-for (const change of ['dropped', 'renamed', 'renamed and made anew'] as const) {
-  test(`a collection that is ${change} while it is read: all is of one moment, on 6.0 of one after that`, async () => {
-    const db = client.db('shop');
-    const { onBatch, called } = atFirstBatch(async () => {
-      if (change === 'dropped') return db.collection('c').drop();
-      await db.collection('c').rename('d');
-      if (change === 'renamed and made anew') await db.collection('c').insertOne({ index: 0 });
-    });
-    const restarts: string[] = [];
-    const dumped = await dump({ onBatch, onRestart: (namespace) => restarts.push(namespace) });
-    await called();
-    // From MongoDB 7 a server can still read it as it was, so the first moment holds.
-    const isKept = Number.parseInt((await db.admin().buildInfo())['version'], 10) >= 7;
-    assert.deepEqual(restarts, isKept ? [] : ['shop.c']);
-    assert.deepEqual(dumped.apart, []);
-    for (const { clusterTime } of dumped.collections) assert.equal(clusterTime, dumped.clusterTime);
-    const expected = { dropped: ['a', 'b'], renamed: ['a', 'b', 'd'], 'renamed and made anew': ['a', 'b', 'c', 'd'] };
-    assert.deepEqual(namesOf(dumped), isKept ? ['a', 'b', 'c'] : expected[change]);
-    for (const name of namesOf(dumped))
-      assertWhole(await dumped.documents(name), name === 'c' && !isKept ? 1 : DOCUMENTS);
-    for (const name of ['c', 'd']) await db.collection(name).drop();
-    await fill('c', DOCUMENTS);
-  });
-}
-
-test('a collection that is replaced all the time stands apart, and is said to; the others are of the moment', async () => {
+test('a collection that is replaced all the time is the only one that may stand apart', async () => {
   const db = client.db('shop');
   let round = 0;
   const replace = async (): Promise<void> => {
@@ -177,18 +157,16 @@ test('a collection that is replaced all the time stands apart, and is said to; t
   assert.ok(
     dumped.apart.every(({ namespace, reason }) => /^shop\.(next|replaced)$/.test(namespace) && reason === 'changed'),
   );
-  for (const { name, clusterTime } of dumped.collections)
-    if (name.length === 1) assert.equal(clusterTime, dumped.clusterTime, name);
   for (const name of ['a', 'b', 'c']) assertWhole(await dumped.documents(name));
   await db.collection('replaced').drop();
 });
 
-test('capped collections keep their order and stand apart', async () => {
+test('a capped collection that nobody writes to keeps its order, and needs no replay', async () => {
   const db = client.db('shop');
   await db.createCollection('log', { capped: true, size: 1_000_000 });
   for (let index = 0; index < 50; index += 1) await db.collection('log').insertOne({ index });
   const dumped = await dump({});
-  assert.deepEqual(dumped.apart, [{ namespace: 'shop.log', reason: 'capped' }]);
+  assert.deepEqual([dumped.apart, dumped.oplog], [[], undefined]);
   assert.deepEqual(
     (await dumped.documents('log')).map(({ index }) => index as number),
     Array.from({ length: 50 }, (_, index) => index),
@@ -260,7 +238,10 @@ test('a count that would take hours ends when the backup is cancelled, here and 
   const slow = { ...found!, filter: { $where: 'sleep(1000) || true' } };
   const cancel = new AbortController();
   setTimeout(() => cancel.abort(new Error('cancelled')), 300);
-  await assert.rejects(hadDocuments(client, slow, at, DOCUMENTS, cancel.signal), /cancelled/);
+  await assert.rejects(
+    hadDocuments({ client, found: slow, at: timeText(at), signal: cancel.signal }, DOCUMENTS),
+    /cancelled/,
+  );
   const running = [{ $currentOp: {} }, { $match: { 'command.filter.$where': { $exists: true } } }];
   await waitFor(async () => (await client.db('admin').aggregate(running).toArray()).length === 0);
 });

@@ -1,5 +1,6 @@
 // Generated histories are backed up in the middle and restored to a point in time: whole and by name, beside and in place. The result has
-// to be what the server itself said at that time. Seeds go to MongoDB 6.0, 8.0 and 8.3 in turn; `--only restores/8.3` gives all to one.
+// to be what the server itself said at that time. Two of five histories go on while their backup copies.
+// Seeds go to MongoDB 6.0, 8.0 and 8.3 in turn; `--only restores/8.3` gives all to one.
 
 import { join } from 'node:path';
 import { Lifetime } from '../../../shared/lifetime.ts';
@@ -96,7 +97,7 @@ async function proveOn(
       const restores = inventRestores(random);
       const outcome = await tryHistory(
         world,
-        inventHistory(castOf(random, world.server), seed % 2 === 0),
+        inventHistory(castOf(random, world.server), seed % 2 === 0, seed % 5 < 2),
         restores,
       ).catch((error: unknown) => {
         if (!(error instanceof SourceCrashed)) throw error;
@@ -147,12 +148,16 @@ async function startWorld(version: Version, lifetime: Lifetime): Promise<World> 
   };
 }
 
-async function* inventHistory(cast: Cast, hasUsers: boolean): AsyncGenerator<Step> {
+async function* inventHistory(cast: Cast, hasUsers: boolean, isSlow: boolean): AsyncGenerator<Step> {
   async function* steps(least: number, most: number): AsyncGenerator<Step> {
     for (let left = least + upTo(cast.random, most - least); left > 0; left -= 1) yield await inventStep(cast);
   }
   if (hasUsers) yield USERS;
   yield* steps(3, 25);
+  if (isSlow) {
+    yield 'slow backup';
+    yield* steps(10, 40);
+  }
   yield 'backup';
   yield* steps(3, 30);
   yield 'point in time';

@@ -1,22 +1,21 @@
 // Reads a collection as the server's own bytes. Documents are never decoded, so nothing can change on the way. The next batch is asked for
 // while the last one is worked on.
 
-import { type Binary, BSON, type Document, MaxKey, type MongoClient, type Timestamp } from 'mongodb';
+import { type Binary, type Document, type MongoClient, MongoServerError, type Timestamp } from 'mongodb';
 import { passedThrough } from '../../../kit/garbage.ts';
 import { isUnauthorized } from '../../../mongo/errors.ts';
+import { rawDocument } from '../../../mongo/values/documents.ts';
 import { keepsNoReply } from '../../../mongo/wire/bulk-connection.ts';
 import { freeChunk } from '../../set/compression.ts';
 import { damaged } from '../../set/errors.ts';
-import type { Place } from '../collections/names.ts';
-import { eachDocument, lastDocument } from './bson.ts';
+import { eachDocument } from './bson.ts';
 
 export type ReadLevel = 'snapshot' | 'majority' | 'local';
 
 export interface RawBatch {
   /** A BSON array whose elements are the documents. */
   readonly array: Buffer;
-  /** The moment a snapshot is of: `seconds.increment`. */
-  readonly clusterTime: string | null;
+  readonly isLast: boolean;
   /** Gives its memory back at once, where the driver allows it. Nobody may read `array` afterwards. */
   free(): void;
 }
@@ -29,13 +28,11 @@ export interface ReadRawOptions {
   /** For users who may not ask by id. With `at` a server refuses a collection that was made or renamed later. */
   readonly orByName?: string;
   readonly level: ReadLevel;
-  /** With `snapshot`: the moment to read at. Default: the server chooses one. */
+  /** With `snapshot`, the time to read at. With `majority`, the earliest time. */
   readonly at?: Timestamp | null;
   readonly filter?: Document | undefined;
   /** Reads in the order of _id. Default: all, in the order they are stored. */
   readonly range?: IdRange;
-  /** The first document of the range was already read. */
-  readonly skipFirst?: boolean;
   readonly batchSize: number;
   readonly signal: AbortSignal;
 }
@@ -44,29 +41,22 @@ export interface ReadRawOptions {
 const BATCH_BYTES = 1024 * 1024;
 
 /** Documents that make about one batch. */
-export function batchSizeOf(averageDocumentBytes: number): number {
-  return Math.max(10, Math.floor(BATCH_BYTES / Math.max(averageDocumentBytes, 50)));
+export function batchSizeOf(averageDocumentBytes: number, maxBytes = BATCH_BYTES): number {
+  return Math.max(10, Math.floor(Math.min(maxBytes, BATCH_BYTES) / Math.max(averageDocumentBytes, 50)));
 }
 
-export function readRawBatches({
-  level,
-  at,
-  filter,
-  range = WHOLE,
-  skipFirst = false,
-  ...options
-}: ReadRawOptions): AsyncGenerator<RawBatch> {
+export function readRawBatches({ level, at, filter, range, ...options }: ReadRawOptions): AsyncGenerator<RawBatch> {
+  const time = at && (level === 'snapshot' ? { atClusterTime: at } : { afterClusterTime: at });
+  const boundOf = (bound: string): Document => rawDocument(Buffer.from(bound, 'base64'));
   return rawBatchesOf(
     {
       find: options.collection,
       noCursorTimeout: true,
-      ...(level === 'local' ? {} : { readConcern: { level, ...(at ? { atClusterTime: at } : {}) } }),
-      ...(filter ? { filter } : {}),
-      ...(range === WHOLE ? {} : { hint: { _id: 1 } }),
-      ...(range === GREATEST_ID ? { filter: { _id: new MaxKey() } } : {}),
-      ...(range.from ? { min: range.from.document } : {}),
-      ...(range.to ? { max: range.to.document } : {}),
-      ...(skipFirst ? { skip: 1 } : {}),
+      ...(level !== 'local' && { readConcern: { level, ...time } }),
+      ...(filter && { filter }),
+      ...(range && { hint: { _id: 1 } }),
+      ...(range?.from && { min: boundOf(range.from) }),
+      ...(range?.to && { max: boundOf(range.to) }),
     },
     options,
   );
@@ -102,8 +92,8 @@ async function* rawBatchesOf(
       cursorId = reply.cursorId;
       const next = cursorId === 0n ? undefined : more(cursorId);
       next?.catch(() => undefined); // it is awaited below, or given up together with the cursor
-      const { array, clusterTime } = reply;
-      yield { array, clusterTime, free: () => void (keepsNoReply(client) && freeChunk(array)) };
+      const { array } = reply;
+      yield { array, isLast: !next, free: () => void (keepsNoReply(client) && freeChunk(array)) };
       if (!next) return;
       reply = await next;
     }
@@ -114,7 +104,14 @@ async function* rawBatchesOf(
   }
 }
 
-/** Asks again by name if the user may not ask by id, which takes the right useUUID. */
+const COLLECTION_UUID_MISMATCH = 361;
+/** FailedToParse and IDLUnknownField: MongoDB 5.0 does not know `collectionUUID`. */
+const UNKNOWN_FIELD_CODES: ReadonlySet<unknown> = new Set([9, 40_415]);
+
+/**
+ * Asks again by name if the user may not ask by UUID, which takes the right useUUID. The server then checks that the name still belongs to
+ * that collection, and tells the new name if it was renamed.
+ */
 export async function orAsked<Answer>(
   command: Document,
   orByName: string | undefined,
@@ -124,7 +121,15 @@ export async function orAsked<Answer>(
     return await ask(command);
   } catch (error) {
     if (typeof command['find'] === 'string' || orByName === undefined || !isUnauthorized(error)) throw error;
-    return ask({ ...command, find: orByName });
+  }
+  const byName = (find: string): Promise<Answer> => ask({ ...command, find, collectionUUID: command['find'] });
+  try {
+    return await byName(orByName);
+  } catch (error) {
+    if (!(error instanceof MongoServerError)) throw error;
+    if (UNKNOWN_FIELD_CODES.has(error.code)) return ask({ ...command, find: orByName });
+    if (error.code !== COLLECTION_UUID_MISMATCH || typeof error['actualCollection'] !== 'string') throw error;
+    return byName(error['actualCollection']);
   }
 }
 
@@ -140,7 +145,7 @@ export async function rawDocumentsOf(
   return documents;
 }
 
-interface Reply extends Omit<RawBatch, 'free'> {
+interface Reply extends Pick<RawBatch, 'array'> {
   readonly cursorId: bigint;
   /** The collection's name, as the server found it. */
   readonly name: string;
@@ -150,7 +155,6 @@ interface Reply extends Omit<RawBatch, 'free'> {
 function parseReply(cursor: Buffer): Reply {
   let array: Buffer | undefined;
   let cursorId = 0n;
-  let clusterTime: string | null = null;
   let namespace = '';
   for (let at = 4; cursor[at] !== 0;) {
     const type = cursor[at]!;
@@ -163,7 +167,6 @@ function parseReply(cursor: Buffer): Reply {
       at = end;
     } else if (type === 0x12 || type === 0x11) {
       if (field === 'id') cursorId = cursor.readBigInt64LE(at);
-      if (field === 'atClusterTime') clusterTime = `${cursor.readUInt32LE(at + 4)}.${cursor.readUInt32LE(at)}`;
       at += 8;
     } else if (type === 0x02) {
       const end = at + 4 + cursor.readInt32LE(at);
@@ -174,95 +177,11 @@ function parseReply(cursor: Buffer): Reply {
     else if (type !== 0x0a) throw damaged('damage.server-s-reply-holds-field', { type });
   }
   if (!array) throw damaged('damage.server-sent-no-batch');
-  return { array, cursorId, clusterTime, name: namespace.slice(namespace.indexOf('.') + 1) };
+  return { array, cursorId, name: namespace.slice(namespace.indexOf('.') + 1) };
 }
 
-/**
- * A range of _ids, `[from, to)`; open if null. Several cursors read one range each, and a reading that broke off goes on behind the last _id.
- */
+/** A range of _ids, `[from, to)`. A bound is the BSON document `{_id}` in base64; null leaves that end open. */
 export interface IdRange {
-  readonly from: IdBound | null;
-  readonly to: IdBound | null;
-}
-
-export interface IdBound {
-  /** Holds nothing but an _id. */
-  readonly document: Document;
-}
-
-export const WHOLE: IdRange = { from: null, to: null };
-/** The one document whose _id is MaxKey. A server ends every range that is open upwards before it. */
-const GREATEST_ID: IdRange = { from: null, to: null };
-
-const KEEP_TYPES = { promoteValues: false, promoteLongs: false, validation: { utf8: false } } as const;
-const SAMPLES_PER_RANGE = 16;
-const MOST_RANGES = 256;
-
-/** About so many ranges of equal size; one if fewer than two are wanted, or if the _ids are not plain. */
-export async function splitById(
-  client: MongoClient,
-  { database, name }: Place,
-  wanted: number,
-): Promise<readonly IdRange[]> {
-  const count = Math.min(Math.floor(wanted), MOST_RANGES);
-  if (count < 2) return [WHOLE];
-  const sample = [{ $sample: { size: count * SAMPLES_PER_RANGE } }, { $project: { _id: 1 } }, { $sort: { _id: 1 } }];
-  const sampled = await client.db(database).collection(name).aggregate(sample, { raw: true }).toArray();
-  const bounds: IdBound[] = [];
-  let last: Buffer | undefined;
-  for (let index = SAMPLES_PER_RANGE; index < sampled.length; index += SAMPLES_PER_RANGE) {
-    const bytes = Buffer.from(sampled[index] as unknown as Uint8Array);
-    if (last?.equals(bytes)) continue;
-    last = bytes;
-    const bound = boundOf(bytes);
-    if (bound === undefined) return [WHOLE];
-    bounds.push(bound);
-  }
-  return [...[null, ...bounds].map((from, index) => ({ from, to: bounds[index] ?? null })), GREATEST_ID];
-}
-
-/** The _id of the last document of a BSON array. Undefined if there is none, or if it is not plain. */
-export function lastIdOf(array: Buffer): IdBound | undefined {
-  const last = lastDocument(array);
-  return last && boundOf(last);
-}
-
-/** The value of the _id begins behind the document's length, the type, and the name. */
-const VALUE_AT = 9;
-
-/** A stored document begins with its _id. */
-function boundOf(document: Buffer): IdBound | undefined {
-  if (document.toString('latin1', 5, VALUE_AT) !== '_id\0') return undefined;
-  const valueBytes = plainLength(document);
-  if (valueBytes === undefined) return undefined;
-  const only = Buffer.concat([document.subarray(0, VALUE_AT + valueBytes), Buffer.alloc(1)]);
-  only.writeInt32LE(only.length);
-  try {
-    const bound = BSON.deserialize(only, KEEP_TYPES);
-    return only.equals(BSON.serialize(bound)) ? { document: bound } : undefined;
-  } catch {
-    return undefined; // a server stores binary values that the driver refuses
-  }
-}
-
-/** Undefined for nested values, whose order could change on the way, and for those that hold nothing. */
-function plainLength(document: Buffer): number | undefined {
-  switch (document[4]) {
-    case 0x01: // double
-    case 0x09: // date
-    case 0x12: // 64-bit integer
-      return 8;
-    case 0x02: // string
-      return 4 + document.readInt32LE(VALUE_AT);
-    case 0x05: // binary
-      return 5 + document.readInt32LE(VALUE_AT);
-    case 0x07: // object id
-      return 12;
-    case 0x10: // 32-bit integer
-      return 4;
-    case 0x13: // decimal
-      return 16;
-    default:
-      return undefined;
-  }
+  readonly from: string | null;
+  readonly to: string | null;
 }

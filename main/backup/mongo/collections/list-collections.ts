@@ -87,7 +87,8 @@ export async function listCollections(
   return found.filter((each) => each !== null).sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-const ofUser =
+/** Tells the entries of `listCollections` that a backup takes. */
+export const ofUser =
   (own: OwnNames) =>
   ({ name, type = 'collection' }: Document): boolean => {
     const collection = String(name);

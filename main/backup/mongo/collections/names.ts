@@ -1,6 +1,6 @@
 // The names of collections: those of users and roles, and the files of a collection as mongodump names them.
 
-import { createHash } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 
 export const ACCOUNT_DATABASE = 'admin';
 export const USERS = 'system.users';
@@ -59,6 +59,11 @@ const CUT_NAME = 208;
 
 export function dataFile(database: string, collection: string): string {
   return `${MONGO_FOLDER}/${database}/${escapeCollection(collection)}.bson`;
+}
+
+/** A new name each time. mongorestore skips the folder, so it cannot mistake one segment for the whole collection. */
+export function segmentFile(database: string): string {
+  return `${MONGO_FOLDER}/${database}/segments/${randomBytes(8).toString('hex')}.bson`;
 }
 
 export function metadataFile(database: string, collection: string): string {

@@ -1,278 +1,216 @@
-// Copies one collection into a set: raw documents, packed and hashed in worker threads, with the options and indexes to make it again. Says
-// so if the collection cannot be read as it was at the common moment.
+// Copies the documents of one collection into a set, or what an earlier run has left of that, and has the server count them as well.
 
-import { MongoServerError, type Document, type MongoClient, type Timestamp } from 'mongodb';
-import type { Clock } from '../../../../shared/clock.ts';
-import type { SetFormat } from '../../set/file-writer.ts';
-import type { MongoApart, MongoCollectionInSet, MongoMissing, SetFile } from '../../set/manifest.ts';
-import type { Pace } from '../../workers/pace.ts';
-import { orAsked, type ReadLevel } from '../bson/raw-batches.ts';
-import type { AccountChoice } from '../collections/accounts.ts';
-import { type FoundCollection, storedName } from '../collections/list-collections.ts';
-import { dataFile, namespaceOf } from '../collections/names.ts';
-import { repeatWhenBrokenOff } from '../server-errors.ts';
-import { type LossReason, type Moment, MomentLost } from './moment.ts';
-import { type DumpSource, isOrderedById, placeToRead, readCollection } from './read-collection.ts';
-import { DocumentsFile, NO_DOCUMENTS, writeMetadata } from './write-documents.ts';
+import { type Document, MongoServerError } from 'mongodb';
 import { appError } from '../../../kit/app-error.ts';
+import { atOnce } from '../../../kit/at-once.ts';
+import { isUnauthorized } from '../../../mongo/errors.ts';
+import type { SetFormat } from '../../set/file-writer.ts';
+import type { ServerCount } from '../../set/manifest.ts';
+import type { Pace } from '../../workers/pace.ts';
+import { batchSizeOf } from '../bson/raw-batches.ts';
+import { type FoundCollection, storageStatsOf, storedName } from '../collections/list-collections.ts';
+import { dataFile, namespaceOf, segmentFile } from '../collections/names.ts';
+import { repeatWhenBrokenOff } from '../server-errors.ts';
+import { countMeanwhile, type CountOptions, hadDocuments } from './count-documents.ts';
+import { coveredBy, splitById } from './id-ranges.ts';
+import { type ReadOptions, readRange, readWhole, type Segment, SEGMENT_MS } from './read-segments.ts';
+import type { DumpSource, Reading, Snapshots } from './snapshots.ts';
 
-export interface DumpMongoOptions {
+/** All documents of a collection. */
+export interface CopiedCollection {
+  /** In the order of _id. None for a view. */
+  readonly segments: readonly Segment[];
+  /** Null if the server could not count it at one time. */
+  readonly counted: ServerCount | null;
+}
+
+/** What an earlier run has done of a collection. */
+export interface KeptCollection {
+  /** Present if it is read by ranges. */
+  readonly bounds?: readonly string[];
+  readonly segments: readonly Segment[];
+  /** Present if it was finished. */
+  readonly counted?: ServerCount | null;
+}
+
+/** What a later run needs to continue. `key` is that of {@link keyOf}. */
+export type CollectionNote = { readonly key: string } & (
+  | { readonly kind: 'ranges'; readonly bounds: readonly string[] }
+  | { readonly kind: 'segment'; readonly segment: Segment }
+  | { readonly kind: 'collection'; readonly counted: ServerCount | null; readonly documents: number }
+);
+
+export interface CopyOptions {
   readonly source: DumpSource;
-  /** Default: every user database. */
-  readonly databases?: readonly string[];
-  /** Databases that are left out. */
-  readonly without?: ReadonlySet<string>;
+  readonly snapshots: Snapshots;
   readonly format: SetFormat;
-  /** `snapshot` if the server keeps history (a replica set), else `local`. */
-  readonly level: Exclude<ReadLevel, 'majority'>;
-  /** Default: none. */
-  readonly accounts?: AccountChoice;
-  /** Default: no limit. */
-  readonly pace?: Pace;
-  /** Reads one collection at a time, with one cursor. */
-  readonly isGentle?: boolean;
-  /** Several cursors read a collection of at least twice this size. */
-  readonly rangeBytes?: number;
-  readonly clock: Clock;
-  readonly signal: AbortSignal;
-  readonly onBatch: (batch: { readonly namespace: string; readonly documents: number; readonly bytes: number }) => void;
-  /** A collection begins, or begins again. `sizeBytes`: about how large it is. */
-  readonly onBegin?: (namespace: string, sizeBytes: number) => void;
-  readonly onEnd?: (namespace: string) => void;
-  /** The moment is lost for this collection: everything is read again at a new one. */
-  readonly onRestart?: (namespace: string, reason: LossReason) => void;
-  /** What an earlier try finished at a moment that the server still has. The rest is read at the same moment. */
-  readonly kept?: KeptDump;
-  /** A moment was chosen: forget earlier ones. Only if the server keeps history. */
-  readonly onMoment?: (found: FoundMoment & { readonly clusterTime: Timestamp }) => Promise<void>;
-  /** The collection is finished and its files are on the disk. Only if the server keeps history. */
-  readonly onCollection?: (namespace: string, dumped: DumpedCollection) => Promise<void>;
-}
-
-/** What there was at the moment. Without a common moment each collection has its own, from `asOf.fromMs` on. */
-export interface FoundMoment extends Moment {
-  /** Null if this user may not read them. */
-  readonly accounts: readonly FoundCollection[] | null;
-}
-
-export interface KeptDump {
-  readonly found: FoundMoment & { readonly clusterTime: Timestamp };
-  /** By namespace. */
-  readonly done: ReadonlyMap<string, DumpedCollection>;
-}
-
-export interface DumpedCollection {
-  /** Absent if a client dropped the collection before it could be read. */
-  readonly written?: { readonly collection: MongoCollectionInSet; readonly files: readonly SetFile[] };
-  readonly apart?: MongoApart;
-  /** Present if it could not be read; then nothing is written. */
-  readonly missing?: MongoMissing;
-}
-
-/** What the copy of one collection needs to know of the whole. */
-export interface DumpUnderWay extends DumpMongoOptions {
-  /** Null if there is no common moment. */
-  readonly at: Timestamp | null;
-  /** A replica set without a majority. */
-  readonly isUnconfirmed: boolean;
   readonly pace: Pace;
+  /** The limit of `pace`, if it has one. */
+  readonly bytesPerSecond: number | null;
+  /** Uses one cursor. */
+  readonly isGentle: boolean;
+  /** A collection of at least twice this size is read by several cursors. */
   readonly rangeBytes: number;
-  /** If the moment is lost now, the collection is read at its own moment, and the others stay. */
-  readonly isLastAttempt: boolean;
+  readonly kept: KeptCollection | undefined;
+  /** False if the file that mongodump would name after it may belong to another collection. */
+  readonly ownsName: boolean;
+  readonly signal: AbortSignal;
+  /** It begins, or begins again. `sizeBytes`: about how large it is. */
+  readonly onBegin: (sizeBytes: number) => void;
+  readonly onBatch: ReadOptions['onBatch'];
+  readonly onNote: (note: CollectionNote) => Promise<void>;
 }
 
-/** Errors that mean "not with a snapshot": history is gone, or this kind of collection has none. */
-const NO_SNAPSHOT_CODES: ReadonlySet<unknown> = new Set([20, 72, 115, 239, 246]);
-/** The moment is no longer in the server's history. */
-const SNAPSHOT_TOO_OLD = 239;
-const NAMESPACE_NOT_FOUND = 26;
-/** CursorNotFound and QueryPlanKilled are among them: a reader gets them when the collection is dropped. */
-const GONE_CODES: ReadonlySet<unknown> = new Set([NAMESPACE_NOT_FOUND, 43, 175]);
+const RANGES_AT_ONCE = 2;
+/** NamespaceNotFound and CommandNotSupportedOnView: since it was listed, its name was given up. */
+const NOT_THERE_CODES: ReadonlySet<unknown> = new Set([26, 166]);
 
-type Options = DumpUnderWay & { readonly apart?: MongoApart['reason'] };
+/** It stays the same when the collection is renamed. */
+export function keyOf(found: FoundCollection): string {
+  return found.storedUuid ?? namespaceOf(found);
+}
 
-export async function dumpCollection(found: FoundCollection, options: Options): Promise<DumpedCollection> {
-  const { at } = options;
-  const namespace = namespaceOf(found);
-  if (at === null || found.type === 'view') return apartFor(options.apart);
-  if (found.options['capped'] !== undefined) return apartFor('capped');
-  try {
-    return { written: await write(found, { level: 'snapshot', at }, options) };
-  } catch (error) {
-    if (!(error instanceof MongoServerError)) throw error;
-    if (!NO_SNAPSHOT_CODES.has(error.code) && error.code !== NAMESPACE_NOT_FOUND) throw error;
-    const reason = error.code === SNAPSHOT_TOO_OLD ? 'history' : 'changed';
-    if (reason === 'history' ? options.kept : !options.isLastAttempt) throw new MomentLost(namespace, reason, error);
-    return apartFor(reason);
+export function sumOfSegments(segments: readonly Segment[], figure: 'documents' | 'sizeBytes'): number {
+  return segments.reduce((sum, segment) => sum + segment[figure], 0);
+}
+
+/** The time that all of them show exactly. Null if there is none. */
+export function commonTimeOf(segments: readonly Segment[]): string | null {
+  const time = segments[0]?.clusterTime ?? null;
+  return segments.every(({ readConcern, clusterTime }) => readConcern === 'snapshot' && clusterTime === time)
+    ? time
+    : null;
+}
+
+/** Throws `CollectionGone`. */
+export async function dumpCollection(found: FoundCollection, options: CopyOptions): Promise<CopiedCollection> {
+  const { kept, onNote, onBatch } = options;
+  const covered = coveredBy(kept?.segments ?? [], kept?.bounds ?? []);
+  const isView = found.type === 'view';
+  if (kept?.counted !== undefined && (isView || covered.gaps.length === 0)) {
+    onBatch(figuresOf(covered.segments));
+    return { segments: covered.segments, counted: kept.counted };
   }
-
-  async function apartFor(reason: MongoApart['reason'] | undefined): Promise<DumpedCollection> {
-    const written = await writeByItself(found, options);
-    return { ...(written && { written }), ...(reason && { apart: { namespace, reason } }) };
-  }
+  const copied = isView ? { segments: [], counted: null } : await copyDocuments(found, options);
+  const documents = sumOfSegments(copied.segments, 'documents');
+  await onNote({ kind: 'collection', key: keyOf(found), counted: copied.counted, documents });
+  return copied;
 }
 
-type Written = NonNullable<DumpedCollection['written']>;
-
-/** `at` null: each collection at its own moment. */
-interface Reading {
-  readonly level: ReadLevel;
-  readonly at: Timestamp | null;
+function figuresOf(segments: readonly Segment[]) {
+  return { documents: sumOfSegments(segments, 'documents'), bytes: sumOfSegments(segments, 'sizeBytes') };
 }
 
-/** Leaves out a collection that a client drops meanwhile, as if it had been dropped a moment earlier. */
-async function writeByItself(found: FoundCollection, options: Options): Promise<Written | undefined> {
-  const { level, source } = options;
-  try {
-    return await write(found, { level, at: null }, options).catch((error: unknown) => {
-      const hasNoSnapshot = error instanceof MongoServerError && NO_SNAPSHOT_CODES.has(error.code);
-      if (level !== 'snapshot' || !hasNoSnapshot) throw error;
-      return write(found, { level: 'majority', at: null }, options);
+async function copyDocuments(found: FoundCollection, options: CopyOptions): Promise<CopiedCollection> {
+  const { kept, bytesPerSecond, rangeBytes, ownsName, onNote } = options;
+  const { size, avgObjSize } = await statsOf(found, options);
+  const sizeBytes = Number(size ?? 0);
+  const key = keyOf(found);
+  const batchSize = batchSizeOf(Number(avgObjSize ?? 0), bytesPerSecond ?? Infinity);
+  const onBegin = (): void => options.onBegin(sizeBytes);
+
+  /** Null if it was given up, and `false` if the server counts other documents. */
+  const inStorageOrder = (mayGiveUp: boolean) =>
+    counting(found, options, hasIdIndex(found), async (onReading) => {
+      const path = ownsName ? dataFile(found.database, storedName(found)) : segmentFile(found.database);
+      const segment = await readWhole({ ...options, found, batchSize, onReading, path, sizeBytes, mayGiveUp, onBegin });
+      return segment && [segment];
     });
-  } catch (error) {
-    if (!(error instanceof MongoServerError) || !GONE_CODES.has(error.code)) throw error;
-    const db = source.client().db(found.database);
-    if (await db.listCollections({ name: found.name }, { nameOnly: true }).hasNext()) throw error;
-    return undefined;
+
+  const byRanges = () =>
+    counting(found, options, false, async (onReading) => {
+      const { source, signal } = options;
+      const split = () => splitById(source.client(), found, sizeBytes / rangeBytes);
+      const bounds = kept?.bounds ?? (await repeatWhenBrokenOff(split, source, signal));
+      if (kept?.bounds === undefined) await onNote({ kind: 'ranges', key, bounds });
+      const before = coveredBy(kept?.segments ?? [], bounds);
+      const segments = [...before.segments];
+      onBegin();
+      options.onBatch(figuresOf(segments));
+      const onSegment = (segment: Segment): Promise<void> => {
+        segments.push(segment);
+        return onNote({ kind: 'segment', key, segment });
+      };
+      await atOnce(
+        before.gaps,
+        options.isGentle ? 1 : RANGES_AT_ONCE,
+        (gap, stopped) => readRange(gap, { ...options, found, batchSize, onReading, signal: stopped }, onSegment),
+        signal,
+      );
+      return coveredBy(segments, bounds).segments;
+    });
+
+  // The order of a capped collection is part of it.
+  const canBeSplit = found.filter === undefined && found.options['capped'] === undefined;
+  const isLarge = sizeBytes >= Math.min(2 * rangeBytes, ((bytesPerSecond ?? Infinity) * SEGMENT_MS) / 1000);
+  const isBegun = kept?.bounds !== undefined || coveredBy(kept?.segments ?? [], []).gaps.length === 0;
+  let whole = canBeSplit && (isLarge || isBegun) ? null : await inStorageOrder(canBeSplit);
+  if (whole === null) {
+    const inSegments = await byRanges();
+    if (inSegments) return inSegments;
   }
+  // The index on _id may lack some documents.
+  whole ||= await inStorageOrder(false);
+  if (!whole) throw appError('conflict', 'backup.other-documents-than-can-read', { namespaceOf: namespaceOf(found) });
+  await onNote({ kind: 'segment', key, segment: whole.segments[0]! });
+  return whole;
 }
 
-async function write(found: FoundCollection, reading: Reading, options: DumpUnderWay): Promise<Written> {
-  const { database, name, type } = found;
-  const { files } = options.format;
-  const metadata = await writeMetadata(options.format, found);
-  const base = { database, name, type, indexes: found.indexes.length, metadataFile: metadata.path };
-  if (type === 'view') {
-    const nothing = { ...NO_DOCUMENTS, clusterTime: null, dataFile: null, readConcern: reading.level };
-    return { collection: { ...base, ...nothing }, files: [metadata] };
-  }
+function hasIdIndex({ type, options, filter }: FoundCollection): boolean {
+  return type === 'collection' && filter === undefined && options['clusteredIndex'] === undefined;
+}
+
+/** They only decide how it is read. Whether it can be read is found out by reading. */
+function statsOf(found: FoundCollection, { source, signal }: CopyOptions): Promise<Document> {
+  const ask = () => storageStatsOf(source.client(), { database: found.database, name: storedName(found) });
+  return repeatWhenBrokenOff(ask, source, signal).catch((error: unknown) => {
+    if (isUnauthorized(error) || (error instanceof MongoServerError && NOT_THERE_CODES.has(error.code))) return {};
+    throw error;
+  });
+}
+
+/**
+ * Has the server count while `copy` runs. Null if `copy` returns null. If the two disagree, the files are removed and it returns false. A copy
+ * of several times cannot be compared here: a restore does that, after it has replayed the oplog.
+ */
+async function counting(
+  found: FoundCollection,
+  { source, format, isGentle, signal }: CopyOptions,
+  isByIndex: boolean,
+  copy: (onReading: (reading: Reading) => void) => Promise<readonly Segment[] | null>,
+): Promise<CopiedCollection | false | null> {
   const over = new AbortController();
-  const counter = options.source.client();
-  const counting = { client: counter, signal: AbortSignal.any([options.signal, over.signal]) };
-  let counted: Promise<number | null> | undefined;
-  const count = (isByIndex: boolean): void => {
-    if (reading.at === null || options.isGentle) return;
-    counted ??= countMeanwhile(found, reading.at, { ...counting, isByIndex: !isByIndex && isOrderedById(found) });
+  const ask = (at: string): CountOptions => ({
+    client: source.client(),
+    found,
+    at,
+    signal: AbortSignal.any([signal, over.signal]),
+  });
+  let count: (CountOptions & { readonly documents: Promise<number | null> }) | undefined;
+  const onReading = ({ readConcern, clusterTime }: Reading): void => {
+    if (readConcern !== 'snapshot' || isGentle || count) return;
+    const asked = ask(clusterTime!);
+    const current = { ...asked, documents: countMeanwhile(asked, isByIndex) };
+    count = current;
+    // The next cursor may have a snapshot that lasts long enough.
+    void current.documents.then((documents) => documents === null && count === current && (count = undefined));
   };
   try {
-    // Reads a large collection by ranges of _id. If the server counts other documents, reads it again in storage order: the index may lack
-    // some.
-    for (const rangeBytes of [options.rangeBytes, Infinity]) {
-      const { file, ...content } = await copyDocuments(found, reading, { ...options, rangeBytes }, count);
-      const { documents } = content;
-      if (options.source.client() !== counter) over.abort(); // that member was given up, and may never answer
-      if (
-        reading.at === null ||
-        (await counted) === documents ||
-        (await isWhole(found, reading.at, documents, options))
-      )
-        return { collection: { ...base, ...content, dataFile: file.path }, files: [file, metadata] };
-      await files.remove(file.path);
-    }
-    throw appError('conflict', 'backup.other-documents-than-can-read', { namespaceOf: namespaceOf(found) });
-  } catch (error) {
-    over.abort();
-    await files.remove(metadata.path);
-    throw error;
-  }
-}
-
-async function copyDocuments(
-  found: FoundCollection,
-  { level, at }: Reading,
-  options: DumpUnderWay,
-  count: (isByIndex: boolean) => void,
-) {
-  const { format, isGentle = false, onBatch } = options;
-  const namespace = namespaceOf(found);
-  const file = await DocumentsFile.create(format, dataFile(found.database, storedName(found)));
-  let clusterTime: string | null = null;
-  try {
-    const onBegin = (bytes: number, isByIndex: boolean): void => {
-      options.onBegin?.(namespace, bytes);
-      count(isByIndex);
-    };
-    for await (const batch of readCollection({ ...options, found, level, at, isGentle, onBegin })) {
-      clusterTime ??= batch.clusterTime;
-      onBatch({ namespace, ...(await file.write(batch.array)) });
-      batch.free();
-    }
-    return { ...(await file.finish()), readConcern: level, clusterTime };
-  } catch (error) {
-    await file.abandon();
-    throw error;
-  }
-}
-
-/**
- * The server's own count at that moment, taken while the copy is made: afterwards it would take almost as long again. It goes the other way than
- * the copy: by the index on _id, which is twice as fast, or in storage order. It asks by name, which a rename can spoil, so {@link hadDocuments}
- * decides where it differs from the copy. Null if the server does not tell.
- */
-async function countMeanwhile(
-  found: FoundCollection,
-  at: Timestamp,
-  {
-    client,
-    signal,
-    isByIndex,
-  }: { readonly client: MongoClient; readonly signal: AbortSignal; readonly isByIndex: boolean },
-) {
-  const command = {
-    aggregate: storedName(found),
-    pipeline: [{ $match: found.filter ?? {} }, { $count: 'documents' }],
-    hint: isByIndex ? { _id: 1 } : { $natural: 1 },
-    cursor: {},
-    readConcern: { level: 'snapshot', atClusterTime: at },
-  };
-  try {
-    const { cursor } = await client.withSession({ causalConsistency: false }, (session) =>
-      client.db(found.database).command(command, { session, signal }),
-    );
-    return Number(cursor.firstBatch[0]?.documents ?? 0);
-  } catch {
-    return null;
-  }
-}
-
-function isWhole(found: FoundCollection, at: Timestamp, documents: number, { source, signal }: DumpUnderWay) {
-  const ask = async (): Promise<boolean> =>
-    (await hadDocuments(source.client(), found, at, documents, signal)) !== false;
-  return repeatWhenBrokenOff(ask, source, signal);
-}
-
-/**
- * True if the collection had as many documents at that moment. The server counts with its own scan from end to end, independent of the
- * copy's ranges, cursors and hashes, so this shows what the copy missed. Only `find` can find a collection by its id, so the server is
- * asked what follows the last document but one. Null if nobody can tell any more.
- */
-export async function hadDocuments(
-  client: MongoClient,
-  found: FoundCollection,
-  at: Timestamp,
-  documents: number,
-  signal: AbortSignal,
-): Promise<boolean | null> {
-  const session = client.startSession({ causalConsistency: false });
-  try {
-    const { collection, orByName } = placeToRead(found, at);
-    const command = {
-      find: collection,
-      ...(found.filter && { filter: found.filter }),
-      projection: { _id: 1 },
-      hint: { $natural: 1 },
-      skip: Math.max(0, documents - 1),
-      limit: 2,
-      singleBatch: true,
-      readConcern: { level: 'snapshot', atClusterTime: at },
-    };
-    const ask = (asked: Document) => client.db(found.database).command(asked, { session, signal }); // it may take hours
-    const { cursor } = await orAsked(command, orByName, ask);
-    return cursor.firstBatch.length === Math.min(documents, 1);
-  } catch (error) {
-    if (error instanceof MongoServerError && error.code === SNAPSHOT_TOO_OLD) return null;
-    throw error;
+    const segments = await copy(onReading);
+    if (segments === null) return null;
+    // A member that was given up may never answer.
+    const last = count?.client === source.client() ? count : undefined;
+    const meanwhile = (await last?.documents) ?? null;
+    const at = commonTimeOf(segments);
+    if (at === null)
+      return { segments, counted: last && meanwhile !== null ? { clusterTime: last.at, documents: meanwhile } : null };
+    const documents = sumOfSegments(segments, 'documents');
+    const scan = () => hadDocuments(ask(at), documents);
+    if ((last?.at === at && meanwhile === documents) || (await repeatWhenBrokenOff(scan, source, signal)) !== false)
+      return { segments, counted: { clusterTime: at, documents } };
+    for (const { file } of segments) if (file) await format.files.remove(file.path);
+    return false;
   } finally {
-    await session.endSession();
+    over.abort();
   }
 }

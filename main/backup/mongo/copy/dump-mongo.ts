@@ -1,27 +1,69 @@
-// Copies every user collection into a set, all as they were at one moment, several at a time. Changes nothing on the servers.
+// Copies every user collection into a set, so that a restore gives all of them as they were at one time. If the server serves the first
+// snapshot to the end, that is the time. Otherwise it is the end of the copy, and the set holds the writes in between. Changes nothing on the
+// servers.
 
+import type { Clock } from '../../../../shared/clock.ts';
 import type { Between } from '../../../../shared/model/backup.ts';
-import { errorWording } from '../../../kit/app-error.ts';
+import { appError } from '../../../kit/app-error.ts';
 import { atOnce } from '../../../kit/at-once.ts';
-import type { MongoApart, MongoCollectionInSet, MongoMissing, SetFile } from '../../set/manifest.ts';
-import { FREE_PACE } from '../../workers/pace.ts';
-import { findAccounts } from '../collections/accounts.ts';
+import { readOwnNames } from '../../../mongo/own-names.ts';
+import type { MongoApart, MongoCollectionInSet, MongoInSet, MongoMissing, SetFile } from '../../set/manifest.ts';
+import { type AccountChoice, findAccounts } from '../collections/accounts.ts';
 import type { FoundCollection } from '../collections/list-collections.ts';
-import { MONGO_FOLDER, namespaceOf } from '../collections/names.ts';
-import { isUnauthorized, toMongoError } from '../../../mongo/errors.ts';
-import { isRefusal, reasonOf, repeatWhenBrokenOff } from '../server-errors.ts';
-import {
-  dumpCollection,
-  type DumpedCollection,
-  type DumpMongoOptions,
-  type DumpUnderWay,
-  type FoundMoment,
-} from './dump-collection.ts';
-import { chooseMoment, listAll, MomentLost, timeText } from './moment.ts';
+import { isAccounts, MONGO_FOLDER, namespaceOf } from '../collections/names.ts';
+import { OPLOG_FOLDER } from '../oplog/dump-oplog.ts';
+import { type OplogPart, SavedWrites } from '../oplog/save-writes.ts';
+import { canReadOplog } from '../oplog/slice-range.ts';
+import { repeatWhenBrokenOff } from '../server-errors.ts';
+import { Copies, type CopiesOptions, missingFor } from './copies.ts';
+import { describeCollection, withFiles } from './describe-collection.ts';
+import { type CollectionNote, commonTimeOf, type KeptCollection, keyOf } from './dump-collection.ts';
+import { chooseEnd } from './end-of-copy.ts';
+import { chooseMoment, listAll, type Moment, type MomentOptions, timeText } from './moment.ts';
+import { Snapshots } from './snapshots.ts';
+import { writeMetadata } from './write-documents.ts';
 
-export interface DumpedMongo {
+export interface DumpMongoOptions extends Omit<CopiesOptions, 'snapshots' | 'kept' | 'onNote'> {
+  /** Default: every user database. */
+  readonly databases?: readonly string[];
+  /** Databases that are left out. */
+  readonly without?: ReadonlySet<string>;
+  /** `snapshot` if the server keeps history (a replica set), else `local`. */
+  readonly level: 'snapshot' | 'local';
+  /** Default: none. */
+  readonly accounts?: AccountChoice;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  /** Without the oplog, a collection that is dropped or renamed makes everything be read again. */
+  readonly onRestart?: (namespace: string) => void;
+  /** What an earlier run has finished. */
+  readonly kept?: KeptDump;
+  /** Notes what a later run needs to continue. Files that a note names are finished. */
+  readonly onNote?: (note: DumpNote) => Promise<void>;
+}
+
+/** What there was at a moment. */
+export interface FoundMoment extends Moment {
+  /** Null if this user may not read them. */
+  readonly accounts: readonly FoundCollection[] | null;
+}
+
+export interface KeptDump {
+  readonly found: FoundMoment;
+  /** By {@link keyOf}. */
+  readonly collections: ReadonlyMap<string, KeptCollection>;
+  readonly oplog: readonly OplogPart[];
+}
+
+/** After a `moment` the earlier notes are void. */
+export type DumpNote =
+  | CollectionNote
+  | { readonly kind: 'moment'; readonly found: FoundMoment }
+  | { readonly kind: 'oplog'; readonly part: OplogPart };
+
+export interface DumpedMongo extends Pick<MongoInSet, 'oplog' | 'inconsistency'> {
   readonly databases: readonly string[];
-  /** The moment of all collections except those in `apart`. Null if the server keeps no history. */
+  /** The time of all collections except those in `apart`. Null if the server keeps no history. */
   readonly clusterTime: string | null;
   /** By the clock of this machine: between these two times everything was as it is in the set. Null if nobody can tell. */
   readonly asOf: Between | null;
@@ -36,100 +78,209 @@ export interface DumpedMongo {
   readonly files: readonly SetFile[];
 }
 
-const COLLECTIONS_AT_ONCE = 2;
-/** To read by _id costs a server twice as much as in storage order. It pays where reading everything again after a cut would take long. */
-const RANGE_BYTES = 256 * 1024 * 1024;
-const MOST_ATTEMPTS = 3;
+const MAX_ATTEMPTS = 3;
+const MAX_LISTINGS = 10;
+const MAX_ENDS = 5;
+const METADATA_AT_ONCE = 4;
+
+class MomentLost extends Error {}
 
 export async function dumpMongo(options: DumpMongoOptions): Promise<DumpedMongo> {
-  const { level, format, pace = FREE_PACE, rangeBytes = RANGE_BYTES, kept: earlier, ...rest } = options;
-  for (let kept = earlier, attempt = 1; ; attempt += 1) {
-    const moment = kept?.found ?? (await findMoment(options));
-    const at = level === 'snapshot' ? moment.clusterTime : null;
+  const { source, level, signal } = options;
+  const hasOplog =
+    level === 'snapshot' && (await repeatWhenBrokenOff(() => canReadOplog(source.client()), source, signal));
+  for (let { kept } = options, attempt = 1; ; attempt += 1) {
+    const first = kept?.found ?? (await findStart(options, hasOplog));
+    const start = first.clusterTime && timeText(first.clusterTime);
+    const onChanged = (namespace: string): void => {
+      if (!hasOplog && attempt < MAX_ATTEMPTS) throw new MomentLost(namespace);
+    };
+    const snapshots = new Snapshots({ source, start, onChanged });
+    const onNote = (note: DumpNote): Promise<void> => options.onNote?.(note) ?? Promise.resolve();
+    const copies = new Copies({ ...options, snapshots, kept: kept?.collections ?? new Map(), onNote });
+    const oplog = hasOplog && start !== null ? await followOplog(options, start, kept?.oplog ?? [], onNote) : null;
     try {
-      return await dumpAt(moment, {
-        ...rest,
-        ...(kept && { kept }),
-        ...{ format, pace, rangeBytes, at, isLastAttempt: attempt === MOST_ATTEMPTS },
-        // Without a majority, a snapshot would show the last moment that had one.
-        level: at === null ? 'local' : level,
-        isUnconfirmed: at === null && level === 'snapshot',
-      });
+      const dump = { options, first, start, snapshots, copies, oplog };
+      const dumped = await describe(dump, await copyAll(dump));
+      await oplog?.abandon();
+      await removeOthers(options, dumped.files);
+      return dumped;
     } catch (error) {
+      await oplog?.abandon();
       if (!(error instanceof MomentLost)) throw error;
       kept = undefined;
-      options.onRestart?.(error.namespace, error.reason);
-      await format.files.remove(MONGO_FOLDER);
+      options.onRestart?.(error.message);
+      await removeOthers(options, []);
     }
   }
 }
 
-/** Chooses a new moment and tells it before anything is read. */
-async function findMoment(options: DumpMongoOptions): Promise<FoundMoment> {
-  const { source, databases: only, without, level, clock, signal, onMoment } = options;
-  const look = async (): Promise<FoundMoment> => {
-    const fromMs = clock.now();
+/** Removes the files of MongoDB that are not among `used`. */
+export async function removeOthers(
+  { format: { files } }: Pick<DumpMongoOptions, 'format'>,
+  used: readonly SetFile[],
+): Promise<void> {
+  const paths = new Set(used.map(({ path }) => path));
+  const isOfMongo = (path: string): boolean => [MONGO_FOLDER, OPLOG_FOLDER].includes(path.split('/', 1)[0]!);
+  for (const path of (await files.sizes()).keys()) if (isOfMongo(path) && !paths.has(path)) await files.remove(path);
+}
+
+/** Asks for a moment and for the users and roles, through elections. */
+function look(options: DumpMongoOptions, ask: (asked: MomentOptions) => Promise<Moment>): Promise<FoundMoment> {
+  const { source, databases: only, without, accounts = 'none', clock, signal } = options;
+  const once = async (): Promise<FoundMoment> => {
     const client = source.client();
-    const found =
-      level === 'snapshot'
-        ? await chooseMoment({ client, primary: source.primary?.(), only, without, clock, signal })
-        : {
-            ...(await listAll({ client, only, without })),
-            ...{ clusterTime: null, asOf: { fromMs, toMs: fromMs }, unsettled: new Set<string>() },
-          };
-    return { ...found, accounts: await findAccounts(client, found.databases, options.accounts ?? 'none') };
+    const found = await ask({ client, primary: source.primary?.(), only, without, clock, signal });
+    return { ...found, accounts: await findAccounts(client, found.databases, accounts) };
   };
-  const found = await repeatWhenBrokenOff(look, source, signal);
-  const { clusterTime } = found;
-  if (clusterTime !== null) await onMoment?.({ ...found, clusterTime });
+  return repeatWhenBrokenOff(once, source, signal);
+}
+
+async function findStart(options: DumpMongoOptions, hasOplog: boolean): Promise<FoundMoment> {
+  const found = await look(options, async (asked) => {
+    // With the oplog, what does not settle now is settled at the end.
+    if (options.level === 'snapshot') return chooseMoment(asked, hasOplog ? 2 : MAX_LISTINGS);
+    const fromMs = asked.clock.now();
+    return { ...(await listAll(asked)), clusterTime: null, asOf: { fromMs, toMs: fromMs }, unsettled: new Set() };
+  });
+  await options.onNote?.({ kind: 'moment', found });
   return found;
 }
 
-async function dumpAt(moment: FoundMoment, options: DumpUnderWay): Promise<DumpedMongo> {
-  const { databases, unsettled, accounts, asOf } = moment;
-  const { source, at, kept, isGentle, clock } = options;
-  const all = [...(accounts ?? []), ...moment.collections].filter((each) => !kept?.done.has(namespaceOf(each)));
-  let firstRefusal: unknown;
-  const dump = async (found: FoundCollection, signal: AbortSignal): Promise<DumpedCollection> => {
-    const namespace = namespaceOf(found);
-    const own = unsettled.has(namespace) ? { at: null, apart: 'changed' as const } : {};
-    const dumped = await repeatWhenBrokenOff(
-      () => dumpCollection(found, { ...options, ...own, signal }),
-      source,
-      signal,
-    ).catch((error: unknown): DumpedCollection => {
-      if (!isRefusal(error) && !isUnauthorized(error)) throw error;
-      firstRefusal ??= error;
-      return { missing: missingFor(namespace, error) };
-    });
-    if (at !== null && dumped.missing === undefined) await options.onCollection?.(namespace, dumped);
-    options.onEnd?.(namespace);
-    return dumped;
-  };
-  const dumped = await atOnce(all, isGentle ? 1 : COLLECTIONS_AT_ONCE, dump, options.signal);
-  const missing = dumped.flatMap((each) => each.missing ?? []);
-  if (missing.length > 0 && missing.length === all.length && !kept?.done.size) throw firstRefusal;
-  const done = [...(kept?.done.values() ?? []), ...dumped];
-  const written = done
-    .flatMap((each) => each.written ?? [])
-    .sort((a, b) => (a.collection.metadataFile < b.collection.metadataFile ? -1 : 1));
-  const apart = done.flatMap((each) => each.apart ?? []);
-  const isOneMoment = at !== null && apart.length === 0;
-  return {
-    databases,
-    clusterTime: at && timeText(at),
-    asOf: asOf && { fromMs: asOf.fromMs, toMs: isOneMoment ? asOf.toMs : clock.now() },
-    isUnconfirmed: options.isUnconfirmed,
-    lacksAccounts: accounts === null,
-    apart,
-    missing,
-    collections: written.map(({ collection }) => collection),
-    files: written.flatMap(({ files }) => files),
-  };
+async function followOplog(
+  { source, format, databases, without, signal }: DumpMongoOptions,
+  start: string,
+  kept: readonly OplogPart[],
+  onNote: (note: DumpNote) => Promise<void>,
+): Promise<SavedWrites> {
+  const own = await repeatWhenBrokenOff(() => readOwnNames(source.client()), source, signal);
+  const isWanted = (database: string): boolean =>
+    (databases?.includes(database) ?? !own.hasDatabase(database)) && !without?.has(database);
+  return new SavedWrites({ source, format, start, kept, isWanted, onPart: (part) => onNote({ kind: 'oplog', part }) });
 }
 
-/** A missing right is said together with the role that grants it. */
-export function missingFor(namespace: string, error: unknown): MongoMissing {
-  const reason = isRefusal(error) ? reasonOf(error) : errorWording(toMongoError(error, namespace));
-  return { namespace, reason: typeof reason === 'string' ? { en: reason, ar: reason } : { ...reason } };
+interface Dump {
+  readonly options: DumpMongoOptions;
+  readonly first: FoundMoment;
+  readonly start: string | null;
+  readonly snapshots: Snapshots;
+  readonly copies: Copies;
+  readonly oplog: SavedWrites | null;
+}
+
+interface Outcome {
+  /** Tells the collections of the set. */
+  readonly moment: FoundMoment;
+  readonly apart: readonly MongoApart[];
+  /** Present if a restore needs it. */
+  readonly replayed?: SavedWrites;
+}
+
+const allOf = ({ accounts, collections }: FoundMoment): FoundCollection[] => [...(accounts ?? []), ...collections];
+
+async function copyAll(dump: Dump): Promise<Outcome> {
+  const { options, first, start, copies, oplog } = dump;
+  const { signal } = options;
+  // Without a snapshot or the oplog, a collection that was replaced is better saved as it is now.
+  const all = allOf(first).map((each) => (start === null ? byName(each) : each));
+  const copy = (stopped: AbortSignal) => copies.copy(all, { ownsName: true, signal: stopped });
+  await (oplog ? oplog.during(signal, copy) : copy(signal));
+  copies.requireSome(all);
+  if (start === null) return { moment: { ...first, accounts: first.accounts && [], collections: all }, apart: [] };
+  if (oplog && (await isOfStart(dump, oplog))) return { moment: first, apart: [] };
+  return (oplog && (await bringToEnd(dump, oplog))) ?? standApart(dump);
+}
+
+const byName = (found: FoundCollection): FoundCollection => ({ ...found, storedUuid: null });
+
+/** True if all was read at the start, or without a snapshot while nobody wrote to it. */
+async function isOfStart({ options, first, start, snapshots, copies }: Dump, oplog: SavedWrites): Promise<boolean> {
+  const all = allOf(first).filter((each) => copies.refusalOf(each) === undefined);
+  const isAtStart = (each: FoundCollection) => copies.of(each)?.segments.every((one) => one.clusterTime === start);
+  if (first.unsettled.size > 0 || !all.every(isAtStart)) return false;
+  const inexact = all.filter((each) => copies.of(each)!.segments.some((one) => one.readConcern !== 'snapshot'));
+  if (inexact.length === 0) return true;
+  await oplog.saveUpTo(await snapshots.advance(options.signal, oplog.position), options.signal);
+  return !oplog.isOutrun && inexact.every((each) => !isAccounts(each) && !oplog.written.has(keyOf(each)));
+}
+
+/** Null if the oplog was outrun. */
+async function bringToEnd({ options, start, snapshots, copies }: Dump, oplog: SavedWrites): Promise<Outcome | null> {
+  const { signal } = options;
+  for (let round = 1; !oplog.isOutrun; round += 1) {
+    const moment = await look(options, (asked) => chooseEnd(oplog, snapshots, asked));
+    if (oplog.isOutrun) break;
+    snapshots.moveTo(timeText(moment.clusterTime!));
+    // New collections are copied once, because they load faster than they replay. Those that come even later are in the oplog alone.
+    const isNew = (each: FoundCollection): boolean => !copies.of(each) && copies.refusalOf(each) === undefined;
+    const fresh = moment.collections.filter((each) => each.type !== 'view' && isNew(each));
+    const toCopy = fresh.filter((each) => round === 1 || !oplog.created.has(keyOf(each)));
+    if (toCopy.length > 0) {
+      if (round === MAX_ENDS)
+        throw appError('conflict', 'backup.other-documents-than-can-read', { namespaceOf: namespaceOf(toCopy[0]!) });
+      await oplog.during(signal, (stopped) => copies.copy(toCopy, { ownsName: false, signal: stopped }));
+      continue;
+    }
+    for (const each of fresh) copies.addEmpty(each, start!);
+    // No write to users and roles is saved, so they are read again.
+    await copies.copyAgain(moment.accounts ?? [], signal);
+    await oplog.finishPart();
+    const apart = [...moment.unsettled].map((namespace): MongoApart => ({ namespace, reason: 'changed' }));
+    const isReplayed = moment.collections.some((each) => oplog.written.has(keyOf(each)));
+    return { moment, apart, ...(isReplayed && { replayed: oplog }) };
+  }
+  return null;
+}
+
+/** Without the oplog the set has the collections of the start, and names those that are not of that time. */
+async function standApart({ options, first, start, copies }: Dump): Promise<Outcome> {
+  const isLost = (each: FoundCollection): boolean => !copies.of(each) && copies.refusalOf(each) === undefined;
+  const lost = new Set(first.collections.filter(isLost));
+  const collections = first.collections.map((each) => (lost.has(each) ? byName(each) : each));
+  await copies.copy([...lost].map(byName), { ownsName: false, signal: options.signal });
+  const reasons = new Map<string, MongoApart['reason']>();
+  for (const each of allOf(first)) {
+    const segments = copies.of(each)?.segments ?? [];
+    if (segments.length > 0 && commonTimeOf(segments) !== start)
+      reasons.set(namespaceOf(each), each.options['capped'] === undefined ? 'history' : 'capped');
+  }
+  for (const namespace of [...first.unsettled, ...[...lost].map(namespaceOf)]) reasons.set(namespace, 'changed');
+  const apart = [...reasons].map(([namespace, reason]) => ({ namespace, reason }));
+  return { moment: { ...first, collections }, apart };
+}
+
+async function describe({ options, copies, oplog, start }: Dump, outcome: Outcome): Promise<DumpedMongo> {
+  const { format, level, clock, signal } = options;
+  const { moment, apart, replayed } = outcome;
+  const all = allOf(moment);
+  const describeOne = async (found: FoundCollection) => {
+    const copied = found.type === 'view' ? { segments: [], counted: null } : copies.of(found);
+    if (copied === undefined) return [];
+    signal.throwIfAborted();
+    const metadata = await writeMetadata(format, found);
+    const collection = describeCollection(found, copied, metadata, replayed?.written.has(keyOf(found)) ?? false);
+    return [{ collection, files: [...copied.segments.flatMap(({ file }) => file ?? []), metadata] }];
+  };
+  const written = (await atOnce(all, METADATA_AT_ONCE, describeOne, signal))
+    .flat()
+    .sort((a, b) => (a.collection.metadataFile < b.collection.metadataFile ? -1 : 1));
+  const isOneTime = start !== null && apart.length === 0;
+  const cause = level === 'local' ? 'standalone' : oplog === null ? 'no-oplog-access' : 'oplog-outrun';
+  const hasCause = level === 'local' || (apart.length > 0 && (oplog?.isOutrun ?? true));
+  return {
+    databases: moment.databases,
+    clusterTime: moment.clusterTime && timeText(moment.clusterTime),
+    asOf: moment.asOf && { fromMs: moment.asOf.fromMs, toMs: isOneTime ? moment.asOf.toMs : clock.now() },
+    isUnconfirmed: start === null && level === 'snapshot',
+    lacksAccounts: moment.accounts === null,
+    apart,
+    ...(hasCause && { inconsistency: cause }),
+    ...(replayed && { oplog: { after: start!, parts: withFiles(replayed.parts) } }),
+    missing: all.flatMap((each) => {
+      const refusal = copies.refusalOf(each);
+      return refusal === undefined ? [] : [missingFor(namespaceOf(each), refusal)];
+    }),
+    collections: written.map(({ collection }) => collection),
+    files: [...written.flatMap(({ files }) => files), ...(replayed?.parts ?? []).flatMap(({ file }) => file ?? [])],
+  };
 }

@@ -1,4 +1,4 @@
-// Chooses the one moment that a copy shows, and finds out which collections there were. A server cannot list the past, so it is asked
+// Chooses the moment at which a copy begins, and finds out which collections there were. A server cannot list the past, so it is asked
 // before and after: what is the same in both answers was there in between.
 
 import { type MongoClient, MongoError, type Timestamp } from 'mongodb';
@@ -33,40 +33,20 @@ export interface MomentOptions {
   readonly signal: AbortSignal;
 }
 
-/** Why a collection cannot be read as it was at the moment: it was dropped or renamed since, or the server's history is shorter now. */
-export type LossReason = 'changed' | 'history';
-
-export class MomentLost extends Error {
-  readonly namespace: string;
-  readonly reason: LossReason;
-
-  constructor(namespace: string, reason: LossReason, cause: unknown) {
-    super(`${namespace} cannot be read as it was at the moment`, { cause });
-    this.namespace = namespace;
-    this.reason = reason;
-  }
-}
-
-const MOST_LISTINGS = 10;
 const MAJORITY_WAIT_MS = 10_000;
 /** How long a secondary may take to catch up with its primary. */
 const CATCH_UP_MS = 3000;
 const PRIMARY_ANSWERS_MS = 3000;
 
-export async function chooseMoment(options: MomentOptions): Promise<Moment> {
+export async function chooseMoment(options: MomentOptions, maxListings: number): Promise<Moment> {
   let before = await listAll(options);
   for (let listing = 1; ; listing += 1) {
     const { clusterTime, asOf } = await askMoment(options);
     const after = await listAll(options);
-    const known = new Map(before.collections.map((collection) => [namespaceOf(collection), comparable(collection)]));
-    const changed = after.collections.filter(
-      (collection) => known.get(namespaceOf(collection)) !== comparable(collection),
-    );
     // Without a common moment each collection is read when its turn comes.
     if (clusterTime === null) return { ...after, clusterTime, asOf, unsettled: new Set() };
-    const isSettled = changed.length === 0 && after.collections.length === before.collections.length;
-    if (isSettled || listing === MOST_LISTINGS)
-      return { ...after, clusterTime, asOf, unsettled: new Set(changed.map(namespaceOf)) };
+    const unsettled = changedBetween(before.collections, after.collections);
+    if (unsettled.size === 0 || listing === maxListings) return { ...after, clusterTime, asOf, unsettled };
     before = after;
   }
 }
@@ -87,15 +67,22 @@ export async function listAll({
   return { databases, collections };
 }
 
-function comparable(collection: FoundCollection): string {
-  return toBase64(collection);
+/** Namespaces that are in only one of the lists, or differ. */
+function changedBetween(before: readonly FoundCollection[], after: readonly FoundCollection[]): ReadonlySet<string> {
+  const changed = new Map(before.map((each) => [namespaceOf(each), toBase64(each)]));
+  for (const each of after) {
+    const namespace = namespaceOf(each);
+    if (changed.get(namespace) === toBase64(each)) changed.delete(namespace);
+    else changed.set(namespace, '');
+  }
+  return new Set(changed.keys());
 }
 
 /**
  * The member's clock says nothing about this machine's clock. So this machine's clock marks the time before and after: first the primary
  * tells its last write, then the member gets time to have it.
  */
-async function askMoment(options: MomentOptions): Promise<Pick<Moment, 'clusterTime' | 'asOf'>> {
+export async function askMoment(options: MomentOptions): Promise<Pick<Moment, 'clusterTime' | 'asOf'>> {
   const { client, primary = client, clock } = options;
   const fromMs = clock.now();
   const newest = await lastWriteOf(primary).catch(unlessOfDriver);
@@ -120,11 +107,11 @@ async function lastWriteOf(client: MongoClient): Promise<LastWrite> {
 /** 0 once the member has `newest`. Otherwise how much later `newest` was written than what it has, both by clocks of primaries. */
 async function behindOf(newest: LastWrite, { client, signal }: MomentOptions): Promise<number> {
   const deadlineMs = performance.now() + CATCH_UP_MS;
-  for (;;) {
+  for (let tries = 1; ; tries += 1) {
     const own = await lastWriteOf(client);
     if (own.at.greaterThanOrEqual(newest.at)) return 0;
     if (performance.now() > deadlineMs) return Math.max(0, newest.wallMs - own.wallMs);
-    await pauseBeforeNextTry(signal);
+    await pauseBeforeNextTry(signal, tries);
   }
 }
 
@@ -157,13 +144,13 @@ export async function hasMajority(client: MongoClient, signal: AbortSignal): Pro
 export async function majorityTime({ client, signal }: Asked, waitMs = MAJORITY_WAIT_MS): Promise<Timestamp | null> {
   let wanted: Timestamp | undefined;
   const deadlineMs = performance.now() + waitMs;
-  for (;;) {
+  for (let tries = 1; ; tries += 1) {
     signal.throwIfAborted();
     const { lastWrite } = await client.db('admin').command({ hello: 1 }, { promoteLongs: false });
     wanted ??= lastWrite.opTime.ts as Timestamp;
     const confirmed = lastWrite.majorityOpTime?.ts as Timestamp | undefined;
     if (confirmed !== undefined && confirmed.greaterThanOrEqual(wanted)) return wanted;
     if (performance.now() > deadlineMs) return null;
-    await pauseBeforeNextTry(signal);
+    await pauseBeforeNextTry(signal, tries);
   }
 }

@@ -31,6 +31,10 @@ export class DocumentsFile {
     return new DocumentsFile(await FileWriter.create(format, name, (lanes) => hash.merge(lanes)), hash);
   }
 
+  get documents(): number {
+    return this.#documents;
+  }
+
   /** Adds the documents of a BSON array in their order. Call it again only when it has resolved. */
   write(array: Buffer): Promise<{ readonly documents: number; readonly bytes: number }> {
     const ends: number[] = [];

@@ -8,7 +8,7 @@ import type { SetFormat } from '../../set/file-writer.ts';
 import type { OplogInSet, SetFile } from '../../set/manifest.ts';
 import { fieldsOf, lastDocument, momentOf, numberOf } from '../bson/bson.ts';
 import { readRawBatches } from '../bson/raw-batches.ts';
-import type { DumpSource } from '../copy/read-collection.ts';
+import type { DumpSource } from '../copy/snapshots.ts';
 import { repeatWhenBrokenOff } from '../server-errors.ts';
 import { DocumentsFile } from '../copy/write-documents.ts';
 import { OPLOG, type OpTime, timestampOf } from './slice-range.ts';

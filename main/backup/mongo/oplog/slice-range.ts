@@ -1,11 +1,12 @@
 // Decides where the next slice of the oplog begins: at the end of the last one, or at a set if there is none or the oplog no longer reaches
 // back to it. A chain that began anywhere else could restore nothing.
 
-import { type Document, type MongoClient, Timestamp } from 'mongodb';
+import { type Document, type MongoClient, MongoServerError, Timestamp } from 'mongodb';
 import { AppError } from '../../../../shared/errors.ts';
 import type { BaseSet, GapReason, Slice } from '../../../../shared/model/coverage.ts';
 import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
 import { confirmedTime, timeText } from '../copy/moment.ts';
+import { isBrokenOff } from '../server-errors.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 export interface SliceRange {
@@ -86,9 +87,20 @@ export function timestampOf(moment: Moment): Timestamp {
 }
 
 /** Null if the oplog does not have it. */
-async function findEntry(client: MongoClient, at: Moment): Promise<OpTime | null> {
+export async function findEntry(client: MongoClient, at: Moment): Promise<OpTime | null> {
   const entry = await find(client, { ts: timestampOf(at) });
   return entry && opTimeOf(entry);
+}
+
+/** False if the user may not read it. Managed services refuse that with errors of their own. */
+export function canReadOplog(client: MongoClient): Promise<boolean> {
+  return find(client, {}).then(
+    (entry) => entry !== null,
+    (error: unknown) => {
+      if (error instanceof MongoServerError && !isBrokenOff(error)) return false;
+      throw error;
+    },
+  );
 }
 
 export async function oldestEntry(client: MongoClient): Promise<OpTime> {

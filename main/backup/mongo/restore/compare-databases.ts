@@ -24,6 +24,8 @@ export interface CompareDatabasesOptions {
   readonly collections: readonly MongoCollectionInSet[];
   /** Where a collection of the set was restored to. */
   readonly placeOf: (collection: MongoCollectionInSet) => Place;
+  /** Namespaces in which the restore found a fault. It alone can compare the documents of a collection that the set's oplog changes. */
+  readonly incomplete: ReadonlySet<string>;
   readonly pace: Pace;
   readonly signal: AbortSignal;
   readonly onDocuments: (documents: number, bytes: number) => void;
@@ -35,9 +37,9 @@ export function compareDatabases(options: CompareDatabasesOptions): Promise<read
   return withPool(async (pool) => {
     const differences: MongoDifference[] = [];
     for (const [database, mine] of Map.groupBy(collections, (each) => placeOf(each).database)) {
-      const found = await listCollections(client, database);
+      const found = new Map((await listCollections(client, database)).map((each) => [each.name, each]));
       for (const collection of mine) {
-        const there = found.find(({ name }) => name === placeOf(collection).name);
+        const there = found.get(placeOf(collection).name);
         const kinds =
           there?.type === collection.type ? await compareOne(collection, there, pool, options) : ['missing'];
         differences.push(...kinds.map((kind) => ({ kind, where: namespaceOf(collection) }) as MongoDifference));
@@ -55,8 +57,9 @@ async function compareOne(
 ) {
   const at = options.placeOf(collection);
   const metadata = await readMetadata(options.set, collection);
-  const hasDocuments = collection.dataFile !== null;
-  const content = hasDocuments && differenceOf(await readContent({ ...options, collection, at, pool }), collection);
+  const content = collection.replay
+    ? options.incomplete.has(namespaceOf(collection)) && 'content'
+    : collection.type !== 'view' && differenceOf(await readContent({ ...options, collection, at, pool }), collection);
   const now = await expiringAgain(options.client, at, found, metadata);
   return [...(content ? [content] : []), ...differencesOf(now, metadata)];
 }

@@ -16,6 +16,7 @@ import { addHashes, ContentHash, hashKindOf, type HashKind } from '../bson/conte
 import { insertRaw } from '../bson/insert-raw.ts';
 import { batchSizeOf, readRawBatches } from '../bson/raw-batches.ts';
 import { type DocumentRun, documentRuns } from '../bson/split-documents.ts';
+import { dataFilesOf } from '../collections/data-files.ts';
 import { changeLimits, exceededCaps } from '../collections/limits.ts';
 import { storedName } from '../collections/list-collections.ts';
 import { parseMetadata, type Metadata } from '../collections/metadata.ts';
@@ -86,9 +87,13 @@ export async function loadDocuments(options: LoadOptions, metadata: Metadata): P
   return refused;
 }
 
+export async function* readDocuments(set: OpenSet, collection: MongoCollectionInSet): AsyncGenerator<Buffer> {
+  for (const { file } of dataFilesOf(collection)) yield* readFile(set, file);
+}
+
 async function insertDocuments(options: LoadOptions, metadata: Metadata): Promise<Refused | null> {
   const { client, set, collection, to, signal, onDocuments } = options;
-  if (collection.dataFile === null) return null;
+  if (collection.type === 'view') return null;
   const hash = new ContentHash(hashKindOf(collection.contentHash));
   let [refused, reason] = [0, ''];
   const target = storedName({ ...to, type: collection.type });
@@ -116,7 +121,7 @@ async function insertDocuments(options: LoadOptions, metadata: Metadata): Promis
   // A chunk is freed when the batches have passed it and the server has answered for them.
   let before: readonly Buffer[] = [];
   try {
-    for await (const run of documentRuns(readFile(set, collection.dataFile), signal)) {
+    for await (const run of documentRuns(readDocuments(set, collection), signal)) {
       const passed = before.filter(({ buffer }) => run.parts.every((part) => part.buffer !== buffer));
       if (passed.length > 0) void Promise.all(inFlight).then(() => passed.forEach(freeChunk));
       before = run.parts;
@@ -146,7 +151,7 @@ export interface CompareOptions {
  */
 export async function compareDocuments(options: CompareOptions, refused: Refused | null = null): Promise<void> {
   const { client, collection, at, signal } = options;
-  if (collection.dataFile === null) return;
+  if (collection.type === 'view') return;
   const stored = client.db(at.database).collection(storedName({ ...at, type: collection.type }));
   const found = await readContent(options);
   const asked = client.db(at.database).command({ count: stored.collectionName }, { signal });

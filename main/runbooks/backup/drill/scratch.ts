@@ -14,6 +14,7 @@ import type { Step, StepContext } from '../../../runbook/runbook.ts';
 import type { ScratchTarget } from '../../../scratch/scratch-targets.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
 import type { RestoreData } from '../restore/choice.ts';
+import { incompleteOf } from '../restore/journalled.ts';
 import { countBytes } from '../stored-set.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 
@@ -122,6 +123,7 @@ async function compareMongo(context: StepContext, set: OpenSet) {
     ...(await compareDatabases({
       ...{ client, set, collections, pace, signal },
       placeOf: (collection) => besidePlace(id, collection),
+      incomplete: new Set(incompleteOf(context)),
       onDocuments: (_documents, bytes) => read.add(bytes),
     })),
     ...(await compareAccounts({ client, collections: all, pace, signal })),

@@ -57,6 +57,8 @@ export interface RestoreData {
     readonly accounts: boolean;
     /** They are asked for, but the set was taken without those of `admin`. */
     readonly lacksAdminAccounts?: true;
+    /** The set holds writes that were made during its copy, and they are replayed. */
+    readonly hasOplog?: true;
     /** What was written after the set, up to a moment; absent: the set as it is. */
     readonly replay?: {
       readonly upTo: Moment;
@@ -98,8 +100,9 @@ export function collectionsOf(
   { mongo }: Manifest,
   { databases, only }: Pick<NonNullable<RestoreData['mongo']>, 'databases' | 'only'>,
 ): readonly MongoCollectionInSet[] {
+  const [inDatabases, named] = [new Set(databases), only && new Set(only)];
   return (mongo?.collections ?? []).filter(
-    ({ database, name }) => databases.includes(database) && (only?.includes(`${database}.${name}`) ?? true),
+    ({ database, name }) => inDatabases.has(database) && (named?.has(`${database}.${name}`) ?? true),
   );
 }
 
@@ -223,7 +226,8 @@ function requireName(namespace: string): void {
 }
 
 function requireDistinct(targets: readonly string[]): void {
-  const twice = targets.find((target, index) => targets.indexOf(target) !== index);
+  const seen = new Set<string>();
+  const twice = targets.find((target) => seen.size === seen.add(target).size);
   if (twice !== undefined) throw badName('backup.rename-twice', { twice });
 }
 

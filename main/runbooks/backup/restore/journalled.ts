@@ -9,6 +9,7 @@ import type { ModelledCollection } from '../../../backup/mongo/oplog/catalogue-m
 import type { NewPoint, ReplayPoint } from '../../../backup/mongo/oplog/replay-point.ts';
 import { isRefusal, reasonOf, type Refused } from '../../../backup/mongo/server-errors.ts';
 import type { IndexFaults } from '../../../backup/mongo/restore/build-indexes.ts';
+import type { MongoCollectionInSet } from '../../../backup/set/manifest.ts';
 import { fromBase64, toBase64 } from '../../../mongo/values/documents.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 import { tellIndexFaults } from '../restored.ts';
@@ -89,16 +90,16 @@ export function whyNotLoaded(context: StepContext, place: Place): string | Wordi
   return (context.recorded(notLoaded(namespaceOf(place))) as string | Wording | null | undefined) ?? undefined;
 }
 
-/** Documents the server does not take. A replay of the dump they come from puts right what stands in it twice. */
+/** Documents the server does not take. A reading without a snapshot may see an _id twice, which the replay of its oplog puts right. */
 export async function noteRefused(
   context: StepContext,
   { mongo }: RestoreData,
-  place: Place,
+  place: MongoCollectionInSet,
   refused: Refused | null,
 ): Promise<void> {
   const where = namespaceOf(place);
   await context.record(refusedIn(where), refused);
-  if (refused === null || mongo?.replay?.isOfDump) return;
+  if (refused === null || mongo?.replay?.isOfDump || place.replay?.isExact === false) return;
   const { documents, reason } = refused;
   await tellMissing(context, place, text('missing.documents', { where, documents, reason }));
 }

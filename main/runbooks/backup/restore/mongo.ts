@@ -12,11 +12,9 @@ import {
   scratchCollection,
   shortIdOf,
   sideCollection,
-  sideDatabase,
   type TypedPlace,
 } from '../../../backup/mongo/in-place/restore-names.ts';
 import {
-  forgetRestored,
   noteRestore,
   type RestoredCollection,
   type RestoredRecord,
@@ -35,13 +33,11 @@ import type { OpenSet } from '../../../backup/set/open-set.ts';
 import { createPace } from '../../../backup/workers/pace.ts';
 import { WorkerPool } from '../../../backup/workers/worker-pool.ts';
 import { atOnce } from '../../../kit/at-once.ts';
-import { isUnauthorized } from '../../../mongo/errors.ts';
-import { parseWorkingName } from '../../../mongo/own-names.ts';
 import { createPartsProgress } from '../../../runbook/progress.ts';
 import type { ActStep, StepContext } from '../../../runbook/runbook.ts';
 import { MAJORITY, onPrimary } from '../../mongo/primary.ts';
 import { journalledAct } from '../../parts.ts';
-import { placementsOf, rememberRestored } from '../restored.ts';
+import { rememberRestored } from '../restored.ts';
 import { openChosen, openPaced } from '../stored-set.ts';
 import {
   cannotBeRenamed,
@@ -55,7 +51,6 @@ import {
 } from './choice.ts';
 import { foreseeMongo } from './foresee.ts';
 import {
-  databasesOfReplay,
   incompleteOf,
   isLeftOut,
   leaveOut,
@@ -67,6 +62,7 @@ import {
   replayedCollections,
   whyNotLoaded,
 } from './journalled.ts';
+import { removeSide } from './remove-side.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 /** While one waits for the server to have its documents on disk, the other one sends. */
@@ -100,7 +96,7 @@ export async function restoreWork(context: StepContext, data: RestoreData): Prom
   const all = collectionsOf(set.manifest, needed ? { ...mongo, only: needed } : mongo);
   // A replay needs them under side names, too. They are copied from there.
   const isDirect = (collection: MongoCollectionInSet): boolean =>
-    inPlace && !mongo.replay && cannotBeRenamed(collection);
+    inPlace && !mongo.replay && !collection.replay && cannotBeRenamed(collection);
   const loaded = all.filter((collection) => !isDirect(collection));
   return {
     client: context.mongo!.client(),
@@ -177,9 +173,14 @@ export const loadMongo = (data: RestoreData): ActStep =>
 /** Under side names; what an earlier attempt of this same run made there goes first. */
 export async function loadBeside(context: StepContext, data: RestoreData): Promise<Loaded> {
   await removeSide(context, data);
-  const { client, set, id, stored, sideOf } = await restoreWork(context, data);
+  const { client, id, stored } = await restoreWork(context, data);
   // Before the first name is there: what it makes is never taken for a user's.
   await noteRestore(client, id);
+  return loadStored(context, data, stored);
+}
+
+export async function loadStored(context: StepContext, data: RestoreData, stored: RestoreWork['stored']) {
+  const { client, set, sideOf } = await restoreWork(context, data);
   const { signal } = context;
   return eachStored(context, data, stored, async (collection, onDocuments) => {
     const to = sideOf(collection);
@@ -201,9 +202,18 @@ export const compareMongo = (data: RestoreData): ActStep =>
     }),
   });
 
-/** Before any index is built: a TTL index would begin to delete at once. */
+/** Before any index is built: a TTL index would begin to delete at once. The replay of the set's oplog compares what it changes. */
 export async function compareBeside(context: StepContext, data: RestoreData): Promise<Loaded> {
-  const { client, stored, sideOf } = await restoreWork(context, data);
+  const { stored } = await restoreWork(context, data);
+  return compareStored(
+    context,
+    data,
+    stored.filter(({ replay }) => !replay),
+  );
+}
+
+export async function compareStored(context: StepContext, data: RestoreData, stored: RestoreWork['stored']) {
+  const { client, sideOf } = await restoreWork(context, data);
   const { signal, untilContinued } = context;
   const pool = new WorkerPool();
   const pace = createPace({ ...data, untilContinued });
@@ -323,42 +333,4 @@ async function recordOf(context: StepContext, { set, mongo }: RestoreData, work:
     collections,
     ...(incomplete.length > 0 && { incomplete }),
   };
-}
-
-/**
- * Drops what this run has made and nobody has used yet. What it made beside stays once it is compared and indexed; in place, all of
- * it stays from the first exchange of names: clients may have written to it since, so it goes only by `backup.release`.
- */
-async function removeSide(context: StepContext, data: RestoreData): Promise<void> {
-  const work = await restoreWork(context, data);
-  if (!work.inPlace) {
-    if (context.recorded('mongo-indexed') === true) return;
-    for (const database of new Set([...targetDatabases(data.mongo!), ...databasesOfReplay(context)]))
-      await dropSide(work.client, sideDatabase(work.id, database));
-    return;
-  }
-  if (placementsOf(context) !== undefined) return;
-  for (const database of targetDatabases(data.mongo!)) {
-    const isOwn = (name: string): boolean => {
-      const working = parseWorkingName(name);
-      return working?.kind === 'side' && working.id === work.id;
-    };
-    for (const side of [...(await readNames(work.client, database)).keys()].filter(isOwn))
-      await work.client.db(database).command({ drop: side, ...MAJORITY });
-  }
-  await forgetRestored(work.client, work.id);
-}
-
-/** The role `restore` may drop collections and no database; one without collections is none. */
-async function dropSide(client: MongoClient, database: string): Promise<void> {
-  const db = client.db(database);
-  const names = [...(await readNames(client, database)).keys()];
-  if (names.length === 0) return;
-  try {
-    await db.dropDatabase(MAJORITY);
-  } catch (error) {
-    if (!isUnauthorized(error)) throw error;
-    for (const name of names.filter((each) => !each.startsWith('system.')))
-      await db.command({ drop: name, ...MAJORITY });
-  }
 }

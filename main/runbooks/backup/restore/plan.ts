@@ -124,6 +124,8 @@ export async function plan(context: RunbookContext, asked: Asked): Promise<PlanD
           accounts: accounts === 'true',
           ...(accounts === 'true' &&
             manifest.parameters['mongoAccounts'] === 'databases' && { lacksAdminAccounts: true as const }),
+          ...(manifest.mongo?.oplog &&
+            (replay || collections.some((each) => each.replay)) && { hasOplog: true as const }),
           ...(replay && { replay }),
         }
       : null,

@@ -40,6 +40,7 @@ import {
   whyNotLoaded,
 } from './journalled.ts';
 import { compareBeside, loadBeside, restoreWork } from './mongo.ts';
+import { applyOwnOplogAgain } from './own-oplog.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 
 /** The form says it where the moment is typed. */
@@ -207,6 +208,7 @@ async function replayFrom(context: StepContext, data: RestoreData, replayOf: Rep
     await forgetPoints(context);
     await loadBeside(context, data);
     await compareBeside(context, data);
+    if (data.mongo!.hasOplog) await applyOwnOplogAgain(context, data);
   }
   await context.record('replay-begun', true);
   const { client, id, set, loaded, sideOf } = await restoreWork(context, data);

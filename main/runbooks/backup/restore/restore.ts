@@ -2,6 +2,7 @@
 // collections; Redis keys go to whichever node owns their slot now. Never drops before the replacement is proven.
 
 import { text } from '../../../../shared/text.ts';
+import { dataFilesOf } from '../../../backup/mongo/collections/data-files.ts';
 import { isAccounts } from '../../../backup/mongo/collections/names.ts';
 import type { SetStore } from '../../../backup/stores/set-store.ts';
 import { defineRunbook, type ActStep, type Step, type StepContext } from '../../../runbook/runbook.ts';
@@ -12,6 +13,7 @@ import { mongoFormCheck, redisChecks } from './checks.ts';
 import { collectionsOf, targetDatabases, type RestoreData } from './choice.ts';
 import { isSomethingMissing } from './journalled.ts';
 import { compareMongo, indexMongo, loadMongo } from './mongo.ts';
+import { replayOwnOplog } from './own-oplog.ts';
 import { dropKept, makeDirect, placeMongo, restoreAccounts } from './place.ts';
 import { Parameters, plan, RESTORE_FIELDS } from './plan.ts';
 import { compareRedis, lookAtRedis, restoreFunctions, restoreRedis, saveRedis } from './redis.ts';
@@ -46,7 +48,7 @@ export const backupRestore = defineRunbook({
       ...(mongo
         ? [
             mongoTargetCheck(),
-            rightsCheck(needsOfRestore(targetDatabases(mongo), inPlace)),
+            rightsCheck(needsOfRestore(targetDatabases(mongo), inPlace, mongo.hasOplog)),
             mongoFormCheck(data, mongo),
           ]
         : []),
@@ -55,6 +57,7 @@ export const backupRestore = defineRunbook({
       verifyBeforeRestore(data),
       ...(mongo?.replay && !mongo.replay.isOfDump ? [verifySlices(data, mongo.replay)] : []),
       ...(mongo ? [loadMongo(data), compareMongo(data)] : []),
+      ...(mongo?.hasOplog ? [replayOwnOplog(data)] : []),
       ...(mongo?.replay ? [replayMongo(data, mongo.replay)] : []),
       ...(mongo ? [indexMongo(data)] : []),
       ...(redis?.conflict === 'fail' ? [lookAtRedis(data)] : []),
@@ -89,9 +92,10 @@ const verifyBeforeRestore = ({ set, fetchFrom, mongo, redis }: RestoreData): Act
           ? [
               ...collectionsOf(manifest, mongo),
               ...(mongo.accounts ? (manifest.mongo?.collections.filter(isAccounts) ?? []) : []),
-            ].flatMap(({ dataFile, metadataFile }) => [dataFile, metadataFile])
+            ].flatMap((each) => [each.metadataFile, ...dataFilesOf(each).map(({ file }) => file)])
           : []),
         ...(mongo?.replay?.isOfDump ? [manifest.mongo?.dump?.oplog?.file] : []),
+        ...(mongo?.hasOplog ? (manifest.mongo?.oplog?.parts ?? []).map(({ file }) => file) : []),
         ...shards,
       ]);
       const { faults, files, bytes } = await readBytes(context, source, {

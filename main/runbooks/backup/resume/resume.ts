@@ -1,18 +1,18 @@
 // Goes on with a set that a failed or interrupted backup left unfinished, as it was asked for then. What is finished stays
-// where it is of use: Redis with all its shards, MongoDB while its servers keep the history of the set's moment.
+// where it is of use: Redis with all its shards, MongoDB while the oplog reaches back to where the backup stopped.
 
 import { z } from 'zod';
-import { momentText } from '../../../../shared/backups/moment.ts';
 import { text } from '../../../../shared/text.ts';
 import { damaged } from '../../../backup/set/errors.ts';
 import { partialFolder } from '../../../backup/set/set-folder.ts';
 import { lastAsked, readUnfinished, type UnfinishedLines } from '../../../backup/unfinished/journal.ts';
-import { isServed, keptDump } from '../../../backup/unfinished/kept-moment.ts';
+import { canContinue, keptDump } from '../../../backup/unfinished/kept-dump.ts';
 import { keptParts, openLines, type KeptParts } from '../../../backup/unfinished/take-over.ts';
 import { defineRunbook, type CheckStep, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { check, field, timeText, wordsIn } from '../../parts.ts';
 import { followingSource, mongoSource } from '../mongo-source.ts';
 import type { SetUnderWay } from '../new-set.ts';
+import { consistencyWarnings } from '../take/consistency.ts';
 import { holdsOfTake, prepareTake, TakeParameters, type TakeData } from '../take/plan.ts';
 import { actsOfTake, checksOfTake, serverChecks } from '../take/take.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -46,6 +46,7 @@ export const backupResume = defineRunbook({
         after: text(data.mongo && data.redis ? 'change.all' : data.mongo ? 'change.mongo' : 'change.redis'),
       })),
       warnings: [
+        ...(data.mongo ? await consistencyWarnings(context, data) : []),
         ...(kept.redis !== null && data.mongo ? [text('warning.apart', { at: redisTime(kept) })] : []),
         ...(data.redis && kept.redis === null ? [text('warning.redis')] : []),
       ],
@@ -127,15 +128,15 @@ const redisRest = (data: ResumeData): CheckStep =>
     return { ok: true, text: text('redisRest.kept', { shards: kept.redis.redis.shards.length, at: redisTime(kept) }) };
   });
 
-/** Collections are of one moment, or they are read again: a server that forgot it can give the rest of later moments only. */
+/** Without the writes since the backup stopped, what it has read cannot be brought to one point in time. */
 const mongoRest = (data: ResumeData): CheckStep =>
   check('mongoRest', async (context) => {
     const { mongo } = await keptOf(context, data);
     if (mongo === null) return { ok: true, text: text('mongoRest.none') };
     const first = await mongoSource(context.mongo!, data.mongoFrom);
     const source = followingSource(context.mongo!, first, data.mongoFrom);
-    const served = await isServed(keptDump(mongo.moment, mongo.collections), source, context.signal);
-    const moment = momentText(mongo.moment.clusterTime);
+    const served = await canContinue(keptDump(mongo), source, context.signal);
+    const moment = timeText(mongo.begunMs);
     const of = mongo.moment.found.length + (mongo.moment.accounts?.length ?? 0);
     return {
       ok: true,

@@ -4,17 +4,17 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { momentText } from '../../../../shared/backups/moment.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import { findDenied } from '../../../backup/mongo/collections/list-collections.ts';
-import { MONGO_FOLDER } from '../../../backup/mongo/collections/names.ts';
-import type { KeptDump } from '../../../backup/mongo/copy/dump-collection.ts';
-import { dumpMongo, missingFor, type DumpedMongo } from '../../../backup/mongo/copy/dump-mongo.ts';
-import type { DumpSource } from '../../../backup/mongo/copy/read-collection.ts';
+import { missingFor } from '../../../backup/mongo/copy/copies.ts';
+import { dumpMongo, removeOthers, type DumpedMongo, type KeptDump } from '../../../backup/mongo/copy/dump-mongo.ts';
+import type { DumpSource } from '../../../backup/mongo/copy/snapshots.ts';
 import { dumpRedis, type DumpedRedis } from '../../../backup/redis/copy/dump-redis.ts';
 import { shardSources, type ShardSource } from '../../../backup/redis/copy/shard-sources.ts';
 import { sumOf } from '../../../backup/set/files.ts';
 import type { MongoInSet } from '../../../backup/set/manifest.ts';
 import type { RoomWatch } from '../../../backup/set/room.ts';
-import { isServed, keptDump, momentContent } from '../../../backup/unfinished/kept-moment.ts';
+import { canContinue, filesOfKept, keptDump, noteDump } from '../../../backup/unfinished/kept-dump.ts';
 import { createPace } from '../../../backup/workers/pace.ts';
+import { isShard } from '../../../mongo/reading/set-status.ts';
 import { createPartsProgress, type PartsProgress } from '../../../runbook/progress.ts';
 import type { ActStep, StepContext } from '../../../runbook/runbook.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
@@ -118,27 +118,18 @@ export const takeMongo = (data: TakeData): ActStep => ({
       const progressOfAll = (): PartsProgress =>
         createPartsProgress({ report: context.progress, unit: 'bytes', total, items: 'documents', detail });
       let progress = progressOfAll();
-      for (const [namespace, { written }] of kept?.done ?? []) {
-        progress.add(namespace, written?.collection.sizeBytes ?? 0, written?.collection.documents);
-        progress.end(namespace);
-      }
+      if (part.kept.mongo !== null) await removeOthers({ format }, kept ? filesOfKept(kept) : []);
+      const isOfShard = await withMongoErrors(formatAddress(member), () => isShard(first.client));
       const dump = dumpMongo({
         source,
         format,
         ...(kept && { kept }),
         without: new Set(denied.keys()),
-        onMoment: (found) => {
-          const collections = found.collections.length + (found.accounts?.length ?? 0);
-          return part.note('moment', { atMs: context.clock.now(), collections }, momentContent(found));
-        },
-        onCollection: (namespace, { written = null, apart = null }) => {
-          const documents = written?.collection.documents ?? 0;
-          const content = { namespace, written: written && { ...written, files: [...written.files] }, apart };
-          return part.note('collection', { atMs: context.clock.now(), documents }, content);
-        },
+        onNote: (note) => noteDump(part.note, context.clock.now(), note),
         level: reading.summary.mode === 'replica-set' ? 'snapshot' : 'local',
         accounts: data.mongoAccounts,
         pace: createPace({ ...data, untilContinued: context.untilContinued }),
+        bytesPerSecond: data.bytesPerSecond,
         isGentle: data.isGentle,
         ...(context.rangeBytes !== undefined && { rangeBytes: context.rangeBytes }),
         clock: context.clock,
@@ -146,9 +137,9 @@ export const takeMongo = (data: TakeData): ActStep => ({
         onBegin: (namespace, bytes) => progress.begin(namespace, bytes),
         onBatch: ({ namespace, bytes, documents }) => progress.add(namespace, bytes, documents),
         onEnd: (namespace) => progress.end(namespace),
-        onRestart(namespace, reason) {
+        onRestart(namespace) {
           startedMs = context.clock.now();
-          restart = text(`mongo.restart.${reason}`, { namespace });
+          restart = text('mongo.restart.changed', { namespace });
           progress = progressOfAll();
         },
       });
@@ -158,6 +149,7 @@ export const takeMongo = (data: TakeData): ActStep => ({
       const missing = [...[...denied].map(([name, error]) => missingFor(name, error)), ...dumped.missing];
       for (const { namespace, reason } of missing)
         await context.missing(namespace, text('missing', { where: namespace, reason }));
+      const inconsistency = dumped.inconsistency ?? (isOfShard ? 'shard' : undefined);
       const mongo: MongoInSet = {
         version: member.version,
         replicaSet: reading.summary.name,
@@ -165,6 +157,9 @@ export const takeMongo = (data: TakeData): ActStep => ({
         consistency: isOneMoment(dumped) ? 'point-in-time' : 'each-collection',
         clusterTime,
         ...(asOf && { asOf }),
+        ...(dumped.oplog && { oplog: dumped.oplog }),
+        ...(inconsistency && { inconsistency }),
+        ...(isOfShard && { shard: true }),
         apart: [...apart],
         ...(isUnconfirmed && { unconfirmed: true }),
         ...(missing.length > 0 && { missing }),
@@ -183,7 +178,7 @@ export const takeMongo = (data: TakeData): ActStep => ({
     }),
 });
 
-/** The collections that are finished, while the rest can be read as it was at their moment; else all is begun anew. */
+/** What an earlier run has finished. Null if everything has to be read again. */
 async function keptMongo(
   context: StepContext,
   part: PartUnderWay,
@@ -192,19 +187,18 @@ async function keptMongo(
 ): Promise<KeptDump | null> {
   const { mongo } = part.kept;
   if (mongo === null) return null;
-  const kept = keptDump(mongo.moment, mongo.collections);
-  const moment = momentText(mongo.moment.clusterTime);
+  const kept = keptDump(mongo);
+  const moment = timeText(mongo.begunMs);
   const hasAll = needed.every((name) => kept.found.databases.includes(name));
-  if (hasAll && (await isServed(kept, source, context.signal))) {
-    context.note(text('mongo.kept', { collections: kept.done.size, moment }));
+  if (hasAll && (await canContinue(kept, source, context.signal))) {
+    context.note(text('mongo.kept', { collections: mongo.collections.length, moment }));
     return kept;
   }
   context.note(text('mongo.outrun', { moment }));
-  await part.clear(MONGO_FOLDER);
   return null;
 }
 
-/** Of capped collections a server keeps no history: nobody can promise more of them. */
+/** Without the oplog nobody can promise more of capped collections: older servers keep no history of them. */
 function isOneMoment({ clusterTime, apart }: DumpedMongo): boolean {
   return clusterTime !== null && apart.every(({ reason }) => reason === 'capped');
 }

@@ -8,6 +8,7 @@ import { copyTaken, keyCheck, othersCheck, readBack, storeCheck, verifyListed } 
 import { copyCheck } from '../stored-set.ts';
 import { coverageCheck, mongoCheck, spaceCheck } from './checks.ts';
 import { compareSize } from './compare-size.ts';
+import { consistencyWarnings } from './consistency.ts';
 import { holdsOfTake, prepareTake, TAKE_FIELDS, TakeParameters, type TakeData } from './plan.ts';
 import { takeMongo, takeRedis } from './read-servers.ts';
 import { failedBefore, finishSet } from './unfinished.ts';
@@ -39,8 +40,9 @@ export const backupTake = defineRunbook({
         })),
       ],
       warnings: [
+        ...(mongo ? await consistencyWarnings(context, data) : []),
         ...(data.encrypts ? [text('warning.encrypted')] : []),
-        ...(mongo ? [text('warning.mongo'), text('warning.pause')] : []),
+        ...(mongo ? [text('warning.pause')] : []),
         ...(mongo && data.mongoAccounts === 'databases' ? [text('warning.adminAccounts')] : []),
         ...(redis ? [text(data.redisBy === 'scan' ? 'warning.redisScan' : 'warning.redis')] : []),
       ],

@@ -41,8 +41,6 @@ export interface PartUnderWay {
   /** What is finished already, each file of it as it was written. */
   readonly kept: KeptParts;
   readonly note: UnfinishedWriter['append'];
-  /** Removes files of a folder of the set that cannot be used any more. */
-  clear(folder: string): Promise<void>;
 }
 
 export const takePart = (
@@ -79,7 +77,6 @@ async function openAndTake(
       }),
       kept,
       note: writer.append,
-      clear: files.remove,
     });
     await files.flush();
     await writer.close();

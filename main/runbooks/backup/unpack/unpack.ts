@@ -56,7 +56,7 @@ export const backupUnpack = defineRunbook({
     const { manifest, seal } = await openDocument(await store.document(set), context.backups.keys);
     const files = filesToUnpack(manifest);
     const plainBytes = files.reduce((sum, { sizeBytes }) => sum + (sizeBytes ?? 0), 0);
-    const hasOplog = (manifest.mongo?.dump?.oplog ?? null) !== null;
+    const hasOplog = Boolean(manifest.mongo?.oplog ?? manifest.mongo?.dump?.oplog);
     return {
       title: text('plan.title', { set, folder }),
       changes: [

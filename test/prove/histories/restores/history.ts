@@ -26,7 +26,8 @@ export interface Commands {
   readonly end?: 'commitTransaction' | 'abortTransaction';
 }
 
-export type Step = Commands | 'backup' | 'point in time';
+/** After `slow backup` the commands run while it copies, and `backup` is its end. */
+export type Step = Commands | 'slow backup' | 'backup' | 'point in time';
 
 export interface Restore {
   readonly to: 'backup' | 'point in time';

@@ -1,6 +1,7 @@
 // Runs one history on a server, has Marsad back it up and restore it through its public calls, and asks the oracle.
 
 import { rm } from 'node:fs/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { AppError } from '../../../../shared/errors.ts';
 import type { RunState } from '../../../../shared/model/run.ts';
 import type { TestConsole } from '../../../fixtures/console.ts';
@@ -69,6 +70,7 @@ export async function tryHistory(
     outcome.failures.push({ ...error.difference, restore });
   };
   const live = async (): Promise<void> => {
+    let slow: SlowBackup | undefined;
     for await (const step of history) {
       const accepted =
         typeof step === 'string'
@@ -78,7 +80,9 @@ export async function tryHistory(
             });
       outcome.accepted.push(...accepted);
       if (typeof step === 'string' || accepted.length > 0) outcome.steps.push(step);
-      if (typeof step === 'string') pasts.set(step, await pastOf(world, pasts.get('backup')));
+      if (step === 'slow backup') slow = await beginSlowBackup(world);
+      else if (typeof step === 'string') pasts.set(step, await pastOf(world, pasts.get('backup'), slow));
+      else if (!pasts.has('backup')) await slow?.copySome();
     }
     if (restores.some(({ to }) => to === 'point in time')) await runToEnd(world, 'backup.oplog-slice', {});
   };
@@ -92,15 +96,46 @@ export async function tryHistory(
 }
 
 /** Takes the backup if there is none yet. */
-async function pastOf(world: World, backup: Past | undefined): Promise<Past> {
+async function pastOf(world: World, backup: Past | undefined, slow: SlowBackup | undefined): Promise<Past> {
   const { server } = world;
+  const taken = backup === undefined && slow ? await endOf(world, 'backup.take', await slow.finish()) : undefined;
   const said = { state: await stateOf(server), users: await usersOf(server) };
   if (backup === undefined) {
-    const { outputs } = await runToEnd(world, 'backup.take', { verify: 'false' });
+    const { outputs } = taken ?? (await runToEnd(world, 'backup.take', { verify: 'false' }));
     return { ...said, parameters: { set: outputs['set']! } };
   }
   const { bytes } = (await server.run('admin', { appendOplogNote: 1, data: {} })).get('operationTime')!;
   return { ...said, parameters: { ...backup.parameters, until: `${bytes.readUInt32LE(4)}.${bytes.readUInt32LE(0)}` } };
+}
+
+interface SlowBackup {
+  copySome(): Promise<void>;
+  /** Lets it run to its end, and returns the id of its run. */
+  finish(): Promise<string>;
+}
+
+/** Copied last. It is too large to be finished at the speed limit, so the backup lasts until it is dropped. */
+const BALLAST = '\uFFFD';
+const STEP_MS = 60;
+
+/** The server keeps no history meanwhile, so collections are read at different times, between the commands. */
+async function beginSlowBackup(world: World): Promise<SlowBackup> {
+  const { server } = world;
+  const keepHistory = (seconds: number) =>
+    server.run('admin', { setParameter: 1, minSnapshotHistoryWindowInSeconds: seconds });
+  const documents = Array.from({ length: 4000 }, (_, index) => ({ _id: index, text: 'x'.repeat(100) }));
+  await server.run(BALLAST, { insert: 'ballast', documents });
+  await keepHistory(0);
+  const runId = await startRun(world, 'backup.take', { rate: '0.002', priority: 'low' });
+  return {
+    copySome: () => sleep(STEP_MS),
+    async finish() {
+      await server.run(BALLAST, { dropDatabase: 1 });
+      await endOf(world, 'backup.take', runId);
+      await keepHistory(30);
+      return runId;
+    },
+  };
 }
 
 async function dropEverything(server: Server): Promise<void> {
@@ -203,11 +238,15 @@ const MAX_PLANS = 3;
 
 /** The run has to end done, or name exactly the collections that it cannot put in place. */
 async function runToEnd(
-  { marsad: { app, profileId } }: World,
+  world: World,
   runbookId: string,
   parameters: Parameters,
   blocked: readonly Collection[] = [],
 ): Promise<RunState> {
+  return endOf(world, runbookId, await startRun(world, runbookId, parameters), blocked);
+}
+
+async function startRun({ marsad: { app, profileId } }: World, runbookId: string, parameters: Parameters) {
   const request = { profileId, runbookId, parameters };
   const start = async (triesLeft: number): Promise<{ readonly runId: string }> => {
     const { hash, blocked: isBlocked } = await app.call('runbooks.plan', request);
@@ -223,6 +262,15 @@ async function runToEnd(
   const { runId } = await start(MAX_PLANS).catch((error: AppError) => {
     throw new Fault({ kind: `${runbookId} is refused (${error.code})`, detail: error.message });
   });
+  return runId;
+}
+
+async function endOf(
+  { marsad: { app } }: World,
+  runbookId: string,
+  runId: string,
+  blocked: readonly Collection[] = [],
+) {
   const state = await new Promise<RunState>((resolve, reject) => {
     const onState = (now: RunState): void => {
       if (now.run.endedMs === null) return;

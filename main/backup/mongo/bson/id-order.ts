@@ -1,0 +1,147 @@
+// The _id of a document, and the order of _ids as a server has it in an index without collation. A replay finds by it in which segment a
+// document was read.
+
+import { BSON, Decimal128 } from 'mongodb';
+import { damaged } from '../../set/errors.ts';
+import { documentFrom, eachField, type RawField } from './bson.ts';
+
+const { BSONType: TYPE } = BSON;
+/** The driver has it as -1. */
+const MIN_KEY = 0xff;
+
+/** Types in their order. Those of one group are compared by value. */
+const GROUPS: readonly (readonly number[])[] = [
+  [MIN_KEY],
+  [TYPE.undefined],
+  [TYPE.null],
+  [TYPE.double, TYPE.int, TYPE.long, TYPE.decimal],
+  [TYPE.string, TYPE.symbol],
+  [TYPE.object],
+  [TYPE.array],
+  [TYPE.binData],
+  [TYPE.objectId],
+  [TYPE.bool],
+  [TYPE.date],
+  [TYPE.timestamp],
+  [TYPE.regex],
+  [TYPE.dbPointer],
+  [TYPE.javascript],
+  [TYPE.javascriptWithScope],
+  [TYPE.maxKey],
+];
+const RANKS = new Map(GROUPS.flatMap((types, rank) => types.map((type) => [type, rank])));
+
+export function findId(document: Buffer): RawField | undefined {
+  for (const [name, field] of eachField(document)) if (name === '_id') return field;
+  return undefined;
+}
+
+/** Throws `damaged` if it has none. */
+export function idOf(document: Buffer): RawField {
+  const id = findId(document);
+  if (id === undefined) throw damaged('damage.document-without-id');
+  return id;
+}
+
+/** The bound of a range at this _id. Null for MinKey and MaxKey: a server refuses a range that is empty by its bounds. */
+export function boundAt(id: RawField): string | null {
+  return id.type === MIN_KEY || isMaxKey(id) ? null : documentFrom([['_id', id]]).toString('base64');
+}
+
+export const idOfBound = (bound: string): RawField => idOf(Buffer.from(bound, 'base64'));
+
+export const isMaxKey = ({ type }: RawField): boolean => type === TYPE.maxKey;
+
+/** True if a collation can change how other values compare with this one. */
+export function dependsOnCollation({ type }: RawField): boolean {
+  return type === TYPE.string || type === TYPE.symbol || type === TYPE.object;
+}
+
+/** Below 0 if `a` comes first, and 0 if an index takes them for the same. */
+export function compareIds(a: RawField, b: RawField): number {
+  return RANKS.get(a.type)! - RANKS.get(b.type)! || compareInGroup(a, b);
+}
+
+function compareInGroup(first: RawField, second: RawField): number {
+  const [a, b] = [first.bytes, second.bytes];
+  switch (first.type) {
+    case TYPE.double:
+    case TYPE.int:
+    case TYPE.long:
+    case TYPE.decimal:
+      return compareNumbers(first, second);
+    case TYPE.string:
+    case TYPE.symbol:
+    case TYPE.javascript:
+      return Buffer.compare(a.subarray(4, -1), b.subarray(4, -1));
+    case TYPE.object:
+    case TYPE.array:
+      return compareDocuments(a, b);
+    case TYPE.binData:
+    case TYPE.dbPointer:
+      return a.length - b.length || Buffer.compare(a, b);
+    case TYPE.date:
+      return compare(a.readBigInt64LE(), b.readBigInt64LE());
+    case TYPE.timestamp:
+      return compare(a.readBigUInt64LE(), b.readBigUInt64LE());
+    case TYPE.javascriptWithScope: {
+      const [endOfA, endOfB] = [8 + a.readInt32LE(4), 8 + b.readInt32LE(4)];
+      const byCode = Buffer.compare(a.subarray(8, endOfA), b.subarray(8, endOfB));
+      return byCode || compareDocuments(a.subarray(endOfA), b.subarray(endOfB));
+    }
+    default:
+      return Buffer.compare(a, b);
+  }
+}
+
+/** Field by field: the kind of its value first, then its name, then the value. */
+function compareDocuments(a: Buffer, b: Buffer): number {
+  const others = eachField(b);
+  for (const [name, field] of eachField(a)) {
+    const next = others.next();
+    if (next.done === true) return 1;
+    const [otherName, other] = next.value;
+    const order =
+      RANKS.get(field.type)! - RANKS.get(other.type)! ||
+      Buffer.compare(Buffer.from(name), Buffer.from(otherName)) ||
+      compareInGroup(field, other);
+    if (order !== 0) return order;
+  }
+  return others.next().done === true ? 0 : -1;
+}
+
+function compare(a: number | bigint, b: number | bigint): number {
+  return a < b ? -1 : Number(a > b);
+}
+
+/** A numerator and a positive denominator. */
+type Fraction = readonly [bigint, bigint];
+
+/** Exact across types. NaN comes before all numbers. */
+function compareNumbers(first: RawField, second: RawField): number {
+  const [a, b] = [numberIn(first), numberIn(second)];
+  if (Number.isNaN(a) || Number.isNaN(b)) return Number(Number.isNaN(b)) - Number(Number.isNaN(a));
+  if (typeof a !== 'object' && typeof b !== 'object') return compare(a, b);
+  if (a === Infinity || b === -Infinity) return 1;
+  if (a === -Infinity || b === Infinity) return -1;
+  const [x, y] = [fractionOf(a), fractionOf(b)];
+  return compare(x[0] * y[1], y[0] * x[1]);
+}
+
+function numberIn({ type, bytes }: RawField): number | bigint | Fraction {
+  if (type === TYPE.double) return bytes.readDoubleLE();
+  if (type === TYPE.int) return bytes.readInt32LE();
+  if (type === TYPE.long) return bytes.readBigInt64LE();
+  const written = new Decimal128(bytes).toString();
+  const [, whole, decimals = '', power = '0'] = /^(-?\d+)(?:\.(\d+))?(?:E(.+))?$/.exec(written) ?? [];
+  if (whole === undefined) return Number(written); // NaN or infinite
+  const [digits, exponent] = [BigInt(whole + decimals), BigInt(Number(power) - decimals.length)];
+  return exponent < 0 ? [digits, 10n ** -exponent] : [digits * 10n ** exponent, 1n];
+}
+
+function fractionOf(value: number | bigint | Fraction): Fraction {
+  if (typeof value !== 'number') return typeof value === 'bigint' ? [value, 1n] : value;
+  let [numerator, denominator] = [value, 1n];
+  while (!Number.isInteger(numerator)) [numerator, denominator] = [numerator * 2, denominator * 2n];
+  return [BigInt(numerator), denominator];
+}

@@ -1,0 +1,76 @@
+// Has the server count a collection at a cluster time, in another way than the copy reads it. That shows what the copy missed.
+
+import type { Document, MongoClient } from 'mongodb';
+import type { Moment } from '../../../../shared/backups/moment.ts';
+import { orAsked } from '../bson/raw-batches.ts';
+import { type FoundCollection, storedName } from '../collections/list-collections.ts';
+import { timestampOf } from '../oplog/slice-range.ts';
+import { placeToRead } from './read-segments.ts';
+import { isGone, isSnapshotRefused } from './snapshots.ts';
+
+export interface CountOptions {
+  readonly client: MongoClient;
+  readonly found: FoundCollection;
+  readonly at: Moment;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Runs while the copy is made: afterwards it would take almost as long again. `isByIndex`: it counts in the index on _id, which is twice as fast
+ * as storage order. Null if the server does not tell: the collection was renamed, the snapshot did not last, or it is MongoDB 5.0, which does
+ * not know `collectionUUID`.
+ */
+export async function countMeanwhile(
+  { client, found, at, signal }: CountOptions,
+  isByIndex: boolean,
+): Promise<number | null> {
+  const { collection } = placeToRead(found);
+  const command = {
+    aggregate: storedName(found),
+    ...(typeof collection !== 'string' && { collectionUUID: collection }),
+    pipeline: [{ $match: found.filter ?? {} }, { $count: 'documents' }],
+    hint: isByIndex ? { _id: 1 } : { $natural: 1 },
+    cursor: {},
+    readConcern: { level: 'snapshot', atClusterTime: timestampOf(at) },
+  };
+  try {
+    const { cursor } = await client.withSession({ causalConsistency: false }, (session) =>
+      client.db(found.database).command(command, { session, signal }),
+    );
+    return Number(cursor.firstBatch[0]?.documents ?? 0);
+  } catch {
+    return null;
+  }
+}
+
+/**
+ * True if the collection had as many documents at that time, by the server's own scan from end to end. Only `find` can find a collection by
+ * its UUID, so the server is asked what follows the last document but one. Null if nobody can tell any more.
+ */
+export async function hadDocuments(
+  { client, found, at, signal }: CountOptions,
+  documents: number,
+): Promise<boolean | null> {
+  const session = client.startSession({ causalConsistency: false });
+  try {
+    const { collection, orByName } = placeToRead(found);
+    const command = {
+      find: collection,
+      ...(found.filter && { filter: found.filter }),
+      projection: { _id: 1 },
+      hint: { $natural: 1 },
+      skip: Math.max(0, documents - 1),
+      limit: 2,
+      singleBatch: true,
+      readConcern: { level: 'snapshot', atClusterTime: timestampOf(at) },
+    };
+    const ask = (asked: Document) => client.db(found.database).command(asked, { session, signal }); // it may take hours
+    const { cursor } = await orAsked(command, orByName, ask);
+    return cursor.firstBatch.length === Math.min(documents, 1);
+  } catch (error) {
+    if (isSnapshotRefused(error) || isGone(error)) return null;
+    throw error;
+  } finally {
+    await session.endSession();
+  }
+}

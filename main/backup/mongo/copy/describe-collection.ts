@@ -1,0 +1,58 @@
+// Makes the entry of the manifest for a collection that was copied.
+
+import { earlier } from '../../../../shared/backups/moment.ts';
+import type { CollectionReplay, DocumentsInFile, MongoCollectionInSet, SetFile } from '../../set/manifest.ts';
+import { addHashes } from '../bson/content-hash.ts';
+import { dependsOnCollation, idOfBound } from '../bson/id-order.ts';
+import type { FoundCollection } from '../collections/list-collections.ts';
+import { commonTimeOf, type CopiedCollection, sumOfSegments } from './dump-collection.ts';
+import type { Segment } from './read-segments.ts';
+import { NO_DOCUMENTS } from './write-documents.ts';
+
+type InFile = Pick<Segment, 'file' | 'documents' | 'sizeBytes' | 'contentHash'>;
+
+export function withFiles(parts: readonly InFile[]): DocumentsInFile[] {
+  return parts.flatMap(({ file, documents, sizeBytes, contentHash }) =>
+    file ? [{ file: file.path, documents, sizeBytes, contentHash }] : [],
+  );
+}
+
+/** `isWritten`: the set's oplog holds writes to it. */
+export function describeCollection(
+  found: FoundCollection,
+  copied: CopiedCollection,
+  metadata: SetFile,
+  isWritten: boolean,
+): MongoCollectionInSet {
+  const { database, name, type, indexes } = found;
+  const { segments } = copied;
+  const files = withFiles(segments);
+  const dataFile = segments.length === 1 ? (files[0]?.file ?? null) : null;
+  return {
+    database,
+    name,
+    type,
+    documents: sumOfSegments(segments, 'documents'),
+    sizeBytes: sumOfSegments(segments, 'sizeBytes'),
+    contentHash:
+      files.length === 0 ? NO_DOCUMENTS.contentHash : files.map((each) => each.contentHash).reduce(addHashes),
+    indexes: indexes.length,
+    readConcern: segments.find(({ readConcern }) => readConcern !== 'snapshot')?.readConcern ?? 'snapshot',
+    clusterTime: commonTimeOf(segments),
+    dataFile,
+    ...(type !== 'view' && dataFile === null && { segments: files }),
+    metadataFile: metadata.path,
+    ...(isWritten && { replay: replayOf(found, copied) }),
+  };
+}
+
+function replayOf({ storedUuid, options }: FoundCollection, { segments, counted }: CopiedCollection): CollectionReplay {
+  const all = segments.map(({ from, clusterTime }) => ({ from, clusterTime: clusterTime! }));
+  const ranges = all.filter(({ clusterTime }, index) => clusterTime !== all[index - 1]?.clusterTime);
+  // Only the server knows the order of a collation.
+  const isOrderKnown =
+    options['collation'] === undefined || !ranges.some(({ from }) => from && dependsOnCollation(idOfBound(from)));
+  const first = { from: null, clusterTime: ranges.map(({ clusterTime }) => clusterTime).reduce(earlier) };
+  const isExact = isOrderKnown && segments.every(({ readConcern }) => readConcern === 'snapshot');
+  return { uuid: storedUuid!, ranges: isOrderKnown ? ranges : [first], isExact, counted };
+}

@@ -1,0 +1,58 @@
+// Chooses the point in time of a copy that was read at several times, and finds out which collections there were then. The oplog tells which
+// definitions changed while they were listed. Only those are listed again, until none has changed.
+
+import type { Document } from 'mongodb';
+import { compareMoments } from '../../../../shared/backups/moment.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { readOwnNames } from '../../../mongo/own-names.ts';
+import { type FoundCollection, listCollections, listUserDatabases, ofUser } from '../collections/list-collections.ts';
+import { namespaceOf, placeOf } from '../collections/names.ts';
+import type { SavedWrites } from '../oplog/save-writes.ts';
+import { askMoment, listAll, type Moment, type MomentOptions, timeText } from './moment.ts';
+import type { Snapshots } from './snapshots.ts';
+
+type Listed = Pick<Moment, 'databases' | 'collections'>;
+
+/** A round takes milliseconds, so only a client that changes definitions without a pause outlasts them. */
+const MAX_ROUNDS = 100;
+
+/** Saves the oplog up to the time that it returns. Throws `blocked` if no majority confirms the member's writes. */
+export async function chooseEnd(oplog: SavedWrites, snapshots: Snapshots, options: MomentOptions): Promise<Moment> {
+  const { signal } = options;
+  await oplog.saveUpTo(await snapshots.advance(signal, oplog.position), signal);
+  let listed = await listAll(options);
+  for (let round = 1; ; round += 1) {
+    const { clusterTime, asOf } = await askMoment(options);
+    const isUsable = clusterTime !== null && compareMoments(timeText(clusterTime), oplog.position) >= 0;
+    if (!isUsable) {
+      if (round === MAX_ROUNDS) throw appError('blocked', 'backup.majority-set-does-not-confirm');
+      await snapshots.advance(signal, oplog.position);
+      continue;
+    }
+    const unsettled = await oplog.saveUpTo(timeText(clusterTime), signal);
+    if (unsettled.size === 0 || round >= MAX_ROUNDS) return { ...listed, clusterTime, asOf, unsettled };
+    listed = await listAgain(listed, unsettled, options);
+  }
+}
+
+async function listAgain(
+  before: Listed,
+  changed: ReadonlySet<string>,
+  { client, only, without }: MomentOptions,
+): Promise<Listed> {
+  const databases = (only ?? (await listUserDatabases(client))).filter((name) => !without?.has(name));
+  const touched = new Set([...changed].map((namespace) => placeOf(namespace).database));
+  const known = Map.groupBy(before.collections, ({ database }) => database);
+  const isOfUser = ofUser(await readOwnNames(client));
+  const collections: (readonly FoundCollection[])[] = [];
+  for (const database of databases) {
+    const mine = known.get(database) ?? [];
+    // Views cost nothing to list, and the oplog has them as documents.
+    const isStale = ({ name, type }: Document): boolean =>
+      touched.has(database) && (type === 'view' || changed.has(namespaceOf({ database, name })));
+    const isWanted = (entry: Document): boolean => isOfUser(entry) && isStale(entry);
+    collections.push(mine.filter((each) => !isStale(each)));
+    if (touched.has(database)) collections.push(await listCollections(client, database, isWanted));
+  }
+  return { databases, collections: collections.flat() };
+}

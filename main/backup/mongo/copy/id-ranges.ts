@@ -1,0 +1,62 @@
+// Divides a large collection into ranges of _id for several cursors, and finds what of them is still to be read.
+
+import { MongoServerError, type MongoClient } from 'mongodb';
+import { boundAt, idOf } from '../bson/id-order.ts';
+import type { IdRange } from '../bson/raw-batches.ts';
+import { storedName, type FoundCollection } from '../collections/list-collections.ts';
+import type { Segment } from './read-segments.ts';
+
+const SAMPLES_PER_RANGE = 16;
+const MAX_RANGES = 256;
+
+/** The bounds between about `wanted` ranges of equal size. Any bounds are right, so there are none if the server gives no sample. */
+export async function splitById(client: MongoClient, found: FoundCollection, wanted: number): Promise<string[]> {
+  const count = Math.min(Math.floor(wanted), MAX_RANGES);
+  if (count < 2) return [];
+  const pipeline = [
+    { $sample: { size: count * SAMPLES_PER_RANGE } },
+    { $group: { _id: '$_id' } },
+    { $sort: { _id: 1 } },
+  ];
+  // The name may belong to another collection by now, whose order must not count.
+  const collation = found.options['collation'] ?? { locale: 'simple' };
+  const collection = client.db(found.database).collection(storedName(found));
+  const sampled = await collection
+    .aggregate(pipeline, { raw: true, collation })
+    .toArray()
+    .catch((error: unknown) => {
+      if (error instanceof MongoServerError) return [];
+      throw error;
+    });
+  const step = Math.ceil(sampled.length / count);
+  return sampled
+    .filter((_, index) => index > 0 && index % step === 0)
+    .flatMap((each) => boundAt(idOf(Buffer.from(each as unknown as Uint8Array))) ?? []);
+}
+
+export interface Covered {
+  /** In the order of _id. */
+  readonly segments: readonly Segment[];
+  readonly gaps: readonly IdRange[];
+}
+
+/** Follows the segments of each range from its beginning, for as long as one begins where the last one ended. */
+export function coveredBy(all: readonly Segment[], bounds: readonly string[]): Covered {
+  const whole = all.findLast(({ from, to }) => from === null && to === null);
+  if (whole) return { segments: [whole], gaps: [] };
+  const byStart = new Map(all.map((segment) => [segment.from, segment]));
+  const segments: Segment[] = [];
+  const gaps: IdRange[] = [];
+  for (const [index, start] of [null, ...bounds].entries()) {
+    const to = bounds[index] ?? null;
+    let from = start;
+    do {
+      const next = byStart.get(from);
+      byStart.delete(from);
+      if (next) segments.push(next);
+      else gaps.push({ from, to });
+      from = next ? next.to : to;
+    } while (from !== to);
+  }
+  return { segments, gaps };
+}

@@ -1,0 +1,172 @@
+// Reads documents into segments. A segment is a finished file with a range of _id as it was at one time. A collection that is read quickly is
+// one segment, in storage order. Any other is read in the order of _id, so that it can continue behind the last segment: at a newer time, on
+// another member, or in another run.
+
+import { Binary, MaxKey, MongoError, MongoServerError } from 'mongodb';
+import type { SetFormat } from '../../set/file-writer.ts';
+import type { SetFile } from '../../set/manifest.ts';
+import type { Pace } from '../../workers/pace.ts';
+import { eachDocument } from '../bson/bson.ts';
+import { boundAt, idOf, isMaxKey } from '../bson/id-order.ts';
+import { type IdRange, type RawBatch, readRawBatches, type ReadRawOptions } from '../bson/raw-batches.ts';
+import { storedName, type FoundCollection } from '../collections/list-collections.ts';
+import { namespaceOf, segmentFile } from '../collections/names.ts';
+import { timestampOf } from '../oplog/slice-range.ts';
+import type { DumpSource, Reading, Snapshots } from './snapshots.ts';
+import { DocumentsFile, NO_DOCUMENTS } from './write-documents.ts';
+
+export interface Segment extends IdRange, Reading {
+  /** Null if the range is empty. */
+  readonly file: SetFile | null;
+  readonly documents: number;
+  readonly sizeBytes: number;
+  readonly contentHash: string;
+}
+
+export interface ReadOptions {
+  readonly source: DumpSource;
+  readonly snapshots: Snapshots;
+  readonly format: SetFormat;
+  readonly found: FoundCollection;
+  readonly batchSize: number;
+  readonly pace: Pace;
+  readonly signal: AbortSignal;
+  /** Called whenever a cursor is opened. */
+  readonly onReading: (reading: Reading) => void;
+  readonly onBatch: (batch: { readonly documents: number; readonly bytes: number }) => void;
+}
+
+export interface WholeOptions extends ReadOptions {
+  readonly path: string;
+  /** About how large it is. */
+  readonly sizeBytes: number;
+  /** It can be read by ranges instead, if this takes too long or breaks off. */
+  readonly mayGiveUp: boolean;
+  readonly onBegin: () => void;
+}
+
+export const ALL_IDS: IdRange = { from: null, to: null };
+
+/** A segment is finished after this time, so a backup that is cut loses about this much. */
+export const SEGMENT_MS = 10_000;
+/** A reading in storage order is given up if it would take longer than this at the speed so far. */
+const MAX_WHOLE_MS = 30_000;
+/** The speed is judged from then on. */
+const TRIAL_MS = 3000;
+const CAPPED_POSITION_LOST = 136;
+const MAX_OVERRUNS = 10;
+
+/** By UUID where there is one: another collection may have the name by now. */
+export function placeToRead(found: FoundCollection): Pick<ReadRawOptions, 'database' | 'collection' | 'orByName'> {
+  const { database, storedUuid } = found;
+  const orByName = storedName(found);
+  if (storedUuid === null) return { database, collection: orByName };
+  return { database, collection: new Binary(Buffer.from(storedUuid, 'hex'), Binary.SUBTYPE_UUID), orByName };
+}
+
+function batchesOf(
+  { source, found, batchSize, signal }: ReadOptions,
+  { readConcern: level, clusterTime }: Reading,
+  what: Pick<ReadRawOptions, 'range' | 'filter'>,
+): AsyncGenerator<RawBatch> {
+  const at = clusterTime === null ? null : timestampOf(clusterTime);
+  return readRawBatches({ client: source.client(), ...placeToRead(found), level, at, batchSize, signal, ...what });
+}
+
+/** Null if it was given up. */
+export function readWhole(options: WholeOptions): Promise<Segment | null> {
+  const { snapshots, format, found, path, sizeBytes, mayGiveUp, pace, signal } = options;
+  let overruns = 0;
+  const read = async (reading: Reading): Promise<Segment | null> => {
+    options.onBegin();
+    options.onReading(reading);
+    const begunMs = performance.now();
+    let file: DocumentsFile | undefined;
+    let bytes = 0;
+    const isTooSlow = (tookMs: number): boolean =>
+      tookMs > TRIAL_MS && tookMs * Math.max(1, sizeBytes / bytes) > MAX_WHOLE_MS;
+    try {
+      for await (const { array, free, isLast } of batchesOf(options, reading, { filter: found.filter })) {
+        if (mayGiveUp && file && !isLast && isTooSlow(performance.now() - begunMs)) break;
+        file ??= await DocumentsFile.create({ ...format, fileBytes: sizeBytes }, path);
+        // The writers of a capped collection have overtaken a limited reader twice, and would do so for ever.
+        if (overruns < 2) await pace.take(array.length, signal);
+        bytes += array.length;
+        options.onBatch(await file.write(array));
+        free();
+        if (isLast) return { ...ALL_IDS, ...reading, ...(await file.finish()) };
+      }
+      await file?.abandon();
+      return null;
+    } catch (error) {
+      await file?.abandon();
+      if (mayGiveUp && file && error instanceof MongoError) return null;
+      const isOverrun = error instanceof MongoServerError && error.code === CAPPED_POSITION_LOST;
+      if (!isOverrun || (overruns += 1) === MAX_OVERRUNS) throw error;
+      return read(reading);
+    }
+  };
+  const isAllOrNothing = found.options['capped'] !== undefined;
+  return snapshots.read({ namespace: namespaceOf(found), isAllOrNothing, signal, read });
+}
+
+/** Calls back with segments that follow one another and make up the range. */
+export function readRange(
+  range: IdRange,
+  options: ReadOptions,
+  onSegment: (segment: Segment) => Promise<void>,
+): Promise<void> {
+  const { snapshots, format, found, pace, signal } = options;
+  let { from } = range;
+  const read = async (reading: Reading, onProgress: () => void): Promise<void> => {
+    options.onReading(reading);
+    let file: DocumentsFile | undefined;
+    let begunMs = performance.now();
+    /** The last document is held back: if the segment ends here, its _id is the bound, and it begins the next one. */
+    let held: Buffer | undefined;
+    const write = async (bytes: Buffer, ends: readonly number[]): Promise<void> => {
+      if (ends.length === 0) return;
+      file ??= await DocumentsFile.create(format, segmentFile(found.database));
+      options.onBatch(await file.writeEach(bytes, ends));
+    };
+    const finish = async (to: string | null): Promise<void> => {
+      const written = (await file?.finish()) ?? { file: null, ...NO_DOCUMENTS };
+      file = undefined;
+      await onSegment({ from, to, ...reading, ...written });
+      [from, begunMs] = [to, performance.now()];
+      onProgress();
+    };
+    const finishBeforeHeld = async (): Promise<void> => {
+      const bound = file && held && boundAt(idOf(held));
+      if (bound) await finish(bound);
+    };
+    const take = async (batches: AsyncIterable<RawBatch>): Promise<void> => {
+      for await (const { array, free } of batches) {
+        await pace.take(array.length, signal);
+        const ends: number[] = [];
+        eachDocument(array, (start, end) => ends.push(start, end));
+        if (ends.length === 0) continue;
+        if (held) await write(held, [0, held.length]);
+        held = Buffer.from(array.subarray(...ends.splice(-2)));
+        await write(array, ends);
+        free();
+        if (performance.now() - begunMs > SEGMENT_MS) await finishBeforeHeld();
+      }
+    };
+    try {
+      const isOpenUpwards = from !== null && range.to === null;
+      await take(batchesOf(options, reading, { range: { from, to: range.to } }));
+      // An index ends such a range before the _id MaxKey.
+      if (isOpenUpwards && !(held && isMaxKey(idOf(held))))
+        await take(batchesOf(options, reading, { filter: { _id: new MaxKey() } }));
+      if (held) await write(held, [0, held.length]);
+      await finish(range.to);
+    } catch (error) {
+      if (error instanceof MongoError && !signal.aborted) await finishBeforeHeld();
+      throw error;
+    } finally {
+      await file?.abandon();
+    }
+  };
+  return snapshots.read({ namespace: namespaceOf(found), isAllOrNothing: false, signal, read });
+}

@@ -1,0 +1,122 @@
+// The cluster time at which a copy reads. It stays the same for as long as the server serves it, so a short copy is of one time by itself.
+// When the server has dropped that history, the copy goes on at a newer time, and the saved oplog bridges the difference.
+
+import { type MongoClient, MongoServerError } from 'mongodb';
+import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
+import { appError } from '../../../kit/app-error.ts';
+import type { ReadLevel } from '../bson/raw-batches.ts';
+import { isBrokenOff, LONGEST_LOSS_MS, pauseBeforeNextTry, repeatWhenBrokenOff } from '../server-errors.ts';
+import { majorityTime, timeText } from './moment.ts';
+
+/** The member that is read. It may change. */
+export interface DumpSource {
+  client(): MongoClient;
+  /** Follows the primary, whichever member is read. Absent if that member is the only one to ask. */
+  primary?(): MongoClient;
+  /** Looks for a member that answers after a reading broke off. Stays with the old one if there is none. */
+  renew(): Promise<void>;
+}
+
+/** `snapshot` shows exactly `clusterTime`. `majority` shows all writes up to it, and perhaps later ones. `local` promises no time. */
+export interface Reading {
+  readonly readConcern: ReadLevel;
+  readonly clusterTime: Moment | null;
+}
+
+export interface SnapshotsOptions {
+  readonly source: DumpSource;
+  /** Null for a standalone server, and for a replica set without a majority. */
+  readonly start: Moment | null;
+  /** Called before the start is given up because a collection was changed. It may throw to begin the copy again. */
+  readonly onChanged: (namespace: string) => void;
+}
+
+export interface ReadTask<Result> {
+  readonly namespace: string;
+  /** It cannot continue in the middle, so it gets one snapshot only. */
+  readonly isAllOrNothing: boolean;
+  readonly signal: AbortSignal;
+  /** Called again after every failure that passes. It calls `onProgress` whenever it has kept something. */
+  read(reading: Reading, onProgress: () => void): Promise<Result>;
+}
+
+/** The collection was dropped, or another one took its place. */
+export class CollectionGone extends Error {}
+
+const SNAPSHOT_TOO_OLD = 239;
+/** History is gone, the collection was changed since, or this server or kind of collection has no snapshots. */
+const NO_SNAPSHOT_CODES: ReadonlySet<unknown> = new Set([20, 72, 115, SNAPSHOT_TOO_OLD, 246]);
+/** NamespaceNotFound and CollectionUUIDMismatch. */
+const GONE_CODES: ReadonlySet<unknown> = new Set([26, 361]);
+/** After this many snapshots in a row that gave nothing, the rest is read without one. */
+const MAX_REFUSALS = 5;
+
+export function isSnapshotRefused(error: unknown): error is MongoServerError {
+  return error instanceof MongoServerError && NO_SNAPSHOT_CODES.has(error.code);
+}
+
+export function isGone(error: unknown): boolean {
+  return error instanceof MongoServerError && GONE_CODES.has(error.code);
+}
+
+export class Snapshots {
+  readonly #options: SnapshotsOptions;
+  #time: Moment | null;
+
+  constructor(options: SnapshotsOptions) {
+    this.#options = options;
+    this.#time = options.start;
+  }
+
+  /** `time` is one that a majority has confirmed. */
+  moveTo(time: Moment): void {
+    this.#time = time;
+  }
+
+  /** Goes on to the member's last write, once a majority has it and it is not before `earliest`. Throws `blocked` if that takes too long. */
+  async advance(signal: AbortSignal, earliest: Moment = '0.0'): Promise<Moment> {
+    const { source } = this.#options;
+    const deadlineMs = performance.now() + LONGEST_LOSS_MS;
+    do {
+      const found = await repeatWhenBrokenOff(() => majorityTime({ client: source.client(), signal }), source, signal);
+      const time = found && timeText(found);
+      if (time !== null && [earliest, this.#time!].every((each) => compareMoments(time, each) >= 0))
+        return (this.#time = time);
+      await pauseBeforeNextTry(signal);
+      await source.renew();
+    } while (performance.now() < deadlineMs);
+    throw appError('blocked', 'backup.majority-set-does-not-confirm');
+  }
+
+  /** Reads through elections and lost snapshots. Throws {@link CollectionGone}. */
+  async read<Result>({ namespace, isAllOrNothing, signal, read }: ReadTask<Result>): Promise<Result> {
+    const { source, start, onChanged } = this.#options;
+    let refusals = 0;
+    let lostAtMs: number | undefined;
+    const onProgress = (): void => void ([refusals, lostAtMs] = [0, undefined]);
+    for (;;) {
+      const clusterTime = this.#time;
+      const readConcern = clusterTime === null ? 'local' : refusals < MAX_REFUSALS ? 'snapshot' : 'majority';
+      const begunMs = performance.now();
+      try {
+        return await read({ readConcern, clusterTime }, onProgress);
+      } catch (error) {
+        signal.throwIfAborted();
+        const isRefused = readConcern === 'snapshot' && isSnapshotRefused(error);
+        const isChanged = isGone(error) || (isRefused && !isAllOrNothing && error.code !== SNAPSHOT_TOO_OLD);
+        if (isChanged && start !== null && this.#time === start) onChanged(namespace);
+        if (isGone(error)) throw new CollectionGone(namespace, { cause: error });
+        if (isRefused) {
+          refusals = isAllOrNothing ? MAX_REFUSALS : refusals + 1;
+          if (!isAllOrNothing && this.#time === clusterTime) await this.advance(signal);
+          continue;
+        }
+        // An attempt that ran for long had a member that answered.
+        if (lostAtMs === undefined || performance.now() - begunMs > LONGEST_LOSS_MS) lostAtMs = performance.now();
+        if (!isBrokenOff(error) || performance.now() - lostAtMs > LONGEST_LOSS_MS) throw error;
+        await pauseBeforeNextTry(signal);
+        await source.renew();
+      }
+    }
+  }
+}

@@ -1,0 +1,220 @@
+// Follows the oplog while a copy runs, and saves into the set the inserts, updates and deletes that a majority has confirmed. It saves only
+// those of the databases in the backup, so no credentials. Commands are not saved: the collections are listed again at the end of the copy.
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { MongoServerError } from 'mongodb';
+import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
+import { appError } from '../../../kit/app-error.ts';
+import type { SetFormat } from '../../set/file-writer.ts';
+import type { SetFile } from '../../set/manifest.ts';
+import { documentFrom, eachDocument, fieldsOf, momentOf, type RawFields, stringOf } from '../bson/bson.ts';
+import { readRawBatches } from '../bson/raw-batches.ts';
+import { namedPlaceOf, namespaceOf, placeOf } from '../collections/names.ts';
+import type { DumpSource } from '../copy/snapshots.ts';
+import { DocumentsFile, NO_DOCUMENTS } from '../copy/write-documents.ts';
+import { isBrokenOff, LONGEST_LOSS_MS, pauseBeforeNextTry } from '../server-errors.ts';
+import { commandIn, type Committed, committedBy, uuidOf } from './committed-writes.ts';
+import { OPLOG_FOLDER, OplogGap } from './dump-oplog.ts';
+import { OPLOG, timestampOf } from './slice-range.ts';
+
+/** The writes between two entries of the oplog. */
+export interface OplogPart {
+  readonly after: Moment;
+  readonly upTo: Moment;
+  /** Null if there were none. */
+  readonly file: SetFile | null;
+  readonly documents: number;
+  readonly sizeBytes: number;
+  readonly contentHash: string;
+  /** UUIDs of collections that were created, and of those that were written to for the first time. */
+  readonly created: readonly string[];
+  readonly written: readonly string[];
+}
+
+export interface SaveWritesOptions {
+  readonly source: DumpSource;
+  readonly format: SetFormat;
+  /** The time of the entry at which the copy began. */
+  readonly start: Moment;
+  /** What an earlier run saved, without a gap from `start` on. */
+  readonly kept: readonly OplogPart[];
+  readonly isWanted: (database: string) => boolean;
+  readonly onPart: (part: OplogPart) => Promise<void>;
+}
+
+const POLL_MS = 1000;
+/** A backup that is cut reads this much of the oplog again. */
+const PART_MS = 30_000;
+const BATCH_ENTRIES = 2000;
+const CAPPED_POSITION_LOST = 136;
+const WRITES: ReadonlySet<string> = new Set(['i', 'u', 'd']);
+const SAVED_FIELDS = ['op', 'ns', 'ui', 'o', 'o2'];
+
+export class SavedWrites {
+  readonly parts: OplogPart[];
+  /** UUIDs of the collections of which the saved oplog holds every write. */
+  readonly created: Set<string>;
+  /** UUIDs of the collections to which it holds a write. */
+  readonly written: Set<string>;
+  readonly #options: SaveWritesOptions;
+  #position: Moment;
+  #isOutrun = false;
+  #part = newPart();
+  #changed = new Set<string>();
+  /** Operations of the entry after `#position` that were taken before a reading broke off. */
+  #taken = 0;
+
+  constructor(options: SaveWritesOptions) {
+    const { kept, start } = options;
+    this.#options = options;
+    this.parts = [...kept];
+    this.created = new Set(kept.flatMap(({ created }) => created));
+    this.written = new Set(kept.flatMap(({ written }) => written));
+    this.#position = kept.at(-1)?.upTo ?? start;
+  }
+
+  /** The time of the last entry that was read. */
+  get position(): Moment {
+    return this.#position;
+  }
+
+  /** The server dropped entries before they were read. Nothing is saved from then on. */
+  get isOutrun(): boolean {
+    return this.#isOutrun;
+  }
+
+  /** Follows the oplog until `work` has ended. Neither a pause nor a speed limit holds it, because the server does not wait. */
+  async during<Result>(signal: AbortSignal, work: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
+    const [ended, failed] = [new AbortController(), new AbortController()];
+    const stopped = AbortSignal.any([signal, ended.signal]);
+    const follow = async (): Promise<void> => {
+      while (!this.#isOutrun) {
+        await sleep(POLL_MS, undefined, { signal: stopped });
+        await this.#read(null, stopped);
+      }
+    };
+    const following = follow().catch((error: unknown) => {
+      // What is not the stop itself may have spoilt the file.
+      if (error !== stopped.reason && (error as Error).name !== 'AbortError') failed.abort(error);
+    });
+    const result = await work(AbortSignal.any([signal, failed.signal])).finally(() => {
+      ended.abort();
+      return following;
+    });
+    failed.signal.throwIfAborted();
+    return result;
+  }
+
+  /** `time` is that of an entry which a majority has. Returns the namespaces whose definitions changed since the last call. */
+  async saveUpTo(time: Moment, signal: AbortSignal): Promise<ReadonlySet<string>> {
+    let [reached, deadlineMs] = [this.#position, performance.now() + LONGEST_LOSS_MS];
+    for (let tries = 0; !this.#isOutrun && compareMoments(this.#position, time) < 0; tries += 1) {
+      if (reached !== this.#position) [reached, deadlineMs] = [this.#position, performance.now() + LONGEST_LOSS_MS];
+      if (performance.now() > deadlineMs) throw appError('blocked', 'backup.majority-set-does-not-confirm');
+      if (tries > 0) await pauseBeforeNextTry(signal, tries);
+      await this.#read(time, signal);
+    }
+    const changed = this.#changed;
+    this.#changed = new Set();
+    return changed;
+  }
+
+  /** Finishes the file that is being written. */
+  async finishPart(): Promise<void> {
+    const { file, created, written } = this.#part;
+    const after = this.parts.at(-1)?.upTo ?? this.#options.start;
+    const content = (await file?.finish()) ?? { file: null, ...NO_DOCUMENTS };
+    this.#part = newPart();
+    if (after === this.#position) return;
+    const part = { after, upTo: this.#position, ...content, created, written };
+    this.parts.push(part);
+    await this.#options.onPart(part);
+  }
+
+  /** Removes the file that is being written. */
+  async abandon(): Promise<void> {
+    await this.#part.file?.abandon();
+    this.#part = newPart();
+  }
+
+  /** Reads what the member has, through elections. */
+  async #read(upTo: Moment | null, signal: AbortSignal): Promise<void> {
+    for (let lostAtMs: number | undefined; ;) {
+      const before = this.#position;
+      try {
+        return await this.#readOnce(upTo, signal);
+      } catch (error) {
+        this.#isOutrun =
+          error instanceof OplogGap || (error instanceof MongoServerError && error.code === CAPPED_POSITION_LOST);
+        if (this.#isOutrun) return;
+        if (lostAtMs === undefined || before !== this.#position) lostAtMs = performance.now();
+        if (!isBrokenOff(error) || performance.now() - lostAtMs > LONGEST_LOSS_MS) throw error;
+        await pauseBeforeNextTry(signal);
+        await this.#options.source.renew();
+      }
+    }
+  }
+
+  async #readOnce(upTo: Moment | null, signal: AbortSignal): Promise<void> {
+    const client = this.#options.source.client();
+    const filter = { ts: { $gte: timestampOf(this.#position), ...(upTo !== null && { $lte: timestampOf(upTo) }) } };
+    const batches = readRawBatches({ client, ...OPLOG, level: 'majority', filter, batchSize: BATCH_ENTRIES, signal });
+    let isJoined = false;
+    for await (const { array, free } of batches) {
+      const entries: Buffer[] = [];
+      eachDocument(array, (from, to) => entries.push(array.subarray(from, to)));
+      for (const bytes of entries) {
+        const entry = fieldsOf(bytes);
+        const at = momentOf(entry, 'ts')!;
+        // The first entry is the last one that was read before. That proves that none is missing.
+        if (!isJoined && at !== this.#position) throw new OplogGap('outrun');
+        let index = 0;
+        for await (const committed of isJoined ? committedBy(entry, { client, signal }) : []) {
+          if ((index += 1) <= this.#taken) continue;
+          await this.#take(committed);
+          this.#taken = index;
+        }
+        if (isJoined) [this.#position, this.#taken] = [at, 0];
+        isJoined = true;
+      }
+      free();
+      if (this.#taken === 0 && performance.now() - this.#part.begunMs > PART_MS) await this.finishPart();
+    }
+  }
+
+  async #take({ operation, time }: Committed): Promise<void> {
+    const { format, isWanted } = this.#options;
+    const { database, name } = placeOf(stringOf(operation, 'ns'));
+    const [command, uuid] = [commandIn(operation), uuidOf(operation)];
+    if (command) return this.#takeCommand(database, command, uuid);
+    if (!WRITES.has(stringOf(operation, 'op')) || !isWanted(database)) return;
+    if (name === 'system.views') this.#changed.add(namespaceOf({ database, name }));
+    if (uuid === null || (name.startsWith('system.') && !/^system\.(js$|buckets\.)/.test(name))) return;
+    const part = this.#part;
+    if (!this.written.has(uuid)) part.written.push(uuid);
+    this.written.add(uuid);
+    const fields = SAVED_FIELDS.filter((each) => operation.has(each)).map(
+      (each) => [each, operation.get(each)!] as const,
+    );
+    const write = documentFrom([['ts', time], ...fields]);
+    part.file ??= await DocumentsFile.create(format, `${OPLOG_FOLDER}/${this.#position}.bson`);
+    await part.file.writeEach(write, [0, write.length]);
+  }
+
+  #takeCommand(database: string, command: RawFields, uuid: string | null): void {
+    const { isWanted } = this.#options;
+    const [name = ''] = command.keys();
+    if (name === 'create' && uuid !== null && isWanted(database)) {
+      this.created.add(uuid);
+      this.#part.created.push(uuid);
+    }
+    const subject = stringOf(command, name);
+    const stored = name === 'renameCollection' ? [subject, stringOf(command, 'to')] : [`${database}.${subject}`];
+    for (const place of stored.map(namedPlaceOf)) if (isWanted(place.database)) this.#changed.add(namespaceOf(place));
+  }
+}
+
+function newPart() {
+  const file = undefined as DocumentsFile | undefined;
+  return { file, created: [] as string[], written: [] as string[], begunMs: performance.now() };
+}

@@ -1,0 +1,135 @@
+// The copy of MongoDB in the journal of an unfinished set: how its notes are written, what a later run keeps of them, and whether the servers
+// still let it continue.
+
+import { BSON, type Document } from 'mongodb';
+import { fromBase64 } from '../../mongo/values/documents.ts';
+import { readRawBatches } from '../mongo/bson/raw-batches.ts';
+import { hashKindOf } from '../mongo/bson/content-hash.ts';
+import type { FoundCollection } from '../mongo/collections/list-collections.ts';
+import { namespaceOf } from '../mongo/collections/names.ts';
+import { keyOf } from '../mongo/copy/dump-collection.ts';
+import type { DumpNote, FoundMoment, KeptDump } from '../mongo/copy/dump-mongo.ts';
+import { timeText } from '../mongo/copy/moment.ts';
+import { ALL_IDS, placeToRead, type Segment } from '../mongo/copy/read-segments.ts';
+import { type DumpSource, isGone, isSnapshotRefused } from '../mongo/copy/snapshots.ts';
+import type { OplogPart } from '../mongo/oplog/save-writes.ts';
+import { canReadOplog, findEntry, timestampOf } from '../mongo/oplog/slice-range.ts';
+import { repeatWhenBrokenOff } from '../mongo/server-errors.ts';
+import type { ServerCount, SetFile } from '../set/manifest.ts';
+import type { Contents, UnfinishedWriter } from './journal.ts';
+import type { KeptMongo } from './take-over.ts';
+
+export function noteDump(append: UnfinishedWriter['append'], atMs: number, note: DumpNote): Promise<void> {
+  switch (note.kind) {
+    case 'moment': {
+      const { collections, accounts } = note.found;
+      const shown = { atMs, collections: collections.length + (accounts?.length ?? 0) };
+      return append('moment', shown, momentContent(note.found));
+    }
+    case 'ranges':
+      return append('ranges', { atMs }, { key: note.key, bounds: [...note.bounds] });
+    case 'segment':
+      return append('segment', { atMs }, { key: note.key, ...note.segment });
+    case 'collection':
+      return append('collection', { atMs, documents: note.documents }, { key: note.key, counted: note.counted });
+    case 'oplog': {
+      const { created, written } = note.part;
+      return append('oplog', { atMs }, { ...note.part, created: [...created], written: [...written] });
+    }
+  }
+}
+
+function momentContent(found: FoundMoment): Contents['moment'] {
+  const { clusterTime, asOf, databases, collections, accounts, unsettled } = found;
+  return {
+    clusterTime: clusterTime && timeText(clusterTime),
+    asOf: asOf && { fromMs: asOf.fromMs, toMs: asOf.toMs },
+    databases: [...databases],
+    found: collections.map(toBytes),
+    accounts: accounts && accounts.map(toBytes),
+    unsettled: [...unsettled],
+  };
+}
+
+export function keptDump({ moment, ranges, segments, collections: finished, oplog: parts }: KeptMongo): KeptDump {
+  const { clusterTime, asOf, databases, accounts, unsettled } = moment;
+  const found: FoundMoment = {
+    clusterTime: clusterTime === null ? null : timestampOf(clusterTime),
+    asOf,
+    databases,
+    collections: moment.found.map(fromBytes),
+    accounts: accounts && accounts.map(fromBytes),
+    unsettled: new Set(unsettled),
+  };
+  const collections = new Map<string, { bounds?: string[]; segments: Segment[]; counted?: ServerCount | null }>();
+  const of = (key: string) => collections.get(key) ?? collections.set(key, { segments: [] }).get(key)!;
+  const keys = new Map(found.collections.map((each) => [namespaceOf(each), keyOf(each)]));
+  for (const { key, bounds } of ranges) of(key).bounds = bounds;
+  for (const { key, ...segment } of segments) of(key).segments.push(segment);
+  for (const line of finished) {
+    if ('key' in line) of(line.key).counted = line.counted;
+    else if (keys.has(line.namespace)) collections.set(keys.get(line.namespace)!, ofOlderVersion(line));
+  }
+  const byStart = new Map(parts.map((part) => [part.after, part]));
+  const oplog: OplogPart[] = [];
+  for (let part = byStart.get(clusterTime ?? ''); part; part = byStart.get(part.upTo)) {
+    byStart.delete(part.after);
+    oplog.push(part);
+  }
+  return { found, collections, oplog };
+}
+
+/** What it read at another time than the start is read again. */
+function ofOlderVersion({ written, apart }: Exclude<Contents['collection'], { key: string }>) {
+  const file = written?.files.find(({ path }) => path === written.collection.dataFile);
+  if (!written || !file || apart || hashKindOf(written.collection.contentHash) !== 'murmur3') return { segments: [] };
+  const { readConcern, clusterTime, documents, sizeBytes, contentHash } = written.collection;
+  return {
+    segments: [{ ...ALL_IDS, readConcern, clusterTime, file, documents, sizeBytes, contentHash }],
+    counted: null,
+  };
+}
+
+export function filesOfKept({ collections, oplog }: KeptDump): readonly SetFile[] {
+  return [...[...collections.values()].flatMap(({ segments }) => segments), ...oplog].flatMap(({ file }) => file ?? []);
+}
+
+/** True if going on gives as consistent a set as beginning again would. */
+export function canContinue(kept: KeptDump, source: DumpSource, signal: AbortSignal): Promise<boolean> {
+  const { found, collections, oplog } = kept;
+  const ask = async (): Promise<boolean> => {
+    const client = source.client();
+    // A standalone server has no point in time to lose.
+    if (found.clusterTime === null) return (await client.db('admin').command({ hello: 1 }))['setName'] === undefined;
+    const start = timeText(found.clusterTime);
+    if (await canReadOplog(client)) return (await findEntry(client, oplog.at(-1)?.upTo ?? start)) !== null;
+    const segments = [...collections.values()].flatMap((each) => each.segments);
+    return segments.some(({ clusterTime }) => clusterTime !== start) || isStartServed(kept, source, signal);
+  };
+  return repeatWhenBrokenOff(ask, source, signal);
+}
+
+async function isStartServed({ found, collections }: KeptDump, source: DumpSource, signal: AbortSignal) {
+  const next = found.collections.find(
+    (each) => each.type !== 'view' && !each.options['capped'] && collections.get(keyOf(each))?.counted === undefined,
+  );
+  if (next === undefined) return true;
+  const reading = { level: 'snapshot', at: found.clusterTime, batchSize: 1, signal } as const;
+  const batches = readRawBatches({ client: source.client(), ...placeToRead(next), ...reading });
+  try {
+    await batches.next();
+    await batches.return(undefined);
+    return true;
+  } catch (error) {
+    if (isSnapshotRefused(error) || isGone(error)) return false;
+    throw error;
+  }
+}
+
+function toBytes(found: FoundCollection): string {
+  return Buffer.from(BSON.serialize(found as unknown as Document, { ignoreUndefined: true })).toString('base64');
+}
+
+function fromBytes(bytes: string): FoundCollection {
+  return fromBase64(bytes) as unknown as FoundCollection;
+}

@@ -1,0 +1,68 @@
+// The act of a restore that replays the writes which the set saved during its copy. The collections that it changes are compared with the
+// set here, before their first write: afterwards no hash fits them.
+
+import { text } from '../../../../shared/text.ts';
+import { namespaceOf } from '../../../backup/mongo/collections/names.ts';
+import { isReplayed } from '../../../backup/mongo/oplog/saved-writes.ts';
+import { applyWrites } from '../../../backup/mongo/restore/apply-writes.ts';
+import { dropCollection } from '../../../backup/mongo/restore/load-collection.ts';
+import type { ActStep, StepContext } from '../../../runbook/runbook.ts';
+import { onPrimary } from '../../mongo/primary.ts';
+import { journalledAct } from '../../parts.ts';
+import type { RestoreData } from './choice.ts';
+import { incompleteOf, isLeftOut, tellMissing, whyNotLoaded } from './journalled.ts';
+import { compareStored, loadStored, restoreWork } from './mongo.ts';
+
+/** The number of the last write that a majority has. Absent or null before the first one is sent. */
+const APPLIED = 'own-oplog-applied';
+
+export const replayOwnOplog = (data: RestoreData): ActStep =>
+  journalledAct('own-oplog-replayed', {
+    id: 'mongo-oplog',
+    title: text('act.ownOplog'),
+    cancellable: true,
+    act: onPrimary(async (context) => text('ownOplog.done', await applyOwnOplog(context, data))),
+  });
+
+/** After everything was loaded anew. */
+export async function applyOwnOplogAgain(context: StepContext, data: RestoreData): Promise<void> {
+  await context.record(APPLIED, null);
+  await applyOwnOplog(context, data);
+}
+
+async function applyOwnOplog(context: StepContext, data: RestoreData) {
+  const { client, set, stored, sideOf } = await restoreWork(context, data);
+  const replayed = stored.filter(isReplayed);
+  const applied = (context.recorded(APPLIED) as number | null | undefined) ?? null;
+  // Buckets are changed by byte offsets, which must not happen twice. So an interrupted time series is loaded again.
+  const fresh = new Set(replayed.filter(({ type }) => applied === null || type === 'timeseries'));
+  if (applied !== null) {
+    for (const each of fresh) await dropCollection(client, sideOf(each));
+    await loadStored(context, data, [...fresh]);
+  }
+  await compareStored(context, data, [...fresh]);
+  await context.record(APPLIED, applied ?? 0);
+  const loaded = replayed.filter((each) => !isLeftOut(context, each) && whyNotLoaded(context, each) === undefined);
+  const total = set.manifest.mongo!.oplog!.parts.reduce((sum, { documents }) => sum + documents, 0);
+  const operations = await applyWrites({
+    client,
+    set,
+    targets: loaded.map((each) => ({
+      collection: each,
+      at: sideOf(each),
+      appliedUpTo: fresh.has(each) ? null : applied,
+    })),
+    signal: context.signal,
+    async onApplied(done) {
+      await context.record(APPLIED, Math.max(done, applied ?? 0));
+      context.progress({ done, total, unit: 'documents', detail: null });
+      await context.untilContinued();
+    },
+    async onFault(collection) {
+      const where = namespaceOf(collection);
+      if (!incompleteOf(context).includes(where))
+        await tellMissing(context, collection, text('missing.writes', { where }));
+    },
+  });
+  return { operations, collections: loaded.length };
+}

@@ -1,0 +1,51 @@
+// Removes what a restore has made beside the user's collections.
+
+import type { MongoClient } from 'mongodb';
+import { readNames } from '../../../backup/mongo/in-place/put-in-place.ts';
+import { shortIdOf, sideDatabase } from '../../../backup/mongo/in-place/restore-names.ts';
+import { forgetRestored } from '../../../backup/mongo/in-place/restored-record.ts';
+import { isUnauthorized } from '../../../mongo/errors.ts';
+import { parseWorkingName } from '../../../mongo/own-names.ts';
+import type { StepContext } from '../../../runbook/runbook.ts';
+import { MAJORITY } from '../../mongo/primary.ts';
+import { placementsOf } from '../restored.ts';
+import { targetDatabases, type RestoreData } from './choice.ts';
+import { databasesOfReplay } from './journalled.ts';
+
+/**
+ * Drops what this run has made and nobody has used yet. What it made beside stays once it is compared and indexed; in place, all of
+ * it stays from the first exchange of names: clients may have written to it since, so it goes only by `backup.release`.
+ */
+export async function removeSide(context: StepContext, data: RestoreData): Promise<void> {
+  const [client, id] = [context.mongo!.client(), shortIdOf(context.runId)];
+  if (data.mongo!.mode === 'beside') {
+    if (context.recorded('mongo-indexed') === true) return;
+    for (const database of new Set([...targetDatabases(data.mongo!), ...databasesOfReplay(context)]))
+      await dropSide(client, sideDatabase(id, database));
+    return;
+  }
+  if (placementsOf(context) !== undefined) return;
+  for (const database of targetDatabases(data.mongo!)) {
+    const isOwn = (name: string): boolean => {
+      const working = parseWorkingName(name);
+      return working?.kind === 'side' && working.id === id;
+    };
+    for (const side of [...(await readNames(client, database)).keys()].filter(isOwn))
+      await client.db(database).command({ drop: side, ...MAJORITY });
+  }
+  await forgetRestored(client, id);
+}
+
+/** The role `restore` may drop collections and no database; one without collections is none. */
+async function dropSide(client: MongoClient, database: string): Promise<void> {
+  const db = client.db(database);
+  const names = [...(await readNames(client, database)).keys()];
+  if (names.length === 0) return;
+  try {
+    await db.dropDatabase(MAJORITY);
+  } catch (error) {
+    if (!isUnauthorized(error)) throw error;
+    for (const name of names.filter((each) => !each.startsWith('system.')))
+      await db.command({ drop: name, ...MAJORITY });
+  }
+}
