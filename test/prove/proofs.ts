@@ -113,6 +113,13 @@ export const PROOFS: Readonly<Record<string, ProofEntry>> = {
     smallCount: 2,
     load: () => import('./outage.ts'),
   },
+  size: {
+    shows:
+      'a backup that outlasts the snapshot history is one point in time, in a bucket, whatever is killed (--only long: 11 minutes)',
+    fullCount: 20,
+    smallCount: 1,
+    load: () => import('./size/size.ts'),
+  },
   slots: {
     shows: 'slots move while clients write, whatever is cut at any entry of the journal: no acknowledged write is lost',
     fullCount: 800,
