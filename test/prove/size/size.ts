@@ -49,7 +49,9 @@ interface World {
 export const prove: Prove = async (count, { seed: first = 0, only = '' } = {}) => {
   const isLong = only === 'long';
   const lifetime = new Lifetime('size');
-  const rows = [['seed', 'faults', 'store', 'seconds', 'segments', 'writes saved', 'restored by', 'transfers', 'wrong']];
+  const rows = [
+    ['seed', 'faults', 'store', 'seconds', 'segments', 'writes saved', 'restored by', 'transfers', 'wrong'],
+  ];
   try {
     const servers = await serversIn(lifetime);
     const args = isLong ? [] : ['--setParameter', `minSnapshotHistoryWindowInSeconds=${HISTORY_SECONDS}`];
@@ -57,7 +59,8 @@ export const prove: Prove = async (count, { seed: first = 0, only = '' } = {}) =
     const client = await set.connect();
     lifetime.add(() => client.close());
     const world = { servers, set, client, bucket: 'unavailable' in found ? null : found };
-    for (let seed = first; seed < first + (isLong ? 1 : count); seed += 1) rows.push(await proveOnce(world, seed, isLong));
+    for (let seed = first; seed < first + (isLong ? 1 : count); seed += 1)
+      rows.push(await proveOnce(world, seed, isLong));
   } finally {
     await lifetime.dispose();
   }
@@ -135,7 +138,8 @@ async function takeThrough(world: World, { lifetime, target, faults, rate }: Tak
     const before = copied();
     await waitFor(() => copied() > before || !isCopying(), { what: 'the backup to copy more' });
     if (!isCopying()) break;
-    if (fault === 'election' || fault === 'secondary killed') await recover(await injectFault(fault, world.set), world.set);
+    if (fault === 'election' || fault === 'secondary killed')
+      await recover(await injectFault(fault, world.set), world.set);
     if (fault === 'pause') await pauseBeyondHistory(world, bench, runId);
     if (fault === 'store killed') await world.bucket?.kill().then(() => world.bucket?.restart());
   }

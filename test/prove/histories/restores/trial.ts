@@ -98,7 +98,7 @@ export async function tryHistory(
 /** Takes the backup if there is none yet. */
 async function pastOf(world: World, backup: Past | undefined, slow: SlowBackup | undefined): Promise<Past> {
   const { server } = world;
-  const taken = backup === undefined && slow ? await endOf(world, 'backup.take', await slow.finish()) : undefined;
+  const taken = backup === undefined && slow ? await slow.finish() : undefined;
   const said = { state: await stateOf(server), users: await usersOf(server) };
   if (backup === undefined) {
     const { outputs } = taken ?? (await runToEnd(world, 'backup.take', { verify: 'false' }));
@@ -110,30 +110,34 @@ async function pastOf(world: World, backup: Past | undefined, slow: SlowBackup |
 
 interface SlowBackup {
   copySome(): Promise<void>;
-  /** Lets it run to its end, and returns the id of its run. */
-  finish(): Promise<string>;
+  /** Lets it run to its end. */
+  finish(): Promise<RunState>;
 }
 
-/** Copied last. It is too large to be finished at the speed limit, so the backup lasts until it is dropped. */
-const BALLAST = '\uFFFD';
-const STEP_MS = 60;
+/**
+ * Databases that are copied first and last, with their documents of 1 kB. The first one holds the copy back while the first commands run. The
+ * last one keeps the backup going until it is dropped.
+ */
+const BALLAST = { '0': 60, '\uFFFD': 12_000 };
+const STEP_MS = 50;
 
 /** The server keeps no history meanwhile, so collections are read at different times, between the commands. */
 async function beginSlowBackup(world: World): Promise<SlowBackup> {
   const { server } = world;
   const keepHistory = (seconds: number) =>
     server.run('admin', { setParameter: 1, minSnapshotHistoryWindowInSeconds: seconds });
-  const documents = Array.from({ length: 4000 }, (_, index) => ({ _id: index, text: 'x'.repeat(100) }));
-  await server.run(BALLAST, { insert: 'ballast', documents });
+  for (const [database, length] of Object.entries(BALLAST)) {
+    const documents = Array.from({ length }, (_, index) => ({ _id: index, text: 'x'.repeat(1000) }));
+    await server.run(database, { insert: 'ballast', documents });
+  }
   await keepHistory(0);
-  const runId = await startRun(world, 'backup.take', { rate: '0.002', priority: 'low' });
+  const runId = await startRun(world, 'backup.take', { rate: '0.1', priority: 'low' });
+  await whenRun(world, runId, ({ steps }) => (steps['mongo']?.progress?.done ?? 0) > 0);
   return {
     copySome: () => sleep(STEP_MS),
     async finish() {
-      await server.run(BALLAST, { dropDatabase: 1 });
-      await endOf(world, 'backup.take', runId);
-      await keepHistory(30);
-      return runId;
+      for (const database of Object.keys(BALLAST)) await server.run(database, { dropDatabase: 1 });
+      return endOf(world, 'backup.take', runId).finally(() => keepHistory(30));
     },
   };
 }
@@ -265,20 +269,20 @@ async function startRun({ marsad: { app, profileId } }: World, runbookId: string
   return runId;
 }
 
-async function endOf(
-  { marsad: { app } }: World,
-  runbookId: string,
-  runId: string,
-  blocked: readonly Collection[] = [],
-) {
-  const state = await new Promise<RunState>((resolve, reject) => {
+/** Also resolves when the run has ended. */
+function whenRun({ marsad: { app } }: World, runId: string, holds: (state: RunState) => boolean): Promise<RunState> {
+  return new Promise((resolve, reject) => {
     const onState = (now: RunState): void => {
-      if (now.run.endedMs === null) return;
+      if (now.run.endedMs === null && !holds(now)) return;
       stop();
       resolve(now);
     };
     const stop = app.watch('run.watch', { runId }, { onState, onEnd: reject });
   });
+}
+
+async function endOf(world: World, runbookId: string, runId: string, blocked: readonly Collection[] = []) {
+  const state = await whenRun(world, runId, () => false);
   const { status, error } = state.run;
   const names = blocked.map(namespaceOf);
   const missing = Object.entries(state.missing).find(([name]) => !names.includes(name))?.[1];
