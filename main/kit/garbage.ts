@@ -20,6 +20,11 @@ export function passedThrough(bytes: number): void {
   globalThis.gc?.({ type: 'minor' });
 }
 
+/** Call it when large buffers that lived long have just been let go, and other work follows that needs their room. */
+export function collectNow(): void {
+  globalThis.gc?.();
+}
+
 /** One round may leave more than the last. */
 const CAUTION = 1.6;
 /** V8 begins before the heap has grown as much as it may. */

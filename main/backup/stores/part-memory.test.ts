@@ -41,5 +41,5 @@ test('parts stay within the limits of S3, and have one size if the estimate hold
     return sizes;
   };
   for (const bytes of [1e7, 70e9, 200e9, 5e12]) assert.equal(new Set(sizesFor(bytes, bytes)).size, 1);
-  sizesFor(500e9);
+  sizesFor(300e9);
 });

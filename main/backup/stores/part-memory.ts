@@ -1,7 +1,7 @@
 // The memory of all uploads in this process. A file needs a whole part in memory, because a part may have to be sent again, so files wait
 // for their turn here, and the total does not depend on how many are open.
 
-const LIMIT_BYTES = 40 * 1024 * 1024;
+const LIMIT_BYTES = 20 * 1024 * 1024;
 const STALL_MS = 1000;
 
 interface Waiter {

@@ -3,6 +3,8 @@
 
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { collectNow } from '../../kit/garbage.ts';
+import { sumOf } from '../set/files.ts';
 import type { Manifest } from '../set/manifest.ts';
 import { UNLIMITED_ROOM } from '../set/room.ts';
 import { folderFiles, sizesIn, type SetFiles } from '../set/set-files.ts';
@@ -10,6 +12,7 @@ import { notAsWritten, openPartial, partialFolder, removeOwner, removePartial } 
 import { copyFiles, filesToCopy } from './copy-files.ts';
 import type { Bucket } from './s3-bucket.ts';
 import { bucketFiles } from './s3-files.ts';
+import { MIN_PART_BYTES } from './s3-multipart.ts';
 import { abortUploads } from './s3-objects.ts';
 import { completeSet, firstMissing, lockFiles, withoutLock } from './s3-set.ts';
 import type { DraftOptions, SetDraft } from './set-store.ts';
@@ -57,6 +60,8 @@ export function createDrafts({ bucket, folder, removeIncomplete }: DraftsOptions
 
     async finish({ id, files }: Manifest, document: string): Promise<void> {
       await settle(id);
+      // The verification that follows needs the memory of the parts.
+      if (sumOf(files) > MIN_PART_BYTES) collectNow();
       await uploadLocalFiles(id, new AbortController().signal);
       const missing = await firstMissing(bucket, id, files);
       if (missing !== null) throw notAsWritten(missing);

@@ -1,12 +1,13 @@
 // Reads an object in ranges, and asks for the next ones while the caller works. All readers of this process share one allowance for that;
 // without a share of it a reader asks for one piece at a time.
 
+import { passedThrough } from '../../kit/garbage.ts';
 import type { Bucket } from './s3-bucket.ts';
 import { readObject } from './s3-read.ts';
 
 const RANGE_BYTES = 4 * 1024 * 1024;
 const MAX_RANGES_AHEAD = 4;
-const MAX_BYTES_AHEAD = 24 * 1024 * 1024;
+const MAX_BYTES_AHEAD = 13 * 1024 * 1024;
 
 let bytesAhead = 0;
 
@@ -41,7 +42,10 @@ export async function* readRanges(
   const readAhead = (): void => {
     while (next < lengths.length && ranges.length < MAX_RANGES_AHEAD) {
       let [count, bytes] = [0, 0];
-      for (; next + count < lengths.length && bytes < RANGE_BYTES; count += 1) bytes += lengths[next + count]!;
+      for (; next + count < lengths.length; count += 1) {
+        if (count > 0 && bytes + lengths[next + count]! > RANGE_BYTES) break;
+        bytes += lengths[next + count]!;
+      }
       if (bytesAhead + bytes > MAX_BYTES_AHEAD) return;
       request(count, bytes);
     }
@@ -71,6 +75,7 @@ async function readPieces(bucket: Bucket, path: string, from: number, lengths: r
       filled += copied;
       at += copied;
     }
+    passedThrough(2 * bytes.length); // the socket's buffer, and the HTTP parser's copy of it
   }
   return pieces.map((piece, each) => (each < index ? piece : piece.subarray(0, each === index ? filled : 0)));
 }

@@ -3,11 +3,12 @@
 
 import { PartMemory } from './part-memory.ts';
 import type { Bucket } from './s3-bucket.ts';
-import { openUpload, type MultipartUpload } from './s3-multipart.ts';
+import { MIN_PART_BYTES, openUpload, type MultipartUpload } from './s3-multipart.ts';
 import { writeObject } from './s3-objects.ts';
 
 const MIB = 1024 * 1024;
-const PART_BYTES = 8 * MIB;
+/** Earlier versions copied in parts of this size, and their parts can be kept only if it is the same. */
+const COPY_PART_BYTES = 8 * MIB;
 /** Of S3's 10,000 parts, this many have one size, as Cloudflare R2 requires. The rest are for a file that outgrows its estimate. */
 const EQUAL_PARTS = 9000;
 const PARTS_PER_DOUBLING = 125;
@@ -18,8 +19,8 @@ const SMALL_BYTES = 256 * 1024;
 const memory = new PartMemory();
 
 /** Parts are numbered from 1. */
-export function partBytes(partNumber: number, expectedBytes = 0): number {
-  const first = Math.max(PART_BYTES, Math.ceil((expectedBytes * ESTIMATE_MARGIN) / EQUAL_PARTS / MIB) * MIB);
+export function partBytes(partNumber: number, expectedBytes = 0, minBytes = MIN_PART_BYTES): number {
+  const first = Math.max(minBytes, Math.ceil((expectedBytes * ESTIMATE_MARGIN) / EQUAL_PARTS / MIB) * MIB);
   return first * 2 ** Math.ceil(Math.max(0, partNumber - EQUAL_PARTS) / PARTS_PER_DOUBLING);
 }
 
@@ -96,9 +97,10 @@ export class ObjectSink {
   }
 
   async #takePart(): Promise<Buffer> {
-    const { signal, expectedBytes } = this.#options;
+    const { signal, expectedBytes, resumes } = this.#options;
+    const bytes = partBytes(this.#sentParts + 1, expectedBytes, resumes ? COPY_PART_BYTES : MIN_PART_BYTES);
     const waiting = AbortSignal.any([signal, this.#abandoned.signal]);
-    this.#part = await memory.take(partBytes(this.#sentParts + 1, expectedBytes), waiting);
+    this.#part = await memory.take(bytes, waiting);
     this.#filled = this.#small.copy(this.#part);
     this.#small = Buffer.alloc(0);
     return this.#part;
