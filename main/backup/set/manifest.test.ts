@@ -35,7 +35,7 @@ test('any edit is found', () => {
 });
 
 test('a newer format is said to be newer, not damaged', () => {
-  const newer = manifestText(MANIFEST).replace('"formatVersion": 3', '"formatVersion": 4');
+  const newer = manifestText(MANIFEST).replace(/"formatVersion": \d+/, '"formatVersion": 99');
   assert.throws(() => parseManifest(newer), { code: 'unsupported' });
 });
 

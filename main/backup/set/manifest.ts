@@ -29,8 +29,11 @@ export const MANIFEST_FILE = 'manifest.json';
 /** Enough for a set of 10 TB. */
 export const LARGEST_MANIFEST_BYTES = 256 * 1024 * 1024;
 const FORMAT = 'marsad-set';
-/** 1: files are hashed as a whole. 2: files are in chunks. 3: content hashes may be MurmurHash3. All are read; new sets use 3. */
-const FORMAT_VERSION = 3;
+/**
+ * 1: files are hashed as a whole. 2: files are in chunks. 3: content hashes may be MurmurHash3. 4: a set may hold the oplog of its copy, and
+ * collections in segments. All are read; new sets use 4.
+ */
+const FORMAT_VERSION = 4;
 
 /** Data that does not compress grows a little, and a seal adds 16 bytes. */
 const LARGEST_CHUNK_BYTES = CHUNK_BYTES + 64 * 1024;
@@ -276,7 +279,7 @@ export const Tool = z.strictObject({ name: z.literal('marsad'), version: z.strin
 
 export const Manifest = z.strictObject({
   format: z.literal(FORMAT),
-  formatVersion: z.literal([1, 2, FORMAT_VERSION]),
+  formatVersion: z.literal([1, 2, 3, FORMAT_VERSION]),
   tool: Tool,
   id: z.string(),
   profileId: z.string(),

@@ -35,7 +35,7 @@ const Marks = z.strictObject({
 
 const Header = z.strictObject({
   format: z.literal('marsad-set'),
-  formatVersion: z.literal([2, NEW_MANIFEST.formatVersion]),
+  formatVersion: z.literal([2, 3, NEW_MANIFEST.formatVersion]),
   tool: Tool,
   id: z.string(),
   profileId: z.string(),

@@ -228,3 +228,32 @@ test('a compressed and encrypted set of an earlier version is as it was: MongoDB
   assert.deepEqual(await redis.xrange('sealed:stream', '-', '+'), [['1-1', ['f', 'v']]]);
   assert.equal(await redis.call('FCALL', 'sealed', '0'), 7);
 });
+
+for (const [store, passphrase] of [['clear'], ['encrypted', 'of the older set']]) {
+  test(`${store}: a set and an oplog slice of format 3 restore, to the backup and to a later point in time`, async () => {
+    const storeFolder = await servers.newFolder(store);
+    await cp(join(import.meta.dirname, '../../fixtures/older-stores', store), storeFolder, { recursive: true });
+    const later = await backupBench({
+      ...target,
+      dataFolder: await servers.newFolder('data'),
+      storeFolder,
+      passphrase,
+    });
+    const [{ id }] = await later.catalogue.list();
+    const db = client.db('third');
+    const balances = async () => (await db.collection('accounts').find().toArray()).map(({ balance }) => balance);
+
+    assertDone(await later.run('backup.restore', { set: id, what: 'all', mode: 'in-place' }));
+    assert.deepEqual(await balances(), [70, 30]);
+    assert.deepEqual(await db.collection('log').distinct('_id'), ['opened']);
+    assert.equal((await db.collection('weather').findOne()).degrees, 41);
+    assert.deepEqual(await redis.hgetall('third:hash'), { a: '1' });
+    await db.dropDatabase();
+    await redis.del('third:hash');
+
+    assertDone(await later.run('backup.restore', { set: id, what: 'mongo', mode: 'in-place', until: '1798361529.4' }));
+    assert.deepEqual(await balances(), [50, 50]);
+    assert.equal(await db.collection('invoices').countDocuments(), 1);
+    await db.dropDatabase();
+  });
+}
