@@ -140,13 +140,14 @@ export interface ScrollableProps {
 export function Scrollable({ label, role, frame, children, ...props }: ScrollableProps) {
   const own = useRef<HTMLDivElement>(null);
   const place = frame ?? own;
+  // Known one frame after the content has grown. A log grows all the time, so the keyboard can always reach it.
   const scrolls = useOverflow(place);
   return (
     <div
       {...props}
       ref={place}
       {...(role || scrolls ? { role: role ?? 'group', 'aria-label': label } : {})}
-      {...(scrolls ? { tabIndex: 0 } : {})}
+      {...(scrolls || role === 'log' ? { tabIndex: 0 } : {})}
     >
       {children}
     </div>

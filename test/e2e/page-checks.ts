@@ -66,10 +66,15 @@ export async function violations(page: Page, rules: keyof typeof RULES = 'all'):
   return page.evaluate(async (options: Axe.RunOptions) => {
     const { axe: checker } = globalThis as unknown as { readonly axe: typeof Axe };
     // To describe every element that passes takes longer than to check it.
-    const { violations: found } = await checker.run(
-      { exclude: ['[data-live-announcer]'] },
-      { ...options, resultTypes: ['violations'] },
-    );
+    const check = async () =>
+      (await checker.run({ exclude: ['[data-live-announcer]'] }, { ...options, resultTypes: ['violations'] }))
+        .violations;
+    let found = await check();
+    // A region becomes focusable in the frame after it began to overflow, and the page goes on updating while it is checked.
+    if (found.some(({ id }) => id === 'scrollable-region-focusable')) {
+      await new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)));
+      found = await check();
+    }
     return found.flatMap(({ id, nodes }) =>
       nodes.map(({ target, failureSummary }) => `${id}: ${String(target)} ${failureSummary ?? ''}`),
     );
