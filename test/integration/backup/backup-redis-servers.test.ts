@@ -122,6 +122,7 @@ test('a cache that is nearly full is not emptied to make room, and whoever accep
 
   const evicting = await full.bench.run('backup.restore', { set: set.id, redisWhenFull: 'go-on' });
   assert.match(missingOf(evicting), /incomplete .*redis\.evicted/);
+  assert.doesNotMatch(JSON.stringify(evicting), /harm\.evicted/, 'evictions that were accepted are no harm');
 
   await full.client.config('SET', 'maxmemory', '100mb');
   await full.client.flushall();

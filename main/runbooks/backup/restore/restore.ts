@@ -26,6 +26,7 @@ export const backupRestore = defineRunbook({
   intends: ({ mongo, redis }: RestoreData) => [
     ...(mongo ? (['changes-collections', 'removes-documents'] as const) : []),
     ...(redis ? (['removes-keys'] as const) : []),
+    ...(redis?.whenFull === 'go-on' ? (['evicts-keys'] as const) : []),
   ],
   texts: wordsIn(import.meta.dirname, '../../mongo'),
   fields: RESTORE_FIELDS,
