@@ -32,7 +32,7 @@ function countersInUse(sample: Sample, hasCommands: boolean): readonly string[] 
   const codes = new Set(servers.flatMap(({ counters }) => Object.keys(counters)).filter(isRefusal));
   return [
     ...[...codes].filter((code) => sum(servers.map(({ counters }) => counters[code] ?? 0)) >= MIN_REFUSALS),
-    ...(isEvicting(sample) ? ['evicted'] : []),
+    ...(isEvicting(servers) ? ['evicted'] : []),
     ...(hasCommands && servers.some(({ counters }) => counters['deleted']! > 0) ? ['deleted'] : []),
   ];
 }

@@ -17,6 +17,8 @@ export class Ledger {
   readonly #seen = new Map<string, ServerSample>();
   /** Counter → server name → growth since the baseline. */
   readonly #growth = new Map<string, Map<string, number>>();
+  /** The first sample of every server, by its name. */
+  readonly #first = new Map<string, ServerSample>();
   readonly #grewAtMs = new Map<string, number>();
 
   /** `earlier` opens the baseline window. It may be the baseline itself. */
@@ -24,6 +26,12 @@ export class Ledger {
     this.#earlier = earlier;
     this.baseline = this.#latest = baseline;
     for (const server of baseline.servers) this.#seen.set(server.id, server);
+    for (const server of baseline.servers) this.#first.set(server.name, server);
+  }
+
+  /** The baseline's servers, and those that answered only later, such as one that a script kept busy. */
+  get firstSamples(): readonly ServerSample[] {
+    return [...this.#first.values()];
   }
 
   get latest(): Sample {
@@ -41,6 +49,7 @@ export class Ledger {
 
   add(sample: Sample): void {
     for (const server of sample.servers) {
+      if (!this.#first.has(server.name)) this.#first.set(server.name, server);
       for (const [counter, count] of growthBetween(this.#seen.get(server.id), server)) {
         const byServer = this.#growth.get(counter) ?? new Map<string, number>();
         this.#growth.set(counter, byServer.set(server.name, (byServer.get(server.name) ?? 0) + count));

@@ -8,7 +8,7 @@ import type { ProblemKind } from '../../../shared/texts/texts.ts';
 import { errorPart } from '../../kit/app-error.ts';
 import type { Intent } from './intents.ts';
 import { sum, type Ledger } from './ledger.ts';
-import type { Sample } from './sample.ts';
+import type { ServerSample } from './sample.ts';
 
 export interface Symptom {
   readonly id: string;
@@ -55,7 +55,7 @@ function evictions(ledger: Ledger): Symptom[] {
   };
   // In a cache that evicts already, a move or a peak of writes evicts more, and that is its job as long as it stays full of keys.
   const evicted = [...ledger.growthOf('evicted')].filter(
-    ([name, keys]) => !isEvicting(baseline) || hasShrunk(name, keys),
+    ([name, keys]) => !isEvicting(ledger.firstSamples) || hasShrunk(name, keys),
   );
   const count = sum(evicted.map(([, keys]) => keys));
   if (count <= usual(ledger, 'evicted')) return [];
@@ -64,7 +64,7 @@ function evictions(ledger: Ledger): Symptom[] {
 }
 
 /** After a failover, the node that is full and the node that has evicted are not the same. */
-export function isEvicting({ servers }: Sample): boolean {
+export function isEvicting(servers: readonly ServerSample[]): boolean {
   return servers.some(({ isFull }) => isFull) && servers.some(({ counters }) => (counters['evicted'] ?? 0) > 0);
 }
 

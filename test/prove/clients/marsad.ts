@@ -56,6 +56,7 @@ export class Operator {
   readonly #store: string;
   readonly #site: Site;
   readonly #profileId = `case-${(namesGiven += 1)}`;
+  readonly #files: { readonly fileName: string; readonly hash: string }[] = [];
   #state: FleetState | undefined;
   #connection: { readonly address: string; stop(): void } | undefined;
 
@@ -91,6 +92,7 @@ export class Operator {
   }
 
   async disconnect(): Promise<void> {
+    for (const file of this.#files.splice(0)) await this.#app.call('runbookFiles.remove', file);
     if (this.#connection === undefined) return;
     this.#connection.stop();
     this.#connection = this.#state = undefined;
@@ -125,7 +127,9 @@ export class Operator {
     const runbookId = `own.file-${(namesGiven += 1)}`;
     const file = { runbook: runbookId, title: 'Own', summary: 'Written by a user.', area: this.#site.area, steps };
     const source = JSON.stringify(file, null, 2); // JSON is YAML
-    await this.#app.call('runbookFiles.save', { fileName: `${runbookId}.yaml`, source, replaces: null });
+    const fileName = `${runbookId}.yaml`;
+    const { hash } = await this.#app.call('runbookFiles.save', { fileName, source, replaces: null });
+    this.#files.push({ fileName, hash });
     await waitFor(async () => (await this.#app.call('runbooks.list', {})).some(({ id }) => id === runbookId), {
       what: `${runbookId} is offered`,
       intervalMs: 300,

@@ -174,7 +174,7 @@ export class RedisSite implements Site {
     };
     const lines = [
       ...[KEEPER, CONSOLE].map(({ username, password }) => `user ${username} on >${password} ~* &* +@all`),
-      `user ${APP.username} on >${APP.password} ~* &* +@all -@dangerous`,
+      `user ${APP.username} on >${APP.password} ~* &* +@all -@dangerous +cluster|slots`,
     ];
     const server = await this.#spawn({ folder, settings, lines, password: hasLogin ? DEFAULT_PASSWORD : undefined });
     return new Node(server, false);
