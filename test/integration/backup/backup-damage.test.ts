@@ -251,7 +251,9 @@ for (const [store, passphrase] of [['clear'], ['encrypted', 'of the older set']]
     await db.dropDatabase();
     await redis.del('third:hash');
 
-    assertDone(await later.run('backup.restore', { set: id, collections: 'third.*', mode: 'in-place', until: '1798361529.4' }));
+    assertDone(
+      await later.run('backup.restore', { set: id, collections: 'third.*', mode: 'in-place', until: '1798361529.4' }),
+    );
     assert.deepEqual(await balances(), [50, 50]);
     assert.equal(await db.collection('invoices').countDocuments(), 1);
     await db.dropDatabase();

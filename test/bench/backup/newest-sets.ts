@@ -1,6 +1,6 @@
 // The sets a console lists, newest first.
 
-import type { TestConsole } from '../fixtures/console.ts';
+import type { TestConsole } from '../../fixtures/console.ts';
 
 export function newestSets({ app, profileId }: TestConsole): Promise<string[]> {
   return new Promise((resolve, reject) => {

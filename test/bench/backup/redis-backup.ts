@@ -6,12 +6,12 @@ import { randomBytes } from 'node:crypto';
 import { rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
-import { keyIdOf, recoveryTextOf } from '../../main/backup/keys/recovery-text.ts';
-import { findProgram } from '../../main/lab/programs/programs.ts';
-import { Lifetime } from '../../shared/lifetime.ts';
-import { serversIn, type TestServers } from '../fixtures/servers.ts';
-import type { BenchRow } from './bench.ts';
-import { measureInTurn, memoryRow, openEngine, runTool, speedRow, type Measured } from './measured.ts';
+import { keyIdOf, recoveryTextOf } from '../../../main/backup/keys/recovery-text.ts';
+import { findProgram } from '../../../main/lab/programs/programs.ts';
+import { Lifetime } from '../../../shared/lifetime.ts';
+import { serversIn, type TestServers } from '../../fixtures/servers.ts';
+import type { BenchRow } from '../bench.ts';
+import { measureInTurn, memoryRow, openEngine, runTool, speedRow, type Measured } from '../measured.ts';
 
 const RUNS = 5;
 const SCALE = Number(process.env['MARSAD_BENCH_SCALE'] ?? '1');

@@ -6,12 +6,15 @@ import { spawnSync } from 'node:child_process';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MongoClient } from 'mongodb';
-import type { ProgramName } from '../../main/lab/programs/program-sources.ts';
-import { findProgram } from '../../main/lab/programs/programs.ts';
-import { Lifetime } from '../../shared/lifetime.ts';
-import { serversIn } from '../fixtures/servers.ts';
-import type { BenchRow } from './bench.ts';
-import { measureInTurn, memoryRow, openEngine, runTool, speedRow } from './measured.ts';
+import type { ProgramName } from '../../../main/lab/programs/program-sources.ts';
+import { findProgram } from '../../../main/lab/programs/programs.ts';
+import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
+import { Lifetime } from '../../../shared/lifetime.ts';
+import { s3Server } from '../../fixtures/backup/s3-server.ts';
+import { serversIn, type TestServers } from '../../fixtures/servers.ts';
+import { findRclone } from '../../fixtures/test-servers.ts';
+import type { BenchRow } from '../bench.ts';
+import { measureInTurn, memoryRow, openEngine, runTool, speedRow } from '../measured.ts';
 
 const RUNS = 5;
 const SCALE = Number(process.env['MARSAD_BENCH_SCALE'] ?? '1');
@@ -21,7 +24,7 @@ const SHAPES = {
 } as const;
 const PLAIN_BAR = 0.9;
 const RESTORE_BAR = 1.2;
-const ONE_LINER = 'mongodump --archive | zstd -3 -T0 | tee | sha256sum';
+const ONE_LINER = 'mongodump --archive --oplog | zstd -3 -T0 | tee | sha256sum';
 const ONE_LINER_BAR = 1.2;
 const hasZstd = spawnSync('zstd', ['--version']).status === 0;
 
@@ -75,6 +78,7 @@ async function benchShape(shape: string, { collections, documents, gzipBar }: Sh
         }),
       }),
     });
+    const intoBucket = await measureBucket(servers, set, mongodump);
     const restoring = await measureInTurn(RUNS, {
       ours: () => engine.run('backup.restore', { set: newest, what: 'mongo', mode: 'in-place', keepOld: 'false' }),
       ...(mongorestore !== null &&
@@ -100,6 +104,18 @@ async function benchShape(shape: string, { collections, documents, gzipBar }: Sh
             }),
           ]
         : []),
+      ...(intoBucket === null
+        ? []
+        : [
+            speedRow({
+              name: `${backup}, into a bucket`,
+              tool: 'the same pipeline, into rclone rcat',
+              bytes,
+              ours: intoBucket.ours!,
+              peer: intoBucket.rclone,
+              least: ONE_LINER_BAR,
+            }),
+          ]),
       speedRow({ name: backup, tool: 'mongodump', bytes, ours: take, peer: taking.plain, least: PLAIN_BAR }),
       speedRow({
         name: `MongoDB restore, compared, ${shape}`,
@@ -109,7 +125,11 @@ async function benchShape(shape: string, { collections, documents, gzipBar }: Sh
         peer: restoring.peer,
         least: RESTORE_BAR,
       }),
-      memoryRow(`MongoDB backup and restore, most memory, ${shape}`, [...take, ...restore]),
+      memoryRow(`MongoDB backup and restore, most memory, ${shape}`, [
+        ...take,
+        ...restore,
+        ...(intoBucket?.ours ?? []),
+      ]),
     ];
   } finally {
     await lifetime.dispose();
@@ -118,7 +138,38 @@ async function benchShape(shape: string, { collections, documents, gzipBar }: Sh
 
 /** The best that people write by hand for the same work. */
 function oneLiner(mongodump: string, uri: string, file: string): string {
-  return `'${mongodump}' --quiet --archive --uri '${uri}' | zstd -q -3 -T0 | tee '${file}.zst' | sha256sum > '${file}.sha256'`;
+  return `${packedDump(mongodump, uri)} | tee '${file}.zst' | sha256sum > '${file}.sha256'`;
+}
+
+function packedDump(mongodump: string, uri: string): string {
+  return `'${mongodump}' --quiet --archive --oplog --uri '${uri}' | zstd -q -3 -T0`;
+}
+
+/** Null where this machine has no S3 server. */
+async function measureBucket(servers: TestServers, set: MongoSetHandle, mongodump: string | null) {
+  const s3 = await s3Server(servers);
+  if ('unavailable' in s3) return null;
+  const { target, keys } = s3;
+  const engine = await openEngine(servers.lifetime, {
+    folder: join(servers.folder, 'bucket-console'),
+    mongo: { seeds: set.seeds, name: set.name },
+    profile: { stores: [target] },
+    secrets: { stores: { [target.id]: keys } },
+  });
+  const rclone = await findRclone();
+  const remote = `:s3,provider=Other,endpoint="${target.endpoint}",access_key_id=${keys.accessKeyId},secret_access_key=${keys.secretAccessKey}`;
+  // rclone refuses a custom authority that is set for the AWS SDK when it speaks plain HTTP.
+  const upload = `env -u AWS_CA_BUNDLE '${rclone}' --config '' rcat '${remote}:${target.bucket}/line.zst'`;
+  const hash = `sha256sum > '${join(servers.folder, 'line.sha256')}'`;
+  return measureInTurn(RUNS, {
+    ours: () => engine.run('backup.take', { what: 'mongo' }),
+    ...(mongodump !== null &&
+      rclone !== null &&
+      hasZstd && {
+        rclone: () =>
+          runTool('bash', ['-o', 'pipefail', '-c', `${packedDump(mongodump, set.uri)} | tee >(${hash}) | ${upload}`]),
+      }),
+  });
 }
 
 async function toolPath(name: ProgramName): Promise<string | null> {
