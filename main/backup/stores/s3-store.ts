@@ -160,7 +160,7 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
     await rm(join(fetchedFolder, `${setId}.partial`), { recursive: true, force: true });
   };
 
-  const removeAll = async (setId: string): Promise<void> => {
+  const removeAll = async (setId: string) => {
     const objects: readonly ObjectVersion[] =
       target.objectLock === undefined
         ? [...(await listObjects(bucket, `${setId}/`)).keys()].map((path) => ({ path }))
@@ -168,11 +168,12 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
     const { manifest = [], rest = [] } = Object.groupBy(objects, ({ path }) =>
       path === `${setId}/${MANIFEST_FILE}` ? 'manifest' : 'rest',
     );
-    await removeObjects(bucket, manifest);
+    const removal = await removeObjects(bucket, manifest);
     forget(setId); // from here on it is no set any more, whatever happens to the rest
     await removeObjects(bucket, rest);
     await abortUploads(bucket, `${setId}/`);
     await dropFetched(setId);
+    return removal;
   };
 
   const isComplete = async (setId: string): Promise<boolean> => {

@@ -92,7 +92,7 @@ export interface SetStore {
   discard(setId: string): Promise<void>;
   /** Copies a whole set into the store; goes on where an earlier try ended. `proven`: what is known of this content. */
   put(setId: string, source: SetFiles, work: SetCopy, proven: Verification['proven']): Promise<void>;
-  /** Writes, reads and removes a small file. Returns what was found, in a few words. */
+  /** Tries what a backup needs, and leaves nothing behind. Returns what was found, in a few words. */
   test(): Promise<Text>;
   /** Removes what an interrupted backup or copy left. Refuses a complete set. */
   removeUnfinished(name: string): Promise<void>;
@@ -101,5 +101,5 @@ export interface SetStore {
   /** Replaces the manifest of a set by another one of the same files, in one step. */
   replaceManifest(setId: string, document: string): Promise<void>;
   /** Removes a complete set. An interrupted removal leaves an unfinished set, never a damaged one. */
-  remove(setId: string): Promise<void>;
+  remove(setId: string): Promise<{ readonly keptVersions: boolean } | void>;
 }

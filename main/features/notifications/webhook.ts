@@ -4,6 +4,7 @@
 import type { Clock } from '../../../shared/clock.ts';
 import { isLoopback } from '../../../shared/address.ts';
 import type { WebhookSettings } from '../../../shared/model/notification.ts';
+import { proxyFor } from '../../connect/proxy.ts';
 import { trustSystemAuthorities } from '../../connect/tls-files.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import type { Wording } from '../../../shared/text.ts';
@@ -30,21 +31,24 @@ export async function postWebhook(document: object, options: WebhookOptions): Pr
 }
 
 async function postOnce(document: object, { settings, secret }: WebhookOptions): Promise<void> {
-  const where = new URL(settings.url).host;
-  let response: Response;
+  const url = new URL(settings.url);
+  const where = url.host;
+  const proxyEnv = proxyFor(url)?.proxyEnv;
+  const { Agent, request } = url.protocol === 'https:' ? await import('node:https') : await import('node:http');
+  const agent = new Agent({ proxyEnv, timeout: LIMIT_MS });
+  const headers = {
+    'content-type': 'application/json',
+    'user-agent': 'marsad',
+    ...(secret === undefined ? {} : { [settings.secretHeader]: secret }),
+  };
+  let status: number;
   try {
-    response = await fetch(settings.url, {
-      method: 'POST',
-      redirect: 'manual',
-      headers: {
-        'content-type': 'application/json',
-        'user-agent': 'marsad',
-        ...(secret === undefined ? {} : { [settings.secretHeader]: secret }),
-      },
-      body: JSON.stringify(document),
-      signal: AbortSignal.timeout(LIMIT_MS),
+    status = await new Promise((resolve, reject) => {
+      const options = { method: 'POST', agent, headers, signal: AbortSignal.timeout(LIMIT_MS) };
+      request(url, options, (response) => resolve(response.destroy().statusCode ?? 0))
+        .on('error', reject)
+        .end(JSON.stringify(document));
     });
-    await response.body?.cancel();
   } catch (cause) {
     throw appError(
       'unreachable',
@@ -52,16 +56,18 @@ async function postOnce(document: object, { settings, secret }: WebhookOptions):
       { where, reasonOf: reasonOf(cause) },
       { cause },
     );
+  } finally {
+    agent.destroy();
   }
-  if (response.ok) return;
-  const isRedirect = response.status >= 300 && response.status < 400;
+  if (status >= 200 && status < 300) return;
+  const isRedirect = status >= 300 && status < 400;
   throw appError(
     'denied',
     'notifications.webhook-at-answered',
-    { where, status: response.status },
+    { where, status },
     {
       advice: isRedirect ? 'notifications.redirect.hint' : 'notifications.check-webhook.hint',
-      retryable: response.status >= 500 || response.status === 429,
+      retryable: status >= 500 || status === 429,
     },
   );
 }
@@ -73,8 +79,7 @@ function refuseOpenSecret({ settings, secret }: WebhookOptions): void {
 }
 
 function reasonOf(cause: unknown): string | Wording {
-  if (cause instanceof Error && cause.name === 'TimeoutError')
+  if (cause instanceof Error && cause.name === 'AbortError')
     return errorPart('notifications.late', { limit: LIMIT_MS });
-  const inner = cause instanceof Error ? (cause.cause as NodeJS.ErrnoException | undefined) : undefined;
-  return inner?.code ?? errorPart('notifications.unconnected');
+  return (cause as NodeJS.ErrnoException).code ?? errorPart('notifications.unconnected');
 }

@@ -194,6 +194,20 @@ test('a refusal and a redirect are not tried again, and the secret goes nowhere 
   });
 });
 
+test('a webhook goes through the proxy of the environment, but not to loopback', async (context) => {
+  const [proxy, local] = [
+    await webServer((_, response) => response.end()),
+    await webServer((_, response) => response.end()),
+  ];
+  const { env } = process;
+  context.after(() => void (process.env = env));
+  process.env = { http_proxy: proxy.url };
+  const options = { secret: undefined, clock: manualClock(), signal: never, pausesMs: [] };
+  await postWebhook({}, { ...options, settings: webhook('http://hooks.invalid/') });
+  await postWebhook({}, { ...options, settings: webhook(local.url) });
+  assert.deepEqual([proxy.requests.length, local.requests.length], [1, 1]);
+});
+
 async function notifierWith(settings: Partial<NotificationSettings>, failures: AppError[] = []): Promise<Notifier> {
   const own = lifetime.child('notifier');
   const settingsFolder = await mkdtemp(join(folder, 'settings-'));

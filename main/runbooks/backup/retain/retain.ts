@@ -264,12 +264,14 @@ function removal(data: RetainData, { id: storeId }: PlannedStore, planned: Going
       ];
       await context.record(journalName, spared);
       const going = names.filter((name) => !spared.includes(name));
+      let keptVersions = false;
       for (const [index, name] of going.entries()) {
         context.signal.throwIfAborted();
-        if (isWhole.has(name)) await store.remove(name);
+        if (isWhole.has(name)) keptVersions = (await store.remove(name))?.keptVersions === true || keptVersions;
         else await removeRest(store, name);
         context.progress({ done: index + 1, total: going.length, unit: 'files', detail: text('removing', { name }) });
       }
+      if (keptVersions) return text('remove.versions', { sets: going.length, spared: spared.length });
       return done(going.length, spared.length);
     },
   };
