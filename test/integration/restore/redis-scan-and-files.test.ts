@@ -169,7 +169,7 @@ test('files that are damaged, incomplete or overlapping are refused, and nothing
 
   // As `redis-cli --rdb - | gzip` writes it, beside a shard whose key expired long ago and was then kept.
   const path = await folderOf({ 'one.rdb.gz': gzipSync(Buffer.concat([rdb, Buffer.from('0a'.repeat(20))])) });
-  const other = await folderOf({ 'two.aof': aof('SET c 1', 'PEXPIREAT c 1000', 'INCR c', 'PERSIST c') });
+  const other = await folderOf({ 'two.aof': aof('SET c 1', 'PEXPIREAT c 1000', 'INCR c', 'PERSIST c', `SET far 1 PXAT ${2n ** 63n - 1n}`) });
   await cp(other, join(path, 'shard/data'), { recursive: true });
   assertDone(await bench.run('backup.adopt-rdb', { path }));
   await restoreNewest(bench, client);

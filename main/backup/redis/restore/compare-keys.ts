@@ -176,7 +176,7 @@ export async function expiryQuestion(redis: RedisAccess, clock: Clock): Promise<
   const { nodes } = await redis.read();
   const primaries = Object.values(nodes).filter(({ role, presence }) => role === 'primary' && presence === 'live');
   if (primaries.every(({ version }) => Number.parseInt(version, 10) >= 7))
-    return { command: 'PEXPIRETIME', isAt: (answer, expiresAtMs) => answer === (expiresAtMs ?? NEVER_EXPIRES) };
+    return { command: 'PEXPIRETIME', isAt: (answer, expiresAtMs) => isBeyondNumbers(answer, expiresAtMs) || answer === (expiresAtMs ?? NEVER_EXPIRES) };
   const ahead = await Promise.all(primaries.map(({ id }) => aheadOf(redis, id, clock)));
   const least = Math.min(...ahead.map(({ leastMs }) => leastMs));
   const most = Math.max(...ahead.map(({ mostMs }) => mostMs));
@@ -184,10 +184,16 @@ export async function expiryQuestion(redis: RedisAccess, clock: Clock): Promise<
     command: 'PTTL',
     isAt(answer, expiresAtMs, askedMs) {
       if (answer < 0 || expiresAtMs === null) return answer === NEVER_EXPIRES && expiresAtMs === null;
+      if (isBeyondNumbers(answer, expiresAtMs)) return true;
       const lookedMs = expiresAtMs - answer;
       return lookedMs >= askedMs + least - TICK_MS && lookedMs <= clock.now() + most + TICK_MS;
     },
   };
+}
+
+/** Some clients write the largest 64-bit time for "never". A number cannot hold such times exactly, so they all count as the same. */
+function isBeyondNumbers(answer: number, expiresAtMs: number | null): boolean {
+  return Math.min(answer, expiresAtMs ?? 0) > Number.MAX_SAFE_INTEGER;
 }
 
 /** How far the server's clock is ahead of ours, as two bounds: the answer took some time. */
