@@ -154,7 +154,7 @@ async function measureBucket(servers: TestServers, set: MongoSetHandle, mongodum
     folder: join(servers.folder, 'bucket-console'),
     mongo: { seeds: set.seeds, name: set.name },
     profile: { stores: [target] },
-    secrets: { stores: { [target.id]: keys } },
+    secrets: { stores: { [target.id]: { accessKeyId: keys.accessKeyId, secretAccessKey: keys.secretAccessKey } } },
   });
   const rclone = await findRclone();
   const remote = `:s3,provider=Other,endpoint="${target.endpoint}",access_key_id=${keys.accessKeyId},secret_access_key=${keys.secretAccessKey}`;
