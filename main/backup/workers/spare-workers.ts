@@ -17,6 +17,13 @@ function forget(worker: Worker): void {
 }
 
 export const spareWorkers = {
+  /** Frees their memory now, before long work that needs none of them. */
+  async endAll(): Promise<void> {
+    const workers = [...spare];
+    spare.clear();
+    for (const [, timer] of workers) clearTimeout(timer);
+    await Promise.all(workers.map(([worker]) => worker.terminate()));
+  },
   /** `isGentle`: a thread of the lowest priority, which it keeps for good. */
   take(isGentle: boolean): Worker {
     const [found] = isGentle ? [] : spare.entries();

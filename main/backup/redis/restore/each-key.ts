@@ -1,4 +1,4 @@
-// Walks the chosen keys of a set, all shards at once, so that every node of the target has work.
+// Walks the chosen keys of a set, several shards at once, so that several nodes of the target have work.
 
 import type { Clock } from '../../../../shared/clock.ts';
 import { atOnce } from '../../../kit/at-once.ts';
@@ -7,6 +7,7 @@ import { freeChunk } from '../../set/compression.ts';
 import { RedisShardInSet, type RedisInSet } from '../../set/manifest.ts';
 import type { OpenSet } from '../../set/open-set.ts';
 import { readFile } from '../../set/read-file.ts';
+import { spareWorkers } from '../../workers/spare-workers.ts';
 import { type LargeRdbEntry, type RdbEntry, RdbReader } from '../rdb/rdb-reader.ts';
 import type { RdbSummary } from '../rdb/rdb-summary.ts';
 import { PAYLOAD_BYTES } from '../rdb/restore-payload.ts';
@@ -49,15 +50,17 @@ export interface ChosenKey {
   readonly to: number;
 }
 
-/** Each file takes about 20 MB of memory. */
-const FILES_AT_ONCE = 4;
+/** Each file takes about 20 MB of memory. This thread encodes keys about as fast as two nodes take them. */
+const FILES_AT_ONCE = 2;
+/** With more the heap grows to its full size, and the idle workers that verified the set should not add their memory to it. */
+const MANY_KEYS = 500_000;
 const REPORT_EVERY_MS = 50;
 /**
  * A chunk holds up to 200,000 small keys. Read in slices of about so many keys, their entries die young instead of filling the heap. The
  * slices grow with the values, because a value that spans two is copied.
  */
-const SLICE_KEYS = 256;
-const MIN_SLICE_BYTES = 8 * 1024;
+const SLICE_KEYS = 64;
+const MIN_SLICE_BYTES = 1024;
 const MAX_SLICE_BYTES = 4 * 1024 * 1024;
 
 /** If `onKey` returns a promise, waits for it. */
@@ -105,6 +108,7 @@ export async function eachKey(
       if (performance.now() >= reportAtMs) report();
     });
   };
+  if (inSet.shards.reduce((sum, shard) => sum + shard.keys, 0) > MANY_KEYS) await spareWorkers.endAll();
   await atOnce(inSet.shards, FILES_AT_ONCE, readShard, signal);
   report();
 }
@@ -132,7 +136,7 @@ export async function readRdbFile(
   path: string,
   onKeys: (entries: readonly (RdbEntry | LargeRdbEntry)[], rdbVersion: number) => Promise<void>,
 ): Promise<RdbSummary> {
-  let entries: (RdbEntry | LargeRdbEntry)[] = [];
+  const entries: (RdbEntry | LargeRdbEntry)[] = [];
   // The portions of an older file may share their memory.
   const isInChunks = set.manifest.files.some((file) => file.path === path && file.chunks !== undefined);
   let sliceBytes = MIN_SLICE_BYTES;
@@ -142,9 +146,8 @@ export async function readRdbFile(
       reader.push(plain.subarray(at, (at += sliceBytes)));
       const fitting = (sliceBytes * SLICE_KEYS) / Math.max(entries.length, SLICE_KEYS / 2);
       sliceBytes = Math.min(MAX_SLICE_BYTES, Math.max(MIN_SLICE_BYTES, Math.floor(fitting)));
-      const read = entries;
-      entries = [];
-      await onKeys(read, reader.version);
+      await onKeys(entries, reader.version);
+      entries.length = 0;
     }
     if (isInChunks) freeChunk(plain);
   }
