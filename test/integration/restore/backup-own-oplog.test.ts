@@ -8,6 +8,9 @@ import { BSON, type Document, Timestamp } from 'mongodb';
 import { compareIds, idOf } from '../../../main/backup/mongo/bson/id-order.ts';
 import { dumpMongo } from '../../../main/backup/mongo/copy/dump-mongo.ts';
 import { listAll } from '../../../main/backup/mongo/copy/moment.ts';
+import { isReplayed } from '../../../main/backup/mongo/oplog/saved-writes.ts';
+import { applyWrites } from '../../../main/backup/mongo/restore/apply-writes.ts';
+import { openSet } from '../../../main/backup/set/open-set.ts';
 import { folderFiles } from '../../../main/backup/set/set-files.ts';
 import { WorkerPool } from '../../../main/backup/workers/worker-pool.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
@@ -79,13 +82,16 @@ test('the users of the manual take and restore one point in time, with a transac
   const reader = await benchOf('reader', ['clusterMonitor', 'readAnyDatabase']);
   await using session = admin.startSession();
   session.startTransaction();
-  for (const _id of [1001, 1002, 1003, 1004, 1005]) await shop.collection<Document>('b').insertOne({ _id } as Document, { session });
+  for (const _id of [1001, 1002, 1003, 1004, 1005])
+    await shop.collection<Document>('b').insertOne({ _id } as Document, { session });
   const { prepareTimestamp } = await admin.db('admin').command({ prepareTransaction: 1 }, { session });
   const { manifest } = await takeAround(reader, async () => {
     const { operationTime } = await admin.db('admin').command({ appendOplogNote: 1, data: {} });
     assert.ok(operationTime.greaterThan(prepareTimestamp));
     await admin.db('admin').command({ commitTransaction: 1, commitTimestamp: operationTime }, { session });
-    await admin.withSession((own) => own.withTransaction(() => orders.updateMany({ _id: { $mod: [50, 0] } }, { $inc: { n: 1 } }, { session: own })));
+    await admin.withSession((own) =>
+      own.withTransaction(() => orders.updateMany({ _id: { $mod: [50, 0] } }, { $inc: { n: 1 } }, { session: own })),
+    );
     await orders.deleteMany({ _id: { $in: [1, 399] } });
     for (let n = 0; n < 5; n += 1) await shop.collection('log').insertOne({ n });
     await shop.collection('b').rename('c');
@@ -97,17 +103,47 @@ test('the users of the manual take and restore one point in time, with a transac
   const saved = Buffer.concat(await Promise.all((await readdir(folder)).map((name) => readFile(join(folder, name)))));
   assert.doesNotMatch(saved.toString('latin1'), /canary-user|storedKey/);
   // Of the prepared transaction, the other one, the deletes, and the capped collection with its own two deletes.
-  assert.equal(oplog!.parts.reduce((sum, { documents }) => sum + documents, 0), 5 + 8 + 2 + 7);
+  assert.equal(
+    oplog!.parts.reduce((sum, { documents }) => sum + documents, 0),
+    5 + 8 + 2 + 7,
+  );
 
   const poor = await benchOf('poor', ['restore', 'readAnyDatabase']);
   const { steps } = await poor.plan('backup.restore', { set: manifest.id });
   assert.match(JSON.stringify(steps.find(({ id }) => id === 'check-rights')!.reading), /update, remove/);
-  const operator = await benchOf('operator', ['clusterMonitor', 'readWriteAnyDatabase', 'dbAdminAnyDatabase', 'restore']);
+  const operator = await benchOf('operator', [
+    'clusterMonitor',
+    'readWriteAnyDatabase',
+    'dbAdminAnyDatabase',
+    'restore',
+  ]);
   const restored = await operator.run('backup.restore', { set: manifest.id });
   assertDone(restored);
   const side = `shop__restore_${restored.outputs['restored']}`;
   assert.deepEqual(await hashesOf(side), await hashesOf('shop'));
   assert.equal(restored.steps['prove']?.reading?.key, 'prove.done');
+
+  const opened = await openSet(folderFiles(join(store, manifest.id)), operator.context.backups.keys);
+  const faultsOfReplay = async (appliedUpTo: number | null): Promise<readonly string[]> => {
+    const faults = new Set<string>();
+    const replayed = opened.manifest.mongo!.collections.filter(isReplayed);
+    await applyWrites({
+      client: admin,
+      set: opened,
+      targets: replayed.map((collection) => ({
+        collection,
+        at: { database: side, name: collection.name },
+        appliedUpTo,
+      })),
+      signal: new AbortController().signal,
+      onApplied: async () => undefined,
+      onFault: async ({ name }) => void faults.add(name),
+    });
+    return [...faults];
+  };
+  assert.deepEqual(await faultsOfReplay(0), [], 'an interrupted replay may be repeated');
+  assert.deepEqual(await hashesOf(side), await hashesOf('shop'));
+  assert.ok((await faultsOfReplay(null)).includes('a'), 'a first replay notices a delete that finds no document');
   await admin.db(side).dropDatabase();
   assertDone(await operator.run('backup.drill', { set: manifest.id }));
 });
@@ -147,10 +183,18 @@ test('_ids are ordered as the index of the server orders them', async () => {
     [new Binary(Buffer.from('b')), new Binary(Buffer.from('aa')), new Binary(Buffer.from('a'), 128)],
     [new Timestamp({ t: 1, i: 2 }), new Timestamp({ t: 2 ** 31, i: 1 })],
   ].flat();
-  const nested = [...plain, /a/i, /ab/].flatMap((value) => [{ a: value }, { b: value }, { a: [value] }, { a: 2, b: value }]);
+  const nested = [...plain, /a/i, /ab/].flatMap((value) => [
+    { a: value },
+    { b: value },
+    { a: [value] },
+    { a: 2, b: value },
+  ]);
   const ids = admin.db('other').collection('ids');
   await ids.insertMany([...plain, {}, ...nested].map((_id) => ({ _id })) as Document[], { forceServerObjectId: true });
-  const sorted = (await ids.find({}, { raw: true, hint: { _id: 1 } }).toArray()).map((each) => idOf(Buffer.from(each as never)));
+  const sorted = (await ids.find({}, { raw: true, hint: { _id: 1 } }).toArray()).map((each) =>
+    idOf(Buffer.from(each as never)),
+  );
   for (const [first, a] of sorted.entries())
-    for (const [second, b] of sorted.entries()) assert.equal(Math.sign(compareIds(a, b)) + 0, Math.sign(first - second), `${first} ${second}`);
+    for (const [second, b] of sorted.entries())
+      assert.equal(Math.sign(compareIds(a, b)) + 0, Math.sign(first - second), `${first} ${second}`);
 });

@@ -4,6 +4,7 @@
 import type { MongoClient } from 'mongodb';
 import { isUnauthorized } from '../../../mongo/errors.ts';
 import { rawSequence } from '../../../mongo/wire/bulk-connection.ts';
+import type { StoredPlace } from '../collections/list-collections.ts';
 import { seriesName } from '../collections/names.ts';
 import { isOfServer } from '../server-errors.ts';
 import { documentFrom, eachField, hasFieldOfType, type RawField } from './bson.ts';
@@ -18,8 +19,7 @@ export interface RefusedDocument {
 /** Returns the documents that the server refuses; the others are there. Throws if the server cannot work now. */
 export async function insertRaw(
   client: MongoClient,
-  database: string,
-  collection: string,
+  { database, name: collection, ...raw }: StoredPlace,
   { documents, parts }: DocumentRun,
 ): Promise<readonly RefusedDocument[]> {
   const reply = await client.db(database).command({
@@ -27,7 +27,8 @@ export async function insertRaw(
     documents: rawSequence('documents', parts),
     ordered: false,
     // A time series has no validator of its user, and MongoDB 8.3 refuses every bucket that comes with this.
-    bypassDocumentValidation: seriesName(collection) === null,
+    bypassDocumentValidation: !raw.rawData && seriesName(collection) === null,
+    ...raw,
     writeConcern: { w: 'majority' },
   });
   const errors = (reply['writeErrors'] ?? []) as readonly { readonly index: number; readonly code: number }[];

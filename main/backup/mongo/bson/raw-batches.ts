@@ -27,6 +27,8 @@ export interface ReadRawOptions {
   readonly collection: string | Binary;
   /** For users who may not ask by id. With `at` a server refuses a collection that was made or renamed later. */
   readonly orByName?: string;
+  /** Asks for the buckets of a time series without a view. */
+  readonly rawData?: true;
   readonly level: ReadLevel;
   /** With `snapshot`, the time to read at. With `majority`, the earliest time. */
   readonly at?: Timestamp | null;
@@ -52,6 +54,7 @@ export function readRawBatches({ level, at, filter, range, ...options }: ReadRaw
     {
       find: options.collection,
       noCursorTimeout: true,
+      ...(options.rawData && { rawData: true }),
       ...(level !== 'local' && { readConcern: { level, ...time } }),
       ...(filter && { filter }),
       ...(range && { hint: { _id: 1 } }),

@@ -1,6 +1,6 @@
 // Lists the collections of users, with all that is needed to make them again: options, indexes, kind.
 
-import { type BSON, type Document, type MongoClient, MongoServerError } from 'mongodb';
+import { type AggregateOptions, type BSON, type Document, type MongoClient, MongoServerError } from 'mongodb';
 import { atOnce } from '../../../kit/at-once.ts';
 import { isUnauthorized } from '../../../mongo/errors.ts';
 import { SYSTEM_DATABASES } from '../../../mongo/mongo-access.ts';
@@ -80,7 +80,7 @@ export async function listCollections(
   const uuids = new Map(entries.map((entry) => [String(entry.name), uuidOf(entry)]));
   const found = await atOnce(entries.filter(isWanted), INDEX_LISTS_AT_ONCE, async (entry) => {
     const { name, type = 'collection', options = {} } = entry;
-    const storedUuid = uuids.get(storedName({ name, type })) ?? null;
+    const storedUuid = uuidOf(entry) ?? uuids.get(storedName({ name, type })) ?? null;
     const indexes = type === 'view' ? [] : await listIndexes(client, database, name).catch(unlessDropped);
     return indexes && { database, name, type, options, uuid: uuidOf(entry), storedUuid, indexes };
   });
@@ -118,13 +118,37 @@ export function withoutNamespace({ ns: _namespace, ...spec }: Document): Documen
 }
 
 /** The server's own counters: `count`, `size`, `avgObjSize`. */
-export async function storageStatsOf(client: MongoClient, { database, name }: Place): Promise<Document> {
+export async function storageStatsOf(client: MongoClient, { database, name, ...raw }: StoredPlace): Promise<Document> {
   const pipeline = [{ $collStats: { storageStats: {} } }];
-  const [stats] = await client.db(database).collection(name).aggregate(pipeline).toArray();
+  // The driver passes `rawData` on, though its types do not list it.
+  const [stats] = await client
+    .db(database)
+    .collection(name)
+    .aggregate(pipeline, raw as AggregateOptions)
+    .toArray();
   return stats?.['storageStats'] ?? {};
 }
 
-/** The collection that really holds the documents of a time series. */
+/** Where commands find the stored documents. A time series without a view gives its buckets under its own name, to commands with `rawData`. */
+export interface StoredPlace extends Place {
+  readonly rawData?: true;
+}
+
+/** Only a time series without a view has a UUID of its own. */
+export function storedPlaceOf(found: Pick<FoundCollection, 'database' | 'name' | 'type' | 'uuid'>): StoredPlace {
+  const { database, name, type, uuid } = found;
+  if (type === 'timeseries' && uuid !== null) return { database, name, rawData: true };
+  return { database, name: storedName(found) };
+}
+
+/** The same for what a restore has created: the target decides which form a time series has. */
+export async function findStored(client: MongoClient, at: Place, type: FoundCollection['type']): Promise<StoredPlace> {
+  const { database, name } = at;
+  const [entry] = type === 'timeseries' ? await client.db(database).listCollections({ name }).toArray() : [];
+  return storedPlaceOf({ database, name, type, uuid: entry ? uuidOf(entry) : null });
+}
+
+/** The collection that really holds the documents of a time series with a view. Files of a set are named after it in any case. */
 export function storedName({ name, type }: Pick<FoundCollection, 'name' | 'type'>): string {
   return type === 'timeseries' ? `system.buckets.${name}` : name;
 }

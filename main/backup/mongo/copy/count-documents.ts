@@ -3,7 +3,7 @@
 import type { Document, MongoClient } from 'mongodb';
 import type { Moment } from '../../../../shared/backups/moment.ts';
 import { orAsked } from '../bson/raw-batches.ts';
-import { type FoundCollection, storedName } from '../collections/list-collections.ts';
+import type { FoundCollection } from '../collections/list-collections.ts';
 import { timestampOf } from '../oplog/slice-range.ts';
 import { placeToRead } from './read-segments.ts';
 import { isGone, isSnapshotRefused } from './snapshots.ts';
@@ -24,9 +24,10 @@ export async function countMeanwhile(
   { client, found, at, signal }: CountOptions,
   isByIndex: boolean,
 ): Promise<number | null> {
-  const { collection } = placeToRead(found);
+  const { collection, orByName = collection, rawData } = placeToRead(found);
   const command = {
-    aggregate: storedName(found),
+    aggregate: orByName,
+    ...(rawData && { rawData }),
     ...(typeof collection !== 'string' && { collectionUUID: collection }),
     pipeline: [{ $match: found.filter ?? {} }, { $count: 'documents' }],
     hint: isByIndex ? { _id: 1 } : { $natural: 1 },
@@ -53,9 +54,10 @@ export async function hadDocuments(
 ): Promise<boolean | null> {
   const session = client.startSession({ causalConsistency: false });
   try {
-    const { collection, orByName } = placeToRead(found);
+    const { collection, orByName, rawData } = placeToRead(found);
     const command = {
       find: collection,
+      ...(rawData && { rawData }),
       ...(found.filter && { filter: found.filter }),
       projection: { _id: 1 },
       hint: { $natural: 1 },

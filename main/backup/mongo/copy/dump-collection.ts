@@ -8,7 +8,7 @@ import type { SetFormat } from '../../set/file-writer.ts';
 import type { ServerCount } from '../../set/manifest.ts';
 import type { Pace } from '../../workers/pace.ts';
 import { batchSizeOf } from '../bson/raw-batches.ts';
-import { type FoundCollection, storageStatsOf, storedName } from '../collections/list-collections.ts';
+import { type FoundCollection, storageStatsOf, storedName, storedPlaceOf } from '../collections/list-collections.ts';
 import { dataFile, namespaceOf, segmentFile } from '../collections/names.ts';
 import { repeatWhenBrokenOff } from '../server-errors.ts';
 import { countMeanwhile, type CountOptions, hadDocuments } from './count-documents.ts';
@@ -162,7 +162,7 @@ function hasIdIndex({ type, options, filter }: FoundCollection): boolean {
 
 /** They only decide how it is read. Whether it can be read is found out by reading. */
 function statsOf(found: FoundCollection, { source, signal }: CopyOptions): Promise<Document> {
-  const ask = () => storageStatsOf(source.client(), { database: found.database, name: storedName(found) });
+  const ask = () => storageStatsOf(source.client(), storedPlaceOf(found));
   return repeatWhenBrokenOff(ask, source, signal).catch((error: unknown) => {
     if (isUnauthorized(error) || (error instanceof MongoServerError && NOT_THERE_CODES.has(error.code))) return {};
     throw error;

@@ -9,7 +9,7 @@ import type { Pace } from '../../workers/pace.ts';
 import { eachDocument } from '../bson/bson.ts';
 import { boundAt, idOf, isMaxKey } from '../bson/id-order.ts';
 import { type IdRange, type RawBatch, readRawBatches, type ReadRawOptions } from '../bson/raw-batches.ts';
-import { storedName, type FoundCollection } from '../collections/list-collections.ts';
+import { storedPlaceOf, type FoundCollection } from '../collections/list-collections.ts';
 import { namespaceOf, segmentFile } from '../collections/names.ts';
 import { timestampOf } from '../oplog/slice-range.ts';
 import type { DumpSource, Reading, Snapshots } from './snapshots.ts';
@@ -57,11 +57,13 @@ const CAPPED_POSITION_LOST = 136;
 const MAX_OVERRUNS = 10;
 
 /** By UUID where there is one: another collection may have the name by now. */
-export function placeToRead(found: FoundCollection): Pick<ReadRawOptions, 'database' | 'collection' | 'orByName'> {
-  const { database, storedUuid } = found;
-  const orByName = storedName(found);
-  if (storedUuid === null) return { database, collection: orByName };
-  return { database, collection: new Binary(Buffer.from(storedUuid, 'hex'), Binary.SUBTYPE_UUID), orByName };
+export function placeToRead(
+  found: FoundCollection,
+): Pick<ReadRawOptions, 'database' | 'collection' | 'orByName' | 'rawData'> {
+  const { storedUuid } = found;
+  const { name: orByName, ...place } = storedPlaceOf(found);
+  if (storedUuid === null) return { ...place, collection: orByName };
+  return { ...place, collection: new Binary(Buffer.from(storedUuid, 'hex'), Binary.SUBTYPE_UUID), orByName };
 }
 
 function batchesOf(

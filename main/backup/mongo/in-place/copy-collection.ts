@@ -8,7 +8,7 @@ import { eachDocument } from '../bson/bson.ts';
 import { insertRaw } from '../bson/insert-raw.ts';
 import { batchSizeOf, readRawBatches } from '../bson/raw-batches.ts';
 import { type Expiry, startExpiry, withExpiry } from '../collections/expiry.ts';
-import { listCollections, storedName, type FoundCollection } from '../collections/list-collections.ts';
+import { listCollections, findStored, storedPlaceOf, type FoundCollection } from '../collections/list-collections.ts';
 import { buildIndexes, type IndexFaults } from '../restore/build-indexes.ts';
 import { createCollection, differenceOf, readContent } from '../restore/load-collection.ts';
 import { namespaceOf, type Place } from '../collections/names.ts';
@@ -33,14 +33,13 @@ export async function copyCollection({
   const [found] = await listCollections(client, from.database, ({ name }) => name === from.name);
   if (!found) throw damaged('damage.collection-gone', { database: from.database, name: from.name });
   if (!(await readNames(client, to.database, to.name)).has(to.name)) await createCollection(client, to, found);
-  const target = storedName({ ...to, type: found.type });
-  const place = { database: from.database, collection: storedName(found) };
-  const batches = readRawBatches({ client, ...place, level: 'local', batchSize: batchSizeOf(0), signal });
+  const target = await findStored(client, to, found.type);
+  const { name: collection, ...place } = storedPlaceOf(found);
+  const batches = readRawBatches({ client, ...place, collection, level: 'local', batchSize: batchSizeOf(0), signal });
   for await (const { array } of batches) {
     const parts: Buffer[] = [];
     eachDocument(array, (start, end) => parts.push(array.subarray(start, end)));
-    if (parts.length > 0)
-      await insertRaw(client, to.database, target, { parts, documents: parts.length, bytes: array.length });
+    if (parts.length > 0) await insertRaw(client, target, { parts, documents: parts.length, bytes: array.length });
   }
   await requireSame(client, found.type, from, to, signal);
   const faults = await buildIndexes(client, to, withExpiry(found, expiry), signal);

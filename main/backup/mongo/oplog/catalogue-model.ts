@@ -4,7 +4,7 @@
 
 import type { Document, MongoClient } from 'mongodb';
 import type { Wording } from '../../../../shared/text.ts';
-import { listIndexes, storedName } from '../collections/list-collections.ts';
+import { findStored, listIndexes } from '../collections/list-collections.ts';
 import { isMadeWithCollection, type Metadata } from '../collections/metadata.ts';
 import { type Place, seriesName } from '../collections/names.ts';
 import { dropDefaultIndex, indexBuilder, isAccepted } from '../restore/build-indexes.ts';
@@ -28,7 +28,7 @@ export interface Scratch {
 
 /** Makes the collection that `create` of the oplog describes. */
 export function created(database: string, { create, idIndex, temp: _temp, ...options }: Document): ModelledCollection {
-  const series = seriesName(String(create));
+  const series = seriesName(String(create)) ?? (options['timeseries'] ? String(create) : null);
   if (series === null)
     return { database, name: String(create), type: 'collection', options, indexes: idIndex ? [idIndex] : [] };
   // The server gives these two to the buckets of every time series.
@@ -46,8 +46,8 @@ export async function withIndex(
   const { client, at, signal } = scratch;
   // Beside some indexes the server keeps the spec that it was given for the measurements.
   const original = spec['originalSpec'] as Document | undefined;
-  const target = original ? at : { ...at, name: storedName({ ...at, type: collection.type }) };
   const listed = await listedAfter(collection, spec['name'], scratch, async () => {
+    const target = original ? at : await findStored(client, at, collection.type);
     await (await indexBuilder(client, target, collection.options, signal)).create([original ?? spec]);
   });
   return withSpec(collection, listed ?? original ?? spec);

@@ -8,7 +8,7 @@ import { compareMoments, type Moment } from '../../../../shared/backups/moment.t
 import type { OwnNames } from '../../../mongo/own-names.ts';
 import { decodeDocument, rawDocument } from '../../../mongo/values/documents.ts';
 import { hasEmptyTimestamp, restoreEmptyTimestamps } from '../bson/insert-raw.ts';
-import { storedName } from '../collections/list-collections.ts';
+import { findStored, storedName } from '../collections/list-collections.ts';
 import { namedPlaceOf, namespaceOf, placeOf, seriesName, type Place } from '../collections/names.ts';
 import type { TypedPlace } from '../in-place/restore-names.ts';
 import { createCollection, dropCollection } from '../restore/load-collection.ts';
@@ -73,6 +73,7 @@ export async function replay(options: ReplayOptions): Promise<readonly ModelledC
 class Replaying {
   readonly #options: ReplayOptions;
   readonly #collections: Map<string, ModelledCollection>;
+  readonly #stored = new WeakMap<ModelledCollection, Place>();
   readonly #batch: OperationBatch;
   readonly #points: ReplayPoints;
 
@@ -151,7 +152,8 @@ class Replaying {
     this.#points.count();
     const { op, o, o2 } = operation;
     const side = this.#options.placeOf(collection);
-    const place = { ...side, name: storedName({ ...side, type: collection.type }) };
+    const place = this.#stored.get(collection) ?? (await findStored(this.#options.client, side, collection.type));
+    this.#stored.set(collection, place);
     const of = { op, ns: namespaceOf(place), o: rawDocument(o), ...(op === 'u' && o2 && { o2: rawDocument(o2) }) };
     await this.#batch.add({ operation: of, to: named, bytes: o.length });
     // A change keeps empty timestamps, because its values are nested.

@@ -6,12 +6,12 @@ import { compareMoments } from '../../../../shared/backups/moment.ts';
 import { atOnce } from '../../../kit/at-once.ts';
 import type { OpenSet } from '../../set/open-set.ts';
 import { changeLimits, exceededCaps, type Limit } from '../collections/limits.ts';
-import { storedName } from '../collections/list-collections.ts';
+import { findStored } from '../collections/list-collections.ts';
 import type { Metadata } from '../collections/metadata.ts';
 import type { Place } from '../collections/names.ts';
 import { isOlder } from '../collections/needed-version.ts';
 import { type ReplayedCollection, type SavedWrite, savedWrites } from '../oplog/saved-writes.ts';
-import { readMetadata } from './load-collection.ts';
+import { countStored, readMetadata } from './load-collection.ts';
 import { PendingWrites } from './pending-writes.ts';
 
 export interface WritesTarget {
@@ -55,7 +55,7 @@ export async function applyWrites(options: ApplyWritesOptions): Promise<number> 
     const caps = capsDuringReplay(set, collection, await readMetadata(set, collection));
     await changeLimits(client, at, caps, 'lift');
     const { counted, isExact } = collection.replay;
-    const stored = { ...at, name: storedName({ ...at, type: collection.type }) };
+    const stored = await findStored(client, at, collection.type);
     const expected = counted?.documents ?? (isExact ? collection.documents : null);
     return { ...target, caps, stored, expected, faults: 0 };
   };
@@ -89,7 +89,8 @@ export async function applyWrites(options: ApplyWritesOptions): Promise<number> 
   await flush();
   await atOnce(states, COLLECTIONS_AT_ONCE, async ({ collection, at, stored, caps, expected }) => {
     await changeLimits(client, at, caps, 'reinstate');
-    if (expected !== null && !(await hasDocuments(client, stored, expected, signal))) await onFault(collection);
+    if (expected !== null && (await countStored(client, stored, expected, signal)) !== expected)
+      await onFault(collection);
   });
   return writes;
 }
@@ -98,11 +99,4 @@ export async function applyWrites(options: ApplyWritesOptions): Promise<number> 
 function changeOfCount({ collection: { replay }, op, at, isInFiles }: SavedWrite): number {
   const isCounted = replay.counted ? compareMoments(at, replay.counted.clusterTime) <= 0 : isInFiles;
   return isCounted ? 0 : Number(op === 'i') - Number(op === 'd');
-}
-
-/** A crash of the server can spoil its tally, so a scan decides where that differs. */
-async function hasDocuments(client: MongoClient, { database, name }: Place, documents: number, signal: AbortSignal) {
-  const db = client.db(database);
-  if (Number((await db.command({ count: name }, { signal }))['n']) === documents) return true;
-  return (await db.collection(name).countDocuments({}, { hint: { $natural: 1 }, signal })) === documents;
 }

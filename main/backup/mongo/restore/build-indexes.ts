@@ -3,7 +3,7 @@
 
 import type { Document, MongoClient } from 'mongodb';
 import { isUnauthorized } from '../../../mongo/errors.ts';
-import { listIndexes, withoutNamespace } from '../collections/list-collections.ts';
+import { listIndexes, type StoredPlace, withoutNamespace } from '../collections/list-collections.ts';
 import { comparableIndexes, isMadeWithCollection, type Metadata } from '../collections/metadata.ts';
 import type { Place } from '../collections/names.ts';
 import { isRefusal } from '../server-errors.ts';
@@ -57,7 +57,7 @@ export interface IndexBuilder {
 /** `options` are those of the collection. */
 export async function indexBuilder(
   client: MongoClient,
-  at: Place,
+  at: StoredPlace,
   options: Document,
   signal: AbortSignal,
 ): Promise<IndexBuilder> {
@@ -78,6 +78,7 @@ export async function indexBuilder(
   const create: IndexBuilder['create'] = (specs) =>
     run({
       createIndexes: at.name,
+      ...(at.rawData && { rawData: true }),
       indexes: specs.map(asListed),
       // A member that is down must not delay a restore.
       ...(setName !== undefined && { commitQuorum: 'majority' }),

@@ -18,7 +18,7 @@ import { batchSizeOf, readRawBatches } from '../bson/raw-batches.ts';
 import { type DocumentRun, documentRuns } from '../bson/split-documents.ts';
 import { dataFilesOf } from '../collections/data-files.ts';
 import { changeLimits, exceededCaps } from '../collections/limits.ts';
-import { storedName } from '../collections/list-collections.ts';
+import { findStored, type StoredPlace } from '../collections/list-collections.ts';
 import { parseMetadata, type Metadata } from '../collections/metadata.ts';
 import type { Place } from '../collections/names.ts';
 import { isRefusal, type Refused } from '../server-errors.ts';
@@ -96,14 +96,14 @@ async function insertDocuments(options: LoadOptions, metadata: Metadata): Promis
   if (collection.type === 'view') return null;
   const hash = new ContentHash(hashKindOf(collection.contentHash));
   let [refused, reason] = [0, ''];
-  const target = storedName({ ...to, type: collection.type });
+  const target = await findStored(client, to, collection.type);
   const most = metadata.options['capped'] === undefined ? BATCHES_AT_ONCE : 1;
   const inFlight = new Set<Promise<void>>();
   let failure: unknown;
   const send = async (run: DocumentRun): Promise<void> => {
     while (inFlight.size >= most) await Promise.race(inFlight);
     if (failure !== undefined) throw failure;
-    const job: Promise<void> = insertRaw(client, to.database, target, run)
+    const job: Promise<void> = insertRaw(client, target, run)
       .then((found) => {
         for (const { document, code } of found) {
           hash.add(document);
@@ -152,16 +152,8 @@ export interface CompareOptions {
 export async function compareDocuments(options: CompareOptions, refused: Refused | null = null): Promise<void> {
   const { client, collection, at, signal } = options;
   if (collection.type === 'view') return;
-  const stored = client.db(at.database).collection(storedName({ ...at, type: collection.type }));
   const found = await readContent(options);
-  const asked = client.db(at.database).command({ count: stored.collectionName }, { signal });
-  const tally = await asked.then(
-    ({ n }) => Number(n),
-    () => null,
-  );
-  // A crash of the server can spoil its tally.
-  const counted =
-    tally === found.documents ? tally : await stored.countDocuments({}, { hint: { $natural: 1 }, signal });
+  const counted = await countStored(client, await findStored(client, at, collection.type), found.documents, signal);
   const contentHash = refused ? addHashes(found.contentHash, refused.contentHash) : found.contentHash;
   const where = `${collection.database}.${collection.name}`;
   const written = collection.documents - (refused?.documents ?? 0);
@@ -170,6 +162,15 @@ export async function compareDocuments(options: CompareOptions, refused: Refused
       throw damaged('damage.has-after-loading-backup-has', { where, found: documents, written });
   if (contentHash !== collection.contentHash) throw damaged('damage.has-other-documents-after-loading', { where });
   if (collection.type === 'timeseries') await requireReadable(options, where);
+}
+
+/** The server's tally if that is as expected. A crash of the server can spoil it, so otherwise a scan decides. */
+export async function countStored(client: MongoClient, at: StoredPlace, expected: number, signal: AbortSignal) {
+  const { database, name, ...raw } = at;
+  const db = client.db(database);
+  const tally = await db.command({ count: name, ...raw }, { signal }).catch(() => null);
+  if (tally !== null && Number(tally['n']) === expected) return expected;
+  return db.collection(name).countDocuments({}, { hint: { $natural: 1 }, signal, ...raw });
 }
 
 /** A server takes any bucket, but MongoDB 6.0 cannot unpack all that 8.0 packs: every query of the series would fail. */
@@ -206,9 +207,9 @@ export async function readContent(options: ReadContentOptions): Promise<Content>
     pool,
     collection.contentHash === undefined ? 'murmur3' : hashKindOf(collection.contentHash),
   );
-  const place = { database: at.database, collection: storedName({ ...at, type: collection.type }) };
+  const { name, ...place } = await findStored(client, at, collection.type);
   const batchSize = batchSizeOf(collection.sizeBytes / Math.max(collection.documents, 1));
-  const batches = readRawBatches({ client, ...place, level: 'local', batchSize, signal });
+  const batches = readRawBatches({ client, ...place, collection: name, level: 'local', batchSize, signal });
   for await (const { array, free } of batches) {
     await pace.take(array.length, signal);
     const { documents, bytes } = await digest.add(array);

@@ -8,7 +8,8 @@ import { rawSequence } from '../../../mongo/wire/bulk-connection.ts';
 import { documentFrom, fieldsOf, type RawField } from '../bson/bson.ts';
 import { findId } from '../bson/id-order.ts';
 import { insertRaw } from '../bson/insert-raw.ts';
-import { type Place, seriesName } from '../collections/names.ts';
+import type { StoredPlace } from '../collections/list-collections.ts';
+import { seriesName } from '../collections/names.ts';
 import type { SavedWrite } from '../oplog/saved-writes.ts';
 import { isElection, isOfServer } from '../server-errors.ts';
 
@@ -44,17 +45,14 @@ export class PendingWrites {
   }
 
   /** Resolves once a majority has them. Returns how many did not have their effect. */
-  async send(client: MongoClient, to: Place): Promise<number> {
+  async send(client: MongoClient, to: StoredPlace): Promise<number> {
     const written = [...this.#written.values()];
     const deletes = [...this.#deleted.values()].map((id) => documentFrom([['q', byId(id)], ...ONE_DOCUMENT]));
     const parts = written.flatMap(({ inserted }) => inserted ?? []);
     const updates = written.flatMap(({ id, changes }) => changes.map((change) => updateOf(id, change)));
     const bytes = parts.reduce((sum, part) => sum + part.length, 0);
     const deleted = await run(client, to, 'delete', deletes);
-    const refused =
-      parts.length === 0
-        ? []
-        : await insertRaw(client, to.database, to.name, { documents: parts.length, bytes, parts });
+    const refused = parts.length === 0 ? [] : await insertRaw(client, to, { documents: parts.length, bytes, parts });
     const updated = await run(client, to, 'update', updates);
     const unmatched = deletes.length - deleted.matched + updates.length - updated.matched;
     return refused.length + (this.#isExact ? unmatched : deleted.refused + updated.refused);
@@ -88,7 +86,7 @@ function updateOf(id: RawField, change: Buffer): Buffer {
 /** In their order. It goes on behind a statement that the server refuses. */
 async function run(
   client: MongoClient,
-  { database, name }: Place,
+  { database, name, ...raw }: StoredPlace,
   command: 'delete' | 'update',
   all: readonly Buffer[],
 ) {
@@ -97,7 +95,8 @@ async function run(
     const reply = await client.db(database).command({
       [command]: name,
       [`${command}s`]: rawSequence(`${command}s`, rest),
-      ...(command === 'update' && { bypassDocumentValidation: seriesName(name) === null }),
+      ...(command === 'update' && { bypassDocumentValidation: !raw.rawData && seriesName(name) === null }),
+      ...raw,
       writeConcern: { w: 'majority' },
     });
     const [error] = (reply['writeErrors'] ?? []) as readonly { readonly index: number; readonly code: number }[];
