@@ -180,6 +180,11 @@ async function auditByMongorestore({ servers, set, client }: World, bench: Backu
   const folder = join(await servers.newFolder('unpacked'), 'set');
   assertDone(await bench.run('backup.unpack', { set: id, folder }));
   const host = `${set.name}/${set.seeds.join(',')}`;
+  // mongorestore sends one write at a time, and would wait for a majority after each.
+  const waitForCopies = (w: 1 | 'majority') =>
+    client.db('admin').command({ setDefaultRWConcern: 1, defaultWriteConcern: { w } });
+  await waitForCopies(1);
   await promisify(execFile)(tool.path, ['--host', host, '--oplogReplay', join(folder, 'mongo')]);
+  await waitForCopies('majority');
   return audit(client.db('bank'), bank).finally(() => client.db('bank').dropDatabase());
 }
