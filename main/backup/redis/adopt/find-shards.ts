@@ -108,7 +108,7 @@ function withoutSecondCopy(folder: string, shards: readonly FoundShard[], unused
 async function multiPart(path: string): Promise<FoundShard> {
   const text = (await readPlain(path, { mayBeLink: true }).catch(failOn(path))).toString('utf8');
   const names: Record<string, string[]> = { b: [], i: [], h: [] };
-  for (const [index, line] of text.split('\n').entries()) {
+  for (const [index, line] of text.split(/\r\n?|\n/).entries()) {
     if (/^\s*(#|$)/.test(line)) continue;
     const words = (line.match(/"(?:\\.|[^"\\])*"|\S+/g) ?? []).map(unquoted);
     const valueOf = (key: string) => words.find((_, at) => at % 2 === 1 && words[at - 1]!.toLowerCase() === key);
