@@ -6,6 +6,7 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Timestamp, type MongoClient } from 'mongodb';
 import { openSet } from '../../main/backup/set/open-set.ts';
+import { folderFiles } from '../../main/backup/set/set-files.ts';
 import { createBackupKeys } from '../../main/backup/keys/backup-keys.ts';
 import { checkpointOf } from '../../main/backup/set/manifest-figures.ts';
 import { isSetId } from '../../main/backup/set/set-folder.ts';
@@ -114,7 +115,7 @@ async function proveOnce(
     await bank.stop();
   }
   const id = (await readdir(console.store)).filter(isSetId).sort().at(-1)!;
-  const { mongo } = (await openSet(join(console.store, id), NO_KEYS)).manifest;
+  const { mongo } = (await openSet(folderFiles(join(console.store, id)), NO_KEYS)).manifest;
   await runRunbook(console, 'backup.restore', { set: id, what: 'mongo', mode: 'beside', databases: database });
   const { databases } = await client.db('admin').admin().listDatabases({ nameOnly: true });
   const side = databases.map(({ name }) => name).find((name) => name.startsWith(`${database}__restore_`))!;

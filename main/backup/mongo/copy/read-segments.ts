@@ -90,7 +90,7 @@ export function readWhole(options: WholeOptions): Promise<Segment | null> {
     try {
       for await (const { array, free, isLast } of batchesOf(options, reading, { filter: found.filter })) {
         if (mayGiveUp && file && !isLast && isTooSlow(performance.now() - begunMs)) break;
-        file ??= await DocumentsFile.create({ ...format, fileBytes: sizeBytes }, path);
+        file ??= await DocumentsFile.create({ ...format, fileBytes: mayGiveUp ? 0 : sizeBytes }, path);
         // The writers of a capped collection have overtaken a limited reader twice, and would do so for ever.
         if (overruns < 2) await pace.take(array.length, signal);
         bytes += array.length;
