@@ -30,9 +30,7 @@ export function inconsistenciesOf({ mongo, redis }: Pick<Manifest, 'mongo' | 're
   return [...(ofMongo ? [ofMongo] : []), ...(redis?.consistency === 'each-key' ? (['scan'] as const) : [])];
 }
 
-function mongoInconsistency(
-  mongo: MongoInSet & { inconsistency?: Inconsistency | undefined; shard?: unknown },
-): Inconsistency | null {
+function mongoInconsistency(mongo: MongoInSet): Inconsistency | null {
   if (mongo.inconsistency !== undefined) return mongo.inconsistency;
   if (mongo.shard !== undefined) return 'shard';
   if (mongo.consistency === 'point-in-time') {
@@ -59,7 +57,7 @@ export function omissionsOf(manifest: Manifest): readonly Omission[] {
       'unreadable',
       mongo?.missing?.map(({ namespace }) => namespace),
     ),
-    ...when(mongo && 'shard' in mongo, 'other-shards'),
+    ...when(mongo?.shard, 'other-shards'),
     ...when(mongo?.dump, 'not-dumped'),
     ...when(accounts === 'databases', 'admin-accounts'),
     ...when(accounts === 'none', 'accounts'),
