@@ -61,6 +61,8 @@ export interface S3StoreOptions {
   readonly fetchedFolder: string;
   /** True for slices of the oplog: one request for each would cost money and tell nothing. */
   readonly learnsNothing?: boolean;
+  /** How long the endpoint may be silent in one attempt. Default: a minute. */
+  readonly silenceMs?: number;
 }
 
 export interface OpenS3Store extends SetStore {
@@ -69,7 +71,7 @@ export interface OpenS3Store extends SetStore {
 
 export function createS3Store({ target, keys, clock, ...options }: S3StoreOptions): OpenS3Store {
   const { madeFolder, fetchedFolder, learnsNothing = false } = options;
-  const bucket = openBucket(target, keys, clock);
+  const bucket = openBucket(target, keys, clock, options.silenceMs);
   const documents = new Map<string, SetDocument>();
   const learntOf = new Map<string, { readonly atMs: number; readonly learnt: Verification }>();
   let cached: { readonly setId: string; readonly files: SmallFileCache } | undefined;
@@ -96,11 +98,15 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
     return read;
   };
 
-  /** A set may be unfinished on this machine and in the bucket. The side that has more of it counts. */
-  const describe = async (name: string): Promise<Unfinished> => {
+  /**
+   * A set may be unfinished on this machine and in the bucket. The side that has more of it counts. Null if neither has anything: in a
+   * bucket with versions, some endpoints still list a folder whose objects are all behind delete markers.
+   */
+  const describe = async (name: string, isHere: boolean): Promise<Unfinished | null> => {
     const here = await describeUnfinished(name, join(madeFolder, name));
     const objects = [...(await listObjects(bucket, `${here.setId}/`)).values()];
     const uploads = [...(await listUploads(bucket, `${here.setId}/`)).values()].map(({ atMs }) => atMs);
+    if (!isHere && objects.length === 0 && uploads.length === 0) return null;
     return {
       ...here,
       sizeBytes: Math.max(here.sizeBytes, sumOf(objects)),
@@ -128,7 +134,8 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
         }
       },
     );
-    const begun = [...names, ...(await uploadsOf(bucket)), ...(await readdir(madeFolder).catch(() => []))];
+    const namesHere = await readdir(madeFolder).catch((): string[] => []);
+    const begun = [...names, ...(await uploadsOf(bucket)), ...namesHere];
     const complete = new Set(names.filter((_, index) => found[index] !== null));
     const partials = await listPartials(madeFolder).catch(() => []);
     // The objects of a set that this machine began are listed under the name of its journal's folder, and not while it is written.
@@ -140,11 +147,14 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
       ...begun.filter((setId) => isSetId(setId) && !complete.has(setId) && !ownIds.has(setId)),
       ...abandoned.filter((name) => !complete.has(setIdIn(name))),
     ]);
+    const described = await atOnce([...unfinished].sort(), ASKED_AT_ONCE, (name) =>
+      describe(name, namesHere.includes(name)),
+    );
     return {
       sets: found.flatMap((each) => (each === null || 'trouble' in each ? [] : [each])),
       troubles: found.flatMap((each) => (each !== null && 'trouble' in each ? [each.trouble] : [])),
       freeBytes: null,
-      unfinished: await atOnce([...unfinished].sort(), ASKED_AT_ONCE, describe),
+      unfinished: described.filter((each) => each !== null),
     };
   };
 
