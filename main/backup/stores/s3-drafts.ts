@@ -11,9 +11,11 @@ import { folderFiles, sizesIn, type SetFiles } from '../set/set-files.ts';
 import { notAsWritten, openPartial, partialFolder, removeOwner, removePartial } from '../set/set-folder.ts';
 import { copyFiles, filesToCopy } from './copy-files.ts';
 import type { Bucket } from './s3-bucket.ts';
+import { unlessRefused } from './s3-errors.ts';
 import { bucketFiles } from './s3-files.ts';
 import { MIN_PART_BYTES } from './s3-multipart.ts';
 import { abortUploads } from './s3-objects.ts';
+import { missingRights, RETENTION_RIGHTS } from './s3-rights.ts';
 import { completeSet, firstMissing, lockFiles, withoutLock } from './s3-set.ts';
 import type { DraftOptions, SetDraft } from './set-store.ts';
 
@@ -26,6 +28,11 @@ export interface DraftsOptions {
 
 export function createDrafts({ bucket, folder, removeIncomplete }: DraftsOptions) {
   const open = new Map<string, SetFiles>();
+  /** Sets of which every file got its lock when it was written. */
+  const lockedAtOnce = new Set<string>();
+
+  const canLockLater = async (signal: AbortSignal): Promise<boolean> =>
+    bucket.target.objectLock === undefined || (await missingRights(bucket, RETENTION_RIGHTS, signal)).length === 0;
 
   /** Waits until no write of this process is under way. */
   const settle = async (setId: string): Promise<void> => {
@@ -51,9 +58,12 @@ export function createDrafts({ bucket, folder, removeIncomplete }: DraftsOptions
       await settle(setId);
       const partial = await openPartial(folder, setId, bucket.clock.now());
       // A file that was cut is written anew, and its parts would be paid for for ever.
-      if (!isNew) await abortUploads(bucket, `${setId}/`, signal);
+      if (!isNew) await abortUploads(bucket, `${setId}/`, signal).catch(unlessRefused);
       await uploadLocalFiles(setId, signal);
-      const files = bucketFiles(withoutLock(bucket), setId, { signal, defersWrites });
+      const locksLater = await canLockLater(signal);
+      if (locksLater) lockedAtOnce.delete(setId);
+      else if (isNew) lockedAtOnce.add(setId);
+      const files = bucketFiles(locksLater ? withoutLock(bucket) : bucket, setId, { signal, defersWrites });
       open.set(setId, files);
       return { folder: partial, files, watchRoom: () => UNLIMITED_ROOM };
     },
@@ -65,14 +75,16 @@ export function createDrafts({ bucket, folder, removeIncomplete }: DraftsOptions
       await uploadLocalFiles(id, new AbortController().signal);
       const missing = await firstMissing(bucket, id, files);
       if (missing !== null) throw notAsWritten(missing);
-      await lockFiles(bucket, id, files);
+      if (!lockedAtOnce.has(id)) await lockFiles(bucket, id, files);
       await completeSet(bucket, id, { files, document, proven: null });
+      lockedAtOnce.delete(id);
       await removePartial(folder, id);
     },
 
     /** If the bucket refuses, the folder stays without an owner, so the set is listed as unfinished and can be removed later. */
     async discard(setId: string): Promise<void> {
       await settle(setId);
+      lockedAtOnce.delete(setId);
       await removeOwner(partialFolder(folder, setId));
       await removeIncomplete(setId);
       await removePartial(folder, setId);

@@ -91,6 +91,17 @@ export function isArchived(error: unknown): boolean {
   return error instanceof AppError && error.text?.key === 's3.archived';
 }
 
+/** The key lacks the right for this request, or the endpoint does not implement it. Wrong credentials are another matter. */
+export function isRefusal(error: unknown): boolean {
+  return error instanceof AppError && (error.text?.key === 's3.refuses' || [405, 501].includes(statusOf(error) ?? 0));
+}
+
+/** For `catch`, where a backup can do without the request. */
+export function unlessRefused(error: unknown): null {
+  if (isRefusal(error)) return null;
+  throw error;
+}
+
 /** The endpoint does not take this kind of checksum. A checksum that does not match is another matter. */
 export function refusesChecksum(error: unknown): boolean {
   const failure = failureOf(error);

@@ -12,7 +12,7 @@ import {
 import { createHash } from 'node:crypto';
 import { appError } from '../../kit/app-error.ts';
 import type { Bucket, ChecksumKind } from './s3-bucket.ts';
-import { isCut, refusesChecksum } from './s3-errors.ts';
+import { isCut, refusesChecksum, unlessRefused } from './s3-errors.ts';
 import { abortUpload, asStored, listUploads, pagesOf } from './s3-objects.ts';
 
 /** S3's limits. Only the last part may be smaller, and Cloudflare R2 wants all the others to have one size. */
@@ -46,7 +46,8 @@ interface Attempt {
 /** The object gets the storage class and the lock of the store's settings. */
 export async function openUpload(bucket: Bucket, path: string, options: UploadOptions): Promise<MultipartUpload> {
   const { signal, resumes = false } = options;
-  const first = (resumes ? await findAttempt(bucket, path, signal) : null) ?? (await begin(bucket, path, signal));
+  const earlier = resumes ? await findAttempt(bucket, path, signal).catch(unlessRefused) : null;
+  const first = earlier ?? (await begin(bucket, path, signal));
   const parts: CompletedPart[] = [];
   /** The attempt with MD5 that replaces the first one. Parts that fail together share it. */
   let second: Promise<Attempt> | undefined;
@@ -59,7 +60,7 @@ export async function openUpload(bucket: Bucket, path: string, options: UploadOp
     (refusesChecksum(error) || isCut(error));
 
   const beginWithMd5 = async (): Promise<Attempt> => {
-    await abortUpload(bucket, path, first.UploadId, signal);
+    await abortUpload(bucket, path, first.UploadId, signal).catch(unlessRefused);
     return create(bucket, path, 'md5', signal);
   };
 

@@ -1,6 +1,5 @@
 // Tries on a bucket every kind of request that a backup, a restore and retention will send, and leaves nothing behind.
 
-import { randomUUID } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
 import { AppError } from '../../../shared/errors.ts';
 import { isArchiveClass } from '../../../shared/model/profile.ts';
@@ -11,19 +10,34 @@ import { damaged } from '../set/errors.ts';
 import { isSetId } from '../set/set-folder.ts';
 import type { Bucket } from './s3-bucket.ts';
 import { openUpload } from './s3-multipart.ts';
-import { listFolders, listVersions, removeObjects, writeObject } from './s3-objects.ts';
+import { listFolders, listUploads, listVersions, removeObjects, writeObject } from './s3-objects.ts';
 import { readObject } from './s3-read.ts';
+import { missingRights, RETENTION_RIGHTS, testPath, type Right } from './s3-rights.ts';
 
-/** Returns what was found, with a warning about whatever works but will surprise later. Throws the first refusal. */
+/** A backup works without these rights. The warning says what does not. */
+const OPTIONAL_RIGHTS = {
+  's3:AbortMultipartUpload': 's3.warning.no-abort',
+  's3:ListMultipartUploadParts': 's3.warning.no-parts',
+  's3:ListBucketVersions': 's3.warning.no-versions',
+  's3:GetObjectRetention': 's3.warning.no-retention',
+  's3:PutObjectRetention': 's3.warning.no-retention',
+} as const satisfies Readonly<Record<Right, string>>;
+
+const UPLOAD_RIGHTS: readonly Right[] = ['s3:AbortMultipartUpload', 's3:ListMultipartUploadParts'];
+const LOCK_RIGHTS: readonly Right[] = ['s3:ListBucketVersions', ...RETENTION_RIGHTS];
+
+/** Returns what was found, with a warning about whatever works but will surprise later. Throws the first refusal of what a backup cannot do without. */
 export async function probeBucket(bucket: Bucket, signal = new AbortController().signal): Promise<Text> {
   const { place, target } = bucket;
-  const path = `.marsad-test-${randomUUID()}`;
+  const path = testPath();
   const backups = (await listFolders(bucket, signal)).filter(isSetId).length;
-  // Retention removes the versions of locked objects, and has to list them for that.
-  if (target.objectLock !== undefined) await listVersions(bucket, path, signal);
   const { keptVersions, isLeft } = await probeObject(bucket, path, signal);
-  await probeUpload(bucket, path, signal);
+  await listUploads(bucket, path, signal);
+  const missing = await missingRights(bucket, [...UPLOAD_RIGHTS, ...(target.objectLock ? LOCK_RIGHTS : [])], signal);
+  // Every plan runs this test, so an upload that cannot be aborted is not begun.
+  if (!missing.includes('s3:AbortMultipartUpload')) await probeUpload(bucket, path, signal);
   const warnings = [
+    ...missing.map((right) => errorPart(OPTIONAL_RIGHTS[right], { right })),
     ...(keptVersions && target.objectLock === undefined ? [errorPart('s3.warning.versions')] : []),
     ...(isArchiveClass(target.storageClass) ? [errorPart('s3.warning.archive', { name: target.storageClass! })] : []),
     ...(isLeft ? [errorPart('s3.warning.left', { path })] : []),
@@ -66,11 +80,9 @@ async function removeProbe(bucket: Bucket, path: string, versionId: string | und
  * object could not be removed, and an archived one is billed for months.
  */
 async function probeUpload(bucket: Bucket, path: string, signal: AbortSignal): Promise<void> {
-  let upload = await openUpload(bucket, path, { signal });
+  const upload = await openUpload(bucket, path, { signal });
   try {
     await upload.send(1, Buffer.from(path));
-    // Finding it again takes the rights to list uploads and their parts.
-    upload = await openUpload(bucket, path, { signal, resumes: true });
   } catch (error) {
     await upload.abort().catch(() => undefined); // The first error says more.
     throw error;

@@ -3,6 +3,7 @@
 
 import type { AppError } from '../../../shared/errors.ts';
 import { isolate, joinedWords, text, type Text } from '../../../shared/text.ts';
+import { sharedText } from '../../../shared/texts/texts.ts';
 import { sumOf } from '../../backup/set/files.ts';
 import { sizeOf } from '../../backup/set/manifest-figures.ts';
 import { headerOf, type OpenSet } from '../../backup/set/open-set.ts';
@@ -151,11 +152,12 @@ export function damagedSet(set: string, faults: readonly FileFault[]): AppError 
   );
 }
 
-/** The store can be written, read and cleaned up. */
+/** The store can be written, read and cleaned up. Warnings of its test, such as a missing optional right, are shown and do not block. */
 export const copyCheck = (storeId: string): CheckStep =>
   checkStep(`check-store-${storeId}`, text('check.copy', { store: storeId }), async ({ backups }) => {
     const store = await backups.find(storeId);
-    await store.test();
+    const found = await store.test();
+    if (found.key === 'tested.store.warned') return { ok: true, text: sharedText('engine.store-warned', found.values) };
     return { ok: true, text: text('store.ok', { folder: store.place }) };
   });
 
