@@ -3,9 +3,9 @@
 import { useState } from 'react';
 import type { ProfileTest } from '../../../shared/contract/fleet.ts';
 import type { AppError } from '../../../shared/errors.ts';
-import type { StoreKeys } from '../../../shared/model/profile.ts';
+import { isArchiveClass, type StoreKeys } from '../../../shared/model/profile.ts';
 import { Button } from '../../components/Button.tsx';
-import { ErrorNote } from '../../components/States.tsx';
+import { ErrorNote, Notice } from '../../components/States.tsx';
 import { CheckField, FIELD, FormSection, SelectField, TextField } from '../../components/Field.tsx';
 import { useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
@@ -181,6 +181,11 @@ function S3StoreFields(props: S3StoreFieldsProps) {
         <SelectField {...choice('lock', LOCKS, (value) => t(`editor.s3.locks.${value}`))} />
         {draft.lock !== 'none' && <TextField {...text('lockDays')} type="number" />}
       </div>
+      {isArchiveClass(draft.storageClass) && (
+        <Notice health="attention" title={t('editor.s3.archive')}>
+          {t('editor.s3.archiveHelp')}
+        </Notice>
+      )}
       <KeepFields draft={draft.keep} change={(keep) => change({ keep })} isWrong={problems.keep !== undefined} />
       <div className="flex gap-8">
         <Button onPress={onTest} isDisabled={isTesting}>
