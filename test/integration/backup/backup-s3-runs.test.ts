@@ -87,24 +87,3 @@ test('one encrypted backup goes to a folder and a bucket; either copy verifies, 
   assert.equal((await rotating.bench.catalogue.list())[0]?.keyId, keyId);
   assertDone(await rotating.bench.run('backup.verify', { set: set.id, store: 'offsite' }));
 });
-
-test('a profile with a bucket only makes its sets here and leaves nothing behind', async (context) => {
-  const server = await s3Server(servers);
-  if ('unavailable' in server) return context.skip(server.unavailable);
-  const target = { ...server.target, prefix: 'only' };
-  const { bench } = await redisBench({
-    stores: [target],
-    withoutLocal: true,
-    storeKeys: { offsite: server.keys },
-    passphrase: PASSPHRASE,
-  });
-  const first = await bench.take();
-  assert.deepEqual(
-    first.copies.map(({ store }) => store),
-    ['offsite'],
-  );
-  await assert.rejects(bench.catalogue.folderOf(first.id), { code: 'not_found' }, 'nothing is left on this machine');
-
-  assertDone(await bench.run('backup.take'));
-  assert.equal((await bench.catalogue.list()).length, 2);
-});

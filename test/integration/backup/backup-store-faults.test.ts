@@ -3,54 +3,27 @@
 
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { appendFile, copyFile, mkdir, readFile, rm, statfs, writeFile } from 'node:fs/promises';
+import { appendFile, copyFile, readFile, rm, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { manifestText, NEW_MANIFEST } from '../../../main/backup/set/manifest.ts';
-import { createS3Store } from '../../../main/backup/stores/s3-store.ts';
-import { systemClock } from '../../../main/kit/system-clock.ts';
 import type { UnfinishedSet } from '../../../shared/model/backup.ts';
 import type { RunState } from '../../../shared/model/run.ts';
 import { smallDisk } from '../../fixtures/faults.ts';
 import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
 import { s3Server, type S3Server, type S3ServerOptions } from '../../fixtures/backup/s3-server.ts';
+import { bucketStore, folderStore, MIB, SET, work, writeSet } from '../../fixtures/backup/store-sets.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { assertDone, backupBench, type BackupBench, type BackupBenchOptions } from '../backup-bench.ts';
-import { folderFiles } from '../../../main/backup/set/set-files.ts';
 
-const SET = '2026-11-20T02-00-00Z-k3f9';
-const PART_BYTES = 8 * 1024 * 1024;
-const PARTS = 4;
 const KEYS = 20_000;
 
 const servers = await testServers();
-const work = () => ({ signal: new AbortController().signal });
 
 async function bucket(context: TestContext, options: S3ServerOptions = {}): Promise<S3Server | null> {
   const server = await s3Server(servers, options);
   if (!('unavailable' in server)) return server;
   context.skip(server.unavailable);
   return null;
-}
-
-/** One file of several parts, and a manifest. */
-async function makeSet(): Promise<string> {
-  const folder = join(await servers.newFolder('made'), SET);
-  await mkdir(join(folder, 'mongo'), { recursive: true });
-  await writeFile(join(folder, 'mongo', 'large'), randomBytes(PART_BYTES * PARTS));
-  const manifest = {
-    ...NEW_MANIFEST,
-    ...{
-      tool: { name: 'marsad' as const, version: '1.2.3' },
-      id: SET,
-      profileId: 'bench',
-      operator: 'tester',
-      parameters: {},
-    },
-    ...{ startedMs: 1, finishedMs: 2, mongo: null, redis: null, files: [] },
-  } as const;
-  await writeFile(join(folder, 'manifest.json'), manifestText({ ...manifest, files: [] }));
-  return folder;
 }
 
 const tells =
@@ -68,17 +41,12 @@ test('a bucket that is cut off, and comes back with another authority: each is s
   if (!server) return;
   const caFile = join(await servers.newFolder('trusted'), 'ca.pem');
   await copyFile(tls.caFile, caFile);
-  const folder = await servers.newFolder('console');
-  const store = createS3Store({
-    ...{ target: { ...server.target, caFile }, keys: server.keys, clock: systemClock },
-    ...{ madeFolder: join(folder, 'made'), fetchedFolder: join(folder, 'fetched') },
-  });
-  servers.lifetime.add(store.close);
-  const set = await makeSet();
+  const store = await bucketStore(servers, { ...server.target, caFile }, server.keys);
+  const set = await writeSet(await folderStore(servers), { 'mongo/large': randomBytes(32 * MIB) });
   let killed: Promise<void> | undefined;
   const onBytes = (): void => void (killed ??= server.kill('SIGKILL'));
   await assert.rejects(
-    store.put(SET, folderFiles(set), { ...work(), onBytes }, null),
+    store.put(SET, set, { ...work(), onBytes }, null),
     tells('unreachable', /cannot be reached/, /uploaded so far is kept/),
   );
   await killed;
@@ -88,14 +56,14 @@ test('a bucket that is cut off, and comes back with another authority: each is s
   await copyFile(others.keyFile, tls.keyFile);
   await server.restart();
   const untrusted = tells('denied', /certificate that is not trusted/, /authority was changed/);
-  await assert.rejects(store.put(SET, folderFiles(set), work(), null), untrusted);
+  await assert.rejects(store.put(SET, set, work(), null), untrusted);
   await assert.rejects(store.read(), untrusted);
 
   await appendFile(caFile, await readFile(others.caFile));
   store.expire();
   const { sets, unfinished } = await store.read();
   assert.deepEqual([sets, unfinished.map(({ name }) => name)], [[], [SET]]);
-  await store.put(SET, folderFiles(set), work(), null);
+  await store.put(SET, set, work(), null);
   assert.equal(await store.incompleteness(SET), null);
 });
 
