@@ -15,7 +15,7 @@ import { unlessRefused } from './s3-errors.ts';
 import { bucketFiles } from './s3-files.ts';
 import { MIN_PART_BYTES } from './s3-multipart.ts';
 import { abortUploads } from './s3-objects.ts';
-import { missingRights, RETENTION_RIGHTS } from './s3-rights.ts';
+import { missingRights, RETENTION_RIGHTS } from './s3-probe.ts';
 import { completeSet, firstMissing, lockFiles, withoutLock } from './s3-set.ts';
 import type { DraftOptions, SetDraft } from './set-store.ts';
 

@@ -1,5 +1,13 @@
 // Tries on a bucket every kind of request that a backup, a restore and retention will send, and leaves nothing behind.
 
+import {
+  AbortMultipartUploadCommand,
+  GetObjectRetentionCommand,
+  ListObjectVersionsCommand,
+  ListPartsCommand,
+  PutObjectRetentionCommand,
+} from '@aws-sdk/client-s3';
+import { randomUUID } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
 import { AppError } from '../../../shared/errors.ts';
 import { isArchiveClass } from '../../../shared/model/profile.ts';
@@ -9,10 +17,39 @@ import { errorPart } from '../../kit/app-error.ts';
 import { damaged } from '../set/errors.ts';
 import { isSetId } from '../set/set-folder.ts';
 import type { Bucket } from './s3-bucket.ts';
+import { isRefusal, statusOf } from './s3-errors.ts';
 import { openUpload } from './s3-multipart.ts';
-import { listFolders, listUploads, listVersions, removeObjects, writeObject } from './s3-objects.ts';
+import { asStored, listFolders, listUploads, listVersions, removeObjects, writeObject } from './s3-objects.ts';
 import { readObject } from './s3-read.ts';
-import { missingRights, RETENTION_RIGHTS, testPath, type Right } from './s3-rights.ts';
+
+type Trial = (bucket: Bucket, path: string, signal: AbortSignal) => Promise<unknown>;
+
+/**
+ * Each finds out whether the key has a right, without using it: it names an object or upload that does not exist, and is answered with 403
+ * without the right and 404 with it. MinIO answers PutObjectRetention with 404 either way, but refuses the locked upload of `probeUpload`.
+ */
+const TRIALS = {
+  's3:AbortMultipartUpload': (bucket, path, signal) =>
+    bucket.send(path, new AbortMultipartUploadCommand({ ...bucket.at(path), UploadId: randomUUID() }), signal),
+  's3:ListMultipartUploadParts': (bucket, path, signal) =>
+    bucket.send(path, new ListPartsCommand({ ...bucket.at(path), UploadId: randomUUID() }), signal),
+  's3:ListBucketVersions': (bucket, path, signal) =>
+    bucket.send(path, new ListObjectVersionsCommand(bucket.below(path)), signal),
+  's3:GetObjectRetention': (bucket, path, signal) =>
+    bucket.send(path, new GetObjectRetentionCommand(bucket.at(path)), signal),
+  's3:PutObjectRetention': (bucket, path, signal) => {
+    const { ObjectLockMode: Mode, ObjectLockRetainUntilDate: RetainUntilDate } = asStored(bucket);
+    const command = new PutObjectRetentionCommand({ ...bucket.at(path), Retention: { Mode, RetainUntilDate } });
+    return bucket.send(path, command, signal);
+  },
+} satisfies Readonly<Record<string, Trial>>;
+
+type Right = keyof typeof TRIALS;
+
+/** To lock a finished backup, Marsad sets the retention of its objects, and reads it where the bucket's default is stricter. */
+export const RETENTION_RIGHTS: readonly Right[] = ['s3:PutObjectRetention', 's3:GetObjectRetention'];
+
+const testPath = (): string => `.marsad-test-${randomUUID()}`;
 
 /** A backup works without these rights. The warning says what does not. */
 const OPTIONAL_RIGHTS = {
@@ -88,4 +125,19 @@ async function probeUpload(bucket: Bucket, path: string, signal: AbortSignal): P
     throw error;
   }
   await upload.abort();
+}
+
+/** A request that the endpoint does not implement counts as a missing right. */
+export async function missingRights(bucket: Bucket, rights: readonly Right[], signal: AbortSignal): Promise<Right[]> {
+  const isMissing = (right: Right): Promise<boolean> =>
+    TRIALS[right](bucket, testPath(), signal).then(
+      () => false,
+      (error: unknown) => {
+        if (isRefusal(error)) return true;
+        if ([400, 404].includes(statusOf(error) ?? 0)) return false;
+        throw error;
+      },
+    );
+  const verdicts = await Promise.all(rights.map(isMissing));
+  return rights.filter((_, index) => verdicts[index]);
 }
