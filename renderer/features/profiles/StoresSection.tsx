@@ -182,7 +182,7 @@ function S3StoreFields(props: S3StoreFieldsProps) {
         {draft.lock !== 'none' && <TextField {...text('lockDays')} type="number" />}
       </div>
       {isArchiveClass(draft.storageClass) && (
-        <Notice health="attention" title={t('editor.s3.archive')}>
+        <Notice health="attention" title={t('editor.s3.archive', { name: draft.storageClass.trim() })}>
           {t('editor.s3.archiveHelp')}
         </Notice>
       )}
