@@ -18,8 +18,13 @@ export interface KeyCommand<Note> {
 export class CommandBatch<Note> {
   readonly #out = new CommandWriter();
   /** For each command: where its key begins and ends, and where it ends itself. */
-  #places: number[] = [];
-  notes: Note[] = [];
+  readonly #places: number[] = [];
+  readonly #notes: (Note | undefined)[] = [];
+  #count = 0;
+
+  get count(): number {
+    return this.#count;
+  }
 
   get bytes(): Buffer {
     return this.#out.written();
@@ -35,8 +40,15 @@ export class CommandBatch<Note> {
     out.argument(key);
     const keyEnd = out.at - 2;
     rest?.(out);
-    this.#places.push(keyEnd - key.length, keyEnd, out.at);
-    this.notes.push(note);
+    const index = this.#count++;
+    this.#places[3 * index] = keyEnd - key.length;
+    this.#places[3 * index + 1] = keyEnd;
+    this.#places[3 * index + 2] = out.at;
+    this.#notes[index] = note;
+  }
+
+  noteAt(index: number): Note {
+    return this.#notes[index] as Note;
   }
 
   /** Like `wireAt`: valid until the batch is cleared. */
@@ -48,10 +60,10 @@ export class CommandBatch<Note> {
     return this.#out.bytes.subarray(this.#places[3 * index - 1] ?? 0, this.#places[3 * index + 2]);
   }
 
-  /** Keeps its memory for the next commands. */
+  /** Keeps its memory for the next commands. The lists too: they outlive the young generation, and new ones would fill the old one. */
   clear(): void {
     this.#out.at = 0;
-    this.#places = [];
-    this.notes = [];
+    this.#notes.fill(undefined);
+    this.#count = 0;
   }
 }

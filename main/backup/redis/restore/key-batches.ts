@@ -94,7 +94,7 @@ export class KeyBatches<Note> {
     let batch = open.get(database);
     if (!batch) open.set(database, (batch = this.#spare.pop() ?? new CommandBatch()));
     batch.add(command);
-    if (batch.notes.length < BATCH_COMMANDS && batch.sizeBytes < BATCH_BYTES) return undefined;
+    if (batch.count < BATCH_COMMANDS && batch.sizeBytes < BATCH_BYTES) return undefined;
     open.delete(database);
     return this.#send(owner, { batch, database, indexes: null });
   }
@@ -202,7 +202,7 @@ export class KeyBatches<Note> {
   async #exchange(node: string, sending: Sending<Note>, asking = false, again = false): Promise<Unanswered[]> {
     this.#options.signal.throwIfAborted();
     const { batch, database, indexes } = sending;
-    const count = indexes?.length ?? batch.notes.length;
+    const count = indexes?.length ?? batch.count;
     const wires = indexes?.flatMap((each) => [...(asking ? [ASKING] : []), batch.wireAt(each)]) ?? [batch.bytes];
     const sent = database === 0 ? wires : [select(database), ...wires, select(0)];
     const first = database === 0 ? 0 : 1;
@@ -213,7 +213,13 @@ export class KeyBatches<Note> {
       replies = await pipe.exchange(bytes, (asking ? 2 * count : count) + 2 * first);
     } catch (error) {
       if (!this.#isLost(node, error)) throw error;
-      return (indexes ?? [...batch.notes.keys()]).map((index) => ({ index, reply: null, node, again: true, error }));
+      return (indexes ?? [...Array(batch.count).keys()]).map((index) => ({
+        index,
+        reply: null,
+        node,
+        again: true,
+        error,
+      }));
     }
     const unanswered: Unanswered[] = [];
     let index = 0;
@@ -222,7 +228,7 @@ export class KeyBatches<Note> {
       index = indexes?.[place] ?? place;
       const reply = replies[first + (asking ? 2 * place + 1 : place)] ?? null;
       if (isOfSlot(reply)) unanswered.push({ index, reply, node, again, error: slotAnswer(reply, node) });
-      else this.#onReply(reply, batch.notes[index]!, key, again);
+      else this.#onReply(reply, batch.noteAt(index), key, again);
     }
     return unanswered;
   }
