@@ -42,6 +42,7 @@ import { createRedisAccess } from './redis/create-redis-access.ts';
 import { notArmedError } from './connect/server-error.ts';
 import { createRunbookEngine, type RunbookEngine } from './runbook/runbook-engine.ts';
 import type { RunbookEngineOptions } from './runbook/engine-options.ts';
+import { createOtherConnections } from './runbook/other-connections.ts';
 import { createRunbookLibrary, type RunbookLibrary, type RunbookContext } from './runbook/runbook.ts';
 import { createFileLibrary, ownFolderIn } from './runbook-files/file-library.ts';
 import { library as runbooksInCode } from './runbooks/index.ts';
@@ -144,6 +145,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     const { profile, redis, mongo, backups } = session;
     return {
       ...{ profile, redis, mongo, backups, scratch, clock, signal },
+      otherConnections,
       passwords: createPasswordFiles(join(paths.data, 'passwords', profileId)),
       cloudflareToken: () => fleet.cloudflareToken(profileId),
       operator: operator(),
@@ -161,13 +163,15 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
       },
     };
   };
+  const openRun = createOpenRun({
+    contextOf,
+    isReadOnly: (profileId) => fleet.session(profileId).isReadOnly(),
+    keepSession: fleet.renewals.keep,
+  });
+  const otherConnections = createOtherConnections({ connect: (id) => fleet.connect(id, {}), contextOf, openRun });
   const runbooks = await createRunbookEngine({
     ...{ dataFolder: paths.data, clock, lifetime, library, contextOf, audit, operator, needsApproval, report },
-    openRun: createOpenRun({
-      contextOf,
-      isReadOnly: (profileId) => fleet.session(profileId).isReadOnly(),
-      keepSession: fleet.renewals.keep,
-    }),
+    openRun,
     approve: (plan, approval, { profileId, runbookId }) =>
       approvals.approve({ plan, profile: fleet.profile(profileId), texts: library.get(runbookId).texts }, approval),
     pdfOf: pdfOfMarkdown,

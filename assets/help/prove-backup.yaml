@@ -19,7 +19,12 @@ commands:
   - run: marsad run backup.drill set=newest
     en: Restores the newest backup, compares it and times it.
     ar: يستعيد أحدث نسخة ويقارنها ويقيس الوقت.
+  - run: marsad run backup.drill set=newest into=spare
+    en: Uses the empty servers of the connection `spare`, and removes its data afterwards. Users and roles are not restored there.
+    ar: يستخدم الخوادم الفارغة لملف الاتصال `spare`، ثم يحذف بياناته منها. لا يُستعاد المستخدمون والأدوار هناك.
 trouble:
+  - en: This machine has no room for the data. Save a connection to empty servers that are not production, and choose it under **Restore into**. Its Redis must not be a cluster.
+    ar: لا مساحة للبيانات على هذا الجهاز. احفظ ملف اتصال لخوادم فارغة ليست للإنتاج، واختره في **الاستعادة إلى**. يجب ألا يكون Redis فيه cluster.
   - en: This machine has no `mongod` or `redis-server` as new as your servers. Install one, or name it in `MARSAD_MONGOD` or `MARSAD_REDIS_SERVER`.
     ar: ليس على هذا الجهاز `mongod` أو `redis-server` بحداثة خوادمك. ثبّته، أو حدّده في `MARSAD_MONGOD` أو `MARSAD_REDIS_SERVER`.
   - en: 'The drill finds differences. Do not rely on that backup: take a new one, and prove it.'
@@ -27,4 +32,4 @@ trouble:
   - en: A proof grows old. **A test counts for** says after how many days the board asks for a new one.
     ar: يتقادم الاختبار. يحدد الحقل **يبقى الاختبار صالحًا لمدة** بعد كم يوم تطلب اللوحة اختبارًا جديدًا.
 next: [schedule, restore]
-more: [docs/connecting.md#supported-servers]
+more: [docs/backups.md#a-drill-on-servers-that-you-name, docs/connecting.md#supported-servers]

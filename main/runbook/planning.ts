@@ -74,6 +74,7 @@ async function planRun(
     parameters,
     title: draft.title,
     effect: draft.onlyAdds === true ? ('write' as const) : runbook.effect,
+    ...(draft.writesElsewhere && { writesElsewhere: true as const }),
     target: profile.name,
     ...databaseOfPlan(runbook, data, profile),
     changes: draft.changes,

@@ -26,6 +26,7 @@ import type { BackupCatalogue } from '../backup/catalogue.ts';
 import type { LabHands } from '../class-lab/lab-hands.ts';
 import type { ScratchTargets } from '../scratch/scratch-targets.ts';
 import type { Intent } from './harm/intents.ts';
+import type { OtherConnections } from './other-connections.ts';
 import type { ReportedProgress } from './progress.ts';
 import { errorPart, appError } from '../kit/app-error.ts';
 import type { PasswordFiles } from '../kit/files/password-files.ts';
@@ -38,6 +39,8 @@ export interface RunbookContext {
   readonly backups: BackupCatalogue;
   /** Starts empty servers for restore drills. */
   readonly scratch: ScratchTargets;
+  /** Absent in an engine that knows only one connection. */
+  readonly otherConnections?: OtherConnections;
   /** Of this profile. */
   readonly passwords: PasswordFiles;
   /** A secret of the profile: it belongs in no plan, record or text. */
@@ -180,6 +183,7 @@ export interface PlanDraft<Data> {
   readonly next?: Plan['next'];
   /** True if this plan only adds, though others of its runbook could lose data. It is told so; it is guarded as they are. */
   readonly onlyAdds?: boolean;
+  readonly writesElsewhere?: Plan['writesElsewhere'];
   readonly data: Data;
 }
 

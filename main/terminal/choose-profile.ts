@@ -26,6 +26,22 @@ export async function connectProfile(session: AppSession): Promise<ChosenProfile
   return { profile, readOnly };
 }
 
+/** Connects the other connections that a run uses. `--password-file` holds the passwords of the run's own, so it is not sent to these. */
+export async function connectOthers(session: AppSession, ids: readonly string[]): Promise<void> {
+  const { app, printer, signal } = session;
+  for (const profileId of ids) {
+    const { profiles } = await stateOf(session, 'profiles.watch', {});
+    const row = Object.values(profiles).find(({ profile }) => profile.id === profileId);
+    if (row === undefined)
+      throw appError('not_found', 'terminal.no-profile', { wanted: profileId, ids: idsOf(Object.values(profiles)) });
+    const given = row.fromLab ? {} : secretsOf(profileId);
+    const missing = row.missingSecrets.filter((name) => name !== 'backupPassphrase' && name !== 'backupKey');
+    if (missing.some((name) => given[name] === undefined)) printer.note(t('passwordsOf', { name: row.profile.name }));
+    const secrets = await readSecrets(missing, { file: undefined, given, signal });
+    await app.call('profiles.connect', { profileId, secrets }, { signal });
+  }
+}
+
 export async function findProfile(session: AppSession): Promise<ProfileRow> {
   const { profiles } = await stateOf(session, 'profiles.watch', {});
   return chooseProfile(Object.values(profiles), session.options.profile);

@@ -74,3 +74,11 @@ export function offerViews(offers: readonly RunbookOffer[], profileId: string, s
 export function offerLine({ label, command }: OfferView): string {
   return printableText(`${label}: ${command}`);
 }
+
+/** The ids of the other connections that the parameters of a runbook name. */
+export function connectionsNamed(
+  parameters: Readonly<Record<string, string>>,
+  runbook: Pick<RunbookInfo, 'fields'> | undefined,
+): readonly string[] {
+  return (runbook?.fields ?? []).flatMap(({ name, kind }) => (kind === 'connection' && parameters[name]) || []);
+}

@@ -83,10 +83,9 @@ export const schedulesContract = {
   /** Begins it now. Only runbooks that change no server: others show their plan first. Resolves when it has begun. */
   'schedules.runNow': call<ScheduleOutcome>()('write', OnSchedule),
   /** What `runDue` would run now, by profile: whoever runs it connects these first. */
-  'schedules.due': call<readonly { readonly id: string; readonly profileId: string }[]>()(
-    'read',
-    z.strictObject({ profileId: z.string().max(100).nullable() }),
-  ),
+  'schedules.due': call<
+    readonly { readonly id: string; readonly profileId: string; readonly otherProfileIds: readonly string[] }[]
+  >()('read', z.strictObject({ profileId: z.string().max(100).nullable() })),
   /** Runs what is due now, and resolves when all of it has ended. */
   'schedules.runDue': call<readonly ScheduleOutcome[]>()(
     'write',

@@ -123,6 +123,8 @@ export interface DrillVerdict {
   };
   /** Collections and key families that were not as in the set. */
   readonly differences: number;
+  /** The name of the connection whose servers were used. Such a drill neither restores nor compares users and roles. */
+  readonly into?: string | undefined;
 }
 
 /** A collection of a set, as somebody chooses it. */

@@ -28,6 +28,7 @@ export interface ParameterField {
     | 'backup-store' // store id
     | 'backup-stores' // store ids parted by commas
     | 'app-instance' // name of an application server
+    | 'connection' // id of another saved connection
     | 'choice'
     | 'boolean'
     | 'number'
@@ -151,6 +152,8 @@ export interface Plan {
   readonly parameters: Readonly<Record<string, string>>;
   readonly title: Text;
   readonly effect: RunbookInfo['effect'];
+  /** It writes to the servers of another connection. `effect`, and all that is guarded by it, is about its own. */
+  readonly writesElsewhere?: true;
   /** What must be typed on a production profile, and passed as --confirm: the profile's name. */
   readonly target: string;
   /** The Redis database that the plan acts on; `all` where it acts on whole servers. Absent: it is not about Redis. */

@@ -44,6 +44,7 @@ const Verification = z.object({
         keys: z.number(),
       }),
       differences: z.number(),
+      into: z.string().optional(),
     })
     .nullable()
     .default(null),

@@ -37,7 +37,7 @@ const t = terminalWords(en, ar);
 const VERIFIED = { ...fields('atMs', 'ok', 'by'), faults: [fields('file', 'reason')] } as const;
 const PROVEN = fields('atMs', 'by', 'tookMs');
 const DRILL = {
-  ...fields('startedMs', 'endedMs', 'ok', 'by', 'runId', 'restoredMs', 'differences'),
+  ...fields('startedMs', 'endedMs', 'ok', 'by', 'runId', 'restoredMs', 'differences', 'into'),
   compared: fields('collections', 'documents', 'indexes', 'accounts', 'families', 'keys'),
 };
 

@@ -1,5 +1,6 @@
 // A restore drill that failed opens an incident, or adds a note to the one that is open for it, and is told on every channel that is set
-// up. A drill that was cancelled or could not begin says nothing about the backups, so it raises no alarm.
+// up. A drill that was cancelled or could not begin says nothing about the backups, so it raises no alarm. On servers that the
+// user named, only a damaged backup opens an incident: any other failure may be theirs.
 
 import type { RunSummary } from '../../../shared/model/run.ts';
 import { text, type Language } from '../../../shared/text.ts';
@@ -20,12 +21,14 @@ export function watchDrills(incidents: Incidents, engine: Engine): void {
       if (run.runbookId !== DRILL || run.status !== 'failed' || run.dryRun || told.has(run.id)) continue;
       if (!runbooks.isOwn(run.id)) continue; // of several consoles that see the run, the one that runs it speaks
       told.add(run.id);
+      // A schedule has a rule of its own for who is told.
+      if (run.scheduleId === null) notify(run, engine);
+      const usesNamedServers = Boolean(runbooks.run(run.id).get().state.plan.parameters['into']);
+      if (usesNamedServers && run.error?.code !== 'damaged') continue;
       const job = declare(run, incidents, engine.language())
         .catch(report)
         .finally(() => telling.delete(job));
       telling.add(job);
-      // A schedule has a rule of its own for who is told.
-      if (run.scheduleId === null) notify(run, engine);
     }
   };
   lifetime.add(async () => void (await Promise.all(telling)));

@@ -4,10 +4,10 @@
 import type { Command } from 'commander';
 import type { ProfileRow } from '../../../shared/contract/fleet.ts';
 import type { Plan, RunbookInfo } from '../../../shared/model/run.ts';
-import { connectProfile, findProfile, type ChosenProfile } from '../../terminal/choose-profile.ts';
+import { connectOthers, connectProfile, findProfile, type ChosenProfile } from '../../terminal/choose-profile.ts';
 import { requireAll } from '../../terminal/confirm-target.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
-import { missingParameters, parseParameters } from '../../terminal/parameters.ts';
+import { connectionsNamed, missingParameters, parseParameters } from '../../terminal/parameters.ts';
 import { addCommonOptions, runWithApp, type AppSession, type CommonOptions } from '../../terminal/session.ts';
 import { runbookNamed } from '../runs/known-run.ts';
 import { planJson, planLines, planView, type PlanView } from './plan-view.ts';
@@ -57,6 +57,7 @@ export async function makePlan(
   const missing = [...missingParameters(parameters, runbook), ...alsoMissing(await findProfile(session), runbook)];
   requireAll(runbookId, missing);
   const chosen = await connectProfile(session);
+  await connectOthers(session, connectionsNamed(parameters, runbook));
   const plan = await app.call(
     'runbooks.plan',
     { profileId: chosen.profile.id, runbookId, parameters, from },

@@ -4,11 +4,12 @@
 import type { Command } from 'commander';
 import { AppError } from '../../../shared/errors.ts';
 import type { RunbookInfo, RunWay, RunWays } from '../../../shared/model/run.ts';
-import { connectProfile } from '../../terminal/choose-profile.ts';
+import { connectOthers, connectProfile } from '../../terminal/choose-profile.ts';
 import { confirmTarget } from '../../terminal/confirm-target.ts';
 import { exitCodeOfRun, type ExitCode } from '../../terminal/exit-codes.ts';
 import type { GivenAnswer } from './follow-run.ts';
 import { runbookOf, runStateOf, summaryOf, textsOf } from './known-run.ts';
+import { connectionsNamed } from '../../terminal/parameters.ts';
 import { printableText } from '../../terminal/printable.ts';
 import { style } from '../../terminal/printer.ts';
 import { addJsonLines, printEnd, printRun, withJson, type LinesOption } from './print-run.ts';
@@ -124,6 +125,8 @@ async function connectRun(
   let reason: string | undefined;
   try {
     const chosen = await connectProfile({ ...session, options: { ...session.options, profile: profileId } });
+    if (options)
+      await connectOthers(session, connectionsNamed((await runStateOf(session, runId)).plan.parameters, runbook));
     if (options) ({ reason } = await confirmTarget(session, chosen, effectOf(runbook), { ...options, yes: true })); // a yes was said at its start
   } catch (error) {
     const isGone = error instanceof AppError && (error.code === 'not_found' || error.code === 'unreachable');

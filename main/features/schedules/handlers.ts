@@ -3,6 +3,7 @@
 import type { schedulesContract } from '../../../shared/contract/schedules.ts';
 import { audited } from '../../audit/audited.ts';
 import type { Handlers } from '../../kit/handlers.ts';
+import { connectionsNamed } from '../../terminal/parameters.ts';
 import type { Engine } from '../feature.ts';
 import { startSchedules } from './start-schedules.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -35,7 +36,11 @@ export async function schedulesHandlers(engine: Engine): Promise<Handlers<typeof
       ),
     'schedules.runNow': ({ id }) => schedules.runNow(id),
     'schedules.due': async ({ profileId }) =>
-      (await scheduler.due(profileId)).map((schedule) => ({ id: schedule.id, profileId: schedule.profileId })),
+      (await scheduler.due(profileId)).map((schedule) => ({
+        id: schedule.id,
+        profileId: schedule.profileId,
+        otherProfileIds: connectionsNamed(schedule.parameters, engine.library.find(schedule.runbookId)),
+      })),
     'schedules.runDue': async ({ onProfile }) => {
       const outcomes = await scheduler.runDue(onProfile);
       await engine.notifier.idle();

@@ -25,7 +25,7 @@ async function runDue(session: AppSession, passwords: TimerPasswords): Promise<E
   const rows: ProfileRow[] = Object.values((await stateOf(session, 'profiles.watch', {})).profiles);
   const only = options.profile === undefined ? null : chooseProfile(rows, options.profile).profile.id;
   const due = await app.call('schedules.due', { profileId: only });
-  const wanted = new Set(due.map(({ profileId }) => profileId));
+  const wanted = new Set(due.flatMap(({ profileId, otherProfileIds }) => [profileId, ...otherProfileIds]));
   await connectUnattended(
     session,
     passwords,

@@ -31,7 +31,7 @@ export function PlanExactly({ plan, texts }: PlanExactlyProps) {
       ) : (
         <ChangeTable caption={t('plan.title')} changes={plan.changes} texts={texts} />
       )}
-      <Commands commands={commandsOf(plan)} onlyReads={plan.effect === 'read'} />
+      <Commands commands={commandsOf(plan)} onlyReads={plan.effect === 'read' && !plan.writesElsewhere} />
     </Panel>
   );
 }

@@ -37,7 +37,10 @@ export function ConfirmPanel({ desk, profile, texts, isGuided, onAllowChanges, r
     if (starter.error) refusal.current?.scrollIntoView({ block: 'center' });
   }, [starter.error]);
   return (
-    <Panel title={t('confirm.title')} aside={plan && <EffectWord effect={plan.effect} byHand={isGuided} />}>
+    <Panel
+      title={t('confirm.title')}
+      aside={plan && <EffectWord effect={plan.writesElsewhere ? 'write' : plan.effect} byHand={isGuided} />}
+    >
       <div className="stack gap-12">
         <TextField
           label={t('confirm.reason')}
@@ -172,7 +175,7 @@ function useExplanation({ plan, live, obstacle, starter }: PlanDesk, profile: Pr
       return t('confirm.confirmation');
     case null:
       if (starter.error) return t('confirm.refused');
-      if (plan?.effect !== 'read') return t('confirm.readyWrite');
+      if (plan?.effect !== 'read' || plan.writesElsewhere) return t('confirm.readyWrite');
       return t(isGuided ? 'confirm.readyGuided' : 'confirm.ready');
   }
 }

@@ -60,3 +60,8 @@ export async function versionOf(client: MongoClient): Promise<string> {
     return (versionArray as number[]).slice(0, 2).join('.');
   }
 }
+
+/** A server reads what servers up to its own `major.minor` wrote. A dump may not tell its version. */
+export function canRead(here: string, inSet: string): boolean {
+  return !/^\d/.test(inSet) || !isOlder(here, inSet.split('.', 2).join('.'));
+}

@@ -3,6 +3,7 @@
 
 import { createHash } from 'node:crypto';
 import type { Clock } from '../../../../shared/clock.ts';
+import { appError } from '../../../kit/app-error.ts';
 import type { RedisAccess, RedisBufferReply } from '../../../redis/redis-access.ts';
 import { ContentHash } from '../../mongo/bson/content-hash.ts';
 import type { RedisInSet } from '../../set/manifest.ts';
@@ -15,6 +16,7 @@ import { expiryQuestion } from './compare-keys.ts';
 import { digestOfDump, digestOfLargeValue, readLargeDigest } from './dump-digest.ts';
 import { readRdbFile } from './each-key.ts';
 import { askIn, familyOf, isOver, largestFirst, nameOfKey } from './keys.ts';
+import { primariesOf } from './target.ts';
 
 export interface FamilyContent {
   readonly family: string;
@@ -27,7 +29,7 @@ export interface FamilyContent {
 }
 
 export interface CompareFamiliesOptions {
-  /** A standalone server. */
+  /** Not a cluster: all keys are asked of one primary. */
   readonly redis: RedisAccess;
   readonly set: OpenSet;
   readonly inSet: RedisInSet;
@@ -59,7 +61,9 @@ interface Found {
 /** Ignores keys that have expired. */
 export async function compareFamilies(options: CompareFamiliesOptions): Promise<readonly FamilyContent[]> {
   const { redis, set, inSet, clock, signal, onKeys } = options;
-  const [nodeId] = Object.keys((await redis.read()).nodes) as [string];
+  const [primary] = await primariesOf(redis);
+  if (primary === undefined) throw appError('unreachable', 'drill.into-no-primary');
+  const nodeId = primary.id;
   const question = await expiryQuestion(redis, clock);
   const families = new Map<string, Family>();
   let batch: Expected[] = [];

@@ -1,18 +1,36 @@
-// Proves a set by doing what it is there for: restores it into empty servers the console starts itself, compares all of it with
-// what the set says, and notes the verdict beside the set. Touches no server of the profile.
+// Proves a set by doing what it is there for: restores it into empty servers, compares all of it with what the set says, and notes
+// the verdict beside the set. The console starts those servers itself, unless the user names some. Changes no server of the profile.
 
 import { z } from 'zod';
 import { AppError } from '../../../../shared/errors.ts';
 import type { DrillVerdict } from '../../../../shared/model/backup.ts';
 import { restorableFacts } from '../../../../shared/model/restorable.ts';
 import { joinedWords, text, type Wording } from '../../../../shared/text.ts';
-import { isOlder } from '../../../backup/mongo/collections/needed-version.ts';
+import { canRead } from '../../../backup/mongo/collections/needed-version.ts';
 import { settingOf } from '../../../lab/programs/programs.ts';
 import type { Manifest } from '../../../backup/set/manifest.ts';
-import { defineRunbook, type ActStep, type CheckStep, type Step, type StepContext } from '../../../runbook/runbook.ts';
+import {
+  defineRunbook,
+  type ActStep,
+  type CheckStep,
+  type RunbookContext,
+  type Step,
+  type StepContext,
+} from '../../../runbook/runbook.ts';
 import { checkStep, field, journalledAct, wordsIn } from '../../parts.ts';
 import { chosenCopy, openPaced, setCheck, STORE_FIELD } from '../stored-set.ts';
-import { compareWithSet, insideScratch, isInPart, restoreInside, type Comparison } from './scratch.ts';
+import { isNamed, type DrillData, type NamedDrill } from './data.ts';
+import { readNamed, requireUsable } from './named-checks.ts';
+import { openNamed, removeLeftovers } from './named-servers.ts';
+import {
+  compareWithSet,
+  insideScratch,
+  isInPart,
+  requireRestorable,
+  restoreInside,
+  type Comparison,
+  type DrillServers,
+} from './scratch.ts';
 import { appError, errorAdvice, errorPart, errorWording } from '../../../kit/app-error.ts';
 
 /** mongod's journal and catalogue, before anything is in it. */
@@ -28,8 +46,16 @@ export const backupDrill = defineRunbook({
   area: 'backup',
   effect: 'read',
   texts: wordsIn(import.meta.dirname, '../restore', '../../mongo'),
-  fields: [{ ...field('set', 'backup-set'), help: text('drill.field.set.help'), required: true }, STORE_FIELD],
-  parameters: z.strictObject({ set: z.string().min(1), store: z.string().optional() }),
+  fields: [
+    { ...field('set', 'backup-set'), help: text('drill.field.set.help'), required: true },
+    STORE_FIELD,
+    field('into', 'connection'),
+  ],
+  parameters: z.strictObject({
+    set: z.string().min(1),
+    store: z.string().optional(),
+    into: z.string().min(1).max(100).optional(),
+  }),
   async plan(context, asked) {
     const { set, store, fetchFrom } = await chosenCopy(context, asked);
     const manifest = await context.backups.manifestOf(set, store.id);
@@ -41,11 +67,23 @@ export const backupDrill = defineRunbook({
       mongo: mongo && { version: mongo.version },
       redis: redis && { version: redis.version },
       needs: needsOf(manifest),
+      ...(asked.into !== undefined && { into: await connectionNamed(context, asked.into) }),
     };
     const counts = {
       documents: mongo?.collections.reduce((sum, { documents }) => sum + documents, 0) ?? 0,
       keys: redis?.shards.reduce((sum, { keys }) => sum + keys, 0) ?? 0,
     };
+    if (isNamed(data)) {
+      const { name } = data.into;
+      return {
+        title: text('drill.into.plan', { set, name }),
+        changes: [{ where: name, now: text('drill.into.now'), after: text('drill.into.after', counts) }],
+        warnings: [text('drill.into.exposed', { name }), ...(mongo ? [text('drill.into.noAccounts')] : [])],
+        wayBack: text('drill.into.wayBack', { name }),
+        writesElsewhere: true,
+        data,
+      };
+    }
     return {
       title: text('drill.plan', { set }),
       changes: [{ where: '127.0.0.1', now: text('drill.change.now'), after: text('drill.change.after', counts) }],
@@ -56,8 +94,17 @@ export const backupDrill = defineRunbook({
   },
   // Nothing of the profile's servers: a drill may go on beside anything.
   holds: () => [],
-  steps: (data: DrillData): readonly Step[] => [setCheck(data), programsCheck(data), roomCheck(data), drill(data)],
+  steps: (data: DrillData): readonly Step[] =>
+    isNamed(data)
+      ? [setCheck(data), namedCheck(data), drill(data), confirmRemoved(data)]
+      : [setCheck(data), programsCheck(data), roomCheck(data), drill(data)],
 });
+
+async function connectionNamed({ otherConnections, signal }: RunbookContext, id: string): Promise<NamedDrill['into']> {
+  if (otherConnections === undefined) throw appError('not_found', 'fleet.no-profile', { profileId: id });
+  const { profile } = await otherConnections.read(id, signal);
+  return { id, name: profile.name };
+}
 
 function needsOf({ mongo, redis, files }: Manifest): DrillData['needs'] {
   const plainBytes = (path: string): number => {
@@ -70,18 +117,6 @@ function needsOf({ mongo, redis, files }: Manifest): DrillData['needs'] {
     diskBytes: mongo === null ? 0 : Math.ceil(documents * DISK_PER_BYTE) + EMPTY_MONGO_BYTES,
     memoryBytes: Math.ceil(keys * MEMORY_PER_BYTE) + (mongo === null ? 0 : MONGO_MEMORY_BYTES),
   };
-}
-
-interface DrillData {
-  readonly set: string;
-  /** Whose copy is proven. */
-  readonly store: string;
-  /** Null: it lies on this machine. */
-  readonly fetchFrom: string | null;
-  readonly mongo: { readonly version: string } | null;
-  readonly redis: { readonly version: string } | null;
-  /** What the set unpacked takes in the scratch servers. */
-  readonly needs: { readonly diskBytes: number; readonly memoryBytes: number };
 }
 
 const check = (id: string, read: CheckStep['read']): CheckStep =>
@@ -111,11 +146,6 @@ const programsCheck = ({ mongo, redis }: DrillData): CheckStep =>
     return { ok: true, text: text('drill.programs.ok', { programs: programs.join(', ') }) };
   });
 
-/** A server reads what servers up to its own `major.minor` wrote. A dump may not tell its version. */
-function canRead(here: string, inSet: string): boolean {
-  return !/^\d/.test(inSet) || !isOlder(here, inSet.split('.', 2).join('.'));
-}
-
 const roomCheck = ({ needs }: DrillData): CheckStep =>
   check('room', async ({ scratch }) => {
     const { diskBytes, memoryBytes } = await scratch.room();
@@ -123,6 +153,23 @@ const roomCheck = ({ needs }: DrillData): CheckStep =>
     if (diskBytes < needs.diskBytes) return { ok: false, text: text('drill.room.disk', values) };
     if (memoryBytes < needs.memoryBytes) return { ok: false, text: text('drill.room.memory', values) };
     return { ok: true, text: text('drill.room.ok', values) };
+  });
+
+const namedCheck = (data: NamedDrill): CheckStep =>
+  check('into', async (context) => {
+    const named = await readNamed(context, data);
+    await requireUsable(context, named, data);
+    await requireRestorable({ ...context, ...named }, data);
+    return { ok: true, text: text('drill.into.ok', { name: data.into.name }) };
+  });
+
+/** The drill removes its data as it ends. If that failed, this fails the run, after the verdict has been stored. */
+const confirmRemoved = (data: NamedDrill): ActStep =>
+  journalledAct('removed', {
+    id: 'remove',
+    title: text('drill.into.remove', { name: data.into.name }),
+    cancellable: false,
+    act: (context) => removeLeftovers(context, data).then(() => undefined),
   });
 
 const DIFFERENCES_IN_WORDS = 3;
@@ -136,7 +183,7 @@ const FAULTS_OF_THE_SET: ReadonlySet<string> = new Set(['damaged', 'conflict', '
 const drill = (data: DrillData): ActStep =>
   journalledAct('drilled', {
     id: 'drill',
-    title: text('drill.act'),
+    title: isNamed(data) ? text('drill.into.act', { name: data.into.name }) : text('drill.act'),
     commands: [
       ...(data.mongo === null
         ? []
@@ -144,7 +191,11 @@ const drill = (data: DrillData): ActStep =>
       ...(data.redis === null ? [] : [{ where: 'redis-server', command: 'RESTORE <key> <ms> <payload> ABSTTL' }]),
     ],
     cancellable: true,
-    cleanUp: (context) => forget(context, data),
+    ...(isNamed(data) && { cleanUpTitle: text('drill.into.remove', { name: data.into.name }) }),
+    async cleanUp(context) {
+      if (isNamed(data)) await removeLeftovers(context, data);
+      await forget(context, data);
+    },
     async act(context) {
       const startedMs = context.clock.now();
       const store = await context.backups.find(data.store);
@@ -160,6 +211,7 @@ const drill = (data: DrillData): ActStep =>
         restoredMs,
         compared,
         differences: differences.length,
+        ...(data.into && { into: data.into.name }),
       };
       const count = { label: text('drill.measure.differences'), value: differences.length, unit: 'count' } as const;
       context.measure('restore', { label: text('drill.measure.restore'), value: restoredMs, unit: 'ms' });
@@ -171,7 +223,8 @@ const drill = (data: DrillData): ActStep =>
         throw notRestorable(data.set, differences);
       }
       await written;
-      return text('drill.done', { ...compared, took: restoredMs });
+      const figures = { ...compared, took: restoredMs };
+      return data.into ? text('drill.into.done', { ...figures, name: data.into.name }) : text('drill.done', figures);
     },
   });
 
@@ -184,34 +237,57 @@ interface Drilled extends Comparison {
 async function restoreAndCompare(context: StepContext, data: DrillData, startedMs: number): Promise<Drilled> {
   const stop = new AbortController();
   const signal = AbortSignal.any([context.signal, stop.signal]);
+  const named = isNamed(data) ? await openNamed(context, data, stop) : null;
+  const servers = named ?? (await startScratch(context, data, stop));
+  const inside = insideScratch(context, servers, signal);
+  const took = (): number => context.clock.now() - startedMs;
+  const attempt = async (): Promise<Drilled> => {
+    // Users and roles could replace the login of the drill itself.
+    const options = { set: data.set, store: data.store, accounts: named === null };
+    await restoreInside(inside, options);
+    return {
+      restoredMs: took(),
+      isWhole: !isInPart(inside) && !(await lacksAnything(context, data)),
+      ...(await compareWithSet(inside, await openPaced(inside, { ...data, bytesPerSecond: null }), options)),
+    };
+  };
+  try {
+    const drilled = await attempt().catch((error: unknown): Drilled => {
+      if (signal.aborted) throw signal.reason;
+      // Servers with settings and clients of their own can also cause a conflict, or lack a feature.
+      if (!(error instanceof AppError) || !(named ? error.code === 'damaged' : FAULTS_OF_THE_SET.has(error.code)))
+        throw error;
+      return { restoredMs: took(), isWhole: false, compared: NOTHING_COMPARED, differences: [errorWording(error)] };
+    });
+    const [first] = drilled.differences;
+    if (named && first && (isInPart(inside) || !(await named.wereStable())))
+      throw appError('conflict', 'drill.into-inconclusive', { name: named.profile.name, first }, { retryable: false });
+    return drilled;
+  } finally {
+    await servers.close();
+    await forget(context, data);
+  }
+}
+
+/** `stop` is aborted with the reason if the disk runs short. */
+async function startScratch(context: StepContext, data: DrillData, stop: AbortController): Promise<DrillServers> {
   context.note(text('drill.starting'));
   const scratch = await context.scratch.open({
     redis: data.redis !== null,
     mongo: data.mongo !== null,
-    signal,
+    signal: context.signal,
     onWaiting: () => context.note(text('drill.waiting')),
   });
   const watching = watchRoom(context, stop);
-  const took = (): number => context.clock.now() - startedMs;
-  try {
-    const inside = insideScratch(context, scratch, signal);
-    await restoreInside(inside, data);
-    const restoredMs = took();
-    return {
-      restoredMs,
-      isWhole: !isInPart(inside) && !(await lacksAnything(context, data)),
-      ...(await compareWithSet(inside, await openPaced(inside, { ...data, bytesPerSecond: null }))),
-    };
-  } catch (error) {
-    if (signal.aborted) throw signal.reason;
-    if (!(error instanceof AppError) || !FAULTS_OF_THE_SET.has(error.code)) throw error;
-    return { restoredMs: took(), isWhole: false, compared: NOTHING_COMPARED, differences: [errorWording(error)] };
-  } finally {
-    stop.abort();
-    await watching;
-    await scratch.close();
-    await forget(context, data);
-  }
+  return {
+    ...scratch,
+    profile: context.profile,
+    async close() {
+      stop.abort();
+      await watching;
+      await scratch.close();
+    },
+  };
 }
 
 /** A set that lacks something from the start is restored as it is, and proves nothing of the rest. */

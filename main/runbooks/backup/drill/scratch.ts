@@ -1,8 +1,8 @@
-// The restore inside a drill: the steps of backup.restore itself, on the scratch servers, and the comparison of everything with the
-// set. What the steps record stays in memory, for the servers are gone when the console is.
+// The restore inside a drill: the steps of backup.restore itself, on the drill's servers, and the comparison of everything with the
+// set. What the steps record stays in memory, because an interrupted drill begins again.
 
 import type { DrillVerdict } from '../../../../shared/model/backup.ts';
-import { text, type Wording } from '../../../../shared/text.ts';
+import { inBoth, say, text, type Wording } from '../../../../shared/text.ts';
 import { accountCollections, isAccounts } from '../../../backup/mongo/collections/names.ts';
 import { shortIdOf, besidePlace } from '../../../backup/mongo/in-place/restore-names.ts';
 import { compareAccounts, compareDatabases } from '../../../backup/mongo/restore/compare-databases.ts';
@@ -10,7 +10,7 @@ import { compareFamilies } from '../../../backup/redis/restore/compare-families.
 import type { Manifest } from '../../../backup/set/manifest.ts';
 import type { OpenSet } from '../../../backup/set/open-set.ts';
 import { createPace } from '../../../backup/workers/pace.ts';
-import type { Step, StepContext } from '../../../runbook/runbook.ts';
+import type { RunbookContext, Step, StepContext } from '../../../runbook/runbook.ts';
 import type { ScratchTarget } from '../../../scratch/scratch-targets.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
 import type { RestoreData } from '../restore/choice.ts';
@@ -33,12 +33,26 @@ export function isInPart(inside: StepContext): boolean {
 
 const PARAMETERS = { what: 'all', mode: 'beside', redisConflict: 'replace' } as const;
 
+/** Scratch servers, or those that the user has named. */
+export interface DrillServers extends ScratchTarget, Pick<RunbookContext, 'profile'> {}
+
+interface DrilledCopy {
+  readonly set: string;
+  readonly store: string;
+}
+
+interface AccountsOption {
+  /** Whether users and roles are restored and compared. */
+  readonly accounts: boolean;
+}
+
 /** What a step may reach inside a drill: the scratch servers instead of the profile's. */
-export function insideScratch(context: StepContext, scratch: ScratchTarget, signal: AbortSignal): StepContext {
+export function insideScratch(context: StepContext, scratch: DrillServers, signal: AbortSignal): StepContext {
   const records = new Map<string, unknown>();
   return {
     ...context,
     signal,
+    profile: scratch.profile,
     redis: scratch.redis,
     mongo: scratch.mongo,
     record: async (name, data) => void records.set(name, data),
@@ -52,19 +66,32 @@ export function insideScratch(context: StepContext, scratch: ScratchTarget, sign
 }
 
 /** Resolves when everything is there to be compared. Throws what backup.restore throws. */
-export async function restoreInside(
-  context: StepContext,
-  { set, store }: { readonly set: string; readonly store: string },
-): Promise<void> {
-  const manifest = await context.backups.manifestOf(set, store);
-  const restore = context.runbook('backup.restore');
-  const { data } = await restore.plan(context, restore.parameters.parse({ set, store, ...PARAMETERS }));
-  for (const step of restore.steps(withAccounts(data as RestoreData, manifest))) {
+export async function restoreInside(context: StepContext, options: DrilledCopy & AccountsOption): Promise<void> {
+  for (const step of await restoreSteps(context, options)) {
     if (NOT_IN_A_DRILL.has(step.id) || (step.when && !(await step.when(context)))) continue;
     context.signal.throwIfAborted();
     context.note(step.title);
     await perform(context, step);
   }
+}
+
+/** Reads the checks of the restore, so that a plan shows missing privileges or memory. Throws `blocked`. */
+export async function requireRestorable(context: RunbookContext, { set, store }: DrilledCopy): Promise<void> {
+  for (const step of await restoreSteps(context, { set, store, accounts: false })) {
+    if (step.kind !== 'check') continue;
+    const reading = await step.read(context);
+    if (reading.ok) continue;
+    const { texts } = context.runbook('backup.restore');
+    const reason = inBoth((language) => say(texts[language] ?? texts.en, reading.text, language));
+    throw appError('blocked', 'drill.into-refuses', { name: context.profile.name, reason });
+  }
+}
+
+async function restoreSteps(context: RunbookContext, { set, store, accounts }: DrilledCopy & AccountsOption) {
+  const restore = context.runbook('backup.restore');
+  const { data } = await restore.plan(context, restore.parameters.parse({ set, store, ...PARAMETERS }));
+  if (!accounts) return restore.steps(data);
+  return restore.steps(withAccounts(data as RestoreData, await context.backups.manifestOf(set, store)));
 }
 
 async function perform(context: StepContext, step: Step): Promise<void> {
@@ -91,8 +118,12 @@ export interface Comparison {
 }
 
 /** `context`: inside the scratch servers, where backup.restore has put the set beside. */
-export async function compareWithSet(context: StepContext, set: OpenSet): Promise<Comparison> {
-  const mongo = await compareMongo(context, set);
+export async function compareWithSet(
+  context: StepContext,
+  set: OpenSet,
+  { accounts }: AccountsOption,
+): Promise<Comparison> {
+  const mongo = await compareMongo(context, set, accounts);
   const redis = await compareRedis(context, set);
   return {
     compared: { ...mongo.compared, ...redis.compared },
@@ -100,8 +131,8 @@ export async function compareWithSet(context: StepContext, set: OpenSet): Promis
   };
 }
 
-async function compareMongo(context: StepContext, set: OpenSet) {
-  const all = set.manifest.mongo?.collections ?? [];
+async function compareMongo(context: StepContext, set: OpenSet, accounts: boolean) {
+  const all = (set.manifest.mongo?.collections ?? []).filter((each) => accounts || !isAccounts(each));
   const collections = all.filter((each) => !isAccounts(each));
   const sum = (figure: 'documents' | 'indexes' | 'sizeBytes'): number =>
     collections.reduce((total, each) => total + each[figure], 0);

@@ -37,7 +37,7 @@ export async function removeSide(context: StepContext, data: RestoreData): Promi
 }
 
 /** The role `restore` may drop collections and no database; one without collections is none. */
-async function dropSide(client: MongoClient, database: string): Promise<void> {
+export async function dropSide(client: MongoClient, database: string): Promise<void> {
   const db = client.db(database);
   const names = [...(await readNames(client, database)).keys()];
   if (names.length === 0) return;

@@ -56,6 +56,7 @@ export function SetChecks({ set: { verified, proven, drill } }: { readonly set: 
               {drill.ok
                 ? t('set.drilled', { ...drill.compared, took: drill.restoredMs, by: drill.by })
                 : t('set.drillFailed', { count: drill.differences, by: drill.by })}{' '}
+              {drill.into !== undefined && `${t('set.drilledInto', { name: drill.into })} `}
               <a href={href('runs', drill.runId)}>{t('set.drillRun')}</a>{' '}
               <span className={styles.age}>
                 <Age atMs={drill.endedMs} />

@@ -11,6 +11,7 @@ import { Skeleton } from '../../../components/States.tsx';
 import { Age } from '../../../components/Age.tsx';
 import { useShownProfileId } from '../../../stores/profile-store.ts';
 import { useRestoresLeft } from '../../../stores/use-asked-again.ts';
+import { useStream } from '../../../stores/use-stream.ts';
 import { CollectionsField } from './CollectionsField.tsx';
 import type { Parameters } from './form.ts';
 import {
@@ -45,6 +46,30 @@ function AppField({ value, ...field }: Omit<ComponentProps<typeof SelectField>, 
   return <SelectField {...field} value={value || null} choices={names.map((name) => ({ value: name, label: name }))} />;
 }
 
+/** A select has no empty value, and no connection has this id. */
+const NO_CONNECTION = '-';
+
+function ConnectionField({ value, onChange, ...field }: Omit<TargetFieldProps<never>, 'offered'>) {
+  const t = useWords(en);
+  const shownId = useShownProfileId();
+  const rows = useStream('profiles.watch', {}, ({ data }) => data?.profiles) ?? {};
+  const others = Object.values(rows).filter(({ profile }) => profile.id !== shownId);
+  const choices = others.map(({ profile }) => ({ value: profile.id, label: profile.name }));
+  const isUnlisted = value !== '' && !choices.some((choice) => choice.value === value);
+  return (
+    <SelectField
+      {...field}
+      value={value || NO_CONNECTION}
+      onChange={(id) => onChange(id === NO_CONNECTION ? '' : id)}
+      choices={[
+        { value: NO_CONNECTION, label: t('form.noConnection') },
+        ...choices,
+        ...(isUnlisted ? [{ value, label: value }] : []),
+      ]}
+    />
+  );
+}
+
 export function FieldControl({ field, value, onChange, offers, values, texts }: FieldControlProps) {
   const label = sayText(field.label, texts);
   const help = field.help === undefined ? undefined : sayText(field.help, texts);
@@ -71,6 +96,8 @@ export function FieldControl({ field, value, onChange, offers, values, texts }: 
       return <RestoredField {...common} />;
     case 'app-instance':
       return <AppField {...common} />;
+    case 'connection':
+      return <ConnectionField {...common} />;
     case 'backup-set':
       return <SetField {...common} offered={offers.sets} />;
     case 'backup-unfinished':

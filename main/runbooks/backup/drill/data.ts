@@ -1,0 +1,21 @@
+// What the plan of a drill keeps in the journal.
+
+export interface DrillData {
+  readonly set: string;
+  /** Whose copy is proven. */
+  readonly store: string;
+  /** Null: it lies on this machine. */
+  readonly fetchFrom: string | null;
+  readonly mongo: { readonly version: string } | null;
+  readonly redis: { readonly version: string } | null;
+  /** What the set unpacked takes in the scratch servers. */
+  readonly needs: { readonly diskBytes: number; readonly memoryBytes: number };
+  /** The saved connection whose servers take the place of the scratch servers. */
+  readonly into?: { readonly id: string; readonly name: string };
+}
+
+export type NamedDrill = DrillData & Required<Pick<DrillData, 'into'>>;
+
+export function isNamed(data: DrillData): data is NamedDrill {
+  return data.into !== undefined;
+}

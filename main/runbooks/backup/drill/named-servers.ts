@@ -1,0 +1,159 @@
+// The servers that a user names for a drill: holds their leases, and removes exactly what the drill has put there. The journal says
+// that something may be there before the first write, so that another process can remove it after a crash.
+
+import type { MongoClient } from 'mongodb';
+import type { AppError } from '../../../../shared/errors.ts';
+import { shortIdOf } from '../../../backup/mongo/in-place/restore-names.ts';
+import { forgetRestored } from '../../../backup/mongo/in-place/restored-record.ts';
+import { librariesOf } from '../../../backup/redis/restore/functions.ts';
+import { removeKeys } from '../../../backup/redis/restore/remove-keys.ts';
+import { primariesOf } from '../../../backup/redis/restore/target.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { idOfSideDatabase } from '../../../mongo/own-names.ts';
+import { parseInfo } from '../../../redis/reading/parse-info.ts';
+import type { RedisAccess } from '../../../redis/redis-access.ts';
+import type { StepContext } from '../../../runbook/runbook.ts';
+import { NEVER_ABORTED } from '../../../runbook/step-context.ts';
+import { withMongoErrors } from '../../mongo/primary.ts';
+import { dropSide } from '../restore/remove-side.ts';
+import { openChosen } from '../stored-set.ts';
+import type { NamedDrill } from './data.ts';
+import {
+  databaseNames,
+  identitiesOf,
+  keyCount,
+  readNamed,
+  requireUsable,
+  usedBy,
+  type Servers,
+} from './named-checks.ts';
+
+/** True in the journal while something of this run may be on the servers. */
+const IN_USE = 'named-servers-in-use';
+/** True in the journal once the marker is all that is left in Redis. */
+const REDIS_REMOVED = 'named-redis-removed';
+
+export interface NamedServers extends Servers {
+  /** False if the servers restarted, failed over, evicted keys or were flushed since they were opened, or do not answer now. */
+  wereStable(): Promise<boolean>;
+  /** Removes the drill's data and gives the leases back. Never throws: `removeLeftovers` tries again, and reports. */
+  close(): Promise<void>;
+}
+
+/** `stop` is aborted with the reason if a lease is lost. */
+export async function openNamed(context: StepContext, data: NamedDrill, stop: AbortController): Promise<NamedServers> {
+  const { servers, release } = await hold(context, data, (error) => stop.abort(error));
+  const close = async (): Promise<void> => {
+    await removeOwn({ ...context, signal: NEVER_ABORTED }, data, servers).catch(() => undefined);
+    await release();
+  };
+  try {
+    await removeOwn(context, data, servers); // A resumed drill begins again.
+    await requireUsable(context, servers, data);
+    const { redis, profile } = servers;
+    // Only a run may send FUNCTION, so the plan could not ask this.
+    if (redis && (await libraryNames(redis)).length > 0)
+      throw appError('blocked', 'drill.into-has-functions', { name: profile.name });
+    await context.record(REDIS_REMOVED, false);
+    await context.record(IN_USE, true);
+    if (redis) await redis.command(await primaryOf(redis), ['SET', markerOf(context), data.set]);
+    const before = await stateOf(context, servers);
+    const wereStable = async () => (await stateOf(context, servers).catch(() => null)) === before;
+    return { ...servers, wereStable, close };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}
+
+/** Safe to repeat. Asks no server if the journal says that nothing is left. */
+export async function removeLeftovers(context: StepContext, data: NamedDrill): Promise<void> {
+  if (context.recorded(IN_USE) !== true) return;
+  const { servers, release } = await hold(context, data, () => undefined); // Without the lease the next write is refused.
+  await removeOwn(context, data, servers).finally(release);
+}
+
+async function hold(context: StepContext, data: NamedDrill, onLost: (error: AppError) => void) {
+  const { operator, runId, signal } = context;
+  await readNamed(context, data);
+  const opened = await context.otherConnections!.hold({
+    profileId: data.into.id,
+    areas: (['mongo', 'redis'] as const).filter((area) => data[area] !== null),
+    runbookId: 'backup.drill',
+    runId,
+    operator,
+    signal,
+    onLost,
+  });
+  return { servers: usedBy(data, opened.context), release: opened.close };
+}
+
+/** Changes with every event by which the servers may have lost what they were given. */
+async function stateOf(context: StepContext, servers: Servers): Promise<string> {
+  const { redis } = servers;
+  const stats = redis && parseInfo(String(await redis.command(await primaryOf(redis), ['INFO', 'stats'])));
+  const isMarked = redis && (await hasMarker(context, redis));
+  return JSON.stringify([await identitiesOf(servers), stats?.get('evicted_keys'), isMarked]);
+}
+
+async function removeOwn(context: StepContext, data: NamedDrill, { mongo, redis, profile }: Servers): Promise<void> {
+  if (context.recorded(IN_USE) !== true) return;
+  // One kind of server that is down must not keep the data on the other.
+  const results = await Promise.allSettled([
+    mongo && withMongoErrors(profile.name, () => removeDatabases(mongo.client(), shortIdOf(context.runId))),
+    redis && removeFromRedis(context, data, redis),
+  ]);
+  for (const result of results) if (result.status === 'rejected') throw result.reason;
+  await context.record(IN_USE, false);
+}
+
+/** A restore beside makes only databases whose names end with the id of its run. */
+async function removeDatabases(client: MongoClient, id: string): Promise<void> {
+  for (const name of await databaseNames(client)) if (idOfSideDatabase(name) === id) await dropSide(client, name);
+  await forgetRestored(client, id);
+}
+
+/**
+ * Keys have no name of the run in them, so they are removed by the names in the set, and only while the marker is there. Without it the
+ * server was flushed or replaced, and keys of those names may be somebody's real restore.
+ */
+async function removeFromRedis(context: StepContext, data: NamedDrill, redis: RedisAccess): Promise<void> {
+  const node = await primaryOf(redis);
+  const [keys, libraries] = [await keyCount(redis), await libraryNames(redis)];
+  if (!(await hasMarker(context, redis))) {
+    if (keys + libraries.length === 0 || context.recorded(REDIS_REMOVED) === true) return;
+    throw appError('conflict', 'drill.into-marker-gone', { name: data.into.name, marker: markerOf(context) });
+  }
+  // A set that cannot be read any more is no obstacle if nothing but the marker was written.
+  if (keys > 1 || libraries.length > 0) {
+    const set = await openChosen(context, data);
+    const inSet = set.manifest.redis!;
+    await removeKeys({ redis, node, set, inSet, clock: context.clock, signal: context.signal });
+    for (const { name } of libraries.length > 0 ? await librariesOf(set, inSet) : [])
+      if (libraries.includes(name)) await redis.command(node, ['FUNCTION', 'DELETE', name]);
+  }
+  await context.record(REDIS_REMOVED, true);
+  await redis.command(node, ['DEL', markerOf(context)]);
+}
+
+const markerOf = ({ runId }: StepContext): string => `marsad:drill:${runId}`;
+
+async function hasMarker(context: StepContext, redis: RedisAccess): Promise<boolean> {
+  return (await redis.command(await primaryOf(redis), ['EXISTS', markerOf(context)])) === 1;
+}
+
+async function primaryOf(redis: RedisAccess): Promise<string> {
+  const [primary] = await primariesOf(redis);
+  if (primary === undefined) throw appError('unreachable', 'drill.into-no-primary');
+  return primary.id;
+}
+
+/** A server that refuses FUNCTION LIST is given no library either, because a restore lists them first. */
+async function libraryNames(redis: RedisAccess): Promise<readonly string[]> {
+  const [reply] = await redis.pipeline(await primaryOf(redis), [['FUNCTION', 'LIST']]);
+  if (!Array.isArray(reply)) return [];
+  return reply.map((fields) => {
+    const words = Array.isArray(fields) ? fields.map(String) : [];
+    return words[words.indexOf('library_name') + 1] ?? '';
+  });
+}
