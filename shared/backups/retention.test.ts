@@ -194,3 +194,15 @@ test('the set before the first of its days stays while slices lead on from it: a
   const broken = chain.filter(({ id }) => id !== '8 to 7');
   assert.deepEqual(goneWith(broken), ['8 days', '12 days'], 'they lead nowhere');
 });
+
+test('a proven import, or a proven backup of the other side, does not displace the last proven backup of a side', () => {
+  const redis = { version: '7.0.0', shards: 1, keys: 1 };
+  const taken = { ...setOf({ daysAgo: 9, proven: true }), redis };
+  const newest = { ...setOf({ daysAgo: 1, verified: true }), redis };
+  const profile = { id: 'orders', redis: {}, mongo: {}, stores: [{ id: 'here', kind: 'local', keep: { count: 1 } }] };
+  for (const other of [{ redis, isAdopted: true }, { mongo: MONGO }]) {
+    const sets = [taken, { ...setOf({ daysAgo: 5, proven: true }), ...other }, newest];
+    const [{ fates }] = retentionOf(profile, sets, [], NOW_MS);
+    assert.deepEqual(fates.find(({ set }) => set.id === taken.id).keptBy, ['proven']);
+  }
+});

@@ -51,9 +51,11 @@ export function retentionOf(
   const own = sets
     .filter((set) => set.profileId === profileId)
     .sort((a, b) => b.startedMs - a.startedMs || (a.id < b.id ? 1 : -1));
-  const proven = own.find((set) => set.copies.some((copy) => copy.proven !== null && isSound(copy)));
+  const sides = SIDES.filter((side) => profile[side] !== undefined);
+  const proofs = own.filter((set) => set.copies.some((copy) => copy.proven !== null && isSound(copy)));
+  const proven = [proofs[0], ...sides.map((side) => proofs.find((set) => set[side] !== null && !set.isAdopted))];
   const holds = holdsOn(own, profileId);
-  const known = { own, proven, holds, slices, nowMs, sides: SIDES.filter((side) => profile[side] !== undefined) };
+  const known = { own, proven, holds, slices, nowMs, sides };
   const keepers = new Map(stores.map(({ id, keep }) => [id, keep ? keepersOf(heldIn(id, own), keep, known) : null]));
   const stays = (storeId: string, setId: string): boolean => keepers.get(storeId)?.get(setId)?.length !== 0;
   return stores.flatMap(({ id, keep }) => {
@@ -141,7 +143,8 @@ function isSound({ verified, drill }: SetCopy): boolean {
 interface Known {
   /** The sets of the profile in all stores. */
   readonly own: readonly BackupSet[];
-  readonly proven: BackupSet | undefined;
+  /** The last proven set, and the last of each side that was taken from the servers. */
+  readonly proven: readonly (BackupSet | undefined)[];
   readonly holds: readonly Hold[];
   readonly slices: readonly Slice[];
   /** The kinds of servers that the profile has now. */
@@ -188,7 +191,10 @@ function keepersOf(held: readonly Held[], rule: Retention, known: Known): Readon
     'verified',
     fromEach((series) => [[...series.filter(isWhole), ...series].find(({ copy }) => copy.verified?.ok)]),
   );
-  keep('proven', withId(proven?.id));
+  keep(
+    'proven',
+    proven.flatMap((set) => withId(set?.id)),
+  );
   if (days !== undefined)
     keep(
       'needed',

@@ -150,6 +150,7 @@ export function markWords(set: BackupSet): readonly Text[] {
   return [
     ...(shrink ? [viewText(isEmpty ? 'mark.empty' : 'mark.shrunk')] : []),
     ...(set.inconsistent ? [viewText('mark.inconsistent')] : []),
+    ...(set.isAdopted ? [viewText('mark.imported')] : []),
   ];
 }
 

@@ -3,12 +3,13 @@
 import type { Command } from 'commander';
 import { openShrinks } from '../../../shared/backups/shrink.ts';
 import { newestFirst, type BackupSet, type BackupsState } from '../../../shared/model/backup.ts';
+import type { Language } from '../../../shared/text.ts';
 import { markSections, NAMED_SET_COLUMNS, setRows } from '../../../shared/views/backups.ts';
 import { appError } from '../../kit/app-error.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import { drawIn, type Draw } from '../../terminal/draw.ts';
 import { addCommonOptions, runWithApp, stateOf, type CommonOptions } from '../../terminal/session.ts';
-import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
+import { speak, spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -20,6 +21,8 @@ export function registerShow(backups: Command): void {
     .addHelpText('after', `\n${t('help.backups.show.more')}`)
     .action((wanted: string, _: CommonOptions, command: Command) =>
       runWithApp(command.optsWithGlobals<CommonOptions>(), async (session) => {
+        const { language } = command.optsWithGlobals<{ language?: Language }>();
+        if (language !== undefined) speak(language);
         const { profile } = await connectProfile(session);
         const isRead = ({ stores }: BackupsState): boolean => Object.keys(stores).length >= profile.stores.length;
         const { sets } = await stateOf(session, 'backups.watch', { profileId: profile.id }, isRead);

@@ -198,7 +198,8 @@ export const compareMongo = (data: RestoreData): ActStep =>
     cancellable: true,
     act: onPrimary(async (context) => {
       const compared = await compareBeside(context, data);
-      return text('compare.done', { ...compared });
+      const isLeftToReplay = compared.collections === 0 && (await restoreWork(context, data)).stored.length > 0;
+      return isLeftToReplay ? text('compare.withReplay') : text('compare.done', { ...compared });
     }),
   });
 

@@ -27,7 +27,8 @@ export async function consistencyWarnings(
     return await withMongoErrors(member.host, async () => {
       const ofShard = (await isShard(client)) ? [text('warning.shard')] : [];
       if (!(await canReadOplog(client))) return [...ofShard, text('warning.noOplog')];
-      return [...ofShard, text((await isWindowShort(client)) ? 'warning.shortOplog' : 'warning.mongo')];
+      if (await isWindowShort(client)) return [...ofShard, text('warning.shortOplog')];
+      return ofShard.length > 0 ? ofShard : [text('warning.mongo')];
     });
   } catch (error) {
     if (error instanceof AppError) return [];
