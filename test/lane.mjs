@@ -1,7 +1,7 @@
 // Runs one test file after the other in this process, as run-files.mjs asks. To load the engine and to make its code fast takes longer than
 // most files do. A file is over when nothing of it is left to wait for, as it would be in a process of its own.
 
-import { run } from 'node:test';
+import { mock, run } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { inspect } from 'node:util';
 
@@ -35,6 +35,7 @@ function resultOf({ name, skip, details: { error, duration_ms: tookMs } }) {
 
 /** The next file finds the process as the first one did. */
 function tidyUp() {
+  mock.reset();
   for (const name of Object.keys(process.env)) if (!(name in environment)) delete process.env[name];
   Object.assign(process.env, environment);
   for (const name of Object.keys(globalThis)) if (!globals.has(name)) delete globalThis[name];
