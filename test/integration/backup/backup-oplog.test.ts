@@ -27,11 +27,11 @@ beforeAll(async () => {
   set = await servers.mongoSet({ members: [{}] });
   client = await set.connect();
   servers.lifetime.add(() => client.close());
-  await write(0, 20);
+  await write(20);
 });
 
-async function write(from: number, count: number): Promise<void> {
-  const documents = Array.from({ length: count }, (_, index) => ({ _id: from + index }) as object);
+async function write(count: number): Promise<void> {
+  const documents = Array.from({ length: count }, () => ({}));
   await client.db('shop').collection('orders').insertMany(documents);
 }
 
@@ -79,7 +79,7 @@ for (const [how, passphrase, rounds] of [
     const own = await bench(passphrase === undefined ? {} : { passphrase });
     await own.take({ what: 'mongo' });
     for (let round = 0; round < rounds; round += 1) {
-      await write(Date.now() + round * 100, 7);
+      await write(7);
       await slice(own);
     }
     const [base] = await own.catalogue.list();
@@ -111,7 +111,7 @@ test('a slice that is gone leaves a gap; slices go on, and what comes after the 
   const own = await bench();
   await own.take({ what: 'mongo' });
   for (let round = 0; round < 3; round += 1) {
-    await write(Date.now() + round * 100, 3);
+    await write(3);
     await slice(own);
   }
   const slices = (await readSlices(own.catalogue.oplog, 'bench')).toSorted((a, b) => compareMoments(a.upTo, b.upTo));
@@ -119,7 +119,7 @@ test('a slice that is gone leaves a gap; slices go on, and what comes after the 
   await rm(join(own.storeFolder, 'oplog', slices[1]!.id), { recursive: true });
   assert.deepEqual(await problemsOf(own), [['backup.oplog-adrift', 'backup.take']]);
   await own.take({ what: 'mongo' });
-  await write(Date.now(), 1);
+  await write(1);
   await slice(own);
   const { spans, gaps } = await readCoverage(own.catalogue, 'bench');
   assert.equal(spans.length, 2);
@@ -134,7 +134,7 @@ test('writes the oplog does not have any more are said; a new set is asked for, 
   const dataFolder = await servers.newFolder('data');
   const before = await bench({ dataFolder });
   await before.take({ what: 'mongo' });
-  await write(Date.now(), 1);
+  await write(1);
   await slice(before);
   // Servers that were made anew: their oplog begins later. Oplogs count in seconds, so in a later one.
   const [last] = (await readSlices(before.catalogue.oplog, 'bench')).toSorted((a, b) => compareMoments(b.upTo, a.upTo));
@@ -166,7 +166,7 @@ test('writes the oplog does not have any more are said; a new set is asked for, 
 test('slices that cannot be read are said as that, and not as a gap', async () => {
   const own = await bench();
   await own.take({ what: 'mongo' });
-  await write(Date.now(), 1);
+  await write(1);
   await slice(own);
   const [saved] = await own.catalogue.oplog.list();
   await writeFile(join(own.storeFolder, 'oplog', saved!.id, 'manifest.json'), '{');
@@ -192,9 +192,9 @@ test('slices go to a bucket too; what a store lacks is made up for, and the buck
   const s3 = { stores: [server.target], storeKeys: { [server.target.id]: server.keys } };
   const both = await bench({ dataFolder, ...s3 });
   await both.take({ what: 'mongo', store: 'all' });
-  await write(Date.now(), 4);
+  await write(4);
   await slice(both);
-  await write(Date.now() + 100, 4);
+  await write(4);
   assertDone(await both.run('backup.oplog-slice', { store: 'all' }));
   const slices = await both.catalogue.oplog.list();
   assert.deepEqual(
@@ -214,7 +214,7 @@ test('slices go to a bucket too; what a store lacks is made up for, and the buck
   const counts = ['shop', side].map((name) => client.db(name).collection('orders').countDocuments());
   const [original, restored] = await Promise.all(counts);
   assert.equal(restored, original);
-  await write(Date.now() + 200, 4);
+  await write(4);
   assertDone(await bucket.run('backup.oplog-slice'));
   assert.equal((await readCoverage(bucket.catalogue, 'bench')).spans[0]?.slices.length, 3);
   await client.db(side).dropDatabase();
