@@ -3,6 +3,7 @@
 // 50 ms. The bar is what the runbook may add.
 
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { Cluster, Redis } from 'ioredis';
 import { Lifetime } from '../../shared/lifetime.ts';
 import type { RunState } from '../../shared/model/run.ts';
@@ -13,6 +14,8 @@ import { inTurn, median, timed, type BenchRow } from './bench.ts';
 
 const RUNS = 5;
 const MAY_ADD_MS = 100;
+/** Two node timeouts of the test cluster, and the failover itself. */
+const VOTES_AGAIN_MS = 4500;
 /** In slots 3300, 7365 and 15495. */
 const ONE_OF_EACH_SHARD = ['b', 'c', 'a'];
 
@@ -93,6 +96,8 @@ async function readyReplica(clients: ReadonlyMap<string, Redis>, lastUsed: Map<n
     ready = found.sort((a, b) => (lastUsed.get(a.firstSlot) ?? 0) - (lastUsed.get(b.firstSlot) ?? 0))[0];
     return found.length === clients.size / 2;
   });
+  const usedMs = lastUsed.get(ready!.firstSlot);
+  if (usedMs !== undefined) await delay(Math.max(0, usedMs + VOTES_AGAIN_MS - performance.now()));
   lastUsed.set(ready!.firstSlot, performance.now());
   return ready!.id;
 }
