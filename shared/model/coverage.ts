@@ -1,6 +1,7 @@
 // Which moments of MongoDB can be restored: what sets and slices of the oplog make possible together.
 
 import type { Moment } from '../backups/moment.ts';
+import type { Activity } from '../timeline/activity.ts';
 
 /** What a slice of the oplog says of itself to anybody, without any key. */
 export interface SliceHeader {
@@ -16,6 +17,8 @@ export interface SliceHeader {
   readonly gap: GapReason | null;
   /** What the next slice names this one by: a hash over all of the above and its files. */
   readonly link: string;
+  /** Absent in older slices. No part of the link. */
+  readonly activity?: Activity | undefined;
 }
 
 /** `outrun`: the server had forgotten the writes after the last slice. `rollback`: it had taken the last of them back. */

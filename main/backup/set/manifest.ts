@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { createRequire } from 'node:module';
 import { isMoment } from '../../../shared/backups/moment.ts';
 import { readPlain } from '../../kit/files/plain-file.ts';
+import { ActivityInSet } from '../activity/activity-schema.ts';
 import { CHUNK_BYTES, COMPRESSIONS } from './compression.ts';
 import { damaged, storeError } from './errors.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -272,6 +273,8 @@ export const OplogInSet = z.strictObject({
   previous: z.strictObject({ id: z.string(), link: Sha256 }).nullable(),
   /** Why a new chain begins. */
   gap: z.enum(['outrun', 'rollback']).nullable(),
+  /** Absent in older slices. No part of the link. */
+  activity: ActivityInSet.optional(),
 });
 export type OplogInSet = z.infer<typeof OplogInSet>;
 

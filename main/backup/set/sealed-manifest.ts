@@ -4,6 +4,7 @@
 import { z } from 'zod';
 import { INCONSISTENCIES, OMISSIONS } from '../../../shared/backups/marks.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
+import { ActivityInSet } from '../activity/activity-schema.ts';
 import { WrappedKey } from '../keys/wrapped-key.ts';
 import { marksOf, marksWithoutNames, type SetMarks } from '../set-marks.ts';
 import { damaged } from './errors.ts';
@@ -64,6 +65,7 @@ const Header = z.strictObject({
       entries: true,
       previous: true,
       gap: true,
+      activity: true,
     }).optional(),
     /** Absent in older sets. */
     checkpoint: Between.optional(),
@@ -135,8 +137,8 @@ function olderMarks({ mongo }: Header['holds']): SetMarks {
 }
 
 /** Without names. The order of the fields matters: the seal covers the text of the header. */
-function sliceOf({ after, upTo, term, entries, previous, gap }: OplogInSet) {
-  return { after, upTo, term, entries, previous, gap };
+function sliceOf({ after, upTo, term, entries, previous, gap, activity }: OplogInSet) {
+  return { after, upTo, term, entries, previous, gap, ...(activity && { activity: ActivityInSet.parse(activity) }) };
 }
 
 /** Without names. The order of the fields matters here, too. */

@@ -1,0 +1,57 @@
+// Tells the recorder what an entry of the oplog is. What the server and Marsad do for themselves is left out.
+
+import type { Moment } from '../../../shared/backups/moment.ts';
+import type { MarkKind } from '../../../shared/timeline/activity.ts';
+import { SYSTEM_DATABASES } from '../../mongo/mongo-access.ts';
+import { idOfSideDatabase, parseWorkingName } from '../../mongo/own-names.ts';
+import { documentOf, documentsOf, fieldsOf, isTrue, stringOf, type RawFields } from '../mongo/bson/bson.ts';
+import { ActivityRecorder } from './recorder.ts';
+
+const DATE = 0x09;
+
+export class MongoActivity extends ActivityRecorder {
+  /** One whole entry as BSON. */
+  entry(bytes: Buffer): void {
+    const fields = fieldsOf(bytes);
+    const [ts, wall] = [fields.get('ts')?.bytes, fields.get('wall')];
+    if (ts === undefined) return;
+    const seconds = ts.readUInt32LE(4);
+    const atMs = wall?.type === DATE ? Number(wall.bytes.readBigInt64LE(0)) : seconds * 1000;
+    this.#operation(fields, atMs, `${seconds}.${Math.max(0, ts.readUInt32LE(0) - 1)}`);
+  }
+
+  #operation(fields: RawFields, atMs: number, before: Moment): void {
+    const [op, namespace] = [stringOf(fields, 'op'), stringOf(fields, 'ns')];
+    if (op === 'c') return this.#command(namespace, fieldsOf(documentOf(fields, 'o')!), atMs, before);
+    if (op === 'n' || !isUsers(namespace)) return;
+    this.count(atMs, 1, op === 'd' ? 1 : 0);
+    if (op === 'd' && !isTrue(fields, 'fromMigrate')) this.deleted(atMs, 1, before);
+  }
+
+  #command(namespace: string, command: RawFields, atMs: number, before: Moment): void {
+    for (const inner of documentsOf(command, 'applyOps')) this.#operation(fieldsOf(inner), atMs, before);
+    const kind = isUsers(namespace) && destroys(namespace.slice(0, -'$cmd'.length), command);
+    if (!kind) return;
+    this.count(atMs, 1, 0);
+    this.mark(kind, atMs, before);
+  }
+}
+
+/** `prefix`: the database and a dot. */
+function destroys(prefix: string, command: RawFields): MarkKind | null {
+  const [name] = command.keys();
+  if (name === 'dropDatabase') return 'drop-database';
+  if (name === 'drop') return isUsers(prefix + stringOf(command, 'drop')) ? 'drop' : null;
+  if (name !== 'renameCollection') return null;
+  // `dropTarget` is the UUID of the collection that was replaced.
+  const replaces = command.get('dropTarget')?.type === 0x05 || isTrue(command, 'dropTarget');
+  const isOwn = parseWorkingName(stringOf(command, name).slice(prefix.length)) !== null;
+  return replaces && !isOwn && isUsers(stringOf(command, 'to')) ? 'rename' : null;
+}
+
+function isUsers(namespace: string): boolean {
+  const dot = namespace.indexOf('.');
+  const [database, collection] = [namespace.slice(0, dot), namespace.slice(dot + 1)];
+  if (SYSTEM_DATABASES.has(database) || /^tmp(?:\.agg_out|\w{5})\./.test(collection)) return false;
+  return idOfSideDatabase(database) === null && parseWorkingName(collection) === null;
+}

@@ -1,0 +1,73 @@
+// Counts writes by the second and notes what destroys data. It is called for every write, so a write allocates nothing.
+
+import type { Moment } from '../../../shared/backups/moment.ts';
+import {
+  mergeActivity,
+  SAME_EVENT_MS,
+  type Activity,
+  type ActivityMark,
+  type Counts,
+  type MarkKind,
+} from '../../../shared/timeline/activity.ts';
+
+/** So many keys or documents, deleted within a second, are a burst. */
+export const BURST_DELETES = 1000;
+const BURST_MS = 1000;
+
+/** Keep one for as long as a stream is read: a burst may begin in one slice and reach its size in the next. */
+export class ActivityRecorder {
+  #counts: Counts[] = [];
+  #marks: ActivityMark[] = [];
+  #secondMs = 0;
+  #writes = 0;
+  #deletes = 0;
+  #burst = { atMs: -Infinity, toMs: 0, count: 0, reported: 0, before: undefined as Moment | undefined };
+
+  count(atMs: number, writes: number, deletes: number): void {
+    if (atMs < this.#secondMs || atMs >= this.#secondMs + 1000) {
+      this.#endSecond();
+      this.#secondMs = Math.floor(atMs / 1000) * 1000;
+    }
+    this.#writes += writes;
+    this.#deletes += deletes;
+  }
+
+  /** Deletes that a client asked for. Count them, too. */
+  deleted(atMs: number, count: number, before?: Moment): void {
+    if (atMs - this.#burst.atMs >= BURST_MS) {
+      this.#reportBurst();
+      this.#burst = { atMs, toMs: atMs, count: 0, reported: 0, before };
+    }
+    this.#burst.count += count;
+    this.#burst.toMs = atMs;
+  }
+
+  mark(kind: MarkKind, exactMs: number, before?: Moment): void {
+    const atMs = Math.floor(exactMs);
+    const last = this.#marks.at(-1);
+    if (last?.kind === kind && atMs - last.toMs <= SAME_EVENT_MS)
+      this.#marks[this.#marks.length - 1] = { ...last, toMs: Math.max(atMs, last.toMs), count: last.count + 1 };
+    else this.#marks.push({ kind, atMs, toMs: atMs, count: 1, ...(before && { before }) });
+  }
+
+  /** What was recorded since it was last taken. */
+  take(): Activity {
+    this.#endSecond();
+    this.#reportBurst();
+    return mergeActivity([{ stepMs: 1000, counts: this.#counts.splice(0), marks: this.#marks.splice(0) }]);
+  }
+
+  #endSecond(): void {
+    if (this.#writes > 0) this.#counts.push([this.#secondMs, this.#writes, this.#deletes]);
+    this.#writes = 0;
+    this.#deletes = 0;
+  }
+
+  #reportBurst(): void {
+    const { atMs, toMs, count, reported, before } = this.#burst;
+    if (count < BURST_DELETES || count === reported) return;
+    const times = { atMs: Math.floor(atMs), toMs: Math.floor(toMs) };
+    this.#marks.push({ kind: 'deletes', ...times, count: count - reported, ...(before && { before }) });
+    this.#burst.reported = count;
+  }
+}

@@ -1,0 +1,42 @@
+// Tells the recorder what a command of the replication stream is. Most are decided by the length and first letter of their name.
+
+import { ActivityRecorder } from './recorder.ts';
+
+const NO_WRITES = ['ping', 'select', 'multi', 'exec', 'replconf', 'publish', 'spublish', 'script'];
+const NAMES = [...NO_WRITES, 'del', 'unlink', 'flushall', 'flushdb', 'restore-asking'].map((name) => ({
+  name,
+  letters: Buffer.from(name),
+}));
+const LOWER_CASE = 0x20;
+
+/** By length and first letter. */
+const CANDIDATES = Array.from({ length: 16 * 32 }, (_, index) =>
+  NAMES.filter(({ letters }) => letters.length * 32 + (letters[0]! & 31) === index),
+);
+
+export class RedisActivity extends ActivityRecorder {
+  /** The name of the command is `bytes[from, to)`. `parts` counts the name and its arguments. */
+  command(bytes: Uint8Array, from: number, to: number, parts: number, atMs: number): void {
+    const name = knownName(bytes, from, to);
+    if (name === undefined) this.count(atMs, 1, 0);
+    else if (name === 'del' || name === 'unlink') {
+      this.count(atMs, parts - 1, parts - 1);
+      // Redis replicates an expiry or eviction as DEL or UNLINK of one key, in capitals. A client that writes the same looks the same.
+      if (parts > 2 || (bytes[to - 1]! & LOWER_CASE) !== 0) this.deleted(atMs, parts - 1);
+    } else if (name === 'flushall' || name === 'flushdb' || name === 'restore-asking') {
+      this.count(atMs, 1, 0);
+      this.mark(name === 'restore-asking' ? 'slot-move' : name, atMs);
+    }
+  }
+}
+
+function knownName(bytes: Uint8Array, from: number, to: number): string | undefined {
+  const candidates = CANDIDATES[(to - from) * 32 + (bytes[from]! & 31)];
+  if (candidates === undefined) return undefined;
+  for (const { name, letters } of candidates) {
+    let at = 0;
+    while (at < letters.length && (bytes[from + at]! | LOWER_CASE) === letters[at]) at += 1;
+    if (at === letters.length) return name;
+  }
+  return undefined;
+}

@@ -1,0 +1,79 @@
+// What a slice says of the writes in it: how many over time, and which of them destroyed data. It stands in the clear header, so it names
+// no key and no collection. Its size is bounded however many slices are merged.
+
+import { compareMoments, type Moment } from '../backups/moment.ts';
+
+/** `slot-move` is never shown: it explains the deletes on the shard that the keys came from. */
+export const MARK_KINDS = ['flushall', 'flushdb', 'deletes', 'drop', 'drop-database', 'rename', 'slot-move'] as const;
+export type MarkKind = (typeof MARK_KINDS)[number];
+
+export interface ActivityMark {
+  readonly kind: MarkKind;
+  /** Of its first and last command. Redis: when they arrived. MongoDB: by the primary's clock. */
+  readonly atMs: number;
+  readonly toMs: number;
+  /** Commands; for `deletes` keys or documents. */
+  readonly count: number;
+  /** MongoDB only: the last point in time that has none of it. */
+  readonly before?: Moment | undefined;
+}
+
+export type Counts = readonly [fromMs: number, writes: number, deletes: number];
+
+export interface Activity {
+  readonly stepMs: number;
+  /** Oldest first, and only the steps with a write. The deletes are among the writes. */
+  readonly counts: readonly Counts[];
+  /** Oldest first. */
+  readonly marks: readonly ActivityMark[];
+}
+
+export const MOST_COUNTS = 60;
+export const MOST_MARKS = 60;
+
+/** Commands of a kind that follow each other this closely are one event, such as FLUSHALL on one shard after the other. */
+export const SAME_EVENT_MS = 2000;
+
+/** Of slices in any order, of one shard or of several. */
+export function mergeActivity(parts: readonly (Activity | undefined)[]): Activity {
+  const known = parts.filter((part) => part !== undefined);
+  let stepMs = known.reduce((most, part) => Math.max(most, part.stepMs), 1000);
+  const all = known.flatMap((part) => part.counts);
+  let counts = inSteps(all, stepMs);
+  while (counts.length > MOST_COUNTS) counts = inSteps(counts, (stepMs *= 2));
+  let marks = known.flatMap((part) => part.marks);
+  let withinMs = SAME_EVENT_MS;
+  do {
+    marks = joinMarks(marks, withinMs);
+    withinMs *= 2;
+  } while (marks.length > MOST_MARKS);
+  return { stepMs, counts, marks };
+}
+
+function inSteps(counts: readonly Counts[], stepMs: number): readonly Counts[] {
+  const sums = new Map<number, Counts>();
+  for (const [atMs, writes, deletes] of counts) {
+    const fromMs = atMs - (atMs % stepMs);
+    const sum = sums.get(fromMs) ?? [fromMs, 0, 0];
+    sums.set(fromMs, [fromMs, sum[1] + writes, sum[2] + deletes]);
+  }
+  return [...sums.values()].sort((a, b) => a[0] - b[0]);
+}
+
+/** A joined mark begins where the first began, so "just before" it is before all of them. */
+export function joinMarks(marks: readonly ActivityMark[], withinMs: number): ActivityMark[] {
+  const joined: ActivityMark[] = [];
+  const lastOf = new Map<MarkKind, number>();
+  for (const mark of [...marks].sort(inOrder)) {
+    const index = lastOf.get(mark.kind) ?? -1;
+    const last = joined[index];
+    if (last && mark.atMs - last.toMs <= withinMs)
+      joined[index] = { ...last, toMs: Math.max(last.toMs, mark.toMs), count: last.count + mark.count };
+    else lastOf.set(mark.kind, joined.push(mark) - 1);
+  }
+  return joined;
+}
+
+function inOrder(a: ActivityMark, b: ActivityMark): number {
+  return a.before && b.before ? compareMoments(a.before, b.before) : a.atMs - b.atMs;
+}
