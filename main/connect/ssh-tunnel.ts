@@ -3,13 +3,21 @@
 
 import { createHash } from 'node:crypto';
 import type { Duplex } from 'node:stream';
-import ssh2, { type Client, type ConnectConfig, type ParsedKey, type PublicKeyAuthMethod } from 'ssh2';
+import ssh2, {
+  type Client,
+  type ClientChannel,
+  type ConnectConfig,
+  type ParsedKey,
+  type PublicKeyAuthMethod,
+} from 'ssh2';
 import { formatAddress, isSocketPath } from '../../shared/address.ts';
 import { AppError } from '../../shared/errors.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
 import type { SshHost } from '../../shared/model/profile.ts';
 import { fileError, readUserFile } from '../kit/files/user-file.ts';
 import { agentError, channelError, hostKeyError, keyFileError, lostError, openingError } from './ssh-errors.ts';
+import { shellLine } from '../kit/process/shell-words.ts';
+import type { Argv, ProgramHost, StartedProgram } from './programs.ts';
 import type { Tunnel } from './tunnel.ts';
 import { appError } from '../kit/app-error.ts';
 import { system } from '../kit/platform/system.ts';
@@ -24,11 +32,12 @@ export interface SshTunnelOptions {
 /** Sooner than whoever reads through it gives up: then the reason is known. */
 const OPEN_MS = 4_000;
 const REACH_MS = 4_000;
+const START_MS = 15_000;
 const KEEP_ALIVE_MS = 5_000;
 /** Pollers ask every second. Hosts lock out who is refused that often. */
 const REST_AFTER_REFUSAL_MS = 30_000;
 
-export class SshTunnel implements Tunnel {
+export class SshTunnel implements Tunnel, ProgramHost {
   readonly #options: SshTunnelOptions;
   readonly #place: string;
   #client: Client | undefined;
@@ -75,6 +84,26 @@ export class SshTunnel implements Tunnel {
     } finally {
       clearTimeout(timer);
       client.off('close', lost);
+    }
+  }
+
+  /** SSH carries one line for the user's shell, which must be a POSIX one. Every argument in it is quoted. */
+  async start(argv: Argv): Promise<StartedProgram> {
+    const client = await this.#connected();
+    const { promise, resolve, reject } = Promise.withResolvers<StartedProgram>();
+    const fail = (): void =>
+      reject(appError('unreachable', 'connect.ssh-runs-no-program', { place: this.#place, program: argv[0] }));
+    const timer = setTimeout(fail, START_MS);
+    try {
+      client.exec(`exec ${shellLine(argv)}`, (error, channel) => {
+        if (error) return fail();
+        const started = programOn(channel);
+        resolve(started);
+        void promise.catch(() => started.stop()); // too late: nobody waits for it
+      });
+      return await promise;
+    } finally {
+      clearTimeout(timer);
     }
   }
 
@@ -149,6 +178,23 @@ export class SshTunnel implements Tunnel {
     if (agent === undefined && password === undefined) throw agentError();
     return { ...(agent === undefined ? {} : { agent }), ...(password === undefined ? {} : { password }) };
   }
+}
+
+function programOn(channel: ClientChannel): StartedProgram {
+  channel.on('error', () => channel.close());
+  return {
+    stdin: channel,
+    stdout: channel,
+    stderr: channel.stderr,
+    ended: new Promise((resolve) =>
+      channel.once('close', (exit: unknown) => resolve(typeof exit === 'number' ? exit : null)),
+    ),
+    // ssh2 sends no signal once the input has ended. The program then only loses its streams.
+    stop() {
+      channel.signal('KILL');
+      channel.close();
+    },
+  };
 }
 
 async function readKey(file: string, passphrase: string | undefined): Promise<ParsedKey> {

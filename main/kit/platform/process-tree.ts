@@ -1,8 +1,8 @@
 // Starts a program so that it can be ended together with everything that it starts: as a process group on Linux and macOS, and with
 // `taskkill` on Windows, which has no groups and no signals.
 
-import { execFile, spawn, type ChildProcess, type ChildProcessByStdio } from 'node:child_process';
-import type { Readable } from 'node:stream';
+import { execFile, spawn, type ChildProcess, type ChildProcessByStdio, type SpawnOptions } from 'node:child_process';
+import type { Readable, Writable } from 'node:stream';
 import { system, windowsProgram } from './system.ts';
 
 const TASKKILL_TIMEOUT_MS = 10_000;
@@ -18,16 +18,28 @@ export function spawnTree(
   args: readonly string[],
   cwd: string,
 ): ChildProcessByStdio<null, Readable, Readable> {
-  return spawn(program, args, {
+  return spawn(program, args, { ...treeOptions(cwd), stdio: ['ignore', 'pipe', 'pipe'] });
+}
+
+/** Like `spawnTree`, with a pipe to its input. */
+export function spawnTreeWithInput(
+  program: string,
+  args: readonly string[],
+  cwd: string,
+): ChildProcessByStdio<Writable, Readable, Readable> {
+  return spawn(program, args, { ...treeOptions(cwd), stdio: ['pipe', 'pipe', 'pipe'] });
+}
+
+function treeOptions(cwd: string): SpawnOptions {
+  return {
     cwd,
     env: Object.fromEntries(
       BASIC_VARIABLES.flatMap((name) => (name in process.env ? [[name, process.env[name]]] : [])),
     ),
-    stdio: ['ignore', 'pipe', 'pipe'],
     // On Windows a detached program has no console, so each console program that it starts would open a window.
     detached: system.isPosix,
     windowsHide: true,
-  });
+  };
 }
 
 /** Signals the program and its descendants. Windows ends them at once, whatever the signal, and only while the program itself runs. */
