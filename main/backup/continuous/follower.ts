@@ -1,0 +1,34 @@
+// What continuous backup asks of the code that follows one database's writes. The service around it decides which console follows, takes
+// full backups, copies slices to further stores and tries again after an error.
+
+import type { Clock } from '../../../shared/clock.ts';
+import type { Profile } from '../../../shared/model/profile.ts';
+import type { BackupCatalogue } from '../catalogue.ts';
+
+/** A slice is closed this often, which leaves the rest of the promised 10 s for writing it. */
+export const SLICE_EVERY_MS = 4000;
+
+export interface Following<Access> {
+  /** It only reads. */
+  readonly access: Access;
+  readonly profile: Profile;
+  /** Full backups, slices and keys. */
+  readonly backups: BackupCatalogue;
+  /** The store that slices are written to. */
+  readonly storeId: string;
+  readonly operator: string;
+  readonly clock: Clock;
+  readonly sliceEveryMs: number;
+  /** Once it aborts, the follower saves what is pending and resolves. */
+  readonly signal: AbortSignal;
+  /** Every write that arrived before `atMs` is in the store. Also called while nothing is written. */
+  onSaved(atMs: number): void;
+  /**
+   * Takes a full backup of this database with `backup.take`, and resolves with its id. The follower may go on saving meanwhile. Rejects
+   * if it fails, or if the last one was so recent that another would harm the servers.
+   */
+  takeBase(): Promise<string>;
+}
+
+/** Runs until `signal` aborts. What it throws is shown as the problem, and it is started again after a pause: it resumes from the store. */
+export type Follower<Access> = (following: Following<Access>) => Promise<void>;
