@@ -12,6 +12,7 @@ const FLOORS = [
   'shared',
   'renderer main/kit',
   'main/connect',
+  'main/kubernetes',
   'main/redis main/mongo main/evidence',
   'main/audit main/settings',
   'main/backup main/lease',

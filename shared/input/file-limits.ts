@@ -12,6 +12,7 @@ export const MAX_FILE_BYTES = {
   answers: 64_000,
   /** Certificates and keys for TLS and SSH. */
   pem: 4_000_000,
+  kubeconfig: 4_000_000,
   /** The key with which a certificate of the school is checked. */
   publicKey: 1000,
   approvalRequest: 1_000_000,

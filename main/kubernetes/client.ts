@@ -1,0 +1,214 @@
+// Requests to the API server, inside one namespace. Each has a time limit, and fails with an AppError that holds no credential.
+
+import type { IncomingMessage } from 'node:http';
+import { request as requestPlain } from 'node:http';
+import { request as requestTls, type RequestOptions } from 'node:https';
+import type { Duplex } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import type * as k8s from '@kubernetes/client-node';
+import { AppError } from '../../shared/errors.ts';
+import type { KubernetesPlace, SecretKey } from '../../shared/model/places/kubernetes.ts';
+import { appError } from '../kit/app-error.ts';
+import { systemClock } from '../kit/system-clock.ts';
+import { withinTime } from '../kit/within-time.ts';
+import { refusalOf, type Right } from './api-errors.ts';
+import { openContext, pluginOf } from './kubeconfig.ts';
+
+/** `Item` is only there for the types of the answers. */
+export interface Resource<Item> {
+  /** `v1`, `apps/v1` */
+  readonly apiVersion: string;
+  readonly plural: string;
+  readonly item?: Item;
+}
+
+export const PODS: Resource<k8s.V1Pod> = { apiVersion: 'v1', plural: 'pods' };
+export const SERVICES: Resource<k8s.V1Service> = { apiVersion: 'v1', plural: 'services' };
+export const SECRETS: Resource<k8s.V1Secret> = { apiVersion: 'v1', plural: 'secrets' };
+export const STATEFUL_SETS: Resource<k8s.V1StatefulSet> = { apiVersion: 'apps/v1', plural: 'statefulsets' };
+export const JOBS: Resource<k8s.V1Job> = { apiVersion: 'batch/v1', plural: 'jobs' };
+
+export interface CallOptions {
+  /** `labelSelector`, `fieldSelector`, `dryRun`, `container`, `tailLines`, … */
+  readonly query?: Readonly<Record<string, string>>;
+  readonly signal?: AbortSignal | undefined;
+  readonly timeoutMs?: number;
+}
+
+interface Call extends CallOptions {
+  readonly name?: string;
+  readonly subresource?: string | undefined;
+  readonly body?: unknown;
+}
+
+const METHODS = { get: 'GET', list: 'GET', create: 'POST', patch: 'PATCH', delete: 'DELETE' } as const;
+const REQUEST_MS = 15_000;
+/** A plugin may wait for its user to sign in with a browser. */
+const SIGN_IN_MS = 60_000;
+const PAGE_ITEMS = '500';
+
+/** Nothing is read or run before the first request. Times in answers are strings, although the library's types say Date. */
+export class KubeClient {
+  readonly place: KubernetesPlace;
+  #config: k8s.KubeConfig | undefined;
+  #signingIn: Promise<{ readonly server: string; readonly options: RequestOptions }> | undefined;
+
+  constructor(place: KubernetesPlace) {
+    this.place = place;
+  }
+
+  async list<Item>(resource: Resource<Item>, options: CallOptions = {}): Promise<Item[]> {
+    const items: Item[] = [];
+    let next = '';
+    do {
+      const query = { limit: PAGE_ITEMS, ...options.query, ...(next && { continue: next }) };
+      const page = await this.#json<k8s.KubernetesListObject<never>>('list', resource, { ...options, query });
+      items.push(...page.items);
+      next = (page.metadata as { readonly continue?: string } | undefined)?.continue ?? '';
+    } while (next);
+    return items;
+  }
+
+  /** Null: there is none of that name. */
+  get<Item>(resource: Resource<Item>, name: string, options: CallOptions = {}): Promise<Item | null> {
+    return this.#json<Item>('get', resource, { ...options, name }).catch(nullIfMissing);
+  }
+
+  /** With `name` and `subresource`, for example the `eviction` of a pod. */
+  create<Item>(resource: Resource<Item>, body: object, options: Omit<Call, 'body'> = {}): Promise<Item> {
+    return this.#json('create', resource, { ...options, body });
+  }
+
+  /** A JSON merge patch: lists are replaced whole. */
+  patch<Item>(resource: Resource<Item>, name: string, body: object, options: Omit<Call, 'body'> = {}): Promise<Item> {
+    return this.#json('patch', resource, { ...options, name, body });
+  }
+
+  /** False: it was gone already. What it owns goes with it. */
+  async delete(
+    resource: Resource<unknown>,
+    name: string,
+    how: k8s.V1DeleteOptions = {},
+    options: CallOptions = {},
+  ): Promise<boolean> {
+    const body = { propagationPolicy: 'Background', ...how };
+    return (await this.#send('delete', resource, { ...options, name, body }).catch(nullIfMissing)) !== null;
+  }
+
+  logs(pod: string, options: CallOptions = {}): Promise<string> {
+    return this.#send('get', PODS, { ...options, name: pod, subresource: 'log' });
+  }
+
+  async secretValue({ secret, key }: SecretKey): Promise<string> {
+    const value = (await this.get(SECRETS, secret))?.data?.[key];
+    if (typeof value !== 'string')
+      throw appError('not_found', 'kubernetes.no-secret-key', { secret, key, namespace: this.place.namespace });
+    return Buffer.from(value, 'base64').toString();
+  }
+
+  /** One connection to a port of a pod. */
+  async forward(pod: string, port: number, timeoutMs = REQUEST_MS): Promise<Duplex> {
+    const { openPortForward } = await import('./port-forward.ts');
+    const { server, options } = await this.#signIn();
+    const call = { name: pod, subresource: 'portforward', query: { ports: String(port) } };
+    // A WebSocket begins with GET, and since Kubernetes 1.35 needs `create` as well.
+    const right = this.#rightFor(['get', 'create'], PODS, call);
+    try {
+      return await openPortForward(this.#urlOf(server, PODS, call), options, timeoutMs, (answer) =>
+        this.#refusal(answer, right),
+      );
+    } catch (error) {
+      throw this.#failure(error, server);
+    }
+  }
+
+  async #json<Answer>(verb: keyof typeof METHODS, resource: Resource<unknown>, call: Call): Promise<Answer> {
+    const body = await this.#send(verb, resource, call);
+    try {
+      return JSON.parse(body) as Answer;
+    } catch {
+      throw appError('unreachable', 'kubernetes.no-api', { context: this.place.context });
+    }
+  }
+
+  async #send(verb: keyof typeof METHODS, resource: Resource<unknown>, call: Call): Promise<string> {
+    const { server, options } = await this.#signIn();
+    const url = this.#urlOf(server, resource, call);
+    const late = AbortSignal.timeout(call.timeoutMs ?? REQUEST_MS);
+    const body = call.body === undefined ? '' : JSON.stringify(call.body);
+    const headers = {
+      ...options.headers,
+      'content-type': verb === 'patch' ? 'application/merge-patch+json' : 'application/json',
+      'content-length': Buffer.byteLength(body),
+    };
+    const signal = AbortSignal.any(call.signal ? [late, call.signal] : [late]);
+    try {
+      const answer = await new Promise<IncomingMessage>((resolve, reject) => {
+        const request = url.protocol === 'http:' ? requestPlain : requestTls;
+        request(url, { ...options, method: METHODS[verb], headers, signal }, resolve)
+          .on('error', reject)
+          .end(body);
+      });
+      if (answer.statusCode! >= 300) throw await this.#refusal(answer, this.#rightFor([verb], resource, call));
+      return await text(answer);
+    } catch (error) {
+      if (call.signal?.aborted) throw appError('cancelled', 'kit.call-cancelled');
+      throw late.aborted ? appError('timeout', 'kubernetes.late', { server }) : this.#failure(error, server);
+    }
+  }
+
+  async #refusal(answer: IncomingMessage, right: Right): Promise<AppError> {
+    // The next request reads the kubeconfig again, and asks its plugin for a new token.
+    if (answer.statusCode === 401) this.#config = undefined;
+    return refusalOf(answer.statusCode!, await text(answer), right, this.place.context);
+  }
+
+  #failure(error: unknown, server: string): AppError {
+    if (error instanceof AppError) return error;
+    const { code, message } = error as NodeJS.ErrnoException;
+    return appError('unreachable', 'kubernetes.unreachable', { server, reason: code ?? message });
+  }
+
+  /** Requests that begin together share one run of the plugin. */
+  #signIn(): Promise<{ readonly server: string; readonly options: RequestOptions }> {
+    this.#signingIn ??= this.#credentials().finally(() => (this.#signingIn = undefined));
+    const late = (): AppError => appError('timeout', 'kubernetes.sign-in-late', { context: this.place.context });
+    return withinTime(this.#signingIn, { clock: systemClock, timeoutMs: SIGN_IN_MS, late });
+  }
+
+  async #credentials(): Promise<{ readonly server: string; readonly options: RequestOptions }> {
+    const config = (this.#config ??= await openContext(this.place));
+    const options: RequestOptions = {};
+    await config.applyToHTTPSOptions(options).catch(({ code, path }: NodeJS.ErrnoException) => {
+      this.#config = undefined;
+      // The library's message is what the plugin printed, which may be secret.
+      const plugin = pluginOf(config.getCurrentUser());
+      throw plugin !== null && code === undefined
+        ? appError('denied', 'kubernetes.plugin-failed', { command: plugin.command })
+        : path !== undefined
+          ? appError('denied', 'kubernetes.unreadable', { path, reason: code })
+          : appError('denied', 'kubernetes.not-signed-in', { context: this.place.context });
+    });
+    return { server: config.getCurrentCluster()!.server, options };
+  }
+
+  #urlOf(server: string, { apiVersion, plural }: Resource<unknown>, { name, subresource, query }: Call): URL {
+    const steps = ['namespaces', this.place.namespace, plural, name, subresource].flatMap((step) => step ?? []);
+    // URL would resolve these, and the request would be about something else.
+    if (steps.some((step) => /^\.{0,2}$/.test(step)))
+      throw appError('not_found', 'kubernetes.not-found', { what: plural, namespace: this.place.namespace });
+    const root = `${server.replace(/\/$/, '')}/${apiVersion.includes('/') ? 'apis' : 'api'}/${apiVersion}`;
+    return new URL(`${root}/${steps.map(encodeURIComponent).join('/')}?${new URLSearchParams(query)}`);
+  }
+
+  #rightFor(verbs: readonly string[], { apiVersion, plural }: Resource<unknown>, { name, subresource }: Call): Right {
+    const group = apiVersion.includes('/') ? apiVersion.split('/')[0]! : '';
+    const resource = subresource === undefined ? plural : `${plural}/${subresource}`;
+    return { verbs, group, resource, namespace: this.place.namespace, name };
+  }
+}
+
+function nullIfMissing(error: AppError): null {
+  if (error.text?.key === 'kubernetes.not-found') return null;
+  throw error;
+}

@@ -1,0 +1,28 @@
+// A namespace of a Kubernetes cluster as the place where a connection's servers run. It names files and Secrets, and never holds a credential.
+
+import { z } from 'zod';
+
+export const Namespace = z.string().regex(/^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/, 'schema.namespace');
+
+/** One key of a Secret in the connection's namespace. */
+export const SecretKey = z.strictObject({ secret: z.string().min(1).max(253), key: z.string().min(1).max(253) });
+export type SecretKey = z.infer<typeof SecretKey>;
+
+export const KubernetesPlace = z.strictObject({
+  /** A file on this machine. Absent: the files of `KUBECONFIG`, or `~/.kube/config`. */
+  kubeconfig: z.string().min(1).max(4096).optional(),
+  /** Always named: `kubectl config use-context` must not move a connection to another cluster. */
+  context: z.string().min(1).max(500),
+  namespace: Namespace,
+  /** The fingerprint of the context's credential plugin, as the user confirmed it. Absent: no plugin is run. */
+  trustedPlugin: z.string().max(64).optional(),
+  /** Passwords that the user allowed to be read from Secrets, whenever the connection opens. */
+  passwords: z
+    .strictObject({
+      redisPassword: SecretKey.optional(),
+      sentinelPassword: SecretKey.optional(),
+      mongoPassword: SecretKey.optional(),
+    })
+    .optional(),
+});
+export type KubernetesPlace = z.infer<typeof KubernetesPlace>;
