@@ -64,6 +64,8 @@ export interface SetCatalogue {
 export interface BackupCatalogue extends SetCatalogue {
   /** Slices of the oplog: sets of their own kind, below `oplog` in every store. */
   readonly oplog: SetCatalogue;
+  /** Slices of Redis' replication stream, below `redis-stream`. */
+  readonly stream: SetCatalogue;
 }
 
 export interface BackupCatalogueOptions {
@@ -86,8 +88,15 @@ export interface BackupCatalogueOptions {
 export function createBackupCatalogue(options: BackupCatalogueOptions): BackupCatalogue {
   const { profile, passphrase, backupKey, keyRing } = options;
   const keys = createBackupKeys({ settings: profile.backup, passphrase, recoveryTexts: backupKey, ring: keyRing });
-  const slices = { ...options, profile: { ...profile, stores: profile.stores.map(placeOfSlices) }, part: OPLOG_PART };
-  return { ...openCatalogue({ ...options, part: '' }, keys), oplog: openCatalogue(slices, keys) };
+  const slicesIn = (part: string): SetCatalogue => {
+    const stores = profile.stores.map((store) => placeOfSlices(store, part));
+    return openCatalogue({ ...options, profile: { ...profile, stores }, part }, keys);
+  };
+  return {
+    ...openCatalogue({ ...options, part: '' }, keys),
+    oplog: slicesIn(OPLOG_PART),
+    stream: slicesIn(STREAM_PART),
+  };
 }
 
 /** `part`: keeps the folders on this machine apart that belong to one bucket. */
@@ -210,7 +219,7 @@ async function openStore(target: StoreTarget, options: PartOptions): Promise<Set
     clock,
     madeFolder: join(dataFolder, 'uploads', own, part),
     fetchedFolder: join(cacheFolder, 'sets', own, part),
-    learnsNothing: part === OPLOG_PART,
+    learnsNothing: part !== '',
   });
   lifetime.add(store.close);
   return store;
@@ -246,8 +255,9 @@ function noSuchSet(setId: string): AppError {
  * wants to see them in the same list.
  */
 export const OPLOG_PART = 'oplog';
+export const STREAM_PART = 'redis-stream';
 
-function placeOfSlices(store: StoreTarget): StoreTarget {
-  if (store.kind === 'local') return { ...store, folder: `${store.folder}/${OPLOG_PART}` };
-  return { ...store, prefix: store.prefix === '' ? OPLOG_PART : `${store.prefix}/${OPLOG_PART}` };
+function placeOfSlices(store: StoreTarget, part: string): StoreTarget {
+  if (store.kind === 'local') return { ...store, folder: `${store.folder}/${part}` };
+  return { ...store, prefix: store.prefix === '' ? part : `${store.prefix}/${part}` };
 }

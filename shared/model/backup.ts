@@ -7,6 +7,7 @@ import type { Wording } from '../text.ts';
 import type { SlotRange } from '../slots.ts';
 import type { SliceHeader } from './coverage.ts';
 import type { StoreTarget } from './profile.ts';
+import type { RedisPositions, RedisSliceHeader } from './redis-coverage.ts';
 
 /** Two times by the clock of the machine that took the set. */
 export interface Between {
@@ -70,6 +71,10 @@ export interface BackupSet {
   } | null;
   /** Of a slice of the oplog, which holds neither. Slices are not among the sets. */
   readonly oplog?: SliceHeader;
+  /** Of a slice of Redis' replication stream. */
+  readonly stream?: RedisSliceHeader;
+  /** Absent unless every shard of Redis was copied as a replica gets it, and in encrypted sets of older versions. */
+  readonly positions?: RedisPositions;
   /** Why it is not of one point in time: at most one reason for each side. Absent: it is consistent. */
   readonly inconsistent?: readonly Inconsistency[] | undefined;
   /** Absent in encrypted sets of older versions, as is `sizes`. */

@@ -2,11 +2,19 @@
 
 import type { BackupSet, Between } from '../../../shared/model/backup.ts';
 import type { SliceHeader } from '../../../shared/model/coverage.ts';
+import type { RedisPositions } from '../../../shared/model/redis-coverage.ts';
 import { msOfMoment } from '../../../shared/backups/moment.ts';
 import { countSlots } from '../../../shared/slots.ts';
 import { accountCollections } from '../mongo/collections/names.ts';
 import { marksOf, type SetMarks } from '../set-marks.ts';
-import { checksumOf, type Manifest, type MongoCollectionInSet, type MongoInSet, type StoredFile } from './manifest.ts';
+import {
+  checksumOf,
+  type Manifest,
+  type MongoCollectionInSet,
+  type MongoInSet,
+  type RedisInSet,
+  type StoredFile,
+} from './manifest.ts';
 
 /**
  * What can be known of a slice without its key. The next slice refers to it by `link`, a hash of everything that a new key leaves as it is.
@@ -24,15 +32,18 @@ export function sizeOf({ files }: { readonly files: readonly StoredFile[] }): nu
 }
 
 /** The figures of a set that a list shows. */
-export type Contents = Pick<BackupSet, 'mongo' | 'redis' | 'oplog' | 'checkpoint'> & SetMarks;
+export type Contents = Pick<BackupSet, 'mongo' | 'redis' | 'oplog' | 'stream' | 'positions' | 'checkpoint'> & SetMarks;
 
 export function aboutOf(manifest: Manifest): Contents {
-  const { id, mongo, redis, oplog, files } = manifest;
+  const { id, mongo, redis, oplog, stream, files } = manifest;
+  const positions = redis && positionsOf(redis);
   const moment = mongo?.consistency === 'point-in-time' ? mongo.clusterTime : null;
   return {
     checkpoint: checkpointOf({ mongo, redis }),
     ...marksOf(manifest),
     ...(oplog && { oplog: sliceHeader(id, oplog, files) }),
+    ...(stream && { stream }),
+    ...(positions && { positions }),
     mongo: mongo && {
       version: mongo.version,
       replicaSet: mongo.replicaSet,
@@ -59,6 +70,14 @@ export function checkpointOf({ mongo, redis }: Pick<Manifest, 'mongo' | 'redis'>
   const known = parts.filter((part) => typeof part === 'object');
   if (known.length === 0 || known.length < parts.length) return null;
   return { fromMs: Math.min(...known.map((part) => part.fromMs)), toMs: Math.max(...known.map((part) => part.toMs)) };
+}
+
+function positionsOf({ shards: all }: RedisInSet): RedisPositions | null {
+  const shards = all.flatMap(({ replicationId, replicationOffset: offset, adoptedFrom }) =>
+    replicationId === null || offset === null || adoptedFrom !== undefined ? [] : [{ replicationId, offset }],
+  );
+  if (shards.length === 0 || shards.length < all.length) return null;
+  return { atMs: Math.max(...all.map(({ begunMs, finishedMs }) => begunMs ?? finishedMs)), shards };
 }
 
 function countsOf({ databases, collections }: MongoInSet) {

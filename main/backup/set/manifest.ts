@@ -8,6 +8,7 @@ import { createRequire } from 'node:module';
 import { isMoment } from '../../../shared/backups/moment.ts';
 import { readPlain } from '../../kit/files/plain-file.ts';
 import { ActivityInSet } from '../activity/activity-schema.ts';
+import { StreamInSet } from '../redis/stream/slice-schema.ts';
 import { CHUNK_BYTES, COMPRESSIONS } from './compression.ts';
 import { damaged, storeError } from './errors.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -294,6 +295,8 @@ export const Manifest = z.strictObject({
   redis: RedisInSet.nullable(),
   /** Only in a slice, which contains nothing else. */
   oplog: OplogInSet.optional(),
+  /** Only in a slice of Redis' replication stream. */
+  stream: StreamInSet.optional(),
   files: z.array(SetFile),
 });
 export type Manifest = z.infer<typeof Manifest>;

@@ -6,6 +6,7 @@ import { INCONSISTENCIES, OMISSIONS } from '../../../shared/backups/marks.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import { ActivityInSet } from '../activity/activity-schema.ts';
 import { WrappedKey } from '../keys/wrapped-key.ts';
+import { PositionsInSet, StreamInSet } from '../redis/stream/slice-schema.ts';
 import { marksOf, marksWithoutNames, type SetMarks } from '../set-marks.ts';
 import { damaged } from './errors.ts';
 import { aboutOf, sliceHeader, type Contents } from './manifest-figures.ts';
@@ -71,6 +72,8 @@ const Header = z.strictObject({
     checkpoint: Between.optional(),
     /** Absent before format 4, and in a slice. */
     marks: Marks.optional(),
+    stream: StreamInSet.optional(),
+    positions: PositionsInSet.optional(),
   }),
   files: z.array(StoredFile),
 });
@@ -86,7 +89,7 @@ export type SealedManifest = z.infer<typeof SealedManifest>;
 
 export function sealedManifestText(manifest: Manifest, key: WrappedKey, seal: SetSeal): string {
   const { format, tool, id, profileId, startedMs, finishedMs } = manifest;
-  const { mongo, redis, checkpoint } = aboutOf(manifest);
+  const { mongo, redis, checkpoint, stream, positions } = aboutOf(manifest);
   const oplog = manifest.oplog && sliceOf(manifest.oplog);
   const header: Header = {
     format,
@@ -103,6 +106,8 @@ export function sealedManifestText(manifest: Manifest, key: WrappedKey, seal: Se
       ...(checkpoint && { checkpoint: { fromMs: checkpoint.fromMs, toMs: checkpoint.toMs } }),
       // Parsing puts the fields in the order in which a reader gets them.
       ...((mongo ?? redis) && { marks: Marks.parse(marksWithoutNames(marksOf(manifest))) }),
+      ...(stream && { stream: StreamInSet.parse(stream) }),
+      ...(positions && { positions: PositionsInSet.parse(positions) }),
     },
     files: manifest.files.map(({ path, sizeBytes, sha256 }) => ({ path, sizeBytes, sha256 })),
   };
@@ -120,13 +125,15 @@ export function openManifest({ key: _key, sealed, ...header }: SealedManifest, s
 
 /** For the catalogue: without names, which only the key reveals. */
 export function holdsOf({ id, holds, files }: SealedManifest): Contents {
-  const { mongo, redis, oplog, checkpoint = null } = holds;
+  const { mongo, redis, oplog, stream, positions, checkpoint = null } = holds;
   return {
     mongo: mongo && { ...mongo, moment: mongo.moment ?? null, replicaSet: '', databases: [] },
     redis,
     checkpoint,
     ...(holds.marks ?? olderMarks(holds)),
     ...(oplog && { oplog: sliceHeader(id, oplog, files) }),
+    ...(stream && { stream }),
+    ...(positions && { positions }),
   };
 }
 

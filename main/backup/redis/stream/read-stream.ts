@@ -1,0 +1,64 @@
+// Reads what is saved of Redis' replication streams: which times can be restored, and the bytes of one shard.
+
+import { redisBasesOf, redisCoverageOf, unneededSlices } from '../../../../shared/backups/redis-coverage.ts';
+import type { RedisCoverage, RedisSlice, ShardReplay } from '../../../../shared/model/redis-coverage.ts';
+import type { BackupCatalogue, SetCatalogue } from '../../catalogue.ts';
+import { damaged } from '../../set/errors.ts';
+import { readFile } from '../../set/read-file.ts';
+import { FrameReader, type Arrival } from './frames.ts';
+
+/** Only of this profile, because others may use the same store. Oldest first. `storeId`: only slices in that store. */
+export async function readRedisSlices(
+  stream: SetCatalogue,
+  profileId: string,
+  storeId?: string,
+): Promise<readonly RedisSlice[]> {
+  const all = await stream.list();
+  return all
+    .filter(({ copies }) => storeId === undefined || copies.some(({ store }) => store === storeId))
+    .flatMap(({ id, sizeBytes, stream: header, profileId: of }) =>
+      header && of === profileId ? [{ id, sizeBytes, ...header }] : [],
+    )
+    .toReversed();
+}
+
+export async function readRedisCoverage(backups: BackupCatalogue, profileId: string): Promise<RedisCoverage> {
+  const [sets, slices] = await Promise.all([backups.list(), readRedisSlices(backups.stream, profileId)]);
+  return redisCoverageOf(redisBasesOf(sets, profileId), slices);
+}
+
+export async function unneededRedisSlices(backups: BackupCatalogue, profileId: string): Promise<readonly string[]> {
+  const [sets, slices] = await Promise.all([backups.list(), readRedisSlices(backups.stream, profileId)]);
+  return unneededSlices(redisBasesOf(sets, profileId), slices);
+}
+
+/**
+ * The stream of a shard from its base on, as far as it is saved: each byte once, without what was rolled back, and with times that never go
+ * back. It may end inside a command. Throws `damaged`, `not_found`, and `denied` without the key.
+ */
+export async function* readShardStream(
+  stream: SetCatalogue,
+  { offset, pieces }: Pick<ShardReplay, 'offset' | 'pieces'>,
+  signal?: AbortSignal,
+): AsyncGenerator<Arrival> {
+  let reached = offset;
+  let latestMs = 0;
+  for (const { sliceId, file, from, to } of pieces) {
+    if (file === null || to <= reached) continue;
+    const set = await stream.open(sliceId, signal && { signal });
+    const frames = new FrameReader();
+    let at = from;
+    for await (const portion of readFile(set, file)) {
+      signal?.throwIfAborted();
+      for (const { atMs, bytes } of frames.push(portion)) {
+        const wanted = bytes.subarray(Math.max(0, reached - at), Math.max(0, to - at));
+        at += bytes.length;
+        if (wanted.length === 0) continue;
+        reached += wanted.length;
+        latestMs = Math.max(latestMs, atMs);
+        yield { atMs: latestMs, bytes: wanted };
+      }
+    }
+    if (reached !== to) throw damaged('damage.stream-incomplete', { id: sliceId, file });
+  }
+}

@@ -1,0 +1,37 @@
+// A slice of Redis' replication stream as manifests and clear headers hold it. Parsing also puts the fields in the order that a seal covers.
+
+import { z } from 'zod';
+import { STREAM_BREAKS, type RedisPositions, type RedisSliceHeader } from '../../../../shared/model/redis-coverage.ts';
+import { ActivityInSet } from '../../activity/activity-schema.ts';
+
+const Count = z.number().int().nonnegative();
+const Position = z.strictObject({ replicationId: z.string(), offset: Count });
+const Ranges = z.array(z.strictObject({ from: Count, to: Count }));
+
+const Piece = z
+  .strictObject({
+    replicationId: z.string(),
+    fork: Position.nullable(),
+    from: Count,
+    to: Count,
+    resumeAt: Count,
+    file: z.string().nullable(),
+    fromMs: Count,
+    toMs: Count,
+    lagMs: Count,
+    blind: z.array(z.strictObject({ fromMs: Count, toMs: Count })),
+    slots: z.array(z.strictObject({ fromMs: Count, ranges: Ranges })).min(1),
+    emptyAt: Count.nullable(),
+    gap: z.enum(STREAM_BREAKS).nullable(),
+    isLast: z.boolean(),
+  })
+  .refine(({ from, to, file }) => (file === null ? from === to : from < to), 'a file for its bytes');
+
+export const StreamInSet: z.ZodType<RedisSliceHeader> = z.strictObject({
+  version: z.string(),
+  upToMs: Count,
+  pieces: z.array(Piece).min(1),
+  activity: ActivityInSet,
+});
+
+export const PositionsInSet: z.ZodType<RedisPositions> = z.strictObject({ atMs: Count, shards: z.array(Position) });

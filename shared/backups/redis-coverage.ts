@@ -1,0 +1,146 @@
+// Full backups and slices of Redis' replication stream → the times that can be restored, with the gaps between them. Pure: the same answer
+// for the screen, the command line, the plan of a restore, and retention.
+
+import type { BackupSet } from '../model/backup.ts';
+import type {
+  Period,
+  RedisAnswer,
+  RedisBase,
+  RedisCoverage,
+  RedisGap,
+  RedisReach,
+  RedisSlice,
+  SavedPiece,
+  ShardReplay,
+} from '../model/redis-coverage.ts';
+import { holdsPosition, isSameShard, runsOf, type StreamRun } from './stream-runs.ts';
+
+/** A blind period up to this length makes a restore less exact. A longer one is a gap. */
+export const LONGEST_BLIND_MS = 10_000;
+
+/** The sets of a profile that a stream can be replayed on, and that are not known to be damaged. */
+export function redisBasesOf(sets: readonly BackupSet[], profileId: string): readonly RedisBase[] {
+  return sets.flatMap(({ id, positions, verified, profileId: of }) =>
+    positions && of === profileId && verified?.ok !== false ? [{ id, ...positions }] : [],
+  );
+}
+
+/** Both in any order. */
+export function redisCoverageOf(bases: readonly RedisBase[], slices: readonly RedisSlice[]): RedisCoverage {
+  const runs = [...runsOf(slices)].sort((a, b) => b.toMs - a.toMs);
+  const savedMs = slices.reduce((latest, { upToMs }) => Math.max(latest, upToMs), 0);
+  const reaches = [...bases].sort((a, b) => a.atMs - b.atMs).flatMap((base) => reachOf(base, runs, savedMs));
+  const spans = united(reaches.flatMap(spansOf));
+  const gaps = spans.slice(1).map(({ fromMs: toMs }, index): RedisGap => {
+    const gap = { fromMs: spans[index]!.toMs, toMs };
+    return { ...gap, reason: reasonOf(gap, reaches, runs) };
+  });
+  return { spans, gaps, reaches };
+}
+
+/** Says whether and how `atMs` can be restored: from the last full backup before it, or else from `setId` alone. */
+export function redisAnswerFor({ spans, reaches }: RedisCoverage, atMs: number, setId?: string): RedisAnswer {
+  const allowed = reaches.filter(({ base }) => setId === undefined || base.id === setId);
+  const reach = [...allowed].reverse().find((each) => spansOf(each).some((span) => isWithin(atMs, span)));
+  if (reach === undefined) {
+    const near = setId === undefined ? spans : allowed.flatMap(spansOf);
+    const beforeMs = near.filter(({ toMs }) => toMs < atMs).at(-1)?.toMs ?? null;
+    return { possible: false, beforeMs, afterMs: near.find(({ fromMs }) => fromMs > atMs)?.fromMs ?? null };
+  }
+  const shards = reach.shards.map((shard) => {
+    const seen = shard.pieces.flatMap(({ slots }) => slots);
+    const ranges = (seen.filter(({ fromMs }) => fromMs <= atMs).at(-1) ?? seen[0]!).ranges;
+    const last = shard.pieces.find(({ toMs }) => toMs >= atMs) ?? shard.pieces.at(-1)!;
+    return { ...shard, ranges, bytes: last.to - shard.offset };
+  });
+  const exactMs = piecesOf(reach).reduce((most, piece) => Math.max(most, lagAt(piece, atMs)), 0);
+  return { possible: true, point: { atMs, setId: reach.base.id, exactMs, shards } };
+}
+
+/** The slices that none of the full backups needs. Those after the newest one stay: the next full backup may join them. */
+export function unneededSlices(bases: readonly RedisBase[], slices: readonly RedisSlice[]): readonly string[] {
+  const { reaches } = redisCoverageOf(bases, slices);
+  const needed = new Set(reaches.flatMap(piecesOf).map(({ sliceId }) => sliceId));
+  const newestMs = reaches.at(-1)?.base.atMs ?? 0;
+  const endMs = ({ pieces }: RedisSlice): number => Math.max(...pieces.map(({ toMs }) => toMs));
+  return slices.filter((slice) => !needed.has(slice.id) && endMs(slice) < newestMs).map(({ id }) => id);
+}
+
+/** Empty unless every shard of the base joins a stream. `runs`: those that lead furthest come first. */
+function reachOf(base: RedisBase, runs: readonly StreamRun[], savedMs: number): readonly RedisReach[] {
+  const members: StreamRun[] = [];
+  const shards: ShardReplay[] = [];
+  let toMs = savedMs;
+  const join = (run: StreamRun, baseShard: number | null, offset: number): void => {
+    members.push(run);
+    shards.push({ baseShard, offset, pieces: piecesAfter(run, offset, base.atMs) });
+    if (!run.pieces.at(-1)!.isLast) toMs = Math.min(toMs, run.toMs);
+  };
+  for (const [index, position] of base.shards.entries()) {
+    const run = runs.find((each) => holdsPosition(each, position));
+    if (run === undefined) return [];
+    join(run, index, position.offset);
+  }
+  // Any other shard may have been given keys. Oldest first, so that a shard's stream after a gap does not stand in for the one before.
+  for (const run of [...runs].sort((a, b) => a.fromMs - b.fromMs)) {
+    if (run.toMs < base.atMs || members.some((member) => isSameShard(member, run))) continue;
+    const emptyAt = emptyOffsetOf(run, base.atMs);
+    if (emptyAt === null) toMs = Math.min(toMs, run.fromMs);
+    else join(run, null, emptyAt);
+  }
+  return toMs < base.atMs ? [] : [{ base, toMs, shards }];
+}
+
+/** The last offset before `atMs` at which the shard was empty, or else the one that its stream begins with. */
+function emptyOffsetOf({ pieces }: StreamRun, atMs: number): number | null {
+  const before = pieces.filter(({ emptyAt, toMs }) => emptyAt !== null && toMs <= atMs);
+  return (before.at(-1) ?? pieces[0]!).emptyAt;
+}
+
+/** Pieces without bytes count, too: they say that nothing was written. */
+function piecesAfter({ pieces }: StreamRun, offset: number, atMs: number): readonly SavedPiece[] {
+  const first = pieces.findIndex(({ to, toMs }) => to > offset || (to === offset && toMs >= atMs));
+  return pieces.slice(first);
+}
+
+function piecesOf({ shards }: RedisReach): readonly SavedPiece[] {
+  return shards.flatMap(({ pieces }) => pieces);
+}
+
+function lagAt(piece: SavedPiece, atMs: number): number {
+  const blind = piece.blind.filter(({ fromMs, toMs }) => fromMs <= atMs && atMs < toMs);
+  return Math.max(isWithin(atMs, piece) ? piece.lagMs : 0, ...blind.map(({ fromMs }) => atMs - fromMs));
+}
+
+function spansOf(reach: RedisReach): readonly Period[] {
+  const blind = piecesOf(reach).flatMap((piece) => piece.blind);
+  const spans: Period[] = [];
+  let fromMs = reach.base.atMs;
+  for (const gap of united(blind.filter((period) => period.toMs - period.fromMs > LONGEST_BLIND_MS))) {
+    spans.push({ fromMs, toMs: Math.min(gap.fromMs, reach.toMs) });
+    fromMs = Math.max(fromMs, gap.toMs);
+  }
+  return [...spans, { fromMs, toMs: reach.toMs }].filter((span) => span.fromMs <= span.toMs);
+}
+
+function united(periods: readonly Period[]): readonly Period[] {
+  const all: Period[] = [];
+  for (const period of [...periods].sort((a, b) => a.fromMs - b.fromMs)) {
+    const last = all.at(-1);
+    if (last === undefined || period.fromMs > last.toMs) all.push(period);
+    else all[all.length - 1] = { fromMs: last.fromMs, toMs: Math.max(last.toMs, period.toMs) };
+  }
+  return all;
+}
+
+function reasonOf(gap: Period, reaches: readonly RedisReach[], runs: readonly StreamRun[]): RedisGap['reason'] {
+  if (reaches.some(({ base, toMs }) => base.atMs <= gap.fromMs && gap.toMs <= toMs)) return 'late';
+  const begun = runs.filter((run) => isWithin(run.fromMs, gap));
+  const told = begun.map(({ pieces }) => pieces[0]!.gap).find((reason) => reason !== null);
+  const isResumed = begun.some((run) => runs.some((other) => other.to < run.from && isSameShard(run, other)));
+  return told ?? (isResumed ? 'missing' : 'not-saved');
+}
+
+function isWithin(atMs: number, { fromMs, toMs }: Period): boolean {
+  return fromMs <= atMs && atMs <= toMs;
+}

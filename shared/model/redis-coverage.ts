@@ -1,0 +1,120 @@
+// Which times of Redis can be restored: what full backups and slices of the replication stream make possible together. Every time is in
+// milliseconds by the clock of the console that saved it. An offset counts the bytes of a stream, as `master_repl_offset` does.
+
+import type { SlotRange } from '../slots.ts';
+import type { Activity } from '../timeline/activity.ts';
+
+export interface StreamPosition {
+  readonly replicationId: string;
+  readonly offset: number;
+}
+
+export interface Period {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** `outrun`: the backlog no longer held the next write. `restarted`: the server came back with other data. `new-shard`: it had keys. */
+export const STREAM_BREAKS = ['outrun', 'restarted', 'new-shard'] as const;
+export type StreamBreak = (typeof STREAM_BREAKS)[number];
+
+/** A stretch of one shard's stream. With it, every write that was acknowledged before `toMs` is saved. */
+export interface StreamPiece extends Period {
+  readonly replicationId: string;
+  /** Where this history branched off from an earlier one at a failover. What that one holds beyond the offset was rolled back. */
+  readonly fork: StreamPosition | null;
+  /** It holds the bytes after offset `from` and up to `to`, and may end inside a command. */
+  readonly from: number;
+  readonly to: number;
+  /** The end of the last whole command. */
+  readonly resumeAt: number;
+  /** Null if it holds no bytes. */
+  readonly file: string | null;
+  /** The time noted for a write is at most this much later than the write, except within `blind`. */
+  readonly lagMs: number;
+  /** Longer periods in which the primary could not be asked. Their writes are saved, but noted as late as the period's end. */
+  readonly blind: readonly Period[];
+  /** The shard's slots from each time on, as they were seen. At least one. */
+  readonly slots: readonly { readonly fromMs: number; readonly ranges: readonly SlotRange[] }[];
+  /** At this offset the shard had neither slots nor keys, so a replay can begin there without a full backup. */
+  readonly emptyAt: number | null;
+  /** Why it does not continue an earlier piece. */
+  readonly gap: StreamBreak | null;
+  /** The shard gave up its slots and left. */
+  readonly isLast: boolean;
+}
+
+/** What a slice says of itself to anybody, without any key. */
+export interface RedisSliceHeader {
+  readonly version: string;
+  /** Up to then every shard is saved, and there was no shard that is not followed. */
+  readonly upToMs: number;
+  readonly pieces: readonly StreamPiece[];
+  readonly activity: Activity;
+}
+
+export interface RedisSlice extends RedisSliceHeader {
+  readonly id: string;
+  readonly sizeBytes: number;
+}
+
+/** Where the RDBs of a full backup lie in their streams, in the order of the manifest's shards. All were begun by `atMs`. */
+export interface RedisPositions {
+  readonly atMs: number;
+  readonly shards: readonly StreamPosition[];
+}
+
+export interface RedisBase extends RedisPositions {
+  readonly id: string;
+}
+
+/** A piece without what a failover rolled back: its file may hold bytes beyond `to`. */
+export interface SavedPiece extends StreamPiece {
+  readonly sliceId: string;
+}
+
+/** How one shard is brought forward. */
+export interface ShardReplay {
+  /** Its place in `manifest.redis.shards` of the full backup. Null for a shard that begins empty, in database 0. */
+  readonly baseShard: number | null;
+  /** The replay begins after this offset. */
+  readonly offset: number;
+  /** In order, without a gap, as far as the stream is saved. They may overlap. */
+  readonly pieces: readonly SavedPiece[];
+}
+
+/** What can be reached from one full backup: the times from `base.atMs` to `toMs`, except long blind periods. */
+export interface RedisReach {
+  readonly base: RedisBase;
+  readonly toMs: number;
+  readonly shards: readonly ShardReplay[];
+}
+
+/** `late`: the writes are saved, but not when they were made. `not-saved`: nothing explains it. `missing`: a slice is not found. */
+export interface RedisGap extends Period {
+  readonly reason: StreamBreak | 'late' | 'not-saved' | 'missing';
+}
+
+export interface RedisCoverage {
+  /** Every time within one can be restored. Oldest first. */
+  readonly spans: readonly Period[];
+  /** Between the spans. */
+  readonly gaps: readonly RedisGap[];
+  /** Of the full backups that join the stream, oldest first. */
+  readonly reaches: readonly RedisReach[];
+}
+
+/** How one time would be restored. */
+export interface RedisPoint {
+  readonly atMs: number;
+  readonly setId: string;
+  /** The result holds no write sent after `atMs`, and every write acknowledged more than this long before it. */
+  readonly exactMs: number;
+  /** `ranges`: its slots at that time, as last seen. `bytes`: at most this much of its stream is replayed. */
+  readonly shards: readonly (ShardReplay & { readonly ranges: readonly SlotRange[]; readonly bytes: number })[];
+}
+
+export type RedisAnswer =
+  | { readonly possible: true; readonly point: RedisPoint }
+  /** The nearest times that can be restored. */
+  | { readonly possible: false; readonly beforeMs: number | null; readonly afterMs: number | null };
