@@ -1,18 +1,17 @@
 // Requests to the API server, inside one namespace. Each has a time limit, and fails with an AppError that holds no credential.
+// Only the types of @kubernetes/client-node are used: its code is 27 MB, and takes a second to load.
 
 import type { IncomingMessage } from 'node:http';
 import { request as requestPlain } from 'node:http';
-import { request as requestTls, type RequestOptions } from 'node:https';
+import { request as requestTls } from 'node:https';
 import type { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import type * as k8s from '@kubernetes/client-node';
 import { AppError } from '../../shared/errors.ts';
 import type { KubernetesPlace, SecretKey } from '../../shared/model/places/kubernetes.ts';
 import { appError } from '../kit/app-error.ts';
-import { systemClock } from '../kit/system-clock.ts';
-import { withinTime } from '../kit/within-time.ts';
 import { refusalOf, type Right } from './api-errors.ts';
-import { openContext, pluginOf } from './kubeconfig.ts';
+import { logIn, type Login } from './login.ts';
 
 /** `Item` is only there for the types of the answers. */
 export interface Resource<Item> {
@@ -43,18 +42,19 @@ interface Call extends CallOptions {
 
 const METHODS = { get: 'GET', list: 'GET', create: 'POST', patch: 'PATCH', delete: 'DELETE' } as const;
 const REQUEST_MS = 15_000;
-/** A plugin may wait for its user to sign in with a browser. */
-const SIGN_IN_MS = 60_000;
 const PAGE_ITEMS = '500';
 
 /** Nothing is read or run before the first request. Times in answers are strings, although the library's types say Date. */
 export class KubeClient {
   readonly place: KubernetesPlace;
-  #config: k8s.KubeConfig | undefined;
-  #signingIn: Promise<{ readonly server: string; readonly options: RequestOptions }> | undefined;
+  readonly #signal: AbortSignal | undefined;
+  #login: Login | undefined;
+  #signingIn: Promise<Login> | undefined;
 
-  constructor(place: KubernetesPlace) {
+  /** `signal` ends the requests and the credential plugin that are under way. */
+  constructor(place: KubernetesPlace, signal?: AbortSignal) {
     this.place = place;
+    this.#signal = signal;
   }
 
   async list<Item>(resource: Resource<Item>, options: CallOptions = {}): Promise<Item[]> {
@@ -141,7 +141,7 @@ export class KubeClient {
       'content-type': verb === 'patch' ? 'application/merge-patch+json' : 'application/json',
       'content-length': Buffer.byteLength(body),
     };
-    const signal = AbortSignal.any(call.signal ? [late, call.signal] : [late]);
+    const signal = AbortSignal.any([late, call.signal, this.#signal].flatMap((each) => each ?? []));
     try {
       const answer = await new Promise<IncomingMessage>((resolve, reject) => {
         const request = url.protocol === 'http:' ? requestPlain : requestTls;
@@ -152,14 +152,14 @@ export class KubeClient {
       if (answer.statusCode! >= 300) throw await this.#refusal(answer, this.#rightFor([verb], resource, call));
       return await text(answer);
     } catch (error) {
-      if (call.signal?.aborted) throw appError('cancelled', 'kit.call-cancelled');
+      if (signal.aborted && !late.aborted) throw appError('cancelled', 'kit.call-cancelled');
       throw late.aborted ? appError('timeout', 'kubernetes.late', { server }) : this.#failure(error, server);
     }
   }
 
   async #refusal(answer: IncomingMessage, right: Right): Promise<AppError> {
     // The next request reads the kubeconfig again, and asks its plugin for a new token.
-    if (answer.statusCode === 401) this.#config = undefined;
+    if (answer.statusCode === 401) this.#login = undefined;
     return refusalOf(answer.statusCode!, await text(answer), right, this.place.context);
   }
 
@@ -170,26 +170,10 @@ export class KubeClient {
   }
 
   /** Requests that begin together share one run of the plugin. */
-  #signIn(): Promise<{ readonly server: string; readonly options: RequestOptions }> {
-    this.#signingIn ??= this.#credentials().finally(() => (this.#signingIn = undefined));
-    const late = (): AppError => appError('timeout', 'kubernetes.sign-in-late', { context: this.place.context });
-    return withinTime(this.#signingIn, { clock: systemClock, timeoutMs: SIGN_IN_MS, late });
-  }
-
-  async #credentials(): Promise<{ readonly server: string; readonly options: RequestOptions }> {
-    const config = (this.#config ??= await openContext(this.place));
-    const options: RequestOptions = {};
-    await config.applyToHTTPSOptions(options).catch(({ code, path }: NodeJS.ErrnoException) => {
-      this.#config = undefined;
-      // The library's message is what the plugin printed, which may be secret.
-      const plugin = pluginOf(config.getCurrentUser());
-      throw plugin !== null && code === undefined
-        ? appError('denied', 'kubernetes.plugin-failed', { command: plugin.command })
-        : path !== undefined
-          ? appError('denied', 'kubernetes.unreadable', { path, reason: code })
-          : appError('denied', 'kubernetes.not-signed-in', { context: this.place.context });
-    });
-    return { server: config.getCurrentCluster()!.server, options };
+  async #signIn(): Promise<Login> {
+    if (this.#login !== undefined && Date.now() < this.#login.renewAtMs) return this.#login;
+    this.#signingIn ??= logIn(this.place, this.#signal).finally(() => (this.#signingIn = undefined));
+    return (this.#login = await this.#signingIn);
   }
 
   #urlOf(server: string, { apiVersion, plural }: Resource<unknown>, { name, subresource, query }: Call): URL {

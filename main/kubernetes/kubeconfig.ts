@@ -1,106 +1,112 @@
-// Reads kubeconfig files as kubectl does. A credential plugin is a program: none may run before the user has confirmed its command.
+// Reads kubeconfig files as kubectl does. It runs nothing, and its errors never quote a file, which holds tokens.
 
 import { createHash } from 'node:crypto';
 import { homedir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
-import type { KubeConfig, User } from '@kubernetes/client-node';
-import type { KubernetesPlace } from '../../shared/model/places/kubernetes.ts';
+import { parse } from 'yaml';
+import { z } from 'zod';
+import type { CredentialPlugin } from '../../shared/model/places/kubernetes.ts';
 import { appError } from '../kit/app-error.ts';
 import { readUserFile, valueOf } from '../kit/files/user-file.ts';
 
-export interface CredentialPlugin {
-  /** For people to read. The values of its variables may be secret, and are left out. */
-  readonly command: string;
-  /** Changes with the program, its arguments and its variables. */
-  readonly fingerprint: string;
+/** Paths count from the folder of the file that names them. */
+function schemaIn(folder: string) {
+  const text = z.string().nullish();
+  const path = text.transform((given) => (given ? resolve(folder, given) : undefined));
+  const listOf = <Item extends z.ZodType>(item: Item) =>
+    z
+      .array(item)
+      .nullish()
+      .transform((items) => items ?? []);
+  const name = z.string();
+  const cluster = z.object({
+    server: text,
+    'certificate-authority': path,
+    'certificate-authority-data': text,
+    'insecure-skip-tls-verify': z.boolean().nullish(),
+    'tls-server-name': text,
+    'proxy-url': text,
+  });
+  const exec = z.object({
+    apiVersion: text,
+    // Without a folder it is looked up on PATH.
+    command: z.string().transform((given) => (/[\\/]/.test(given) ? resolve(folder, given) : given)),
+    args: listOf(z.coerce.string()),
+    env: listOf(z.object({ name, value: z.coerce.string() })),
+    provideClusterInfo: z.boolean().nullish(),
+  });
+  const user = z.object({
+    token: text,
+    tokenFile: path,
+    'client-certificate': path,
+    'client-certificate-data': text,
+    'client-key': path,
+    'client-key-data': text,
+    as: text,
+    'as-groups': listOf(z.string()),
+    exec: exec.nullish(),
+    'auth-provider': z.object({ name }).nullish(),
+  });
+  return z.object({
+    'current-context': text,
+    clusters: listOf(z.object({ name, cluster })),
+    users: listOf(z.object({ name, user: user.nullish() })),
+    contexts: listOf(z.object({ name, context: z.object({ cluster: text, user: text, namespace: text }) })),
+  });
 }
 
-interface Exec {
-  command: string;
-  readonly args?: readonly string[] | null;
-  readonly env?: readonly { readonly name: string; readonly value: string }[] | null;
+type File = z.infer<ReturnType<typeof schemaIn>>;
+export type Cluster = File['clusters'][number]['cluster'];
+export type User = NonNullable<File['users'][number]['user']>;
+export type Exec = NonNullable<User['exec']>;
+
+export interface Context {
+  readonly name: string;
+  readonly isCurrent: boolean;
+  readonly namespace: string;
+  readonly cluster: Cluster | undefined;
+  readonly user: Partial<User>;
 }
 
 /** Of several files, the first that defines a name wins, and those that do not exist are skipped. */
-export async function readKubeconfig(file: string | undefined): Promise<KubeConfig> {
-  // Not the package's index, which takes twice as long to load.
-  const { KubeConfig } = await import('@kubernetes/client-node/dist/config.js');
+export async function readContexts(file: string | undefined): Promise<readonly Context[]> {
   const listed = (process.env['KUBECONFIG'] ?? '').split(delimiter).filter(Boolean);
   const paths = file !== undefined ? [file] : listed.length > 0 ? listed : [join(homedir(), '.kube', 'config')];
-  const parts: KubeConfig[] = [];
-  for (const path of paths) {
-    const read = await readUserFile(path, 'kubeconfig').catch(({ code }: NodeJS.ErrnoException) => {
-      if (code !== 'ENOENT') throw appError('bad_request', 'kubernetes.unreadable', { path, reason: code });
-    });
-    if (read === undefined) continue;
-    const text = valueOf(read, path);
-    if (text.trim() === '') continue;
-    const part = new KubeConfig();
-    try {
-      part.loadFromString(text);
-      resolvePaths(part, dirname(resolve(path)));
-    } catch {
-      // The parser's own message quotes the file, tokens included.
-      throw appError('bad_request', 'kubernetes.no-kubeconfig', { path });
-    }
-    parts.push(part);
-  }
-  if (parts.length === 0) throw appError('not_found', 'kubernetes.no-file', { paths: paths.join(', ') });
-  const merged = new KubeConfig();
-  merged.loadFromOptions({
-    clusters: firstOfEachName(parts.flatMap(({ clusters }) => clusters)),
-    users: firstOfEachName(parts.flatMap(({ users }) => users)),
-    contexts: firstOfEachName(parts.flatMap(({ contexts }) => contexts)),
-    currentContext: parts.find(({ currentContext }) => currentContext)?.currentContext ?? '',
-  });
-  return merged;
+  const files = (await Promise.all(paths.map(readKubeconfig))).flatMap((each) => each ?? []);
+  if (files.length === 0) throw appError('not_found', 'kubernetes.no-file', { paths: paths.join(', ') });
+  const current = files.map((each) => each['current-context']).find(Boolean);
+  const clusters = files.flatMap((each) => each.clusters);
+  const users = files.flatMap((each) => each.users);
+  return files
+    .flatMap((each) => each.contexts)
+    .filter((one, _index, all) => all.find(({ name }) => name === one.name) === one)
+    .map(({ name, context }) => ({
+      name,
+      isCurrent: name === current,
+      namespace: context.namespace || 'default',
+      cluster: clusters.find((each) => each.name === context.cluster)?.cluster,
+      user: users.find((each) => each.name === context.user)?.user ?? {},
+    }));
 }
 
-/** The kubeconfig with the place's context chosen. Rejects where signing in would run a program that is not confirmed. */
-export async function openContext({ kubeconfig, context, trustedPlugin }: KubernetesPlace): Promise<KubeConfig> {
-  const config = await readKubeconfig(kubeconfig);
-  config.setCurrentContext(context);
-  if (!URL.canParse(config.getCurrentCluster()?.server ?? '')) {
-    const known = config.contexts.map(({ name }) => name).join(', ');
-    throw appError('not_found', 'kubernetes.no-context', { context, known });
-  }
-  const user = config.getCurrentUser();
-  // kubectl has dropped the other providers, which run a command line through a shell.
-  const provider: { name?: string; config?: { exec?: unknown } } | undefined = user?.authProvider;
-  if (provider && (provider.name !== 'oidc' || provider.config?.exec))
-    throw appError('unsupported', 'kubernetes.auth-provider', { context, provider: provider.name });
-  const plugin = pluginOf(user);
-  if (plugin !== null && plugin.fingerprint !== trustedPlugin)
-    throw appError('denied', 'kubernetes.plugin-unconfirmed', { context, ...plugin }, { details: { ...plugin } });
-  return config;
-}
-
-export function pluginOf(user: User | null): CredentialPlugin | null {
-  const exec: Exec | undefined = user?.exec;
-  if (!exec) return null;
-  const words = [exec.command, ...(exec.args ?? [])].map(String);
-  const variables = exec.env ?? [];
+export function pluginOf({ command, args, env }: Exec): CredentialPlugin {
+  const words = [command, ...args].map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : JSON.stringify(word)));
+  const hash = createHash('sha256').update(JSON.stringify([command, args, env]));
   return {
-    command: [
-      ...variables.map(({ name }) => `${name}=…`),
-      ...words.map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : JSON.stringify(word))),
-    ].join(' '),
-    fingerprint: createHash('sha256')
-      .update(JSON.stringify([words, variables]))
-      .digest('hex')
-      .slice(0, 32),
+    command: [...env.map(({ name }) => `${name}=…`), ...words].join(' '),
+    fingerprint: hash.digest('hex').slice(0, 32),
   };
 }
 
-/** Paths count from the file that names them; a plugin without a folder is looked up on PATH. */
-function resolvePaths(config: KubeConfig, folder: string): void {
-  config.makePathsAbsolute(folder);
-  for (const user of config.users) {
-    const exec: Exec | undefined = user.exec;
-    if (exec && /[\\/]/.test(exec.command)) exec.command = resolve(folder, exec.command);
+async function readKubeconfig(path: string): Promise<File | undefined> {
+  const read = await readUserFile(path, 'kubeconfig').catch(({ code }: NodeJS.ErrnoException) => {
+    if (code !== 'ENOENT') throw appError('bad_request', 'kubernetes.unreadable', { path, reason: code });
+  });
+  if (read === undefined) return undefined;
+  const text = valueOf(read, path);
+  try {
+    return schemaIn(dirname(resolve(path))).parse(parse(text, { logLevel: 'error', uniqueKeys: false }) ?? {});
+  } catch {
+    throw appError('bad_request', 'kubernetes.no-kubeconfig', { path });
   }
-}
-
-function firstOfEachName<Named extends { readonly name: string }>(all: readonly Named[]): Named[] {
-  return all.filter((one) => all.find(({ name }) => name === one.name) === one);
 }

@@ -26,3 +26,11 @@ export const KubernetesPlace = z.strictObject({
     .optional(),
 });
 export type KubernetesPlace = z.infer<typeof KubernetesPlace>;
+
+/** The program that a context runs to sign in. */
+export interface CredentialPlugin {
+  /** For people to read. The values of its variables may be secret, and are left out. */
+  readonly command: string;
+  /** Changes with the program, its arguments and its variables. */
+  readonly fingerprint: string;
+}
