@@ -41,7 +41,11 @@ export interface LabRequest {
    * Empty servers, to restore into: nothing expires in MongoDB, Redis evicts nothing and writes nothing to disk, and takes no more
    * memory than this.
    */
-  readonly scratch?: { readonly redisMemoryBytes: number; readonly enablesDebug?: boolean };
+  readonly scratch?: {
+    readonly redisMemoryBytes: number;
+    readonly enablesDebug?: boolean;
+    readonly redisProgram?: string;
+  };
 }
 
 export interface LabEntry {

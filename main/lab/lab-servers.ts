@@ -73,8 +73,9 @@ export async function startLabServers(context: StartContext): Promise<LabServers
   report('programs', 'start', labWords('looking'));
   // A restore drill takes the mongod that its plan has checked, and never downloads a newer one.
   const findMongod: Find = options.scratch === null ? findLabMongod : (finding) => findProgram('mongod', finding);
+  const path = options.scratch?.redisProgram;
   const [redisProgram, mongoProgram] = await Promise.all([
-    shape.redis ? find((finding) => findProgram('redis-server', finding), report) : null,
+    shape.redis ? find((finding) => findProgram('redis-server', { ...finding, path }), report) : null,
     shape.mongo ? find(findMongod, report) : null,
   ]);
   if (!redisProgram && !mongoProgram) {

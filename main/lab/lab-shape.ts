@@ -64,7 +64,11 @@ export const SupervisorOptions = z.strictObject({
   size: z.strictObject({ documents: z.number().int().positive(), keys: z.number().int().positive() }),
   /** Null: filled with sample data. Else empty, and so that nothing but a restore decides what is in it. */
   scratch: z
-    .strictObject({ redisMemoryBytes: z.number().int().positive(), enablesDebug: z.boolean().optional() })
+    .strictObject({
+      redisMemoryBytes: z.number().int().positive(),
+      enablesDebug: z.boolean().optional(),
+      redisProgram: z.string().optional(),
+    })
     .nullable(),
 });
 export type SupervisorOptions = z.infer<typeof SupervisorOptions>;

@@ -1,16 +1,18 @@
-// Starts empty servers for a drill and throws them away afterwards. They listen on loopback only. A supervisor process ends them with the
+// Starts empty servers for a drill or a replay and throws them away afterwards. They listen on loopback only. A supervisor process ends them with the
 // console, however that ends. Only one pair runs at a time on this machine.
 
 import { randomUUID } from 'node:crypto';
-import { mkdir, readdir, statfs } from 'node:fs/promises';
+import { mkdir, readdir, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import lockfile from 'proper-lockfile';
 import type { Clock } from '../../shared/clock.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
+import { removePath } from '../kit/platform/files.ts';
 import { readRecord, removeLab } from '../lab/lab-folder.ts';
 import type { Lab } from '../lab/lab.ts';
 import type { MongoAccess } from '../mongo/mongo-access.ts';
 import type { RedisAccess } from '../redis/redis-access.ts';
+import type { RedisProgram, RedisRelease } from './redis-programs.ts';
 
 export interface ScratchKinds {
   readonly redis: boolean;
@@ -33,6 +35,8 @@ export interface ScratchTarget {
 export interface OpenScratchOptions extends ScratchKinds {
   /** Redis accepts DEBUG, by which it loads an AOF. */
   readonly allowsDebug?: boolean;
+  /** Default: the one that labs run. */
+  readonly redisProgram?: RedisProgram;
   readonly signal: AbortSignal;
   /** Called if another console of this machine has its servers running, and this one has to wait. */
   readonly onWaiting: () => void;
@@ -45,6 +49,10 @@ export interface ScratchTargets {
   room(): Promise<ScratchRoom>;
   /** Waits for its turn. Rejects if the servers do not start, and with `cancelled`. */
   open(options: OpenScratchOptions): Promise<ScratchTarget>;
+  /** The installed program that best replays what such a server wrote. Throws `not_found`. */
+  programFor(wanted: RedisRelease): Promise<RedisProgram>;
+  /** A place on the servers' disk for files that outlast them. Its user removes it, or else `sweep` does after a day. */
+  workFolder(name: string): string;
   /** Removes what a console left that ended together with its supervisor. Does nothing while another console uses its servers. */
   sweep(): Promise<void>;
 }
@@ -56,6 +64,7 @@ const findProgram: typeof import('../lab/programs/programs.ts').findProgram = as
 
 const LOOK_EVERY_MS = 500;
 const STALE_MS = 10_000;
+const WORK_KEPT_MS = 86_400_000;
 /** Leaves a part of the free memory to the rest of the machine. */
 const REDIS_SHARE = 0.7;
 
@@ -68,15 +77,28 @@ export function createScratchTargets({
 }): ScratchTargets {
   const folder = join(cacheFolder, 'scratch');
 
-  async function start({ redis, mongo, allowsDebug, signal }: OpenScratchOptions): Promise<ScratchTarget> {
+  const workFolders = join(cacheFolder, 'replayed');
+
+  async function start({
+    redis,
+    mongo,
+    allowsDebug,
+    redisProgram,
+    signal,
+  }: OpenScratchOptions): Promise<ScratchTarget> {
     // Before Redis 7 DEBUG is always allowed, and the setting is unknown.
-    const enablesDebug = allowsDebug === true && Number.parseInt((await findProgram('redis-server')).version, 10) >= 7;
+    const enablesDebug =
+      allowsDebug === true && Number.parseInt((redisProgram ?? (await findProgram('redis-server'))).version, 10) >= 7;
     const { startLab } = await loadLab();
     const lab = await startLab({
       paths: { cache: cacheFolder },
       folder: join(folder, randomUUID()),
       shape: { redis: redis ? { mode: 'standalone' } : null, mongo: mongo ? { mode: 'standalone' } : null },
-      scratch: { redisMemoryBytes: Math.floor(process.availableMemory() * REDIS_SHARE), enablesDebug },
+      scratch: {
+        redisMemoryBytes: Math.floor(process.availableMemory() * REDIS_SHARE),
+        enablesDebug,
+        ...(redisProgram && { redisProgram: redisProgram.path }),
+      },
       load: 'off',
       signal,
     });
@@ -111,7 +133,16 @@ export function createScratchTargets({
         throw error;
       }
     },
+    programFor: async (wanted) => (await import('./redis-programs.ts')).programFor(wanted),
+    workFolder: (name) => join(workFolders, name),
     async sweep() {
+      for (const left of await foldersIn(workFolders)) {
+        const changedMs = await stat(left).then(
+          ({ mtimeMs }) => mtimeMs,
+          () => Infinity,
+        );
+        if (clock.now() - changedMs > WORK_KEPT_MS) await removePath(left);
+      }
       if ((await foldersIn(folder)).length === 0) return;
       const release = await takeTurn(folder);
       if (release === undefined) return;

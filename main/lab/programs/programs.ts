@@ -101,6 +101,8 @@ export interface FindOptions {
   readonly mayFetch?: boolean;
   /** Only this release series, such as `6.0`, for data that no other opens. A setting that names another one is passed over. */
   readonly series?: string | undefined;
+  /** Takes the place of the setting. */
+  readonly path?: string | undefined;
 }
 
 /** Where fetched programs are kept: `MARSAD_PROGRAMS_DIR`, or the system's cache folder. */
@@ -115,7 +117,7 @@ export function programsFolder(): string {
 export async function findProgram(name: ProgramName, options: FindOptions = {}): Promise<Program> {
   const { cacheFolder = programsFolder(), onProgress = () => undefined, mayFetch = true, series } = options;
   const facts = PROGRAMS[name];
-  const setting = process.env[settingOf(name)];
+  const setting = options.path ?? process.env[settingOf(name)];
   if (setting) {
     const version = await versionOf(name, setting);
     if (version === undefined) {
@@ -141,7 +143,11 @@ export async function findProgram(name: ProgramName, options: FindOptions = {}):
   return fetchOnce(name, facts, { cacheFolder, onProgress, mayFetch, series });
 }
 
-async function fetchOnce(name: ProgramName, facts: ProgramFacts, options: Required<FindOptions>): Promise<Program> {
+async function fetchOnce(
+  name: ProgramName,
+  facts: ProgramFacts,
+  options: Required<Omit<FindOptions, 'path'>>,
+): Promise<Program> {
   const { cacheFolder, onProgress, mayFetch, series } = options;
   const advice = { installOn: facts.install[system.name], settingOf: settingOf(name) };
   const missing = (reason: string | Wording): AppError =>

@@ -2,10 +2,12 @@
 // than being sent the commands, because no key expires while it loads: a key that a later command keeps alive is not lost.
 
 import { open, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { Clock } from '../../../../shared/clock.ts';
 import { AppError } from '../../../../shared/errors.ts';
+import type { Wording } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
+import { removePath } from '../../../kit/platform/files.ts';
 import { parseCommandInfo } from '../../../redis/guard.ts';
 import { fieldsBeginning, numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
@@ -48,17 +50,37 @@ const LONGEST_LOAD_MS = 24 * 3_600_000;
 
 /** Resolves once the server holds the data. Throws `unsupported`, `damaged`, `limited`. */
 export async function loadAof(shard: FoundShard, options: LoadAofOptions): Promise<void> {
-  const { redis, node } = options;
+  const contents = await joinParts(shard, await aofPathOf(options.redis, options.node), options);
+  const names = new Set(contents.flatMap(({ commands }) => [...commands.names]));
+  await loadPlacedAof({ path: shard.path, rdbVersion: contents[0]!.rdb?.version ?? 0, names }, options);
+}
+
+/** Where the server looks for an AOF. */
+export async function aofPathOf(redis: RedisAccess, node: string): Promise<string> {
   const [, folder] = (await redis.command(node, ['CONFIG', 'GET', 'dir'])) as string[];
-  const copy = join(folder!, 'appendonly.aof');
-  const contents = await joinParts(shard, copy, options);
+  return join(folder!, 'appendonly.aof');
+}
+
+interface AofContent {
+  /** What errors call it. */
+  readonly path: string | Wording;
+  /** Of its preamble, or 0. */
+  readonly rdbVersion: number;
+  /** Of all its commands, in upper case. */
+  readonly names: ReadonlySet<string>;
+}
+
+type LoadOptions = Omit<LoadAofOptions, 'onBytes'>;
+
+/** Replaces the server's data with that of the file at `aofPathOf`, and removes the file. Throws as `loadAof` does. */
+export async function loadPlacedAof({ path, rdbVersion: version, names }: AofContent, options: LoadOptions) {
+  const { redis, node } = options;
+  const copy = await aofPathOf(redis, node);
   const form = formOf(parseInfo(String(await redis.command(node, ['INFO', 'server']))))!;
-  const values = { path: shard.path, server: form.name };
-  const version = contents[0]!.rdb?.version ?? 0;
+  const values = { path, server: form.name };
   const isOtherKind = version > LAST_COMMON_VERSION && isOfValkey(version) !== isOfValkey(form.rdbVersion);
   if (version > form.rdbVersion || isOtherKind)
     throw appError('unsupported', 'backup.aof-needs-other-server', { ...values, what: `RDB ${version}` });
-  const names = new Set(contents.flatMap(({ commands }) => [...commands.names]));
   await requireDataCommands([...names], values, options);
   await redis.command(node, ['CONFIG', 'SET', 'aof-load-truncated', 'no']);
   await redis.command(node, ['DEBUG', 'SET-ACTIVE-EXPIRE', '0']); // `redisTimes=shift` can bring expired keys back
@@ -76,6 +98,7 @@ export async function loadAof(shard: FoundShard, options: LoadAofOptions): Promi
   if (failed.length > 0 || fieldsBeginning(errors, 'errorstat_').length > 0)
     throw appError('unsupported', 'backup.aof-not-loaded', values);
   await rm(copy, { force: true });
+  await removePath(join(dirname(copy), 'appendonlydir')); // since 7.0 a server moves the file there
 }
 
 /** Every version loads a single file, and the parts of an AOF are valid one after the other. */
@@ -103,8 +126,8 @@ async function joinParts({ parts }: FoundShard, copy: string, { signal, onBytes 
 /** A server runs whatever an AOF says, without any access control. So the file may change keys, but not reach a disk or another host. */
 async function requireDataCommands(
   names: readonly string[],
-  values: { readonly path: string; readonly server: string },
-  { redis, node }: LoadAofOptions,
+  values: { readonly path: string | Wording; readonly server: string },
+  { redis, node }: LoadOptions,
 ): Promise<void> {
   const infos = await redis.commandBuffer(node, ['COMMAND', 'INFO', ...names]);
   for (const [index, command] of names.entries()) {
@@ -118,7 +141,7 @@ async function requireDataCommands(
 }
 
 /** A server ignores maxmemory while it loads, so its memory is watched from here. */
-async function load({ redis, node, clock, signal }: LoadAofOptions): Promise<boolean> {
+async function load({ redis, node, clock, signal }: LoadOptions): Promise<boolean> {
   const pipe = await redis.openPipe(node, { silenceMs: LONGEST_LOAD_MS });
   try {
     const loading = pipe.exchange(encodeCommand(['DEBUG', 'LOADAOF']), 1);

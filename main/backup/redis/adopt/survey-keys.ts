@@ -3,7 +3,7 @@
 import { SLOT_COUNT, slotOfKey, type SlotRange } from '../../../../shared/slots.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { LargeRdbEntry, RdbEntry } from '../rdb/rdb-reader.ts';
-import { nameOfKey } from '../restore/keys.ts';
+import { fingerprintOf, nameOfKey } from '../restore/keys.ts';
 
 export interface SurveyedShard {
   readonly path: string;
@@ -80,17 +80,6 @@ async function requireDistinct(shards: readonly SurveyedShard[], slots: Readonly
         throw appError('conflict', 'backup.key-in-two-files', { key: nameOfKey(entry.key), first, second: path });
       holders.set(name, path);
     });
-}
-
-/** 53 bits of two multiplicative hashes. */
-function fingerprintOf({ database, key }: RdbEntry | LargeRdbEntry): number {
-  let [low, high] = [0x811c9dc5 ^ database, 0x9e3779b9 + database];
-  for (const byte of key) {
-    low = Math.imul(low ^ byte, 0x01000193);
-    high = Math.imul(high ^ byte, 0x5bd1e995);
-    high ^= high >>> 15;
-  }
-  return (high >>> 11) * 2 ** 32 + (low >>> 0);
 }
 
 function gapIn(keysInSlot: Float64Array): SlotRange | null {

@@ -13,6 +13,17 @@ export function nameOfKey(key: Buffer): string {
   return JSON.stringify(name.length > 80 ? `${name.slice(0, 80)}…` : name);
 }
 
+/** 53 bits of two multiplicative hashes. */
+export function fingerprintOf({ database, key }: { readonly database: number; readonly key: Buffer }): number {
+  let [low, high] = [0x811c9dc5 ^ database, 0x9e3779b9 + database];
+  for (const byte of key) {
+    low = Math.imul(low ^ byte, 0x01000193);
+    high = Math.imul(high ^ byte, 0x5bd1e995);
+    high ^= high >>> 15;
+  }
+  return (high >>> 11) * 2 ** 32 + (low >>> 0);
+}
+
 /** Stands for all families past the limit. */
 export const REST = '…';
 

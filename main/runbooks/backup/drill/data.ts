@@ -10,6 +10,8 @@ export interface DrillData {
   readonly redis: { readonly version: string } | null;
   /** What the set unpacked takes in the scratch servers. */
   readonly needs: { readonly diskBytes: number; readonly memoryBytes: number };
+  /** It also restores to this time, or to a `random` second. `if-covered`: to a random one, if there is any. */
+  readonly until?: string;
   /** The saved connection whose servers take the place of the scratch servers. */
   readonly into?: { readonly id: string; readonly name: string };
 }

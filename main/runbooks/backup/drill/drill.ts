@@ -29,8 +29,10 @@ import {
   requireRestorable,
   restoreInside,
   type Comparison,
-  type DrillServers,
 } from './scratch.ts';
+import { drillToTime, planDrillTime } from './to-time.ts';
+import { startScratch } from './start-scratch.ts';
+import { MEMORY_PER_BYTE } from '../restore/redis-state.ts';
 import { appError, errorAdvice, errorPart, errorWording } from '../../../kit/app-error.ts';
 
 /** mongod's journal and catalogue, before anything is in it. */
@@ -38,8 +40,6 @@ const EMPTY_MONGO_BYTES = 128 * 1024 * 1024;
 const MONGO_MEMORY_BYTES = 400 * 1024 * 1024;
 /** Documents are packed on disk, indexes come on top. */
 const DISK_PER_BYTE = 1.2;
-/** What keys take in memory, by their bytes in an RDB. */
-const MEMORY_PER_BYTE = 2.5;
 
 export const backupDrill = defineRunbook({
   id: 'backup.drill',
@@ -50,11 +50,13 @@ export const backupDrill = defineRunbook({
     { ...field('set', 'backup-set'), help: text('drill.field.set.help'), required: true },
     STORE_FIELD,
     field('into', 'connection'),
+    { ...field('until', 'text'), label: text('drill.field.until'), help: text('drill.field.until.help'), rare: true },
   ],
   parameters: z.strictObject({
     set: z.string().min(1),
     store: z.string().optional(),
     into: z.string().min(1).max(100).optional(),
+    until: z.string().min(1).max(100).optional(),
   }),
   async plan(context, asked) {
     const { set, store, fetchFrom } = await chosenCopy(context, asked);
@@ -68,6 +70,7 @@ export const backupDrill = defineRunbook({
       redis: redis && { version: redis.version },
       needs: needsOf(manifest),
       ...(asked.into !== undefined && { into: await connectionNamed(context, asked.into) }),
+      ...(await planDrillTime(context, asked)),
     };
     const counts = {
       documents: mongo?.collections.reduce((sum, { documents }) => sum + documents, 0) ?? 0,
@@ -97,7 +100,13 @@ export const backupDrill = defineRunbook({
   steps: (data: DrillData): readonly Step[] =>
     isNamed(data)
       ? [setCheck(data), namedCheck(data), drill(data), confirmRemoved(data)]
-      : [setCheck(data), programsCheck(data), roomCheck(data), drill(data)],
+      : [
+          setCheck(data),
+          programsCheck(data),
+          roomCheck(data),
+          drill(data),
+          ...(data.until ? [drillToTime(data.until)] : []),
+        ],
 });
 
 async function connectionNamed({ otherConnections, signal }: RunbookContext, id: string): Promise<NamedDrill['into']> {
@@ -173,9 +182,6 @@ const confirmRemoved = (data: NamedDrill): ActStep =>
   });
 
 const DIFFERENCES_IN_WORDS = 3;
-const LOOK_EVERY_MS = 1000;
-/** With less than this a drill stops rather than fill the disk of the machine. */
-const MIN_FREE_BYTES = 64 * 1024 * 1024;
 
 /** The set is at fault; anything else says nothing about it. */
 const FAULTS_OF_THE_SET: ReadonlySet<string> = new Set(['damaged', 'conflict', 'unsupported']);
@@ -238,7 +244,8 @@ async function restoreAndCompare(context: StepContext, data: DrillData, startedM
   const stop = new AbortController();
   const signal = AbortSignal.any([context.signal, stop.signal]);
   const named = isNamed(data) ? await openNamed(context, data, stop) : null;
-  const servers = named ?? (await startScratch(context, data, stop));
+  const servers =
+    named ?? (await startScratch(context, { redis: data.redis !== null, mongo: data.mongo !== null }, stop));
   const inside = insideScratch(context, servers, signal);
   const took = (): number => context.clock.now() - startedMs;
   const attempt = async (): Promise<Drilled> => {
@@ -269,27 +276,6 @@ async function restoreAndCompare(context: StepContext, data: DrillData, startedM
   }
 }
 
-/** `stop` is aborted with the reason if the disk runs short. */
-async function startScratch(context: StepContext, data: DrillData, stop: AbortController): Promise<DrillServers> {
-  context.note(text('drill.starting'));
-  const scratch = await context.scratch.open({
-    redis: data.redis !== null,
-    mongo: data.mongo !== null,
-    signal: context.signal,
-    onWaiting: () => context.note(text('drill.waiting')),
-  });
-  const watching = watchRoom(context, stop);
-  return {
-    ...scratch,
-    profile: context.profile,
-    async close() {
-      stop.abort();
-      await watching;
-      await scratch.close();
-    },
-  };
-}
-
 /** A set that lacks something from the start is restored as it is, and proves nothing of the rest. */
 async function lacksAnything({ backups }: StepContext, { set, fetchFrom }: DrillData): Promise<boolean> {
   return (await backups.manifestOf(set, fetchFrom ?? undefined)).mongo?.missing !== undefined;
@@ -301,19 +287,6 @@ async function forget({ backups }: StepContext, { set, fetchFrom }: DrillData): 
 }
 
 const NOTHING_COMPARED = { collections: 0, documents: 0, indexes: 0, accounts: 0, families: 0, keys: 0 } as const;
-
-/** Looks at the disk until it is stopped; stops the drill where it runs short. */
-async function watchRoom({ clock, scratch }: StepContext, stop: AbortController): Promise<void> {
-  while (!stop.signal.aborted) {
-    const { diskBytes } = await scratch.room().catch(() => ({ diskBytes: Infinity }));
-    if (diskBytes < MIN_FREE_BYTES) {
-      stop.abort(
-        appError('limited', 'backup.disk-under-consoles-cache-become', {}, { details: { freeBytes: diskBytes } }),
-      );
-    }
-    await clock.sleep(LOOK_EVERY_MS, stop.signal).catch(() => undefined); // it is over
-  }
-}
 
 function notRestorable(set: string, differences: readonly Wording[]): AppError {
   const first = joinedWords(differences.slice(0, DIFFERENCES_IN_WORDS));

@@ -94,7 +94,7 @@ async function restoreSteps(context: RunbookContext, { set, store, accounts }: D
   return restore.steps(withAccounts(data as RestoreData, await context.backups.manifestOf(set, store)));
 }
 
-async function perform(context: StepContext, step: Step): Promise<void> {
+export async function perform(context: StepContext, step: Step): Promise<void> {
   if (step.kind === 'act') return void (await step.act(context));
   if (step.kind !== 'check') throw appError('internal', 'backup.drill-cannot-do-step', { id: step.id });
   const reading = await step.read(context);
@@ -166,7 +166,7 @@ async function compareMongo(context: StepContext, set: OpenSet, accounts: boolea
   return { compared, differences: differences.map(({ kind, where }) => errorPart(`drill.${kind}`, { where })) };
 }
 
-async function compareRedis(context: StepContext, set: OpenSet) {
+export async function compareRedis(context: StepContext, set: OpenSet) {
   const inSet = set.manifest.redis;
   if (inSet === null || context.redis === null) return { compared: { families: 0, keys: 0 }, differences: [] };
   const total = inSet.shards.reduce((sum, { keys }) => sum + keys, 0);

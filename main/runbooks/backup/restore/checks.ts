@@ -53,8 +53,10 @@ export const mongoFormCheck = ({ set, fetchFrom }: RestoreData, choice: MongoCho
     return { ok: true, text: text('mongoForm.without', { ...values, names: names.sort().join(', ') }) };
   });
 
-export const redisChecks = (data: RestoreData): readonly CheckStep[] => [
-  redisTargetCheck(),
+export const redisChecks = (data: RestoreData): readonly CheckStep[] => [redisTargetCheck(), ...keysChecks(data)];
+
+/** Those that depend on the keys. */
+export const keysChecks = (data: RestoreData): readonly CheckStep[] => [
   formCheck(data),
   fitCheck(data),
   roomCheck(data),
@@ -64,7 +66,7 @@ export const redisChecks = (data: RestoreData): readonly CheckStep[] => [
 const manifestOf = ({ backups }: RunbookContext, { set, fetchFrom }: RestoreData): Promise<Manifest> =>
   backups.manifestOf(set, fetchFrom ?? undefined);
 
-const redisTargetCheck = (): CheckStep =>
+export const redisTargetCheck = (): CheckStep =>
   check('redis', async (context) => {
     const redis = context.redis!;
     const { summary } = await redis.read();

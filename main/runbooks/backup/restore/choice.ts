@@ -11,6 +11,7 @@ import { namespaceOf, placeOf } from '../../../backup/mongo/collections/names.ts
 import { readNames, type Names } from '../../../backup/mongo/in-place/put-in-place.ts';
 import { isSideCollection } from '../../../backup/mongo/in-place/restore-names.ts';
 import type { Destination } from '../../../backup/mongo/restore/load-collection.ts';
+import type { RedisTime } from '../../../backup/redis/replay/history.ts';
 import type { Manifest, MongoCollectionInSet, MongoMissing } from '../../../backup/set/manifest.ts';
 import { SYSTEM_DATABASES } from '../../../mongo/mongo-access.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
@@ -33,6 +34,10 @@ export interface RedisRestore {
   readonly saves?: true;
   /** Absent: the functions of the set are not loaded, or it holds none. */
   readonly functions?: 'missing' | 'replace';
+  /** The keys come from a replay of the saved stream. Absent: from the set. */
+  readonly time?: RedisTime;
+  /** Deletes the chosen keys that did not exist at that time. */
+  readonly removesNewer?: true;
 }
 
 export interface RestoreData {

@@ -34,7 +34,8 @@ import { appError, errorPart } from '../../../kit/app-error.ts';
 import { typedNumber } from '../../typed-number.ts';
 
 export const Parameters = z.strictObject({
-  set: z.string().min(1),
+  /** Absent: the one that the point in time needs. */
+  set: z.string().min(1).optional(),
   /** `usual`: all, but no Redis where MongoDB is restored beside, unless its keys are named: they have no beside. */
   what: z.enum(['usual', 'all', 'mongo', 'redis']).default('usual'),
   databases: z.string().optional(),
@@ -42,6 +43,10 @@ export const Parameters = z.strictObject({
   rename: z.string().max(10_000).optional(),
   /** A date and time, or a cluster time. */
   until: z.string().min(1).max(100).optional(),
+  /** In place of `until`, for Redis. */
+  redisUntil: z.string().min(1).max(100).optional(),
+  redisStop: z.enum(['time', 'flush']).default('time'),
+  redisNewer: z.enum(['keep', 'remove']).default('keep'),
   mode: z.enum(['beside', 'in-place']).default('beside'),
   keepOld: z.enum(['true', 'false']).default('true'),
   accounts: z.enum(['true', 'false']).default('false'),
@@ -58,7 +63,7 @@ export const Parameters = z.strictObject({
   store: z.string().optional(),
 });
 
-type Asked = z.output<typeof Parameters>;
+export type Asked = z.output<typeof Parameters>;
 
 const ofMongo = { name: 'what', in: ['usual', 'all', 'mongo'] } as const;
 
@@ -69,18 +74,21 @@ const FROM_WHEN = section(2, 'when');
 const WHERE_TO = section(3, 'where');
 
 export const RESTORE_FIELDS: readonly ParameterField[] = [
-  { ...field('set', 'backup-set', false), required: true, section: FROM_WHEN },
+  { ...field('set', 'backup-set', false), section: FROM_WHEN },
   { ...choice('what', 'usual', ['usual', 'all', 'mongo', 'redis']), section: WHAT },
   { ...field('databases', 'text'), when: ofMongo, rare: true },
   { ...field('collections', 'collections'), when: ofMongo, section: WHAT },
   { ...field('rename', 'text'), when: ofMongo, rare: true },
-  { ...field('until', 'text'), isMoment: true, when: ofMongo, section: FROM_WHEN },
+  { ...field('until', 'text'), isMoment: true, section: FROM_WHEN },
   { ...choice('mode', 'beside', ['beside', 'in-place']), when: ofMongo, section: WHERE_TO },
   { ...field('keepOld', 'boolean'), initial: 'true', when: { name: 'mode', in: ['in-place'] }, section: WHERE_TO },
   { ...choice('redisConflict', 'skip', ['replace', 'skip', 'fail']), when: ofRedis, section: WHERE_TO },
   { ...field('accounts', 'boolean'), initial: 'false', when: ofMongo, rare: true },
   { ...field('redisKeys', 'text'), when: ofRedis, rare: true },
   { ...field('redisDatabase', 'number'), when: ofRedis, rare: true },
+  { ...field('redisUntil', 'text'), when: ofRedis, rare: true },
+  { ...choice('redisStop', 'time', ['time', 'flush']), when: ofRedis, rare: true },
+  { ...choice('redisNewer', 'keep', ['keep', 'remove']), when: ofRedis, rare: true },
   { ...choice('redisTimes', 'keep', ['keep', 'shift']), when: ofRedis, rare: true },
   { ...choice('redisFunctions', 'missing', ['missing', 'replace', 'none']), when: ofRedis, rare: true },
   { ...choice('redisWhenFull', 'stop', ['stop', 'go-on']), when: ofRedis, rare: true },
@@ -90,7 +98,11 @@ export const RESTORE_FIELDS: readonly ParameterField[] = [
   { ...STORE_FIELD, rare: true },
 ];
 
-export async function plan(context: RunbookContext, asked: Asked): Promise<PlanDraft<RestoreData>> {
+/** Redis is restored as the set holds it. */
+export async function planOfSet(
+  context: RunbookContext,
+  asked: Asked & { readonly set: string },
+): Promise<PlanDraft<RestoreData>> {
   const { what, until, mode, keepOld, accounts, rate } = asked;
   const { set, store, fetchFrom } = await chosenCopy(context, asked);
   const manifest = await context.backups.manifestOf(set, store.id);
@@ -141,7 +153,7 @@ export async function plan(context: RunbookContext, asked: Asked): Promise<PlanD
           ...(replay && { replay }),
         }
       : null,
-    redis: redis ? redisRestore({ ...asked, redisDatabase }, manifest) : null,
+    redis: redis ? redisRestore({ ...asked, redisDatabase }, functionsIn(manifest) > 0) : null,
     bytesPerSecond: rate === undefined ? null : rate * 1e6,
     isWhole:
       (mongo || manifest.mongo === null) &&
@@ -163,6 +175,7 @@ export async function plan(context: RunbookContext, asked: Asked): Promise<PlanD
     warnings: [
       ...(await markWarnings(context, manifest, data, wanted)),
       ...(await warnings(context, manifest, data)),
+      ...(redis && until !== undefined ? [text('warning.replayRedis')] : []),
       ...(reachesOthers ? [text('warning.redisDatabases', { database: own })] : []),
       ...(leavesRedis ? [redisLeft(manifest)] : []),
       ...ofPlacing,
@@ -271,9 +284,9 @@ function nullIfRefused(error: unknown): null {
   throw error;
 }
 
-function redisRestore(
+export function redisRestore(
   { redisConflict, redisKeys, redisDatabase, redisTimes, redisFunctions, redisWhenFull, redisUnfit, redisSave }: Asked,
-  manifest: Manifest,
+  mayHaveFunctions: boolean,
 ): RedisRestore {
   return {
     conflict: redisConflict,
@@ -283,7 +296,7 @@ function redisRestore(
     ...(redisWhenFull === 'go-on' ? { whenFull: redisWhenFull } : {}),
     ...(redisUnfit === 'leave-out' ? { leavesUnfit: true } : {}),
     ...(redisSave === 'true' ? { saves: true } : {}),
-    ...(redisFunctions !== 'none' && functionsIn(manifest) > 0 ? { functions: redisFunctions } : {}),
+    ...(redisFunctions !== 'none' && mayHaveFunctions ? { functions: redisFunctions } : {}),
   };
 }
 
@@ -294,7 +307,7 @@ function isPartOfRedis({ redisKeys, redisDatabase, redisTimes, redisFunctions }:
 }
 
 /** Of one shard: all hold the same. */
-function functionsIn({ redis }: Manifest): number {
+export function functionsIn({ redis }: Manifest): number {
   return Math.max(0, ...(redis?.shards ?? []).map(({ functions }) => functions));
 }
 
@@ -342,7 +355,6 @@ async function warnings(context: RunbookContext, manifest: Manifest, data: Resto
     ...(data.mongo?.replay && (data.mongo.accounts || data.mongo.replay.everyDatabase)
       ? [text('warning.replayAccounts')]
       : []),
-    ...(data.mongo?.replay && data.redis ? [text('warning.replayRedis')] : []),
     ...(data.mongo?.accounts ? [text('warning.accounts')] : []),
     ...(data.mongo?.lacksAdminAccounts ? [text('warning.accounts.admin')] : []),
     ...(data.redis ? [text('warning.redis')] : []),

@@ -29,7 +29,7 @@ const MAX_CHANGED_SHARE = 0.05;
 /** Keys evicted on each node before the first was restored. */
 const EVICTED = 'redis-evicted-before';
 
-async function keysOptions(
+export async function keysOptions(
   context: StepContext,
   data: RestoreData,
   shiftsTo: (context: StepContext) => Promise<number> = shiftMoment,

@@ -15,7 +15,9 @@ import { isSomethingMissing } from './journalled.ts';
 import { compareMongo, indexMongo, loadMongo } from './mongo.ts';
 import { replayOwnOplog } from './own-oplog.ts';
 import { dropKept, makeDirect, placeMongo, restoreAccounts } from './place.ts';
-import { Parameters, plan, RESTORE_FIELDS } from './plan.ts';
+import { Parameters, RESTORE_FIELDS } from './plan.ts';
+import { plan } from './plan-time.ts';
+import { redisAtTime, type RedisSteps } from './redis-at-time.ts';
 import { compareRedis, lookAtRedis, restoreFunctions, restoreRedis, saveRedis } from './redis.ts';
 import { replayMongo, verifySlices } from './replay.ts';
 
@@ -42,11 +44,14 @@ export const backupRestore = defineRunbook({
     set,
     ...(mongo && { databases: mongo.databases, ...(mongo.only && { collections: mongo.only }) }),
   }),
-  steps: (data: RestoreData): readonly Step[] => {
+  steps(data: RestoreData): readonly Step[] {
     const { mongo, redis } = data;
     const inPlace = mongo?.mode === 'in-place';
+    const keys = redis && (redis.time ? redisAtTime(data, redis.time) : redisOfSet(data));
+    // A replay of Redis reads bases of its own, and checks every chunk as it does.
+    const readsSet = mongo !== null || !redis?.time;
     return [
-      setCheck(data),
+      ...(readsSet ? [setCheck(data)] : []),
       ...(mongo
         ? [
             mongoTargetCheck(),
@@ -54,27 +59,35 @@ export const backupRestore = defineRunbook({
             mongoFormCheck(data, mongo),
           ]
         : []),
-      ...(redis ? redisChecks(data) : []),
+      ...(keys?.checks ?? []),
       ...(data.fetchFrom ? [fetchSet(data.set, data.fetchFrom, 'once')] : []),
-      verifyBeforeRestore(data),
+      ...(readsSet ? [verifyBeforeRestore(data)] : []),
       ...(mongo?.replay && !mongo.replay.isOfDump ? [verifySlices(data, mongo.replay)] : []),
       ...(mongo ? [loadMongo(data), compareMongo(data)] : []),
       ...(mongo?.hasOplog ? [replayOwnOplog(data)] : []),
       ...(mongo?.replay ? [replayMongo(data, mongo.replay)] : []),
       ...(mongo ? [indexMongo(data)] : []),
-      ...(redis?.conflict === 'fail' ? [lookAtRedis(data)] : []),
+      ...(keys?.preparing ?? []),
       ...(inPlace ? [placeMongo(data)] : []),
       ...(mongo?.makesDirect ? [makeDirect(data)] : []),
       ...(mongo?.accounts ? [restoreAccounts(data)] : []),
-      ...(redis ? [restoreRedis(data), compareRedis(data)] : []),
-      ...(redis?.functions ? [restoreFunctions(data)] : []),
+      ...(keys?.writing ?? []),
       ...(redis?.saves ? [saveRedis()] : []),
-      markProven(data),
+      ...(readsSet ? [markProven(data)] : []),
       ...(data.fetchFrom ? [forgetFetched(data.set, data.fetchFrom)] : []),
       ...(inPlace && !mongo.keepOld ? [dropKept(data)] : []),
     ];
   },
 });
+
+function redisOfSet(data: RestoreData): RedisSteps {
+  const { conflict, functions } = data.redis!;
+  return {
+    checks: redisChecks(data),
+    preparing: conflict === 'fail' ? [lookAtRedis(data)] : [],
+    writing: [restoreRedis(data), compareRedis(data), ...(functions ? [restoreFunctions(data)] : [])],
+  };
+}
 
 function readFrom({ backups }: StepContext, set: string, fetchFrom: RestoreData['fetchFrom']): Promise<SetStore> {
   return fetchFrom ? backups.find(fetchFrom) : backups.holderOf(set);
@@ -88,7 +101,7 @@ const verifyBeforeRestore = ({ set, fetchFrom, mongo, redis }: RestoreData): Act
     async act(context) {
       const startedMs = context.clock.now();
       const { files: source, manifest } = await openChosen(context, { set, fetchFrom });
-      const shards = new Set(redis ? manifest.redis?.shards.map(({ file }) => file) : []);
+      const shards = new Set(redis && !redis.time ? manifest.redis?.shards.map(({ file }) => file) : []);
       const used = new Set([
         ...(mongo
           ? [

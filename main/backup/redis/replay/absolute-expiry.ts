@@ -1,0 +1,33 @@
+// Before 7.0 Redis replicates a TTL as the client gave it, counted from now. Replayed later it would be too long, so it is counted from
+// its arrival instead, as a replica does.
+
+type Word = Buffer | string;
+
+/** Commands that may hold a relative TTL. */
+export const WITH_TTL: ReadonlySet<string> = new Set([
+  'EXPIRE',
+  'PEXPIRE',
+  'SETEX',
+  'PSETEX',
+  'SET',
+  'RESTORE',
+  'RESTORE-ASKING',
+]);
+
+/** The same command with an absolute time. Null if it holds no relative one. */
+export function withAbsoluteExpiry(name: string, words: readonly Buffer[], atMs: number): readonly Word[] | null {
+  const [, key, second, third] = words as [Buffer, Buffer, Buffer, Buffer];
+  const at = (ttl: Buffer, isSeconds: boolean): string =>
+    String(BigInt(atMs) + BigInt(ttl.toString()) * (isSeconds ? 1000n : 1n));
+  const option = (from: number, form: RegExp): number =>
+    words.findIndex((word, index) => index >= from && form.test(word.toString('latin1')));
+  if (name === 'EXPIRE' || name === 'PEXPIRE') return ['PEXPIREAT', key, at(second, name === 'EXPIRE')];
+  if (name === 'SETEX' || name === 'PSETEX') return ['SET', key, third, 'PXAT', at(second, name === 'SETEX')];
+  const all: readonly Word[] = words;
+  if (name === 'SET') {
+    const unit = option(3, /^[ep]x$/i);
+    return unit < 0 ? null : all.toSpliced(unit, 2, 'PXAT', at(words[unit + 1]!, option(3, /^ex$/i) === unit));
+  }
+  if (second.toString() === '0' || option(4, /^absttl$/i) >= 0) return null;
+  return [...all.with(2, at(second, false)), 'ABSTTL'];
+}

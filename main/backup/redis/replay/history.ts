@@ -1,0 +1,66 @@
+// What a replay is made of: for each shard a base, and the commands that arrived after it.
+
+import type { RedisShardInSet } from '../../set/manifest.ts';
+import type { OpenSet } from '../../set/open-set.ts';
+import { readFile } from '../../set/read-file.ts';
+import type { Arrival } from '../stream/frames.ts';
+
+export interface ShardHistory {
+  readonly set: OpenSet;
+  /** Null: the shard was added later, and begins empty. */
+  readonly base: RedisShardInSet | null;
+  /** About the size of what is replayed. */
+  readonly streamBytes: number;
+  /** From the base on, in order. They go on past the point in time as far as they are saved. */
+  arrivals(): AsyncIterable<Arrival>;
+}
+
+export interface RedisTime {
+  /** What arrived before this millisecond is replayed. */
+  readonly atMs: number;
+  /** Each shard goes on to just before its own next FLUSHALL or FLUSHDB, if one arrives within `FLUSH_WITHIN_MS`. */
+  readonly stop?: 'flush';
+}
+
+/** A client sends a flush to one primary after the other. */
+export const FLUSH_WITHIN_MS = 10_000;
+/** The two halves of a key's migration arrive no further apart, unless a replica lags by more. */
+export const MIGRATION_WITHIN_MS = 5000;
+
+/** Up to when the stream is read. */
+export function readsUntilMs({ atMs, stop }: RedisTime): number {
+  return atMs + MIGRATION_WITHIN_MS + (stop ? FLUSH_WITHIN_MS : 0);
+}
+
+export interface BaseOrigin {
+  readonly server: 'Redis' | 'Valkey';
+  readonly version: string;
+  /** The database that the stream begins in. A replica passes its primary's stream on without a new SELECT. */
+  readonly database: number;
+}
+
+const HEAD_BYTES = 512;
+const [INT8, INT16] = [0xc0, 0xc1];
+
+/** From the fields at the head of the RDB. */
+export async function originOf({ set, base }: Pick<ShardHistory, 'set' | 'base'>): Promise<BaseOrigin> {
+  let head = Buffer.alloc(0);
+  for await (const bytes of readFile(set, (base ?? set.manifest.redis!.shards[0]!).file)) {
+    head = Buffer.from(bytes.subarray(0, HEAD_BYTES));
+    break;
+  }
+  const field = (name: string): string | undefined => {
+    const found = head.indexOf(name);
+    if (found < 0) return undefined;
+    const at = found + name.length;
+    if (head[at] === INT8) return String(head.readInt8(at + 1));
+    if (head[at] === INT16) return String(head.readInt16LE(at + 1));
+    return head.toString('latin1', at + 1, at + 1 + head[at]!);
+  };
+  const ofValkey = field('valkey-ver');
+  return {
+    server: ofValkey === undefined ? 'Redis' : 'Valkey',
+    version: ofValkey ?? field('redis-ver') ?? set.manifest.redis!.version,
+    database: base === null ? 0 : Math.max(0, Number(field('repl-stream-db') ?? 0)),
+  };
+}

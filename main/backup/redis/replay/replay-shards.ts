@@ -1,0 +1,136 @@
+// Makes a temporary backup of Redis as it was at a point in time. A scratch server loads each shard's base and stream as an AOF, during
+// which no key expires, and is then copied like any other server. So all that reads a backup can read the result.
+
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Clock } from '../../../../shared/clock.ts';
+import { AppError } from '../../../../shared/errors.ts';
+import { appError, errorPart, errorWording } from '../../../kit/app-error.ts';
+import { removePath, renamePath } from '../../../kit/platform/files.ts';
+import type { RedisAccess } from '../../../redis/redis-access.ts';
+import type { SetFormat } from '../../set/file-writer.ts';
+import { Manifest, MANIFEST_FILE, type RedisShardInSet, type SetFile } from '../../set/manifest.ts';
+import type { OpenSet } from '../../set/open-set.ts';
+import { folderFiles } from '../../set/set-files.ts';
+import { FREE_PACE } from '../../workers/pace.ts';
+import { withPool } from '../../workers/worker-pool.ts';
+import { aofPathOf, loadPlacedAof } from '../adopt/load-aof.ts';
+import { dumpShard, figuresOfCopy } from '../copy/dump-shard.ts';
+import type { RedisTime, ShardHistory } from './history.ts';
+import { settle } from './migrations.ts';
+import { finishAof, type ShardAof, writeAof } from './write-aof.ts';
+
+export interface ReplayOptions {
+  readonly time: RedisTime;
+  /** It is emptied first. It lies on the disk of the scratch server. */
+  readonly folder: string;
+  /** Runs `use` on an empty standalone server of this machine that allows DEBUG. */
+  readonly withServer: <Result>(use: (redis: RedisAccess) => Promise<Result>) => Promise<Result>;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  readonly onShards?: (done: number, total: number) => void;
+}
+
+/** The result is encrypted like the first shard's base. Throws `damaged`, `unsupported`, `limited`. */
+export function replayShards(histories: readonly ShardHistory[], options: ReplayOptions): Promise<OpenSet> {
+  const { time, folder, signal } = options;
+  const { manifest: first, seal } = histories[0]!.set;
+  const files = folderFiles(folder);
+  return withPool(async (pool) => {
+    const format: SetFormat = { files, compression: 'none', pool, seal };
+    const shards: RedisShardInSet[] = [];
+    const written: SetFile[] = [];
+    const commands = await loadEach(histories, options, async (redis, node, index) => {
+      const path = `redis/shard-${index + 1}.rdb`;
+      const socket = redis.socketOptions(node);
+      const copy = await dumpShard({ socket, format, path, signal, pace: FREE_PACE, onBytes: () => undefined });
+      const readFrom = { nodeId: '', role: 'primary', host: '', port: 0 } as const;
+      shards.push({
+        primary: `shard-${index + 1}`,
+        ranges: [],
+        readFrom,
+        ...figuresOfCopy(copy),
+        startedMs: time.atMs,
+        finishedMs: time.atMs,
+      });
+      written.push(copy.file);
+    });
+    const { format: kind, formatVersion, tool, id, profileId, operator } = first;
+    const manifest: Manifest = {
+      format: kind,
+      formatVersion,
+      tool,
+      id,
+      profileId,
+      operator,
+      parameters: { commands: String(commands) },
+      startedMs: time.atMs,
+      finishedMs: time.atMs,
+      mongo: null,
+      redis: { ...first.redis!, shards },
+      files: written,
+    };
+    await writeFile(join(folder, 'new'), JSON.stringify(manifest), { mode: 0o600 });
+    await renamePath(join(folder, 'new'), join(folder, MANIFEST_FILE));
+    return { files, manifest, seal };
+  });
+}
+
+/** What `replayShards` has finished in the folder from that base, or null. */
+export async function openReplayed(folder: string, { manifest: base, seal }: OpenSet): Promise<OpenSet | null> {
+  const files = folderFiles(folder);
+  const text = await files.manifestText().catch((error: unknown) => {
+    if (error instanceof AppError && error.code === 'not_found') return null;
+    throw error;
+  });
+  const manifest = text === null ? null : Manifest.parse(JSON.parse(text));
+  return manifest?.id === base.id ? { files, manifest, seal } : null;
+}
+
+/** Has the scratch server hold one shard after the other. Resolves with the number of commands that were replayed. */
+async function loadEach(
+  histories: readonly ShardHistory[],
+  { time, folder, withServer, clock, signal, onShards }: ReplayOptions,
+  onLoaded: (redis: RedisAccess, node: string, index: number) => Promise<void>,
+): Promise<number> {
+  await removePath(folder);
+  await mkdir(folder, { recursive: true, mode: 0o700 });
+  const aofs: ShardAof[] = [];
+  const hasOtherShards = histories.length > 1;
+  const failed = new AbortController();
+  const options = { time, hasOtherShards, signal: AbortSignal.any([signal, failed.signal]) };
+  // The server starts meanwhile.
+  const writing = (async () => {
+    for (const [index, history] of histories.entries())
+      aofs.push(await writeAof(history, join(folder, `${index}.aof`), options));
+  })();
+  const ended = Promise.allSettled([writing]);
+  try {
+    await withServer(async (redis) => {
+      await writing;
+      const settlements = settle(aofs);
+      const [node] = Object.keys((await redis.read()).nodes) as [string];
+      for (const [index, aof] of aofs.entries()) {
+        await finishAof(aof, settlements[index]!);
+        await renamePath(aof.path, await aofPathOf(redis, node));
+        const rdbVersion = histories[index]!.base?.rdbVersion ?? 0;
+        const content = { path: errorPart('backup.stream-of', { shard: index + 1 }), rdbVersion, names: aof.names };
+        await loadPlacedAof(content, { redis, node, clock, signal }).catch(asReplayError);
+        await onLoaded(redis, node, index);
+        onShards?.(index + 1, aofs.length);
+      }
+    });
+  } catch (error) {
+    failed.abort();
+    await ended;
+    await removePath(folder); // an AOF is not encrypted
+    throw error;
+  }
+  return aofs.reduce((sum, { commands }) => sum + commands, 0);
+}
+
+/** The advice for a user's own AOF does not help here. */
+function asReplayError(error: unknown): never {
+  if (!(error instanceof AppError) || (error.code !== 'unsupported' && error.code !== 'limited')) throw error;
+  throw appError(error.code, 'backup.replay-failed', { reason: errorWording(error) }, { retryable: false });
+}

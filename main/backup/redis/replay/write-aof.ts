@@ -1,0 +1,185 @@
+// Writes a shard's base and stream as one AOF, and finds where the point in time lies in it. Only the framing of commands is read here;
+// what they do is left to a real server.
+
+import { type FileHandle, open } from 'node:fs/promises';
+import { truncatePlain } from '../../../kit/files/plain-file.ts';
+import { encodeCommand } from '../../../redis/wire/resp.ts';
+import { storeError } from '../../set/errors.ts';
+import { readFile } from '../../set/read-file.ts';
+import type { Arrival } from '../stream/frames.ts';
+import { WITH_TTL, withAbsoluteExpiry } from './absolute-expiry.ts';
+import { CommandCursor } from './command-cursor.ts';
+import {
+  type BaseOrigin,
+  FLUSH_WITHIN_MS,
+  MIGRATION_WITHIN_MS,
+  originOf,
+  readsUntilMs,
+  type RedisTime,
+  type ShardHistory,
+} from './history.ts';
+import { Migrations, type Settlement } from './migrations.ts';
+
+export interface ShardAof {
+  readonly path: string;
+  /** The bytes before this are replayed. It never lies inside a transaction. */
+  readonly cut: number;
+  readonly commands: number;
+  readonly names: ReadonlySet<string>;
+  readonly migrations: Migrations;
+}
+
+interface WriteOptions {
+  readonly time: RedisTime;
+  /** Keys can migrate. */
+  readonly hasOtherShards: boolean;
+  readonly signal: AbortSignal;
+}
+
+/** They are replicated, and change no data. */
+const NO_WRITES: ReadonlySet<string> = new Set(['PING', 'REPLCONF', 'PUBLISH', 'SPUBLISH']);
+const WRITE_BYTES = 1024 * 1024;
+
+/** Throws `damaged`, and `limited` on a full disk. */
+export async function writeAof(history: ShardHistory, path: string, options: WriteOptions): Promise<ShardAof> {
+  const { time, hasOtherShards, signal } = options;
+  const origin = await originOf(history);
+  return withFile(path, 'wx', async (file) => {
+    let baseBytes = 0;
+    for await (const bytes of history.base ? readFile(history.set, history.base.file) : []) {
+      signal.throwIfAborted();
+      await file.writeFile(bytes);
+      baseBytes += bytes.length;
+    }
+    const stream = new StreamCutter(baseBytes, origin, options);
+    for await (const arrival of history.arrivals()) {
+      if (arrival.atMs > readsUntilMs(time)) break;
+      stream.push(arrival);
+      if (stream.isCut && !hasOtherShards) break;
+      if (stream.heldBytes < WRITE_BYTES) continue;
+      signal.throwIfAborted();
+      await file.writeFile(stream.take());
+    }
+    await file.writeFile(stream.take());
+    return { path, ...stream.end() };
+  });
+}
+
+/** Cuts the file at the point in time, and adds what settles its migrating keys. */
+export async function finishAof({ path, cut }: ShardAof, { arriving, leaving }: Settlement): Promise<void> {
+  const select = (database: number): Buffer => encodeCommand(['SELECT', String(database)]);
+  const added = leaving.flatMap(({ database, key }) => [select(database), encodeCommand(['DEL', key])]);
+  await withFile(path, 'r', async (file) => {
+    for (const { database, key, from, to } of arriving) {
+      const { buffer } = await file.read(Buffer.allocUnsafe(to - from), 0, to - from, from);
+      added.push(select(database), encodeCommand(['DEL', key]), buffer);
+    }
+  });
+  await truncatePlain(path, cut);
+  await withFile(path, 'a', (file) => file.writeFile(Buffer.concat(added)));
+}
+
+async function withFile<Result>(path: string, flags: string, use: (file: FileHandle) => Promise<Result>) {
+  try {
+    await using file = await open(path, flags, 0o600);
+    return await use(file);
+  } catch (error) {
+    throw error instanceof Error && 'syscall' in error ? storeError(error, path) : error;
+  }
+}
+
+type Cut = Pick<ShardAof, 'cut' | 'commands'>;
+
+class StreamCutter {
+  heldBytes = 0;
+  #held: Buffer[] = [];
+  /** The size of the file with all that is held. */
+  #size: number;
+  #commands = 0;
+  #database: number;
+  #transaction: Cut | null = null;
+  #atTime: Cut | null = null;
+  #atFlush: Cut | null = null;
+  readonly #hasRelativeTtl: boolean;
+  readonly #options: WriteOptions;
+  readonly #cursor = new CommandCursor();
+  readonly #names = new Set(['SELECT', 'DEL']);
+  readonly #migrations = new Migrations();
+
+  constructor(baseBytes: number, { version, database }: BaseOrigin, options: WriteOptions) {
+    this.#size = baseBytes;
+    this.#database = database;
+    this.#hasRelativeTtl = Number.parseInt(version, 10) < 7;
+    this.#options = options;
+    this.#hold(encodeCommand(['SELECT', String(database)]));
+  }
+
+  get isCut(): boolean {
+    return (this.#options.time.stop ? this.#atFlush : this.#atTime) !== null;
+  }
+
+  push({ atMs, bytes: arrived }: Arrival): void {
+    const { time, hasOtherShards } = this.#options;
+    const cursor = this.#cursor;
+    if (atMs >= time.atMs) this.#atTime ??= this.#cutAt(this.#size);
+    const awaitsFlush = time.stop === 'flush' && this.#atTime !== null && atMs <= time.atMs + FLUSH_WITHIN_MS;
+    const isNear = hasOtherShards && atMs >= time.atMs - MIGRATION_WITHIN_MS;
+    // Commands that stay as they are go out in one piece, which begins here.
+    let kept = 0;
+    let lastName = '';
+    const bytes = cursor.begin(arrived);
+    while (cursor.next()) {
+      const { name, from, to } = cursor;
+      const at = this.#size + from - kept;
+      let instead: Buffer | null = null;
+      if (NO_WRITES.has(name)) instead = Buffer.alloc(0);
+      else {
+        if (name !== lastName && !this.isCut) this.#names.add((lastName = name));
+        if (this.#hasRelativeTtl && WITH_TTL.has(name)) {
+          const words = withAbsoluteExpiry(name, cursor.words(), atMs);
+          instead = words && encodeCommand(words);
+        }
+        if (name === 'MULTI') this.#transaction = this.#cutAt(at);
+        else if (name === 'EXEC') this.#transaction = null;
+        else if (name === 'SELECT') this.#database = Number(cursor.words()[1]);
+        else if (awaitsFlush && (name === 'FLUSHALL' || name === 'FLUSHDB')) this.#atFlush ??= this.#cutAt(at);
+        else if (isNear) this.#noteMigration(at, instead?.length ?? to - from);
+        this.#commands += 1;
+      }
+      if (instead === null) continue;
+      this.#hold(bytes.subarray(kept, from));
+      this.#hold(instead);
+      kept = to;
+    }
+    this.#hold(bytes.subarray(kept, cursor.from));
+  }
+
+  take(): Buffer {
+    const bytes = this.#held.length === 1 ? this.#held[0]! : Buffer.concat(this.#held);
+    [this.#held, this.heldBytes] = [[], 0];
+    return bytes;
+  }
+
+  end(): Omit<ShardAof, 'path'> {
+    const cut = this.#atFlush ?? this.#atTime ?? this.#cutAt(this.#size);
+    return { ...cut, names: this.#names, migrations: this.#migrations };
+  }
+
+  #noteMigration(at: number, length: number): void {
+    const [cursor, database] = [this.#cursor, this.#database];
+    if (cursor.name === 'DEL')
+      for (const key of cursor.words().slice(1)) this.#migrations.addDeleted(database, key, at);
+    else if (cursor.name === 'RESTORE-ASKING')
+      this.#migrations.received.push({ database, key: Buffer.from(cursor.words()[1]!), from: at, to: at + length });
+  }
+
+  #cutAt(cut: number): Cut {
+    return this.#transaction ?? { cut, commands: this.#commands };
+  }
+
+  #hold(bytes: Buffer): void {
+    if (bytes.length > 0) this.#held.push(bytes);
+    this.heldBytes += bytes.length;
+    this.#size += bytes.length;
+  }
+}

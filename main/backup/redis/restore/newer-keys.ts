@@ -1,0 +1,128 @@
+// Finds the keys of the servers that a set does not hold, and counts what else a restore would change.
+
+import { parseInfo } from '../../../redis/reading/parse-info.ts';
+import { MODULE_TYPE } from '../rdb/rdb-grammar.ts';
+import { valueDigest } from '../rdb/value-digest.ts';
+import { digestOfDump } from './dump-digest.ts';
+import { eachKey, type KeysOptions } from './each-key.ts';
+import { askIn, fingerprintOf, isOver } from './keys.ts';
+import { SlotOwners } from './slot-owners.ts';
+import { primariesOf } from './target.ts';
+
+const PAGE_KEYS = 1000;
+const DUMPS_AT_ONCE = 200;
+
+type OnPage = (node: string, database: number, keys: readonly Buffer[]) => Promise<void>;
+
+/**
+ * Walks the chosen keys of the servers that the set lacks, or that have expired in it, and resolves with their number. Holds 8 bytes
+ * for each key of the set. Where two fingerprints are equal the key counts as one of the set, so none of the set is ever given.
+ */
+export async function eachNewerKey(options: KeysOptions, onPage?: OnPage): Promise<number> {
+  const { redis, inSet, filter, clock, signal } = options;
+  const all = new Float64Array(inSet.shards.reduce((sum, { keys }) => sum + keys, 0));
+  let [known, newer] = [0, 0];
+  const note = (key: Buffer, database: number): undefined => void (all[known++] = fingerprintOf({ database, key }));
+  await eachKey(
+    options,
+    (chosen) => (isOver(chosen, clock) ? undefined : note(chosen.key, chosen.database)),
+    (_why, key, database) => note(key, database),
+  );
+  const prints = all.subarray(0, known).sort();
+  for (const { id: node } of await primariesOf(redis)) {
+    const inUse = [...parseInfo(String(await redis.command(node, ['INFO', 'keyspace']))).keys()];
+    for (const database of inUse.filter((name) => /^db\d+$/.test(name)).map((name) => Number(name.slice(2)))) {
+      if (options.database !== null && database !== options.database) continue;
+      let cursor = '0';
+      do {
+        signal.throwIfAborted();
+        const [reply] = await askIn(redis, node, database, [['SCAN', cursor, 'COUNT', String(PAGE_KEYS)]]);
+        if (reply instanceof Error) throw reply;
+        const [next, page] = reply as [Buffer, Buffer[]];
+        const keys = page.filter((key) => (filter?.(key) ?? true) && !has(prints, fingerprintOf({ database, key })));
+        if (keys.length > 0) await onPage?.(node, database, keys);
+        newer += keys.length;
+        cursor = next.toString();
+      } while (cursor !== '0');
+    }
+  }
+  return newer;
+}
+
+/** Resolves with their number. */
+export function removeNewerKeys(options: KeysOptions): Promise<number> {
+  return eachNewerKey(options, async (node, database, keys) => {
+    const replies = await askIn(
+      options.redis,
+      node,
+      database,
+      keys.map((key) => ['UNLINK', key]),
+    );
+    const failure = replies.find((reply) => reply instanceof Error);
+    if (failure) throw failure;
+  });
+}
+
+function has(sorted: Float64Array, wanted: number): boolean {
+  let [low, high] = [0, sorted.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (sorted[middle]! < wanted) low = middle + 1;
+    else high = middle;
+  }
+  return sorted[low] === wanted;
+}
+
+export interface KeyChanges {
+  /** They are in the set, and missing now. */
+  readonly created: number;
+  /** Their value is another now. Values of modules and those too large to hold are not looked into, and count here. */
+  readonly changed: number;
+  readonly same: number;
+  /** They exist only now. */
+  readonly removed: number;
+  /** They are in the set, and have expired. */
+  readonly expired: number;
+}
+
+interface Asked {
+  readonly key: Buffer;
+  readonly digest: Buffer | null;
+}
+
+/** Only reads. */
+export async function countChanges(options: KeysOptions): Promise<KeyChanges> {
+  const { redis, clock } = options;
+  const counts = { created: 0, changed: 0, same: 0, expired: 0 };
+  const owners = new SlotOwners(redis);
+  await owners.refresh();
+  const batches = new Map<string, { readonly node: string; readonly database: number; readonly keys: Asked[] }>();
+  const ask = async (name: string): Promise<void> => {
+    const { node, database, keys } = batches.get(name)!;
+    batches.delete(name);
+    const replies = await askIn(
+      redis,
+      node,
+      database,
+      keys.map(({ key, digest }) => [digest ? 'DUMP' : 'EXISTS', key]),
+    );
+    for (const [index, { digest }] of keys.entries()) {
+      const reply = replies[index];
+      if (reply instanceof Error) throw reply;
+      const isSame = Buffer.isBuffer(reply) && digestOfDump(reply)?.equals(digest!);
+      counts[isSame ? 'same' : reply ? 'changed' : 'created'] += 1;
+    }
+  };
+  await eachKey(options, (chosen) => {
+    if (isOver(chosen, clock)) return void (counts.expired += 1);
+    const { key, database, type, value, rdbVersion } = chosen;
+    const node = owners.of(key);
+    const name = `${node}/${database}`;
+    const batch = batches.get(name) ?? { node, database, keys: [] };
+    batches.set(name, batch);
+    const digest = value === null || type === MODULE_TYPE ? null : valueDigest(type, value, rdbVersion);
+    return batch.keys.push({ key: Buffer.from(key), digest }) < DUMPS_AT_ONCE ? undefined : ask(name);
+  });
+  for (const name of batches.keys()) await ask(name);
+  return { ...counts, removed: await eachNewerKey(options) };
+}

@@ -1,0 +1,48 @@
+// Starts the empty servers of a drill, and watches the disk while they run.
+
+import { text } from '../../../../shared/text.ts';
+import { appError } from '../../../kit/app-error.ts';
+import type { StepContext } from '../../../runbook/runbook.ts';
+import type { ScratchKinds } from '../../../scratch/scratch-targets.ts';
+import type { DrillServers } from './scratch.ts';
+
+const LOOK_EVERY_MS = 1000;
+/** With less than this a drill stops rather than fill the disk of the machine. */
+const MIN_FREE_BYTES = 64 * 1024 * 1024;
+
+/** `stop` is aborted with the reason if the disk runs short. */
+export async function startScratch(
+  context: StepContext,
+  kinds: ScratchKinds,
+  stop: AbortController,
+): Promise<DrillServers> {
+  context.note(text('drill.starting'));
+  const scratch = await context.scratch.open({
+    ...kinds,
+    signal: context.signal,
+    onWaiting: () => context.note(text('drill.waiting')),
+  });
+  const watching = watchRoom(context, stop);
+  return {
+    ...scratch,
+    profile: context.profile,
+    async close() {
+      stop.abort();
+      await watching;
+      await scratch.close();
+    },
+  };
+}
+
+/** Looks at the disk until it is stopped; stops the drill where it runs short. */
+async function watchRoom({ clock, scratch }: StepContext, stop: AbortController): Promise<void> {
+  while (!stop.signal.aborted) {
+    const { diskBytes } = await scratch.room().catch(() => ({ diskBytes: Infinity }));
+    if (diskBytes < MIN_FREE_BYTES) {
+      stop.abort(
+        appError('limited', 'backup.disk-under-consoles-cache-become', {}, { details: { freeBytes: diskBytes } }),
+      );
+    }
+    await clock.sleep(LOOK_EVERY_MS, stop.signal).catch(() => undefined); // it is over
+  }
+}

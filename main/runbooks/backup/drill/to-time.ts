@@ -1,0 +1,116 @@
+// The part of a drill that restores to a point in time, by the steps of backup.restore. No copy of that moment exists to compare with, so
+// it checks each link: the bases and slices by their hashes, that the servers take every replayed write, and every key against the replay.
+
+import { randomInt } from 'node:crypto';
+import { msOfMoment, parseMoment } from '../../../../shared/backups/moment.ts';
+import { text } from '../../../../shared/text.ts';
+import { readCoverage } from '../../../backup/read-coverage.ts';
+import { readRedisCoverage } from '../../../backup/redis/stream/read-stream.ts';
+import { appError } from '../../../kit/app-error.ts';
+import type { ActStep, RunbookContext, StepContext } from '../../../runbook/runbook.ts';
+import type { ScratchKinds } from '../../../scratch/scratch-targets.ts';
+import { journalledAct, timeText } from '../../parts.ts';
+import { incompleteOf } from '../restore/journalled.ts';
+import { forgetReplayed, replayedSet } from '../restore/redis-state.ts';
+import type { DrillData } from './data.ts';
+import { compareRedis, insideScratch, perform } from './scratch.ts';
+import { startScratch } from './start-scratch.ts';
+
+/** Every key is compared here afterwards, and a full backup is not proven by what was replayed on it. */
+const LEFT_OUT: ReadonlySet<string> = new Set(['redis-compare', 'redis-forget', 'prove']);
+
+/** The random second is drawn in the run, because a plan must be the same when it is confirmed. */
+export async function planDrillTime(
+  context: RunbookContext,
+  { until, into }: { readonly until?: string | undefined; readonly into?: string | undefined },
+): Promise<Pick<DrillData, 'until'>> {
+  if (until === undefined)
+    return into === undefined && (await covered(context)).kinds.redis ? { until: 'if-covered' } : {};
+  if (until === 'off') return {};
+  const details = { details: { field: 'until' } };
+  if (into !== undefined) throw appError('bad_request', 'drill.time-not-into', {}, details);
+  const { fault } = parseMoment(until);
+  if (fault && until !== 'random')
+    throw appError('bad_request', 'backup.no-date-time', { until, cause: fault.cause }, details);
+  if ((await covered(context)).seconds.length === 0)
+    throw appError('bad_request', 'drill.no-covered-second', {}, details);
+  return { until };
+}
+
+/** Whole seconds, both ends included. */
+type Seconds = readonly (readonly [from: number, to: number])[];
+
+/** The databases whose writes are saved, and the seconds that all of them cover. */
+async function covered(context: RunbookContext): Promise<{ readonly kinds: ScratchKinds; readonly seconds: Seconds }> {
+  const { backups, profile } = context;
+  const ofMongo = (context.mongo ? (await readCoverage(backups, profile.id)).spans : [])
+    .filter(({ slices }) => slices.length > 0)
+    .map(({ from, to }) => [msOfMoment(from) / 1000 + 1, msOfMoment(to) / 1000] as const);
+  const ofRedis = (context.redis ? (await readRedisCoverage(backups, profile.id)).spans : []).map(
+    ({ fromMs, toMs }) => [Math.ceil(fromMs / 1000), Math.floor(toMs / 1000)] as const,
+  );
+  const kinds = { mongo: ofMongo.length > 0, redis: ofRedis.length > 0 };
+  const seconds =
+    kinds.mongo && kinds.redis
+      ? ofMongo.flatMap((a) => ofRedis.map((b) => [Math.max(a[0], b[0]), Math.min(a[1], b[1])] as const))
+      : [...ofMongo, ...ofRedis];
+  return { kinds, seconds: seconds.filter(([from, to]) => from <= to) };
+}
+
+function randomMs(seconds: Seconds): number | undefined {
+  if (seconds.length === 0) return undefined;
+  let left = randomInt(seconds.reduce((sum, [from, to]) => sum + to - from + 1, 0));
+  const [, last] = seconds.find(([from, to]) => (left -= to - from + 1) < 0)!;
+  return (last + left + 1) * 1000;
+}
+
+export const drillToTime = (until: string): ActStep =>
+  journalledAct('drilled-to-time', {
+    id: 'drill-time',
+    title: text('drill.time.act'),
+    cancellable: true,
+    cleanUp: (context) => forgetReplayed(context, context.runId),
+    async act(context) {
+      const startedMs = context.clock.now();
+      const { kinds, seconds } = await covered(context);
+      const { value: typed } = parseMoment(until);
+      const atMs = typed === undefined ? randomMs(seconds) : msOfMoment(typed);
+      if (atMs === undefined && until === 'if-covered') return text('drill.time.none');
+      if (atMs === undefined) throw appError('bad_request', 'drill.no-covered-second');
+      await context.output('until', new Date(atMs).toISOString());
+      await forgetReplayed(context, context.runId); // an interrupted attempt drew another second
+      const keys = await restoreTo(context, atMs, kinds).finally(() => forgetReplayed(context, context.runId));
+      const databases = [kinds.mongo && 'MongoDB', kinds.redis && 'Redis'].filter(Boolean).join(', ');
+      return text('drill.time.done', {
+        moment: timeText(atMs),
+        took: context.clock.now() - startedMs,
+        databases,
+        keys,
+      });
+    },
+  });
+
+/** Resolves with the number of keys that were compared. Throws `damaged`, and what backup.restore throws. */
+async function restoreTo(context: StepContext, atMs: number, kinds: ScratchKinds): Promise<number> {
+  // The replay comes first, because only one set of scratch servers runs at a time. The restore then finds its result.
+  const replayed = kinds.redis ? await replayedSet(context, { atMs }, context.runId) : null;
+  const stop = new AbortController();
+  const servers = await startScratch(context, kinds, stop);
+  try {
+    const inside = insideScratch(context, servers, AbortSignal.any([context.signal, stop.signal]));
+    const restore = context.runbook('backup.restore');
+    const asked = { until: new Date(atMs).toISOString(), what: 'all', redisConflict: 'replace' };
+    for (const step of restore.steps((await restore.plan(inside, restore.parameters.parse(asked))).data)) {
+      if (LEFT_OUT.has(step.id) || (step.when && !(await step.when(inside)))) continue;
+      inside.signal.throwIfAborted();
+      context.note(step.title);
+      await perform(inside, step);
+    }
+    const redis = replayed && (await compareRedis(inside, replayed));
+    const [first] = [...incompleteOf(inside), ...(redis?.differences ?? [])];
+    if (first !== undefined) throw appError('damaged', 'drill.time-differs', { moment: timeText(atMs), first });
+    return redis?.compared.keys ?? 0;
+  } finally {
+    await servers.close();
+  }
+}

@@ -1,0 +1,164 @@
+// Decides what a point in time means for each database, and which backups lead there. The plan names no slice of Redis' stream, so it
+// stays the same while continuous backup saves and merges them.
+
+import { answerFor } from '../../../../shared/backups/coverage.ts';
+import { compareMoments, momentText, msOfMoment, parseMoment, type Moment } from '../../../../shared/backups/moment.ts';
+import { parseDateTime } from '../../../../shared/input/date-time.ts';
+import { text, type Text } from '../../../../shared/text.ts';
+import { readCoverage } from '../../../backup/read-coverage.ts';
+import { exactTimeText, historiesAt, timeNotCovered } from '../../../backup/redis/replay/histories-at.ts';
+import type { RedisTime } from '../../../backup/redis/replay/history.ts';
+import { persistenceOf } from '../../../backup/redis/restore/target.ts';
+import { readRedisCoverage } from '../../../backup/redis/stream/read-stream.ts';
+import { appError } from '../../../kit/app-error.ts';
+import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
+import { chosenCopy } from '../stored-set.ts';
+import type { RedisRestore, RestoreData } from './choice.ts';
+import { type Asked, planOfSet, redisRestore } from './plan.ts';
+
+/** Continuous backup saves more often than this. */
+const SAVED_WITHIN_MS = 12_000;
+const LOOK_EVERY_MS = 500;
+
+export async function plan(context: RunbookContext, asked: Asked): Promise<PlanDraft<RestoreData>> {
+  const { set, until, redisUntil } = asked;
+  if (set === undefined && until === undefined && redisUntil === undefined)
+    throw appError('bad_request', 'backup.name-set-or-time', {}, { details: { field: 'set' } });
+  const wanted = wantedBy(context, asked);
+  const time = wanted.redis ? await redisTime(context, asked) : null;
+  if (time === null && (redisUntil !== undefined || asked.redisStop === 'flush' || asked.redisNewer === 'remove'))
+    throw appError('bad_request', 'backup.only-with-redis-time', {}, { details: { field: 'redisUntil' } });
+  if (time === null) return planOfSet(context, await withSet(context, asked));
+  const ofMongo = wanted.mongo && (set === undefined || (await holdsMongo(context, asked)));
+  const mongo = ofMongo ? await planOfSet(context, await withSet(context, { ...asked, what: 'mongo' })) : null;
+  return withRedis(context, asked, time, mongo);
+}
+
+function wantedBy(
+  { mongo, redis }: RunbookContext,
+  asked: Asked,
+): { readonly mongo: boolean; readonly redis: boolean } {
+  const { set, what, until, mode } = asked;
+  const namesKeys = (asked.redisKeys ?? asked.redisDatabase ?? asked.redisUntil) !== undefined;
+  const namesCollections = (asked.databases ?? asked.collections) !== undefined;
+  const isAboutKeys =
+    set === undefined && (until === undefined || (what === 'usual' && namesKeys && !namesCollections));
+  const ofMongo = mongo !== null && what !== 'redis' && !isAboutKeys;
+  const isOnlyBeside = what === 'usual' && ofMongo && mode === 'beside' && !namesKeys;
+  return { mongo: ofMongo, redis: redis !== null && what !== 'mongo' && !isOnlyBeside };
+}
+
+async function holdsMongo(context: RunbookContext, { set, store }: Asked): Promise<boolean> {
+  const copy = await chosenCopy(context, { set: set!, store });
+  return (await context.backups.manifestOf(copy.set, copy.store.id)).mongo !== null;
+}
+
+/** Null if no time is asked for, or if a backup is named and no stream was ever saved: its keys are then restored as they are. */
+async function redisTime(context: RunbookContext, asked: Asked): Promise<RedisTime | null> {
+  const { backups, profile } = context;
+  const field = asked.redisUntil === undefined ? 'until' : 'redisUntil';
+  const typed = asked[field];
+  if (typed === undefined) return null;
+  const savedUpTo = async () => (await readRedisCoverage(backups, profile.id)).spans.at(-1)?.toMs;
+  if (asked.set !== undefined && field === 'until' && (await savedUpTo()) === undefined) return null;
+  const atMs = parseDateTime(typed).value ?? msOfMoment(momentOf(typed, field));
+  await untilSaved(context, atMs, savedUpTo);
+  return { atMs, ...(asked.redisStop === 'flush' && { stop: 'flush' as const }) };
+}
+
+function momentOf(until: string, field: string): Moment {
+  const { value, fault } = parseMoment(until);
+  if (fault)
+    throw appError('bad_request', 'backup.no-date-time', { until, cause: fault.cause }, { details: { field } });
+  return value;
+}
+
+/** Waits a little for writes of a moment ago, if the saving is under way. Whoever asks next says what is not covered. */
+async function untilSaved(context: RunbookContext, atMs: number, savedUpTo: () => Promise<number | undefined>) {
+  const { clock, backups, signal } = context;
+  const startedMs = clock.now();
+  while (atMs <= startedMs && clock.now() < startedMs + SAVED_WITHIN_MS) {
+    const savedMs = await savedUpTo();
+    if (savedMs === undefined || savedMs >= atMs || savedMs < clock.now() - 2 * SAVED_WITHIN_MS) return;
+    await clock.sleep(LOOK_EVERY_MS, signal);
+    for (const catalogue of [backups.oplog, backups.stream]) catalogue.expire();
+  }
+}
+
+/** Where no backup is named, it is the one from which MongoDB reaches the time with the shortest replay. */
+async function withSet(context: RunbookContext, asked: Asked): Promise<Asked & { readonly set: string }> {
+  if (asked.set !== undefined) return { ...asked, set: asked.set };
+  if (context.mongo === null || asked.what === 'redis')
+    throw appError('bad_request', 'backup.no-such-database-here', {}, { details: { field: 'what' } });
+  const moment = momentOf(asked.until!, 'until');
+  const read = () => readCoverage(context.backups, context.profile.id);
+  await untilSaved(context, msOfMoment(moment), async () => {
+    const coverage = await read();
+    const last = coverage.spans.at(-1);
+    if (answerFor(coverage, moment).possible) return Infinity;
+    return last && last.slices.length > 0 && compareMoments(last.to, moment) < 0 ? msOfMoment(last.to) - 1 : undefined;
+  });
+  const coverage = await read();
+  const answer = answerFor(coverage, moment);
+  if (!answer.possible) {
+    const near = [answer.before, answer.after].flatMap((each) => (each ? [`${momentText(each)} (${each})`] : []));
+    throw timeNotCovered('MongoDB', momentText(moment), near);
+  }
+  // What is replaced has to be named, and nobody who restores everything should have to know that.
+  const collections = asked.collections ?? (asked.mode === 'in-place' ? '*' : undefined);
+  return { ...asked, collections, set: answer.point.set.id };
+}
+
+async function withRedis(
+  context: RunbookContext,
+  asked: Asked,
+  time: RedisTime,
+  mongo: PlanDraft<RestoreData> | null,
+): Promise<PlanDraft<RestoreData>> {
+  const { histories, exactMs } = await historiesAt(context.backups, context.profile.id, time, context.signal);
+  const own = context.profile.redis?.database;
+  const redisDatabase = asked.redisDatabase ?? (asked.redisKeys === undefined ? undefined : own);
+  const redis: RedisRestore = {
+    ...redisRestore({ ...asked, redisDatabase }, true),
+    ...(asked.redisNewer === 'remove' && { removesNewer: true }),
+    time,
+  };
+  const bytesPerSecond = asked.rate === undefined ? null : asked.rate * 1e6;
+  const alone = { set: histories[0]!.set.manifest.id, mongo: null, bytesPerSecond };
+  const data: RestoreData = { ...(mongo?.data ?? alone), redis, isWhole: false };
+  const moment = exactTimeText(time.atMs);
+  const sum = (figure: 'keys' | 'keysWithTtl'): number =>
+    histories.reduce((all, { base }) => all + (base?.[figure] ?? 0), 0);
+  const nodes = await persistenceOf(context.redis!).catch(() => []); // the checks say why it cannot be read
+  const chosen = { moment, pattern: redis.keys ?? '*', database: redis.database ?? '*' };
+  const upTo = mongo?.data.mongo?.replay?.upTo;
+  const warnings: readonly (Text | false)[] = [
+    text(time.stop ? 'warning.time.flush' : 'warning.time.exact', { moment, exactMs }),
+    histories.length > 1 && text('warning.time.shards'),
+    upTo !== undefined && text('warning.time.clocks', { moment: `${momentText(upTo)} (${upTo})` }),
+    text(redis.shiftsTimes ? 'warning.time.shifted' : 'warning.time.expired', {
+      withTtl: sum('keysWithTtl'),
+      keys: sum('keys'),
+    }),
+    text(redis.removesNewer ? 'warning.time.removes' : 'warning.time.keeps'),
+    own !== undefined && redisDatabase === undefined && text('warning.redisDatabases', { database: own }),
+    nodes.some(({ keeps }) => keeps === 'nothing') && !redis.saves && text('warning.redisNotKept'),
+    text('warning.redis'),
+  ];
+  return {
+    title: text(`plan.time.${mongo?.data.mongo?.mode ?? 'redis'}`, { moment }),
+    changes: [
+      ...(mongo?.changes ?? []),
+      { where: 'Redis', now: text('change.time.now'), after: text(`change.time.${redis.conflict}`, chosen) },
+    ],
+    warnings: [...(mongo?.warnings ?? []), ...warnings.filter((warning) => warning !== false)],
+    wayBack: text(`wayBack.time.${wayBackOf(data)}`),
+    data,
+  };
+}
+
+function wayBackOf({ mongo }: RestoreData): string {
+  if (mongo === null) return 'redis';
+  if (mongo.mode === 'beside') return 'beside';
+  return mongo.keepOld ? 'kept' : 'dropped';
+}

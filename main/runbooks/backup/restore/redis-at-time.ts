@@ -1,0 +1,127 @@
+// The steps that restore Redis to a point in time. The stream is replayed into a temporary backup, and the steps of an ordinary restore
+// then read that backup. A console that resumes the run and does not find it replays again.
+
+import { inBoth, say, text } from '../../../../shared/text.ts';
+import type { RedisTime } from '../../../backup/redis/replay/history.ts';
+import { exactTimeText } from '../../../backup/redis/replay/histories-at.ts';
+import { eachKey } from '../../../backup/redis/restore/each-key.ts';
+import { isOver } from '../../../backup/redis/restore/keys.ts';
+import { eachNewerKey, removeNewerKeys } from '../../../backup/redis/restore/newer-keys.ts';
+import type { OpenSet } from '../../../backup/set/open-set.ts';
+import { appError } from '../../../kit/app-error.ts';
+import type { ActStep, CheckStep, Foresight, StepContext } from '../../../runbook/runbook.ts';
+import { check, journalledAct } from '../../parts.ts';
+import { keysChecks, redisTargetCheck } from './checks.ts';
+import type { RestoreData } from './choice.ts';
+import { foreseeRedis } from './foresee.ts';
+import { functionsIn } from './plan.ts';
+import { forgetReplayed, prepareReplay, replayedSet, withRedisAt } from './redis-state.ts';
+import { compareRedis, keysOptions, lookAtRedis, restoreFunctions, restoreRedis } from './redis.ts';
+
+export interface RedisSteps {
+  readonly checks: readonly CheckStep[];
+  /** They change nothing, and come before MongoDB is put in place. */
+  readonly preparing: readonly ActStep[];
+  readonly writing: readonly ActStep[];
+}
+
+export function redisAtTime(asked: RestoreData, time: RedisTime): RedisSteps {
+  const data = { ...asked, fetchFrom: null };
+  const { conflict, functions, removesNewer } = data.redis!;
+  const replayed = (context: StepContext): Promise<OpenSet> => replayedSet(context, time, context.runId);
+  const onReplayed = (step: ActStep): ActStep => ({
+    ...step,
+    act: async (context) => step.act(reading(context, await replayed(context))),
+  });
+  const hasFunctions = async (context: StepContext) => context.recorded(LIBRARIES) !== 0;
+  return {
+    checks: [redisTargetCheck(), replayCheck(time)],
+    preparing: [replayRedis(data, time), ...(conflict === 'fail' ? [onReplayed(lookAtRedis(data))] : [])],
+    writing: [
+      ...[
+        { ...restoreRedis(data), foresee: foresee(data, time) },
+        compareRedis(data),
+        ...(removesNewer ? [removeNewer(data)] : []),
+      ].map(onReplayed),
+      ...(functions ? [{ ...onReplayed(restoreFunctions(data)), when: hasFunctions }] : []),
+      forget(),
+    ],
+  };
+}
+
+const LIBRARIES = 'redis-libraries';
+
+/** Whichever backup a step opens, it gets this one. */
+function reading(context: StepContext, set: OpenSet): StepContext {
+  return { ...context, backups: { ...context.backups, open: async () => set, manifestOf: async () => set.manifest } };
+}
+
+const replayCheck = (time: RedisTime): CheckStep =>
+  check('redisReplay', async (context) => {
+    const { server, version } = (await prepareReplay(context, time)).program;
+    return { ok: true, text: text('redisReplay.ok', { server: `${server} ${version}` }) };
+  });
+
+const replayRedis = (data: RestoreData, time: RedisTime): ActStep =>
+  journalledAct('redis-replayed', {
+    id: 'redis-replay',
+    title: text('act.redisReplay', { moment: exactTimeText(time.atMs) }),
+    cancellable: true,
+    cleanUpTitle: text('act.redisForget'),
+    cleanUp: (context) => forgetReplayed(context, context.runId),
+    async act(context) {
+      const set = await replayedSet(context, time, context.runId, {
+        onWaiting: () => context.note(text('redisReplay.waiting')),
+        onShards: (done, total) => context.progress({ done, total, unit: 'files', detail: null }),
+      });
+      const inside = reading(context, set);
+      await requireFitting(inside, data);
+      await context.record(LIBRARIES, functionsIn(set.manifest));
+      let [keys, expired] = [0, 0];
+      await eachKey(await keysOptions(inside, data), (key) => {
+        if (isOver(key, context.clock)) expired += 1;
+        else keys += 1;
+        return undefined;
+      });
+      return text('redisReplay.done', { commands: Number(set.manifest.parameters['commands']), keys, expired });
+    },
+  });
+
+const foresee =
+  (data: RestoreData, time: RedisTime) =>
+  (context: StepContext): Promise<Foresight> =>
+    withRedisAt(context, time, async (set) => {
+      const options = await keysOptions(reading(context, set), data, async ({ clock }) => clock.now());
+      const { changes, text: summary } = await foreseeRedis(options, data);
+      const after = text(data.redis!.removesNewer ? 'after.newer.remove' : 'after.stays');
+      const newer = { where: '*', now: text('now.newer', { keys: await eachNewerKey(options) }), after };
+      return { text: summary, changes: [...changes, newer] };
+    });
+
+/** What a plan checks for an ordinary backup can be checked only now, still before anything is written. */
+async function requireFitting(context: StepContext, data: RestoreData): Promise<void> {
+  const { texts } = context.runbook('backup.restore');
+  for (const step of keysChecks(data)) {
+    const found = await step.read(context);
+    if (found.ok) continue;
+    const reason = inBoth((language) => say(texts[language] ?? texts.en, found.text, language));
+    throw appError('blocked', 'backup.replay-does-not-fit', { reason }, { retryable: false });
+  }
+}
+
+const removeNewer = (data: RestoreData): ActStep =>
+  journalledAct('redis-newer-removed', {
+    id: 'redis-remove-newer',
+    title: text('act.redisNewer'),
+    commands: [{ where: 'Redis', command: 'UNLINK <key>' }],
+    cancellable: true,
+    act: async (context) => text('redisNewer.done', { keys: await removeNewerKeys(await keysOptions(context, data)) }),
+  });
+
+const forget = (): ActStep =>
+  journalledAct('redis-forgotten', {
+    id: 'redis-forget',
+    title: text('act.redisForget'),
+    cancellable: false,
+    act: (context) => forgetReplayed(context, context.runId).then(() => undefined),
+  });

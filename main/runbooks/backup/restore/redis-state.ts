@@ -1,0 +1,142 @@
+// Redis as it was at a point in time, for restores, drills and previews. Nothing here writes to a server of the connection.
+
+import { randomUUID } from 'node:crypto';
+import { AppError } from '../../../../shared/errors.ts';
+import { originOf, type RedisTime, type ShardHistory } from '../../../backup/redis/replay/history.ts';
+import { historiesAt } from '../../../backup/redis/replay/histories-at.ts';
+import { openReplayed, replayShards, type ReplayOptions } from '../../../backup/redis/replay/replay-shards.ts';
+import type { KeysOptions } from '../../../backup/redis/restore/each-key.ts';
+import { keyPattern } from '../../../backup/redis/restore/key-pattern.ts';
+import { countChanges, type KeyChanges } from '../../../backup/redis/restore/newer-keys.ts';
+import { restoreKeys } from '../../../backup/redis/restore/restore-keys.ts';
+import { isOlder } from '../../../backup/mongo/collections/needed-version.ts';
+import type { OpenSet } from '../../../backup/set/open-set.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { removePath } from '../../../kit/platform/files.ts';
+import type { RedisAccess } from '../../../redis/redis-access.ts';
+import type { RunbookContext } from '../../../runbook/runbook.ts';
+import type { RedisProgram } from '../../../scratch/redis-programs.ts';
+
+export type ReplayContext = Pick<RunbookContext, 'backups' | 'scratch' | 'profile' | 'clock' | 'signal'>;
+
+/** What keys take in memory, by their bytes in an RDB. */
+export const MEMORY_PER_BYTE = 2.5;
+const MAX_TRIES = 3;
+/** Every Redis 8 has it built in. */
+const BUILT_IN_MODULE = 'vectorset';
+
+export interface Replayer {
+  readonly histories: readonly ShardHistory[];
+  readonly program: RedisProgram;
+}
+
+/** Reads no stream, so a plan can afford it. Throws `bad_request` in a gap, `not_found` without a fitting server, and `limited`. */
+export async function prepareReplay(context: ReplayContext, time: RedisTime): Promise<Replayer> {
+  const { backups, profile, scratch, signal } = context;
+  const { histories } = await historiesAt(backups, profile.id, time, signal);
+  const origins = await Promise.all(histories.map(originOf));
+  const program = await scratch.programFor(origins.reduce((a, b) => (isOlder(a.version, b.version) ? b : a)));
+  const modules = new Set(histories.flatMap(({ base }) => Object.keys(base?.modules ?? {})));
+  modules.delete(BUILT_IN_MODULE);
+  if (modules.size > 0 && !program.isNamed)
+    throw appError('not_found', 'backup.replay-needs-modules', { modules: [...modules].join(', ') });
+  const sizes = histories.map(({ set, base, streamBytes }) => {
+    const file = set.manifest.files.find(({ path }) => path === base?.file);
+    const baseBytes = file?.chunks?.plainBytes ?? file?.sizeBytes ?? 0;
+    return { disk: 2 * baseBytes + streamBytes, memory: base?.memoryBytes ?? baseBytes * MEMORY_PER_BYTE };
+  });
+  const diskBytes = sizes.reduce((sum, { disk }) => sum + disk, 0);
+  const memoryBytes = Math.ceil(Math.max(...sizes.map(({ memory }) => memory)));
+  const { diskBytes: freeDisk, memoryBytes: freeMemory } = await scratch.room();
+  if (freeDisk < diskBytes || freeMemory < memoryBytes)
+    throw appError('limited', 'backup.replay-needs-room', { diskBytes, memoryBytes, freeDisk, freeMemory });
+  return { histories, program };
+}
+
+interface Watching extends Pick<ReplayOptions, 'onShards'> {
+  readonly onWaiting?: () => void;
+}
+
+/** Keeps the result under `name` until `forgetReplayed`, and replays only if it is not there. */
+export async function replayedSet(context: ReplayContext, time: RedisTime, name: string, watching: Watching = {}) {
+  const { backups, profile, scratch, clock, signal } = context;
+  const folder = scratch.workFolder(name);
+  const { histories } = await historiesAt(backups, profile.id, time, signal);
+  const kept = await openReplayed(folder, histories[0]!.set);
+  if (kept) return kept;
+  for (let tries = 1; ; tries += 1) {
+    const { histories, program } = await prepareReplay(context, time);
+    const withServer: ReplayOptions['withServer'] = (use) => onScratch(context, program, use, watching.onWaiting);
+    try {
+      return await replayShards(histories, { ...watching, time, folder, withServer, clock, signal });
+    } catch (error) {
+      // Continuous backup merges slices meanwhile, and removes those that it has merged.
+      if (tries === MAX_TRIES || !(error instanceof AppError) || error.code !== 'not_found') throw error;
+      backups.stream.expire();
+    }
+  }
+}
+
+export function forgetReplayed({ scratch }: Pick<ReplayContext, 'scratch'>, name: string): Promise<void> {
+  return removePath(scratch.workFolder(name));
+}
+
+async function onScratch<Result>(
+  { scratch, signal }: ReplayContext,
+  redisProgram: RedisProgram,
+  use: (redis: RedisAccess) => Promise<Result>,
+  onWaiting = (): void => undefined,
+): Promise<Result> {
+  const target = await scratch.open({ redis: true, mongo: false, allowsDebug: true, redisProgram, signal, onWaiting });
+  try {
+    return await use(target.redis!);
+  } finally {
+    await target.close();
+  }
+}
+
+/** The set exists only while `use` runs. */
+export async function withRedisAt<Result>(
+  context: ReplayContext,
+  time: RedisTime,
+  use: (set: OpenSet) => Promise<Result>,
+): Promise<Result> {
+  const name = randomUUID();
+  try {
+    return await use(await replayedSet(context, time, name));
+  } finally {
+    await forgetReplayed(context, name);
+  }
+}
+
+/** `read` gets a scratch server that holds only this key, with the TTL that it had then, or nothing. */
+export function keyAt<Result>(
+  context: ReplayContext,
+  time: RedisTime,
+  { key, database }: { readonly key: Buffer; readonly database: number },
+  read: (redis: RedisAccess, node: string) => Promise<Result>,
+): Promise<Result> {
+  return withRedisAt(context, time, async (set) =>
+    onScratch(context, (await prepareReplay(context, time)).program, async (redis) => {
+      const chosen = { filter: (name: Uint8Array) => key.equals(name), database, shiftsToMs: context.clock.now() };
+      const how = { form: null, conflict: 'replace', onAgain: () => undefined } as const;
+      await restoreKeys({ ...allKeysOf(context, redis, set), ...chosen, ...how });
+      return read(redis, Object.keys((await redis.read()).nodes)[0]!);
+    }),
+  );
+}
+
+/** Compares that time with the servers now. `keys` is a pattern. */
+export function changesAt(
+  context: ReplayContext & { readonly redis: RedisAccess },
+  time: RedisTime,
+  { keys, database }: { readonly keys?: string | undefined; readonly database?: number | undefined } = {},
+): Promise<KeyChanges> {
+  const chosen = { filter: keys === undefined ? null : keyPattern(keys), database: database ?? null };
+  return withRedisAt(context, time, (set) => countChanges({ ...allKeysOf(context, context.redis, set), ...chosen }));
+}
+
+function allKeysOf({ clock, signal }: ReplayContext, redis: RedisAccess, set: OpenSet): KeysOptions {
+  const all = { filter: null, database: null, shiftsToMs: null };
+  return { redis, set, inSet: set.manifest.redis!, ...all, clock, signal, onKeys: () => undefined };
+}
