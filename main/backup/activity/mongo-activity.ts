@@ -9,10 +9,23 @@ import { ActivityRecorder } from './recorder.ts';
 
 const DATE = 0x09;
 
+type OnDestroyed = (kind: MarkKind, namespace: string, atMs: number) => void;
+
 export class MongoActivity extends ActivityRecorder {
+  readonly #onDestroyed: OnDestroyed | undefined;
+
+  /** `onDestroyed` is told the names, which the activity does not keep. */
+  constructor(onDestroyed?: OnDestroyed) {
+    super();
+    this.#onDestroyed = onDestroyed;
+  }
+
   /** One whole entry as BSON. */
   entry(bytes: Buffer): void {
-    const fields = fieldsOf(bytes);
+    this.fields(fieldsOf(bytes));
+  }
+
+  fields(fields: RawFields): void {
     const [ts, wall] = [fields.get('ts')?.bytes, fields.get('wall')];
     if (ts === undefined) return;
     const seconds = ts.readUInt32LE(4);
@@ -25,15 +38,20 @@ export class MongoActivity extends ActivityRecorder {
     if (op === 'c') return this.#command(namespace, fieldsOf(documentOf(fields, 'o')!), atMs, before);
     if (op === 'n' || !isUsers(namespace)) return;
     this.count(atMs, 1, op === 'd' ? 1 : 0);
-    if (op === 'd' && !isTrue(fields, 'fromMigrate')) this.deleted(atMs, 1, before);
+    if (op !== 'd' || isTrue(fields, 'fromMigrate')) return;
+    this.deleted(atMs, 1, before);
+    this.#onDestroyed?.('deletes', seriesName(namespace), atMs);
   }
 
   #command(namespace: string, command: RawFields, atMs: number, before: Moment): void {
     for (const inner of documentsOf(command, 'applyOps')) this.#operation(fieldsOf(inner), atMs, before);
-    const kind = isUsers(namespace) && destroys(namespace.slice(0, -'$cmd'.length), command);
+    const prefix = namespace.slice(0, -'$cmd'.length);
+    const kind = isUsers(namespace) && destroys(prefix, command);
     if (!kind) return;
     this.count(atMs, 1, 0);
     this.mark(kind, atMs, before);
+    const name = kind === 'rename' ? stringOf(command, 'to') : prefix + stringOf(command, 'drop');
+    this.#onDestroyed?.(kind, seriesName(name), atMs);
   }
 }
 
@@ -47,6 +65,11 @@ function destroys(prefix: string, command: RawFields): MarkKind | null {
   const replaces = command.get('dropTarget')?.type === 0x05 || isTrue(command, 'dropTarget');
   const isOwn = parseWorkingName(stringOf(command, name).slice(prefix.length)) !== null;
   return replaces && !isOwn && isUsers(stringOf(command, 'to')) ? 'rename' : null;
+}
+
+/** The oplog names a time series by its buckets. */
+function seriesName(namespace: string): string {
+  return namespace.replace('.system.buckets.', '.');
 }
 
 function isUsers(namespace: string): boolean {

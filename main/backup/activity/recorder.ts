@@ -13,6 +13,9 @@ import {
 /** So many keys or documents, deleted within a second, are a burst. */
 export const BURST_DELETES = 1000;
 const BURST_MS = 1000;
+const PAUSE_MS = 250;
+
+const NEVER: { readonly atMs: number; readonly before: Moment | undefined } = { atMs: 0, before: undefined };
 
 /** Keep one for as long as a stream is read: a burst may begin in one slice and reach its size in the next. */
 export class ActivityRecorder {
@@ -21,7 +24,8 @@ export class ActivityRecorder {
   #secondMs = 0;
   #writes = 0;
   #deletes = 0;
-  #burst = { atMs: -Infinity, toMs: 0, count: 0, reported: 0, before: undefined as Moment | undefined };
+  /** The deletes of up to a second. `run`: the first of those that came without a pause. */
+  #burst = { atMs: -Infinity, toMs: -Infinity, count: 0, reported: 0, began: NEVER, run: NEVER };
 
   count(atMs: number, writes: number, deletes: number): void {
     if (atMs < this.#secondMs || atMs >= this.#secondMs + 1000) {
@@ -36,7 +40,12 @@ export class ActivityRecorder {
   deleted(atMs: number, count: number, before?: Moment): void {
     if (atMs - this.#burst.atMs >= BURST_MS) {
       this.#reportBurst();
-      this.#burst = { atMs, toMs: atMs, count: 0, reported: 0, before };
+      const last = this.#burst;
+      // A burst may have begun near the end of the second before, with too few deletes to be one there.
+      const began = atMs - last.toMs <= PAUSE_MS && last.reported === 0 ? last.run : { atMs, before };
+      this.#burst = { atMs, toMs: atMs, count: 0, reported: 0, began, run: { atMs, before } };
+    } else if (atMs - this.#burst.toMs > PAUSE_MS) {
+      this.#burst.run = { atMs, before };
     }
     this.#burst.count += count;
     this.#burst.toMs = atMs;
@@ -64,7 +73,8 @@ export class ActivityRecorder {
   }
 
   #reportBurst(): void {
-    const { atMs, toMs, count, reported, before } = this.#burst;
+    const { began, toMs, count, reported } = this.#burst;
+    const { atMs, before } = began;
     if (count < BURST_DELETES || count === reported) return;
     const times = { atMs: Math.floor(atMs), toMs: Math.floor(toMs) };
     this.#marks.push({ kind: 'deletes', ...times, count: count - reported, ...(before && { before }) });

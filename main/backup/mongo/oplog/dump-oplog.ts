@@ -3,10 +3,11 @@
 import { MongoServerError } from 'mongodb';
 import type { GapReason } from '../../../../shared/model/coverage.ts';
 import { compareMoments } from '../../../../shared/backups/moment.ts';
+import { MongoActivity } from '../../activity/mongo-activity.ts';
 import { damaged } from '../../set/errors.ts';
 import type { SetFormat } from '../../set/file-writer.ts';
 import type { OplogInSet, SetFile } from '../../set/manifest.ts';
-import { fieldsOf, lastDocument, momentOf, numberOf } from '../bson/bson.ts';
+import { eachDocument, fieldsOf, lastDocument, momentOf, numberOf } from '../bson/bson.ts';
 import { readRawBatches } from '../bson/raw-batches.ts';
 import type { DumpSource } from '../copy/snapshots.ts';
 import { repeatWhenBrokenOff } from '../server-errors.ts';
@@ -23,9 +24,13 @@ export interface DumpOplogOptions {
   readonly upTo: OpTime;
   readonly signal: AbortSignal;
   readonly onBytes: (bytes: number) => void;
+  /** Kept from slice to slice, it sees where a burst of deletes began. */
+  readonly activity?: MongoActivity;
 }
 
-export type DumpedOplog = Pick<OplogInSet, 'entries' | 'sizeBytes' | 'contentHash'> & { readonly file: SetFile };
+export type DumpedOplog = Pick<OplogInSet, 'entries' | 'sizeBytes' | 'contentHash' | 'activity'> & {
+  readonly file: SetFile;
+};
 
 /** The oplog does not have the entry that the slice must begin with. */
 export class OplogGap extends Error {
@@ -45,9 +50,11 @@ export function dumpOplog(options: DumpOplogOptions): Promise<DumpedOplog> {
   return repeatWhenBrokenOff(() => dumpOnce(options), options.source, options.signal);
 }
 
-async function dumpOnce({ source, format, from, upTo, signal, onBytes }: DumpOplogOptions): Promise<DumpedOplog> {
+async function dumpOnce(options: DumpOplogOptions): Promise<DumpedOplog> {
+  const { source, format, from, upTo, signal, onBytes, activity = new MongoActivity() } = options;
   const file = await DocumentsFile.create(format, `${OPLOG_FOLDER}/oplog.bson`);
   let last: OpTime | undefined;
+  let seen = 0;
   try {
     const batches = readRawBatches({
       client: source.client(),
@@ -61,13 +68,15 @@ async function dumpOnce({ source, format, from, upTo, signal, onBytes }: DumpOpl
       const [first, end] = endsOf(array);
       if (last === undefined && first) requireSame(first, from);
       last = end ?? last;
+      // The first entry belongs to the slice before.
+      eachDocument(array, (start, stop) => seen++ > 0 && activity.entry(array.subarray(start, stop)));
       onBytes((await file.write(array)).bytes);
     }
     if (last === undefined) throw new OplogGap('rollback');
     if (last.at !== upTo.at || last.term !== upTo.term)
       throw damaged('damage.oplog-ended-early', { at: last.at, at2: upTo.at });
     const { documents, ...written } = await file.finish();
-    return { entries: documents - 1, ...written };
+    return { entries: documents - 1, ...written, activity: activity.take() };
   } catch (error) {
     await file.abandon();
     if (error instanceof MongoServerError && error.code === CAPPED_POSITION_LOST) throw new OplogGap('outrun');
