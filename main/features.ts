@@ -16,6 +16,7 @@ const FEATURES = {
   classLab: () => import('./school/features/class-lab/feature.ts'),
   classroom: () => import('./school/features/classroom/feature.ts'),
   console: () => import('./features/console/feature.ts'),
+  continuous: () => import('./features/continuous/feature.ts'),
   course: () => import('./school/features/course/feature.ts'),
   exam: () => import('./school/features/exam/feature.ts'),
   exposedSecrets: () => import('./features/exposed-secrets/feature.ts'),
@@ -54,7 +55,7 @@ type FeatureName = keyof typeof FEATURES;
 /** The features that work without being asked. They start with the engine, in this order. */
 const BACKGROUND: readonly FeatureName[] = ['incidents', 'schedules'];
 /** These start with it, too, in a console that stays open. */
-const LASTING: readonly FeatureName[] = ['recorder', 'reports', 'classroom'];
+const LASTING: readonly FeatureName[] = ['recorder', 'reports', 'classroom', 'continuous'];
 
 type NamesIn<Module> = Module extends { readonly feature: { readonly contract: infer Part } } ? keyof Part : never;
 type Answered = NamesIn<Awaited<ReturnType<(typeof FEATURES)[FeatureName]>>>;

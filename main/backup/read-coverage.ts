@@ -59,7 +59,7 @@ export async function readSlices(oplog: SetCatalogue, profileId: string, storeId
   return slicesOf(listed, profileId);
 }
 
-function slicesOf(sets: readonly BackupSet[], profileId: string): readonly SavedSlice[] {
+export function slicesOf(sets: readonly BackupSet[], profileId: string): readonly SavedSlice[] {
   return sets.flatMap(({ id, sizeBytes, finishedMs, oplog, profileId: of }) =>
     oplog && of === profileId ? [{ id, sizeBytes, finishedMs, ...oplog }] : [],
   );

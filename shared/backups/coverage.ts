@@ -51,24 +51,46 @@ function slicesBetween(slices: readonly Slice[], from: Moment, to: Moment): read
   return slices.filter(({ after, upTo }) => compareMoments(upTo, from) >= 0 && compareMoments(after, to) < 0);
 }
 
-/** From the first slice of a chain to its last one. Where two go on from the same, the one that leads further is taken. */
+/** What the next slice names this one by. */
+export function endOf({ id, link, endsAs }: Pick<Slice, 'id' | 'link' | 'endsAs'>): NonNullable<Slice['previous']> {
+  return endsAs ?? { id, link };
+}
+
+/** The merged slice that has every write of `part`. */
+export function mergedOver(slices: readonly Slice[], part: Pick<Slice, 'after' | 'upTo'>): Slice | undefined {
+  return slices.find(
+    ({ endsAs, after, upTo }) => endsAs && compareMoments(after, part.after) <= 0 && compareMoments(part.upTo, upTo) <= 0,
+  );
+}
+
+/**
+ * From the first slice of a chain to its last one. Where two go on from the same, the one that leads further is taken. A merged slice is
+ * taken in place of its parts, and every console chooses the same.
+ */
 function chainsOf(slices: readonly Slice[]): readonly (readonly Slice[])[] {
-  const inOrder = [...slices].sort((a, b) => compareMoments(a.upTo, b.upTo));
-  const byId = new Map(inOrder.map((slice) => [slice.id, slice]));
-  const previousOf = (slice: Slice): Slice | undefined => {
-    const before = slice.previous === null ? undefined : byId.get(slice.previous.id);
-    const fits = before?.link === slice.previous?.link && before?.upTo === slice.after;
-    return fits ? before : undefined;
+  const inOrder = slices.toSorted(
+    (a, b) => compareMoments(a.upTo, b.upTo) || compareMoments(b.after, a.after) || (a.id < b.id ? -1 : 1),
+  );
+  const byEnd = new Map(inOrder.map((slice) => [endOf(slice).id, slice]));
+  const previousOf = ({ previous, after }: Slice): Slice | undefined => {
+    const before = previous === null ? undefined : byEnd.get(previous.id);
+    const fits = before && endOf(before).link === previous?.link && before.upTo === after;
+    return fits && compareMoments(before.after, after) < 0 ? before : undefined;
   };
   const taken = new Set<Slice>();
   const chains: Slice[][] = [];
-  for (const last of [...inOrder].reverse()) {
+  /** How far back the last chain reaches. What lies within it adds nothing. */
+  let reached: Moment | undefined;
+  for (const last of inOrder.toReversed()) {
     if (taken.has(last)) continue;
     const chain: Slice[] = [];
     // What is in another chain already is walked again: this one branched off from it.
-    for (let at: Slice | undefined = last; at; at = previousOf(at)) chain.unshift(at);
+    for (let at: Slice | undefined = last; at; at = previousOf(at)) chain.push(at);
     for (const slice of chain) taken.add(slice);
-    chains.push(chain);
+    const { after } = chain.at(-1)!;
+    if (reached !== undefined && compareMoments(reached, after) <= 0) continue;
+    reached = after;
+    chains.push(chain.reverse());
   }
   return chains;
 }

@@ -8,6 +8,7 @@ import { auditContract } from './audit.ts';
 import { backupsContract } from './backups.ts';
 import { cacheAdviceContract } from './cache-advice.ts';
 import { cdnContract, vitalsContract } from './ready/edge.ts';
+import { continuousContract } from './continuous.ts';
 import { examContract } from './school/exam.ts';
 import { classroomContract } from './school/classroom.ts';
 import { exercisesContract } from './school/exercises.ts';
@@ -49,6 +50,7 @@ export const contract = {
   ...vitalsContract,
   ...classLabContract,
   ...classroomContract,
+  ...continuousContract,
   ...examContract,
   ...exercisesContract,
   ...courseContract,

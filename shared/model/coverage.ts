@@ -17,6 +17,8 @@ export interface SliceHeader {
   readonly gap: GapReason | null;
   /** What the next slice names this one by: a hash over all of the above and its files. */
   readonly link: string;
+  /** Only in a merged slice: the last of its parts, by which the next slice names it. */
+  readonly endsAs?: { readonly id: string; readonly link: string } | undefined;
   /** Absent in older slices. No part of the link. */
   readonly activity?: Activity | undefined;
 }

@@ -30,6 +30,8 @@ export interface BackupSummary {
   readonly inconsistent: readonly Inconsistency[];
   /** A set being written now. */
   readonly running: boolean;
+  /** The databases that have continuous backup on, as the store says. `rpoMs` is null until something is saved. */
+  readonly continuous?: readonly { readonly side: Side; readonly rpoMs: number | null }[];
 }
 
 /** Changes on every tick, so it stays small. */

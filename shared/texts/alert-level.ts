@@ -118,6 +118,8 @@ const ROWS: Readonly<Record<ProblemKind, Row>> = {
   'backup.oplog-outrun': { usual: notify(5) },
   'backup.oplog-gap': { usual: notify(5) },
   'backup.oplog-adrift': { usual: notify(5) },
+  'backup.rpo': { usual: notify(1) },
+  'backup.housekeeping': { usual: notify(5) },
   'backup.oplog-late': { usual: notify(5) },
   'schedule.refused': { usual: notify(5) },
   'schedule.failed': { usual: notify(5) },

@@ -108,6 +108,8 @@ const HARM: Readonly<Record<ProblemKind, number>> = {
   'backup.oplog-adrift': 4.4,
   'backup.not-consistent': 4.4,
   'backup.old': 4.5,
+  'backup.rpo': 4.4,
+  'backup.housekeeping': 4.5,
   'backup.oplog-late': 4.5,
   'schedule.refused': 4.5,
   'schedule.failed': 4.5,

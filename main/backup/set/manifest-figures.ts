@@ -20,10 +20,11 @@ import {
  * What can be known of a slice without its key. The next slice refers to it by `link`, a hash of everything that a new key leaves as it is.
  */
 export function sliceHeader(id: string, slice: Omit<SliceHeader, 'link'>, files: readonly StoredFile[]): SliceHeader {
-  const { after, upTo, term, entries, previous, gap, activity } = slice;
+  const { after, upTo, term, entries, previous, gap, activity, endsAs } = slice;
   const hashes = files.map(({ path, sha256 }) => [path, sha256]);
-  const link = checksumOf([id, after, upTo, term, entries, previous && [previous.id, previous.link], gap, hashes]);
-  return { after, upTo, term, entries, previous, gap, link, ...(activity && { activity }) };
+  const linked = [id, after, upTo, term, entries, previous && [previous.id, previous.link], gap, hashes];
+  const link = checksumOf(endsAs ? [...linked, [endsAs.id, endsAs.link]] : linked);
+  return { after, upTo, term, entries, previous, gap, link, ...(endsAs && { endsAs }), ...(activity && { activity }) };
 }
 
 /** Without the manifest itself. */

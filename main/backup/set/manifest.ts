@@ -272,6 +272,8 @@ export const OplogInSet = z.strictObject({
   file: SetPath,
   /** The slice before it, with its link (see `sliceHeader`). Null for the first of a chain. */
   previous: z.strictObject({ id: z.string(), link: Sha256 }).nullable(),
+  /** Only in a merged slice: the last of its parts, by which the next slice names it. */
+  endsAs: z.strictObject({ id: z.string(), link: Sha256 }).optional(),
   /** Why a new chain begins. */
   gap: z.enum(['outrun', 'rollback']).nullable(),
   /** Absent in older slices. No part of the link. */

@@ -67,6 +67,7 @@ const Header = z.strictObject({
       previous: true,
       gap: true,
       activity: true,
+      endsAs: true,
     }).optional(),
     /** Absent in older sets. */
     checkpoint: Between.optional(),
@@ -144,8 +145,8 @@ function olderMarks({ mongo }: Header['holds']): SetMarks {
 }
 
 /** Without names. The order of the fields matters: the seal covers the text of the header. */
-function sliceOf({ after, upTo, term, entries, previous, gap, activity }: OplogInSet) {
-  return { after, upTo, term, entries, previous, gap, ...(activity && { activity: ActivityInSet.parse(activity) }) };
+function sliceOf({ after, upTo, term, entries, previous, gap, activity, endsAs }: OplogInSet) {
+  return { after, upTo, term, entries, previous, gap, ...(activity && { activity: ActivityInSet.parse(activity) }), ...(endsAs && { endsAs }) };
 }
 
 /** Without names. The order of the fields matters here, too. */

@@ -19,7 +19,7 @@ import {
   requireAbandoned,
 } from '../set/set-folder.ts';
 import { requireRoom, roomIn, watchRoom } from '../set/room.ts';
-import { replacePlain } from '../../kit/files/plain-file.ts';
+import { readPlain, replacePlain } from '../../kit/files/plain-file.ts';
 import { readVerification, writeVerification } from '../set/verification.ts';
 import { describeUnfinished } from '../unfinished/journal.ts';
 import { firstIncomplete, isMissing, sizeOnDisk, sumOf } from '../set/files.ts';
@@ -40,6 +40,8 @@ export interface LocalStoreOptions {
   readonly isPart?: boolean;
   readonly clock: Clock;
 }
+
+const LARGEST_NOTE_BYTES = 64 * 1024;
 
 type Known = { readonly stamp: string } & ({ readonly header: SetHeader } | { readonly trouble: Wording });
 
@@ -116,9 +118,12 @@ export function createLocalStore({ id, folder, makesParents, isPart, clock }: Lo
         ]);
         const sets: StoredSet[] = [];
         const troubles: Wording[] = [];
+        const listed = new Set(names.map((name) => join(folder, name)));
+        for (const setFolder of known.keys()) if (!listed.has(setFolder)) known.delete(setFolder);
         for (const name of names.filter(isSetId)) {
           const setFolder = join(folder, name);
           const found = await knownManifest(setFolder);
+          if ('trouble' in found && (await folderOf(name)) === null) continue; // removed since it was listed
           if ('trouble' in found) troubles.push(errorPart('backup.trouble-with', { name, trouble: found.trouble }));
           else if (found.header.id !== name)
             troubles.push(errorPart('damage.manifest-another-set', { setId: name, id: found.header.id }));
@@ -175,6 +180,12 @@ export function createLocalStore({ id, folder, makesParents, isPart, clock }: Lo
       await requireAbandoned(folder, name);
       await removePath(join(folder, name));
     },
+    readNote: (name) =>
+      readPlain(join(folder, name), { mostBytes: LARGEST_NOTE_BYTES }).then(String, (error: unknown) => {
+        if (isMissing(error)) return null;
+        throw storeError(error, join(folder, name));
+      }),
+    writeNote: (name, content) => told(folder, () => replacePlain(join(folder, name), content)),
     lockedUntilMs: () => Promise.resolve(null),
     replaceManifest: (setId, document) =>
       told(setId, async () => {

@@ -41,7 +41,7 @@ import {
 } from './s3-objects.ts';
 import { probeBucket } from './s3-probe.ts';
 import { completeSet, firstMissing, incompletenessOf, notThere } from './s3-set.ts';
-import type { SetStore, StoredSet, StoreReading, Unfinished } from './set-store.ts';
+import type { Removing, SetStore, StoredSet, StoreReading, Unfinished } from './set-store.ts';
 import type { SetDocument } from '../set/sealed-manifest.ts';
 import { appError, errorAdvice, errorPart, errorWording } from '../../kit/app-error.ts';
 import { removePath } from '../../kit/platform/files.ts';
@@ -172,9 +172,9 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
     await removePath(join(fetchedFolder, `${setId}.partial`));
   };
 
-  const removeAll = async (setId: string) => {
+  const removeAll = async (setId: string, { evenIfLocked = false }: Removing = {}) => {
     const objects: readonly ObjectVersion[] =
-      target.objectLock === undefined
+      target.objectLock === undefined || evenIfLocked
         ? [...(await listObjects(bucket, `${setId}/`)).keys()].map((path) => ({ path }))
         : await listVersions(bucket, `${setId}/`);
     const { manifest = [], rest = [] } = Object.groupBy(objects, ({ path }) =>
@@ -293,6 +293,8 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
       await dropFetched(setId); // it has the manifest of before
     },
     remove: removeAll,
+    readNote: (name) => readText(bucket, name),
+    writeNote: async (name, content) => void (await writeObject(bucket, name, content, { isLocked: false })),
     close: bucket.close,
   };
 }

@@ -56,6 +56,11 @@ export interface SetDraft {
   watchRoom(expectedBytes: number | null): RoomWatch;
 }
 
+export interface Removing {
+  /** Under an object lock the set is only hidden behind delete markers. Its versions stay protected until the bucket expires them. */
+  readonly evenIfLocked?: boolean;
+}
+
 export interface SetStore {
   readonly id: string;
   readonly kind: StoreTarget['kind'];
@@ -101,5 +106,9 @@ export interface SetStore {
   /** Replaces the manifest of a set by another one of the same files, in one step. */
   replaceManifest(setId: string, document: string): Promise<void>;
   /** Removes a complete set. An interrupted removal leaves an unfinished set, never a damaged one. */
-  remove(setId: string): Promise<{ readonly keptVersions: boolean } | void>;
+  remove(setId: string, options?: Removing): Promise<{ readonly keptVersions: boolean } | void>;
+  /** A small file beside the sets, which is no part of any. Null if it is not there. */
+  readNote(name: string): Promise<string | null>;
+  /** Replaces it in one step. */
+  writeNote(name: string, content: string): Promise<void>;
 }

@@ -24,6 +24,7 @@ import { printable } from '../../terminal/printable.ts';
 import { style } from '../../terminal/printer.ts';
 import { stateOf } from '../../terminal/session.ts';
 import { addView } from '../../terminal/view-command.ts';
+import { registerContinuous } from '../continuous/command.ts';
 import { registerCoverage } from './coverage-command.ts';
 import { registerLeft } from './left-command.ts';
 import { registerRemove } from './remove-command.ts';
@@ -149,6 +150,7 @@ export function registerBackups(program: Command): void {
   });
   registerShow(backups);
   registerCoverage(backups);
+  registerContinuous(backups);
   registerRemove(backups);
   registerSettings(backups);
   registerLeft(backups);

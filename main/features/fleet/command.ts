@@ -78,6 +78,7 @@ export function registerFleet(program: Command): void {
         'shrunk',
         'inconsistent',
         'running',
+        'continuous',
       ),
       openRuns: [fields('runId', 'runbookId', 'status', 'startedMs')],
     },

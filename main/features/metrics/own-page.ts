@@ -42,6 +42,8 @@ export function ownPage(all: readonly Watched[], nowMs: number): Promise<Metrics
     put('mongo_oplog_window_seconds', 'How far the oplog reaches back.', secondsOf(mongo?.oplogWindowMs));
     put('backup_newest_timestamp_seconds', 'When the newest backup was taken.', secondsOf(backups?.lastSetMs));
     put('backup_verified_timestamp_seconds', 'When a backup was last verified.', secondsOf(backups?.lastVerifiedMs));
+    for (const { side: part, rpoMs } of backups?.continuous ?? [])
+      put('backup_rpo_seconds', 'How far continuous backup is behind.', secondsOf(rpoMs), { part });
     for (const part of SIDES) {
       const isShrunk = backups && Number(backups.shrunk.includes(part));
       put('backup_shrunk', 'Whether a backup is empty or much smaller than before, and not accepted.', isShrunk, {

@@ -84,7 +84,7 @@ function systemdUnits(schedules: readonly Times[], program: Program): ScheduleUn
     '',
     '[Service]',
     'Type=oneshot',
-    ...Object.entries(program.folders).map(([name, folder]) => `Environment=${systemdWord(`${name}=${folder}`)}`),
+    ...environmentLines(program),
     `ExecStart=${systemdCommand([program.node, program.marsad, 'schedule', 'run', '--once'])}`,
     passwordsLine(program),
     '# A run is asked to stop where that is safe, and given the time for it.',
@@ -125,6 +125,43 @@ function systemdUnits(schedules: readonly Times[], program: Program): ScheduleUn
     ],
     notes: ['regenerate', 'linger', 'secrets'],
   };
+}
+
+/** The service of `marsad backups continuous run`. */
+export function continuousUnit(program = thisProgram()) {
+  const name = 'marsad-continuous.service';
+  const lines = [
+    '# Made by `marsad backups continuous unit`.',
+    '[Unit]',
+    'Description=Marsad: continuous backup',
+    'StartLimitIntervalSec=0',
+    '',
+    '[Service]',
+    ...environmentLines(program),
+    `ExecStart=${systemdCommand([program.node, program.marsad, 'backups', 'continuous', 'run'])}`,
+    passwordsLine(program),
+    'Restart=always',
+    'RestartSec=5s',
+    'KillMode=mixed',
+    'UMask=0077',
+    'NoNewPrivileges=yes',
+    '',
+    '[Install]',
+    'WantedBy=default.target',
+    '',
+  ];
+  const install = [
+    'mkdir -p ~/.config/systemd/user',
+    `${commandOf(program)} backups continuous unit > ~/.config/systemd/user/${name}`,
+    'systemctl --user daemon-reload',
+    `systemctl --user enable --now ${name}`,
+    'loginctl enable-linger "$USER"',
+  ];
+  return { name, content: lines.join('\n'), install };
+}
+
+function environmentLines({ folders }: Program): readonly string[] {
+  return Object.entries(folders).map(([name, folder]) => `Environment=${systemdWord(`${name}=${folder}`)}`);
 }
 
 function crontab(schedules: readonly Times[], program: Program): ScheduleUnits {

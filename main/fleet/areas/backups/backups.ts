@@ -10,21 +10,25 @@ import { event } from '../event.ts';
 import { markProblems } from './mark-problems.ts';
 import { oplogProblems } from './oplog-problems.ts';
 import { type Deployment, setsOfDeployment } from '../../../../shared/backups/own-sets.ts';
+import { rpoOf } from '../../../../shared/backups/rpo.ts';
+import type { Pulse } from '../../../backup/continuous/pulse.ts';
+import { rpoProblems } from './rpo-problems.ts';
 import { setProblems } from './set-problems.ts';
 
 export const BACKUPS: FleetArea = {
   name: 'backup',
   part: 'backups',
-  join(state, { backups, mongo, redis, backupRunning: running }) {
+  join(state, { backups, mongo, redis, backupRunning: running, pulse, endedMs }) {
+    const continuous = continuousOf(pulse, endedMs);
     const { backups: before, profile } = state;
     const mongoMembers = mongo.kind === 'read' ? mongo.reading.members : state.mongoMembers;
     const redisNodes = redis.kind === 'read' ? redis.reading.nodes : state.redisNodes;
     if (backups.kind === 'read')
-      return { backups: { ...summaryOf(backups.reading, { profile, mongoMembers, redisNodes }), running } };
+      return { backups: { ...summaryOf(backups.reading, { profile, mongoMembers, redisNodes }), running, continuous } };
     if (before === null) return {};
-    return { backups: { ...before, running, ...(backups.kind === 'failed' && { health: 'unknown' }) } };
+    return { backups: { ...before, running, continuous, ...(backups.kind === 'failed' && { health: 'unknown' }) } };
   },
-  problems: [setProblems, markProblems, oplogProblems],
+  problems: [setProblems, markProblems, oplogProblems, rpoProblems],
   events: backupEvents,
   charts: {},
 };
@@ -46,6 +50,13 @@ function summaryOf(backups: BackupsState, state: Deployment): BackupSummary {
     inconsistent: SIDES.flatMap((side) => inconsistencyOf(own.find((set) => set[side] !== null) ?? {}, side) ?? []),
     running: false,
   };
+}
+
+function continuousOf(pulse: Pulse | null | undefined, nowMs: number): NonNullable<BackupSummary['continuous']> {
+  return SIDES.flatMap((side) => {
+    const told = pulse?.on ? pulse.sides[side] : undefined;
+    return told ? [{ side, rpoMs: rpoOf(told.savedUpToMs, nowMs) }] : [];
+  });
 }
 
 function latest(times: readonly number[]): number | null {

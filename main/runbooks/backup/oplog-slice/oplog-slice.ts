@@ -4,6 +4,7 @@
 import { z } from 'zod';
 import { formatAddress } from '../../../../shared/address.ts';
 import { encryptsSets } from '../../../../shared/model/profile.ts';
+import { endOf } from '../../../../shared/backups/coverage.ts';
 import { compareMoments, momentText } from '../../../../shared/backups/moment.ts';
 import { text } from '../../../../shared/text.ts';
 import { dumpOplog, OPLOG_FOLDER, OplogGap } from '../../../backup/mongo/oplog/dump-oplog.ts';
@@ -137,7 +138,9 @@ const verifyCovered = (): VerifyStep => ({
   async read(context) {
     const id = setUnderWay(context)?.id ?? '';
     const { spans } = await readCoverage(context.backups, context.profile.id);
-    const span = spans.find(({ slices }) => slices.some((slice) => slice.id === id));
+    // Continuous backup may have saved the same writes meanwhile: then its slices are the ones that count.
+    const own = pieceOf(context)?.oplog;
+    const span = own && spans.find(({ from, to }) => compareMoments(from, own.upTo) <= 0 && compareMoments(own.upTo, to) <= 0);
     if (!span) return { ok: false, text: text('covered.not', { id }) };
     return { ok: true, text: text('covered.ok', { from: momentText(span.from), to: momentText(span.to) }) };
   },
@@ -198,7 +201,7 @@ const readSlice = (data: SliceData): ActStep => ({
         term: upTo.term,
         ...content,
         file: file.path,
-        previous: previous && { id: previous.id, link: previous.link },
+        previous: previous && endOf(previous),
         gap,
       };
       await context.record('oplog', { oplog, files: [file] } satisfies SlicePiece);

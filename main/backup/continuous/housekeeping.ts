@@ -1,0 +1,109 @@
+// Keeps the slices of one database few and in every store: merges short ones, copies them, and removes those that a longer one replaced.
+// Every step only adds a whole slice or removes a spare one, so it may be cut off anywhere.
+
+import { runsToMerge, settled, SETTLED_MS, type Piece } from '../../../shared/backups/merging.ts';
+import { AppError } from '../../../shared/errors.ts';
+import type { BackupSet } from '../../../shared/model/backup.ts';
+import type { ContinuousSide } from '../../../shared/model/continuous.ts';
+import type { BackupCatalogue } from '../catalogue.ts';
+import { startedMsOf } from '../set/set-folder.ts';
+import type { SliceKind } from './slice-kind.ts';
+import type { SliceTarget } from './write-slice.ts';
+
+/** Replaced slices stay this long, for listings that are under way and plans that were just made. */
+export const GRACE_MS = 5 * 60_000;
+const ABANDONED_MS = 3_600_000;
+
+export interface Housekeeping extends Omit<SliceTarget, 'catalogue'> {
+  readonly backups: BackupCatalogue;
+  readonly side: ContinuousSide;
+  readonly kind: SliceKind;
+  /** The connection's other stores. */
+  readonly copyTo: readonly string[];
+  /** Asked before every removal. */
+  mayRemove(): boolean;
+}
+
+/** A step that fails does not keep the others from being done. Throws the first failure at the end. */
+export async function keepHouse(work: Housekeeping): Promise<void> {
+  const { storeId, copyTo, kind, backups, clock, signal } = work;
+  const failures: unknown[] = [];
+  const attempt = async (step: () => Promise<void>): Promise<void> => {
+    signal.throwIfAborted();
+    await step().catch((error: unknown) => failures.push(error));
+  };
+  const target = { ...work, catalogue: kind.catalogueIn(backups) };
+  const { sets, slices } = await readStore(work, storeId);
+  for (const run of kind.chainsOf(sets, slices).flatMap((chain) => runsToMerge(chain, clock.now())))
+    await attempt(() =>
+      kind.merge(
+        target,
+        run.map(({ id }) => id),
+      ),
+    );
+  await attempt(() => removeSpare(work, storeId));
+  for (const other of copyTo) await attempt(() => copyInto(work, other).then(() => removeSpare(work, other)));
+  if (failures.length > 0) throw failures[0];
+}
+
+/** The connection's full backups in all stores, and its slices in one. Throws if that store cannot be read. */
+async function readStore({ backups, kind, profileId }: Housekeeping, storeId: string) {
+  const catalogue = kind.catalogueIn(backups);
+  const { unfinished } = await (await catalogue.find(storeId)).read();
+  const own = (all: readonly BackupSet[]) => all.filter((set) => set.profileId === profileId);
+  const slices = own(await catalogue.list()).filter((slice) => isIn(slice, storeId));
+  return { sets: own(await backups.list()), slices, unfinished };
+}
+
+function isIn({ copies }: BackupSet, storeId: string): boolean {
+  return copies.some(({ store }) => store === storeId);
+}
+
+async function removeSpare(work: Housekeeping, storeId: string): Promise<void> {
+  const { kind, backups, clock, signal, mayRemove } = work;
+  const store = await kind.catalogueIn(backups).find(storeId);
+  const { sets, slices, unfinished } = await readStore(work, storeId);
+  const finishedMs = new Map(slices.map((slice) => [slice.id, slice.finishedMs]));
+  const due = kind.replacedIn(sets, slices).filter(({ by }) => clock.now() - finishedMs.get(by)! >= GRACE_MS);
+  for (const [by, replaced] of Map.groupBy(due, (each) => each.by)) {
+    if ((await store.incompleteness(by)) !== null) continue;
+    for (const { id } of replaced) {
+      signal.throwIfAborted();
+      if (!mayRemove()) return;
+      await store.remove(id, { evenIfLocked: true }).catch(unless('not_found'));
+    }
+  }
+  for (const { name, setId, lastWriteMs } of unfinished)
+    if (clock.now() - Math.max(lastWriteMs, startedMsOf(setId)) > ABANDONED_MS)
+      await store.removeUnfinished(name).catch(unless('not_found', 'denied'));
+}
+
+/**
+ * Gives another store the newest full backup, and the slices from its own oldest on: what its retention policy removed is not brought
+ * back. Slices wait until they are merged, which saves most requests.
+ */
+async function copyInto(work: Housekeeping, storeId: string): Promise<void> {
+  const { backups, kind, side, clock, signal } = work;
+  const [from, to] = [await readStore(work, work.storeId), await readStore(work, storeId)];
+  const base = from.sets.find((set) => set[side] !== null && !set.isAdopted && set.verified?.ok !== false);
+  if (base === undefined) return;
+  if (!isIn(base, storeId)) {
+    const files = await (await backups.holderOf(base.id)).files(base.id, signal);
+    await (await backups.find(storeId)).put(base.id, files, { signal }, base.proven);
+  }
+  const held = new Set(to.slices.map(({ id }) => id));
+  const starts = kind.chainsOf(to.sets, to.slices).map((chain) => chain[0]!.toMs);
+  const fromMs = Math.min(base.startedMs - SETTLED_MS, ...starts);
+  const isDue = ({ id, toMs }: Piece): boolean => !held.has(id) && toMs >= fromMs;
+  const catalogue = kind.catalogueIn(backups);
+  const [source, target] = [await catalogue.find(work.storeId), await catalogue.find(storeId)];
+  for (const chain of kind.chainsOf(from.sets, from.slices))
+    for (const { id } of settled(chain, clock.now()).filter(isDue))
+      await target.put(id, await source.files(id, signal), { signal }, null);
+}
+
+function unless(...codes: readonly AppError['code'][]) {
+  return (error: unknown): void => {
+    if (!(error instanceof AppError) || !codes.includes(error.code)) throw error;
+  };
+}

@@ -1,0 +1,73 @@
+// The status file of a connection's continuous backup, in its first store: which console saves, and up to when. Consoles take turns by it,
+// and every console reads the RPO from it. No restore needs it.
+
+import { z } from 'zod';
+import { isRested, type Clock } from '../../../shared/clock.ts';
+import type { ContinuousSide } from '../../../shared/model/continuous.ts';
+import type { SetCatalogue } from '../catalogue.ts';
+
+const Side = z.object({
+  phase: z.enum(['starting', 'base', 'saving', 'retrying']),
+  savedUpToMs: z.number().nullable(),
+  problem: z.object({ en: z.string(), ar: z.string() }).nullable(),
+});
+
+const Pulse = z.object({
+  /** False once somebody turned it off: then nothing is promised any more. */
+  on: z.boolean(),
+  sinceMs: z.number(),
+  atMs: z.number(),
+  holder: z.object({ token: z.string(), host: z.string(), pid: z.int().positive(), started: z.string() }).nullable(),
+  /** Raised by the holder as long as it is alive. */
+  beat: z.number(),
+  sides: z.object({ mongo: Side.optional(), redis: Side.optional() }),
+});
+export type Pulse = z.infer<typeof Pulse>;
+export type PulseSides = Pulse['sides'];
+
+const nameOf = (profileId: string): string => `continuous-${encodeURIComponent(profileId)}.json`;
+
+/** Null if there is none. A damaged one counts as none, because the next beat replaces it. */
+export async function readPulse(backups: SetCatalogue, profileId: string): Promise<Pulse | null> {
+  const content = await (await backups.find()).readNote(nameOf(profileId));
+  try {
+    return content === null ? null : Pulse.parse(JSON.parse(content));
+  } catch {
+    return null;
+  }
+}
+
+export async function writePulse(backups: SetCatalogue, profileId: string, pulse: Pulse): Promise<void> {
+  await (await backups.find()).writeNote(nameOf(profileId), `${JSON.stringify(pulse)}\n`);
+}
+
+/** The same, turned on. What was saved before it was turned off says nothing of the RPO. */
+export function turnedOn(pulse: Pulse | null, sides: readonly ContinuousSide[], nowMs: number): Pulse {
+  const before = pulse?.on ? pulse : { sinceMs: nowMs, holder: null, sides: {} as PulseSides };
+  const fresh = { phase: 'starting', savedUpToMs: null, problem: null };
+  return {
+    ...before,
+    on: true,
+    atMs: nowMs,
+    beat: (pulse?.beat ?? 0) + 1,
+    sides: Object.fromEntries(sides.map((side) => [side, before.sides[side] ?? fresh])),
+  };
+}
+
+const OFF_LASTS_MS = 60_000;
+
+/** For the board. Requests cost money, so a bucket is asked only once a minute while continuous backup is off. */
+export function pulseReader(backups: SetCatalogue, profileId: string, clock: Clock) {
+  let last: Pulse | null = null;
+  let dueMs = Number.NEGATIVE_INFINITY;
+  return {
+    async read(): Promise<Pulse | null> {
+      if (!isRested(dueMs, OFF_LASTS_MS, clock.now())) return last;
+      if (!last?.on && (await backups.find()).kind === 's3') dueMs = clock.now() + OFF_LASTS_MS;
+      last = await readPulse(backups, profileId);
+      if (last?.on) dueMs = Number.NEGATIVE_INFINITY;
+      return last;
+    },
+    expire: (): void => void (dueMs = Number.NEGATIVE_INFINITY),
+  };
+}

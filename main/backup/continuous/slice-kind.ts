@@ -1,0 +1,21 @@
+// What housekeeping needs to know of one database's slices. `slices` are always those of one connection in one store.
+
+import type { Piece } from '../../../shared/backups/merging.ts';
+import type { BackupSet } from '../../../shared/model/backup.ts';
+import type { BackupCatalogue, SetCatalogue } from '../catalogue.ts';
+import type { SliceTarget } from './write-slice.ts';
+
+export interface SliceKind {
+  catalogueIn(backups: BackupCatalogue): SetCatalogue;
+  /** The slices that restores use, as chains without a gap, each oldest first. */
+  chainsOf(sets: readonly BackupSet[], slices: readonly BackupSet[]): readonly (readonly Piece[])[];
+  /** Slices that no restore uses, because all their writes are in the longer slice `by`. */
+  replacedIn(sets: readonly BackupSet[], slices: readonly BackupSet[]): readonly Replaced[];
+  /** Writes one slice with the writes of these, which follow one another in a chain. */
+  merge(target: SliceTarget, ids: readonly string[]): Promise<void>;
+}
+
+export interface Replaced {
+  readonly id: string;
+  readonly by: string;
+}

@@ -1,0 +1,88 @@
+// Lets one console at a time save for a connection. The turn is kept in the store, not in the servers: it works on read-only connections,
+// and no run ever waits for it. A store cannot compare and swap, so two consoles may overlap for a beat. That only writes a slice twice;
+// whoever removes something asks `isHeld` first. No two clocks are compared.
+
+import { randomUUID } from 'node:crypto';
+import type { Clock } from '../../../shared/clock.ts';
+import type { ContinuousSide } from '../../../shared/model/continuous.ts';
+import { machineName } from '../../kit/platform/process-table.ts';
+import { mayBeAlive, ownIdentity } from '../../kit/process/process-identity.ts';
+import type { SetCatalogue } from '../catalogue.ts';
+import { readPulse, turnedOn, writePulse, type Pulse, type PulseSides } from './pulse.ts';
+
+export const BEAT_MS = 2000;
+/** Another console takes over after it has seen the beat stand still this many times. */
+const SILENT_BEATS = 7;
+const CERTAIN_BEATS = 4;
+
+export interface TurnOptions {
+  readonly backups: SetCatalogue;
+  readonly profileId: string;
+  readonly sides: readonly ContinuousSide[];
+  readonly clock: Clock;
+  readonly beatMs: number;
+}
+
+export class Turn {
+  readonly #options: TurnOptions;
+  readonly #holder = { token: randomUUID(), host: machineName(), ...ownIdentity() };
+  #written: Pulse | null = null;
+  #seen = { beat: '', times: 0 };
+  #confirmedMs = Number.NEGATIVE_INFINITY;
+
+  constructor(options: TurnOptions) {
+    this.#options = options;
+  }
+
+  /** True while no other console can have taken over. */
+  get isHeld(): boolean {
+    return Math.abs(this.#options.clock.now() - this.#confirmedMs) < CERTAIN_BEATS * this.#options.beatMs;
+  }
+
+  /** Call it once a beat. Resolves with the status file if the turn is this console's now. */
+  async tryToTake(signal: AbortSignal): Promise<Pulse | null> {
+    const { backups, profileId, clock, beatMs } = this.#options;
+    const found = await readPulse(backups, profileId);
+    if (!this.#isFree(found)) return null;
+    await this.#write(found, { holder: this.#holder });
+    await clock.sleep(beatMs / 2, signal); // of two that wrote together, both now read the later one
+    return (await this.beat({})) ? this.#written : null;
+  }
+
+  /** False if another console has taken over. */
+  async beat(sides: PulseSides): Promise<boolean> {
+    const askedMs = this.#options.clock.now();
+    const isOwn = await this.#writeIfOwn(sides, { holder: this.#holder });
+    this.#confirmedMs = isOwn ? askedMs : Number.NEGATIVE_INFINITY;
+    return isOwn;
+  }
+
+  /** Lets the next console take over at once. `on`: false if it was turned off. */
+  async giveBack(sides: PulseSides, on: boolean): Promise<void> {
+    this.#confirmedMs = Number.NEGATIVE_INFINITY;
+    await this.#writeIfOwn(sides, { holder: null, on });
+  }
+
+  async #writeIfOwn(sides: PulseSides, change: Partial<Pulse>): Promise<boolean> {
+    const found = await readPulse(this.#options.backups, this.#options.profileId);
+    if (found?.holder && found.holder.token !== this.#holder.token) return false;
+    const own = this.#written;
+    await this.#write(own && { ...own, sides: { ...own.sides, ...sides } }, change);
+    return true;
+  }
+
+  async #write(before: Pulse | null, change: Partial<Pulse>): Promise<void> {
+    const { backups, profileId, sides, clock } = this.#options;
+    this.#written = { ...turnedOn(before, sides, clock.now()), ...change };
+    await writePulse(backups, profileId, this.#written);
+  }
+
+  #isFree(found: Pulse | null): boolean {
+    const holder = found?.holder;
+    if (!holder || holder.token === this.#holder.token) return true;
+    if (holder.host === machineName() && !mayBeAlive(holder) && this.#seen.times >= 1) return true;
+    const beat = `${holder.token} ${found.beat}`;
+    this.#seen = { beat, times: beat === this.#seen.beat ? this.#seen.times + 1 : 0 };
+    return this.#seen.times >= SILENT_BEATS;
+  }
+}

@@ -1,0 +1,103 @@
+// Saves the oplog as it is written: every few seconds one slice, of the kind that `backup.oplog-slice` writes. It saves only what a majority
+// has confirmed, so an election takes nothing back from it.
+
+import { endOf } from '../../../../shared/backups/coverage.ts';
+import { compareMoments } from '../../../../shared/backups/moment.ts';
+import { AppError } from '../../../../shared/errors.ts';
+import type { Slice } from '../../../../shared/model/coverage.ts';
+import { appError, errorPart } from '../../../kit/app-error.ts';
+import { toMongoError } from '../../../mongo/errors.ts';
+import type { MongoAccess } from '../../../mongo/mongo-access.ts';
+import type { Follower, Following } from '../../continuous/follower.ts';
+import { writeSlice } from '../../continuous/write-slice.ts';
+import { basesOf, readSlices } from '../../read-coverage.ts';
+import { sizeOf, sliceHeader } from '../../set/manifest-figures.ts';
+import { withPool, type WorkerPool } from '../../workers/worker-pool.ts';
+import { dumpOplog, OplogGap } from './dump-oplog.ts';
+import { findRange, type Saved, type SliceRange } from './slice-range.ts';
+import { chainOf } from './oplog-slices.ts';
+
+/** The store is listed this often, to notice a backup or slice that has gone from it. */
+const LISTING_LASTS_MS = 5 * 60_000;
+/** After the end was asked for, a slice under way gets this long. */
+const LAST_SLICE_MS = 10_000;
+const NEEDS_BASE = ['backup.oplog-outrun', 'backup.oplog-rolled-back', 'backup.no-slice-yet'];
+
+export const followOplog: Follower<MongoAccess> = async (following) => {
+  const { access, signal } = following;
+  const hardStop = new AbortController();
+  let timer: NodeJS.Timeout | undefined;
+  const onAbort = (): void => void (timer = setTimeout(() => hardStop.abort(signal.reason), LAST_SLICE_MS));
+  signal.addEventListener('abort', onAbort, { once: true });
+  try {
+    await access.ready;
+    await withPool((pool) => follow(following, pool, hardStop.signal));
+  } catch (error) {
+    if (error instanceof OplogGap) throw appError('conflict', 'backup.oplog-changed-while-read-does');
+    throw toMongoError(error, errorPart('server.primary'));
+  } finally {
+    signal.removeEventListener('abort', onAbort);
+    clearTimeout(timer);
+  }
+};
+
+async function follow(following: Following<MongoAccess>, pool: WorkerPool, hardStop: AbortSignal): Promise<void> {
+  const { access, clock, signal, sliceEveryMs } = following;
+  let saved = await readSaved(following);
+  let listedMs = clock.now();
+  for (;;) {
+    const [isLast, askedMs] = [signal.aborted, clock.now()];
+    const range = await findRange(access.client(), saved, hardStop).catch(unlessBaseIsNeeded);
+    if (range === null) {
+      if (isLast) return;
+      await following.takeBase();
+      saved = await readSaved(following);
+      continue;
+    }
+    if (range.from.at !== range.upTo.at) saved = { ...saved, slices: [await save(following, range, pool, hardStop)] };
+    following.onSaved(askedMs);
+    if (isLast) return;
+    if (Math.abs(clock.now() - listedMs) > LISTING_LASTS_MS) [saved, listedMs] = [await readSaved(following), askedMs];
+    const restMs = Math.min(sliceEveryMs, Math.max(0, askedMs + sliceEveryMs - clock.now()));
+    await clock.sleep(restMs, signal).catch(() => undefined); // the end: one more slice
+  }
+}
+
+function unlessBaseIsNeeded(error: unknown): null {
+  if (error instanceof AppError && NEEDS_BASE.includes(error.text?.key ?? '')) return null;
+  throw error;
+}
+
+/** Goes on only from slices that lead back to a full backup. Where one in the middle is gone, the oplog may still fill the gap. */
+async function readSaved({ backups, profile, storeId }: Following<MongoAccess>): Promise<Saved> {
+  // A store that cannot be read must not be taken for an empty one.
+  for (const catalogue of [backups, backups.oplog]) {
+    const store = await catalogue.find(storeId);
+    store.expire();
+    await store.read();
+  }
+  const sets = basesOf(await backups.list(), profile.id);
+  const slices = chainOf(sets, await readSlices(backups.oplog, profile.id, storeId));
+  // A new chain begins at the newest backup: nobody asked for the days since an older one.
+  const newest = sets.toSorted((a, b) => compareMoments(a.moment, b.moment)).slice(-1);
+  return { sets: slices.length === 0 ? newest : sets, slices };
+}
+
+async function save(
+  { access, backups, profile, storeId, operator, clock }: Following<MongoAccess>,
+  { from, upTo, previous, gap }: SliceRange,
+  pool: WorkerPool,
+  signal: AbortSignal,
+): Promise<Slice> {
+  const admin = access.client().db('admin');
+  const [hello, build] = await Promise.all([admin.command({ hello: 1 }), admin.command({ buildInfo: 1 })]);
+  const server = { version: `${build['version']}`, replicaSet: `${hello['setName']}`, readFrom: `${hello['me']}` };
+  const source = { client: () => access.client(), renew: () => Promise.resolve() };
+  const target = { catalogue: backups.oplog, storeId, profileId: profile.id, operator, clock, pool, signal };
+  const manifest = await writeSlice(target, async (format) => {
+    const { file, ...content } = await dumpOplog({ source, format, from, upTo, signal, onBytes: () => undefined });
+    const range = { after: from.at, upTo: upTo.at, term: upTo.term, previous: previous && endOf(previous), gap };
+    return { oplog: { ...server, ...range, ...content, file: file.path }, files: [file] };
+  });
+  return { id: manifest.id, sizeBytes: sizeOf(manifest), ...sliceHeader(manifest.id, manifest.oplog!, manifest.files) };
+}

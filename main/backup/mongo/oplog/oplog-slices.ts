@@ -1,0 +1,89 @@
+// The oplog's slices as housekeeping sees them. A merged slice has the entries of its parts, begins where the first began, and is referred
+// to as the last was (`endsAs`), so no other slice is ever rewritten.
+
+import { coverageOf, endOf, mergedOver } from '../../../../shared/backups/coverage.ts';
+import { compareMoments, msOfMoment } from '../../../../shared/backups/moment.ts';
+import type { BackupSet } from '../../../../shared/model/backup.ts';
+import type { BaseSet, Slice } from '../../../../shared/model/coverage.ts';
+import { mergeActivity } from '../../../../shared/timeline/activity.ts';
+import type { SliceKind } from '../../continuous/slice-kind.ts';
+import { writeSlice, type SliceTarget } from '../../continuous/write-slice.ts';
+import { basesOf, slicesOf } from '../../read-coverage.ts';
+import { damaged } from '../../set/errors.ts';
+import { sliceHeader } from '../../set/manifest-figures.ts';
+import type { OplogInSet } from '../../set/manifest.ts';
+import { readFile } from '../../set/read-file.ts';
+import { DocumentSplitter } from '../bson/split-documents.ts';
+import { DocumentsFile } from '../copy/write-documents.ts';
+import { OPLOG_FOLDER } from './dump-oplog.ts';
+
+export const OPLOG_SLICES: SliceKind = {
+  catalogueIn: ({ oplog }) => oplog,
+  chainsOf: (sets, slices) =>
+    chainsIn(sets, slices).map((chain) =>
+      chain.map(({ id, upTo, sizeBytes }) => ({ id, sizeBytes, toMs: msOfMoment(upTo) })),
+    ),
+  replacedIn(sets, slices) {
+    const used = new Map(chainsIn(sets, slices).flatMap((chain) => chain.map((slice) => [slice.id, slice] as const)));
+    const merged = [...used.values()].filter(({ endsAs }) => endsAs !== undefined);
+    return slices.flatMap(({ id, oplog }) => {
+      const by = oplog && !used.has(id) ? mergedOver(merged, oplog) : undefined;
+      return by ? [{ id, by: by.id }] : [];
+    });
+  },
+  merge,
+};
+
+/** The chain that reaches furthest, of those that lead back to a full backup. */
+export function chainOf(sets: readonly BaseSet[], slices: readonly Slice[]): readonly Slice[] {
+  const spans = coverageOf(sets, slices).spans.filter((span) => span.slices.length > 0);
+  return spans.toSorted((a, b) => compareMoments(a.to, b.to)).at(-1)?.slices ?? [];
+}
+
+function chainsIn(sets: readonly BackupSet[], slices: readonly BackupSet[]): readonly (readonly Slice[])[] {
+  const profileId = slices[0]?.profileId ?? '';
+  const { spans } = coverageOf(basesOf(sets, profileId), slicesOf(slices, profileId));
+  return spans.map((span) => span.slices).filter((chain) => chain.length > 0);
+}
+
+async function merge(target: SliceTarget, ids: readonly string[]): Promise<void> {
+  const { catalogue, storeId, signal } = target;
+  await writeSlice(target, async (format) => {
+    const out = await DocumentsFile.create(format, `${OPLOG_FOLDER}/oplog.bson`);
+    try {
+      let all: OplogInSet | undefined;
+      for (const id of ids) {
+        const slice = await catalogue.open(id, { storeId, signal });
+        const part = slice.manifest.oplog!;
+        await append(out, readFile(slice, part.file), all !== undefined, signal);
+        const endsAs = endOf({ id, ...sliceHeader(id, part, slice.manifest.files) });
+        const { after, previous, gap } = all ?? part;
+        const activity = mergeActivity([all?.activity, part.activity]);
+        all = { ...part, after, previous, gap, entries: (all?.entries ?? 0) + part.entries, activity, endsAs };
+      }
+      const { file, documents, ...written } = await out.finish();
+      if (documents !== all!.entries + 1) throw damaged('damage.other-slice');
+      return { oplog: { ...all!, ...written, file: file.path }, files: [file] };
+    } catch (error) {
+      await out.abandon();
+      throw error;
+    }
+  });
+}
+
+/** `skipsFirst`: a slice begins with the last entry of the one before it. */
+async function append(out: DocumentsFile, chunks: AsyncIterable<Buffer>, skipsFirst: boolean, signal: AbortSignal) {
+  const splitter = new DocumentSplitter();
+  let toSkip = Number(skipsFirst);
+  for await (const chunk of chunks) {
+    signal.throwIfAborted();
+    const found: { readonly bytes: Buffer; readonly ends: number[] }[] = [];
+    splitter.push(chunk, (bytes, from, to) => {
+      if (toSkip-- > 0) return;
+      if (found.at(-1)?.bytes !== bytes) found.push({ bytes, ends: [] });
+      found.at(-1)!.ends.push(from, to);
+    });
+    for (const { bytes, ends } of found) await out.writeEach(bytes, ends);
+  }
+  splitter.end();
+}

@@ -1,0 +1,91 @@
+// Takes the full backups that slices are replayed on: one at a time, and ever more rarely if one after the other is needed or fails, so
+// that a fault never turns into a stream of full backups.
+
+import type { ContinuousSide } from '../../../shared/model/continuous.ts';
+import type { SliceKind } from '../../backup/continuous/slice-kind.ts';
+import type { Session } from '../../fleet/session.ts';
+import { appError } from '../../kit/app-error.ts';
+import type { Engine } from '../feature.ts';
+import { runUnattended } from './run-unattended.ts';
+
+const FIRST_PAUSE_MS = 5000;
+const LONGEST_PAUSE_MS = 30 * 60_000;
+/** Databases that ask within this time share one backup. */
+const GATHER_MS = 1000;
+/** A daily schedule comes first, and the board warns at 26 hours. */
+const OLDEST_BASE_MS = 25 * 3_600_000;
+const LEAST_REPLAY_BYTES = 64 * 1024 * 1024;
+
+export interface Bases {
+  /** Resolves with the backup's id. `onBegin` is called unless the pause after the last one refuses it. */
+  take(side: ContinuousSide, onBegin?: () => void): Promise<string>;
+}
+
+export function createBases(engine: Engine, session: Session, signal: AbortSignal): Bases {
+  const { clock } = engine;
+  const last: Partial<Record<ContinuousSide, { endedMs: number; pauseMs: number; failure: unknown }>> = {};
+  const underWay = new Map<ContinuousSide, Promise<string>>();
+  let gathering: { readonly sides: Set<ContinuousSide>; readonly taken: Promise<string> } | undefined;
+  let queue: Promise<unknown> = Promise.resolve();
+
+  async function takeNow(sides: ReadonlySet<ContinuousSide>): Promise<string> {
+    await clock.sleep(GATHER_MS, signal);
+    gathering = undefined;
+    const { profile, backups } = session;
+    const parameters = { what: sides.size > 1 ? 'all' : [...sides][0]!, priority: 'low' };
+    await runUnattended(engine, { profile, runbookId: 'backup.take', parameters, signal });
+    backups.expire();
+    const sets = await backups.list();
+    return sets.find((set) => set.profileId === profile.id && [...sides].every((side) => set[side] !== null))!.id;
+  }
+
+  function join(side: ContinuousSide): Promise<string> {
+    if (gathering === undefined) {
+      const sides = new Set<ContinuousSide>();
+      gathering = { sides, taken: queue.then(() => takeNow(sides)) };
+      queue = gathering.taken.catch(() => undefined); // those who asked hear of it
+    }
+    gathering.sides.add(side);
+    return gathering.taken;
+  }
+
+  return {
+    async take(side, onBegin) {
+      const before = last[side];
+      const sinceMs = Math.abs(clock.now() - (before?.endedMs ?? 0));
+      if (before && sinceMs < before.pauseMs) throw before.failure ?? appError('limited', 'continuous.base-too-soon');
+      onBegin?.();
+      const known = underWay.get(side);
+      if (known) return known;
+      const isAgain = before !== undefined && sinceMs < 2 * LONGEST_PAUSE_MS;
+      const pauseMs = isAgain ? Math.min(LONGEST_PAUSE_MS, 2 * before.pauseMs) : FIRST_PAUSE_MS;
+      const ended = (failure: unknown): void => {
+        last[side] = { endedMs: clock.now(), pauseMs, failure };
+        underWay.delete(side);
+      };
+      const taken = join(side);
+      underWay.set(side, taken);
+      taken.then(() => ended(null), ended);
+      return taken;
+    },
+  };
+}
+
+/** True if the newest full backup is over a day old, or if replaying what was saved since would take longer than loading it. */
+export async function isBaseDue(
+  { backups, profile }: Pick<Session, 'backups' | 'profile'>,
+  side: ContinuousSide,
+  kind: SliceKind,
+  nowMs: number,
+): Promise<boolean> {
+  const [sets, slices] = (await Promise.all([backups.list(), kind.catalogueIn(backups).list()])).map((all) =>
+    all.filter(({ profileId }) => profileId === profile.id),
+  );
+  const base = sets!.find((set) => set[side] !== null && !set.isAdopted && set.verified?.ok !== false);
+  if (base === undefined) return false; // the follower asks for it
+  const since = kind.chainsOf(sets!, slices!).flatMap((chain) => chain.filter(({ toMs }) => toMs > base.startedMs));
+  const bytes = since.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  // The first of them may have begun long before the backup, so this is not asked again soon after one.
+  const isLong = bytes > Math.max(LEAST_REPLAY_BYTES, base.sizeBytes) && nowMs - base.finishedMs > LONGEST_PAUSE_MS;
+  return isLong || nowMs - base.startedMs > OLDEST_BASE_MS;
+}

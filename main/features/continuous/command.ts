@@ -1,0 +1,105 @@
+// `marsad backups continuous`: the switch, the RPO, and the work itself in the foreground.
+
+import type { Command } from 'commander';
+import { isRpoLate } from '../../../shared/backups/rpo.ts';
+import type { ContinuousStatus, SideStatus } from '../../../shared/model/continuous.ts';
+import { errorWords } from '../../kit/app-error.ts';
+import { connectProfile, findProfile } from '../../terminal/choose-profile.ts';
+import { EXIT } from '../../terminal/exit-codes.ts';
+import { duration } from '../../terminal/figures.ts';
+import { fields, type Shape } from '../../terminal/json-shape.ts';
+import { printable } from '../../terminal/printable.ts';
+import { addCommonOptions, requireReadable, type AppSession, type CommonOptions } from '../../terminal/session.ts';
+import { addView, type ViewOptions } from '../../terminal/view-command.ts';
+import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
+import ar from './ar.json' with { type: 'json' };
+import en from './en.json' with { type: 'json' };
+
+const t = terminalWords(en, ar);
+
+const STATUS: Shape<ContinuousStatus> = {
+  enabled: '',
+  sides: [
+    {
+      side: 'mongo, redis',
+      phase: 'off, standby, starting, base, saving, retrying',
+      ...fields('savedUpToMs', 'rpoMs'),
+      error: fields('code', 'message', 'hint'),
+    },
+  ],
+};
+
+interface SwitchOptions extends ViewOptions {
+  readonly confirm?: string;
+}
+
+export function registerContinuous(backups: Command): void {
+  const continuous = backups.command('continuous').description(t('help.continuous'));
+  const shown = { json: STATUS, servers: [], lines: statusLines } as const;
+  for (const name of ['on', 'off'] as const) {
+    const read = (session: AppSession, options: SwitchOptions) => turn(session, name === 'on', options);
+    addView(continuous, { ...shown, name, description: t(`help.${name}`), read }).option(
+      '--confirm <name>',
+      t('help.confirm'),
+    );
+  }
+  addView(continuous, {
+    ...shown,
+    name: 'status',
+    description: t('help.status'),
+    help: t('help.status.more'),
+    async read(session) {
+      const { profile } = await findProfile(session);
+      await requireReadable(session, 'continuous.json');
+      return session.app.call('continuous.status', { profileId: profile.id });
+    },
+    exitCode: ({ sides }) => (sides.length > 0 && sides.every(isWell) ? EXIT.done : EXIT.blocked),
+  });
+  addCommonOptions(continuous.command('run'))
+    .description(t('help.run'))
+    .addHelpText('after', `\nJSON (--json), ${t('json.run')}:\n  profileId, side, phase, savedUpToMs, rpoMs, error`)
+    .action(async (_options: object, command: Command) =>
+      (await import('./run-command.ts')).runContinuous(command.optsWithGlobals<CommonOptions>(), sideLine),
+    );
+  addView(continuous, {
+    name: 'unit',
+    description: t('help.unit'),
+    servers: [],
+    json: fields('name', 'content', 'install'),
+    async read({ printer }) {
+      const unit = (await import('../schedules/units.ts')).continuousUnit();
+      for (const line of [t('toInstall'), ...unit.install.map((each) => `  ${each}`)]) printer.note(line);
+      return unit;
+    },
+    lines: ({ content }) => content,
+  });
+}
+
+async function turn(session: AppSession, enabled: boolean, { confirm }: SwitchOptions): Promise<ContinuousStatus> {
+  const { app, printer } = session;
+  const { profile, readOnly } = await findProfile(session);
+  const profileId = profile.id;
+  if (readOnly && confirm !== undefined) {
+    await connectProfile(session);
+    await app.call('profiles.setReadOnly', { profileId, readOnly: false, confirmation: confirm });
+  } else if (readOnly) printer.note(t('needsConfirm'));
+  const status = await app.call('continuous.set', { profileId, enabled });
+  if (enabled) printer.note(t('needsConsole'));
+  return status;
+}
+
+function isWell({ rpoMs, error }: SideStatus): boolean {
+  return rpoMs !== null && !isRpoLate(rpoMs) && error === null;
+}
+
+function statusLines({ enabled, sides }: ContinuousStatus): readonly string[] {
+  return [t(enabled ? 'isOn' : 'isOff'), ...sides.filter(({ phase }) => phase !== 'off').map(sideLine)];
+}
+
+function sideLine({ side, phase, rpoMs, error }: SideStatus): string {
+  const database = side === 'mongo' ? 'MongoDB' : 'Redis';
+  const rpo = rpoMs === null ? t('nothingSaved', { database }) : t('rpo', { database, rpo: duration(rpoMs) });
+  const { message, hint } = error ? errorWords(error, spokenLanguage()) : {};
+  const doing = phase === 'base' ? t('takingBase') : undefined;
+  return printable([rpo, doing, message, hint].filter((part) => part !== undefined).join(' '));
+}

@@ -1,0 +1,24 @@
+// The follower and the slices of each database. Each is loaded when it is needed, with its driver.
+
+import type { ContinuousSide } from '../../../shared/model/continuous.ts';
+import type { Following } from '../../backup/continuous/follower.ts';
+import type { SliceKind } from '../../backup/continuous/slice-kind.ts';
+import type { Session } from '../../fleet/session.ts';
+import { appError } from '../../kit/app-error.ts';
+
+interface Database {
+  follow(session: Session, following: Omit<Following<never>, 'access'>): Promise<void>;
+  slices(): Promise<SliceKind>;
+}
+
+export const DATABASES: Readonly<Record<ContinuousSide, Database>> = {
+  mongo: {
+    follow: async ({ mongo }, following) =>
+      (await import('../../backup/mongo/oplog/follow-oplog.ts')).followOplog({ ...following, access: mongo! }),
+    slices: async () => (await import('../../backup/mongo/oplog/oplog-slices.ts')).OPLOG_SLICES,
+  },
+  redis: {
+    follow: () => Promise.reject(appError('unsupported', 'continuous.no-redis')),
+    slices: () => Promise.reject(appError('unsupported', 'continuous.no-redis')),
+  },
+};

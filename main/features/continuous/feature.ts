@@ -1,0 +1,9 @@
+// Continuous backup: one switch for each connection, and the work behind it.
+
+import { continuousContract } from '../../../shared/contract/continuous.ts';
+import type { Feature } from '../feature.ts';
+
+export const feature: Feature<typeof continuousContract> = {
+  contract: continuousContract,
+  start: async (engine) => (await import('./handlers.ts')).continuousHandlers(engine),
+};

@@ -1,0 +1,90 @@
+// Answers the calls about continuous backup. Consoles with a window or a page do the work while they are open; the command line only when
+// told to.
+
+import type { continuousContract } from '../../../shared/contract/continuous.ts';
+import { rpoOf, sidesOf } from '../../../shared/backups/rpo.ts';
+import type { ContinuousStatus } from '../../../shared/model/continuous.ts';
+import { audited } from '../../audit/audited.ts';
+import { readPulse, turnedOn, writePulse, type Pulse } from '../../backup/continuous/pulse.ts';
+import { appError } from '../../kit/app-error.ts';
+import type { Handlers } from '../../kit/handlers.ts';
+import type { Engine } from '../feature.ts';
+import { createService, type Service } from './service.ts';
+import { createSwitches } from './switches.ts';
+
+export function continuousHandlers(engine: Engine): Handlers<typeof continuousContract> {
+  const { fleet, clock } = engine;
+  const switches = createSwitches(engine);
+  const service = createService(engine, switches);
+  if (engine.host.face !== 'command-line') service.start(null);
+
+  /** The board of every console warns from now on, also while none saves; or no longer. */
+  async function announce(profileId: string, enabled: boolean): Promise<void> {
+    const { backups } = await fleet.storesOf(profileId);
+    const pulse = await readPulse(backups, profileId);
+    if ((pulse?.on ?? false) === enabled) return;
+    const next = turnedOn(pulse, sidesOf(fleet.profile(profileId)), clock.now());
+    await writePulse(backups, profileId, { ...next, on: enabled });
+    fleet.sessionOf(profileId)?.backupsChanged();
+  }
+
+  const status = async (profileId: string) =>
+    statusOf(engine, service, profileId, (await switches.read()).includes(profileId));
+
+  return {
+    'continuous.status': ({ profileId }) => status(profileId),
+    'continuous.watch': async () => {
+      await service.look();
+      return { live: service.switchedOn };
+    },
+    'continuous.start': ({ onProfile }) => {
+      service.start(onProfile);
+      return null;
+    },
+    async 'continuous.set'({ profileId, enabled }) {
+      const profile = fleet.profile(profileId);
+      if (enabled && (profile.stores.length === 0 || sidesOf(profile).length === 0))
+        throw appError('bad_request', 'continuous.needs-store', { name: profile.name });
+      const action = enabled ? 'continuous.enable' : 'continuous.disable';
+      await audited(engine, { action, profileId, subject: profile.name }, async () => {
+        if (enabled) await announce(profileId, true); // a store that cannot be written refuses the switch
+        await switches.set(profileId, enabled);
+        await service.look();
+        if (!enabled) await announce(profileId, false).catch(engine.report);
+      });
+      return status(profileId);
+    },
+  };
+}
+
+async function statusOf(
+  { fleet, clock }: Engine,
+  service: Service,
+  profileId: string,
+  enabled: boolean,
+): Promise<ContinuousStatus> {
+  const profile = fleet.profile(profileId);
+  const work = service.workOf(profileId);
+  const read = async (): Promise<Pulse | null> =>
+    profile.stores.length === 0 ? null : readPulse((await fleet.storesOf(profileId)).backups, profileId);
+  // While the store is away, the console that works knows why.
+  const pulse = await (work === undefined ? read() : read().catch(() => null));
+  const told = pulse?.on ? pulse.sides : {};
+  const sides = sidesOf(profile).filter((side) => !pulse?.on || told[side] !== undefined);
+  return {
+    enabled,
+    sides: sides.map((side) => {
+      const own = work?.sides[side];
+      const { problem = null } = told[side] ?? {};
+      const savedUpToMs = own?.savedUpToMs ?? told[side]?.savedUpToMs ?? null;
+      const error = own ? own.error : problem && appError('unreachable', 'continuous.reported', { problem });
+      return {
+        side,
+        phase: own?.phase ?? (work?.error ? 'retrying' : enabled || pulse?.on ? 'standby' : 'off'),
+        savedUpToMs,
+        rpoMs: rpoOf(savedUpToMs, clock.now()),
+        error: (error ?? work?.error)?.toData() ?? null,
+      };
+    }),
+  };
+}

@@ -1,0 +1,58 @@
+// `marsad backups continuous run`: saves until SIGTERM or Ctrl-C, and prints a line whenever a database's phase or error changes.
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { SideStatus } from '../../../shared/model/continuous.ts';
+import { appError } from '../../kit/app-error.ts';
+import { chooseProfile } from '../../terminal/choose-profile.ts';
+import { printable } from '../../terminal/printable.ts';
+import { requireReadable, runWithApp, stateOf, type AppSession, type CommonOptions } from '../../terminal/session.ts';
+import { connectUnattended } from '../schedules/connect-unattended.ts';
+import { readTimerPasswords, type TimerPasswords } from '../schedules/timer-passwords.ts';
+
+const LOOK_EVERY_MS = 2000;
+
+type LineOf = (status: SideStatus) => string;
+
+export async function runContinuous(options: CommonOptions, lineOf: LineOf): Promise<void> {
+  const passwords = await readTimerPasswords();
+  await runWithApp(options, (session) => runUntilEnded(session, passwords, lineOf));
+}
+
+async function runUntilEnded(session: AppSession, passwords: TimerPasswords, lineOf: LineOf): Promise<void> {
+  const { app, printer, options, signal } = session;
+  const rowsNow = async () => Object.values((await stateOf(session, 'profiles.watch', {})).profiles);
+  const only = options.profile === undefined ? null : chooseProfile(await rowsNow(), options.profile).profile.id;
+  const wanted = async () =>
+    (await stateOf(session, 'continuous.watch', {})).profileIds.filter((id) => only === null || id === only);
+  const first = await wanted();
+  await requireReadable(session, 'profiles.json', 'continuous.json');
+  if (first.length === 0) throw appError('blocked', 'continuous.none-is-on');
+  const [connected, told] = [new Set<string>(), new Map<string, string>()];
+
+  async function look(): Promise<void> {
+    const ids = await wanted();
+    const rows = (await rowsNow()).filter(
+      ({ profile: { id }, connection }) => ids.includes(id) && (!connected.has(id) || connection === 'idle'),
+    );
+    for (const { profile } of rows) connected.add(profile.id);
+    if (rows.length > 0) await connectUnattended(session, passwords, rows);
+    await app.call('continuous.start', { onProfile: only });
+    for (const profileId of ids) {
+      // The work goes on whatever a look at it fails of.
+      const { sides = [] } = (await app.call('continuous.status', { profileId }, { signal }).catch(() => null)) ?? {};
+      for (const status of sides) {
+        const [key, now] = [`${profileId} ${status.side}`, `${status.phase} ${status.error?.text?.key}`];
+        if (told.get(key) === now) continue;
+        told.set(key, now);
+        if (printer.isJson) printer.line({ profileId, ...status });
+        else printer.note(`${printable(profileId)}  ${lineOf(status)}`);
+      }
+    }
+  }
+
+  try {
+    for (;;) await look().then(() => sleep(LOOK_EVERY_MS, undefined, { signal }));
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  }
+}

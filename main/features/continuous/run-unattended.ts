@@ -1,0 +1,39 @@
+// Runs a runbook for continuous backup, with the same calls as a button: it is in the journal and the audit log like any run.
+
+import { AppError } from '../../../shared/errors.ts';
+import type { Plan, RunState } from '../../../shared/model/run.ts';
+import type { Profile } from '../../../shared/model/profile.ts';
+import { appError } from '../../kit/app-error.ts';
+import { unlessAborted } from '../../kit/within-time.ts';
+import type { Engine } from '../feature.ts';
+
+const REASON = 'continuous backup';
+
+export interface Unattended {
+  readonly profile: Profile;
+  readonly runbookId: string;
+  readonly parameters: Readonly<Record<string, string>>;
+  /** Ends the waiting only. */
+  readonly signal: AbortSignal;
+  /** Without it every plan is run. */
+  readonly isWorthIt?: (plan: Plan) => boolean;
+}
+
+/** Throws unless the run is done. Null if it was not worth running. */
+export async function runUnattended({ runbooks }: Engine, wanted: Unattended): Promise<RunState | null> {
+  const { profile, runbookId, parameters, signal, isWorthIt } = wanted;
+  const plan = await unlessAborted(signal, runbooks.plan(profile.id, runbookId, parameters));
+  if (isWorthIt?.(plan) === false) return null;
+  const runId = await runbooks.start({
+    profileId: profile.id,
+    runbookId,
+    parameters,
+    planHash: plan.hash,
+    confirmation: profile.name,
+    reason: REASON,
+    production: profile.environment === 'production',
+  });
+  const state = await unlessAborted(signal, runbooks.settled(runId));
+  if (state.run.status === 'done') return state;
+  throw state.run.error ? AppError.from(state.run.error) : appError('cancelled', 'continuous.run-stopped', { runId });
+}

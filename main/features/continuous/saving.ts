@@ -1,0 +1,111 @@
+// What the console whose turn it is does: it keeps a follower running for each database, and tidies the stores once a minute.
+
+import type { AppError } from '../../../shared/errors.ts';
+import type { ContinuousSide } from '../../../shared/model/continuous.ts';
+import { SLICE_EVERY_MS, type Following } from '../../backup/continuous/follower.ts';
+import { keepHouse } from '../../backup/continuous/housekeeping.ts';
+import { WorkerPool } from '../../backup/workers/worker-pool.ts';
+import type { Session } from '../../fleet/session.ts';
+import { mapError } from '../../kit/handlers.ts';
+import type { Engine } from '../feature.ts';
+import { createBases, isBaseDue, type Bases } from './bases.ts';
+import { DATABASES } from './databases.ts';
+import { applyRetention } from './retention.ts';
+
+const TIDY_EVERY_MS = 60_000;
+const RETAIN_EVERY_MS = 3_600_000;
+const LONGEST_PAUSE_MS = 8000;
+
+export interface SideState {
+  phase: 'starting' | 'base' | 'saving' | 'retrying';
+  savedUpToMs: number | null;
+  /** While `saving`, it is the error of housekeeping. */
+  error: AppError | null;
+}
+
+export type SideStates = Partial<Record<ContinuousSide, SideState>>;
+
+export interface Saving {
+  readonly engine: Engine;
+  readonly session: Session;
+  /** Has an entry for each database to follow, and is kept up to date. */
+  readonly states: SideStates;
+  readonly signal: AbortSignal;
+  isHeld(): boolean;
+}
+
+/** Resolves after `signal` has aborted and what was pending is saved. Never rejects. */
+export async function saveAll(saving: Saving): Promise<void> {
+  const bases = createBases(saving.engine, saving.session, saving.signal);
+  const sides = Object.keys(saving.states) as ContinuousSide[];
+  await Promise.all([
+    ...sides.flatMap((side) => [keepFollowing(saving, side, bases), keepTidy(saving, side, bases)]),
+    every(RETAIN_EVERY_MS, saving, () => applyRetention(saving).catch(saving.engine.report), TIDY_EVERY_MS),
+  ]);
+}
+
+async function keepFollowing({ engine, session, states, signal }: Saving, side: ContinuousSide, bases: Bases) {
+  const { clock, log } = engine;
+  const state = states[side]!;
+  let failures = 0;
+  const following = (): Omit<Following<never>, 'access'> => ({
+    profile: session.profile,
+    backups: session.backups,
+    storeId: session.profile.stores[0]?.id ?? '',
+    operator: engine.operator(),
+    clock,
+    sliceEveryMs: SLICE_EVERY_MS,
+    signal,
+    onSaved(atMs) {
+      if (state.phase !== 'saving') state.error = null;
+      [state.phase, state.savedUpToMs, failures] = ['saving', atMs, 0];
+    },
+    takeBase: () => bases.take(side, () => void ([state.phase, state.error] = ['base', null])),
+  });
+  while (!signal.aborted) {
+    try {
+      await DATABASES[side].follow(session, following());
+    } catch (thrown) {
+      if (signal.aborted) return;
+      const error = mapError(thrown, 'continuous', log);
+      if (error.message !== state.error?.message) log.warn('continuous.retrying', { side, error });
+      [state.phase, state.error] = ['retrying', error];
+    }
+    await clock.sleep(Math.min(LONGEST_PAUSE_MS, 500 * 2 ** failures++), signal).catch(() => undefined);
+  }
+}
+
+function keepTidy(saving: Saving, side: ContinuousSide, bases: Bases): Promise<void> {
+  const { engine, session, states, signal, isHeld } = saving;
+  const { clock, log } = engine;
+  const state = states[side]!;
+  const tidy = async (): Promise<void> => {
+    const { profile, backups } = session;
+    const [storeId = '', ...copyTo] = profile.stores.map(({ id }) => id);
+    const kind = await DATABASES[side].slices();
+    const pool = new WorkerPool({ isGentle: true });
+    const target = { storeId, profileId: profile.id, operator: engine.operator(), clock, pool, signal };
+    try {
+      await keepHouse({ ...target, backups, side, kind, copyTo, mayRemove: isHeld });
+    } finally {
+      await pool.close();
+      if (state.phase === 'saving' && (await isBaseDue(session, side, kind, clock.now()))) await bases.take(side);
+    }
+  };
+  return every(TIDY_EVERY_MS, saving, async () => {
+    const error = await tidy().then(
+      () => null,
+      (thrown: unknown) => (signal.aborted ? null : mapError(thrown, 'continuous', log)),
+    );
+    if (state.phase === 'saving') state.error = error;
+  });
+}
+
+async function every(everyMs: number, saving: Saving, work: () => Promise<void>, firstMs = everyMs): Promise<void> {
+  const { engine, signal, isHeld } = saving;
+  for (let waitMs = firstMs; ; waitMs = everyMs) {
+    await engine.clock.sleep(waitMs, signal).catch(() => undefined);
+    if (signal.aborted) return;
+    if (isHeld()) await work();
+  }
+}

@@ -1,0 +1,115 @@
+// What a console does for one connection: it waits for its turn, saves while it has it, and waits again. No failure ends it.
+
+import { sidesOf } from '../../../shared/backups/rpo.ts';
+import type { AppError } from '../../../shared/errors.ts';
+import type { ContinuousSide } from '../../../shared/model/continuous.ts';
+import { encryptsSets } from '../../../shared/model/profile.ts';
+import type { PulseSides } from '../../backup/continuous/pulse.ts';
+import { BEAT_MS, Turn } from '../../backup/continuous/turn.ts';
+import type { Session } from '../../fleet/session.ts';
+import { appError, errorAdvice } from '../../kit/app-error.ts';
+import { mapError } from '../../kit/handlers.ts';
+import { unlessAborted, withinTime } from '../../kit/within-time.ts';
+import type { Engine } from '../feature.ts';
+import { saveAll, type SideStates } from './saving.ts';
+
+/** The longest wait for the last slices, and again for giving the turn back. */
+const LEAVING_MS = 15_000;
+const RECONNECT_MS = 10_000;
+
+export interface Work {
+  /** Empty while it is not this console's turn. */
+  readonly sides: SideStates;
+  /** Why it can neither connect nor read and write the status file. */
+  readonly error: AppError | null;
+  stop(why: 'off' | 'leaving'): Promise<void>;
+}
+
+export function startWork(engine: Engine, profileId: string): Work {
+  const { fleet, clock, log } = engine;
+  const stopping = new AbortController();
+  let isOff = false;
+  const work = { sides: {} as SideStates, error: null as AppError | null };
+  const rest = (ms: number, signal: AbortSignal) => clock.sleep(ms, signal).catch(() => undefined);
+  const inTime = <Result>(wait: Promise<Result>) => withinTime(wait, { clock, timeoutMs: LEAVING_MS });
+  const noteError = (error: unknown): void => void (work.error = mapError(error, 'continuous', log));
+
+  async function inSession(session: Session): Promise<void> {
+    const signal = AbortSignal.any([stopping.signal, session.ended]);
+    const sides = await unlessAborted(signal, followedSides(session));
+    const turn = new Turn({ backups: session.backups, profileId, sides, clock, beatMs: BEAT_MS });
+    while (!signal.aborted) {
+      const pulse = await unlessAborted(signal, turn.tryToTake(signal));
+      work.error = null;
+      if (pulse !== null) await hold(session, turn, pulse.sides, signal);
+      await rest(BEAT_MS, signal);
+    }
+  }
+
+  async function hold(session: Session, turn: Turn, before: PulseSides, outer: AbortSignal): Promise<void> {
+    const deposed = new AbortController();
+    const signal = AbortSignal.any([outer, deposed.signal]);
+    const states: SideStates = Object.fromEntries(
+      Object.entries(before).map(([side, told]) => [
+        side,
+        { phase: 'starting', savedUpToMs: told?.savedUpToMs ?? null, error: null },
+      ]),
+    );
+    work.sides = states;
+    log.info('continuous.turn-taken', { profileId });
+    const saving = saveAll({ engine, session, states, signal, isHeld: () => turn.isHeld });
+    let beating = Promise.resolve();
+    while (!signal.aborted) {
+      // A store that does not answer deposes nobody: no other console can write there either.
+      beating = turn.beat(toldOf(states, session)).then((isOwn) => {
+        work.error = null;
+        if (!isOwn) deposed.abort(appError('cancelled', 'kit.call-cancelled'));
+      }, noteError);
+      await unlessAborted(signal, beating).catch(() => undefined);
+      await rest(BEAT_MS, signal);
+    }
+    await inTime(Promise.all([saving, beating])).catch(noteError);
+    work.sides = {};
+    log.info('continuous.turn-ended', { profileId });
+    if (!deposed.signal.aborted) await inTime(turn.giveBack(toldOf(states, session), !isOff));
+  }
+
+  async function always(): Promise<void> {
+    while (!stopping.signal.aborted) {
+      try {
+        await inSession(await unlessAborted(stopping.signal, fleet.connect(profileId, {})));
+        await rest(BEAT_MS, stopping.signal);
+      } catch (error) {
+        if (!stopping.signal.aborted) noteError(error);
+        await rest(fleet.sessionOf(profileId) ? BEAT_MS : RECONNECT_MS, stopping.signal);
+      }
+    }
+  }
+
+  const running = always();
+  return Object.assign(work, {
+    stop(why: 'off' | 'leaving') {
+      isOff = why === 'off';
+      stopping.abort(appError('cancelled', 'kit.call-cancelled'));
+      return running;
+    },
+  });
+}
+
+/** A MongoDB without a replica set has no oplog, and is left out if there is a Redis to follow. */
+async function followedSides({ profile, mongo }: Session): Promise<readonly ContinuousSide[]> {
+  const sides = sidesOf(profile);
+  if (sides.length < 2) return sides;
+  const reading = await mongo?.read().catch(() => null); // its follower says why it does not answer
+  return reading?.summary.mode === 'standalone' ? ['redis'] : sides;
+}
+
+/** The status file is not encrypted, so beside encrypted backups it gets no error text, which may name data. */
+function toldOf(states: SideStates, { profile }: Session): PulseSides {
+  return Object.fromEntries(
+    Object.entries(states).map(([side, { phase, savedUpToMs, error }]) => [
+      side,
+      { phase, savedUpToMs, problem: error && !encryptsSets(profile) ? errorAdvice(error) : null },
+    ]),
+  );
+}

@@ -1,0 +1,24 @@
+// Says when continuous backup is on and falls behind, whichever console is to do it.
+
+import { isRpoLate, RPO_CRITICAL_MS, RPO_LATE_MS } from '../../../../shared/backups/rpo.ts';
+import { finding, inStepsBelow, type Finding, type ProblemRule } from '../finding.ts';
+
+export const rpoProblems: ProblemRule = ({ pulse, nowMs }) => {
+  if (!pulse?.on) return [];
+  const isAttended = pulse.holder !== null && !isRpoLate(nowMs - pulse.atMs);
+  return Object.entries(pulse.sides).flatMap(([subject, side]): Finding[] => {
+    if (side === undefined) return [];
+    const { phase, savedUpToMs, problem } = side;
+    const database = subject === 'mongo' ? 'MongoDB' : 'Redis';
+    const behindMs = nowMs - (savedUpToMs ?? pulse.sinceMs);
+    if (!isRpoLate(behindMs)) {
+      if (phase !== 'saving' || problem === null) return [];
+      return [finding('attention', 'backup.housekeeping', { subject, values: { database, problem } })];
+    }
+    if (isAttended && phase === 'base' && savedUpToMs === null) return []; // the first full backup takes its time
+    const cause = !isAttended ? 'nobody' : problem ? 'error' : phase === 'base' ? 'base' : 'slow';
+    const rpoMs = inStepsBelow(behindMs, behindMs > RPO_CRITICAL_MS ? 60_000 : RPO_LATE_MS);
+    const values = { database, rpoMs, ...(cause === 'error' && { problem: problem! }) };
+    return [finding(behindMs > RPO_CRITICAL_MS ? 'critical' : 'attention', 'backup.rpo', { subject, cause, values })];
+  });
+};

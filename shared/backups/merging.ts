@@ -1,0 +1,43 @@
+// Which slices of a chain become one. Continuous backup writes one every few seconds; merged by five minutes, then by the hour and by the
+// day, a month of them is a few hundred at most. Pure.
+
+export interface Piece {
+  readonly id: string;
+  /** The time of its last write. */
+  readonly toMs: number;
+  readonly sizeBytes: number;
+}
+
+const MINUTE_MS = 60_000;
+/** Longest first. */
+const PERIODS_MS = [24 * 60 * MINUTE_MS, 60 * MINUTE_MS, 5 * MINUTE_MS] as const;
+/** A period is merged this long after its end. */
+export const SETTLED_MS = 30_000;
+/** Larger slices would save few requests, and cost much rewriting. */
+export const MOST_MERGED_BYTES = 256 * 1024 * 1024;
+
+/** Runs of two or more slices that end in the same period, once that is over. `chain`: oldest first. */
+export function runsToMerge(chain: readonly Piece[], nowMs: number): readonly (readonly Piece[])[] {
+  const runs: { readonly period: string; readonly pieces: Piece[]; bytes: number }[] = [];
+  for (const piece of chain) {
+    const period = periodOf(piece, nowMs);
+    if (period === null) break;
+    const run = runs.at(-1);
+    if (run?.period === period && run.bytes + piece.sizeBytes <= MOST_MERGED_BYTES) {
+      run.pieces.push(piece);
+      run.bytes += piece.sizeBytes;
+    } else runs.push({ period, pieces: [piece], bytes: piece.sizeBytes });
+  }
+  return runs.map(({ pieces }) => pieces).filter((pieces) => pieces.length > 1);
+}
+
+/** Those whose shortest period is over. */
+export function settled(chain: readonly Piece[], nowMs: number): readonly Piece[] {
+  return chain.filter((piece) => periodOf(piece, nowMs) !== null);
+}
+
+/** The longest period that is over and holds the end of the slice. */
+function periodOf({ toMs }: Piece, nowMs: number): string | null {
+  const lengthMs = PERIODS_MS.find((each) => toMs - (toMs % each) + each + SETTLED_MS <= nowMs);
+  return lengthMs === undefined ? null : `${lengthMs} ${Math.floor(toMs / lengthMs)}`;
+}
