@@ -5,6 +5,7 @@ import { isRpoLate } from '../../../shared/backups/rpo.ts';
 import type { ContinuousStatus, SideStatus } from '../../../shared/model/continuous.ts';
 import { errorWords } from '../../kit/app-error.ts';
 import { connectProfile, findProfile } from '../../terminal/choose-profile.ts';
+import { confirmTarget } from '../../terminal/confirm-target.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
 import { duration } from '../../terminal/figures.ts';
 import { fields, type Shape } from '../../terminal/json-shape.ts';
@@ -31,6 +32,7 @@ const STATUS: Shape<ContinuousStatus> = {
 
 interface SwitchOptions extends ViewOptions {
   readonly confirm?: string;
+  readonly reason?: string;
 }
 
 export function registerContinuous(backups: Command): void {
@@ -41,7 +43,7 @@ export function registerContinuous(backups: Command): void {
     addView(continuous, { ...shown, name, description: t(`help.${name}`), read }).option(
       '--confirm <name>',
       t('help.confirm'),
-    );
+    ).option('--reason <text>', t('help.reason'));
   }
   addView(continuous, {
     ...shown,
@@ -75,16 +77,12 @@ export function registerContinuous(backups: Command): void {
   });
 }
 
-async function turn(session: AppSession, enabled: boolean, { confirm }: SwitchOptions): Promise<ContinuousStatus> {
-  const { app, printer } = session;
-  const { profile, readOnly } = await findProfile(session);
-  const profileId = profile.id;
-  if (readOnly && confirm !== undefined) {
-    await connectProfile(session);
-    await app.call('profiles.setReadOnly', { profileId, readOnly: false, confirmation: confirm });
-  } else if (readOnly) printer.note(t('needsConfirm'));
-  const status = await app.call('continuous.set', { profileId, enabled });
-  if (enabled) printer.note(t('needsConsole'));
+async function turn(session: AppSession, enabled: boolean, options: SwitchOptions): Promise<ContinuousStatus> {
+  const row = await findProfile(session);
+  const { confirm, reason = '' } = options;
+  await confirmTarget(session, row.readOnly ? await connectProfile(session) : row, 'write', { confirm, reason });
+  const status = await session.app.call('continuous.set', { profileId: row.profile.id, enabled });
+  if (enabled) session.printer.note(t('needsConsole'));
   return status;
 }
 
