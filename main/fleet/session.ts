@@ -281,6 +281,7 @@ export function createSession(options: SessionOptions): Session {
       backups.expire();
       readers.backups.expire();
       backups.oplog.expire();
+      backups.stream.expire();
       readers.oplog.expire();
       pulses.expire();
     },

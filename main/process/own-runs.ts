@@ -40,6 +40,7 @@ export function followOwnRuns(app: App, tell: (titles: readonly string[]) => voi
 }
 
 export interface SchedulesGlance {
+  /** Schedules, and connections with continuous backup. */
   readonly switchedOn: number;
   readonly next: { readonly name: string; readonly atMs: number } | null;
 }
@@ -47,6 +48,26 @@ export interface SchedulesGlance {
 /** `tell` hears of every change, as long as the engine lives. */
 export function followSchedules(app: App, tell: (glance: SchedulesGlance) => void): void {
   let last = '';
+  let ofSchedules: SchedulesGlance = { switchedOn: 0, next: null };
+  let continuous = 0;
+  function tellIfChanged(): void {
+    const glance = { ...ofSchedules, switchedOn: ofSchedules.switchedOn + continuous };
+    const now = JSON.stringify(glance);
+    if (now === last) return;
+    last = now;
+    tell(glance);
+  }
+  app.watch(
+    'continuous.watch',
+    {},
+    {
+      onState({ profileIds }) {
+        continuous = profileIds.length;
+        if (last !== '') tellIfChanged();
+      },
+      onEnd: () => undefined, // with the engine itself
+    },
+  );
   app.watch(
     'schedules.watch',
     {},
@@ -58,11 +79,8 @@ export function followSchedules(app: App, tell: (glance: SchedulesGlance) => voi
             nextMs[0] === undefined ? [] : [{ name: schedule.name, atMs: nextMs[0] }],
           )
           .sort((a, b) => a.atMs - b.atMs)[0];
-        const glance: SchedulesGlance = { switchedOn: on.length, next: first ?? null };
-        const now = JSON.stringify(glance);
-        if (now === last) return;
-        last = now;
-        tell(glance);
+        ofSchedules = { switchedOn: on.length, next: first ?? null };
+        tellIfChanged();
       },
       onEnd: () => undefined, // with the engine itself
     },

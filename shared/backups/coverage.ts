@@ -59,7 +59,8 @@ export function endOf({ id, link, endsAs }: Pick<Slice, 'id' | 'link' | 'endsAs'
 /** The merged slice that has every write of `part`. */
 export function mergedOver(slices: readonly Slice[], part: Pick<Slice, 'after' | 'upTo'>): Slice | undefined {
   return slices.find(
-    ({ endsAs, after, upTo }) => endsAs && compareMoments(after, part.after) <= 0 && compareMoments(part.upTo, upTo) <= 0,
+    ({ endsAs, after, upTo }) =>
+      endsAs && compareMoments(after, part.after) <= 0 && compareMoments(part.upTo, upTo) <= 0,
   );
 }
 

@@ -7,6 +7,8 @@ import type { Slice } from '../model/coverage.ts';
 import type { Profile, Retention } from '../model/profile.ts';
 import { inconsistencyOf, SIDES, type Side } from './marks.ts';
 import { compareMoments, earlier, momentOfMs } from './moment.ts';
+import type { RedisSlice } from '../model/redis-coverage.ts';
+import { redisBasesOf, redisCoverageOf, unneededSlices } from './redis-coverage.ts';
 import { holdsOn, isAcceptedFor, withShrinks, type Hold } from './shrink.ts';
 
 /** What a set stays for: a part of the store's rule, or because it must not be lost. */
@@ -40,12 +42,13 @@ export interface StoreFates {
 
 const DAY_MS = 86_400_000;
 
-/** Of every store that has a rule; the others keep everything. `sets`, `slices`: of all stores. */
+/** Of every store that has a rule; the others keep everything. `sets`, `slices`, and Redis' slices in `stream`: of all stores. */
 export function retentionOf(
   profile: Pick<Profile, 'id' | 'stores' | Side>,
   sets: readonly BackupSet[],
   slices: readonly Slice[],
   nowMs: number,
+  stream: readonly RedisSlice[] = [],
 ): readonly StoreFates[] {
   const { id: profileId, stores } = profile;
   const own = sets
@@ -55,7 +58,7 @@ export function retentionOf(
   const proofs = own.filter((set) => set.copies.some((copy) => copy.proven !== null && isSound(copy)));
   const proven = [proofs[0], ...sides.map((side) => proofs.find((set) => set[side] !== null && !set.isAdopted))];
   const holds = holdsOn(own, profileId);
-  const known = { own, proven, holds, slices, nowMs, sides };
+  const known = { own, proven, holds, slices, stream, nowMs, sides };
   const keepers = new Map(stores.map(({ id, keep }) => [id, keep ? keepersOf(heldIn(id, own), keep, known) : null]));
   const stays = (storeId: string, setId: string): boolean => keepers.get(storeId)?.get(setId)?.length !== 0;
   return stores.flatMap(({ id, keep }) => {
@@ -86,10 +89,27 @@ export function slicesOver({ rule, fates }: StoreFates, slices: readonly Slice[]
   const ofDays = rule.days === undefined ? undefined : momentOfMs(nowMs - rule.days * DAY_MS);
   const staying = bases.filter((base) => !goes(base)).map(({ moment }) => moment);
   const first =
-    bases.find(({ keptBy }) => keptBy.includes('needed'))?.moment ??
+    bases.filter(({ keptBy }) => keptBy.includes('needed')).at(-1)?.moment ??
     ofDays ??
     (staying.length === 0 ? undefined : staying.reduce(earlier));
   return first === undefined ? [] : inOrder.slice(0, -1).filter(({ upTo }) => compareMoments(upTo, first) < 0);
+}
+
+/** The same of Redis' replication stream. `slices`: oldest first. */
+export function redisSlicesOver(
+  { rule, fates }: StoreFates,
+  slices: readonly RedisSlice[],
+  nowMs: number,
+): readonly RedisSlice[] {
+  if (fates.some(({ set, keptBy }) => set.redis !== null && keptBy.includes('held'))) return [];
+  const fromMs = rule.days === undefined ? -Infinity : nowMs - rule.days * DAY_MS;
+  const staying = fates.filter(
+    (fate) => !goes(fate) && fate.set.positions && (fate.set.startedMs > fromMs || fate.keptBy.includes('needed')),
+  );
+  const sets = staying.map(({ set }) => set);
+  const firstMs = sets.at(-1)?.startedMs ?? -Infinity;
+  const unneeded = new Set(unneededSlices(redisBasesOf(sets, sets[0]?.profileId ?? ''), slices));
+  return slices.filter(({ id, upToMs }) => unneeded.has(id) && upToMs < firstMs);
 }
 
 export function goes({ keptBy }: Pick<SetFate, 'keptBy'>): boolean {
@@ -121,6 +141,11 @@ function setNeededFor(
   return answer.possible ? answer.point.set.id : null;
 }
 
+function redisSetNeededFor(sets: readonly BackupSet[], stream: readonly RedisSlice[], fromMs: number): string | null {
+  const { reaches } = redisCoverageOf(redisBasesOf(sets, sets[0]?.profileId ?? ''), stream);
+  return reaches.filter(({ base, toMs }) => base.atMs <= fromMs && fromMs <= toMs).at(-1)?.base.id ?? null;
+}
+
 interface Held {
   readonly set: BackupSet;
   /** As this store holds it. */
@@ -146,6 +171,7 @@ interface Known {
   /** The last proven set, and the last of each side that was taken from the servers. */
   readonly proven: readonly (BackupSet | undefined)[];
   readonly holds: readonly Hold[];
+  readonly stream: readonly RedisSlice[];
   readonly slices: readonly Slice[];
   /** The kinds of servers that the profile has now. */
   readonly sides: readonly Side[];
@@ -154,7 +180,7 @@ interface Known {
 
 /** `held`: newest first. */
 function keepersOf(held: readonly Held[], rule: Retention, known: Known): ReadonlyMap<string, readonly Keeper[]> {
-  const { proven, holds, slices, sides, nowMs } = known;
+  const { proven, holds, slices, stream, sides, nowMs } = known;
   const kept = new Map<string, Keeper[]>(held.map(({ set }) => [set.id, []]));
   const keep = (by: Keeper, found: readonly (Held | undefined)[]): void => {
     for (const each of new Set(found)) if (each) kept.get(each.set.id)?.push(by);
@@ -195,18 +221,11 @@ function keepersOf(held: readonly Held[], rule: Retention, known: Known): Readon
     'proven',
     proven.flatMap((set) => withId(set?.id)),
   );
-  if (days !== undefined)
-    keep(
-      'needed',
-      withId(
-        setNeededFor(
-          days,
-          sound.map(({ set }) => set),
-          slices,
-          nowMs,
-        ),
-      ),
-    );
+  if (days !== undefined) {
+    const sets = sound.map(({ set }) => set);
+    const ids = [setNeededFor(days, sets, slices, nowMs), redisSetNeededFor(sets, stream, nowMs - days * DAY_MS)];
+    keep('needed', ids.flatMap(withId));
+  }
   keep(
     'consistent',
     sides.map((side) => displacedConsistent(takenOf(side), side)),

@@ -65,7 +65,7 @@ export const test = base.extend<{ readonly open: OpenPage }, { readonly demo: De
           join(tmpdir(), 'marsad-e2e-demo'),
           { staleMs: 30_000, waitMs: 200_000, lookEveryMs: 200 },
           () => {
-            const child = startMarsad(environment, ['demo', '--small', '--no-open', '--json']);
+            const child = startMarsad(environment, ['demo', '--small', '--no-open', '--no-continuous', '--json']);
             ends.splice(1, 0, () => stopped(child));
             return enter(
               child,

@@ -146,7 +146,16 @@ function olderMarks({ mongo }: Header['holds']): SetMarks {
 
 /** Without names. The order of the fields matters: the seal covers the text of the header. */
 function sliceOf({ after, upTo, term, entries, previous, gap, activity, endsAs }: OplogInSet) {
-  return { after, upTo, term, entries, previous, gap, ...(activity && { activity: ActivityInSet.parse(activity) }), ...(endsAs && { endsAs }) };
+  return {
+    after,
+    upTo,
+    term,
+    entries,
+    previous,
+    gap,
+    ...(activity && { activity: ActivityInSet.parse(activity) }),
+    ...(endsAs && { endsAs }),
+  };
 }
 
 /** Without names. The order of the fields matters here, too. */

@@ -15,6 +15,7 @@ JSON (--json), ${t('json.onceInBrowser')}:
 
 interface DemoOptions {
   readonly open: boolean;
+  readonly continuous: boolean;
   readonly keep?: boolean;
   readonly small?: boolean;
   readonly monitoring?: boolean;
@@ -26,6 +27,7 @@ export function registerDemo(program: Command): void {
     .command('demo')
     .description(t('help.demo'))
     .option('--no-open', t('help.demo.no-open'))
+    .option('--no-continuous', t('help.demo.no-continuous'))
     .option('--keep', t('help.demo.keep'))
     .option('--small', t('help.small'))
     .option('--monitoring', t('help.demo.monitoring'));
@@ -38,12 +40,14 @@ export function registerDemo(program: Command): void {
 
 async function demo(
   session: Session,
-  { open, keep = false, small = false, monitoring = false }: DemoOptions,
+  { open, continuous, keep = false, small = false, monitoring = false }: DemoOptions,
 ): Promise<void> {
   const [{ startLabWithLines }, { labStatus }] = await Promise.all([
     import('../start-lab.ts'),
     import('../../lab/lab.ts'),
   ]);
+  // In the environment, so that it reaches the desktop's engine and ends with the demo.
+  if (continuous) process.env[(await import('../../features/continuous/switches.ts')).DEMO_VARIABLE] = 'on';
   const lab = await startLabWithLines(session, { keep, small });
   try {
     await showConsole(session, open, monitoring);

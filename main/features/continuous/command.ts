@@ -40,10 +40,9 @@ export function registerContinuous(backups: Command): void {
   const shown = { json: STATUS, servers: [], lines: statusLines } as const;
   for (const name of ['on', 'off'] as const) {
     const read = (session: AppSession, options: SwitchOptions) => turn(session, name === 'on', options);
-    addView(continuous, { ...shown, name, description: t(`help.${name}`), read }).option(
-      '--confirm <name>',
-      t('help.confirm'),
-    ).option('--reason <text>', t('help.reason'));
+    addView(continuous, { ...shown, name, description: t(`help.${name}`), read })
+      .option('--confirm <name>', t('help.confirm'))
+      .option('--reason <text>', t('help.reason'));
   }
   addView(continuous, {
     ...shown,

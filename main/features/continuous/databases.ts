@@ -19,6 +19,6 @@ export const DATABASES: Readonly<Record<ContinuousSide, Database>> = {
   },
   redis: {
     follow: () => Promise.reject(appError('unsupported', 'continuous.no-redis')),
-    slices: () => Promise.reject(appError('unsupported', 'continuous.no-redis')),
+    slices: async () => (await import('../../backup/redis/stream/stream-slices.ts')).STREAM_SLICES,
   },
 };

@@ -40,7 +40,12 @@ export async function saveAll(saving: Saving): Promise<void> {
   const sides = Object.keys(saving.states) as ContinuousSide[];
   await Promise.all([
     ...sides.flatMap((side) => [keepFollowing(saving, side, bases), keepTidy(saving, side, bases)]),
-    every(RETAIN_EVERY_MS, saving, () => applyRetention(saving).catch(saving.engine.report), TIDY_EVERY_MS),
+    every(
+      RETAIN_EVERY_MS,
+      saving,
+      () => applyRetention(saving.engine, saving.session, saving.signal).catch(saving.engine.report),
+      TIDY_EVERY_MS,
+    ),
   ]);
 }
 

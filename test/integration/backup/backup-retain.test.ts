@@ -228,7 +228,7 @@ test('slices of the oplog go once no kept moment needs them; the last one stays'
   };
   const [, , recent, last] = await Promise.all([20, 10, 6, 1].map(slice));
   const plan = await bench.engine.plan('bench', 'backup.retain', {});
-  assert.match(sentences(plan), /^Delete oplog slices: 2/);
+  assert.match(sentences(plan), /^Delete slices: 2/);
   assertDone(await bench.run('backup.retain'));
   bench.catalogue.oplog.expire();
   assert.deepEqual(

@@ -1,7 +1,6 @@
 // Reads several slices as one oplog: in order, each entry once, up to a moment.
 
 import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
-import type { OpenSet } from '../../set/open-set.ts';
 import { readFile } from '../../set/read-file.ts';
 import {
   documentOf,
@@ -14,6 +13,7 @@ import {
   stringOf,
 } from '../bson/bson.ts';
 import { DocumentSplitter } from '../bson/split-documents.ts';
+import type { OpenSlice } from './open-slice.ts';
 
 /** One operation, by itself or inside `applyOps`. */
 export interface Operation {
@@ -31,22 +31,30 @@ export interface Entry extends Operation {
 }
 
 /** Each slice begins with the last entry of the one before it. A set alone, made of a dump with its oplog, works too. */
-export async function* entriesOf(slices: readonly OpenSet[], upTo: Moment): AsyncGenerator<Entry> {
+export async function* entriesOf(slices: readonly OpenSlice[], upTo: Moment): AsyncGenerator<Entry> {
   let last: Moment = '0.0';
-  for (const slice of slices) {
+  const toRead = slices.toReversed();
+  for (let slice = toRead.pop(); slice; slice = toRead.pop()) {
     const splitter = new DocumentSplitter();
     const { oplog, mongo } = slice.manifest;
-    for await (const chunk of readFile(slice, (oplog ?? mongo!.dump!.oplog!).file)) {
-      const entries: Entry[] = [];
-      splitter.push(chunk, (bytes, from, to) => entries.push(entryOf(bytes.subarray(from, to))));
-      for (const entry of entries) {
-        if (compareMoments(entry.at, upTo) > 0) return;
-        if (compareMoments(entry.at, last) <= 0) continue;
-        last = entry.at;
-        yield entry;
+    if (oplog && compareMoments(oplog.upTo, last) <= 0) continue; // it was in a merged one
+    try {
+      for await (const chunk of readFile(slice, (oplog ?? mongo!.dump!.oplog!).file)) {
+        const entries: Entry[] = [];
+        splitter.push(chunk, (bytes, from, to) => entries.push(entryOf(bytes.subarray(from, to))));
+        for (const entry of entries) {
+          if (compareMoments(entry.at, upTo) > 0) return;
+          if (compareMoments(entry.at, last) <= 0) continue;
+          last = entry.at;
+          yield entry;
+        }
       }
+      splitter.end();
+    } catch (error) {
+      const merged = await slice.replacement?.();
+      if (!merged) throw error;
+      toRead.push(merged);
     }
-    splitter.end();
   }
 }
 

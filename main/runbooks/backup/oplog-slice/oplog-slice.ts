@@ -140,7 +140,8 @@ const verifyCovered = (): VerifyStep => ({
     const { spans } = await readCoverage(context.backups, context.profile.id);
     // Continuous backup may have saved the same writes meanwhile: then its slices are the ones that count.
     const own = pieceOf(context)?.oplog;
-    const span = own && spans.find(({ from, to }) => compareMoments(from, own.upTo) <= 0 && compareMoments(own.upTo, to) <= 0);
+    const span =
+      own && spans.find(({ from, to }) => compareMoments(from, own.upTo) <= 0 && compareMoments(own.upTo, to) <= 0);
     if (!span) return { ok: false, text: text('covered.not', { id }) };
     return { ok: true, text: text('covered.ok', { from: momentText(span.from), to: momentText(span.to) }) };
   },

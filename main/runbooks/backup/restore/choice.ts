@@ -2,7 +2,7 @@
 // set holds. What cannot be put in place is left out and named.
 
 import { AppError } from '../../../../shared/errors.ts';
-import type { Slice } from '../../../../shared/model/coverage.ts';
+import type { PlannedSlice } from '../../../backup/mongo/oplog/open-slice.ts';
 import type { Moment } from '../../../../shared/backups/moment.ts';
 import { matches, wordsOf } from '../../../../shared/name-patterns.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
@@ -68,7 +68,7 @@ export interface RestoreData {
     readonly replay?: {
       readonly upTo: Moment;
       readonly after: Moment;
-      readonly slices: readonly Pick<Slice, 'id' | 'link'>[];
+      readonly slices: readonly PlannedSlice[];
       /** Instead of slices: what the dump the set was made of kept of its time. */
       readonly isOfDump?: true;
       /** Databases that were made since, too. */

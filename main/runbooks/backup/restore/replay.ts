@@ -16,9 +16,9 @@ import { replay } from '../../../backup/mongo/oplog/replay.ts';
 import { namesBehind, survey } from '../../../backup/mongo/oplog/survey.ts';
 import { readMetadata } from '../../../backup/mongo/restore/load-collection.ts';
 import { readCoverage, withOutrun } from '../../../backup/read-coverage.ts';
+import { openSlice, type OpenSlice, type PlannedSlice } from '../../../backup/mongo/oplog/open-slice.ts';
 import { sliceHeader } from '../../../backup/set/manifest-figures.ts';
 import type { DumpInSet, Manifest, MongoMissing } from '../../../backup/set/manifest.ts';
-import type { OpenSet } from '../../../backup/set/open-set.ts';
 import { faultIn, verifySet } from '../../../backup/verify-set.ts';
 import { readOwnNames } from '../../../mongo/own-names.ts';
 import type { ActStep, RunbookContext, StepContext } from '../../../runbook/runbook.ts';
@@ -73,7 +73,7 @@ export async function planReplay(
   return {
     upTo,
     after: mongo.clusterTime,
-    slices: slices.map((slice) => ({ id: slice.id, link: slice.link })),
+    slices: slices.map((slice) => ({ id: slice.id, link: slice.link, after: slice.after, upTo: slice.upTo })),
     everyDatabase: databases === undefined && collections === undefined,
   };
 }
@@ -128,7 +128,7 @@ export async function namesCreatedIn(
     if (isOfDump) yield* entriesOf([await backups.open(id)], upTo);
     for (const slice of slices) {
       signal.throwIfAborted();
-      yield* entriesOf([await openSlice(context, slice.id)], upTo);
+      yield* entriesOf([await openPlanned(context, slice)], upTo);
     }
   }
   const own = await withMongoErrors(errorPart('server.primary'), () => readOwnNames(context.mongo!.client()));
@@ -146,22 +146,19 @@ export const verifySlices = (data: RestoreData, { slices, upTo, after }: Replay)
     cancellable: true,
     async act(context) {
       let bytes = 0;
-      for (const [index, { id, link }] of slices.entries()) {
-        const { manifest, files } = await openSlice(context, id);
-        const { faults, bytes: read } = await verifySet({
-          files,
-          keys: context.backups.oplog.keys,
-          signal: context.signal,
-        });
-        if (faults.length > 0) throw damagedSet(id, faults);
-        if (!manifest.oplog || sliceHeader(id, manifest.oplog, manifest.files).link !== link)
+      const verified = new Set<string>();
+      for (const [index, planned] of slices.entries()) {
+        const slice = await openPlanned(context, planned);
+        const { id, oplog, files } = slice.manifest;
+        if (id === planned.id && (!oplog || sliceHeader(id, oplog, files).link !== planned.link))
           throw damagedSet(id, [faultIn(id, errorPart('damage.other-slice'))]);
-        bytes += read;
+        if (!verified.has(id)) bytes += await verifySlice(context, slice);
+        verified.add(id);
         context.progress({ done: index + 1, total: slices.length, unit: 'files', detail: null });
       }
       const { only } = data.mongo!;
       if (only !== undefined) {
-        const opened = await Promise.all(slices.map(({ id }) => openSlice(context, id)));
+        const opened = await Promise.all(slices.map((slice) => openPlanned(context, slice)));
         const { renames } = await survey(entriesOf(opened, upTo), after);
         await recordNeeded(context, [...namesBehind(only, renames)]);
       }
@@ -169,8 +166,25 @@ export const verifySlices = (data: RestoreData, { slices, upTo, after }: Replay)
     },
   });
 
-function openSlice({ backups: { oplog }, signal }: RunbookContext, id: string): Promise<OpenSet> {
-  return oplog.open(id, { signal });
+/** Resolves with the bytes that were read. */
+async function verifySlice(context: RunbookContext, slice: OpenSlice): Promise<number> {
+  try {
+    const { faults, bytes } = await verifySet({
+      files: slice.files,
+      keys: context.backups.keys,
+      signal: context.signal,
+    });
+    if (faults.length > 0) throw damagedSet(slice.manifest.id, faults);
+    return bytes;
+  } catch (error) {
+    const merged = await slice.replacement?.();
+    if (!merged) throw error;
+    return verifySlice(context, merged);
+  }
+}
+
+function openPlanned({ backups: { oplog }, profile, signal }: RunbookContext, slice: PlannedSlice): Promise<OpenSlice> {
+  return openSlice({ oplog, profileId: profile.id, signal }, slice);
 }
 
 export const replayMongo = (data: RestoreData, replayOf: Replay): ActStep => ({
@@ -212,7 +226,7 @@ async function replayFrom(context: StepContext, data: RestoreData, replayOf: Rep
   }
   await context.record('replay-begun', true);
   const { client, id, set, loaded, sideOf } = await restoreWork(context, data);
-  const opened = isOfDump ? [set] : await Promise.all(slices.map((slice) => openSlice(context, slice.id)));
+  const opened = isOfDump ? [set] : await Promise.all(slices.map((slice) => openPlanned(context, slice)));
   const paced = opened.map((slice) => ({ ...slice, ...(set.pace && { pace: set.pace }) }));
   const found = await survey(entriesOf(opened, upTo), after);
   const own = await readOwnNames(client, found.restores);

@@ -3,8 +3,18 @@
 
 import type { Slice } from '../../../../shared/model/coverage.ts';
 import type { Retention } from '../../../../shared/model/profile.ts';
-import { goes, isGuarded, retentionOf, slicesOver, type SetFate } from '../../../../shared/backups/retention.ts';
+import {
+  goes,
+  isGuarded,
+  redisSlicesOver,
+  retentionOf,
+  slicesOver,
+  type SetFate,
+} from '../../../../shared/backups/retention.ts';
 import type { Hold } from '../../../../shared/backups/shrink.ts';
+import type { RedisSlice } from '../../../../shared/model/redis-coverage.ts';
+import type { SetCatalogue } from '../../../backup/catalogue.ts';
+import { readRedisSlices } from '../../../backup/redis/stream/read-stream.ts';
 import { readSlices } from '../../../backup/read-coverage.ts';
 import type { SetStore } from '../../../backup/stores/set-store.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
@@ -24,6 +34,8 @@ export interface StoreDecision {
   readonly locked: readonly { readonly set: SetFate['set']; readonly untilMs: number }[];
   /** Slices of the oplog that no kept moment needs, oldest first. */
   readonly slices: readonly Slice[];
+  /** The same of Redis' replication stream. */
+  readonly redisSlices: readonly RedisSlice[];
   readonly unfinished: readonly { readonly name: string; readonly lastWriteMs: number }[];
 }
 
@@ -35,11 +47,18 @@ export async function readFates(
 ): Promise<readonly StoreDecision[]> {
   backups.expire();
   backups.oplog.expire();
+  backups.stream.expire();
   const stores = await Promise.all(storeIds.map((id) => backups.find(id)));
   const readings = await Promise.all(stores.map((store) => store.read()));
   const nowMs = clock.now();
   const slices = await readSlices(backups.oplog, profile.id);
-  const all = retentionOf(profile, await backups.list(), slices, nowMs);
+  const all = retentionOf(
+    profile,
+    await backups.list(),
+    slices,
+    nowMs,
+    await readRedisSlices(backups.stream, profile.id),
+  );
   const decisions = stores.map(async (store, index): Promise<StoreDecision[]> => {
     const own = all.find((each) => each.store === store.id);
     if (own === undefined) return []; // its rule was taken away since the plan was made
@@ -56,9 +75,15 @@ export async function readFates(
         holds: own.holds,
         locked: over.flatMap(({ set }, at) => (isLocked(at) ? [{ set, untilMs: until[at]! }] : [])),
         slices: await free(
-          backups,
+          backups.oplog,
           store.id,
           slicesOver(own, await readSlices(backups.oplog, profile.id, store.id), nowMs),
+          nowMs,
+        ),
+        redisSlices: await free(
+          backups.stream,
+          store.id,
+          redisSlicesOver(own, await readRedisSlices(backups.stream, profile.id, store.id), nowMs),
           nowMs,
         ),
         unfinished: readings[index]!.unfinished.filter(
@@ -71,13 +96,13 @@ export async function readFates(
 }
 
 /** Up to the first that an object lock keeps: those after it were written later, and are locked for longer. */
-async function free(
-  { oplog }: RunbookContext['backups'],
+async function free<Each extends { readonly id: string }>(
+  catalogue: SetCatalogue,
   storeId: string,
-  slices: readonly Slice[],
+  slices: readonly Each[],
   nowMs: number,
-): Promise<readonly Slice[]> {
-  const store = await oplog.find(storeId);
+): Promise<readonly Each[]> {
+  const store = await catalogue.find(storeId);
   for (const [index, { id }] of slices.entries())
     if (((await store.lockedUntilMs(id)) ?? 0) > nowMs) return slices.slice(0, index);
   return slices;

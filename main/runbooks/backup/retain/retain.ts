@@ -10,7 +10,7 @@ import { momentText } from '../../../../shared/backups/moment.ts';
 import { restorePointMs, type SetFate } from '../../../../shared/backups/retention.ts';
 import { holdsOn } from '../../../../shared/backups/shrink.ts';
 import { text, type Text } from '../../../../shared/text.ts';
-import { OPLOG_PART, type BackupCatalogue, type SetCatalogue } from '../../../backup/catalogue.ts';
+import { OPLOG_PART, STREAM_PART, type BackupCatalogue, type SetCatalogue } from '../../../backup/catalogue.ts';
 import { setIdIn } from '../../../backup/set/set-folder.ts';
 import type { SetStore } from '../../../backup/stores/set-store.ts';
 import {
@@ -52,17 +52,18 @@ export const backupRetain = defineRunbook({
     );
     const data: RetainData = {
       unfinishedDays,
-      stores: decisions.map(({ store, goes, unfinished, slices }) => ({
+      stores: decisions.map(({ store, goes, unfinished, slices, redisSlices }) => ({
         id: store.id,
         place: store.place,
         kind: store.kind,
         sets: goes.map(({ set }) => set.id),
         unfinished: unfinished.map(({ name }) => name),
         slices: slices.map(({ id }) => id),
+        ...(redisSlices.length > 0 && { redisSlices: redisSlices.map(({ id }) => id) }),
       })),
     };
     const sets = decisions.reduce((sum, { goes }) => sum + goes.length, 0);
-    const slices = decisions.reduce((sum, each) => sum + each.slices.length, 0);
+    const slices = decisions.reduce((sum, each) => sum + each.slices.length + each.redisSlices.length, 0);
     const unfinished = decisions.reduce((sum, each) => sum + each.unfinished.length, 0);
     const isHeld = decisions.some(({ holds }) => holds.length > 0);
     const withoutSets = slices > 0 ? text('plan.slices', { slices }) : text(isHeld ? 'plan.held' : 'plan.none');
@@ -75,7 +76,12 @@ export const backupRetain = defineRunbook({
     };
   },
   about: ({ stores }: RetainData) =>
-    Object.fromEntries(stores.map(({ id, sets, slices, unfinished }) => [id, { sets, slices, unfinished }])),
+    Object.fromEntries(
+      stores.map(({ id, sets, slices, redisSlices = [], unfinished }) => [
+        id,
+        { sets, slices: [...slices, ...redisSlices], unfinished },
+      ]),
+    ),
   steps: (data: RetainData): readonly Step[] => [
     ...data.stores.map(readableCheck),
     ...data.stores
@@ -83,6 +89,7 @@ export const backupRetain = defineRunbook({
       .map((store) => removal(data, store, setsOf(store))),
     // While a set stays, so do its slices.
     ...data.stores.filter(({ slices }) => slices.length > 0).map((store) => removal(data, store, slicesOf(store))),
+    ...data.stores.filter(({ redisSlices }) => redisSlices).map((store) => removal(data, store, redisSlicesOf(store))),
     leftAsPlanned(data),
   ],
 });
@@ -103,7 +110,7 @@ async function chooseRuledStores(
   throw appError('bad_request', 'backup.everything-no-rule-how-long', { which });
 }
 
-function changesOf({ store, rule, goes, unfinished, slices }: StoreDecision): Plan['changes'] {
+function changesOf({ store, rule, goes, unfinished, slices, redisSlices }: StoreDecision): Plan['changes'] {
   return [
     ...goes.map((fate) => ({ where: `${store.place}/${fate.set.id}`, now: nowText(fate), after: goesText(rule) })),
     ...unfinished.map(({ name, lastWriteMs }) => ({
@@ -114,6 +121,11 @@ function changesOf({ store, rule, goes, unfinished, slices }: StoreDecision): Pl
     ...slices.slice(-1).map(({ upTo }) => ({
       where: `${store.place}/${OPLOG_PART}`,
       now: text('slices.now', { slices: slices.length, upTo: momentText(upTo) }),
+      after: text('slices.after'),
+    })),
+    ...redisSlices.slice(-1).map(({ upToMs }) => ({
+      where: `${store.place}/${STREAM_PART}`,
+      now: text('slices.now', { slices: redisSlices.length, upTo: timeText(upToMs) }),
       after: text('slices.after'),
     })),
   ];
@@ -176,6 +188,8 @@ interface PlannedStore {
   readonly unfinished: readonly string[];
   /** Ids of the slices of the oplog that go. */
   readonly slices: readonly string[];
+  /** Absent if none of Redis' replication stream goes. */
+  readonly redisSlices?: readonly string[];
 }
 
 /** The words for what goes: of nothing that goes nobody should read. */
@@ -233,6 +247,14 @@ const slicesOf = ({ id, slices }: PlannedStore): Going => ({
   catalogueOf: ({ oplog }) => oplog,
   mayGo: (now) => now.slices.map((slice) => slice.id),
   done: (going) => text('slices.done', { slices: going }),
+});
+
+const redisSlicesOf = ({ redisSlices = [], ...store }: PlannedStore): Going => ({
+  ...slicesOf({ ...store, slices: redisSlices }),
+  id: `redis-slices-${store.id}`,
+  spared: `kept-redis-slices-${store.id}`,
+  catalogueOf: ({ stream }) => stream,
+  mayGo: (now) => now.redisSlices.map((slice) => slice.id),
 });
 
 /**

@@ -18,9 +18,9 @@ import {
 import { check, wordsIn } from '../../parts.ts';
 import { appError } from '../../../kit/app-error.ts';
 
-/** One copy of a set, or of a slice of the oplog. */
+/** One copy of a set, or of a slice of the oplog or of Redis' replication stream. */
 interface Copy {
-  readonly kind: 'set' | 'slice';
+  readonly kind: 'set' | 'slice' | 'stream';
   readonly store: string;
   readonly id: string;
 }
@@ -66,12 +66,13 @@ function hasBucket(stores: RunbookContext['profile']['stores']): boolean {
 
 async function copiesToRotate(backups: BackupCatalogue): Promise<readonly Copy[]> {
   const copies: Copy[] = [];
-  for (const kind of ['set', 'slice'] as const) {
+  for (const kind of ['set', 'slice', 'stream'] as const) {
     const catalogue = catalogueOf(backups, kind);
     for (const set of (await catalogue.list()).filter(({ isEncrypted }) => isEncrypted)) {
       for (const { store } of set.copies) {
         const copy = { kind, store, id: set.id };
-        if (!backups.keys.isCurrent((await sealedOf(backups, copy)).key)) copies.push(copy);
+        const sealed = await sealedOf(backups, copy);
+        if (sealed && !backups.keys.isCurrent(sealed.key)) copies.push(copy);
       }
     }
   }
@@ -79,11 +80,14 @@ async function copiesToRotate(backups: BackupCatalogue): Promise<readonly Copy[]
 }
 
 function catalogueOf(backups: BackupCatalogue, kind: Copy['kind']): SetCatalogue {
-  return kind === 'set' ? backups : backups.oplog;
+  return { set: backups, slice: backups.oplog, stream: backups.stream }[kind];
 }
 
-async function sealedOf(backups: BackupCatalogue, { kind, store, id }: Copy): Promise<SealedManifest> {
-  return sealedDocumentOf(await (await catalogueOf(backups, kind).find(store)).document(id));
+/** Null for a slice that was merged into another meanwhile. */
+async function sealedOf(backups: BackupCatalogue, { kind, store: storeId, id }: Copy): Promise<SealedManifest | null> {
+  const store = await catalogueOf(backups, kind).find(storeId);
+  if (kind !== 'set' && !(await store.has(id))) return null;
+  return sealedDocumentOf(await store.document(id));
 }
 
 /** A key that is missing is said before the first set gets another. */
@@ -91,8 +95,8 @@ const openCheck = ({ copies }: RotateData): CheckStep =>
   check('open', async ({ backups }) => {
     await backups.keys.create('canary');
     for (const copy of copies) {
-      const { id, key } = await sealedOf(backups, copy);
-      await backups.keys.open(id, key);
+      const sealed = await sealedOf(backups, copy);
+      if (sealed) await backups.keys.open(sealed.id, sealed.key);
     }
     return { ok: true, text: text('open.ok', { copies: copies.length }) };
   });
@@ -109,12 +113,13 @@ const rewrap = ({ copies }: RotateData): ActStep => ({
       await untilContinued();
       progress({ done: index, total: copies.length, unit: 'files', detail: textOf(copy) });
       const sealed = await sealedOf(backups, copy);
-      if (backups.keys.isCurrent(sealed.key)) continue;
+      if (sealed === null || backups.keys.isCurrent(sealed.key)) continue;
       const store = await catalogueOf(backups, copy.kind).find(copy.store);
       await store.replaceManifest(copy.id, withKey(sealed, await backups.keys.rewrap(copy.id, sealed.key)));
     }
     backups.expire();
     backups.oplog.expire();
+    backups.stream.expire();
     return text('rewrap.done', { copies: copies.length });
   },
 });
@@ -126,9 +131,10 @@ function textOf({ id, store }: Copy): Text {
 /** The first copy that is not wrapped as it shall be, and opens so. */
 async function firstOld(backups: BackupCatalogue, copies: readonly Copy[]): Promise<Copy | null> {
   for (const copy of copies) {
-    const { id, key } = await sealedOf(backups, copy);
-    if (!backups.keys.isCurrent(key)) return copy;
-    await backups.keys.open(id, key);
+    const sealed = await sealedOf(backups, copy);
+    if (sealed === null) continue;
+    if (!backups.keys.isCurrent(sealed.key)) return copy;
+    await backups.keys.open(sealed.id, sealed.key);
   }
   return null;
 }

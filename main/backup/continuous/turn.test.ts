@@ -1,0 +1,48 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { SetCatalogue } from '../catalogue.ts';
+import { readPulse } from './pulse.ts';
+import { Turn } from './turn.ts';
+
+const { signal } = new AbortController();
+
+function consoles() {
+  const store = { note: null as string | null, nowMs: 0 };
+  const notes = {
+    readNote: async () => store.note,
+    writeNote: async (_: string, to: string) => void (store.note = to),
+  };
+  const backups = { find: async () => notes } as unknown as SetCatalogue;
+  const clock = { now: () => store.nowMs, sleep: () => new Promise<void>((resolve) => setImmediate(resolve)) };
+  const open = () => new Turn({ backups, profileId: 'shop', sides: ['mongo'], clock, beatMs: 2000 });
+  return { store, backups, a: open(), b: open() };
+}
+
+test('of two that begin together one gets the turn, and keeps it while it beats', async () => {
+  const { a, b } = consoles();
+  const taken = await Promise.all([a.tryToTake(signal), b.tryToTake(signal)]);
+  assert.deepEqual(taken.map(Boolean), [false, true]);
+  for (let beat = 0; beat < 20; beat += 1)
+    assert.deepEqual([await b.beat({}), await a.tryToTake(signal)], [true, null]);
+});
+
+test('a frozen console is no longer certain before it is replaced, and learns of it at its next beat', async () => {
+  const { a, b, store, backups } = consoles();
+  await a.tryToTake(signal);
+  await a.beat({ mongo: { phase: 'saving', savedUpToMs: 7, problem: null } });
+  let looks = 0;
+  for (; (await b.tryToTake(signal)) === null && looks < 20; looks += 1) store.nowMs += 2000;
+  assert.deepEqual([looks, a.isHeld, b.isHeld, await a.beat({})], [7, false, true, false]);
+  await a.giveBack({}, false);
+  const pulse = await readPulse(backups, 'shop');
+  assert.deepEqual([pulse?.on, pulse?.sides.mongo?.savedUpToMs, await b.beat({})], [true, 7, true]);
+});
+
+test('a turn that was given back, or whose file is damaged, is taken at once', async () => {
+  const { a, b, store } = consoles();
+  await a.tryToTake(signal);
+  await a.giveBack({}, true);
+  assert.ok(await b.tryToTake(signal));
+  store.note = '{"on":';
+  assert.ok(await a.tryToTake(signal));
+});

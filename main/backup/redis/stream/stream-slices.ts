@@ -1,0 +1,138 @@
+// Redis' slices as housekeeping sees them. Merging joins the pieces of each shard end to end.
+
+import type { BackupSet } from '../../../../shared/model/backup.ts';
+import type { RedisSliceHeader, StreamPiece } from '../../../../shared/model/redis-coverage.ts';
+import { mergeActivity } from '../../../../shared/timeline/activity.ts';
+import { isSame } from '../../../../shared/wire/same.ts';
+import type { Replaced, SliceKind } from '../../continuous/slice-kind.ts';
+import { writeSlice, type SliceTarget } from '../../continuous/write-slice.ts';
+import { FileWriter, type SetFormat } from '../../set/file-writer.ts';
+import type { SetFile } from '../../set/manifest.ts';
+import type { OpenSet } from '../../set/open-set.ts';
+import { readFile } from '../../set/read-file.ts';
+import { StreamInSet } from './slice-schema.ts';
+
+export const STREAM_SLICES: SliceKind = {
+  catalogueIn: ({ stream }) => stream,
+  // Pieces name their own place in the stream, so a gap between two slices does not keep them from being merged.
+  chainsOf(_sets, slices) {
+    const { used } = sortOut(slices);
+    return used.length === 0 ? [] : [used.toSorted((a, b) => a.toMs - b.toMs)];
+  },
+  replacedIn: (_sets, slices) => sortOut(slices).replaced,
+  merge,
+};
+
+interface Listed extends RedisSliceHeader {
+  readonly id: string;
+  readonly sizeBytes: number;
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** Every console sorts them out alike: of two slices with the same content, the one with the lower id is used. */
+function sortOut(slices: readonly BackupSet[]): { used: readonly Listed[]; replaced: readonly Replaced[] } {
+  const all = slices.flatMap(({ id, sizeBytes, stream }): Listed[] => {
+    if (!stream?.pieces.length) return [];
+    const fromMs = Math.min(...stream.pieces.map((piece) => piece.fromMs));
+    return [{ ...stream, id, sizeBytes, fromMs, toMs: Math.max(...stream.pieces.map((piece) => piece.toMs)) }];
+  });
+  const [used, replaced]: [Listed[], Replaced[]] = [[], []];
+  let open: Listed[] = [];
+  for (const slice of all.sort((a, b) => a.fromMs - b.fromMs || b.toMs - a.toMs || (a.id < b.id ? -1 : 1))) {
+    open = open.filter(({ toMs }) => toMs >= slice.fromMs);
+    const by = open.find(
+      (long) =>
+        long.upToMs >= slice.upToMs && slice.pieces.every((piece) => long.pieces.some((own) => holds(own, piece))),
+    );
+    if (by) replaced.push({ id: slice.id, by: by.id });
+    else for (const list of [used, open]) list.push(slice);
+  }
+  return { used, replaced };
+}
+
+function holds(long: StreamPiece, part: StreamPiece): boolean {
+  const hasBytes = long.replicationId === part.replicationId && long.from <= part.from && part.to <= long.to;
+  const saysAsMuch =
+    (part.fork === null || long.fork !== null) &&
+    (part.emptyAt === null || long.emptyAt !== null) &&
+    (!part.isLast || long.isLast);
+  return hasBytes && saysAsMuch && long.fromMs <= part.fromMs && part.toMs <= long.toMs;
+}
+
+interface Joined {
+  piece: StreamPiece;
+  readonly parts: { readonly set: OpenSet; readonly file: string }[];
+  /** The piece with which a shard became empty stays by itself: a replay may begin at its end. */
+  readonly isClosed: boolean;
+}
+
+async function merge(target: SliceTarget, ids: readonly string[]): Promise<void> {
+  const { catalogue, storeId, signal } = target;
+  const headers: RedisSliceHeader[] = [];
+  const all: Joined[] = [];
+  const lastOf = new Map<string, Joined>();
+  for (const id of ids) {
+    const set = await catalogue.open(id, { storeId, signal });
+    headers.push(set.manifest.stream!);
+    for (const piece of set.manifest.stream!.pieces) {
+      let joined = lastOf.get(piece.replicationId);
+      if (joined && !joined.isClosed && continues(joined.piece, piece)) joined.piece = join(joined.piece, piece);
+      else {
+        joined = { piece, parts: [], isClosed: piece.emptyAt !== null && (joined?.piece.emptyAt ?? null) === null };
+        lastOf.set(piece.replicationId, joined);
+        all.push(joined);
+      }
+      if (piece.file !== null) joined.parts.push({ set, file: piece.file });
+    }
+  }
+  await writeSlice(target, async (format) => {
+    const files: (SetFile | null)[] = [];
+    for (const [index, { parts }] of all.entries())
+      files.push(parts.length === 0 ? null : await concatenate(format, `stream/${index}.stream`, parts, signal));
+    const stream = StreamInSet.parse({
+      version: headers.at(-1)!.version,
+      upToMs: headers.reduce((latest, { upToMs }) => Math.max(latest, upToMs), 0),
+      pieces: all.map(({ piece }, index) => ({ ...piece, file: files[index]?.path ?? null })),
+      activity: mergeActivity(headers.map(({ activity }) => activity)),
+    });
+    return { stream, files: files.filter((file) => file !== null) };
+  });
+}
+
+function continues(before: StreamPiece, next: StreamPiece): boolean {
+  const isPlain = next.gap === null && !before.isLast && (next.fork === null || isSame(next.fork, before.fork));
+  return isPlain && next.from === before.to && (next.emptyAt === null) === (before.emptyAt === null);
+}
+
+function join(before: StreamPiece, next: StreamPiece): StreamPiece {
+  const slots = [...before.slots];
+  for (const seen of next.slots) if (!isSame(seen.ranges, slots.at(-1)!.ranges)) slots.push(seen);
+  return {
+    ...before,
+    to: next.to,
+    resumeAt: next.resumeAt,
+    isLast: next.isLast,
+    fromMs: Math.min(before.fromMs, next.fromMs),
+    toMs: Math.max(before.toMs, next.toMs),
+    lagMs: Math.max(before.lagMs, next.lagMs),
+    blind: [...before.blind, ...next.blind],
+    slots,
+  };
+}
+
+async function concatenate(format: SetFormat, name: string, parts: Joined['parts'], signal: AbortSignal) {
+  const out = await FileWriter.create(format, name);
+  try {
+    for (const { set, file } of parts) {
+      for await (const bytes of readFile(set, file)) {
+        signal.throwIfAborted();
+        await out.write(bytes);
+      }
+    }
+    return await out.finish();
+  } catch (error) {
+    await out.abandon();
+    throw error;
+  }
+}

@@ -1,0 +1,40 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Pulse } from '../../../backup/continuous/pulse.ts';
+import type { ProblemView } from '../finding.ts';
+import { rpoProblems } from './rpo-problems.ts';
+
+const NOW_MS = 1_800_000_000_000;
+const problem = { en: 'The disk is full.', ar: 'القرص ممتلئ.' };
+
+function told(behindMs: number | null, side: object = {}, more: Partial<Pulse> = {}): string[] {
+  const mongo = { phase: 'saving', savedUpToMs: behindMs && NOW_MS - behindMs, problem: null, ...side } as const;
+  const holder = { token: 't', host: 'h', pid: 1, started: '' };
+  const pulse: Pulse = {
+    on: true,
+    sinceMs: NOW_MS - 3_600_000,
+    atMs: NOW_MS,
+    holder,
+    beat: 1,
+    sides: { mongo },
+    ...more,
+  };
+  return rpoProblems({ pulse, nowMs: NOW_MS } as ProblemView).map(
+    ({ health, cause }) => `${health} ${cause.key.replace('problem.backup.', '')}`,
+  );
+}
+
+test('an RPO that grows is a problem with its cause, unless continuous backup was turned off', () => {
+  assert.deepEqual(told(9000), []);
+  assert.deepEqual(told(9000, { problem }), ['attention housekeeping.cause']);
+  assert.deepEqual(told(40_000), ['attention rpo.cause.slow']);
+  assert.deepEqual(told(40_000, { phase: 'retrying', problem }), ['attention rpo.cause.error']);
+  assert.deepEqual(told(600_000, {}, { atMs: NOW_MS - 600_000 }), ['critical rpo.cause.nobody']);
+  assert.deepEqual(told(600_000, {}, { on: false }), []);
+});
+
+test('the first full backup may take its time, but only while somebody takes it', () => {
+  assert.deepEqual(told(null, { phase: 'base' }), []);
+  assert.deepEqual(told(null, { phase: 'base' }, { holder: null }), ['critical rpo.cause.nobody']);
+  assert.deepEqual(told(40_000, { phase: 'base' }), ['attention rpo.cause.base']);
+});

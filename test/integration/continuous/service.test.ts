@@ -1,0 +1,61 @@
+// Continuous backup as an operator has it: turned on at the command line, run as a service, and read from another console.
+
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import type { ContinuousStatus } from '../../../shared/model/continuous.ts';
+import type { Profile } from '../../../shared/model/profile.ts';
+import { environmentOf, storeProfiles } from '../../fixtures/processes/command-line.ts';
+import { commandRunner, runMarsad } from '../../fixtures/processes/command-runner.ts';
+import { testServers } from '../../fixtures/servers.ts';
+import { waitFor } from '../../fixtures/wait-for.ts';
+
+const servers = await testServers();
+
+test('it takes its own first backup, saves the last write on SIGTERM, and tells every console', async () => {
+  const [set, folder] = await Promise.all([servers.mongoSet({ members: [{}] }), servers.newFolder('console')]);
+  const client = await set.connect();
+  servers.lifetime.add(() => client.close());
+  const write = () => client.db('shop').command({ insert: 'orders', documents: [{}] });
+  await write();
+  const profile: Profile = {
+    id: 'shop',
+    name: 'Shop',
+    environment: 'production',
+    colour: '#336699',
+    mongo: { seeds: [...set.seeds], replicaSet: set.name },
+    stores: [{ kind: 'local', id: 'here', folder: join(folder, 'store') }],
+  };
+  await storeProfiles(folder, [profile]);
+  const env = environmentOf(folder, join(folder, 'lab'));
+  const marsad = commandRunner(env, after);
+  const json = async (...words: string[]) => JSON.parse((await marsad([...words, '--json'])).stdout);
+  const continuous = (...words: string[]) => marsad(['backups', 'continuous', ...words]);
+  const status = (): Promise<ContinuousStatus> => json('backups', 'continuous', 'status');
+  const consent = ['--confirm', 'Shop', '--reason', 'a test'];
+
+  assert.match((await continuous('run')).stderr, /not turned on/);
+  assert.notEqual((await continuous('on')).code, 0, 'production asks for its name');
+  assert.equal((await continuous('on', ...consent)).code, 0);
+  assert.notEqual((await continuous('status')).code, 0, 'nothing is saved yet');
+
+  let end: ((signal: NodeJS.Signals) => void) | undefined;
+  after(() => end?.('SIGKILL'));
+  const service = runMarsad(['backups', 'continuous', 'run'], { env, onStderr: (_said, kill) => (end = kill) });
+  await waitFor(async () => (await continuous('status')).code === 0);
+  assert.deepEqual(
+    (await json('status')).backups.continuous.map(({ side }: { side: string }) => side),
+    ['mongo'],
+  );
+  const { operationTime } = await write();
+  end!('SIGTERM');
+  assert.equal((await service).code, 0);
+  const { answer } = await json('backups', 'coverage', '--at', `${operationTime.t}.${operationTime.i}`);
+  assert.equal(answer.possible, true);
+
+  await continuous('off', ...consent);
+  assert.deepEqual([(await status()).enabled, (await status()).sides[0]?.phase], [false, 'off']);
+  const { stdout: audit } = await marsad(['audit', 'list', '--json']);
+  for (const action of ['continuous.enable', 'backup.take', 'continuous.disable'])
+    assert.ok(audit.includes(action), action);
+});
