@@ -122,6 +122,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     lab: labs,
     report: reportFile,
     factories: {
+      dataFolder: paths.data,
       async loadTunnel() {
         const { SshTunnel } = await import('./connect/ssh-tunnel.ts');
         return (about) => new SshTunnel(about);

@@ -8,8 +8,9 @@ import type { MongoAccess } from '../mongo/mongo-access.ts';
 import type { RedisAccess } from '../redis/redis-access.ts';
 import type { Tunnel } from '../connect/tunnel.ts';
 import type { Known } from './profiles/known-servers.ts';
+import { loadSignIn, requireCompleteSignIn, type SignInSource } from './profiles/sign-ins.ts';
 
-export interface AccessOptions<Target> {
+export interface AccessOptions<Target> extends SignInSource {
   readonly target: Target;
   /** Servers that the seeds once led to, by id: asked when no seed answers. */
   readonly known?: Readonly<Record<string, string>>;
@@ -30,6 +31,8 @@ export type CreateRedisAccess = (
 
 /** Each `load…` loads a driver. It is called only for a profile that needs that driver. Null: this console leaves such servers alone. */
 export interface FleetFactories {
+  /** Holds the sign-ins that the user has confirmed. Absent: none is. */
+  readonly dataFolder?: string;
   loadTunnel(): Promise<CreateTunnel>;
   loadRedis(): Promise<CreateRedisAccess | null>;
   loadMongo(): Promise<((options: AccessOptions<MongoTarget>) => MongoAccess) | null>;
@@ -56,10 +59,14 @@ export interface Accesses {
 export type OpenAccesses = (secrets: Secrets, lifetime: Lifetime, clock: Clock, known?: Known) => Accesses;
 
 /** Loads the drivers that the profile needs. */
-export async function loadAccesses(factories: FleetFactories, { ssh, redis, mongo }: Profile): Promise<OpenAccesses> {
+export async function loadAccesses(factories: FleetFactories, profile: Profile): Promise<OpenAccesses> {
+  const { ssh, redis, mongo } = profile;
   const createTunnel = ssh && (await factories.loadTunnel());
   const createRedis = redis && (await factories.loadRedis());
   const createMongo = mongo && (await factories.loadMongo());
+  requireCompleteSignIn(profile);
+  const redisSignIn = await loadSignIn(factories.dataFolder, profile, 'redis');
+  const mongoSignIn = await loadSignIn(factories.dataFolder, profile, 'mongo');
   return (secrets, lifetime, clock, known) => {
     const tunnel =
       ssh && createTunnel ? createTunnel({ target: ssh, ...password(secrets.sshPassword), lifetime }) : null;
@@ -72,13 +79,20 @@ export async function loadAccesses(factories: FleetFactories, { ssh, redis, mong
               target: redis,
               known: known?.redis ?? {},
               ...password(secrets.redisPassword),
+              ...redisSignIn(clock, lifetime),
               ...(secrets.sentinelPassword !== undefined && { sentinelPassword: secrets.sentinelPassword }),
               ...common,
             })
           : null,
       mongo:
         mongo && createMongo
-          ? createMongo({ target: mongo, known: known?.mongo ?? {}, ...password(secrets.mongoPassword), ...common })
+          ? createMongo({
+              target: mongo,
+              known: known?.mongo ?? {},
+              ...password(secrets.mongoPassword),
+              ...mongoSignIn(clock, lifetime),
+              ...common,
+            })
           : null,
     };
   };

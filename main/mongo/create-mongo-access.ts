@@ -19,6 +19,7 @@ import {
   throughProxy,
   uriOf,
   type ClientSettings,
+  type LoginParts,
   showingCertificate,
 } from './wire/client-settings.ts';
 import { notArmedError } from '../connect/server-error.ts';
@@ -38,11 +39,10 @@ import { CollectionReader } from './reading/read-collections.ts';
 import { SetPoller } from './reading/set-poller.ts';
 import { appError } from '../kit/app-error.ts';
 
-export interface MongoAccessOptions {
+export interface MongoAccessOptions extends LoginParts {
   readonly target: MongoTarget;
   /** Member key → `host:port` of the set that the seeds once led to: asked when no seed answers. */
   readonly known?: Readonly<Record<string, string>>;
-  readonly password?: string | undefined;
   /** Null or absent: the members are reached from here. */
   readonly tunnel?: Tunnel | null;
   readonly lifetime: Lifetime;
@@ -59,7 +59,7 @@ const CONNECT_MS = 5000;
 
 /** Connects when first asked. */
 export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
-  const { target, known = {}, password, tunnel = null, lifetime, clock, readFile } = options;
+  const { target, known = {}, credentials, tunnel = null, lifetime, clock, readFile } = options;
   const own = lifetime.child('mongo');
   const addresses = new MemberAddresses(target.addressMap);
   /** By `host:port`. The driver hears from a proxy only that it failed. */
@@ -83,7 +83,7 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
   ready.catch(() => undefined); // whoever waits for it hears
   let loaded: ClientSettings | undefined;
   const settings = (): ClientSettings => {
-    loaded ??= clientSettings(target, password, readFile);
+    loaded ??= clientSettings(target, options, readFile);
     return needsProxy() ? throughProxy(loaded, proxy.place) : loaded;
   };
   const poller = new SetPoller({
@@ -127,6 +127,8 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
 
   async function read({ timeoutMs }: { readonly timeoutMs?: number } = {}): Promise<MongoReading> {
     if (own.ended) throw closedError();
+    // A program may take longer than a tick waits for a member.
+    if (!hasRead && credentials) await credentials.current();
     running ??= poller
       .read(timeoutMs ?? (hasRead ? READ_TIMEOUT_MS : FIRST_READ_TIMEOUT_MS))
       .catch((error: unknown) => {
@@ -153,7 +155,8 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
 
   async function signIn({ username, password: typed, authSource }: MongoLogin): Promise<void> {
     const login = { auth: { username, password: typed }, authSource, maxPoolSize: 1 };
-    const client = guardedClient(uriOf(poller.seeds), { ...settings().follower, ...login }, refuse);
+    const { authMechanism: _own, authMechanismProperties: _ofOwn, ...way } = settings().follower;
+    const client = guardedClient(uriOf(poller.seeds), { ...way, ...login, renewed: undefined }, refuse);
     try {
       await client.db('admin').command({ connectionStatus: 1 });
     } catch (error) {

@@ -8,6 +8,7 @@ import type { Lifetime } from '../../shared/lifetime.ts';
 import type { RedisTarget } from '../../shared/model/profile.ts';
 import { membersOf, type SentinelGroup } from '../../shared/sentinel.ts';
 import { loadTlsOptions, tlsOptionsFor, type ReadFile, type TlsMaterial } from '../connect/tls-files.ts';
+import type { Credentials } from '../connect/sign-in/credentials.ts';
 import type { Tunnel } from '../connect/tunnel.ts';
 import { openBare } from '../connect/endpoint.ts';
 import { notArmedError } from '../connect/server-error.ts';
@@ -43,6 +44,8 @@ export interface RedisAccessOptions {
   /** Node id → `host:port` of a cluster that the seeds once led to: asked when no seed answers. */
   readonly known?: Readonly<Record<string, string>>;
   readonly password?: string | undefined;
+  /** Takes the place of `password`, and may name the user. */
+  readonly credentials?: Credentials;
   /** The Sentinels ask for it, where the profile leads through them. */
   readonly sentinelPassword?: string | undefined;
   /** Null or absent: the nodes are reached from here. */
@@ -75,11 +78,17 @@ const READ_ONLY: Safety = {
 /** Connects when first asked. Everything it opens ends with `lifetime`. */
 export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
   const { target, known = {}, password, sentinelPassword, tunnel = null, lifetime, clock, readFile } = options;
+  const { credentials } = options;
   let tlsOptions: TlsMaterial | undefined;
   const tls = (): TlsMaterial | null =>
     target.tls === undefined ? null : (tlsOptions ??= loadTlsOptions(target.tls, readFile));
   const login = (nodeId = ''): ClientSettings => {
     const isSentinel = sentinelIn(nodeId) !== undefined;
+    if (!isSentinel && (credentials !== undefined || target.signIn !== undefined)) {
+      const { username = null, password: newest = null } = credentials?.newest() ?? {};
+      const isByCertificate = target.signIn?.method === 'certificate';
+      return { username, password: newest, credentials, isByCertificate, tls: tls(), tunnel };
+    }
     const secret = (isSentinel ? sentinelPassword : password) ?? '';
     const username = (isSentinel ? target.sentinel?.username : target.username) ?? null;
     return {
@@ -125,6 +134,8 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
   async function read(options: Parameters<RedisAccess['read']>[0] = {}): Promise<RedisReading> {
     const { isExact = false, maxAgeMs = 0 } = options;
     if (lastExact !== undefined && performance.now() - lastExact.atMs < maxAgeMs) return lastExact.reading;
+    // A program may take longer than a tick waits for a node.
+    if (!hasRead && credentials) await abortable(credentials.current(), options.signal);
     const startMs = performance.now();
     while (isExact && poller.usesExported && running !== undefined) await running.catch(() => undefined);
     const timeoutMs = options.timeoutMs ?? (hasRead ? READ_TIMEOUT_MS : FIRST_READ_TIMEOUT_MS);
@@ -216,12 +227,13 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
 
     function placeOf(nodeId: string): RedisSocketOptions {
       const place = endpoint(nodeId);
-      const { username, password: secret, tls: material } = login(nodeId);
+      const { username, password: secret, credentials: source, tls: material } = login(nodeId);
       return {
         ...place,
         tls: material === null ? null : tlsOptionsFor(place.host, material),
         username,
         password: secret,
+        credentials: source,
         connectionName: run?.connectionName ?? null,
         database,
         tunnel,

@@ -5,6 +5,7 @@ import type { ConnectionOptions } from 'node:tls';
 import type { Lifetime } from '../../shared/lifetime.ts';
 import type { FiguresRow, RedisNode, RedisSummary } from '../../shared/model/redis.ts';
 import type { SentinelGroup } from '../../shared/sentinel.ts';
+import type { LoginSource } from '../connect/sign-in/credentials.ts';
 import type { Tunnel } from '../connect/tunnel.ts';
 import type { Endpoint } from '../connect/endpoint.ts';
 import type { KeyNames } from './keys/key-names.ts';
@@ -37,10 +38,8 @@ export interface RedisEndpoint {
 }
 
 /** What a raw socket needs (the replication stream is read on one). */
-export interface RedisSocketOptions extends RedisEndpoint {
+export interface RedisSocketOptions extends RedisEndpoint, LoginSource {
   readonly tls: ConnectionOptions | null;
-  readonly username: string | null;
-  readonly password: string | null;
   /** What the server is to call the connection. */
   readonly connectionName: string | null;
   /** Selected right after the login. Absent: 0. */

@@ -4,6 +4,7 @@
 import { z } from 'zod';
 import { AppsTarget } from './app-tier.ts';
 import { SiteTarget } from './ready/site.ts';
+import { MongoSignIn, RedisSignIn } from './access/sign-in.ts';
 
 export const Environment = z.enum(['lab', 'staging', 'production']);
 export type Environment = z.infer<typeof Environment>;
@@ -46,6 +47,8 @@ export const RedisTarget = z.strictObject({
   username: z.string().optional(),
   /** True without a user: the server asks for a password alone (`requirepass`). False with a user: it has none (`nopass`). */
   asksPassword: z.boolean().optional(),
+  /** Absent: by password. Sentinels always take a password. */
+  signIn: RedisSignIn.optional(),
   /** The default of every screen, command and runbook about keys. Absent: 0. */
   database: RedisDatabase.optional(),
   tls: Tls.optional(),
@@ -60,6 +63,8 @@ export const MongoTarget = z.strictObject({
   replicaSet: z.string().optional(),
   username: z.string().optional(),
   authSource: z.string().optional(),
+  /** Absent: by password. */
+  signIn: MongoSignIn.optional(),
   tls: Tls.optional(),
   /** As for Redis. With TLS the announced name is the one expected in the certificate. */
   addressMap: z.record(z.string(), HostPort).optional(),

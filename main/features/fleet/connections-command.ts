@@ -20,6 +20,7 @@ import {
 } from '../../terminal/session.ts';
 import { table } from '../../terminal/table.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
+import { addSignInOptions, confirmSignIns, trust, withSignIns, type SignInOptions } from './sign-in-options.ts';
 import { serversOf } from './typed-addresses.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -29,7 +30,8 @@ const t = terminalWords(en, ar);
 const connectionsJson = (): string => `
 JSON (--json):
   list: connections[]: id, name, environment, readOnly, fromLab, redis[], redisDatabase, mongo[], stores[]
-  add:  id, name, environment, redisDatabase, unused[], test: ssh, redis, mongo, apps, stores (${t('json.test')})`;
+  add:  id, name, environment, redisDatabase, unused[], test: ssh, redis, mongo, apps, stores (${t('json.test')})
+  trust: id, trusted[]`;
 
 const COLOURS: Readonly<Record<Environment, string>> = {
   lab: '#3fb68b',
@@ -37,7 +39,7 @@ const COLOURS: Readonly<Record<Environment, string>> = {
   production: '#ef6461',
 };
 
-interface AddOptions extends CommonOptions {
+interface AddOptions extends CommonOptions, SignInOptions {
   readonly environment: Environment;
   readonly backups?: string;
   readonly untested?: boolean;
@@ -53,7 +55,7 @@ export function registerConnections(program: Command): void {
   addCommonOptions(connections.command('list', { isDefault: true }))
     .description(t('help.connections.list'))
     .action((options: CommonOptions) => runWithApp(options, list));
-  addCommonOptions(connections.command('add <name> <addresses...>'))
+  addSignInOptions(addCommonOptions(connections.command('add <name> <addresses...>')))
     .description(t('help.connections.add'))
     .addOption(
       new Option('--environment <kind>', t('help.connections.add.environment'))
@@ -67,6 +69,12 @@ export function registerConnections(program: Command): void {
     .addHelpText('after', `\n${t('help.connections.add.more')}`)
     .action((name: string, addresses: readonly string[], options: AddOptions) =>
       runWithApp(options, (session) => add(session, name, addresses, options)),
+    );
+  addCommonOptions(connections.command('trust'))
+    .description(t('help.connections.trust'))
+    .option('--yes', t('help.connections.trust.yes'))
+    .action((options: CommonOptions & { readonly yes?: boolean }) =>
+      runWithApp(options, (session) => trust(session, options.yes === true)),
     );
 }
 
@@ -106,7 +114,7 @@ async function add(
   session: AppSession,
   name: string,
   addresses: readonly string[],
-  { environment, backups, untested, confirm, reason, passwordFile: file }: AddOptions,
+  { environment, backups, untested, confirm, reason, passwordFile: file, ...signIns }: AddOptions,
 ): Promise<ExitCode> {
   const { app, printer, signal } = session;
   const taken = Object.keys((await stateOf(session, 'profiles.watch', {})).profiles);
@@ -121,7 +129,8 @@ async function add(
     ...servers,
     stores: backups === undefined ? [] : [{ kind: 'local', id: 'local', folder: resolve(backups) }],
   };
-  const { profile, secrets } = await withSecrets(named, passwords, file, signal);
+  const { profile, secrets } = await withSecrets(await withSignIns(named, signIns), passwords, file, signal);
+  await confirmSignIns(session, profile); // the user has just typed them
   const isNopass = profile.redis?.asksPassword === false;
   const test = untested ? null : await app.call('profiles.test', { profile, secrets }, { signal });
   for (const line of test === null ? [] : linesOf(test)) printer.note(line);
@@ -151,7 +160,7 @@ async function withSecrets(
   const needed = neededSecrets(profile).filter((name) => name !== 'redisPassword' || hasTerminal());
   const secrets = await readSecrets(needed, { file, given: { ...secretsOf(profile.id), ...inAddresses }, signal });
   const { redis } = profile;
-  const isNopass = redis?.username !== undefined && !secrets.redisPassword;
+  const isNopass = redis?.username !== undefined && !redis.signIn && !secrets.redisPassword;
   return { profile: isNopass ? { ...profile, redis: { ...redis, asksPassword: false } } : profile, secrets };
 }
 

@@ -116,9 +116,10 @@ export const OPENS_SETS: readonly PasswordName[] = ['backupPassphrase', 'backupK
 
 const NEEDED: Readonly<Record<PasswordName, (profile: Profile) => boolean>> = {
   redisPassword: ({ redis }) =>
-    redis?.asksPassword === true || (redis?.username !== undefined && redis.asksPassword !== false),
+    redis?.signIn === undefined &&
+    (redis?.asksPassword === true || (redis?.username !== undefined && redis.asksPassword !== false)),
   sentinelPassword: ({ redis }) => redis?.sentinel?.username !== undefined || redis?.sentinel?.asksPassword === true,
-  mongoPassword: ({ mongo }) => mongo?.username !== undefined,
+  mongoPassword: ({ mongo }) => mongo?.username !== undefined && mongo.signIn === undefined,
   sshPassword: ({ ssh }) => ssh?.asksPassword === true,
   backupPassphrase: ({ backup }) => backup?.encryption === 'passphrase',
   backupKey: ({ backup }) => backup?.encryption === 'key',
@@ -133,7 +134,8 @@ export function withPasswordNeed(
 ): Profile {
   const { redis, ssh } = profile;
   const { sentinel } = redis ?? {};
-  const isRedisUnmarked = redis !== undefined && !NEEDED.redisPassword(profile) && redisPassword !== '';
+  const isRedisUnmarked =
+    redis !== undefined && !redis.signIn && !NEEDED.redisPassword(profile) && redisPassword !== '';
   const isSentinelAlone = sentinel !== undefined && sentinel.username === undefined && sentinelPassword !== '';
   return {
     ...profile,

@@ -3,9 +3,23 @@
 import type { MongoClientOptions } from 'mongodb';
 import { isSocketPath } from '../../../shared/address.ts';
 import type { MongoTarget } from '../../../shared/model/profile.ts';
+import type { AwsIdentity } from '../../connect/sign-in/aws.ts';
+import type { Credentials } from '../../connect/sign-in/credentials.ts';
 import type { ProxyPlace } from './local-proxy.ts';
 import { lifeOf, loadTlsOptions, type CertificateLife, type ReadFile } from '../../connect/tls-files.ts';
 import { checkServerIdentity as checkName } from 'node:tls';
+
+export interface ClientOptions extends MongoClientOptions {
+  /** Takes the place of `auth`, which is then a placeholder. */
+  readonly renewed?: Credentials | undefined;
+}
+
+/** What the connection's way of authenticating needs. */
+export interface LoginParts {
+  readonly password?: string | undefined;
+  readonly credentials?: Credentials;
+  readonly awsIdentity?: AwsIdentity;
+}
 
 export interface ClientSettings {
   /** Follows the primary of the set. */
@@ -29,7 +43,7 @@ export function showingCertificate(
   return { ...options, checkServerIdentity };
 }
 
-export function clientSettings(target: MongoTarget, password: string | undefined, readFile?: ReadFile): ClientSettings {
+export function clientSettings(target: MongoTarget, parts: LoginParts, readFile?: ReadFile): ClientSettings {
   const common: MongoClientOptions = {
     appName: 'marsad',
     serverSelectionTimeoutMS: 5000,
@@ -38,10 +52,7 @@ export function clientSettings(target: MongoTarget, password: string | undefined
     maxIdleTimeMS: 60_000,
     ...(target.tls === undefined ? {} : { tls: true, ...loadTlsOptions(target.tls, readFile) }),
   };
-  const login: MongoClientOptions =
-    target.username === undefined
-      ? {}
-      : { auth: { username: target.username, password: password ?? '' }, authSource: target.authSource ?? 'admin' };
+  const login = loginOptions(target, parts);
   const direct: MongoClientOptions = {
     ...common,
     directConnection: true,
@@ -60,6 +71,21 @@ export function clientSettings(target: MongoTarget, password: string | undefined
     direct: { ...direct, ...login },
     unsigned: direct,
   };
+}
+
+function loginOptions(target: MongoTarget, { password = '', credentials, awsIdentity }: LoginParts): ClientOptions {
+  const { signIn, username, authSource = 'admin' } = target;
+  if (credentials) return { auth: { username: 'renewed', password: 'renewed' }, authSource, renewed: credentials };
+  if (awsIdentity)
+    return {
+      authMechanism: 'MONGODB-AWS',
+      authSource: '$external',
+      authMechanismProperties: { AWS_CREDENTIAL_PROVIDER: awsIdentity },
+    };
+  // Without a user name, the server takes the certificate's subject.
+  if (signIn?.method === 'certificate')
+    return { authMechanism: 'MONGODB-X509', authSource: '$external', ...(username && { auth: { username } }) };
+  return username === undefined ? {} : { auth: { username, password }, authSource };
 }
 
 /** The same by way of a proxy, which knows where each name leads. */

@@ -10,6 +10,8 @@ import { nameOf, reads } from '../guard.ts';
 import { appError } from '../../kit/app-error.ts';
 import { BulkConnection, type Namespace } from './bulk-connection.ts';
 import { countOperation } from './own-operations.ts';
+import { followingCredentials } from './renewed-login.ts';
+import type { ClientOptions } from './client-settings.ts';
 import { TimeLimitedClient } from './time-limit.ts';
 
 /** Given the database the command is for. Throws an AppError where it may not be sent. */
@@ -27,8 +29,9 @@ const ANY_TEXT = { enableUtf8Validation: false } as const;
  * A client that asks `permit` in the moment a command that changes a server is about to be sent; where that throws, nothing
  * is sent and its error comes back.
  */
-export function guardedClient(uri: string, options: MongoClientOptions, permit: Permit): MongoClient {
-  const connectionType = guardedType(permit);
+export function guardedClient(uri: string, { renewed, ...options }: ClientOptions, permit: Permit): MongoClient {
+  const guarded = guardedType(permit);
+  const connectionType = renewed ? followingCredentials(guarded, renewed) : guarded;
   const client = new TimeLimitedClient(uri, { ...options, ...ANY_TEXT, connectionType } as MongoClientOptions);
   const taken = (client.options as { readonly connectionType?: unknown }).connectionType;
   if (taken !== connectionType) throw appError('internal', 'mongo.mongodb-driver-does-not-take');

@@ -8,6 +8,8 @@ import type { Lifetime } from '../../../shared/lifetime.ts';
 import { ErrorReply, ReplyReader, encodeCommand } from './resp.ts';
 import { selectError, timeoutError, toRedisError } from '../errors.ts';
 import type { Safety } from './node-connection.ts';
+import { loginOf } from '../../connect/sign-in/credentials.ts';
+import { authWords, followRenewals } from './auth.ts';
 import { openSocket } from './open-socket.ts';
 import { beginsWithExists, WORK_MARK, workMarker } from './work-mark.ts';
 import type { CommandPipe, Pipe, PipeOptions, RedisSocketOptions } from '../redis-access.ts';
@@ -50,7 +52,8 @@ export async function openPipe<Reply>(
   options: RedisSocketOptions,
   { safety, lifetime, reader, silenceMs }: Piping<Reply>,
 ): Promise<Pipe<Reply>> {
-  const { username, password, connectionName, database = 0 } = options;
+  const { connectionName, database = 0 } = options;
+  const login = await loginOf(options);
   const socket = await openSocket(options).catch((error: unknown) => {
     throw toRedisError(error, options);
   });
@@ -80,7 +83,8 @@ export async function openPipe<Reply>(
   };
   const markWork = workMarker(() => sayHello(WORK_MARK));
   try {
-    if (password !== null) await sayHello('AUTH', ...(username === null ? [] : [username]), password);
+    followRenewals(options, socket, (words) => sayHello('AUTH', ...words));
+    if (login.password !== null) await sayHello('AUTH', ...authWords(login));
     if (database !== 0) await sayHello('SELECT', String(database));
     await sayHello(...(connectionName === null ? ['PING'] : ['CLIENT', 'SETNAME', connectionName]));
     // By its name the slow log tells Marsad from an application. A user who may not name a connection may read all the same.

@@ -4,14 +4,17 @@
 import { Redis } from 'ioredis';
 import { connectOptions } from '../../../shared/address.ts';
 import { tlsOptionsFor, type TlsMaterial } from '../../connect/tls-files.ts';
+import { loginOf, type LoginSource } from '../../connect/sign-in/credentials.ts';
+import { appError } from '../../kit/app-error.ts';
 import type { Tunnel } from '../../connect/tunnel.ts';
 import { selectError, toRedisError } from '../errors.ts';
+import { authWords, followRenewals } from './auth.ts';
 import { throughTunnel } from './open-socket.ts';
 import type { RedisEndpoint } from '../redis-access.ts';
 
-export interface ClientSettings {
-  readonly username: string | null;
-  readonly password: string | null;
+export interface ClientSettings extends LoginSource {
+  /** The server is to take the user from the client certificate. */
+  readonly isByCertificate?: boolean;
   readonly tls: TlsMaterial | null;
   /** Null: the server is reached from here. */
   readonly tunnel: Tunnel | null;
@@ -56,6 +59,7 @@ async function makeReady(redis: Redis, endpoint: RedisEndpoint, settings: Client
   try {
     await redis.connect();
     await signIn(redis, settings);
+    if (settings.isByCertificate === true) await requireOwnUser(redis);
     const { database = 0 } = settings;
     if (database !== 0)
       await redis.call('SELECT', database).catch((error: unknown) => {
@@ -70,13 +74,26 @@ async function makeReady(redis: Redis, endpoint: RedisEndpoint, settings: Client
 }
 
 /** By hand, not by ioredis: it would print a warning where a server needs no password, and hide why a sign-in failed. */
-async function signIn(redis: Redis, { username, password }: ClientSettings): Promise<void> {
-  if (password === null) return;
+async function signIn(redis: Redis, settings: ClientSettings): Promise<void> {
+  const login = await loginOf(settings);
+  if (login.password === null) return;
+  followRenewals(settings, redis.stream, (words) => redis.call('AUTH', ...words));
   try {
-    await redis.call('AUTH', ...(username === null ? [password] : [username, password]));
+    await redis.call('AUTH', ...authWords(login));
   } catch (error) {
+    if (error instanceof Error && error.name === 'ReplyError') settings.credentials?.rejected(login);
     const isUnneeded =
       error instanceof Error && /without any password configured|no password is set/i.test(error.message);
     if (!isUnneeded) throw error;
   }
+}
+
+/** A server that finds no user for a certificate says nothing, and lets the connection act as `default`. */
+async function requireOwnUser(redis: Redis): Promise<void> {
+  const user = await redis.call('ACL', 'WHOAMI').catch((error: Error) => {
+    if (error.message.startsWith('NOAUTH')) return 'default';
+    if (error.message.startsWith('NOPERM')) return /^NOPERM User (\S+)/.exec(error.message)?.[1] ?? 'default';
+    throw error;
+  });
+  if (user === 'default') throw appError('denied', 'sign-in.certificate-no-user');
 }

@@ -3,6 +3,8 @@
 import { AppError } from '../../../shared/errors.ts';
 import { encodeCommand } from './resp.ts';
 import { timeoutError, toRedisError } from '../errors.ts';
+import { loginOf } from '../../connect/sign-in/credentials.ts';
+import { authWords } from './auth.ts';
 import { openSocket } from './open-socket.ts';
 import type { RedisSocketOptions } from '../redis-access.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -26,7 +28,8 @@ export async function withLongReply<Result>(
   signal: AbortSignal,
   use: (reply: LongReply | null) => Promise<Result>,
 ): Promise<Result> {
-  const { username, password, database = 0 } = options;
+  const { database = 0 } = options;
+  const user = await loginOf(options);
   const socket = await openSocket(options, { signal }).catch((error: unknown) => {
     throw toRedisError(error, options);
   });
@@ -34,7 +37,7 @@ export async function withLongReply<Result>(
   const abort = (): void => void socket.destroy(appError('cancelled', 'redis.reading-cancelled'));
   signal.addEventListener('abort', abort, { once: true });
   try {
-    const login = password === null ? [] : [['AUTH', ...(username === null ? [] : [username]), password]];
+    const login = user.password === null ? [] : [['AUTH', ...authWords(user)]];
     const select = database === 0 ? [] : [['SELECT', String(database)]];
     const portions = socket[Symbol.asyncIterator]() as AsyncIterator<Buffer>;
     const feed = new SocketFeed(async () => {

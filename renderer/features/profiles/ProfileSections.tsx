@@ -7,6 +7,7 @@ import { type Form, useFields } from '../../components/use-fields.ts';
 import { useWords } from '../../words/words.ts';
 import { ENCRYPTIONS, PROFILE_COLOURS, type SectionProps, type TlsDraft } from './profile-form.ts';
 import { BackupKeyChoice } from './BackupKeyChoice.tsx';
+import { SignInFields } from './sign-in/SignInFields.tsx';
 import en from './en.json';
 import shellEn from '../shell/en.json';
 import approvalEn from '../approval/en.json';
@@ -51,17 +52,19 @@ export function RedisSection(form: SectionProps) {
   const t = useWords(en);
   const { draft, change } = form;
   const { text, check } = useFields(en, 'editor', form);
+  const hasPassword = draft.redisSignIn.method === 'password';
   return (
     <FormSection title={t('editor.redis')}>
       <CheckField {...check('hasRedis')} />
       {draft.hasRedis && (
         <>
           <TextField {...text('redisSeeds')} placeholder="redis-1.example:7000" code />
-          <Credentials {...form} username="redisUsername" password="redisPassword" />
-          {draft.redisAsksPassword && draft.redisUsername.trim() === '' && (
+          <SignInFields {...form} part="redis" />
+          <Credentials {...form} username="redisUsername" password="redisPassword" hasPassword={hasPassword} />
+          {hasPassword && draft.redisAsksPassword && draft.redisUsername.trim() === '' && (
             <CheckField {...check('redisAsksPassword')} />
           )}
-          {draft.redisUsername.trim() !== '' && <CheckField {...check('redisNoPassword')} />}
+          {hasPassword && draft.redisUsername.trim() !== '' && <CheckField {...check('redisNoPassword')} />}
           <TextField {...text('redisDatabase')} placeholder="0" code />
           <TextField {...text('sentinelMaster')} placeholder="mymaster" code />
           {draft.sentinelMaster.trim() !== '' && (
@@ -97,7 +100,15 @@ export function MongoSection(form: SectionProps) {
             <TextField {...text('replicaSet')} code />
             <TextField {...text('authSource')} placeholder="admin" code />
           </div>
-          <Credentials {...form} username="mongoUsername" password="mongoPassword" />
+          <SignInFields {...form} part="mongo" />
+          {draft.mongoSignIn.method !== 'aws' && (
+            <Credentials
+              {...form}
+              username="mongoUsername"
+              password="mongoPassword"
+              hasPassword={draft.mongoSignIn.method === 'password'}
+            />
+          )}
           <TlsFields draft={draft.mongoTls} change={(part) => change({ mongoTls: { ...draft.mongoTls, ...part } })} />
           <TextField {...text('mongoAddressMap', 'editor.addressMap')} rows={2} code />
           <TextField {...text('mongoIndexes')} rows={3} placeholder={INDEXES} code />
@@ -112,21 +123,24 @@ interface CredentialsProps extends SectionProps {
   /** The words are those of a server, unless this says otherwise. */
   readonly of?: 'sentinel';
   readonly password: PasswordName;
+  readonly hasPassword?: boolean;
 }
 
-function Credentials({ username, password, of, ...form }: CredentialsProps) {
+function Credentials({ username, password, of, hasPassword = true, ...form }: CredentialsProps) {
   const t = useWords(en);
   const { text } = useFields(en, 'editor', form);
   return (
     <div className={FIELD.grid}>
       <TextField {...text(username, of === undefined ? 'editor.username' : 'editor.sentinelUsername')} code />
-      <TextField
-        type="password"
-        label={t(of === undefined ? 'editor.password' : 'editor.sentinelPassword')}
-        help={form.isNew ? undefined : t('editor.passwordKept')}
-        value={form.secrets[password] ?? ''}
-        onChange={(value) => form.changeSecret(password, value)}
-      />
+      {hasPassword && (
+        <TextField
+          type="password"
+          label={t(of === undefined ? 'editor.password' : 'editor.sentinelPassword')}
+          help={form.isNew ? undefined : t('editor.passwordKept')}
+          value={form.secrets[password] ?? ''}
+          onChange={(value) => form.changeSecret(password, value)}
+        />
+      )}
     </div>
   );
 }

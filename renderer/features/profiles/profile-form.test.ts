@@ -195,6 +195,19 @@ test('no field of a connection is lost by saving the form unchanged', () => {
       backup: { encryption: 'key', keyId: '0123456789abcdef' },
     },
     { ...FULL, redis: { seeds: ['a:1'], sentinel: { master: 'mymaster', asksPassword: true } } },
+    {
+      ...FULL,
+      redis: {
+        seeds: ['a:1'],
+        signIn: { method: 'aws', awsProfile: 'p', cacheName: 'c', region: 'r', serverless: true },
+      },
+      mongo: { seeds: ['a:2'], signIn: { method: 'aws', awsProfile: 'p' } },
+    },
+    {
+      ...FULL,
+      redis: { seeds: ['a:1'], signIn: { method: 'command', argv: ['op', 'read', 'op://Shop/Redis cache/password'] } },
+      mongo: { seeds: ['a:2'], signIn: { method: 'command', argv: ['vault'] } },
+    },
   ];
   for (const profile of profiles) assert.deepEqual(profileOf(draftOf(profile), ['shop']), { profile });
   const tried = new Set(profiles.flatMap((profile) => filledIn(profile)));

@@ -10,6 +10,7 @@ import {
   type SentinelDraft,
   sentinelOf,
 } from './redis-form.ts';
+import { type SignInDraft, signInDraft, signInOf } from './sign-in/sign-in-form.ts';
 import { type SiteDraft, siteDraft, siteOf, type SiteProblems } from './site-form.ts';
 import { type SshDraft, type SshProblems, sshDraft, sshOf } from './ssh-form.ts';
 import {
@@ -54,6 +55,8 @@ export interface ProfileDraft extends SentinelDraft, RedisLoginDraft {
   readonly redisSeeds: string;
   readonly redisDatabase: string;
   readonly redisTls: TlsDraft;
+  readonly redisSignIn: SignInDraft;
+  readonly mongoSignIn: SignInDraft;
   readonly addressMap: string;
   readonly mongoAddressMap: string;
   readonly hasMongo: boolean;
@@ -111,6 +114,8 @@ export type DraftProblems = Readonly<
     >
   > &
     SshProblems & {
+      readonly redisSignIn?: 'signIn';
+      readonly mongoSignIn?: 'signIn';
       readonly apps?: AppsProblems;
       readonly site?: SiteProblems;
       /** Per S3 store, in their order. */
@@ -140,6 +145,8 @@ export function draftOf(profile: Profile | null): ProfileDraft {
     sentinelUsername: profile?.redis?.sentinel?.username ?? '',
     sentinelAsksPassword: profile?.redis?.sentinel?.asksPassword ?? false,
     redisTls: tlsDraft(profile?.redis?.tls),
+    redisSignIn: signInDraft(profile?.redis?.signIn),
+    mongoSignIn: signInDraft(profile?.mongo?.signIn),
     addressMap: addressMapText(profile?.redis?.addressMap),
     mongoAddressMap: addressMapText(profile?.mongo?.addressMap),
     hasMongo: profile ? profile.mongo !== undefined : true,
@@ -181,14 +188,14 @@ export function withAddress(draft: ProfileDraft, { redis, mongo }: Pick<Profile,
   const login = { redisUsername, redisAsksPassword, redisNoPassword };
   const { sentinelMaster, sentinelUsername, sentinelAsksPassword } = read;
   const sentinel = { sentinelMaster, sentinelUsername, sentinelAsksPassword };
-  const { mongoSeeds, mongoUsername, replicaSet, authSource, mongoTls } = read;
+  const { mongoSeeds, mongoUsername, replicaSet, authSource, mongoTls, mongoSignIn } = read;
   return {
     ...draft,
     name: read.name,
     hasRedis: redis !== undefined || (draft.hasRedis && draft.redisSeeds.trim() !== ''),
     hasMongo: mongo !== undefined || (draft.hasMongo && draft.mongoSeeds.trim() !== ''),
     ...(redis === undefined ? {} : { redisSeeds, redisDatabase, redisTls, ...login, ...sentinel }),
-    ...(mongo === undefined ? {} : { mongoSeeds, mongoUsername, replicaSet, authSource, mongoTls }),
+    ...(mongo === undefined ? {} : { mongoSeeds, mongoUsername, replicaSet, authSource, mongoTls, mongoSignIn }),
   };
 }
 
@@ -203,6 +210,7 @@ export function profileOf(
   const addressMap = addressMapOf(draft.addressMap);
   const mongoAddressMap = addressMapOf(draft.mongoAddressMap);
   const s3 = draft.s3.map((store, index) => s3StoreOf(store, takenStoreIds(draft, index)));
+  const [redisSignIn, mongoSignIn] = [signInOf('redis', draft.redisSignIn), signInOf('mongo', draft.mongoSignIn)];
   const ssh = sshOf(draft.ssh);
   const apps = appsOf(draft.apps);
   const site = siteOf(draft.site);
@@ -215,6 +223,8 @@ export function profileOf(
     ...(draft.hasRedis && !redisSeeds ? { redisSeeds: 'seeds' as const } : {}),
     ...(draft.hasRedis && !database ? { redisDatabase: 'database' as const } : {}),
     ...(draft.hasRedis && !isMasterName(draft.sentinelMaster) ? { sentinelMaster: 'sentinelMaster' as const } : {}),
+    ...(draft.hasRedis && !redisSignIn ? { redisSignIn: 'signIn' as const } : {}),
+    ...(draft.hasMongo && !mongoSignIn ? { mongoSignIn: 'signIn' as const } : {}),
     ...(draft.hasMongo && !mongoSeeds ? { mongoSeeds: 'members' as const } : {}),
     ...(draft.hasRedis && !addressMap ? { addressMap: 'map' as const } : {}),
     ...(draft.hasMongo && !mongoAddressMap ? { mongoAddressMap: 'map' as const } : {}),
@@ -243,6 +253,7 @@ export function profileOf(
           redis: {
             seeds: redisSeeds,
             ...redisLoginOf(draft),
+            ...redisSignIn,
             ...database,
             ...sentinelOf(draft),
             ...tlsOf(draft.redisTls),
@@ -257,6 +268,7 @@ export function profileOf(
             ...optional('replicaSet', draft.replicaSet),
             ...optional('username', draft.mongoUsername),
             ...optional('authSource', draft.authSource),
+            ...mongoSignIn,
             ...tlsOf(draft.mongoTls),
             ...(mongoAddressMap && Object.keys(mongoAddressMap).length > 0 ? { addressMap: mongoAddressMap } : {}),
             ...(draft.mongoIndexes.trim() === '' ? {} : { indexes: draft.mongoIndexes }),

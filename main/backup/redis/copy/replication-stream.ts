@@ -6,6 +6,8 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import type { RedisNode } from '../../../../shared/model/redis.ts';
 import type { RedisAccess, RedisSocketOptions } from '../../../redis/redis-access.ts';
+import { loginOf } from '../../../connect/sign-in/credentials.ts';
+import { authWords, prepareSilentRenewals } from '../../../redis/wire/auth.ts';
 import { openSocket } from '../../../redis/wire/open-socket.ts';
 import { encodeCommand } from '../../../redis/wire/resp.ts';
 import { SocketFeed } from '../../../redis/wire/stream-reply.ts';
@@ -69,10 +71,12 @@ async function handshake(feed: SocketFeed, socket: Socket, options: RedisSocketO
     socket.write(encodeCommand(argv));
     return feed.line();
   };
-  if (options.password !== null) {
-    const reply = await ask('AUTH', ...(options.username === null ? [] : [options.username]), options.password);
+  const login = await loginOf(options);
+  if (login.password !== null) {
+    const reply = await ask('AUTH', ...authWords(login));
     if (reply.startsWith('-')) throw refused(reply, where);
   }
+  const followRenewals = await prepareSilentRenewals(options, socket, ask);
   // Older servers do not know all of these words. They then answer as they would without.
   await ask('REPLCONF', 'listening-port', NO_PORT);
   await ask('REPLCONF', 'capa', 'eof');
@@ -80,6 +84,7 @@ async function handshake(feed: SocketFeed, socket: Socket, options: RedisSocketO
   await ask('REPLCONF', 'rdb-only', '1');
   const reply = await ask('PSYNC', '?', '-1');
   if (reply.startsWith('-')) throw refused(reply, where);
+  followRenewals();
   const [, id, offset] = /^\+FULLRESYNC ([0-9a-f]{40}) (\d+)$/i.exec(reply) ?? [];
   const announcement = await feed.line();
   const base = { replicationId: id ?? null, offset: offset === undefined ? null : Number(offset) };

@@ -116,7 +116,7 @@ function mongoLine(options: AddressOption[], others: string[]): CommandLine {
 }
 
 /** As a POSIX shell splits it, except that a backslash before a letter stays: Windows has those in paths. */
-function wordsOf(line: string): string[] {
+export function wordsOf(line: string): string[] {
   const joined = line.replaceAll(/\s[\\^`]\r?\n/g, ' ');
   const WORD = /(?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|[^\s'"\\])+/gs;
   // What is left is a quote that was never closed.

@@ -3,12 +3,28 @@
 import { ConnectionString } from 'mongodb-connection-string-url';
 import type { ReadAddress } from '../../../../shared/contract/fleet.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { AddressOptions, decoded, isOn, parsed, passwordIn, seedOf, type AddressOption } from './address-options.ts';
+import {
+  AddressOptions,
+  contradiction,
+  decoded,
+  isOn,
+  parsed,
+  passwordIn,
+  seedOf,
+  type AddressOption,
+} from './address-options.ts';
 
 export interface Names {
   resolveSrv(name: string): Promise<readonly { readonly name: string; readonly port: number }[]>;
   resolveTxt(name: string): Promise<readonly (readonly string[])[]>;
 }
+
+const METHODS = new Map<string | undefined, 'certificate' | 'aws'>([
+  ['MONGODB-X509', 'certificate'],
+  ['MONGODB-AWS', 'aws'],
+]);
+
+const isExternal = (source: string): boolean => source === '$external';
 
 /** `more`: options that stood beside the URL. */
 export async function readMongoUrl(
@@ -27,16 +43,25 @@ export async function readMongoUrl(
   const username = options.take(['username'], decoded(url.username));
   const password = passwordIn(options.take(['password'], decoded(url.password)));
   const database = decoded(url.pathname.replace(/^\//, ''));
-  const authSource = username && (options.take(['authSource']) ?? found.options.take(['authSource']) ?? database);
+  // Of the SCRAM mechanisms, the driver chooses the strongest that the user has.
+  const method = METHODS.get(options.take(['authMechanism'])?.toUpperCase());
+  if (method === undefined)
+    for (const each of [options, found.options]) each.refuse('login', ['authSource'], isExternal);
+  else options.takeAll(['authSource'], isExternal);
+  // Such a password would be an AWS secret key, which belongs in a profile of AWS's own files.
+  if (method !== undefined && (password !== null || (method === 'aws' && username)))
+    throw appError('bad_request', 'sign-in.keys-in-address');
+  if (method === 'certificate' && tls === undefined) throw contradiction('tls');
+  const authSource =
+    !method && username && (options.take(['authSource']) ?? found.options.take(['authSource']) ?? database);
   const replicaSet = options.take(['replicaSet']) ?? found.options.take(['replicaSet']);
-  // The driver chooses the strongest SCRAM that the user has.
-  options.takeAll(['authMechanism']);
   return {
     mongo: {
       seeds: found.seeds.map((host) => seedOf(host, 27_017)),
       ...(replicaSet && { replicaSet }),
       ...(username && { username }),
       ...(authSource && { authSource }),
+      ...(method && { signIn: { method } }),
       ...(tls && { tls }),
     },
     password,
@@ -50,8 +75,11 @@ export async function readMongoUrl(
 
 /** Without one of these, the connection would reach another server, or log in as somebody else. */
 function refuseUnsupported(options: AddressOptions): void {
-  options.refuse('login', ['authMechanism'], (mechanism) => !/^(DEFAULT|SCRAM-SHA-(1|256))$/i.test(mechanism));
-  options.refuse('login', ['authSource'], (source) => source === '$external');
+  options.refuse(
+    'login',
+    ['authMechanism'],
+    (mechanism) => !/^(DEFAULT|SCRAM-SHA-(1|256)|MONGODB-(X509|AWS))$/i.test(mechanism),
+  );
   options.refuse('login', ['authMechanismProperties', 'gssapiServiceName', 'awsIamSessionToken']);
   options.refuse('proxy', ['proxyHost', 'proxyPort', 'proxyUsername', 'proxyPassword']);
   options.refuse('balancer', ['loadBalanced'], isOn);

@@ -108,7 +108,7 @@ test('whatever asks for TLS gets it, and options that are not used are named', a
 const OPTIONS = {
   'mongodb://u@h/?': {
     used: 'authSource=a replicaSet=rs0 tls=true ssl=true tlsCAFile=/a tlsCertificateKeyFile=/a',
-    refused: `authMechanism=PLAIN authMechanism=MONGODB-X509 authMechanism=GSSAPI authMechanism=MONGODB-AWS authMechanism=MONGODB-OIDC
+    refused: `authMechanism=PLAIN authMechanism=GSSAPI authMechanism=MONGODB-CR authMechanism=MONGODB-OIDC
       authMechanismProperties=a:b authSource=$external gssapiServiceName=a loadBalanced=true proxyHost=a proxyPort=1 proxyUsername=a
       proxyPassword=canary tlsCertificateKeyFilePassword=canary`,
     named: `appName compressors connectTimeoutMS directConnection heartbeatFrequencyMS journal localThresholdMS maxConnecting maxIdleTimeMS

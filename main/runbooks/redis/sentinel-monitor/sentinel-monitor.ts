@@ -101,7 +101,8 @@ async function plan(context: RunbookContext, wanted: z.output<typeof Parameters>
   if (action === 'stop' && !first) throw appError('not_found', 'redis.sentinels-do-not-watch', { master });
   if (action === 'start' && wanted.address === undefined) throw appError('bad_request', 'redis.which-primary-to-watch');
   const address = action === 'start' ? wanted.address! : first!.address;
-  const { username = null, asksPassword = false } = context.profile.redis!;
+  const { username = null, asksPassword = false, signIn } = context.profile.redis!;
+  if (action === 'start' && signIn !== undefined) throw appError('unsupported', 'sign-in.not-for-sentinels');
   const sentinels = action === 'start' ? live : watching;
   const silent = group.sentinels.filter(({ presence }) => presence !== 'live').map(formatAddress);
   const options = Object.entries({ quorum: first?.quorum, ...first?.options }).map((pair) => pair.join(' '));

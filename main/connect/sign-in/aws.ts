@@ -1,0 +1,66 @@
+// AWS IAM, through AWS's own libraries. Only a connection that authenticates this way loads them.
+
+import { createHash, createHmac } from 'node:crypto';
+import { fromNodeProviderChain } from '@aws-sdk/credential-providers';
+import { SignatureV4 } from '@smithy/signature-v4';
+import type { ByElastiCache } from '../../../shared/model/access/sign-in.ts';
+import { appError } from '../../kit/app-error.ts';
+import type { IssuedLogin } from './credentials.ts';
+
+export type AwsIdentity = ReturnType<typeof fromNodeProviderChain>;
+
+/** The longest that ElastiCache accepts. */
+const TOKEN_SECONDS = 900;
+
+/** The library caches and renews the keys. Its errors may quote what a `credential_process` printed, so they are not passed on. */
+export function awsIdentity(profile: string | undefined): AwsIdentity {
+  const provider = fromNodeProviderChain(profile === undefined ? {} : { profile });
+  return () =>
+    provider().catch(() => {
+      throw appError('denied', 'sign-in.no-aws-credentials');
+    });
+}
+
+/** The password is a presigned request to connect, without its scheme. Signing sends nothing. */
+export async function elastiCacheLogin(
+  { cacheName, region, serverless }: ByElastiCache,
+  username: string,
+  identity: AwsIdentity,
+  nowMs: number,
+): Promise<IssuedLogin> {
+  const credentials = await identity();
+  const hostname = cacheName.toLowerCase();
+  const signer = new SignatureV4({ service: 'elasticache', region, credentials, sha256: Sha256 });
+  const { query = {} } = await signer.presign(
+    {
+      method: 'GET',
+      protocol: 'http:',
+      hostname,
+      path: '/',
+      headers: { host: hostname },
+      query: { Action: 'connect', User: username, ...(serverless === true && { ResourceType: 'ServerlessCache' }) },
+    },
+    { expiresIn: TOKEN_SECONDS, signingDate: new Date(nowMs) },
+  );
+  const pairs = Object.entries(query).map(([name, value]) => `${name}=${encodeURIComponent(String(value))}`);
+  // A token ends with the temporary keys that signed it.
+  const expiresAtMs = Math.min(nowMs + TOKEN_SECONDS * 1000, credentials.expiration?.getTime() ?? Infinity);
+  return { username, password: `${hostname}/?${pairs.join('&')}`, expiresAtMs };
+}
+
+/** Node's SHA-256 in the shape that the signer asks for. */
+class Sha256 {
+  readonly #hash: ReturnType<typeof createHash | typeof createHmac>;
+
+  constructor(key?: string | ArrayBuffer | ArrayBufferView) {
+    this.#hash = key === undefined ? createHash('sha256') : createHmac('sha256', key as string | Uint8Array);
+  }
+
+  update(data: string | ArrayBuffer | ArrayBufferView): void {
+    this.#hash.update(data as string | Uint8Array);
+  }
+
+  async digest(): Promise<Uint8Array> {
+    return this.#hash.digest();
+  }
+}

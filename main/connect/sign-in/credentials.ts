@@ -1,0 +1,111 @@
+// The one source of logins that change while a connection is open. Every socket asks it before it authenticates, and long-lived ones listen
+// for the next login. Logins stay in memory, and are never part of an error.
+
+import type { Clock } from '../../../shared/clock.ts';
+import type { Lifetime } from '../../../shared/lifetime.ts';
+
+export interface Login {
+  readonly username: string | null;
+  /** Null: no password is sent. */
+  readonly password: string | null;
+}
+
+export interface IssuedLogin extends Login {
+  readonly password: string;
+  /** Null: it is used until a server rejects it. */
+  readonly expiresAtMs: number | null;
+}
+
+export interface Credentials {
+  /** A login that has neither expired nor been rejected, if one can be had. Rejects with an AppError. */
+  current(): Promise<IssuedLogin>;
+  /** The newest one, without waiting. Null before the first. */
+  newest(): IssuedLogin | null;
+  /** A server did not accept `login`: the next `current` fetches another. */
+  rejected(login: Login): void;
+  /** Returns how to stop listening. */
+  onRenewed(listener: (login: IssuedLogin) => void): () => void;
+}
+
+/** A fixed login, unless `credentials` gives a newer one. */
+export interface LoginSource extends Login {
+  readonly credentials?: Credentials | undefined;
+}
+
+export async function loginOf(source: LoginSource): Promise<Login> {
+  return source.credentials?.current() ?? source;
+}
+
+/** A thousand nodes that reject a login must not start a thousand programs, nor create a thousand users in Vault. */
+const RETRY_MS = 5000;
+const SOONEST_RENEWAL_MS = 1000;
+const LONGEST_TIMER_MS = 2 ** 31 - 1;
+
+/** Fetches when first asked, and again when half of a login's life has passed, so that the old one still works while sockets change over. */
+export function renewing(
+  fetchLogin: (signal: AbortSignal) => Promise<IssuedLogin>,
+  clock: Clock,
+  lifetime: Lifetime,
+): Credentials {
+  const listeners = new Set<(login: IssuedLogin) => void>();
+  const ended = new AbortController();
+  let newest: IssuedLogin | null = null;
+  let isRejected = false;
+  let attempt: Promise<IssuedLogin> | undefined;
+  /** Infinite while the attempt runs. */
+  let nextAttemptAtMs = 0;
+  let renewal = new AbortController();
+  lifetime.add(() => {
+    ended.abort();
+    renewal.abort();
+  });
+
+  function renewIn(delayMs: number): void {
+    if (ended.signal.aborted) return;
+    // A failure is reported to whoever needs a login after this one has expired.
+    renewal = new AbortController();
+    clock
+      .sleep(Math.min(Math.max(delayMs, SOONEST_RENEWAL_MS), LONGEST_TIMER_MS), renewal.signal)
+      .then(start)
+      .catch(() => undefined);
+  }
+
+  async function fetchAndTell(): Promise<IssuedLogin> {
+    try {
+      const login = await fetchLogin(ended.signal);
+      newest = login;
+      isRejected = false;
+      if (login.expiresAtMs !== null) renewIn((login.expiresAtMs - clock.now()) / 2);
+      for (const listener of listeners) listener(login);
+      return login;
+    } catch (error) {
+      if (usable() !== null) renewIn(RETRY_MS);
+      throw error;
+    } finally {
+      nextAttemptAtMs = clock.now() + RETRY_MS;
+    }
+  }
+
+  function start(): Promise<IssuedLogin> {
+    renewal.abort();
+    nextAttemptAtMs = Infinity;
+    attempt = fetchAndTell();
+    return attempt;
+  }
+
+  function usable(): IssuedLogin | null {
+    return isRejected || (newest?.expiresAtMs ?? Infinity) <= clock.now() ? null : newest;
+  }
+
+  return {
+    current: async () => usable() ?? (attempt !== undefined && clock.now() < nextAttemptAtMs ? attempt : start()),
+    newest: () => newest,
+    rejected(login) {
+      if (login === newest) isRejected = true;
+    },
+    onRenewed(listener) {
+      listeners.add(listener);
+      return () => void listeners.delete(listener);
+    },
+  };
+}

@@ -1,0 +1,85 @@
+// Turns a connection's `signIn` into credentials. A program, or this machine's AWS identity, is used only once the user has confirmed it for
+// these very servers. No call of the contract confirms one, so neither a page nor a visitor of `marsad serve` can.
+
+import { createHash } from 'node:crypto';
+import { mkdir, readFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import type { Clock } from '../../../shared/clock.ts';
+import type { Lifetime } from '../../../shared/lifetime.ts';
+import type { Profile } from '../../../shared/model/profile.ts';
+import type { AwsIdentity } from '../../connect/sign-in/aws.ts';
+import { renewing, type Credentials } from '../../connect/sign-in/credentials.ts';
+import { appError } from '../../kit/app-error.ts';
+import { writeAtomically } from '../../kit/platform/files.ts';
+
+export type Part = 'redis' | 'mongo';
+
+export interface SignInSource {
+  readonly credentials?: Credentials;
+  /** For MongoDB, whose driver signs by itself. */
+  readonly awsIdentity?: AwsIdentity;
+}
+
+export function partsToConfirm(profile: Profile): readonly Part[] {
+  return (['redis', 'mongo'] as const).filter(
+    (part) => (profile[part]?.signIn?.method ?? 'certificate') !== 'certificate',
+  );
+}
+
+/** What is run, and where its secret goes. The order of keys in a file does not count. */
+function confirmationOf(dataFolder: string, profile: Profile, part: Part): { path: string; text: string } {
+  const subject = { part, ssh: profile.ssh, target: { ...profile[part], database: undefined, indexes: undefined } };
+  const text = JSON.stringify(subject, (_key, value: unknown) =>
+    typeof value === 'object' && value !== null && !Array.isArray(value)
+      ? Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1)))
+      : value,
+  );
+  return { path: join(dataFolder, 'trusted-sign-ins', createHash('sha256').update(text).digest('hex')), text };
+}
+
+export async function confirmSignIn(dataFolder: string, profile: Profile, part: Part): Promise<void> {
+  const { path, text } = confirmationOf(dataFolder, profile, part);
+  await mkdir(dirname(path), { recursive: true, mode: 0o700 });
+  await writeAtomically(path, text, { mode: 0o600 });
+}
+
+export async function isSignInConfirmed(dataFolder: string, profile: Profile, part: Part): Promise<boolean> {
+  const { path, text } = confirmationOf(dataFolder, profile, part);
+  return (await readFile(path, 'utf8').catch(() => null)) === text;
+}
+
+/** Throws where a method lacks what it needs. Whether the servers accept it is for them to say. */
+export function requireCompleteSignIn(profile: Profile): void {
+  const { redis, mongo } = profile;
+  for (const target of [redis, mongo]) {
+    if (target?.signIn?.method === 'certificate' && target.tls?.certFile === undefined)
+      throw appError('bad_request', 'sign-in.needs-certificate');
+  }
+  if (redis?.signIn?.method === 'aws' && (redis.username === undefined || redis.tls === undefined))
+    throw appError('bad_request', 'sign-in.elasticache-needs');
+}
+
+/** Loads only what the method needs. `dataFolder` undefined: nothing counts as confirmed. */
+export async function loadSignIn(
+  dataFolder: string | undefined,
+  profile: Profile,
+  part: Part,
+): Promise<(clock: Clock, lifetime: Lifetime) => SignInSource> {
+  const { signIn, username = null } = profile[part] ?? {};
+  if (signIn === undefined || signIn.method === 'certificate') return () => ({});
+  if (dataFolder === undefined || !(await isSignInConfirmed(dataFolder, profile, part)))
+    throw appError('denied', 'sign-in.not-trusted', { name: profile.name, id: profile.id });
+  if (signIn.method === 'command') {
+    const { loginFromCommand } = await import('../../connect/sign-in/credential-command.ts');
+    return (clock, lifetime) => ({
+      credentials: renewing((signal) => loginFromCommand(signIn.argv, username, clock, signal), clock, lifetime),
+    });
+  }
+  const { awsIdentity, elastiCacheLogin } = await import('../../connect/sign-in/aws.ts');
+  const identity = awsIdentity(signIn.awsProfile);
+  const cache = profile.redis?.signIn;
+  if (part === 'mongo' || cache?.method !== 'aws') return () => ({ awsIdentity: identity });
+  return (clock, lifetime) => ({
+    credentials: renewing(() => elastiCacheLogin(cache, username ?? '', identity, clock.now()), clock, lifetime),
+  });
+}

@@ -1,0 +1,40 @@
+// The choice of how Redis or MongoDB is authenticated to, with the fields of the chosen method.
+
+import { CheckField, FIELD, SelectField, TextField } from '../../../components/Field.tsx';
+import { useFields } from '../../../components/use-fields.ts';
+import { useWords } from '../../../words/words.ts';
+import en from '../en.json';
+import type { SectionProps } from '../profile-form.ts';
+import { METHODS } from './sign-in-form.ts';
+
+const EXAMPLE = 'vault\nread\n-format=json\ndatabase/creds/marsad';
+
+export function SignInFields({ part, draft, change, problems }: SectionProps & { readonly part: 'redis' | 'mongo' }) {
+  const t = useWords(en);
+  const name = `${part}SignIn` as const;
+  const signIn = draft[name];
+  const { method } = signIn;
+  const { text, check, choice } = useFields(en, 'editor.signIn', {
+    draft: signIn,
+    change: (changed) => change({ [name]: { ...signIn, ...changed } }),
+    problems: { method: problems[name] },
+  });
+  return (
+    <>
+      <SelectField {...choice('method', METHODS, (value) => t(`editor.signIn.by.${value}`))} />
+      {method === 'certificate' && <p className="small">{t(`editor.signIn.certificate.${part}`)}</p>}
+      {method === 'command' && <TextField {...text('argv')} rows={4} placeholder={EXAMPLE} code />}
+      {method === 'aws' && <TextField {...text('awsProfile')} placeholder="default" code />}
+      {method === 'aws' && part === 'redis' && (
+        <>
+          <div className={FIELD.grid}>
+            <TextField {...text('cacheName')} code />
+            <TextField {...text('region')} placeholder="eu-west-1" code />
+          </div>
+          <CheckField {...check('serverless')} />
+        </>
+      )}
+      {(method === 'command' || method === 'aws') && <p className="small">{t('editor.signIn.trust')}</p>}
+    </>
+  );
+}
