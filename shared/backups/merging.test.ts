@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MOST_MERGED_BYTES, runsToMerge, type Piece } from './merging.ts';
 
-/** Thirty days of a slice a minute, tidied every five. */
+/** Thirty days of a slice a minute, tidied every twenty. */
 function afterAMonth(sizeBytes: number) {
   let chain: Piece[] = [];
   let [most, written, saved] = [0, 0, 0];
@@ -10,7 +10,7 @@ function afterAMonth(sizeBytes: number) {
     const toMs = 1_800_000_000_000 + minute * 60_000;
     chain.push({ id: `${minute}`, toMs, sizeBytes });
     saved += sizeBytes;
-    if (minute % 5 !== 0) continue;
+    if (minute % 20 !== 0) continue;
     for (const run of runsToMerge(chain, toMs)) {
       const merged = { ...run.at(-1)!, sizeBytes: run.reduce((sum, piece) => sum + piece.sizeBytes, 0) };
       assert.ok(merged.sizeBytes <= MOST_MERGED_BYTES);

@@ -11,6 +11,10 @@ export function sidesOf(profile: Pick<Profile, ContinuousSide>): readonly Contin
   return (['mongo', 'redis'] as const).filter((side) => profile[side] !== undefined);
 }
 
+export function databaseName(side: ContinuousSide): string {
+  return side === 'mongo' ? 'MongoDB' : 'Redis';
+}
+
 export function rpoOf(savedUpToMs: number | null, nowMs: number): number | null {
   return savedUpToMs === null ? null : Math.max(0, nowMs - savedUpToMs);
 }

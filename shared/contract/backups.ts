@@ -1,6 +1,7 @@
 import { z } from 'zod';
-import { call, OnProfile } from './define.ts';
+import { call, Nothing, OnProfile, stream } from './define.ts';
 import type { CollectionInSet, RedisSettingsInSet, RestoreLeft } from '../model/backup.ts';
+import type { ContinuousStatus } from '../model/continuous.ts';
 import type { Coverage } from '../model/coverage.ts';
 
 export const backupsContract = {
@@ -15,4 +16,15 @@ export const backupsContract = {
     'read',
     OnProfile.extend({ setId: z.string().max(100) }),
   ),
+};
+
+export const continuousContract = {
+  /** The switch and the RPO of each database. Cheap enough to ask every few seconds. */
+  'continuous.status': call<ContinuousStatus>()('read', OnProfile),
+  /** Turns continuous backup on or off. What was saved stays. */
+  'continuous.set': call<ContinuousStatus>()('write', OnProfile.extend({ enabled: z.boolean() })),
+  /** The connections that have it on. */
+  'continuous.watch': stream<{ readonly profileIds: readonly string[] }>()(Nothing, []),
+  /** Makes this console save for the connections that have it on, until it ends. Only the command line needs to be told. */
+  'continuous.start': call<null>()('read', z.strictObject({ onProfile: z.string().nullable() })),
 };

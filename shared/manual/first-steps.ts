@@ -2,7 +2,7 @@
 
 import { holdsAll, newestFirst, type BackupsState } from '../model/backup.ts';
 import type { FleetState } from '../model/fleet.ts';
-import { restorability, restorableFacts } from '../model/restorable.ts';
+import { restorability, restorableFacts } from '../backups/restorable.ts';
 import type { SchedulesState } from '../model/schedule.ts';
 
 export const FIRST_STEPS = ['connect', 'store', 'backup', 'drill', 'schedule'] as const;

@@ -1,6 +1,8 @@
 // Backups: what may be promised of the newest, which there are, how far each is trusted, and where they lie.
 // Also what restores have left on the servers.
 
+import { databaseName, isRpoLate } from '../backups/rpo.ts';
+import type { BackupSummary } from '../model/fleet.ts';
 import {
   newestFirst,
   type BackupSet,
@@ -12,7 +14,7 @@ import {
 } from '../model/backup.ts';
 import type { BackupSummary } from '../model/fleet.ts';
 import { worse, type Health } from '../model/health.ts';
-import { heldElsewhere, restorability, restorableFacts } from '../model/restorable.ts';
+import { heldElsewhere, restorability, restorableFacts } from '../backups/restorable.ts';
 import { inconsistencyWords, leftOutWords, shrinksWords, shrinkWords } from '../backups/mark-words.ts';
 import { isInherent, SIDE_NAMES, sideOf } from '../backups/marks.ts';
 import { openShrinks } from '../backups/shrink.ts';
@@ -159,6 +161,17 @@ export function countTrust(sets: readonly BackupSet[]) {
   const count = (trust: Trust): number => sets.filter((set) => trustOf(set) === trust).length;
   const verified = sets.filter((set) => set.verified?.ok === true).length;
   return { count: sets.length, verified, proven: count('proven'), damaged: count('damaged') };
+}
+
+/** The RPO of each database that has continuous backup on. */
+export function rpoFacts(summary: BackupSummary | null): readonly Fact[] {
+  return (summary?.continuous ?? []).map(({ side, rpoMs }) => ({
+    title: viewText('backup.rpo', { database: databaseName(side) }),
+    value: rpoMs === null ? null : Math.ceil(rpoMs / 1000) * 1000,
+    as: 'ms',
+    missing: viewText('backup.rpo.none'),
+    tone: rpoMs !== null && isRpoLate(rpoMs) ? 'attention' : undefined,
+  }));
 }
 
 /** All of them in a few figures. */

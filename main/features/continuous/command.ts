@@ -1,7 +1,7 @@
 // `marsad backups continuous`: the switch, the RPO, and the work itself in the foreground.
 
 import type { Command } from 'commander';
-import { isRpoLate } from '../../../shared/backups/rpo.ts';
+import { databaseName, isRpoLate } from '../../../shared/backups/rpo.ts';
 import type { ContinuousStatus, SideStatus } from '../../../shared/model/continuous.ts';
 import { errorWords } from '../../kit/app-error.ts';
 import { connectProfile, findProfile } from '../../terminal/choose-profile.ts';
@@ -94,7 +94,7 @@ function statusLines({ enabled, sides }: ContinuousStatus): readonly string[] {
 }
 
 function sideLine({ side, phase, rpoMs, error }: SideStatus): string {
-  const database = side === 'mongo' ? 'MongoDB' : 'Redis';
+  const database = databaseName(side);
   const rpo = rpoMs === null ? t('nothingSaved', { database }) : t('rpo', { database, rpo: duration(rpoMs) });
   const { message, hint } = error ? errorWords(error, spokenLanguage()) : {};
   const doing = phase === 'base' ? t('takingBase') : undefined;

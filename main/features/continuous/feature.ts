@@ -1,6 +1,6 @@
 // Continuous backup: one switch for each connection, and the work behind it.
 
-import { continuousContract } from '../../../shared/contract/continuous.ts';
+import { continuousContract } from '../../../shared/contract/backups.ts';
 import type { Feature } from '../feature.ts';
 
 export const feature: Feature<typeof continuousContract> = {

@@ -1,7 +1,7 @@
 // Answers the calls about continuous backup. Consoles with a window or a page do the work while they are open; the command line only when
 // told to.
 
-import type { continuousContract } from '../../../shared/contract/continuous.ts';
+import type { continuousContract } from '../../../shared/contract/backups.ts';
 import { rpoOf, sidesOf } from '../../../shared/backups/rpo.ts';
 import type { ContinuousStatus } from '../../../shared/model/continuous.ts';
 import { audited } from '../../audit/audited.ts';

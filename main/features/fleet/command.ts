@@ -8,7 +8,7 @@ import { REDIS_FIGURES } from '../../../shared/model/redis.ts';
 import type { RunSummary } from '../../../shared/model/run.ts';
 import { problemsInOrder } from '../../../shared/texts/problem-order.ts';
 import { sayServer } from '../../../shared/texts/say-server.ts';
-import { backupFacts, boardNotices } from '../../../shared/views/backups.ts';
+import { backupFacts, boardNotices, rpoFacts } from '../../../shared/views/backups.ts';
 import {
   areaView,
   FLEET_MEMBERS,
@@ -106,7 +106,7 @@ export function registerFleet(program: Command): void {
         ...area('redis', () => [...facts(redisFacts(fleet)), ...draw.table(FLEET_NODES, redis?.nodes ?? [])]),
         ...area('mongo', () => [...facts(mongoFacts(fleet)), ...draw.table(FLEET_MEMBERS, mongo?.members ?? [])]),
         ...area('backup', () => [
-          ...draw.facts(Object.values(backupFacts(sets, Date.now()))),
+          ...draw.facts([...rpoFacts(fleet.backups), ...Object.values(backupFacts(sets, Date.now()))]),
           ...boardNotices(fleet.backups).map(draw.say),
         ]),
       ];

@@ -127,6 +127,8 @@ function systemdUnits(schedules: readonly Times[], program: Program): ScheduleUn
   };
 }
 
+const CONTINUOUS = ['backups', 'continuous'];
+
 /** The service of `marsad backups continuous run`. */
 export function continuousUnit(program = thisProgram()) {
   const name = 'marsad-continuous.service';
@@ -138,7 +140,7 @@ export function continuousUnit(program = thisProgram()) {
     '',
     '[Service]',
     ...environmentLines(program),
-    `ExecStart=${systemdCommand([program.node, program.marsad, 'backups', 'continuous', 'run'])}`,
+    `ExecStart=${systemdCommand([program.node, program.marsad, ...CONTINUOUS, 'run'])}`,
     passwordsLine(program),
     'Restart=always',
     'RestartSec=5s',
@@ -152,7 +154,7 @@ export function continuousUnit(program = thisProgram()) {
   ];
   const install = [
     'mkdir -p ~/.config/systemd/user',
-    `${commandOf(program)} backups continuous unit > ~/.config/systemd/user/${name}`,
+    [commandOf(program), ...CONTINUOUS, 'unit', '>', `~/.config/systemd/user/${name}`].join(' '),
     'systemctl --user daemon-reload',
     `systemctl --user enable --now ${name}`,
     'loginctl enable-linger "$USER"',

@@ -1,7 +1,7 @@
 // Backups in one card: how old the last set is, how old the last proof, and what the newest sets are like.
 
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import { backupFacts } from '../../../shared/views/backups.ts';
+import { backupFacts, rpoFacts } from '../../../shared/views/backups.ts';
 import { useNow } from '../../stores/now-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { useWords } from '../../words/words.ts';
@@ -16,12 +16,18 @@ const SHOWN_SETS = 28;
 export function BackupCard({ fleet }: { readonly fleet: FleetState }) {
   return (
     <AreaCard fleet={fleet} area="backup">
-      {() => <BackupFigures profileId={fleet.profile.id} isRunning={fleet.backups?.running ?? false} />}
+      {() => <BackupFigures profileId={fleet.profile.id} summary={fleet.backups} />}
     </AreaCard>
   );
 }
 
-function BackupFigures({ profileId, isRunning }: { readonly profileId: string; readonly isRunning: boolean }) {
+function BackupFigures({
+  profileId,
+  summary,
+}: {
+  readonly profileId: string;
+  readonly summary: FleetState['backups'];
+}) {
   const t = useWords(en);
   const nowMs = useNow();
   const state = useStream('backups.watch', { profileId }, ({ data }) => data);
@@ -43,9 +49,11 @@ function BackupFigures({ profileId, isRunning }: { readonly profileId: string; r
         {bars.map(({ id, height, trust }) => (
           <span key={id} className={styles.bar} data-trust={trust} style={{ blockSize: `${height * 100}%` }} />
         ))}
-        {isRunning && <span className={styles.bar} data-trust="running" title={t('backup.running')} />}
+        {summary?.running && <span className={styles.bar} data-trust="running" title={t('backup.running')} />}
       </div>
-      <Details facts={[details.size, details.verified, details.proven, details.total, details.free]} />
+      <Details
+        facts={[...rpoFacts(summary), details.size, details.verified, details.proven, details.total, details.free]}
+      />
     </>
   );
 }

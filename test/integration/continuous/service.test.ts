@@ -44,7 +44,7 @@ test('it takes its own first backup, saves the last write on SIGTERM, and tells 
   const service = runMarsad(['backups', 'continuous', 'run'], { env, onStderr: (_said, kill) => (end = kill) });
   await waitFor(async () => (await continuous('status')).code === 0);
   assert.deepEqual(
-    (await json('status')).backups.continuous.map(({ side }: { side: string }) => side),
+    (await json('fleet')).backups.continuous.map(({ side }: { side: string }) => side),
     ['mongo'],
   );
   const { operationTime } = await write();

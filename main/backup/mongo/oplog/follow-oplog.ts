@@ -8,6 +8,7 @@ import type { Slice } from '../../../../shared/model/coverage.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 import { toMongoError } from '../../../mongo/errors.ts';
 import type { MongoAccess } from '../../../mongo/mongo-access.ts';
+import { MongoActivity } from '../../activity/mongo-activity.ts';
 import type { Follower, Following } from '../../continuous/follower.ts';
 import { writeSlice } from '../../continuous/write-slice.ts';
 import { basesOf, readSlices } from '../../read-coverage.ts';
@@ -45,6 +46,7 @@ async function follow(following: Following<MongoAccess>, pool: WorkerPool, hardS
   const { access, clock, signal, sliceEveryMs } = following;
   let saved = await readSaved(following);
   let listedMs = clock.now();
+  const work = { pool, signal: hardStop, activity: new MongoActivity() };
   for (;;) {
     const [isLast, askedMs] = [signal.aborted, clock.now()];
     const range = await findRange(access.client(), saved, hardStop).catch(unlessBaseIsNeeded);
@@ -54,7 +56,7 @@ async function follow(following: Following<MongoAccess>, pool: WorkerPool, hardS
       saved = await readSaved(following);
       continue;
     }
-    if (range.from.at !== range.upTo.at) saved = { ...saved, slices: [await save(following, range, pool, hardStop)] };
+    if (range.from.at !== range.upTo.at) saved = { ...saved, slices: [await save(following, range, work)] };
     following.onSaved(askedMs);
     if (isLast) return;
     if (Math.abs(clock.now() - listedMs) > LISTING_LASTS_MS) [saved, listedMs] = [await readSaved(following), askedMs];
@@ -86,8 +88,7 @@ async function readSaved({ backups, profile, storeId }: Following<MongoAccess>):
 async function save(
   { access, backups, profile, storeId, operator, clock }: Following<MongoAccess>,
   { from, upTo, previous, gap }: SliceRange,
-  pool: WorkerPool,
-  signal: AbortSignal,
+  { pool, signal, activity }: { pool: WorkerPool; signal: AbortSignal; activity: MongoActivity },
 ): Promise<Slice> {
   const admin = access.client().db('admin');
   const [hello, build] = await Promise.all([admin.command({ hello: 1 }), admin.command({ buildInfo: 1 })]);
@@ -95,7 +96,15 @@ async function save(
   const source = { client: () => access.client(), renew: () => Promise.resolve() };
   const target = { catalogue: backups.oplog, storeId, profileId: profile.id, operator, clock, pool, signal };
   const manifest = await writeSlice(target, async (format) => {
-    const { file, ...content } = await dumpOplog({ source, format, from, upTo, signal, onBytes: () => undefined });
+    const { file, ...content } = await dumpOplog({
+      source,
+      format,
+      from,
+      upTo,
+      signal,
+      activity,
+      onBytes: () => undefined,
+    });
     const range = { after: from.at, upTo: upTo.at, term: upTo.term, previous: previous && endOf(previous), gap };
     return { oplog: { ...server, ...range, ...content, file: file.path }, files: [file] };
   });

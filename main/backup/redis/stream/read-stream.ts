@@ -1,7 +1,13 @@
 // Reads what is saved of Redis' replication streams: which times can be restored, and the bytes of one shard.
 
 import { redisBasesOf, redisCoverageOf, unneededSlices } from '../../../../shared/backups/redis-coverage.ts';
-import type { RedisCoverage, RedisSlice, ShardReplay } from '../../../../shared/model/redis-coverage.ts';
+import type {
+  RedisCoverage,
+  RedisSlice,
+  SavedPiece,
+  ShardReplay,
+  StreamPiece,
+} from '../../../../shared/model/redis-coverage.ts';
 import type { BackupCatalogue, SetCatalogue } from '../../catalogue.ts';
 import { damaged } from '../../set/errors.ts';
 import { readFile } from '../../set/read-file.ts';
@@ -43,22 +49,48 @@ export async function* readShardStream(
 ): AsyncGenerator<Arrival> {
   let reached = offset;
   let latestMs = 0;
-  for (const { sliceId, file, from, to } of pieces) {
+  const toRead = pieces.toReversed();
+  for (let piece = toRead.pop(); piece; piece = toRead.pop()) {
+    const { sliceId, file, from, to } = piece;
     if (file === null || to <= reached) continue;
-    const set = await stream.open(sliceId, signal && { signal });
-    const frames = new FrameReader();
-    let at = from;
-    for await (const portion of readFile(set, file)) {
-      signal?.throwIfAborted();
-      for (const { atMs, bytes } of frames.push(portion)) {
-        const wanted = bytes.subarray(Math.max(0, reached - at), Math.max(0, to - at));
-        at += bytes.length;
-        if (wanted.length === 0) continue;
-        reached += wanted.length;
-        latestMs = Math.max(latestMs, atMs);
-        yield { atMs: latestMs, bytes: wanted };
+    try {
+      const set = await stream.open(sliceId, signal && { signal });
+      const frames = new FrameReader();
+      let at = from;
+      for await (const portion of readFile(set, file)) {
+        signal?.throwIfAborted();
+        for (const { atMs, bytes } of frames.push(portion)) {
+          const wanted = bytes.subarray(Math.max(0, reached - at), Math.max(0, to - at));
+          at += bytes.length;
+          if (wanted.length === 0) continue;
+          reached += wanted.length;
+          latestMs = Math.max(latestMs, atMs);
+          yield { atMs: latestMs, bytes: wanted };
+        }
       }
+    } catch (error) {
+      const merged = signal?.aborted ? undefined : await replacementOf(stream, piece, toRead);
+      if (merged === undefined) throw error;
+      toRead.push(merged);
+      continue;
     }
     if (reached !== to) throw damaged('damage.stream-incomplete', { id: sliceId, file });
   }
+}
+
+/** The merged piece that has the bytes of one whose slice is gone. It is read no further than `rest` goes: a failover may have cut that. */
+async function replacementOf(
+  stream: SetCatalogue,
+  gone: SavedPiece,
+  rest: readonly SavedPiece[],
+): Promise<SavedPiece | undefined> {
+  stream.expire();
+  const slices = await stream.list();
+  if (slices.some(({ id }) => id === gone.sliceId)) return undefined;
+  const isOwn = ({ replicationId }: StreamPiece): boolean => replicationId === gone.replicationId;
+  const end = rest.filter(isOwn).reduce((last, { to }) => Math.max(last, to), gone.to);
+  return slices
+    .flatMap(({ id, stream: header }) => header?.pieces.map((piece) => ({ ...piece, sliceId: id })) ?? [])
+    .filter((piece) => isOwn(piece) && piece.from <= gone.from && gone.to <= piece.to)
+    .map((piece) => ({ ...piece, to: Math.min(piece.to, end) }))[0];
 }

@@ -89,7 +89,7 @@ async function merge(target: SliceTarget, ids: readonly string[]): Promise<void>
   await writeSlice(target, async (format) => {
     const files: (SetFile | null)[] = [];
     for (const [index, { parts }] of all.entries())
-      files.push(parts.length === 0 ? null : await concatenate(format, `stream/${index}.stream`, parts, signal));
+      files.push(parts.length === 0 ? null : await concatenate(format, `redis/${index}.stream`, parts, signal));
     const stream = StreamInSet.parse({
       version: headers.at(-1)!.version,
       upToMs: headers.reduce((latest, { upToMs }) => Math.max(latest, upToMs), 0),

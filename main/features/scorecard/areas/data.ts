@@ -3,10 +3,11 @@
 import { stat } from 'node:fs/promises';
 import { inconsistencyWords, shrinkWords } from '../../../../shared/backups/mark-words.ts';
 import { inconsistencyOf, isInherent, type Side } from '../../../../shared/backups/marks.ts';
+import { isRpoLate } from '../../../../shared/backups/rpo.ts';
 import { openShrinks } from '../../../../shared/backups/shrink.ts';
 import { holdsAll, newestFirst, type BackupSet, type BackupStoreState } from '../../../../shared/model/backup.ts';
 import type { Remedy, Verdict } from '../../../../shared/model/ready/scorecard.ts';
-import { restorability, restorableFacts } from '../../../../shared/model/restorable.ts';
+import { restorability, restorableFacts } from '../../../../shared/backups/restorable.ts';
 import { MAX_NEXT_TIMES } from '../../../../shared/model/schedule.ts';
 import { wordingsOf, type Wording } from '../../../../shared/text.ts';
 import { allOf, DAY_MS, earned, HOUR_MS, KINDS, missing, unknown, type Point, type PointContext } from '../point.ts';
@@ -72,6 +73,17 @@ function isBestPossible(set: BackupSet, { side }: Kept, { fleet }: PointContext)
   return isInherent(reason) && (reason !== 'standalone' || fleet.mongo === null);
 }
 
+/** Null unless continuous backup is on and has saved something. */
+function rpoIn({ fleet }: PointContext, side: Side): number | null {
+  return fleet.backups?.continuous?.find((each) => each.side === side)?.rpoMs ?? null;
+}
+
+function rpoEvidence(context: PointContext, side: Side, kind: string): readonly Wording[] {
+  const rpoMs = rpoIn(context, side);
+  if (rpoMs === null) return [];
+  return [w(isRpoLate(rpoMs) ? 'continuous.behind' : 'continuous.current', { kind })];
+}
+
 const recentBackup: Point = {
   id: 'data.recent-backup',
   worth: 3,
@@ -97,7 +109,10 @@ const recentBackup: Point = {
     const usable = sets.find((set) => isBestPossible(set, kept, context));
     if (usable === undefined) return missing(...marked);
     const atMs = restorableFacts(usable).momentMs;
-    return { ...earned(w('recent-backup.taken', { kind, atMs }), ...marked), happenedAtMs: atMs };
+    return {
+      ...earned(w('recent-backup.taken', { kind, atMs }), ...marked, ...rpoEvidence(context, side, kind)),
+      happenedAtMs: atMs,
+    };
   }),
 };
 
@@ -136,13 +151,17 @@ const scheduled: Point = {
   remedy: { place: '#/schedules', says: w('scheduled.add') },
   freshMs: DAY_MS,
   holdsMs: DAILY_MS,
-  async read({ state, profileId, session, nowMs }) {
+  async read(context) {
+    const { state, profileId, session, nowMs } = context;
     const { schedules, outcomes } = await state('schedules.watch', {});
     const backups = Object.values(schedules)
       .map(({ schedule }) => schedule)
       .filter((each) => each.enabled && each.profileId === profileId && each.runbookId === 'backup.take');
     return allOf(
       KINDS.filter(({ id }) => session[id] !== null).map(({ id, name: kind }) => {
+        // Continuous backup takes a full backup every day by itself.
+        if (!isRpoLate(rpoIn(context, id) ?? Infinity))
+          return { ...earned(w('continuous.current', { kind })), happenedAtMs: nowMs };
         const own = backups.filter(({ parameters }) => ['all', id].includes(parameters['what'] || 'all'));
         if (own.length === 0) return missing(w('scheduled.none', { kind }));
         if (

@@ -1,15 +1,17 @@
 // Says when continuous backup is on and falls behind, whichever console is to do it.
 
-import { isRpoLate, RPO_CRITICAL_MS, RPO_LATE_MS } from '../../../../shared/backups/rpo.ts';
+import { databaseName, isRpoLate, RPO_CRITICAL_MS, RPO_LATE_MS } from '../../../../shared/backups/rpo.ts';
+import { SIDES } from '../../../../shared/backups/marks.ts';
 import { finding, inStepsBelow, type Finding, type ProblemRule } from '../finding.ts';
 
 export const rpoProblems: ProblemRule = ({ pulse, nowMs }) => {
   if (!pulse?.on) return [];
   const isAttended = pulse.holder !== null && !isRpoLate(nowMs - pulse.atMs);
-  return Object.entries(pulse.sides).flatMap(([subject, side]): Finding[] => {
+  return SIDES.flatMap((subject): Finding[] => {
+    const side = pulse.sides[subject];
     if (side === undefined) return [];
     const { phase, savedUpToMs, problem } = side;
-    const database = subject === 'mongo' ? 'MongoDB' : 'Redis';
+    const database = databaseName(subject);
     const behindMs = nowMs - (savedUpToMs ?? pulse.sinceMs);
     if (!isRpoLate(behindMs)) {
       if (phase !== 'saving' || problem === null) return [];

@@ -2,7 +2,7 @@
 
 import { holdsAll, newestFirst, type BackupSet, type BackupStoreState } from '../../../../shared/model/backup.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
-import { restorability, restorableFacts } from '../../../../shared/model/restorable.ts';
+import { restorability, restorableFacts } from '../../../../shared/backups/restorable.ts';
 import { BACKUP_READINGS } from '../../../../shared/readings/totals.ts';
 import { rowsIn } from '../../../../shared/wire/table.ts';
 import { figureProblems } from '../figure-problems.ts';

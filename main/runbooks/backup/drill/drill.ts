@@ -4,7 +4,7 @@
 import { z } from 'zod';
 import { AppError } from '../../../../shared/errors.ts';
 import type { DrillVerdict } from '../../../../shared/model/backup.ts';
-import { restorableFacts } from '../../../../shared/model/restorable.ts';
+import { restorableFacts } from '../../../../shared/backups/restorable.ts';
 import { joinedWords, text, type Wording } from '../../../../shared/text.ts';
 import { canRead } from '../../../backup/mongo/collections/needed-version.ts';
 import { settingOf } from '../../../lab/programs/programs.ts';

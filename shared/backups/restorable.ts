@@ -1,6 +1,6 @@
 // What may be promised of a set: restorable, proven when, in how long, up to which moment. Facts first, judged by the clock later.
 
-import { newestFirst, type BackupSet } from './backup.ts';
+import { newestFirst, type BackupSet } from '../model/backup.ts';
 
 /** What is known of a set's restorability, as times. Null: never. */
 export interface RestorableFacts {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { BackupSet } from './backup.ts';
+import type { BackupSet } from '../model/backup.ts';
 import { heldElsewhere, restorability, restorableFacts } from './restorable.ts';
 
 const DAY_MS = 24 * 3_600_000;
