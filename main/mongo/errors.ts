@@ -30,6 +30,8 @@ const SERVER_CODES: Readonly<Record<number, Meaning>> = {
   100: ['mongo.noMajority', 'unreachable'],
   103: ['mongo.otherConfiguration', 'conflict'],
   189: ['mongo.noPrimary', 'conflict'],
+  // DocumentDB's "Feature not supported".
+  303: ['mongo.unknownCommand', 'unsupported'],
   10058: ['mongo.noPrimary', 'conflict'],
   10107: ['mongo.noPrimary', 'conflict'],
   11000: ['mongo.duplicate', 'conflict'],

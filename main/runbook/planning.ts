@@ -10,6 +10,7 @@ import type { RunList } from './records/run-list.ts';
 import type { RunRecord } from './records/run-record.ts';
 import type { CheckStep, Reading, Runbook, RunbookContext, Step, RunbookLibrary } from './runbook.ts';
 import { hashPlan } from './records/plan-hash.ts';
+import { unavailableRunbooks } from './service-limits.ts';
 import { readCheck } from './steps.ts';
 import { areasOf } from './target-locks.ts';
 import { issueWording } from '../kit/issue-wording.ts';
@@ -58,6 +59,8 @@ async function planRun(
   { parameters, from }: PlanRequest,
 ): Promise<PlannedRun> {
   const { profile, clock } = context;
+  const refusal = (await unavailableRunbooks(context, runbook.id)).get(runbook.id);
+  if (refusal !== undefined) throw refusal;
   const draft = await runbook.plan(context, parseParameters(runbook, parameters));
   const { data } = draft;
   const steps = [...(await shardRefusal(runbook, data, context)), ...stepsFrom(runbook.steps(data), from)];

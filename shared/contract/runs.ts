@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { call, Nothing, OnProfile, stream } from './define.ts';
+import type { ErrorData } from '../errors.ts';
 import { BACKUPS_TABLES, type BackupsState } from '../model/backup.ts';
 import {
   RUN_TABLES,
@@ -34,6 +35,8 @@ export const runsContract = {
     z.strictObject({ profileId: z.string().max(100), store: z.string().max(100), folder: z.string().max(255) }),
   ),
   'runbooks.list': call<readonly RunbookInfo[]>()('read', Nothing),
+  /** By runbook id: why these servers can never run it. */
+  'runbooks.unavailable': call<Readonly<Record<string, ErrorData>>>()('read', OnProfile),
   /** Reads the servers and changes nothing. `from`: run again from that step. */
   'runbooks.plan': call<Plan>()(
     'read',

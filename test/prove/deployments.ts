@@ -19,6 +19,7 @@ import { MONGO_CONTENT_SITES } from './deployments/mongo/content-sites.ts';
 import { MONGO_LOGIN_SITES } from './deployments/mongo/login-sites.ts';
 import { MONGO_MEMBER_SITES } from './deployments/mongo/member-sites.ts';
 import { MONGO_NETWORK_SITES } from './deployments/mongo/network-sites.ts';
+import { MANAGED_SITES } from './deployments/managed-sites.ts';
 import { NEWER_SITES } from './deployments/newer-sites.ts';
 import { SECURITY_SITES } from './deployments/security-sites.ts';
 import { POINT_SITES } from './deployments/point-sites.ts';
@@ -37,6 +38,7 @@ export const SITES_BY_KIND = [
   APP_SITES,
   POINT_SITES,
   SECURITY_SITES,
+  MANAGED_SITES,
 ];
 
 export const prove: Prove = async (count, { only = '', budgetMs = Infinity } = {}) => {

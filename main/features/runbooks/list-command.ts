@@ -3,10 +3,11 @@
 import type { Command } from 'commander';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
 import { runbookNamed } from '../runs/known-run.ts';
+import { connectProfile } from '../../terminal/choose-profile.ts';
 import { usageOf } from '../../terminal/parameters.ts';
 import { style } from '../../terminal/printer.ts';
 import { addCommonOptions, runWithApp, type CommonOptions } from '../../terminal/session.ts';
-import { runbookWords, terminalWords } from '../../terminal/words.ts';
+import { errorLines, runbookWords, terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -15,25 +16,38 @@ const t = terminalWords(en, ar);
 const runbooksJson = (): string => `
 JSON (--json), ${t('json.list')}:
   [].id, area ("redis" | "mongo" | "backup"), effect ("read" | "write" | "destroy"), title, summary, usage,
-     fields[]: name, kind, required, label, help (or null), choices[] (or null), initial (or null)`;
+     fields[]: name, kind, required, label, help (or null), choices[] (or null), initial (or null)
+  --available: [].unavailable (or null)`;
 
 export function registerRunbooks(program: Command): void {
   addCommonOptions(program.command('runbooks [runbook]'))
     .description(t('help.runbooks'))
+    .option('--available', t('help.runbooks.available'))
     .addHelpText('after', runbooksJson())
-    .action((wanted: string | undefined, options: CommonOptions) =>
+    .action((wanted: string | undefined, options: CommonOptions & { readonly available?: boolean }) =>
       runWithApp(options, async (session) => {
         const { app, printer, signal } = session;
         const infos =
           wanted === undefined
             ? await app.call('runbooks.list', {}, { signal })
             : [await runbookNamed(session, wanted)];
-        const view = infos.map(runbookView);
+        const reasons =
+          options.available &&
+          (await app.call(
+            'runbooks.unavailable',
+            { profileId: (await connectProfile(session)).profile.id },
+            { signal },
+          ));
+        const view = infos.map(runbookView).map((each) => {
+          const reason = reasons && reasons[each.id];
+          return { ...each, ...(reasons && { unavailable: reason ? errorLines(reason)[0] : null }) };
+        });
         printer.result(view, () =>
-          view.flatMap(({ title, effect, usage, summary, fields }) => [
+          view.flatMap(({ title, effect, usage, summary, fields, unavailable }) => [
             `${style('bold', title)}  ${style('dim', t(`effect.${effect}`))}`,
             `  ${usage}`,
             `  ${style('dim', summary)}`,
+            ...(unavailable ? [`  ${style('yellow', unavailable)}`] : []),
             ...(wanted === undefined ? [] : fields.flatMap(fieldLines)),
             '',
           ]),

@@ -26,6 +26,11 @@ export function runsHandlers({
       return null;
     },
     'runbooks.list': () => runbooks.list(),
+    'runbooks.unavailable': async ({ profileId }) => {
+      const { unavailableRunbooks } = await import('../../runbook/service-limits.ts');
+      const reasons = await unavailableRunbooks(fleet.session(profileId));
+      return Object.fromEntries([...reasons].map(([id, reason]) => [id, reason.toData()]));
+    },
     'runbooks.plan': ({ profileId, runbookId, parameters, from }) =>
       runbooks.plan(profileId, runbookId, parameters, from),
     'runbooks.start': async (request) => {

@@ -8,7 +8,7 @@ import { displacedBy, findRunbook } from '../../../shared/runbook-id.ts';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { EmptyState, ErrorState, Notice, Skeleton } from '../../components/States.tsx';
 import { Column, Columns, Panel, Rows, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
-import { sayText, useWords } from '../../words/words.ts';
+import { sayError, sayText, useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
 import { useProfileRow } from '../../stores/profile-store.ts';
 import { loadRunbooks, useRunbooks } from '../../stores/runbooks-store.ts';
@@ -27,6 +27,7 @@ import { faultyField, FieldList } from './form/FieldList.tsx';
 import { PlanBelonging, PlanChanged, PlanNotes } from './PlanNotes.tsx';
 import { PlannedSteps } from './PlannedSteps.tsx';
 import { type PlanDesk, usePlanDesk, useRunningRun, useStartKey } from './use-plan-desk.ts';
+import { useUnavailable } from './use-unavailable.ts';
 import en from './en.json';
 import runEn from '../run/en.json';
 import commonEn from '../../words/en.json';
@@ -76,6 +77,7 @@ function PlanWorkspace({ runbook, profile, asked }: PlanWorkspaceProps) {
   const { live, plan } = desk;
   const running = useRunningRun(profile.profile.id);
   const [isAllowing, setIsAllowing] = useState(false);
+  const refusal = useUnavailable(profile.profile.id)[runbook.id];
   useStartKey(desk.start);
   const title = sayText(plan === null ? { key: 'title' } : plan.title, texts);
   return (
@@ -86,6 +88,12 @@ function PlanWorkspace({ runbook, profile, asked }: PlanWorkspaceProps) {
         subtitle={sayText({ key: 'summary' }, texts)}
         actions={plan && <PlanPaper plan={plan} texts={texts} />}
       />
+      {/* Once the form is filled in, the plan gives the same reason. */}
+      {refusal && desk.missing.length > 0 && (
+        <Notice health="attention" title={sayError(refusal).message ?? ''}>
+          {sayError(refusal).hint}
+        </Notice>
+      )}
       {displaced && (
         <Notice
           health="attention"

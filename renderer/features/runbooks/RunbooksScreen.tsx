@@ -1,6 +1,7 @@
 // Every runbook there is, by what somebody comes for, with what it may do and how it went last; interrupted runs stand above.
 
 import { useEffect, useState } from 'react';
+import type { ErrorData } from '../../../shared/errors.ts';
 import { findTasks } from '../../../shared/manual/tasks.ts';
 import type { RunbookInfo, RunSummary } from '../../../shared/model/run.ts';
 import { Button, ButtonLink } from '../../components/Button.tsx';
@@ -21,6 +22,7 @@ import { interruptedRuns, lastRunOf, recentRuns } from '../run/run-list.ts';
 import { Age } from '../../components/Age.tsx';
 import { EffectWord, Tag } from '../../components/Health.tsx';
 import { groupRunbooks, purposeOf, type RunbookGroup } from './runbook-list.ts';
+import { useUnavailable } from './use-unavailable.ts';
 import en from './en.json';
 import runEn from '../run/en.json';
 
@@ -95,6 +97,7 @@ function Groups({ query, runs, profileId, onClear }: GroupsProps) {
   useEffect(() => {
     if (ownFiles !== undefined && runbooksStore.getState().status === 'ready') void loadRunbooks();
   }, [ownFiles]);
+  const unavailable = useUnavailable(profileId);
   if (error !== undefined) return <ErrorState error={error} onRetry={() => void loadRunbooks()} />;
   if (runbooks.length === 0 && status !== 'ready') return <Skeleton lines={6} height={56} />;
   const groups = groupRunbooks(runbooks, query, wordsOf);
@@ -110,7 +113,7 @@ function Groups({ query, runs, profileId, onClear }: GroupsProps) {
   return (
     <div className="columns-[350px_4] gap-x-14">
       {groups.map((group) => (
-        <Group key={group.purpose} group={group} runs={runs} profileId={profileId} />
+        <Group key={group.purpose} group={group} runs={runs} profileId={profileId} unavailable={unavailable} />
       ))}
     </div>
   );
@@ -131,14 +134,23 @@ function MatchingTasks({ query }: { readonly query: string }) {
   );
 }
 
-function Group({ group, runs, profileId }: Pick<GroupsProps, 'runs' | 'profileId'> & { readonly group: RunbookGroup }) {
+interface GroupProps extends Pick<GroupsProps, 'runs' | 'profileId'> {
+  readonly group: RunbookGroup;
+  readonly unavailable: Readonly<Record<string, ErrorData>>;
+}
+
+function Group({ group, runs, profileId, unavailable }: GroupProps) {
   const t = useWords(en);
   return (
     <Panel title={t(`purpose.${group.purpose}`)} flush className="mb-14 break-inside-avoid">
       <ul>
         {group.runbooks.map((runbook) => (
           <li key={runbook.id}>
-            <RunbookCard runbook={runbook} last={lastRunOf(runs, profileId, runbook.id)} />
+            <RunbookCard
+              runbook={runbook}
+              last={lastRunOf(runs, profileId, runbook.id)}
+              refusal={unavailable[runbook.id]}
+            />
           </li>
         ))}
       </ul>
@@ -165,10 +177,12 @@ function useWordsOf(): (runbook: RunbookInfo) => string {
 export interface RunbookCardProps {
   readonly runbook: RunbookInfo;
   readonly last: RunSummary | null;
+  /** Why these servers can never run it. */
+  readonly refusal: ErrorData | undefined;
 }
 
 /** One runbook in the list: what it does, what it may do to the servers, what it asks of people, and how it went last. */
-function RunbookCard({ runbook, last }: RunbookCardProps) {
+function RunbookCard({ runbook, last, refusal }: RunbookCardProps) {
   const t = useWords(en);
   return (
     <a
@@ -180,6 +194,7 @@ function RunbookCard({ runbook, last }: RunbookCardProps) {
         <EffectWord effect={runbook.effect} byHand={runbook.guided} />
       </span>
       <span className="text-muted">{sayText({ key: 'summary' }, runbook.texts)}</span>
+      {refusal && <span className="small text-attention">{sayError(refusal).message}</span>}
       <span className="row small flex-wrap gap-x-8 gap-y-3 justify-between has-[span>*]:mt-4">
         <span className="row flex-wrap gap-x-8 gap-y-3">
           {runbook.guided && <Tag tone="information">{t('badge.guided')}</Tag>}

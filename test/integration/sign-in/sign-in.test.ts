@@ -17,6 +17,7 @@ import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
 import { createMongoAccess } from '../../../main/mongo/create-mongo-access.ts';
 import { createRedisAccess } from '../../../main/redis/create-redis-access.ts';
 import { encodeCommand } from '../../../main/redis/wire/resp.ts';
+import { NEEDED_BY } from '../../../main/runbook/service-limits.ts';
 import { runRunbook, startConsole } from '../../fixtures/console.ts';
 import { manualClock } from '../../fixtures/manual-clock.ts';
 import { environmentOf } from '../../fixtures/processes/command-line.ts';
@@ -205,4 +206,25 @@ test('a command runs only once it is trusted for these servers, and its output i
   const profile = { mongo: { ...onTls, signIn } };
   await assert.rejects(startConsole({ lifetime, folder: await servers.newFolder(), profile }), /not confirmed/);
   assert.equal(existsSync(`${mark}-page`), false);
+});
+
+test('runbooks that need a command which the servers lack are named before any plan', async () => {
+  const node = await servers.redisNode({ settings: { 'rename-command': 'CONFIG ""' } });
+  const { app, profileId } = await startConsole({
+    lifetime,
+    folder: await servers.newFolder(),
+    redisSeeds: [`127.0.0.1:${node.port}`],
+  });
+  assert.deepEqual(Object.keys(await app.call('runbooks.unavailable', { profileId })), NEEDED_BY.CONFIG);
+  await assert.rejects(
+    app.call('runbooks.plan', { profileId, runbookId: 'redis.configure', parameters: {} }),
+    /needs CONFIG/,
+  );
+  const known = new Set((await app.call('runbooks.list', {})).map(({ id }) => id));
+  assert.deepEqual(
+    Object.values(NEEDED_BY)
+      .flat()
+      .filter((id) => !known.has(id)),
+    [],
+  );
 });

@@ -1,0 +1,95 @@
+// Which runbooks cannot work because the servers do not offer a command to anybody. Managed services are known by their host names, because
+// they list some commands that they then refuse. What a user may not do is left to the checks of each runbook, and unknown never refuses.
+
+import type { Profile } from '../../shared/model/profile.ts';
+import type { AppError } from '../../shared/errors.ts';
+import { appError } from '../kit/app-error.ts';
+import type { RedisAccess } from '../redis/redis-access.ts';
+import { unlessUnread } from './harm/sample.ts';
+
+/** A command, and the runbooks that cannot do without it. */
+export const NEEDED_BY = {
+  CONFIG: ['redis.configure', 'redis.node-password'],
+  'ACL SETUSER': ['redis.acl-user'],
+  'CLUSTER FAILOVER': ['redis.failover', 'redis.restart-nodes'],
+  'CLUSTER SETSLOT': ['redis.move-slots', 'redis.rebalance', 'redis.repair-slots', 'road.spread-slots'],
+  'CLUSTER MEET': ['redis.create-cluster', 'redis.add-node', 'redis.meet-nodes', 'road.grow-cluster'],
+  'CLUSTER FORGET': ['redis.remove-node', 'redis.give-up-shard'],
+  'CLUSTER REPLICATE': ['redis.follow'],
+  replSetStepDown: ['mongo.failover', 'mongo.restart-members', 'mongo.roll-index'],
+  replSetReconfig: [
+    'mongo.add-member',
+    'mongo.remove-member',
+    'mongo.change-member',
+    'mongo.force-reconfigure',
+    'road.grow-set',
+  ],
+  replSetInitiate: ['mongo.initiate', 'road.replica-set'],
+  replSetResizeOplog: ['mongo.resize-oplog'],
+  rotateCertificates: ['mongo.renew-certificates'],
+  createUser: ['mongo.create-users'],
+  updateUser: ['mongo.change-user', 'mongo.rotate-password'],
+} as const satisfies Readonly<Record<string, readonly string[]>>;
+type Command = keyof typeof NEEDED_BY;
+
+interface Service {
+  readonly name: string;
+  readonly part: 'redis' | 'mongo';
+  readonly host: RegExp;
+  readonly withholds: RegExp;
+}
+
+const REDIS_ADMINISTRATION = /^(CONFIG|ACL|CLUSTER)/;
+const SERVICES: readonly Service[] = [
+  {
+    name: 'Amazon ElastiCache',
+    part: 'redis',
+    host: /\.cache\.amazonaws\.com(\.cn)?:/i,
+    withholds: REDIS_ADMINISTRATION,
+  },
+  {
+    name: 'Azure Cache for Redis',
+    part: 'redis',
+    host: /\.redis\.cache\.windows\.net:/i,
+    withholds: REDIS_ADMINISTRATION,
+  },
+  { name: 'MongoDB Atlas', part: 'mongo', host: /\.mongodb\.net:/i, withholds: /^replSet|^rotate|User$/ },
+  { name: 'Amazon DocumentDB', part: 'mongo', host: /\.docdb\.amazonaws\.com(\.cn)?:/i, withholds: /^replSet|^rotate/ },
+];
+
+/** `rename-command` takes away whole commands, and these are the ones that people take away. */
+const OFTEN_RENAMED = /^(CONFIG|ACL)/;
+const ASK_MS = 1000;
+
+interface Servers {
+  readonly profile: Profile;
+  readonly redis: RedisAccess | null;
+}
+
+/** By runbook id: why it cannot work here. `only`: asks the servers nothing that this runbook does not depend on. */
+export async function unavailableRunbooks({ profile, redis }: Servers, only?: string): Promise<Map<string, AppError>> {
+  const services = SERVICES.filter(({ part, host }) =>
+    [...(profile[part]?.seeds ?? []), ...Object.keys(profile[part]?.addressMap ?? {})].some((name) => host.test(name)),
+  );
+  const reasons = new Map<string, AppError>();
+  for (const [command, ids] of Object.entries(NEEDED_BY) as [Command, readonly string[]][]) {
+    if (only !== undefined && !ids.includes(only)) continue;
+    const service = services.find(({ withholds }) => withholds.test(command))?.name;
+    const isRemoved = async (): Promise<boolean | null> =>
+      redis !== null && OFTEN_RENAMED.test(command) && lacks(redis, command.split(' ')[0]!).catch(unlessUnread);
+    if (service === undefined && !(await isRemoved())) continue;
+    const key = service === undefined ? 'runbook.command-removed' : 'runbook.service-withholds';
+    for (const id of ids) reasons.set(id, appError('unsupported', key, { command, service }));
+  }
+  return reasons;
+}
+
+/** Only if every node says so: a runbook may be about those that have the command. */
+async function lacks(redis: RedisAccess, name: string): Promise<boolean> {
+  const ids = await redis.leases.nodeIds();
+  for (const id of ids) {
+    const reply = await redis.command(id, ['COMMAND', 'INFO', name], { timeoutMs: ASK_MS });
+    if (!Array.isArray(reply) || reply[0] !== null) return false;
+  }
+  return ids.length > 0;
+}
