@@ -2,7 +2,6 @@
 // Also what restores have left on the servers.
 
 import { databaseName, isRpoLate } from '../backups/rpo.ts';
-import type { BackupSummary } from '../model/fleet.ts';
 import {
   newestFirst,
   type BackupSet,

@@ -95,7 +95,10 @@ function statusLines({ enabled, sides }: ContinuousStatus): readonly string[] {
 
 function sideLine({ side, phase, rpoMs, error }: SideStatus): string {
   const database = databaseName(side);
-  const rpo = rpoMs === null ? t('nothingSaved', { database }) : t('rpo', { database, rpo: duration(rpoMs) });
+  const rpo =
+    rpoMs === null
+      ? t(error ? 'rpoUnknown' : 'nothingSaved', { database })
+      : t('rpo', { database, rpo: duration(rpoMs) });
   const { message, hint } = error ? errorWords(error, spokenLanguage()) : {};
   const doing = phase === 'base' ? t('takingBase') : undefined;
   return printable([rpo, doing, message, hint].filter((part) => part !== undefined).join(' '));

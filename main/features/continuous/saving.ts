@@ -80,30 +80,34 @@ async function keepFollowing({ engine, session, states, signal }: Saving, side: 
   }
 }
 
-function keepTidy(saving: Saving, side: ContinuousSide, bases: Bases): Promise<void> {
+/** Tidying and renewing the full backup go on side by side: either may take hours. */
+async function keepTidy(saving: Saving, side: ContinuousSide, bases: Bases): Promise<void> {
   const { engine, session, states, signal, isHeld } = saving;
   const { clock, log } = engine;
   const state = states[side]!;
-  const tidy = async (): Promise<void> => {
+  async function tidy(): Promise<void> {
     const { profile, backups } = session;
     const [storeId = '', ...copyTo] = profile.stores.map(({ id }) => id);
     const kind = await DATABASES[side].slices();
     const pool = new WorkerPool({ isGentle: true });
     const target = { storeId, profileId: profile.id, operator: engine.operator(), clock, pool, signal };
-    try {
-      await keepHouse({ ...target, backups, side, kind, copyTo, mayRemove: isHeld });
-    } finally {
-      await pool.close();
-      if (state.phase === 'saving' && (await isBaseDue(session, side, kind, clock.now()))) await bases.take(side);
-    }
-  };
-  return every(TIDY_EVERY_MS, saving, async () => {
-    const error = await tidy().then(
-      () => null,
-      (thrown: unknown) => (signal.aborted ? null : mapError(thrown, 'continuous', log)),
-    );
-    if (state.phase === 'saving') state.error = error;
-  });
+    await keepHouse({ ...target, backups, side, kind, copyTo, mayRemove: isHeld }).finally(() => pool.close());
+  }
+  async function renewBase(): Promise<void> {
+    if (state.phase !== 'saving') return;
+    if (await isBaseDue(session, side, await DATABASES[side].slices(), clock.now())) await bases.take(side);
+  }
+  const errors: (AppError | null)[] = [];
+  const chores = [tidy, renewBase].map((chore, index) =>
+    every(TIDY_EVERY_MS, saving, async () => {
+      errors[index] = await chore().then(
+        () => null,
+        (thrown: unknown) => (signal.aborted ? null : mapError(thrown, 'continuous', log)),
+      );
+      if (state.phase === 'saving') state.error = errors.find((error) => error) ?? null;
+    }),
+  );
+  await Promise.all(chores);
 }
 
 async function every(everyMs: number, saving: Saving, work: () => Promise<void>, firstMs = everyMs): Promise<void> {
