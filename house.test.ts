@@ -13,7 +13,7 @@ const FLOORS = [
   'renderer main/kit',
   'main/connect',
   'main/kubernetes',
-  'main/redis main/mongo main/evidence',
+  'main/redis main/mongo main/evidence main/machines',
   'main/audit main/settings',
   'main/backup main/lease',
   'main/fleet',

@@ -187,10 +187,16 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
         throw notArmedError(); // a run has a context of its own
       },
       runbook,
-      machines: managedLab.machinesOf(profile),
+      machines:
+        profile.restarts &&
+        (await import('./machines/create-machine-control.ts')).createMachineControl({
+          profile,
+          sshPassword: () => fleet.sshPassword(profileId),
+        }),
+      lab: managedLab.controlOf(profile),
       async followServers(change) {
-        const machines = managedLab.machinesOf(profile);
-        await (machines ? machines.follow() : fleet.renewals.store(profileId, change));
+        const lab = managedLab.controlOf(profile);
+        await (lab ? lab.follow() : fleet.renewals.store(profileId, change));
         fleet.renewals.postpones(profileId); // also where the addresses stay: the servers behind them are of another kind
       },
     };

@@ -8,12 +8,12 @@ import type { Approver, Profile } from './model/profile.ts';
 import type { RunbookInfo } from './model/run.ts';
 import { isSame } from './wire/same.ts';
 
-const WEAKENINGS = ['removal', 'environment', 'approval', 'approvers', 'commands'] as const;
+const WEAKENINGS = ['removal', 'environment', 'approval', 'approvers', 'commands', 'restarts'] as const;
 export type Weakening = (typeof WEAKENINGS)[number];
 
 const STRICTNESS = ['never', 'destroy', 'changes'] as const;
 
-type Rules = Pick<Profile, 'environment' | 'approval' | 'localCommands' | 'apps'>;
+type Rules = Pick<Profile, 'environment' | 'approval' | 'localCommands' | 'apps' | 'restarts'>;
 
 /** Empty where nothing is loosened, or where there was no rule to keep. `after` null: the connection is removed. */
 export function weakenedRules(before: Rules, after: Rules | null): readonly Weakening[] {
@@ -34,6 +34,7 @@ export function weakenedRules(before: Rules, after: Rules | null): readonly Weak
     // The first ones make a rule possible; later ones could be the same person with another key. Without any, the next would be first.
     approvers: known.length > 0 && (allowed.length === 0 || allowed.some(isNewcomer)),
     commands: after.localCommands === true && (before.localCommands !== true || isOtherNginx),
+    restarts: (after.restarts ?? []).some((place) => !before.restarts?.some((known) => isSame(known, place))),
   };
   return WEAKENINGS.filter((rule) => rule !== 'removal' && weakened[rule]);
 }

@@ -26,6 +26,8 @@ export interface SshTunnelOptions {
   readonly target: SshHost;
   /** The passphrase of the key file; without a key file the user's password. */
   readonly password?: string | undefined;
+  /** The way to a host that this machine does not see itself. */
+  readonly through?: Tunnel;
   readonly lifetime: Lifetime;
 }
 
@@ -120,8 +122,9 @@ export class SshTunnel implements Tunnel, ProgramHost {
   }
 
   async #connect(): Promise<Client> {
-    const { target } = this.#options;
+    const { target, through } = this.#options;
     const login = await this.#login();
+    const sock = await through?.reach(target.host, target.port ?? 22);
     if (this.#hasEnded) throw endedError();
     const client = new ssh2.Client();
     const { promise, resolve, reject } = Promise.withResolvers<Client>();
@@ -154,6 +157,7 @@ export class SshTunnel implements Tunnel, ProgramHost {
       readyTimeout: OPEN_MS,
       keepaliveInterval: KEEP_ALIVE_MS,
       ...login,
+      ...(sock && { sock }),
     });
     try {
       await promise;

@@ -19,7 +19,7 @@ import type { Log } from '../kit/log.ts';
 import type { LabService } from '../lab/lab-service.ts';
 import type { FileLibrary } from '../runbook-files/file-library.ts';
 import type { RunbookEngine } from '../runbook/runbook-engine.ts';
-import type { MachineControl, RunbookContext, RunbookLibrary, RunbookSource } from '../runbook/runbook.ts';
+import type { LabControl, RunbookContext, RunbookLibrary, RunbookSource } from '../runbook/runbook.ts';
 import type { DamagedFiles } from '../settings/stored-file.ts';
 import type { SettingsStore } from '../settings/settings-store.ts';
 import type { Alerts } from '../alerting/alerts/alerts.ts';
@@ -82,7 +82,7 @@ export interface ManagedLab extends LabProfile {
   /** Null for a profile that is not this lab's, and while the lab does not run. */
   builtMs(profileId: string): number | null;
   /** Undefined where runbooks must ask a person to start and restart servers. */
-  machinesOf(profile: Profile): MachineControl | undefined;
+  controlOf(profile: Profile): LabControl | undefined;
 }
 
 export interface Console extends RpcClient {

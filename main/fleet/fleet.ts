@@ -47,6 +47,7 @@ export interface Fleet {
   /** Undefined while the profile is not connected. */
   sessionOf(profileId: string): Session | undefined;
   cloudflareToken(profileId: string): Promise<string | undefined>;
+  sshPassword(profileId: string): Promise<string | undefined>;
   /** What the backup stores hold, also of a profile that is not connected. Throws `not_found`. */
   storesOf(profileId: string): Promise<StoresReader>;
   /** Of a profile that is not connected: how it would begin. Throws `not_found`. */
@@ -280,6 +281,7 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     session,
     sessionOf,
     cloudflareToken: async (profileId) => (await secrets.of(profileId)).cloudflareToken,
+    sshPassword: async (profileId) => (await secrets.of(profileId)).sshPassword,
     storesOf: async (profileId) => sessionOf(profileId) ?? storesAlone.of(profile(profileId)),
     isReadOnly: (profileId) => sessionOf(profileId)?.isReadOnly() ?? startsReadOnly(profile(profileId)),
     setReadOnly,

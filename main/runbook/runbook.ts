@@ -20,6 +20,7 @@ import type {
 import type { OwnFileRow } from '../../shared/model/runbook-file.ts';
 import type { Text } from '../../shared/text.ts';
 import { findRunbook } from '../../shared/runbook-id.ts';
+import type { MachineControl } from '../machines/machine-control.ts';
 import type { MongoAccess } from '../mongo/mongo-access.ts';
 import type { SlotSizes } from '../redis/keys/slot-sizes.ts';
 import type { RedisAccess } from '../redis/redis-access.ts';
@@ -31,8 +32,8 @@ import type { ReportedProgress } from './progress.ts';
 import { errorPart, appError } from '../kit/app-error.ts';
 import type { PasswordFiles } from '../kit/files/password-files.ts';
 
-/** Starts and restarts servers in place of a person. Only a lab offers it: elsewhere Marsad has no access to the machines. */
-export interface MachineControl {
+/** What only the class lab can do in place of a person: change how servers and applications are set up, and start new ones. */
+export interface LabControl {
   /** The name that a mongod gives its replica set when it restarts as `joined`. */
   readonly replicaSetName: string;
   /** Every server that the machines have room for, including those that do not run yet. */
@@ -87,8 +88,9 @@ export interface RunbookContext {
    * the profile is read-only, in a dry run, and during planning.
    */
   assertMayChange(): void;
-  /** Absent wherever a person must start and restart the servers. */
+  /** Absent wherever a person must restart the servers. */
   readonly machines?: MachineControl | undefined;
+  readonly lab?: LabControl | undefined;
   /** Stores the profile with its servers as a run has changed them. The run keeps its own connections, and the next one gets new ones. */
   followServers?(change: (profile: Profile) => Profile): Promise<void>;
   /** Finds another runbook, for runbooks that call others. Throws `not_found`. */

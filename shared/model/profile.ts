@@ -91,6 +91,40 @@ export const SshHost = z.strictObject({
 });
 export type SshHost = z.infer<typeof SshHost>;
 
+const RestartHost = {
+  /** Absent: this machine. */
+  ssh: SshHost.optional(),
+  /** Commands that need root run through `sudo -n`. */
+  sudo: z.boolean().optional(),
+};
+
+/** No name can be taken for an option, a pattern, or a unit that is not a service. */
+const Unit = z
+  .string()
+  .max(200)
+  .regex(
+    /^(?!.*\.(?:target|socket|mount|automount|swap|timer|path|slice|scope|device)$)\w[\w.@:-]*$/,
+    'schema.systemd-unit',
+  );
+
+const SystemdPlace = z.strictObject({
+  manager: z.literal('systemd'),
+  units: z.array(Unit).min(1).max(100),
+  ...RestartHost,
+});
+export type SystemdPlace = z.infer<typeof SystemdPlace>;
+
+const ComposePlace = z.strictObject({
+  manager: z.literal('compose'),
+  project: z.string().regex(/^[a-z0-9][a-z0-9_-]{0,199}$/, 'schema.compose-project'),
+  ...RestartHost,
+});
+export type ComposePlace = z.infer<typeof ComposePlace>;
+
+/** Services on one host that Marsad may restart. It holds names only: the programs that run are fixed. */
+export const RestartPlace = z.discriminatedUnion('manager', [SystemdPlace, ComposePlace]);
+export type RestartPlace = z.infer<typeof RestartPlace>;
+
 /** What an S3 store's keys are: typed, or kept in the keystore, by the store's id. */
 export const StoreKeys = z.strictObject({
   accessKeyId: z.string().min(1).max(300),
@@ -212,6 +246,8 @@ export const Profile = z.strictObject({
   approval: ApprovalRule.optional(),
   /** Absent or false: steps that run commands on this machine are refused: those of runbook files, and nginx. */
   localCommands: z.boolean().optional(),
+  /** Absent: a person restarts the servers. */
+  restarts: z.array(RestartPlace).min(1).max(200).optional(),
 });
 export type Profile = z.infer<typeof Profile>;
 

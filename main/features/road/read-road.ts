@@ -36,7 +36,7 @@ export async function readRoad(engine: Engine, profileId: string, signal: AbortS
     context.redis && attempt(redisFacts(context)),
     attempt(backupFacts(context)),
     appFacts(context),
-    context.machines?.places(),
+    context.lab?.places(),
   ]);
   const stations = stationsOf({
     mongo,

@@ -9,7 +9,7 @@ import type { ManualAnswer } from '../../../shared/model/run.ts';
 import { text } from '../../../shared/text.ts';
 import { sendHttp } from '../../connect/http.ts';
 import { appError } from '../../kit/app-error.ts';
-import type { ActStep, CheckStep, MachineControl, RunbookContext, Step, StepContext } from '../../runbook/runbook.ts';
+import type { ActStep, CheckStep, LabControl, RunbookContext, Step, StepContext } from '../../runbook/runbook.ts';
 import { check, journalledAct } from '../parts.ts';
 
 export const YES_OR_STOP: readonly ManualAnswer[] = [
@@ -17,8 +17,8 @@ export const YES_OR_STOP: readonly ManualAnswer[] = [
   { value: 'stop', label: text('answer.stop'), outcome: 'stop' },
 ];
 
-export function machinesIn({ machines }: RunbookContext): MachineControl {
-  if (machines !== undefined) return machines;
+export function labIn({ lab }: RunbookContext): LabControl {
+  if (lab !== undefined) return lab;
   throw appError('not_found', 'road.lab-gone');
 }
 

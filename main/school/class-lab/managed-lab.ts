@@ -3,7 +3,7 @@
 import { CLASS_LAB_PROFILE } from '../../../shared/model/school/class-lab.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import type { ManagedLab } from '../../features/feature.ts';
-import type { MachineControl } from '../../runbook/runbook.ts';
+import type { LabControl } from '../../runbook/runbook.ts';
 import type { ClassLab } from './class-lab.ts';
 import { SET_NAME } from './shapes.ts';
 
@@ -18,7 +18,7 @@ export function asManagedLab(lab: ClassLab): ManagedLab {
     // Every build begins without a backup, and the board must be quiet until somebody breaks something.
     mayLackBackups: ({ id, environment }) => id === CLASS_LAB_PROFILE && environment === 'lab',
     builtMs: (profileId) => (profileId === CLASS_LAB_PROFILE ? now().builtMs : null),
-    machinesOf: ({ id }) => (id === CLASS_LAB_PROFILE && now().shape === 'single' ? machineControl(lab) : undefined),
+    controlOf: ({ id }) => (id === CLASS_LAB_PROFILE && now().shape === 'single' ? labControl(lab) : undefined),
     onChange(listener) {
       let known = [now().profile, awaited()];
       return lab.state.subscribe(() => {
@@ -31,7 +31,7 @@ export function asManagedLab(lab: ClassLab): ManagedLab {
   };
 }
 
-function machineControl(lab: ClassLab): MachineControl {
+function labControl(lab: ClassLab): LabControl {
   return {
     replicaSetName: SET_NAME,
     places: () => lab.call('road', 'places'),

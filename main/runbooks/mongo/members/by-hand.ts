@@ -1,4 +1,4 @@
-// A member that a person stops and starts: Marsad has no hands on the machines. It is only asked for while the set can spare the member, and
+// A member that is stopped and started, by a person or through the connection's machines. That only happens while the set can spare the member, and
 // what the member then says of itself decides whether the run may go on.
 
 import type { Document } from 'mongodb';
@@ -13,6 +13,8 @@ import { memberCommand, unlessDenied } from '../../../readings/mongo-command.ts'
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import type { Reading, RunbookContext, Step, VerifyStep } from '../../../runbook/runbook.ts';
 import { majorityOf } from '../../parts.ts';
+import { ownRestartStep, type OwnRestart } from '../../restarts/own-restart.ts';
+import { mongoFacts } from '../../restarts/server-facts.ts';
 import { mongoFailover } from '../failover/failover.ts';
 import { plan as planStepDown, type StepDownData } from '../failover/plan.ts';
 import { harmOfStopping, stopsMajorityWrites } from './write-concern.ts';
@@ -22,6 +24,8 @@ export interface Handled {
   readonly member: MemberName;
   /** Of the process that is to end: every start of a mongod has its own. Null: it did not tell. */
   readonly process: string | null;
+  /** Absent: a person restarts it. */
+  readonly own?: OwnRestart | undefined;
 }
 
 const SERVING: readonly string[] = ['PRIMARY', 'SECONDARY', 'ARBITER'];
@@ -60,26 +64,33 @@ export function sparedStep(member: MemberName, number: number): VerifyStep {
   };
 }
 
-export function byHandSteps({ member, process }: Handled, { number, title, how }: ByHand): readonly Step[] {
+export function byHandSteps({ member, process, own }: Handled, { number, title, how }: ByHand): readonly Step[] {
   const question = `restart-${number}`;
   return [
     sparedStep(member, number),
-    {
-      kind: 'manual',
-      id: question,
-      title,
-      guide: { why: text('guide.why'), how, worked: text('guide.worked') },
-      // Looked at again here: a run that was interrupted at this question may go on hours later.
-      async when(context) {
-        if (context.answerOf(question) === null) await requireSecondary(context, member);
-        return true;
-      },
-      answers: [
-        { value: 'done', label: text('answer.done'), outcome: 'done' },
-        { value: 'skip', label: text('answer.skip'), outcome: 'skip' },
-        { value: 'stop', label: text('answer.stop'), outcome: 'stop' },
-      ],
-    },
+    own
+      ? ownRestartStep(own, {
+          id: question,
+          title,
+          readFacts: mongoFacts,
+          canSpare: (context) => canSpare(context, member),
+        })
+      : {
+          kind: 'manual',
+          id: question,
+          title,
+          guide: { why: text('guide.why'), how, worked: text('guide.worked') },
+          // Looked at again here: a run that was interrupted at this question may go on hours later.
+          async when(context) {
+            if (context.answerOf(question) === null) await requireSecondary(context, member);
+            return true;
+          },
+          answers: [
+            { value: 'done', label: text('answer.done'), outcome: 'done' },
+            { value: 'skip', label: text('answer.skip'), outcome: 'skip' },
+            { value: 'stop', label: text('answer.stop'), outcome: 'stop' },
+          ],
+        },
     {
       kind: 'verify',
       id: `back-${number}`,

@@ -8,6 +8,9 @@ import { findMember } from '../../../mongo/member-name.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
 import { field, wordsIn } from '../../parts.ts';
+import { By, BY_FIELD, planOwnRestarts } from '../../restarts/own-restart.ts';
+import { mongoFacts } from '../../restarts/server-facts.ts';
+import { dataFolderOf } from '../members/data-folder.ts';
 import { byHandSteps, inTurn, turnSteps, type Turn } from '../members/by-hand.ts';
 import { stopWarnings } from '../members/write-concern.ts';
 import { majorityCheck } from '../primary.ts';
@@ -28,8 +31,8 @@ export const mongoRestartMembers = defineRunbook({
   effect: 'write',
   needsNoMajority: true,
   guided: true,
-  texts: wordsIn(import.meta.dirname, '../failover', '..', '../members'),
-  fields: [field('members', 'list'), field('version', 'text')],
+  texts: wordsIn(import.meta.dirname, '../failover', '..', '../members', '../../restarts'),
+  fields: [field('members', 'list'), field('version', 'text'), BY_FIELD],
   parameters: z.strictObject({
     members: z.string().default(''),
     version: z
@@ -37,13 +40,26 @@ export const mongoRestartMembers = defineRunbook({
       .overwrite(plainTyped)
       .regex(/^\d+(\.\d+){1,2}$/)
       .optional(),
+    by: By,
   }),
-  async plan(context, { members: typed, version = null }) {
+  async plan(context, { members: typed, version = null, by }) {
     const reading = await mongoReading(context);
     if (reading.summary.mode !== 'replica-set') throw appError('unsupported', 'mongo.server-not-part-replica-set');
     const named = typed.split(/[\s,]+/).filter((name) => name !== '');
     const wanted = named.length === 0 ? Object.values(reading.members) : named.map((name) => findMember(reading, name));
-    const restarts = await inTurn(context, [...new Set(wanted)]);
+    const turns = await inTurn(context, [...new Set(wanted)]);
+    const { own, warnings } = await planOwnRestarts(context, {
+      by,
+      labels: turns.map(({ member }) => member.label),
+      readFacts: mongoFacts,
+      async jobOf({ label }) {
+        const { member } = turns.find((turn) => turn.member.label === label)!;
+        return version === null
+          ? { kind: 'restart' }
+          : { kind: 'upgrade', folder: await dataFolderOf(context, member) };
+      },
+    });
+    const restarts = turns.map((turn) => ({ ...turn, own: own.get(turn.member.label) }));
     return {
       title: text('plan.restart', { count: restarts.length }),
       changes: restarts.map(({ member, stepDown }) => ({
@@ -52,6 +68,7 @@ export const mongoRestartMembers = defineRunbook({
         after: text(stepDown === null ? 'after.restarted' : 'after.steppedDown'),
       })),
       warnings: [
+        ...warnings,
         ...(restarts.some(({ stepDown }) => stepDown) ? [text('warning.writes')] : []),
         ...stopWarnings(
           reading,

@@ -1,14 +1,17 @@
-// Lets a member copy all data anew: one that was away for longer than the oplog reaches back, or whose files are damaged. A person empties
-// its folder, after Marsad has seen that others have the data.
+// Lets a member copy all data anew: one that was away for longer than the oplog reaches back, or whose files are damaged. Its data
+// directory is emptied after Marsad has seen that others have the data.
 
 import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
+import { ASIDE_PREFIX } from '../../../machines/data-folder.ts';
 import { findMember, nameOf } from '../../../mongo/member-name.ts';
-import { memberCommand } from '../../../readings/mongo-command.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
 import { check, field, wordsIn } from '../../parts.ts';
+import { By, BY_FIELD, planOwnRestarts } from '../../restarts/own-restart.ts';
+import { mongoFacts } from '../../restarts/server-facts.ts';
+import { dataFolderOf } from '../members/data-folder.ts';
 import { byHandSteps, handled, type Handled } from '../members/by-hand.ts';
 import { longStopCheck, stopWarnings } from '../members/write-concern.ts';
 
@@ -24,25 +27,30 @@ export const mongoResyncMember = defineRunbook({
   effect: 'write',
   needsNoMajority: true,
   guided: true,
-  texts: wordsIn(import.meta.dirname, '..', '../members'),
-  fields: [{ ...field('member', 'mongo-member', false), required: true }],
-  parameters: z.strictObject({ member: z.string().min(1) }),
-  async plan(context, { member: wanted }) {
+  texts: wordsIn(import.meta.dirname, '..', '../members', '../../restarts'),
+  fields: [{ ...field('member', 'mongo-member', false), required: true }, BY_FIELD],
+  parameters: z.strictObject({ member: z.string().min(1), by: By }),
+  async plan(context, { member: wanted, by }) {
     const reading = await mongoReading(context);
     const member = findMember(reading, wanted);
     const name = nameOf(member);
     if (member.arbiter) throw appError('bad_request', 'mongo.arbiter-has-no-data', { label: name.label });
-    const options = await memberCommand(context, name, { getCmdLineOpts: 1 }, { timeoutMs: 5_000 }).catch(() => null);
-    const folder: unknown = options?.['parsed']?.['storage']?.['dbPath'];
-    const data: ResyncData = {
-      restart: await handled(context, name),
-      folder: typeof folder === 'string' ? folder : null,
-    };
+    const [folder, restart] = [await dataFolderOf(context, name), await handled(context, name)];
+    // Named after the process that ends: the same in every plan for it, and another for each resync.
+    const aside = ASIDE_PREFIX + (restart.process ?? '').replaceAll(/\W/g, '');
+    const planned = await planOwnRestarts(context, {
+      by,
+      labels: [name.label],
+      readFacts: mongoFacts,
+      jobOf: () => ({ kind: 'resync', folder: folder ?? '?', aside }),
+    });
+    const own = planned.own.get(name.label);
+    const data: ResyncData = { restart: { ...restart, own }, folder };
     return {
       title: text('plan.title', { node: name.label }),
       changes: [{ where: name.label, now: text('now.state', { state: member.state }), after: text('after.copied') }],
-      warnings: [text('warning.load'), ...stopWarnings(reading, [name])],
-      wayBack: text('wayBack'),
+      warnings: [text('warning.load'), ...planned.warnings, ...stopWarnings(reading, [name])],
+      wayBack: own ? text('wayBack.aside', { aside: `${folder}/${aside}` }) : text('wayBack'),
       data,
     };
   },

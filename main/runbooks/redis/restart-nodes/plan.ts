@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { formatAddress } from '../../../../shared/address.ts';
+import { plainTyped } from '../../../../shared/input/typed-text.ts';
 import { redisFigure, type RedisNode } from '../../../../shared/model/redis.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -10,6 +11,8 @@ import { redisOf } from '../../../readings/shared-reading.ts';
 import { parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisReading } from '../../../redis/redis-access.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
+import { By, planOwnRestarts } from '../../restarts/own-restart.ts';
+import { redisFacts, unlessRefused } from '../../restarts/server-facts.ts';
 import { settingOn, shown } from '../configure/plan.ts';
 import { comparable, settingName, kindOf } from '../configure/settings.ts';
 import { findNode, plan as planFailover } from '../failover/plan.ts';
@@ -23,6 +26,12 @@ const SETTING = /^([a-z][a-z0-9_-]*)(?:\s*=\s*|\s+)(\S.*)$/i;
 export const Parameters = z.strictObject({
   nodes: z.string().optional(),
   setting: z.string().trim().regex(SETTING, 'tcp-backlog 1024').optional(),
+  version: z
+    .string()
+    .overwrite(plainTyped)
+    .regex(/^\d+(\.\d+){1,2}$/)
+    .optional(),
+  by: By,
   impact: Impact,
 });
 
@@ -36,8 +45,24 @@ export async function plan(
   const setting = parameters.setting === undefined ? null : settingIn(parameters.setting);
   const named = choose(reading, parameters.nodes);
   const chosen = setting === null ? named : await withoutSetting(context, named, setting);
-  const restarts = await Promise.all(chosen.map((node) => restartOf(context, reading, node, parameters)));
-  const data: RestartData = { restarts, setting, impact: parameters.impact };
+  const { version } = parameters;
+  const { own, warnings } = await planOwnRestarts(context, {
+    by: setting === null ? parameters.by : 'hand', // Marsad edits no file, and each must be edited in its turn
+    labels: chosen.map(formatAddress),
+    readFacts: redisFacts,
+    async jobOf({ label }) {
+      if (version === undefined) return { kind: 'restart' };
+      const { id } = chosen.find((node) => formatAddress(node) === label)!;
+      return { kind: 'upgrade', folder: await settingOn(context, id, 'dir').catch(unlessRefused) };
+    },
+  });
+  const restarts = await Promise.all(
+    chosen.map(async (node) => ({
+      ...(await restartOf(context, reading, node, parameters)),
+      own: own.get(formatAddress(node)),
+    })),
+  );
+  const data: RestartData = { restarts, setting, version, impact: parameters.impact };
   const hasFailover = restarts.some(({ failover, sentinelFailover }) => failover ?? sentinelFailover);
   return {
     title: text('plan.title', { nodes: restarts.length }),
@@ -50,6 +75,7 @@ export async function plan(
       return { where: formatAddress(node), now: role, after };
     }),
     warnings: [
+      ...warnings,
       ...(hasFailover ? [text('warning.roles')] : []),
       ...(chosen.length < named.length ? [text('warning.haveSetting', { nodes: named.length - chosen.length })] : []),
       ...(await restartImpact.warnings(context, data)),

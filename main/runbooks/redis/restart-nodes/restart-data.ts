@@ -1,5 +1,6 @@
 // What the journal keeps of a rolling restart.
 
+import type { OwnRestart } from '../../restarts/own-restart.ts';
 import type { FailoverData } from '../failover/plan.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import type { WithImpact } from '../parity/findings.ts';
@@ -21,9 +22,13 @@ export interface Restart {
   readonly sentinelFailover?: SentinelFailoverData;
   /** Its client-visible settings before the restart. Journals of older versions lack them. */
   readonly settings?: Readonly<Record<string, string>>;
+  /** Absent: a person restarts it. */
+  readonly own?: OwnRestart | undefined;
 }
 
 export interface RestartData extends WithImpact {
   readonly restarts: readonly Restart[];
   readonly setting?: WantedSetting | null;
+  /** Which they shall run then. */
+  readonly version?: string | undefined;
 }

@@ -1,4 +1,4 @@
-// A rolling restart: one node at a time, and a primary only after its replica has taken over. Marsad has no hands on the machines: a person
+// A rolling restart: one node at a time, and a primary only after its replica has taken over. Marsad or a person
 // restarts each node, and what the node then says of itself decides whether the next one may follow.
 
 import { formatAddress } from '../../../../shared/address.ts';
@@ -9,6 +9,8 @@ import { redisOf } from '../../../readings/shared-reading.ts';
 import { numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
 import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { check, field, wordsIn } from '../../parts.ts';
+import { BY_FIELD, ownRestartStep } from '../../restarts/own-restart.ts';
+import { redisFacts } from '../../restarts/server-facts.ts';
 import { settingOn, shown } from '../configure/plan.ts';
 import { isCalm } from '../nodes/meeting.ts';
 import { linkOf } from '../nodes/following.ts';
@@ -29,8 +31,16 @@ export const redisRestartNodes = defineRunbook({
   effect: 'write',
   intends: acceptedIn,
   guided: true,
-  texts: wordsIn(import.meta.dirname, '../sentinels', '../sentinel-failover', '../failover', '../nodes', '../parity'),
-  fields: [field('nodes', 'redis-nodes'), field('setting', 'text'), IMPACT_FIELD],
+  texts: wordsIn(
+    import.meta.dirname,
+    '../sentinels',
+    '../sentinel-failover',
+    '../failover',
+    '../nodes',
+    '../parity',
+    '../../restarts',
+  ),
+  fields: [field('nodes', 'redis-nodes'), field('setting', 'text'), field('version', 'text'), BY_FIELD, IMPACT_FIELD],
   parameters: Parameters,
   plan,
   steps: (data: RestartData): readonly Step[] => [
@@ -43,8 +53,13 @@ export const redisRestartNodes = defineRunbook({
 });
 
 function stepsOf(restart: Restart, number: number, data: RestartData): readonly Step[] {
-  const { node } = restart;
-  const { setting = null } = data;
+  const { node, own } = restart;
+  const { setting = null, version } = data;
+  const title = text('manual.restart', { node: node.label });
+  const canSpare = async (context: RunbookContext): Promise<Reading> => {
+    await requireNoSlots(context, node);
+    return areAllUp(context, node);
+  };
   const phase = text('phase.node', { node: node.label });
   const how =
     setting === null
@@ -58,27 +73,26 @@ function stepsOf(restart: Restart, number: number, data: RestartData): readonly 
       title: text('verify.idle', { node: node.label }),
       timeoutMs: 120_000,
       pollMs: 500,
-      async read(context) {
-        await requireNoSlots(context, node);
-        return areAllUp(context, node);
-      },
+      read: canSpare,
     },
-    {
-      kind: 'manual',
-      id: `restart-${number}`,
-      // Looked at again here: a run that was interrupted at this question may go on hours later.
-      async when(context) {
-        if (context.answerOf(`restart-${number}`) === null) await requireNoSlots(context, node);
-        return true;
-      },
-      title: text('manual.restart', { node: node.label }),
-      guide: { why: text('manual.why'), how, worked: text('manual.worked') },
-      answers: [
-        { value: 'done', label: text('answer.done'), outcome: 'done' },
-        { value: 'skip', label: text('answer.skip'), outcome: 'skip' },
-        { value: 'stop', label: text('answer.stop'), outcome: 'stop' },
-      ],
-    },
+    own
+      ? ownRestartStep(own, { id: `restart-${number}`, title, readFacts: redisFacts, canSpare })
+      : {
+          kind: 'manual',
+          id: `restart-${number}`,
+          // Looked at again here: a run that was interrupted at this question may go on hours later.
+          async when(context) {
+            if (context.answerOf(`restart-${number}`) === null) await requireNoSlots(context, node);
+            return true;
+          },
+          title,
+          guide: { why: text('manual.why'), how, worked: text('manual.worked') },
+          answers: [
+            { value: 'done', label: text('answer.done'), outcome: 'done' },
+            { value: 'skip', label: text('answer.skip'), outcome: 'skip' },
+            { value: 'stop', label: text('answer.stop'), outcome: 'stop' },
+          ],
+        },
     {
       kind: 'verify',
       id: `back-${number}`,
@@ -91,9 +105,27 @@ function stepsOf(restart: Restart, number: number, data: RestartData): readonly 
         return back.ok && setting !== null ? hasSetting(context, node, setting) : back;
       },
     },
+    ...(version === undefined ? [] : [versionStep(node, version, number)]),
     keptCheck(restart, number, data),
   ];
   return steps.map((step) => ({ ...step, phase }));
+}
+
+/** A node that came back as it was did not get the new program. Valkey tells its own version beside that of Redis. */
+function versionStep({ id, label }: ServerName, wanted: string, number: number): Step {
+  return {
+    kind: 'verify',
+    id: `version-${number}`,
+    title: text('verify.version', { node: label, wanted }),
+    timeoutMs: 10_000,
+    pollMs: 1_000,
+    when: async (context) => context.answerOf(`restart-${number}`) !== 'skip',
+    async read(context) {
+      const said = parseInfo(String(await redisOf(context).command(id, ['INFO', 'server'])));
+      const version = said.get('valkey_version') ?? said.get('redis_version') ?? '?';
+      return { ok: `${version}.`.startsWith(`${wanted}.`), text: text('version.is', { version }) };
+    },
+  };
 }
 
 /** A replica may have been promoted while the operator was busy with another node: then its data may have no other copy. */

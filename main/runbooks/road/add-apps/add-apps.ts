@@ -12,7 +12,7 @@ import type { Tier, Upstream } from '../../apps/nginx.ts';
 import { nginxCheck, trafficVerified } from '../../apps/traffic.ts';
 import { checkStep, field, journalledAct, wordsIn } from '../../parts.ts';
 import { serverAddresses } from '../../server-address.ts';
-import { followAct, forServer, machinesIn } from '../road-parts.ts';
+import { followAct, forServer, labIn } from '../road-parts.ts';
 
 interface AddData {
   readonly tier: Tier;
@@ -52,7 +52,7 @@ export const roadAddApps = defineRunbook({
       })),
       warnings: [text('warning.state')],
       wayBack: text('wayBack'),
-      data: { tier, like, apps, inLab: context.machines !== undefined },
+      data: { tier, like, apps, inLab: context.lab !== undefined },
     };
   },
   locks: (data: AddData) => nginxLocks(data),
@@ -70,16 +70,12 @@ export const roadAddApps = defineRunbook({
   ],
 });
 
-async function namesFor(
-  { machines }: RunbookContext,
-  tier: Tier,
-  servers: readonly string[],
-): Promise<readonly string[]> {
-  if (machines === undefined)
+async function namesFor({ lab }: RunbookContext, tier: Tier, servers: readonly string[]): Promise<readonly string[]> {
+  if (lab === undefined)
     return Array.from({ length: 2 * MAX_APPS }, (_, index) => `app-${tier.instances.length + index + 1}`).filter(
       (free) => !tier.instances.some(({ name }) => name === free),
     );
-  const places = (await machines.places()).filter(({ kind }) => kind === 'app');
+  const places = (await lab.places()).filter(({ kind }) => kind === 'app');
   return servers.map((name) => {
     const place = places.find(({ address }) => address === name);
     if (place) return place.name;
@@ -102,7 +98,7 @@ function stepsOf({ tier, like, inLab }: AddData, app: Upstream): readonly Step[]
     cancellable: false,
     async act(context) {
       context.assertMayChange();
-      await machinesIn(context).startApp(name);
+      await labIn(context).startApp(name);
       return undefined;
     },
   });

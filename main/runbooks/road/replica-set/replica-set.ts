@@ -53,7 +53,7 @@ export const roadReplicaSet = defineRunbook({
     address: serverAddress(MONGO_PORT, 'address').optional(),
     hold: HoldLimit,
   }),
-  async plan(context, { name = context.machines?.replicaSetName ?? 'rs0', address: given, hold }) {
+  async plan(context, { name = context.lab?.replicaSetName ?? 'rs0', address: given, hold }) {
     const { summary } = await mongoReading(context);
     if (summary.mode !== 'standalone') throw appError('bad_request', 'road.is-set', { name: summary.name });
     const server = context.profile.mongo!.seeds[0]!;

@@ -15,7 +15,7 @@ import type { ActStep, RunbookContext, Step, StepContext } from '../../../runboo
 import { nginxLocks, tierOf, writeNginxFile } from '../../apps/nginx.ts';
 import { nginxCheck, UpToFiveMinutes } from '../../apps/traffic.ts';
 import { field, journalledAct, verdictOf } from '../../parts.ts';
-import { machinesIn, YES_OR_STOP } from '../road-parts.ts';
+import { labIn, YES_OR_STOP } from '../road-parts.ts';
 import { holdFileOf, includeLine, placeGate, removeHoldFile, type FrontedTier } from './hold-requests.ts';
 
 export const HOLD_FIELD = { ...field('hold', 'text'), initial: '30 s' };
@@ -34,7 +34,7 @@ export interface HeldData {
 type FrontedData = HeldData & { readonly tier: FrontedTier };
 
 export function heldData(context: RunbookContext, server: string, holdMs: number): HeldData {
-  const inLab = context.machines !== undefined;
+  const inLab = context.lab !== undefined;
   if (!inLab && context.profile.apps?.nginx === undefined) return { tier: null, server, holdMs, inLab };
   const tier = tierOf(context);
   const { balancer } = tier;
@@ -221,7 +221,7 @@ async function restartHeld(context: StepContext, data: FrontedData, restart: Res
     await context.record('restarting', true);
     if (!gate.isClosed()) throw appError('timeout', 'road.never-idle'); // the limit has let requests in again
     context.note(text('restart.now'));
-    if (data.inLab) await machinesIn(context).restart(restart.kind, restart.as);
+    if (data.inLab) await labIn(context).restart(restart.kind, restart.as);
     else await writeNginxFile(goFileOf(data, restart), '');
     await untilRestarted(context, data, restart, {
       process: old.process,

@@ -29,7 +29,7 @@ export const roadSpreadSlots = defineRunbook({
     return {
       ...draft,
       warnings: [text('warning.no-way-back'), ...draft.warnings],
-      data: { moving: draft.data, inLab: context.machines !== undefined },
+      data: { moving: draft.data, inLab: context.lab !== undefined },
     };
   },
   steps({ moving, inLab }: SpreadData): readonly Step[] {

@@ -12,7 +12,7 @@ import { defineRunbook, type Reading, type RunbookContext, type Step } from '../
 import { nginxLocks, tierOf, upstreamOf, type Tier, type Upstream } from '../../apps/nginx.ts';
 import { nginxCheck, othersCheck, quietAct, trafficAct, UpToFiveMinutes, WAIT_FIELD } from '../../apps/traffic.ts';
 import { journalledAct, wordsIn } from '../../parts.ts';
-import { machinesIn, usesOf, YES_OR_STOP, type Uses } from '../road-parts.ts';
+import { labIn, usesOf, YES_OR_STOP, type Uses } from '../road-parts.ts';
 
 type Wanted = { readonly mongo?: 'replica-set'; readonly redis?: 'cluster' };
 
@@ -60,7 +60,7 @@ export const roadSwitchApps = defineRunbook({
         ...(drained.length > 0 ? [text('warning.drained', { names: someOf(drained) })] : []),
       ],
       wayBack: text('wayBack'),
-      data: { tier, turns, wanted, settings, waitMs, inLab: context.machines !== undefined },
+      data: { tier, turns, wanted, settings, waitMs, inLab: context.lab !== undefined },
     };
   },
   locks: (data: SwitchData) => nginxLocks(data),
@@ -106,7 +106,7 @@ function stepsOf({ tier, wanted, settings, waitMs, inLab }: SwitchData, turn: Up
           cancellable: false,
           async act(context) {
             context.assertMayChange();
-            await machinesIn(context).switchApp(name, wanted);
+            await labIn(context).switchApp(name, wanted);
             return undefined;
           },
         })

@@ -1,0 +1,133 @@
+// The machines that a connection names. Servers are not mapped to services by hand: each is found by what it says of itself, so a wrong
+// setting leads to a refusal, and never to the restart of another server.
+
+import { parseAddress } from '../../shared/address.ts';
+import { Lifetime } from '../../shared/lifetime.ts';
+import type { Profile, RestartPlace, SshHost } from '../../shared/model/profile.ts';
+import { someOf } from '../../shared/text.ts';
+import { isSame } from '../../shared/wire/same.ts';
+import { runProgram, thisMachine, type Argv, type ProgramHost } from '../connect/programs.ts';
+import { appError } from '../kit/app-error.ts';
+import { shellLine } from '../kit/process/shell-words.ts';
+import { compose } from './compose.ts';
+import type { Candidate, MachineControl, ServerFacts, Service, ServiceManager } from './machine-control.ts';
+import { systemd } from './systemd.ts';
+
+const READ_MS = 60_000;
+/** A server may take minutes to stop, and an upgrade may pull an image. */
+const CHANGE_MS = 30 * 60_000;
+const SHOWN_CHARACTERS = 400;
+
+export interface MachineOptions {
+  readonly profile: Pick<Profile, 'restarts' | 'ssh'>;
+  /** Of the connection's own SSH host. */
+  readonly sshPassword: () => Promise<string | undefined>;
+}
+
+interface Found extends Candidate {
+  readonly place: RestartPlace;
+}
+
+export function createMachineControl(options: MachineOptions): MachineControl {
+  const places = options.profile.restarts ?? [];
+
+  function placeOf({ place, where, name }: Service): RestartPlace {
+    const found = places.find((each) => placeName(each) === place);
+    if (found === undefined) throw appError('blocked', 'machines.place-gone', { name, where });
+    return found;
+  }
+
+  const withManager = <Result>(place: RestartPlace, work: (manager: ServiceManager) => Promise<Result>) =>
+    withHost(options, place.ssh, (host) => {
+      const where = whereOf(place);
+      const ask = (argv: Argv) => succeed(host, where, argv, READ_MS);
+      return work(place.manager === 'systemd' ? systemd(place, ask, where) : compose(place, ask, where));
+    });
+
+  return {
+    async identify(wanted, others) {
+      const lists = await Promise.all(
+        places.map(async (place) =>
+          (await withManager(place, (manager) => manager.list())).map((candidate) => ({ ...candidate, place })),
+        ),
+      );
+      const matches = new Map([...others, ...wanted].map((server) => [server.label, matchesOf(server, lists.flat())]));
+      return wanted.map(({ label }) => {
+        const [found, ...more] = matches.get(label)!;
+        if (found === undefined) throw appError('blocked', 'machines.no-service', { label });
+        const rivals = [...matches].filter(([other, each]) => other !== label && each.includes(found));
+        if (more.length > 0 || rivals.length > 0) {
+          const names = [found, ...more].map(({ name, place }) => `${name} (${whereOf(place)})`);
+          throw appError('blocked', 'machines.ambiguous', { label, names: someOf(names) });
+        }
+        return { place: placeName(found.place), where: whereOf(found.place), name: found.name };
+      });
+    },
+    commandsFor: async (service, server, job) =>
+      withManager(placeOf(service), (manager) => manager.commandsFor(service.name, server, job)),
+    stateOf: async (service) => withManager(placeOf(service), (manager) => manager.stateOf(service.name)),
+    async run(service, { argv, printsNothing }) {
+      const { where } = service;
+      const { stdout } = await withHost(options, placeOf(service).ssh, (host) => succeed(host, where, argv, CHANGE_MS));
+      if (printsNothing && stdout.trim() !== '')
+        throw appError('conflict', 'machines.files-left', { where, files: lastWords(stdout) });
+    },
+  };
+}
+
+/** Machines that were cloned and started together look alike. Then the one that has the server's address counts. */
+function matchesOf(server: ServerFacts, found: readonly Found[]): readonly Found[] {
+  const matches = found.filter((each) => each.is(server));
+  const atAddress = matches.filter(({ place }) => place.ssh?.host === parseAddress(server.label).host);
+  return atAddress.length > 0 ? atAddress : matches;
+}
+
+function whereOf({ ssh }: RestartPlace): string {
+  return ssh ? `${ssh.username}@${ssh.host}${ssh.port === undefined ? '' : `:${ssh.port}`}` : 'localhost';
+}
+
+/** A run that resumes must not follow a setting that was pointed elsewhere meanwhile. */
+function placeName(place: RestartPlace): string {
+  const names = place.manager === 'systemd' ? place.units : [place.project];
+  return [place.manager, whereOf(place), ...names].join(' ');
+}
+
+/** Other hosts are reached through the connection's SSH host, if it has one. Its password is sent to no other. */
+async function withHost<Result>(
+  { profile: { ssh: jump }, sshPassword }: MachineOptions,
+  target: SshHost | undefined,
+  work: (host: ProgramHost) => Promise<Result>,
+): Promise<Result> {
+  if (target === undefined) return work(thisMachine);
+  const { SshTunnel } = await import('../connect/ssh-tunnel.ts');
+  const lifetime = new Lifetime('machine');
+  try {
+    if (jump === undefined) return await work(new SshTunnel({ target, lifetime }));
+    const password = await sshPassword();
+    const through = new SshTunnel({ target: jump, password, lifetime });
+    const login = ({ host, port = 22, username, hostKey }: SshHost) => [host, port, username, hostKey ?? null];
+    if (isSame(login(target), login(jump))) return await work(through);
+    // A passphrase only opens the key here.
+    const passphrase = target.keyFile !== undefined && target.keyFile === jump.keyFile ? password : undefined;
+    return await work(new SshTunnel({ target, password: passphrase, through, lifetime }));
+  } finally {
+    await lifetime.dispose();
+  }
+}
+
+async function succeed(host: ProgramHost, where: string, argv: Argv, timeoutMs: number) {
+  const result = await runProgram(host, argv, { timeoutMs, maxBytes: 16 * 1024 * 1024 });
+  if (result.exit === 0) return result;
+  // Never its standard output: that of `docker container inspect` holds passwords.
+  const values = { command: shellLine(argv), where, exit: result.exit ?? '?', said: lastWords(result.stderr) };
+  throw appError('blocked', 'machines.command-failed', values);
+}
+
+function lastWords(output: string): string {
+  return (
+    output
+      .replaceAll(/[\s\p{C}]+/gu, ' ')
+      .trim()
+      .slice(-SHOWN_CHARACTERS) || '–'
+  );
+}

@@ -1,0 +1,82 @@
+// What runbooks know of the machines: which service a server is, and the commands that restart it.
+
+import type { Argv } from '../connect/programs.ts';
+
+/** What a running server says of itself. It is compared with what the machines say, and never becomes part of a command. */
+export interface ServerFacts {
+  /** `host:port`. */
+  readonly label: string;
+  /** Every start of a server has its own. */
+  readonly process: string;
+  /** As the server sees it: in a container it is usually 1. */
+  readonly pid: number;
+  /** By the clock of this machine. */
+  readonly startedMs: number;
+  /** The port that it listens on, before any mapping. */
+  readonly port: number;
+  /** Only MongoDB tells it. */
+  readonly hostname: string | null;
+  /** The address at which connections arrive. Only Redis tells it. */
+  readonly ip: string | null;
+}
+
+/** `folder` is the server's data directory. `aside` names the directory inside it that takes the old files. */
+export type Job =
+  | { readonly kind: 'restart' }
+  | { readonly kind: 'upgrade'; readonly folder: string | null }
+  | { readonly kind: 'resync'; readonly folder: string; readonly aside: string };
+
+/** A unit or a container. It is JSON, and goes into the journal. */
+export interface Service {
+  /** The `placeName` of the connection's setting that it was found by. */
+  readonly place: string;
+  /** For people: where its commands run. */
+  readonly where: string;
+  readonly name: string;
+}
+
+export interface ServiceCommand {
+  readonly argv: Argv;
+  /** It touches the server's files, so it is only sent while the service is stopped. */
+  readonly needsStop?: true;
+  /** It is a test, which fails by printing something. */
+  readonly printsNothing?: true;
+}
+
+export interface ServiceState {
+  readonly status: 'running' | 'stopped' | 'changing';
+  /** Differs after every start. */
+  readonly instance: string;
+}
+
+export interface MachineControl {
+  /**
+   * The service of each `wanted` server, in their order. Throws `blocked` unless each is exactly one service, which none of the
+   * `others` could be.
+   */
+  identify(wanted: readonly ServerFacts[], others: readonly ServerFacts[]): Promise<readonly Service[]>;
+  /** Only reads. Throws `blocked` if the job is not safe there. The last command starts the server. */
+  commandsFor(service: Service, server: ServerFacts, job: Job): Promise<readonly ServiceCommand[]>;
+  stateOf(service: Service): Promise<ServiceState>;
+  /** Throws unless the command succeeds. The caller has made sure that the run may change servers. */
+  run(service: Service, command: ServiceCommand): Promise<void>;
+}
+
+/** What systemd and Docker each do on one host. */
+export interface ServiceManager {
+  /** The services that run now. */
+  list(): Promise<readonly Candidate[]>;
+  commandsFor(name: string, server: ServerFacts, job: Job): Promise<readonly ServiceCommand[]>;
+  stateOf(name: string): Promise<ServiceState>;
+}
+
+export interface Candidate {
+  readonly name: string;
+  is(server: ServerFacts): boolean;
+}
+
+/** Runs a program that only reads, and throws unless it succeeds. */
+export type Ask = (argv: Argv) => Promise<{ readonly stdout: string; readonly stderr: string }>;
+
+/** Uptimes are whole seconds, and a slow answer makes a start seem later. */
+export const START_TOLERANCE_MS = 20_000;

@@ -1,0 +1,137 @@
+// A restart that Marsad does itself, in place of the step that asks a person. After a crash, the journal and the service manager together
+// tell how far it came. Where they cannot, nothing is sent again.
+
+import { z } from 'zod';
+import { someOf, text, type Text } from '../../../shared/text.ts';
+import { isSame } from '../../../shared/wire/same.ts';
+import { appError } from '../../kit/app-error.ts';
+import { shellLine } from '../../kit/process/shell-words.ts';
+import type { Job, MachineControl, ServerFacts, Service, ServiceCommand } from '../../machines/machine-control.ts';
+import type { ActStep, Reading, RunbookContext, StepContext } from '../../runbook/runbook.ts';
+import { choice } from '../parts.ts';
+import { unlessRefused, type ReadFacts } from './server-facts.ts';
+
+export const By = z.enum(['marsad', 'hand']).optional();
+export const BY_FIELD = choice('by', 'marsad', ['marsad', 'hand']);
+
+/** What the plan keeps of one restart. */
+export interface OwnRestart {
+  readonly label: string;
+  readonly service: Service;
+  readonly commands: readonly ServiceCommand[];
+}
+
+interface Wanted {
+  readonly by: z.infer<typeof By>;
+  readonly labels: readonly string[];
+  readonly readFacts: ReadFacts;
+  jobOf(server: ServerFacts): Job | Promise<Job>;
+}
+
+interface Planned {
+  /** By label. A server that is missing here is restarted by a person. */
+  readonly own: ReadonlyMap<string, OwnRestart>;
+  readonly warnings: readonly Text[];
+}
+
+/** Throws `blocked` unless every server that answers is one service, on which its job can be done. */
+export async function planOwnRestarts(context: RunbookContext, wanted: Wanted): Promise<Planned> {
+  const { machines } = context;
+  const own = new Map<string, OwnRestart>();
+  if (machines === undefined || wanted.by === 'hand') return { own, warnings: [] };
+  const all = await wanted.readFacts(context);
+  const servers = all.filter(({ label }) => wanted.labels.includes(label));
+  const services = servers.length === 0 ? [] : await machines.identify(servers, all);
+  for (const [index, server] of servers.entries()) {
+    const service = services[index]!;
+    const commands = await machines.commandsFor(service, server, await wanted.jobOf(server));
+    own.set(server.label, { label: server.label, service, commands });
+  }
+  const silent = wanted.labels.filter((label) => !own.has(label));
+  return { own, warnings: silent.length === 0 ? [] : [text('warning.byHand', { nodes: someOf(silent) })] };
+}
+
+/** What the journal keeps from just before the first command. */
+interface Progress {
+  readonly process: string;
+  readonly instance: string;
+  /** How many commands have succeeded. */
+  readonly done: number;
+}
+
+interface Around {
+  readonly id: string;
+  readonly title: Text;
+  readonly readFacts: ReadFacts;
+  /** Whether the others can spare the server. Asked right before it is stopped: a run may resume hours after its checks. */
+  canSpare(context: RunbookContext): Promise<Reading>;
+}
+
+const SPARE_MS = 60_000;
+const SPARE_PAUSE_MS = 500;
+
+export function ownRestartStep(restart: OwnRestart, around: Around): ActStep {
+  const { label, service, commands } = restart;
+  const { id, title, readFacts } = around;
+  const progressOf = (context: StepContext) => context.recorded(id) as Progress | undefined;
+  return {
+    kind: 'act',
+    id,
+    title,
+    outside: true,
+    cancellable: false,
+    commands: commands.map(({ argv }) => ({ where: service.where, command: shellLine(argv) })),
+    async observe(context) {
+      const progress = progressOf(context);
+      if (progress === undefined) return 'not-done';
+      if (progress.done === commands.length) return 'done';
+      const state = await context.machines?.stateOf(service).catch(unlessRefused);
+      if (!state || state.status === 'changing') return 'unknown';
+      if (state.status === 'stopped') return 'not-done';
+      // If more than its start was left, somebody else has started it.
+      if (state.instance !== progress.instance) return progress.done === commands.length - 1 ? 'done' : 'unknown';
+      // Docker calls a container running while it stops, so only the server can tell that nothing was sent.
+      const server = (await readFacts(context).catch(unlessRefused))?.find((each) => each.label === label);
+      return server?.process === progress.process && progress.done === 0 ? 'not-done' : 'unknown';
+    },
+    async act(context) {
+      const { machines } = context;
+      if (machines === undefined) throw appError('blocked', 'machines.place-gone', { ...service });
+      const earlier = progressOf(context);
+      const isStopped = async (): Promise<boolean> => (await machines.stateOf(service)).status === 'stopped';
+      const progress = earlier && (await isStopped()) ? earlier : await begin(context, machines, restart, around);
+      for (const [index, command] of commands.entries()) {
+        if (index < progress.done) continue;
+        if (command.needsStop && !(await isStopped()))
+          throw appError('conflict', 'machines.not-stopped', { ...service });
+        context.assertMayChange();
+        await machines.run(service, command);
+        await context.record(id, { ...progress, done: index + 1 });
+      }
+      return text('own.done', { name: service.name, where: service.where });
+    },
+  };
+}
+
+/** Makes sure again that the service is this server, and that the server can be spared. */
+async function begin(
+  context: StepContext,
+  machines: MachineControl,
+  { label, service }: OwnRestart,
+  { id, readFacts, canSpare }: Around,
+): Promise<Progress> {
+  const all = await readFacts(context);
+  const server = all.find((each) => each.label === label);
+  if (server === undefined || !isSame((await machines.identify([server], all))[0]!, service))
+    throw appError('blocked', 'machines.no-longer-that-service', { label, ...service });
+  const { instance } = await machines.stateOf(service);
+  const deadlineMs = context.clock.now() + SPARE_MS;
+  // Readings are shared by their context, so each look needs a new one.
+  for (let spare; !(spare = await canSpare({ ...context })).ok; await context.clock.sleep(SPARE_PAUSE_MS)) {
+    context.note(spare.text);
+    if (context.clock.now() > deadlineMs) throw appError('blocked', 'machines.cannot-be-spared', { label });
+  }
+  const progress = { process: server.process, instance, done: 0 };
+  await context.record(id, progress);
+  return progress;
+}

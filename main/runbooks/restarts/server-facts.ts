@@ -1,0 +1,59 @@
+// What a server says of its own process, by which the machines find its service.
+
+import { formatAddress } from '../../../shared/address.ts';
+import { AppError } from '../../../shared/errors.ts';
+import type { ServerFacts } from '../../machines/machine-control.ts';
+import { nameOf } from '../../mongo/member-name.ts';
+import { clusterReading } from '../../readings/cluster-reading.ts';
+import { memberCommand } from '../../readings/mongo-command.ts';
+import { mongoReading, redisOf } from '../../readings/shared-reading.ts';
+import { parseInfo } from '../../redis/reading/parse-info.ts';
+import type { RunbookContext } from '../../runbook/runbook.ts';
+
+/** Of all servers of the deployment. One that is down, or does not let this user ask, is left out. */
+export type ReadFacts = (context: RunbookContext) => Promise<readonly ServerFacts[]>;
+
+/** Null for the error of a server. */
+export function unlessRefused(error: unknown): null {
+  if (error instanceof AppError && error.code !== 'internal') return null;
+  throw error;
+}
+
+async function answered(asked: readonly Promise<ServerFacts>[]): Promise<readonly ServerFacts[]> {
+  return (await Promise.all(asked.map((facts) => facts.catch(unlessRefused)))).filter((facts) => facts !== null);
+}
+
+export const redisFacts: ReadFacts = async (context) =>
+  answered(
+    Object.values((await clusterReading(context)).nodes).map(async (node) => {
+      const client = await redisOf(context).command(node.id, ['CLIENT', 'INFO']).catch(unlessRefused);
+      const info = parseInfo(String(await redisOf(context).command(node.id, ['INFO', 'server'])));
+      return {
+        label: formatAddress(node),
+        process: info.get('run_id') ?? '',
+        pid: Number(info.get('process_id')),
+        startedMs: context.clock.now() - Number(info.get('uptime_in_seconds')) * 1000,
+        port: Number(info.get('tcp_port')),
+        hostname: null,
+        ip: /\bladdr=([\d.]+):/.exec(String(client))?.[1] ?? null,
+      };
+    }),
+  );
+
+export const mongoFacts: ReadFacts = async (context) =>
+  answered(
+    Object.values((await mongoReading(context)).members).map(async (member) => {
+      const name = nameOf(member);
+      const status = await memberCommand(context, name, { serverStatus: 1 }, { timeoutMs: 5_000 });
+      const [hostname = '', port = 27_017] = String(status['host']).split(':');
+      return {
+        label: name.label,
+        process: String(status['repl']?.['topologyVersion']?.['processId'] ?? status['pid']),
+        pid: Number(status['pid']),
+        startedMs: context.clock.now() - Number(status['uptimeMillis']),
+        port: Number(port),
+        hostname,
+        ip: null,
+      };
+    }),
+  );
