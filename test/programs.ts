@@ -5,7 +5,7 @@ import type { ProgramName } from '../main/lab/programs/program-sources.ts';
 import { findProgram } from '../main/lab/programs/programs.ts';
 import { AppError } from '../shared/errors.ts';
 import { findMonitoring } from '../main/lab/servers/monitoring.ts';
-import { findOpenSsh } from './fixtures/network/ssh-host.ts';
+import { findNssWrapper, findOpenSsh } from './fixtures/network/ssh-host.ts';
 import { electronRuntime } from './fixtures/page/electron-runtime.ts';
 import { findCompose, findLogrotate, findSystemd } from './fixtures/ready/kit.ts';
 import {
@@ -47,6 +47,7 @@ async function ofTheLab(): Promise<void> {
     });
   for (const [name, find] of Object.entries({
     openssh: findOpenSsh,
+    nss_wrapper: findNssWrapper,
     redisearch: findRedisModule,
     'prometheus and alertmanager': findMonitoring,
     logrotate: findLogrotate,

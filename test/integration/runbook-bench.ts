@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import assert from 'node:assert/strict';
 import { Cluster } from 'ioredis';
 import { createOpenRun } from '../../main/lease/open-run.ts';
+import { createMachineControl } from '../../main/machines/create-machine-control.ts';
 import { createMongoAccess } from '../../main/mongo/create-mongo-access.ts';
 import { createRedisAccess } from '../../main/redis/create-redis-access.ts';
 import { createBackupCatalogue } from '../../main/backup/catalogue.ts';
@@ -110,6 +111,7 @@ export async function runbookBench(target: BenchTarget): Promise<RunbookBench> {
     signal: new AbortController().signal,
     assertMayChange: () => undefined,
     runbook: library.get,
+    machines: profile.restarts && createMachineControl({ profile, sshPassword: async () => undefined }),
   } satisfies RunbookContext;
   const contextOf = (_profileId: string, signal: AbortSignal): RunbookContext => ({ ...context, signal });
   const engine = await createRunbookEngine({

@@ -47,6 +47,12 @@ export const PROOFS: Readonly<Record<string, ProofEntry>> = {
     smallSeed: 6,
     load: () => import('./clients.ts'),
   },
+  restarts: {
+    shows:
+      'restarts, upgrades and resyncs by systemd and Compose survive a killed console, and restart each server once',
+    fullCount: Infinity,
+    load: () => import('./restarts.ts'),
+  },
   crash: {
     shows: 'a console killed at any journal write loses nothing, and the next one brings the run to an end',
     fullCount: 1_000,
@@ -106,7 +112,8 @@ export const PROOFS: Readonly<Record<string, ProofEntry>> = {
     load: () => import('./wire.ts'),
   },
   install: {
-    shows: 'the tarball, a git URL and a clone without development packages each give a working command of at most 100 MB, on Node 20 and 24',
+    shows:
+      'the tarball, a git URL and a clone without development packages each give a working command of at most 100 MB, on Node 20 and 24',
     fullCount: Infinity,
     load: () => import('./install/install.ts'),
   },

@@ -21,6 +21,7 @@ import {
 import { table } from '../../terminal/table.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import { addSignInOptions, confirmSignIns, trust, withSignIns, type SignInOptions } from './sign-in-options.ts';
+import { addRestartsCommand } from './restarts-command.ts';
 import { serversOf } from './typed-addresses.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -31,7 +32,8 @@ const connectionsJson = (): string => `
 JSON (--json):
   list: connections[]: id, name, environment, readOnly, fromLab, redis[], redisDatabase, mongo[], stores[]
   add:  id, name, environment, redisDatabase, unused[], test: ssh, redis, mongo, apps, stores (${t('json.test')})
-  trust: id, trusted[]`;
+  trust: id, trusted[]
+  restarts: id, restarts[]: manager, units[], project, sudo, ssh`;
 
 const COLOURS: Readonly<Record<Environment, string>> = {
   lab: '#3fb68b',
@@ -76,6 +78,7 @@ export function registerConnections(program: Command): void {
     .action((options: CommonOptions & { readonly yes?: boolean }) =>
       runWithApp(options, (session) => trust(session, options.yes === true)),
     );
+  addRestartsCommand(connections);
 }
 
 async function list(session: AppSession): Promise<void> {

@@ -1,0 +1,78 @@
+// The part of the profile editor that says where Marsad restarts the servers itself.
+
+import { Button } from '../../../components/Button.tsx';
+import { CheckField, FIELD, FormSection, SelectField, TextField } from '../../../components/Field.tsx';
+import { useFields } from '../../../components/use-fields.ts';
+import { useWords } from '../../../words/words.ts';
+import type { SectionProps } from '../profile-form.ts';
+import { MANAGERS, placeDraft, type PlaceDraft, type PlaceProblems } from './restarts-form.ts';
+import en from './en.json';
+
+export function RestartsSection({ draft: { restarts }, change, problems }: SectionProps) {
+  const t = useWords(en);
+  return (
+    <FormSection title={t('restarts.title')}>
+      <p className="small">{t('restarts.help')}</p>
+      {restarts.map((place, index) => (
+        <Place
+          key={index}
+          number={index + 1}
+          draft={place}
+          problems={problems.restarts?.[index] ?? {}}
+          change={(part) => change({ restarts: restarts.with(index, { ...place, ...part }) })}
+          onRemove={() => change({ restarts: restarts.toSpliced(index, 1) })}
+        />
+      ))}
+      <div>
+        <Button onPress={() => change({ restarts: [...restarts, placeDraft()] })}>{t('restarts.add')}</Button>
+      </div>
+    </FormSection>
+  );
+}
+
+interface PlaceProps {
+  readonly number: number;
+  readonly draft: PlaceDraft;
+  readonly problems: PlaceProblems;
+  readonly change: (part: Partial<PlaceDraft>) => void;
+  readonly onRemove: () => void;
+}
+
+function Place({ number, draft, problems, change, onRemove }: PlaceProps) {
+  const t = useWords(en);
+  const { text, check, choice } = useFields(en, 'restarts', { draft, change, problems });
+  const ssh = useFields(en, 'restarts.ssh', {
+    draft: draft.ssh,
+    change: (part) => change({ ssh: { ...draft.ssh, ...part } }),
+    problems: { host: problems.sshHost, username: problems.sshUser, hostKey: problems.sshHostKey },
+  });
+  return (
+    <FormSection title={t('restarts.place', { number })}>
+      <div className={FIELD.grid}>
+        <SelectField {...choice('manager', MANAGERS, (value) => t(`restarts.manager.${value}`))} />
+        {draft.manager === 'systemd' ? (
+          <TextField {...text('units')} placeholder="mongod, redis-server@7001" code />
+        ) : (
+          <TextField {...text('project')} code />
+        )}
+      </div>
+      <CheckField {...check('sudo')} />
+      <CheckField {...ssh.check('isOn')} />
+      {draft.ssh.isOn && (
+        <>
+          <div className={FIELD.grid}>
+            <TextField {...ssh.text('host')} placeholder="db-1.example:22" code />
+            <TextField {...ssh.text('username')} code />
+            <TextField {...ssh.text('keyFile')} code />
+          </div>
+          <TextField {...ssh.text('hostKey')} placeholder="SHA256:…" code />
+        </>
+      )}
+      <div>
+        <Button kind="quiet" onPress={onRemove}>
+          {t('restarts.remove')}
+        </Button>
+      </div>
+    </FormSection>
+  );
+}
