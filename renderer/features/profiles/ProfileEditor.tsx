@@ -25,6 +25,7 @@ import {
 import { AddressField, useAddress } from './AddressField.tsx';
 import { AppsSection } from './AppsSection.tsx';
 import { LooseningSection, NO_CONSENT } from './LooseningSection.tsx';
+import { RestartsSection } from './restarts/RestartsSection.tsx';
 import { completeSecrets } from './s3-form.ts';
 import { SiteSection } from './SiteSection.tsx';
 import { StoresSection } from './StoresSection.tsx';
@@ -151,6 +152,7 @@ export function ProfileEditor({ profile }: { readonly profile: Profile | null })
         <AppsSection {...section} />
         <SiteSection {...section} />
         <SshSection {...section} />
+        <RestartsSection {...section} />
         <StoresSection {...section} changeKeys={changeKeys} storedIds={profile?.stores.map(({ id }) => id) ?? []} />
         <EncryptionSection {...section} />
         <ApprovalSection {...section} />

@@ -11,6 +11,7 @@ import {
   sentinelOf,
 } from './redis-form.ts';
 import { type SignInDraft, signInDraft, signInOf } from './sign-in/sign-in-form.ts';
+import { placeDraft, restartsOf, type PlaceDraft, type PlaceProblems } from './restarts/restarts-form.ts';
 import { type SiteDraft, siteDraft, siteOf, type SiteProblems } from './site-form.ts';
 import { type SshDraft, type SshProblems, sshDraft, sshOf } from './ssh-form.ts';
 import {
@@ -79,6 +80,7 @@ export interface ProfileDraft extends SentinelDraft, RedisLoginDraft {
   readonly approval: ApprovalDraft;
   readonly apps: AppsDraft;
   readonly site: SiteDraft;
+  readonly restarts: readonly PlaceDraft[];
   readonly localCommands: boolean | undefined;
   /** Folders beyond the first: kept as they are. */
   readonly otherStores: Profile['stores'];
@@ -118,6 +120,7 @@ export type DraftProblems = Readonly<
       readonly mongoSignIn?: 'signIn';
       readonly apps?: AppsProblems;
       readonly site?: SiteProblems;
+      readonly restarts?: readonly PlaceProblems[];
       /** Per S3 store, in their order. */
       readonly s3?: readonly S3Problems[];
     }
@@ -166,6 +169,7 @@ export function draftOf(profile: Profile | null): ProfileDraft {
     approval: approvalDraft(profile?.approval),
     apps: appsDraft(profile?.apps),
     site: siteDraft(profile?.site),
+    restarts: profile?.restarts?.map(placeDraft) ?? [],
     localCommands: profile?.localCommands,
     otherStores: otherLocals,
   };
@@ -214,6 +218,7 @@ export function profileOf(
   const ssh = sshOf(draft.ssh);
   const apps = appsOf(draft.apps);
   const site = siteOf(draft.site);
+  const restarts = restartsOf(draft.restarts);
   const hasFolder = draft.folder.trim() !== '';
   const folderKeep = hasFolder ? keepOf(draft.folderKeep) : {};
   const hasServers = draft.hasRedis || draft.hasMongo || draft.apps.isOn;
@@ -240,6 +245,7 @@ export function profileOf(
     ...('problems' in ssh ? ssh.problems : {}),
     ...('problems' in apps ? { apps: apps.problems } : {}),
     ...('problems' in site ? { site: site.problems } : {}),
+    ...('problems' in restarts ? { restarts: restarts.problems } : {}),
     ...(hasNothing ? { nothing: 'nothing' as const } : {}),
   };
   if (Object.keys(problems).length > 0) return { problems };
@@ -277,6 +283,7 @@ export function profileOf(
       : {}),
     ...apps,
     ...site,
+    ...restarts,
     ...ssh,
     stores: [
       ...(hasFolder ? [{ kind: 'local', id: draft.folderId, folder: draft.folder.trim(), ...folderKeep }] : []),
