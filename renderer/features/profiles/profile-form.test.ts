@@ -197,6 +197,13 @@ test('no field of a connection is lost by saving the form unchanged', () => {
     { ...FULL, redis: { seeds: ['a:1'], sentinel: { master: 'mymaster', asksPassword: true } } },
     {
       ...FULL,
+      restarts: [
+        { manager: 'systemd', units: ['mongod', 'redis@1'], sudo: true, ssh: FULL.ssh! },
+        { manager: 'compose', project: 'shop' },
+      ],
+    },
+    {
+      ...FULL,
       redis: {
         seeds: ['a:1'],
         signIn: { method: 'aws', awsProfile: 'p', cacheName: 'c', region: 'r', serverless: true },
