@@ -10,7 +10,7 @@ import type { RunList } from './records/run-list.ts';
 import type { RunRecord } from './records/run-record.ts';
 import type { CheckStep, Reading, Runbook, RunbookContext, Step, RunbookLibrary } from './runbook.ts';
 import { hashPlan } from './records/plan-hash.ts';
-import { unavailableRunbooks } from './service-limits.ts';
+import { unavailableRunbooks } from './harm/service-limits.ts';
 import { readCheck } from './steps.ts';
 import { areasOf } from './target-locks.ts';
 import { issueWording } from '../kit/issue-wording.ts';

@@ -27,7 +27,7 @@ export function runsHandlers({
     },
     'runbooks.list': () => runbooks.list(),
     'runbooks.unavailable': async ({ profileId }) => {
-      const { unavailableRunbooks } = await import('../../runbook/service-limits.ts');
+      const { unavailableRunbooks } = await import('../../runbook/harm/service-limits.ts');
       const reasons = await unavailableRunbooks(fleet.session(profileId));
       return Object.fromEntries([...reasons].map(([id, reason]) => [id, reason.toData()]));
     },

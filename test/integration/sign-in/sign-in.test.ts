@@ -17,7 +17,7 @@ import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
 import { createMongoAccess } from '../../../main/mongo/create-mongo-access.ts';
 import { createRedisAccess } from '../../../main/redis/create-redis-access.ts';
 import { encodeCommand } from '../../../main/redis/wire/resp.ts';
-import { NEEDED_BY } from '../../../main/runbook/service-limits.ts';
+import { NEEDED_BY } from '../../../main/runbook/harm/service-limits.ts';
 import { runRunbook, startConsole } from '../../fixtures/console.ts';
 import { manualClock } from '../../fixtures/manual-clock.ts';
 import { environmentOf } from '../../fixtures/processes/command-line.ts';

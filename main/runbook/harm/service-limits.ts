@@ -1,11 +1,11 @@
 // Which runbooks cannot work because the servers do not offer a command to anybody. Managed services are known by their host names, because
 // they list some commands that they then refuse. What a user may not do is left to the checks of each runbook, and unknown never refuses.
 
-import type { Profile } from '../../shared/model/profile.ts';
-import type { AppError } from '../../shared/errors.ts';
-import { appError } from '../kit/app-error.ts';
-import type { RedisAccess } from '../redis/redis-access.ts';
-import { unlessUnread } from './harm/sample.ts';
+import type { Profile } from '../../../shared/model/profile.ts';
+import type { AppError } from '../../../shared/errors.ts';
+import { appError } from '../../kit/app-error.ts';
+import type { RedisAccess } from '../../redis/redis-access.ts';
+import { unlessUnread } from './sample.ts';
 
 /** A command, and the runbooks that cannot do without it. */
 export const NEEDED_BY = {
