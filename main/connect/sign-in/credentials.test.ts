@@ -34,6 +34,12 @@ test('one fetch serves all who ask; a failed renewal is retried while the old lo
   assert.equal(await credentials.current(), login, 'a rejection right after a fetch starts no other');
   await clock.advance(5000);
   assert.notEqual(await credentials.current(), login);
+  const before = fetches;
+  for (let second = 0; second < 25; second += 1) {
+    credentials.rejected(await credentials.current());
+    await clock.advance(1000);
+  }
+  assert.equal(fetches, before + 1, 'the pause grows while every login is rejected');
   await lifetime.dispose();
   assert.equal(clock.sleepers, 0);
 });

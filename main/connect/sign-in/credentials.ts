@@ -38,6 +38,8 @@ export async function loginOf(source: LoginSource): Promise<Login> {
 
 /** A thousand nodes that reject a login must not start a thousand programs, nor create a thousand users in Vault. */
 const RETRY_MS = 5000;
+/** The pause doubles while every new login is rejected too. */
+const LONGEST_PAUSE_MS = 300_000;
 const SOONEST_RENEWAL_MS = 1000;
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
@@ -54,6 +56,7 @@ export function renewing(
   let attempt: Promise<IssuedLogin> | undefined;
   /** Infinite while the attempt runs. */
   let nextAttemptAtMs = 0;
+  let pauseMs = RETRY_MS;
   let renewal = new AbortController();
   lifetime.add(() => {
     ended.abort();
@@ -79,26 +82,35 @@ export function renewing(
       for (const listener of listeners) listener(login);
       return login;
     } catch (error) {
-      if (usable() !== null) renewIn(RETRY_MS);
-      throw error;
+      const old = unexpired();
+      if (old === null) {
+        pauseMs = RETRY_MS;
+        throw error;
+      }
+      // One server may have rejected what all others accept.
+      renewIn(pauseMs);
+      return old;
     } finally {
-      nextAttemptAtMs = clock.now() + RETRY_MS;
+      nextAttemptAtMs = Math.min(clock.now() + pauseMs, unexpired()?.expiresAtMs ?? Infinity);
     }
   }
 
   function start(): Promise<IssuedLogin> {
     renewal.abort();
+    const isRejectedAgain = isRejected && clock.now() < nextAttemptAtMs + LONGEST_PAUSE_MS;
+    pauseMs = isRejectedAgain ? Math.min(pauseMs * 2, LONGEST_PAUSE_MS) : RETRY_MS;
     nextAttemptAtMs = Infinity;
     attempt = fetchAndTell();
     return attempt;
   }
 
-  function usable(): IssuedLogin | null {
-    return isRejected || (newest?.expiresAtMs ?? Infinity) <= clock.now() ? null : newest;
+  function unexpired(): IssuedLogin | null {
+    return (newest?.expiresAtMs ?? Infinity) <= clock.now() ? null : newest;
   }
 
   return {
-    current: async () => usable() ?? (attempt !== undefined && clock.now() < nextAttemptAtMs ? attempt : start()),
+    current: async () =>
+      (isRejected ? null : unexpired()) ?? (attempt !== undefined && clock.now() < nextAttemptAtMs ? attempt : start()),
     newest: () => newest,
     rejected(login) {
       if (login === newest) isRejected = true;

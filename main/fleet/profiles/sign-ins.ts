@@ -26,9 +26,27 @@ export function partsToConfirm(profile: Profile): readonly Part[] {
   );
 }
 
+/** Any other field of a connection, also one that is added later, may lead the secret elsewhere. */
+const NOT_OF_THE_WAY: ReadonlySet<string> = new Set<keyof Profile>([
+  'id',
+  'name',
+  'environment',
+  'colour',
+  'redis',
+  'mongo',
+  'apps',
+  'site',
+  'stores',
+  'backup',
+  'approval',
+  'localCommands',
+  'restarts',
+]);
+
 /** What is run, and where its secret goes. The order of keys in a file does not count. */
 function confirmationOf(dataFolder: string, profile: Profile, part: Part): { path: string; text: string } {
-  const subject = { part, ssh: profile.ssh, target: { ...profile[part], database: undefined, indexes: undefined } };
+  const way = Object.fromEntries(Object.entries(profile).filter(([name]) => !NOT_OF_THE_WAY.has(name)));
+  const subject = { part, way, target: { ...profile[part], database: undefined, indexes: undefined } };
   const text = JSON.stringify(subject, (_key, value: unknown) =>
     typeof value === 'object' && value !== null && !Array.isArray(value)
       ? Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1)))

@@ -15,6 +15,8 @@ import { beginsWithExists, WORK_MARK, workMarker } from './work-mark.ts';
 import type { CommandPipe, Pipe, PipeOptions, RedisSocketOptions } from '../redis-access.ts';
 
 const SILENCE_MS = 60_000;
+/** These apply to the command that follows them. */
+const LEADS_INTO_NEXT = /\n(ASKING|MULTI)\r\n$/;
 const NEEDS_NO_PASSWORD = /without any password configured|no password is set/i;
 
 interface Waiting<Reply> {
@@ -62,6 +64,16 @@ export async function openPipe<Reply>(
   const waiting: Waiting<Reply>[] = [];
   listen(socket, options, { waiting, reader, silenceMs });
 
+  // A renewed login waits until it cannot land inside a value or a transaction, or use up an ASKING.
+  let isMidway = false;
+  let renewal: readonly string[] | null = null;
+  function setMidway(is: boolean): void {
+    isMidway = is;
+    if (isMidway || renewal === null) return;
+    sayHello('AUTH', ...renewal).catch(() => undefined); // the socket keeps its user
+    renewal = null;
+  }
+
   const exchange = (bytes: Buffer, count: number): Promise<readonly Reply[]> =>
     new Promise((resolve, reject) => {
       if (socket.destroyed) return reject(closed(options));
@@ -69,6 +81,7 @@ export async function openPipe<Reply>(
       if (beginsWithExists(bytes)) markWork();
       waiting.push({ count, replies: [], resolve, reject });
       socket.write(bytes);
+      setMidway(LEADS_INTO_NEXT.test(bytes.toString('latin1', Math.max(0, bytes.length - 10))));
     });
   const sayHello = async (...argv: string[]): Promise<void> => {
     const reply = new Promise<readonly Reply[]>((resolve, reject) => {
@@ -83,7 +96,10 @@ export async function openPipe<Reply>(
   };
   const markWork = workMarker(() => sayHello(WORK_MARK));
   try {
-    followRenewals(options, socket, (words) => sayHello('AUTH', ...words));
+    followRenewals(options, socket, async (words) => {
+      renewal = words;
+      setMidway(isMidway);
+    });
     if (login.password !== null) await sayHello('AUTH', ...authWords(login));
     if (database !== 0) await sayHello('SELECT', String(database));
     await sayHello(...(connectionName === null ? ['PING'] : ['CLIENT', 'SETNAME', connectionName]));
@@ -102,6 +118,7 @@ export async function openPipe<Reply>(
         waiting.push({ count: 1, replies: [], resolve, reject }),
       ).finally(() => (answered = true));
       reply.catch(() => undefined);
+      setMidway(true);
       try {
         for await (const part of parts) {
           if (answered) break; // refused in the middle: `reply` tells
@@ -113,6 +130,7 @@ export async function openPipe<Reply>(
         throw toRedisError(error, options);
       }
       const [answer] = await reply;
+      setMidway(false);
       return answer!;
     },
     close: () => void socket.destroy(),

@@ -81,7 +81,7 @@ async function signIn(redis: Redis, settings: ClientSettings): Promise<void> {
   try {
     await redis.call('AUTH', ...authWords(login));
   } catch (error) {
-    if (error instanceof Error && error.name === 'ReplyError') settings.credentials?.rejected(login);
+    if (error instanceof Error && error.message.startsWith('WRONGPASS')) settings.credentials?.rejected(login);
     const isUnneeded =
       error instanceof Error && /without any password configured|no password is set/i.test(error.message);
     if (!isUnneeded) throw error;

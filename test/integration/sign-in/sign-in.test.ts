@@ -12,12 +12,14 @@ import { MongoClient } from 'mongodb';
 import { withReplicationStream } from '../../../main/backup/redis/copy/replication-stream.ts';
 import { renewing, type Credentials } from '../../../main/connect/sign-in/credentials.ts';
 import { readAddress } from '../../../main/fleet/profiles/address/read-address.ts';
+import { confirmSignIn } from '../../../main/fleet/profiles/sign-ins.ts';
 import { systemClock as clock } from '../../../main/kit/system-clock.ts';
 import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
 import { createMongoAccess } from '../../../main/mongo/create-mongo-access.ts';
 import { createRedisAccess } from '../../../main/redis/create-redis-access.ts';
 import { encodeCommand } from '../../../main/redis/wire/resp.ts';
 import { NEEDED_BY } from '../../../main/runbook/harm/service-limits.ts';
+import type { Profile } from '../../../shared/model/profile.ts';
 import { runRunbook, startConsole } from '../../fixtures/console.ts';
 import { manualClock } from '../../fixtures/manual-clock.ts';
 import { environmentOf } from '../../fixtures/processes/command-line.ts';
@@ -133,7 +135,13 @@ for (const version of [undefined, 'redis-8.8'] as const)
     const before = await socketsOf('v1');
     assert.ok(before.length >= 5, 'poller, run, pipe, lease and copy');
 
-    await rotate();
+    async function* valueAroundRotation(): AsyncGenerator<Buffer> {
+      yield Buffer.from('*3\r\n$3\r\nSET\r\n$3\r\nkey\r\n$4\r\nab');
+      await rotate();
+      yield Buffer.from('cd\r\n');
+    }
+    await pipe.exchangeParts(valueAroundRotation());
+    assert.equal(await owner.get('key'), 'abcd');
     await waitFor(async () => (await socketsOf('v1')).length === 0, 'all sockets to change their user');
     await owner.call('ACL', 'DELUSER', 'v1');
     assert.deepEqual(await socketsOf('v2'), before);
@@ -227,4 +235,28 @@ test('runbooks that need a command which the servers lack are named before any p
       .filter((id) => !known.has(id)),
     [],
   );
+});
+
+test('in a cluster, leases, MIGRATE and a restore all use the login that a command printed', async () => {
+  const cluster = await servers.redisCluster();
+  const owners = cluster.nodes.map(({ port }) => new Redis({ port }));
+  lifetime.add(() => owners.forEach((owner) => owner.disconnect()));
+  for (const owner of owners) {
+    await owner.call('ACL', 'SETUSER', 'printed', 'on', '>secret', '~*', '&*', '+@all');
+    await owner.call('CONFIG', 'SET', 'masteruser', 'printed', 'masterauth', 'secret');
+    await owner.call('ACL', 'SETUSER', 'default', 'off');
+  }
+  const ids = await Promise.all(owners.map(async (owner) => String(await owner.call('CLUSTER', 'MYID'))));
+  await owners[0]!.set('b', 'in slot 3300');
+  const folder = await servers.newFolder();
+  const argv = [process.execPath, '-p', 'JSON.stringify({ username: "printed", password: "secret" })'];
+  const profile = { redis: { seeds: [...cluster.seeds], signIn: { method: 'command' as const, argv } } };
+  await confirmSignIn(join(folder, 'data'), profile as Profile, 'redis');
+  const desk = await startConsole({ lifetime, folder, profile });
+  await runRunbook(desk, 'redis.move-slots', { slots: '3300', to: ids[1]! });
+  assert.equal(await owners[1]!.get('b'), 'in slot 3300');
+  await runRunbook(desk, 'backup.take');
+  await owners[1]!.del('b');
+  await runRunbook(desk, 'backup.restore', { set: 'newest', mode: 'in-place' });
+  assert.equal(await owners[1]!.get('b'), 'in slot 3300');
 });
