@@ -5,7 +5,8 @@ import { ApprovalRule, Environment, type PasswordName } from '../../../shared/mo
 import { CheckField, FIELD, FormSection, SelectField, TextField } from '../../components/Field.tsx';
 import { type Form, useFields } from '../../components/use-fields.ts';
 import { useWords } from '../../words/words.ts';
-import { ENCRYPTIONS, PROFILE_COLOURS, type SectionProps, type TlsDraft } from './profile-form.ts';
+import { ENCRYPTIONS, PROFILE_COLOURS, type SectionProps } from './profile-form.ts';
+import type { TlsDraft } from './sign-in/tls-form.ts';
 import { BackupKeyChoice } from './BackupKeyChoice.tsx';
 import { SignInFields } from './sign-in/SignInFields.tsx';
 import en from './en.json';

@@ -12,6 +12,7 @@ import {
 } from './redis-form.ts';
 import { type SignInDraft, signInDraft, signInOf } from './sign-in/sign-in-form.ts';
 import { placeDraft, restartsOf, type PlaceDraft, type PlaceProblems } from './restarts/restarts-form.ts';
+import { optional, type TlsDraft, tlsDraft, tlsOf } from './sign-in/tls-form.ts';
 import { type SiteDraft, siteDraft, siteOf, type SiteProblems } from './site-form.ts';
 import { type SshDraft, type SshProblems, sshDraft, sshOf } from './ssh-form.ts';
 import {
@@ -25,7 +26,6 @@ import {
   type Environment,
   type PasswordName,
   type Secrets,
-  type Tls,
 } from '../../../shared/model/profile.ts';
 import {
   type KeepDraft,
@@ -38,14 +38,6 @@ import {
   USUAL_DAYS,
 } from './s3-form.ts';
 import { plainTyped } from '../../../shared/input/typed-text.ts';
-
-export interface TlsDraft {
-  readonly isOn: boolean;
-  readonly caFile: string;
-  readonly certFile: string;
-  readonly keyFile: string;
-  readonly serverName: string;
-}
 
 export interface ProfileDraft extends SentinelDraft, RedisLoginDraft {
   readonly id: string;
@@ -335,32 +327,6 @@ function addressMapOf(typed: string): Record<string, string> | undefined {
     map[announced] = reachable;
   }
   return map;
-}
-
-function tlsDraft(tls: Tls | undefined): TlsDraft {
-  return {
-    isOn: tls !== undefined,
-    caFile: tls?.caFile ?? '',
-    certFile: tls?.certFile ?? '',
-    keyFile: tls?.keyFile ?? '',
-    serverName: tls?.serverName ?? '',
-  };
-}
-
-function tlsOf({ isOn, caFile, certFile, keyFile, serverName }: TlsDraft): { tls?: Tls } {
-  if (!isOn) return {};
-  return {
-    tls: {
-      ...optional('caFile', caFile),
-      ...optional('certFile', certFile),
-      ...optional('keyFile', keyFile),
-      ...optional('serverName', serverName),
-    },
-  };
-}
-
-function optional<Name extends string>(name: Name, value: string): { [K in Name]?: string } {
-  return (value.trim() === '' ? {} : { [name]: value.trim() }) as { [K in Name]?: string };
 }
 
 export interface ApprovalDraft {
