@@ -6,7 +6,16 @@ import fc from 'fast-check';
 import type { BackupSet, SetCopy } from '../model/backup.ts';
 import type { Retention, StoreTarget } from '../model/profile.ts';
 import type { Slice } from '../model/coverage.ts';
-import { goes, isGuarded, retentionOf, slicesOver, type Keeper, type StoreFates } from './retention.ts';
+import type { RedisSlice } from '../model/redis-coverage.ts';
+import {
+  goes,
+  isGuarded,
+  redisSlicesOver,
+  retentionOf,
+  slicesOver,
+  type Keeper,
+  type StoreFates,
+} from './retention.ts';
 
 const DAY_MS = 86_400_000;
 const NOW_MS = Date.UTC(2026, 10, 20, 12);
@@ -223,4 +232,25 @@ test('a proven import, or a proven backup of the other side, does not displace t
     const [{ fates }] = retentionOf(profile, sets, [], NOW_MS);
     assert.deepEqual(fates.find(({ set }) => set.id === taken.id).keptBy, ['proven']);
   }
+});
+
+test('the same holds for Redis: its days keep the backup before them, and the slices from that one on', () => {
+  const msOf = (daysAgo: number): number => NOW_MS - daysAgo * DAY_MS;
+  const sets = [0, 3, 8, 12].map((daysAgo): BackupSet => {
+    const positions = { atMs: msOf(daysAgo), shards: [{ replicationId: 'a', offset: 12 - daysAgo }] };
+    return { ...setOf({ daysAgo }), positions };
+  });
+  const stream = Array.from({ length: 12 }, (_, from) => {
+    const piece = { replicationId: 'a', from, to: from + 1, fromMs: msOf(12 - from), toMs: msOf(11 - from) };
+    const plain = { fork: null, blind: [], slots: [], emptyAt: null, gap: null, isLast: false };
+    return { id: `${12 - from} to ${11 - from}`, upToMs: piece.toMs, pieces: [{ ...piece, ...plain }] };
+  }) as unknown as RedisSlice[];
+  const [fates] = retentionOf({ id: 'orders', stores: [local('here', { days: 7 })] }, sets, [], NOW_MS, stream);
+  assert.deepEqual(
+    [
+      ...fates!.fates.filter(goes).map(({ set }) => set.id),
+      ...redisSlicesOver(fates!, stream, NOW_MS).map(({ id }) => id),
+    ],
+    ['12 days', '12 to 11', '11 to 10', '10 to 9'],
+  );
 });

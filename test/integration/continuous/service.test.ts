@@ -55,7 +55,7 @@ test('it takes its own first backup, saves the last write on SIGTERM, and tells 
 
   await continuous('off', ...consent);
   assert.deepEqual([(await status()).enabled, (await status()).sides[0]?.phase], [false, 'off']);
-  const { stdout: audit } = await marsad(['audit', 'list', '--json']);
+  const { stdout: audit } = await marsad(['audit', '--json']);
   for (const action of ['continuous.enable', 'backup.take', 'continuous.disable'])
     assert.ok(audit.includes(action), action);
 });

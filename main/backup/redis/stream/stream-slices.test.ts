@@ -1,0 +1,75 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { redisCoverageOf } from '../../../../shared/backups/redis-coverage.ts';
+import { Lifetime } from '../../../../shared/lifetime.ts';
+import type { Profile } from '../../../../shared/model/profile.ts';
+import type { ShardReplay, StreamPiece } from '../../../../shared/model/redis-coverage.ts';
+import { systemClock } from '../../../kit/system-clock.ts';
+import { createBackupCatalogue } from '../../catalogue.ts';
+import { keepHouse } from '../../continuous/housekeeping.ts';
+import { writeSlice } from '../../continuous/write-slice.ts';
+import { FileWriter } from '../../set/file-writer.ts';
+import { WorkerPool } from '../../workers/worker-pool.ts';
+import { FRAME_HEAD_BYTES, writeFrameHead } from './frames.ts';
+import { readRedisSlices, readShardStream } from './read-stream.ts';
+import { StreamInSet } from './slice-schema.ts';
+import { STREAM_SLICES } from './stream-slices.ts';
+
+const MIDNIGHT_MS = 1_800_057_600_000;
+const [OLD, NEW] = ['a'.repeat(40), 'b'.repeat(40)];
+
+test('merging keeps the bytes, their times and the coverage, also for a restore that was planned before', async (context) => {
+  const folder = await mkdtemp(join(tmpdir(), 'marsad-slices-'));
+  const [lifetime, pool] = [new Lifetime('test'), new WorkerPool()];
+  context.after(() => pool.close().then(() => rm(folder, { recursive: true })));
+  let nowMs = MIDNIGHT_MS;
+  const clock = { ...systemClock, now: () => nowMs };
+  const profile = { id: 'shop', stores: [{ kind: 'local', id: 'here', folder }] } as Profile;
+  const folders = { dataFolder: folder, cacheFolder: folder };
+  const backups = createBackupCatalogue({ ...folders, profile, storeKeys: {}, passphrase: undefined, clock, lifetime });
+  const target = { storeId: 'here', profileId: 'shop', operator: 'tester', clock, pool, signal: context.signal };
+
+  const save = (step: number, from: number, text: string, more: Partial<StreamPiece> = {}) =>
+    writeSlice({ ...target, catalogue: backups.stream }, async (format) => {
+      const [fromMs, toMs, to] = [MIDNIGHT_MS + step * 200_000, MIDNIGHT_MS + (step + 1) * 200_000, from + text.length];
+      const frame = Buffer.concat([Buffer.alloc(FRAME_HEAD_BYTES), Buffer.from(text)]);
+      writeFrameHead(frame, 0, toMs, text.length);
+      const out = text === '' ? null : await FileWriter.create(format, 'redis/0.stream');
+      const files = out ? [await out.write(frame).then(() => out.finish())] : [];
+      const plain = { replicationId: OLD, fork: null, lagMs: 1, blind: [], emptyAt: null, gap: null, isLast: false };
+      const place = { fromMs, toMs, from, to, resumeAt: to, slots: [{ fromMs, ranges: [] }] };
+      const pieces = [{ ...plain, ...place, file: files[0]?.path ?? null, ...more }];
+      const activity = { stepMs: 1000, counts: [], marks: [] };
+      return { files, stream: StreamInSet.parse({ version: '7.0.0', upToMs: toMs, pieces, activity }) };
+    });
+  await save(0, 0, 'one ');
+  await save(1, 4, '');
+  await save(2, 4, 'two ');
+  await save(2, 4, 'two '); // a second console
+  await save(3, 8, 'three rolled back');
+  await save(4, 14, 'four ', { replicationId: NEW, fork: { replicationId: OLD, offset: 14 } });
+  await save(5, 19, 'five', { replicationId: NEW });
+  await save(7, 40, 'after a gap', { replicationId: NEW, gap: 'outrun' });
+
+  const base = { id: 'base', atMs: MIDNIGHT_MS, shards: [{ replicationId: OLD, offset: 0 }] };
+  const coverage = async () => redisCoverageOf([base], await readRedisSlices(backups.stream, 'shop'));
+  const read = (shard: ShardReplay) =>
+    Array.fromAsync(
+      readShardStream(backups.stream, shard),
+      ({ atMs, bytes }) => `${(atMs - MIDNIGHT_MS) / 200_000}:${bytes}`,
+    );
+  const before = await coverage();
+  const expected = ['1:one ', '3:two ', '4:three ', '5:four ', '6:five'];
+
+  for (const minutes of [14, 20, 70, 80]) {
+    nowMs = MIDNIGHT_MS + minutes * 60_000;
+    await keepHouse({ ...target, backups, side: 'redis', kind: STREAM_SLICES, copyTo: [], mayRemove: () => true });
+    const after = await coverage();
+    assert.deepEqual(after.spans, before.spans);
+    for (const { reaches } of [before, after]) assert.deepEqual(await read(reaches[0]!.shards[0]!), expected);
+  }
+  assert.equal((await backups.stream.list()).length, 1);
+});
