@@ -69,7 +69,7 @@ export function mergedOver(slices: readonly Slice[], part: Pick<Slice, 'after' |
  * taken in place of its parts, and every console chooses the same.
  */
 function chainsOf(slices: readonly Slice[]): readonly (readonly Slice[])[] {
-  const inOrder = slices.toSorted(
+  const inOrder = [...slices].sort(
     (a, b) => compareMoments(a.upTo, b.upTo) || compareMoments(b.after, a.after) || (a.id < b.id ? -1 : 1),
   );
   const byEnd = new Map(inOrder.map((slice) => [endOf(slice).id, slice]));
@@ -82,7 +82,7 @@ function chainsOf(slices: readonly Slice[]): readonly (readonly Slice[])[] {
   const chains: Slice[][] = [];
   /** How far back the last chain reaches. What lies within it adds nothing. */
   let reached: Moment | undefined;
-  for (const last of inOrder.toReversed()) {
+  for (const last of [...inOrder].reverse()) {
     if (taken.has(last)) continue;
     const chain: Slice[] = [];
     // What is in another chain already is walked again: this one branched off from it.

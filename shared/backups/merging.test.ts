@@ -4,7 +4,7 @@ import { MOST_MERGED_BYTES, runsToMerge, type Piece } from './merging.ts';
 
 /** Thirty days of a slice a minute, tidied every twenty. */
 function afterAMonth(sizeBytes: number) {
-  let chain: Piece[] = [];
+  const chain: Piece[] = [];
   let [most, written, saved] = [0, 0, 0];
   for (let minute = 1; minute <= 30 * 24 * 60; minute += 1) {
     const toMs = 1_800_000_000_000 + minute * 60_000;
@@ -14,7 +14,7 @@ function afterAMonth(sizeBytes: number) {
     for (const run of runsToMerge(chain, toMs)) {
       const merged = { ...run.at(-1)!, sizeBytes: run.reduce((sum, piece) => sum + piece.sizeBytes, 0) };
       assert.ok(merged.sizeBytes <= MOST_MERGED_BYTES);
-      chain = chain.toSpliced(chain.indexOf(run[0]!), run.length, merged);
+      chain.splice(chain.indexOf(run[0]!), run.length, merged);
       written += merged.sizeBytes;
     }
     most = Math.max(most, chain.length);
