@@ -73,8 +73,11 @@ function reachOf(base: RedisBase, runs: readonly StreamRun[], savedMs: number): 
   let toMs = savedMs;
   const join = (run: StreamRun, baseShard: number | null, offset: number): void => {
     members.push(run);
-    shards.push({ baseShard, offset, pieces: piecesAfter(run, offset, base.atMs) });
-    if (!run.pieces.at(-1)!.isLast) toMs = Math.min(toMs, run.toMs);
+    const pieces = piecesAfter(run, offset, base.atMs);
+    shards.push({ baseShard, offset, pieces });
+    const migration = migrationsIn(pieces).find((each) => each.offset > offset);
+    if (migration) toMs = Math.min(toMs, migration.atMs - 1);
+    if (!hasLeft(run)) toMs = Math.min(toMs, run.toMs);
   };
   for (const [index, position] of base.shards.entries()) {
     const run = runs.find((each) => holdsPosition(each, position));
@@ -83,7 +86,11 @@ function reachOf(base: RedisBase, runs: readonly StreamRun[], savedMs: number): 
   }
   // Any other shard may have been given keys. Oldest first, so that a shard's stream after a gap does not stand in for the one before.
   for (const run of [...runs].sort((a, b) => a.fromMs - b.fromMs)) {
-    if (run.toMs < base.atMs || members.some((member) => isSameShard(member, run))) continue;
+    if (
+      run.toMs < base.atMs ||
+      members.some((member) => member === run || (isSameShard(member, run) && !hasLeft(member)))
+    )
+      continue;
     const emptyAt = emptyOffsetOf(run, base.atMs);
     if (emptyAt === null) toMs = Math.min(toMs, run.fromMs);
     else join(run, null, emptyAt);
@@ -101,6 +108,14 @@ function emptyOffsetOf({ pieces }: StreamRun, atMs: number): number | null {
 function piecesAfter({ pieces }: StreamRun, offset: number, atMs: number): readonly SavedPiece[] {
   const first = pieces.findIndex(({ to, toMs }) => to > offset || (to === offset && toMs >= atMs));
   return pieces.slice(first);
+}
+
+function hasLeft({ pieces }: StreamRun): boolean {
+  return pieces.at(-1)!.isLast;
+}
+
+function migrationsIn(pieces: readonly SavedPiece[]): NonNullable<SavedPiece['migrations']> {
+  return pieces.flatMap(({ migrations = [] }) => migrations);
 }
 
 function piecesOf({ shards }: RedisReach): readonly SavedPiece[] {
@@ -135,6 +150,7 @@ function united(periods: readonly Period[]): readonly Period[] {
 
 function reasonOf(gap: Period, reaches: readonly RedisReach[], runs: readonly StreamRun[]): RedisGap['reason'] {
   if (reaches.some(({ base, toMs }) => base.atMs <= gap.fromMs && gap.toMs <= toMs)) return 'late';
+  if (runs.some(({ pieces }) => migrationsIn(pieces).some(({ atMs }) => isWithin(atMs, gap)))) return 'migration';
   const begun = runs.filter((run) => isWithin(run.fromMs, gap));
   const told = begun.map(({ pieces }) => pieces[0]!.gap).find((reason) => reason !== null);
   const isResumed = begun.some((run) => runs.some((other) => other.to < run.from && isSameShard(run, other)));

@@ -38,6 +38,8 @@ export interface StreamPiece extends Period {
   readonly slots: readonly { readonly fromMs: number; readonly ranges: readonly SlotRange[] }[];
   /** At this offset the shard had neither slots nor keys, so a replay can begin there without a full backup. */
   readonly emptyAt: number | null;
+  /** The first and last command of atomic slot migrations, by where they end. No replay goes past one. Absent: there was none. */
+  readonly migrations?: readonly { readonly atMs: number; readonly offset: number }[] | undefined;
   /** Why it does not continue an earlier piece. */
   readonly gap: StreamBreak | null;
   /** The shard gave up its slots and left. */
@@ -90,9 +92,12 @@ export interface RedisReach {
   readonly shards: readonly ShardReplay[];
 }
 
-/** `late`: the writes are saved, but not when they were made. `not-saved`: nothing explains it. `missing`: a slice is not found. */
+/**
+ * `late`: the writes are saved, but not when they were made. `migration`: slots were moved atomically. `missing`: a slice is not found.
+ * `not-saved`: nothing explains it.
+ */
 export interface RedisGap extends Period {
-  readonly reason: StreamBreak | 'late' | 'not-saved' | 'missing';
+  readonly reason: StreamBreak | 'late' | 'migration' | 'not-saved' | 'missing';
 }
 
 export interface RedisCoverage {

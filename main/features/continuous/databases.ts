@@ -4,7 +4,6 @@ import type { ContinuousSide } from '../../../shared/model/continuous.ts';
 import type { Following } from '../../backup/continuous/follower.ts';
 import type { SliceKind } from '../../backup/continuous/slice-kind.ts';
 import type { Session } from '../../fleet/session.ts';
-import { appError } from '../../kit/app-error.ts';
 
 interface Database {
   follow(session: Session, following: Omit<Following<never>, 'access'>): Promise<void>;
@@ -18,7 +17,8 @@ export const DATABASES: Readonly<Record<ContinuousSide, Database>> = {
     slices: async () => (await import('../../backup/mongo/oplog/oplog-slices.ts')).OPLOG_SLICES,
   },
   redis: {
-    follow: () => Promise.reject(appError('unsupported', 'continuous.no-redis')),
+    follow: async ({ redis }, following) =>
+      (await import('../../backup/redis/stream/follow-redis.ts')).followRedis({ ...following, access: redis! }),
     slices: async () => (await import('../../backup/redis/stream/stream-slices.ts')).STREAM_SLICES,
   },
 };

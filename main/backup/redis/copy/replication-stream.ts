@@ -65,7 +65,8 @@ export async function withReplicationStream<Result>(
   }
 }
 
-async function handshake(feed: SocketFeed, socket: Socket, options: RedisSocketOptions): Promise<ReplicationStream> {
+/** Signs in and says that this is no server. `ask` returns the first line of a reply; call `followRenewals` once PSYNC is answered. */
+export async function introduce(feed: SocketFeed, socket: Socket, options: RedisSocketOptions) {
   const where = formatAddress(options);
   const ask = async (...argv: string[]): Promise<string> => {
     socket.write(encodeCommand(argv));
@@ -77,8 +78,14 @@ async function handshake(feed: SocketFeed, socket: Socket, options: RedisSocketO
     if (reply.startsWith('-')) throw refused(reply, where);
   }
   const followRenewals = await prepareSilentRenewals(options, socket, ask);
+  const named = await ask('REPLCONF', 'listening-port', NO_PORT);
+  return { ask, followRenewals, named };
+}
+
+async function handshake(feed: SocketFeed, socket: Socket, options: RedisSocketOptions): Promise<ReplicationStream> {
+  const where = formatAddress(options);
+  const { ask, followRenewals } = await introduce(feed, socket, options);
   // Older servers do not know all of these words. They then answer as they would without.
-  await ask('REPLCONF', 'listening-port', NO_PORT);
   await ask('REPLCONF', 'capa', 'eof');
   await ask('REPLCONF', 'version', SPEAKS_VERSION);
   await ask('REPLCONF', 'rdb-only', '1');
@@ -113,7 +120,7 @@ async function* takeUntil(feed: SocketFeed, mark: Buffer): AsyncGenerator<Buffer
   }
 }
 
-function refused(reply: string, where: string): AppError {
+export function refused(reply: string, where: string): AppError {
   const message = reply.slice(1, 200);
   if (/^(NOAUTH|WRONGPASS|NOPERM)/.test(message)) {
     return appError('denied', 'backup.does-not-allow-user-copy', { where, message });
@@ -128,7 +135,7 @@ function refused(reply: string, where: string): AppError {
   );
 }
 
-function mapError(error: unknown, where: string): unknown {
+export function mapError(error: unknown, where: string): unknown {
   if (error instanceof AppError) return error;
   const { code } = error as NodeJS.ErrnoException;
   if (typeof code !== 'string' || (!code.startsWith('E') && !code.includes('TLS') && !code.includes('CERT')))

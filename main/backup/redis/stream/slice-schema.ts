@@ -22,10 +22,11 @@ const Piece = z
     blind: z.array(z.strictObject({ fromMs: Count, toMs: Count })),
     slots: z.array(z.strictObject({ fromMs: Count, ranges: Ranges })).min(1),
     emptyAt: Count.nullable(),
+    migrations: z.array(z.strictObject({ atMs: Count, offset: Count })).optional(),
     gap: z.enum(STREAM_BREAKS).nullable(),
     isLast: z.boolean(),
   })
-  .refine(({ from, to, file }) => (file === null ? from === to : from < to), 'a file for its bytes');
+  .refine(({ from, to, file }) => (file === null ? from === to : from < to));
 
 export const StreamInSet: z.ZodType<RedisSliceHeader> = z.strictObject({
   version: z.string(),

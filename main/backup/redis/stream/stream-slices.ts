@@ -56,6 +56,7 @@ function holds(long: StreamPiece, part: StreamPiece): boolean {
   const saysAsMuch =
     (part.fork === null || long.fork !== null) &&
     (part.emptyAt === null || long.emptyAt !== null) &&
+    (part.migrations === undefined || long.migrations !== undefined) &&
     (!part.isLast || long.isLast);
   return hasBytes && saysAsMuch && long.fromMs <= part.fromMs && part.toMs <= long.toMs;
 }
@@ -108,8 +109,10 @@ function continues(before: StreamPiece, next: StreamPiece): boolean {
 function join(before: StreamPiece, next: StreamPiece): StreamPiece {
   const slots = [...before.slots];
   for (const seen of next.slots) if (!isSame(seen.ranges, slots.at(-1)!.ranges)) slots.push(seen);
+  const migrations = [...(before.migrations ?? []), ...(next.migrations ?? [])];
   return {
     ...before,
+    ...(migrations.length > 0 && { migrations }),
     to: next.to,
     resumeAt: next.resumeAt,
     isLast: next.isLast,

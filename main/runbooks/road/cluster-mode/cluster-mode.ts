@@ -6,6 +6,7 @@ import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisReading } from '../../../readings/shared-reading.ts';
 import { parseClusterNodes } from '../../../redis/reading/parse-cluster-nodes.ts';
+import { attachedReplicas } from '../../../redis/reading/parse-info.ts';
 import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { check, journalledAct, wordsIn } from '../../parts.ts';
 import { redisCli } from '../../redis/nodes/redis-cli.ts';
@@ -83,7 +84,7 @@ const ABLE: Step = {
 
 async function isAlone(context: RunbookContext, { server }: HeldData): Promise<Reading> {
   const info = await infoOf(context, server);
-  const ok = info.get('role') === 'master' && info.get('connected_slaves') === '0';
+  const ok = info.get('role') === 'master' && attachedReplicas(info).length === 0;
   return { ok, text: text(ok ? 'alone.ok' : 'alone.not') };
 }
 

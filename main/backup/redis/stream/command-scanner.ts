@@ -1,0 +1,89 @@
+// Finds the commands in a replication stream that comes in portions of any size. It keeps no argument, so a value of any size passes, and
+// it allocates nothing.
+
+import { appError } from '../../../kit/app-error.ts';
+import type { RedisActivity } from '../../activity/redis-activity.ts';
+
+const [ARRAY, BULK, LINE_FEED, ZERO, NINE] = [0x2a, 0x24, 0x0a, 0x30, 0x39];
+const PING = Buffer.from('ping').readUInt32BE();
+/** The only commands of a stream that begin so are CLUSTER SYNCSLOTS and TRIMSLOTS. */
+const [CLUSTER, TRIMSLOTS] = ['clus', 'trim'].map((start) => Buffer.from(start).readUInt32BE());
+const LOWER_CASE = 0x20202020;
+
+export class CommandScanner {
+  /** The offset of the last byte it was given. */
+  offset: number;
+  /** The offset at which the last whole command ends. */
+  commandEnd: number;
+  /** Counts commands other than the PING that an idle primary sends. */
+  writes = 0;
+  /** The first and last command of atomic slot migrations, since somebody emptied the list. */
+  readonly migrations: { readonly atMs: number; readonly offset: number }[] = [];
+  readonly #activity: RedisActivity;
+  /** The start of the command's name. No name that matters is longer. */
+  readonly #name = Buffer.alloc(16);
+  #nameBytes = 0;
+  #parts = 0;
+  #partsLeft = 0;
+  /** Of the current argument, with its line end. */
+  #bytesLeft = 0;
+  /** The digits so far of a count or a length; -1 before its line has begun. */
+  #number = -1;
+
+  /** `offset` must be the end of a command. */
+  constructor(offset: number, activity: RedisActivity) {
+    this.offset = offset;
+    this.commandEnd = offset;
+    this.#activity = activity;
+  }
+
+  /** Throws `unsupported` if the bytes are not commands. */
+  push(bytes: Buffer, atMs: number): void {
+    const name = this.#name;
+    const end = bytes.length;
+    let partsLeft = this.#partsLeft;
+    let bytesLeft = this.#bytesLeft;
+    let number = this.#number;
+    let at = 0;
+    while (at < end) {
+      if (bytesLeft > 0) {
+        const next = Math.min(end, at + bytesLeft);
+        if (partsLeft === this.#parts) {
+          let place = this.#nameBytes + 2 - bytesLeft;
+          for (let from = at; from < next && place < name.length; from += 1) name[place++] = bytes[from]!;
+        }
+        bytesLeft -= next - at;
+        at = next;
+        if (bytesLeft === 0 && (partsLeft -= 1) === 0) this.#endCommand(this.offset + at, atMs);
+        continue;
+      }
+      const byte = bytes[at++]!;
+      if (number < 0) {
+        if (byte !== (partsLeft === 0 ? ARRAY : BULK)) throw appError('unsupported', 'backup.stream-not-commands');
+        number = 0;
+      } else if (byte >= ZERO && byte <= NINE) number = number * 10 + byte - ZERO;
+      else if (byte === LINE_FEED) {
+        if (partsLeft === 0) this.#parts = partsLeft = number;
+        else {
+          if (partsLeft === this.#parts) this.#nameBytes = number;
+          bytesLeft = number + 2;
+        }
+        number = -1;
+      }
+    }
+    this.#partsLeft = partsLeft;
+    this.#bytesLeft = bytesLeft;
+    this.#number = number;
+    this.offset += end;
+  }
+
+  #endCommand(offset: number, atMs: number): void {
+    this.commandEnd = offset;
+    const start = this.#name.readUInt32BE() | LOWER_CASE;
+    if (start === PING && this.#nameBytes === 4) return;
+    if ((start === CLUSTER && this.#nameBytes === 7) || (start === TRIMSLOTS && this.#nameBytes === 9))
+      this.migrations[Math.min(1, this.migrations.length)] = { atMs, offset };
+    this.writes += 1;
+    this.#activity.command(this.#name, 0, Math.min(this.#nameBytes, this.#name.length), this.#parts, atMs);
+  }
+}

@@ -1,0 +1,244 @@
+// Saves the replication streams of all shards as slices, and asks for a full backup whenever they lead back to none. It attaches first and
+// takes the backup afterwards, so that the backup joins the stream however small the backlog is.
+
+import { EventEmitter, once } from 'node:events';
+import { redisBasesOf, redisCoverageOf } from '../../../../shared/backups/redis-coverage.ts';
+import { Lifetime } from '../../../../shared/lifetime.ts';
+import type { RedisSlice, StreamPiece } from '../../../../shared/model/redis-coverage.ts';
+import { notArmedError } from '../../../connect/server-error.ts';
+import { unlessAborted } from '../../../kit/within-time.ts';
+import type { RedisAccess } from '../../../redis/redis-access.ts';
+import type { Follower, Following } from '../../continuous/follower.ts';
+import { writeSlice, type SliceContent } from '../../continuous/write-slice.ts';
+import { FileWriter, type SetFormat } from '../../set/file-writer.ts';
+import type { SetFile } from '../../set/manifest.ts';
+import { WorkerPool } from '../../workers/worker-pool.ts';
+import { FollowedShards, type UnsavedSlice } from './followed-shards.ts';
+import { readRedisSlices } from './read-stream.ts';
+
+/** A slice is closed early at this size. */
+const SLICE_BYTES = 24 * 1024 * 1024;
+/** With this much in memory, nothing more is read until a slice is written. */
+const MOST_UNSAVED_BYTES = 64 * 1024 * 1024;
+const TICK_MS = 100;
+const ACKNOWLEDGE_EVERY_MS = 250;
+const READ_EVERY_MS = 1000;
+/** A full backup may be deleted or found damaged at any time. */
+const CHECK_BASE_EVERY_MS = 60_000;
+const STORE_TRIES = 3;
+/** For the last slice, after it was told to stop. */
+const LAST_SLICE_MS = 10_000;
+
+export const followRedis: Follower<RedisAccess> = async (following) => {
+  const { access, backups, profile, storeId } = following;
+  await backups.store(storeId); // makes the folder of a store that was never used
+  backups.stream.expire();
+  const saved = await readRedisSlices(backups.stream, profile.id, storeId);
+  const lifetime = new Lifetime('redis stream');
+  const permit = (): never => {
+    throw notArmedError();
+  };
+  const redis = access.forRun({ lifetime, connectionName: null, permit, confirm: () => Promise.resolve() });
+  try {
+    await new Capture(following, redis, saved).run();
+  } finally {
+    await lifetime.dispose();
+  }
+};
+
+class Capture {
+  readonly #following: Following<RedisAccess>;
+  readonly #shards: FollowedShards;
+  readonly #pool = new WorkerPool();
+  readonly #stop = new AbortController();
+  readonly #signal: AbortSignal;
+  readonly #events = new EventEmitter().setMaxListeners(0);
+  readonly #running = new Set<Promise<void>>();
+  #failure: { readonly error: unknown } | null = null;
+  #writingBytes = 0;
+  #savedMs = 0;
+  /** Whether a full backup is needed can be told once the slices lead beyond this time. */
+  #checkAfterMs = 0;
+  /** Counts the breaks in the streams: those so far, those in the store, and those that a full backup is known to bridge. */
+  readonly #breaks = { all: 1, saved: 0, based: 0 };
+
+  constructor(following: Following<RedisAccess>, redis: RedisAccess, saved: readonly RedisSlice[]) {
+    this.#following = following;
+    this.#signal = AbortSignal.any([following.signal, this.#stop.signal]);
+    const options = {
+      redis,
+      clock: following.clock,
+      signal: this.#signal,
+      watch: (run: Promise<void>) => this.#watch(run),
+      untilRoom: () => this.#untilRoom(),
+      onBreak: () => void (this.#breaks.all += 1),
+      onDetached: () => void this.#events.emit('detached'),
+    };
+    this.#shards = new FollowedShards(options, saved);
+  }
+
+  async run(): Promise<void> {
+    const storing = new AbortController();
+    const giveUp = (): void => storing.abort();
+    this.#signal.addEventListener('abort', () => {
+      this.#events.emit('stop');
+      this.#following.clock.sleep(LAST_SLICE_MS, storing.signal).then(giveUp, () => undefined);
+    });
+    for (const work of [this.#readShards(), this.#acknowledge(), this.#keepBase(), this.#saveSlices(storing.signal)])
+      this.#watch(work);
+    while (this.#running.size > 0) await Promise.all(this.#running);
+    giveUp();
+    await this.#pool.close();
+    if (this.#failure) throw this.#failure.error;
+  }
+
+  #watch(work: Promise<void>): void {
+    const watched = work
+      .catch((error: unknown) => {
+        if (!this.#signal.aborted) this.#failure = { error };
+        this.#stop.abort();
+      })
+      .finally(() => this.#running.delete(watched));
+    this.#running.add(watched);
+  }
+
+  /** Ends early at the event, or when it is told to stop. */
+  async #rest(ms: number, event = 'none'): Promise<void> {
+    const woken = new AbortController();
+    const wake = (): void => woken.abort();
+    this.#events.on(event, wake).on('stop', wake);
+    if (!this.#signal.aborted) await this.#following.clock.sleep(ms, woken.signal).catch(() => undefined);
+    this.#events.off(event, wake).off('stop', wake);
+  }
+
+  #untilRoom(): Promise<void> | null {
+    const bytes = this.#shards.unsavedBytes;
+    if (bytes >= SLICE_BYTES) this.#events.emit('full');
+    if (bytes + this.#writingBytes < MOST_UNSAVED_BYTES) return null;
+    return once(this.#events, 'saved').then(() => undefined);
+  }
+
+  async #readShards(): Promise<void> {
+    const { access, clock } = this.#following;
+    const shards = this.#shards;
+    while (!this.#signal.aborted) {
+      const readMs = Math.floor(clock.now());
+      const reading = await access.read({ signal: this.#signal }).catch((error: unknown) => {
+        if (shards.followers.length === 0) throw error;
+        return null; // the followers say so if it lasts
+      });
+      if (reading && !this.#signal.aborted) shards.update(reading, readMs);
+      shards.requireProgress();
+      const isUrgent = shards.followers.some(({ isAttached, trouble }) => !isAttached && trouble === null);
+      await this.#rest(isUrgent ? TICK_MS : Math.min(READ_EVERY_MS, this.#following.sliceEveryMs), 'detached');
+    }
+  }
+
+  async #acknowledge(): Promise<void> {
+    while (!this.#signal.aborted) {
+      for (const follower of this.#shards.followers) follower.acknowledge();
+      await this.#rest(ACKNOWLEDGE_EVERY_MS);
+    }
+  }
+
+  async #saveSlices(signal: AbortSignal): Promise<void> {
+    const { clock, sliceEveryMs } = this.#following;
+    const startedMs = clock.now();
+    let cutMs = startedMs;
+    while (!this.#signal.aborted) {
+      // The first slice is closed as soon as all shards are attached, because the first full backup waits for it.
+      const isFirst = this.#savedMs <= startedMs && this.#shards.upToMs > startedMs;
+      const isDue = Math.abs(clock.now() - cutMs) >= sliceEveryMs;
+      if (isFirst || isDue || this.#shards.unsavedBytes >= SLICE_BYTES) {
+        cutMs = clock.now();
+        await this.#save(signal);
+      } else await this.#rest(TICK_MS, 'full');
+    }
+    await this.#save(signal);
+  }
+
+  async #save(signal: AbortSignal): Promise<void> {
+    const { backups, storeId, profile, operator, clock, sliceEveryMs, onSaved } = this.#following;
+    this.#writingBytes = this.#shards.unsavedBytes;
+    const slice = this.#shards.take();
+    if (slice.pieces.some(({ piece }) => piece.migrations)) this.#breaks.all += 1;
+    const breaks = this.#breaks.all;
+    if (slice.pieces.length === 0) return;
+    const target = {
+      catalogue: backups.stream,
+      storeId,
+      profileId: profile.id,
+      operator,
+      clock,
+      pool: this.#pool,
+      signal,
+    };
+    // Beginning again would cost the streams of a busy server, so a short fault of the store is waited out.
+    for (let tries = 1; ; tries += 1) {
+      try {
+        await writeSlice(target, (format) => writePieces(format, slice));
+        break;
+      } catch (error) {
+        if (tries === STORE_TRIES || this.#signal.aborted) throw error;
+        await this.#rest(sliceEveryMs / 4);
+      }
+    }
+    for (const { frames } of slice.pieces) frames.free();
+    this.#writingBytes = 0;
+    this.#savedMs = slice.upToMs;
+    this.#breaks.saved = breaks;
+    for (const { atMs } of slice.pieces.flatMap(({ piece }) => piece.migrations ?? []))
+      this.#checkAfterMs = Math.max(this.#checkAfterMs, atMs);
+    if (this.#breaks.based === breaks) onSaved(slice.upToMs);
+    this.#events.emit('saved');
+  }
+
+  async #keepBase(): Promise<void> {
+    const { backups, profile, clock, onSaved, takeBase } = this.#following;
+    this.#checkAfterMs = clock.now();
+    let checkedMs = 0;
+    while (!this.#signal.aborted) {
+      await this.#rest(CHECK_BASE_EVERY_MS, 'saved');
+      const [breaks, savedMs] = [this.#breaks.saved, this.#savedMs];
+      const isKnown = breaks === this.#breaks.based && clock.now() - checkedMs < CHECK_BASE_EVERY_MS;
+      if (isKnown || breaks !== this.#breaks.all || savedMs <= this.#checkAfterMs || this.#signal.aborted) continue;
+      backups.expire();
+      backups.stream.expire();
+      const [sets, slices] = await Promise.all([backups.list(), readRedisSlices(backups.stream, profile.id)]);
+      const bases = redisBasesOf(sets, profile.id);
+      checkedMs = clock.now();
+      if (redisCoverageOf(bases, slices).reaches.some(({ toMs }) => toMs >= savedMs)) {
+        this.#breaks.based = breaks;
+        onSaved(savedMs);
+        continue;
+      }
+      this.#breaks.based = 0;
+      // A backup that is newer than the slices may still join them.
+      const mayJoin = bases.some(({ atMs }) => savedMs < atMs && atMs <= checkedMs);
+      if (mayJoin || !this.#shards.isAttached) continue;
+      await unlessAborted(this.#signal, takeBase());
+      this.#checkAfterMs = clock.now();
+    }
+  }
+}
+
+async function writePieces(format: SetFormat, { pieces: unsaved, ...header }: UnsavedSlice): Promise<SliceContent> {
+  const files: SetFile[] = [];
+  const pieces: StreamPiece[] = [];
+  for (const [index, { piece, frames }] of unsaved.entries()) {
+    if (piece.from === piece.to) {
+      pieces.push({ ...piece, file: null });
+      continue;
+    }
+    const writer = await FileWriter.create({ ...format, fileBytes: frames.sizeBytes }, `redis/${index}.stream`);
+    try {
+      for (const block of frames.blocks()) await writer.write(block);
+      files.push(await writer.finish());
+    } catch (error) {
+      await writer.abandon();
+      throw error;
+    }
+    pieces.push({ ...piece, file: files.at(-1)!.path });
+  }
+  return { files, stream: { ...header, pieces } };
+}

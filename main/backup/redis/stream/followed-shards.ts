@@ -1,0 +1,169 @@
+// Keeps one follower for each shard, as shards come, fail over and go, and gathers what they received.
+
+import type { Clock } from '../../../../shared/clock.ts';
+import { formatAddress } from '../../../../shared/address.ts';
+import { runsOf } from '../../../../shared/backups/stream-runs.ts';
+import { AppError } from '../../../../shared/errors.ts';
+import { holdsKeys, type Shard } from '../../../../shared/model/redis.ts';
+import type { RedisSlice, StreamBreak } from '../../../../shared/model/redis-coverage.ts';
+import { SLOT_COUNT } from '../../../../shared/slots.ts';
+import { mergeActivity, type Activity } from '../../../../shared/timeline/activity.ts';
+import { appError } from '../../../kit/app-error.ts';
+import type { RedisReading } from '../../../redis/redis-access.ts';
+import { RedisActivity } from '../../activity/redis-activity.ts';
+import { isWorthFollowing, matchShards, shardsToMatch, type ShardSigns } from './match-shards.ts';
+import { ShardFollower, type ShardSurroundings } from './shard-follower.ts';
+import { ShardRecord, type UnsavedPiece } from './shard-record.ts';
+
+export interface UnsavedSlice {
+  readonly version: string;
+  readonly upToMs: number;
+  readonly pieces: readonly UnsavedPiece[];
+  readonly activity: Activity;
+}
+
+interface Stream {
+  readonly record: ShardRecord;
+  readonly activity: RedisActivity;
+  /** Null for one that was found in the store, until its shard is. */
+  follower: ShardFollower | null;
+  readonly stop: AbortController;
+}
+
+export interface ShardsOptions extends Omit<ShardSurroundings, 'probeEveryMs'> {
+  readonly signal: AbortSignal;
+  /** Takes a follower's run. What that throws ends all of them. */
+  watch(run: Promise<void>): void;
+}
+
+const PROBE_EVERY_MS = 250;
+/** At most 200 questions a second, however many shards there are. */
+const PROBE_MS_PER_SHARD = 5;
+/** A failover takes a while. Meanwhile the other shards stay attached, so that their backlogs are not overrun. */
+const PATIENCE_MS = 60_000;
+/** Enough for the other replicas to join a new primary. */
+const REFUSAL_MS = 5000;
+
+export class FollowedShards {
+  readonly #options: ShardsOptions;
+  readonly #clock: Clock;
+  readonly #startedMs: number;
+  #streams: Stream[];
+  #ended: Stream[] = [];
+  #version = '';
+  /** Until then there was no shard that is not followed. */
+  #readMs: number;
+  #newGap: StreamBreak | null;
+
+  /** `saved`: the slices in the store, whose streams it continues. */
+  constructor(options: ShardsOptions, saved: readonly RedisSlice[]) {
+    this.#options = options;
+    this.#clock = options.clock;
+    this.#startedMs = Math.floor(options.clock.now());
+    const savedMs = saved.reduce((latest, { upToMs }) => Math.max(latest, upToMs), 0);
+    this.#readMs = saved.length === 0 ? this.#startedMs : savedMs;
+    this.#newGap = saved.length === 0 ? null : 'new-shard';
+    this.#streams = runsOf(saved)
+      .filter(({ toMs, pieces }) => toMs >= savedMs && !pieces.at(-1)!.isLast)
+      .toSorted((a, b) => b.toMs - a.toMs)
+      .map(({ pieces, toMs }) => {
+        const last = pieces.reduce((a, b) => (b.to >= a.to ? b : a));
+        return newStream((activity) => new ShardRecord(activity, toMs, last.slots.at(-1)!.ranges, last));
+      });
+  }
+
+  get followers(): readonly ShardFollower[] {
+    return this.#streams.flatMap(({ follower }) => follower ?? []);
+  }
+
+  get isAttached(): boolean {
+    return this.#needed().every(({ isAttached }) => isAttached);
+  }
+
+  get unsavedBytes(): number {
+    return [...this.#streams, ...this.#ended].reduce((sum, { record }) => sum + record.unsavedBytes, 0);
+  }
+
+  /** Every write before it was received. */
+  get upToMs(): number {
+    return this.#needed().reduce((earliest, { record }) => Math.min(earliest, record.confirmedMs), this.#readMs);
+  }
+
+  /** `readMs`: when the reading began. */
+  update(reading: RedisReading, readMs: number): void {
+    const { mode, version, slotsAssigned } = reading.summary;
+    const isCluster = mode === 'cluster';
+    const shards = shardsToMatch(reading);
+    if (shards.length === 0) return;
+    const matched = matchShards(new Map(this.#streams.map((stream) => [stream, signsOf(stream)])), shards, isCluster);
+    const kept = new Set(matched.values());
+    for (const stream of this.#streams.filter((each) => !kept.has(each))) {
+      stream.stop.abort();
+      if (stream.follower && slotsAssigned === SLOT_COUNT) stream.record.retire(readMs);
+      this.#ended.push(stream);
+      this.#options.onBreak();
+    }
+    this.#streams = [...kept];
+    for (const shard of shards) {
+      const stream = matched.get(shard) ?? (isWorthFollowing(shard, reading) ? this.#add(shard) : undefined);
+      if (stream) (stream.follower ??= this.#follow(stream, shard)).update(shard, readMs);
+    }
+    for (const follower of this.followers) if (isIdleNewcomer(follower)) follower.record.confirmedMs = this.#readMs;
+    this.#version = version;
+    this.#readMs = Math.max(this.#readMs, readMs);
+    this.#newGap = 'new-shard';
+  }
+
+  /** Throws if a server refuses to be followed, or if a shard has not been saved for long. */
+  requireProgress(): void {
+    for (const { record, trouble, shard, isAttached } of this.#needed()) {
+      const stalledMs = this.#clock.now() - Math.max(record.confirmedMs, this.#startedMs);
+      const code = !isAttached && trouble instanceof AppError ? trouble.code : null;
+      if (code === 'denied' || code === 'unsupported' || (code === 'blocked' && stalledMs > REFUSAL_MS)) throw trouble;
+      if (stalledMs > PATIENCE_MS)
+        throw trouble ?? appError('unreachable', 'backup.stream-stalled', { server: formatAddress(shard.primary) });
+    }
+  }
+
+  take(): UnsavedSlice {
+    const streams = [...this.#ended.splice(0), ...this.#streams];
+    return {
+      version: this.#version,
+      upToMs: this.upToMs,
+      pieces: streams.flatMap(({ record }) => record.take()),
+      activity: mergeActivity(streams.map(({ activity }) => activity.take())),
+    };
+  }
+
+  #needed(): readonly ShardFollower[] {
+    return this.followers.filter((follower) => !isIdleNewcomer(follower));
+  }
+
+  #add({ primary }: Shard): Stream {
+    const stream = newStream((activity) => new ShardRecord(activity, this.#readMs, primary.ranges));
+    this.#streams.push(stream);
+    return stream;
+  }
+
+  #follow({ record, stop }: Stream, shard: Shard): ShardFollower {
+    const probeEveryMs = (): number => Math.max(PROBE_EVERY_MS, this.#streams.length * PROBE_MS_PER_SHARD);
+    const follower = new ShardFollower(record, shard, { ...this.#options, probeEveryMs }, this.#newGap);
+    this.#options.watch(follower.run(AbortSignal.any([this.#options.signal, stop.signal])));
+    return follower;
+  }
+}
+
+function newStream(recordOf: (activity: RedisActivity) => ShardRecord): Stream {
+  const activity = new RedisActivity();
+  return { record: recordOf(activity), activity, follower: null, stop: new AbortController() };
+}
+
+function signsOf({ record, follower }: Stream): ShardSigns {
+  const nodes = follower ? [follower.shard.primary, ...follower.shard.replicas] : [];
+  return { replicationId: record.position?.replicationId, nodeIds: nodes.map(({ id }) => id), ranges: record.ranges };
+}
+
+/** A node that has joined the cluster and holds nothing yet. It does not matter that it cannot be followed. */
+function isIdleNewcomer({ record, shard: { primary } }: ShardFollower): boolean {
+  return record.position === null && !holdsKeys(primary) && primary.open.length === 0;
+}

@@ -1,0 +1,54 @@
+// What a server's INFO says about following it: whether that is possible and harmless, and where its stream could be continued.
+
+import type { StreamBreak, StreamPosition } from '../../../../shared/model/redis-coverage.ts';
+import { InfoText, keyspaceOf, numberOf } from '../../../redis/reading/parse-info.ts';
+
+export interface ServerState extends StreamPosition {
+  readonly isPrimary: boolean;
+  /** It has loaded its data and, if it is a replica, has a link to its primary. */
+  readonly isReady: boolean;
+  /** It waits for its replicas before it shuts down. */
+  readonly isEnding: boolean;
+  /** It has `min-replicas-to-write`, and would count every follower, whatever that acknowledges. */
+  readonly countsReplicas: boolean;
+  /** Where its history branched off from the one before. */
+  readonly fork: StreamPosition | null;
+  /** The oldest offset that it can continue from. Null without a backlog. */
+  readonly oldest: number | null;
+  readonly upMs: number;
+  /** It is a node of a cluster without keys. */
+  readonly isEmpty: boolean;
+}
+
+export function serverStateOf(reply: string): ServerState {
+  const info = new InfoText(reply);
+  const figure = (field: string): number => numberOf(info, field) ?? 0;
+  const isPrimary = info.get('role') === 'master';
+  const forkOffset = figure('second_repl_offset') - 1;
+  return {
+    replicationId: info.get('master_replid') ?? '',
+    offset: figure('master_repl_offset'),
+    isPrimary,
+    isReady: figure('loading') === 0 && (isPrimary || info.get('master_link_status') === 'up'),
+    isEnding: info.has('shutdown_in_milliseconds'),
+    countsReplicas: isPrimary && info.has('min_slaves_good_slaves'),
+    fork: forkOffset < 0 ? null : { replicationId: info.get('master_replid2') ?? '', offset: forkOffset },
+    oldest: figure('repl_backlog_active') === 1 ? figure('repl_backlog_first_byte_offset') - 1 : null,
+    upMs: figure('uptime_in_seconds') * 1000,
+    isEmpty: figure('cluster_enabled') === 1 && keyspaceOf(info).keys === 0,
+  };
+}
+
+/**
+ * The offset from which the server can continue a stream that was received up to `position`, or why it cannot. `absentMs`: how long ago that
+ * stream was last known to be complete.
+ */
+export function wayOn(server: ServerState, position: StreamPosition, absentMs: number): number | StreamBreak {
+  const shared = [server, server.fork].find((each) => each?.replicationId === position.replicationId);
+  const isRestarted = server.upMs <= absentMs + 1000;
+  if (!shared) return isRestarted ? 'restarted' : 'outrun';
+  // A primary that came back from an older RDB has lost writes that nobody rolled back. They are worth keeping.
+  if (shared !== server && server.isPrimary && isRestarted && shared.offset < position.offset) return 'restarted';
+  const offset = Math.min(position.offset, shared.offset);
+  return server.oldest !== null && server.oldest <= offset ? offset : 'outrun';
+}

@@ -1,0 +1,196 @@
+// What was received of one shard since the last slice, and up to which time that is all of it. It touches no socket.
+//
+// A stream carries no times, and a replica may lag. So the primary is asked for its offset several times a second. Once the stream has reached
+// that offset, every write before the question is here; and a write up to that offset is never noted later than the answer.
+
+import type { Period, StreamBreak, StreamPiece, StreamPosition } from '../../../../shared/model/redis-coverage.ts';
+import { formatRanges, type SlotRange } from '../../../../shared/slots.ts';
+import type { RedisActivity } from '../../activity/redis-activity.ts';
+import { CommandScanner } from './command-scanner.ts';
+import { FrameBuffer } from './frames.ts';
+
+/** An answer of the primary. */
+export interface Probe extends StreamPosition {
+  readonly askedMs: number;
+  readonly answeredMs: number;
+  /** It is a node of a cluster without keys. */
+  readonly isEmpty: boolean;
+}
+
+export interface UnsavedPiece {
+  readonly piece: Omit<StreamPiece, 'file'>;
+  readonly frames: FrameBuffer;
+}
+
+/** What an earlier follower left. */
+export type Tail = Pick<StreamPiece, 'replicationId' | 'fork' | 'resumeAt'>;
+
+/** A longer time between two answers is listed by itself, so that it does not spoil the exactness of the whole piece. */
+const BLIND_MS = 1000;
+
+const UNKNOWN = { writes: -1, isEmpty: false };
+
+interface OpenPiece extends Pick<StreamPiece, 'from' | 'fromMs' | 'gap'> {
+  readonly frames: FrameBuffer;
+  readonly blind: Period[];
+  /** The scanner's count when it began. */
+  readonly writes: number;
+  lagMs: number;
+  emptyAt: number | null;
+}
+
+export class ShardRecord {
+  /** Every write that was acknowledged before this time was received. */
+  confirmedMs: number;
+  readonly #activity: RedisActivity;
+  #history: Pick<StreamPiece, 'replicationId' | 'fork'> | null = null;
+  #scanner: CommandScanner;
+  #open: OpenPiece;
+  #closed: UnsavedPiece[] = [];
+  #slots: StreamPiece['slots'][number][];
+  /** Those that the stream has not reached yet, all of one replication id. */
+  #probes: Probe[] = [];
+  /** The scanner's count and the shard's state at the last probe that was reached. */
+  #confirmed = { ...UNKNOWN, writes: 0 };
+  /** Writes since then may be missing or late, whatever was confirmed. */
+  #doubtMs = Infinity;
+  #stampMs = 0;
+
+  constructor(activity: RedisActivity, sinceMs: number, ranges: readonly SlotRange[], tail?: Tail) {
+    this.#activity = activity;
+    this.confirmedMs = sinceMs;
+    this.#slots = [{ fromMs: sinceMs, ranges }];
+    this.#scanner = new CommandScanner(tail?.resumeAt ?? 0, activity);
+    if (tail) this.#history = { replicationId: tail.replicationId, fork: tail.fork };
+    this.#open = this.#newPiece(null);
+  }
+
+  /** Null until it has begun. */
+  get position(): StreamPosition | null {
+    return this.#history && { replicationId: this.#history.replicationId, offset: this.#scanner.offset };
+  }
+
+  /** The replication id that the last failover left behind. */
+  get formerId(): string | undefined {
+    return this.#history?.fork?.replicationId;
+  }
+
+  get ranges(): readonly SlotRange[] {
+    return this.#slots.at(-1)!.ranges;
+  }
+
+  get unsavedBytes(): number {
+    return this.#closed.reduce((sum, { frames }) => sum + frames.sizeBytes, this.#open.frames.sizeBytes);
+  }
+
+  /** How far the stream is known to be behind the primary. */
+  behind(nowMs: number): { readonly bytes: number; readonly ms: number } {
+    const [oldest, newest] = [this.#probes[0], this.#probes.at(-1)];
+    if (!oldest || !newest) return { bytes: 0, ms: 0 };
+    return { bytes: newest.offset - this.#scanner.offset, ms: nowMs - oldest.answeredMs };
+  }
+
+  /** Begins without what came before. `isEmpty`: the shard has neither slots nor keys there. */
+  begin({ replicationId, offset }: StreamPosition, gap: StreamBreak | null, isEmpty: boolean): void {
+    this.#close(false);
+    this.#switchTo({ replicationId, fork: null }, offset);
+    this.#doubtMs = this.confirmedMs;
+    this.#open = { ...this.#newPiece(gap), emptyAt: isEmpty ? offset : null };
+  }
+
+  /** Goes on in the history of a new primary, which may have taken writes since `sinceMs`. What lies beyond the fork was rolled back. */
+  branch(replicationId: string, fork: StreamPosition, sinceMs: number): void {
+    this.#close(false);
+    this.#switchTo({ replicationId, fork }, fork.offset < this.#scanner.offset ? fork.offset : null);
+    this.#doubtMs = Math.min(this.#doubtMs, sinceMs);
+    this.#open = this.#newPiece(null);
+  }
+
+  receive(bytes: Buffer, nowMs: number): void {
+    for (let at = 0; at < bytes.length;) {
+      const probe = this.#nextProbe();
+      const part = bytes.subarray(at, probe && at + probe.offset - this.#scanner.offset);
+      this.#stampMs = Math.max(this.#stampMs, probe?.answeredMs ?? nowMs);
+      this.#scanner.push(part, this.#stampMs);
+      this.#open.frames.add(this.#stampMs, part);
+      at += part.length;
+      this.#confirm();
+    }
+  }
+
+  probed(probe: Probe): void {
+    if (this.#probes[0]?.replicationId !== probe.replicationId) this.#probes = [];
+    this.#probes.push(probe);
+    this.#confirm();
+  }
+
+  setRanges(ranges: readonly SlotRange[], fromMs: number): void {
+    if (formatRanges(ranges) !== formatRanges(this.ranges)) this.#slots.push({ fromMs, ranges });
+  }
+
+  /** The shard has left, and others own its slots. Its last writes went there with the keys, if they did not arrive here. */
+  retire(nowMs: number): void {
+    this.setRanges([], nowMs);
+    this.#open.blind.push({ fromMs: this.confirmedMs, toMs: Math.max(this.confirmedMs, nowMs) });
+    this.confirmedMs = Math.max(this.confirmedMs, nowMs);
+    this.#close(true);
+    this.#history = null;
+  }
+
+  /** What is new since it was last taken. */
+  take(): readonly UnsavedPiece[] {
+    if (this.#close(false)) this.#open = this.#newPiece(null);
+    return this.#closed.splice(0);
+  }
+
+  /** `offset`: null if the stream goes on with the next byte, perhaps inside a command. */
+  #switchTo(history: Pick<StreamPiece, 'replicationId' | 'fork'>, offset: number | null): void {
+    this.#history = history;
+    if (offset !== null) this.#scanner = new CommandScanner(offset, this.#activity);
+    this.#probes = this.#probes.filter(({ offset: at }) => at >= this.#scanner.offset);
+    this.#confirmed = UNKNOWN;
+  }
+
+  #nextProbe(): Probe | undefined {
+    this.#confirm();
+    const [probe] = this.#probes;
+    return probe?.replicationId === this.#history?.replicationId ? probe : undefined;
+  }
+
+  #confirm(): void {
+    const { offset, writes } = this.#scanner;
+    for (let probe = this.#probes[0]; probe; probe = this.#probes[0]) {
+      if (probe.replicationId !== this.#history?.replicationId || probe.offset > offset) return;
+      this.#probes.shift();
+      const period = { fromMs: Math.min(this.confirmedMs, this.#doubtMs), toMs: probe.answeredMs };
+      const lagMs = period.toMs - period.fromMs;
+      if (lagMs <= BLIND_MS && this.#doubtMs === Infinity) this.#open.lagMs = Math.max(this.#open.lagMs, lagMs);
+      else if (lagMs > 0 && writes !== this.#confirmed.writes) this.#open.blind.push(period);
+      this.confirmedMs = Math.max(this.confirmedMs, probe.askedMs);
+      // Writes beyond the probe's offset belong to the next period, too.
+      this.#confirmed = { writes: probe.offset === offset ? writes : -1, isEmpty: probe.isEmpty };
+      this.#doubtMs = Infinity;
+    }
+  }
+
+  #newPiece(gap: StreamBreak | null): OpenPiece {
+    const { offset: from, writes } = this.#scanner;
+    const frames = new FrameBuffer();
+    return { from, fromMs: this.confirmedMs, gap, frames, blind: [], writes, lagMs: 0, emptyAt: null };
+  }
+
+  /** False if the open piece has nothing to say yet. */
+  #close(isLast: boolean): boolean {
+    const { frames, writes, ...open } = this.#open;
+    const { offset: to, commandEnd: resumeAt } = this.#scanner;
+    if (this.#history === null || (to === open.from && this.confirmedMs === open.fromMs && !isLast)) return false;
+    const hasSlots = this.#slots.some(({ ranges }) => ranges.length > 0);
+    const isQuiet = writes === this.#scanner.writes && resumeAt === to;
+    const emptyAt = open.emptyAt ?? (isQuiet && !hasSlots && this.#confirmed.isEmpty ? to : null);
+    const migrations = this.#scanner.migrations.splice(0);
+    const ends = { to, resumeAt, toMs: this.confirmedMs, isLast, ...(migrations.length > 0 && { migrations }) };
+    this.#closed.push({ piece: { ...this.#history, ...open, ...ends, slots: this.#slots, emptyAt }, frames });
+    this.#slots = this.#slots.slice(-1);
+    return true;
+  }
+}

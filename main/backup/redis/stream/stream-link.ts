@@ -1,0 +1,75 @@
+// One connection on which a server sends its replication stream. It only ever continues a stream, and never takes a full sync.
+
+import type { Socket } from 'node:net';
+import { formatAddress } from '../../../../shared/address.ts';
+import type { StreamPosition } from '../../../../shared/model/redis-coverage.ts';
+import { appError } from '../../../kit/app-error.ts';
+import type { RedisSocketOptions } from '../../../redis/redis-access.ts';
+import { encodeCommand } from '../../../redis/wire/resp.ts';
+import { SocketFeed } from '../../../redis/wire/stream-reply.ts';
+import { connect, introduce, mapError, refused } from '../copy/replication-stream.ts';
+
+export interface StreamLink {
+  /** Each portion is valid until the next one is asked for. Rejects once the connection is closed. */
+  next(): Promise<Buffer>;
+  acknowledge(offset: number): void;
+  close(): void;
+}
+
+const HANDSHAKE_MS = 5000;
+
+/**
+ * Asks for the bytes after `from`. Null if the server begins a full sync instead, or if its history is no longer `serverId`: it was then
+ * promoted since it was last asked, and what was found out about it no longer holds.
+ */
+export async function openStreamLink(
+  options: RedisSocketOptions,
+  from: StreamPosition,
+  serverId: string,
+  signal: AbortSignal,
+): Promise<StreamLink | null> {
+  const where = formatAddress(options);
+  let socket: Socket | undefined;
+  const close = (): void => {
+    signal.removeEventListener('abort', close);
+    socket?.destroy();
+  };
+  try {
+    const incoming = await connect(options, AbortSignal.any([signal, AbortSignal.timeout(HANDSHAKE_MS)]));
+    const opened = (socket = incoming.socket);
+    signal.addEventListener('abort', close);
+    signal.throwIfAborted();
+    opened.setTimeout(HANDSHAKE_MS, () => opened.destroy(appError('timeout', 'backup.does-not-answer', { where })));
+    let isAsked = false;
+    const feed = new SocketFeed(async () => {
+      const portion = await incoming.next();
+      if (portion === null) throw appError('unreachable', 'backup.closed-connection-before-data-complete', { where });
+      // A server that prepares a full sync sends empty lines first.
+      const isWaiting = isAsked && portion[0] === 0x0a;
+      isAsked = false;
+      return isWaiting ? Buffer.from('+FULLRESYNC\r\n') : portion;
+    });
+    const { ask, followRenewals, named } = await introduce(feed, opened, options);
+    if (named.startsWith('-')) throw refused(named, where);
+    await ask('REPLCONF', 'capa', 'eof', 'capa', 'psync2');
+    // Should it come to a full sync, Redis 7 and later then write an RDB without data.
+    await ask('REPLCONF', 'rdb-filter-only', '');
+    isAsked = true;
+    const reply = await ask('PSYNC', from.replicationId, String(from.offset + 1));
+    if (reply.startsWith('-')) throw refused(reply, where);
+    if (reply !== `+CONTINUE ${serverId}`) {
+      close();
+      return null;
+    }
+    followRenewals();
+    opened.setTimeout(0);
+    return {
+      next: () => feed.next(),
+      acknowledge: (offset) => void opened.write(encodeCommand(['REPLCONF', 'ACK', String(offset)])),
+      close,
+    };
+  } catch (error) {
+    close();
+    throw mapError(error, where);
+  }
+}
