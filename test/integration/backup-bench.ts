@@ -41,6 +41,7 @@ export interface BackupBench {
   readonly engine: RunbookEngine;
   readonly catalogue: BackupCatalogue;
   readonly storeFolder: string;
+  readonly context: RunbookContext;
   start(runbookId: string, parameters?: Parameters): Promise<string>;
   run(runbookId: string, parameters?: Parameters): Promise<RunState>;
   /** Takes a set and returns it; the run must succeed. */
@@ -159,6 +160,7 @@ export async function backupBench({
     engine,
     catalogue,
     storeFolder,
+    context: contextOf('bench', new AbortController().signal),
     start,
     run,
     take: async (parameters) => {

@@ -1,0 +1,74 @@
+// The replay of a saved stream (read, hashes checked, unpacked, loaded by a new server, and copied out of it) beside a running Redis
+// that loads the same commands from its own AOF.
+
+import { Redis } from 'ioredis';
+import { withRedisAt } from '../../../main/runbooks/backup/restore/redis-state.ts';
+import { Lifetime } from '../../../shared/lifetime.ts';
+import { followBench } from '../../fixtures/backup/follow-bench.ts';
+import { serversIn } from '../../fixtures/servers.ts';
+import { backupBench } from '../../integration/backup-bench.ts';
+import { inTurn, median, timed, type BenchRow } from '../bench.ts';
+
+const RUNS = 3;
+const COMMANDS = 5_000_000;
+const KEYS = 100_000;
+const AT_ONCE = 5000;
+const VALUE = 'x'.repeat(64);
+
+export async function replayRows(): Promise<readonly BenchRow[]> {
+  const lifetime = new Lifetime('redis-replay');
+  try {
+    const servers = await serversIn(lifetime);
+    const settings = { appendonly: 'yes', 'auto-aof-rewrite-percentage': '0', 'enable-debug-command': 'local' };
+    const { port } = await servers.redisNode({ settings });
+    const client = new Redis({ port });
+    lifetime.add(() => client.disconnect());
+    const dataFolder = await servers.newFolder('data');
+    const bench = await backupBench({ dataFolder, lifetime, redisSeeds: [`127.0.0.1:${port}`] });
+    const followed = await followBench(bench, lifetime, 4000);
+    for (let sent = 0; sent < COMMANDS; sent += AT_ONCE)
+      await client.pipeline(Array.from({ length: AT_ONCE }, (_, index) => commandOf(sent + index))).exec();
+    const atMs = await followed.settledMs();
+    await followed.stop();
+    let peakBytes = 0;
+    const watching = setInterval(() => (peakBytes = Math.max(peakBytes, process.memoryUsage.rss())), 20);
+    lifetime.add(() => clearInterval(watching));
+    const { a: ours, b: peer } = await inTurn(
+      RUNS,
+      () => timed(() => withRedisAt(bench.context, { atMs }, async () => undefined)),
+      () => timed(() => client.call('DEBUG', 'LOADAOF')),
+    );
+    return [
+      {
+        name: 'replay of the Redis stream',
+        ours: COMMANDS / median(ours),
+        peer: { name: 'DEBUG LOADAOF', value: COMMANDS / median(peer) },
+        unit: 'commands/ms',
+        bar: '≥ 0.8×',
+        holds: median(peer) / median(ours) >= 0.8,
+        note: `${COMMANDS} of SET, HSET, INCR and ZADD; with the start and the copy of the scratch server`,
+      },
+      {
+        name: 'memory during the replay',
+        ours: peakBytes / 1e6,
+        peer: null,
+        unit: 'MB',
+        bar: '< 300 MB',
+        holds: peakBytes < 300e6,
+        note: 'peak RSS of the process that also sent and saved the commands',
+      },
+    ];
+  } finally {
+    await lifetime.dispose();
+  }
+}
+
+function commandOf(number: number): string[] {
+  const key = String((number * 7919) % KEYS);
+  return [
+    ['set', `string:${key}`, VALUE],
+    ['hset', `hash:${key}`, `field${number % 7}`, VALUE],
+    ['incr', `count:${key}`],
+    ['zadd', `ranks:${number % 100}`, String(number), key],
+  ][number % 4]!;
+}
