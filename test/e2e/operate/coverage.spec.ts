@@ -28,7 +28,7 @@ test('slices make every moment restorable, until one is lost: then the fleet say
   await ask(page, msOfMoment(to));
   await expect(panel.getByText(/^Yes: from the backup of .* of writes are replayed/)).toBeVisible();
   await panel.getByRole('link', { name: 'Plan the restore…' }).click();
-  await expect(page.getByLabel('Point in time (MongoDB)')).toHaveValue(new Date(msOfMoment(to)).toISOString());
+  await expect(page.getByLabel('Point in time', { exact: true })).toHaveValue(new Date(msOfMoment(to)).toISOString());
   await expect(page).toHaveURL(new RegExp(`set=${sets.at(-1)!.id}`));
   await expect(startButton(page)).toBeEnabled();
 

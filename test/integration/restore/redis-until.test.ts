@@ -86,7 +86,7 @@ test('a flushed cluster and a collection dropped later both come back, and a dri
   const { operationTime } = await mongo.db('shop').command({ ping: 1 });
   await orders.drop();
   await settledMs();
-  await waitFor('a whole second is covered', () => Date.now() > Date.parse(redisUntil) + 2000);
+  await waitFor(() => Date.now() > Date.parse(redisUntil) + 2000, { what: 'a whole covered second' });
   await mongo.db('shop').collection('visits').insertOne({});
   assertDone(await bench.run('backup.oplog-slice'));
 
