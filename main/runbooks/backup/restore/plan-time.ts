@@ -25,6 +25,9 @@ export async function plan(context: RunbookContext, asked: Asked): Promise<PlanD
   if (set === undefined && until === undefined && redisUntil === undefined)
     throw appError('bad_request', 'backup.name-set-or-time', {}, { details: { field: 'set' } });
   const wanted = wantedBy(context, asked);
+  const namesMongo = asked.what === 'all' || (asked.databases ?? asked.collections) !== undefined;
+  if (set === undefined && until === undefined && namesMongo && context.mongo !== null)
+    throw appError('bad_request', 'backup.name-set-or-time', {}, { details: { field: 'until' } });
   const time = wanted.redis ? await redisTime(context, asked) : null;
   if (time === null && (redisUntil !== undefined || asked.redisStop === 'flush' || asked.redisNewer === 'remove'))
     throw appError('bad_request', 'backup.only-with-redis-time', {}, { details: { field: 'redisUntil' } });
@@ -39,12 +42,13 @@ function wantedBy(
   asked: Asked,
 ): { readonly mongo: boolean; readonly redis: boolean } {
   const { set, what, until, mode } = asked;
-  const namesKeys = (asked.redisKeys ?? asked.redisDatabase ?? asked.redisUntil) !== undefined;
+  const namesKeys = (asked.redisKeys ?? asked.redisDatabase) !== undefined;
   const namesCollections = (asked.databases ?? asked.collections) !== undefined;
-  const isAboutKeys =
-    set === undefined && (until === undefined || (what === 'usual' && namesKeys && !namesCollections));
-  const ofMongo = mongo !== null && what !== 'redis' && !isAboutKeys;
-  const isOnlyBeside = what === 'usual' && ofMongo && mode === 'beside' && !namesKeys;
+  const hasTwoTimes = until !== undefined && asked.redisUntil !== undefined;
+  // Whoever asks for one key at a time does not want all of MongoDB with it.
+  const isAboutKeys = what === 'usual' && namesKeys && !namesCollections && !hasTwoTimes;
+  const ofMongo = mongo !== null && what !== 'redis' && (set !== undefined || (until !== undefined && !isAboutKeys));
+  const isOnlyBeside = what === 'usual' && ofMongo && mode === 'beside' && !namesKeys && asked.redisUntil === undefined;
   return { mongo: ofMongo, redis: redis !== null && what !== 'mongo' && !isOnlyBeside };
 }
 
