@@ -43,7 +43,13 @@ test('one server goes back to a time and forward again, whole or by one key', as
   const [later, laterMs] = [await digest(), await settledMs()];
 
   const live = { ...bench.context, redis: bench.context.redis! };
-  assert.deepEqual(await changesAt(live, { atMs: thenMs }), { created: 1, changed: 1, same: 6, removed: 1, expired: 0 });
+  assert.deepEqual(await changesAt(live, { atMs: thenMs }), {
+    created: 1,
+    changed: 1,
+    same: 6,
+    removed: 1,
+    expired: 0,
+  });
   const price = { key: Buffer.from('price'), database: 0 };
   assert.equal(await keyAt(live, { atMs: thenMs }, price, (redis, node) => redis.command(node, ['GET', 'price'])), '2');
 
@@ -57,7 +63,10 @@ test('one server goes back to a time and forward again, whole or by one key', as
   assert.deepEqual(await readdir(bench.context.scratch.workFolder('')), []);
 
   for (const until of ['2020-01-01 00:00 UTC', '2099-01-01 00:00 UTC'])
-    await assert.rejects(bench.engine.plan('bench', 'backup.restore', { until }), { code: 'bad_request', hint: /nearest/ });
+    await assert.rejects(bench.engine.plan('bench', 'backup.restore', { until }), {
+      code: 'bad_request',
+      hint: /nearest/,
+    });
   await assert.rejects(bench.engine.plan('bench', 'backup.restore', {}), { code: 'bad_request' });
 });
 
@@ -76,7 +85,8 @@ test('a flushed cluster and a collection dropped later both come back, and a dri
   const dataFolder = await servers.newFolder('data');
   const bench = await backupBench({ dataFolder, lifetime, redisSeeds: nodes.seeds, mongo: set });
   const { settledMs } = await followBench(bench, lifetime);
-  const write = (from: number) => Promise.all(Array.from({ length: 50 }, (_, at) => cluster.set(`cart:${from + at}`, at)));
+  const write = (from: number) =>
+    Promise.all(Array.from({ length: 50 }, (_, at) => cluster.set(`cart:${from + at}`, at)));
   await write(0);
   const redisUntil = iso(await settledMs());
   await write(50);
