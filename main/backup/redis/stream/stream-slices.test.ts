@@ -13,7 +13,7 @@ import { keepHouse } from '../../continuous/housekeeping.ts';
 import { writeSlice } from '../../continuous/write-slice.ts';
 import { FileWriter } from '../../set/file-writer.ts';
 import { WorkerPool } from '../../workers/worker-pool.ts';
-import { FRAME_HEAD_BYTES, writeFrameHead } from './frames.ts';
+import { FrameBuffer } from './frames.ts';
 import { readRedisSlices, readShardStream } from './read-stream.ts';
 import { StreamInSet } from './slice-schema.ts';
 import { STREAM_SLICES } from './stream-slices.ts';
@@ -35,8 +35,9 @@ test('merging keeps the bytes, their times and the coverage, also for a restore 
   const save = (step: number, from: number, text: string, more: Partial<StreamPiece> = {}) =>
     writeSlice({ ...target, catalogue: backups.stream }, async (format) => {
       const [fromMs, toMs, to] = [MIDNIGHT_MS + step * 200_000, MIDNIGHT_MS + (step + 1) * 200_000, from + text.length];
-      const frame = Buffer.concat([Buffer.alloc(FRAME_HEAD_BYTES), Buffer.from(text)]);
-      writeFrameHead(frame, 0, toMs, text.length);
+      const frames = new FrameBuffer();
+      frames.add(toMs, Buffer.from(text));
+      const frame = Buffer.concat([...frames.blocks()]);
       const out = text === '' ? null : await FileWriter.create(format, 'redis/0.stream');
       const files = out ? [await out.write(frame).then(() => out.finish())] : [];
       const plain = { replicationId: OLD, fork: null, lagMs: 1, blind: [], emptyAt: null, gap: null, isLast: false };
