@@ -58,7 +58,7 @@ export interface Accesses {
 /** Everything opened ends with `lifetime`. `known`: where to look when the profile's own seeds are silent. */
 export type OpenAccesses = (secrets: Secrets, lifetime: Lifetime, clock: Clock, known?: Known) => Accesses;
 
-/** Loads the drivers that the profile needs. */
+/** Loads the drivers that the profile needs, and the passwords that it takes from Kubernetes. */
 export async function loadAccesses(factories: FleetFactories, profile: Profile): Promise<OpenAccesses> {
   const { ssh, redis, mongo } = profile;
   const createTunnel = ssh && (await factories.loadTunnel());
@@ -67,9 +67,13 @@ export async function loadAccesses(factories: FleetFactories, profile: Profile):
   requireCompleteSignIn(profile);
   const redisSignIn = await loadSignIn(factories.dataFolder, profile, 'redis');
   const mongoSignIn = await loadSignIn(factories.dataFolder, profile, 'mongo');
-  return (secrets, lifetime, clock, known) => {
+  const pods = profile.kubernetes && (await (await import('../kubernetes/pod-access.ts')).loadPodAccess(profile));
+  return (typed, lifetime, clock, known) => {
+    const secrets = pods?.withPasswords(typed) ?? typed;
     const tunnel =
-      ssh && createTunnel ? createTunnel({ target: ssh, ...password(secrets.sshPassword), lifetime }) : null;
+      ssh && createTunnel
+        ? createTunnel({ target: ssh, ...password(secrets.sshPassword), lifetime })
+        : (pods?.tunnel(lifetime) ?? null);
     const common = { tunnel, lifetime, clock };
     return {
       tunnel,

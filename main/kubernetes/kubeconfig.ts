@@ -5,6 +5,7 @@ import { homedir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
+import type { KubernetesContext } from '../../shared/model/places/found-servers.ts';
 import type { CredentialPlugin } from '../../shared/model/places/kubernetes.ts';
 import { appError } from '../kit/app-error.ts';
 import { readUserFile, valueOf } from '../kit/files/user-file.ts';
@@ -87,6 +88,16 @@ export async function readContexts(file: string | undefined): Promise<readonly C
       cluster: clusters.find((each) => each.name === context.cluster)?.cluster,
       user: users.find((each) => each.name === context.user)?.user ?? {},
     }));
+}
+
+/** Without their credentials. */
+export async function describeContexts(file: string | undefined): Promise<readonly KubernetesContext[]> {
+  return (await readContexts(file)).map(({ name, isCurrent, namespace, user: { exec } }) => ({
+    name,
+    isCurrent,
+    namespace,
+    plugin: exec ? pluginOf(exec) : null,
+  }));
 }
 
 export function pluginOf({ command, args, env }: Exec): CredentialPlugin {

@@ -2,6 +2,8 @@ import { z } from 'zod';
 import { call, Nothing, OnProfile, stream } from './define.ts';
 import { FLEET_TABLES, HISTORY_TABLES, type FleetState, type HistoryState } from '../model/fleet.ts';
 import { Profile, Secrets, type MongoTarget, type PasswordName, type RedisTarget } from '../model/profile.ts';
+import type { FoundServers, KubernetesContext } from '../model/places/found-servers.ts';
+import { KubernetesPlace } from '../model/places/kubernetes.ts';
 import type { ExportedDocument } from '../model/run.ts';
 import type { Text } from '../text.ts';
 import type { ErrorData } from '../errors.ts';
@@ -33,6 +35,8 @@ export interface ProfilesState {
 export interface ProfileTest {
   /** `hostKey`: what the SSH host shows, where nobody confirmed it yet. Where this fails, Redis and MongoDB are not tried. */
   readonly ssh: (ServerTest & { readonly hostKey: string | null }) | null;
+  /** Only for a connection to pods. Where this fails, Redis and MongoDB are not tried either. */
+  readonly kubernetes?: ServerTest;
   readonly redis: ServerTest | null;
   readonly mongo: ServerTest | null;
   /** Application servers, by name. */
@@ -123,6 +127,16 @@ export const fleetContract = {
   'profiles.test': call<ProfileTest>()('read', z.strictObject({ profile: Profile, secrets: Secrets })),
   /** `mongodb://…`, `mongodb+srv://…`, `redis://…`, `rediss://…`, `redis-sentinel://…`; it may hold a password, which is kept nowhere. */
   'profiles.readAddress': call<ReadAddress>()('read', z.strictObject({ address: z.string().max(10_000) })),
+  /** Runs no credential plugin, and asks no server. */
+  'profiles.kubernetesContexts': call<readonly KubernetesContext[]>()(
+    'read',
+    KubernetesPlace.pick({ kubeconfig: true }),
+  ),
+  /** `readsSecrets`: the user allows it, for user names that only a Secret holds. No password is read. */
+  'profiles.findInKubernetes': call<readonly FoundServers[]>()(
+    'read',
+    z.strictObject({ place: KubernetesPlace, readsSecrets: z.boolean() }),
+  ),
   /** Opens the connections (or joins open ones). Secrets given here live for the session. */
   'profiles.connect': call<null>()('read', z.strictObject({ profileId: z.string(), secrets: Secrets })),
   'profiles.disconnect': call<null>()('read', OnProfile),

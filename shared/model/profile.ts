@@ -3,6 +3,7 @@
 
 import { z } from 'zod';
 import { AppsTarget } from './app-tier.ts';
+import { KubernetesPlace } from './places/kubernetes.ts';
 import { SiteTarget } from './ready/site.ts';
 import { MongoSignIn, RedisSignIn } from './access/sign-in.ts';
 
@@ -239,6 +240,8 @@ export const Profile = z.strictObject({
   site: SiteTarget.optional(),
   /** All connections to Redis and MongoDB go through it; their names and addresses are those it knows. Stores are reached from here. */
   ssh: SshHost.optional(),
+  /** Redis and MongoDB are pods there, and are reached by port-forwarding, under their names inside the cluster. Not together with `ssh`. */
+  kubernetes: KubernetesPlace.optional(),
   stores: z.array(StoreTarget),
   /** Absent: sets are not encrypted. */
   backup: BackupSettings.optional(),

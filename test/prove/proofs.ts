@@ -179,6 +179,12 @@ export const PROOFS: Readonly<Record<string, ProofEntry>> = {
     fullCount: Infinity,
     load: () => import('./readiness.ts'),
   },
+  kubernetes: {
+    shows:
+      'servers that are pods are found and reached, also when pods move and the API server restarts; missing rights are named',
+    fullCount: 1,
+    load: () => import('./kubernetes/main.ts'),
+  },
   school: {
     shows:
       'a robot trainee passes and fails every exercise as its file says, faults are undone, the shop shows its effects',

@@ -22,7 +22,7 @@ import { table } from '../../terminal/table.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import { addSignInOptions, confirmSignIns, trust, withSignIns, type SignInOptions } from './sign-in-options.ts';
 import { addRestartsCommand } from './restarts-command.ts';
-import { serversOf } from './typed-addresses.ts';
+import { addKubernetesOptions, registerFind, serversAndPlaceOf, type KubernetesOptions } from './kubernetes-command.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -31,7 +31,8 @@ const t = terminalWords(en, ar);
 const connectionsJson = (): string => `
 JSON (--json):
   list: connections[]: id, name, environment, readOnly, fromLab, redis[], redisDatabase, mongo[], stores[]
-  add:  id, name, environment, redisDatabase, unused[], test: ssh, redis, mongo, apps, stores (${t('json.test')})
+  find: kubeconfig, context, namespace, found[]: name, redis, mongo, pods, readyPods, passwords
+  add:  id, name, environment, redisDatabase, unused[], test: ssh, kubernetes, redis, mongo, apps, stores (${t('json.test')})
   trust: id, trusted[]
   restarts: id, restarts[]: manager, units[], project, sudo, ssh`;
 
@@ -41,7 +42,7 @@ const COLOURS: Readonly<Record<Environment, string>> = {
   production: '#ef6461',
 };
 
-interface AddOptions extends CommonOptions, SignInOptions {
+interface AddOptions extends CommonOptions, SignInOptions, KubernetesOptions {
   readonly environment: Environment;
   readonly backups?: string;
   readonly untested?: boolean;
@@ -57,7 +58,8 @@ export function registerConnections(program: Command): void {
   addCommonOptions(connections.command('list', { isDefault: true }))
     .description(t('help.connections.list'))
     .action((options: CommonOptions) => runWithApp(options, list));
-  addSignInOptions(addCommonOptions(connections.command('add <name> <addresses...>')))
+  registerFind(connections);
+  const adding = addSignInOptions(addCommonOptions(connections.command('add <name> <addresses...>')))
     .description(t('help.connections.add'))
     .addOption(
       new Option('--environment <kind>', t('help.connections.add.environment'))
@@ -72,6 +74,7 @@ export function registerConnections(program: Command): void {
     .action((name: string, addresses: readonly string[], options: AddOptions) =>
       runWithApp(options, (session) => add(session, name, addresses, options)),
     );
+  addKubernetesOptions(adding);
   addCommonOptions(connections.command('trust'))
     .description(t('help.connections.trust'))
     .option('--yes', t('help.connections.trust.yes'))
@@ -117,12 +120,13 @@ async function add(
   session: AppSession,
   name: string,
   addresses: readonly string[],
-  { environment, backups, untested, confirm, reason, passwordFile: file, ...signIns }: AddOptions,
+  options: AddOptions,
 ): Promise<ExitCode> {
+  const { environment, backups, untested, confirm, reason, passwordFile: file } = options;
   const { app, printer, signal } = session;
   const taken = Object.keys((await stateOf(session, 'profiles.watch', {})).profiles);
   const { freeId } = await import('../../../shared/model/profile.ts');
-  const { servers, passwords, unused } = await serversOf(session, addresses);
+  const { servers, passwords, unused } = await serversAndPlaceOf(session, addresses, options);
   if (unused.length > 0) printer.note(t('connections.unused', { options: printable(unused.join(', ')) }));
   const named: Profile = {
     id: freeId(name, taken),
@@ -132,7 +136,7 @@ async function add(
     ...servers,
     stores: backups === undefined ? [] : [{ kind: 'local', id: 'local', folder: resolve(backups) }],
   };
-  const { profile, secrets } = await withSecrets(await withSignIns(named, signIns), passwords, file, signal);
+  const { profile, secrets } = await withSecrets(await withSignIns(named, options), passwords, file, signal);
   await confirmSignIns(session, profile); // the user has just typed them
   const isNopass = profile.redis?.asksPassword === false;
   const test = untested ? null : await app.call('profiles.test', { profile, secrets }, { signal });
@@ -167,8 +171,13 @@ async function withSecrets(
   return { profile: isNopass ? { ...profile, redis: { ...redis, asksPassword: false } } : profile, secrets };
 }
 
-function partsOf({ ssh, redis, mongo, stores }: ProfileTest): (readonly [string, ServerTest])[] {
-  const named = [['SSH', ssh] as const, ['Redis', redis] as const, ['MongoDB', mongo] as const];
+function partsOf({ ssh, kubernetes, redis, mongo, stores }: ProfileTest): (readonly [string, ServerTest])[] {
+  const named = [
+    ['SSH', ssh] as const,
+    ['Kubernetes', kubernetes ?? null] as const,
+    ['Redis', redis] as const,
+    ['MongoDB', mongo] as const,
+  ];
   return [...named, ...Object.entries(stores)].flatMap(([name, test]) =>
     test === null ? [] : [[name, test] as const],
   );

@@ -58,6 +58,10 @@ export function fleetHandlers({
     },
     'profiles.readAddress': async ({ address }) =>
       (await import('../../fleet/profiles/address/read-address.ts')).readAddress(address),
+    'profiles.kubernetesContexts': async ({ kubeconfig }) =>
+      (await import('../../kubernetes/kubeconfig.ts')).describeContexts(kubeconfig),
+    'profiles.findInKubernetes': async ({ place, readsSecrets }, { signal }) =>
+      (await import('../../kubernetes/find-servers.ts')).findServers(place, readsSecrets, signal),
     'profiles.requestApproval': async ({ id, profile, reason }) => {
       await fleet.newestProfile(id);
       return approvals.request(profileChange(fleet.profile(id), profile, clock.now()), reason);

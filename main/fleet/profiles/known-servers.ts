@@ -111,12 +111,21 @@ export function createKnownServers(folder: string, report: (error: unknown) => v
   };
 }
 
-function originOf({ redis, mongo, ssh }: Profile): string[] {
+function originOf({ redis, mongo, ssh, kubernetes }: Profile): string[] {
   const of = (target: Profile['redis'] | Profile['mongo']): string[] => [
     ...(target?.seeds ?? []),
     ...Object.entries(target?.addressMap ?? {}).map((pair) => pair.join(' → ')),
   ];
-  return ['redis', ...of(redis), 'mongo', ...of(mongo), 'ssh', ...(ssh ? [`${ssh.host}:${ssh.port ?? 22}`] : [])];
+  const pods = kubernetes ? ['kubernetes', kubernetes.kubeconfig ?? '', kubernetes.context, kubernetes.namespace] : [];
+  return [
+    'redis',
+    ...of(redis),
+    'mongo',
+    ...of(mongo),
+    'ssh',
+    ...(ssh ? [`${ssh.host}:${ssh.port ?? 22}`] : []),
+    ...pods,
+  ];
 }
 
 function nothingOf(profile: Profile): Known {

@@ -29,6 +29,7 @@ export function isSameServers(a: Profile, b: Profile): boolean {
     isSame(a.mongo ?? null, b.mongo ?? null) &&
     isSame(a.apps ?? null, b.apps ?? null) &&
     isSame(a.ssh ?? null, b.ssh ?? null) &&
+    isSame(a.kubernetes ?? null, b.kubernetes ?? null) &&
     isSame(a.stores, b.stores) &&
     isSame(a.backup ?? null, b.backup ?? null)
   );

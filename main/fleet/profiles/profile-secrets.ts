@@ -151,7 +151,8 @@ export function withPasswordNeed(
 }
 
 export function neededSecrets(profile: Profile): PasswordName[] {
-  return SECRET_NAMES.filter((name) => NEEDED[name](profile));
+  const inKubernetes = profile.kubernetes?.passwords ?? {};
+  return SECRET_NAMES.filter((name) => NEEDED[name](profile) && !(name in inKubernetes));
 }
 
 /** `secrets` of `before` without those that are not for the servers of `after`; the backup passphrase is sent to no server. */
@@ -176,8 +177,9 @@ function serversOf(profile: Profile | undefined, part: 'redis' | 'mongo'): unkno
   return profile?.[part] === undefined ? null : { ...profile[part], database: null };
 }
 
-/** The SSH host that passwords go through. One whose key is confirmed now was sent nothing before. */
+/** The namespace or SSH host that passwords go through. A host whose key is confirmed now was sent nothing before. */
 function wayOf(profile: Profile | undefined, after: Profile): unknown {
+  if (profile?.kubernetes !== undefined) return { ...profile.kubernetes, trustedPlugin: null };
   if (profile?.ssh === undefined) return null;
   const { asksPassword: _asked, ...way } = profile.ssh;
   return { ...way, hostKey: way.hostKey ?? after.ssh?.hostKey ?? null };

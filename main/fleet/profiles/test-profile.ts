@@ -12,7 +12,7 @@ import type { RedisAccess, RedisReading } from '../../redis/redis-access.ts';
 import type { Tunnel } from '../../connect/tunnel.ts';
 import { appError } from '../../kit/app-error.ts';
 import { readApps } from '../areas/apps/read-apps.ts';
-import { loadAccesses, type FleetFactories } from '../connections.ts';
+import { loadAccesses, type Accesses, type FleetFactories } from '../connections.ts';
 import type { Text } from '../../../shared/text.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 
@@ -25,9 +25,11 @@ export async function testProfile(
 ): Promise<ProfileTest> {
   const lifetime = new Lifetime(`test of ${profile.id}`);
   try {
-    const openAccesses = await loadAccesses(factories, profile);
-    const { tunnel, redis, mongo } = openAccesses(secrets, lifetime, clock);
-    const ssh = tunnel && (await testTunnel(tunnel, profile, clock));
+    const open = async (): Promise<Accesses> => (await loadAccesses(factories, profile))(secrets, lifetime, clock);
+    const { tunnel, redis, mongo, kubernetes } = profile.kubernetes
+      ? await testKubernetes(open, profile.kubernetes, clock)
+      : { ...(await open()), kubernetes: undefined };
+    const ssh = tunnel && profile.ssh ? await testTunnel(tunnel, profile, clock) : null;
     const isThere = ssh === null || ssh.ok;
     const [redisTest, mongoTest, apps] = await Promise.all([
       redis && isThere ? attempt(clock, () => testRedis(redis, databaseOf(profile))) : null,
@@ -48,10 +50,33 @@ export async function testProfile(
       ),
     );
     const appTests = Object.fromEntries(apps.map((app) => [app.name, testOfApp(app)]));
-    return { ssh, redis: redisTest, mongo: mongoTest, apps: appTests, stores: Object.fromEntries(stores) };
+    return {
+      ssh,
+      ...(kubernetes && { kubernetes }),
+      redis: redisTest,
+      mongo: mongoTest,
+      apps: appTests,
+      stores: Object.fromEntries(stores),
+    };
   } finally {
     await lifetime.dispose();
   }
+}
+
+/** Where the namespace or a Secret cannot be read, there are no accesses to try. */
+async function testKubernetes(
+  open: () => Promise<Accesses>,
+  { context, namespace }: NonNullable<Profile['kubernetes']>,
+  clock: Clock,
+): Promise<Accesses & { readonly kubernetes: ServerTest }> {
+  let accesses: Accesses = { tunnel: null, redis: null, mongo: null };
+  const kubernetes = await attempt(clock, async () => {
+    const opened = await open();
+    await opened.tunnel?.open();
+    accesses = opened;
+    return sharedText('tested.kubernetes', { context, namespace });
+  });
+  return { ...accesses, kubernetes };
 }
 
 async function testTunnel(tunnel: Tunnel, { ssh }: Profile, clock: Clock): Promise<NonNullable<ProfileTest['ssh']>> {

@@ -8,6 +8,10 @@ export const Namespace = z.string().regex(/^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?
 export const SecretKey = z.strictObject({ secret: z.string().min(1).max(253), key: z.string().min(1).max(253) });
 export type SecretKey = z.infer<typeof SecretKey>;
 
+export const POD_PASSWORDS = ['redisPassword', 'sentinelPassword', 'mongoPassword'] as const;
+export type PodPassword = (typeof POD_PASSWORDS)[number];
+export type PasswordKeys = Partial<Record<PodPassword, SecretKey>>;
+
 export const KubernetesPlace = z.strictObject({
   /** A file on this machine. Absent: the files of `KUBECONFIG`, or `~/.kube/config`. */
   kubeconfig: z.string().min(1).max(4096).optional(),
@@ -17,13 +21,7 @@ export const KubernetesPlace = z.strictObject({
   /** The fingerprint of the context's credential plugin, as the user confirmed it. Absent: no plugin is run. */
   trustedPlugin: z.string().max(64).optional(),
   /** Passwords that the user allowed to be read from Secrets, whenever the connection opens. */
-  passwords: z
-    .strictObject({
-      redisPassword: SecretKey.optional(),
-      sentinelPassword: SecretKey.optional(),
-      mongoPassword: SecretKey.optional(),
-    })
-    .optional(),
+  passwords: z.partialRecord(z.enum(POD_PASSWORDS), SecretKey).optional(),
 });
 export type KubernetesPlace = z.infer<typeof KubernetesPlace>;
 

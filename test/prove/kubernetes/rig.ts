@@ -96,3 +96,6 @@ export async function startRig(lifetime: Lifetime): Promise<Rig> {
     },
   };
 }
+
+/** A part of the proof. It throws where something does not hold, and calls `held` after each thing that does. */
+export type Part = (rig: Rig, held: (what: string) => void) => Promise<void>;

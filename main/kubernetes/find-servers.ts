@@ -1,0 +1,127 @@
+// Finds the Redis and MongoDB deployments of a namespace, and describes each as a connection would name it. It reads no password.
+
+import type { V1Pod, V1Service } from '@kubernetes/client-node';
+import type { FoundServers } from '../../shared/model/places/found-servers.ts';
+import type { KubernetesPlace, SecretKey } from '../../shared/model/places/kubernetes.ts';
+import { KubeClient, PODS, SERVICES } from './client.ts';
+import { isReady } from './pod-addresses.ts';
+import { serversIn, type ServerContainer } from './server-containers.ts';
+
+/** The others are learnt from these. */
+const MAX_SEEDS = 6;
+
+export async function findServers(
+  place: KubernetesPlace,
+  readsSecrets: boolean,
+  signal: AbortSignal,
+): Promise<readonly FoundServers[]> {
+  const client = new KubeClient(place, signal);
+  const pods = (await client.list(PODS)).filter((pod) => serversIn(pod).length > 0);
+  // Only pods without a lasting name need a Service, and the right to list them.
+  const services = pods.every(hasLastingName) ? [] : await client.list(SERVICES);
+  return describeServers(pods, services, async (key) =>
+    readsSecrets ? (await client.secretValue(key)).trim() : undefined,
+  );
+}
+
+export async function describeServers(
+  pods: readonly V1Pod[],
+  services: readonly V1Service[],
+  readUsername: (key: SecretKey) => Promise<string | undefined>,
+): Promise<readonly FoundServers[]> {
+  const servers = pods
+    .filter(({ status }) => status?.phase !== 'Succeeded' && status?.phase !== 'Failed')
+    .toSorted((a, b) => a.metadata!.name!.localeCompare(b.metadata!.name!, 'en', { numeric: true }))
+    .flatMap(serversIn);
+  const found: FoundServers[] = [];
+  for (const [name, group] of Map.groupBy(servers, deploymentOf)) {
+    const all = [...new Set(group.map(({ pod }) => pod))];
+    const parts = group[0]!.kind === 'mongo' ? await mongoOf(group, services, readUsername) : redisOf(group, services);
+    found.push({ name, ...parts, pods: all.length, readyPods: all.filter(isReady).length });
+  }
+  return found;
+}
+
+function redisOf(
+  group: readonly ServerContainer[],
+  services: readonly V1Service[],
+): Pick<FoundServers, 'redis' | 'passwords'> {
+  const sentinels = group.filter(({ kind }) => kind === 'sentinel');
+  const nodes = group.filter(({ kind }) => kind === 'redis');
+  const [sentinel, node] = [sentinels[0], nodes[0]];
+  const seeds = seedsOf(sentinel ? sentinels : nodes, services);
+  return {
+    redis: {
+      seeds,
+      ...(sentinel && {
+        sentinel: { master: sentinel.setName ?? 'mymaster', ...(sentinel.asksPassword && { asksPassword: true }) },
+      }),
+      ...(node?.asksPassword && { asksPassword: true }),
+      // Nodes announce pod IPs, which no certificate names.
+      ...((node ?? sentinel)!.hasTls && { tls: { serverName: seeds[0]!.replace(/:\d+$/, '') } }),
+    },
+    passwords: {
+      ...(node?.password && { redisPassword: node.password }),
+      ...(sentinel?.password && { sentinelPassword: sentinel.password }),
+    },
+  };
+}
+
+async function mongoOf(
+  group: readonly ServerContainer[],
+  services: readonly V1Service[],
+  readUsername: (key: SecretKey) => Promise<string | undefined>,
+): Promise<Pick<FoundServers, 'mongo' | 'passwords'>> {
+  // Arbiters have no users, and in Bitnami's chart only they lack the password.
+  const { setName, hasTls, password, username: given } = group.find((each) => each.asksPassword) ?? group[0]!;
+  const username = typeof given === 'object' ? await readUsername(given) : given;
+  return {
+    mongo: {
+      seeds: seedsOf(setName === undefined ? group.slice(0, 1) : group, services),
+      ...(setName !== undefined && { replicaSet: setName }),
+      ...(username !== undefined && { username, authSource: 'admin' }),
+      ...(hasTls && { tls: {} }),
+    },
+    passwords: password ? { mongoPassword: password } : {},
+  };
+}
+
+/** One name for all the StatefulSets of a deployment: masters and replicas, leaders and followers, Sentinels, arbiters. */
+function deploymentOf({ pod: { metadata }, kind }: ServerContainer): string {
+  const labels = metadata?.labels ?? {};
+  const owner = metadata?.ownerReferences?.[0]?.name ?? metadata!.name!;
+  const workload = labels['pod-template-hash'] ? owner.replace(/-[^-]+$/, '') : owner;
+  const name =
+    labels['app.kubernetes.io/part-of'] === 'redis-failover'
+      ? labels['app.kubernetes.io/name']
+      : workload.replace(
+          /-(?:master|primary|replicas?|slave|node|leader|follower|sentinel|arb(?:iter)?|hidden|nv)$/,
+          '',
+        );
+  return `${kind === 'mongo' ? 'mongo' : 'redis'}/${name}`;
+}
+
+function seedsOf(servers: readonly ServerContainer[], services: readonly V1Service[]): string[] {
+  return [...new Set(servers.map((server) => addressOf(server, services)))].slice(0, MAX_SEEDS);
+}
+
+/** One that outlives the pod, where there is one. */
+function addressOf({ pod, port }: ServerContainer, services: readonly V1Service[]): string {
+  const { name, namespace, labels = {} } = pod.metadata!;
+  const domain = `${namespace}.svc.cluster.local`;
+  if (hasLastingName(pod)) return `${name}.${pod.spec!.subdomain}.${domain}:${port}`;
+  const portName = pod
+    .spec!.containers.flatMap(({ ports }) => ports ?? [])
+    .find((each) => each.containerPort === port)?.name;
+  for (const { metadata, spec } of services) {
+    const selector = Object.entries(spec?.selector ?? {});
+    const offered = spec?.ports?.find(({ targetPort }) => targetPort === port || (portName && targetPort === portName));
+    if (offered && selector.length > 0 && selector.every(([label, value]) => labels[label] === value))
+      return `${metadata!.name}.${domain}:${spec!.clusterIP === 'None' ? port : offered.port}`;
+  }
+  return `${name}:${port}`;
+}
+
+function hasLastingName({ metadata, spec }: V1Pod): boolean {
+  return Boolean(spec?.subdomain) && spec?.hostname === metadata?.name;
+}

@@ -1,0 +1,88 @@
+// What a connection needs to reach servers that are pods: a tunnel of port-forwards, and the passwords that its user allowed to be read.
+
+import type { Duplex } from 'node:stream';
+import { formatAddress } from '../../shared/address.ts';
+import type { AppError } from '../../shared/errors.ts';
+import type { Lifetime } from '../../shared/lifetime.ts';
+import { POD_PASSWORDS } from '../../shared/model/places/kubernetes.ts';
+import type { Profile, Secrets } from '../../shared/model/profile.ts';
+import type { Tunnel } from '../connect/tunnel.ts';
+import { appError } from '../kit/app-error.ts';
+import { KubeClient, PODS } from './client.ts';
+import { podBehind } from './pod-addresses.ts';
+
+export interface PodAccess {
+  /** A password that was typed goes before that of a Secret. */
+  withPasswords(typed: Secrets): Secrets;
+  tunnel(lifetime: Lifetime): Tunnel;
+}
+
+/** Sooner than whoever reads through it gives up: then the reason is known. */
+const REACH_MS = 4_000;
+/** Pollers ask every second, and a credential plugin may open a browser each time. */
+const REST_AFTER_REFUSAL_MS = 30_000;
+
+export async function loadPodAccess({ kubernetes, ssh }: Pick<Profile, 'kubernetes' | 'ssh'>): Promise<PodAccess> {
+  if (ssh !== undefined) throw appError('bad_request', 'kubernetes.with-ssh');
+  const client = new KubeClient(kubernetes!);
+  const read: Secrets = {};
+  for (const name of POD_PASSWORDS) {
+    const key = kubernetes!.passwords?.[name];
+    // `echo password | base64` leaves a line end, which the servers' start scripts drop.
+    if (key !== undefined) read[name] = (await client.secretValue(key)).replace(/\r?\n$/, '');
+  }
+  return {
+    withPasswords(typed) {
+      const secrets = { ...typed };
+      for (const name of POD_PASSWORDS) if (name in read) secrets[name] ||= read[name];
+      return secrets;
+    },
+    tunnel: (lifetime) => new PodTunnel(client, lifetime),
+  };
+}
+
+class PodTunnel implements Tunnel {
+  readonly #client: KubeClient;
+  readonly #lifetime: Lifetime;
+  #trouble: AppError | null = null;
+  #restsUntilMs = 0;
+
+  constructor(client: KubeClient, lifetime: Lifetime) {
+    this.#client = client;
+    this.#lifetime = lifetime;
+  }
+
+  get trouble(): AppError | null {
+    return this.#trouble;
+  }
+
+  async open(): Promise<void> {
+    await this.#client.list(PODS, { query: { fieldSelector: 'metadata.name=none' } });
+  }
+
+  async reach(host: string, port: number): Promise<Duplex> {
+    if (this.#trouble !== null && performance.now() < this.#restsUntilMs) throw this.#trouble;
+    const stream = await this.#forward(host, port).catch((error: AppError) => {
+      // A pod that is gone, or whose node does not answer, says nothing about the way to the others.
+      const isOfOnePod = /^kubernetes\.(?:no-pod|not-found|refused)$/.test(error.text?.key ?? '');
+      this.#trouble = isOfOnePod ? null : error;
+      const isOfSignIn = error.code === 'denied' && error.details?.['status'] !== 403;
+      if (isOfSignIn) this.#restsUntilMs = performance.now() + REST_AFTER_REFUSAL_MS;
+      throw error;
+    });
+    this.#trouble = null;
+    if (this.#lifetime.ended) {
+      stream.destroy();
+      throw appError('cancelled', 'kit.call-cancelled');
+    }
+    const release = this.#lifetime.add(() => void stream.destroy());
+    return stream.once('close', () => void release());
+  }
+
+  async #forward(host: string, port: number): Promise<Duplex> {
+    const found = await podBehind(this.#client, host, port, { timeoutMs: REACH_MS });
+    if (found !== null) return this.#client.forward(found.pod.metadata!.name!, found.port, REACH_MS);
+    const { namespace } = this.#client.place;
+    throw appError('unreachable', 'kubernetes.no-pod', { namespace, address: formatAddress({ host, port }) });
+  }
+}

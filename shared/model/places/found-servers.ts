@@ -1,0 +1,28 @@
+// What a kubeconfig and a namespace offer to a new connection.
+
+import type { MongoTarget, RedisTarget } from '../profile.ts';
+import type { CredentialPlugin, PasswordKeys } from './kubernetes.ts';
+
+export interface KubernetesContext {
+  readonly name: string;
+  readonly isCurrent: boolean;
+  readonly namespace: string;
+  readonly plugin: CredentialPlugin | null;
+}
+
+/** One Redis or MongoDB deployment, as the specifications of its pods describe it. */
+export interface FoundServers {
+  /** `redis/cache`, `mongo/shop-rs0` */
+  readonly name: string;
+  readonly redis?: RedisTarget;
+  readonly mongo?: MongoTarget;
+  readonly pods: number;
+  readonly readyPods: number;
+  /** Where its pods take their passwords from. */
+  readonly passwords: PasswordKeys;
+}
+
+/** `cache-redis/redis-password`, for the user to consent to. */
+export function secretKeysIn(passwords: PasswordKeys): readonly string[] {
+  return [...new Set(Object.values(passwords).map(({ secret, key }) => `${secret}/${key}`))];
+}

@@ -1,0 +1,42 @@
+// Proof: Marsad works on servers that are pods. The control plane is the real one; node.ts says what stands in for the rest.
+
+import { Lifetime } from '../../../shared/lifetime.ts';
+import type { ProofOptions, ProofResult } from '../proof.ts';
+import { proveConnection } from './connection.ts';
+import { KUBERNETES } from './control-plane.ts';
+import { startRig, type Part } from './rig.ts';
+import { proveRights } from './rights.ts';
+import { proveSentinels } from './sentinels.ts';
+
+/** Each has a cluster of its own, and ends at its first failed check. `--only` chooses among them. */
+const PARTS: Readonly<Record<string, Part>> = {
+  rights: proveRights,
+  connection: proveConnection,
+  sentinels: proveSentinels,
+};
+
+export async function prove(_count: number, { only = '' }: ProofOptions = {}): Promise<ProofResult> {
+  const rows: string[][] = [];
+  let failures = 0;
+  for (const [name, part] of Object.entries(PARTS).filter(([each]) => new RegExp(only).test(each))) {
+    const lifetime = new Lifetime(name);
+    let sinceMs = performance.now();
+    const note = (what: string): void => {
+      rows.push([name, ((performance.now() - sinceMs) / 1000).toFixed(1), what]);
+      sinceMs = performance.now();
+    };
+    try {
+      await part(await startRig(lifetime), note);
+    } catch (error) {
+      failures += 1;
+      note(`FAILED: ${(error as Error).stack}`);
+    } finally {
+      await lifetime.dispose();
+    }
+  }
+  return {
+    rows: [['part', 'seconds', 'what held'], ...rows],
+    closing: `${rows.length - failures} checks held on Kubernetes ${KUBERNETES.version}, and ${failures} failed.`,
+    holds: failures === 0 && rows.length > 0,
+  };
+}

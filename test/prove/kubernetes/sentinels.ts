@@ -1,0 +1,27 @@
+// Redis under Sentinel, laid out as in Bitnami's chart: passwords in files, and DNS names that only the pods can resolve.
+
+import assert from 'node:assert/strict';
+import { runRunbook } from '../../fixtures/console.ts';
+import { waitFor } from '../../fixtures/wait-for.ts';
+import type { Part } from './rig.ts';
+import { addAndOpen, live, rulesFor } from './user.ts';
+import { redisWithSentinels } from './workloads.ts';
+
+export const proveSentinels: Part = async (rig, held) => {
+  const { at } = await redisWithSentinels(rig, 'sessions');
+  const console = await addAndOpen(rig, await rig.placeFor('dba', rulesFor('sessions')), 'redis/sessions');
+  await console.shows('three servers', ({ redisNodes }) => live(redisNodes).length === 3);
+  held('the servers are found through their Sentinels, with both passwords from a mounted Secret');
+
+  await runRunbook(console, 'redis.sentinel-failover');
+  await waitFor(() => at('sessions-node-0', async (redis) => (await redis.role())[0] === 'slave'), { intervalMs: 250 });
+  const { redisNodes } = await console.shows(
+    'one primary',
+    (state) => live(state.redisNodes).filter(({ role }) => role === 'primary').length === 1,
+  );
+  const pod = live(redisNodes)
+    .find(({ role }) => role === 'primary')!
+    .host.split('.')[0]!;
+  assert.equal((await at(pod, (redis) => redis.role()))[0], 'master');
+  held('a failover');
+};
