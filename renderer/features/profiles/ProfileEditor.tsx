@@ -24,6 +24,7 @@ import {
 } from './ProfileSections.tsx';
 import { AddressField, useAddress } from './AddressField.tsx';
 import { AppsSection } from './AppsSection.tsx';
+import { KubernetesSection } from './kubernetes/KubernetesSection.tsx';
 import { LooseningSection, NO_CONSENT } from './LooseningSection.tsx';
 import { RestartsSection } from './restarts/RestartsSection.tsx';
 import { completeSecrets } from './s3-form.ts';
@@ -147,6 +148,7 @@ export function ProfileEditor({ profile }: { readonly profile: Profile | null })
       <FormSections ref={sections} onPaste={address.onPaste}>
         <AddressField {...address} />
         <IdentitySection {...section} />
+        <KubernetesSection {...section} />
         <RedisSection {...section} />
         <MongoSection {...section} />
         <AppsSection {...section} />

@@ -31,6 +31,7 @@ export function TestResult({ test, onTrust, onShard }: TestResultProps) {
           <Button onPress={() => onTrust(test.ssh!.hostKey!)}>{t('editor.ssh.trust')}</Button>
         </div>
       )}
+      {test.kubernetes && <Line kind="Kubernetes" test={test.kubernetes} />}
       {test.redis && <Line kind={t('editor.redis')} test={test.redis} />}
       {test.mongo && <Line kind={t('editor.mongo')} test={test.mongo} />}
       {onShard && shards.length > 0 && (

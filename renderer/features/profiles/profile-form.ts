@@ -14,6 +14,7 @@ import { type SignInDraft, signInDraft, signInOf } from './sign-in/sign-in-form.
 import { placeDraft, restartsOf, type PlaceDraft, type PlaceProblems } from './restarts/restarts-form.ts';
 import { optional, type TlsDraft, tlsDraft, tlsOf } from './sign-in/tls-form.ts';
 import { type SiteDraft, siteDraft, siteOf, type SiteProblems } from './site-form.ts';
+import { KubernetesPlace } from '../../../shared/model/places/kubernetes.ts';
 import { type SshDraft, type SshProblems, sshDraft, sshOf } from './ssh-form.ts';
 import {
   HostPort,
@@ -61,6 +62,8 @@ export interface ProfileDraft extends SentinelDraft, RedisLoginDraft {
   /** It is YAML, and stays as it was typed. */
   readonly mongoIndexes: string;
   readonly ssh: SshDraft;
+  /** As typed so far. */
+  readonly kubernetes: KubernetesPlace | undefined;
   /** Id of the store in that folder. */
   readonly folderId: string;
   readonly folder: string;
@@ -108,6 +111,7 @@ export type DraftProblems = Readonly<
     >
   > &
     SshProblems & {
+      readonly kubernetes?: 'kubernetes';
       readonly redisSignIn?: 'signIn';
       readonly mongoSignIn?: 'signIn';
       readonly apps?: AppsProblems;
@@ -152,6 +156,7 @@ export function draftOf(profile: Profile | null): ProfileDraft {
     mongoTls: tlsDraft(profile?.mongo?.tls),
     mongoIndexes: profile?.mongo?.indexes ?? '',
     ssh: sshDraft(profile?.ssh),
+    kubernetes: profile?.kubernetes,
     folderId: local?.id ?? 'local',
     folder,
     folderKeep: keepDraftOf(local?.keep, USUAL_DAYS.local),
@@ -234,6 +239,7 @@ export function profileOf(
     ...(s3.some((each) => 'problems' in each)
       ? { s3: s3.map((each) => ('problems' in each ? each.problems : {})) }
       : {}),
+    ...(KubernetesPlace.optional().safeParse(draft.kubernetes).success ? {} : { kubernetes: 'kubernetes' as const }),
     ...('problems' in ssh ? ssh.problems : {}),
     ...('problems' in apps ? { apps: apps.problems } : {}),
     ...('problems' in site ? { site: site.problems } : {}),
@@ -277,6 +283,7 @@ export function profileOf(
     ...site,
     ...restarts,
     ...ssh,
+    ...(draft.kubernetes && { kubernetes: draft.kubernetes }),
     stores: [
       ...(hasFolder ? [{ kind: 'local', id: draft.folderId, folder: draft.folder.trim(), ...folderKeep }] : []),
       ...draft.otherStores,

@@ -1,0 +1,110 @@
+// What needs no control plane. `npm run prove -- kubernetes` has one.
+
+import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { after, test } from 'node:test';
+import type { V1Container, V1Pod } from '@kubernetes/client-node';
+import type { AppError } from '../../shared/errors.ts';
+import { describeServers } from './find-servers.ts';
+import { describeContexts } from './kubeconfig.ts';
+import { logIn } from './login.ts';
+
+const folder = await mkdtemp(join(tmpdir(), 'marsad-kubeconfig-'));
+after(() => rm(folder, { recursive: true }));
+
+async function kubeconfigOf(name: string, user: object, namespace = 'shop'): Promise<string> {
+  const clusters = [{ name: 'c', cluster: { server: 'https://127.0.0.1:1' } }];
+  const contexts = [{ name: 'c', context: { cluster: 'c', user: 'u', namespace } }];
+  await writeFile(join(folder, name), JSON.stringify({ clusters, contexts, users: [{ name: 'u', user }] }));
+  return join(folder, name);
+}
+
+test('of the files in KUBECONFIG the first wins, and a broken one is not quoted', async (t) => {
+  const before = process.env['KUBECONFIG'];
+  t.after(() => (before === undefined ? delete process.env['KUBECONFIG'] : (process.env['KUBECONFIG'] = before)));
+  const files = [join(folder, 'none'), await kubeconfigOf('a', {}, 'first'), await kubeconfigOf('b', {}, 'second')];
+  process.env['KUBECONFIG'] = files.join(delimiter);
+  assert.deepEqual(await describeContexts(undefined), [
+    { name: 'c', isCurrent: false, namespace: 'first', plugin: null },
+  ]);
+  await writeFile(files[0]!, 'users: [token: canary');
+  await assert.rejects(
+    describeContexts(undefined),
+    ({ code, message }: AppError) => code === 'bad_request' && !message.includes('canary'),
+  );
+});
+
+test('a credential plugin runs only as it was confirmed, and its output is in no error', async () => {
+  const mark = join(folder, 'ran');
+  const args = ['-e', `fs.writeFileSync(process.argv[1], ''); console.log(process.env.SAYS)`, mark];
+  const saying = (value: string) =>
+    kubeconfigOf('plugin', { exec: { command: process.execPath, args, env: [{ name: 'SAYS', value }] } });
+  const place = { kubeconfig: await saying('canary'), context: 'c', namespace: 'shop' };
+  const trusted = { ...place, trustedPlugin: (await describeContexts(place.kubeconfig))[0]!.plugin!.fingerprint };
+  await assert.rejects(logIn(place, undefined), /not confirmed/);
+  assert.equal(existsSync(mark), false);
+  await assert.rejects(
+    logIn(trusted, undefined),
+    ({ message }: AppError) => /failed/.test(message) && !message.includes('canary'),
+  );
+  assert.equal(existsSync(mark), true);
+  await saying('something else');
+  await assert.rejects(logIn(trusted, undefined), /not confirmed/);
+});
+
+const podOf = (set: string, ...containers: V1Container[]): V1Pod => ({
+  metadata: {
+    name: `${set}-0`,
+    namespace: 'shop',
+    ownerReferences: [{ apiVersion: 'apps/v1', kind: 'StatefulSet', name: set, uid: '' }],
+  },
+  spec: { hostname: `${set}-0`, subdomain: 'h', containers },
+});
+const seedOf = (set: string, port: number): string => `${set}-0.h.shop.svc.cluster.local:${port}`;
+
+test('the StatefulSets of one deployment are found together, and exporters and clients are not found', async () => {
+  const env = [{ name: 'REDIS_PASSWORD', valueFrom: { secretKeyRef: { name: 's', key: 'k' } } }];
+  const redis = { name: 'r', image: 'quay.io/opstree/redis:v7', env };
+  const exporter = {
+    name: 'e',
+    image: 'oliver006/redis_exporter',
+    ports: [{ name: 'redis-exporter', containerPort: 9121 }],
+  };
+  const percona = {
+    name: 'mongod',
+    image: 'percona/percona-server-mongodb:7.0',
+    args: ['--bind_ip_all', '--replSet=rs0', '--tlsMode=requireTLS'],
+    envFrom: [{ secretRef: { name: 'internal-db-users' } }],
+  };
+  const pods = [
+    podOf('cache-leader', redis, exporter),
+    podOf('cache-follower', redis),
+    podOf('db-rs0', percona),
+    podOf('tools', { name: 't', image: 'redis:7', command: ['sleep', 'infinity'] }),
+  ];
+  const found = await describeServers(pods, [], async ({ key }) => `value of ${key}`);
+  assert.deepEqual(
+    found.map(({ name, redis: ofRedis, mongo, passwords }) => [name, ofRedis ?? mongo, passwords]),
+    [
+      [
+        'redis/cache',
+        { seeds: [seedOf('cache-follower', 6379), seedOf('cache-leader', 6379)], asksPassword: true },
+        { redisPassword: { secret: 's', key: 'k' } },
+      ],
+      [
+        'mongo/db-rs0',
+        {
+          seeds: [seedOf('db-rs0', 27_017)],
+          replicaSet: 'rs0',
+          username: 'value of MONGODB_DATABASE_ADMIN_USER',
+          authSource: 'admin',
+          tls: {},
+        },
+        { mongoPassword: { secret: 'internal-db-users', key: 'MONGODB_DATABASE_ADMIN_PASSWORD' } },
+      ],
+    ],
+  );
+});
