@@ -2,7 +2,7 @@
 // user has confirmed its command, and what it prints reaches no error and no log.
 
 import { execFile } from 'node:child_process';
-import { Agent, type RequestOptions } from 'node:https';
+import { Agent } from 'node:https';
 import { promisify } from 'node:util';
 import { z } from 'zod';
 import type { KubernetesPlace } from '../../shared/model/places/kubernetes.ts';
@@ -12,7 +12,7 @@ import { pluginOf, readContexts, type Cluster, type Exec } from './kubeconfig.ts
 
 export interface Login {
   readonly server: string;
-  readonly options: RequestOptions;
+  readonly options: { readonly agent?: Agent; readonly headers?: Readonly<Record<string, string | string[]>> };
   readonly renewAtMs: number;
 }
 

@@ -1,9 +1,9 @@
 // One TCP connection to a pod, as a WebSocket to the API server. The library's own has no backpressure, so a backup would pile up in memory.
 
 import type { IncomingMessage } from 'node:http';
-import type { RequestOptions } from 'node:https';
 import { Duplex } from 'node:stream';
-import { WebSocket, type ClientOptions } from 'ws';
+import { WebSocket } from 'ws';
+import type { Login } from './login.ts';
 
 /** The first byte of each message. The first message of each channel holds only the port. */
 const DATA = 0;
@@ -13,12 +13,12 @@ const PING_MS = 20_000;
 
 export function openPortForward(
   url: URL,
-  options: RequestOptions,
+  { agent, headers }: Login['options'],
   timeoutMs: number,
   refusalOf: (answer: IncomingMessage) => Promise<Error>,
 ): Promise<Duplex> {
   const { promise, resolve, reject } = Promise.withResolvers<Duplex>();
-  const socket = new WebSocket(url, 'v4.channel.k8s.io', { ...(options as ClientOptions), perMessageDeflate: false });
+  const socket = new WebSocket(url, 'v4.channel.k8s.io', { agent, headers, perMessageDeflate: false });
   const stream = new Duplex({
     allowHalfOpen: false,
     read: () => socket.resume(),

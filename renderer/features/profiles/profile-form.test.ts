@@ -197,6 +197,16 @@ test('no field of a connection is lost by saving the form unchanged', () => {
     { ...FULL, redis: { seeds: ['a:1'], sentinel: { master: 'mymaster', asksPassword: true } } },
     {
       ...FULL,
+      kubernetes: {
+        kubeconfig: '/k',
+        context: 'c',
+        namespace: 'shop',
+        trustedPlugin: 'f',
+        passwords: { redisPassword: { secret: 's', key: 'k' } },
+      },
+    },
+    {
+      ...FULL,
       restarts: [
         { manager: 'systemd', units: ['mongod', 'redis@1'], sudo: true, ssh: FULL.ssh! },
         { manager: 'compose', project: 'shop' },
