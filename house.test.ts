@@ -93,6 +93,7 @@ const DOORS: Readonly<Record<string, readonly string[]>> = {
   'recorder/recording.ts': ['diagnostics'],
   'redis-insight/databases.ts': ['cache-advice'],
   'redis-insight/each-node.ts': ['cache-advice', 'recorder', 'redis-settings', 'scorecard', 'server-logs'],
+  'redis-insight/key-details.ts': ['timeline'],
   'redis-insight/keys-command.ts': ['fleet'],
   'redis-insight/slow-log.ts': ['recorder'],
   'runbooks/command.ts': ['cli/school/exercises'],

@@ -10,6 +10,7 @@ const FEATURES = {
   alerts: () => import('./features/alerts/feature.ts'),
   approvals: () => import('./features/approvals/feature.ts'),
   audit: () => import('./features/audit/feature.ts'),
+  timeline: () => import('./features/timeline/feature.ts'),
   backups: () => import('./features/backups/feature.ts'),
   cacheAdvice: () => import('./features/cache-advice/feature.ts'),
   cdn: () => import('./features/cdn/feature.ts'),

@@ -1,4 +1,4 @@
-// What no stream tells: asked of the engine when a screen opens, when what it depends on changes, and once a minute.
+// What no stream tells: asked of the engine when a screen opens, when what it depends on changes, and once a minute or as often as it says.
 
 import { useEffect, useState } from 'react';
 import type { RestoreLeft } from '../../shared/model/backup.ts';
@@ -15,21 +15,29 @@ export function useAskedAgain<Data>(
   profileId: string | null,
   about: string,
   ask: (signal: AbortSignal) => Promise<Data>,
+  periodMs = PERIOD_MS,
 ): Data | undefined {
   const [answer, setAnswer] = useState<{ readonly profileId: string; readonly data: Data }>();
   useEffect(() => {
     if (profileId === null) return undefined;
     const controller = new AbortController();
+    let timer: ReturnType<typeof setTimeout> | undefined;
     const askNow = (): void => {
-      ask(controller.signal).then(
-        (data) => setAnswer({ profileId, data }),
-        () => undefined, // it is asked again in a minute; why it failed is said elsewhere
-      );
+      const startedMs = Date.now();
+      void ask(controller.signal)
+        .then(
+          (data) => setAnswer({ profileId, data }),
+          () => undefined, // it is asked again; why it failed is said elsewhere
+        )
+        .then(() => {
+          // What takes long is asked less often.
+          const pauseMs = Math.max(periodMs, Math.min(PERIOD_MS, (Date.now() - startedMs) * 5));
+          if (!controller.signal.aborted) timer = setTimeout(askNow, pauseMs);
+        });
     };
     askNow();
-    const timer = setInterval(askNow, PERIOD_MS);
     return () => {
-      clearInterval(timer);
+      clearTimeout(timer);
       controller.abort();
     };
     // oxlint-disable-next-line react-hooks/exhaustive-deps -- `about` stands for what `ask` closes over

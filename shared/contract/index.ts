@@ -6,6 +6,7 @@ import { approvalsContract } from './approvals.ts';
 import { backupKeysContract } from './backup-keys.ts';
 import { auditContract } from './audit.ts';
 import { backupsContract, continuousContract } from './backups.ts';
+import { timelineContract } from './timeline.ts';
 import { cacheAdviceContract } from './cache-advice.ts';
 import { cdnContract, vitalsContract } from './ready/edge.ts';
 import { examContract } from './school/exam.ts';
@@ -44,6 +45,7 @@ export const contract = {
   ...backupKeysContract,
   ...auditContract,
   ...backupsContract,
+  ...timelineContract,
   ...cacheAdviceContract,
   ...cdnContract,
   ...vitalsContract,

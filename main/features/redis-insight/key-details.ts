@@ -36,7 +36,20 @@ export async function readKey(
   const redis = access.inDatabase(database);
   const slot = slotOfKey(key);
   const node = ownerOf(fleet, slot);
-  const ask = (commands: readonly RedisCommand[]) => askAll(redis, node.id, commands, signal);
+  const value = await readValue(redis, node.id, { key, from }, signal);
+  return (
+    value && { key: keyName(key), database, pattern: patternOfKey(key), slot, server: formatAddress(node), ...value }
+  );
+}
+
+/** Of any server, also one that is not the connection's. Null where the key is not there. */
+export async function readValue(
+  redis: RedisAccess,
+  nodeId: string,
+  { key, from }: { readonly key: Buffer; readonly from: string },
+  signal: AbortSignal,
+): Promise<Omit<KeyDetails, 'key' | 'database' | 'pattern' | 'slot' | 'server'> | null> {
+  const ask = (commands: readonly RedisCommand[]) => askAll(redis, nodeId, commands, signal);
   const [type, ttl, bytes, encoding] = await ask([
     ['TYPE', key],
     ['PTTL', key],
@@ -48,16 +61,11 @@ export async function readKey(
   const lengthOf = LENGTH_OF[typeName];
   const length = lengthOf === undefined ? null : Number((await ask([[lengthOf, key]]))[0]);
   // Of a collection the server looks at the first elements only, unless it is asked for all.
-  const exact = await exactSize(redis, node.id, { key, type: typeName }, signal);
+  const exact = await exactSize(redis, nodeId, { key, type: typeName }, signal);
   const size = exact ?? (typeof bytes === 'number' ? bytes : null);
   const isLarge = exact === null || exact > LARGE_KEY_BYTES;
   const page = await pageOf(ask, { key, type: typeName, length, bytes: size, isLarge, from });
   return {
-    key: keyName(key),
-    database,
-    pattern: patternOfKey(key),
-    slot,
-    server: formatAddress(node),
     type: typeName,
     encoding: encoding === null ? null : String(encoding),
     ttlMs: typeof ttl === 'number' && ttl >= 0 ? ttl : null,

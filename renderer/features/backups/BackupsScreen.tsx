@@ -10,7 +10,6 @@ import { useWords } from '../../words/words.ts';
 import { goTo, href, useRoute } from '../../route.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
 import { streamStore, useStream } from '../../stores/use-stream.ts';
-import { CoveragePanel, useRetention } from './CoveragePanel.tsx';
 import { Glance } from './sets/Glance.tsx';
 import { PromisePanel } from './PromisePanel.tsx';
 import { RestoresLeftPanel } from './RestoresLeftPanel.tsx';
@@ -18,6 +17,8 @@ import { RunningBackup } from './RunningBackup.tsx';
 import { SetInspector } from './sets/SetInspector.tsx';
 import { SetTable } from './sets/SetTable.tsx';
 import { StoreList } from './stores/StoreList.tsx';
+import { TimelinePanel } from './timeline/TimelinePanel.tsx';
+import { useRetention } from './use-retention.ts';
 import en from './en.json';
 import styles from './BackupsScreen.module.css';
 
@@ -62,6 +63,7 @@ function Backups({ state }: { readonly state: BackupsState }) {
   return (
     <div className={styles.screen}>
       <PromisePanel state={state} />
+      <TimelinePanel sets={sets} />
       <div className={styles.top}>
         <Glance state={state} sets={sets} selectedId={selected?.id} onSelect={select} />
         <StoreList stores={Object.values(state.stores)} retention={retention} />
@@ -91,7 +93,6 @@ function Backups({ state }: { readonly state: BackupsState }) {
         </div>
       )}
       <RestoresLeftPanel />
-      <CoveragePanel sets={sets} />
     </div>
   );
 }

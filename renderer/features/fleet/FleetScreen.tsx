@@ -11,6 +11,7 @@ import { useFleet, useShownProfileId } from '../../stores/profile-store.ts';
 import { useNow } from '../../stores/now-store.ts';
 import { streamStore } from '../../stores/use-stream.ts';
 import { useViewWords } from '../../views/view-words.ts';
+import { RecentLoss } from '../backups/timeline/RecentLoss.tsx';
 import { StartReminder } from '../start/StartReminder.tsx';
 import { AreaSkeleton } from './AreaCard.tsx';
 import { BackupCard } from './BackupCard.tsx';
@@ -40,6 +41,7 @@ export function FleetScreen() {
         subtitle={fleet ? <Summary fleet={fleet} staleSinceMs={isStale ? sinceMs : null} /> : t('reading')}
         actions={<StartReminder />}
       />
+      <RecentLoss />
       <div className={styles.board} data-stale={isStale || undefined}>
         <div className={styles.news}>
           <ProblemList problems={problems} />

@@ -1,0 +1,132 @@
+// `marsad backups timeline` lists what destroyed data, with the restore for each. `marsad backups preview` looks at a point in time.
+
+import { InvalidArgumentError, type Command } from 'commander';
+import type { PreviewRequest } from '../../../shared/contract/timeline.ts';
+import type { PreviewedValue, PreviewState } from '../../../shared/model/timeline.ts';
+import { markWords, restoreBefore, timeBefore } from '../../../shared/timeline/marks.ts';
+import { changeWords, laneParts } from '../../../shared/timeline/parts.ts';
+import { appError } from '../../kit/app-error.ts';
+import { shellWord } from '../../kit/process/shell-words.ts';
+import { connectProfile } from '../../terminal/choose-profile.ts';
+import { drawIn, type Draw } from '../../terminal/draw.ts';
+import { fields } from '../../terminal/json-shape.ts';
+import { printable } from '../../terminal/printable.ts';
+import { stateOf } from '../../terminal/session.ts';
+import { addView, type ViewOptions } from '../../terminal/view-command.ts';
+import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
+import ar from './ar.json' with { type: 'json' };
+import en from './en.json' with { type: 'json' };
+
+const t = terminalWords(en, ar);
+
+const DAY_MS = 86_400_000;
+const PERIOD = fields('fromMs', 'toMs');
+const VALUE = fields('type', 'text', 'isCut');
+const CHANGES = fields('created', 'changed', 'removed', 'same');
+
+export function registerTimeline(backups: Command): void {
+  addView(backups, {
+    name: 'timeline',
+    description: t('help.backups.timeline'),
+    servers: [],
+    json: {
+      ...PERIOD,
+      lanes: [
+        {
+          database: 'mongo, redis',
+          spans: [PERIOD],
+          gaps: [{ ...PERIOD, reason: '' }],
+          backups: [fields('id', 'atMs')],
+        },
+      ],
+      marks: [
+        {
+          ...fields('database', 'atMs', 'toMs', 'count', 'collections', 'isRestorable', 'before'),
+          kind: 'flushall, flushdb, deletes, drop, drop-database, rename',
+          restore: t('json.restore'),
+        },
+      ],
+      moreMarks: '',
+    },
+    async read(session, { days = 7 }: ViewOptions & { readonly days?: number }) {
+      const { profile } = await connectProfile(session);
+      const timeline = await session.app.call('timeline.read', { profileId: profile.id, lengthMs: days * DAY_MS });
+      const marks = timeline.marks.map((mark) => ({
+        ...mark,
+        before: timeBefore(mark),
+        restore: mark.isRestorable ? restoreBefore([mark]) : null,
+      }));
+      return { ...timeline, marks, profileId: profile.id };
+    },
+    lines: ({ lanes, marks, moreMarks, profileId }, draw) => [
+      ...(lanes.length === 0 ? [draw.say('coverage.none') + draw.command('plan backup.take')] : []),
+      ...lanes.flatMap((lane) =>
+        draw.section(
+          `timeline.${lane.database}`,
+          laneParts(lane).map(({ health, words }) => draw.health(health, words)),
+        ),
+      ),
+      ...draw.section('timeline.marks', [
+        ...marks.flatMap((mark) => [
+          `${draw.cell({ value: mark.atMs, as: 'time' })}  ${draw.health('critical', markWords(mark))}`,
+          mark.restore ? draw.command(restoreCommand(mark.restore, profileId)) : `  ${draw.say('timeline.notCovered')}`,
+        ]),
+        ...(moreMarks > 0 ? [t('timeline.more', { moreMarks })] : []),
+      ]),
+    ],
+  }).option('--days <days>', t('help.backups.timeline.days'), wholeNumber(1));
+}
+
+function restoreCommand(parameters: Readonly<Record<string, string>>, profileId: string): string {
+  const words = Object.entries(parameters).map(([name, value]) => `${name}=${shellWord(printable(value))}`);
+  return ['run', 'backup.restore', ...words, '--profile', shellWord(profileId)].join(' ');
+}
+
+function wholeNumber(least: number): (typed: string) => number {
+  return (typed) => {
+    if (/^\d{1,5}$/.test(typed) && Number(typed) >= least) return Number(typed);
+    throw new InvalidArgumentError(t('timeline.wholeNumber', { least }));
+  };
+}
+
+type PreviewOptions = ViewOptions & Pick<PreviewRequest, 'at' | 'key' | 'redisDatabase' | 'collections' | 'id'>;
+
+export function registerPreview(backups: Command): void {
+  addView(backups, {
+    name: 'preview <redis|mongo>',
+    description: t('help.backups.preview'),
+    help: t('help.backups.preview.more'),
+    json: { value: { past: VALUE, now: VALUE }, changes: CHANGES, collections: [{ collection: '', ...CHANGES }] },
+    async read(session, { at, key, redisDatabase, collections, id }: PreviewOptions, [database]) {
+      const ofOther = database === 'redis' ? (collections ?? id) : (key ?? redisDatabase);
+      if ((database !== 'redis' && database !== 'mongo') || ofOther !== undefined)
+        throw appError('bad_request', 'timeline.preview-usage');
+      const { profile } = await connectProfile(session);
+      const request: PreviewRequest = { profileId: profile.id, database, at, key, redisDatabase, collections, id };
+      let told = '';
+      const isDone = ({ stage }: PreviewState): boolean => {
+        if (stage !== told && stage !== 'done')
+          session.printer.note(drawIn(spokenLanguage()).say(`timeline.stage.${stage}`));
+        told = stage;
+        return stage === 'done';
+      };
+      return (await stateOf(session, 'timeline.preview', request, isDone, DAY_MS)).result!;
+    },
+    lines: ({ value, changes, collections = [] }, draw) => [
+      ...(value ? draw.section('timeline.past', valueLines(value.past, draw)) : []),
+      ...(value ? draw.section('timeline.now', valueLines(value.now, draw)) : []),
+      ...(changes ? [draw.say(changeWords(changes))] : []),
+      ...collections.map((each) => `  ${printable(each.collection)}  ${draw.say(changeWords(each))}`),
+    ],
+  })
+    .requiredOption('--at <time>', t('help.backups.preview.at'))
+    .option('--key <key>', t('help.backups.preview.key'))
+    .option('--redis-database <number>', t('help.backups.preview.database'), wholeNumber(0))
+    .option('--collections <names>', t('help.backups.preview.collections'))
+    .option('--id <id>', t('help.backups.preview.id'));
+}
+
+function valueLines(value: PreviewedValue | null, draw: Draw): readonly string[] {
+  if (value === null) return [draw.say('timeline.absent')];
+  return [...value.text.split('\n').map((line) => printable(line)), ...(value.isCut ? [draw.say('timeline.cut')] : [])];
+}

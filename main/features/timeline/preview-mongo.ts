@@ -1,0 +1,151 @@
+// MongoDB at a point in time: the steps of the restore itself run on a scratch server, and the result is compared with the live data.
+
+import { createHash, randomUUID } from 'node:crypto';
+import type { Collection, Document, MongoClient } from 'mongodb';
+import { answerFor } from '../../../shared/backups/coverage.ts';
+import { momentText, parseMoment } from '../../../shared/backups/moment.ts';
+import type { PreviewRequest } from '../../../shared/contract/timeline.ts';
+import type { Changes, CollectionChanges, PreviewedValue, PreviewResult } from '../../../shared/model/timeline.ts';
+import { namespaceOf, placeOf, type Place } from '../../backup/mongo/collections/names.ts';
+import { readCoverage } from '../../backup/read-coverage.ts';
+import { appError, errorPart } from '../../kit/app-error.ts';
+import { decodeDocument, decodeValue, elementsOf } from '../../mongo/values/documents.ts';
+import { parseValue } from '../../mongo/values/parse.ts';
+import { shellLines } from '../../mongo/values/print.ts';
+import type { RunbookContext, StepContext } from '../../runbook/runbook.ts';
+import type { RestoreData } from '../../runbooks/backup/restore/choice.ts';
+import { restoreWork } from '../../runbooks/backup/restore/mongo.ts';
+import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
+import type { Report } from './preview.ts';
+
+/** No index is built: a TTL index would delete what was there at that time. */
+const STEPS: ReadonlySet<string> = new Set(['verify-oplog', 'mongo-load', 'mongo-oplog', 'mongo-replay']);
+const SHOWN_CHARACTERS = 20_000;
+const BATCH_DOCUMENTS = 500;
+
+export async function previewMongo(
+  context: RunbookContext,
+  asked: PreviewRequest,
+  report: Report,
+): Promise<PreviewResult> {
+  const { signal, mongo } = context;
+  if (mongo === null) throw appError('not_found', 'readings.profile-no-mongodb', { name: context.profile.name });
+  if (asked.id !== undefined && !/^[^*,.]+\.[^*,]+$/.test(asked.collections ?? ''))
+    throw appError('bad_request', 'timeline.needs-collection');
+  const filter = asked.id === undefined ? null : { _id: { $eq: parseValue(asked.id, 'id') } };
+  const restore = context.runbook('backup.restore');
+  const parameters = {
+    set: await setFor(context, asked.at),
+    what: 'mongo',
+    until: asked.at,
+    collections: asked.collections,
+  };
+  const data = (await restore.plan(context, restore.parameters.parse(parameters))).data as RestoreData;
+  const scratch = await context.scratch.open({ mongo: true, redis: false, signal, onWaiting: () => report('waiting') });
+  try {
+    const inside = stepContext({ ...context, mongo: scratch.mongo, redis: null }, report);
+    for (const step of restore.steps(data)) {
+      signal.throwIfAborted();
+      if (step.kind === 'act' && STEPS.has(step.id)) await step.act(inside);
+    }
+    report('comparing');
+    const { client, made, sideOf } = await restoreWork(inside, data);
+    return await withMongoErrors(errorPart('server.primary'), async () => {
+      if (filter !== null) {
+        const restored = made.find((each) => namespaceOf(each) === asked.collections);
+        const past = restored ? await readDocument(at(client, sideOf(restored)), filter, signal) : null;
+        return {
+          value: { past, now: await readDocument(at(mongo.client(), placeOf(asked.collections!)), filter, signal) },
+        };
+      }
+      const stored = made.filter(({ type }) => type === 'collection');
+      const collections: CollectionChanges[] = [];
+      for (const [index, each] of stored.entries()) {
+        report('comparing', index / stored.length);
+        const changes = await compare(at(client, sideOf(each)), at(mongo.client(), each), signal);
+        collections.push({ collection: namespaceOf(each), ...changes });
+      }
+      const sum = (figure: keyof Changes): number => collections.reduce((total, each) => total + each[figure], 0);
+      const changes = { created: sum('created'), changed: sum('changed'), removed: sum('removed'), same: sum('same') };
+      return { changes, collections };
+    });
+  } finally {
+    await scratch.close();
+  }
+}
+
+async function setFor({ backups, profile }: RunbookContext, until: string): Promise<string> {
+  const { value: moment, fault } = parseMoment(until);
+  if (fault) throw appError('bad_request', 'backup.no-date-time', { until, cause: fault.cause });
+  const answer = answerFor(await readCoverage(backups, profile.id), moment);
+  if (answer.possible) return answer.point.set.id;
+  throw appError('bad_request', 'timeline.not-covered', { at: momentText(moment) });
+}
+
+/** What the steps record stays in memory. A collection that they leave out would make the answer wrong, so it ends the preview. */
+function stepContext(context: RunbookContext, report: Report): StepContext {
+  const records = new Map<string, unknown>();
+  return {
+    ...context,
+    runId: randomUUID(),
+    note: () => undefined,
+    progress: ({ done, total }) => report('replaying', total ? done / total : null),
+    untilContinued: async () => context.signal.throwIfAborted(),
+    measure: () => undefined,
+    probe: () => undefined,
+    record: async (name, data) => void records.set(name, data),
+    recorded: (name) => records.get(name),
+    output: () => Promise.resolve(),
+    missing: (name) => Promise.reject(appError('unsupported', 'timeline.incomplete', { name })),
+    answerOf: () => null,
+  };
+}
+
+const at = (client: MongoClient, { database, name }: Place): Collection => client.db(database).collection(name);
+
+function rawDocuments(collection: Collection, filter: Document, signal: AbortSignal): AsyncIterable<Buffer> {
+  return collection.find(filter, { raw: true, signal }) as unknown as AsyncIterable<Buffer>;
+}
+
+async function readDocument(
+  collection: Collection,
+  filter: Document,
+  signal: AbortSignal,
+): Promise<PreviewedValue | null> {
+  for await (const bytes of rawDocuments(collection, filter, signal)) {
+    const text = shellLines(decodeDocument(bytes));
+    return { type: 'document', text: text.slice(0, SHOWN_CHARACTERS), isCut: text.length > SHOWN_CHARACTERS };
+  }
+  return null;
+}
+
+/** Reads the live collection once, and looks its documents up in the restored one, a batch at a time. */
+async function compare(past: Collection, now: Collection, signal: AbortSignal): Promise<Changes> {
+  const counts = { changed: 0, removed: 0, same: 0 };
+  const batch = new Map<string, { readonly id: unknown; readonly hash: string }>();
+  const lookUp = async (): Promise<void> => {
+    const ids = [...batch.values()].map(({ id }) => id);
+    for await (const bytes of rawDocuments(past, { _id: { $in: ids } }, signal)) {
+      const key = idOf(bytes).key;
+      if (batch.has(key)) counts[batch.get(key)!.hash === hashOf(bytes) ? 'same' : 'changed'] += 1;
+      batch.delete(key);
+    }
+    counts.removed += batch.size;
+    batch.clear();
+  };
+  for await (const bytes of rawDocuments(now, {}, signal)) {
+    const { key, id } = idOf(bytes);
+    if (batch.set(key, { id, hash: hashOf(bytes) }).size >= BATCH_DOCUMENTS) await lookUp();
+  }
+  await lookUp();
+  return { created: (await past.countDocuments({}, { signal })) - counts.same - counts.changed, ...counts };
+}
+
+function idOf(document: Buffer): { readonly key: string; readonly id: unknown } {
+  const [, element = { type: 0x0a, bytes: Buffer.alloc(0) }] =
+    elementsOf(document).find(([name]) => name === '_id') ?? [];
+  const own = { type: element.type, bytes: Buffer.from(element.bytes) };
+  return { key: `${own.type} ${own.bytes.toString('base64')}`, id: decodeValue(own) };
+}
+
+const hashOf = (document: Buffer): string => createHash('sha256').update(document).digest('base64');

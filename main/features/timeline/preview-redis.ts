@@ -1,0 +1,56 @@
+// Redis at a point in time: a scratch server replays the stream. A key is read there as the key browser reads it, with the same limits.
+
+import { msOfMoment, parseMoment } from '../../../shared/backups/moment.ts';
+import type { KeyDetails } from '../../../shared/contract/redis-insight.ts';
+import type { PreviewRequest } from '../../../shared/contract/timeline.ts';
+import { parseDateTime } from '../../../shared/input/date-time.ts';
+import { databaseOf } from '../../../shared/model/profile.ts';
+import type { PreviewedValue, PreviewResult } from '../../../shared/model/timeline.ts';
+import { appError } from '../../kit/app-error.ts';
+import type { RunbookContext } from '../../runbook/runbook.ts';
+import { changesAt, keyAt } from '../../runbooks/backup/restore/redis-state.ts';
+import type { Engine } from '../feature.ts';
+import { readKey, readValue } from '../redis-insight/key-details.ts';
+import type { Report } from './preview.ts';
+
+export async function previewRedis(
+  { fleet }: Engine,
+  context: RunbookContext,
+  asked: PreviewRequest,
+  report: Report,
+): Promise<PreviewResult> {
+  const { redis, profile, signal } = context;
+  if (redis === null) throw appError('not_found', 'readings.profile-no-redis', { name: profile.name });
+  const { value: moment, fault } = parseMoment(asked.at);
+  if (fault) throw appError('bad_request', 'backup.no-date-time', { until: asked.at, cause: fault.cause });
+  const time = { atMs: parseDateTime(asked.at).value ?? msOfMoment(moment) };
+  report('replaying');
+  if (asked.key === undefined) {
+    const { created, changed, removed, same } = await changesAt({ ...context, redis }, time, {
+      database: asked.redisDatabase,
+    });
+    return { changes: { created, changed, removed, same } };
+  }
+  const [key, database] = [Buffer.from(asked.key), databaseOf(profile, asked.redisDatabase)];
+  const past = await keyAt(context, time, { key, database }, (scratch, node) =>
+    readValue(scratch.inDatabase(database), node, { key, from: '' }, signal),
+  );
+  const now = await readKey(fleet.session(profile.id), { database, key, from: '' }, signal);
+  return { value: { past: past && previewed(past), now: now && previewed(now) } };
+}
+
+function previewed({
+  type,
+  elements,
+  next,
+  hidden,
+}: Pick<KeyDetails, 'type' | 'elements' | 'next' | 'hidden'>): PreviewedValue {
+  const lines = elements.map(({ name, value }) => (name === null ? value : `${name}: ${value}`));
+  // Two servers list the same hash or set in different orders.
+  if (type === 'hash' || type === 'set') lines.sort();
+  return {
+    type,
+    text: lines.join('\n'),
+    isCut: next !== null || hidden !== null || elements.some(({ isCut }) => isCut),
+  };
+}

@@ -1,0 +1,51 @@
+// Turns continuous backup on or off, and says for each database how much is not saved yet.
+
+import { useState } from 'react';
+import type { SideStatus } from '../../../../shared/model/continuous.ts';
+import { CheckField } from '../../../components/Field.tsx';
+import { HealthWord } from '../../../components/Health.tsx';
+import { ErrorNote, type ShownError } from '../../../components/States.tsx';
+import { call } from '../../../rpc/connection.ts';
+import { useShownProfileId } from '../../../stores/profile-store.ts';
+import { useAskedAgain } from '../../../stores/use-asked-again.ts';
+import { useViewWords } from '../../../views/view-words.ts';
+import { useWords } from '../../../words/words.ts';
+import { TIMELINE_PERIOD_MS } from './use-timeline.ts';
+import en from './en.json';
+
+/** What continuous backup promises. */
+const RPO_MS = 10_000;
+
+export function ContinuousSwitch() {
+  const t = useWords(en);
+  const profileId = useShownProfileId();
+  const [changes, setChanges] = useState(0);
+  const [refusal, setRefusal] = useState<ShownError | null>(null);
+  const read = (signal: AbortSignal) => call('continuous.status', { profileId }, { signal });
+  const status = useAskedAgain(profileId, String(changes), read, TIMELINE_PERIOD_MS);
+  const set = (enabled: boolean): void => {
+    setRefusal(null);
+    call('continuous.set', { profileId, enabled }).then(() => setChanges((count) => count + 1), setRefusal);
+  };
+  const sides = status?.enabled ? status.sides : [];
+  return (
+    <div className="stack flex-1 gap-8">
+      <div className="row flex-wrap gap-x-20 gap-y-6">
+        <CheckField label={t('continuous')} isSelected={status?.enabled ?? false} isDisabled={!status} onChange={set} />
+        {sides.map((side) => (
+          <Rpo key={side.side} status={side} />
+        ))}
+      </div>
+      {refusal && <ErrorNote error={refusal} />}
+      {sides.map(({ side, error }) => error && <ErrorNote key={side} error={error} />)}
+    </div>
+  );
+}
+
+function Rpo({ status: { side, phase, rpoMs } }: { readonly status: SideStatus }) {
+  const t = useWords(en);
+  const name = useViewWords()(`timeline.${side}`);
+  if (rpoMs === null || phase === 'base')
+    return <HealthWord health="unknown">{t(phase === 'base' ? 'rpo.base' : 'rpo.unknown', { name })}</HealthWord>;
+  return <HealthWord health={rpoMs <= RPO_MS ? 'healthy' : 'attention'}>{t('rpo', { name, rpoMs })}</HealthWord>;
+}

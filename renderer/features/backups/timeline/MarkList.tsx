@@ -1,0 +1,60 @@
+// What destroyed data, newest first, each with the restore that undoes it.
+
+import type { Mark, Timeline } from '../../../../shared/model/timeline.ts';
+import { markWords, restoreBefore } from '../../../../shared/timeline/marks.ts';
+import { Button, ButtonLink } from '../../../components/Button.tsx';
+import { HealthWord } from '../../../components/Health.tsx';
+import { Disclosure } from '../../../components/Screen.tsx';
+import { href } from '../../../route.ts';
+import { useViewWords } from '../../../views/view-words.ts';
+import { formatExactTime } from '../../../words/format.ts';
+import { useWords } from '../../../words/words.ts';
+import en from './en.json';
+
+const AT_FIRST = 4;
+
+interface MarkListProps {
+  readonly timeline: Timeline;
+  readonly onLook: (mark: Mark) => void;
+}
+
+export function MarkList({ timeline: { marks, moreMarks }, onLook }: MarkListProps) {
+  const t = useWords(en);
+  const say = useViewWords();
+  const list = (shown: readonly Mark[]) => (
+    <ul className="stack gap-6" aria-label={say('timeline.marks')}>
+      {shown.map((mark) => (
+        <li key={`${mark.database} ${mark.kind} ${mark.atMs}`} className="row flex-wrap gap-x-12 gap-y-4">
+          <bdi className="text-muted">{formatExactTime(mark.atMs)}</bdi>
+          <span className="flex-[1_1_240px] min-w-0 wrap-anywhere">
+            <HealthWord health="critical">{say(markWords(mark))}</HealthWord>
+          </span>
+          {mark.isRestorable ? (
+            <>
+              <Button kind="quiet" onPress={() => onLook(mark)}>
+                {t('mark.look')}
+              </Button>
+              <ButtonLink href={href('runbooks', 'backup.restore', restoreBefore([mark]))}>
+                {t('mark.restore')}
+              </ButtonLink>
+            </>
+          ) : (
+            <span className="text-muted">{say('timeline.notCovered')}</span>
+          )}
+        </li>
+      ))}
+    </ul>
+  );
+  if (marks.length === 0) return null;
+  return (
+    <>
+      {list(marks.slice(0, AT_FIRST))}
+      {marks.length > AT_FIRST && (
+        <Disclosure summary={t('mark.older', { marks: marks.length - AT_FIRST + moreMarks })}>
+          {list(marks.slice(AT_FIRST))}
+          {moreMarks > 0 && <p className="small">{t('mark.more')}</p>}
+        </Disclosure>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,149 @@
+// One key or document at the chosen time beside its value now, or a count of what a restore would change.
+
+import { useEffect, useState } from 'react';
+import type { PreviewRequest } from '../../../../shared/contract/timeline.ts';
+import type { AppError } from '../../../../shared/errors.ts';
+import type { Database, Mark, PreviewedValue, PreviewResult, PreviewState } from '../../../../shared/model/timeline.ts';
+import { changeWords } from '../../../../shared/timeline/parts.ts';
+import { Button } from '../../../components/Button.tsx';
+import { Segmented, TextField } from '../../../components/Field.tsx';
+import { ProgressBar } from '../../../components/Progress.tsx';
+import { Scrollable } from '../../../components/Screen.tsx';
+import { ErrorNote } from '../../../components/States.tsx';
+import { watch } from '../../../rpc/connection.ts';
+import { useShownProfileId } from '../../../stores/profile-store.ts';
+import { useViewWords } from '../../../views/view-words.ts';
+import { useWords } from '../../../words/words.ts';
+import en from './en.json';
+
+interface PreviewProps {
+  /** Those that can be restored to the time; at least one. */
+  readonly databases: readonly Database[];
+  readonly until: Readonly<Record<Database, string>>;
+  readonly mark: Mark | undefined;
+}
+
+export function Preview({ databases, until, mark }: PreviewProps) {
+  const t = useWords(en);
+  const say = useViewWords();
+  const profileId = useShownProfileId();
+  const [wanted, setDatabase] = useState(mark?.database);
+  const [key, setKey] = useState('');
+  const [collections, setCollections] = useState(mark?.collections?.join(', ') ?? '');
+  const [id, setId] = useState('');
+  const [asked, setAsked] = useState<PreviewRequest | null>(null);
+  const database = databases.find((each) => each === wanted) ?? databases[0]!;
+  const at = until[database];
+  // An answer about another time or database is not shown.
+  const { state, error } = usePreview(asked?.at === at && asked.database === database ? asked : null);
+  const one = database === 'redis' ? key : id;
+  const ask = (): void => {
+    const what = database === 'redis' ? { key } : { collections: collections.trim(), id: id.trim() };
+    setAsked({ profileId, database, at, ...Object.fromEntries(Object.entries(what).filter(([, value]) => value)) });
+  };
+  const isBusy = state !== undefined && state.result === null && error === undefined;
+  return (
+    <section className="stack basis-full gap-10 pt-12 border-t border-line min-w-0" aria-label={t('preview.title')}>
+      <p>
+        <span className="font-semibold">{t('preview.title')}</span>{' '}
+        <span className="text-muted">{t('preview.text')}</span>
+      </p>
+      <div className="flex flex-wrap items-end gap-12">
+        {databases.length > 1 && (
+          <Segmented
+            label={t('preview.database')}
+            value={database}
+            onChange={setDatabase}
+            choices={databases.map((value) => ({ value, label: say(`timeline.${value}`) }))}
+          />
+        )}
+        {database === 'redis' ? (
+          <TextField label={t('preview.key')} value={key} onChange={setKey} code />
+        ) : (
+          <>
+            <TextField
+              label={t('preview.collections')}
+              value={collections}
+              onChange={setCollections}
+              placeholder="shop.orders"
+              code
+            />
+            <TextField label={t('preview.id')} value={id} onChange={setId} placeholder="ObjectId('…')" code />
+          </>
+        )}
+        <Button onPress={isBusy ? () => setAsked(null) : ask}>
+          {t(isBusy ? 'preview.cancel' : one === '' ? 'preview.count' : 'preview.compare')}
+        </Button>
+      </div>
+      {error && <ErrorNote error={error} />}
+      <output className="stack gap-6">
+        {isBusy && <span className="small">{say(`timeline.stage.${state.stage}`)}</span>}
+        {isBusy && (
+          <ProgressBar share={state.share} label={say(`timeline.stage.${state.stage}`)} className="h-5 bg-raised" />
+        )}
+        {state?.result && <Result result={state.result} />}
+      </output>
+    </section>
+  );
+}
+
+/** Not a shared stream: those are opened again when they end, and closed while the page is hidden. */
+function usePreview(request: PreviewRequest | null): { readonly state?: PreviewState; readonly error?: AppError } {
+  const [seen, setSeen] = useState<{ of: PreviewRequest; state?: PreviewState; error?: AppError }>();
+  useEffect(() => {
+    if (request === null) return undefined;
+    return watch('timeline.preview', request, {
+      onState: (state) => setSeen({ of: request, state }),
+      onEnd: (error) =>
+        setSeen((last) =>
+          last?.of === request && last.state?.result ? last : { of: request, ...(error && { error }) },
+        ),
+    });
+  }, [request]);
+  if (request === null) return {};
+  return seen?.of === request ? seen : { state: { stage: 'starting', share: null, result: null } };
+}
+
+function Result({ result: { value, changes, collections = [] } }: { readonly result: PreviewResult }) {
+  const say = useViewWords();
+  return (
+    <>
+      {value && (
+        <div className="grid grid-cols-2 gap-12">
+          <Value title={say('timeline.past')} value={value.past} />
+          <Value title={say('timeline.now')} value={value.now} />
+        </div>
+      )}
+      {changes && <p className="font-semibold">{say(changeWords(changes))}</p>}
+      {collections
+        .filter(({ created, changed, removed }) => created + changed + removed > 0)
+        .map((each) => (
+          <p key={each.collection}>
+            <bdi className="font-code">{each.collection}</bdi> ·{' '}
+            <span className="text-muted">{say(changeWords(each))}</span>
+          </p>
+        ))}
+    </>
+  );
+}
+
+function Value({ title, value }: { readonly title: string; readonly value: PreviewedValue | null }) {
+  const say = useViewWords();
+  return (
+    <div className="stack gap-4 min-w-0">
+      <p className="small">
+        {title} {value && <bdi>({value.type})</bdi>}
+      </p>
+      <Scrollable label={title} className="max-h-280 p-10 border border-line rounded-small bg-background">
+        {value === null ? (
+          <span className="text-muted">{say('timeline.absent')}</span>
+        ) : (
+          <pre className="font-code whitespace-pre-wrap wrap-anywhere" dir="ltr">
+            {value.text}
+          </pre>
+        )}
+      </Scrollable>
+      {value?.isCut && <p className="small">{say('timeline.cut')}</p>}
+    </div>
+  );
+}

@@ -1,0 +1,127 @@
+// The picture: for each database its rate of writes above a bar of what can be restored. Time runs left to right in every language. A
+// slider lies over it, so that pointer, keyboard and screen reader choose a time in the same way.
+
+import type { CSSProperties } from 'react';
+import type { Lane, Period, Timeline } from '../../../../shared/model/timeline.ts';
+import { markWords, restoreBefore } from '../../../../shared/timeline/marks.ts';
+import { gapWords } from '../../../../shared/timeline/parts.ts';
+import { Swatch } from '../../../components/Health.tsx';
+import { href } from '../../../route.ts';
+import { useViewWords } from '../../../views/view-words.ts';
+import { formatDateTime, formatExactTime, formatRate, formatTime } from '../../../words/format.ts';
+import { useWords } from '../../../words/words.ts';
+import en from './en.json';
+import styles from './TimelineChart.module.css';
+
+const DAY_MS = 86_400_000;
+const TICKS = [0, 0.25, 0.5, 0.75, 1];
+
+interface TimelineChartProps {
+  readonly timeline: Timeline;
+  readonly chosenMs: number | undefined;
+  readonly onChoose: (atMs: number) => void;
+}
+
+export function TimelineChart({ timeline, chosenMs, onChoose }: TimelineChartProps) {
+  const t = useWords(en);
+  const { fromMs, toMs } = timeline;
+  const lengthMs = toMs - fromMs;
+  const stepMs = Math.max(1, Math.round(lengthMs / 600_000)) * 1000;
+  const isInSight = chosenMs !== undefined && fromMs <= chosenMs && chosenMs <= toMs;
+  return (
+    <figure className="stack gap-6">
+      <div className={styles.chart} dir="ltr">
+        {timeline.lanes.map((lane) => (
+          <LaneRow key={lane.database} lane={lane} timeline={timeline} />
+        ))}
+        {isInSight && <span className={styles.chosen} style={placeOf(chosenMs, timeline)} />}
+        <input
+          type="range"
+          className={styles.slider}
+          aria-label={t('slider')}
+          aria-valuetext={formatExactTime(chosenMs ?? toMs)}
+          min={Math.ceil(fromMs / stepMs) * stepMs}
+          max={Math.floor(toMs / stepMs) * stepMs}
+          step={stepMs}
+          value={chosenMs ?? toMs}
+          onChange={({ target }) => onChoose(target.valueAsNumber)}
+        />
+      </div>
+      <div className="row justify-between small" dir="ltr" aria-hidden>
+        {TICKS.map((share) => (
+          <bdi key={share}>
+            {(lengthMs >= DAY_MS || Date.now() - toMs > DAY_MS / 2 ? formatDateTime : formatTime)(
+              fromMs + share * lengthMs,
+            )}
+          </bdi>
+        ))}
+      </div>
+      <figcaption className="row flex-wrap gap-x-16 gap-y-4 small">
+        <Swatch colour="var(--healthy)">{t('legend.covered')}</Swatch>
+        <Swatch colour="var(--attention)">{t('legend.gap')}</Swatch>
+        <Swatch colour="var(--text)">{t('legend.backup')}</Swatch>
+        <Swatch colour="var(--information)">{t('legend.writes')}</Swatch>
+        <Swatch colour="var(--critical)">{t('legend.deletes')}</Swatch>
+      </figcaption>
+    </figure>
+  );
+}
+
+function LaneRow({ lane, timeline }: { readonly lane: Lane; readonly timeline: Timeline }) {
+  const t = useWords(en);
+  const say = useViewWords();
+  const most = Math.max(...lane.writes);
+  const isInSight = ({ fromMs, toMs }: Period): boolean => toMs >= timeline.fromMs && fromMs <= timeline.toMs;
+  const stretch = ({ fromMs, toMs }: Period): CSSProperties => ({
+    ...placeOf(fromMs, timeline),
+    inlineSize: `${(shareOf(toMs, timeline) - shareOf(fromMs, timeline)) * 100}%`,
+  });
+  const marks = timeline.marks.filter(({ database, isRestorable }) => database === lane.database && isRestorable);
+  return (
+    <div className={styles.lane}>
+      <p className={styles.name}>
+        <span className="font-semibold">{say(`timeline.${lane.database}`)}</span>
+        {most > 0 && <bdi className="small">{t('peak', { rate: formatRate(most) })}</bdi>}
+      </p>
+      <svg className={styles.rates} viewBox={`0 0 ${lane.writes.length} 1`} preserveAspectRatio="none" aria-hidden>
+        <path className={styles.writes} d={areaOf(lane.writes, most)} />
+        <path className={styles.deletes} d={areaOf(lane.deletes, most)} />
+      </svg>
+      <div className={styles.bar} aria-hidden>
+        {lane.gaps.filter(isInSight).map((gap) => (
+          <span key={gap.fromMs} className={styles.gap} style={stretch(gap)} title={say(gapWords(gap))} />
+        ))}
+        {lane.spans.filter(isInSight).map((span) => (
+          <span key={span.fromMs} className={styles.span} style={stretch(span)} />
+        ))}
+        {lane.backups.map(({ id, atMs }) => (
+          <span key={id} className={styles.backup} style={placeOf(atMs, timeline)} title={id} />
+        ))}
+      </div>
+      {/* For the pointer. The list below has the same links, with their words. */}
+      {marks.map((mark) => (
+        <a
+          key={`${mark.kind} ${mark.atMs}`}
+          className={styles.mark}
+          style={placeOf(mark.atMs, timeline)}
+          href={href('runbooks', 'backup.restore', restoreBefore([mark]))}
+          title={t('mark.title', { what: say(markWords(mark)), at: formatExactTime(mark.atMs) })}
+          tabIndex={-1}
+          aria-hidden
+        />
+      ))}
+    </div>
+  );
+}
+
+function shareOf(atMs: number, { fromMs, toMs }: Period): number {
+  return Math.min(1, Math.max(0, (atMs - fromMs) / (toMs - fromMs)));
+}
+
+function placeOf(atMs: number, period: Period): CSSProperties {
+  return { insetInlineStart: `${shareOf(atMs, period) * 100}%` };
+}
+
+function areaOf(rates: readonly number[], most: number): string {
+  return `M0 1${rates.map((rate) => `V${(1 - rate / (most || 1)).toFixed(3)}h1`).join('')}V1Z`;
+}

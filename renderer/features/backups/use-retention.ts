@@ -1,0 +1,28 @@
+// Which moments of MongoDB can be restored, and what retention makes of that.
+
+import { retentionOf, type StoreFates } from '../../../shared/backups/retention.ts';
+import type { BackupSet } from '../../../shared/model/backup.ts';
+import type { Coverage } from '../../../shared/model/coverage.ts';
+import { call } from '../../rpc/connection.ts';
+import { useNow } from '../../stores/now-store.ts';
+import { useProfileRow, useShownProfileId } from '../../stores/profile-store.ts';
+import { useAskedAgain } from '../../stores/use-asked-again.ts';
+
+/** Undefined until that is known, and where there is no backup. A new `stamp` asks again. */
+export function useCoverage(sets: readonly { readonly id: string }[], stamp = ''): Coverage | undefined {
+  const profileId = useShownProfileId();
+  const about = [stamp, ...sets.map(({ id }) => id)].join(' ');
+  return useAskedAgain(sets.length === 0 ? null : profileId, about, (signal) =>
+    call('backups.coverage', { profileId }, { signal }),
+  );
+}
+
+/** Of the stores that have a rule; none until it is known which sets the oplog's slices need. */
+export function useRetention(sets: readonly BackupSet[]): readonly StoreFates[] {
+  const profile = useProfileRow()?.profile;
+  const coverage = useCoverage(sets);
+  const nowMs = useNow();
+  if (profile === undefined || coverage === undefined) return [];
+  const slices = coverage.spans.flatMap((span) => span.slices);
+  return retentionOf(profile, sets, slices, nowMs);
+}

@@ -1,0 +1,78 @@
+// Both databases on one axis of time: what can be restored, how much was written, and what destroyed data.
+
+import type { ActivityMark, MarkKind } from '../timeline/activity.ts';
+import type { Gap } from './coverage.ts';
+import type { Period, RedisGap } from './redis-coverage.ts';
+
+export type Database = 'mongo' | 'redis';
+
+export type { Period };
+
+export interface LaneGap extends Period {
+  /** For Redis, `backlog` and `stream-missing` stand for `outrun` and `missing`, whose words are about the oplog. */
+  readonly reason: Gap['reason'] | RedisGap['reason'] | 'backlog' | 'stream-missing';
+}
+
+export interface Lane {
+  readonly database: Database;
+  /** What can be restored, oldest first. A backup without slices is a period of no length. */
+  readonly spans: readonly Period[];
+  readonly gaps: readonly LaneGap[];
+  readonly backups: readonly { readonly id: string; readonly atMs: number }[];
+  /** Per second, in equal columns of the timeline. The deletes are among the writes. */
+  readonly writes: readonly number[];
+  readonly deletes: readonly number[];
+}
+
+export interface Mark extends ActivityMark {
+  readonly kind: Exclude<MarkKind, 'slot-move'>;
+  readonly database: Database;
+  /** `shop.orders` or `shop.*`. Absent where the slice was not read, for example without its key. */
+  readonly collections?: readonly string[];
+  /** The time just before it is covered. */
+  readonly isRestorable: boolean;
+}
+
+export interface Timeline extends Period {
+  /** Spans and gaps are all there are; backups, rates and marks are those of the period. */
+  readonly lanes: readonly Lane[];
+  /** Newest first. */
+  readonly marks: readonly Mark[];
+  /** Older marks of the period that are not listed. */
+  readonly moreMarks: number;
+}
+
+/** What a restore would do to the keys or documents that are there now. */
+export interface Changes {
+  readonly created: number;
+  readonly changed: number;
+  /** Those that did not exist then. */
+  readonly removed: number;
+  readonly same: number;
+}
+
+export interface CollectionChanges extends Changes {
+  readonly collection: string;
+}
+
+export interface PreviewedValue {
+  /** A Redis type, or `document`. */
+  readonly type: string;
+  readonly text: string;
+  /** Only its beginning is shown. */
+  readonly isCut: boolean;
+}
+
+export interface PreviewResult {
+  /** Of one key or document. Null where it does not exist. */
+  readonly value?: { readonly past: PreviewedValue | null; readonly now: PreviewedValue | null };
+  readonly changes?: Changes;
+  readonly collections?: readonly CollectionChanges[];
+}
+
+export interface PreviewState {
+  readonly stage: 'waiting' | 'starting' | 'replaying' | 'comparing' | 'done';
+  /** Of the stage, from 0 to 1, where that is known. */
+  readonly share: number | null;
+  readonly result: PreviewResult | null;
+}

@@ -1,0 +1,23 @@
+// The counts of slices as rates in the columns of a timeline.
+
+import type { Lane, Period } from '../model/timeline.ts';
+import type { Activity } from './activity.ts';
+
+export const COLUMNS = 150;
+
+/** A step that lies in several columns is shared among them by its length in each. */
+export function ratesOf(all: readonly Activity[], { fromMs, toMs }: Period): Pick<Lane, 'writes' | 'deletes'> {
+  const columnMs = (toMs - fromMs) / COLUMNS;
+  const [writes, deletes] = [new Float64Array(COLUMNS), new Float64Array(COLUMNS)];
+  for (const { stepMs, counts } of all) {
+    for (const [atMs, written, deleted] of counts) {
+      const [from, to] = [(atMs - fromMs) / columnMs, (atMs + stepMs - fromMs) / columnMs];
+      for (let column = Math.max(0, Math.floor(from)); column < Math.min(COLUMNS, to); column += 1) {
+        const perSecond = ((Math.min(to, column + 1) - Math.max(from, column)) * 1000) / stepMs;
+        writes[column]! += written * perSecond;
+        deletes[column]! += deleted * perSecond;
+      }
+    }
+  }
+  return { writes: [...writes], deletes: [...deletes] };
+}
