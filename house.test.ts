@@ -23,6 +23,7 @@ const FLOORS = [
   'main/readings main/alerting main/approvals',
   'main/runbooks main/runbook-files',
   'main/terminal',
+  'main/worker',
   'main/features',
   'main/school',
   'main/rpc',

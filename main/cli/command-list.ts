@@ -26,6 +26,7 @@ const GROUPS: Readonly<Record<string, readonly (() => Promise<Register>)[]>> = {
     async () => (await import('../features/rehearsals/command.ts')).registerRehearse,
     async () => (await import('../features/approvals/command.ts')).registerApproval,
     async () => (await import('../features/runbooks/command.ts')).registerRunbook,
+    async () => (await import('../worker/command.ts')).registerWorker,
   ],
   Redis: [
     async () => (await import('../features/fleet/slots-command.ts')).registerSlots,

@@ -105,6 +105,12 @@ export const PROOFS: Readonly<Record<string, ProofEntry>> = {
     fullCount: 1,
     load: async () => ({ prove: (await import('./systems/systems.ts')).proveMacos }),
   },
+  workers: {
+    shows:
+      'a backup by a worker on a jump host is of one point in time, whether console, link or worker is killed, and every guard holds there',
+    fullCount: 6,
+    load: () => import('./workers/workers.ts'),
+  },
   wire: {
     shows: 'no wrong message and no hostile runbook file reaches a driver, crashes the engine or makes it grow',
     fullCount: 100_000,

@@ -10,6 +10,7 @@ import { readPassphrase } from '../../terminal/passwords.ts';
 import { addCommonOptions, runWithApp, type AppSession, type CommonOptions } from '../../terminal/session.ts';
 import { appError } from '../../kit/app-error.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
+import { addWhereOptions, runWhere } from '../../worker/where.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 import { keystoreWording } from '../../../shared/texts/say-server.ts';
@@ -53,12 +54,12 @@ export function registerApproval(program: Command): void {
     .description(t('help.approval.create-key'))
     .option('--replace', t('help.approval.create-key.replace'))
     .action((options: KeyOptions) => runWithApp(options, (session) => createKey(session, options)));
-  addCommonOptions(approval.command('request <runbook> [parameters...]'))
+  addWhereOptions(approval.command('request <runbook> [parameters...]'))
     .description(t('help.approval.request'))
     .requiredOption('--out <file>', t('help.approval.request.out'))
     .option('--reason <text>', t('help.approval.request.reason'))
     .action((runbook: string, parameters: readonly string[], options: FileOptions) =>
-      runWithApp(options, (session) => request(session, runbook, parameters, options)),
+      runWhere(options, (session) => request(session, runbook, parameters, options)),
     );
   addCommonOptions(approval.command('show <request>'))
     .description(t('help.approval.show'))

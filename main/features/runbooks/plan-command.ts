@@ -8,22 +8,23 @@ import { connectOthers, connectProfile, findProfile, type ChosenProfile } from '
 import { requireAll } from '../../terminal/confirm-target.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
 import { connectionsNamed, missingParameters, parseParameters } from '../../terminal/parameters.ts';
-import { addCommonOptions, runWithApp, type AppSession, type CommonOptions } from '../../terminal/session.ts';
+import type { AppSession, CommonOptions } from '../../terminal/session.ts';
 import { runbookNamed } from '../runs/known-run.ts';
 import { planJson, planLines, planView, type PlanView } from './plan-view.ts';
 import { terminalWords } from '../../terminal/words.ts';
+import { addWhereOptions, runWhere } from '../../worker/where.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
 export function registerPlan(program: Command): void {
-  addCommonOptions(program.command('plan <runbook> [parameters...]'))
+  addWhereOptions(program.command('plan <runbook> [parameters...]'))
     .description(t('help.plan'))
     .option('--from <step>', t('help.plan.from'))
     .addHelpText('after', `\n${t('help.plan.more')}\n\nJSON (--json):${planJson()}`)
     .action((runbook: string, parameters: readonly string[], options: CommonOptions & { readonly from?: string }) =>
-      runWithApp(options, async (session) => {
+      runWhere(options, async (session) => {
         const { view } = await makePlan(session, runbook, parameters, { from: options.from ?? null });
         session.printer.result(view, () => [...planLines(view), t('nothingChanged')]);
         return view.blocked ? EXIT.blocked : EXIT.done;

@@ -4,17 +4,22 @@ import { Option, type Command } from 'commander';
 import { say, type Language } from '../../../shared/text.ts';
 import { howToGoOn } from './ask-step.ts';
 import { dateTime } from '../../terminal/figures.ts';
-import { runStateOf, summaryOf, textsOf } from './known-run.ts';
+import { runbookNamed, runStateOf, summaryOf, textsOf } from './known-run.ts';
 import { typedCount } from '../../terminal/parameters.ts';
 import { printable } from '../../terminal/printable.ts';
 import { writeDocument } from '../../terminal/printer.ts';
 import { runJson, runView, wholeRunLines } from './run-view.ts';
-import { addCommonOptions, runWithApp, stateOf, type AppSession, type CommonOptions } from '../../terminal/session.ts';
+import { stateOf, type AppSession, type CommonOptions } from '../../terminal/session.ts';
 import { section, table } from '../../terminal/table.ts';
 import { registerRecovery } from './recovery-commands.ts';
 import { SERVER_TEXTS } from '../../../shared/texts/say-server.ts';
 import { appError } from '../../kit/app-error.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
+import { addWhereOptions, runWhere } from '../../worker/where.ts';
+import { runbookIdOfRun } from '../../../shared/runbook-id.ts';
+import { unlessAborted } from '../../kit/within-time.ts';
+import { exitCodeOfRun, type ExitCode } from '../../terminal/exit-codes.ts';
+import { addJsonLines, printRun, withJson, type LinesOption } from './print-run.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -24,28 +29,33 @@ const runsJson = (): string => `
 JSON (--json):
   list, ${t('json.list')}: [].runId, runbookId, profileId, title, status, startedMs, endedMs, operator, dryRun,
                  reason, scheduleId (or null)
-  show, answer, resume, undo, stop:${runJson()}
+  show, follow, answer, resume, undo, stop:${runJson()}
   ways: runId, readAtMs, serversRead, ways[]: way ("resume" | "undo" | "stop"), possible, reason, hash,
         steps[]: stepId, title, does ("run" | "is-done" | "clean" | "stays" | "unknown"), detail (or null)`;
 
 export function registerRuns(program: Command): void {
   const runs = program.command('runs').description(t('help.runs')).addHelpText('after', runsJson());
-  addCommonOptions(runs.command('list', { isDefault: true }))
+  addWhereOptions(runs.command('list', { isDefault: true }))
     .description(t('help.runs.list'))
     .option('--count <n>', t('help.runs.list.count'), '20')
     .action((options: CommonOptions & { readonly count: string }) =>
-      runWithApp(options, (session) => listRuns(session, typedCount('--count', options.count, [1, 10_000]))),
+      runWhere(options, (session) => listRuns(session, typedCount('--count', options.count, [1, 10_000]))),
     );
-  addCommonOptions(runs.command('show <run>'))
+  addWhereOptions(runs.command('show <run>'))
     .description(t('help.runs.show'))
-    .action((runId: string, options: CommonOptions) => runWithApp(options, (session) => showRun(session, runId)));
-  addCommonOptions(runs.command('report <run>'))
+    .action((runId: string, options: CommonOptions) => runWhere(options, (session) => showRun(session, runId)));
+  addJsonLines(addWhereOptions(runs.command('follow <run>')))
+    .description(t('help.runs.follow'))
+    .action((runId: string, options: LinesOption) =>
+      runWhere(withJson(options), (session) => follow(session, runId, options)),
+    );
+  addWhereOptions(runs.command('report <run>'))
     .description(t('help.runs.report'))
     .option('--format <format>', t('help.runs.report.format'), 'markdown')
     .addOption(new Option('--language <language>', t('help.runs.report.language')).choices(['en', 'ar']))
     .option('--out <file>', t('help.runs.report.out'))
     .action((runId: string, options: CommonOptions & ReportOptions) =>
-      runWithApp(options, (session) => report(session, runId, options)),
+      runWhere(options, (session) => report(session, runId, options)),
     );
   registerOperatorCommands(runs);
   registerRecovery(runs);
@@ -54,10 +64,10 @@ export function registerRuns(program: Command): void {
 /** A run is reached wherever on this machine it goes on: in the desktop, another terminal, a schedule. */
 function registerOperatorCommands(runs: Command): void {
   const simple = (name: 'cancel' | 'pause', done: 'stopping' | 'pausing'): void => {
-    addCommonOptions(runs.command(`${name} <run>`))
+    addWhereOptions(runs.command(`${name} <run>`))
       .description(t(`help.runs.${name}`))
       .action((runId: string, options: CommonOptions) =>
-        runWithApp(options, async ({ app, printer, signal }) => {
+        runWhere(options, async ({ app, printer, signal }) => {
           await app.call(`runs.${name}`, { runId }, { signal });
           printer.result({ runId }, () => [t(done)]);
         }),
@@ -65,29 +75,29 @@ function registerOperatorCommands(runs: Command): void {
   };
   simple('cancel', 'stopping');
   simple('pause', 'pausing');
-  addCommonOptions(runs.command('continue <run>'))
+  addWhereOptions(runs.command('continue <run>'))
     .description(t('help.runs.continue'))
     .action((runId: string, options: CommonOptions) =>
-      runWithApp(options, async (session) => {
+      runWhere(options, async (session) => {
         const { profileId } = await summaryOf(session, runId);
         await session.app.call('runs.continue', { profileId, runId }, { signal: session.signal });
         session.printer.result({ runId }, () => [t('continued')]);
       }),
     );
-  addCommonOptions(runs.command('note <run> <text>'))
+  addWhereOptions(runs.command('note <run> <text>'))
     .description(t('help.runs.note'))
     .option('--step <step>', t('help.runs.note.step'))
     .action((runId: string, text: string, options: CommonOptions & { readonly step?: string }) =>
-      runWithApp(options, async ({ app, printer, signal }) => {
+      runWhere(options, async ({ app, printer, signal }) => {
         await app.call('runs.note', { runId, stepId: options.step ?? null, text }, { signal });
         printer.result({ runId }, () => [t('noted')]);
       }),
     );
-  addCommonOptions(runs.command('hand-over <run> <operator>'))
+  addWhereOptions(runs.command('hand-over <run> <operator>'))
     .description(t('help.runs.hand-over'))
     .option('--note <text>', t('help.runs.hand-over.note'), '')
     .action((runId: string, to: string, options: CommonOptions & { readonly note: string }) =>
-      runWithApp(options, async ({ app, printer, signal }) => {
+      runWhere(options, async ({ app, printer, signal }) => {
         await app.call('runs.handOver', { runId, to, note: options.note }, { signal });
         printer.result({ runId }, () => [t('handedOver', { operator: to })]);
       }),
@@ -141,6 +151,13 @@ async function showRun(session: AppSession, runId: string): Promise<void> {
   const state = await runStateOf(session, runId);
   const view = runView(state, await textsOf(session, runId));
   session.printer.result(view, () => [...wholeRunLines(view), ...howToGoOn(state)]);
+}
+
+/** Whoever only looks on does not cancel the run by leaving. */
+async function follow(session: AppSession, runId: string, options: LinesOption): Promise<ExitCode> {
+  const runbook = await runbookNamed(session, runbookIdOfRun(await summaryOf(session, runId)));
+  const onlooker = { ...session, signal: new AbortController().signal };
+  return exitCodeOfRun((await unlessAborted(session.signal, printRun(onlooker, runId, runbook, options))).status);
 }
 
 interface ReportOptions {

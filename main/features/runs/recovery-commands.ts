@@ -14,10 +14,11 @@ import { printableText } from '../../terminal/printable.ts';
 import { style } from '../../terminal/printer.ts';
 import { addJsonLines, printEnd, printRun, withJson, type LinesOption } from './print-run.ts';
 import { runLines, runView, type RunResult } from './run-view.ts';
-import { addCommonOptions, runWithApp, type AppSession, type CommonOptions } from '../../terminal/session.ts';
+import type { AppSession, CommonOptions } from '../../terminal/session.ts';
 import { section } from '../../terminal/table.ts';
 import { addTakeOver, takeOverOf, type TakeOverOption } from './run-command.ts';
 import { runbookWords, terminalWords } from '../../terminal/words.ts';
+import { addWhereOptions, runWhere } from '../../worker/where.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -30,10 +31,10 @@ interface RecoveryFlags extends LinesOption, TakeOverOption {
 }
 
 export function registerRecovery(runs: Command): void {
-  addCommonOptions(runs.command('ways <run>'))
+  addWhereOptions(runs.command('ways <run>'))
     .description(t('help.runs.ways'))
     .action((runId: string, options: CommonOptions) =>
-      runWithApp(options, async (session) => {
+      runWhere(options, async (session) => {
         const { texts } = await connectRun(session, runId);
         const view = waysView(await session.app.call('runs.ways', { runId }, { signal: session.signal }), texts);
         session.printer.result(view, () => view.ways.flatMap(wayLines));
@@ -44,21 +45,21 @@ export function registerRecovery(runs: Command): void {
     (way === 'stop' ? command : addJsonLines(addTakeOver(command)))
       .description(t(`help.runs.${way}`))
       .action((runId: string, options: RecoveryFlags) =>
-        runWithApp(withJson(options), (session) => recover(session, runId, way, options)),
+        runWhere(withJson(options), (session) => recover(session, runId, way, options)),
       );
   }
   addJsonLines(addTakeOver(withRecoveryOptions(runs.command('answer <run> <step> <answer>'))))
     .description(t('help.runs.answer'))
     .option('--note <text>', t('help.runs.answer.note'), '')
     .action((runId: string, stepId: string, answer: string, options: RecoveryFlags & { readonly note: string }) =>
-      runWithApp(withJson(options), (session) =>
+      runWhere(withJson(options), (session) =>
         answerRun(session, runId, { stepId, answer, note: options.note }, options),
       ),
     );
 }
 
 function withRecoveryOptions(command: Command): Command {
-  return addCommonOptions(command)
+  return addWhereOptions(command)
     .option('--reason <text>', t('help.runs.answer.reason'), '')
     .option('--hash <hash>', t('help.runs.answer.hash'))
     .option('--confirm <target>', t('help.runs.answer.confirm'));

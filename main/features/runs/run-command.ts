@@ -1,17 +1,18 @@
 // `marsad run <runbook> k=v…`: plans, asks for what must be confirmed, runs, and ends with the run's own status.
 
 import type { Command } from 'commander';
-import { confirmTarget, missingOptions } from '../../terminal/confirm-target.ts';
+import { confirmTarget, missingOptions, requireAll } from '../../terminal/confirm-target.ts';
 import { exitCodeOfRun } from '../../terminal/exit-codes.ts';
-import { addJsonLines, printRun, withJson, type LinesOption } from './print-run.ts';
+import { addJsonLines, printEnd, printRun, withJson, type LinesOption } from './print-run.ts';
 import { makePlan, type MadePlan } from '../runbooks/plan-command.ts';
 import { planLines } from '../runbooks/plan-view.ts';
 import { runJson } from './run-view.ts';
-import { addCommonOptions, runWithApp, type AppSession } from '../../terminal/session.ts';
+import type { AppSession } from '../../terminal/session.ts';
 import { canAsk } from '../../terminal/terminal.ts';
 import { appError } from '../../kit/app-error.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import { readArgumentText } from '../../kit/files/user-file.ts';
+import { addWhereOptions, runWhere, type WhereOptions } from '../../worker/where.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -21,7 +22,7 @@ const resultJson = (): string => `
 JSON lines (--json-lines): ${t('json.lines')}
 JSON (--json):${runJson()}`;
 
-interface RunOptions extends LinesOption, TakeOverOption {
+interface RunOptions extends LinesOption, TakeOverOption, WhereOptions {
   readonly confirm?: string;
   readonly reason: string;
   readonly planHash?: string;
@@ -29,10 +30,11 @@ interface RunOptions extends LinesOption, TakeOverOption {
   readonly dryRun?: boolean;
   readonly approval?: string;
   readonly from?: string;
+  readonly detach?: boolean;
 }
 
 export function registerRun(program: Command): void {
-  addJsonLines(addTakeOver(addCommonOptions(program.command('run <runbook> [parameters...]'))))
+  addJsonLines(addTakeOver(addWhereOptions(program.command('run <runbook> [parameters...]'))))
     .description(t('help.run'))
     .option('--confirm <target>', t('help.run.confirm'))
     .option('--reason <text>', t('help.run.reason'), '')
@@ -41,9 +43,11 @@ export function registerRun(program: Command): void {
     .option('--dry-run', t('help.run.dry-run'))
     .option('--approval <file>', t('help.run.approval'))
     .option('--from <step>', t('help.run.from'))
+    .option('--detach', t('help.run.detach'))
     .addHelpText('after', `\n${t('help.run.more')}\n${resultJson()}`)
     .action((runbookId: string, parameters: readonly string[], options: RunOptions) =>
-      runWithApp(withJson(options), async (session) => {
+      runWhere(withJson(options), async (session) => {
+        if (options.detach && options.on === undefined) requireAll('--detach', ['--on <place>']);
         const made = await makePlan(session, runbookId, parameters, {
           from: options.from ?? null,
           alsoMissing: (row, runbook) => missingOptions(row, runbook, options),
@@ -52,6 +56,8 @@ export function registerRun(program: Command): void {
           for (const line of planLines(made.view)) session.printer.note(line);
         refuseWhatCannotRun(made, options);
         const runId = await start(session, made, options);
+        const command = `marsad runs follow ${runId} --on ${options.on} --profile ${made.chosen.profile.id}`;
+        if (options.detach) return printEnd(session, options, { runId }, () => [t('detached', { command })]);
         return exitCodeOfRun((await printRun(session, runId, made.runbook, options)).status);
       }),
     );

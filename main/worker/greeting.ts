@@ -1,0 +1,13 @@
+// The first frames between a console and a worker. The worker names its version, the console sends the setup, and the worker says that its
+// engine is ready. After that the wire carries the ordinary calls and streams.
+
+import { z } from 'zod';
+import packageInfo from '../../package.json' with { type: 'json' };
+import type { ErrorData } from '../../shared/errors.ts';
+
+export const VERSION = packageInfo.version;
+
+/** Every version must keep this frame as it is, so that a mismatch can be named. */
+export const Hello = z.object({ marsadWorker: z.string().max(100) });
+
+export const Ready = z.object({ ready: z.boolean(), error: z.custom<ErrorData>().optional() });
