@@ -11,6 +11,8 @@ RUN npm ci --omit=dev --no-audit --no-fund && npm cache clean --force
 COPY main ./main
 COPY shared ./shared
 COPY assets ./assets
+# The Helm chart and `kubectl exec` call it by name.
+RUN chmod +x main/cli/marsad.mjs && ln -s /opt/marsad/main/cli/marsad.mjs /usr/local/bin/marsad
 
 # Settings and data are volumes; everything else can be read-only.
 ENV XDG_CONFIG_HOME=/settings XDG_DATA_HOME=/data XDG_CACHE_HOME=/tmp/cache NODE_DISABLE_COMPILE_CACHE=1

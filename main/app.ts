@@ -28,6 +28,8 @@ export interface App extends Console {
   /** True while this engine itself is at that run: its end would be the run's. */
   isOwnRun(runId: string): boolean;
   runbookInfo(runbookId: string): RunbookInfo | undefined;
+  /** What a plan may reach of a connection: it only reads. For a process that copies one part of another's backup. */
+  readonly contextOf: Engine['contextOf'];
 }
 
 export async function createApp({ lifetime = new Lifetime('app'), ...options }: AppOptions): Promise<App> {
@@ -57,7 +59,7 @@ function isRunning({ runbooks }: Engine): boolean {
 }
 
 function serveEngine(
-  { fleet, library, runbooks, log, lifetime }: Engine,
+  { fleet, library, runbooks, log, lifetime, contextOf }: Engine,
   serviceOf: DispatcherOptions['serviceOf'],
 ): App {
   const authorise = createAuthorise({
@@ -95,6 +97,7 @@ function serveEngine(
       return client.closed;
     },
     isOwnRun: runbooks.isOwn,
+    contextOf,
     runbookInfo: (runbookId) => findInfo(library, runbookId),
     dispose: () => lifetime.dispose(),
   };

@@ -182,6 +182,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
       cloudflareToken: () => fleet.cloudflareToken(profileId),
       operator: operator(),
       proofDays: settings.get().proofDays,
+      partRunner: async () => (await import('./worker/parts-file.ts')).openPartRunner(paths.settings),
       slotSizes: scannedSlots.get(session)?.sizes,
       assertMayChange() {
         throw notArmedError(); // a run has a context of its own

@@ -29,6 +29,9 @@ export async function describeSetup(host: Host, connections: readonly [Profile, 
   const profiles = connections.map(seenFromWorker);
   if (profiles[0]!.stores.length === 0)
     throw appError('bad_request', 'worker.needs-bucket', { name: connections[0].name });
+  const { redis, mongo, name } = connections[0];
+  if ([redis?.signIn, mongo?.signIn].some((signIn) => signIn !== undefined && signIn.method !== 'certificate'))
+    throw appError('bad_request', 'worker.own-sign-in', { name });
   const paths = new Set<string>();
   for (const profile of profiles) withCaFiles(profile, (path) => (paths.add(path), path));
   const authorities = await Promise.all([...paths].map(async (path) => [path, await readPem(path)] as const));
@@ -41,7 +44,7 @@ export async function describeSetup(host: Host, connections: readonly [Profile, 
   };
 }
 
-async function textIfThere(path: string): Promise<string | null> {
+export async function textIfThere(path: string): Promise<string | null> {
   try {
     return valueOf(await readUserFile(path, 'stored'), path);
   } catch (error) {

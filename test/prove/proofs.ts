@@ -105,6 +105,12 @@ export const PROOFS: Readonly<Record<string, ProofEntry>> = {
     fullCount: 1,
     load: async () => ({ prove: (await import('./systems/systems.ts')).proveMacos }),
   },
+  jobs: {
+    shows:
+      'the Helm chart is accepted, and its backup in four parts is exact though pods die or run twice and the API server is killed',
+    fullCount: 4,
+    load: () => import('./workers/jobs.ts'),
+  },
   workers: {
     shows:
       'a backup by a worker on a jump host is of one point in time, whether console, link or worker is killed, and every guard holds there',

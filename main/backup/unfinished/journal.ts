@@ -41,7 +41,7 @@ export type Begin = z.infer<typeof Begin>;
 const inFile = { file: SetFile.nullable(), documents: Count, sizeBytes: Count, contentHash: z.string() };
 
 /** What a kind of line contains; encrypted if the set is. */
-const CONTENTS = {
+export const CONTENTS = {
   /** How the set was asked for. */
   asked: z.strictObject({ operator: z.string(), parameters: z.record(z.string(), z.string()) }),
   /** All shards. */

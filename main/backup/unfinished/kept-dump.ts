@@ -126,10 +126,10 @@ async function isStartServed({ found, collections }: KeptDump, source: DumpSourc
   }
 }
 
-function toBytes(found: FoundCollection): string {
+export function toBytes(found: FoundCollection): string {
   return Buffer.from(BSON.serialize(found as unknown as Document, { ignoreUndefined: true })).toString('base64');
 }
 
-function fromBytes(bytes: string): FoundCollection {
+export function fromBytes(bytes: string): FoundCollection {
   return fromBase64(bytes) as unknown as FoundCollection;
 }

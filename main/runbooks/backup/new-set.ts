@@ -195,7 +195,10 @@ export function unlessProtected(error: unknown): void {
   if (!(error instanceof AppError) || error.code !== 'denied') throw error;
 }
 
-export async function sealOf(catalogue: SetCatalogue, { id, key }: SetUnderWay): Promise<SetSeal | null> {
+export async function sealOf(
+  catalogue: SetCatalogue,
+  { id, key }: Pick<SetUnderWay, 'id' | 'key'>,
+): Promise<SetSeal | null> {
   return key && { setId: id, dataKey: await catalogue.keys.open(id, key) };
 }
 

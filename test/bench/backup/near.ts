@@ -7,7 +7,6 @@ import { Lifetime } from '../../../shared/lifetime.ts';
 import { nearConsole } from '../../fixtures/backup/near-console.ts';
 import { s3Server } from '../../fixtures/backup/s3-server.ts';
 import { startJumpHost } from '../../fixtures/network/jump-host.ts';
-import { storeProfiles } from '../../fixtures/processes/command-line.ts';
 import { serversIn } from '../../fixtures/servers.ts';
 import { median, timed, type Bench } from '../bench.ts';
 
@@ -35,14 +34,13 @@ export const bench: Bench = async () => {
     const link = await slowLink(lifetime, jump.ssh.port!);
     const mongo = { seeds: [...set.seeds], replicaSet: set.name };
     const far = await nearConsole(servers, { jump, bucket }, { mongo, ssh: { ...jump.ssh, port: link.port } });
-    const local = await nearConsole(servers, { jump, bucket }, { mongo });
-    const { ssh: _ssh, ...direct } = local.profile;
-    await storeProfiles(local.folder, [direct]);
+    const local = await nearConsole(servers, { bucket }, { mongo });
 
     const rounds: Round[] = [];
     for (let run = 0; run <= RUNS; run += 1) {
       const localMs = await timed(() => local.json('run', 'backup.take'));
-      const startMs = (await timed(() => far.json('runs', 'list', ...ON))) - (await timed(() => far.json('runs', 'list')));
+      const startMs =
+        (await timed(() => far.json('runs', 'list', ...ON))) - (await timed(() => far.json('runs', 'list')));
       const before = link.bytes();
       const nearMs = await timed(() => far.json('run', 'backup.take', ...ON));
       if (run > 0) rounds.push({ localMs, startMs, nearMs, bytes: link.bytes() - before }); // the first fills the caches

@@ -13,6 +13,7 @@ import { serversIn } from '../../fixtures/servers.ts';
 import { seededRandom, type Prove } from '../proof.ts';
 import { audit, openBank } from '../size/bank.ts';
 import { GUARDS, ON, type Run } from './guards.ts';
+import { createTrials } from './trials.ts';
 
 const BANK_BYTES = 4e6;
 /** The copy takes about ten seconds. */
@@ -28,16 +29,11 @@ interface Rig {
 
 export const prove: Prove = async (count, { seed: first = 0, only = '' } = {}) => {
   const lifetime = new Lifetime('workers');
-  const rows: string[][] = [];
-  const judge = async (name: string, trial: () => Promise<string>): Promise<void> => {
-    if (!new RegExp(only).test(name)) return;
-    rows.push([name, ...(await trial().then(held, failed))]);
-    console.error(rows.at(-1)!.join('  '));
-  };
+  const { judge, result } = createTrials(only);
   try {
     const servers = await serversIn(lifetime);
     const bucket = await s3Server(servers);
-    if ('unavailable' in bucket) return { rows, closing: bucket.unavailable, holds: false };
+    if ('unavailable' in bucket) throw new Error(bucket.unavailable);
     const [jump, set] = await Promise.all([startJumpHost(lifetime), servers.mongoSet({ members: [{}] })]);
     const link = await startRelay(lifetime, jump.ssh.port!);
     const client = await set.connect();
@@ -53,13 +49,8 @@ export const prove: Prove = async (count, { seed: first = 0, only = '' } = {}) =
   } finally {
     await lifetime.dispose();
   }
-  const good = rows.filter(([, verdict]) => verdict === 'holds').length;
-  const closing = `${good} of ${rows.length} trials hold.`;
-  return { rows: [['trial', 'verdict', 'note'], ...rows], closing, holds: good > 0 && good === rows.length };
+  return result();
 };
-
-const held = (note: string): string[] => ['holds', note];
-const failed = (error: unknown): string[] => ['FAILS', String(error)];
 
 async function survive(rig: Rig, fault: (typeof FAULTS)[number], random: () => number): Promise<string> {
   const { near, client } = rig;

@@ -69,6 +69,14 @@ export class Copies {
     await atOnce(all, lanes, (found, stopped) => this.#copyOne(found, { ownsName, signal: stopped }), signal);
   }
 
+  /** Continues what another process has read, as if an earlier run had. */
+  async adopt(key: string, kept: KeptCollection): Promise<void> {
+    const { onNote } = this.#options;
+    this.#kept.set(key, kept);
+    await onNote({ kind: 'ranges', key, bounds: kept.bounds ?? [] });
+    for (const segment of kept.segments) await onNote({ kind: 'segment', key, segment });
+  }
+
   /** Takes the place of earlier copies of them. */
   async copyAgain(all: readonly FoundCollection[], signal: AbortSignal): Promise<void> {
     for (const found of all) {

@@ -140,11 +140,10 @@ async function copyDocuments(found: FoundCollection, options: CopyOptions): Prom
       return coveredBy(segments, bounds).segments;
     });
 
-  // The order of a capped collection is part of it.
-  const canBeSplit = found.filter === undefined && found.options['capped'] === undefined;
+  const maySplit = canBeSplit(found);
   const isLarge = sizeBytes >= Math.min(2 * rangeBytes, ((bytesPerSecond ?? Infinity) * SEGMENT_MS) / 1000);
   const isBegun = kept?.bounds !== undefined || coveredBy(kept?.segments ?? [], []).gaps.length === 0;
-  let whole = canBeSplit && (isLarge || isBegun) ? null : await inStorageOrder(canBeSplit);
+  let whole = maySplit && (isLarge || isBegun) ? null : await inStorageOrder(maySplit);
   if (whole === null) {
     const inSegments = await byRanges();
     if (inSegments) return inSegments;
@@ -156,12 +155,20 @@ async function copyDocuments(found: FoundCollection, options: CopyOptions): Prom
   return whole;
 }
 
+/** The order of a capped collection is part of it. */
+export function canBeSplit({ filter, options }: FoundCollection): boolean {
+  return filter === undefined && options['capped'] === undefined;
+}
+
 function hasIdIndex({ type, options, filter }: FoundCollection): boolean {
   return type === 'collection' && filter === undefined && options['clusteredIndex'] === undefined;
 }
 
 /** They only decide how it is read. Whether it can be read is found out by reading. */
-function statsOf(found: FoundCollection, { source, signal }: CopyOptions): Promise<Document> {
+export function statsOf(
+  found: FoundCollection,
+  { source, signal }: Pick<CopyOptions, 'source' | 'signal'>,
+): Promise<Document> {
   const ask = () => storageStatsOf(source.client(), storedPlaceOf(found));
   return repeatWhenBrokenOff(ask, source, signal).catch((error: unknown) => {
     if (isUnauthorized(error) || (error instanceof MongoServerError && NOT_THERE_CODES.has(error.code))) return {};

@@ -40,7 +40,16 @@ export interface DumpMongoOptions extends Omit<CopiesOptions, 'snapshots' | 'kep
   readonly kept?: KeptDump;
   /** Notes what a later run needs to continue. Files that a note names are finished. */
   readonly onNote?: (note: DumpNote) => Promise<void>;
+  /** Used only where the oplog is saved, which joins what several processes read into one point in time. */
+  readonly copyElsewhere?: CopyElsewhere;
 }
+
+/** Has other processes read what they can of these collections, beginning at `start`. No document of theirs shows a write after `upTo`. */
+export type CopyElsewhere = (
+  all: readonly FoundCollection[],
+  start: string,
+  signal: AbortSignal,
+) => Promise<{ readonly collections: ReadonlyMap<string, KeptCollection>; readonly upTo: string }>;
 
 /** What there was at a moment. */
 export interface FoundMoment extends Moment {
@@ -184,12 +193,25 @@ async function copyAll(dump: Dump): Promise<Outcome> {
   const { signal } = options;
   // Without a snapshot or the oplog, a collection that was replaced is better saved as it is now.
   const all = allOf(first).map((each) => (start === null ? byName(each) : each));
-  const copy = (stopped: AbortSignal) => copies.copy(all, { ownsName: true, signal: stopped });
+  const copy = async (stopped: AbortSignal): Promise<void> => {
+    if (oplog) await adoptFromElsewhere(dump, all, stopped);
+    await copies.copy(all, { ownsName: true, signal: stopped });
+  };
   await (oplog ? oplog.during(signal, copy) : copy(signal));
   copies.requireSome(all);
   if (start === null) return { moment: { ...first, accounts: first.accounts && [], collections: all }, apart: [] };
   if (oplog && (await isOfStart(dump, oplog))) return { moment: first, apart: [] };
   return (oplog && (await bringToEnd(dump, oplog))) ?? standApart(dump);
+}
+
+async function adoptFromElsewhere(dump: Dump, all: readonly FoundCollection[], signal: AbortSignal): Promise<void> {
+  const { options, start, snapshots, copies } = dump;
+  if (options.copyElsewhere === undefined) return;
+  const unread = all.filter((each) => !options.kept?.collections.has(keyOf(each)));
+  const { collections, upTo } = await options.copyElsewhere(unread, start!, signal);
+  for (const [key, kept] of collections) await copies.adopt(key, kept);
+  // They may have read a member that is ahead of ours.
+  if (upTo !== start) await snapshots.advance(signal, upTo);
 }
 
 const byName = (found: FoundCollection): FoundCollection => ({ ...found, storedUuid: null });

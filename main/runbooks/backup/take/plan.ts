@@ -42,6 +42,8 @@ export interface TakeData {
   readonly encrypts: boolean;
   /** Reads all of the set back when it is finished. Absent in runs of older versions. */
   readonly verifies?: boolean;
+  /** How many other processes copy at a time. Absent: this one copies everything. */
+  readonly parts?: number;
   readonly parameters: Readonly<Record<string, string>>;
   readonly commands: { readonly mongo: readonly PlannedCommand[]; readonly redis: readonly PlannedCommand[] };
 }
@@ -116,6 +118,7 @@ export async function prepareTake(
   }
   const { made, copies } = await chooseStores(context, storeId);
   const stores = [...new Set([made, ...copies])];
+  const runner = made.kind === 's3' ? await context.partRunner?.() : null;
   const data: TakeData = {
     mongo,
     redis,
@@ -131,6 +134,7 @@ export async function prepareTake(
     ...(parameters.mongoDenied === 'leave-out' && { leavesDenied: true }),
     bytesPerSecond: parameters.rate === undefined ? null : parameters.rate * 1e6,
     isGentle: parameters.priority === 'low',
+    ...(runner && { parts: runner.count }),
     parameters: { ...stringsOf(parameters), store: stores.map(({ id }) => id).join(',') },
     commands: {
       mongo: mongo ? mongoCommands(context, parameters.mongoFrom, compression) : [],

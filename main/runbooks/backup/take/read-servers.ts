@@ -7,6 +7,8 @@ import { findDenied } from '../../../backup/mongo/collections/list-collections.t
 import { missingFor } from '../../../backup/mongo/copy/copies.ts';
 import { dumpMongo, removeOthers, type DumpedMongo, type KeptDump } from '../../../backup/mongo/copy/dump-mongo.ts';
 import type { DumpSource } from '../../../backup/mongo/copy/snapshots.ts';
+import { inShares } from '../../../backup/parts/mongo-shares.ts';
+import { byShards } from '../../../backup/parts/redis-shards.ts';
 import { dumpRedis, type DumpedRedis } from '../../../backup/redis/copy/dump-redis.ts';
 import { shardSources, type ShardSource } from '../../../backup/redis/copy/shard-sources.ts';
 import { sumOf } from '../../../backup/set/files.ts';
@@ -22,6 +24,7 @@ import { timeText } from '../../parts.ts';
 import { followingSource, mongoSource } from '../mongo-source.ts';
 import { observePiece } from '../new-set.ts';
 import { mongoBytes, redisBytes } from './checks.ts';
+import { partsOf } from './in-parts.ts';
 import type { TakeData } from './plan.ts';
 import { cleanUpTaken, takePart, type MongoPiece, type PartUnderWay } from './unfinished.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -62,7 +65,9 @@ export const takeRedis = (data: TakeData): ActStep => ({
       const format = { ...part.format(total), fileBytes: Math.min(total, (2 * total) / sources.length) };
       const detail = spaceLeft(format.room);
       const progress = createPartsProgress({ report: context.progress, unit: 'bytes', total, detail });
-      const piece = await dumpRedis({
+      const parts = await partsOf(context, data, format);
+      const copy: typeof dumpRedis = parts ? (how) => byShards(how, data.redisFrom, parts.handOut) : dumpRedis;
+      const piece = await copy({
         method,
         redis,
         reading,
@@ -120,9 +125,11 @@ export const takeMongo = (data: TakeData): ActStep => ({
       let progress = progressOfAll();
       if (part.kept.mongo !== null) await removeOthers({ format }, kept ? filesOfKept(kept) : []);
       const isOfShard = await withMongoErrors(formatAddress(member), () => isShard(first.client));
+      const parts = await partsOf(context, data, format);
       const dump = dumpMongo({
         source,
         format,
+        ...(parts && { copyElsewhere: inShares(source, parts.count, parts.handOut) }),
         ...(kept && { kept }),
         without: new Set(denied.keys()),
         onNote: (note) => noteDump(part.note, context.clock.now(), note),

@@ -41,6 +41,7 @@ export const backupTake = defineRunbook({
       ],
       warnings: [
         ...(mongo ? await consistencyWarnings(context, data) : []),
+        ...(data.parts === undefined ? [] : [text('warning.parts', { parts: data.parts })]),
         ...(data.encrypts ? [text('warning.encrypted')] : []),
         ...(mongo ? [text('warning.pause')] : []),
         ...(mongo && data.mongoAccounts === 'databases' ? [text('warning.adminAccounts')] : []),

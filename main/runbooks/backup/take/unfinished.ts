@@ -80,6 +80,8 @@ async function openAndTake(
     });
     await files.flush();
     await writer.close();
+    // Taking the set over aborts the multipart uploads that killed processes have left.
+    if (data.parts !== undefined) await store.begin(set.id, { signal });
     return reading;
   } catch (error) {
     await files.flush().catch(() => undefined); // whoever goes on finds what is missing

@@ -1,0 +1,42 @@
+# docs/near-the-data.md explains these values.
+
+# Built from the Dockerfile of this repository, for example registry.example/marsad:0.1.0.
+image: ''
+imagePullSecrets: []
+
+# One entry of profiles.json, with the addresses as pods see them and a bucket as its first store.
+connection: {}
+
+# A Secret whose keys become variables: MARSAD_REDIS_PASSWORD, MARSAD_MONGO_PASSWORD, MARSAD_BACKUP_PASSPHRASE, AWS_ACCESS_KEY_ID, …
+secret: ''
+# A Secret with TLS files, mounted at /etc/marsad-tls.
+tlsSecret: ''
+env: {}
+
+# Each becomes a CronJob. `run` holds the words after `marsad run`.
+schedules:
+  backup:
+    cron: '0 2 * * *'
+    timeZone: Etc/UTC
+    run: [backup.take]
+
+# Runs continuous backup as a Deployment.
+continuous: false
+
+parts:
+  # How many pods copy a backup at a time. With 0 the CronJob's own pod copies everything, and the chart grants no rights.
+  count: 0
+  retries: 3
+  deadlineSeconds: 86400
+
+# Each schedule, and continuous backup, has a claim for its journals and its audit log.
+storage:
+  size: 1Gi
+  className: ''
+
+serviceAccountAnnotations: {}
+resources:
+  requests: { cpu: '1', memory: 512Mi }
+  limits: { memory: 1Gi }
+nodeSelector: {}
+tolerations: []

@@ -1,0 +1,129 @@
+// How a run and the processes that copy its parts talk: through small files in the set itself, encrypted like the set. The run writes one
+// order. Each attempt at a part writes files under names of its own, and then a receipt. The run takes one receipt for each part, so
+// attempts may die, repeat or overlap.
+
+import { createHash, randomBytes } from 'node:crypto';
+import { buffer } from 'node:stream/consumers';
+import { z } from 'zod';
+import { AppError } from '../../../shared/errors.ts';
+import { appError } from '../../kit/app-error.ts';
+import { WrappedKey } from '../keys/wrapped-key.ts';
+import type { SetFormat } from '../set/file-writer.ts';
+import { deriveKey, openText, sealText, type SetSeal } from '../set/seal.ts';
+import type { SetFiles } from '../set/set-files.ts';
+
+/** Starts the processes. Scheduling and retries are its business. */
+export interface PartRunner {
+  /** How many parts are copied at a time. */
+  readonly count: number;
+  /** Resolves when each index has succeeded once. `name` is new for every call. */
+  run(
+    work: { readonly name: string; readonly ticket: Ticket; readonly indexes: number },
+    signal: AbortSignal,
+  ): Promise<void>;
+}
+
+/** Tells a process where its order is. It holds no secret: the key is wrapped as in the manifest. */
+export const Ticket = z.strictObject({
+  version: z.string(),
+  profileId: z.string(),
+  store: z.string(),
+  setId: z.string(),
+  key: WrappedKey.nullable(),
+  folder: z.string().regex(/^parts\/[0-9a-f]+$/),
+});
+export type Ticket = z.infer<typeof Ticket>;
+
+type Exchange = Pick<SetFormat, 'files' | 'seal'>;
+
+const orderFile = (folder: string): string => `${folder}/order`;
+const receiptsOf = (folder: string, index: number): string => `${folder}/receipt-${index}-`;
+
+/** Has one process do each order, and returns their receipts. The caller removes the files that no receipt names. */
+export async function handOut(
+  runner: PartRunner,
+  exchange: Exchange,
+  about: Omit<Ticket, 'folder'>,
+  orders: readonly unknown[],
+  signal: AbortSignal,
+): Promise<readonly unknown[]> {
+  const { files } = exchange;
+  const name = randomBytes(5).toString('hex');
+  const folder = `parts/${name}`;
+  await writeMessage(exchange, orderFile(folder), orders);
+  try {
+    await runner.run({ name, ticket: { ...about, folder }, indexes: orders.length }, signal);
+    const sizes = [...(await files.sizes())];
+    const receiptOf = (_order: unknown, index: number): Promise<unknown> => {
+      const found = sizes.find(([path]) => path.startsWith(receiptsOf(folder, index)));
+      if (found === undefined) throw appError('conflict', 'worker.no-receipt', { index });
+      return readMessage(exchange, ...found);
+    };
+    return await Promise.all(orders.map(async (order, index) => receiptOf(order, index)));
+  } finally {
+    // The order goes first, which stops attempts that are still running. A cancelled run removes the whole set.
+    if (!signal.aborted) for (const path of [orderFile(folder), 'parts']) await files.remove(path);
+  }
+}
+
+/** One attempt at a part. `work` writes through the files that it is given, and returns the receipt. */
+export async function fulfil(
+  exchange: Exchange,
+  { folder }: Ticket,
+  index: number,
+  work: (order: unknown, files: SetFiles) => Promise<unknown>,
+): Promise<void> {
+  const size = (await exchange.files.sizes()).get(orderFile(folder));
+  if (size === undefined) throw withdrawn();
+  const orders = z.array(z.unknown()).parse(await readMessage(exchange, orderFile(folder), size));
+  const files = fenced(exchange.files, orderFile(folder));
+  const receipt = await work(orders[index], files);
+  await writeMessage({ ...exchange, files }, receiptsOf(folder, index) + randomBytes(5).toString('hex'), receipt);
+}
+
+const withdrawn = (): AppError => appError('conflict', 'worker.order-withdrawn');
+
+/** A set must hold no file that its manifest does not name. So an attempt that has outlived its order leaves nothing. */
+function fenced(files: SetFiles, order: string): SetFiles {
+  async function requireOrder(): Promise<void> {
+    try {
+      await buffer(files.read(order, 0, [1]));
+    } catch (error) {
+      throw error instanceof AppError && error.code === 'not_found' ? withdrawn() : error;
+    }
+  }
+  return {
+    ...files,
+    async create(path, expectedBytes) {
+      const sink = await files.create(path, expectedBytes);
+      const undoing = (undo: () => Promise<void>) => async (error: unknown) => {
+        await undo();
+        throw error;
+      };
+      return {
+        ...sink,
+        async finish(sha256) {
+          await requireOrder().catch(undoing(sink.abandon));
+          await sink.finish(sha256);
+          await requireOrder().catch(undoing(() => files.remove(path)));
+        },
+      };
+    },
+  };
+}
+
+const keyOf = ({ dataKey, setId }: SetSeal): Buffer => deriveKey(dataKey, Buffer.from(setId), 'marsad parts');
+
+async function writeMessage({ files, seal }: Exchange, path: string, message: unknown): Promise<void> {
+  const text = JSON.stringify(message);
+  const bytes = Buffer.from(seal ? sealText(text, keyOf(seal), path) : text);
+  const sink = await files.create(path, bytes.length);
+  await sink.write(bytes);
+  await sink.finish(createHash('sha256').update(bytes).digest('hex'));
+  await files.flush();
+}
+
+async function readMessage({ files, seal }: Exchange, path: string, sizeBytes: number): Promise<unknown> {
+  const text = (await buffer(files.read(path, 0, [sizeBytes]))).toString();
+  return JSON.parse(seal ? openText(text, keyOf(seal), path) : text);
+}

@@ -1,0 +1,96 @@
+// Shares the documents of a copy among several processes, as ranges of _id. What they deliver counts as the work of an earlier run, so the
+// run itself copies what they leave: small and capped collections, and ranges that were refused. It also saves the oplog meanwhile.
+
+import { z } from 'zod';
+import { compareMoments } from '../../../shared/backups/moment.ts';
+import { atOnce } from '../../kit/at-once.ts';
+import { isUnauthorized } from '../../mongo/errors.ts';
+import { batchSizeOf } from '../mongo/bson/raw-batches.ts';
+import { canBeSplit, keyOf, statsOf, type KeptCollection } from '../mongo/copy/dump-collection.ts';
+import type { CopyElsewhere } from '../mongo/copy/dump-mongo.ts';
+import { coveredBy, splitById } from '../mongo/copy/id-ranges.ts';
+import { readRange, type ReadOptions } from '../mongo/copy/read-segments.ts';
+import { CollectionGone, Snapshots, type DumpSource } from '../mongo/copy/snapshots.ts';
+import { isRefusal, repeatWhenBrokenOff } from '../mongo/server-errors.ts';
+import { CONTENTS } from '../unfinished/journal.ts';
+import { fromBytes, toBytes } from '../unfinished/kept-dump.ts';
+
+/** A smaller collection is not worth a process. */
+const MIN_SHARED_BYTES = 1024 * 1024;
+const STATS_AT_ONCE = 4;
+const RANGES_AT_ONCE = 2;
+
+export const MongoShare = z.strictObject({
+  start: z.string(),
+  ranges: z.array(
+    z.strictObject({
+      found: z.base64(),
+      from: z.base64().nullable(),
+      to: z.base64().nullable(),
+      documentBytes: z.number(),
+    }),
+  ),
+});
+export type MongoShare = z.infer<typeof MongoShare>;
+
+/** `upTo`: no document shows a later write. */
+const Receipt = z.strictObject({ segments: z.array(CONTENTS.segment), upTo: z.string() });
+type Receipt = z.infer<typeof Receipt>;
+
+export function inShares(
+  source: DumpSource,
+  count: number,
+  handOut: (shares: readonly MongoShare[], signal: AbortSignal) => Promise<readonly unknown[]>,
+): CopyElsewhere {
+  return async (all, start, signal) => {
+    const candidates = all.filter((found) => found.type !== 'view' && canBeSplit(found));
+    const stats = await atOnce(candidates, STATS_AT_ONCE, (found) => statsOf(found, { source, signal }), signal);
+    const shares = Array.from({ length: count }, () => ({ start, ranges: [] as MongoShare['ranges'] }));
+    const boundsOf = new Map<string, readonly string[]>();
+    let turn = 0;
+    for (const [index, found] of candidates.entries()) {
+      const { size = 0, avgObjSize = 0 } = stats[index]!;
+      if (Number(size) < MIN_SHARED_BYTES) continue;
+      const bounds = await repeatWhenBrokenOff(() => splitById(source.client(), found, count), source, signal);
+      boundsOf.set(keyOf(found), bounds);
+      for (const range of coveredBy([], bounds).gaps)
+        shares[turn++ % count]!.ranges.push({ found: toBytes(found), ...range, documentBytes: Number(avgObjSize) });
+    }
+    const needed = shares.filter(({ ranges }) => ranges.length > 0);
+    const receipts = needed.length === 0 ? [] : z.array(Receipt).parse(await handOut(needed, signal));
+    const delivered = Map.groupBy(
+      receipts.flatMap(({ segments }) => segments),
+      ({ key }) => key,
+    );
+    const collections = new Map<string, KeptCollection>();
+    for (const [key, bounds] of boundsOf)
+      collections.set(key, {
+        bounds,
+        segments: (delivered.get(key) ?? []).map(({ key: _key, ...segment }) => segment),
+      });
+    return { collections, upTo: [start, ...receipts.map(({ upTo }) => upTo)].sort(compareMoments).at(-1)! };
+  };
+}
+
+export async function copyShare(
+  { start, ranges }: MongoShare,
+  options: Pick<ReadOptions, 'source' | 'format' | 'pace' | 'signal'> & { readonly bytesPerSecond: number | null },
+): Promise<Receipt> {
+  const { source, bytesPerSecond, signal } = options;
+  const ignore = (): void => undefined; // the run learns of changed collections from the oplog
+  const snapshots = new Snapshots({ source, start, onChanged: ignore });
+  const segments: Receipt['segments'] = [];
+  async function copyRange({ from, to, ...range }: MongoShare['ranges'][number], stopped: AbortSignal): Promise<void> {
+    const found = fromBytes(range.found);
+    const batchSize = batchSizeOf(range.documentBytes, bytesPerSecond ?? Infinity);
+    const reading = { ...options, snapshots, found, batchSize, signal: stopped, onReading: ignore, onBatch: ignore };
+    try {
+      await readRange({ from, to }, reading, async (segment) => void segments.push({ key: keyOf(found), ...segment }));
+    } catch (error) {
+      if (!(error instanceof CollectionGone || isRefusal(error) || isUnauthorized(error))) throw error;
+    }
+  }
+  await atOnce(ranges, RANGES_AT_ONCE, copyRange, signal);
+  const isOfStart = segments.every((each) => each.readConcern === 'snapshot' && each.clusterTime === start);
+  return { segments, upTo: isOfStart ? start : await snapshots.advance(signal) };
+}

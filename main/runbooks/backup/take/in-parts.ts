@@ -1,0 +1,91 @@
+// A backup whose bytes are copied by other processes, where the engine has a `PartRunner`: both ends of that.
+
+import { z } from 'zod';
+import { Lifetime } from '../../../../shared/lifetime.ts';
+import { text } from '../../../../shared/text.ts';
+import { fulfil, handOut, type Ticket } from '../../../backup/parts/exchange.ts';
+import { copyShare, MongoShare } from '../../../backup/parts/mongo-shares.ts';
+import { copyShard, RedisShard } from '../../../backup/parts/redis-shards.ts';
+import { COMPRESSIONS } from '../../../backup/set/compression.ts';
+import type { SetFormat } from '../../../backup/set/file-writer.ts';
+import { TOOL_VERSION } from '../../../backup/set/manifest.ts';
+import { createPace } from '../../../backup/workers/pace.ts';
+import { WorkerPool } from '../../../backup/workers/worker-pool.ts';
+import { appError } from '../../../kit/app-error.ts';
+import type { RunbookContext, StepContext } from '../../../runbook/runbook.ts';
+import { withMongoErrors } from '../../mongo/primary.ts';
+import { followingSource, mongoSource, SOURCES } from '../mongo-source.ts';
+import { sealOf, setUnderWay } from '../new-set.ts';
+import type { TakeData } from './plan.ts';
+
+const Order = z.strictObject({
+  work: z.union([RedisShard, MongoShare]),
+  mongoFrom: z.strictObject({
+    from: z.enum(SOURCES),
+    mostLagSeconds: z.number().nullable(),
+    tags: z.record(z.string(), z.string()),
+  }),
+  compression: z.enum(COMPRESSIONS),
+  isGentle: z.boolean(),
+  bytesPerSecond: z.number().nullable(),
+  expectedBytes: z.number(),
+});
+type Order = z.infer<typeof Order>;
+
+export interface Parts {
+  readonly count: number;
+  handOut(works: readonly Order['work'][], signal?: AbortSignal): Promise<readonly unknown[]>;
+}
+
+/** Null: this process copies everything. */
+export async function partsOf(context: StepContext, data: TakeData, format: SetFormat): Promise<Parts | null> {
+  const runner = data.parts === undefined ? null : await context.partRunner?.();
+  if (!runner) return null;
+  const { id: setId, key } = setUnderWay(context)!;
+  const about = { version: TOOL_VERSION, profileId: context.profile.id, store: data.store, setId, key };
+  const { mongoFrom, compression, isGentle, bytesPerSecond: ofAll } = data;
+  return {
+    count: runner.count,
+    handOut(works, signal = context.signal) {
+      const bytesPerSecond = ofAll && ofAll / Math.min(runner.count, works.length);
+      const how = { mongoFrom, compression, isGentle, bytesPerSecond, expectedBytes: format.fileBytes ?? 0 };
+      context.note(text('parts.waiting', { parts: works.length }));
+      const orders = works.map((work): Order => ({ work, ...how }));
+      return handOut(runner, format, about, orders, signal);
+    },
+  };
+}
+
+/** One attempt at one part. It only reads the servers, under the lease of the run that handed it out. */
+export async function copyPart(context: RunbookContext, ticket: Ticket, index: number): Promise<void> {
+  const { backups, clock, signal } = context;
+  if (ticket.version !== TOOL_VERSION)
+    throw appError('conflict', 'worker.other-version', {
+      place: 'Kubernetes',
+      theirs: TOOL_VERSION,
+      ours: ticket.version,
+    });
+  const seal = await sealOf(backups, { id: ticket.setId, key: ticket.key });
+  const store = await backups.find(ticket.store);
+  if (await store.has(ticket.setId)) throw appError('conflict', 'worker.order-withdrawn');
+  const draft = await store.begin(ticket.setId, { signal });
+  await fulfil({ files: draft.files, seal }, ticket, index, async (given, files) => {
+    const { work, mongoFrom, compression, expectedBytes: fileBytes, ...speed } = Order.parse(given);
+    const pool = new WorkerPool(speed);
+    const how = { format: { files, compression, pool, seal, fileBytes }, pace: createPace(speed), signal };
+    const lifetime = new Lifetime('part');
+    lifetime.add(() => pool.close());
+    try {
+      if ('slot' in work) {
+        // PSYNC needs connections of a run. These may change nothing.
+        const reading = { lifetime, connectionName: null, permit: context.assertMayChange, confirm: async () => {} };
+        return await copyShard(work, { ...how, redis: context.redis!.forRun(reading), clock });
+      }
+      const first = await mongoSource(context.mongo!, mongoFrom);
+      const source = followingSource(context.mongo!, first, mongoFrom);
+      return await withMongoErrors(first.member.host, () => copyShare(work, { ...how, ...speed, source }));
+    } finally {
+      await lifetime.dispose();
+    }
+  });
+}
