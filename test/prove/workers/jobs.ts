@@ -63,18 +63,17 @@ export const prove: Prove = async (count, { seed: first = 0, only = '' } = {}) =
       await mongo.db('bank').dropDatabase();
       for (const key of KEYS) await redis.set(key, `${key} of ${seed}`);
       const bank = await openBank(mongo, BANK_BYTES, random);
-      let part: V1Pod;
       let taken: Run;
       try {
         await startJob(rig, name, cronJob.spec!.jobTemplate.spec!);
-        part = await copyingPart(rig, name);
+        const part = await copyingPart(rig, name);
         await sleep(3000 + random() * 6000);
         await fault(rig, name, part);
         taken = await resultOf(rig, name);
       } finally {
         await bank.stop();
       }
-      assert.match(await endOf(rig, await runAgain(rig, part, 'late')), /no longer needs this part/);
+      assert.match(await endOf(rig, await runAgain(rig, await newestPart(rig), 'late')), /no longer needs this part/);
       const chosen = `set=${taken.result.set}`;
       await desk.json('run', 'backup.verify', chosen);
       await mongo.db('bank').dropDatabase();
@@ -156,6 +155,13 @@ function copyingPart(rig: Rig, job: string): Promise<V1Pod> {
     const parts = items.find(({ spec, status }) => spec!.completions === PARTS && status?.ready === PARTS);
     return parts && (await podsOf(rig, parts.metadata!.name!))[0];
   });
+}
+
+/** It belongs to the backup that has finished, also where an earlier attempt left another one unfinished. */
+async function newestPart({ api }: Rig): Promise<V1Pod> {
+  const { items } = await api<{ items: V1Pod[] }>('GET', `${CORE}/pods?labelSelector=job-name`);
+  const createdMs = ({ metadata }: V1Pod): number => new Date(metadata!.creationTimestamp!).getTime();
+  return items.toSorted((a, b) => createdMs(a) - createdMs(b)).at(-1)!;
 }
 
 async function resultOf(rig: Rig, job: string): Promise<Run> {
