@@ -2,7 +2,7 @@ exercise: code.cache-middleware
 session: 3
 number: 4
 title: { en: 'Project: a cache with three levels', ar: 'مشروع: cache بثلاثة مستويات' }
-minutes: 60
+minutes: 35
 goal:
   en: |
     Write the class `CacheMiddleware`. The tests give it a simulated Redis and database that take time to answer.

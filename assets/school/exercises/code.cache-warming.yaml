@@ -2,7 +2,7 @@ exercise: code.cache-warming
 session: 3
 number: 3
 title: { en: Warm the cache before the users come, ar: تسخين الـ cache قبل وصول المستخدمين }
-minutes: 30
+minutes: 20
 goal:
   en: |
     Write the class `CacheWarmer`. Its `warm()` fills an empty cache, and resolves when all is stored.

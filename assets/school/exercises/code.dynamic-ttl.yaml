@@ -2,7 +2,7 @@ exercise: code.dynamic-ttl
 session: 3
 number: 2
 title: { en: A TTL that fits the data, ar: قيمة TTL تناسب البيانات }
-minutes: 20
+minutes: 10
 goal:
   en: |
     Write the class `DynamicTTL`. `calculate(data, context)` returns a TTL in seconds.

@@ -2,7 +2,7 @@ exercise: code.memory-cache
 session: 3
 number: 1
 title: { en: A cache in memory, ar: بناء cache في الذاكرة }
-minutes: 30
+minutes: 20
 goal:
   en: |
     Write the class `MemoryCache`. It holds at most `maxSize` entries. When a new key needs room, it drops the entry that was used least recently.
