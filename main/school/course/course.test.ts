@@ -1,10 +1,17 @@
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { lexer } from 'marked';
-import { allSections, type CourseSession, type StudySection } from '../../../shared/model/school/course.ts';
+import {
+  allSections,
+  timetableOf,
+  type CourseSession,
+  type StudySection,
+} from '../../../shared/model/school/course.ts';
 import type { Question } from '../../../shared/model/school/questions.ts';
 import { inBoth } from '../../../shared/text.ts';
 import { readQuestions } from '../exam/questions.ts';
+import { listExercises } from '../exercises/library.ts';
 import { handoutOf, missedPaperOf } from './handouts.ts';
 import { NO_RECORD, progressOf, questionsOf, withAnswer, type CourseRecord, type OnRound } from './rounds.ts';
 import { readSessions } from './sessions.ts';
@@ -21,6 +28,21 @@ test('nine sessions fill three days of eight hours', () => {
     days.map((ofDay = []) => ofDay.reduce((sum, { minutes }) => sum + minutes, 0)),
     [480, 480, 480],
   );
+});
+
+test('warm-up, lesson, each exercise once, review and breaks fill the hours of a session', async () => {
+  const { exercises } = await listExercises(join(import.meta.dirname, 'no-settings'));
+  const wrong = sessions
+    .filter(({ timing }) => timing.review > 0)
+    .flatMap((one) => {
+      const timetable = timetableOf(one, exercises);
+      const spare = timetable.reduce((left, { minutes }) => left - minutes, one.minutes);
+      assert.ok(
+        one.later.every((later) => exercises.some(({ id, session }) => id === later && session === one.session)),
+      );
+      return spare >= 0 && spare <= 10 ? [] : [`session ${one.session}: ${spare} left of ${JSON.stringify(timetable)}`];
+    });
+  assert.deepEqual(wrong, []);
 });
 
 test('both languages of a section have the same blocks and the same code, and no mark of Markdown is left over', () => {
@@ -42,18 +64,6 @@ test('only the copy of the trainer holds the notes', () => {
     handoutOf([sessions[1]!], { language: 'ar', withNotes, exercises: [] }).markdown;
   assert.ok(handout(false).includes(text.ar.trimEnd()) && !handout(false).includes(notes.ar));
   assert.ok(handout(true).includes(notes.ar));
-});
-
-test('a handout whose text speaks of the diagram has its rows', () => {
-  const withRows = sessions.filter((session) =>
-    /^## The diagram.*\n\n1\. /m.test(
-      handoutOf([session], { language: 'en', withNotes: false, exercises: [] }).markdown,
-    ),
-  );
-  assert.deepEqual(
-    withRows.map(({ session }) => session),
-    [1, 8, 9],
-  );
 });
 
 test('a handout has the sections for study behind the main text', () => {

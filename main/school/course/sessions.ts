@@ -1,68 +1,92 @@
 // Reads the sessions in assets/school/sessions. Which exercises belong to a session, the files of the exercises say.
 
+import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parse } from 'yaml';
-import { z } from 'zod';
+import type { z } from 'zod';
 import type { ClassServerKind } from '../../../shared/model/school/class-lab.ts';
-import {
-  DIAGRAM_PARTS,
-  SESSION_COUNT,
-  type CourseSession,
-  type PlannedServer,
-} from '../../../shared/model/school/course.ts';
+import type { CourseSession, PlannedServer, StudySection } from '../../../shared/model/school/course.ts';
+import type { LessonPart } from '../../../shared/model/school/lesson.ts';
 import { inBoth } from '../../../shared/text.ts';
 import { namesOf, SHAPES, type Shape } from '../class-lab/shapes.ts';
 import { parseInput } from '../../kit/issue-wording.ts';
-import { wordingOf } from '../../runbook-files/wording.ts';
+import { exampleOf, type ShippedExample } from './examples/example.ts';
+import { AnswersFile, OldSession, piecesOf, SectionFile, SessionFile, StudyFile } from './format.ts';
+import { sectionMarkdown } from './section-markdown.ts';
 
-const words = z.strictObject({ en: z.string().min(1), ar: z.string().min(1) }).transform(wordingOf);
-const minutes = z.int().min(1);
-const section = z.strictObject({
-  id: z.string().regex(/^[a-z][a-z-]*$/),
-  lights: z.array(z.enum(DIAGRAM_PARTS)),
-  title: words,
-  text: words,
-});
+export const SESSIONS_FOLDER = fileURLToPath(new URL('../../../assets/school/sessions', import.meta.url));
 
-const sessionFile = z.strictObject({
-  session: z.int().min(1).max(SESSION_COUNT),
-  day: z.int().min(1).max(3),
-  minutes,
-  shape: z.enum(['platform', 'minimal', 'cluster', 'set']),
-  title: words,
-  goal: words,
-  sections: z
-    .array(section.extend({ minutes, notes: words }))
-    .min(4)
-    .max(7),
-  study: z.array(section).max(8),
-  review: z.array(z.strictObject({ ask: words, answer: words })).min(1),
-  sources: z.array(z.url({ protocol: /^https$/ })).min(1),
-});
+export interface Lesson {
+  /** Its name in {@link SESSIONS_FOLDER}. */
+  readonly folder: string;
+  readonly session: CourseSession;
+  /** In the order of the text, with what only the runner needs. */
+  readonly examples: readonly ShippedExample[];
+}
 
 let shipped: Promise<readonly CourseSession[]> | undefined;
 
 /** In the order of the course. They are read once. */
 export function readSessions(): Promise<readonly CourseSession[]> {
-  return (shipped ??= readFolder(fileURLToPath(new URL('../../../assets/school/sessions', import.meta.url))));
+  return (shipped ??= readdir(SESSIONS_FOLDER).then((names) =>
+    Promise.all(
+      [...new Set(names.map((name) => Number.parseInt(name, 10)))]
+        .toSorted()
+        .map(async (number) => (await readLesson(number)).session),
+    ),
+  ));
 }
 
-async function readFolder(folder: string): Promise<readonly CourseSession[]> {
-  const names = (await readdir(folder)).filter((name) => name.endsWith('.yaml'));
-  const sessions = await Promise.all(
-    names.map(async (name) => {
-      const written: unknown = parse(await readFile(join(folder, name), 'utf8'));
-      const session = parseInput(
-        sessionFile,
-        written,
-        inBoth(() => name),
-      );
-      return { ...session, servers: plannedServers(SHAPES[session.shape]) };
-    }),
+async function read<Value>(schema: z.ZodType<Value>, ...path: readonly string[]): Promise<Value> {
+  const name = `${join(...path)}.yaml`;
+  const written: unknown = parse(await readFile(join(SESSIONS_FOLDER, name), 'utf8'));
+  return parseInput(
+    schema,
+    written,
+    inBoth(() => name),
   );
-  return sessions.toSorted((one, other) => one.session - other.session);
+}
+
+export async function readLesson(number: number): Promise<Lesson> {
+  const names = (await readdir(SESSIONS_FOLDER)).filter((name) => name.startsWith(`${number}-`));
+  const folder = names.find((name) => existsSync(join(SESSIONS_FOLDER, name, 'session.yaml')));
+  if (folder === undefined) {
+    const old = await read(OldSession, names.find((name) => name.endsWith('.yaml'))!.slice(0, -5));
+    return { folder: '', session: { ...old, servers: plannedServers(SHAPES[old.shape]) }, examples: [] };
+  }
+  const file = await read(SessionFile, folder, 'session');
+  const isRecorded = existsSync(join(SESSIONS_FOLDER, folder, 'answers.yaml'));
+  const answers = isRecorded ? await read(AnswersFile, folder, 'answers') : {};
+  const examples: ShippedExample[] = [];
+
+  function sectionOf(id: string, { title, lights, text, mistake, pictures, ...rest }: StudyFile): StudySection {
+    const arabic = piecesOf(text.ar);
+    const parts = piecesOf(text.en).flatMap((piece, index): LessonPart[] => {
+      if (index % 2 === 0) return piece === '' ? [] : [{ text: { en: piece, ar: arabic[index]! } }];
+      const [kind, name = ''] = piece.split(' ');
+      if (kind === 'picture') return [{ picture: pictures[name]! }];
+      examples.push(exampleOf(name, rest.examples[name]!, file.shape, answers[name]));
+      return [{ example: examples.at(-1)!.shown }];
+    });
+    const section = { id, title, lights, parts, mistake: mistake ?? null };
+    return { ...section, text: inBoth((language) => sectionMarkdown(section, language)) };
+  }
+
+  const main = await Promise.all(file.sections.map((id) => read(SectionFile, folder, id)));
+  const study = await Promise.all(file.study.map((id) => read(StudyFile, folder, id)));
+  const session = {
+    ...file,
+    sections: main.map((one, at) => ({
+      ...sectionOf(file.sections[at]!, one),
+      minutes: one.minutes,
+      notes: one.notes,
+    })),
+    study: study.map((one, at) => sectionOf(file.study[at]!, one)),
+    servers: plannedServers(SHAPES[file.shape]),
+  };
+  return { folder, session, examples };
 }
 
 const SHARDS = 3;

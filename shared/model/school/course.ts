@@ -3,6 +3,7 @@
 import type { Wording } from '../../text.ts';
 import type { ClassServerKind, ShapeName } from './class-lab.ts';
 import type { ExerciseSummary } from './exercise.ts';
+import type { LessonPart } from './lesson.ts';
 import type { Attempt } from './progress.ts';
 import type { QuestionSource } from './questions.ts';
 
@@ -27,8 +28,11 @@ export interface StudySection {
   /** Questions and addresses name it. */
   readonly id: string;
   readonly title: Wording;
-  /** Markdown. */
+  /** The whole section as Markdown, for where nothing is drawn or run. */
   readonly text: Wording;
+  readonly parts: readonly LessonPart[];
+  /** The usual one, in Markdown. */
+  readonly mistake: Wording | null;
   readonly lights: readonly DiagramPart[];
 }
 
@@ -52,6 +56,10 @@ export interface CourseSession {
   readonly session: number;
   readonly day: number;
   readonly minutes: number;
+  /** Minutes beside the lesson and the exercises. */
+  readonly timing: { readonly warmUp: number; readonly review: number; readonly breaks: number };
+  /** Exercises that are left for after class. */
+  readonly later: readonly string[];
   readonly title: Wording;
   readonly goal: Wording;
   /** The lab beside its text. */
@@ -67,6 +75,23 @@ export interface CourseSession {
 /** In the order in which they are read and numbered. */
 export function allSections({ sections, study }: CourseSession): readonly StudySection[] {
   return [...sections, ...study];
+}
+
+/** How the hours of a session are spent, in minutes and with each exercise done once. What takes no time is left out. */
+export function timetableOf(
+  { session, timing, sections, later }: CourseSession,
+  exercises: readonly ExerciseSummary[],
+) {
+  const inClass = exercises.filter((exercise) => exercise.session === session && !later.includes(exercise.id));
+  return (
+    [
+      ['warmUp', timing.warmUp],
+      ['lesson', sections.reduce((sum, { minutes }) => sum + minutes, 0)],
+      ['exercises', inClass.reduce((sum, { minutes }) => sum + minutes, 0)],
+      ['review', timing.review],
+      ['breaks', timing.breaks],
+    ] as const
+  ).flatMap(([part, minutes]) => (minutes > 0 ? [{ part, minutes }] : []));
 }
 
 /** Of every session, in this order. */

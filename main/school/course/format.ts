@@ -1,0 +1,125 @@
+// The files of a session, as docs/school/lessons.md describes them.
+
+import { z } from 'zod';
+import { SHAPE_NAMES } from '../../../shared/model/school/class-lab.ts';
+import { DIAGRAM_PARTS, SESSION_COUNT } from '../../../shared/model/school/course.ts';
+import { EXAMPLE_KINDS, TONES, type Arrow } from '../../../shared/model/school/lesson.ts';
+import { wordingOf } from '../../runbook-files/wording.ts';
+
+const words = z.strictObject({ en: z.string().min(1), ar: z.string().min(1) }).transform(wordingOf);
+const minutes = z.int().min(1);
+const id = z.string().regex(/^[a-z][a-z0-9-]*$/);
+const code = z.string().trim().min(1);
+/** Examples know no passwords. */
+const shape = z.enum(SHAPE_NAMES).exclude(['secure', 'single']);
+
+const say = z.union([z.union([z.string(), z.number().transform(String)]).transform(wordingOf), words]);
+const label = z.strictObject({ say: say.optional(), tone: z.enum(TONES).optional() });
+const arrow = label.extend({ from: z.string(), to: z.string(), dashed: z.boolean().optional() });
+const joins = (names: readonly string[], { from, to }: Arrow): boolean =>
+  from !== to && names.includes(from) && names.includes(to);
+
+const sequence = z
+  .strictObject({
+    actors: z.record(z.string(), say),
+    steps: z.array(z.union([arrow, label.extend({ at: z.string() })])).min(1),
+  })
+  .refine(({ actors, steps }) =>
+    steps.every((step) => ('at' in step ? step.at in actors : joins(Object.keys(actors), step))),
+  );
+const boxes = z
+  .strictObject({
+    rows: z.array(z.record(z.string(), z.union([say.transform((said) => ({ say: said })), label]))).min(1),
+    arrows: z.array(arrow).default([]),
+  })
+  .refine(({ rows, arrows }) => arrows.every((one) => joins(rows.flatMap(Object.keys), one)));
+const bar = z.strictObject({ label: say.optional(), parts: z.array(label.extend({ size: z.number().positive() })) });
+const picture = z.union([
+  z.strictObject({ caption: words, sequence }),
+  z.strictObject({ caption: words, boxes }),
+  z.strictObject({ caption: words, bars: z.array(bar).min(1) }),
+]);
+
+const ExampleFile = z
+  .strictObject({
+    redis: code.optional(),
+    mongosh: code.optional(),
+    shell: code.optional(),
+    nginx: code.optional(),
+    js: code.optional(),
+    file: code.optional(),
+    on: z.string().optional(),
+    follow: z.boolean().default(true),
+    then: code.optional(),
+    name: z.string().optional(),
+    check: code.optional(),
+    unchecked: z.string().optional(),
+    expect: z.array(z.string().transform((pattern) => new RegExp(pattern, 'm'))).default([]),
+    fails: z.boolean().default(false),
+    tidy: code.optional(),
+    patience: z.int().min(0).max(60).default(0),
+    slow: z.boolean().default(false),
+    button: z.boolean().default(true),
+    lab: shape.optional(),
+  })
+  .refine((file) => EXAMPLE_KINDS.filter((kind) => file[kind]).length === 1, EXAMPLE_KINDS.join(' | '))
+  .refine((file) => (file.file && file.unchecked) || file.expect.length > 0, { path: ['expect'] })
+  .refine((file) => !file.file || (file.name && (file.check ?? file.unchecked)), 'name, check | unchecked');
+export type ExampleFile = z.infer<typeof ExampleFile>;
+
+/** Markdown at the even places, and `example ID` or `picture ID` between. */
+export const piecesOf = (text: string): string[] =>
+  text.split(/^::((?:example|picture) \S+) *$/m).map((piece) => piece.trim());
+
+const section = z.strictObject({
+  lights: z.array(z.enum(DIAGRAM_PARTS)).default([]),
+  title: words,
+  text: words,
+  mistake: words.optional(),
+  pictures: z.record(id, picture).default({}),
+  examples: z.record(id, ExampleFile).default({}),
+});
+export type StudyFile = z.infer<typeof section>;
+
+/** Both languages place each example and picture once, and have their paragraphs at the same places. */
+function checkPlaces({ text, examples, pictures }: StudyFile, context: z.RefinementCtx): void {
+  const outline = (words: string) => piecesOf(words).map((piece, index) => (index % 2 ? piece : piece && '¶'));
+  const placed = piecesOf(text.en).filter((_, index) => index % 2 === 1);
+  const written = [
+    ...Object.keys(examples).map((name) => `example ${name}`),
+    ...Object.keys(pictures).map((name) => `picture ${name}`),
+  ];
+  for (const [one, other] of [
+    [placed.toSorted(), written.toSorted()],
+    [outline(text.en), outline(text.ar)],
+  ].map((pair) => pair.map(String)))
+    if (one !== other) context.addIssue({ code: 'custom', path: ['text'], message: `${one} ≠ ${other}` });
+}
+
+export const StudyFile = section.superRefine(checkPlaces);
+export const SectionFile = section.extend({ minutes, notes: words }).superRefine(checkPlaces);
+export const AnswersFile = z.record(id, z.string());
+
+export const SessionFile = z.strictObject({
+  session: z.int().min(1).max(SESSION_COUNT),
+  day: z.int().min(1).max(3),
+  minutes,
+  shape,
+  timing: z.strictObject({ warmUp: z.int().min(0), review: minutes, breaks: z.int().min(0) }),
+  later: z.array(z.string()).default([]),
+  title: words,
+  goal: words,
+  sections: z.array(id).min(1),
+  study: z.array(id).default([]),
+  review: z.array(z.strictObject({ ask: words, answer: words })).min(1),
+  sources: z.array(z.url({ protocol: /^https$/ })).min(1),
+});
+
+const old = z.strictObject({ id, lights: section.shape.lights, title: words, text: words });
+const whole = <One extends z.infer<typeof old>>(one: One) => ({ ...one, parts: [{ text: one.text }], mistake: null });
+/** A session in one file. */
+export const OldSession = SessionFile.extend({
+  timing: SessionFile.shape.timing.default({ warmUp: 0, review: 0, breaks: 0 }),
+  sections: z.array(old.extend({ minutes, notes: words }).transform(whole)),
+  study: z.array(old.transform(whole)),
+});
