@@ -5,7 +5,7 @@ import type { Clock } from '../shared/clock.ts';
 import type { AppError } from '../shared/errors.ts';
 import type { Lifetime } from '../shared/lifetime.ts';
 import type { RunsState } from '../shared/model/run.ts';
-import type { Outlook } from '../shared/model/alert.ts';
+import type { Outlook } from '../shared/model/alerting/alert.ts';
 import { LOCK_AFTER_MS } from '../shared/model/profile.ts';
 import { needsApproval } from '../shared/weakened-rules.ts';
 import type { Language } from '../shared/text.ts';

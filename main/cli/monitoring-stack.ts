@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Lifetime } from '../../shared/lifetime.ts';
-import { DEFAULT_NOTIFICATIONS } from '../../shared/model/notification.ts';
+import { DEFAULT_NOTIFICATIONS } from '../../shared/model/alerting/notification.ts';
 import { alertmanagerFile, prometheusFile, rulesFile } from '../features/monitoring/files.ts';
 import { freePorts } from '../lab/servers/free-ports.ts';
 import { startAlertmanager, startPrometheus } from '../lab/servers/monitoring.ts';

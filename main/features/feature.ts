@@ -3,7 +3,7 @@
 
 import type { Clock } from '../../shared/clock.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
-import type { Outlook } from '../../shared/model/alert.ts';
+import type { Outlook } from '../../shared/model/alerting/alert.ts';
 import type { Profile } from '../../shared/model/profile.ts';
 import type { ScheduleTrouble } from '../../shared/model/schedule.ts';
 import type { RpcClient } from '../../shared/wire/rpc-client.ts';

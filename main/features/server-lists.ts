@@ -3,7 +3,7 @@
 import { terminalWords } from '../terminal/words.ts';
 import { formatAddress, type Address } from '../../shared/address.ts';
 import type { CallName, OutputOf, RequestOf } from '../../shared/contract/index.ts';
-import type { ListOf, UnreadNode } from '../../shared/contract/redis-insight.ts';
+import type { ListOf, UnreadNode } from '../../shared/contract/redis/insight.ts';
 import { AppError } from '../../shared/errors.ts';
 import { missingIn, UNREAD_COLUMNS } from '../../shared/views/redis/load.ts';
 import type { NamedColumn, ViewKey } from '../../shared/views/view.ts';

@@ -1,6 +1,6 @@
 // What the newest scan of a connection's keys tells about its slots. The slot map asks for it.
 
-import type { InDatabases } from '../../shared/contract/redis-insight.ts';
+import type { InDatabases } from '../../shared/contract/redis/insight.ts';
 import type { Session } from './session.ts';
 import { SlotSizes } from '../redis/keys/slot-sizes.ts';
 

@@ -3,7 +3,7 @@
 
 import type { Clock } from '../../shared/clock.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
-import type { AlertRule, Outlook } from '../../shared/model/alert.ts';
+import type { AlertRule, Outlook } from '../../shared/model/alerting/alert.ts';
 import { BACKUPS_TABLES, type BackupsState } from '../../shared/model/backup.ts';
 import { FLEET_TABLES, type FleetState, type HistoryState, type HistoryWindow } from '../../shared/model/fleet.ts';
 import type { FleetEvent } from '../../shared/model/health.ts';

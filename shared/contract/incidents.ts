@@ -9,7 +9,7 @@ import {
   SEVERITIES,
   type IncidentsState,
   type IncidentState,
-} from '../model/incident.ts';
+} from '../model/alerting/incident.ts';
 import type { ExportedDocument } from '../model/run.ts';
 
 const incidentId = z.string().min(1).max(100);

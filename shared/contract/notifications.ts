@@ -1,13 +1,13 @@
 import { z } from 'zod';
 import { call, Nothing, stream } from './define.ts';
-import { AlertRule, ALERTS_TABLES, type AlertsState } from '../model/alert.ts';
+import { AlertRule, ALERTS_TABLES, type AlertsState } from '../model/alerting/alert.ts';
 import { CHANNELS } from '../model/schedule.ts';
 import {
   NOTIFICATIONS_TABLES,
   NotificationSecrets,
   NotificationSettings,
   type NotificationsState,
-} from '../model/notification.ts';
+} from '../model/alerting/notification.ts';
 
 export const notificationsContract = {
   'notifications.watch': stream<NotificationsState>()(Nothing, NOTIFICATIONS_TABLES),

@@ -2,14 +2,14 @@
 
 import { z } from 'zod';
 import type { ErrorData } from '../errors.ts';
-import { AlertRule } from '../model/alert.ts';
-import { WebhookSettings } from '../model/notification.ts';
+import { AlertRule } from '../model/alerting/alert.ts';
+import { WebhookSettings } from '../model/alerting/notification.ts';
 import type { FleetEvent, Health } from '../model/health.ts';
 import type { ExportedDocument } from '../model/run.ts';
 import { RECORDED_FIGURES, type RecordedFigure } from '../readings/recorded.ts';
 import type { Text } from '../text.ts';
 import { call, Nothing, stream } from './define.ts';
-import type { UnreadNode } from './redis-insight.ts';
+import type { UnreadNode } from './redis/insight.ts';
 
 export interface RecorderState {
   /** `another`: a second console of this user does. `none`: only a console that stays open records. */

@@ -1,6 +1,6 @@
 // What one reading of a fleet has for its history.
 
-import type { AlertRule } from '../model/alert.ts';
+import type { AlertRule } from '../model/alerting/alert.ts';
 import type { FleetState } from '../model/fleet.ts';
 import { MONGO_FIGURES, type MongoMember } from '../model/mongo.ts';
 import { REDIS_FIGURES, type FiguresRow } from '../model/redis.ts';

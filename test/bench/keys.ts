@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { Redis } from 'ioredis';
 import { findProgram } from '../../main/lab/programs/programs.ts';
-import type { KeyScanState } from '../../shared/contract/redis-insight.ts';
+import type { KeyScanState } from '../../shared/contract/redis/insight.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
 import { slotOfKey } from '../../shared/slots.ts';
 import { startConsole, type TestConsole } from '../fixtures/console.ts';

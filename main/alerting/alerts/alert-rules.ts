@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { z } from 'zod';
-import { AlertRule } from '../../../shared/model/alert.ts';
+import { AlertRule } from '../../../shared/model/alerting/alert.ts';
 import type { StoreOptions } from '../../settings/settings-store.ts';
 import { storedFile } from '../../settings/stored-file.ts';
 import { appError } from '../../kit/app-error.ts';

@@ -1,7 +1,12 @@
 // Tells people of trouble while nobody looks: hears every reading of every connection, and sends what an episode has to say.
 
-import { ALERTS_TABLES, type AlertRule, type AlertsState, type OpenAlert } from '../../../shared/model/alert.ts';
-import type { AlertSettings } from '../../../shared/model/notification.ts';
+import {
+  ALERTS_TABLES,
+  type AlertRule,
+  type AlertsState,
+  type OpenAlert,
+} from '../../../shared/model/alerting/alert.ts';
+import type { AlertSettings } from '../../../shared/model/alerting/notification.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { FleetEvent } from '../../../shared/model/health.ts';
 import { isRested, type Clock } from '../../../shared/clock.ts';

@@ -1,6 +1,6 @@
 // What people read of trouble: a title with the cause, a text with the way out, and the JSON of the webhook.
 
-import type { AlertNotice } from '../../../shared/model/notification.ts';
+import type { AlertNotice } from '../../../shared/model/alerting/notification.ts';
 import type { FleetEvent, Problem } from '../../../shared/model/health.ts';
 import { say, type Language, type Wording, inBoth } from '../../../shared/text.ts';
 import { serverWording } from '../../../shared/texts/say-server.ts';

@@ -1,6 +1,6 @@
 // The webhook of the settings as a receiver of Alertmanager. Chats refuse the JSON of its plain webhook, so they get its integration for them.
 
-import type { WebhookSettings } from '../../../shared/model/notification.ts';
+import type { WebhookSettings } from '../../../shared/model/alerting/notification.ts';
 import { chatOf } from './chats.ts';
 
 const SUMMARIES = '{{ range .Alerts }}{{ .Annotations.summary }}\n{{ end }}';

@@ -1,6 +1,6 @@
 // What each chat wants in place of Marsad's own JSON. Names in a message come from servers, so they must stay text: no markup, no mention.
 
-import type { ChatFormat, WebhookSettings } from '../../../shared/model/notification.ts';
+import type { ChatFormat, WebhookSettings } from '../../../shared/model/alerting/notification.ts';
 import { appError } from '../../kit/app-error.ts';
 import { oneLine, type Message } from './message.ts';
 

@@ -3,7 +3,7 @@
 import { hash } from 'node:crypto';
 import { join } from 'node:path';
 import { z } from 'zod';
-import type { NotificationSettings } from '../../../shared/model/notification.ts';
+import type { NotificationSettings } from '../../../shared/model/alerting/notification.ts';
 import { CHANNELS, type Channel } from '../../../shared/model/schedule.ts';
 import { storedFile } from '../../settings/stored-file.ts';
 

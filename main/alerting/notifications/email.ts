@@ -3,7 +3,7 @@
 
 import { formatAddress, isLoopback } from '../../../shared/address.ts';
 import { AppError } from '../../../shared/errors.ts';
-import type { EmailSettings } from '../../../shared/model/notification.ts';
+import type { EmailSettings } from '../../../shared/model/alerting/notification.ts';
 import { readPem } from '../../kit/files/user-file.ts';
 import { trustSystemAuthorities } from '../../connect/tls-files.ts';
 import type { Message } from './message.ts';

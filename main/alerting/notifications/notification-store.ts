@@ -7,7 +7,7 @@ import {
   DEFAULT_NOTIFICATIONS,
   NotificationSettings,
   type NotificationSecrets,
-} from '../../../shared/model/notification.ts';
+} from '../../../shared/model/alerting/notification.ts';
 import type { SecretStore } from '../../kit/host.ts';
 import { parseInput } from '../../kit/issue-wording.ts';
 import type { StoreOptions } from '../../settings/settings-store.ts';

@@ -10,7 +10,7 @@ import {
   type NotificationSecrets,
   type NotificationSettings,
   type NotificationsState,
-} from '../../../shared/model/notification.ts';
+} from '../../../shared/model/alerting/notification.ts';
 import { CHANNELS, isTrouble, type Channel, type NotifyRule } from '../../../shared/model/schedule.ts';
 import type { Language } from '../../../shared/text.ts';
 import type { Host } from '../../kit/host.ts';

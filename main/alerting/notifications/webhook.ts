@@ -4,7 +4,7 @@
 import type { Clock } from '../../../shared/clock.ts';
 import { isLoopback } from '../../../shared/address.ts';
 import { AppError } from '../../../shared/errors.ts';
-import type { WebhookSettings } from '../../../shared/model/notification.ts';
+import type { WebhookSettings } from '../../../shared/model/alerting/notification.ts';
 import { isTimeout, sendHttp, type HttpResponse } from '../../connect/http.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import type { Wording } from '../../../shared/text.ts';

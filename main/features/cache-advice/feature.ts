@@ -1,6 +1,6 @@
 // What could be better in a cache, and what an expiry would do.
 
-import { cacheAdviceContract } from '../../../shared/contract/cache-advice.ts';
+import { cacheAdviceContract } from '../../../shared/contract/redis/cache-advice.ts';
 import type { Feature } from '../feature.ts';
 
 export const feature: Feature<typeof cacheAdviceContract> = {

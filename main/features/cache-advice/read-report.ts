@@ -2,7 +2,7 @@
 // keys: nobody else knows of reads.
 
 import type { Clock } from '../../../shared/clock.ts';
-import type { CacheReport, CacheServer, FamilyUse } from '../../../shared/contract/cache-advice.ts';
+import type { CacheReport, CacheServer, FamilyUse } from '../../../shared/contract/redis/cache-advice.ts';
 import { spanOf, type UseCell } from '../../../shared/readings/expiry-outlook.ts';
 import { databaseOf } from '../../../shared/model/profile.ts';
 import { holdsKeys, type RedisNode } from '../../../shared/model/redis.ts';
@@ -18,7 +18,7 @@ import { lookupsSinceStart } from '../../redis/traffic/own-traffic.ts';
 import { keyspaceOf, numberOf, parseInfo, type Info } from '../../redis/reading/parse-info.ts';
 import { formatAddress } from '../../../shared/address.ts';
 import { AppError } from '../../../shared/errors.ts';
-import type { UnreadNode } from '../../../shared/contract/redis-insight.ts';
+import type { UnreadNode } from '../../../shared/contract/redis/insight.ts';
 import { databasesOf } from '../redis-insight/databases.ts';
 import { askEachNode, type Reply } from '../redis-insight/each-node.ts';
 

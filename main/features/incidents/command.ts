@@ -9,7 +9,7 @@ import {
   type IncidentState,
   type IncidentSummary,
   type Severity,
-} from '../../../shared/model/incident.ts';
+} from '../../../shared/model/alerting/incident.ts';
 import { duration } from '../../terminal/figures.ts';
 import { chooseProfile } from '../../terminal/choose-profile.ts';
 import { printable, printableText } from '../../terminal/printable.ts';

@@ -9,7 +9,7 @@ import type {
   PostMortem,
   Severity,
   TimelineEntry,
-} from '../../../shared/model/incident.ts';
+} from '../../../shared/model/alerting/incident.ts';
 import type { Problem } from '../../../shared/model/health.ts';
 import type { RunStatus } from '../../../shared/model/run.ts';
 import type { Text } from '../../../shared/text.ts';

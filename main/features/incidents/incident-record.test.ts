@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { inOrder, type IncidentPhase } from '../../../shared/model/incident.ts';
+import { inOrder, type IncidentPhase } from '../../../shared/model/alerting/incident.ts';
 import type { IncidentEntry, IncidentEvent } from './incident-journal.ts';
 import { applyEntry, beginRecord, type IncidentRecord } from './incident-record.ts';
 import { sayServer } from '../../../shared/texts/say-server.ts';

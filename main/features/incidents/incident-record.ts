@@ -11,7 +11,7 @@ import {
   type IncidentTask,
   type Severity,
   type TimelineEntry,
-} from '../../../shared/model/incident.ts';
+} from '../../../shared/model/alerting/incident.ts';
 import type { RunStatus } from '../../../shared/model/run.ts';
 import type { Text } from '../../../shared/text.ts';
 import type { IncidentChanges, IncidentEntry, Subject } from './incident-journal.ts';

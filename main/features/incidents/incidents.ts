@@ -12,7 +12,7 @@ import {
   type IncidentsState,
   type IncidentState,
   type Severity,
-} from '../../../shared/model/incident.ts';
+} from '../../../shared/model/alerting/incident.ts';
 import { live, type Live } from '../../kit/live.ts';
 import { newTimedId } from '../../kit/files/timed-id.ts';
 import {

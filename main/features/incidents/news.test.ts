@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import { LOOK_BACK_MS } from '../../../shared/model/incident.ts';
+import { LOOK_BACK_MS } from '../../../shared/model/alerting/incident.ts';
 import type { RunSummary } from '../../../shared/model/run.ts';
 import { allRead, backupsView, redisReading, stateAfter } from '../../../test/fixtures/fleet-rows.ts';
 import { withEvents } from '../../fleet/areas/event.ts';

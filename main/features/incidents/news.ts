@@ -5,7 +5,7 @@ import { z } from 'zod';
 import type { AuditEntry } from '../../audit/audit-log.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Health } from '../../../shared/model/health.ts';
-import { LOOK_BACK_MS, type TimelineEntry } from '../../../shared/model/incident.ts';
+import { LOOK_BACK_MS, type TimelineEntry } from '../../../shared/model/alerting/incident.ts';
 import { RUN_HEALTH, type RunStatus, type RunSummary } from '../../../shared/model/run.ts';
 import { wordsText } from '../../../shared/text.ts';
 import { errorWording } from '../../kit/app-error.ts';

@@ -6,7 +6,7 @@ import {
   type IncidentState,
   type PostMortem,
   type TimelineEntry,
-} from '../../../shared/model/incident.ts';
+} from '../../../shared/model/alerting/incident.ts';
 import { formatDuration, type Language } from '../../../shared/text.ts';
 import { sayServer } from '../../../shared/texts/say-server.ts';
 import { type TextKey, sharedText } from '../../../shared/texts/texts.ts';

@@ -1,7 +1,7 @@
 // What clients keep the members busy with now, and who is connected.
 
 import type { Document, MongoClient } from 'mongodb';
-import type { ListOf } from '../../../shared/contract/redis-insight.ts';
+import type { ListOf } from '../../../shared/contract/redis/insight.ts';
 import type { PoolRow, RunningOperationRow } from '../../../shared/contract/mongo/insight.ts';
 import type { Session } from '../../fleet/session.ts';
 import { CLIENT_HOST, WAITS_FOR_NEWS, WATCHING } from '../../mongo/reading/sign-ins.ts';

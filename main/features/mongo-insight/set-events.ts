@@ -3,7 +3,7 @@
 
 import type { Document, MongoClient } from 'mongodb';
 import type { SetEvent } from '../../../shared/contract/mongo/insight.ts';
-import type { ListOf } from '../../../shared/contract/redis-insight.ts';
+import type { ListOf } from '../../../shared/contract/redis/insight.ts';
 import type { Session } from '../../fleet/session.ts';
 import { parseServerJson } from '../../mongo/values/extended-json.ts';
 import { jsonText } from '../../mongo/values/print.ts';

@@ -1,6 +1,6 @@
 // What a Prometheus and its Alertmanager are set up with, as text.
 
-import type { NotificationSettings } from '../../../shared/model/notification.ts';
+import type { NotificationSettings } from '../../../shared/model/alerting/notification.ts';
 import { formatAddress } from '../../../shared/address.ts';
 import { alertmanagerReceiver } from '../../alerting/notifications/alertmanager-receiver.ts';
 import { systemdCommand, systemdPath, systemdWord } from '../../kit/writers/config-text.ts';

@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process';
 import { access, mkdir, writeFile } from 'node:fs/promises';
 import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import type { NotificationSettings } from '../../../shared/model/notification.ts';
+import type { NotificationSettings } from '../../../shared/model/alerting/notification.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import { appError } from '../../kit/app-error.ts';
 import { thisProgram, type Program } from '../schedules/units.ts';

@@ -3,7 +3,7 @@
 
 import { setImmediate } from 'node:timers/promises';
 import type { LookBack } from '../../../shared/contract/recorder.ts';
-import { isPastRule, type AlertCondition } from '../../../shared/model/alert.ts';
+import { isPastRule, type AlertCondition } from '../../../shared/model/alerting/alert.ts';
 import { readWhole, SCALES, type HistoryFile } from './history-file.ts';
 
 const DAY_MS = 86_400_000;

@@ -1,7 +1,7 @@
 // What of a connection will be full soon, as the last hours tell.
 
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import type { Outlook } from '../../../shared/model/alert.ts';
+import type { Outlook } from '../../../shared/model/alerting/alert.ts';
 import { redisFigure } from '../../../shared/model/redis.ts';
 import type { RecordedFigure } from '../../../shared/readings/recorded.ts';
 import type { HistoryFile } from './history-file.ts';

@@ -2,7 +2,7 @@
 // and passes the guard that lets only reading commands through.
 
 import { formatAddress } from '../../../shared/address.ts';
-import type { CommandHelp, TypedAnswer } from '../../../shared/contract/redis-insight.ts';
+import type { CommandHelp, TypedAnswer } from '../../../shared/contract/redis/insight.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { presentIn } from '../../../shared/model/health.ts';
 import { databaseOf } from '../../../shared/model/profile.ts';

@@ -1,6 +1,6 @@
 // Who is connected to any node, those first that cost the server most.
 
-import type { ListOf, RedisClient } from '../../../shared/contract/redis-insight.ts';
+import type { ListOf, RedisClient } from '../../../shared/contract/redis/insight.ts';
 import type { Session } from '../../fleet/session.ts';
 import { printableBytes } from '../../redis/keys/key-name.ts';
 import { askEachNode, type Reply } from './each-node.ts';

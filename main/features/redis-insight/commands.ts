@@ -1,6 +1,6 @@
 // What all nodes spend their time on, command by command; with what went wrong: errors they answered, and moments they stood still.
 
-import type { CommandList, CommandUse, ServerTrouble } from '../../../shared/contract/redis-insight.ts';
+import type { CommandList, CommandUse, ServerTrouble } from '../../../shared/contract/redis/insight.ts';
 import type { Session } from '../../fleet/session.ts';
 import { ownErrors, senderOf } from '../../redis/traffic/own-traffic.ts';
 import { parseInfo } from '../../redis/reading/parse-info.ts';

@@ -1,6 +1,6 @@
 // Which numbered databases hold keys. A primary that does not answer holds up nobody, and is left out.
 
-import type { DatabaseKeys } from '../../../shared/contract/redis-insight.ts';
+import type { DatabaseKeys } from '../../../shared/contract/redis/insight.ts';
 import { holdsKeys } from '../../../shared/model/redis.ts';
 import type { Session } from '../../fleet/session.ts';
 import { databasesIn } from '../../redis/keys/databases.ts';

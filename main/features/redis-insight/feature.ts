@@ -1,6 +1,6 @@
 // What Redis is filled and busy with: keys, slow log, clients and commands.
 
-import { redisInsightContract } from '../../../shared/contract/redis-insight.ts';
+import { redisInsightContract } from '../../../shared/contract/redis/insight.ts';
 import type { Feature } from '../feature.ts';
 
 export const feature: Feature<typeof redisInsightContract> = {

@@ -1,6 +1,6 @@
 // Answers the calls and the stream about what Redis is filled and busy with.
 
-import type { redisInsightContract } from '../../../shared/contract/redis-insight.ts';
+import type { redisInsightContract } from '../../../shared/contract/redis/insight.ts';
 import { databaseOf } from '../../../shared/model/profile.ts';
 import type { Session } from '../../fleet/session.ts';
 import { appError } from '../../kit/app-error.ts';

@@ -1,7 +1,7 @@
 // One key: what it is, and a page of its value. A value may be of any size, so what one page may cost is reckoned before it is asked for.
 
 import { formatAddress } from '../../../shared/address.ts';
-import type { KeyDetails, KeyElement } from '../../../shared/contract/redis-insight.ts';
+import type { KeyDetails, KeyElement } from '../../../shared/contract/redis/insight.ts';
 import { databaseOf } from '../../../shared/model/profile.ts';
 import { holdsKeys, type RedisNode } from '../../../shared/model/redis.ts';
 import { hasSlot, slotOfKey } from '../../../shared/slots.ts';

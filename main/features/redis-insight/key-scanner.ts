@@ -9,7 +9,7 @@ import {
   type KeyScan,
   type KeyScanState,
   type ScannedShard,
-} from '../../../shared/contract/redis-insight.ts';
+} from '../../../shared/contract/redis/insight.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import { isInTouch, shardsInUse, type RedisNode, type Shard } from '../../../shared/model/redis.ts';
 import { knownRedis, type Session } from '../../fleet/session.ts';

@@ -1,7 +1,7 @@
 // `marsad keys`: what Redis is filled with. `marsad key`: one key and a part of its value.
 
 import { Option, type Command } from 'commander';
-import type { KeyDetails, KeyScanState } from '../../../shared/contract/redis-insight.ts';
+import type { KeyDetails, KeyScanState } from '../../../shared/contract/redis/insight.ts';
 import {
   ELEMENT_COLUMNS,
   FAMILY_COLUMNS,

@@ -1,7 +1,7 @@
 // The largest and the hottest keys that a scan has seen. When it ends they are asked again: all for their type and expiry, the first ones for their true
 // size, with all of their elements.
 
-import type { HotKey, LargeKey } from '../../../shared/contract/redis-insight.ts';
+import type { HotKey, LargeKey } from '../../../shared/contract/redis/insight.ts';
 import { keyName } from '../../redis/keys/key-name.ts';
 import type { SeenKey } from '../../redis/keys/top-keys.ts';
 import { askAll } from '../../redis/keys/scan-node.ts';

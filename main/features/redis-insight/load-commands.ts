@@ -14,7 +14,7 @@ import { listShape, listLines, readList } from '../server-lists.ts';
 import { addView, type ViewOptions } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
-import type { TypedAnswer } from '../../../shared/contract/redis-insight.ts';
+import type { TypedAnswer } from '../../../shared/contract/redis/insight.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 

@@ -1,6 +1,6 @@
 // The slow logs of all nodes as one list, the slowest command first.
 
-import type { ListOf, SlowCommand } from '../../../shared/contract/redis-insight.ts';
+import type { ListOf, SlowCommand } from '../../../shared/contract/redis/insight.ts';
 import type { Session } from '../../fleet/session.ts';
 import { printableBytes } from '../../redis/keys/key-name.ts';
 import { askEachNode, type Reply } from './each-node.ts';

@@ -1,6 +1,6 @@
 // How the nodes of a Redis are set up, compared: settings and users.
 
-import { redisSettingsContract } from '../../../shared/contract/redis-settings.ts';
+import { redisSettingsContract } from '../../../shared/contract/redis/settings.ts';
 import type { Feature } from '../feature.ts';
 
 export const feature: Feature<typeof redisSettingsContract> = {

@@ -1,4 +1,4 @@
-import type { redisSettingsContract } from '../../../shared/contract/redis-settings.ts';
+import type { redisSettingsContract } from '../../../shared/contract/redis/settings.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import type { Engine } from '../feature.ts';
 import { readSettings } from './settings.ts';

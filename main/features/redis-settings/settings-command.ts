@@ -1,7 +1,7 @@
 // `marsad settings`: how the Redis nodes are set up, compared.
 
 import type { Command } from 'commander';
-import type { SettingList, UserList } from '../../../shared/contract/redis-settings.ts';
+import type { SettingList, UserList } from '../../../shared/contract/redis/settings.ts';
 import { missingIn, UNREAD_COLUMNS } from '../../../shared/views/redis/load.ts';
 import {
   isOdd,

@@ -1,6 +1,6 @@
 // The settings of all nodes side by side: where they differ from each other, and from what their configuration files say.
 
-import type { SettingList, SettingRow, SettingValue, UnknownFile } from '../../../shared/contract/redis-settings.ts';
+import type { SettingList, SettingRow, SettingValue, UnknownFile } from '../../../shared/contract/redis/settings.ts';
 import type { Session } from '../../fleet/session.ts';
 import { parseInfo } from '../../redis/reading/parse-info.ts';
 import { kindOf, comparable, settingName } from '../../runbooks/redis/configure/settings.ts';

@@ -1,6 +1,6 @@
 // The ACL users of all nodes, compared. Passwords are compared by their hashes, which stay here.
 
-import type { UserList, UserRow, UserVersion } from '../../../shared/contract/redis-settings.ts';
+import type { UserList, UserRow, UserVersion } from '../../../shared/contract/redis/settings.ts';
 import { AppError } from '../../../shared/errors.ts';
 import { knownRedis, type Session } from '../../fleet/session.ts';
 import { usersIn, type AclUser } from '../../redis/acl/acl-user.ts';

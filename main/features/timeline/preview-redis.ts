@@ -1,7 +1,7 @@
 // Redis at a point in time: a scratch server replays the stream. A key is read there as the key browser reads it, with the same limits.
 
 import { msOfMoment, parseMoment } from '../../../shared/backups/moment.ts';
-import type { KeyDetails } from '../../../shared/contract/redis-insight.ts';
+import type { KeyDetails } from '../../../shared/contract/redis/insight.ts';
 import type { PreviewRequest } from '../../../shared/contract/timeline.ts';
 import { parseDateTime } from '../../../shared/input/date-time.ts';
 import { databaseOf } from '../../../shared/model/profile.ts';

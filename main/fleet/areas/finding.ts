@@ -3,7 +3,7 @@
 
 import type { Pulse } from '../../backup/continuous/pulse.ts';
 import type { OplogReading } from '../../backup/read-coverage.ts';
-import type { AlertRule, Outlook } from '../../../shared/model/alert.ts';
+import type { AlertRule, Outlook } from '../../../shared/model/alerting/alert.ts';
 import type { BackupsState } from '../../../shared/model/backup.ts';
 import type { SlotWork } from '../run-work.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';

@@ -1,7 +1,7 @@
 // People's own rules: a figure of any server is past the limit that they set.
 
 import { formatAddress } from '../../../shared/address.ts';
-import { isPastRule, type AlertRule } from '../../../shared/model/alert.ts';
+import { isPastRule, type AlertRule } from '../../../shared/model/alerting/alert.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { figuresOf, isAsked, type Figures } from '../../../shared/readings/recorded-figures.ts';
 import { RECORDED } from '../../../shared/readings/recorded.ts';

@@ -1,6 +1,6 @@
 // The numbered databases of a deployment: which ones hold keys, and how many a server has.
 
-import type { DatabaseKeys } from '../../../shared/contract/redis-insight.ts';
+import type { DatabaseKeys } from '../../../shared/contract/redis/insight.ts';
 import type { RedisNode } from '../../../shared/model/redis.ts';
 import { keyspacesOf, parseInfo } from '../reading/parse-info.ts';
 import type { CommandOptions, RedisAccess } from '../redis-access.ts';

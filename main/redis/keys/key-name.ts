@@ -1,6 +1,6 @@
 // Names of keys are bytes that anybody may have written. They travel as text that is safe to show, beside the bytes themselves.
 
-import type { KeyName } from '../../../shared/contract/redis-insight.ts';
+import type { KeyName } from '../../../shared/contract/redis/insight.ts';
 
 /** Longer names are shown cut off, and cannot be opened. */
 export const LONGEST_NAME = 4096;

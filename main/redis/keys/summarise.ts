@@ -1,6 +1,6 @@
 // What all tallies say together: families, the largest keys, and totals with their margins.
 
-import type { Estimate, KeyFamily } from '../../../shared/contract/redis-insight.ts';
+import type { Estimate, KeyFamily } from '../../../shared/contract/redis/insight.ts';
 import { SPAN_NAMES } from '../../../shared/readings/expiry-outlook.ts';
 import type { FamilyTally, KeyTally } from './key-tally.ts';
 

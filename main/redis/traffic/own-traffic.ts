@@ -2,7 +2,7 @@
 // taken out as well. Commands can be subtracted exactly. Hits cannot, because Redis does not say which command found its key: an interval in
 // which Marsad looked up keys is left out of the hit rate.
 
-import type { CommandUse } from '../../../shared/contract/redis-insight.ts';
+import type { CommandUse } from '../../../shared/contract/redis/insight.ts';
 import { RateMeter } from '../../connect/rate-meter.ts';
 import { LENGTHS, SHARED_LOOKUPS, SHARED_OTHERS, WORK_MARK } from '../wire/work-mark.ts';
 import { fieldsBeginning, numberOf, type Info } from '../reading/parse-info.ts';

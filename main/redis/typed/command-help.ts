@@ -1,6 +1,6 @@
 // What the server itself says about a command (COMMAND DOCS, from Redis 7): what it does, and how it is written.
 
-import type { CommandHelp } from '../../../shared/contract/redis-insight.ts';
+import type { CommandHelp } from '../../../shared/contract/redis/insight.ts';
 import type { RedisAccess, RedisBufferReply } from '../redis-access.ts';
 
 type Docs = Readonly<Record<string, RedisBufferReply>>;

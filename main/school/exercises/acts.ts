@@ -2,8 +2,8 @@
 
 import { z } from 'zod';
 import { FigureName } from '../../../shared/contract/recorder.ts';
-import { AlertRule } from '../../../shared/model/alert.ts';
-import { SEVERITIES } from '../../../shared/model/incident.ts';
+import { AlertRule } from '../../../shared/model/alerting/alert.ts';
+import { SEVERITIES } from '../../../shared/model/alerting/incident.ts';
 import { SCENARIO_IDS } from '../../../shared/model/school/faults.ts';
 import { SHOP_SWITCHES } from '../../../shared/model/school/shop.ts';
 import { appError } from '../../kit/app-error.ts';

@@ -1,9 +1,9 @@
 // All that an attempt may reach: the class lab, and this console's own rules, dashboard, incidents and runs on it. Nothing here takes a profile or an address.
 
 import type { Clock } from '../../../shared/clock.ts';
-import type { AlertRule } from '../../../shared/model/alert.ts';
+import type { AlertRule } from '../../../shared/model/alerting/alert.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import type { IncidentPerson, IncidentState, PostMortem, Severity } from '../../../shared/model/incident.ts';
+import type { IncidentPerson, IncidentState, PostMortem, Severity } from '../../../shared/model/alerting/incident.ts';
 import type { ClassLabState, ShapeName } from '../../../shared/model/school/class-lab.ts';
 import type { ActiveFault, FaultOrder, ScenarioId } from '../../../shared/model/school/faults.ts';
 import type { ClientTally } from '../../../shared/model/school/load.ts';

@@ -2,7 +2,7 @@
 // With those of runbook files they are the catalogue of exercise files.
 
 import { CLASS_LAB_PROFILE, type ClassLabState } from '../../../shared/model/school/class-lab.ts';
-import type { IncidentState } from '../../../shared/model/incident.ts';
+import type { IncidentState } from '../../../shared/model/alerting/incident.ts';
 import type { ClientTally } from '../../../shared/model/school/load.ts';
 import { serverWording } from '../../../shared/texts/say-server.ts';
 import { sendHttp } from '../../connect/http.ts';

@@ -1,7 +1,7 @@
 // What people were told of and is not over, their own rules, and all that Marsad calls somebody for by itself.
 
 import { useState } from 'react';
-import type { OpenAlert } from '../../../shared/model/alert.ts';
+import type { OpenAlert } from '../../../shared/model/alerting/alert.ts';
 import { countOf, isNoun } from '../../../shared/text.ts';
 import { TOLD_KINDS } from '../../../shared/texts/alert-level.ts';
 import { Age } from '../../components/Age.tsx';

@@ -9,7 +9,7 @@ import {
   typedUnit,
   type AlertCondition,
   type AlertRule,
-} from '../../../shared/model/alert.ts';
+} from '../../../shared/model/alerting/alert.ts';
 import { valueForRule } from '../../../shared/readings/recorded-figures.ts';
 import { hasFigure, RECORDED, type RecordedFigure } from '../../../shared/readings/recorded.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ALERT_PRESETS } from '../../../shared/model/alert.ts';
+import { ALERT_PRESETS } from '../../../shared/model/alerting/alert.ts';
 import { conditionOf, draftOf } from './rule-form.ts';
 
 test('a limit is typed in the unit people use, and means the same afterwards', () => {

@@ -1,6 +1,6 @@
 // The form of an alert rule as data: what is typed, and what it means.
 
-import { typedUnit, type AlertCondition, type AlertRule } from '../../../shared/model/alert.ts';
+import { typedUnit, type AlertCondition, type AlertRule } from '../../../shared/model/alerting/alert.ts';
 import type { RecordedFigure } from '../../../shared/readings/recorded.ts';
 import { parseNumber, parseWhole } from '../../../shared/input/numbers.ts';
 

@@ -2,7 +2,7 @@
 // looked at once; every other expiry is reckoned here.
 
 import { useState } from 'react';
-import type { CacheReport } from '../../../shared/contract/cache-advice.ts';
+import type { CacheReport } from '../../../shared/contract/redis/cache-advice.ts';
 import { SPAN_NAMES, SPANS, type SpanName } from '../../../shared/readings/expiry-outlook.ts';
 import {
   adviceInDatabase,

@@ -1,7 +1,7 @@
 // Declares an incident: a sentence and a severity are enough; everything else can be written later.
 
 import { useState } from 'react';
-import { SEVERITIES, type Severity, type IncidentSummary } from '../../../shared/model/incident.ts';
+import { SEVERITIES, type Severity, type IncidentSummary } from '../../../shared/model/alerting/incident.ts';
 import { AskDialog, ReasonDialog } from '../../components/Dialog.tsx';
 import { SelectField, TextField } from '../../components/Field.tsx';
 import { sayText, useWords } from '../../words/words.ts';

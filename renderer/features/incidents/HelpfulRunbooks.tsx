@@ -1,7 +1,7 @@
 // Runbooks that may help now, a press from their plans; runs that start from here belong to the incident.
 
 import { BookOpenCheck } from 'lucide-react';
-import type { IncidentSummary } from '../../../shared/model/incident.ts';
+import type { IncidentSummary } from '../../../shared/model/alerting/incident.ts';
 import { HealthMark } from '../../components/Health.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { sayText, useWords } from '../../words/words.ts';

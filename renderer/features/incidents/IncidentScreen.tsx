@@ -3,7 +3,7 @@
 import { useState } from 'react';
 import { Button as AriaButton } from 'react-aria-components';
 import { Check } from 'lucide-react';
-import { INCIDENT_PHASES, type IncidentState, type Severity } from '../../../shared/model/incident.ts';
+import { INCIDENT_PHASES, type IncidentState, type Severity } from '../../../shared/model/alerting/incident.ts';
 import { Age } from '../../components/Age.tsx';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { EmptyState, StreamGate } from '../../components/States.tsx';

@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import { Siren } from 'lucide-react';
-import type { IncidentSummary } from '../../../shared/model/incident.ts';
+import type { IncidentSummary } from '../../../shared/model/alerting/incident.ts';
 import { Button } from '../../components/Button.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
 import { DataTable } from '../../components/DataTable.tsx';

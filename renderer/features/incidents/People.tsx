@@ -1,7 +1,7 @@
 // Who does what, as free text: the console knows nobody.
 
 import { Plus, X } from 'lucide-react';
-import { INCIDENT_PHASES, type IncidentPerson, type IncidentState } from '../../../shared/model/incident.ts';
+import { INCIDENT_PHASES, type IncidentPerson, type IncidentState } from '../../../shared/model/alerting/incident.ts';
 import { Button } from '../../components/Button.tsx';
 import { CheckField, TextField } from '../../components/Field.tsx';
 import { Panel } from '../../components/Screen.tsx';

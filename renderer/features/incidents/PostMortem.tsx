@@ -2,7 +2,7 @@
 
 import { useEffect, useState } from 'react';
 import { Download, Plus, Printer, X } from 'lucide-react';
-import type { IncidentAction, IncidentState, PostMortem as Written } from '../../../shared/model/incident.ts';
+import type { IncidentAction, IncidentState, PostMortem as Written } from '../../../shared/model/alerting/incident.ts';
 import type { Language } from '../../../shared/text.ts';
 import { Button, CopyButton } from '../../components/Button.tsx';
 import { Segmented, TextField } from '../../components/Field.tsx';

@@ -14,7 +14,12 @@ import {
   Siren,
   TriangleAlert,
 } from 'lucide-react';
-import { type IncidentState, inOrder, type TimelineEntry, type TimelineKind } from '../../../shared/model/incident.ts';
+import {
+  type IncidentState,
+  inOrder,
+  type TimelineEntry,
+  type TimelineKind,
+} from '../../../shared/model/alerting/incident.ts';
 import { TONES } from '../../components/Health.tsx';
 import { Panel, Scrollable } from '../../components/Screen.tsx';
 import { Segmented } from '../../components/Field.tsx';

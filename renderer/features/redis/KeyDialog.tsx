@@ -1,7 +1,7 @@
 // One key: what it is, and its value page by page.
 
 import { useState } from 'react';
-import type { KeyName } from '../../../shared/contract/redis-insight.ts';
+import type { KeyName } from '../../../shared/contract/redis/insight.ts';
 import { ELEMENT_COLUMNS, keyFacts } from '../../../shared/views/redis/keys.ts';
 import { viewText } from '../../../shared/views/view.ts';
 import { Button, ButtonLink } from '../../components/Button.tsx';

@@ -1,7 +1,7 @@
 // A scan of the keys as it goes on: families first, for millions of small keys weigh more than one large one; then the largest keys.
 
 import { useState } from 'react';
-import type { KeyFamily, KeyName, KeyScanState, LargeKey } from '../../../shared/contract/redis-insight.ts';
+import type { KeyFamily, KeyName, KeyScanState, LargeKey } from '../../../shared/contract/redis/insight.ts';
 import {
   FAMILY_COLUMNS,
   keysFacts,

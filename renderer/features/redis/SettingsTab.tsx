@@ -1,8 +1,8 @@
 // How the nodes are set up, compared: settings, then ACL users. What differs is shown; the rest is one switch away.
 
 import { type ReactNode, useState } from 'react';
-import type { ListOf } from '../../../shared/contract/redis-insight.ts';
-import type { SettingList, UserList } from '../../../shared/contract/redis-settings.ts';
+import type { ListOf } from '../../../shared/contract/redis/insight.ts';
+import type { SettingList, UserList } from '../../../shared/contract/redis/settings.ts';
 import type { Text } from '../../../shared/text.ts';
 import { missingIn, UNREAD_COLUMNS } from '../../../shared/views/redis/load.ts';
 import {

@@ -8,7 +8,7 @@ import {
   type ChannelState,
   type EmailSettings,
   type NotificationsState,
-} from '../../../shared/model/notification.ts';
+} from '../../../shared/model/alerting/notification.ts';
 import type { Channel } from '../../../shared/model/schedule.ts';
 import { Button } from '../../components/Button.tsx';
 import { Dialog } from '../../components/Dialog.tsx';

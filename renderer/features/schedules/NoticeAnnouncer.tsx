@@ -4,7 +4,7 @@
 import { useEffect } from 'react';
 import { useStore } from 'zustand';
 import type { Health } from '../../../shared/model/health.ts';
-import type { AlertNotice, Notice } from '../../../shared/model/notification.ts';
+import type { AlertNotice, Notice } from '../../../shared/model/alerting/notification.ts';
 import { showToast } from '../../components/toasts.ts';
 import { sayError, sayWording, useWords } from '../../words/words.ts';
 import { goTo } from '../../route.ts';

@@ -1,6 +1,10 @@
 // The channels' form as data: fields as they are typed, and what is sent.
 
-import type { EmailSettings, NotificationSettings, WebhookSettings } from '../../../shared/model/notification.ts';
+import type {
+  EmailSettings,
+  NotificationSettings,
+  WebhookSettings,
+} from '../../../shared/model/alerting/notification.ts';
 import { CHANNELS } from '../../../shared/model/schedule.ts';
 import { parseIn, parseWhole } from '../../../shared/input/numbers.ts';
 import { parseTimeOfDay } from '../../../shared/input/date-time.ts';

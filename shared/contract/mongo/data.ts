@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { call, OnProfile } from '../define.ts';
-import type { ListOf } from '../redis-insight.ts';
+import type { ListOf } from '../redis/insight.ts';
 
 export interface CollectionRow {
   /** `<database>.<collection>` */

@@ -4,7 +4,7 @@
 import { z } from 'zod';
 import type { Wording } from '../../text.ts';
 import { call, OnProfile } from '../define.ts';
-import type { ListOf } from '../redis-insight.ts';
+import type { ListOf } from '../redis/insight.ts';
 
 /** The index worth trying for a slow query. */
 export interface SuggestedIndex {

@@ -1,7 +1,7 @@
 // Who may sign in at MongoDB, what each can really do, and who does. No password or hash of one is ever read.
 
 import { call, OnProfile } from '../define.ts';
-import type { ListOf } from '../redis-insight.ts';
+import type { ListOf } from '../redis/insight.ts';
 
 export type PowerKind = 'everything' | 'users' | 'cluster' | 'write' | 'manage' | 'read' | 'backup' | 'watch';
 

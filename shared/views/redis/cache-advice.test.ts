@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { CacheReport, CacheServer, FamilyUse } from '../../contract/cache-advice.ts';
+import type { CacheReport, CacheServer, FamilyUse } from '../../contract/redis/cache-advice.ts';
 import { SPANS, spanOf } from '../../readings/expiry-outlook.ts';
 import { adviceOf, expiryOutlooks } from './cache-advice.ts';
 

@@ -1,8 +1,8 @@
 // What could be better in a cache: each advice with the reading behind it, and the runbook that follows it. And what an expiry would do to each
 // family of keys.
 
-import type { CacheReport, CacheServer, FamilyUse } from '../../contract/cache-advice.ts';
-import type { Estimate } from '../../contract/redis-insight.ts';
+import type { CacheReport, CacheServer, FamilyUse } from '../../contract/redis/cache-advice.ts';
+import type { Estimate } from '../../contract/redis/insight.ts';
 import {
   marginOfPart,
   outlookOf,

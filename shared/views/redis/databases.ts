@@ -1,6 +1,6 @@
 // Says which numbered database a view is about, and that others hold keys too.
 
-import type { InDatabases } from '../../contract/redis-insight.ts';
+import type { InDatabases } from '../../contract/redis/insight.ts';
 import { someOf, type Text } from '../../text.ts';
 import { viewText } from '../view.ts';
 

@@ -9,7 +9,7 @@ import type {
   KeyScanState,
   LargeKey,
   ScannedShard,
-} from '../../contract/redis-insight.ts';
+} from '../../contract/redis/insight.ts';
 import { expiredWithin, SPANS } from '../../readings/expiry-outlook.ts';
 import { text, type Text } from '../../text.ts';
 import { viewText, type Fact, type NamedColumn, type Shown } from '../view.ts';

@@ -8,7 +8,7 @@ import type {
   ServerTrouble,
   SlowCommand,
   UnreadNode,
-} from '../../contract/redis-insight.ts';
+} from '../../contract/redis/insight.ts';
 import { text, type Text } from '../../text.ts';
 import { viewText, type NamedColumn } from '../view.ts';
 

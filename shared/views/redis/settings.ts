@@ -9,7 +9,7 @@ import type {
   UserList,
   UserRow,
   UserVersion,
-} from '../../contract/redis-settings.ts';
+} from '../../contract/redis/settings.ts';
 import type { Text } from '../../text.ts';
 import { viewText, type NamedColumn, type Shown } from '../view.ts';
 

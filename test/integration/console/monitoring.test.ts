@@ -15,7 +15,7 @@ import { createSilences } from '../../../main/alerting/alerts/silences.ts';
 import { createRedisAccess } from '../../../main/redis/create-redis-access.ts';
 import { serveMetrics } from '../../../main/serve/serve-metrics.ts';
 import { redisFigure } from '../../../shared/model/redis.ts';
-import { DEFAULT_NOTIFICATIONS, type NotificationSettings } from '../../../shared/model/notification.ts';
+import { DEFAULT_NOTIFICATIONS, type NotificationSettings } from '../../../shared/model/alerting/notification.ts';
 import { sayServer } from '../../../shared/texts/say-server.ts';
 import { startConsole } from '../../fixtures/console.ts';
 import { findMonitoring, startAlertmanager, startPrometheus } from '../../../main/lab/servers/monitoring.ts';

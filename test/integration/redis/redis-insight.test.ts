@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { Cluster, Redis } from 'ioredis';
 import type { App } from '../../../main/app.ts';
-import type { KeyDetails, KeyScanState } from '../../../shared/contract/redis-insight.ts';
+import type { KeyDetails, KeyScanState } from '../../../shared/contract/redis/insight.ts';
 import { expiredWithin } from '../../../shared/readings/expiry-outlook.ts';
 import { startConsole } from '../../fixtures/console.ts';
 import { testServers, type TestClusterOptions } from '../../fixtures/servers.ts';

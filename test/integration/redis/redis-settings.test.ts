@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { SettingRow } from '../../../shared/contract/redis-settings.ts';
+import type { SettingRow } from '../../../shared/contract/redis/settings.ts';
 import { startConsole } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { SERVER_VERSIONS } from '../../fixtures/test-servers.ts';

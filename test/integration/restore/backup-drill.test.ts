@@ -13,7 +13,7 @@ import { readRecord } from '../../../main/lab/lab-folder.ts';
 import { readDocument, manifestText } from '../../../main/backup/set/manifest.ts';
 import { isAlive, type ProcessIdentity } from '../../../main/kit/process/process-identity.ts';
 import { firstState } from '../../../main/kit/within-time.ts';
-import type { IncidentState } from '../../../shared/model/incident.ts';
+import type { IncidentState } from '../../../shared/model/alerting/incident.ts';
 import { runRunbook, startConsole } from '../../fixtures/console.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import { smallDisk } from '../../fixtures/faults.ts';

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { constantFrom, record, sample } from 'fast-check';
 import { Redis } from 'ioredis';
-import type { KeyScanState } from '../../../shared/contract/redis-insight.ts';
+import type { KeyScanState } from '../../../shared/contract/redis/insight.ts';
 import type { RedisTarget } from '../../../shared/model/profile.ts';
 import type { RunState } from '../../../shared/model/run.ts';
 import { runRunbook, startConsole, type TestConsole } from '../../fixtures/console.ts';

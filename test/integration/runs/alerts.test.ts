@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { AlertsState } from '../../../shared/model/alert.ts';
+import type { AlertsState } from '../../../shared/model/alerting/alert.ts';
 import { startConsole } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { startWebhook } from '../../fixtures/network/webhook.ts';

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { test } from 'node:test';
-import { inOrder, type IncidentState, type TimelineEntry } from '../../../shared/model/incident.ts';
+import { inOrder, type IncidentState, type TimelineEntry } from '../../../shared/model/alerting/incident.ts';
 import { sayServer } from '../../../shared/texts/say-server.ts';
 import { startConsole, type TestConsole } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';

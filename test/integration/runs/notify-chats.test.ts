@@ -11,7 +11,7 @@ import { z } from 'zod';
 import { alertmanagerReceiver } from '../../../main/alerting/notifications/alertmanager-receiver.ts';
 import { postWebhook, type WebhookOptions } from '../../../main/alerting/notifications/webhook.ts';
 import type { AppError } from '../../../shared/errors.ts';
-import { CHAT_FORMATS, type ChatFormat } from '../../../shared/model/notification.ts';
+import { CHAT_FORMATS, type ChatFormat } from '../../../shared/model/alerting/notification.ts';
 import { manualClock } from '../../fixtures/manual-clock.ts';
 
 interface Chat {

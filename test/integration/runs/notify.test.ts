@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { SMTPServer } from 'smtp-server';
 import { AppError } from '../../../shared/errors.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
-import { DEFAULT_NOTIFICATIONS, type NotificationSettings } from '../../../shared/model/notification.ts';
+import { DEFAULT_NOTIFICATIONS, type NotificationSettings } from '../../../shared/model/alerting/notification.ts';
 import type { ScheduleOutcome } from '../../../shared/model/schedule.ts';
 import { text } from '../../../shared/text.ts';
 import { sendEmail } from '../../../main/alerting/notifications/email.ts';

@@ -1,6 +1,6 @@
 // A console that records and watches, and what it told people of its servers.
 
-import type { AlertNotice } from '../../../shared/model/notification.ts';
+import type { AlertNotice } from '../../../shared/model/alerting/notification.ts';
 import type { TestConsole } from '../../fixtures/console.ts';
 
 export interface Told {

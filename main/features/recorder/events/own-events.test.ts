@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { OpenAlert } from '../../../../shared/model/alert.ts';
+import type { OpenAlert } from '../../../../shared/model/alerting/alert.ts';
 import { sayServer } from '../../../../shared/texts/say-server.ts';
 import { sharedText } from '../../../../shared/texts/texts.ts';
 import { alertEvents } from './own-events.ts';

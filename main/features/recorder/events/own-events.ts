@@ -2,7 +2,7 @@
 // in any console, also while none recorded.
 
 import type { AuditEntry } from '../../../../shared/model/audit.ts';
-import type { AlertsState } from '../../../../shared/model/alert.ts';
+import type { AlertsState } from '../../../../shared/model/alerting/alert.ts';
 import type { FleetEvent, Health } from '../../../../shared/model/health.ts';
 import type { TextValue } from '../../../../shared/text.ts';
 import { serverWording } from '../../../../shared/texts/say-server.ts';

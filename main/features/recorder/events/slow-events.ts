@@ -2,7 +2,7 @@
 // stay out of a file that is kept for two years.
 
 import type { RecordedSlow, SlowKind } from '../../../../shared/contract/recorder.ts';
-import type { SlowCommand } from '../../../../shared/contract/redis-insight.ts';
+import type { SlowCommand } from '../../../../shared/contract/redis/insight.ts';
 import type { FleetEvent } from '../../../../shared/model/health.ts';
 import type { Text } from '../../../../shared/text.ts';
 import { sharedText } from '../../../../shared/texts/texts.ts';

@@ -1,6 +1,6 @@
 // The sample of keys that the advice for a cache takes, as points need it.
 
-import type { CacheReport } from '../../../../shared/contract/cache-advice.ts';
+import type { CacheReport } from '../../../../shared/contract/redis/cache-advice.ts';
 import type { Verdict } from '../../../../shared/model/ready/scorecard.ts';
 import { someOf, wordingsOf, type Wording } from '../../../../shared/text.ts';
 import { otherDatabases } from '../../../../shared/views/redis/databases.ts';

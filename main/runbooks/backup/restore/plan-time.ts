@@ -149,8 +149,9 @@ async function withRedis(
     nodes.some(({ keeps }) => keeps === 'nothing') && !redis.saves && text('warning.redisNotKept'),
     text('warning.redis'),
   ];
+  const mode = mongo?.data.mongo?.mode ?? 'redis';
   return {
-    title: text(`plan.time.${mongo?.data.mongo?.mode ?? 'redis'}`, { moment }),
+    title: text(`plan.time.${mode}`, { moment }),
     changes: [
       ...(mongo?.changes ?? []),
       { where: 'Redis', now: text('change.time.now'), after: text(`change.time.${redis.conflict}`, chosen) },

@@ -1,7 +1,7 @@
 // What the configuration file of a node says. No server tells that, so it is known only of nodes on this machine.
 
 import { isAbsolute } from 'node:path';
-import type { UnknownFile } from '../../../../shared/contract/redis-settings.ts';
+import type { UnknownFile } from '../../../../shared/contract/redis/settings.ts';
 import { readPlain } from '../../../kit/files/plain-file.ts';
 import { commandLineOf } from '../../../kit/platform/process-table.ts';
 import type { Info } from '../../../redis/reading/parse-info.ts';

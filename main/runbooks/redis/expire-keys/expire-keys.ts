@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { databaseOf } from '../../../../shared/model/profile.ts';
 import { text, type Text } from '../../../../shared/text.ts';
-import type { Estimate } from '../../../../shared/contract/redis-insight.ts';
+import type { Estimate } from '../../../../shared/contract/redis/insight.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisCommand } from '../../../redis/redis-access.ts';
 import { defineRunbook, type Step, type StepContext } from '../../../runbook/runbook.ts';

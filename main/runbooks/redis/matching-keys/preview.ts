@@ -1,7 +1,7 @@
 // What a pattern matches, before anything is done to it: counted where that takes seconds, else reckoned from a fair sample.
 
 import { formatAddress } from '../../../../shared/address.ts';
-import type { Estimate } from '../../../../shared/contract/redis-insight.ts';
+import type { Estimate } from '../../../../shared/contract/redis/insight.ts';
 import { holdsKeys, type RedisNode } from '../../../../shared/model/redis.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';

@@ -19,8 +19,10 @@ export function RestartsSection({ draft: { restarts }, change, problems }: Secti
           number={index + 1}
           draft={place}
           problems={problems.restarts?.[index] ?? {}}
-          change={(part) => change({ restarts: restarts.with(index, { ...place, ...part }) })}
-          onRemove={() => change({ restarts: restarts.toSpliced(index, 1) })}
+          change={(part) =>
+            change({ restarts: restarts.map((each) => (each === place ? { ...each, ...part } : each)) })
+          }
+          onRemove={() => change({ restarts: restarts.filter((each) => each !== place) })}
         />
       ))}
       <div>

@@ -8,7 +8,7 @@ import { DAY_MS } from '../../../../main/features/scorecard/point.ts';
 import { freePorts } from '../../../../main/lab/servers/free-ports.ts';
 import { startPrometheus } from '../../../../main/lab/servers/monitoring.ts';
 import { serveMetrics } from '../../../../main/serve/serve-metrics.ts';
-import { DEFAULT_NOTIFICATIONS } from '../../../../shared/model/notification.ts';
+import { DEFAULT_NOTIFICATIONS } from '../../../../shared/model/alerting/notification.ts';
 import { startWebhook } from '../../../fixtures/network/webhook.ts';
 import { clockAhead, type Trial } from '../../../fixtures/point-trials.ts';
 

@@ -1,7 +1,7 @@
 // How the nodes of a Redis are set up: their settings and their ACL users, compared. A secret is compared, and never sent.
 
-import { call, OnProfile } from './define.ts';
-import type { ListOf } from './redis-insight.ts';
+import { call, OnProfile } from '../define.ts';
+import type { ListOf } from './insight.ts';
 
 /** Nodes that have the same value, and will all have the same after a restart. */
 export interface SettingValue {

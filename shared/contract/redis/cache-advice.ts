@@ -1,9 +1,9 @@
 // How the memory of a cache is used: what each server says of itself, and what a sample of the keys tells. All of it only reads.
 
 import { z } from 'zod';
-import type { UseCell } from '../readings/expiry-outlook.ts';
-import { call } from './define.ts';
-import { OnDatabase, type InDatabases, type KeyFamily, type UnreadNode } from './redis-insight.ts';
+import type { UseCell } from '../../readings/expiry-outlook.ts';
+import { call } from '../define.ts';
+import { OnDatabase, type InDatabases, type KeyFamily, type UnreadNode } from './insight.ts';
 
 /** Counted since the server started, or since somebody reset its figures. */
 export interface CacheServer {

@@ -1,11 +1,11 @@
 // What Redis is filled and busy with: its keys, its slow log, its clients and its commands, of all nodes together. All of it only reads.
 
 import { z } from 'zod';
-import type { ErrorData } from '../errors.ts';
-import { RedisDatabase } from '../model/profile.ts';
-import type { Wording } from '../text.ts';
-import type { SentinelGroup } from '../sentinel.ts';
-import { call, OnProfile, stream } from './define.ts';
+import type { ErrorData } from '../../errors.ts';
+import { RedisDatabase } from '../../model/profile.ts';
+import type { Wording } from '../../text.ts';
+import type { SentinelGroup } from '../../sentinel.ts';
+import { call, OnProfile, stream } from '../define.ts';
 
 /** A name is bytes that anybody may have written. */
 export interface KeyName {

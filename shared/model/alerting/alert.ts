@@ -1,8 +1,8 @@
 // Alerts: rules that people write themselves, on any figure that is recorded, and what people were told of and is not over.
 
 import { z } from 'zod';
-import { RECORDED, RECORDED_FIGURES, type RecordedFigure } from '../readings/recorded.ts';
-import type { Problem } from './health.ts';
+import { RECORDED, RECORDED_FIGURES, type RecordedFigure } from '../../readings/recorded.ts';
+import type { Problem } from '../health.ts';
 
 /** What the console tells of itself is no matter of the servers. */
 export const RULE_FIGURES = RECORDED_FIGURES.filter((figure) => !figure.startsWith('console.'));

@@ -1,10 +1,10 @@
 // Where results are sent. Settings only: passwords and tokens live in the keystore or the environment, never here.
 
 import { z } from 'zod';
-import type { ErrorData } from '../errors.ts';
-import { CHANNELS, type Channel, type ScheduleOutcome } from './schedule.ts';
-import type { Text, Wording } from '../text.ts';
-import type { Health } from './health.ts';
+import type { ErrorData } from '../../errors.ts';
+import { CHANNELS, type Channel, type ScheduleOutcome } from '../schedule.ts';
+import type { Text, Wording } from '../../text.ts';
+import type { Health } from '../health.ts';
 
 export const CHAT_FORMATS = ['slack', 'mattermost', 'discord', 'teams', 'google-chat', 'telegram'] as const;
 export type ChatFormat = (typeof CHAT_FORMATS)[number];

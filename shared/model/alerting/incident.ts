@@ -1,8 +1,8 @@
 // An incident as data: what is wrong, how bad, who is at it, and everything the console saw and did while it was open.
 // Titles of the timeline are keys of shared/texts (`event.…`, `problem.…`, `incident.…`): see shared/texts/incident.ts.
 
-import type { Text } from '../text.ts';
-import type { Health } from './health.ts';
+import type { Text } from '../../text.ts';
+import type { Health } from '../health.ts';
 
 /** In this order; going back is allowed. */
 export const INCIDENT_PHASES = ['detect', 'assess', 'respond', 'resolve', 'post-mortem'] as const;
