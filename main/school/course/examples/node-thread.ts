@@ -1,0 +1,39 @@
+// The thread of an example of application code. A driver is loaded only where the code names it.
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { format } from 'node:util';
+import { constants, runInThisContext } from 'node:vm';
+import { parentPort, workerData } from 'node:worker_threads';
+import type { ShapeName } from '../../../../shared/model/school/class-lab.ts';
+import type { Addresses } from '../../../../shared/model/school/lesson.ts';
+import { SAMPLE_DATABASE } from '../../../lab/sample/sample-shape.ts';
+import { namesOf, SET_NAME, SHAPES } from '../../class-lab/shapes.ts';
+
+export interface NodeOrder {
+  readonly code: string;
+  readonly shape: ShapeName;
+  readonly addresses: Addresses;
+}
+
+const { code, shape, addresses } = workerData as NodeOrder;
+const seeds = (kind: 'redis' | 'mongod') => namesOf(SHAPES[shape], kind).map((name) => addresses[name]!);
+const print = (...values: readonly unknown[]): void => parentPort!.postMessage(format(...values));
+
+Object.assign(console, { log: print, error: print, warn: print });
+Object.assign(globalThis, { sleep });
+if (/\bredis\b/.test(code)) {
+  const { Cluster, Redis } = await import('ioredis');
+  const isCluster = SHAPES[shape].redis?.mode === 'cluster';
+  const redis = isCluster ? new Cluster(seeds('redis').slice(0, 6)) : new Redis(seeds('redis')[0]!);
+  await redis.ping(); // so that an example which measures time does not measure the connection
+  Object.assign(globalThis, { redis });
+}
+if (/\b(?:db|client)\./.test(code)) {
+  const { MongoClient } = await import('mongodb');
+  const client = await MongoClient.connect(`mongodb://${seeds('mongod').join(',')}/?replicaSet=${SET_NAME}`);
+  Object.assign(globalThis, { client, db: client.db(SAMPLE_DATABASE) });
+}
+await runInThisContext(`(async () => {${code}\n})()`, {
+  importModuleDynamically: constants.USE_MAIN_CONTEXT_DEFAULT_LOADER,
+});
+parentPort!.postMessage(null);

@@ -1,0 +1,73 @@
+// Runs an example that is shipped with a lesson. It gets the addresses of the class lab and no others, and never text from a caller.
+
+import { setTimeout as delay } from 'node:timers/promises';
+import type { ClassLabState } from '../../../../shared/model/school/class-lab.ts';
+import {
+  ADDRESS_PLACE,
+  withAddresses,
+  type Addresses,
+  type ExampleRun,
+} from '../../../../shared/model/school/lesson.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { freePorts } from '../../../lab/servers/free-ports.ts';
+import { withRole } from './roles.ts';
+import { headingOf, mongoUrl, unmetIn, type ShippedExample } from './example.ts';
+import { inNginx, inRedisCli, inShell, type Printed } from './programs.ts';
+import { inMongosh, inNode } from './threads.ts';
+
+const LIMIT_MS = 90_000;
+const AGAIN_MS = 250;
+
+export interface CheckedRun extends ExampleRun {
+  readonly unmet: readonly string[];
+}
+
+export async function runExample(
+  example: ShippedExample,
+  lab: ClassLabState,
+  cancelled?: AbortSignal,
+): Promise<CheckedRun> {
+  const { shown, file } = example;
+  const { shape } = shown;
+  if (lab.status !== 'ready' || lab.shape !== shape) throw appError('blocked', 'course.needs-lab', { shape });
+  const addresses: Addresses = {
+    ...Object.fromEntries(lab.servers.map(({ name, address }) => [name, address])),
+    listen: `127.0.0.1:${(await freePorts(1))[0]}`,
+  };
+  const fill = (text: string): string => {
+    const filled = withAddresses(text, addresses);
+    const [place] = filled.match(ADDRESS_PLACE) ?? [];
+    if (place) throw appError('not_found', 'course.no-server', { place });
+    return filled;
+  };
+  const server = file.on && !(file.on in addresses) ? await withRole(lab, file.on) : file.on;
+  const heading = fill(headingOf(file, shape, server));
+
+  function run(code: string, signal: AbortSignal, isTidying = false): Promise<Printed> {
+    if (file.redis) return inRedisCli(heading, fill(code), signal);
+    if (file.mongosh) return inMongosh(fill(mongoUrl(shape, server)), fill(code), signal);
+    if (file.js) return inNode({ code: fill(code), shape, addresses }, signal);
+    if (file.shell || isTidying) return inShell(fill(code), signal);
+    if (file.nginx) return inNginx(fill(code), file.then && fill(file.then), signal);
+    return inShell(fill(file.check ?? ''), signal, { [file.name!]: `${fill(code)}\n` });
+  }
+
+  const limit = AbortSignal.timeout(LIMIT_MS);
+  const signal = cancelled ? AbortSignal.any([cancelled, limit]) : limit;
+  const lastTryMs = performance.now() + file.patience * 1000;
+  try {
+    for (;;) {
+      const { text, hasFailed } = await run(shown.code, signal);
+      if (limit.aborted) throw appError('timeout', 'kit.no-answer-time');
+      signal.throwIfAborted();
+      const answer = text.replaceAll('\r', '').trimEnd();
+      const unmet = unmetIn(file, answer, hasFailed);
+      if (unmet.length === 0 || performance.now() >= lastTryMs)
+        return { heading, answer, addresses, unmet, isExpected: unmet.length === 0 };
+      await delay(AGAIN_MS);
+    }
+  } finally {
+    // Also after a cancel: it puts settings back.
+    if (file.tidy) await run(file.tidy, AbortSignal.timeout(LIMIT_MS), true);
+  }
+}
