@@ -34,25 +34,40 @@ export interface ViewCommand<View, Options> {
   exitCode?(view: View): ExitCode;
 }
 
+export const languageOption = (): Option =>
+  new Option('--language <language>', t('help.language')).choices(['en', 'ar']);
+
+/** Runs a command in the language of its `--language`. */
+export function runSpeaking(
+  options: ViewOptions,
+  command: (session: AppSession) => Promise<ExitCode | void>,
+  servers?: readonly ('redis' | 'mongo')[],
+): Promise<void> {
+  const speaking: typeof command = (session) => {
+    if (options.language !== undefined) speak(options.language);
+    return command(session);
+  };
+  return runWithApp(options, speaking, 'command-line', servers);
+}
+
 export function addView<View, Options extends ViewOptions = ViewOptions>(
   program: Command,
   { name, description, help = '', servers, json, read, lines, exitCode }: ViewCommand<View, Options>,
 ): Command {
   return addCommonOptions(program.command(name))
     .description(description)
-    .addOption(new Option('--language <language>', t('help.language')).choices(['en', 'ar']))
+    .addOption(languageOption())
     .addHelpText('after', help === '' ? '' : `\n${help}`)
     .addHelpText('after', shapeHelp(json as AnyShape))
     .action((...given: readonly unknown[]) => {
       const command = given.at(-1) as Command; // behind its words and options
       const options = command.optsWithGlobals<Options>(); // of a command inside another, --json is said to both
       const show = async (session: AppSession): Promise<ExitCode | void> => {
-        if (options.language !== undefined) speak(options.language);
         const view = await read(session, options, command.args);
         if (view === undefined) return;
         session.printer.result(shaped(view, json as AnyShape), () => lines(view, drawIn(spokenLanguage())));
         return exitCode?.(view);
       };
-      return runWithApp(options, show, 'command-line', servers);
+      return runSpeaking(options, show, servers);
     });
 }

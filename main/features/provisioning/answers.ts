@@ -123,6 +123,7 @@ const Typed = z.object({
   site: like(HOST, 'site'),
   appServers: places,
   healthPath: like(/^\/\w[\w./-]{0,199}$/, 'healthPath'),
+  rateLimit: whole(0, 100_000),
   appCpus: cpus,
   appMemoryMb: megabytes(64),
   appImage: like(IMAGE, 'appImage'),

@@ -14,15 +14,16 @@ import { connectProfile } from '../../terminal/choose-profile.ts';
 import { EXIT, type ExitCode } from '../../terminal/exit-codes.ts';
 import { fields, shaped, shapeHelp, type AnyShape } from '../../terminal/json-shape.ts';
 import { printable } from '../../terminal/printable.ts';
-import { addCommonOptions, runWithApp, type AppSession, type CommonOptions } from '../../terminal/session.ts';
+import { addCommonOptions, type AppSession } from '../../terminal/session.ts';
 import { section, table } from '../../terminal/table.ts';
+import { languageOption, runSpeaking, type ViewOptions } from '../../terminal/view-command.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-interface ProvisionOptions extends CommonOptions {
+interface ProvisionOptions extends ViewOptions {
   readonly answers?: string;
   readonly replace?: boolean;
   readonly check?: boolean;
@@ -49,12 +50,13 @@ export function registerProvision(program: Command): void {
   const command = (name: keyof typeof SHAPES, words = ''): Command =>
     addCommonOptions(provision.command(`${name} ${words}[answers...]`))
       .description(t(`help.${name}`))
+      .addOption(languageOption())
       .option('--answers <file>', t('help.file'))
       .addHelpText('after', `\n${t('help.more')}`)
       .addHelpText('after', shapeHelp(SHAPES[name]()));
 
   command('answers').action((words: string[], options: ProvisionOptions) =>
-    runWithApp(options, async (session) => {
+    runSpeaking(options, async (session) => {
       const { answers } = await wantedOf(session, words, options);
       const [{ requireAnswers }, { answersFile }] = await Promise.all([import('./answers.ts'), import('./kit.ts')]);
       const { typed } = requireAnswers(answers);
@@ -65,10 +67,10 @@ export function registerProvision(program: Command): void {
     .option('--replace', t('help.replace'))
     .option('--check', t('help.thenCheck'))
     .action((folder: string, words: string[], options: ProvisionOptions) =>
-      runWithApp(options, (session) => write(session, resolve(folder), words, options)),
+      runSpeaking(options, (session) => write(session, resolve(folder), words, options)),
     );
   command('check').action((words: string[], options: ProvisionOptions) =>
-    runWithApp(options, async (session) => {
+    runSpeaking(options, async (session) => {
       const checks = await check(session, await wantedOf(session, words, options));
       session.printer.result(shaped({ checks }, SHAPES.check()), () => checkLines(checks));
       return exitOf(checks);
@@ -77,7 +79,7 @@ export function registerProvision(program: Command): void {
   command('compare')
     .option('--all', t('help.all'))
     .action((words: string[], options: ProvisionOptions) =>
-      runWithApp(options, (session) => compare(session, words, options)),
+      runSpeaking(options, (session) => compare(session, words, options)),
     );
 }
 

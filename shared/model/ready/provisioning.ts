@@ -41,6 +41,7 @@ export const USUAL_ANSWERS = {
   site: 'shop.example',
   appServers: '',
   healthPath: '/health',
+  rateLimit: '10',
   appCpus: '1',
   appMemoryMb: '2048',
   appImage: 'shop-server:1.0.0',

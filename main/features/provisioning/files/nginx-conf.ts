@@ -30,7 +30,7 @@ ${upstreamStatements(layout)
 }
 
 export function nginxFile(layout: Layout, server: Server): string {
-  const { site, tls, healthPath } = layout.answers;
+  const { site, tls, healthPath, rateLimit } = layout.answers;
   const { data, run, log } = foldersOf(layout, server);
   // `nginx -t` binds the ports, so a trial has its own, and runs as whoever tries it.
   const isTrial = layout.root !== '';
@@ -53,6 +53,13 @@ export function nginxFile(layout: Layout, server: Server): string {
         proxy_hide_header Strict-Transport-Security;
         add_header Strict-Transport-Security "max-age=31536000" always;
 `;
+  const zone = `    # Behind a CDN, add its set_real_ip_from and real_ip_header first: else all its visitors count as a few addresses.
+    limit_req_zone $binary_remote_addr zone=visitors:10m rate=${rateLimit}r/s;
+    limit_req_status 429;
+
+`;
+  // Not for cached files, of which one page asks for many at once.
+  const limited = rateLimit > 0 ? `            limit_req zone=visitors burst=${3 * rateLimit} nodelay;\n` : '';
   return `# nginx before the application servers of ${site}. ${MADE_BY}
 ${isTrial ? '# ' : ''}user ${userOf(layout, server)};
 worker_processes 2;
@@ -76,7 +83,9 @@ ${['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `    ${name
     proxy_cache_path ${data}/cache levels=1:2 keys_zone=edge:10m max_size=1g inactive=30d;
     client_max_body_size 10m;
 
-    gzip on;
+${rateLimit > 0 ? zone : ''}    gzip on;
+    gzip_comp_level 6;
+    gzip_min_length 1024;
     gzip_vary on;
     gzip_proxied any;
     gzip_types text/css text/javascript application/javascript application/json image/svg+xml;
@@ -127,12 +136,12 @@ ${CDN_RULES.filter(({ seconds }) => seconds > 0)
   .map(cached)
   .join('\n')}
         location ^~ /api/ {
-            proxy_pass http://application;
+${limited}            proxy_pass http://application;
             expires $site_api;
         }
 
         location / {
-            proxy_pass http://application;
+${limited}            proxy_pass http://application;
         }
     }
 }

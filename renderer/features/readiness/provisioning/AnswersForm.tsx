@@ -27,7 +27,7 @@ const PARTS = {
     ...['mongo', 'replicaSet', 'mongoImage', 'mongoServers'],
     ...['mongoCpus', 'mongoMemoryMb', 'cacheMb', 'database', 'oplogMb', 'arbiter'],
   ],
-  nginx: ['nginx', 'site', 'healthPath', 'appImage', 'appServers', 'appCpus', 'appMemoryMb'],
+  nginx: ['nginx', 'site', 'healthPath', 'rateLimit', 'appImage', 'appServers', 'appCpus', 'appMemoryMb'],
 } as const satisfies Record<string, readonly AnswerName[]>;
 type Part = keyof typeof PARTS;
 

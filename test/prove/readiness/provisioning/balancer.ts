@@ -99,4 +99,10 @@ export async function tryBalancer(servers: TestServers, tell: (what: string) => 
   apps[0]!.close().closeAllConnections();
   for (let turn = 0; turn < 20; turn += 1) assert.equal((await ask('/api/a')).statusCode, 200);
   tell('answers 20 of 20 requests with one of two servers gone');
+
+  const burst = async (path: string) =>
+    new Set(await Promise.all(Array.from({ length: 100 }, async () => (await ask(path)).statusCode)));
+  assert.ok((await burst('/api/a')).has(429));
+  assert.deepEqual(await burst('/assets/a.js'), new Set([200]));
+  tell('limits a burst of requests to the application, and not one for cached files');
 }
