@@ -31,6 +31,11 @@ const JOBS = Math.min(2, availableParallelism());
 /** Uploads and downloads that a closed page left: the oldest makes room. */
 const MAX_UNDER_WAY = 8;
 
+interface Dropped extends Original {
+  readonly id: string;
+  readonly quality: number;
+}
+
 interface Transfer {
   readonly path: string;
   sizeBytes: number;
@@ -43,7 +48,7 @@ export async function openDropArea(engine: Engine): Promise<Handlers<typeof imag
   await deleteOld(folder, clock.now() - KEPT_MS).catch(report);
   const state = live<DropState>({ images: {}, progress: null }, ['images']);
   const transfers = new Map<string, Transfer>();
-  const waiting: (Original & { readonly id: string })[] = [];
+  const waiting: Dropped[] = [];
   const lanes = new Set<Promise<void>>();
   let stop = new AbortController();
   let round = { pace: createPace(clock), total: 0 };
@@ -60,9 +65,9 @@ export async function openDropArea(engine: Engine): Promise<Handlers<typeof imag
     }));
   }
 
-  async function workOn(original: Original, signal: AbortSignal) {
+  async function workOn(original: Dropped, signal: AbortSignal) {
     try {
-      const result = await convert(original, { folder, quality: IMAGE_QUALITY }, signal);
+      const result = await convert(original, { folder, quality: original.quality }, signal);
       const small = isMade(result) ? result.files.find(({ format }) => format === 'webp') : undefined;
       return { result, preview: small === undefined ? null : await previewOf(join(folder, small.name)) };
     } catch (error) {
@@ -123,7 +128,7 @@ export async function openDropArea(engine: Engine): Promise<Handlers<typeof imag
   return {
     'images.watch': () => ({ live: state }),
 
-    async 'images.send'({ uploadId, name, sizeBytes, base64 }) {
+    async 'images.send'({ uploadId, name, sizeBytes, base64, quality = IMAGE_QUALITY }) {
       const [id, upload] = uploadId === undefined ? await begin() : [uploadId, transfer(uploadId)];
       try {
         const piece = Buffer.from(base64, 'base64');
@@ -142,7 +147,7 @@ export async function openDropArea(engine: Engine): Promise<Handlers<typeof imag
         transfers.delete(id);
         if (state.get().state.progress === null) round = { pace: createPace(clock), total: 0 };
         round.total += 1;
-        waiting.push({ id, name, path: upload.path });
+        waiting.push({ id, name, quality, path: upload.path });
         show({ id, name, result: null, preview: null });
         goOn();
       }

@@ -14,6 +14,7 @@ export const imagesContract = {
     z.strictObject({
       uploadId: id.optional(),
       name: z.string().min(1).max(300),
+      quality: z.number().int().min(1).max(100).optional(),
       sizeBytes: z.number().int().min(0).max(DROP_LIMITS.fileBytes),
       base64: z.string().max(Math.ceil(DROP_LIMITS.pieceBytes / 3) * 4),
     }),

@@ -3,9 +3,16 @@
 import { useRef, useState } from 'react';
 import { DropZone, FileTrigger } from 'react-aria-components';
 import { Download, ImagePlus } from 'lucide-react';
-import { allMarkup, DROP_LIMITS, isMade, sizeReport, type DropState } from '../../../../shared/model/ready/images.ts';
+import {
+  allMarkup,
+  DROP_LIMITS,
+  IMAGE_QUALITY,
+  isMade,
+  sizeReport,
+  type DropState,
+} from '../../../../shared/model/ready/images.ts';
 import { Button, CopyButton } from '../../../components/Button.tsx';
-import { TextField } from '../../../components/Field.tsx';
+import { SelectField, TextField } from '../../../components/Field.tsx';
 import { HelpLink } from '../../../components/HelpLink.tsx';
 import { Progress } from '../../../components/Progress.tsx';
 import { Panel, ScreenHeader } from '../../../components/Screen.tsx';
@@ -17,6 +24,8 @@ import { sayError, useWords } from '../../../words/words.ts';
 import en from './en.json';
 import { ImageList, SizePanels } from './Results.tsx';
 import { downloadResults, filesOf, sendFile } from './transfer.ts';
+
+const QUALITIES = ['40', '50', '60', '70', '80', '90'].map((value) => ({ value, label: value }));
 
 export function ImagesTab() {
   const t = useWords(en);
@@ -32,6 +41,7 @@ export function ImagesTab() {
 function DropArea({ images, progress }: DropState) {
   const t = useWords(en);
   const [base, setBase] = useState('/images/');
+  const [quality, setQuality] = useState(String(IMAGE_QUALITY));
   const [refused, setRefused] = useState<readonly string[]>([]);
   const [sending, setSending] = useState<string | null>(null);
   const [isPacking, setIsPacking] = useState(false);
@@ -51,7 +61,7 @@ function DropArea({ images, progress }: DropState) {
       }
       setSending(file.name);
       try {
-        await sendFile(file, signal);
+        await sendFile(file, Number(quality), signal);
       } catch (thrown) {
         if (signal.aborted) break;
         const { message = '', hint = '' } = sayError(toAppError(thrown));
@@ -78,6 +88,9 @@ function DropArea({ images, progress }: DropState) {
 
   return (
     <>
+      <div className="max-w-260">
+        <SelectField label={t('quality')} choices={QUALITIES} value={quality} onChange={setQuality} />
+      </div>
       <DropZone
         className={`stack shrink-0 items-center justify-center gap-8 p-16 text-center border border-dashed border-line-strong rounded-panel transition-colors data-drop-target:border-information data-drop-target:bg-raised data-focus-visible:border-information ${rows.length === 0 ? 'min-h-260' : ''}`}
         aria-label={t('drop')}

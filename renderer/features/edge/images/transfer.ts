@@ -6,8 +6,8 @@ import type { DropItem } from 'react-aria-components';
 import { call } from '../../../rpc/connection.ts';
 import { bytesOf, saveBlob } from '../../run/save-document.ts';
 
-export async function sendFile(file: File, signal: AbortSignal): Promise<void> {
-  const about = { name: file.name.slice(-300), sizeBytes: file.size };
+export async function sendFile(file: File, quality: number, signal: AbortSignal): Promise<void> {
+  const about = { name: file.name.slice(-300), sizeBytes: file.size, quality };
   let begun = {};
   let offset = 0;
   do {
