@@ -87,6 +87,12 @@ test('problems are counted in a sentence and at their area', () => {
   assert.match(words(word), /things? to look at$/);
 });
 
+test('a lab without a backup raises no problem, but its backups are not called healthy', () => {
+  const state = stateAfter(allRead(redisReading(3)));
+  const { health, word } = areaView({ ...state, backups: { ...state.backups!, health: 'healthy', sets: 0 } }, 'backup');
+  assert.deepEqual([health, words(word)], ['unknown', 'none yet']);
+});
+
 test('before anything is read there is no area', () => {
   const empty = initialState(TEST_PROFILE, false, 1000);
   assert.deepEqual([areaView(empty, 'redis').health, redisFacts(empty).figures[0]?.value], [null, null]);

@@ -37,12 +37,14 @@ export function areaView(fleet: FleetState, area: Area): AreaView {
   const part = { redis: fleet.redis, mongo: fleet.mongo, backup: fleet.backups }[area];
   const count = Object.values(fleet.problems).filter((problem) => problem.area === area).length;
   const isUnread = fleet.trouble[area] !== null;
-  const health = isUnread ? 'critical' : (part?.health ?? null);
+  // A lab may lack backups without a warning, but that does not make them healthy.
+  const isEmpty = area === 'backup' && fleet.backups?.sets === 0 && fleet.backups.health === 'healthy';
+  const health = isUnread ? 'critical' : isEmpty ? 'unknown' : (part?.health ?? null);
   const word = isUnread
     ? viewText('area.unreadable')
     : count > 0
       ? viewText('area.toLookAt', { count })
-      : viewText(`health.${health ?? 'unknown'}`);
+      : viewText(isEmpty ? 'area.noBackup' : `health.${health ?? 'unknown'}`);
   return { name: nameOf(fleet, area), health, word };
 }
 

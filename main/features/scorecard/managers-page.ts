@@ -9,6 +9,7 @@ import {
   caveatsOf,
   FULL,
   gainWords,
+  isPoor,
   levelOf,
   needsWords,
   nextPoints,
@@ -27,7 +28,14 @@ import en from './en.json' with { type: 'json' };
 
 const w = wordingsOf(en, ar);
 
-const TONES = { good: '#1f8a63', fair: '#a86d00', poor: '#c73733', unknown: '#aab7c4', track: '#e9eef3' } as const;
+const TONES = {
+  good: '#1f8a63',
+  fair: '#a86d00',
+  poor: '#c73733',
+  unknown: '#aab7c4',
+  poorTrack: '#f3c4c0',
+  track: '#e9eef3',
+} as const;
 const LISTED = 3;
 
 export interface ManagersPage {
@@ -139,7 +147,7 @@ function drawAreas({ width, write, box }: Pen, { areas, unknown }: Score): void 
       continue;
     }
     const parts = [
-      [FULL, TONES.track],
+      [FULL, isPoor(each) ? TONES.poorTrack : TONES.track],
       [each.atMost, TONES.unknown],
       [each.score, TONES[levelOf(each)]],
     ] as const;

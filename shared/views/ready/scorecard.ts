@@ -169,3 +169,8 @@ export function changeWords({ point, before }: Change): Wording {
 export function levelOf({ score, atMost }: Range): 'good' | 'fair' | 'poor' {
   return score >= 8 ? 'good' : atMost >= 5 ? 'fair' : 'poor';
 }
+
+/** The empty part of its bar is tinted too: else a score of 0 would look the calmest. */
+export function isPoor(area: AreaScore): boolean {
+  return area.isCounted && levelOf(area) === 'poor';
+}

@@ -7,6 +7,7 @@ import {
   cardWords,
   FULL,
   isLost,
+  isPoor,
   levelOf,
   rangeWords,
   type AreaScore,
@@ -49,7 +50,10 @@ export function AreaList({ areas, chosen }: { readonly areas: readonly AreaScore
               className="grid grid-cols-[116px_minmax(0,1fr)_76px] items-center gap-10 px-16 py-9 -outline-offset-2 hover:bg-hover aria-[current]:bg-selection"
             >
               <span className="font-medium">{sayWording(cardWords(`area.${each.area}`))}</span>
-              <span className="flex h-7 overflow-hidden rounded-[4px] bg-line-strong" aria-hidden>
+              <span
+                className={`flex h-7 overflow-hidden rounded-[4px] ${isPoor(each) ? 'bg-critical/30' : 'bg-line-strong'}`}
+                aria-hidden
+              >
                 <span className={BARS[levelOf(each)]} style={share(each.score)} />
                 <span
                   className="bg-[repeating-linear-gradient(135deg,var(--unknown)_0_2px,transparent_2px_5px)]"
