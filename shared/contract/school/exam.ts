@@ -44,6 +44,9 @@ export const examContract = {
       candidate,
       name,
       trainer: name,
+      /** For the Arabic page. Without them it has the same names. */
+      arabicName: name.optional(),
+      arabicTrainer: name.optional(),
       /** Of the first page; the second is in the other one. */
       language: z.enum(['en', 'ar']).default('en'),
       practicalDecides: z.boolean().default(false),

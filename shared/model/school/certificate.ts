@@ -13,6 +13,9 @@ export interface Certificate {
   readonly course: Wording;
   readonly name: string;
   readonly trainer: string;
+  /** For the Arabic page, where they are written differently. */
+  readonly arabicName?: string | undefined;
+  readonly arabicTrainer?: string | undefined;
   /** `2026-01-14`, by the trainer's clock. */
   readonly day: string;
   readonly exam: { readonly right: number; readonly asked: number; readonly sittings: number };

@@ -29,6 +29,8 @@ interface KeyOptions extends ViewOptions {
 
 interface IssueOptions extends KeyOptions {
   readonly name?: string;
+  readonly arabicName?: string;
+  readonly arabicTrainer?: string;
   readonly trainer: string;
   readonly practicalDecides?: boolean;
 }
@@ -63,6 +65,8 @@ export function registerCertificate(program: Command): void {
   })
     .requiredOption('--trainer <name>', t('help.issue.trainer'))
     .option('--name <name>', t('help.issue.name'))
+    .option('--arabic-name <name>', t('help.issue.arabic-name'))
+    .option('--arabic-trainer <name>', t('help.issue.arabic-trainer'))
     .option('--out <file>', t('help.issue.out'))
     .option('--practical-decides', t('help.issue.practical-decides'))
     .option('--passphrase-file <file>', t('help.passphrase-file'));
@@ -114,7 +118,17 @@ async function issue({ app, signal }: AppSession, options: IssueOptions, [candid
   if (name === null) throw appError('bad_request', 'exam.no-name');
   const { place } = await app.call('approvals.key', {});
   const passphrase = place === 'file' ? await readPassphrase({ file: passphraseFile, signal }) : null;
-  const order = { candidate, name, trainer, practicalDecides, passphrase, language: spokenLanguage() };
+  const { arabicName, arabicTrainer } = options;
+  const order = {
+    candidate,
+    name,
+    trainer,
+    arabicName,
+    arabicTrainer,
+    practicalDecides,
+    passphrase,
+    language: spokenLanguage(),
+  };
   const { certificate, document } = await app.call('certificate.issue', order);
   return { file: await writeDocument(options.out ?? document.fileName, document), certificate };
 }

@@ -7,7 +7,7 @@ import { faceFor, loadFaces, type Face } from '../../../evidence/fonts.ts';
 import { directionOf, linesOf, widthOnOneLine, type Direction } from '../../../evidence/lines.ts';
 import { createPage, INK, type Page } from '../../../evidence/page.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { certificateWords, resultWords } from './words.ts';
+import { certificateWords, namesOf, resultWords } from './words.ts';
 
 const NIGHT = '#10233a';
 const BLUE = '#1c6fb8';
@@ -16,11 +16,12 @@ const GREEN = '#1f8a63';
 /** Throws `bad_request` where the fonts lack a letter of a name: nobody wants a code point on a certificate. */
 export async function certificatePdf(certificate: Certificate, first: Language, createdMs: number): Promise<Buffer> {
   const faces = await loadFaces();
-  for (const letter of certificate.name + certificate.trainer) {
+  const { name, trainer } = namesOf(certificate);
+  for (const letter of name.en + name.ar + trainer.en + trainer.ar) {
     if (/\p{C}/u.test(letter) || faceFor(faces, 'strong', letter.codePointAt(0)!) === null)
       throw appError('bad_request', 'exam.letter-not-drawn', { letter: JSON.stringify(letter) });
   }
-  const title = `${certificateWords('title')[first]}: ${certificate.name}`;
+  const title = `${certificateWords('title')[first]}: ${name[first]}`;
   const page = await createPage({ faces, direction: 'ltr', title, language: first, createdMs, layout: 'landscape' });
   const bytes = buffer(page.document);
   drawPage(page, certificate, first);
@@ -65,10 +66,12 @@ function drawPage(page: Page, certificate: Certificate, language: Language): voi
     document.rect(left, y, width, 0.7).fill(ink);
   }
 
+  const { name, trainer } = namesOf(certificate);
+  const values = { ...certificate, trainer: trainer[language] };
   drawFrame(document);
   centred(certificateWords('title'), { y: 92, size: 30, face: 'strong', ink: NIGHT });
   centred(certificateWords('confirms'), { y: 146, size: 12, ink: INK.muted });
-  centred(certificate.name, { y: 164, size: 36, face: 'strong', ink: BLUE, isOneLine: true });
+  centred(name[language], { y: 164, size: 36, face: 'strong', ink: BLUE, isOneLine: true });
   rule(226, 0, 380, INK.line);
   centred(certificateWords('passed'), { y: 234, size: 12, ink: INK.muted });
   centred(certificate.course, { y: 253, size: 17, face: 'strong', ink: NIGHT });
@@ -90,7 +93,7 @@ function drawPage(page: Page, certificate: Certificate, language: Language): voi
     ['day', 0],
     ['code', 226],
   ] as const) {
-    centred(certificate[key], { y: 430, size: 13, face: 'strong', offset, width: 204, isOneLine: true });
+    centred(values[key], { y: 430, size: 13, face: 'strong', offset, width: 204, isOneLine: true });
     rule(454, offset, 204, INK.muted);
     centred(certificateWords(`label.${key}`), { y: 458, size: 8.5, ink: INK.muted, offset });
   }

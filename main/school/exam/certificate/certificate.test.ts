@@ -77,3 +77,9 @@ test('a name that cannot be printed is refused', async () => {
   await assert.rejects(certificatePdf({ ...certificate, name: '王' }, 'en', 0), { code: 'bad_request', message: /王/ });
   assert.throws(() => certificateOf(withRight(41), { ...order, name: '\u200F' }), { code: 'bad_request' });
 });
+
+test('names for the Arabic page are signed too, and a check shows both spellings', async () => {
+  const own = certificateOf(withRight(41), { ...order, name: 'The trainee', arabicName: 'اسم المتدرّب' });
+  const { signed, facts } = check(await sealed(await certificatePdf(own, 'en', 0), own, trainer.sign));
+  assert.deepEqual([signed, facts[0]!.value.en], [own, 'The trainee / اسم المتدرّب']);
+});

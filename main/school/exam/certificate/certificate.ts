@@ -3,14 +3,12 @@
 import { randomInt } from 'node:crypto';
 import type { Certificate, CertificateCheck } from '../../../../shared/model/school/certificate.ts';
 import type { Candidate } from '../../../../shared/model/school/exam.ts';
-import { inBoth, say } from '../../../../shared/text.ts';
+import { inBoth, say, type Wording } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { checkSeal } from './seal.ts';
-import { certificateWords, resultWords } from './words.ts';
+import { certificateWords, namesOf, resultWords } from './words.ts';
 
-interface Order {
-  readonly name: string;
-  readonly trainer: string;
+interface Order extends Pick<Certificate, 'name' | 'trainer' | 'arabicName' | 'arabicTrainer'> {
   readonly practicalDecides: boolean;
   readonly fingerprint: string;
   readonly nowMs: number;
@@ -27,6 +25,8 @@ export function certificateOf({ standing, why, exam, functional, marks }: Candid
     course: certificateWords('course'),
     name: tidy(order.name),
     trainer: tidy(order.trainer),
+    ...(order.arabicName !== undefined && { arabicName: tidy(order.arabicName) }),
+    ...(order.arabicTrainer !== undefined && { arabicTrainer: tidy(order.arabicTrainer) }),
     day: say({}, { key: 'value.time', values: { value: order.nowMs } }).slice(0, 10),
     exam: { right: exam.right, asked: exam.asked, sittings: exam.sittings },
     practical: { functional, ...marks },
@@ -59,9 +59,13 @@ export function checkCertificate(file: Buffer, trusted: readonly string[]): Cert
 }
 
 function factsOf(certificate: Certificate): CertificateCheck['facts'] {
+  // A check shows both spellings: the reader may hold either page.
+  const both = ({ en, ar }: Wording): string => (en === ar ? en : `${en} / ${ar}`);
+  const { name, trainer } = namesOf(certificate);
+  const values = { ...certificate, name: both(name), trainer: both(trainer) };
   const plain = (key: 'name' | 'trainer' | 'day' | 'code' | 'fingerprint') => ({
     label: certificateWords(`label.${key}`),
-    value: inBoth(() => certificate[key]),
+    value: inBoth(() => values[key]),
   });
   const { exam, practical } = resultWords(certificate);
   return [

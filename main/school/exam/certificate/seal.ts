@@ -11,6 +11,8 @@ export const certificateSchema = z.object({
   course: z.object({ en: z.string(), ar: z.string() }),
   name: z.string(),
   trainer: z.string(),
+  arabicName: z.string().optional(),
+  arabicTrainer: z.string().optional(),
   day: z.string(),
   exam: z.object({ right: z.int(), asked: z.int().min(1), sittings: z.int() }),
   practical: z.object({ functional: z.int(), code: z.int(), documentation: z.int(), presentation: z.int() }),

@@ -2,20 +2,30 @@
 
 import type { Certificate } from '../../../../shared/model/school/certificate.ts';
 import { scoreOf } from '../../../../shared/model/school/exam.ts';
-import { wordingsOf } from '../../../../shared/text.ts';
+import { wordingsOf, type Wording } from '../../../../shared/text.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 export const certificateWords = wordingsOf(en, ar);
 
+/** As the page of each language prints them. */
+export function namesOf({
+  name,
+  trainer,
+  arabicName,
+  arabicTrainer,
+}: Certificate): Record<'name' | 'trainer', Wording> {
+  return { name: { en: name, ar: arabicName ?? name }, trainer: { en: trainer, ar: arabicTrainer ?? trainer } };
+}
+
 export function resultWords({ exam, practical }: Certificate) {
-  const { percent, error, isPassed } = scoreOf(exam);
+  const { percent, isPassed } = scoreOf(exam);
   const total = practical.functional + practical.code + practical.documentation + practical.presentation;
   return {
     exam: {
       label: certificateWords('label.exam'),
       figure: `${percent} %`,
-      detail: certificateWords(isPassed ? 'exam' : 'examClose', { ...exam, error }),
+      detail: certificateWords(isPassed ? 'exam' : 'examClose', exam),
     },
     practical: {
       label: certificateWords('label.practical'),

@@ -23,13 +23,16 @@ export function IssueDialog({ candidate, lastTrainer, needsPassphrase, onIssued,
   const language = useUi((state) => state.language);
   const [name, setName] = useState(candidate.name ?? '');
   const [trainer, setTrainer] = useState(lastTrainer);
+  const [arabicName, setArabicName] = useState('');
+  const [arabicTrainer, setArabicTrainer] = useState('');
   const [passphrase, setPassphrase] = useState('');
   const [practicalDecides, setPracticalDecides] = useState(false);
   const isClose = candidate.standing === 'close';
   const needed = [name.trim(), trainer.trim(), ...(needsPassphrase ? [passphrase] : [])];
   const issue = async (): Promise<void> => {
     const order = { candidate: candidate.id, name, trainer, practicalDecides, passphrase: passphrase || null };
-    saveDocument((await call('certificate.issue', { ...order, language })).document);
+    const arabic = { arabicName: arabicName.trim() || undefined, arabicTrainer: arabicTrainer.trim() || undefined };
+    saveDocument((await call('certificate.issue', { ...order, ...arabic, language })).document);
     onIssued();
   };
   return (
@@ -37,13 +40,15 @@ export function IssueDialog({ candidate, lastTrainer, needsPassphrase, onIssued,
       title={t('issue.title')}
       action={t('issue.action')}
       isReady={!needed.includes('') && (practicalDecides || !isClose)}
-      keepOpen={name !== (candidate.name ?? '') || trainer !== lastTrainer}
+      keepOpen={name !== (candidate.name ?? '') || trainer !== lastTrainer || arabicName + arabicTrainer !== ''}
       onAct={issue}
       onClose={onClose}
     >
       <p className="text-muted">{t('issue.text')}</p>
       <TextField label={t('issue.name')} value={name} onChange={setName} autoFocus />
+      <TextField label={t('issue.arabicName')} value={arabicName} onChange={setArabicName} />
       <TextField label={t('issue.trainer')} value={trainer} onChange={setTrainer} />
+      <TextField label={t('issue.arabicTrainer')} value={arabicTrainer} onChange={setArabicTrainer} />
       {needsPassphrase && (
         <TextField type="password" label={t('issue.passphrase')} value={passphrase} onChange={setPassphrase} />
       )}
