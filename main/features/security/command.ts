@@ -71,10 +71,14 @@ async function read(session: AppSession, options: SecurityOptions) {
   const { only, needsLogin, burst, failOn, last, all, output } = options;
   if (output !== undefined && !['.md', '.pdf'].includes(extname(output)))
     throw appError('bad_request', 'reports.format', { output });
-  const [{ countsOf, groupsOf, isAtLeast }, { commandOf }] = await Promise.all([
+  const [{ countsOf, groupsOf, isAtLeast, SitePath }, { commandOf }] = await Promise.all([
     import('../../../shared/model/ready/security.ts'),
     import('./document.ts'),
   ]);
+  for (const [option, paths] of Object.entries({ '--burst': [burst], '--needs-login': needsLogin ?? [] })) {
+    const path = paths.find((each) => typeof each === 'string' && !SitePath.safeParse(each).success);
+    if (path !== undefined) throw appError('bad_request', 'security.bad-path', { option, path: String(path) });
+  }
   // A site is probed without the passwords of the databases.
   const { id: profileId } = (await (last || only === 'site' ? findProfile : connectProfile)(session)).profile;
   const request = {

@@ -30,7 +30,8 @@ test('the starter fails, and no subtle mistake is blamed for it', async () => {
 });
 
 test('a mistake is told with its line', async () => {
-  assert.match(await firstWords('\nclass MemoryCache { get( }'), /^Line 2 is not valid JavaScript/);
+  assert.match(await firstWords('\nclass MemoryCache { get( }'), /^Syntax error in line 2: Unexpected/);
+  assert.match(await firstWords('export class MemoryCache {}'), /^Syntax error in line 1: .* without import or export/);
   assert.match(await firstWords('class MemoryCache {\n\nset() { missing(); } }'), /line 3: ReferenceError: missing/);
   assert.match(await firstWords('class Other {}'), /declares no class MemoryCache/);
   const waits = await run(

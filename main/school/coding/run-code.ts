@@ -111,6 +111,7 @@ function whyStopped({ end }: Caged, limitMs: number): Wording {
 
 function whyUnanswered({ end, message, line }: Report, declares: string): Wording {
   const values = { message: message.replaceAll(/[\p{Cc}\p{Cf}]/gu, ' ').slice(0, 200), line, declares };
+  if (end === 'syntax' && /import statement|'export'/.test(message)) return codingWords('end.module', values);
   if (end === 'threw') return codingWords(line > 0 ? 'end.threwAt' : 'end.threw', values);
   return codingWords(end === 'answered' ? 'end.crash' : `end.${end}`, values);
 }

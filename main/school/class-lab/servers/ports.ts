@@ -1,6 +1,8 @@
 // Which ports the servers of a shape are known by: those of the course where they are free.
 
+import { parseWhole } from '../../../../shared/input/numbers.ts';
 import type { ClassServerKind } from '../../../../shared/model/school/class-lab.ts';
+import { appError } from '../../../kit/app-error.ts';
 import { freePorts, isFree } from '../../../lab/servers/free-ports.ts';
 import { hasClusterBus, namesOf, SHAPES, type Shape } from '../shapes.ts';
 
@@ -19,14 +21,25 @@ interface CoursePort {
   readonly isBus: boolean;
 }
 
+const MAX_OFFSET = 30_000;
+
+/** For a machine on which the ports of the course are taken. */
+function portOffset(): number {
+  const written = process.env['MARSAD_CLASS_LAB_PORT_OFFSET'] || '0';
+  const offset = parseWhole(written, 0, MAX_OFFSET);
+  if (offset !== undefined) return offset;
+  throw appError('bad_request', 'class-lab.bad-offset', { written, most: MAX_OFFSET });
+}
+
 /** One list for each kind of server. */
 export function coursePorts(shape: Shape): CoursePort[][] {
   const hasBus = hasClusterBus(shape);
+  const offset = portOffset();
   const first = { redis: hasBus ? 7000 : 6379, sentinel: 26_379, mongod: 27_017, app: 3001, nginx: 8080 };
   return KINDS.map((kind) =>
     namesOf(shape, kind).flatMap((name, index) => [
-      { name, port: first[kind] + index, isBus: false },
-      ...(kind === 'redis' && hasBus ? [{ name, port: first[kind] + index + 10_000, isBus: true }] : []),
+      { name, port: first[kind] + offset + index, isBus: false },
+      ...(kind === 'redis' && hasBus ? [{ name, port: first[kind] + offset + index + 10_000, isBus: true }] : []),
     ]),
   );
 }

@@ -13,7 +13,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { PATIENCE_MS, until } from '../../../lab/servers/until.ts';
 import type { Place, Platform } from '../platform.ts';
 import type { Program } from '../../../lab/programs/programs.ts';
-import { CACHE_RULES } from './cache-rules.ts';
+import { CACHE_RULES, refusalOf } from './cache-rules.ts';
 import { tierWords } from './tier-words.ts';
 
 const run = promisify(execFile);
@@ -73,7 +73,7 @@ export async function startNginx(platform: Platform, found: Program, instances: 
     const reason = await refusal();
     if (reason !== null) {
       if (rules !== undefined) await writeFile(rulesFile, before);
-      throw appError('bad_request', 'shop.nginx-refuses', { reason });
+      throw refusalOf(reason);
     }
     await newStamp();
     process.kill(server.pid, 'SIGHUP');
