@@ -4,6 +4,10 @@ number: 1
 title: { en: Create a replica set, ar: إنشاء replica set }
 minutes: 45
 lab: { shape: empty }
+# Else the Overview would lead with Redis, which this exercise does not use.
+faults:
+  - runbook: redis.create-cluster
+    with: { servers: 'redis-1, redis-2, redis-3, redis-4, redis-5, redis-6', replicas: 1 }
 goal:
   en: Three MongoDB servers run at `{mongo-1.address}`, `{mongo-2.address}` and `{mongo-3.address}`. Make them the replica set `almashooq-rs`, with a full copy of the data on each.
   ar: تعمل ثلاثة خوادم MongoDB على `{mongo-1.address}` و`{mongo-2.address}` و`{mongo-3.address}`. اجعلها replica set باسم `almashooq-rs`، على كل منها نسخة كاملة من البيانات.

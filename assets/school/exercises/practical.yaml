@@ -3,13 +3,16 @@ title: { en: The practical exam, ar: الامتحان العملي }
 minutes: 120
 timed: true
 lab: { shape: empty }
+# Else the Overview would lead with MongoDB, which this exercise does not use.
+faults:
+  - { runbook: mongo.initiate, with: { name: almashooq-rs, servers: 'mongo-1, mongo-2, mongo-3' } }
 goal:
   en: |
-    Build a cache that can be run in production, from the six empty Redis nodes at `{redis-1.address}` to `{redis-6.address}`. Marsad grades the steps below in their order, and each counts the same. You may give up a step, and go on without its points.
+    Build a cache that can be run in production, from the six empty Redis nodes at `{redis-1.address}`, `{redis-2.address}`, `{redis-3.address}`, `{redis-4.address}`, `{redis-5.address}` and `{redis-6.address}`. Marsad grades the steps below in their order, and each counts the same. You may give up a step, and go on without its points.
 
     Also write a runbook for your failover, and prepare a short presentation. The trainer grades these two and your code.
   ar: |
-    ابنِ cache يصلح للإنتاج من عقد Redis الست الفارغة، من `{redis-1.address}` إلى `{redis-6.address}`. يقيّم مرصد الخطوات التالية بترتيبها، ولكل منها الوزن نفسه. ويمكنك التخلي عن خطوة والمتابعة دون نقاطها.
+    ابنِ cache يصلح للإنتاج من عقد Redis الست الفارغة على `{redis-1.address}` و`{redis-2.address}` و`{redis-3.address}` و`{redis-4.address}` و`{redis-5.address}` و`{redis-6.address}`. يقيّم مرصد الخطوات التالية بترتيبها، ولكل منها الوزن نفسه. ويمكنك التخلي عن خطوة والمتابعة دون نقاطها.
 
     اكتب أيضًا runbook لعملية failover، وحضّر عرضًا قصيرًا. يقيّم المدرّب هذين مع الكود الذي كتبته.
 steps:

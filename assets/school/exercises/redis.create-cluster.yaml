@@ -4,9 +4,12 @@ number: 1
 title: { en: Create a cluster, ar: إنشاء cluster }
 minutes: 30
 lab: { shape: empty }
+# Else the Overview would lead with MongoDB, which this exercise does not use.
+faults:
+  - { runbook: mongo.initiate, with: { name: almashooq-rs, servers: 'mongo-1, mongo-2, mongo-3' } }
 goal:
-  en: Six Redis nodes run, from `{redis-1.address}` to `{redis-6.address}`. They know nothing of each other. Make them one cluster that survives the loss of any one node.
-  ar: تعمل ست عقد Redis من `{redis-1.address}` إلى `{redis-6.address}`، ولا تعرف إحداها الأخرى. اجعلها cluster واحدًا يتحمل فقدان أي عقدة.
+  en: Six Redis nodes run at `{redis-1.address}`, `{redis-2.address}`, `{redis-3.address}`, `{redis-4.address}`, `{redis-5.address}` and `{redis-6.address}`. They know nothing of each other. Make them one cluster that survives the loss of any one node.
+  ar: تعمل ست عقد Redis على `{redis-1.address}` و`{redis-2.address}` و`{redis-3.address}` و`{redis-4.address}` و`{redis-5.address}` و`{redis-6.address}`، ولا تعرف إحداها الأخرى. اجعلها cluster واحدًا يتحمل فقدان أي عقدة.
 steps:
   - id: served
     title: { en: The cluster serves all slots, ar: يخدم cluster كل slots }

@@ -3,6 +3,7 @@
 import { faultsPart } from './faults/faults-part.ts';
 import { loadPart } from './load/load-part.ts';
 import type { Part, Platform } from './platform.ts';
+import { keysPart } from './servers/keys-part.ts';
 import { roadPart } from './servers/road-part.ts';
 import { serversPart } from './servers/servers-part.ts';
 import { tierPart } from './tier/tier-part.ts';
@@ -13,6 +14,7 @@ export function createParts(platform: Platform) {
     servers: serversPart(platform),
     // Before the tier, which gives the shop the addresses of the profile.
     road: roadPart(platform),
+    keys: keysPart(platform),
     tier: tierPart(platform),
     // Last, so that its faults are undone first before a snapshot.
     faults: faultsPart(platform),

@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { FigureName } from '../../../shared/contract/recorder.ts';
 import { AlertRule } from '../../../shared/model/alerting/alert.ts';
 import { SEVERITIES } from '../../../shared/model/alerting/incident.ts';
+import { dateTimeText } from '../../../shared/input/date-time.ts';
 import { SCENARIO_IDS } from '../../../shared/model/school/faults.ts';
 import { SHOP_SWITCHES } from '../../../shared/model/school/shop.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -63,6 +64,13 @@ export const ACTS: ReadonlyMap<string, Act> = new Map(
       z.record(z.string().regex(/^(?:\/[a-z]+\/|\.[a-z]+)$/), z.string().regex(/^-?\d{1,9}[smhdy]?$/)),
       (rules, { grounds }) => grounds.lab.setCacheRules(Object.entries(rules).map(cacheRule).join('\n')),
     ),
+    'redis.write': act(z.strictObject({ prefix: Line, keys: z.int().min(1).max(10_000) }), (given, { grounds }) =>
+      grounds.lab.writeKeys(given.prefix, given.keys),
+    ),
+    'redis.flush': act(z.strictObject({ server: Line.optional() }), ({ server = null }, { grounds }) =>
+      grounds.lab.flush(server),
+    ),
+    'backup.continuous': act(Nothing, (_, { grounds }) => grounds.continuous.saveUpToNow()),
     'mongo.kill-long-operations': act(Nothing, async (_, { grounds, context }) => {
       for (const { opid } of await runningOperations(await context(), LONG_MS))
         await grounds.run('mongo.kill-operation', { opid: String(opid) });
@@ -108,6 +116,8 @@ export async function perform(actions: readonly Action[], stage: Stage): Promise
     const look = lookAt(grounds, await grounds.lab.state(), sinceMs);
     if ('wait' in action) {
       await grounds.clock.sleep(durationMs(action.wait), grounds.signal);
+    } else if ('now' in action) {
+      places = { ...places, [action.now]: dateTimeText(grounds.clock.now()) };
     } else if ('pick' in action) {
       for (const [name, what] of Object.entries(action.pick))
         places = { ...places, ...placesOf(name, await pickServer(what, look, places, seed)) };

@@ -13,7 +13,7 @@ import type { Grounds } from './grounds.ts';
 import { prepare, tidy } from './prepare.ts';
 import {
   allowedMs,
-  attemptOf,
+  attemptsOf,
   begin,
   ended,
   putAway,
@@ -69,7 +69,7 @@ export function createAttempts({ grounds, records, lifetime, report }: AttemptsO
 
   function show({ current, past, isFrozen }: Records): SchoolState {
     const seen = current?.startedMs === last.startedMs ? last.seen : {};
-    const attempts = current === null ? past : [...past, attemptOf(current)];
+    const attempts = attemptsOf({ past, current });
     state.update(() => ({ current: current && viewOf(current, seen, clock.now()), attempts, isFrozen }));
     if (isWanted()) watching ??= watch();
     return state.get().state;
@@ -175,7 +175,7 @@ export function createAttempts({ grounds, records, lifetime, report }: AttemptsO
         const { current } = all;
         if (current === null) throw appError('not_found', 'school.no-attempt');
         const fresh = begin(current, startMs(all));
-        if (current.outcome !== 'working') return fresh;
+        if (current.outcome !== 'working' || current.file.demo) return fresh;
         // A reset repairs the lab. It gives back no time, and hints that were read stay paid for.
         const { hints, missed, byRobot, extraMs } = current;
         return { ...fresh, hints, missed, byRobot, extraMs, usedMs: usedMs(current, clock.now()) };

@@ -55,7 +55,7 @@ export function createExaminer(grounds: Grounds): (current: Current) => Promise<
   }
 
   async function examineStep(step: ExerciseStep, current: Current, look: Look): Promise<Examined> {
-    const verdict = await judge(step.check!, look, current.places);
+    const verdict = await judge(step.check!, look, current.places, current.file.timed);
     // Halfway through a runbook the servers show many things that would be mistakes at its end.
     const mistake = verdict.holds || grounds.isRunGoing() ? null : await mistakeSeen(step, look, current.places);
     const forMs = standsForMs(JSON.stringify([current.startedMs, step.id, verdict.holds === true, mistake]));

@@ -42,6 +42,8 @@ export const Action = z
     /** Waits until that step holds. */
     z.strictObject({ until: Id }),
     z.strictObject({ wait: Duration }),
+    /** The time of this moment, to the second, becomes that place. */
+    z.strictObject({ now: Id }),
   ])
   .meta({ id: 'Action' });
 export type Action = z.infer<typeof Action>;
@@ -77,10 +79,10 @@ export const ExerciseStep = z
       .min(2)
       .max(12)
       .optional(),
-    /** `right`: true, or the variant in which it is right. `say`: why it is wrong, when it is. */
+    /** `right`: true, or the variant in which it is right. `say`: why it is wrong, when it is. A single option is a button. */
     choose: z
       .array(z.strictObject({ ...Part.shape, right: z.union([z.literal(true), Id]).optional(), say: Words.optional() }))
-      .min(2)
+      .min(1)
       .max(8)
       .optional(),
     /** The name of a coding test. */
@@ -124,6 +126,8 @@ export const ExerciseFile = z
     minutes: z.number().int().min(1).max(480),
     /** The attempt ends when its minutes are over. The trainee may give up a step. */
     timed: z.boolean().optional(),
+    /** A tour that a trainer shows. It has no points, and is not kept as an attempt. */
+    demo: z.boolean().optional(),
     /** Left out: it needs no servers. */
     lab: z
       .strictObject({
@@ -148,8 +152,8 @@ export const ExerciseFile = z
       .array(z.strictObject({ id: Id, title: Words, check: ReadingConditions, say: Words }))
       .max(10)
       .optional(),
-    /** One that passes and one that fails, at least. */
-    solutions: z.array(Solution).min(2).max(12),
+    /** One that passes and, unless it is a demo, one that fails. */
+    solutions: z.array(Solution).min(1).max(12),
     sources: z.array(z.string().min(1).max(300)).max(20).optional(),
   })
   .meta({ title: 'Marsad exercise', description: 'An exercise file of the Marsad console.' });

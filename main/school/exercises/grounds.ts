@@ -25,6 +25,11 @@ export interface Grounds {
     startLoad(kind: 'clients' | 'shop'): Promise<void>;
     stopLoad(): Promise<void>;
     tally(): Promise<ClientTally>;
+    writeKeys(prefix: string, count: number): Promise<void>;
+    /** Null: every primary. */
+    flush(server: string | null): Promise<void>;
+    /** One line for each Redis primary that refuses a write. */
+    refusals(): Promise<readonly string[]>;
     setSwitches(switches: Readonly<Record<string, boolean>>): Promise<void>;
     /** Empty: no rule, and an example to begin with. */
     setCacheRules(text: string): Promise<void>;
@@ -33,10 +38,18 @@ export interface Grounds {
   context(): Promise<RunbookContext>;
   /** What the board shows now. */
   board(): Promise<FleetState>;
-  /** Plans, confirms and runs it as a person would. Throws unless it ends as done. */
+  /** Plans, confirms and runs it as a person would. Throws unless it reaches its end. */
   run(runbookId: string, parameters: Readonly<Record<string, string>>): Promise<void>;
   /** True while a runbook is at work on the lab. */
   isRunGoing(): boolean;
+  readonly continuous: {
+    /** Turns continuous backup on, and resolves when this moment can be restored. */
+    saveUpToNow(): Promise<void>;
+    /** Null while it is off, or has saved nothing. */
+    rpoMs(): Promise<number | null>;
+    /** Changes nothing while no lab runs. */
+    turnOff(): Promise<void>;
+  };
   readonly alerts: {
     /** Those about the lab, and those about every connection. */
     rules(): Promise<readonly AlertRule[]>;

@@ -15,14 +15,24 @@ export interface Verdict {
   readonly findings: readonly Finding[];
 }
 
-export async function judge(conditions: ReadingConditions, look: Look, places: Values): Promise<Verdict> {
+/** `isExam`: the findings say what is there, and not what is required. */
+export async function judge(
+  conditions: ReadingConditions,
+  look: Look,
+  places: Values,
+  isExam = false,
+): Promise<Verdict> {
   const tested = await Promise.all(
     [conditions].flat().map(async (condition): Promise<Finding & { readonly about: string }> => {
       const test = readingTest(condition, places, EXERCISE_READINGS);
       const reading = EXERCISE_READINGS.get(test.reading)!; // the file was checked
       const found = await readSafely(async () => reading.read(look, test.of));
       const holds = found.value === null ? null : compare(found.value, test.operator!, test.value);
-      return { holds, words: testWords(test, reading, found, holds !== false), about: `${test.reading} ${test.of}` };
+      return {
+        holds,
+        words: testWords(test, reading, found, isExam || holds !== false),
+        about: `${test.reading} ${test.of}`,
+      };
     }),
   );
   const all = tested.map(({ holds }) => holds);

@@ -3,13 +3,17 @@
 
 import { CLASS_LAB_PROFILE, type ClassLabState } from '../../../shared/model/school/class-lab.ts';
 import type { IncidentState } from '../../../shared/model/alerting/incident.ts';
+import { holdsKeys } from '../../../shared/model/redis.ts';
 import type { ClientTally } from '../../../shared/model/school/load.ts';
 import { serverWording } from '../../../shared/texts/say-server.ts';
 import { sendHttp } from '../../connect/http.ts';
 import { appError } from '../../kit/app-error.ts';
 import { READINGS } from '../../readings/all-readings.ts';
+import { clusterReading } from '../../readings/cluster-reading.ts';
 import { DASHBOARD_READINGS } from '../../readings/dashboard.ts';
 import { counted, type ReadingDefinition, type ReadingValue } from '../../readings/reading.ts';
+import { nodesOf } from '../../readings/redis.ts';
+import { redisOf } from '../../readings/shared-reading.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
 import type { Grounds } from './grounds.ts';
 import { words } from './words.ts';
@@ -111,6 +115,25 @@ function ofIncident(name: string, none: string | number, of: (state: IncidentSta
   };
 }
 
+/** A primary that does not answer makes it unknown, not smaller. */
+async function countKeys(look: Look, pattern: string | null): Promise<ReadingValue> {
+  const context = await look.context();
+  const keys = new Set<string>();
+  for (const { id } of nodesOf(await clusterReading(context), null).filter(holdsKeys)) {
+    let cursor = '0';
+    do {
+      const scan = ['SCAN', cursor, 'MATCH', pattern ?? '*', 'COUNT', '10000'];
+      const [next, found] = (await redisOf(context).command(id, scan, { timeoutMs: ANSWER_MS })) as [
+        unknown,
+        unknown[],
+      ];
+      for (const key of found) keys.add(String(key));
+      cursor = String(next);
+    } while (cursor !== '0');
+  }
+  return { value: keys.size };
+}
+
 const isWritten = (text: string): boolean => text.trim() !== '';
 
 const OF_THE_LAB: readonly LabReading[] = [
@@ -126,6 +149,14 @@ const OF_THE_LAB: readonly LabReading[] = [
     of: 'none',
     read: ({ lab }) => counted(lab.servers.filter(({ process }) => process !== 'running').map(({ name }) => name)),
   },
+  { name: 'lab.keys', as: 'number', of: 'needed', read: countKeys },
+  {
+    name: 'lab.refusing',
+    as: 'number',
+    of: 'none',
+    read: async ({ grounds }) => counted(await grounds.lab.refusals()),
+  },
+  { name: 'lab.rpo', as: 'ms', of: 'none', read: async ({ grounds }) => ({ value: await grounds.continuous.rpoMs() }) },
   ofClients('client.errors', ({ requests, errors }) => [requests, errors]),
   ofClients('client.lost-writes', ({ acknowledgedWrites, lostWrites }) => [acknowledgedWrites, lostWrites]),
   { name: 'app.hit-rate', as: 'percent', of: 'optional', read: hitRate },

@@ -86,6 +86,9 @@ test('whoever leaves the first exercise gets the cache back that it switched off
     setSwitches: async (changes: object) => void Object.assign(switches, changes),
   };
   const before = switches['cache'];
-  await tidy({ file, places: { [BUILT]: '1' } } as unknown as Current, { lab } as unknown as Grounds);
+  await tidy(
+    { file, places: { [BUILT]: '1' } } as unknown as Current,
+    { lab, continuous: { turnOff: lab.undo } } as unknown as Grounds,
+  );
   assert.deepEqual([before, switches['cache']], [false, true]);
 });

@@ -74,6 +74,7 @@ export async function listExercises(settingsFolder: string): Promise<ExerciseLis
       shape: file.lab?.shape ?? null,
       steps: file.steps.length,
       origin,
+      isDemo: file.demo === true,
       goal: goalBeforehand(file.goal),
     }));
   const broken = all.filter(({ file }) => file === null).map(({ fileName, problems }) => ({ fileName, problems }));

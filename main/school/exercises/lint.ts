@@ -46,11 +46,7 @@ export function lintExercise(file: ExerciseFile): Findings {
     ...always.flatMap(({ check }, index) => lintConditions(check, ['always', index, 'check'])),
     ...solutions.flatMap((solution, index) => lintSolution(solution, ['solutions', index], file)),
     ...faultIf(!names.every((name) => solutions.some(passes(name))), ['solutions'], 'exercise.none-passes'),
-    ...faultIf(
-      solutions.every((each) => each.passes),
-      ['solutions'],
-      'exercise.none-fails',
-    ),
+    ...faultIf(!file.demo && solutions.every((each) => each.passes), ['solutions'], 'exercise.none-fails'),
     ...lintPlaces(file, [], allActions(file).flatMap(placesMadeBy)),
   ];
 }
@@ -67,6 +63,7 @@ function allActions({ faults = [], variants = [], steps, solutions }: ExerciseFi
 const isOnLab = (action: Action): boolean => !('answer' in action || 'until' in action);
 
 function placesMadeBy(action: Action): readonly string[] {
+  if ('now' in action) return [action.now];
   return 'pick' in action ? Object.keys(action.pick) : 'fault' in action && action.as ? [action.as] : [];
 }
 

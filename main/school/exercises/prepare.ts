@@ -12,7 +12,9 @@ export async function prepare(current: Current, grounds: Grounds): Promise<Value
   const { file, seed, startedMs: sinceMs } = current;
   if (file.lab === undefined) return {};
   const { shape, switches, load } = file.lab;
+  await grounds.continuous.turnOff(); // its store goes with the lab
   await grounds.lab.build(shape);
+  await grounds.continuous.turnOff(); // a lab that was stopped has left it on
   await grounds.alerts.clear();
   if (switches !== undefined) await grounds.lab.setSwitches(Switches.parse(switches));
   if (load !== undefined) await grounds.lab.startLoad(load);
@@ -30,5 +32,6 @@ export async function tidy({ file, places }: Current, grounds: Grounds): Promise
   if (file.lab === undefined || !isLabOf(places, await grounds.lab.state())) return;
   if (file.lab.load !== undefined) await grounds.lab.stopLoad();
   await grounds.lab.undo();
+  await grounds.continuous.turnOff();
   if (file.lab.switches !== undefined) await grounds.lab.setSwitches(FIRST_SHOP_SETTINGS.switches);
 }

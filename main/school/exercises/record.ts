@@ -110,7 +110,11 @@ export function stepOf({ file, held }: Current): ExerciseStep | undefined {
 }
 
 export function variantOf({ file: { variants }, seed }: Pick<Current, 'file' | 'seed'>) {
-  return variants?.[seed % variants.length];
+  // Only Linux can simulate a full disk.
+  const possible = variants?.filter(
+    ({ faults }) => process.platform === 'linux' || !faults.some((one) => 'fault' in one && one.fault === 'full-disk'),
+  );
+  return possible?.[seed % possible.length];
 }
 
 export function allowedMs({ file, extraMs }: Current): number {
@@ -132,9 +136,13 @@ export function ended(current: Current, outcome: Exclude<Attempt['outcome'], 'wo
 
 /** The current attempt is left, and joins the past ones. */
 export function putAway(records: Records, nowMs: number): Records {
-  if (records.current === null) return records;
-  const past = [...records.past, attemptOf(ended(records.current, 'left', nowMs))].slice(-MAX_PAST);
-  return { ...records, current: null, past };
+  const current = records.current && ended(records.current, 'left', nowMs);
+  return { ...records, current: null, past: attemptsOf({ ...records, current }).slice(-MAX_PAST) };
+}
+
+/** Oldest first. A demo is nobody's attempt. */
+export function attemptsOf({ past, current }: Pick<Records, 'past' | 'current'>): Attempt[] {
+  return current === null || current.file.demo ? past : [...past, attemptOf(current)];
 }
 
 export function attemptOf(current: Current): Attempt {
@@ -154,7 +162,7 @@ export function attemptOf(current: Current): Attempt {
 }
 
 function pointsOf({ file, held, givenUp, hints, missed, broken, byRobot }: Current): number {
-  if (byRobot || broken !== null) return 0;
+  if (file.demo || byRobot || broken !== null) return 0;
   const spent = Object.values(hints)
     .flat()
     .reduce((sum, costs) => sum + costs, missed);

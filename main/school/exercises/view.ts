@@ -28,6 +28,7 @@ export function viewOf(current: Current, seen: Seen, nowMs: number): AttemptView
     title: wordingOf(file.title),
     goal: said(file.goal, places),
     phase,
+    isDemo: file.demo === true,
     shape: file.lab?.shape ?? null,
     allowedMs: allowedMs(current),
     usedMs,

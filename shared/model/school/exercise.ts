@@ -10,6 +10,9 @@ export const LEVELS = ['guided', 'alone'] as const satisfies readonly Attempt['l
 /** The exercise that the machine grades in the practical exam. */
 export const PRACTICAL = 'practical';
 
+/** The trainer's tour of ten minutes. */
+export const DEMO = 'demo';
+
 export interface ExerciseSummary {
   readonly id: string;
   /** 1 to 9; null where it belongs to none. */
@@ -20,6 +23,8 @@ export interface ExerciseSummary {
   readonly shape: ShapeName | null;
   readonly steps: number;
   readonly origin: 'shipped' | 'own';
+  /** A tour that a trainer shows. It has no points, and is not kept as an attempt. */
+  readonly isDemo: boolean;
   /** Markdown. Places that an attempt fills in show as their names. */
   readonly goal: Wording;
 }
@@ -112,6 +117,7 @@ export interface AttemptView {
   /** Markdown. */
   readonly goal: Wording;
   readonly shape: ShapeName | null;
+  readonly isDemo: boolean;
   /** `preparing`: the lab is being built. `no-lab`: it could not be built, or is gone; a reset builds it again. */
   readonly phase: 'preparing' | 'working' | 'no-lab' | 'ended';
   /** What is being prepared, or what is wrong with the lab. */
@@ -128,7 +134,7 @@ export interface AttemptView {
 export interface SchoolState {
   /** The newest attempt, also when it has ended; null before the first, and after leaving. */
   readonly current: AttemptView | null;
-  /** Oldest first, the current one among them. */
+  /** Oldest first, the current one among them unless it is a demo. */
   readonly attempts: readonly Attempt[];
   /** The trainer has stopped the clock. Nothing is judged, answered or started meanwhile. */
   readonly isFrozen: boolean;

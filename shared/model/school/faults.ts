@@ -9,6 +9,7 @@ export const FAULT_NAMES = [
   'lossy-network',
   'cut-network',
   'partition',
+  'new-addresses',
   'full-memory',
   'full-disk',
   'wrong-setting',

@@ -82,6 +82,16 @@ test('an attempt counts hints and wrong answers, stands still when frozen, and g
   await next.dispose();
 });
 
+test('a demo has no points, and leaves no attempt behind', async () => {
+  await writeFile(join(settingsFolder, 'exercises', 'tour.yaml'), QUIZ.replace('quiz', 'tour\ndemo: true'));
+  const before = (await app.call('school.leave', {})).attempts;
+  await app.call('school.start', { exerciseId: 'tour' });
+  const { current, attempts } = await app.call('school.answer', { stepId: 'way', answer: ['a', 'b', 'c'] });
+  assert.deepEqual([current!.attempt.points, attempts], [0, before]);
+  assert.deepEqual((await app.call('school.reset', {})).attempts, before);
+  assert.deepEqual((await app.call('school.leave', {})).attempts, before);
+});
+
 test('the robot passes and fails a failover on real servers, and a lab that was stopped passes nothing', async () => {
   const file = await findExercise(settingsFolder, 'redis.failover');
   for (const solution of file.solutions) assert.equal(await trySolution(app, file, solution), null, solution.name);
@@ -113,6 +123,8 @@ test('a start leaves the alert rules of a stored profile that has the id of the 
 test('steps that are given up earn nothing, and a later one stays within reach', async () => {
   if ((await app.call('school.check', {})).current?.attempt.exerciseId !== 'timed')
     await app.call('school.start', { exerciseId: 'timed' });
+  const { findings } = (await app.call('school.check', {})).current!.steps[0]!;
+  assert.match(findings[0]!.words.en, /: 0$/, 'a timed exercise does not say what is required');
   await assert.rejects(app.call('school.giveUp', { stepId: 'easy' }), { code: 'bad_request' });
   const barred = (await app.call('school.giveUp', { stepId: 'hard' })).current!;
   assert.equal(barred.phase, 'working');

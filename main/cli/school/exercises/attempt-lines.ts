@@ -72,7 +72,7 @@ export function attemptLines({ current, isFrozen }: SchoolState): readonly strin
     '',
     ...(doing === null ? [] : [spoken(doing)]),
     ...(isFrozen ? [t('frozen')] : []),
-    t(`outcome.${attempt.outcome}`, { points: attempt.points }),
+    ...(current.isDemo ? [] : [t(`outcome.${attempt.outcome}`, { points: attempt.points })]),
   ];
 }
 

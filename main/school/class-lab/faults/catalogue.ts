@@ -43,6 +43,7 @@ export const FAULT_RULES: Readonly<Record<FaultName, FaultRule>> = {
     kinds: ['redis', 'sentinel', 'mongod'],
     roles: PRIMARIES,
   },
+  'new-addresses': { group: 'network', shapes: ['platform', 'cluster'], kinds: [], roles: [] },
   'full-memory': { ...REDIS_PRIMARY, group: 'room' },
   'full-disk': { ...REDIS_PRIMARY, group: 'room' },
   'wrong-setting': { ...REDIS_PRIMARY, group: 'data' },

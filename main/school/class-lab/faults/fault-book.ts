@@ -12,12 +12,17 @@ import { damagedBackup } from './damaged-backup.ts';
 import type { Made, MakeFault, MakeFaultOn } from './fault.ts';
 import { expiredCertificate, expiredPassword } from './locked-out.ts';
 import { lostIndex } from './lost-index.ts';
+import { newAddresses } from './new-addresses.ts';
 import { fullDisk, fullMemory, wrongSetting } from './no-writes.ts';
 import { cutNetwork, kill, lossyNetwork, partition, pause, slowNetwork } from './outages.ts';
 import { stuckSlot } from './stuck-slot.ts';
 import { targetOf } from './targets.ts';
 
-const ON_NOBODY = { 'lost-index': lostIndex, 'damaged-backup': damagedBackup } satisfies Record<string, MakeFault>;
+const ON_NOBODY = {
+  'lost-index': lostIndex,
+  'damaged-backup': damagedBackup,
+  'new-addresses': newAddresses,
+} satisfies Record<string, MakeFault>;
 
 const ON_A_SERVER: Readonly<Record<Exclude<FaultName, keyof typeof ON_NOBODY>, MakeFaultOn>> = {
   kill,

@@ -11,11 +11,13 @@ import { incidentsOf } from '../../../features/incidents/start-incidents.ts';
 import { dashboardsOf } from '../../../features/recorder/dashboards.ts';
 
 const MAX_PLANS = 30;
+const SAVED_WITHIN_MS = 120_000;
 const PASSING: readonly ErrorCode[] = ['blocked', 'conflict', 'unreachable'];
 
 export function groundsOf(engine: SchoolEngine, signal: AbortSignal): Grounds {
   const { clock, fleet, runbooks, alerts } = engine;
   const rules = () => Object.values(alerts.state.get().state.rules);
+  const continuousStatus = () => engine.self().call('continuous.status', { profileId });
 
   /** While no lab runs, a profile of the user's own may have its id. */
   async function connect() {
@@ -50,7 +52,7 @@ export function groundsOf(engine: SchoolEngine, signal: AbortSignal): Grounds {
     board: async () => (await connect()).reading(),
     async run(runbookId, parameters) {
       const { run } = await runbooks.settled(await startRun(runbookId, parameters));
-      if (run.status === 'done') return;
+      if (run.status === 'done' || run.status === 'incomplete') return;
       const why = run.error === null ? run.status : errorWording(run.error);
       throw appError('blocked', 'school.run-not-done', { runbookId, runId: run.id, why });
     },
@@ -58,6 +60,29 @@ export function groundsOf(engine: SchoolEngine, signal: AbortSignal): Grounds {
       Object.values(runbooks.runs.get().state.runs).some(
         (run) => run.profileId === profileId && run.status === 'running',
       ),
+    continuous: {
+      async saveUpToNow() {
+        const nowMs = clock.now();
+        await connect();
+        await engine.self().call('continuous.start', { onProfile: profileId });
+        let { sides } = await engine.self().call('continuous.set', { profileId, enabled: true });
+        while (sides.some(({ savedUpToMs }) => (savedUpToMs ?? 0) < nowMs)) {
+          if (clock.now() - nowMs > SAVED_WITHIN_MS) throw appError('timeout', 'school.not-saved');
+          await clock.sleep(500, signal);
+          ({ sides } = await continuousStatus());
+        }
+      },
+      async rpoMs() {
+        const { enabled, sides } = await continuousStatus();
+        const each = sides.map(({ rpoMs }) => rpoMs);
+        return enabled && each.every((rpoMs) => rpoMs !== null) ? Math.max(0, ...each) : null;
+      },
+      async turnOff() {
+        if ((await engine.classLab.look()).profile === null || (await fleet.isStored(profileId))) return;
+        if ((await continuousStatus()).enabled)
+          await engine.self().call('continuous.set', { profileId, enabled: false });
+      },
+    },
     alerts: {
       rules: async () => rules().filter((rule) => rule.profileId === profileId || rule.profileId === null),
       save: (rule) => alerts.saveRule({ ...rule, profileId }),
@@ -102,6 +127,9 @@ function labOf({ classLab, host }: SchoolEngine): Grounds['lab'] {
       void (await classLab.call('load', 'start', { clients: kind === 'shop' ? 'shop' : 'direct' })),
     stopLoad: async () => void (await classLab.call('load', 'stop')),
     tally: () => classLab.call('load', 'tally'),
+    writeKeys: (prefix, count) => classLab.call('keys', 'write', prefix, count),
+    flush: (server) => classLab.call('keys', 'flush', server),
+    refusals: () => classLab.call('keys', 'refusals'),
     setSwitches: async (switches) => void (await classLab.call('tier', 'change', { switches })),
     setCacheRules: (text) => classLab.call('tier', 'setCacheRules', text === '' ? { rules: 'none' } : { text }),
   };

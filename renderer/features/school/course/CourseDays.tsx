@@ -10,6 +10,7 @@ import { Panel, ScreenHeader } from '../../../components/Screen.tsx';
 import { Notice } from '../../../components/States.tsx';
 import { href } from '../../../route.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
+import { DemoLink } from '../exercise/StepButtons.tsx';
 import { sessionHref } from './addresses.ts';
 import en from './en.json';
 import { HandoutMenu, MissedButton } from './Papers.tsx';
@@ -34,6 +35,7 @@ export function CourseDays({ sessions, learning, broken }: CourseDaysProps) {
         actions={
           <>
             {missed > 0 && <MissedButton missed={missed} />}
+            <DemoLink />
             <HandoutMenu />
           </>
         }

@@ -74,7 +74,7 @@ function Preparing({ view }: { readonly view: AttemptView }) {
   const building = useStream('classLab.watch', {}, ({ data }) => (data?.status === 'building' ? data.doing : null));
   const doing = building ?? view.doing;
   return (
-    <Notice title={t('preparing')}>
+    <Notice title={t(view.isDemo ? 'demo.preparing' : 'preparing')}>
       <output className="block mb-6">{doing ? sayWording(doing) : t('preparing.text')}</output>
       <ProgressBar share={null} label={t('preparing')} />
     </Notice>

@@ -17,6 +17,7 @@ import { useSeatFrozen } from '../class/SeatNotice.tsx';
 import { AttemptBody } from './AttemptBody.tsx';
 import { AttemptClock } from './AttemptClock.tsx';
 import en from './en.json';
+import { leadOn, ResetDemo } from './StepButtons.tsx';
 import { useAct } from './use-act.ts';
 import { forgetDraft } from './use-draft.ts';
 
@@ -29,16 +30,16 @@ export interface ExercisePageProps {
 export function ExercisePage({ exercise, level, school: { current, isFrozen } }: ExercisePageProps) {
   const t = useWords(en);
   const isSeatFrozen = useSeatFrozen();
-  const { id: exerciseId, session } = exercise;
+  const { id: exerciseId, session, isDemo } = exercise;
   const view = current?.attempt.exerciseId === exerciseId && current.attempt.level === level ? current : null;
   const isWorking = view?.attempt.outcome === 'working';
-  const other = !view && current?.attempt.outcome === 'working' ? current : null;
+  const other = !view && current?.attempt.outcome === 'working' && !current.isDemo ? current : null;
   const replacesLab =
     useStream('classLab.watch', {}, ({ data }) => data?.status === 'ready') && exercise.shape !== null;
   const [asking, setAsking] = useState<'start' | 'reset' | 'leave'>();
   const act = useAct();
   const acts = {
-    start: () => act.run(call('school.start', { exerciseId, level })),
+    start: () => act.run(call('school.start', { exerciseId, level }).then(leadOn)),
     reset() {
       forgetDraft();
       act.run(call('school.reset', {}));
@@ -64,18 +65,30 @@ export function ExercisePage({ exercise, level, school: { current, isFrozen } }:
         trail={
           <>
             <a href={COURSE_HREF}>{t('course')}</a> ·{' '}
-            <a href={back}>{session === null ? t('exam') : t('session', { session })}</a> · {t(`level.${level}`)}
+            {isDemo ? (
+              t('demo')
+            ) : (
+              <>
+                <a href={back}>{session === null ? t('exam') : t('session', { session })}</a> · {t(`level.${level}`)}
+              </>
+            )}
           </>
         }
         title={sayWording(exercise.title)}
         actions={
           view && (
             <div className="row gap-10">
-              <span className="text-muted">{t('points', { points: view.attempt.points })}</span>
+              {!isDemo && <span className="text-muted">{t('points', { points: view.attempt.points })}</span>}
               <span className="flex mx-6">
                 <AttemptClock view={view} />
               </span>
-              {isWorking && (
+              {isDemo && (
+                <>
+                  <ResetDemo isDisabled={isFrozen || view.phase === 'preparing'} />
+                  <Button onPress={acts.leave}>{t('demo.leave')}</Button>
+                </>
+              )}
+              {isWorking && !isDemo && (
                 <>
                   <Button isDisabled={isFrozen || view.phase === 'preparing'} onPress={() => setAsking('reset')}>
                     {t('reset')}
@@ -93,7 +106,8 @@ export function ExercisePage({ exercise, level, school: { current, isFrozen } }:
         </Notice>
       )}
       {act.error && view?.phase !== 'no-lab' && <ErrorNote error={act.error} />}
-      {view && view.attempt.outcome !== 'working' && (
+      {view && !isWorking && isDemo && <Notice title={t('demo.ended')} />}
+      {view && !isWorking && !isDemo && (
         <Notice
           isUrgent
           health={view.attempt.outcome === 'passed' ? 'healthy' : 'attention'}
@@ -121,10 +135,10 @@ export function ExercisePage({ exercise, level, school: { current, isFrozen } }:
           </div>
           <ul className="stack gap-4 my-14 ps-20 list-disc text-muted">
             <li>{t('size', { steps: exercise.steps, minutes: exercise.minutes })}</li>
-            <li>{t(`before.${level}`)}</li>
+            <li>{t(isDemo ? 'demo.before' : `before.${level}`)}</li>
             <li>{t(exercise.shape === null ? 'before.noLab' : replacesLab ? 'before.replaces' : 'before.lab')}</li>
           </ul>
-          <div>{start('primary', t('start'))}</div>
+          <div>{start('primary', t(isDemo ? 'demo.start' : 'start'))}</div>
         </Panel>
       )}
       {asking && (
@@ -135,7 +149,7 @@ export function ExercisePage({ exercise, level, school: { current, isFrozen } }:
           onAct={acts[asking]}
           onClose={() => setAsking(undefined)}
         >
-          <p>{t(`ask.${asking}.text`, { title: other?.title ?? exercise.title })}</p>
+          <p>{t(`ask.${asking}.text`, { title: other?.title ?? exercise.title, points: view?.attempt.points ?? 0 })}</p>
         </AskDialog>
       )}
     </>

@@ -1,7 +1,6 @@
 // One step of an exercise. The one that is to be done is open: what to do, what is seen, the sentence for a known mistake, and hints.
 
 import { Lightbulb } from 'lucide-react';
-import { CLASS_LAB_PROFILE } from '../../../../shared/model/school/class-lab.ts';
 import type { Finding, StepAnswer, StepView } from '../../../../shared/model/school/exercise.ts';
 import type { Attempt } from '../../../../shared/model/school/progress.ts';
 import { Button } from '../../../components/Button.tsx';
@@ -10,15 +9,13 @@ import { HealthMark } from '../../../components/Health.tsx';
 import { Markdown } from '../../../components/Markdown.tsx';
 import { ErrorNote } from '../../../components/States.tsx';
 import { StepMark, type StepSign } from '../../../components/StepLine.tsx';
-import { goTo, SCREENS } from '../../../route.ts';
 import { call } from '../../../rpc/connection.ts';
-import { doorOf } from '../../../screens.ts';
-import { sayWording, useWords, wordsOf } from '../../../words/words.ts';
-import { chooseProfile } from '../../profiles/use-chosen-profile.ts';
+import { sayWording, useWords } from '../../../words/words.ts';
 import { ChooseAnswer, OrderAnswer, PlaceAnswer } from './Answers.tsx';
 import { CodeAnswer } from './CodeAnswer.tsx';
 import en from './en.json';
 import { GiveUp } from './GiveUp.tsx';
+import { NextButton, WayThere } from './StepButtons.tsx';
 import { useAct } from './use-act.ts';
 
 export interface ExerciseStepProps {
@@ -67,6 +64,7 @@ function OpenStep({ step, attempt, isLocked, hasLab }: ExerciseStepProps) {
   const t = useWords(en);
   const { id: stepId, how, link, question, answer, findings, printed, wrong } = step;
   const act = useAct();
+  const isButton = question?.kind === 'choose' && question.options.length === 1;
   const answering = {
     label: sayWording(step.title),
     given: answer,
@@ -83,9 +81,12 @@ function OpenStep({ step, attempt, isLocked, hasLab }: ExerciseStepProps) {
           <Markdown>{sayWording(how)}</Markdown>
         </div>
       )}
-      {(link || (hasLab && !question)) && !isLocked && (
+      {(link || isButton || (hasLab && !question)) && !isLocked && (
         <div className="flex flex-wrap gap-10">
-          <WayThere link={link ?? { screen: 'fleet', id: null, parameters: {} }} isMain={!question} hasLab={hasLab} />
+          {(link || !question) && (
+            <WayThere link={link ?? { screen: 'fleet', id: null, parameters: {} }} isMain={!question} hasLab={hasLab} />
+          )}
+          <NextButton step={step} />
           {!question && (
             <Button isPending={act.isPending} onPress={() => act.run(call('school.check', { settle: true }))}>
               {t(act.isPending ? 'checking' : 'check')}
@@ -95,7 +96,7 @@ function OpenStep({ step, attempt, isLocked, hasLab }: ExerciseStepProps) {
       )}
       {question?.kind === 'order' && <OrderAnswer {...answering} parts={question.parts} />}
       {question?.kind === 'place' && <PlaceAnswer {...answering} {...question} />}
-      {question?.kind === 'choose' && <ChooseAnswer {...answering} options={question.options} />}
+      {question?.kind === 'choose' && !isButton && <ChooseAnswer {...answering} options={question.options} />}
       {question?.kind === 'code' && <CodeAnswer {...answering} starter={question.starter} />}
       {act.error && <ErrorNote error={act.error} />}
       <div role="status" className="empty:-mt-12">
@@ -116,33 +117,6 @@ function OpenStep({ step, attempt, isLocked, hasLab }: ExerciseStepProps) {
       <Hints step={step} isLocked={isLocked} />
       {step.mayGiveUp && !isLocked && <GiveUp step={step} />}
     </div>
-  );
-}
-
-/** The screen must show the class lab: on another connection the trainee would change real servers. */
-function WayThere(props: {
-  readonly link: NonNullable<StepView['link']>;
-  readonly isMain: boolean;
-  readonly hasLab: boolean;
-}) {
-  const t = useWords(en);
-  const { link, isMain, hasLab } = props;
-  const screen = SCREENS.find((name) => name === link.screen);
-  if (!screen) return null;
-  const open = (): void => {
-    if (hasLab) chooseProfile(CLASS_LAB_PROFILE);
-    goTo(screen, link.id ?? undefined, link.parameters);
-  };
-  const tab = (['lab', 'shop'] as const).find((name) => screen === 'school' && name === link.parameters['tab']);
-  const words = (): string => {
-    if (tab) return t(`open.${tab}`);
-    if (screen === 'runbooks' && link.id !== null) return t('open.runbook');
-    return t('open', { screen: wordsOf(doorOf(screen).words)('screen') });
-  };
-  return (
-    <Button kind={isMain ? 'primary' : 'plain'} onPress={open}>
-      {words()}
-    </Button>
   );
 }
 

@@ -15,6 +15,7 @@ import { useSeatFrozen } from '../class/SeatNotice.tsx';
 import { exerciseHref } from '../course/addresses.ts';
 import { AttemptClock } from './AttemptClock.tsx';
 import en from './en.json';
+import { NextButton, ResetDemo, WayThere } from './StepButtons.tsx';
 
 export function ExerciseStrip() {
   const t = useWords(en);
@@ -28,7 +29,7 @@ export function ExerciseStrip() {
   // An attempt that ends while the trainee is elsewhere is told of until its page has been seen.
   const [unseenMs, setUnseenMs] = useState<number | null>(null);
   if (!current) return null;
-  const { attempt, title, steps, phase, shape } = current;
+  const { attempt, title, steps, phase, shape, isDemo } = current;
   const isOnItsPage = screen === 'school' && parameters['exercise'] === attempt.exerciseId;
   const isWorking = attempt.outcome === 'working';
   if (isWorking && unseenMs !== attempt.startedMs) setUnseenMs(attempt.startedMs);
@@ -40,10 +41,11 @@ export function ExerciseStrip() {
   const isAstray =
     isWorking && phase === 'working' && shape !== null && screen !== 'school' && profileId !== CLASS_LAB_PROFILE;
   const standing = (): string => {
+    if (isDemo && !isWorking) return t('demo.ended');
     if (attempt.outcome !== 'working') return t(`ended.${attempt.outcome}`, { points: attempt.points });
     if (isFrozen && !isFrozenTold) return t('frozen');
     if (phase === 'no-lab') return t('noLab');
-    if (phase === 'preparing' || !step) return t('preparing');
+    if (phase === 'preparing' || !step) return t(isDemo ? 'demo.preparing' : 'preparing');
     return `${t('step', { number: index + 1, all: steps.length })}: ${sayWording(step.title)}`;
   };
   return (
@@ -66,16 +68,23 @@ export function ExerciseStrip() {
         </span>
       )}
       <a className="flex-none font-semibold underline" href={exerciseHref(attempt.exerciseId, attempt.level)}>
-        {t('strip.back')}
+        {t(isDemo ? 'demo.back' : 'strip.back')}
       </a>
+      {isDemo && <ResetDemo isDisabled={Boolean(isFrozen) || phase === 'preparing'} />}
       {isWorking && phase === 'working' && !isFrozen && (step?.how || step?.wrong) && (
-        <div className="stack gap-4 basis-full min-w-0 ps-25 pb-4">
-          {step.how && <Markdown>{sayWording(step.how)}</Markdown>}
-          {step.wrong && (
-            <div className="font-semibold">
-              <Markdown>{sayWording(step.wrong)}</Markdown>
-            </div>
+        <div className="flex items-end gap-10 basis-full min-w-0 ps-25 pb-4">
+          <div className="stack gap-4 flex-1 min-w-0">
+            {step.how && <Markdown>{sayWording(step.how)}</Markdown>}
+            {step.wrong && (
+              <div className="font-semibold">
+                <Markdown>{sayWording(step.wrong)}</Markdown>
+              </div>
+            )}
+          </div>
+          {isDemo && step.link && step.link.screen !== screen && (
+            <WayThere link={step.link} isMain={false} hasLab={shape !== null} />
           )}
+          <NextButton step={step} />
         </div>
       )}
     </Banner>

@@ -1,0 +1,77 @@
+// The buttons that a step has on its page and in the strip: to its screen, on to the next step, and back to the start of a demo.
+
+import { CLASS_LAB_PROFILE } from '../../../../shared/model/school/class-lab.ts';
+import { DEMO, type SchoolState, type StepView } from '../../../../shared/model/school/exercise.ts';
+import { Button, ButtonLink } from '../../../components/Button.tsx';
+import { showErrorToast } from '../../../components/toasts.ts';
+import { goTo, SCREENS } from '../../../route.ts';
+import { call } from '../../../rpc/connection.ts';
+import { doorOf } from '../../../screens.ts';
+import { sayWording, useWords, wordsOf } from '../../../words/words.ts';
+import { chooseProfile } from '../../profiles/use-chosen-profile.ts';
+import { exerciseHref } from '../course/addresses.ts';
+import en from './en.json';
+import { useAct } from './use-act.ts';
+
+type Link = NonNullable<StepView['link']>;
+
+const screenOf = (link: Link) => SCREENS.find((name) => name === link.screen);
+
+/** The screen must show the class lab: on another connection the trainee would change real servers. */
+function open(link: Link, hasLab: boolean): void {
+  const screen = screenOf(link);
+  if (hasLab) chooseProfile(CLASS_LAB_PROFILE);
+  if (screen) goTo(screen, link.id ?? undefined, link.parameters);
+}
+
+/** A demo opens the screen of its next stop by itself. */
+export function leadOn({ current }: SchoolState): void {
+  const link = current?.steps.find(({ id }) => id === current.attempt.step?.id)?.link;
+  if (link && current.isDemo) open(link, current.shape !== null);
+}
+
+export function WayThere(props: { readonly link: Link; readonly isMain: boolean; readonly hasLab: boolean }) {
+  const t = useWords(en);
+  const { link, isMain, hasLab } = props;
+  const screen = screenOf(link);
+  if (!screen) return null;
+  const tab = (['lab', 'shop'] as const).find((name) => screen === 'school' && name === link.parameters['tab']);
+  const words = (): string => {
+    if (tab) return t(`open.${tab}`);
+    if (screen === 'runbooks' && link.id !== null) return t('open.runbook');
+    return t('open', { screen: wordsOf(doorOf(screen).words)('screen') });
+  };
+  return (
+    <Button kind={isMain ? 'primary' : 'plain'} onPress={() => open(link, hasLab)}>
+      {words()}
+    </Button>
+  );
+}
+
+/** For a step with a single option. Nothing for any other. */
+export function NextButton({ step: { id: stepId, question } }: { readonly step: StepView }) {
+  const act = useAct();
+  if (question?.kind !== 'choose' || question.options.length > 1) return null;
+  const { id, label } = question.options[0]!;
+  const next = () => act.run(call('school.answer', { stepId, answer: [id] }).then(leadOn, showErrorToast));
+  return (
+    <Button kind="primary" isPending={act.isPending} onPress={next}>
+      {sayWording(label)}
+    </Button>
+  );
+}
+
+export function DemoLink() {
+  const t = useWords(en);
+  return <ButtonLink href={exerciseHref(DEMO, 'guided')}>{t('demo')}</ButtonLink>;
+}
+
+/** It asks nothing: a demo holds no work, and a class is waiting. */
+export function ResetDemo({ isDisabled }: { readonly isDisabled: boolean }) {
+  const t = useWords(en);
+  return (
+    <Button isDisabled={isDisabled} onPress={() => void call('school.reset', {}).then(leadOn, showErrorToast)}>
+      {t('demo.reset')}
+    </Button>
+  );
+}
