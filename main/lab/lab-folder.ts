@@ -1,17 +1,13 @@
-// The lab's one folder and what is written in it: the record and the progress (by the supervisor), what consoles want (by consoles), and
-// one ticket per console that uses the lab. A folder without the lab's own mark is never removed.
+// A lab's folder, its lock and its record. A folder without the lab's own mark is never removed.
 
-import type { ErrorData } from '../../shared/errors.ts';
 import type { Wording } from '../../shared/text.ts';
-import { randomUUID } from 'node:crypto';
-import { appendFileSync } from 'node:fs';
 import { mkdir, readFile, readdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { Profile, Secrets } from '../../shared/model/profile.ts';
 import { withFileLock } from '../kit/files/file-lock.ts';
 import type { HostPaths } from '../kit/host.ts';
-import { ProcessIdentity, identityOf, isAlive, signal } from '../kit/process/process-identity.ts';
+import { ProcessIdentity, isAlive, signal } from '../kit/process/process-identity.ts';
 import { labWords } from './lab-words.ts';
 import { until } from './servers/until.ts';
 import { appError } from '../kit/app-error.ts';
@@ -20,9 +16,6 @@ import { commandLineOf } from '../kit/platform/process-table.ts';
 
 const MARK = '.marsad-lab';
 const RECORD = 'lab.json';
-const DESIRED_STATE = 'wishes.json';
-const CONSOLES = 'consoles';
-const PROGRESS_FILE = 'progress.jsonl';
 
 const LabServer = ProcessIdentity.extend({
   kind: z.enum(['redis', 'mongod']),
@@ -30,8 +23,8 @@ const LabServer = ProcessIdentity.extend({
   port: z.number().int(),
 });
 
-/** `lab.json`: what the supervisor says about itself and its servers. */
-export const LabRecord = z.strictObject({
+/** `lab.json`: what the lab consists of. Every command reads it, which is quicker than asking the supervisor. */
+export const LabRecord = z.object({
   status: z.enum(['starting', 'ready', 'stopping', 'failed']),
   /** The supervisor. */
   keeper: ProcessIdentity,
@@ -42,26 +35,9 @@ export const LabRecord = z.strictObject({
   sentinelProfile: Profile.optional(),
   /** Of the servers that ask for a login; absent where nobody asked for them. */
   secure: z.strictObject({ profile: Profile, secrets: Secrets }).optional(),
-  /** They could not be started when it was asked for at this time. */
-  secureFailedMs: z.number().optional(),
   servers: z.array(LabServer),
-  failure: z.custom<ErrorData>().nullable(),
 });
 export type LabRecord = z.infer<typeof LabRecord>;
-
-/** What consoles ask of the supervisor. It only ever reads this file. */
-export const DesiredState = z.strictObject({
-  load: z.enum(['on', 'off']),
-  /** Go on when the last console is gone. */
-  keep: z.boolean(),
-  /** Servers to start again when they are down: port → when it was asked. */
-  restarts: z.record(z.string(), z.number()),
-  /** A primary with replicas and Sentinels beside the rest: not always there, because it takes memory. */
-  sentinel: z.boolean().optional(),
-  /** The same for servers that ask for a login: when it was asked for. */
-  secure: z.number().optional(),
-});
-export type DesiredState = z.infer<typeof DesiredState>;
 
 /** `MARSAD_LAB_DIR`, else `lab` in the console's cache folder. */
 export function labFolder(paths: Pick<HostPaths, 'cache'>): string {
@@ -77,38 +53,7 @@ export async function writeRecord(folder: string, record: LabRecord): Promise<vo
   await writeAtomically(join(folder, RECORD), JSON.stringify(record, null, 2), { mode: 0o600, fsync: false });
 }
 
-export async function readDesiredState(folder: string): Promise<DesiredState | undefined> {
-  return readJson(join(folder, DESIRED_STATE), DesiredState);
-}
-
-/** Call with the lab's lock held. */
-export async function writeDesiredState(folder: string, desired: DesiredState): Promise<void> {
-  await writeAtomically(join(folder, DESIRED_STATE), JSON.stringify(desired), { mode: 0o600, fsync: false });
-}
-
-/** Says that this process uses the lab; valid while the process lives. Returned with {@link returnTicket}. */
-export async function takeTicket(folder: string): Promise<string> {
-  await mkdir(join(folder, CONSOLES), { recursive: true });
-  const ticket = join(folder, CONSOLES, `${process.pid}-${randomUUID()}.json`);
-  await writeAtomically(ticket, JSON.stringify(identityOf(process.pid)), { mode: 0o600, fsync: false });
-  return ticket;
-}
-
-export async function returnTicket(ticket: string): Promise<void> {
-  await rm(ticket, { force: true });
-}
-
-/** True if any console that took a ticket still lives. */
-export async function isInUse(folder: string): Promise<boolean> {
-  const files: string[] = await readdir(join(folder, CONSOLES)).catch(() => []);
-  for (const file of files) {
-    const user = await readJson(join(folder, CONSOLES, file), ProcessIdentity);
-    if (user && isAlive(user)) return true;
-  }
-  return false;
-}
-
-/** Holds the lab's lock while `work` runs: starting, joining and ending exclude each other. Throws `conflict` when it stays taken. */
+/** Holds the lab's lock while `work` runs: starting and ending exclude each other. Throws `conflict` when it stays taken. */
 export async function withLabLock<T>(folder: string, work: () => Promise<T>, { waitMs = 30_000 } = {}): Promise<T> {
   await mkdir(dirname(folder), { recursive: true });
   try {
@@ -163,7 +108,7 @@ export async function readJson<T>(file: string, schema: z.ZodType<T>): Promise<T
   }
 }
 
-/** What the lab's progress is told of. Its lines are kept in a file, so that whoever joins while it starts sees the same ones. */
+/** What the lab's progress is told of. A console that joins while the lab starts gets every line from the first. */
 export type LabPart =
   | 'programs'
   | 'redis-nodes'
@@ -185,23 +130,3 @@ export interface LabProgress {
 }
 
 export type ReportProgress = (part: LabPart, state: LabProgress['state'], detail: Wording) => void;
-
-/** Appends lines to the lab's progress file. */
-export function progressWriter(folder: string): ReportProgress {
-  const began = performance.now();
-  return (part, state, detail) => {
-    const line: LabProgress = { part, state, detail, elapsedMs: Math.round(performance.now() - began) };
-    appendFileSync(join(folder, PROGRESS_FILE), `${JSON.stringify(line)}\n`);
-  };
-}
-
-/** Returns a function that hands over the lines written since its last call. */
-export function progressReader(folder: string, onProgress: (progress: LabProgress) => void): () => Promise<void> {
-  let told = 0;
-  return async () => {
-    const text = await readFile(join(folder, PROGRESS_FILE), 'utf8').catch(() => '');
-    const lines = text.split('\n').slice(0, -1);
-    for (const line of lines.slice(told)) onProgress(JSON.parse(line) as LabProgress);
-    told = Math.max(told, lines.length);
-  };
-}

@@ -53,9 +53,7 @@ export function shardsOfReplicas(replicas: readonly number[]): number[] {
   return rounds.flatMap((round) => replicas.flatMap((count, shard) => (count > round ? [shard] : [])));
 }
 
-/** What a supervisor is told when it starts, as one JSON file in the lab's folder. */
-export const OPTIONS_FILE = 'options.json';
-
+/** What the first console asks a supervisor to start. */
 export const SupervisorOptions = z.strictObject({
   redisPorts: z.array(z.number().int()),
   mongoPorts: z.array(z.number().int()),

@@ -1,35 +1,52 @@
 // The lab as consoles see it: start or join it, ask how it is, switch its load, stop it. The servers belong to the
-// supervisor (supervisor.ts), never to a console: a console that dies takes nothing with it but its ticket.
+// supervisor (lab-process.ts), never to a console.
 
-import { AppError } from '../../shared/errors.ts';
+import { join } from 'node:path';
 import type { LabState } from '../../shared/contract/app.ts';
 import type { Profile, Secrets } from '../../shared/model/profile.ts';
 import type { HostPaths } from '../kit/host.ts';
-import { enterLab, supervisorFailure, type LabEntry, type LabRequest } from './lab-entry.ts';
-import {
-  isInUse,
-  labFolder,
-  progressReader,
-  readRecord,
-  readDesiredState,
-  removeLab,
-  returnTicket,
-  takeTicket,
-  withLabLock,
-  writeDesiredState,
-  type LabProgress,
-  type LabRecord,
-  type DesiredState,
-} from './lab-folder.ts';
-import { isAlive, signal } from '../kit/process/process-identity.ts';
-import { labWords } from './lab-words.ts';
-import { PATIENCE_MS, until } from './servers/until.ts';
 import { appError } from '../kit/app-error.ts';
+import { isAlive } from '../kit/process/process-identity.ts';
+import { labFolder, readRecord, type LabProgress, type LabRecord } from './lab-folder.ts';
+import type { LabShape, SupervisorOptions } from './lab-shape.ts';
+import { DEFAULT_SIZE, type SampleSize } from './sample/sample-shape.ts';
+import { PATIENCE_MS } from './servers/until.ts';
+import {
+  connectToSupervisor,
+  endSupervisor,
+  ensureSupervisor,
+  supervisorFailure,
+  supervisorGone,
+  type SupervisorConnection,
+} from './supervisor/connection.ts';
+import { readSupervisorRecord } from './supervisor/record.ts';
+
+const MAX_TRIES = 3;
+const REDIS_PORTS = [7000, 7001, 7002, 7003, 7004, 7005];
+const MONGO_PORTS = [27_017, 27_018, 27_019];
+/** Making the sample data leaves much garbage; small generations keep the supervisor small. */
+const PROCESS = ['--max-semi-space-size=4', '--max-old-space-size=256', join(import.meta.dirname, 'lab-process.ts')];
 
 export type LabStatus = LabState['lab'];
 type LabPaths = Pick<HostPaths, 'cache'>;
 
-export interface StartLabOptions extends LabRequest {
+/** A lab that runs already stays as it is, except that `keep` makes it stay. */
+export interface StartLabOptions {
+  /** Go on when the last console is gone. Default false. */
+  readonly keep?: boolean;
+  /** Default on. */
+  readonly load?: 'on' | 'off';
+  /** Other free ports are taken, and reported, when one of these is not free. An empty list: a lab without that part. */
+  readonly redisPorts?: readonly number[];
+  readonly mongoPorts?: readonly number[];
+  readonly size?: Partial<SampleSize>;
+  /** Another shape than the demo's, on free ports. */
+  readonly shape?: LabShape;
+  /**
+   * Empty servers, to restore into: nothing expires in MongoDB, Redis evicts nothing and writes nothing to disk, and takes no more
+   * memory than this.
+   */
+  readonly scratch?: SupervisorOptions['scratch'];
   readonly paths: LabPaths;
   /** Another folder than the demo's: a lab of its own, which nobody else joins. */
   readonly folder?: string;
@@ -52,31 +69,37 @@ export interface Lab {
   stop(): Promise<void>;
 }
 
-const END_TIMEOUT_MS = 20_000;
-
 /** Starts the lab, or joins the one that runs. Resolves when its servers are ready and filled. */
 export async function startLab(options: StartLabOptions): Promise<Lab> {
-  const folder = options.folder ?? labFolder(options.paths);
-  for (;;) {
-    const entry = await withLabLock(folder, () => enterLab(folder, options));
-    if (entry !== 'ending') return whenReady(folder, entry, options);
-    await until(async () => (await readLiveRecord(folder)) === undefined, {
-      what: labWords('wait.labEnds'),
-      timeoutMs: END_TIMEOUT_MS,
-    });
+  const { folder = labFolder(options.paths), load = 'on', keep = false } = options;
+  for (let tries = 1; ; tries += 1) {
+    await ensureSupervisor(folder, [...PROCESS, folder]);
+    const connection = await connectTo(folder, options.onProgress);
+    try {
+      const joined = await connection?.ask('lab', 'enter', [serversOf(options), load, keep]);
+      if (connection) return whenReady(folder, connection, joined === true, options.signal);
+    } catch (error) {
+      const hasRefused = connection?.isOpen;
+      connection?.close();
+      if (hasRefused) throw error;
+    }
+    // A supervisor that is ending takes no more requests. The next turn starts a new one.
+    const ending = await readSupervisorRecord(folder);
+    if (ending) await supervisorGone(ending.keeper);
+    if (tries === MAX_TRIES) throw await supervisorFailure(folder);
   }
 }
 
-/** Joins the lab when one runs; undefined when none does. */
-export async function joinLab(paths: LabPaths, onProgress?: (progress: LabProgress) => void): Promise<Lab | undefined> {
-  const folder = labFolder(paths);
-  if (!(await readLiveRecord(folder))) return undefined;
-  const ticket = await withLabLock(folder, async () => {
-    const record = await readLiveRecord(folder);
-    return record?.status === 'starting' || record?.status === 'ready' ? takeTicket(folder) : undefined;
-  });
-  if (ticket === undefined) return undefined;
-  return whenReady(folder, { ticket, joined: true }, { paths, ...(onProgress && { onProgress }) });
+function serversOf(options: StartLabOptions): SupervisorOptions {
+  const { size, shape = null, scratch = null, redisPorts = REDIS_PORTS, mongoPorts = MONGO_PORTS } = options;
+  return {
+    // The well-known ports are the demo's: a lab of another shape leaves them to it.
+    redisPorts: shape === null ? [...redisPorts] : [],
+    mongoPorts: shape === null ? [...mongoPorts] : [],
+    size: { ...DEFAULT_SIZE, ...size },
+    shape,
+    scratch,
+  };
 }
 
 /** The profiles of the running lab, the main one first; none where no lab is ready. */
@@ -116,68 +139,23 @@ export async function labStatus(paths: LabPaths): Promise<LabStatus> {
 }
 
 /** Resolves when the supervisor has done it. Throws `not_found` when no lab runs. */
-export async function setLabLoad(paths: LabPaths, load: 'on' | 'off'): Promise<void> {
-  const folder = labFolder(paths);
-  await changeDesiredState(folder, { load });
-  await until(async () => (await requireRecord(folder)).load === load, {
-    what: labWords('wait.load'),
-    timeoutMs: 20_000,
-  });
+export function setLabLoad(paths: LabPaths, load: 'on' | 'off'): Promise<void> {
+  return askOnce(labFolder(paths), 'setLoad', load);
 }
 
 /** Adds a primary with replicas and Sentinels to the running lab. Resolves when they know each other. Throws `not_found` when no lab runs. */
-export async function startLabSentinel(paths: LabPaths): Promise<void> {
-  const folder = labFolder(paths);
-  await changeDesiredState(folder, { sentinel: true });
-  await until(async () => (await requireRecord(folder)).sentinelProfile !== undefined, {
-    what: labWords('wait.sentinels'),
-    timeoutMs: PATIENCE_MS,
-  });
+export function startLabSentinel(paths: LabPaths): Promise<void> {
+  return askOnce(labFolder(paths), 'startSentinels');
 }
 
 /** Adds servers that ask for a login and speak TLS only to the running lab. The same. */
-export async function startLabLogin(paths: LabPaths): Promise<void> {
-  const folder = labFolder(paths);
-  const askedMs = Date.now();
-  await changeDesiredState(folder, { secure: askedMs });
-  const { secure } = await until(
-    async () => {
-      const record = await requireRecord(folder);
-      return (record.secure !== undefined || record.secureFailedMs === askedMs) && record;
-    },
-    { what: labWords('wait.secure'), timeoutMs: PATIENCE_MS },
-  );
-  if (secure === undefined) throw appError('unreachable', 'lab.no-login-servers', { folder }, { retryable: false });
+export function startLabLogin(paths: LabPaths): Promise<void> {
+  return askOnce(labFolder(paths), 'startSecure');
 }
 
 /** Starts a server of the lab again that was killed. Throws `not_found` when the lab has none on that port. */
 export function restartLabServer(paths: LabPaths, port: number): Promise<void> {
-  return startAgain(labFolder(paths), port);
-}
-
-async function startAgain(folder: string, port: number): Promise<void> {
-  const before = (await requireRecord(folder)).servers.find((server) => server.port === port);
-  if (!before) throw appError('not_found', 'lab.lab-no-server-port', { port });
-  if (isAlive(before)) return;
-  const restarts = (await readDesiredState(folder))?.restarts ?? {};
-  await changeDesiredState(folder, { restarts: { ...restarts, [port]: Date.now() } });
-  await until(
-    async () => (await requireRecord(folder)).servers.some((server) => server.port === port && isAlive(server)),
-    {
-      what: labWords('wait.serverRuns', { port }),
-      timeoutMs: 30_000,
-    },
-  );
-}
-
-/** Ends one that runs, as an operator does, and starts it again. */
-async function restartServer(folder: string, port: number): Promise<void> {
-  const server = (await requireRecord(folder)).servers.find((each) => each.port === port);
-  if (server) {
-    signal(server, 'SIGTERM');
-    await until(() => !isAlive(server), { what: labWords('wait.serverEnds', { port }), timeoutMs: END_TIMEOUT_MS });
-  }
-  await startAgain(folder, port);
+  return askOnce(labFolder(paths), 'restart', port, false);
 }
 
 /**
@@ -189,98 +167,63 @@ export function stopLab(paths: LabPaths): Promise<boolean> {
 }
 
 /** The same for a lab in a folder of its own. */
-export function stopLabIn(folder: string): Promise<boolean> {
-  return withLabLock(folder, async () => {
-    const record = await readRecord(folder);
-    if (!record) return false;
-    signal(record.keeper, 'SIGTERM');
-    await supervisorGone(record);
-    await removeLab(folder, await newest(folder, record));
-    return true;
+export async function stopLabIn(folder: string): Promise<boolean> {
+  const wasThere = (await readSupervisorRecord(folder)) !== undefined;
+  await endSupervisor(folder);
+  return wasThere;
+}
+
+/** Undefined where no supervisor answers. */
+async function connectTo(
+  folder: string,
+  onProgress?: (progress: LabProgress) => void,
+): Promise<SupervisorConnection | undefined> {
+  const record = await readSupervisorRecord(folder);
+  if (record && !record.socket && isAlive(record.keeper)) throw appError('unsupported', 'lab.earlier-release');
+  let shown = 0;
+  return connectToSupervisor<{ readonly state: readonly LabProgress[] }>(folder, (told) => {
+    for (const line of told?.state.slice(shown) ?? []) onProgress?.(line);
+    shown = told?.state.length ?? shown;
   });
 }
 
-async function whenReady(folder: string, entry: LabEntry, options: StartLabOptions): Promise<Lab> {
+async function askOnce(folder: string, method: string, ...input: readonly unknown[]): Promise<void> {
+  const connection = await connectTo(folder);
+  if (!connection) throw appError('not_found', 'lab.no-lab-running');
+  await connection.ask('lab', method, input).finally(() => connection.close());
+}
+
+async function whenReady(
+  folder: string,
+  connection: SupervisorConnection,
+  joined: boolean,
+  signal?: AbortSignal,
+): Promise<Lab> {
+  async function leave(): Promise<void> {
+    const isLast = await connection.ask('lab', 'leave', [], PATIENCE_MS).catch(() => false); // it has ended already
+    connection.close();
+    if (isLast) await supervisorGone(connection.supervisor);
+  }
+  const stop = async (): Promise<void> => void (await stopLabIn(folder));
+
+  const cancelled = Promise.withResolvers<void>();
+  const cancel = (): void => cancelled.resolve();
+  signal?.addEventListener('abort', cancel);
   try {
-    return await followStart(folder, entry, options);
-  } catch (error) {
-    if (!options.signal?.aborted) throw error;
-    if (entry.joined) await leave(folder, entry.ticket);
-    else await stopLabIn(folder);
-    throw appError('cancelled', 'lab.lab-not-started', {}, { cause: error });
+    signal?.throwIfAborted();
+    const profile = (await Promise.race([connection.ask('lab', 'ready', []), cancelled.promise])) as Profile;
+    signal?.throwIfAborted();
+    return { profile, folder, joined, leave, stop, restart: (port) => askOnce(folder, 'restart', port, true) };
+  } catch (cause) {
+    const failure = connection.isOpen ? cause : await supervisorFailure(folder);
+    await (signal?.aborted && !joined ? stop() : leave());
+    throw signal?.aborted ? appError('cancelled', 'lab.lab-not-started', {}, { cause }) : failure;
+  } finally {
+    signal?.removeEventListener('abort', cancel);
   }
-}
-
-async function followStart(folder: string, { ticket, joined }: LabEntry, options: StartLabOptions): Promise<Lab> {
-  const tell = progressReader(folder, options.onProgress ?? (() => undefined));
-  const record = await until(
-    async () => {
-      const now = await readRecord(folder);
-      await tell();
-      options.signal?.throwIfAborted(); // also when it became ready in this very look
-      if (now?.status === 'ready') return now;
-      if (now?.status === 'failed') return now;
-      if (!now || now.status === 'stopping' || !isAlive(now.keeper)) throw await supervisorFailure(folder);
-      return undefined;
-    },
-    {
-      what: labWords('wait.lab'),
-      timeoutMs: 15 * 60_000,
-      intervalMs: 50,
-      ...(options.signal && { signal: options.signal }),
-    },
-  );
-  if (record.status === 'failed') {
-    await withLabLock(folder, async () => {
-      await supervisorGone(record);
-      await removeLab(folder, record);
-    });
-    throw AppError.from(record.failure!);
-  }
-  await tell();
-  return {
-    profile: record.profile!,
-    folder,
-    joined,
-    leave: () => leave(folder, ticket),
-    restart: (port) => restartServer(folder, port),
-    stop: async () => {
-      await stopLabIn(folder);
-    },
-  };
-}
-
-async function leave(folder: string, ticket: string): Promise<void> {
-  await returnTicket(ticket);
-  const record = await readLiveRecord(folder);
-  if (!record || record.keep || (await isInUse(folder))) return;
-  await supervisorGone(record);
-}
-
-async function supervisorGone({ keeper: supervisor }: LabRecord): Promise<void> {
-  await until(() => !isAlive(supervisor), { what: labWords('wait.labEnds'), timeoutMs: END_TIMEOUT_MS });
-}
-
-/** The record as the supervisor last wrote it: servers may have been added after `record` was read. */
-async function newest(folder: string, record: LabRecord): Promise<LabRecord> {
-  return (await readRecord(folder)) ?? record;
 }
 
 async function readLiveRecord(folder: string): Promise<LabRecord | undefined> {
   const record = await readRecord(folder);
   return record && isAlive(record.keeper) ? record : undefined;
-}
-
-async function requireRecord(folder: string): Promise<LabRecord> {
-  const record = await readLiveRecord(folder);
-  if (!record) throw appError('not_found', 'lab.no-lab-running');
-  return record;
-}
-
-async function changeDesiredState(folder: string, change: Partial<DesiredState>): Promise<void> {
-  await withLabLock(folder, async () => {
-    const record = await requireRecord(folder);
-    const desired = (await readDesiredState(folder)) ?? { load: record.load, keep: record.keep, restarts: {} };
-    await writeDesiredState(folder, { ...desired, ...change });
-  });
 }

@@ -1,6 +1,7 @@
 // The class lab as a console sees it. The servers belong to the supervisor. While none runs, this only looks for one once a second: it loads no
 // driver and starts nothing by itself.
 
+import { join } from 'node:path';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { Secrets } from '../../../shared/model/profile.ts';
 import { NO_CLASS_LAB } from '../../../shared/model/school/class-lab.ts';
@@ -11,19 +12,24 @@ import { live, type Live } from '../../kit/live.ts';
 import { labWords } from '../../lab/lab-words.ts';
 import type { SampleSize } from '../../lab/sample/sample-shape.ts';
 import { PATIENCE_MS, until } from '../../lab/servers/until.ts';
-import { classLabFolder } from './class-folder.ts';
 import {
+  connectToSupervisor,
   endSupervisor,
   ensureSupervisor,
-  connectToSupervisor,
   type SupervisorConnection,
-  type Told,
-} from './supervisor/connection.ts';
+} from '../../lab/supervisor/connection.ts';
+import { classLabFolder, runningFolder } from './class-folder.ts';
 import type { Parts } from './parts.ts';
 import { listSnapshots, removeSnapshot, requireSnapshot } from './snapshots/snapshot-store.ts';
 
+const PROCESS = join(import.meta.dirname, 'class-process.ts');
 const LOOK_EVERY_MS = 1000;
 const LOOK_MS = 10_000;
+
+interface Told {
+  readonly state: ClassLabState;
+  readonly secrets: Secrets;
+}
 
 export interface BuildOptions {
   /** The lab goes on when its last console is gone, until `stop`. */
@@ -94,7 +100,7 @@ export async function openClassLab(options: ClassLabOptions): Promise<ClassLab> 
 
   async function find(): Promise<void> {
     if (connection?.isOpen || lifetime.ended) return;
-    connection = await connectToSupervisor(folder, tell);
+    connection = await connectToSupervisor(runningFolder(folder), tell);
     if (connection) return;
     const snapshots = await listSnapshots(folder);
     state.update(() => ({ ...NO_CLASS_LAB, snapshots }));
@@ -118,7 +124,7 @@ export async function openClassLab(options: ClassLabOptions): Promise<ClassLab> 
     await until(
       async () => {
         if (lifetime.ended) throw appError('cancelled', 'kit.call-cancelled');
-        if (!connection?.isOpen) await ensureSupervisor(folder);
+        if (!connection?.isOpen) await ensureSupervisor(runningFolder(folder), [PROCESS, folder]);
         await ask('lab', 'hold').catch(() => connection?.close());
         return connection?.isOpen === true;
       },
@@ -149,7 +155,7 @@ export async function openClassLab(options: ClassLabOptions): Promise<ClassLab> 
     build: (shape, buildOptions = {}) => start('build', shape, buildOptions),
     keep: () => ask('lab', 'keep'),
     async stop() {
-      const hasRun = await endSupervisor(folder);
+      const hasRun = await endSupervisor(runningFolder(folder));
       connection?.close();
       await look();
       return hasRun;

@@ -3,11 +3,12 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { joinLab, labStatus, startLab, stopLab } from '../../../main/lab/lab.ts';
-import { labFolder, readRecord, writeRecord, type LabProgress } from '../../../main/lab/lab-folder.ts';
+import { labStatus, startLab, stopLab } from '../../../main/lab/lab.ts';
+import { labFolder, readRecord, type LabProgress } from '../../../main/lab/lab-folder.ts';
+import { readSupervisorRecord, writeSupervisorRecord } from '../../../main/lab/supervisor/record.ts';
 import { startRedisNode } from '../../../main/lab/servers/redis-node.ts';
 import { identityOf, isAlive } from '../../../main/kit/process/process-identity.ts';
 import { allGone, labOptions, openConsole, processesOf, withRedis } from '../../fixtures/processes/lab-consoles.ts';
@@ -46,15 +47,11 @@ test('after a kill -9 of the supervisor the next start clears its leftovers and 
   // Where the system cannot end children with their parent, servers stay behind: one that fits in every point, and one
   // whose pid the record names but which is somebody else's.
   const left = await startRedisNode({ folder: join(folder, 'redis-left') });
-  const row = (server: { pid: number; port: number; name: string }) => ({
-    ...identityOf(server.pid)!,
-    kind: 'redis' as const,
-    name: server.name,
-    port: server.port,
-  });
-  await writeRecord(folder, {
-    ...record,
-    servers: [...record.servers, row(left), row(foreign), { ...row(foreign), started: '1', name: 'reused pid' }],
+  const supervised = (await readSupervisorRecord(folder))!;
+  const [own, others] = [identityOf(left.pid)!, identityOf(foreign.pid)!];
+  await writeSupervisorRecord(folder, {
+    ...supervised,
+    servers: [...supervised.servers, own, others, { ...others, started: '1' }],
   });
 
   const lab = await startLab({ ...options, redisPorts: [] });
@@ -81,12 +78,16 @@ test('a kept lab outlives its console and ends with stop', async () => {
   await console.ready;
   console.process.kill('SIGKILL');
   await once(console.process, 'exit');
-  const joined = await joinLab(options.paths);
-  assert.equal(joined?.joined, true);
+  const joined = await startLab(options);
+  assert.equal(joined.joined, true);
   await joined.leave();
   const status = await labStatus(options.paths);
   assert.deepEqual([status.running, status.load], [true, 'off']);
   const pids = await processesOf(folder);
+
+  // The lab of an earlier release has lab.json alone.
+  await rm(join(folder, 'keeper.json'));
+  await assert.rejects(startLab(options), { code: 'unsupported' });
   assert.equal(await stopLab(options.paths), true);
   assert.ok(allGone(pids));
   assert.equal(existsSync(folder), false);

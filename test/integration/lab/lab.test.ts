@@ -6,15 +6,7 @@ import { readdir } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { test } from 'node:test';
 import { MongoClient } from 'mongodb';
-import {
-  joinLab,
-  labProfilesOf,
-  labStatus,
-  restartLabServer,
-  setLabLoad,
-  startLab,
-  stopLab,
-} from '../../../main/lab/lab.ts';
+import { labProfilesOf, labStatus, restartLabServer, setLabLoad, startLab, stopLab } from '../../../main/lab/lab.ts';
 import type { LabProgress } from '../../../main/lab/lab-folder.ts';
 import { allGone, labOptions, processesOf, SMALL, withRedis } from '../../fixtures/processes/lab-consoles.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -141,6 +133,5 @@ test('a full lab: servers answer, data are there, the load lives through a failo
   assert.ok(allGone(pids));
   assert.deepEqual(await readdir(options.paths.cache), []);
   assert.equal((await labStatus(options.paths)).running, false);
-  assert.equal(await joinLab(options.paths), undefined);
   assert.equal(await stopLab(options.paths), false);
 });

@@ -4,7 +4,8 @@ import assert from 'node:assert/strict';
 import { readdir } from 'node:fs/promises';
 import { after, test } from 'node:test';
 import { Redis } from 'ioredis';
-import { readSupervisorRecord } from '../../../main/school/class-lab/class-folder.ts';
+import { readSupervisorRecord } from '../../../main/lab/supervisor/record.ts';
+import { runningFolder } from '../../../main/school/class-lab/class-folder.ts';
 import { openClassLab } from '../../../main/school/class-lab/class-lab.ts';
 import { errorWords } from '../../../main/kit/app-error.ts';
 import { isAlive } from '../../../main/kit/process/process-identity.ts';
@@ -106,7 +107,7 @@ test('a reset forgets what was written, and a server that was shut down starts a
 });
 
 test('a killed supervisor leaves no server, and the next one ends with its last console', async () => {
-  const killed = (await readSupervisorRecord(lab.folder))!;
+  const killed = (await readSupervisorRecord(runningFolder(lab.folder)))!;
   process.kill(killed.keeper.pid, 'SIGKILL');
   await waitFor(() => now().status === 'off');
   if (process.platform === 'linux') await waitFor(() => !killed.servers.some(isAlive));
@@ -115,7 +116,7 @@ test('a killed supervisor leaves no server, and the next one ends with its last 
   const last = await openClassLab({ paths: lab.paths, folder: lab.folder, lifetime: own, report: assert.ifError });
   await last.build('sentinel', { freePorts: true, size: TINY_SAMPLE });
   assert.equal((await lab.look()).status, 'ready', 'to look is not to hold');
-  const { keeper: supervisor, servers } = (await readSupervisorRecord(lab.folder))!;
+  const { keeper: supervisor, servers } = (await readSupervisorRecord(runningFolder(lab.folder)))!;
   await own.dispose();
   await waitFor(() => ![supervisor, ...servers, ...killed.servers].some(isAlive));
   assert.deepEqual(await readdir(lab.folder), ['snapshots']);

@@ -10,7 +10,8 @@ import { commandLineOf } from '../../../main/kit/platform/process-table.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { CLASS_LAB_PROFILE, SHAPE_NAMES, type ShapeName } from '../../../shared/model/school/class-lab.ts';
-import { readSupervisorRecord } from '../../../main/school/class-lab/class-folder.ts';
+import { readSupervisorRecord } from '../../../main/lab/supervisor/record.ts';
+import { runningFolder } from '../../../main/school/class-lab/class-folder.ts';
 import { SET_NAME } from '../../../main/school/class-lab/shapes.ts';
 import { boardOfClassLab, consoleBeside, testClassLab, type TestClassLab } from '../../fixtures/class-lab.ts';
 import { runRunbook } from '../../fixtures/console.ts';
@@ -154,7 +155,7 @@ const TRIALS: Readonly<Record<string, Trial>> = {
   async 'kill -9'(lifetime, folder) {
     const { lab } = await open(lifetime, folder);
     const { servers } = await lab.build('minimal');
-    process.kill((await readSupervisorRecord(lab.folder))!.keeper.pid, 'SIGKILL');
+    process.kill((await readSupervisorRecord(runningFolder(lab.folder)))!.keeper.pid, 'SIGKILL');
     await waitFor(() => lab.state.get().state.status === 'off');
     if (process.platform !== 'linux') await lab.stop(); // only Linux ends a child with its parent
     await waitFor(() => servers.every(({ pid }) => commandLineOf(pid) === ''));

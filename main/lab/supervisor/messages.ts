@@ -2,11 +2,9 @@
 
 import type { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
-import type { ErrorData } from '../../../../shared/errors.ts';
-import type { Secrets } from '../../../../shared/model/profile.ts';
-import type { ClassLabState } from '../../../../shared/model/school/class-lab.ts';
+import type { ErrorData } from '../../../shared/errors.ts';
 
-/** `part`: a name of parts.ts, or `lab` for the supervisor itself. */
+/** `part`: `lab` for the lab as a whole, or one of its parts. Every request but `lab.look` and `lab.leave` holds the lab. */
 export interface Request {
   readonly id: number;
   readonly part: string;
@@ -15,9 +13,12 @@ export interface Request {
   readonly input: readonly { readonly value?: unknown }[];
 }
 
-export type SupervisorMessage =
-  | { readonly state: ClassLabState; readonly secrets: Secrets }
-  | { readonly id: number; readonly result?: unknown; readonly error?: ErrorData };
+/** A lab's state. A lab may send more fields beside it. */
+export interface Told {
+  readonly state: unknown;
+}
+
+export type SupervisorMessage = Told | { readonly id: number; readonly result?: unknown; readonly error?: ErrorData };
 
 export function send(socket: Socket, message: Request | SupervisorMessage): void {
   if (socket.writable) socket.write(`${JSON.stringify(message)}\n`);

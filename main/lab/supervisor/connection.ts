@@ -1,37 +1,38 @@
 // A console's connection to the supervisor: finding it, starting it where none runs, and asking it.
 
+import { spawn } from 'node:child_process';
+import { closeSync, openSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import { AppError } from '../../../../shared/errors.ts';
-import { appError } from '../../../kit/app-error.ts';
-import { identityOf, isAlive, signal } from '../../../kit/process/process-identity.ts';
-import { supervisorFailure, spawnSupervisor } from '../../../lab/lab-entry.ts';
-import { createLabFolder, withLabLock } from '../../../lab/lab-folder.ts';
-import { labWords } from '../../../lab/lab-words.ts';
-import { PATIENCE_MS, until } from '../../../lab/servers/until.ts';
-import { clearRunning, readSupervisorRecord, runningFolder } from '../class-folder.ts';
-import { receive, send, type SupervisorMessage } from './messages.ts';
+import { AppError } from '../../../shared/errors.ts';
+import { appError } from '../../kit/app-error.ts';
+import { identityOf, isAlive, signal, type ProcessIdentity } from '../../kit/process/process-identity.ts';
+import { createLabFolder, withLabLock } from '../lab-folder.ts';
+import { labWords } from '../lab-words.ts';
+import { PATIENCE_MS, until } from '../servers/until.ts';
+import { receive, send, type SupervisorMessage, type Told } from './messages.ts';
+import { clearLab, readSupervisorRecord } from './record.ts';
 
 /** The first build may have to fetch the servers' programs. */
 const ANSWER_MS = 15 * 60_000;
 const GREETING_MS = 10_000;
 const END_MS = 20_000;
 
-export type Told = Extract<SupervisorMessage, { state: unknown }>;
-
 export interface SupervisorConnection {
   ask(part: string, method: string, input: readonly unknown[], timeoutMs?: number): Promise<unknown>;
   close(): void;
+  readonly supervisor: ProcessIdentity;
   readonly isOpen: boolean;
 }
 
 /** Undefined where no supervisor answers. Resolves after the first state was told; `null` is told when the connection ends. */
-export async function connectToSupervisor(
+export async function connectToSupervisor<State extends Told>(
   folder: string,
-  tell: (told: Told | null) => void,
+  tell: (told: State | null) => void,
 ): Promise<SupervisorConnection | undefined> {
   const record = await readSupervisorRecord(folder);
-  if (!record || !isAlive(record.keeper)) return undefined;
+  if (!record?.socket || !isAlive(record.keeper)) return undefined;
   const socket = connect(record.socket);
   const waiting = new Map<number, PromiseWithResolvers<unknown>>();
   const greeted = Promise.withResolvers<boolean>();
@@ -47,7 +48,7 @@ export async function connectToSupervisor(
   receive<SupervisorMessage>(socket, (message) => {
     if ('state' in message) {
       hasTold = true;
-      tell(message);
+      tell(message as State);
       greeted.resolve(true);
     } else if (message.error) waiting.get(message.id)?.reject(AppError.from(message.error));
     else waiting.get(message.id)?.resolve(message.result);
@@ -57,6 +58,7 @@ export async function connectToSupervisor(
   if (!isGreeted) return undefined;
   socket.unref(); // only a question keeps this process alive, by its timer
   return {
+    supervisor: record.keeper,
     get isOpen() {
       return !socket.destroyed;
     },
@@ -78,18 +80,17 @@ export async function connectToSupervisor(
   };
 }
 
-/** Resolves when a supervisor lives. The lock keeps two consoles from starting two. */
-export function ensureSupervisor(folder: string): Promise<void> {
-  const running = runningFolder(folder);
-  return withLabLock(running, async () => {
+/** Resolves when a supervisor lives. `args`: of Node. The lock keeps two consoles from starting two. */
+export function ensureSupervisor(folder: string, args: readonly string[]): Promise<void> {
+  return withLabLock(folder, async () => {
     const record = await readSupervisorRecord(folder);
     if (record && isAlive(record.keeper)) return;
-    await clearRunning(folder);
-    await createLabFolder(running);
-    const supervisor = identityOf(spawnSupervisor(running, [join(import.meta.dirname, 'supervisor.ts'), folder]));
+    await clearLab(folder);
+    await createLabFolder(folder);
+    const supervisor = identityOf(spawnSupervisor(folder, args));
     await until(
       async () => {
-        if (!supervisor || !isAlive(supervisor)) throw await supervisorFailure(running);
+        if (!supervisor || !isAlive(supervisor)) throw await supervisorFailure(folder);
         return readSupervisorRecord(folder);
       },
       { what: labWords('wait.firstRecord'), timeoutMs: PATIENCE_MS },
@@ -100,18 +101,41 @@ export function ensureSupervisor(folder: string): Promise<void> {
 /** Also clears away what a killed supervisor left. False: no supervisor ran. */
 export async function endSupervisor(folder: string): Promise<boolean> {
   if (!(await readSupervisorRecord(folder))) return false;
-  return withLabLock(runningFolder(folder), async () => {
+  return withLabLock(folder, async () => {
     const supervisor = (await readSupervisorRecord(folder))?.keeper;
     const wasAlive = supervisor !== undefined && isAlive(supervisor);
     if (wasAlive) {
-      const gone = () => until(() => !isAlive(supervisor), { what: labWords('wait.labEnds'), timeoutMs: END_MS });
       signal(supervisor, 'SIGTERM');
-      await gone().catch(() => {
+      await supervisorGone(supervisor).catch(() => {
         signal(supervisor, 'SIGKILL');
-        return gone();
+        return supervisorGone(supervisor);
       });
     }
-    await clearRunning(folder);
+    await clearLab(folder);
     return wasAlive;
   });
+}
+
+export async function supervisorGone(supervisor: ProcessIdentity): Promise<void> {
+  await until(() => !isAlive(supervisor), { what: labWords('wait.labEnds'), timeoutMs: END_MS });
+}
+
+/** The process outlives this one, and its log is in the folder. */
+function spawnSupervisor(folder: string, args: readonly string[]): number {
+  const log = openSync(join(folder, 'keeper.log'), 'a', 0o600);
+  try {
+    const supervisor = spawn(process.execPath, args, { cwd: folder, detached: true, stdio: ['ignore', log, log] });
+    supervisor.on('error', () => undefined); // seen as a supervisor that does not live
+    supervisor.unref();
+    return supervisor.pid ?? 0;
+  } finally {
+    closeSync(log);
+  }
+}
+
+/** The supervisor ended before the lab was ready: an error with the end of its log. */
+export async function supervisorFailure(folder: string): Promise<AppError> {
+  const log = await readFile(join(folder, 'keeper.log'), 'utf8').catch(() => '');
+  const tail = log.trim().slice(-600);
+  return appError('internal', 'lab.lab-ended-starting', {}, tail === '' ? {} : { details: { log: tail } });
 }

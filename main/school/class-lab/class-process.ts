@@ -1,0 +1,37 @@
+// The class lab's process.
+//
+//     node main/school/class-lab/class-process.ts <folder of the class lab>
+
+import type { ShapeName } from '../../../shared/model/school/class-lab.ts';
+import { folderArgument, supervise } from '../../lab/supervisor/supervise.ts';
+import { runningFolder } from './class-folder.ts';
+import type { BuildOptions } from './class-lab.ts';
+import { LabController } from './lab-controller.ts';
+
+const folder = folderArgument();
+
+await supervise(runningFolder(folder), (supervision) => {
+  const controller = new LabController({ folder, ...supervision });
+  let isKept = false;
+
+  /** A lab that could not be built is not kept. */
+  async function keptIfAsked({ keep }: BuildOptions, work: Promise<void>): Promise<void> {
+    await work;
+    isKept ||= keep === true;
+  }
+
+  const methods = {
+    keep: () => void (isKept = true),
+    build: (shape: ShapeName, options: BuildOptions) => keptIfAsked(options, controller.build(shape, options)),
+    restore: (name: string, options: BuildOptions) => keptIfAsked(options, controller.restore(name, options)),
+    save: (name: string, replace: boolean) => controller.save(name, replace),
+    remove: (name: string) => controller.remove(name),
+  };
+  return {
+    told: () => controller.told(),
+    methodsOf: async (part) => (part === 'lab' ? methods : controller.methodsOf(part)),
+    isKept: () => isKept,
+    toError: (thrown) => controller.toError(thrown),
+    end: () => controller.end(),
+  };
+});
