@@ -21,6 +21,6 @@ commands:
     ar: ينقلها إلى أرشيف.
 trouble:
   - en: The disk is as full as before. MongoDB keeps the space for reuse; **Compact collections** releases it.
-    ar: ما زال القرص ممتلئًا. يحتفظ MongoDB بالمساحة لنفسه، ويعيدها **تصغير الملفات**.
+    ar: ما زال القرص ممتلئًا. يحتفظ MongoDB بالمساحة لنفسه، ويعيدها **تصغير الملفات (compact)**.
 next: [schedule]
 more: [docs/mongodb.md#old-documents]

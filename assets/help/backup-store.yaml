@@ -26,7 +26,7 @@ commands:
     ar: ينسخ نسخة احتياطية إلى مخزن ثانٍ.
 trouble:
   - en: Expired backups are not deleted automatically. Run or schedule **Apply retention**.
-    ar: لا تُحذف النسخ القديمة تلقائيًا. نفّذ **حذف النسخ الاحتياطية القديمة** أو جدوله.
+    ar: لا تُحذف النسخ القديمة تلقائيًا. نفّذ **تطبيق سياسة الاحتفاظ** أو جدوله.
 next: [first-backup, encrypt-backups]
 more: [docs/backups.md]
 keywords: [S3, bucket, object lock]

@@ -9,7 +9,7 @@ when:
   ar: حذفت مستندات كثيرة وما زال القرص ممتلئًا كما كان. يحتفظ MongoDB بالمساحة ليستخدمها لاحقًا، ويعيدها `compact` إلى نظام التشغيل.
 steps:
   - en: Open **Compact collections**, and choose the collections.
-    ar: افتح **تصغير الملفات**، واختر الـ collections.
+    ar: افتح **تصغير الملفات (compact)**، واختر الـ collections.
     go: '#/runbooks/mongo.compact'
   - en: Read the plan, and start the run. Marsad compacts one member at a time.
     ar: اقرأ الخطة وابدأ التنفيذ. يعمل مرصد على عضو واحد في كل مرة.

@@ -24,7 +24,7 @@ trouble:
   - en: A Redis replica does a full resync after every short disconnection. Increase `repl-backlog-size`.
     ar: تنسخ عقدة replica في Redis كل شيء بعد كل انقطاع قصير. كبّر `repl-backlog-size`.
   - en: A MongoDB member has fallen out of the oplog window. Run **Resync a MongoDB member**, and consider **Resize the oplog**.
-    ar: تأخّر عضو MongoDB أكثر مما يغطيه الـ oplog. نفّذ **نسخ عضو MongoDB من جديد**، وفكّر في **تغيير حجم الـ oplog**.
+    ar: تأخّر عضو MongoDB أكثر مما يغطيه الـ oplog. نفّذ **نسخ عضو MongoDB من جديد (resync)**، وفكّر في **تغيير حجم الـ oplog**.
 next: [redis-setting]
 more: [docs/redis.md#who-takes-over]
 keywords: [replication lag, oplog window, backlog]

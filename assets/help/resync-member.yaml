@@ -9,7 +9,7 @@ when:
   ar: تأخر عضو secondary أكثر مما يغطيه الـ oplog، أو تلفت ملفاته. تنسخ عملية initial sync كل البيانات إليه من عضو آخر.
 steps:
   - en: Open **Resync a MongoDB member**, choose the member, and read the plan.
-    ar: افتح **نسخ عضو MongoDB من جديد**، واختر العضو، واقرأ الخطة.
+    ar: افتح **نسخ عضو MongoDB من جديد (resync)**، واختر العضو، واقرأ الخطة.
     go: '#/runbooks/mongo.resync-member'
   - en: Start the run. It tells you what to do on the member’s machine, then waits for the initial sync to finish.
     ar: ابدأ التنفيذ. يخبرك بما تفعله على جهاز العضو، ثم ينتظر انتهاء النسخ.

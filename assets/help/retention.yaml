@@ -13,7 +13,7 @@ steps:
   - en: Enter how many days or backups to keep, and press **Save**. Saving deletes nothing.
     ar: أدخل عدد الأيام أو النسخ التي تبقى، واضغط **حفظ**. الحفظ لا يحذف شيئًا.
   - en: Run or schedule **Apply retention**. Its plan shows what it will delete.
-    ar: نفّذ **حذف النسخ الاحتياطية القديمة** أو جدوله. تعرض خطته ما سيُحذف.
+    ar: نفّذ **تطبيق سياسة الاحتفاظ** أو جدوله. تعرض خطته ما سيُحذف.
     go: '#/runbooks/backup.retain'
 commands:
   - run: marsad plan backup.retain
