@@ -7,7 +7,7 @@ import { yamlText } from '../main/kit/writers/yaml-text.ts';
 import { openClassLab } from '../main/school/class-lab/class-lab.ts';
 import { readLesson, SESSIONS_FOLDER } from '../main/school/course/sessions.ts';
 import { Lifetime } from '../shared/lifetime.ts';
-import { lessonExamples, runOnItsLab } from './fixtures/school/lesson-examples.ts';
+import { isSpoiled, lessonExamples, runOnItsLab } from './fixtures/school/lesson-examples.ts';
 
 const [session, ...ids] = process.argv.slice(2);
 if (!/^[1-9]$/.test(session ?? '')) throw new Error('Usage: npm run examples -- SESSION [ID…]');
@@ -40,7 +40,8 @@ const comment = [
   `Written by \`npm run examples -- ${session}\`: what a class lab answered, with the ports of the course.`,
 ];
 await writeFile(join(SESSIONS_FOLDER, folder, 'answers.yaml'), yamlText(answers, { comment }));
-if ((await lab.look()).status === 'ready') await lab.keep();
+const left = await lab.look();
+if (left.status === 'ready') await (isSpoiled(left) ? lab.stop() : lab.keep());
 await lifetime.dispose();
-console.log(`\n${failed.length} failed. ${failed.join(' ')}\nThe lab runs until \`marsad class-lab stop\`.`);
+console.log(`\n${failed.length} failed. ${failed.join(' ')}\n\`marsad class-lab stop\` ends the lab.`);
 process.exitCode = failed.length > 0 ? 1 : 0;

@@ -20,6 +20,8 @@ export interface PdfOptions {
   readonly createdMs?: number;
   /** Each heading of the first rank begins a page, so that a chapter can be printed alone. */
   readonly hasChapters?: boolean;
+  /** A paragraph that holds only one of these names is drawn by its function. */
+  readonly figures?: ReadonlyMap<string, (page: Page) => void>;
 }
 
 const SMALL = 7.5;
@@ -35,7 +37,9 @@ export async function pdfOfMarkdown(markdown: string, options: PdfOptions): Prom
   const bytes = collect(page.document);
   for (const block of blocksOf(markdown)) {
     if (hasChapters && block.type === 'heading' && block.depth === 1) page.need(Number.POSITIVE_INFINITY);
-    drawBlocks(page, [block], { left: page.left, right: page.right });
+    const figure = block.type === 'paragraph' && options.figures?.get(block.spans.map(({ text }) => text).join(''));
+    if (figure) figure(page);
+    else drawBlocks(page, [block], { left: page.left, right: page.right });
   }
   stampPages(page, options, hash('sha256', markdown));
   page.document.end();

@@ -8,13 +8,18 @@ import {
   type CourseSession,
   type StudySection,
 } from '../../../shared/model/school/course.ts';
+import { ADDRESS_PLACE, withAddresses } from '../../../shared/model/school/lesson.ts';
+import { layOut, PICTURE_FONT_SIZE, PICTURE_WIDTH } from '../../../shared/model/school/picture-layout.ts';
 import type { Question } from '../../../shared/model/school/questions.ts';
 import { inBoth } from '../../../shared/text.ts';
+import { loadFaces } from '../../evidence/fonts.ts';
+import { widthOnOneLine } from '../../evidence/lines.ts';
 import { readQuestions } from '../exam/questions.ts';
 import { listExercises } from '../exercises/library.ts';
+import { unmetIn } from './examples/example.ts';
 import { handoutOf, missedPaperOf } from './handouts.ts';
 import { NO_RECORD, progressOf, questionsOf, withAnswer, type CourseRecord, type OnRound } from './rounds.ts';
-import { readSessions } from './sessions.ts';
+import { readLesson, readSessions } from './sessions.ts';
 
 const sessions = await readSessions();
 
@@ -47,7 +52,7 @@ test('warm-up, lesson, each exercise once, review and breaks fill the hours of a
 
 test('both languages of a section have the same blocks and the same code, and no mark of Markdown is left over', () => {
   const blocks = (text: string): string[] => lexer(text).map(({ type }) => type);
-  const code = (text: string): string[] => (text.match(/```[^`]+```|`[^`]+`/g) ?? []).toSorted();
+  const code = (text: string): string[] => (text.match(/```[^]+?```|`[^`]+`/g) ?? []).toSorted();
   for (const { title, text } of sessions.flatMap(allSections)) {
     assert.deepEqual(blocks(text.ar), blocks(text.en), title.en);
     assert.deepEqual(code(text.ar), code(text.en), title.en);
@@ -58,18 +63,98 @@ test('both languages of a section have the same blocks and the same code, and no
   }
 });
 
+test('an example has a name of its own, names only servers of its lab, and its recorded answer is one that it expects', async () => {
+  const wrong: string[] = [];
+  for (const { session } of sessions) {
+    const { examples } = await readLesson(session);
+    for (const { shown, file } of examples) {
+      const lacks = (what: string): unknown => wrong.push(`${session}/${shown.id}: ${what}`);
+      if (examples.filter((other) => other.shown.id === shown.id).length > 1) lacks('a name of its own');
+      const run = [file.file ? file.check : shown.code, file.then, file.tidy].join('\n');
+      for (const place of withAddresses([shown.heading, shown.code, run].join(), shown.addresses).match(
+        ADDRESS_PLACE,
+      ) ?? [])
+        lacks(place);
+      // Either would reach whatever else runs on the machine.
+      const elsewhere =
+        /redis-cli (?!(?:[^\n|;]|\\\n)*(?:\{\{|\$|-s ))|(?:curl|fetch|proxy_pass).*\/\/(?!127\.0\.0\.1:[${])(?:localhost|\d|[\w-]+\.\w)/.exec(
+          run,
+        );
+      if (elsewhere) lacks(`an address of the lab behind ${elsewhere[0]}`);
+      if (!file.file)
+        for (const unmet of shown.recorded === null ? ['a recorded answer'] : unmetIn(file, shown.recorded))
+          lacks(unmet);
+    }
+  }
+  assert.deepEqual(wrong, []);
+});
+
+test('in the widths of a real font, the words of every picture stay in it, in their boxes, and off each other', async () => {
+  const faces = await loadFaces();
+  const wrong = sessions.flatMap((one) =>
+    allSections(one).flatMap(({ id, parts }) =>
+      parts
+        .flatMap((part) => ('picture' in part ? [layOut(part.picture, 'en'), layOut(part.picture, 'ar')] : []))
+        .flatMap(({ marks }) => {
+          const boxes = marks.filter((mark) => mark.type === 'box');
+          const lines = marks
+            .filter((mark) => mark.type === 'words')
+            .map((mark) => ({
+              ...mark,
+              half: widthOnOneLine([{ text: mark.text, style: 'plain' }], faces, PICTURE_FONT_SIZE) / 2,
+            }));
+          return lines
+            .filter((line) => {
+              const { x, y, half } = line;
+              const crosses = (edge: number): boolean => Math.abs(edge - x) < half - 1;
+              return (
+                [0, PICTURE_WIDTH].some(crosses) ||
+                boxes.some(
+                  (box) =>
+                    y > box.top &&
+                    y < box.top + box.height &&
+                    [box.x - box.width / 2, box.x + box.width / 2].some(crosses),
+                ) ||
+                lines.some(
+                  (other) =>
+                    other !== line &&
+                    Math.abs(other.y - y) < PICTURE_FONT_SIZE &&
+                    Math.abs(other.x - x) < half + other.half,
+                )
+              );
+            })
+            .map(({ text }) => `${one.session}/${id}: ${text}`);
+        }),
+    ),
+  );
+  assert.deepEqual(wrong, []);
+});
+
+test('a handout has the diagram of the lab, and every picture, example and usual mistake', () => {
+  for (const session of sessions) {
+    const { markdown, pictures } = handoutOf([session], { language: 'ar', withNotes: false, exercises: [] });
+    const parts = allSections(session).flatMap((section) => section.parts);
+    assert.equal(markdown.match(/^::picture \d+$/gm)?.length, pictures?.size);
+    assert.equal(pictures?.size, 1 + parts.filter((part) => 'picture' in part).length);
+    for (const part of parts)
+      if ('example' in part) assert.ok(markdown.includes(part.example.recorded ?? part.example.id));
+    for (const { mistake } of allSections(session)) assert.ok(markdown.includes(mistake?.ar.split('\n')[0] ?? ''));
+  }
+});
+
 test('only the copy of the trainer holds the notes', () => {
-  const { notes, text } = sessions[1]!.sections[0]!;
+  const { notes, title } = sessions[1]!.sections[0]!;
+  const [noted = ''] = notes.ar.split('\n');
   const handout = (withNotes: boolean): string =>
     handoutOf([sessions[1]!], { language: 'ar', withNotes, exercises: [] }).markdown;
-  assert.ok(handout(false).includes(text.ar.trimEnd()) && !handout(false).includes(notes.ar));
-  assert.ok(handout(true).includes(notes.ar));
+  assert.ok(handout(false).includes(title.ar) && !handout(false).includes(noted));
+  assert.ok(handout(true).includes(noted));
 });
 
 test('a handout has the sections for study behind the main text', () => {
   const { sections, study } = sessions[1]!;
   const { markdown } = handoutOf([sessions[1]!], { language: 'en', withNotes: false, exercises: [] });
-  const placeOf = ({ text }: StudySection): number => markdown.indexOf(text.en.trimEnd());
+  const placeOf = ({ title }: StudySection): number => markdown.indexOf(`${title.en}\n`);
   assert.ok(study.length > 0 && study.every((one) => placeOf(one) > placeOf(sections.at(-1)!)));
 });
 

@@ -40,7 +40,7 @@ const picture = z.union([
   z.strictObject({ caption: words, bars: z.array(bar).min(1) }),
 ]);
 
-const ExampleFile = z
+export const ExampleFile = z
   .strictObject({
     redis: code.optional(),
     mongosh: code.optional(),

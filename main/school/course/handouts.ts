@@ -1,19 +1,21 @@
 // The course on paper, as Markdown: a handout of sessions, and the questions that a trainee missed.
 
-import type { CourseSession } from '../../../shared/model/school/course.ts';
+import { timetableOf, type CourseSession, type PlannedServer } from '../../../shared/model/school/course.ts';
 import type { ExerciseSummary } from '../../../shared/model/school/exercise.ts';
+import type { Boxes, Picture } from '../../../shared/model/school/lesson.ts';
 import type { Question } from '../../../shared/model/school/questions.ts';
 import { wordingsOf, type Language } from '../../../shared/text.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
+import { sectionMarkdown } from './section-markdown.ts';
 
 const t = wordingsOf(en, ar);
-
-const DIAGRAM_ROWS = ['visitor', 'cdn', 'nginx', 'apps', 'redis', 'mongo'] as const;
 
 export interface Paper {
   readonly title: string;
   readonly markdown: string;
+  /** By the paragraph of the Markdown that stands for each. */
+  readonly pictures?: ReadonlyMap<string, Picture>;
 }
 
 export interface HandoutOptions {
@@ -25,36 +27,54 @@ export interface HandoutOptions {
 
 export function handoutOf(sessions: readonly CourseSession[], options: HandoutOptions): Paper {
   const [only] = sessions.length === 1 ? sessions : [];
+  const pictures = new Map<string, Picture>();
+  const draw = (picture: Picture): string => {
+    const place = `::picture ${pictures.size}`;
+    pictures.set(place, picture);
+    return place;
+  };
   return {
+    pictures,
     title: (only ? t('session', { session: only.session, title: only.title }) : t('course'))[options.language],
-    markdown: `${sessions.flatMap((session) => blocksOf(session, options)).join('\n\n')}\n`,
+    markdown: `${sessions.flatMap((session) => blocksOf(session, options, draw)).join('\n\n')}\n`,
   };
 }
 
-function blocksOf(one: CourseSession, { language, withNotes, exercises }: HandoutOptions): readonly string[] {
+function blocksOf(
+  one: CourseSession,
+  { language, withNotes, exercises }: HandoutOptions,
+  draw: (picture: Picture) => string,
+): readonly string[] {
   const say: (...words: Parameters<typeof t>) => string = (key, values) => t(key, values)[language];
   const { session, day, minutes, title, goal, sections, study, review, sources } = one;
   const own = exercises.filter((exercise) => exercise.session === session);
-  // On the page the diagram stands beside the text. Paper gets its rows as a list.
-  const needsDiagram = [...sections, ...study].some(({ text }) => /\bdiagram\b/.test(text.en));
+  const time = (count: number) => t('minutes', { count });
   return [
     `# ${say('session', { session, title })}`,
     say('when', { day, minutes }),
     `**${say('goal')}** ${goal[language]}`,
-    ...(needsDiagram
-      ? [`## ${say('diagram')}`, DIAGRAM_ROWS.map((row, index) => `${index + 1}. ${say(`diagram.${row}`)}`).join('\n')]
-      : []),
+    timetableOf(one, exercises)
+      .map(({ part, minutes: count }) => `- ${say(`timetable.${part}`)}: ${time(count)[language]}`)
+      .join('\n'),
+    draw(labPicture(one)),
     ...sections.flatMap((section) => [
       `## ${section.title[language]}`,
-      section.text[language].trimEnd(),
+      sectionMarkdown(section, language, draw).trimEnd(),
       ...(withNotes
-        ? [`> ${say('notes', { time: t('minutes', { count: section.minutes }), notes: section.notes })}`]
+        ? [
+            say('notes', { time: time(section.minutes), notes: section.notes })
+              .trim()
+              .replaceAll(/^/gm, '> '),
+          ]
         : []),
     ]),
-    ...study.flatMap((section) => [`## ${say('study', { title: section.title })}`, section.text[language].trimEnd()]),
+    ...study.flatMap((section) => [
+      `## ${say('study', { title: section.title })}`,
+      sectionMarkdown(section, language, draw).trimEnd(),
+    ]),
     ...(own.length > 0 ? [`## ${say('exercises')}`] : []),
     ...own.flatMap((exercise) => [
-      `### ${say('exercise', { title: exercise.title, time: t('minutes', { count: exercise.minutes }) })}`,
+      `### ${say(one.later.includes(exercise.id) ? 'later' : 'exercise', { title: exercise.title, time: time(exercise.minutes) })}`,
       exercise.goal[language].trimEnd(),
     ]),
     `## ${say('review')}`,
@@ -62,6 +82,38 @@ function blocksOf(one: CourseSession, { language, withNotes, exercises }: Handou
     `## ${say('sources')}`,
     sources.map((url) => `- \`${url}\``).join('\n'),
   ];
+}
+
+/** What stands beside the text on the screen. */
+function labPicture({ servers }: CourseSession): Picture {
+  const box = (
+    key: 'apps' | 'redis' | 'replicas' | 'mongo' | 'secondaries',
+    kind: PlannedServer['kind'],
+    role: PlannedServer['role'],
+  ) => {
+    const names = servers.filter((server) => server.kind === kind && server.role === role).map(({ name }) => name);
+    return { say: t(`diagram.${key}`, { names: names.join(', ') }) };
+  };
+  const rows: Boxes['rows'] = [
+    {
+      visitor: { say: t('diagram.visitor') },
+      cdn: { say: t('diagram.cdn'), tone: 'muted' },
+      nginx: { say: t('diagram.nginx') },
+    },
+    { apps: box('apps', 'app', null) },
+    { redis: box('redis', 'redis', 'primary'), mongo: box('mongo', 'mongod', 'primary') },
+    { replicas: box('replicas', 'redis', 'replica'), secondaries: box('secondaries', 'mongod', 'secondary') },
+  ];
+  const ways = [
+    ['visitor', 'cdn'],
+    ['cdn', 'nginx'],
+    ['nginx', 'apps'],
+    ['apps', 'redis'],
+    ['apps', 'mongo'],
+    ['redis', 'replicas'],
+    ['mongo', 'secondaries'],
+  ] as const;
+  return { caption: t('diagram'), boxes: { rows, arrows: ways.map(([from, to]) => ({ from, to })) } };
 }
 
 /** The answers stand apart from the questions, so that the reader can try first. */

@@ -1,4 +1,4 @@
-// The course reaches no server: every call is `read`. What a trainee has done stays in the data folder of this console.
+// Only an example reaches servers, and only those of the class lab. What a trainee has done stays in the data folder of this console.
 
 import { z } from 'zod';
 import type { ExportedDocument } from '../../model/run.ts';
@@ -10,6 +10,7 @@ import {
   type CourseProgress,
   type CourseSession,
 } from '../../model/school/course.ts';
+import type { ExampleRun } from '../../model/school/lesson.ts';
 import { call, Nothing } from '../define.ts';
 
 const session = z.int().min(1).max(SESSION_COUNT);
@@ -20,6 +21,8 @@ export const Place = z.strictObject({ session, stage: z.enum(STAGES), section: z
 
 export const courseContract = {
   'course.sessions': call<readonly CourseSession[]>()('read', Nothing),
+  /** Runs an example of a lesson on the class lab. It takes neither code nor an address. */
+  'course.run': call<ExampleRun>()('write', z.strictObject({ session, example: z.string().min(1).max(60) })),
   'course.progress': call<CourseProgress>()('read', Nothing),
   /** Remembers where the trainee is. */
   'course.visit': call<CourseProgress>()('read', Place),

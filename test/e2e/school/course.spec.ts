@@ -4,6 +4,7 @@
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import type { ExerciseFile } from '../../../main/school/exercises/format.ts';
+import { readLesson } from '../../../main/school/course/sessions.ts';
 import { expect, test } from '../demo.ts';
 import { withOwnConsole } from '../own-console.ts';
 
@@ -16,24 +17,37 @@ function codeOf(solution: string): string {
 }
 
 test('a trainee reads a session in Arabic, is told of a known mistake, and passes the exercise', async ({ demo }) => {
+  const { title, sections, servers } = (await readLesson(3)).session;
   await withOwnConsole(demo, {}, async ({ page }) => {
     const follow = (name: string | RegExp) => page.getByRole('link', { name }).first().click();
     const press = (name: string | RegExp) => page.getByRole('button', { name }).click();
     await follow('School');
     await press('العربية');
-    await follow('الـ cache ومستوياته');
+    await follow(title.ar);
 
     await page.getByRole('radiogroup').locator('label').first().click();
     await page.getByRole('button', { name: 'فحص الجواب' }).first().click();
     await expect(page.getByText('الصحيح', { exact: true })).toHaveCount(1);
     await press(/التالي: .?الدرس/);
     await follow(/^التالي$/);
-    await expect(page.getByRole('heading', { name: 'حين يمتلئ الـ cache' })).toBeVisible();
-    await expect(page.getByRole('region', { name: 'رسم للمختبر' }).locator('[data-server]')).toHaveCount(5);
+    await expect(page.getByRole('heading', { name: sections[1]!.title.ar })).toBeVisible();
+    await expect(page.getByRole('region', { name: 'رسم للمختبر' }).locator('[data-server]')).toHaveCount(
+      servers.length,
+    );
 
     await follow(/^الدورة$/);
     await follow('المتابعة من حيث توقفت');
-    await expect(page.getByRole('heading', { name: 'حين يمتلئ الـ cache' })).toBeVisible();
+    await expect(page.getByRole('heading', { name: sections[1]!.title.ar })).toBeVisible();
+
+    // The lesson is read when its last page was reached. Without a lab, an example offers to start one.
+    const lesson = page.getByRole('link', { name: /^الدرس/ });
+    await expect(lesson).toHaveAccessibleName('الدرس');
+    const withButton = sections.find(({ parts }) => parts.some((part) => 'example' in part && part.example.hasButton))!;
+    await follow(withButton.title.ar);
+    await page.getByRole('button', { name: 'تشغيل', exact: true }).first().click();
+    await expect(page.getByRole('group', { name: /^المثال/ }).getByRole('button', { name: /مختبر/ })).toBeVisible();
+    await follow(sections.at(-1)!.title.ar);
+    await expect(lesson).toHaveAccessibleName(/^الدرس ./);
 
     await follow('تمرين موجَّه');
     await follow(/^فتح .*في الذاكرة/);

@@ -217,7 +217,24 @@ async function onTheLab({ app, page, open, press, look }: Walk): Promise<void> {
     await open(`tab=${tab}`);
     await look(`tab ${tab}, with a lab`);
   }
-  await open('tab=course&session=8&stage=text&section=5');
+  // The button of an example, on the page and before a class.
+  const { sections } = (await app.call('course.sessions', {}))[1]!;
+  const withButton = sections.find(({ parts }) => parts.some((part) => 'example' in part && part.example.hasButton))!;
+  await open(`tab=course&session=2&stage=text&section=${withButton.id}`);
+  await press(/^تشغيل$/);
+  await page.getByText('هذا رد مختبرك').waitFor();
+  await look('an example, run');
+  await press('عرض على الصف');
+  await page
+    .getByRole('dialog')
+    .getByRole('button', { name: /^تشغيل$/ })
+    .first()
+    .click();
+  await page.getByRole('dialog').getByText('هذا رد مختبرك').waitFor();
+  await look('an example, run before a class');
+  await page.keyboard.press('Escape');
+
+  await open('tab=course&session=8&stage=text');
   await page.locator('[data-server="redis-4"]').getByText('replica').waitFor();
   await app.call('classLab.inject', { fault: 'kill', on: 'redis-1' });
   await page.locator('[data-server="redis-1"]').getByText('متوقف').waitFor();

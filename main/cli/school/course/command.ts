@@ -1,10 +1,18 @@
-// `marsad course`: the sessions and how far you are, their text, their questions, and handouts.
+// `marsad course`: the sessions and how far you are, their text and examples, their questions, and handouts.
 
 import type { Command } from 'commander';
 import type { ExportedDocument } from '../../../../shared/model/run.ts';
-import { SESSION_COUNT, STAGES, stagesDone, type AskedQuestion } from '../../../../shared/model/school/course.ts';
+import {
+  allSections,
+  SESSION_COUNT,
+  STAGES,
+  stagesDone,
+  type AskedQuestion,
+} from '../../../../shared/model/school/course.ts';
+import { isTranscript, withAddresses } from '../../../../shared/model/school/lesson.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { Draw } from '../../../terminal/draw.ts';
+import { EXIT } from '../../../terminal/exit-codes.ts';
 import { fields, type Shape } from '../../../terminal/json-shape.ts';
 import { writeDocument } from '../../../terminal/printer.ts';
 import { stateOf } from '../../../terminal/session.ts';
@@ -26,6 +34,7 @@ interface CourseOptions extends ViewOptions {
 export function registerCourse(program: Command): void {
   const course = program.command('course').description(t('help'));
   addReading(course);
+  addRunning(course);
   addQuestions(course);
   addPapers(course);
   addView(course, {
@@ -98,6 +107,29 @@ function addReading(course: Command): void {
       `## ${t('review')}`,
       ...review.flatMap(({ ask, answer }) => [`- ${ask[language]}`, `  ${answer[language]}`]),
     ],
+  });
+}
+
+function addRunning(course: Command): void {
+  addView(course, {
+    name: 'run <session> <example>',
+    description: t('help.run'),
+    json: fields('heading', 'code', 'answer', 'isExpected'),
+    async read({ app }, _, [word, id = '']) {
+      const session = sessionOf(word);
+      const run = await app.call('course.run', { session, example: id });
+      const parts = allSections((await app.call('course.sessions', {}))[session - 1]!).flatMap((one) => one.parts);
+      const example = parts.flatMap((part) => ('example' in part ? [part.example] : [])).find((one) => one.id === id)!;
+      const code = withAddresses([example.code, example.commands ?? []].flat().join('\n\n'), run.addresses);
+      return { ...run, code, isTranscript: isTranscript(example) };
+    },
+    lines: (run) =>
+      [
+        run.isTranscript ? `$ ${run.heading}` : `${run.code}\n`,
+        run.answer,
+        ...(run.isExpected ? [] : ['', t('differs')]),
+      ].flatMap((text) => text.split('\n')),
+    exitCode: ({ isExpected }) => (isExpected ? EXIT.done : EXIT.failed),
   });
 }
 

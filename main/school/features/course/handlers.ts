@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { courseContract } from '../../../../shared/contract/school/course.ts';
 import type { ExportedDocument } from '../../../../shared/model/run.ts';
 import type { Language } from '../../../../shared/text.ts';
+import type { Page } from '../../../evidence/page.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { Handlers } from '../../../kit/handlers.ts';
 import { handoutOf, missedPaperOf, type Paper } from '../../course/handouts.ts';
@@ -16,12 +17,12 @@ import {
   withAnswer,
   type Material,
 } from '../../course/rounds.ts';
-import { readSessions } from '../../course/sessions.ts';
+import { readLesson, readSessions } from '../../course/sessions.ts';
 import { readQuestions } from '../../exam/questions.ts';
 import { storedFile } from '../../../settings/stored-file.ts';
 import type { SchoolEngine } from '../school-engine.ts';
 
-export function courseHandlers({ host, clock, reportFile }: SchoolEngine): Handlers<typeof courseContract> {
+export function courseHandlers({ host, classLab, clock, reportFile }: SchoolEngine): Handlers<typeof courseContract> {
   const file = storedFile({
     path: join(host.paths.data, 'school', 'course.json'),
     schema: CourseRecord,
@@ -32,6 +33,14 @@ export function courseHandlers({ host, clock, reportFile }: SchoolEngine): Handl
 
   return {
     'course.sessions': readSessions,
+    async 'course.run'({ session, example: id }, { signal }) {
+      const example = (await readLesson(session)).examples.find(({ shown }) => shown.id === id);
+      if (!example) throw appError('not_found', 'course.no-example', { session, id });
+      if (!example.shown.hasButton) throw appError('blocked', 'course.only-shown', { id });
+      const { runExample } = await import('../../course/examples/run-example.ts');
+      const { unmet: _, ...run } = await runExample(example, await classLab.look(), signal);
+      return run;
+    },
     'course.progress': async () => progressOf(await file.read()),
     'course.visit': async (place) => progressOf(await file.change((record) => ({ ...record, place }))),
     async 'course.finish'(done) {
@@ -63,8 +72,16 @@ export function courseHandlers({ host, clock, reportFile }: SchoolEngine): Handl
   };
 }
 
-async function pdfOf({ title, markdown }: Paper, name: string, language: Language): Promise<ExportedDocument> {
+async function pdfOf(
+  { title, markdown, pictures = new Map() }: Paper,
+  name: string,
+  language: Language,
+): Promise<ExportedDocument> {
   const { pdfOfMarkdown } = await import('../../../evidence/pdf-of-markdown.ts');
-  const content = (await pdfOfMarkdown(markdown, { title, language, hasChapters: true })).toString('base64');
+  const { drawPicture } = await import('../../course/draw-picture.ts');
+  const figures = new Map(
+    [...pictures].map(([place, picture]) => [place, (page: Page) => drawPicture(page, picture, language)]),
+  );
+  const content = (await pdfOfMarkdown(markdown, { title, language, hasChapters: true, figures })).toString('base64');
   return { fileName: `marsad-${name}-${language}.pdf`, mediaType: 'application/pdf', encoding: 'base64', content };
 }

@@ -1,7 +1,7 @@
 // A session for a projector: large type, one section at a time, led by the keyboard. The notes begin hidden, since the room sees this
 // screen too.
 
-import { useEffect, useEffectEvent, useState } from 'react';
+import { useEffect, useEffectEvent, useRef, useState } from 'react';
 import { Dialog, Heading, Modal } from 'react-aria-components';
 import type { CourseSession } from '../../../../shared/model/school/course.ts';
 import { Button } from '../../../components/Button.tsx';
@@ -15,6 +15,7 @@ import { LabDiagram } from '../diagram/LabDiagram.tsx';
 import { Stopwatch } from '../Stopwatch.tsx';
 import { sessionHref } from './addresses.ts';
 import en from './en.json';
+import { SectionBody } from './SectionBody.tsx';
 
 const MINUTE_MS = 60_000;
 
@@ -40,13 +41,20 @@ export function Presenter({ session, first, onClose }: PresenterProps) {
     // The page behind follows: who leaves to show something in the lab comes back to the same section.
     if (sections[next - 1]) window.location.replace(sessionHref(session.session, 'text', next));
   };
-  useKeys({ move, notes: () => setNotes(!hasNotes), timer: timer.toggle });
+  const frame = useRef<HTMLDivElement>(null);
+  /** A remote control has only these two keys, so they show the rest of a long section before they turn the page. */
+  const page = (by: number): void => {
+    const view = frame.current!;
+    const before = view.scrollTop;
+    view.scrollBy({ top: by * view.clientHeight * 0.8, behavior: 'instant' });
+    if (view.scrollTop === before) move(by);
+  };
+  useKeys({ move, page, notes: () => setNotes(!hasNotes), timer: timer.toggle });
 
   const title = t('session', { session: session.session, title: session.title });
   // Where the talk should be when this section ends, counted from where it began.
   const dueMs = sections.slice(Math.max(0, began - 1), slide).reduce((sum, one) => sum + one.minutes * MINUTE_MS, 0);
   const heading = section ? sayWording(section.title) : t(slide === 0 ? 'goal' : 'stage.review');
-  const text = section?.text ?? session.goal;
   const questions = review.map(({ ask }, index) => `${index + 1}. ${sayWording(ask)}`).join('\n');
   const answers = review.map(({ answer }, index) => `${index + 1}. ${sayWording(answer)}`).join('\n');
   return (
@@ -66,13 +74,17 @@ export function Presenter({ session, first, onClose }: PresenterProps) {
           <Button onPress={onClose}>{t('present.end')}</Button>
         </header>
         <ProgressBar share={slide / last} label={t('sections')} />
-        <Scrollable key={slide} label={heading} className="flex-1 min-h-0 overflow-auto">
-          <div className="grid grid-cols-[minmax(0,1fr)_minmax(410px,40%)] items-start gap-[3vw] px-28 py-[3vh] max-small:grid-cols-1">
+        <Scrollable key={slide} frame={frame} label={heading} className="flex-1 min-h-0 overflow-auto">
+          <div className="grid grid-cols-[minmax(0,1fr)_minmax(410px,34%)] items-start gap-[3vw] px-28 py-[3vh] max-small:grid-cols-1">
             <div className="stack gap-[0.7em] text-[clamp(17px,1.55vw,34px)] leading-[1.5] [&>div]:gap-[0.6em]! [&_ol]:ps-[1.4em]!">
               <h3 className="text-[1.5em] font-title leading-[1.25]">{heading}</h3>
-              <Markdown>{slide === last ? questions : sayWording(text)}</Markdown>
+              {section ? (
+                <SectionBody session={session.session} section={section} isPresented />
+              ) : (
+                <Markdown>{slide === last ? questions : sayWording(session.goal)}</Markdown>
+              )}
             </div>
-            <div className="min-[1400px]:[zoom:1.2] min-[1800px]:[zoom:1.55]">
+            <div className="sticky top-0 min-[1400px]:[zoom:1.1] min-[1800px]:[zoom:1.4]">
               <LabDiagram session={session} lights={section?.lights ?? []} />
             </div>
           </div>
@@ -123,18 +135,14 @@ function TalkClock({ timer: { usedMs, sinceMs }, dueMs }: { readonly timer: Time
 }
 
 /** By the place of a key, not by its letter: an Arabic keyboard has no N. Remote controls send PageDown and PageUp. */
-function useKeys(act: { move(by: number): void; notes(): void; timer(): void }): void {
+function useKeys(act: { move(by: number): void; page(by: number): void; notes(): void; timer(): void }): void {
   const forward = useUi((state) => (state.language === 'ar' ? -1 : 1));
   const onKeyDown = useEffectEvent((event: KeyboardEvent) => {
     if (event.ctrlKey || event.metaKey || event.altKey || document.querySelector('[role="alertdialog"]')) return;
-    const steps: Readonly<Record<string, number>> = {
-      ArrowRight: forward,
-      ArrowLeft: -forward,
-      PageDown: 1,
-      PageUp: -1,
-    };
-    const by = steps[event.code];
-    if (by !== undefined) act.move(by);
+    if (event.code === 'ArrowRight') act.move(forward);
+    else if (event.code === 'ArrowLeft') act.move(-forward);
+    else if (event.code === 'PageDown') act.page(1);
+    else if (event.code === 'PageUp') act.page(-1);
     else if (event.code === 'KeyN') act.notes();
     else if (event.code === 'KeyT') act.timer();
     else return;

@@ -12,11 +12,13 @@ import en from './en.json';
 
 export interface SessionExercisesProps {
   readonly session: number;
+  /** Those that are left for after class. */
+  readonly later: readonly string[];
   readonly level: Attempt['level'];
   readonly learning: Learning;
 }
 
-export function SessionExercises({ session, level, learning: { exercises, attempts } }: SessionExercisesProps) {
+export function SessionExercises({ session, later, level, learning: { exercises, attempts } }: SessionExercisesProps) {
   const t = useWords(en);
   const own = exercises.filter((exercise) => exercise.session === session);
   const next = own.find(({ id }) => !bestAttempt(attempts, id, level));
@@ -37,7 +39,12 @@ export function SessionExercises({ session, level, learning: { exercises, attemp
               <div className="flex-1 min-w-0">
                 <h3 className="text-[14px] font-semibold">{sayWording(title)}</h3>
                 <p className="text-muted">
-                  {[t('minutes', { count: minutes }), t('steps', { count: steps }), standing]
+                  {[
+                    t('minutes', { count: minutes }),
+                    t('steps', { count: steps }),
+                    later.includes(id) && t('later'),
+                    standing,
+                  ]
                     .filter(Boolean)
                     .join(' · ')}
                 </p>

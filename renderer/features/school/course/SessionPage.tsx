@@ -7,6 +7,7 @@ import {
   SESSION_COUNT,
   STAGES,
   stagesDone,
+  timetableOf,
   type CourseSession,
   type Learning,
   type Stage,
@@ -41,10 +42,13 @@ export function SessionPage({ session: shown, stage, section, learning }: Sessio
   const [isPresenting, setPresenting] = useState(false);
   useEffect(() => keep(call('course.visit', { session, stage, section })), [session, stage, section]);
   useEffect(() => void document.getElementById('screen')?.scrollTo(0, 0), [stage, section]);
+  // The sections for study may be left for later, so the main text has a last page of its own.
+  const isRead = stage === 'text' && [sections.length, allSections(shown).length].includes(section);
+  useEffect(() => void (isRead && keep(call('course.finish', { session, stage: 'text' }))), [session, isRead]);
 
   const next = STAGES[STAGES.indexOf(stage) + 1];
   const goOn = (): void => {
-    keep(call('course.finish', { session, stage }));
+    if (stage !== 'text') keep(call('course.finish', { session, stage }));
     const after = session < SESSION_COUNT ? sessionHref(session + 1) : COURSE_HREF;
     window.location.hash = next ? sessionHref(session, next) : after;
   };
@@ -80,7 +84,7 @@ export function SessionPage({ session: shown, stage, section, learning }: Sessio
       <div className="grid grid-cols-[minmax(0,1fr)_minmax(410px,38%)] items-start gap-14 max-small:grid-cols-1">
         <Column>
           {stage === 'text' && <SessionText session={shown} section={section} onward={onward} />}
-          {isPractice && <SessionExercises session={session} level={stage} learning={learning} />}
+          {isPractice && <SessionExercises session={session} later={shown.later} level={stage} learning={learning} />}
           {stage === 'review' && <Review session={shown} />}
           {stage === 'recall' && session === 1 && <HowItGoes />}
           {(stage === 'review' || (stage === 'recall' && session > 1)) && <Quiz session={session} round={stage} />}
@@ -91,7 +95,10 @@ export function SessionPage({ session: shown, stage, section, learning }: Sessio
             </div>
           )}
         </Column>
-        <LabDiagram session={shown} lights={stage === 'text' ? allSections(shown)[section - 1]!.lights : []} />
+        <Column className="sticky top-0">
+          <LabDiagram session={shown} lights={stage === 'text' ? allSections(shown)[section - 1]!.lights : []} />
+          {stage !== 'text' && <Timetable session={shown} learning={learning} />}
+        </Column>
       </div>
       {isPresenting && (
         <Presenter
@@ -125,6 +132,22 @@ function Stages(props: { readonly session: number; readonly here: Stage; readonl
         ))}
       </ol>
     </nav>
+  );
+}
+
+function Timetable({ session, learning }: Pick<SessionPageProps, 'session' | 'learning'>) {
+  const t = useWords(en);
+  return (
+    <Panel title={t('timetable')} aside={t('hours', { count: session.minutes / 60 })}>
+      <dl className="stack gap-4">
+        {timetableOf(session, learning.exercises).map(({ part, minutes }) => (
+          <div key={part} className="row justify-between gap-12">
+            <dt>{t(`timetable.${part}`)}</dt>
+            <dd className="text-muted">{t('minutes', { count: minutes })}</dd>
+          </div>
+        ))}
+      </dl>
+    </Panel>
   );
 }
 

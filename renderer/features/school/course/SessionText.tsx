@@ -1,13 +1,13 @@
-// The text of a session, one section at a time: it fits beside the diagram that it speaks of.
+// The text of a session, one section at a time, beside the diagram that it speaks of.
 
 import type { ReactNode } from 'react';
 import { allSections, type CourseSession } from '../../../../shared/model/school/course.ts';
 import { ButtonLink } from '../../../components/Button.tsx';
 import { Tag } from '../../../components/Health.tsx';
-import { Markdown } from '../../../components/Markdown.tsx';
 import { sayWording, useWords } from '../../../words/words.ts';
 import { sessionHref } from './addresses.ts';
 import en from './en.json';
+import { SectionBody } from './SectionBody.tsx';
 
 export interface SessionTextProps {
   readonly session: CourseSession;
@@ -21,22 +21,22 @@ export function SessionText({ session, section, onward }: SessionTextProps) {
   const t = useWords(en);
   const sections = allSections(session);
   const mainCount = session.sections.length;
-  const { title, text } = sections[section - 1]!;
+  const shown = sections[section - 1]!;
   const to = (number: number): string => sessionHref(session.session, 'text', number);
   return (
     <article className="stack gap-14 min-h-440 p-20 border border-line rounded-panel bg-panel">
       <div className="stack flex-1 gap-12" aria-live="polite">
         <div className="row flex-wrap gap-10">
-          <h2 className="text-[16px] font-title">{sayWording(title)}</h2>
+          <h2 className="text-[16px] font-title">{sayWording(shown.title)}</h2>
           {section > mainCount && <Tag>{t('study')}</Tag>}
         </div>
-        <div className="max-w-[74ch] text-[14px] leading-[1.65] *:gap-12!">
-          <Markdown>{sayWording(text)}</Markdown>
+        <div className="text-[14px] leading-[1.65]">
+          <SectionBody session={session.session} section={shown} />
         </div>
       </div>
       <footer className="row flex-wrap gap-10 pt-14 border-t border-line">
-        <nav className="flex-1" aria-label={t('sections')}>
-          <ol className="flex gap-2">
+        <nav className="flex-auto" aria-label={t('sections')}>
+          <ol className="flex flex-wrap gap-2">
             {sections.map((one, index) => (
               <li key={one.id} className={index === mainCount ? 'ms-4 ps-6 border-s border-line' : undefined}>
                 <a

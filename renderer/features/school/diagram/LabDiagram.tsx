@@ -2,7 +2,12 @@
 
 import { useEffect, useState } from 'react';
 import type { AppError } from '../../../../shared/errors.ts';
-import { CLASS_LAB_PROFILE, type ClassServer } from '../../../../shared/model/school/class-lab.ts';
+import {
+  CLASS_LAB_PROFILE,
+  type ClassLabState,
+  type ClassServer,
+  type ShapeName,
+} from '../../../../shared/model/school/class-lab.ts';
 import type { CourseSession, DiagramPart } from '../../../../shared/model/school/course.ts';
 import { Button } from '../../../components/Button.tsx';
 import { AskDialog } from '../../../components/Dialog.tsx';
@@ -37,32 +42,43 @@ export function LabDiagram({ session, lights = [] }: LabDiagramProps) {
       }
     >
       <StreamGate stream={stream}>
-        {({ status, shape, doing, servers }) => (
+        {(lab) => (
           <div className="stack gap-12">
-            {status === 'ready' ? (
-              <LiveDrawing servers={servers} lights={lights} />
+            {isLive ? (
+              <LiveDrawing servers={lab.servers} lights={lights} />
             ) : (
               <Drawing nodes={plannedNodes(session?.servers ?? [])} lights={lights} />
             )}
-            {status === 'building' ? (
-              <div className="stack gap-4">
-                <ProgressBar share={null} label={t('building')} />
-                <output className="small">{doing ? sayWording(doing) : t('building')}</output>
-              </div>
-            ) : (
-              (status !== 'ready' || (session && shape !== session.shape)) && (
-                <>
-                  <p className="small">
-                    {status === 'failed' && doing ? sayWording(doing) : t(status === 'ready' ? 'otherShape' : 'off')}
-                  </p>
-                  {session && <StartLab shape={session.shape} replaces={status === 'ready'} />}
-                </>
-              )
+            {(!isLive || (session && lab.shape !== session.shape)) && (
+              <LabOffer lab={lab} shape={session?.shape} why={t(isLive ? 'otherShape' : 'off')} />
             )}
           </div>
         )}
       </StreamGate>
     </Panel>
+  );
+}
+
+export interface LabOfferProps {
+  readonly lab: ClassLabState;
+  /** What its button builds. */
+  readonly shape: ShapeName | undefined;
+  readonly why: string;
+}
+
+/** For where another lab is needed than there is: says why, starts it, and shows how far it is. */
+export function LabOffer({ lab: { status, doing }, shape, why }: LabOfferProps) {
+  const t = useWords(en);
+  return status === 'building' ? (
+    <div className="stack gap-4">
+      <ProgressBar share={null} label={t('building')} />
+      <output className="small">{doing ? sayWording(doing) : t('building')}</output>
+    </div>
+  ) : (
+    <>
+      <p className="small">{status === 'failed' && doing ? sayWording(doing) : why}</p>
+      {shape && <StartLab shape={shape} replaces={status === 'ready'} />}
+    </>
   );
 }
 

@@ -1,0 +1,63 @@
+// A picture of a lesson on paper, as the shared layout has placed it.
+
+import type { Picture } from '../../../shared/model/school/lesson.ts';
+import { layOut, PICTURE_FONT_SIZE, PICTURE_WIDTH } from '../../../shared/model/school/picture-layout.ts';
+import type { Language } from '../../../shared/text.ts';
+import { blocksOf } from '../../evidence/blocks.ts';
+import { drawBlocks } from '../../evidence/draw-blocks.ts';
+import { linesOf } from '../../evidence/lines.ts';
+import { BODY_SIZE, INK, LINE_HEIGHT, type Page } from '../../evidence/page.ts';
+
+/** Its words come out a little smaller than the text. */
+const SCALE = 0.68;
+const GAP = 8;
+/** Of the line, and of the ground. */
+const COLOURS = {
+  plain: ['#3b6fb0', '#e9f1fb'],
+  good: ['#1e7a4a', '#e4f4ea'],
+  bad: ['#b3261e', '#fbe7e5'],
+  warn: ['#9a6700', '#fdf3d9'],
+  muted: ['#9aa8b7', INK.shade],
+} as const;
+
+export function drawPicture(page: Page, picture: Picture, language: Language): void {
+  const { document, faces, left, right } = page;
+  const { height, marks } = layOut(picture, language);
+  page.need(height * SCALE + 2 * GAP + 2 * BODY_SIZE * LINE_HEIGHT);
+  const top = page.y + GAP / 2;
+  document
+    .save()
+    .translate((left + right - PICTURE_WIDTH * SCALE) / 2, top)
+    .scale(SCALE)
+    .lineWidth(1.1);
+  for (const mark of marks) {
+    const [ink, ground] = COLOURS[mark.tone ?? 'plain'];
+    if (mark.type === 'box') {
+      const radius = Math.min(5, mark.width / 2);
+      document
+        .roundedRect(mark.x - mark.width / 2, mark.top, mark.width, mark.height, radius)
+        .fillAndStroke(ground, ink);
+    } else if (mark.type === 'line') {
+      const colour = mark.tone ? ink : INK.muted;
+      if (mark.isDashed) document.dash(5, { space: 4 });
+      document.path(`M${mark.from} L${mark.to}`).stroke(colour).undash();
+      if (mark.head.length > 0) document.polygon(...mark.head.map((point) => [...point])).fill(colour);
+    } else {
+      const size = PICTURE_FONT_SIZE;
+      const line = linesOf([{ text: mark.text, style: 'plain' }], {
+        faces,
+        size,
+        width: Infinity,
+        direction: mark.direction,
+      })[0]!;
+      const start = mark.x - line.width / 2;
+      if (mark.isBacked) document.rect(start - 2, mark.y - 8, line.width + 4, 16).fill('white');
+      page.y = mark.y - size * 0.78;
+      page.line(line, { left: start, right: start + line.width, size });
+    }
+  }
+  document.restore();
+  page.y = top + height * SCALE + GAP;
+  drawBlocks(page, blocksOf(picture.caption[language]), { left: left + 36, right: right - 36 });
+  page.y += GAP / 2;
+}

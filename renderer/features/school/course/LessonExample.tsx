@@ -1,0 +1,102 @@
+// An example of a lesson. Its button runs it on the class lab; until then a reader sees what another lab answered.
+
+import { useState } from 'react';
+import { Play } from 'lucide-react';
+import type { AppError } from '../../../../shared/errors.ts';
+import { isTranscript, withAddresses, type Example, type ExampleRun } from '../../../../shared/model/school/lesson.ts';
+import { Button, CopyButton } from '../../../components/Button.tsx';
+import { ErrorNote } from '../../../components/States.tsx';
+import { call, toAppError } from '../../../rpc/connection.ts';
+import { useStream } from '../../../stores/use-stream.ts';
+import { useWords } from '../../../words/words.ts';
+import { LabOffer } from '../diagram/LabDiagram.tsx';
+import en from './en.json';
+
+export interface LessonExampleProps {
+  readonly session: number;
+  readonly example: Example;
+  /** Before a class, which may be asked to guess the answer. */
+  readonly isPresented: boolean;
+}
+
+export function LessonExample({ session, example, isPresented }: LessonExampleProps) {
+  const t = useWords(en);
+  const { id, shape, heading, code, commands, recorded, hasButton } = example;
+  const lab = useStream('classLab.watch', {}).data;
+  const [run, setRun] = useState<ExampleRun>();
+  const [error, setError] = useState<AppError>();
+  const [isPending, setPending] = useState(false);
+  const [wasPressed, setPressed] = useState(false);
+  const hasLab = lab?.status === 'ready' && lab.shape === shape;
+  const press = (): void => {
+    setPressed(true);
+    if (!hasLab) return;
+    setPending(true);
+    setError(undefined);
+    call('course.run', { session, example: id })
+      .then(setRun, (failure: unknown) => setError(toAppError(failure)))
+      .finally(() => setPending(false));
+  };
+
+  const own = Object.fromEntries(hasLab ? lab.servers.map(({ name, address }) => [name, address]) : []);
+  const fill = (text: string): string => withAddresses(text, run?.addresses ?? { ...example.addresses, ...own });
+  const answer = run?.answer ?? (isPresented && hasButton && (hasLab || !wasPressed) ? null : recorded);
+  const isMerged = answer !== null && isTranscript(example);
+  const standing = run ? (run.isExpected ? 'live' : 'differs') : hasButton ? 'recorded' : 'shown';
+  return (
+    <div className="stack border border-line rounded-small bg-raised" role="group" aria-label={t('example', { id })}>
+      <div className="row gap-6 ps-12 pe-4 py-4 border-b border-line">
+        <div className="flex-1 min-w-0 text-[0.85em] text-muted wrap-anywhere">
+          <code>{run?.heading ?? fill(heading)}</code>
+        </div>
+        <CopyButton kind="quiet" iconOnly text={fill(code)} />
+        {hasButton && (
+          <Button isPending={isPending} onPress={press}>
+            <Play size={13} aria-hidden />
+            {t('example.run')}
+          </Button>
+        )}
+      </div>
+      {!isMerged && <Lines text={fill(code)} />}
+      {commands !== null && (
+        <div className="border-t border-dashed border-line">
+          <Lines text={fill(commands)} />
+        </div>
+      )}
+      {answer !== null && (
+        <div
+          className={`rounded-b-small bg-background ${isMerged ? '' : 'border-t border-line'} ${isPending ? 'opacity-50' : ''}`}
+        >
+          <Lines text={answer} isTyped={(line) => isMerged && PROMPT.test(line)} />
+          <p className={`px-12 pb-6 text-[0.85em] ${standing === 'differs' ? 'text-attention' : 'text-muted'}`}>
+            {t(`example.${standing}`)}
+          </p>
+        </div>
+      )}
+      {(error || (wasPressed && lab && !hasLab)) && (
+        <div className="stack gap-8 p-12 border-t border-line text-body">
+          {error && <ErrorNote error={error} />}
+          {lab && !hasLab && <LabOffer lab={lab} shape={shape} why={t('example.needsLab', { shape })} />}
+        </div>
+      )}
+    </div>
+  );
+}
+
+const PROMPT = /^(?:[\d.:]+(?:\(TX\))?|(?:\S+ \[[\w: ]+] )?\w+)> |^\.{3} /;
+
+/** The rest of a long line is indented, so that it is not taken for a new one. */
+function Lines({ text, isTyped }: { readonly text: string; readonly isTyped?: (line: string) => boolean }) {
+  return (
+    <pre dir="ltr" className="m-0 px-12 py-8 text-[0.88em] leading-[1.5] whitespace-pre-wrap wrap-anywhere">
+      {text.split('\n').map((line, index) => (
+        <span
+          key={index}
+          className={`block ps-[4ch] -indent-[4ch] ${isTyped?.(line) ? 'font-semibold text-information' : ''}`}
+        >
+          {`${line}\n`}
+        </span>
+      ))}
+    </pre>
+  );
+}
