@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { before, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { MongoClient } from 'mongodb';
+import { ObjectId, type MongoClient } from 'mongodb';
 import { findRestored } from '../../../main/backup/mongo/in-place/find-restored.ts';
 import { readNames } from '../../../main/backup/mongo/in-place/put-in-place.ts';
 import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
@@ -79,7 +79,8 @@ test('beside, cut over while clients write, back, over again, released: nothing 
   const shop = client.db('shop');
   const then = await shown('shop');
   await shop.collection('orders').updateMany({}, { $set: { state: 'now' } });
-  await shop.collection('users').insertOne({ index: 1000 });
+  // An _id tells whole seconds, and this may still be the second of the backup.
+  await shop.collection('users').insertOne({ _id: ObjectId.createFromTime(Date.now() / 1000 + 5), index: 1000 });
   await shop.command({ collMod: 'recent', viewOn: 'users', pipeline: [] });
   const id = await restoreBeside('shop');
   const now = await shown('shop');
@@ -93,6 +94,11 @@ test('beside, cut over while clients write, back, over again, released: nothing 
       ['shop.recent', undefined, undefined],
       ['shop.users', 501, 500],
     ],
+  );
+  assert.deepEqual(
+    plan.changes.map(({ seen }) => seen?.values?.['newer']),
+    [0, undefined, 1],
+    'the plan counts the documents that were inserted since the backup',
   );
 
   const acknowledged: number[] = [];
