@@ -1,0 +1,80 @@
+# Written by `npm run examples -- 8`: what a class lab answered, with the ports of the course.
+
+layers: |-
+  through nginx    1245.5 ms
+  app-1 directly   308.8 ms
+  Redis ping       45.4 ms
+  MongoDB ping     84.7 ms
+hot-key: |-
+  300 keys: [ 91, 106, 103 ]
+  one key:  [ 0, 300, 0 ]
+blocked-ping: |-
+  PING waited 279 ms
+  slow log: 193 ms eval
+scan-step: |-
+  127.0.0.1:7000> SCAN 0 MATCH lesson:rare:* COUNT 100
+  1) "1744"
+  2) (empty array)
+leaking-client: |-
+  {
+    'report-worker': 30,
+    'app-1': 4,
+    '{shop}:cmVjZWlwdHM=': 4,
+    'app-2': 3,
+    'app-4': 1,
+    'app-3': 1
+  }
+explain: |-
+  almashooq-rs [primary] almashooq> function cost(cursor) {
+  ...   const stats = cursor.explain('executionStats').executionStats
+  ...   return { returned: stats.nReturned, examined: stats.totalDocsExamined }
+  ... }
+  almashooq-rs [primary] almashooq> cost(db.orders.find({ customerId: 'customer-00349' }))
+  { returned: 6, examined: 6 }
+  almashooq-rs [primary] almashooq> cost(db.orders.find({ customerId: 'customer-00349' }).hint({ $natural: 1 }))
+  { returned: 6, examined: 16800 }
+kill-report: |-
+  { opid: 140289, ns: 'almashooq.orders', planSummary: 'COLLSCAN' }
+  The report ended with: Interrupted
+both-sides: |-
+  client: 15.970 ms for a GET
+  server: 0.004 ms for a GET
+frozen-or-dead: |-
+  running: PONG
+  frozen: no response yet
+  dead: Could not connect to Redis at 127.0.0.1:8088: Connection refused
+cluster-check: |-
+  [OK] 6830 keys in 3 masters.
+  [OK] All nodes agree about slots configuration.
+  >>> Check for open slots...
+  >>> Check slots coverage...
+  [OK] All 16384 slots covered.
+nodes-conf: |-
+  0af86676 127.0.0.1:7000@29752 myself,master 0-5460
+  f90122a9 127.0.0.1:7001@29754 master 5461-10922
+  495b5e39 127.0.0.1:7002@29756 master 10923-16383
+  52bea880 127.0.0.1:7003@29758 slave 
+  e5151b7e 127.0.0.1:7004@29760 slave 
+  260f1b6a 127.0.0.1:7005@29762 slave
+esr-plans: |-
+  almashooq-rs [primary] almashooq> const stages = (plan) => (plan ? [...stages(plan.inputStage), plan.stage] : [])
+  almashooq-rs [primary] almashooq> function planWith(index, projection) {
+  ...   db.lesson_sales.createIndex(index)
+  ...   const query = db.lesson_sales.find({ status: 'paid', total: { $gt: 10 } }, projection)
+  ...   return stages(query.sort({ date: 1 }).hint(index).explain().queryPlanner.winningPlan)
+  ... }
+  almashooq-rs [primary] almashooq> planWith({ status: 1, total: 1, date: 1 })
+  [ 'IXSCAN', 'SORT', 'FETCH' ]
+  almashooq-rs [primary] almashooq> planWith({ status: 1, date: 1, total: 1 })
+  [ 'IXSCAN', 'FETCH' ]
+  almashooq-rs [primary] almashooq> planWith({ status: 1, date: 1, total: 1 }, { _id: 0, date: 1, total: 1 })
+  [ 'IXSCAN', 'PROJECTION_COVERED' ]
+skip-or-range: |-
+  almashooq-rs [primary] almashooq> function keysExamined(cursor) {
+  ...   const page = cursor.sort({ orderNumber: 1 }).limit(20)
+  ...   return page.explain('executionStats').executionStats.totalKeysExamined
+  ... }
+  almashooq-rs [primary] almashooq> keysExamined(db.orders.find().skip(10000))
+  10020
+  almashooq-rs [primary] almashooq> keysExamined(db.orders.find({ orderNumber: { $gt: 'order-009999' } }))
+  20
