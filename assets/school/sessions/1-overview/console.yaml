@@ -1,0 +1,65 @@
+minutes: 6
+lights: [nginx, apps, redis-primaries, mongo-primary]
+title: { en: See it all in Marsad, ar: المنصة كلها في مرصد }
+text:
+  en: |
+    You have now asked several servers by hand. Marsad asks all of them continuously, and puts the responses together. For an application server it reads a **health check**, an address that says whether the server is able to work.
+
+    ::example health
+
+    Each server reports its status, its name and its version. Choose the connection of the class lab in Marsad to see the same, and much more:
+
+    - Under **Overview**, the tab **Fleet** lists what is wrong now, and **Topology** shows each server with its role.
+    - **Redis** and **MongoDB** show the details of each system, such as keys and members.
+    - **Runbooks** change the servers. A runbook is a procedure that first shows you its plan, then checks that it is safe, acts, and verifies the result.
+    - Under **School**, the tab **Class lab** stops and starts servers. The tab **Shop** puts load on the shop and has its switches, of which the first is **Caching**.
+
+    ::picture runbook
+
+    Try it now. In **Class lab**, kill `app-2`. Find it in **Topology**, and run the example again: one server is missing. Then run the first example of this lesson, and notice that the shop still responds. Finally, start `app-2` again.
+
+    The exercises work the same way. Marsad judges the state of the servers and not what you typed, so you may use its screens or a terminal.
+  ar: |
+    سألت حتى الآن عدة خوادم يدويًا. أما مرصد فيسألها كلها باستمرار ويجمع ردودها. ويقرأ من خادم التطبيق **فحص السلامة** (health check)، وهو عنوان يبيّن هل الخادم قادر على العمل.
+
+    ::example health
+
+    يذكر كل خادم حالته واسمه وإصداره. اختر ملف اتصال مختبر الصف في مرصد لترى ذلك وأكثر منه:
+
+    - في **نظرة عامة** يسرد التبويب الأول المشكلات القائمة، ويعرض تبويب **البنية** كل خادم ودوره.
+    - تعرض شاشتا **Redis** و**MongoDB** تفاصيل كل نظام، كالمفاتيح والأعضاء.
+    - تغيّر الـ **runbooks** الخوادم. والـ runbook إجراء يعرض عليك خطته أولًا، ثم يفحص أن التنفيذ آمن، ثم يغيّر، ثم يتأكد من النتيجة.
+    - في **المدرسة** يوقف تبويب **مختبر الصف** الخوادم ويشغّلها. ويولّد تبويب **المتجر** حملًا على المتجر، وفيه خياراته، وأولها **استخدام الـ cache**.
+
+    ::picture runbook
+
+    جرّب ذلك الآن. أوقف `app-2` من **مختبر الصف**، وابحث عنه في **البنية**، ثم أعد تنفيذ المثال لترى أن خادمًا قد غاب. ثم نفّذ أول مثال في هذا الدرس، ولاحظ أن المتجر ما زال يرد. وأخيرًا شغّل `app-2` من جديد.
+
+    وتعمل التمارين بالطريقة نفسها. يحكم مرصد على حالة الخوادم لا على ما كتبته، فلك أن تستخدم شاشاته أو الطرفية.
+mistake:
+  en: |
+    Working on the wrong connection. Before you change anything, check which connection is selected. During this course it should always be the class lab.
+  ar: |
+    العمل على ملف الاتصال الخطأ. قبل أن تغيّر أي شيء تحقق من ملف الاتصال المختار، وينبغي أن يكون طوال هذه الدورة مختبر الصف.
+notes:
+  en: |
+    Do the experiment on the projector first, then let the class repeat it. Ask why no visitor noticed. nginx passed the requests to the three other servers, and those need nothing that was in the memory of the stopped one. Make sure that everybody has started the server again.
+  ar: |
+    نفّذ التجربة على شاشة العرض أولًا، ثم دع المتدربين يكررونها. اسأل: لماذا لم يلاحظ أي زائر شيئًا؟ لأن nginx مرّر الطلبات إلى الخوادم الثلاثة الأخرى، وهي لا تحتاج إلى شيء مما كان في ذاكرة الخادم المتوقف. وتأكد من أن الجميع أعادوا تشغيل الخادم.
+pictures:
+  runbook:
+    caption: { en: A runbook changes nothing before you have seen its plan., ar: لا يغيّر الـ runbook شيئًا قبل أن ترى خطته. }
+    boxes:
+      rows:
+        - plan: { en: Plan, ar: خطة }
+          check: { en: Check, ar: فحص }
+          act: { say: { en: Act, ar: تغيير }, tone: warn }
+          verify: { say: { en: Verify, ar: تأكد }, tone: good }
+      arrows: [{ from: plan, to: check }, { from: check, to: act }, { from: act, to: verify }]
+examples:
+  health:
+    shell: |
+      for server in {{app-1}} {{app-2}} {{app-3}} {{app-4}}; do
+        echo "$server $(curl -s -m 2 http://$server/health | cut -d , -f 1-3)"
+      done
+    expect: ['"ok","name":"app-1"', '"ok","name":"app-4"']
