@@ -54,10 +54,17 @@ notes:
     اسأل المتدربين كم دام آخر توقف في شركتهم، وابحث عنه في الجدول. ثم اسأل: كم عملية failover مدتها 15 ثانية يتسع لها شهر بتوافر 99.99 بالمئة؟ نحو 17 عملية، ولا يتسع لإصلاح يدوي واحد.
 pictures:
   downtime:
-    caption: { en: Minutes of downtime in 30 days. The part that runs only once dominates., ar: دقائق التوقف في 30 يومًا. الجزء الذي لا بديل له هو الذي يحدد النتيجة. }
+    caption:
+      {
+        en: Minutes of downtime in 30 days. The part that runs only once dominates.,
+        ar: دقائق التوقف في 30 يومًا. الجزء الذي لا بديل له هو الذي يحدد النتيجة.,
+      }
     bars:
       - { label: { en: One of each, ar: واحد من كل نوع }, parts: [{ size: 129, say: '129', tone: bad }] }
-      - { label: { en: 'One load balancer, two of the rest', ar: load balancer واحد واثنان من البقية }, parts: [{ size: 43, say: '43', tone: warn }] }
+      - {
+          label: { en: 'One load balancer, two of the rest', ar: load balancer واحد واثنان من البقية },
+          parts: [{ size: 43, say: '43', tone: warn }],
+        }
       - { label: { en: Two of each, ar: اثنان من كل نوع }, parts: [{ size: 1, say: '0.1', tone: good }] }
 examples:
   nines:

@@ -56,12 +56,26 @@ notes:
     طابق المخرجات مع رسم المختبر. اسأل: كم خادمًا يحمل صفحة معيّنة من الـ cache، وكم خادمًا يحمل طلب شراء معيّنًا؟ الصفحة على عقدتين من عقد Redis الست، وطلب الشراء على أعضاء MongoDB الثلاثة.
 pictures:
   roles:
-    caption: { en: Redis divides its data and copies each part. MongoDB copies the whole., ar: يقسم Redis بياناته وينسخ كل قسم، أما MongoDB فتنسخ البيانات كاملة. }
+    caption:
+      {
+        en: Redis divides its data and copies each part. MongoDB copies the whole.,
+        ar: يقسم Redis بياناته وينسخ كل قسم، أما MongoDB فتنسخ البيانات كاملة.,
+      }
     bars:
       - label: { en: Redis primaries, ar: عقد primary في Redis }
-        parts: [{ size: 1, say: redis-1, tone: good }, { size: 1, say: redis-2, tone: good }, { size: 1, say: redis-3, tone: good }]
+        parts:
+          [
+            { size: 1, say: redis-1, tone: good },
+            { size: 1, say: redis-2, tone: good },
+            { size: 1, say: redis-3, tone: good },
+          ]
       - label: { en: Redis replicas, ar: عقد replica في Redis }
-        parts: [{ size: 1, say: redis-4, tone: muted }, { size: 1, say: redis-5, tone: muted }, { size: 1, say: redis-6, tone: muted }]
+        parts:
+          [
+            { size: 1, say: redis-4, tone: muted },
+            { size: 1, say: redis-5, tone: muted },
+            { size: 1, say: redis-6, tone: muted },
+          ]
       - { label: { en: MongoDB primary, ar: عضو primary في MongoDB }, parts: [{ size: 3, say: mongo-1, tone: good }] }
       - { label: secondary, parts: [{ size: 3, say: mongo-2, tone: muted }] }
       - { label: secondary, parts: [{ size: 3, say: mongo-3, tone: muted }] }

@@ -42,12 +42,20 @@ notes:
     اقرأ الأمر الأول جزءًا جزءًا: قاعدة البيانات، ثم الـ collection، ثم الدالة، ثم الشرط، ثم الـ projection. اسأل: كيف نعدّ الألعاب التي يزيد مخزونها على 100؟ الشرط هو `{ category: "toys", stock: { $gt: 100 } }`.
 pictures:
   nesting:
-    caption: { en: 'A database holds collections, and a collection holds documents.', ar: تضم قاعدة البيانات عدة collections، وتضم كل collection مستندات. }
+    caption:
+      {
+        en: 'A database holds collections, and a collection holds documents.',
+        ar: تضم قاعدة البيانات عدة collections، وتضم كل collection مستندات.,
+      }
     boxes:
       rows:
         - { db: { en: Database almashooq, ar: قاعدة البيانات almashooq } }
         - { products: products, orders: orders, users: users }
-        - { product: { en: A product, ar: مستند منتج }, order: { en: An order with its items, ar: مستند طلب شراء بأصنافه }, user: { en: A customer, ar: مستند زبون } }
+        - {
+            product: { en: A product, ar: مستند منتج },
+            order: { en: An order with its items, ar: مستند طلب شراء بأصنافه },
+            user: { en: A customer, ar: مستند زبون },
+          }
       arrows:
         - { from: db, to: products }
         - { from: db, to: orders }

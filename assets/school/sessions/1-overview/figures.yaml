@@ -81,4 +81,5 @@ examples:
       console.log('p50', ms(50), '| p95', ms(95), '| slowest', ms(100));
       console.log('throughput', Math.round(100 / seconds), 'requests/s');
       console.log('error rate', errors, '% | hit rate', hits, '%');
+    slow: true
     expect: ['^p50 [\d.]+ ms', 'error rate 0 % \| hit rate ([89]\d|100) %']

@@ -42,14 +42,21 @@ notes:
     اطلب من الجميع تشغيل المختبر الآن ليُبنى وأنت تتحدث. نفّذ المثال مرتين وأشر إلى الترويسة التي تسمّي الخادم. اسأل: هل يعرف الزائر أي خادم ردّ عليه؟ لا، فهو لا يعرف إلا عنوانًا واحدًا، ولهذا نستطيع تبديل الخوادم التي خلفه.
 pictures:
   platform:
-    caption: { en: 'A request travels from the top down, and only as far as it has to.', ar: ينزل الطلب من الأعلى إلى الأسفل، ولا يتجاوز أول من يستطيع الرد عليه. }
+    caption:
+      {
+        en: 'A request travels from the top down, and only as far as it has to.',
+        ar: ينزل الطلب من الأعلى إلى الأسفل، ولا يتجاوز أول من يستطيع الرد عليه.,
+      }
     boxes:
       rows:
         - { visitor: { en: Visitor, ar: الزائر } }
         - { cdn: CDN }
         - { lb: { en: Load balancer, ar: الـ load balancer } }
         - { apps: { en: '4 application servers', ar: '4 خوادم تطبيق' } }
-        - { redis: { en: 'Redis: 6 nodes', ar: ست عقد Redis }, mongo: { en: 'MongoDB: 3 members', ar: ثلاثة أعضاء MongoDB } }
+        - {
+            redis: { en: 'Redis: 6 nodes', ar: ست عقد Redis },
+            mongo: { en: 'MongoDB: 3 members', ar: ثلاثة أعضاء MongoDB },
+          }
       arrows:
         - { from: visitor, to: cdn }
         - { from: cdn, to: lb }

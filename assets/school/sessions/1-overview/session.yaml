@@ -7,7 +7,8 @@ title: { en: The platform at a glance, ar: المنصة في نظرة واحدة
 goal:
   en: You can name every part of the platform, follow a request through it, and say what a visitor notices when a part stops.
   ar: تستطيع أن تسمّي كل جزء في المنصة، وأن تتبع طلبًا عبرها، وأن تقول ماذا يلاحظ الزائر حين يتوقف جزء منها.
-sections: [request, way-in, data, redis, copies, one-request, what-to-cache, figures, availability, console, from-memory]
+sections:
+  [request, way-in, data, redis, copies, one-request, what-to-cache, figures, availability, console, from-memory]
 study: []
 review:
   - ask: { en: 'Why can any application server answer any visitor?', ar: لماذا يستطيع أي خادم تطبيق أن يجيب أي زائر؟ }
@@ -22,7 +23,11 @@ review:
     answer:
       en: A replica or a secondary takes the place of its primary.
       ar: أن تحلّ عقدة replica أو عضو secondary محل الـ primary.
-  - ask: { en: 'Why is latency reported as p95 and not as an average?', ar: لماذا يُذكر زمن الاستجابة بقيمة p95 لا بالمتوسط؟ }
+  - ask:
+      {
+        en: 'Why is latency reported as p95 and not as an average?',
+        ar: لماذا يُذكر زمن الاستجابة بقيمة p95 لا بالمتوسط؟,
+      }
     answer:
       en: Many fast responses hide a few very slow ones in the average. A percentile shows what the unlucky visitors experience.
       ar: لأن الردود السريعة الكثيرة تخفي في المتوسط ردودًا قليلة شديدة البطء، أما p95 فتبيّن ما يلقاه الزوار الأقل حظًا.

@@ -46,7 +46,8 @@ notes:
     نفّذ المثال، ثم قارن الطريقتين بصناديق الدفع في السوق: هل تذهب إلى الصندوق التالي بالترتيب أم إلى أقصر طابور؟ واسأل: أي جزء في المختبر لا يعمل منه إلا واحد؟ إنه nginx.
 pictures:
   balancer:
-    caption: { en: The next request goes to the server that is least busy., ar: يذهب الطلب التالي إلى أقل الخوادم انشغالًا. }
+    caption:
+      { en: The next request goes to the server that is least busy., ar: يذهب الطلب التالي إلى أقل الخوادم انشغالًا. }
     boxes:
       rows:
         - { lb: nginx }

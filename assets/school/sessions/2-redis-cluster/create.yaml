@@ -49,7 +49,11 @@ pictures:
     caption: { en: 'The result: three shards of two nodes each.', ar: 'النتيجة: ثلاثة shards، في كل منها عقدتان.' }
     boxes:
       rows:
-        - { a: { say: 'primary: 0-5460', tone: good }, b: { say: 'primary: 5461-10922', tone: good }, c: { say: 'primary: 10923-16383', tone: good } }
+        - {
+            a: { say: 'primary: 0-5460', tone: good },
+            b: { say: 'primary: 5461-10922', tone: good },
+            c: { say: 'primary: 10923-16383', tone: good },
+          }
         - { x: replica, y: replica, z: replica }
       arrows: [{ from: a, to: x }, { from: b, to: y }, { from: c, to: z }]
 examples:

@@ -17,7 +17,7 @@ text:
 
     ::example crash
 
-    The time is the timeout plus a few seconds for agreeing and voting. With the default timeout, expect about 17 seconds. Until then, the keys of that shard are unavailable. From step 2 to step 4 the other shards also reply `CLUSTERDOWN`, unless you set `cluster-require-full-coverage no`.
+    The old primary now has the flag `fail`, and its slots have a new owner. The time is the timeout plus a few seconds for agreeing and voting. With the default timeout, expect about 17 seconds. Until then, the keys of that shard are unavailable. From step 2 to step 4 the other shards also reply `CLUSTERDOWN`, unless you set `cluster-require-full-coverage no`.
 
     The majority counts all primaries, including those that are down. If two of three stop together, the one that is left cannot elect anybody, and the cluster stays down although every replica is healthy.
 
@@ -37,7 +37,7 @@ text:
 
     ::example crash
 
-    المدة هي المهلة مضافًا إليها ثوانٍ قليلة للاتفاق والتصويت. ومع المهلة الافتراضية توقّع نحو 17 ثانية، لا تتاح خلالها مفاتيح هذا الـ shard. ومن الخطوة 2 إلى الخطوة 4 ترد بقية الـ shards أيضًا بالخطأ `CLUSTERDOWN`، إلا إذا ضبطت `cluster-require-full-coverage no`.
+    صارت العقدة القديمة تحمل الصفة `fail`، وصار لما كانت تملكه من slots مالك جديد. والمدة هي المهلة مضافًا إليها ثوانٍ قليلة للاتفاق والتصويت. ومع المهلة الافتراضية توقّع نحو 17 ثانية، لا تتاح خلالها مفاتيح هذا الـ shard. ومن الخطوة 2 إلى الخطوة 4 ترد بقية الـ shards أيضًا بالخطأ `CLUSTERDOWN`، إلا إذا ضبطت `cluster-require-full-coverage no`.
 
     تُحسب الأغلبية من كل عقد primary، ومنها المتوقفة. فإذا توقفت اثنتان من ثلاث معًا لم تستطع الباقية أن تنتخب أحدًا، وبقي الـ cluster متوقفًا مع أن كل عقد replica سليمة.
 
@@ -54,12 +54,23 @@ notes:
     أنهِ عقدة primary من تبويب «مختبر الصف»، ودع الحاضرين يعدّون الثواني حتى تتغير الأدوار في الرسم. وقبل أن تشغّلها من جديد اسأل عن دورها بعد العودة. ستعود replica، فالأدوار لا ترجع من تلقاء نفسها. واسأل: هل يستغرق الـ failover «من 5 إلى 10 ثوانٍ»؟ فقط إذا كانت المهلة نحو 5 ثوانٍ، كما في المختبر.
 pictures:
   timeline:
-    caption: { en: Most of a failover is spent waiting for the timeout., ar: يذهب معظم وقت الـ failover في انتظار المهلة. }
+    caption:
+      { en: Most of a failover is spent waiting for the timeout., ar: يذهب معظم وقت الـ failover في انتظار المهلة. }
     bars:
       - label: { en: In the lab, ar: في المختبر }
-        parts: [{ size: 5, say: { en: '5 s of silence', ar: صمت 5 ثوانٍ }, tone: warn }, { size: 2, say: { en: vote, ar: تصويت }, tone: bad }, { size: 15, say: { en: new primary, ar: عقدة primary جديدة }, tone: good }]
+        parts:
+          [
+            { size: 5, say: { en: '5 s of silence', ar: صمت 5 ثوانٍ }, tone: warn },
+            { size: 2, say: { en: vote, ar: تصويت }, tone: bad },
+            { size: 15, say: { en: new primary, ar: عقدة primary جديدة }, tone: good },
+          ]
       - label: { en: By default, ar: افتراضيًا }
-        parts: [{ size: 15, say: { en: '15 s of silence', ar: صمت 15 ثانية }, tone: warn }, { size: 2, say: { en: vote, ar: تصويت }, tone: bad }, { size: 5, tone: good }]
+        parts:
+          [
+            { size: 15, say: { en: '15 s of silence', ar: صمت 15 ثانية }, tone: warn },
+            { size: 2, say: { en: vote, ar: تصويت }, tone: bad },
+            { size: 5, tone: good },
+          ]
 examples:
   crash:
     lab: cluster
@@ -73,5 +84,6 @@ examples:
       until [ "$(role)" = master ]; do sleep 0.2; done
       echo "redis-4 is a $(role) after $(($(date +%s) - start)) seconds"
 
-      redis-cli -p {{redis-4.port}} CLUSTER NODES | grep master | awk '{ print $2, $3, $9 }'
+      redis-cli -p {{redis-4.port}} CLUSTER NODES | grep master | sort -k 2 |
+        awk '{ print $2, $3, $9 }'
     expect: ['is a slave', 'is a master after \d+ seconds', 'master,fail', 'myself,master 0-5460']

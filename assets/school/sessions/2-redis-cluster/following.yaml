@@ -44,11 +44,24 @@ mistake:
     كتابة قيمة في عقدة primary ثم قراءتها من عقدة replica في السطر التالي. قد لا تكون وصلتها بعد. اقرأ ما كتبته للتو من عقدة primary.
 pictures:
   backlog:
-    caption: { en: A replica can resume only from a place that is still in the backlog., ar: لا تستأنف عقدة replica إلا من موضع ما زال في الـ backlog. }
+    caption:
+      {
+        en: A replica can resume only from a place that is still in the backlog.,
+        ar: لا تستأنف عقدة replica إلا من موضع ما زال في الـ backlog.,
+      }
     bars:
-      - { label: { en: The stream, ar: التيار }, parts: [{ size: 6, say: { en: no longer kept, ar: لم يعد محفوظًا }, tone: muted }, { size: 4, say: backlog }] }
-      - { label: { en: Short break, ar: انقطاع قصير }, parts: [{ size: 7 }, { size: 3, say: { en: catches up, ar: تلحق }, tone: good }] }
-      - { label: { en: Long break, ar: انقطاع طويل }, parts: [{ size: 3 }, { size: 7, say: { en: full resync, ar: مزامنة كاملة }, tone: bad }] }
+      - {
+          label: { en: The stream, ar: التيار },
+          parts: [{ size: 6, say: { en: no longer kept, ar: لم يعد محفوظًا }, tone: muted }, { size: 4, say: backlog }],
+        }
+      - {
+          label: { en: Short break, ar: انقطاع قصير },
+          parts: [{ size: 7 }, { size: 3, say: { en: catches up, ar: تلحق }, tone: good }],
+        }
+      - {
+          label: { en: Long break, ar: انقطاع طويل },
+          parts: [{ size: 3 }, { size: 7, say: { en: full resync, ar: مزامنة كاملة }, tone: bad }],
+        }
 examples:
   wait:
     redis: |

@@ -38,10 +38,22 @@ notes:
     نفّذ المثال ودع المتدربين يفسّرون الخطأ. اسأل: ماذا يفعل بقية العملاء حين يستغرق أمر واحد خمس ثوانٍ؟ ينتظرون، مهما كان عدد أنوية الجهاز. ونعود إلى هذا في الجلسة 8.
 pictures:
   capacity:
-    caption: { en: Each further primary adds its memory and its processor core., ar: كل عقدة primary إضافية تضيف ذاكرتها ونواة معالجها. }
+    caption:
+      {
+        en: Each further primary adds its memory and its processor core.,
+        ar: كل عقدة primary إضافية تضيف ذاكرتها ونواة معالجها.,
+      }
     bars:
       - { label: { en: One node, ar: عقدة واحدة }, parts: [{ size: 8, say: 8 GB }] }
-      - { label: { en: Three primaries, ar: ثلاث عقد primary }, parts: [{ size: 8, say: 8 GB, tone: good }, { size: 8, say: 8 GB, tone: good }, { size: 8, say: 8 GB, tone: good }] }
+      - {
+          label: { en: Three primaries, ar: ثلاث عقد primary },
+          parts:
+            [
+              { size: 8, say: 8 GB, tone: good },
+              { size: 8, say: 8 GB, tone: good },
+              { size: 8, say: 8 GB, tone: good },
+            ],
+        }
 examples:
   cart:
     redis: |

@@ -42,10 +42,22 @@ notes:
     اسأل: كم تستغرق 200 عملية إذا كانت كل رحلة ملّي ثانية واحدة، وهل ينفع خادم Redis أسرع؟ تستغرق 200 ملّي ثانية، ولا ينفع. وقبل مثال المعاملة اطلب التصويت على القيمة النهائية للعدّاد. من يعرف SQL سيقول إنها صفر.
 pictures:
   trips:
-    caption: { en: 'Three commands, one by one and in a pipeline. Grey is time on the network.', ar: ثلاثة أوامر، منفردة ثم في pipeline. الرمادي هو وقت الشبكة. }
+    caption:
+      {
+        en: 'Three commands, one by one and in a pipeline. Grey is time on the network.',
+        ar: ثلاثة أوامر، منفردة ثم في pipeline. الرمادي هو وقت الشبكة.,
+      }
     bars:
       - label: { en: One by one, ar: واحدًا بعد آخر }
-        parts: [{ size: 8, tone: muted }, { size: 1, tone: good }, { size: 8, tone: muted }, { size: 1, tone: good }, { size: 8, tone: muted }, { size: 1, tone: good }]
+        parts:
+          [
+            { size: 8, tone: muted },
+            { size: 1, tone: good },
+            { size: 8, tone: muted },
+            { size: 1, tone: good },
+            { size: 8, tone: muted },
+            { size: 1, tone: good },
+          ]
       - { label: pipeline, parts: [{ size: 8, tone: muted }, { size: 3, tone: good }] }
 examples:
   pipeline:

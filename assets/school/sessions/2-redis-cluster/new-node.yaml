@@ -11,11 +11,11 @@ text:
 
     ::picture shares
 
-    The recorded example adds `redis-7`, and rebalances twice.
+    The recorded example adds `redis-7`, and asks for a rebalance twice.
 
     ::example grow
 
-    The first attempt reports that no rebalancing is needed, because by default it ignores primaries that own nothing. Only with `--cluster-use-empty-masters` does each old primary hand over about 1,365 slots.
+    The first attempt reports that no rebalancing is needed, because by default it ignores primaries that own nothing. Only with `--cluster-use-empty-masters` does each old primary hand over about 1,365 slots. `--cluster-simulate` prints that plan without moving anything. Leave it out to carry the plan out.
 
     Clients keep working meanwhile, because a slot moves a few keys at a time. If a client asks for a key that is no longer on the old node, that node replies `ASK` with the address of the new one. Unlike `MOVED`, this holds for one command only, and the client keeps its map. Many such replies during resharding are normal.
 
@@ -29,11 +29,11 @@ text:
 
     ::picture shares
 
-    يضيف المثال المسجّل العقدة `redis-7`، ثم ينفّذ الموازنة مرتين.
+    يضيف المثال المسجّل العقدة `redis-7`، ثم يطلب الموازنة مرتين.
 
     ::example grow
 
-    تقول المحاولة الأولى إنه لا حاجة إلى موازنة، لأنها تتجاهل افتراضيًا عقد primary التي لا تملك شيئًا. ومع الخيار `--cluster-use-empty-masters` فقط تتنازل كل عقدة primary قديمة عن نحو 1365 slot.
+    تقول المحاولة الأولى إنه لا حاجة إلى موازنة، لأنها تتجاهل افتراضيًا عقد primary التي لا تملك شيئًا. ومع الخيار `--cluster-use-empty-masters` فقط تتنازل كل عقدة primary قديمة عن نحو 1365 slot. ويطبع الخيار `--cluster-simulate` هذه الخطة دون أن ينقل شيئًا، فاحذفه لتنفيذها.
 
     يواصل العملاء عملهم في أثناء ذلك، لأن الـ slot ينتقل بضعة مفاتيح في كل مرة. فإذا طلب عميل مفتاحًا لم يعد على العقدة القديمة ردّت بـ `ASK` ومعه عنوان الجديدة. وهذا الرد، بخلاف `MOVED`، يسري على أمر واحد فقط، ولا يغيّر العميل خريطته. وكثرة هذه الردود أثناء نقل الـ slots أمر طبيعي.
 
@@ -50,12 +50,24 @@ notes:
     اسأل: ما حصة المفاتيح التي تنتقل حين تصير عقد primary الثلاث أربعًا؟ ينتقل الربع ويبقى الباقي في مكانه. ثم اسأل: كيف نزيل عقدة؟ بالخطوات نفسها معكوسة، فننقل ما تملكه من slots أولًا. والعقدة السابعة موجودة في مختبر التمرين فقط.
 pictures:
   shares:
-    caption: { en: Each old primary gives a quarter of its slots to the new node., ar: تعطي كل عقدة primary قديمة ربع ما تملكه للعقدة الجديدة. }
+    caption:
+      {
+        en: Each old primary gives a quarter of its slots to the new node.,
+        ar: تعطي كل عقدة primary قديمة ربع ما تملكه للعقدة الجديدة.,
+      }
     bars:
       - label: { en: Before, ar: قبل }
         parts: [{ size: 4, say: redis-1 }, { size: 4, say: redis-2 }, { size: 4, say: redis-3 }]
       - label: { en: After, ar: بعد }
-        parts: [{ size: 1, say: '7', tone: good }, { size: 3, say: redis-1 }, { size: 1, say: '7', tone: good }, { size: 3, say: redis-2 }, { size: 1, say: '7', tone: good }, { size: 3, say: redis-3 }]
+        parts:
+          [
+            { size: 1, say: '7', tone: good },
+            { size: 3, say: redis-1 },
+            { size: 1, say: '7', tone: good },
+            { size: 3, say: redis-2 },
+            { size: 1, say: '7', tone: good },
+            { size: 3, say: redis-3 },
+          ]
 examples:
   grow:
     lab: cluster
@@ -65,6 +77,6 @@ examples:
       sleep 5 # until all nodes have heard of it
 
       redis-cli --cluster rebalance {{redis-1}} | tail -n 1
-      redis-cli --cluster rebalance {{redis-1}} --cluster-use-empty-masters | grep Moving
-      redis-cli --cluster info {{redis-1}} | grep slots
-    expect: ['New node added correctly', 'No rebalancing needed', 'Moving 136\d slots', '(4096 slots[^]*){4}']
+      redis-cli --cluster rebalance {{redis-1}} --cluster-use-empty-masters \
+        --cluster-simulate | grep Moving
+    expect: ['New node added correctly', 'No rebalancing needed', '(Moving 136\d slots[^]*){3}']

@@ -44,7 +44,11 @@ notes:
     اسأل: أي المنافذ يجب أن يفتحها الجدار الناري لعقدة على المنفذ 6379؟ المنفذ 6379 للعملاء وبقية العقد، والمنفذ 16379 بين العقد. وأضف أن العقدة على شبكة حقيقية تحتاج أيضًا إلى عنوان استماع وكلمة مرور، والمختبر يستغني عنهما.
 pictures:
   ports:
-    caption: { en: 'Clients use the first port, and the nodes watch each other on the bus.', ar: يستخدم العملاء المنفذ الأول، وتراقب العقد بعضها بعضًا عبر الـ cluster bus. }
+    caption:
+      {
+        en: 'Clients use the first port, and the nodes watch each other on the bus.',
+        ar: يستخدم العملاء المنفذ الأول، وتراقب العقد بعضها بعضًا عبر الـ cluster bus.,
+      }
     boxes:
       rows:
         - { app: { en: Client, ar: العميل } }

@@ -32,7 +32,11 @@ mistake:
     إعداد Sentinel ثم إعطاء التطبيق عنوانًا ثابتًا لعقدة primary. تعود تلك العقدة بعد الـ failover بدور replica، فتفشل كل كتابة بالخطأ `READONLY`.
 pictures:
   sentinels:
-    caption: { en: 'The client asks a Sentinel where to go, and then talks to Redis directly.', ar: يسأل العميل Sentinel عن العنوان، ثم يتصل بـ Redis مباشرة. }
+    caption:
+      {
+        en: 'The client asks a Sentinel where to go, and then talks to Redis directly.',
+        ar: يسأل العميل Sentinel عن العنوان، ثم يتصل بـ Redis مباشرة.,
+      }
     sequence:
       actors: { app: { en: Client, ar: العميل }, s: Sentinel, p: primary }
       steps:

@@ -7,7 +7,8 @@ title: { en: Redis Cluster, ar: Redis Cluster وتوزيع المفاتيح }
 goal:
   en: You can build a cluster from empty nodes, explain a failover while it happens, and give a new node its share of the keys.
   ar: تستطيع أن تبني cluster من عقد فارغة، وأن تشرح الـ failover وهو يحدث، وأن تعطي عقدة جديدة نصيبها من المفاتيح.
-sections: [keys, slots, many-commands, replicas, node-needs, create, health, failover, planned-failover, new-node, watching]
+sections:
+  [keys, slots, many-commands, replicas, node-needs, create, health, failover, planned-failover, new-node, watching]
 study: [following, sentinel]
 review:
   - ask: { en: 'How does a client know which node has a key?', ar: كيف يعرف العميل العقدة التي لديها المفتاح؟ }

@@ -50,9 +50,18 @@ notes:
     افتح «خريطة الـ slots» في شاشة Redis، وفيها لكل عقدة primary لون، وابحث عن مفتاح يقترحه أحد المتدربين. قبل المثال الأول اسأل: من يملك الـ slot رقم 935، ومن يملك رقم 12963؟ عقدة primary الأولى، ثم الثالثة. واسأل: هل يدل الرد MOVED على عطل؟ لا، فبه يتعلم العملاء الخريطة.
 pictures:
   ranges:
-    caption: { en: 'In a new cluster, three primaries own a third of the slots each.', ar: في الـ cluster الجديد تملك كل من عقد primary الثلاث ثلث الـ slots. }
+    caption:
+      {
+        en: 'In a new cluster, three primaries own a third of the slots each.',
+        ar: في الـ cluster الجديد تملك كل من عقد primary الثلاث ثلث الـ slots.,
+      }
     bars:
-      - parts: [{ size: 5461, say: 'redis-1: 0-5460' }, { size: 5462, say: 'redis-2: 5461-10922' }, { size: 5461, say: 'redis-3: 10923-16383' }]
+      - parts:
+          [
+            { size: 5461, say: 'redis-1: 0-5460' },
+            { size: 5462, say: 'redis-2: 5461-10922' },
+            { size: 5461, say: 'redis-3: 10923-16383' },
+          ]
 examples:
   moved:
     redis: |

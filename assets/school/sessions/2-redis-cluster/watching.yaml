@@ -54,10 +54,21 @@ notes:
     شغّل الحمل من تبويب «المتجر»، ونفّذ المثال مرتين، ودع المتدربين يحسبون نسبة hit rate بين القراءتين. اسأل: لماذا قد يضلل الرقم المحسوب منذ التشغيل؟ لأن شهرًا من الأرقام الجيدة يخفي ساعة أخيرة سيئة.
 pictures:
   hot:
-    caption: { en: 'Commands per second: the slots are even, but one key is hot.', ar: 'الأوامر في الثانية: الـ slots متساوية، لكن أحد المفاتيح ساخن.' }
+    caption:
+      {
+        en: 'Commands per second: the slots are even, but one key is hot.',
+        ar: 'الأوامر في الثانية: الـ slots متساوية، لكن أحد المفاتيح ساخن.',
+      }
     bars:
       - { label: redis-1, parts: [{ size: 10, say: '1000' }] }
-      - { label: redis-2, parts: [{ size: 10, say: '1000' }, { size: 30, say: { en: '3000 for one key', ar: '3000 لمفتاح واحد' }, tone: bad }] }
+      - {
+          label: redis-2,
+          parts:
+            [
+              { size: 10, say: '1000' },
+              { size: 30, say: { en: '3000 for one key', ar: '3000 لمفتاح واحد' }, tone: bad },
+            ],
+        }
       - { label: redis-3, parts: [{ size: 10, say: '1000' }] }
 examples:
   info:

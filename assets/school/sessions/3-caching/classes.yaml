@@ -58,11 +58,18 @@ notes:
     اعرف من لم يكتب JavaScript من قبل، وأجلسه بجانب من يعرفها. اسأل: ماذا يحدث لعنصر انتهت مدته ولم يقرأه أحد بعد ذلك؟ يبقى في الذاكرة إلى الأبد، ولهذا يحتاج الـ cache إلى حد للحجم أيضًا.
 pictures:
   expiry:
-    caption: { en: Every read compares the clock with the end that was stored., ar: تقارن كل قراءة الساعة بلحظة الانتهاء المحفوظة. }
+    caption:
+      {
+        en: Every read compares the clock with the end that was stored.,
+        ar: تقارن كل قراءة الساعة بلحظة الانتهاء المحفوظة.,
+      }
     boxes:
       rows:
         - { ask: 'Date.now() < endsMs' }
-        - { hit: { say: { en: Return the value, ar: أعد القيمة }, tone: good }, miss: { say: { en: 'Delete it: a miss', ar: 'احذف العنصر: miss' }, tone: warn } }
+        - {
+            hit: { say: { en: Return the value, ar: أعد القيمة }, tone: good },
+            miss: { say: { en: 'Delete it: a miss', ar: 'احذف العنصر: miss' }, tone: warn },
+          }
       arrows: [{ from: ask, to: hit, say: { en: 'yes', ar: نعم } }, { from: ask, to: miss, say: { en: 'no', ar: لا } }]
 examples:
   coupons:

@@ -42,9 +42,19 @@ notes:
     اسأل: كم استعلامًا يسبب انتهاء مفتاح واحد عند 2000 طلب في الثانية وتحميل مدته 50 ملّي ثانية؟ مئة استعلام. وكم يبقى منها مع single flight على أربعة خوادم تطبيق؟ أربعة، واحد لكل خادم. وأخيرًا اسأل: هل تصمد قاعدة بياناتهم في ساعة الذروة والـ cache فارغ؟
 pictures:
   share:
-    caption: { en: The second request waits for the load that the first one started., ar: ينتظر الطلب الثاني التحميل الذي بدأه الأول. }
+    caption:
+      {
+        en: The second request waits for the load that the first one started.,
+        ar: ينتظر الطلب الثاني التحميل الذي بدأه الأول.,
+      }
     sequence:
-      actors: { a: { en: Request 1, ar: الطلب 1 }, b: { en: Request 2, ar: الطلب 2 }, cache: { en: Cache, ar: الـ cache }, db: { en: Database, ar: قاعدة البيانات } }
+      actors:
+        {
+          a: { en: Request 1, ar: الطلب 1 },
+          b: { en: Request 2, ar: الطلب 2 },
+          cache: { en: Cache, ar: الـ cache },
+          db: { en: Database, ar: قاعدة البيانات },
+        }
       steps:
         - { from: a, to: cache, say: get }
         - { from: cache, to: db, say: { en: one query, ar: استعلام واحد } }

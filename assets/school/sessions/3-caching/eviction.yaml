@@ -56,9 +56,18 @@ notes:
     اطلب من المتدربين توقّع سطرَي النتيجة. ثم اسأل عن الفرق بين المفتاح المنتهي والمفتاح الـ evicted. الأول بلغ نهاية مدته، وهذا مقصود. والثاني حُذف لضيق المكان، وكثرة ذلك تعني أن الـ cache صغير.
 pictures:
   headroom:
-    caption: { en: 'On a host with 8 GB, the limit must leave room for everything else.', ar: على مضيف ذاكرته 8 غيغابايت يجب أن يترك الحد مكانًا لكل ما سواه. }
+    caption:
+      {
+        en: 'On a host with 8 GB, the limit must leave room for everything else.',
+        ar: على مضيف ذاكرته 8 غيغابايت يجب أن يترك الحد مكانًا لكل ما سواه.,
+      }
     bars:
-      - parts: [{ size: 5, say: maxmemory 5gb, tone: good }, { size: 2, say: { en: buffers and snapshots, ar: الـ buffers واللقطات }, tone: warn }, { size: 1, say: { en: system, ar: النظام }, tone: muted }]
+      - parts:
+          [
+            { size: 5, say: maxmemory 5gb, tone: good },
+            { size: 2, say: { en: buffers and snapshots, ar: الـ buffers واللقطات }, tone: warn },
+            { size: 1, say: { en: system, ar: النظام }, tone: muted },
+          ]
 examples:
   policies:
     shell: |

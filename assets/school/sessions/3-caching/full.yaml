@@ -48,11 +48,24 @@ notes:
     مثّلها ببطاقات ومكان يتسع لثلاث. اكتب الأولى والثانية والثالثة، ثم اقرأ الأولى، ثم اكتب رابعة، واسأل: أي بطاقة تخرج؟ الثانية. ثم اسأل: وأيها تخرج لو لم تُحسب القراءة استخدامًا؟ الأولى، وهي التي احتجنا إليها للتو. يستطيع المتدربون الآن حل التمرين الأول.
 pictures:
   lru:
-    caption: { en: 'A cache for three entries, from the oldest to the newest.', ar: يتسع هذا الـ cache لثلاثة عناصر، مرتبة من الأقدم إلى الأحدث. }
+    caption:
+      {
+        en: 'A cache for three entries, from the oldest to the newest.',
+        ar: يتسع هذا الـ cache لثلاثة عناصر، مرتبة من الأقدم إلى الأحدث.,
+      }
     bars:
-      - { label: { en: 'Set A, B, C', ar: كتابة A ثم B ثم C }, parts: [{ size: 1, say: A }, { size: 1, say: B }, { size: 1, say: C }] }
-      - { label: { en: Read A, ar: قراءة A }, parts: [{ size: 1, say: B, tone: warn }, { size: 1, say: C }, { size: 1, say: A, tone: good }] }
-      - { label: { en: 'Set D: B leaves', ar: 'كتابة D: يخرج B' }, parts: [{ size: 1, say: C }, { size: 1, say: A }, { size: 1, say: D, tone: good }] }
+      - {
+          label: { en: 'Set A, B, C', ar: كتابة A ثم B ثم C },
+          parts: [{ size: 1, say: A }, { size: 1, say: B }, { size: 1, say: C }],
+        }
+      - {
+          label: { en: Read A, ar: قراءة A },
+          parts: [{ size: 1, say: B, tone: warn }, { size: 1, say: C }, { size: 1, say: A, tone: good }],
+        }
+      - {
+          label: { en: 'Set D: B leaves', ar: 'كتابة D: يخرج B' },
+          parts: [{ size: 1, say: C }, { size: 1, say: A }, { size: 1, say: D, tone: good }],
+        }
 examples:
   recently-viewed:
     js: |

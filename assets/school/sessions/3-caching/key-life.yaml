@@ -47,8 +47,14 @@ pictures:
     caption: { en: Each request gives the session another 30 minutes., ar: يمنح كل طلب الجلسة 30 دقيقة جديدة. }
     bars:
       - { label: { en: Login, ar: تسجيل الدخول }, parts: [{ size: 30, say: EX 1800, tone: muted }] }
-      - { label: { en: After 20 minutes, ar: بعد 20 دقيقة }, parts: [{ size: 20 }, { size: 30, say: EXPIRE 1800, tone: muted }] }
-      - { label: { en: After 35 minutes, ar: بعد 35 دقيقة }, parts: [{ size: 35 }, { size: 30, say: EXPIRE 1800, tone: good }] }
+      - {
+          label: { en: After 20 minutes, ar: بعد 20 دقيقة },
+          parts: [{ size: 20 }, { size: 30, say: EXPIRE 1800, tone: muted }],
+        }
+      - {
+          label: { en: After 35 minutes, ar: بعد 35 دقيقة },
+          parts: [{ size: 35 }, { size: 30, say: EXPIRE 1800, tone: good }],
+        }
 examples:
   lost-ttl:
     redis: |

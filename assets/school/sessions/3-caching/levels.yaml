@@ -54,7 +54,11 @@ notes:
     تتبّع الدالة مرة لكل قراءة من الثلاث. اسأل: ماذا يحدث في خادم تطبيق ثانٍ يطلب المنتج نفسه؟ لا يجده في ذاكرته ويجده في Redis. واسأل: ما الذي ينقص L1 هنا؟ ليس له مدة صلاحية ولا حد للحجم، وهما موضوع الصفحتين التاليتين.
 pictures:
   fill:
-    caption: { en: 'A read goes down until it finds the value, and fills the levels above.', ar: تنزل القراءة حتى تجد القيمة، ثم تملأ المستويات التي فوقها. }
+    caption:
+      {
+        en: 'A read goes down until it finds the value, and fills the levels above.',
+        ar: تنزل القراءة حتى تجد القيمة، ثم تملأ المستويات التي فوقها.,
+      }
     sequence:
       actors: { code: { en: Your code, ar: الكود }, one: L1, two: L2, three: L3 }
       steps:

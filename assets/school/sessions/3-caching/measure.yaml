@@ -42,10 +42,17 @@ notes:
     دع المتدربين يحسبون نسبة L2 من الرسم قبل تنفيذ المثال. ثم أوقف أي حمل آخر، وقارن خيار «استخدام الـ cache» في تبويب «المتجر»، ودعهم يخمّنون قيمة p95 في الحالتين ريثما تنتهي المقارنة.
 pictures:
   funnel:
-    caption: { en: Each level sees only the misses of the level above it., ar: لا يصل إلى كل مستوى إلا ما لم يجده المستوى الذي فوقه. }
+    caption:
+      {
+        en: Each level sees only the misses of the level above it.,
+        ar: لا يصل إلى كل مستوى إلا ما لم يجده المستوى الذي فوقه.,
+      }
     bars:
       - { label: L1, parts: [{ size: 60, say: 60 hits, tone: good }, { size: 40, say: 40 misses, tone: warn }] }
-      - { label: L2, parts: [{ size: 60 }, { size: 30, say: 30 hits, tone: good }, { size: 10, say: '10', tone: warn }] }
+      - {
+          label: L2,
+          parts: [{ size: 60 }, { size: 30, say: 30 hits, tone: good }, { size: 10, say: '10', tone: warn }],
+        }
       - { label: L3, parts: [{ size: 90 }, { size: 10, say: '10', tone: muted }] }
 examples:
   hit-rates:

@@ -9,7 +9,7 @@ text:
     2. **Invalidation and expiry.** Delete a key from both caches. Store the end of each entry in memory, as the coupons did.
     3. **Metrics.** Add one to the counter of the level that had the value.
     4. **Single flight.** Keep the promise of the method from step 1 in a second `Map`, as the exchange rate did.
-    5. **The race.** Note the key's version before the first `await`, and store only if it is unchanged. Raise it when you invalidate.
+    5. **The race.** Note the key's version before the first `await`, and store only if it is unchanged. When you invalidate, raise the version, and forget the load that is under way, so that no new reader joins it.
 
     ::picture parts
 
@@ -27,7 +27,7 @@ text:
     2. **الإبطال وانتهاء الصلاحية.** احذف المفتاح من المستويين. واحفظ في الذاكرة لحظة انتهاء كل عنصر، كما في مثال رموز الخصم.
     3. **المقاييس.** زد واحدًا على عدّاد المستوى الذي وُجدت فيه القيمة.
     4. **طريقة single flight.** احفظ الـ promise الذي تعيده دالة الخطوة 1 في `Map` ثانٍ، كما في مثال سعر الصرف.
-    5. **السباق.** سجّل رقم إصدار المفتاح قبل أول `await`، ولا تحفظ إلا إذا لم يتغير. وزده عند الإبطال.
+    5. **السباق.** سجّل رقم إصدار المفتاح قبل أول `await`، ولا تحفظ إلا إذا لم يتغير. وعند الإبطال زد الرقم، واحذف التحميل الجاري من قائمتك كي لا ينضم إليه قارئ جديد.
 
     ::picture parts
 
@@ -53,10 +53,19 @@ pictures:
     caption: { en: The way of one read through the middleware., ar: طريق قراءة واحدة عبر الـ middleware. }
     boxes:
       rows:
-        - { memory: { en: 'Fresh in memory?', ar: صالحة في الذاكرة؟ }, hit: { say: { en: Return it, ar: أعدها }, tone: good } }
-        - { running: { en: 'A load under way?', ar: يوجد تحميل جارٍ؟ }, join: { say: { en: Wait for it, ar: انتظره }, tone: good } }
+        - {
+            memory: { en: 'Fresh in memory?', ar: صالحة في الذاكرة؟ },
+            hit: { say: { en: Return it, ar: أعدها }, tone: good },
+          }
+        - {
+            running: { en: 'A load under way?', ar: يوجد تحميل جارٍ؟ },
+            join: { say: { en: Wait for it, ar: انتظره }, tone: good },
+          }
         - { load: { en: 'Ask Redis, then the database', ar: اسأل Redis ثم قاعدة البيانات } }
-        - { same: { en: 'Version unchanged?', ar: رقم الإصدار كما هو؟ }, store: { say: { en: Store it, ar: احفظ القيمة }, tone: good } }
+        - {
+            same: { en: 'Version unchanged?', ar: رقم الإصدار كما هو؟ },
+            store: { say: { en: Store it, ar: احفظ القيمة }, tone: good },
+          }
       arrows:
         - { from: memory, to: hit, say: { en: 'yes', ar: نعم } }
         - { from: memory, to: running, say: { en: 'no', ar: لا } }

@@ -46,9 +46,16 @@ notes:
     شبّه الـ promise بإيصال المطعم المرقّم: تأخذه فورًا وتأتي الوجبة لاحقًا. دع المتدربين يتوقعون المدتين. واسأل: كم يستغرق ألف تحميل إذا بدأت كلها معًا؟ هنا 100 ملّي ثانية، أما قاعدة البيانات الحقيقية فستغرق.
 pictures:
   overlap:
-    caption: { en: Loads that are started together wait at the same time., ar: عمليات التحميل التي تبدأ معًا تنتظر في الوقت نفسه. }
+    caption:
+      {
+        en: Loads that are started together wait at the same time.,
+        ar: عمليات التحميل التي تبدأ معًا تنتظر في الوقت نفسه.,
+      }
     bars:
-      - { label: { en: In turn, ar: بالتتابع }, parts: [{ size: 1, say: tea }, { size: 1, say: honey }, { size: 1, say: dates }] }
+      - {
+          label: { en: In turn, ar: بالتتابع },
+          parts: [{ size: 1, say: tea }, { size: 1, say: honey }, { size: 1, say: dates }],
+        }
       - { label: { en: Together, ar: معًا }, parts: [{ size: 1, say: { en: all three, ar: الثلاثة }, tone: good }] }
 examples:
   waiting:

@@ -50,9 +50,19 @@ notes:
     مثّل المشهد: يقرأ متدرب سعرًا من السبورة ويمشي ببطء نحو الـ cache، وفي أثناء ذلك تغيّر أنت السعر وتفرغ الـ cache. اسأل: لماذا يندر أن تكشف الاختبارات هذا الخلل؟ لأن الثغرة لا تدوم إلا ملّي ثوانٍ، فلا تظهر إلا تحت الحمل. وأضف أن رقم الإصدار هنا داخل عملية واحدة، ومع عدة خوادم يجب أن يكون مشتركًا أو أن يُحفظ مع القيمة.
 pictures:
   race:
-    caption: { en: The reader stores its value after the writer has invalidated the key., ar: يحفظ القارئ قيمته بعد أن أبطل الكاتب المفتاح. }
+    caption:
+      {
+        en: The reader stores its value after the writer has invalidated the key.,
+        ar: يحفظ القارئ قيمته بعد أن أبطل الكاتب المفتاح.,
+      }
     sequence:
-      actors: { reader: { en: Reader, ar: القارئ }, db: { en: Database, ar: قاعدة البيانات }, cache: { en: Cache, ar: الـ cache }, writer: { en: Writer, ar: الكاتب } }
+      actors:
+        {
+          reader: { en: Reader, ar: القارئ },
+          db: { en: Database, ar: قاعدة البيانات },
+          cache: { en: Cache, ar: الـ cache },
+          writer: { en: Writer, ar: الكاتب },
+        }
       steps:
         - { from: reader, to: db, say: { en: reads 10, ar: يقرأ 10 } }
         - { from: writer, to: db, say: { en: writes 12, ar: يكتب 12 } }

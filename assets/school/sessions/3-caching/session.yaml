@@ -11,7 +11,11 @@ goal:
 sections: [levels, classes, full, eviction, ttl, stale, promises, cold, warming, races, measure, middleware]
 study: [key-life, sparing]
 review:
-  - ask: { en: 'Two visitors see different prices. Which level do you suspect?', ar: يرى زائران سعرين مختلفين. في أي مستوى تشك؟ }
+  - ask:
+      {
+        en: 'Two visitors see different prices. Which level do you suspect?',
+        ar: يرى زائران سعرين مختلفين. في أي مستوى تشك؟,
+      }
     answer:
       en: L1. Each application server has its own, and one of them did not hear of the change.
       ar: في L1. لكل خادم تطبيق نسخته منه، وأحد الخوادم لم يعلم بالتغيير.

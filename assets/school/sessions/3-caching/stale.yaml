@@ -46,7 +46,11 @@ notes:
     قبل تنفيذ المثال اسأل: ماذا يعيد أمر الحذف الأول؟ يتوقع كثيرون 2. وإن اتسع الوقت فشغّل الحمل في تبويب «المتجر»، وفعّل «L1 يتجاهل الخوادم الأخرى»، وراقب ارتفاع الردود القديمة، ثم أوقفه. ونبّه إلى أن المفاتيح تشترك في hash tag ليحذفها أمر واحد في الـ cluster.
 pictures:
   announce:
-    caption: { en: 'A price change reaches the database, then Redis, then every L1.', ar: يصل تغيير السعر إلى قاعدة البيانات، ثم إلى Redis، ثم إلى كل L1. }
+    caption:
+      {
+        en: 'A price change reaches the database, then Redis, then every L1.',
+        ar: يصل تغيير السعر إلى قاعدة البيانات، ثم إلى Redis، ثم إلى كل L1.,
+      }
     sequence:
       actors: { mongo: MongoDB, a: app-1, redis: Redis, b: app-2 }
       steps:

@@ -44,8 +44,18 @@ pictures:
   wave:
     caption: { en: 'When 10,000 keys that were stored together expire.', ar: متى تنتهي عشرة آلاف مفتاح خُزّنت معًا. }
     bars:
-      - { label: { en: One TTL for all, ar: مدة واحدة للجميع }, parts: [{ size: 298, tone: muted }, { size: 4, say: { en: all at once, ar: كلها معًا }, tone: bad }] }
-      - { label: { en: With jitter, ar: مع الـ jitter }, parts: [{ size: 225, tone: muted }, { size: 150, say: { en: about 67 a second, ar: نحو 67 في الثانية }, tone: good }] }
+      - {
+          label: { en: One TTL for all, ar: مدة واحدة للجميع },
+          parts: [{ size: 298, tone: muted }, { size: 4, say: { en: all at once, ar: كلها معًا }, tone: bad }],
+        }
+      - {
+          label: { en: With jitter, ar: مع الـ jitter },
+          parts:
+            [
+              { size: 225, tone: muted },
+              { size: 150, say: { en: about 67 a second, ar: نحو 67 في الثانية }, tone: good },
+            ],
+        }
 examples:
   page-ttl:
     js: |

@@ -50,7 +50,11 @@ notes:
     دع المتدربين يكتبون ترتيب الطلبات المدفوعة الأربعة قبل تنفيذ المثال: C ثم B ثم A ثم E. اسأل: هل يمكن أن يأخذ اثنان من الـ workers الطلب نفسه؟ لا، إذ لا انتظار بين فحص القائمة والأخذ منها. وتمرين التسخين متروك لما بعد الدرس.
 pictures:
   pool:
-    caption: { en: 'With two workers, no more than two jobs ever run at once.', ar: مع اثنين من الـ workers لا تجري أكثر من مهمتين في وقت واحد. }
+    caption:
+      {
+        en: 'With two workers, no more than two jobs ever run at once.',
+        ar: مع اثنين من الـ workers لا تجري أكثر من مهمتين في وقت واحد.,
+      }
     bars:
       - { label: worker 1, parts: [{ size: 3, say: C, tone: good }, { size: 2, say: E, tone: bad }] }
       - { label: worker 2, parts: [{ size: 2, say: B, tone: good }, { size: 4, say: A, tone: good }] }
