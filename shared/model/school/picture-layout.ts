@@ -50,7 +50,7 @@ export function layOut(
         ? addBoxes(sheet, picture.boxes)
         : addSequence(sheet, picture.sequence);
   const order = ['line', 'box', 'words'];
-  const marks = sheet.marks.toSorted((one, other) => order.indexOf(one.type) - order.indexOf(other.type));
+  const marks = sheet.marks.sort((one, other) => order.indexOf(one.type) - order.indexOf(other.type));
   return { height: height + 2, marks: language === 'ar' ? marks.map(mirrored) : marks };
 }
 
