@@ -20,7 +20,7 @@ steps:
       ar: |
         أشر إلى عقد primary الثلاث وعقد replica التابعة لها. واسأل الصف عما يحدث إن سقطت عقدة primary.
 
-        > هذه ستة خوادم Redis حقيقية على هذا الجهاز، والعملاء يستعملونها الآن. تحمل كل عقدة primary ثلث المفاتيح. وتحتفظ عقدة replica بنسخة منها، وتستطيع أن تحل محلها.
+        > هذه ستة خوادم Redis حقيقية على هذا الجهاز، والعملاء يستخدمونها الآن. تحمل كل عقدة primary ثلث المفاتيح. وتحتفظ عقدة replica بنسخة منها، وتستطيع أن تحل محلها.
     open: topology
     choose: [{ id: next, right: true, label: { en: 'Next: a failover', ar: 'التالي: failover' } }]
   - id: failover
@@ -65,11 +65,11 @@ steps:
     title: { en: Every second is covered, ar: كل ثانية محفوظة }
     how:
       en: |
-        Point at the RPO and at the timeline. Then press the button: it sends `FLUSHALL` to every primary of the lab.
+        Choose **5 min** on the timeline, and point at the RPO. Then press the button in this strip: it sends `FLUSHALL` to every primary of the lab.
 
         > The RPO is how much we would lose if every server vanished now: a few seconds. Redis holds 200 paid orders. Now somebody runs a cleanup script in the wrong terminal.
       ar: |
-        أشر إلى قيمة RPO وإلى الخط الزمني. ثم اضغط الزر، فهو يرسل `FLUSHALL` إلى كل عقد primary في المختبر.
+        اختر **5 دقائق** في الخط الزمني، وأشر إلى قيمة RPO. ثم اضغط الزر في هذا الشريط، فهو يرسل `FLUSHALL` إلى كل عقد primary في المختبر.
 
         > قيمة RPO هي ما نخسره لو اختفت كل الخوادم الآن: بضع ثوانٍ. في Redis مئتا طلب مدفوع. والآن يشغّل أحدهم سكربت تنظيف في الطرفية الخطأ.
     open: backups
@@ -82,13 +82,13 @@ steps:
       - { act: redis.flush }
     how:
       en: |
-        Point at the number of keys on the primaries, then on the replicas.
+        Show the number of keys in the table below the slot map. Then point at the replicas, which are all in sync.
 
-        > A moment ago each node had about a thousand keys. The few that you see were written since. The replicas are just as empty, so a failover cannot help. Every server is running, and the orders are gone.
+        > A moment ago each node had about a thousand keys. The few that you see were written since. The replicas have copied the flush, so a failover cannot help. Every server is running, and the orders are gone.
       ar: |
-        أشر إلى عدد المفاتيح على عقد primary، ثم على عقد replica.
+        اعرض عدد المفاتيح في الجدول تحت خريطة الـ slots. ثم أشر إلى عقد replica، فكلها متزامنة.
 
-        > قبل لحظة كان في كل عقدة نحو ألف مفتاح. والقليل الذي ترونه كُتب بعد ذلك. وعقد replica فارغة مثلها، فلا يفيد أي failover. كل الخوادم تعمل، والطلبات ضاعت.
+        > قبل لحظة كان في كل عقدة نحو ألف مفتاح. والقليل الذي ترونه كُتب بعد ذلك. وقد نسخت عقد replica المسح أيضًا، فلا يفيد أي failover. كل الخوادم تعمل، والطلبات ضاعت.
     open: topology
     choose: [{ id: next, right: true, label: { en: 'Next: the restore', ar: 'التالي: الاستعادة' } }]
   - id: restore
@@ -108,11 +108,11 @@ steps:
     title: { en: The orders are back, ar: عادت الطلبات }
     how:
       en: |
-        Show the steps of the run, then take questions.
+        Show the steps of the run, then take questions. A few keys may differ in the comparison, because the clients keep writing.
 
         > All 200 orders are back. Replicas keep a system running, and backups undo mistakes: you need both. In this course you will do each of these steps yourselves.
       ar: |
-        اعرض خطوات التنفيذ، ثم استقبل الأسئلة.
+        اعرض خطوات التنفيذ، ثم استقبل الأسئلة. وقد تختلف بضعة مفاتيح في المقارنة، لأن العملاء يواصلون الكتابة.
 
         > عادت الطلبات المئتان كلها. عقد replica تُبقي النظام يعمل، والنسخ الاحتياطية تصلح الأخطاء، ونحن نحتاج إلى الاثنين. وفي هذه الدورة ستنفّذون كل خطوة من هذه بأنفسكم.
     choose: [{ id: next, right: true, label: { en: End the demo, ar: إنهاء العرض } }]

@@ -26,8 +26,8 @@ steps:
       - { act: redis.write, with: { prefix: new-order, keys: 40 } }
       - { act: backup.continuous }
     how:
-      en: In a cluster, `FLUSHALL` empties only the shard that receives it. Compare the number of keys on the primaries, and on their replicas.
-      ar: في الـ cluster لا يمسح `FLUSHALL` إلا الـ shard الذي يتلقاه. قارن عدد المفاتيح على عقد primary، وعلى عقد replica التابعة لها.
+      en: In a cluster, `FLUSHALL` empties only the shard that receives it. The table below the slot map counts the keys of each primary. See also whether the replicas are in sync.
+      ar: في الـ cluster لا يمسح `FLUSHALL` إلا الـ shard الذي يتلقاه. يعدّ الجدول تحت خريطة الـ slots مفاتيح كل عقدة primary. وانظر أيضًا هل عقد replica متزامنة.
     open: topology
     choose:
       - id: every-shard

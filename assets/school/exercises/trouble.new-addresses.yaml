@@ -71,7 +71,7 @@ steps:
           ar: يخدم الـ cluster، لكن طلبات ضاعت. لم تكن العقد تحتاج إلا إلى عناوين بعضها، لا إلى بداية جديدة. أعد بدء التمرين.
     hints:
       - en: Another restart does not help, because the old addresses are saved. Use the command that introduces one node to another.
-        ar: لا تفيد إعادة تشغيل أخرى، فالعناوين القديمة محفوظة. استعمل الأمر الذي يعرّف عقدة بأخرى.
+        ar: لا تفيد إعادة تشغيل أخرى، فالعناوين القديمة محفوظة. استخدم الأمر الذي يعرّف عقدة بأخرى.
         costs: 5
       - en: Run "Reconnect moved nodes", or send `CLUSTER MEET` with the host, port and bus port of each other node to `{redis-1.address}`.
         ar: نفّذ «إعادة ربط العقد المنقولة»، أو أرسل إلى `{redis-1.address}` الأمر `CLUSTER MEET` مع مضيف كل عقدة أخرى ومنفذها ومنفذ ناقلها.
