@@ -51,6 +51,8 @@ export interface StartLabOptions {
   /** Another folder than the demo's: a lab of its own, which nobody else joins. */
   readonly folder?: string;
   readonly onProgress?: (progress: LabProgress) => void;
+  /** The folder exists from then on, and what is put there is removed with the lab. */
+  readonly onFolder?: (folder: string) => void;
   /** Gives up waiting: a lab this call started is stopped again, a joined one is left. */
   readonly signal?: AbortSignal;
 }
@@ -74,6 +76,7 @@ export async function startLab(options: StartLabOptions): Promise<Lab> {
   const { folder = labFolder(options.paths), load = 'on', keep = false } = options;
   for (let tries = 1; ; tries += 1) {
     await ensureSupervisor(folder, [...PROCESS, folder]);
+    if (tries === 1) options.onFolder?.(folder);
     const connection = await connectTo(folder, options.onProgress);
     try {
       const joined = await connection?.ask('lab', 'enter', [serversOf(options), load, keep]);

@@ -40,6 +40,8 @@ export interface OpenScratchOptions extends ScratchKinds {
   readonly signal: AbortSignal;
   /** Called if another console of this machine has its servers running, and this one has to wait. */
   readonly onWaiting: () => void;
+  /** Called before the servers are ready, with a private folder that goes with them, even if this console is killed. */
+  readonly onFolder?: (folder: string) => void;
 }
 
 export interface ScratchTargets {
@@ -85,6 +87,7 @@ export function createScratchTargets({
     allowsDebug,
     redisProgram,
     signal,
+    onFolder,
   }: OpenScratchOptions): Promise<ScratchTarget> {
     // Before Redis 7 DEBUG is always allowed, and the setting is unknown.
     const enablesDebug =
@@ -100,6 +103,7 @@ export function createScratchTargets({
         ...(redisProgram && { redisProgram: redisProgram.path }),
       },
       load: 'off',
+      ...(onFolder && { onFolder }),
       signal,
     });
     return connect(lab, clock);

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { Redis } from 'ioredis';
 import { originOf, type RedisTime, type ShardHistory } from '../../../main/backup/redis/replay/history.ts';
-import { replayShards } from '../../../main/backup/redis/replay/replay-shards.ts';
+import { replayShards, type ReplayOptions } from '../../../main/backup/redis/replay/replay-shards.ts';
 import { readRdbFile } from '../../../main/backup/redis/restore/each-key.ts';
 import { systemClock as clock } from '../../../main/kit/system-clock.ts';
 import { encodeCommands } from '../../../main/redis/wire/resp.ts';
@@ -56,8 +56,10 @@ async function replayer(options: TestNodeOptions = {}) {
   /** The keys of each shard, as `database key=value@expiry`. */
   return async (streams: readonly Stream[], time: RedisTime = { atMs: T }): Promise<string[][]> => {
     const folder = scratch.workFolder('test');
-    const withServer = <Result>(use: (redis: NonNullable<typeof server.redis>) => Promise<Result>) =>
-      use(server.redis!);
+    const withServer: ReplayOptions['withServer'] = (use, onFolder) => {
+      onFolder(folder);
+      return use(server.redis!);
+    };
     const replayed = await replayShards(streams.map(historyOf), { time, folder, withServer, clock, signal });
     const shards: string[][] = [];
     for (const { file } of replayed.manifest.redis!.shards) {

@@ -11,21 +11,21 @@ import type { RedisTime, ShardHistory } from './history.ts';
 export async function historiesAt(
   backups: BackupCatalogue,
   profileId: string,
-  { atMs }: RedisTime,
+  { atMs, storeId }: RedisTime,
   signal: AbortSignal,
 ): Promise<{ readonly histories: readonly ShardHistory[]; readonly exactMs: number }> {
-  const answer = redisAnswerFor(await readRedisCoverage(backups, profileId), atMs);
+  const answer = redisAnswerFor(await readRedisCoverage(backups, profileId, storeId), atMs);
   if (!answer.possible) {
     const near = [answer.beforeMs, answer.afterMs].filter((each) => each !== null);
     throw timeNotCovered('Redis', exactTimeText(atMs), near.map(exactTimeText));
   }
   const { setId, shards, exactMs } = answer.point;
-  const set = await backups.open(setId, { signal });
+  const set = await backups.open(setId, { storeId, signal });
   const histories = shards.map((shard) => ({
     set,
     base: shard.baseShard === null ? null : set.manifest.redis!.shards[shard.baseShard]!,
     streamBytes: shard.bytes,
-    arrivals: () => readShardStream(backups.stream, shard, signal),
+    arrivals: () => readShardStream(backups.stream, shard, { storeId, signal }),
   }));
   return { histories, exactMs };
 }

@@ -20,6 +20,8 @@ export interface RedisTime {
   readonly atMs: number;
   /** Each shard goes on to just before its own next FLUSHALL or FLUSHDB, if one arrives within `FLUSH_WITHIN_MS`. */
   readonly stop?: 'flush';
+  /** Only this store's copies are read. Default: those of any store. */
+  readonly storeId?: string;
 }
 
 /** A client sends a flush to one primary after the other. */

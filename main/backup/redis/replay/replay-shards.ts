@@ -22,10 +22,16 @@ import { finishAof, type ShardAof, writeAof } from './write-aof.ts';
 
 export interface ReplayOptions {
   readonly time: RedisTime;
-  /** It is emptied first. It lies on the disk of the scratch server. */
+  /** Of the result. It is emptied first. */
   readonly folder: string;
-  /** Runs `use` on an empty standalone server of this machine that allows DEBUG. */
-  readonly withServer: <Result>(use: (redis: RedisAccess) => Promise<Result>) => Promise<Result>;
+  /**
+   * Runs `use` on an empty standalone server of this machine that allows DEBUG. Before that it calls `onFolder` with a folder that is removed
+   * with the server. An AOF cannot be encrypted, so it lies nowhere else.
+   */
+  readonly withServer: (
+    use: (redis: RedisAccess) => Promise<void>,
+    onFolder: (folder: string) => void,
+  ) => Promise<void>;
   readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly onShards?: (done: number, total: number) => void;
@@ -99,31 +105,32 @@ async function loadEach(
   const hasOtherShards = histories.length > 1;
   const failed = new AbortController();
   const options = { time, hasOtherShards, signal: AbortSignal.any([signal, failed.signal]) };
-  // The server starts meanwhile.
-  const writing = (async () => {
+  let writing = Promise.resolve();
+  const write = async (place: string): Promise<void> => {
     for (const [index, history] of histories.entries())
-      aofs.push(await writeAof(history, join(folder, `${index}.aof`), options));
-  })();
-  const ended = Promise.allSettled([writing]);
+      aofs.push(await writeAof(history, join(place, `${index}.aof`), options));
+  };
+  const load = async (redis: RedisAccess): Promise<void> => {
+    await writing;
+    const settlements = settle(aofs);
+    const [node] = Object.keys((await redis.read()).nodes) as [string];
+    for (const [index, aof] of aofs.entries()) {
+      await finishAof(aof, settlements[index]!);
+      await renamePath(aof.path, await aofPathOf(redis, node));
+      const rdbVersion = histories[index]!.base?.rdbVersion ?? 0;
+      const content = { path: errorPart('backup.stream-of', { shard: index + 1 }), rdbVersion, names: aof.names };
+      await loadPlacedAof(content, { redis, node, clock, signal }).catch(asReplayError);
+      await onLoaded(redis, node, index);
+      onShards?.(index + 1, aofs.length);
+    }
+  };
   try {
-    await withServer(async (redis) => {
-      await writing;
-      const settlements = settle(aofs);
-      const [node] = Object.keys((await redis.read()).nodes) as [string];
-      for (const [index, aof] of aofs.entries()) {
-        await finishAof(aof, settlements[index]!);
-        await renamePath(aof.path, await aofPathOf(redis, node));
-        const rdbVersion = histories[index]!.base?.rdbVersion ?? 0;
-        const content = { path: errorPart('backup.stream-of', { shard: index + 1 }), rdbVersion, names: aof.names };
-        await loadPlacedAof(content, { redis, node, clock, signal }).catch(asReplayError);
-        await onLoaded(redis, node, index);
-        onShards?.(index + 1, aofs.length);
-      }
-    });
+    // The files are written while the server starts. `load` hears of a failure.
+    await withServer(load, (place) => void (writing = write(place)).catch(() => undefined));
   } catch (error) {
     failed.abort();
-    await ended;
-    await removePath(folder); // an AOF is not encrypted
+    await Promise.allSettled([writing]);
+    await removePath(folder);
     throw error;
   }
   return aofs.reduce((sum, { commands }) => sum + commands, 0);

@@ -52,17 +52,29 @@ export async function writeAof(history: ShardHistory, path: string, options: Wri
       baseBytes += bytes.length;
     }
     const stream = new StreamCutter(baseBytes, origin, options);
+    // The disk takes one portion while the next is read.
+    let writing = Promise.resolve();
     for await (const arrival of history.arrivals()) {
       if (arrival.atMs > readsUntilMs(time)) break;
       stream.push(arrival);
       if (stream.isCut && !hasOtherShards) break;
       if (stream.heldBytes < WRITE_BYTES) continue;
       signal.throwIfAborted();
-      await file.writeFile(stream.take());
+      await writing;
+      writing = append(file, stream.take());
+      writing.catch(() => undefined); // awaited in its turn
     }
-    await file.writeFile(stream.take());
+    await writing;
+    await append(file, stream.take());
     return { path, ...stream.end() };
   });
+}
+
+async function append(file: FileHandle, parts: readonly Buffer[]): Promise<void> {
+  const { bytesWritten } = await file.writev(parts);
+  // Only a write of the rest says why it was cut short.
+  if (parts.reduce((sum, { length }) => sum + length, 0) > bytesWritten)
+    await file.writeFile(Buffer.concat(parts).subarray(bytesWritten));
 }
 
 /** Cuts the file at the point in time, and adds what settles its migrating keys. */
@@ -92,7 +104,7 @@ type Cut = Pick<ShardAof, 'cut' | 'commands'>;
 
 class StreamCutter {
   heldBytes = 0;
-  #held: Buffer[] = [];
+  readonly #held: Buffer[] = [];
   /** The size of the file with all that is held. */
   #size: number;
   #commands = 0;
@@ -154,10 +166,9 @@ class StreamCutter {
     this.#hold(bytes.subarray(kept, cursor.from));
   }
 
-  take(): Buffer {
-    const bytes = this.#held.length === 1 ? this.#held[0]! : Buffer.concat(this.#held);
-    [this.#held, this.heldBytes] = [[], 0];
-    return bytes;
+  take(): readonly Buffer[] {
+    this.heldBytes = 0;
+    return this.#held.splice(0);
   }
 
   end(): Omit<ShardAof, 'path'> {

@@ -1,6 +1,8 @@
 // Reads what is saved of Redis' replication streams: which times can be restored, and the bytes of one shard.
 
+import { Readable } from 'node:stream';
 import { redisBasesOf, redisCoverageOf, unneededSlices } from '../../../../shared/backups/redis-coverage.ts';
+import type { BackupSet } from '../../../../shared/model/backup.ts';
 import type {
   RedisCoverage,
   RedisSlice,
@@ -8,7 +10,7 @@ import type {
   ShardReplay,
   StreamPiece,
 } from '../../../../shared/model/redis-coverage.ts';
-import type { BackupCatalogue, SetCatalogue } from '../../catalogue.ts';
+import type { BackupCatalogue, SetCatalogue, SetReading } from '../../catalogue.ts';
 import { damaged } from '../../set/errors.ts';
 import { readFile } from '../../set/read-file.ts';
 import { FrameReader, type Arrival } from './frames.ts';
@@ -19,17 +21,28 @@ export async function readRedisSlices(
   profileId: string,
   storeId?: string,
 ): Promise<readonly RedisSlice[]> {
-  const all = await stream.list();
-  return all
-    .filter(({ copies }) => storeId === undefined || copies.some(({ store }) => store === storeId))
+  return (await listIn(stream, storeId))
     .flatMap(({ id, sizeBytes, stream: header, profileId: of }) =>
       header && of === profileId ? [{ id, sizeBytes, ...header }] : [],
     )
     .toReversed();
 }
 
-export async function readRedisCoverage(backups: BackupCatalogue, profileId: string): Promise<RedisCoverage> {
-  const [sets, slices] = await Promise.all([backups.list(), readRedisSlices(backups.stream, profileId)]);
+async function listIn(catalogue: SetCatalogue, storeId: string | null | undefined): Promise<readonly BackupSet[]> {
+  const all = await catalogue.list();
+  return all.filter(({ copies }) => !storeId || copies.some(({ store }) => store === storeId));
+}
+
+/** `storeId`: what can be restored from that store alone. */
+export async function readRedisCoverage(
+  backups: BackupCatalogue,
+  profileId: string,
+  storeId?: string,
+): Promise<RedisCoverage> {
+  const [sets, slices] = await Promise.all([
+    listIn(backups, storeId),
+    readRedisSlices(backups.stream, profileId, storeId),
+  ]);
   return redisCoverageOf(redisBasesOf(sets, profileId), slices);
 }
 
@@ -45,8 +58,9 @@ export async function unneededRedisSlices(backups: BackupCatalogue, profileId: s
 export async function* readShardStream(
   stream: SetCatalogue,
   { offset, pieces }: Pick<ShardReplay, 'offset' | 'pieces'>,
-  signal?: AbortSignal,
+  reading: SetReading = {},
 ): AsyncGenerator<Arrival> {
+  const { signal, storeId } = reading;
   let reached = offset;
   let latestMs = 0;
   const toRead = pieces.toReversed();
@@ -54,10 +68,11 @@ export async function* readShardStream(
     const { sliceId, file, from, to } = piece;
     if (file === null || to <= reached) continue;
     try {
-      const set = await stream.open(sliceId, signal && { signal });
+      const set = await stream.open(sliceId, reading);
       const frames = new FrameReader();
       let at = from;
-      for await (const portion of readFile(set, file)) {
+      // The next chunk is unpacked meanwhile.
+      for await (const portion of Readable.from(readFile(set, file), { highWaterMark: 1 }) as AsyncIterable<Buffer>) {
         signal?.throwIfAborted();
         for (const { atMs, bytes } of frames.push(portion)) {
           const wanted = bytes.subarray(Math.max(0, reached - at), Math.max(0, to - at));
@@ -69,7 +84,7 @@ export async function* readShardStream(
         }
       }
     } catch (error) {
-      const merged = signal?.aborted ? undefined : await replacementOf(stream, piece, toRead);
+      const merged = signal?.aborted ? undefined : await replacementOf(stream, storeId, piece, toRead);
       if (merged === undefined) throw error;
       toRead.push(merged);
       continue;
@@ -81,11 +96,12 @@ export async function* readShardStream(
 /** The merged piece that has the bytes of one whose slice is gone. It is read no further than `rest` goes: a failover may have cut that. */
 async function replacementOf(
   stream: SetCatalogue,
+  storeId: SetReading['storeId'],
   gone: SavedPiece,
   rest: readonly SavedPiece[],
 ): Promise<SavedPiece | undefined> {
   stream.expire();
-  const slices = await stream.list();
+  const slices = await listIn(stream, storeId);
   if (slices.some(({ id }) => id === gone.sliceId)) return undefined;
   const isOwn = ({ replicationId }: StreamPiece): boolean => replicationId === gone.replicationId;
   const end = rest.filter(isOwn).reduce((last, { to }) => Math.max(last, to), gone.to);

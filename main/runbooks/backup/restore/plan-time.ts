@@ -63,11 +63,12 @@ async function redisTime(context: RunbookContext, asked: Asked): Promise<RedisTi
   const field = asked.redisUntil === undefined ? 'until' : 'redisUntil';
   const typed = asked[field];
   if (typed === undefined) return null;
-  const savedUpTo = async () => (await readRedisCoverage(backups, profile.id)).spans.at(-1)?.toMs;
+  const storeId = asked.store ? (await backups.find(asked.store)).id : undefined;
+  const savedUpTo = async () => (await readRedisCoverage(backups, profile.id, storeId)).spans.at(-1)?.toMs;
   if (asked.set !== undefined && field === 'until' && (await savedUpTo()) === undefined) return null;
   const atMs = parseDateTime(typed).value ?? msOfMoment(momentOf(typed, field));
   await untilSaved(context, atMs, savedUpTo);
-  return { atMs, ...(asked.redisStop === 'flush' && { stop: 'flush' as const }) };
+  return { atMs, ...(asked.redisStop === 'flush' && { stop: 'flush' as const }), ...(storeId && { storeId }) };
 }
 
 function momentOf(until: string, field: string): Moment {

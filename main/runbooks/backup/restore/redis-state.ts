@@ -16,6 +16,7 @@ import { removePath } from '../../../kit/platform/files.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import type { RedisProgram } from '../../../scratch/redis-programs.ts';
+import type { OpenScratchOptions } from '../../../scratch/scratch-targets.ts';
 
 export type ReplayContext = Pick<RunbookContext, 'backups' | 'scratch' | 'profile' | 'clock' | 'signal'>;
 
@@ -66,7 +67,8 @@ export async function replayedSet(context: ReplayContext, time: RedisTime, name:
   if (kept) return kept;
   for (let tries = 1; ; tries += 1) {
     const { histories, program } = await prepareReplay(context, time);
-    const withServer: ReplayOptions['withServer'] = (use) => onScratch(context, program, use, watching.onWaiting);
+    const withServer: ReplayOptions['withServer'] = (use, onFolder) =>
+      onScratch(context, program, use, { onFolder, ...(watching.onWaiting && { onWaiting: watching.onWaiting }) });
     try {
       return await replayShards(histories, { ...watching, time, folder, withServer, clock, signal });
     } catch (error) {
@@ -85,9 +87,10 @@ async function onScratch<Result>(
   { scratch, signal }: ReplayContext,
   redisProgram: RedisProgram,
   use: (redis: RedisAccess) => Promise<Result>,
-  onWaiting = (): void => undefined,
+  told: Partial<Pick<OpenScratchOptions, 'onWaiting' | 'onFolder'>> = {},
 ): Promise<Result> {
-  const target = await scratch.open({ redis: true, mongo: false, allowsDebug: true, redisProgram, signal, onWaiting });
+  const kinds = { redis: true, mongo: false, allowsDebug: true };
+  const target = await scratch.open({ ...kinds, redisProgram, signal, onWaiting: () => undefined, ...told });
   try {
     return await use(target.redis!);
   } finally {
