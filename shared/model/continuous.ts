@@ -22,4 +22,6 @@ export interface ContinuousStatus {
   readonly enabled: boolean;
   /** One for each database of the connection that can be followed. */
   readonly sides: readonly SideStatus[];
+  /** The others: a MongoDB without an oplog, or a Redis without PSYNC. */
+  readonly leftOut: readonly ContinuousSide[];
 }

@@ -92,12 +92,14 @@ export interface RedisReach {
   readonly shards: readonly ShardReplay[];
 }
 
+export const GAP_REASONS = [...STREAM_BREAKS, 'late', 'migration', 'not-saved', 'missing'] as const;
+
 /**
  * `late`: the writes are saved, but not when they were made. `migration`: slots were moved atomically. `missing`: a slice is not found.
  * `not-saved`: nothing explains it.
  */
 export interface RedisGap extends Period {
-  readonly reason: StreamBreak | 'late' | 'migration' | 'not-saved' | 'missing';
+  readonly reason: (typeof GAP_REASONS)[number];
 }
 
 export interface RedisCoverage {

@@ -109,6 +109,7 @@ const HARM: Readonly<Record<ProblemKind, number>> = {
   'backup.not-consistent': 4.4,
   'backup.old': 4.5,
   'backup.rpo': 4.4,
+  'backup.stream-gap': 4.4,
   'backup.housekeeping': 4.5,
   'backup.oplog-late': 4.5,
   'schedule.refused': 4.5,

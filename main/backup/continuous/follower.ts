@@ -3,6 +3,7 @@
 
 import type { Clock } from '../../../shared/clock.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
+import type { RedisGap } from '../../../shared/model/redis-coverage.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
 
 /** A slice is closed this often, which leaves the rest of the promised 10 s for writing it. */
@@ -23,6 +24,10 @@ export interface Following<Access> {
   readonly signal: AbortSignal;
   /** Every write that arrived before `atMs` is in the store. Also called while nothing is written. */
   onSaved(atMs: number): void;
+  /** It cannot save, and goes on trying by itself. The next `onSaved` ends the trouble. */
+  onTrouble?(error: unknown): void;
+  /** The newest gap in Redis' coverage, whenever that was read. */
+  onGap?(gap: RedisGap | undefined): void;
   /**
    * Takes a full backup of this database with `backup.take`, and resolves with its id. The follower may go on saving meanwhile. Rejects
    * if it fails, or if the last one was so recent that another would harm the servers.

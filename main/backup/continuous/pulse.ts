@@ -4,12 +4,15 @@
 import { z } from 'zod';
 import { isRested, type Clock } from '../../../shared/clock.ts';
 import type { ContinuousSide } from '../../../shared/model/continuous.ts';
+import { GAP_REASONS } from '../../../shared/model/redis-coverage.ts';
 import type { SetCatalogue } from '../catalogue.ts';
 
 const Side = z.object({
   phase: z.enum(['starting', 'base', 'saving', 'retrying']),
   savedUpToMs: z.number().nullable(),
   problem: z.object({ en: z.string(), ar: z.string() }).nullable(),
+  /** Redis' newest. MongoDB's gaps are read from its slices, which a schedule may save too. */
+  gap: z.object({ fromMs: z.number(), toMs: z.number(), reason: z.enum(GAP_REASONS) }).optional(),
 });
 
 const Pulse = z.object({

@@ -33,10 +33,9 @@ export function createBases(engine: Engine, session: Session, signal: AbortSigna
     gathering = undefined;
     const { profile, backups } = session;
     const parameters = { what: sides.size > 1 ? 'all' : [...sides][0]!, priority: 'low' };
-    await runUnattended(engine, { profile, runbookId: 'backup.take', parameters, signal });
+    const state = await runUnattended(engine, { profile, runbookId: 'backup.take', parameters, signal });
     backups.expire();
-    const sets = await backups.list();
-    return sets.find((set) => set.profileId === profile.id && [...sides].every((side) => set[side] !== null))!.id;
+    return state!.outputs['set']!;
   }
 
   function join(side: ContinuousSide): Promise<string> {

@@ -28,6 +28,7 @@ const STATUS: Shape<ContinuousStatus> = {
       error: fields('code', 'message', 'hint'),
     },
   ],
+  leftOut: ['mongo, redis'],
 };
 
 interface SwitchOptions extends ViewOptions {
@@ -89,8 +90,9 @@ function isWell({ rpoMs, error }: SideStatus): boolean {
   return rpoMs !== null && !isRpoLate(rpoMs) && error === null;
 }
 
-function statusLines({ enabled, sides }: ContinuousStatus): readonly string[] {
-  return [t(enabled ? 'isOn' : 'isOff'), ...sides.filter(({ phase }) => phase !== 'off').map(sideLine)];
+function statusLines({ enabled, sides, leftOut }: ContinuousStatus): readonly string[] {
+  const followed = sides.filter(({ phase }) => phase !== 'off').map(sideLine);
+  return [t(enabled ? 'isOn' : 'isOff'), ...followed, ...leftOut.map((side) => t(`leftOut.${side}`))];
 }
 
 function sideLine({ side, phase, rpoMs, error }: SideStatus): string {

@@ -73,6 +73,7 @@ async function statusOf(
   const sides = sidesOf(profile).filter((side) => !pulse?.on || told[side] !== undefined);
   return {
     enabled,
+    leftOut: sidesOf(profile).filter((side) => !sides.includes(side)),
     sides: sides.map((side) => {
       const own = work?.sides[side];
       const { problem = null } = told[side] ?? {};

@@ -2,6 +2,7 @@
 
 import type { AppError } from '../../../shared/errors.ts';
 import type { ContinuousSide } from '../../../shared/model/continuous.ts';
+import type { RedisGap } from '../../../shared/model/redis-coverage.ts';
 import { SLICE_EVERY_MS, type Following } from '../../backup/continuous/follower.ts';
 import { keepHouse } from '../../backup/continuous/housekeeping.ts';
 import { WorkerPool } from '../../backup/workers/worker-pool.ts';
@@ -21,6 +22,7 @@ export interface SideState {
   savedUpToMs: number | null;
   /** While `saving`, it is the error of housekeeping. */
   error: AppError | null;
+  gap?: RedisGap | undefined;
 }
 
 export type SideStates = Partial<Record<ContinuousSide, SideState>>;
@@ -53,6 +55,11 @@ async function keepFollowing({ engine, session, states, signal }: Saving, side: 
   const { clock, log } = engine;
   const state = states[side]!;
   let failures = 0;
+  const onTrouble = (thrown: unknown): void => {
+    const error = mapError(thrown, 'continuous', log);
+    if (error.message !== state.error?.message) log.warn('continuous.retrying', { side, error });
+    [state.phase, state.error] = ['retrying', error];
+  };
   const following = (): Omit<Following<never>, 'access'> => ({
     profile: session.profile,
     backups: session.backups,
@@ -65,6 +72,8 @@ async function keepFollowing({ engine, session, states, signal }: Saving, side: 
       if (state.phase !== 'saving') state.error = null;
       [state.phase, state.savedUpToMs, failures] = ['saving', atMs, 0];
     },
+    onTrouble,
+    onGap: (gap) => void (state.gap = gap),
     takeBase: () => bases.take(side, () => void ([state.phase, state.error] = ['base', null])),
   });
   while (!signal.aborted) {
@@ -72,9 +81,7 @@ async function keepFollowing({ engine, session, states, signal }: Saving, side: 
       await DATABASES[side].follow(session, following());
     } catch (thrown) {
       if (signal.aborted) return;
-      const error = mapError(thrown, 'continuous', log);
-      if (error.message !== state.error?.message) log.warn('continuous.retrying', { side, error });
-      [state.phase, state.error] = ['retrying', error];
+      onTrouble(thrown);
     }
     await clock.sleep(Math.min(LONGEST_PAUSE_MS, 500 * 2 ** failures++), signal).catch(() => undefined);
   }

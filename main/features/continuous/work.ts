@@ -52,7 +52,7 @@ export function startWork(engine: Engine, profileId: string): Work {
     const states: SideStates = Object.fromEntries(
       Object.entries(before).map(([side, told]) => [
         side,
-        { phase: 'starting', savedUpToMs: told?.savedUpToMs ?? null, error: null },
+        { phase: 'starting', savedUpToMs: told?.savedUpToMs ?? null, error: null, gap: told?.gap },
       ]),
     );
     work.sides = states;
@@ -96,20 +96,28 @@ export function startWork(engine: Engine, profileId: string): Work {
   });
 }
 
-/** A MongoDB without a replica set has no oplog, and is left out if there is a Redis to follow. */
-async function followedSides({ profile, mongo }: Session): Promise<readonly ContinuousSide[]> {
+/** A database that can never be followed is left out if the other one can be. Alone, its follower says why. */
+async function followedSides({ profile, mongo, redis }: Session): Promise<readonly ContinuousSide[]> {
   const sides = sidesOf(profile);
   if (sides.length < 2) return sides;
   const reading = await mongo?.read().catch(() => null); // its follower says why it does not answer
-  return reading?.summary.mode === 'standalone' ? ['redis'] : sides;
+  if (reading?.summary.mode === 'standalone') return ['redis'];
+  const node = Object.values((await redis?.read().catch(() => null))?.nodes ?? {})[0];
+  const { requireCopyable } = await import('../../backup/redis/copy/replication-stream.ts');
+  return node
+    ? requireCopyable(redis!, node).then(
+        () => sides,
+        () => ['mongo'],
+      )
+    : sides;
 }
 
 /** The status file is not encrypted, so beside encrypted backups it gets no error text, which may name data. */
 function toldOf(states: SideStates, { profile }: Session): PulseSides {
   return Object.fromEntries(
-    Object.entries(states).map(([side, { phase, savedUpToMs, error }]) => [
+    Object.entries(states).map(([side, { phase, savedUpToMs, error, gap }]) => [
       side,
-      { phase, savedUpToMs, problem: error && !encryptsSets(profile) ? errorAdvice(error) : null },
+      { phase, savedUpToMs, gap, problem: error && !encryptsSets(profile) ? errorAdvice(error) : null },
     ]),
   );
 }

@@ -25,7 +25,6 @@ const ACKNOWLEDGE_EVERY_MS = 250;
 const READ_EVERY_MS = 1000;
 /** A full backup may be deleted or found damaged at any time. */
 const CHECK_BASE_EVERY_MS = 60_000;
-const STORE_TRIES = 3;
 /** For the last slice, after it was told to stop. */
 const LAST_SLICE_MS = 10_000;
 
@@ -33,6 +32,7 @@ export const followRedis: Follower<RedisAccess> = async (following) => {
   const { access, backups, profile, storeId } = following;
   await backups.store(storeId); // makes the folder of a store that was never used
   backups.stream.expire();
+  await (await backups.stream.find(storeId)).read(); // throws where a list would be empty, and the streams would begin anew
   const saved = await readRedisSlices(backups.stream, profile.id, storeId);
   const lifetime = new Lifetime('redis stream');
   const permit = (): never => {
@@ -55,6 +55,8 @@ class Capture {
   readonly #events = new EventEmitter().setMaxListeners(0);
   readonly #running = new Set<Promise<void>>();
   #failure: { readonly error: unknown } | null = null;
+  /** Why the slice that is being written has failed so far. */
+  #storeFailure: { readonly error: unknown } | null = null;
   #writingBytes = 0;
   #savedMs = 0;
   /** Whether a full backup is needed can be told once the slices lead beyond this time. */
@@ -95,7 +97,7 @@ class Capture {
   #watch(work: Promise<void>): void {
     const watched = work
       .catch((error: unknown) => {
-        if (!this.#signal.aborted) this.#failure = { error };
+        if (!this.#signal.aborted) this.#failure = this.#storeFailure ?? { error };
         this.#stop.abort();
       })
       .finally(() => this.#running.delete(watched));
@@ -158,7 +160,7 @@ class Capture {
   }
 
   async #save(signal: AbortSignal): Promise<void> {
-    const { backups, storeId, profile, operator, clock, sliceEveryMs, onSaved } = this.#following;
+    const { backups, storeId, profile, operator, clock, sliceEveryMs, onSaved, onTrouble } = this.#following;
     this.#writingBytes = this.#shards.unsavedBytes;
     const slice = this.#shards.take();
     if (slice.pieces.some(({ piece }) => piece.migrations)) this.#breaks.all += 1;
@@ -173,16 +175,19 @@ class Capture {
       pool: this.#pool,
       signal,
     };
-    // Beginning again would cost the streams of a busy server, so a short fault of the store is waited out.
+    // It stays attached while the store fails, for as long as memory lasts. Beginning again would need the backlog, and lose the writes' times.
     for (let tries = 1; ; tries += 1) {
       try {
         await writeSlice(target, (format) => writePieces(format, slice));
         break;
       } catch (error) {
-        if (tries === STORE_TRIES || this.#signal.aborted) throw error;
-        await this.#rest(sliceEveryMs / 4);
+        if (this.#signal.aborted) throw error;
+        this.#storeFailure = { error };
+        if (tries > 1) onTrouble?.(error);
+        await this.#rest((Math.min(tries, 4) * sliceEveryMs) / 4);
       }
     }
+    this.#storeFailure = null;
     for (const { frames } of slice.pieces) frames.free();
     this.#writingBytes = 0;
     this.#savedMs = slice.upToMs;
@@ -194,7 +199,7 @@ class Capture {
   }
 
   async #keepBase(): Promise<void> {
-    const { backups, profile, clock, onSaved, takeBase } = this.#following;
+    const { backups, profile, clock, onSaved, onGap, takeBase } = this.#following;
     this.#checkAfterMs = clock.now();
     let checkedMs = 0;
     while (!this.#signal.aborted) {
@@ -205,11 +210,14 @@ class Capture {
       backups.expire();
       backups.stream.expire();
       const [sets, slices] = await Promise.all([backups.list(), readRedisSlices(backups.stream, profile.id)]);
+      if (!slices.some(({ upToMs }) => upToMs >= savedMs)) continue; // the store cannot be read just now
       const bases = redisBasesOf(sets, profile.id);
       checkedMs = clock.now();
-      if (redisCoverageOf(bases, slices).reaches.some(({ toMs }) => toMs >= savedMs)) {
+      const { reaches, gaps } = redisCoverageOf(bases, slices);
+      onGap?.(gaps.findLast(({ reason }) => reason !== 'not-saved'));
+      if (reaches.some(({ toMs }) => toMs >= savedMs)) {
         this.#breaks.based = breaks;
-        onSaved(savedMs);
+        if (this.#storeFailure === null) onSaved(savedMs);
         continue;
       }
       this.#breaks.based = 0;

@@ -116,12 +116,14 @@ export class FollowedShards {
 
   /** Throws if a server refuses to be followed, or if a shard has not been saved for long. */
   requireProgress(): void {
-    for (const { record, trouble, shard, isAttached } of this.#needed()) {
+    for (const { record, trouble, shard, isAttached, isHeld } of this.#needed()) {
       const stalledMs = this.#clock.now() - Math.max(record.confirmedMs, this.#startedMs);
       const code = !isAttached && trouble instanceof AppError ? trouble.code : null;
       if (code === 'denied' || code === 'unsupported' || (code === 'blocked' && stalledMs > REFUSAL_MS)) throw trouble;
-      if (stalledMs > PATIENCE_MS)
-        throw trouble ?? appError('unreachable', 'backup.stream-stalled', { server: formatAddress(shard.primary) });
+      if (stalledMs <= PATIENCE_MS) continue;
+      const values = { server: formatAddress(shard.primary) };
+      if (isHeld) throw appError('limited', 'backup.stream-store-too-slow', values);
+      throw trouble ?? appError('unreachable', 'backup.stream-stalled', values);
     }
   }
 

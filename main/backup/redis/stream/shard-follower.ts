@@ -84,6 +84,11 @@ export class ShardFollower {
     return this.#attached !== null;
   }
 
+  /** It does not read, because the store has not taken what it has. */
+  get isHeld(): boolean {
+    return this.#held !== null;
+  }
+
   /** `readMs`: when the reading began. */
   update(shard: Shard, readMs: number): void {
     if (shard.primary.id !== this.#shard.primary.id) this.#wake.abort();
@@ -213,7 +218,7 @@ export class ShardFollower {
   async #resume(source: Source, offset: number, primary: RedisNode, signal: AbortSignal): Promise<void> {
     const { record } = this;
     const { replicationId, fork } = source.state;
-    const link = await this.#open(source, offset, signal);
+    const link = await this.#open(source, () => offset, signal);
     if (link === null) return;
     this.#detach();
     if (replicationId !== record.position!.replicationId) {
@@ -226,11 +231,12 @@ export class ShardFollower {
   /** Begins at the server's newest offset, which a small backlog holds under any load. */
   async #begin(node: RedisNode, gap: StreamBreak | null, signal: AbortSignal): Promise<void> {
     const { redis, clock } = this.#around;
-    const state = await this.#stateOf(node, signal);
+    let state = await this.#stateOf(node, signal);
     if (!state.isReady || state.countsReplicas) return;
     // A primary that never had a replica has no backlog. A request that it cannot continue makes it create one.
     if (state.oldest === null) await requireRoomForBacklog(redis, node);
-    const link = await this.#open({ node, state }, state.offset, signal);
+    const newest = async (): Promise<number> => (state = await this.#stateOf(node, signal)).offset;
+    const link = await this.#open({ node, state }, newest, signal);
     if (link === null) return;
     const isEmpty = state.isEmpty && this.record.ranges.length === 0;
     this.record.begin(state, gap, isEmpty);
@@ -238,9 +244,13 @@ export class ShardFollower {
     this.#read({ node, state, link, heardMs: clock.now() }, state.offset);
   }
 
-  async #open({ node, state: { replicationId } }: Source, offset: number, signal: AbortSignal) {
+  async #open(
+    { node, state: { replicationId } }: Source,
+    offsetOf: () => number | Promise<number>,
+    signal: AbortSignal,
+  ) {
     const { redis, clock } = this.#around;
-    const link = await openStreamLink(redis.socketOptions(node.id), { replicationId, offset }, replicationId, signal);
+    const link = await openStreamLink(redis.socketOptions(node.id), replicationId, offsetOf, signal);
     const count = link === null ? this.#surprises.count + 1 : 0;
     this.#surprises = { count, untilMs: count < 2 ? 0 : clock.now() + 1000 * 2 ** count };
     this.trouble =

@@ -2,7 +2,7 @@
 
 import type { Socket } from 'node:net';
 import { formatAddress } from '../../../../shared/address.ts';
-import type { StreamPosition } from '../../../../shared/model/redis-coverage.ts';
+import { AppError } from '../../../../shared/errors.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisSocketOptions } from '../../../redis/redis-access.ts';
 import { encodeCommand } from '../../../redis/wire/resp.ts';
@@ -19,13 +19,13 @@ export interface StreamLink {
 const HANDSHAKE_MS = 5000;
 
 /**
- * Asks for the bytes after `from`. Null if the server begins a full sync instead, or if its history is no longer `serverId`: it was then
- * promoted since it was last asked, and what was found out about it no longer holds.
+ * Asks for the bytes after an offset, which is chosen at the last moment. Null if the server begins a full sync instead, or if its history is
+ * no longer `replicationId`: it was then promoted since it was last asked, and what was found out about it no longer holds.
  */
 export async function openStreamLink(
   options: RedisSocketOptions,
-  from: StreamPosition,
-  serverId: string,
+  replicationId: string,
+  offsetOf: () => number | Promise<number>,
   signal: AbortSignal,
 ): Promise<StreamLink | null> {
   const where = formatAddress(options);
@@ -54,10 +54,11 @@ export async function openStreamLink(
     await ask('REPLCONF', 'capa', 'eof', 'capa', 'psync2');
     // Should it come to a full sync, Redis 7 and later then write an RDB without data.
     await ask('REPLCONF', 'rdb-filter-only', '');
+    const offset = await offsetOf();
     isAsked = true;
-    const reply = await ask('PSYNC', from.replicationId, String(from.offset + 1));
+    const reply = await ask('PSYNC', replicationId, String(offset + 1));
     if (reply.startsWith('-')) throw refused(reply, where);
-    if (reply !== `+CONTINUE ${serverId}`) {
+    if (reply !== `+CONTINUE ${replicationId}`) {
       close();
       return null;
     }
@@ -70,6 +71,7 @@ export async function openStreamLink(
     };
   } catch (error) {
     close();
-    throw mapError(error, where);
+    const isWithheld = error instanceof AppError && error.code === 'unsupported';
+    throw isWithheld ? appError('unsupported', 'backup.stream-withheld', { server: where }) : mapError(error, where);
   }
 }

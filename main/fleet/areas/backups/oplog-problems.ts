@@ -14,7 +14,7 @@ const CLOCK_TOLERANCE_MS = 2 * 60_000;
 const SLICES_LATE_AFTER = 3;
 const SLICES_LATE_MIN_MS = 15 * 60_000;
 /** A gap cannot be closed any more: it is told for a day, so that whoever looks once a day sees it. */
-const GAP_TOLD_MS = 24 * 3_600_000;
+export const GAP_TOLD_MS = 24 * 3_600_000;
 
 export const oplogProblems: ProblemRule = (view) => {
   const { oplog } = view;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Pulse } from '../../../backup/continuous/pulse.ts';
 import type { ProblemView } from '../finding.ts';
-import { rpoProblems } from './rpo-problems.ts';
+import { rpoProblems, streamGapProblems } from './rpo-problems.ts';
 
 const NOW_MS = 1_800_000_000_000;
 const problem = { en: 'The disk is full.', ar: 'القرص ممتلئ.' };
@@ -37,4 +37,14 @@ test('the first full backup may take its time, but only while somebody takes it'
   assert.deepEqual(told(null, { phase: 'base' }), []);
   assert.deepEqual(told(null, { phase: 'base' }, { holder: null }), ['critical rpo.cause.nobody']);
   assert.deepEqual(told(40_000, { phase: 'base' }), ['attention rpo.cause.base']);
+});
+
+test('a gap in the stream of Redis is a problem for a day', () => {
+  const causes = (agoMs: number): string[] => {
+    const gap = { fromMs: NOW_MS - agoMs - 9000, toMs: NOW_MS - agoMs, reason: 'outrun' };
+    const view = { pulse: { on: true, sides: { redis: { gap } } }, nowMs: NOW_MS } as ProblemView;
+    return streamGapProblems(view).map(({ cause }) => cause.key);
+  };
+  assert.deepEqual(causes(23 * 3_600_000), ['problem.backup.stream-gap.cause.outrun']);
+  assert.deepEqual(causes(25 * 3_600_000), []);
 });

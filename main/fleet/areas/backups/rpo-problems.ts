@@ -1,8 +1,9 @@
-// Says when continuous backup is on and falls behind, whichever console is to do it.
+// Says when continuous backup is on and falls behind or has left a gap, whichever console is to do it.
 
 import { databaseName, isRpoLate, RPO_CRITICAL_MS, RPO_LATE_MS } from '../../../../shared/backups/rpo.ts';
 import { SIDES } from '../../../../shared/backups/marks.ts';
 import { finding, inStepsBelow, type Finding, type ProblemRule } from '../finding.ts';
+import { GAP_TOLD_MS } from './oplog-problems.ts';
 
 export const rpoProblems: ProblemRule = ({ pulse, nowMs }) => {
   if (!pulse?.on) return [];
@@ -23,4 +24,11 @@ export const rpoProblems: ProblemRule = ({ pulse, nowMs }) => {
     const values = { database, rpoMs, ...(cause === 'error' && { problem: problem! }) };
     return [finding(behindMs > RPO_CRITICAL_MS ? 'critical' : 'attention', 'backup.rpo', { subject, cause, values })];
   });
+};
+
+export const streamGapProblems: ProblemRule = ({ pulse, nowMs }) => {
+  const gap = pulse?.on ? pulse.sides.redis?.gap : undefined;
+  if (gap === undefined || nowMs - gap.toMs > GAP_TOLD_MS) return [];
+  const { fromMs, toMs, reason: cause } = gap;
+  return [finding('attention', 'backup.stream-gap', { subject: String(fromMs), cause, values: { fromMs, toMs } })];
 };
