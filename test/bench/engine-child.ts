@@ -6,11 +6,13 @@ import { Lifetime } from '../../shared/lifetime.ts';
 /** What the process is told: once how to open, then what to run. */
 export type EngineOrder =
   | { readonly kind: 'open'; readonly options: Omit<ConsoleOptions, 'lifetime' | 'onJournal' | 'library'> }
+  | { readonly kind: 'continuous' }
   | { readonly kind: 'run'; readonly runbookId: string; readonly parameters: Readonly<Record<string, string>> };
 
 /** What it answers. */
 export type EngineAnswer =
   | { readonly kind: 'opened' }
+  | { readonly kind: 'saving'; readonly rpoMs: number | null }
   | {
       readonly kind: 'ran';
       readonly ms: number;
@@ -35,10 +37,21 @@ async function follow(order: EngineOrder): Promise<EngineAnswer> {
     console = await startConsole({ ...order.options, lifetime });
     return { kind: 'opened' };
   }
+  if (order.kind === 'continuous') return saving(console!);
   const cpu = process.cpuUsage();
   const startMs = performance.now();
   const { outputs } = await runRunbook(console!, order.runbookId, order.parameters);
   const ms = performance.now() - startMs;
   const { user, system } = process.cpuUsage(cpu);
   return { kind: 'ran', ms, cpuSeconds: (user + system) / 1e6, outputs };
+}
+
+/** Turns continuous backup on, if it is off. */
+async function saving({ app, profileId }: TestConsole): Promise<EngineAnswer> {
+  const { enabled, sides } = await app.call('continuous.status', { profileId });
+  if (!enabled) {
+    await app.call('continuous.set', { profileId, enabled: true });
+    await app.call('continuous.start', { onProfile: profileId });
+  }
+  return { kind: 'saving', rpoMs: sides[0]!.rpoMs };
 }

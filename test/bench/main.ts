@@ -17,6 +17,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly bench: Bench }>>
   'redis-backup': () => import('./backup/redis-backup.ts'),
   'redis-restore': () => import('./backup/redis-restore.ts'),
   'mongo-backup': () => import('./backup/mongo-backup.ts'),
+  continuous: () => import('./backup/continuous.ts'),
   near: () => import('./backup/near.ts'),
   tenfold: () => import('./backup/tenfold.ts'),
   archive: () => import('./archive.ts'),

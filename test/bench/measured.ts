@@ -4,9 +4,11 @@
 import { fork, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ENGINE_FLAGS, ENGINE_MEMORY } from '../../main/kit/engine-memory.mjs';
 import type { Lifetime } from '../../shared/lifetime.ts';
+import { findTestServer } from '../fixtures/test-servers.ts';
 import { median, type BenchRow } from './bench.ts';
 import type { EngineAnswer, EngineOrder } from './engine-child.ts';
 
@@ -21,6 +23,8 @@ const LOOK_EVERY_MS = 10;
 const TICKS_PER_SECOND = 100;
 
 export interface BenchEngine {
+  /** Has continuous backup run from now on. Its RPO, and what the engine has used since it started. */
+  saving(): Promise<{ readonly rpoMs: number | null } & Partial<Look>>;
   run(
     runbookId: string,
     parameters?: Readonly<Record<string, string>>,
@@ -54,6 +58,11 @@ export async function openEngine(
   };
   await ask({ kind: 'open', options });
   return {
+    async saving() {
+      const answer = await ask({ kind: 'continuous' });
+      if (answer.kind !== 'saving') throw new Error(`the engine answered ${answer.kind}`);
+      return { rpoMs: answer.rpoMs, ...(await look(child.pid!)) };
+    },
     async run(runbookId, parameters = {}) {
       await writeFile(`/proc/${child.pid}/clear_refs`, '5').catch(() => undefined); // its peak so far is forgotten
       const answer = await ask({ kind: 'run', runbookId, parameters });
@@ -61,6 +70,11 @@ export async function openEngine(
       return { ...answer, peakBytes: (await look(child.pid!))?.peakBytes ?? null };
     },
   };
+}
+
+/** Of Redis 8.8: the lab's own server comes without redis-benchmark. */
+export async function toolOfRedis(name: 'cli' | 'benchmark'): Promise<string> {
+  return join(dirname((await findTestServer('redis-8.8')).path), `redis-${name}`);
 }
 
 /** Runs a program to its end; it must succeed. */

@@ -1,6 +1,8 @@
 // The replay of a saved stream (read, hashes checked, unpacked, loaded by a new server, and copied out of it) beside a running Redis
 // that loads the same commands from its own AOF.
 
+import { rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { withRedisAt } from '../../../main/runbooks/backup/restore/redis-state.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
@@ -8,6 +10,7 @@ import { followBench } from '../../fixtures/backup/follow-bench.ts';
 import { serversIn } from '../../fixtures/servers.ts';
 import { backupBench } from '../../integration/backup-bench.ts';
 import { inTurn, median, timed, type BenchRow } from '../bench.ts';
+import { runTool, toolOfRedis } from '../measured.ts';
 
 const RUNS = 3;
 const COMMANDS = 5_000_000;
@@ -25,9 +28,12 @@ export async function replayRows(): Promise<readonly BenchRow[]> {
     lifetime.add(() => client.disconnect());
     const dataFolder = await servers.newFolder('data');
     const bench = await backupBench({ dataFolder, lifetime, redisSeeds: [`127.0.0.1:${port}`] });
+    // Another process sends them: this one has to follow the stream meanwhile.
+    const file = join(dataFolder, 'commands');
+    await writeFile(file, portions());
     const followed = await followBench(bench, lifetime, 4000);
-    for (let sent = 0; sent < COMMANDS; sent += AT_ONCE)
-      await client.pipeline(Array.from({ length: AT_ONCE }, (_, index) => commandOf(sent + index))).exec();
+    await runTool('sh', ['-c', '"$0" -p "$1" --pipe < "$2"', await toolOfRedis('cli'), String(port), file]);
+    await rm(file);
     const atMs = await followed.settledMs();
     await followed.stop();
     let peakBytes = 0;
@@ -55,12 +61,19 @@ export async function replayRows(): Promise<readonly BenchRow[]> {
         unit: 'MB',
         bar: '< 300 MB',
         holds: peakBytes < 300e6,
-        note: 'peak RSS of the process that also sent and saved the commands',
+        note: 'peak RSS of the process that also saved the commands',
       },
     ];
   } finally {
     await lifetime.dispose();
   }
+}
+
+function* portions(): Generator<string> {
+  const encoded = (words: string[]): string =>
+    `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;
+  for (let sent = 0; sent < COMMANDS; sent += AT_ONCE)
+    yield Array.from({ length: AT_ONCE }, (_, index) => encoded(commandOf(sent + index))).join('');
 }
 
 function commandOf(number: number): string[] {

@@ -1,0 +1,100 @@
+// Continuous backup under redis-benchmark at full speed, beside an ordinary replica of a server under the same load. Then the replay.
+
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Redis } from 'ioredis';
+import { Lifetime } from '../../../shared/lifetime.ts';
+import { serversIn, type TestServers } from '../../fixtures/servers.ts';
+import { waitFor } from '../../fixtures/wait-for.ts';
+import { median, type Bench, type BenchRow } from '../bench.ts';
+import { MAX_MEMORY_MB, openEngine, runTool, toolOfRedis } from '../measured.ts';
+import { replayRows } from './redis-replay.ts';
+
+const RUNS = 3;
+const WRITES = 5_000_000;
+const LOAD = `-t set -n ${WRITES} -P 16 -r 100000 -d 100 -q`;
+const MOST_RPO_MS = 10_000;
+
+export const bench: Bench = async () => {
+  const lifetime = new Lifetime('continuous');
+  const saving = await savingRows(await serversIn(lifetime)).finally(() => lifetime.dispose());
+  return [...saving, ...(await replayRows())];
+};
+
+async function savingRows(servers: TestServers): Promise<readonly BenchRow[]> {
+  const [followed, replicated, replica] = [await start(servers), await start(servers), await start(servers)];
+  await replica.replicaof('127.0.0.1', replicated.options.port!);
+  const redisSeeds = [`127.0.0.1:${followed.options.port}`];
+  const engine = await openEngine(servers.lifetime, { folder: await servers.newFolder(), redisSeeds });
+  const saved = async (): Promise<void> => {
+    const sinceMs = Date.now();
+    await waitFor(async () => ((await engine.saving()).rpoMs ?? Infinity) < Date.now() - sinceMs, { intervalMs: 250 });
+  };
+  await saved();
+  const fullSyncs = await figureOf(followed, 'sync_full');
+  const [ours, peer]: [Loaded[], Loaded[]] = [[], []];
+  let rpoMs = 0;
+  for (let run = 0; run < RUNS; run += 1) {
+    const loading = load(followed, saved);
+    do rpoMs = Math.max(rpoMs, (await engine.saving()).rpoMs!);
+    while (!(await Promise.race([loading, delay(250)])));
+    ours.push(await loading);
+    peer.push(await load(replicated, () => replicated.publish('end', '').then(() => replicated.wait(1, 0))));
+  }
+  const newBases = (await figureOf(followed, 'sync_full')) - fullSyncs;
+  const peakMb = ((await engine.saving()).peakBytes ?? Number.NaN) / 1e6;
+  const cost = (runs: Loaded[]): number => median(runs.map(({ cpuSeconds }) => cpuSeconds));
+  const rate = (runs: Loaded[]): string => (WRITES / median(runs.map(({ ms }) => ms))).toFixed(0);
+  return [
+    {
+      name: 'highest RPO under redis-benchmark',
+      ours: rpoMs / 1000,
+      peer: null,
+      unit: 's',
+      bar: `≤ ${MOST_RPO_MS / 1000} s, no gap`,
+      holds: rpoMs <= MOST_RPO_MS && newBases === 0,
+      note: `${LOAD}; ${rate(ours)} writes/ms against ${rate(peer)} with a replica; ${newBases} gaps`,
+    },
+    {
+      name: 'processor time of the server',
+      ours: cost(ours),
+      peer: { name: 'with one replica', value: cost(peer) },
+      unit: 's',
+      bar: '≤ 1×',
+      holds: cost(ours) <= cost(peer),
+      note: `${RUNS} runs each`,
+    },
+    {
+      name: 'memory while saving',
+      ours: peakMb,
+      peer: null,
+      unit: 'MB',
+      bar: `< ${MAX_MEMORY_MB} MB`,
+      holds: peakMb < MAX_MEMORY_MB,
+      note: 'the whole engine',
+    },
+  ];
+}
+
+async function start(servers: TestServers): Promise<Redis> {
+  const client = (await servers.redisNode({ settings: { appendonly: 'no' } })).connect();
+  servers.lifetime.add(() => client.disconnect());
+  return client;
+}
+
+interface Loaded {
+  readonly ms: number;
+  /** Of the server, until its stream has arrived. */
+  readonly cpuSeconds: number;
+}
+
+async function load(server: Redis, arrived: () => Promise<unknown>): Promise<Loaded> {
+  const used = async () => (await figureOf(server, 'used_cpu_user')) + (await figureOf(server, 'used_cpu_sys'));
+  const before = await used();
+  const { ms } = await runTool(await toolOfRedis('benchmark'), `-p ${server.options.port} ${LOAD}`.split(' '));
+  await arrived();
+  return { ms, cpuSeconds: (await used()) - before };
+}
+
+async function figureOf(server: Redis, name: string): Promise<number> {
+  return Number(new RegExp(`^${name}:(.*)$`, 'm').exec(await server.info())![1]);
+}
