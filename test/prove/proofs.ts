@@ -33,6 +33,11 @@ export const PROOFS: Readonly<Record<string, ProofEntry>> = {
     fullCount: 60,
     load: () => import('./alerts/quiet.ts'),
   },
+  'any-second': {
+    shows: 'through failovers, slot moves and kills, a restore to any second of Redis and MongoDB is exact, or refused',
+    fullCount: 20,
+    load: () => import('./any-second.ts'),
+  },
   audit: {
     shows: 'every edit of the audit log is found: changed, dropped, reordered, cut, rolled back, rebuilt',
     fullCount: 10_000,
