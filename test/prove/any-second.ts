@@ -9,7 +9,7 @@ import type { Lane } from '../../shared/model/timeline.ts';
 import { runRunbook } from '../fixtures/console.ts';
 import { SERVER_VERSIONS } from '../fixtures/test-servers.ts';
 import { waitFor } from '../fixtures/wait-for.ts';
-import { BREAKS_STREAM, faultsAt } from './any-second/faults.ts';
+import { BREAKS_STREAM, faultsAt, HIDES_TIMES } from './any-second/faults.ts';
 import { openSite, type Setup, type Site } from './any-second/site.ts';
 import * as written from './any-second/writes.ts';
 import { seededRandom, type Prove } from './proof.ts';
@@ -198,13 +198,14 @@ async function contentsOf({ withRole, mongo }: Site) {
   return [await written.redisContents(primaries), await written.mongoContents(mongo)] as const;
 }
 
-/** A product that refused every restore would pass without this. `late` is no break: the writes are saved, and later times use them. */
+/** A product that refused every restore would pass without this. */
 function judgeGaps(lanes: readonly Lane[], { happened, gaps, wrong }: Outcome): void {
   for (const { database, gaps: ofLane } of lanes) {
     for (const { reason, fromMs, toMs } of ofLane) {
       gaps.push(`${reason} ${Math.round((toMs - fromMs) / 1000)} s`);
       const faults = happened.filter((fault) => fault.fromMs <= toMs && fromMs <= fault.toMs + 5000);
-      if (database === 'mongo' || (reason !== 'late' && !faults.some(({ name }) => BREAKS_STREAM.has(name))))
+      const explains = reason === 'late' ? HIDES_TIMES : BREAKS_STREAM;
+      if (database === 'mongo' || !faults.some(({ name }) => explains.has(name)))
         wrong.push(`no fault explains the gap of ${database} from ${timeOf(fromMs)} to ${timeOf(toMs)}: ${reason}`);
     }
   }

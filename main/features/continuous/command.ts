@@ -28,7 +28,7 @@ const STATUS: Shape<ContinuousStatus> = {
       error: fields('code', 'message', 'hint'),
     },
   ],
-  leftOut: ['mongo, redis'],
+  leftOut: 'mongo, redis',
 };
 
 interface SwitchOptions extends ViewOptions {

@@ -12,6 +12,8 @@ export type Faults = Readonly<Record<string, () => Promise<unknown>>>;
 
 /** After any other fault, the saved stream has to go on where it ended. */
 export const BREAKS_STREAM: ReadonlySet<string> = new Set(['backlog overrun', 'restart', 'atomic slot move']);
+/** The console does not see a primary for a while. The writes are saved, but not when they were made. */
+export const HIDES_TIMES: ReadonlySet<string> = new Set([...BREAKS_STREAM, 'console killed', 'primary killed']);
 
 const MOVED_SLOTS = 400;
 const ignore = (): void => undefined;
