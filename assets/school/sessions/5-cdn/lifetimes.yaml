@@ -16,11 +16,11 @@ text:
     | `stale-while-revalidate=30` | Use a stale copy for 30 more seconds while a new one is fetched. |
     | `stale-if-error=600` | Use a stale copy for 600 more seconds if the origin fails. |
 
-    In the example, a catalogue is fresh for one second. After it has expired, the stand-in for the origin responds with `503`.
+    In the example, a catalogue is fresh for one second. After it has expired, the stand-in for the origin closes the connection without a response.
 
     ::example stale-if-error
 
-    The visitor still gets the catalogue, marked `STALE`. One directive has turned an outage into slightly old data. nginx also needs `proxy_cache_use_stale` to count a `503` as a failure.
+    The visitor still gets the catalogue, marked `STALE`. One directive has turned an outage into slightly old data. The directive also covers an origin that responds with `503`, although nginx needs `proxy_cache_use_stale http_503` for that case.
   ar: |
     تُحسب مدة الصلاحية من لحظة رد المصدر، لا من لحظة الوصول إلى كل cache. وتذكر الترويسة `Age` كم ثانية مضت منها. فالمتصفح الذي يتلقى `max-age=600` مع `Age: 500` يستخدم النسخة 100 ثانية أخرى.
 
@@ -35,11 +35,11 @@ text:
     | `stale-while-revalidate=30` | استخدم النسخة المنتهية 30 ثانية أخرى ريثما تُجلب الجديدة. |
     | `stale-if-error=600` | استخدم النسخة المنتهية 600 ثانية أخرى إذا فشل المصدر. |
 
-    في المثال قائمة منتجات صالحة ثانية واحدة. وبعد انتهاء مدتها يردّ بديل المصدر بالحالة `503`.
+    في المثال قائمة منتجات صالحة ثانية واحدة. وبعد انتهاء مدتها يغلق بديل المصدر الاتصال دون رد.
 
     ::example stale-if-error
 
-    ما زال الزائر يتلقى القائمة، وعليها العلامة `STALE`. فبتوجيه واحد صار الانقطاع مجرد بيانات قديمة قليلًا. ويحتاج nginx أيضًا إلى `proxy_cache_use_stale` ليعدّ الحالة `503` فشلًا.
+    ما زال الزائر يتلقى القائمة، وعليها العلامة `STALE`. فبتوجيه واحد صار الانقطاع مجرد بيانات قديمة قليلًا. ويشمل التوجيه أيضًا المصدر الذي يردّ بالحالة `503`، غير أن nginx يحتاج في هذه الحالة إلى `proxy_cache_use_stale http_503`.
 mistake:
   en: Assuming that a response without a rule is not cached. A cache may then estimate a lifetime, usually from `Last-Modified`. Give every response a rule.
   ar: افتراض أن الرد الذي بلا قاعدة لا يُحفظ. يجوز للـ cache عندئذ أن يقدّر له مدة، ويعتمد عادة على `Last-Modified`. أعطِ كل رد قاعدة.
@@ -63,14 +63,13 @@ examples:
       server {
         listen {{listen}};
         location /origin/ {
-          if ($http_x_origin = down) { return 503; }
+          if ($http_x_origin = down) { return 444; }
           add_header Cache-Control "max-age=1, stale-if-error=600";
           return 200 "the catalogue\n";
         }
         location / {
           proxy_pass http://{{listen}}/origin/;
           proxy_cache edge;
-          proxy_cache_use_stale http_503;
           add_header X-Cache-Status $upstream_cache_status;
         }
       }

@@ -15,7 +15,7 @@ text:
 
     One node is clearly fuller than the average. That node will reach `maxmemory` first, and the free memory of the other two will not help it.
 
-    Finally, a missing value is not zero. A server that does not respond also reports no errors. Marsad shows such a value as unknown, and leaves a gap in the chart.
+    Finally, a missing value is not zero. A server that does not respond also reports no errors. Marsad shows such a value as unknown.
   ar: |
     على **لوحة المراقبة** (dashboard) أن تجيب في ثوانٍ عن سؤالين: هل الزوار متضررون؟ وأين أبحث؟ ولذلك تتسع لها شاشة واحدة، وفيها مخطط واحد لكل سؤال، وتسبق فيها الأعراضُ أسبابَها المحتملة.
 
@@ -29,7 +29,7 @@ text:
 
     إحدى العقد أكثر امتلاءً من المتوسط بوضوح. وهي التي ستبلغ `maxmemory` أولًا، ولن تنفعها الذاكرة الحرة في العقدتين الأخريين.
 
-    وأخيرًا، القيمة الغائبة ليست صفرًا، فالخادم الذي لا يردّ لا يبلّغ عن أخطاء أيضًا. ويعرض مرصد هذه القيمة على أنها غير معروفة، ويترك مكانها فراغًا في المخطط.
+    وأخيرًا، القيمة الغائبة ليست صفرًا، فالخادم الذي لا يردّ لا يبلّغ عن أخطاء أيضًا. ويعرض مرصد هذه القيمة على أنها غير معروفة.
 mistake:
   en: Adding a chart after every incident and never removing one. During an outage nobody scrolls through forty charts.
   ar: إضافة مخطط بعد كل حادثة دون حذف شيء. فلا أحد يتصفح أربعين مخططًا أثناء الانقطاع.

@@ -36,7 +36,7 @@ text:
     وأخيرًا قارن إعدادات تلك العقدة بإعدادات غيرها. فلكل عقدة إعداداتها، والعقدة المختلفة ستتعطل وحدها مرة أخرى.
 mistake:
   en: Making the error go away with `FLUSHALL`, or with an eviction policy that may remove any key. That is acceptable for a pure cache, but destroys sessions, queues and anything else that exists only in Redis.
-  ar: إسكات الخطأ بالأمر `FLUSHALL`، أو بسياسة eviction تحذف أي مفتاح. هذا مقبول في cache خالص، لكنه يتلف الجلسات والطوابير وكل ما لا يوجد إلا في Redis.
+  ar: إسكات الخطأ بالأمر `FLUSHALL`، أو بسياسة eviction تحذف أي مفتاح. هذا مقبول إن لم يكن في الخادم إلا cache، لكنه يتلف الجلسات والطوابير وكل ما لا يوجد إلا في Redis.
 notes:
   en: Ask what share of the writes fails when one of three primaries refuses them. About a third. Then ask whether a restart helps against a full disk. It does not, and writes that were not yet saved would be lost. The second exercise hides one of these three causes.
   ar: اسأل ما نسبة الكتابات التي تفشل إذا رفضتها عقدة primary واحدة من ثلاث. نحو الثلث. ثم اسأل هل تنفع إعادة التشغيل مع قرص ممتلئ. لا تنفع، وتضيع بها الكتابات التي لم تُحفظ بعد. وفي التمرين الثاني واحد من هذه الأسباب الثلاثة مخفيًا.
