@@ -11,8 +11,8 @@ steps:
   - en: Open **School**, and press **Begin session 1**.
     ar: افتح **المدرسة**، واضغط **بدء الجلسة 1**.
     go: '#/school?tab=course'
-  - en: Read the lesson, then press **Start the exercise**. You work in the other screens; a bar at the top takes you back.
-    ar: اقرأ الدرس ثم اضغط **بدء التمرين**. تعمل في الشاشات الأخرى، ويعيدك شريط في الأعلى.
+  - en: Read the lesson, and **Run** its examples. Then press **Start the exercise**. You work in the other screens; a bar at the top takes you back.
+    ar: اقرأ الدرس واضغط **تشغيل** عند كل مثال، ثم اضغط **بدء التمرين**. تعمل في الشاشات الأخرى، ويعيدك شريط في الأعلى.
   - en: After the last session, take the **Exam**.
     ar: بعد الجلسة الأخيرة تقدّم إلى **الامتحان**.
     go: '#/school?tab=exam'

@@ -21,7 +21,7 @@ function arabicWords(more: readonly string[] = []): readonly Written[] {
   const files = [
     ...sources.filter((path) => !path.endsWith('.test.ts')),
     ...globSync('assets/runbooks/*.yaml', { cwd: root }),
-    ...globSync(['assets/school/{sessions,questions}/*.yaml', ...more], { cwd: root }),
+    ...globSync(['assets/school/{sessions/*,questions}/*.yaml', ...more], { cwd: root }),
   ];
   return files.flatMap((path) =>
     readFileSync(new URL(path, root), 'utf8')
@@ -33,7 +33,8 @@ function arabicWords(more: readonly string[] = []): readonly Written[] {
 function stringsOf(line: string, path: string): readonly string[] {
   if (!ARABIC.test(line) || /^\s*(\/\/|\*|\/\*)/.test(line)) return [];
   if (path.endsWith('.yaml')) {
-    const words = line.replace(/^.*\bar: '?|^\s+(- |\d+\. )?/, '').replace(/'?( \}.*)?$/, '');
+    const end = /\{.*\bar: /.test(line) ? /'?( \}.*)?$/ : /'?$/; // in a block of text, a brace ends nothing
+    const words = line.replace(/^.*\bar: '?|^\s+(- |\d+\. )?/, '').replace(end, '');
     return [words.replaceAll(/(`[^`]*`)|\*+/g, '$1')]; // without the marks of emphasis
   }
   if (path.endsWith('.json')) {

@@ -37,16 +37,12 @@ test('nine sessions fill three days of eight hours', () => {
 
 test('warm-up, lesson, each exercise once, review and breaks fill the hours of a session', async () => {
   const { exercises } = await listExercises(join(import.meta.dirname, 'no-settings'));
-  const wrong = sessions
-    .filter(({ timing }) => timing.review > 0)
-    .flatMap((one) => {
-      const timetable = timetableOf(one, exercises);
-      const spare = timetable.reduce((left, { minutes }) => left - minutes, one.minutes);
-      assert.ok(
-        one.later.every((later) => exercises.some(({ id, session }) => id === later && session === one.session)),
-      );
-      return spare >= 0 && spare <= 10 ? [] : [`session ${one.session}: ${spare} left of ${JSON.stringify(timetable)}`];
-    });
+  const wrong = sessions.flatMap((one) => {
+    const timetable = timetableOf(one, exercises);
+    const spare = timetable.reduce((left, { minutes }) => left - minutes, one.minutes);
+    assert.ok(one.later.every((later) => exercises.some(({ id, session }) => id === later && session === one.session)));
+    return spare >= 0 && spare <= 10 ? [] : [`session ${one.session}: ${spare} left of ${JSON.stringify(timetable)}`];
+  });
   assert.deepEqual(wrong, []);
 });
 

@@ -4,9 +4,8 @@ import type { Picture } from '../../../shared/model/school/lesson.ts';
 import { layOut, PICTURE_FONT_SIZE, PICTURE_WIDTH } from '../../../shared/model/school/picture-layout.ts';
 import type { Language } from '../../../shared/text.ts';
 import { blocksOf } from '../../evidence/blocks.ts';
-import { drawBlocks } from '../../evidence/draw-blocks.ts';
-import { linesOf } from '../../evidence/lines.ts';
-import { BODY_SIZE, INK, LINE_HEIGHT, type Page } from '../../evidence/page.ts';
+import { linesOf, type Line } from '../../evidence/lines.ts';
+import { BODY_SIZE, INK, LINE_HEIGHT, type Frame, type Page } from '../../evidence/page.ts';
 
 /** Its words come out a little smaller than the text. */
 const SCALE = 0.68;
@@ -19,6 +18,8 @@ const COLOURS = {
   warn: ['#9a6700', '#fdf3d9'],
   muted: ['#9aa8b7', INK.shade],
 } as const;
+
+const around = (middle: number, { width }: Line): Frame => ({ left: middle - width / 2, right: middle + width / 2 });
 
 export function drawPicture(page: Page, picture: Picture, language: Language): void {
   const { document, faces, left, right } = page;
@@ -50,14 +51,20 @@ export function drawPicture(page: Page, picture: Picture, language: Language): v
         width: Infinity,
         direction: mark.direction,
       })[0]!;
-      const start = mark.x - line.width / 2;
-      if (mark.isBacked) document.rect(start - 2, mark.y - 8, line.width + 4, 16).fill('white');
+      if (mark.isBacked) document.rect(mark.x - line.width / 2 - 2, mark.y - 8, line.width + 4, 16).fill('white');
       page.y = mark.y - size * 0.78;
-      page.line(line, { left: start, right: start + line.width, size });
+      page.line(line, { ...around(mark.x, line), size });
     }
   }
   document.restore();
   page.y = top + height * SCALE + GAP;
-  drawBlocks(page, blocksOf(picture.caption[language]), { left: left + 36, right: right - 36 });
-  page.y += GAP / 2;
+  const spans = blocksOf(picture.caption[language]).flatMap((block) => ('spans' in block ? block.spans : []));
+  for (const line of linesOf(spans, {
+    faces,
+    size: BODY_SIZE,
+    width: PICTURE_WIDTH * SCALE,
+    direction: page.direction,
+  }))
+    page.line(line, { ...around((left + right) / 2, line), size: BODY_SIZE, ink: INK.muted });
+  page.y += GAP;
 }

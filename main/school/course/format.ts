@@ -1,4 +1,4 @@
-// The files of a session, as docs/school/lessons.md describes them.
+// The files of a session, as assets/school/README.md describes them.
 
 import { z } from 'zod';
 import { SHAPE_NAMES } from '../../../shared/model/school/class-lab.ts';
@@ -113,13 +113,4 @@ export const SessionFile = z.strictObject({
   study: z.array(id).default([]),
   review: z.array(z.strictObject({ ask: words, answer: words })).min(1),
   sources: z.array(z.url({ protocol: /^https$/ })).min(1),
-});
-
-const old = z.strictObject({ id, lights: section.shape.lights, title: words, text: words });
-const whole = <One extends z.infer<typeof old>>(one: One) => ({ ...one, parts: [{ text: one.text }], mistake: null });
-/** A session in one file. */
-export const OldSession = SessionFile.extend({
-  timing: SessionFile.shape.timing.default({ warmUp: 0, review: 0, breaks: 0 }),
-  sections: z.array(old.extend({ minutes, notes: words }).transform(whole)),
-  study: z.array(old.transform(whole)),
 });

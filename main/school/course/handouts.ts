@@ -92,14 +92,12 @@ function labPicture({ servers }: CourseSession): Picture {
     role: PlannedServer['role'],
   ) => {
     const names = servers.filter((server) => server.kind === kind && server.role === role).map(({ name }) => name);
-    return { say: t(`diagram.${key}`, { names: names.join(', ') }) };
+    return { say: t(`diagram.${key}`, { names: [...new Set([names[0], names.at(-1)])].join('\u00A0…\u00A0') }) };
   };
   const rows: Boxes['rows'] = [
-    {
-      visitor: { say: t('diagram.visitor') },
-      cdn: { say: t('diagram.cdn'), tone: 'muted' },
-      nginx: { say: t('diagram.nginx') },
-    },
+    { visitor: { say: t('diagram.visitor') } },
+    { cdn: { say: t('diagram.cdn'), tone: 'muted' } },
+    { nginx: { say: t('diagram.nginx') } },
     { apps: box('apps', 'app', null) },
     { redis: box('redis', 'redis', 'primary'), mongo: box('mongo', 'mongod', 'primary') },
     { replicas: box('replicas', 'redis', 'replica'), secondaries: box('secondaries', 'mongod', 'secondary') },

@@ -25,7 +25,7 @@ export function sectionMarkdown(
 function exampleBlocks(example: Example, language: Language): readonly string[] {
   const { id, kind, heading, code, commands, recorded, addresses } = example;
   const fenced = (text: string): string => `\`\`\`\n${withAddresses(text, addresses)}\n\`\`\``;
-  const title = `**${t('example')[language]}** \`${id}\``;
+  const title = `#### ${t('example')[language]} \`${id}\``;
   if (isTranscript(example)) return [title, fenced(`$ ${heading}\n${recorded ?? code}`)];
   return [
     kind === 'shell' ? title : `${title} · \`${heading}\``,

@@ -7,13 +7,18 @@ import { fileURLToPath } from 'node:url';
 import { parse } from 'yaml';
 import type { z } from 'zod';
 import type { ClassServerKind } from '../../../shared/model/school/class-lab.ts';
-import type { CourseSession, PlannedServer, StudySection } from '../../../shared/model/school/course.ts';
+import {
+  SESSION_COUNT,
+  type CourseSession,
+  type PlannedServer,
+  type StudySection,
+} from '../../../shared/model/school/course.ts';
 import type { LessonPart } from '../../../shared/model/school/lesson.ts';
 import { inBoth } from '../../../shared/text.ts';
 import { namesOf, SHAPES, type Shape } from '../class-lab/shapes.ts';
 import { parseInput } from '../../kit/issue-wording.ts';
 import { exampleOf, type ShippedExample } from './examples/example.ts';
-import { AnswersFile, OldSession, piecesOf, SectionFile, SessionFile, StudyFile } from './format.ts';
+import { AnswersFile, piecesOf, SectionFile, SessionFile, StudyFile } from './format.ts';
 import { sectionMarkdown } from './section-markdown.ts';
 
 export const SESSIONS_FOLDER = fileURLToPath(new URL('../../../assets/school/sessions', import.meta.url));
@@ -30,12 +35,8 @@ let shipped: Promise<readonly CourseSession[]> | undefined;
 
 /** In the order of the course. They are read once. */
 export function readSessions(): Promise<readonly CourseSession[]> {
-  return (shipped ??= readdir(SESSIONS_FOLDER).then((names) =>
-    Promise.all(
-      [...new Set(names.map((name) => Number.parseInt(name, 10)))]
-        .toSorted()
-        .map(async (number) => (await readLesson(number)).session),
-    ),
+  return (shipped ??= Promise.all(
+    Array.from({ length: SESSION_COUNT }, async (_, at) => (await readLesson(at + 1)).session),
   ));
 }
 
@@ -50,12 +51,7 @@ async function read<Value>(schema: z.ZodType<Value>, ...path: readonly string[])
 }
 
 export async function readLesson(number: number): Promise<Lesson> {
-  const names = (await readdir(SESSIONS_FOLDER)).filter((name) => name.startsWith(`${number}-`));
-  const folder = names.find((name) => existsSync(join(SESSIONS_FOLDER, name, 'session.yaml')));
-  if (folder === undefined) {
-    const old = await read(OldSession, names.find((name) => name.endsWith('.yaml'))!.slice(0, -5));
-    return { folder: '', session: { ...old, servers: plannedServers(SHAPES[old.shape]) }, examples: [] };
-  }
+  const folder = (await readdir(SESSIONS_FOLDER)).find((name) => name.startsWith(`${number}-`))!;
   const file = await read(SessionFile, folder, 'session');
   const isRecorded = existsSync(join(SESSIONS_FOLDER, folder, 'answers.yaml'));
   const answers = isRecorded ? await read(AnswersFile, folder, 'answers') : {};

@@ -75,7 +75,7 @@ function widthOf(...lines: readonly string[]): number {
 function wrapped(text: string, width: number): readonly string[] {
   const lines: string[] = [];
   // An isolated figure stays with its unit, and the Arabic article with its Latin word.
-  for (const word of text.match(/(?:\u2068.*?\u2069|ـ |\S)+/g) ?? []) {
+  for (const word of text.match(/(?:\u2068.*?\u2069|ـ |[^ \n])+/g) ?? []) {
     const longer = `${lines.at(-1)} ${word}`;
     if (lines.length > 0 && widthOf(longer) <= width) lines[lines.length - 1] = longer;
     else lines.push(word);

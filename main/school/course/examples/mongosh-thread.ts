@@ -124,7 +124,7 @@ const rs = {
 };
 
 const shown = (value: unknown): string => (typeof value === 'string' ? value : inspect(value, { depth: 6 }));
-const print = (...values: readonly unknown[]): void => parentPort!.postMessage(values.map(shown).join(' '));
+const print = (...values: readonly unknown[]): void => void parentPort!.postMessage(values.map(shown).join(' '));
 const printAs = <Value>({ prototype }: { prototype: Value }, text: (value: Value) => string): void =>
   void Object.defineProperty(prototype, inspect.custom, {
     value(this: Value) {

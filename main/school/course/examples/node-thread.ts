@@ -17,7 +17,7 @@ export interface NodeOrder {
 
 const { code, shape, addresses } = workerData as NodeOrder;
 const seeds = (kind: 'redis' | 'mongod') => namesOf(SHAPES[shape], kind).map((name) => addresses[name]!);
-const print = (...values: readonly unknown[]): void => parentPort!.postMessage(format(...values));
+const print = (...values: readonly unknown[]): void => void parentPort!.postMessage(format(...values));
 
 Object.assign(console, { log: print, error: print, warn: print });
 Object.assign(globalThis, { sleep });
