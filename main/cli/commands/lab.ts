@@ -15,6 +15,8 @@ const labJson = (): string => `
 JSON (--json), start, status, load, restart:
   running, folder, profileId (or null), load ("on" | "off"), hasSentinels, hasSecure
   servers[]: name, kind ("redis" | "mongod"), port, pid, running
+JSON, accident:
+  dropped
 JSON, stop:
   stopped (${t('json.stopped')})`;
 
@@ -47,6 +49,13 @@ export function registerLab(program: Command): void {
     .action((state: 'on' | 'off', options: CommonOptions) =>
       thenStatus(options, (lab, { host }) => lab.setLabLoad(host.paths, state)),
     );
+  command('accident', t('help.lab.accident')).action((options: CommonOptions) =>
+    runSession(options, async ({ host, printer }) => {
+      const { causeAccident, DROPPED: dropped } = await import('../../lab/accident.ts');
+      await causeAccident(host.paths);
+      printer.result({ dropped }, () => [t('labAccident', { dropped })]);
+    }),
+  );
   command('restart <port>', t('help.lab.restart')).action((port: string, options: CommonOptions) =>
     thenStatus(options, (lab, { host }) => lab.restartLabServer(host.paths, portOf(port).port!)),
   );

@@ -1,0 +1,36 @@
+// The accident of the README's tour, for people who have neither redis-cli nor mongosh. It takes no connection and no address: it reaches
+// only the running processes of the lab itself.
+
+import { Redis } from 'ioredis';
+import { MongoClient } from 'mongodb';
+import { appError } from '../kit/app-error.ts';
+import type { HostPaths } from '../kit/host.ts';
+import { labProfilesOf, labStatus } from './lab.ts';
+import { SAMPLE_DATABASE } from './sample/sample-shape.ts';
+
+export const DROPPED = `${SAMPLE_DATABASE}.orders`;
+const TIMEOUT_MS = 30_000;
+
+/** Sends FLUSHALL to every Redis primary, and drops one collection. Throws `not_found` when no lab runs. */
+export async function causeAccident(paths: Pick<HostPaths, 'cache'>): Promise<void> {
+  const [[profile], { servers }] = await Promise.all([labProfilesOf(paths), labStatus(paths)]);
+  if (profile === undefined) throw appError('not_found', 'lab.no-lab-running');
+  const running = servers.filter((server) => server.running).map(({ port }) => `127.0.0.1:${port}`);
+  const [nodes, members] = [profile.redis, profile.mongo].map((side) =>
+    running.filter((address) => side?.seeds.includes(address)),
+  );
+  await Promise.all(nodes!.map(flushIfPrimary));
+  if (members!.length === 0) return;
+  await using client = new MongoClient(`mongodb://${members!.join(',')}/`, { timeoutMS: TIMEOUT_MS });
+  await client.db(SAMPLE_DATABASE).dropCollection('orders');
+}
+
+async function flushIfPrimary(address: string): Promise<void> {
+  const client = new Redis(`redis://${address}`, { retryStrategy: null, commandTimeout: TIMEOUT_MS });
+  client.on('error', () => undefined); // the command rejects with it
+  try {
+    if ((await client.role())[0] === 'master') await client.flushall();
+  } finally {
+    client.disconnect();
+  }
+}
