@@ -19,6 +19,8 @@ import { type Asked, planOfSet, redisRestore } from './plan.ts';
 /** Continuous backup saves more often than this. */
 const SAVED_WITHIN_MS = 12_000;
 const LOOK_EVERY_MS = 500;
+/** MongoDB's times are whole seconds. */
+const SAME_TIME_MS = 1000;
 
 export async function plan(context: RunbookContext, asked: Asked): Promise<PlanDraft<RestoreData>> {
   const { set, until, redisUntil } = asked;
@@ -137,6 +139,8 @@ async function withRedis(
   const nodes = await persistenceOf(context.redis!).catch(() => []); // the checks say why it cannot be read
   const chosen = { moment, pattern: redis.keys ?? '*', database: redis.database ?? '*' };
   const upTo = mongo?.data.mongo?.replay?.upTo;
+  const mode = mongo?.data.mongo?.mode ?? 'redis';
+  const isAll = redis.conflict === 'replace' && (redis.keys ?? redis.database) === undefined;
   const warnings: readonly (Text | false)[] = [
     text(time.stop ? 'warning.time.flush' : 'warning.time.exact', { moment, exactMs }),
     histories.length > 1 && text('warning.time.shards'),
@@ -150,12 +154,18 @@ async function withRedis(
     nodes.some(({ keeps }) => keeps === 'nothing') && !redis.saves && text('warning.redisNotKept'),
     text('warning.redis'),
   ];
-  const mode = mongo?.data.mongo?.mode ?? 'redis';
   return {
-    title: text(`plan.time.${mode}`, { moment }),
+    title:
+      upTo !== undefined && Math.abs(msOfMoment(upTo) - time.atMs) > SAME_TIME_MS
+        ? text(`plan.times.${mode}`, { moment, mongoMoment: momentText(upTo) })
+        : text(`plan.time.${mode}`, { moment }),
     changes: [
       ...(mongo?.changes ?? []),
-      { where: 'Redis', now: text('change.time.now'), after: text(`change.time.${redis.conflict}`, chosen) },
+      {
+        where: 'Redis',
+        now: text('change.time.now'),
+        after: text(`change.time.${isAll ? 'all' : redis.conflict}`, chosen),
+      },
     ],
     warnings: [...(mongo?.warnings ?? []), ...warnings.filter((warning) => warning !== false)],
     wayBack: text(`wayBack.time.${wayBackOf(data)}`),
