@@ -22,6 +22,8 @@ export interface Lane {
   /** Per second, in equal columns of the timeline. The deletes are among the writes. */
   readonly writes: readonly number[];
   readonly deletes: readonly number[];
+  /** The columns in which a mark begins that is not listed. */
+  readonly marked: readonly number[];
 }
 
 export interface Mark extends ActivityMark {
@@ -29,6 +31,8 @@ export interface Mark extends ActivityMark {
   readonly database: Database;
   /** `shop.orders` or `shop.*`. Absent where the slice was not read, for example without its key. */
   readonly collections?: readonly string[];
+  /** Of a flush: how many shards Redis had. `count` says how many it reached. */
+  readonly shards?: number;
   /** The time just before it is covered. */
   readonly isRestorable: boolean;
 }
@@ -38,7 +42,7 @@ export interface Timeline extends Period {
   readonly lanes: readonly Lane[];
   /** Newest first. */
   readonly marks: readonly Mark[];
-  /** Older marks of the period that are not listed. */
+  /** Marks of the period that are not listed. Bursts of deletes are left out first. */
   readonly moreMarks: number;
 }
 
@@ -61,12 +65,16 @@ export interface PreviewedValue {
   readonly text: string;
   /** Only its beginning is shown. */
   readonly isCut: boolean;
+  /** Of a key at the chosen time: its TTL has run out since, so only `redisTimes=shift` restores it. */
+  readonly hasExpired?: boolean;
 }
 
 export interface PreviewResult {
   /** Of one key or document. Null where it does not exist. */
   readonly value?: { readonly past: PreviewedValue | null; readonly now: PreviewedValue | null };
   readonly changes?: Changes;
+  /** Redis: keys of that time whose TTL has run out since. They are not restored. */
+  readonly expired?: number;
   readonly collections?: readonly CollectionChanges[];
 }
 

@@ -41,13 +41,23 @@ export function mergeActivity(parts: readonly (Activity | undefined)[]): Activit
   const all = known.flatMap((part) => part.counts);
   let counts = inSteps(all, stepMs);
   while (counts.length > MOST_COUNTS) counts = inSteps(counts, (stepMs *= 2));
-  let marks = known.flatMap((part) => part.marks);
-  let withinMs = SAME_EVENT_MS;
-  do {
-    marks = joinMarks(marks, withinMs);
-    withinMs *= 2;
-  } while (marks.length > MOST_MARKS);
-  return { stepMs, counts, marks };
+  return { stepMs, counts, marks: fitMarks(known.flatMap((part) => part.marks)) };
+}
+
+/** Only the most frequent kind loses detail, so a day of routine deletes does not blur the two flushes in it. */
+function fitMarks(all: readonly ActivityMark[]): readonly ActivityMark[] {
+  const kinds = MARK_KINDS.map((kind) => ({
+    withinMs: SAME_EVENT_MS,
+    marks: joinMarks(
+      all.filter((mark) => mark.kind === kind),
+      SAME_EVENT_MS,
+    ),
+  }));
+  while (kinds.reduce((sum, { marks }) => sum + marks.length, 0) > MOST_MARKS) {
+    const most = kinds.reduce((a, b) => (b.marks.length > a.marks.length ? b : a));
+    most.marks = joinMarks(most.marks, (most.withinMs *= 2));
+  }
+  return kinds.flatMap(({ marks }) => marks).sort(inOrder);
 }
 
 function inSteps(counts: readonly Counts[], stepMs: number): readonly Counts[] {
@@ -61,8 +71,8 @@ function inSteps(counts: readonly Counts[], stepMs: number): readonly Counts[] {
 }
 
 /** A joined mark begins where the first began, so "just before" it is before all of them. */
-export function joinMarks(marks: readonly ActivityMark[], withinMs: number): ActivityMark[] {
-  const joined: ActivityMark[] = [];
+export function joinMarks<Each extends ActivityMark>(marks: readonly Each[], withinMs: number): Each[] {
+  const joined: Each[] = [];
   const lastOf = new Map<MarkKind, number>();
   for (const mark of [...marks].sort(inOrder)) {
     const index = lastOf.get(mark.kind) ?? -1;

@@ -2,7 +2,7 @@
 
 import { msOfMoment } from '../backups/moment.ts';
 import type { Lane, Mark, Period } from '../model/timeline.ts';
-import type { Text } from '../text.ts';
+import { someOf, type Text } from '../text.ts';
 import { viewText } from '../views/view.ts';
 import { joinMarks, SAME_EVENT_MS, type ActivityMark } from './activity.ts';
 
@@ -10,27 +10,32 @@ import { joinMarks, SAME_EVENT_MS, type ActivityMark } from './activity.ts';
 const SAME_FLUSH_MS = 60_000;
 /** `dropDatabase` drops each collection, waits for a majority, and only then writes its own entry. */
 const DROP_DATABASE_MS = 10_000;
+const MOST_NAMES = 5;
+
+/** A mark of a slice, with the number of shards that Redis had then. */
+export type SliceMark = ActivityMark & Pick<Mark, 'shards'>;
 
 /** Of all slices of one database, oldest first. */
-export function eventsOf(marks: readonly ActivityMark[], lane: Pick<Lane, 'database' | 'spans'>): readonly Mark[] {
-  const ofKinds = (withinMs: number, ...kinds: readonly ActivityMark['kind'][]): ActivityMark[] =>
+export function eventsOf(marks: readonly SliceMark[], lane: Pick<Lane, 'database' | 'spans'>): readonly Mark[] {
+  const ofKind = (wanted: ActivityMark['kind']): SliceMark[] =>
     joinMarks(
-      marks.filter(({ kind }) => kinds.includes(kind)),
-      withinMs,
+      marks.filter(({ kind }) => kind === wanted),
+      SAME_EVENT_MS,
     );
-  const moves = ofKinds(SAME_EVENT_MS, 'slot-move');
+  const moves = ofKind('slot-move');
   const isMove = ({ atMs, toMs }: ActivityMark): boolean =>
     moves.some((move) => atMs >= move.atMs - SAME_EVENT_MS && toMs <= move.toMs + SAME_EVENT_MS);
-  const drops = new Set(ofKinds(SAME_EVENT_MS, 'drop'));
-  const databases = ofKinds(SAME_EVENT_MS, 'drop-database').map((mark) => {
+  const drops = new Set(ofKind('drop'));
+  const databases = ofKind('drop-database').map((mark) => {
     const own = [...drops].filter(({ atMs, toMs }) => atMs <= mark.toMs && mark.atMs - toMs <= DROP_DATABASE_MS);
     for (const drop of own) drops.delete(drop);
     return own[0] && own[0].atMs <= mark.atMs ? { ...mark, atMs: own[0].atMs, before: own[0].before } : mark;
   });
   return [
-    ...ofKinds(SAME_FLUSH_MS, 'flushall', 'flushdb'),
-    ...ofKinds(SAME_EVENT_MS, 'deletes').filter((mark) => !isMove(mark)),
-    ...ofKinds(SAME_EVENT_MS, 'rename'),
+    ...joinFlushes(ofKind('flushall')),
+    ...joinFlushes(ofKind('flushdb')),
+    ...ofKind('deletes').filter((mark) => !isMove(mark)),
+    ...ofKind('rename'),
     ...drops,
     ...databases,
   ]
@@ -39,6 +44,35 @@ export function eventsOf(marks: readonly ActivityMark[], lane: Pick<Lane, 'datab
       return { ...mark, kind: mark.kind as Mark['kind'], database: lane.database, isRestorable };
     })
     .sort((a, b) => a.atMs - b.atMs);
+}
+
+/** A flush that has reached every shard is over: the next one is another event, however soon it comes. */
+function joinFlushes(flushes: readonly SliceMark[]): readonly SliceMark[] {
+  const joined: SliceMark[] = [];
+  for (const flush of flushes) {
+    const last = joined.at(-1);
+    if (last && isPartial(last) && flush.atMs - last.toMs <= SAME_FLUSH_MS)
+      joined[joined.length - 1] = { ...last, toMs: flush.toMs, count: last.count + flush.count };
+    else joined.push(flush);
+  }
+  return joined;
+}
+
+/** Of a flush. In a cluster, it empties only the shard that it is sent to. */
+function isPartial({ count, shards = 1 }: SliceMark): boolean {
+  return count < shards;
+}
+
+/** Bursts of deletes may be routine, and there may be thousands of them. */
+export function isBurst({ kind }: Pick<Mark, 'kind'>): boolean {
+  return kind === 'deletes';
+}
+
+/** The newest `most` of marks that are in order, newest first. Bursts get only the places that the others leave, but at least a fifth. */
+export function foremost(marks: readonly Mark[], most: number): readonly Mark[] {
+  const [bursts, others] = [marks.filter(isBurst), marks.filter((mark) => !isBurst(mark))];
+  const kept = others.slice(0, most - Math.min(bursts.length, Math.ceil(most / 5)));
+  return [...kept, ...bursts.slice(0, most - kept.length)].sort((a, b) => b.atMs - a.atMs);
 }
 
 export function covers(spans: readonly Period[], atMs: number): boolean {
@@ -61,12 +95,19 @@ export function restoreBefore(marks: readonly Mark[]): Readonly<Record<string, s
     ...(mongo && { until: timeBefore(mongo), ...place }),
     ...(redis && { [mongo ? 'redisUntil' : 'until']: timeBefore(redis) }),
     ...(redis && redis.kind !== 'deletes' && { redisStop: 'flush' }),
-    // FLUSHDB and deletes leave other keys, whose later writes must stay.
-    ...(redis?.kind === 'flushall' && { redisConflict: 'replace' }),
+    // Whatever left other keys alone must not cost them their later writes. A cluster has one database, so FLUSHDB empties it too.
+    ...(redis && isEmptied(redis) && { redisConflict: 'replace' }),
   };
 }
 
-export function markWords({ database, kind, count, collections }: Mark): Text {
+function isEmptied(mark: Mark): boolean {
+  return !isPartial(mark) && (mark.kind === 'flushall' || (mark.kind === 'flushdb' && (mark.shards ?? 1) > 1));
+}
+
+export function markWords(mark: Mark): Text {
+  const { database, kind, count, collections, shards = 1 } = mark;
+  if ((kind === 'flushall' || kind === 'flushdb') && isPartial(mark))
+    return viewText('timeline.mark.partial', { command: kind.toUpperCase(), flushed: count, shards });
   const key = kind === 'deletes' ? (`timeline.mark.deletes.${database}` as const) : (`timeline.mark.${kind}` as const);
-  return viewText(key, { deleted: count, names: collections?.join(', ') ?? 'MongoDB' });
+  return viewText(key, { deleted: count, names: collections ? someOf(collections, MOST_NAMES) : 'MongoDB' });
 }

@@ -5,6 +5,11 @@ import type { Activity } from './activity.ts';
 
 export const COLUMNS = 150;
 
+export function columnsOf(times: readonly number[], { fromMs, toMs }: Period): readonly number[] {
+  const columnOf = (atMs: number): number => Math.floor(((atMs - fromMs) / (toMs - fromMs)) * COLUMNS);
+  return [...new Set(times.map((atMs) => Math.max(0, Math.min(COLUMNS - 1, columnOf(atMs)))))];
+}
+
 /** A step that lies in several columns is shared among them by its length in each. */
 export function ratesOf(all: readonly Activity[], { fromMs, toMs }: Period): Pick<Lane, 'writes' | 'deletes'> {
   const columnMs = (toMs - fromMs) / COLUMNS;

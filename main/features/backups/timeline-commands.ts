@@ -5,6 +5,7 @@ import type { PreviewRequest } from '../../../shared/contract/timeline.ts';
 import type { PreviewedValue, PreviewState } from '../../../shared/model/timeline.ts';
 import { markWords, restoreBefore, timeBefore } from '../../../shared/timeline/marks.ts';
 import { changeWords, laneParts } from '../../../shared/timeline/parts.ts';
+import { viewText } from '../../../shared/views/view.ts';
 import { appError } from '../../kit/app-error.ts';
 import { shellWord } from '../../kit/process/shell-words.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
@@ -20,8 +21,9 @@ import en from './en.json' with { type: 'json' };
 const t = terminalWords(en, ar);
 
 const DAY_MS = 86_400_000;
+const NAMES_WITHIN_MS = 20_000;
 const PERIOD = fields('fromMs', 'toMs');
-const VALUE = fields('type', 'text', 'isCut');
+const VALUE = fields('type', 'text', 'isCut', 'hasExpired');
 const CHANGES = fields('created', 'changed', 'removed', 'same');
 
 export function registerTimeline(backups: Command): void {
@@ -41,7 +43,7 @@ export function registerTimeline(backups: Command): void {
       ],
       marks: [
         {
-          ...fields('database', 'atMs', 'toMs', 'count', 'collections', 'isRestorable', 'before'),
+          ...fields('database', 'atMs', 'toMs', 'count', 'shards', 'collections', 'isRestorable', 'before'),
           kind: 'flushall, flushdb, deletes, drop, drop-database, rename',
           restore: t('json.restore'),
         },
@@ -50,7 +52,8 @@ export function registerTimeline(backups: Command): void {
     },
     async read(session, { days = 7 }: ViewOptions & { readonly days?: number }) {
       const { profile } = await connectProfile(session);
-      const timeline = await session.app.call('timeline.read', { profileId: profile.id, lengthMs: days * DAY_MS });
+      const asked = { profileId: profile.id, lengthMs: days * DAY_MS, patienceMs: NAMES_WITHIN_MS };
+      const timeline = await session.app.call('timeline.read', asked);
       const marks = timeline.marks.map((mark) => ({
         ...mark,
         before: timeBefore(mark),
@@ -89,20 +92,35 @@ function wholeNumber(least: number): (typed: string) => number {
   };
 }
 
-type PreviewOptions = ViewOptions & Pick<PreviewRequest, 'at' | 'key' | 'redisDatabase' | 'collections' | 'id'>;
+type PreviewOptions = ViewOptions &
+  Pick<PreviewRequest, 'at' | 'key' | 'keys' | 'redisDatabase' | 'collections' | 'id'>;
 
 export function registerPreview(backups: Command): void {
   addView(backups, {
     name: 'preview <redis|mongo>',
     description: t('help.backups.preview'),
     help: t('help.backups.preview.more'),
-    json: { value: { past: VALUE, now: VALUE }, changes: CHANGES, collections: [{ collection: '', ...CHANGES }] },
-    async read(session, { at, key, redisDatabase, collections, id }: PreviewOptions, [database]) {
-      const ofOther = database === 'redis' ? (collections ?? id) : (key ?? redisDatabase);
-      if ((database !== 'redis' && database !== 'mongo') || ofOther !== undefined)
+    json: {
+      value: { past: VALUE, now: VALUE },
+      changes: CHANGES,
+      expired: '',
+      collections: [{ collection: '', ...CHANGES }],
+    },
+    async read(session, { at, key, keys, redisDatabase, collections, id }: PreviewOptions, [database]) {
+      const ofOther = database === 'redis' ? (collections ?? id) : (key ?? keys ?? redisDatabase);
+      if ((database !== 'redis' && database !== 'mongo') || ofOther !== undefined || (key && keys))
         throw appError('bad_request', 'timeline.preview-usage');
       const { profile } = await connectProfile(session);
-      const request: PreviewRequest = { profileId: profile.id, database, at, key, redisDatabase, collections, id };
+      const request: PreviewRequest = {
+        profileId: profile.id,
+        database,
+        at,
+        key,
+        keys,
+        redisDatabase,
+        collections,
+        id,
+      };
       let told = '';
       const isDone = ({ stage }: PreviewState): boolean => {
         if (stage !== told && stage !== 'done')
@@ -112,15 +130,17 @@ export function registerPreview(backups: Command): void {
       };
       return (await stateOf(session, 'timeline.preview', request, isDone, DAY_MS)).result!;
     },
-    lines: ({ value, changes, collections = [] }, draw) => [
+    lines: ({ value, changes, expired, collections = [] }, draw) => [
       ...(value ? draw.section('timeline.past', valueLines(value.past, draw)) : []),
       ...(value ? draw.section('timeline.now', valueLines(value.now, draw)) : []),
       ...(changes ? [draw.say(changeWords(changes))] : []),
+      ...(expired ? [draw.say(viewText('timeline.expired', { expired }))] : []),
       ...collections.map((each) => `  ${printable(each.collection)}  ${draw.say(changeWords(each))}`),
     ],
   })
     .requiredOption('--at <time>', t('help.backups.preview.at'))
     .option('--key <key>', t('help.backups.preview.key'))
+    .option('--keys <pattern>', t('help.backups.preview.keys'))
     .option('--redis-database <number>', t('help.backups.preview.database'), wholeNumber(0))
     .option('--collections <names>', t('help.backups.preview.collections'))
     .option('--id <id>', t('help.backups.preview.id'));
@@ -128,5 +148,9 @@ export function registerPreview(backups: Command): void {
 
 function valueLines(value: PreviewedValue | null, draw: Draw): readonly string[] {
   if (value === null) return [draw.say('timeline.absent')];
-  return [...value.text.split('\n').map((line) => printable(line)), ...(value.isCut ? [draw.say('timeline.cut')] : [])];
+  return [
+    ...value.text.split('\n').map((line) => printable(line)),
+    ...(value.isCut ? [draw.say('timeline.cut')] : []),
+    ...(value.hasExpired ? [draw.say('timeline.hasExpired')] : []),
+  ];
 }

@@ -6,9 +6,12 @@ import type { Feature } from '../feature.ts';
 export const feature: Feature<typeof timelineContract> = {
   contract: timelineContract,
   async start(engine) {
-    const { timelineReader } = await import('./read-timeline.ts');
+    const { recentLosses, timelineReader } = await import('./read-timeline.ts');
+    const read = timelineReader(engine);
     return {
-      'timeline.read': timelineReader(engine),
+      'timeline.read': async (asked) => read((await engine.fleet.storesOf(asked.profileId)).backups, asked),
+      'timeline.losses': async ({ profileId }) =>
+        recentLosses((await engine.fleet.storesOf(profileId)).backups, profileId, read, engine.clock.now()),
       'timeline.preview': async (request) => (await import('./preview.ts')).openPreview(engine, request),
     };
   },

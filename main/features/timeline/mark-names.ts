@@ -1,59 +1,104 @@
-// Finds the collections that a mark of MongoDB is about. Headers name none, so the slices around the mark are read, once.
+// Finds the collections that the marks of MongoDB are about. Headers name none, so each slice with a mark is read, once and in the
+// background: a slice may hold a whole day, and the timeline must not wait for it.
 
-import { compareMoments, momentOfMs } from '../../../shared/backups/moment.ts';
+import { compareMoments } from '../../../shared/backups/moment.ts';
+import type { Clock } from '../../../shared/clock.ts';
+import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { Slice } from '../../../shared/model/coverage.ts';
 import type { Mark } from '../../../shared/model/timeline.ts';
+import type { ActivityMark } from '../../../shared/timeline/activity.ts';
+import { isBurst } from '../../../shared/timeline/marks.ts';
 import type { SetCatalogue } from '../../backup/catalogue.ts';
+import { withinTime } from '../../kit/within-time.ts';
 
-/** For one reading of the timeline. The next one goes on with the marks that were left. */
+/** One reading of the timeline starts no further slice after so much. The next one goes on. */
 const MOST_READ_BYTES = 64 * 1024 * 1024;
 const MOST_REMEMBERED = 5000;
+/** Without the key, or while the store fails, marks are shown without names. */
+const RETRY_MS = 30_000;
 
-type Namer = (marks: readonly Mark[], oplog: SetCatalogue, slices: readonly Slice[]) => Promise<readonly Mark[]>;
+interface Source {
+  readonly profileId: string;
+  readonly oplog: SetCatalogue;
+  readonly slices: readonly Slice[];
+}
 
-export function markNamer(): Namer {
-  const known = new Map<string, Promise<readonly string[]>>();
-  return async (marks, oplog, slices) => {
-    if (known.size > MOST_REMEMBERED) known.clear();
+/** For each mark of a slice, how often it hit each collection. */
+type Found = readonly { readonly mark: ActivityMark; readonly counts: Map<string, number> }[];
+
+type Namer = (marks: readonly Mark[], source: Source, patienceMs: number) => Promise<readonly Mark[]>;
+
+export function markNamer(clock: Clock, lifetime: Lifetime): Namer {
+  const [known, failedMs] = [new Map<string, Found>(), new Map<string, number>()];
+  const stop = new AbortController();
+  let reading: Promise<void> | null = null;
+  lifetime.add(() => (stop.abort(), reading ?? undefined));
+
+  const read = async (source: Source, slices: readonly Slice[]): Promise<void> => {
     let leftBytes = MOST_READ_BYTES;
-    const named: Mark[] = [];
-    for (const mark of marks) {
-      const id = JSON.stringify(mark);
-      if (mark.before !== undefined && !known.has(id) && leftBytes > 0) {
-        const around = slicesAround(mark, slices);
-        leftBytes -= around.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
-        known.set(id, readNames(mark, oplog, around));
-      }
-      // Without the key, or while the store fails, the mark is shown without names. The next reading tries again.
-      const collections = await known.get(id)?.catch(() => void known.delete(id));
-      named.push(collections?.length ? { ...mark, collections } : mark);
+    for (const slice of slices) {
+      if (leftBytes <= 0 || stop.signal.aborted) return;
+      leftBytes -= slice.sizeBytes;
+      await readNames(source, slice, stop.signal).then(
+        (found) => known.set(slice.id, found),
+        () => failedMs.set(slice.id, clock.now()),
+      );
     }
-    return named;
+  };
+
+  return async (marks, source, patienceMs) => {
+    for (const memory of [known, failedMs]) if (memory.size > MOST_REMEMBERED) memory.clear();
+    const marked = source.slices.filter(({ activity }) => activity?.marks.length);
+    const slicesOf = (mark: Mark): readonly Slice[] =>
+      mark.database === 'mongo'
+        ? marked.filter(({ activity }) => activity!.marks.some((each) => isPart(each, mark)))
+        : [];
+    const unread = [
+      ...new Set(marks.toSorted((a, b) => Number(isBurst(a)) - Number(isBurst(b))).flatMap(slicesOf)),
+    ].filter(({ id }) => !known.has(id) && clock.now() - (failedMs.get(id) ?? 0) > RETRY_MS);
+    if (unread.length > 0) {
+      reading ??= read(source, unread).finally(() => (reading = null));
+      await withinTime(reading, { clock, timeoutMs: patienceMs }).catch(() => undefined);
+    }
+    return marks.map((mark) => {
+      const found = slicesOf(mark).map(({ id }) => known.get(id));
+      // With only some of the names, the restore would bring back only a part.
+      const collections = found.every((each) => each !== undefined) ? namesOf(mark, found.flat()) : [];
+      return collections.length > 0 ? { ...mark, collections } : mark;
+    });
   };
 }
 
-const endOf = ({ toMs }: Mark): string => momentOfMs(toMs + 2000);
-
-function slicesAround(mark: Mark, slices: readonly Slice[]): readonly Slice[] {
-  return slices
-    .filter(({ after, upTo }) => compareMoments(upTo, mark.before!) > 0 && compareMoments(after, endOf(mark)) < 0)
-    .sort((a, b) => compareMoments(a.after, b.after));
+/** A dropped database is named by its collections, which MongoDB drops first. */
+function isPart(part: ActivityMark, mark: Mark): boolean {
+  const kind = mark.kind === 'drop-database' ? 'drop' : mark.kind;
+  return part.kind === kind && part.atMs <= mark.toMs && mark.atMs <= part.toMs;
 }
 
-async function readNames(mark: Mark, oplog: SetCatalogue, slices: readonly Slice[]): Promise<readonly string[]> {
-  const { entriesOf } = await import('../../backup/mongo/oplog/entries.ts');
-  const { MongoActivity } = await import('../../backup/activity/mongo-activity.ts');
-  const counts = new Map<string, number>();
-  const activity = new MongoActivity((kind, namespace, atMs) => {
-    const isOfMark = kind === mark.kind || (kind === 'drop' && mark.kind === 'drop-database');
-    // A dropped database is named by its collections. A list of names has no way to hold a comma.
-    const name = namespace.replaceAll(',', '*');
-    if (isOfMark && kind !== 'drop-database' && atMs <= mark.toMs) counts.set(name, (counts.get(name) ?? 0) + 1);
-  });
-  const opened = await Promise.all(slices.map(({ id }) => oplog.open(id)));
-  for await (const { at, fields } of entriesOf(opened, endOf(mark)))
-    if (compareMoments(at, mark.before!) > 0) activity.fields(fields);
+function namesOf(mark: Mark, found: Found): readonly string[] {
+  const sums = new Map<string, number>();
+  for (const { counts } of found.filter((each) => isPart(each.mark, mark)))
+    for (const [name, count] of counts) sums.set(name, (sums.get(name) ?? 0) + count);
   // Other collections have their everyday deletes during a burst, and must not be taken back with it.
-  const least = mark.kind === 'deletes' ? mark.count / 10 : 0;
-  return [...counts].flatMap(([name, count]) => (count >= least ? [name] : [])).sort();
+  const least = isBurst(mark) ? mark.count / 10 : 0;
+  return [...sums].flatMap(([name, count]) => (count >= least ? [name] : [])).sort();
+}
+
+async function readNames({ oplog, profileId }: Source, slice: Slice, signal: AbortSignal): Promise<Found> {
+  const [{ entriesOf }, { openSlice }, { MongoActivity }] = await Promise.all([
+    import('../../backup/mongo/oplog/entries.ts'),
+    import('../../backup/mongo/oplog/open-slice.ts'),
+    import('../../backup/activity/mongo-activity.ts'),
+  ]);
+  const found = slice.activity!.marks.map((mark) => ({ mark, counts: new Map<string, number>() }));
+  const activity = new MongoActivity((kind, namespace, atMs) => {
+    const { counts } = found.find(({ mark }) => mark.kind === kind && mark.atMs <= atMs && atMs <= mark.toMs) ?? {};
+    const name = namespace.replaceAll(',', '*'); // a list of names has no way to hold a comma
+    counts?.set(name, (counts.get(name) ?? 0) + 1);
+  });
+  for await (const { at, fields } of entriesOf([await openSlice({ oplog, profileId, signal }, slice)], slice.upTo)) {
+    signal.throwIfAborted();
+    if (compareMoments(at, slice.after) > 0) activity.fields(fields);
+  }
+  return found;
 }

@@ -6,15 +6,14 @@ import type { PreviewRequest } from '../../../shared/contract/timeline.ts';
 import { parseDateTime } from '../../../shared/input/date-time.ts';
 import { databaseOf } from '../../../shared/model/profile.ts';
 import type { PreviewedValue, PreviewResult } from '../../../shared/model/timeline.ts';
+import { SlotOwners } from '../../backup/redis/restore/slot-owners.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
 import { changesAt, keyAt } from '../../runbooks/backup/restore/redis-state.ts';
-import type { Engine } from '../feature.ts';
-import { readKey, readValue } from '../redis-insight/key-details.ts';
+import { readValue } from '../redis-insight/key-details.ts';
 import type { Report } from './preview.ts';
 
 export async function previewRedis(
-  { fleet }: Engine,
   context: RunbookContext,
   asked: PreviewRequest,
   report: Report,
@@ -26,17 +25,20 @@ export async function previewRedis(
   const time = { atMs: parseDateTime(asked.at).value ?? msOfMoment(moment) };
   report('replaying');
   if (asked.key === undefined) {
-    const { created, changed, removed, same } = await changesAt({ ...context, redis }, time, {
-      database: asked.redisDatabase,
-    });
-    return { changes: { created, changed, removed, same } };
+    // As in a restore, a pattern means the connection's own database.
+    const database = asked.redisDatabase ?? (asked.keys === undefined ? undefined : profile.redis?.database);
+    const { expired, ...changes } = await changesAt({ ...context, redis }, time, { keys: asked.keys, database });
+    return { changes, expired };
   }
   const [key, database] = [Buffer.from(asked.key), databaseOf(profile, asked.redisDatabase)];
   const past = await keyAt(context, time, { key, database }, (scratch, node) =>
     readValue(scratch.inDatabase(database), node, { key, from: '' }, signal),
   );
-  const now = await readKey(fleet.session(profile.id), { database, key, from: '' }, signal);
-  return { value: { past: past && previewed(past), now: now && previewed(now) } };
+  const owners = new SlotOwners(redis);
+  await owners.refresh();
+  const now = await readValue(redis.inDatabase(database), owners.of(key), { key, from: '' }, signal);
+  const hasExpired = time.atMs + (past?.ttlMs ?? Infinity) <= context.clock.now();
+  return { value: { past: past && { ...previewed(past), hasExpired }, now: now && previewed(now) } };
 }
 
 function previewed({

@@ -17,7 +17,7 @@ export async function openPreview(engine: Engine, request: PreviewRequest): Prom
   const preview =
     request.database === 'mongo'
       ? (await import('./preview-mongo.ts')).previewMongo(context, request, report)
-      : (await import('./preview-redis.ts')).previewRedis(engine, context, request, report);
+      : (await import('./preview-redis.ts')).previewRedis(context, request, report);
   const ended = preview.then(
     (result) => state.update(() => ({ stage: 'done', share: null, result })),
     (error: unknown) => failed.abort(error),

@@ -1,71 +1,99 @@
 // Joins sets and slices of all stores into the timeline. It asks no server, so it also works while they are down.
 
-import { msOfMoment } from '../../../shared/backups/moment.ts';
+import { compareMoments, msOfMoment } from '../../../shared/backups/moment.ts';
 import { redisBasesOf, redisCoverageOf } from '../../../shared/backups/redis-coverage.ts';
+import { runsOf } from '../../../shared/backups/stream-runs.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { Coverage, Slice } from '../../../shared/model/coverage.ts';
-import type { RedisBase, RedisSlice } from '../../../shared/model/redis-coverage.ts';
-import type { Database, Lane, Period, Timeline } from '../../../shared/model/timeline.ts';
-import type { Activity } from '../../../shared/timeline/activity.ts';
-import { eventsOf } from '../../../shared/timeline/marks.ts';
-import { ratesOf } from '../../../shared/timeline/rates.ts';
-import { readOplog } from '../../backup/read-coverage.ts';
+import type { RedisBase, RedisSlice, StreamPiece } from '../../../shared/model/redis-coverage.ts';
+import type { Database, Lane, Mark, Period, Timeline } from '../../../shared/model/timeline.ts';
+import type { Activity, ActivityMark, MarkKind } from '../../../shared/timeline/activity.ts';
+import { eventsOf, foremost, type SliceMark } from '../../../shared/timeline/marks.ts';
+import { columnsOf, ratesOf } from '../../../shared/timeline/rates.ts';
+import type { BackupCatalogue } from '../../backup/catalogue.ts';
+import { readOplog, readSlices } from '../../backup/read-coverage.ts';
 import { readRedisSlices } from '../../backup/redis/stream/read-stream.ts';
 import type { Engine } from '../feature.ts';
 import { markNamer } from './mark-names.ts';
 
 const MOST_LISTED = 100;
+const PATIENCE_MS = 2000;
+const RECENT_MS = 30 * 60_000;
+const LOSSES: ReadonlySet<MarkKind> = new Set(['flushall', 'flushdb', 'drop', 'drop-database']);
 
 interface Asked {
   readonly profileId: string;
   readonly lengthMs: number;
   readonly toMs?: number | undefined;
+  readonly patienceMs?: number | undefined;
 }
 
 interface Saved extends Pick<Lane, 'database' | 'spans' | 'gaps'> {
   readonly activity: readonly Activity[];
+  readonly marks: readonly SliceMark[];
 }
 
-export function timelineReader({ fleet, clock }: Engine): (asked: Asked) => Promise<Timeline> {
-  const withNames = markNamer();
-  return async ({ profileId, lengthMs, toMs = clock.now() }) => {
-    const period = { fromMs: toMs - lengthMs, toMs };
-    const { backups } = await fleet.storesOf(profileId);
+type Reader = (backups: BackupCatalogue, asked: Asked) => Promise<Timeline>;
+
+export function timelineReader({ clock, lifetime }: Pick<Engine, 'clock' | 'lifetime'>): Reader {
+  const withNames = markNamer(clock, lifetime);
+  return async (backups, { profileId, lengthMs, toMs = clock.now(), patienceMs = PATIENCE_MS }) => {
     const [all, oplog, stream] = await Promise.all([
       backups.list(),
       readOplog(backups, profileId),
       readRedisSlices(backups.stream, profileId),
     ]);
     const sets = all.filter((set) => set.profileId === profileId);
-    const saved = [savedRedis(redisBasesOf(sets, profileId), stream), savedMongo(oplog.coverage, oplog.saved)].filter(
+    const slices = distinctSlices(oplog.saved);
+    const saved = [savedRedis(redisBasesOf(sets, profileId), stream), savedMongo(oplog.coverage, slices)].filter(
       ({ database, activity }) => activity.length > 0 || sets.some((set) => set[database]),
     );
+    const period = { fromMs: toMs - lengthMs, toMs };
     // A server's clock may be ahead of this one: what it wrote last must not be missing from a timeline that ends now.
     const endMs = toMs >= clock.now() - lengthMs / 100 ? Infinity : toMs;
     const marks = saved
-      .flatMap((lane) =>
-        eventsOf(
-          lane.activity.flatMap((each) => each.marks),
-          lane,
-        ),
-      )
+      .flatMap((lane) => eventsOf(lane.marks, lane))
       .filter((mark) => mark.toMs >= period.fromMs && mark.atMs <= endMs)
       .sort((a, b) => b.atMs - a.atMs);
+    const listed = new Set(foremost(marks, MOST_LISTED));
+    const unlisted = (database: Database): readonly number[] =>
+      marks.filter((mark) => mark.database === database && !listed.has(mark)).map(({ atMs }) => atMs);
     return {
       ...period,
-      lanes: saved.map(({ activity, ...lane }) => ({
-        ...lane,
+      lanes: saved.map(({ database, spans, gaps, activity }) => ({
+        database,
+        spans,
+        gaps,
         ...ratesOf(activity, period),
-        backups: backupsOf(sets, lane.database, period),
+        marked: columnsOf(unlisted(database), period),
+        backups: backupsOf(sets, database, period),
       })),
-      marks: await withNames(marks.slice(0, MOST_LISTED), backups.oplog, oplog.saved),
-      moreMarks: Math.max(0, marks.length - MOST_LISTED),
+      marks: await withNames([...listed], { profileId, oplog: backups.oplog, slices }, patienceMs),
+      moreMarks: marks.length - listed.size,
     };
   };
 }
 
-function savedRedis(bases: readonly RedisBase[], slices: readonly RedisSlice[]): Saved {
-  const { spans, gaps } = redisCoverageOf(bases, slices);
+/** Joining a month of slices takes too long to do it every few seconds for nothing, so their headers are looked at first. */
+export async function recentLosses(
+  backups: BackupCatalogue,
+  profileId: string,
+  read: Reader,
+  nowMs: number,
+): Promise<readonly Mark[]> {
+  const isLoss = ({ kind, toMs }: ActivityMark): boolean => LOSSES.has(kind) && toMs >= nowMs - RECENT_MS;
+  const slices = await Promise.all([readSlices(backups.oplog, profileId), readRedisSlices(backups.stream, profileId)]);
+  if (!slices.flat().some(({ activity }) => activity?.marks.some(isLoss))) return [];
+  const { marks } = await read(backups, { profileId, lengthMs: RECENT_MS });
+  return marks.filter((mark) => mark.isRestorable && isLoss(mark));
+}
+
+function savedRedis(bases: readonly RedisBase[], all: readonly RedisSlice[]): Saved {
+  const { spans, gaps } = redisCoverageOf(bases, all);
+  // For some minutes a merged slice stands beside its parts. A run has each byte once.
+  const used = new Set<string>();
+  for (const { pieces } of runsOf(all)) for (const { sliceId, from, to } of pieces) if (to > from) used.add(sliceId);
+  const slices = all.filter(({ id }) => used.has(id));
   return {
     database: 'redis',
     spans,
@@ -74,7 +102,26 @@ function savedRedis(bases: readonly RedisBase[], slices: readonly RedisSlice[]):
       reason: reason === 'outrun' ? 'backlog' : reason === 'missing' ? 'stream-missing' : reason,
     })),
     activity: slices.map(({ activity }) => activity),
+    marks: slices.flatMap(({ activity, pieces }) =>
+      activity.marks.map((mark) =>
+        mark.kind === 'flushall' || mark.kind === 'flushdb' ? { ...mark, shards: shardsAt(pieces, mark.atMs) } : mark,
+      ),
+    ),
   };
+}
+
+/** After a failover a shard has several pieces, so shards are told apart by their slots. */
+function shardsAt(pieces: readonly StreamPiece[], atMs: number): number {
+  const ranges = pieces.map(({ slots }) => (slots.findLast(({ fromMs }) => fromMs <= atMs) ?? slots[0]!).ranges);
+  return Math.max(1, new Set(ranges.flatMap(([first]) => (first ? [JSON.stringify(first)] : []))).size);
+}
+
+/** Without those that a merged slice holds too. Those that no backup leads to stay, because their marks explain a loss. */
+function distinctSlices(slices: readonly Slice[]): readonly Slice[] {
+  const distinct: Slice[] = [];
+  for (const slice of slices.toSorted((a, b) => compareMoments(a.after, b.after) || compareMoments(b.upTo, a.upTo)))
+    if (compareMoments(slice.upTo, distinct.at(-1)?.upTo ?? '0.0') > 0) distinct.push(slice);
+  return distinct;
 }
 
 function savedMongo({ spans, gaps }: Coverage, slices: readonly Slice[]): Saved {
@@ -82,14 +129,13 @@ function savedMongo({ spans, gaps }: Coverage, slices: readonly Slice[]): Saved 
     fromMs: msOfMoment(from),
     toMs: msOfMoment(to),
   });
+  const activity = slices.flatMap((slice) => slice.activity ?? []);
   return {
     database: 'mongo',
     spans: spans.map(inMs),
     gaps: gaps.map((gap) => ({ ...inMs(gap), reason: gap.reason })),
-    // Of slices that cover the same time, a span has only one.
-    activity: [...new Set(spans.length === 0 ? slices : spans.flatMap((span) => span.slices))].flatMap(
-      ({ activity }) => activity ?? [],
-    ),
+    activity,
+    marks: activity.flatMap(({ marks }) => marks),
   };
 }
 

@@ -17,6 +17,7 @@ import { RunningBackup } from './RunningBackup.tsx';
 import { SetInspector } from './sets/SetInspector.tsx';
 import { SetTable } from './sets/SetTable.tsx';
 import { StoreList } from './stores/StoreList.tsx';
+import { RecentLoss } from './timeline/RecentLoss.tsx';
 import { TimelinePanel } from './timeline/TimelinePanel.tsx';
 import { useRetention } from './use-retention.ts';
 import en from './en.json';
@@ -43,6 +44,7 @@ export function BackupsScreen() {
         }
       />
       <RunningBackup />
+      <RecentLoss isOnTimeline />
       <StreamGate stream={stream} onRetry={() => streamStore('backups.watch', { profileId }).retry()}>
         {(state) => <Backups state={state} />}
       </StreamGate>

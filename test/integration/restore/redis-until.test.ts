@@ -4,11 +4,17 @@ import assert from 'node:assert/strict';
 import { readdir } from 'node:fs/promises';
 import { test } from 'node:test';
 import { Cluster, Redis } from 'ioredis';
-import { changesAt, keyAt } from '../../../main/runbooks/backup/restore/redis-state.ts';
+import { previewMongo } from '../../../main/features/timeline/preview-mongo.ts';
+import { previewRedis } from '../../../main/features/timeline/preview-redis.ts';
+import { timelineReader } from '../../../main/features/timeline/read-timeline.ts';
+import type { PreviewRequest } from '../../../shared/contract/timeline.ts';
+import type { Timeline } from '../../../shared/model/timeline.ts';
+import { restoreBefore, timeBefore } from '../../../shared/timeline/marks.ts';
+import { restorePreviewed } from '../../../shared/timeline/previewed.ts';
 import { followBench } from '../../fixtures/backup/follow-bench.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
-import { assertDone, backupBench } from '../backup-bench.ts';
+import { assertDone, backupBench, type BackupBench } from '../backup-bench.ts';
 
 const servers = await testServers();
 const { lifetime } = servers;
@@ -20,6 +26,17 @@ function connect(port: number): Redis {
   const client = new Redis({ port });
   lifetime.add(() => client.disconnect());
   return client;
+}
+
+function timelineOf({ context }: BackupBench): Promise<Timeline> {
+  const asked = { profileId: 'bench', lengthMs: 3_600_000, patienceMs: 60_000 };
+  return timelineReader({ clock: context.clock, lifetime })(context.backups, asked);
+}
+
+async function preview({ context }: BackupBench, request: Omit<PreviewRequest, 'profileId'>) {
+  const asked = { ...request, profileId: 'bench' };
+  const result = await (asked.database === 'redis' ? previewRedis : previewMongo)(context, asked, () => undefined);
+  return { ...result, restore: restorePreviewed(asked, result) };
 }
 
 test('one server goes back to a time and forward again, whole or by one key', async () => {
@@ -42,23 +59,17 @@ test('one server goes back to a time and forward again, whole or by one key', as
   await client.multi().set('price', 'wrong').del('old').set('newer', 'x').function('FLUSH').exec();
   const [later, laterMs] = [await digest(), await settledMs()];
 
-  const live = { ...bench.context, redis: bench.context.redis! };
-  assert.deepEqual(await changesAt(live, { atMs: thenMs }), {
-    created: 1,
-    changed: 1,
-    same: 6,
-    removed: 1,
-    expired: 0,
-  });
-  const price = { key: Buffer.from('price'), database: 0 };
-  assert.equal(await keyAt(live, { atMs: thenMs }, price, (redis, node) => redis.command(node, ['GET', 'price'])), '2');
+  const look = { database: 'redis', at: iso(thenMs) } as const;
+  assert.deepEqual((await preview(bench, look)).changes, { created: 1, changed: 1, same: 6, removed: 1 });
+  const price = await preview(bench, { ...look, key: 'price' });
+  assert.deepEqual([price.value?.past?.text, price.value?.now?.text], ['2', 'wrong']);
 
   assertDone(await bench.run('backup.restore', { until: iso(thenMs), ...EXACTLY }));
   assert.equal(await digest(), then);
   assert.equal(await client.fcall('one', 0), 1);
   assertDone(await bench.run('backup.restore', { until: iso(laterMs), ...EXACTLY }));
   assert.equal(await digest(), later);
-  assertDone(await bench.run('backup.restore', { until: iso(thenMs), redisKeys: 'price', ...EXACTLY }));
+  assertDone(await bench.run('backup.restore', price.restore));
   assert.deepEqual(await client.mget('price', 'old', 'newer'), ['2', null, 'x']);
   assert.deepEqual(await readdir(bench.context.scratch.workFolder('')), []);
 
@@ -81,31 +92,71 @@ test('a flushed cluster and a collection dropped later both come back, and a dri
   const primaries = nodes.seeds.map((seed) => connect(Number(seed.split(':')[1])));
   const digests = () => Promise.all(primaries.map((each) => each.call('DEBUG', 'DIGEST')));
   const orders = mongo.db('shop').collection('orders');
-  await orders.insertOne({ number: 1 });
+  const [logs, spare] = [mongo.db('shop').collection('logs'), mongo.db('spare')];
+  const { insertedId } = await orders.insertOne({ number: 1 });
+  await logs.insertMany(Array.from({ length: 1200 }, () => ({})));
+  await spare.collection('notes').insertOne({});
   const dataFolder = await servers.newFolder('data');
   const bench = await backupBench({ dataFolder, lifetime, redisSeeds: nodes.seeds, mongo: set });
   const { settledMs } = await followBench(bench, lifetime);
   const write = (from: number) =>
     Promise.all(Array.from({ length: 50 }, (_, at) => cluster.set(`cart:${from + at}`, at)));
   await write(0);
-  const redisUntil = iso(await settledMs());
+  const coveredMs = await settledMs();
   await write(50);
   const before = await digests();
   for (const primary of primaries) await primary.flushall();
   await orders.insertOne({ number: 2 });
-  const { operationTime } = await mongo.db('shop').command({ ping: 1 });
   await orders.drop();
+  await orders.insertOne({ _id: insertedId, number: 3 });
   await settledMs();
-  await waitFor(() => Date.now() > Date.parse(redisUntil) + 2000, { what: 'a whole covered second' });
+  await waitFor(() => Date.now() > coveredMs + 2000, { what: 'a whole covered second' });
   await mongo.db('shop').collection('visits').insertOne({});
   assertDone(await bench.run('backup.oplog-slice'));
 
-  const until = `${operationTime.t}.${operationTime.i}`;
-  assertDone(await bench.run('backup.restore', { mode: 'in-place', until, redisUntil, redisStop: 'flush' }));
+  const { marks } = await timelineOf(bench);
+  assert.deepEqual(
+    marks.map(({ kind, count, shards, collections, isRestorable }) => [
+      kind,
+      count,
+      shards ?? collections,
+      isRestorable,
+    ]),
+    [
+      ['drop', 1, ['shop.orders'], true],
+      ['flushall', 3, 3, true],
+    ],
+  );
+  const look = { database: 'mongo', at: timeBefore(marks[0]!), collections: 'shop.orders' } as const;
+  assert.deepEqual((await preview(bench, look)).changes, { created: 1, changed: 1, removed: 0, same: 0 });
+  assertDone(await bench.run('backup.restore', restoreBefore(marks)));
   assert.deepEqual(await digests(), before);
   assert.deepEqual(await orders.distinct('number'), [1, 2]);
 
   const drilled = await bench.run('backup.drill', { set: 'newest' });
   assertDone(drilled);
   assert.match(JSON.stringify(drilled.steps), /drill\.time\.done.*MongoDB, Redis/);
+
+  // The restore and the drill have left no mark. Each of these leaves one.
+  // A transaction has one time, so this is a burst on a slow machine too.
+  await mongo.withSession((session) => session.withTransaction(() => logs.deleteMany({}, { session })));
+  await spare.dropDatabase();
+  await mongo.db('shop').renameCollection('visits', 'orders', { dropTarget: true });
+  const keys = Array.from({ length: 1200 }, (_, at) => `{old}${at}`);
+  await cluster.mset(keys.flatMap((key) => [key, 'x']));
+  await cluster.unlink(keys);
+  await primaries[0]!.flushdb();
+  await settledMs();
+  assertDone(await bench.run('backup.oplog-slice'));
+  const later = (await timelineOf(bench)).marks.filter(({ atMs }) => atMs > marks[0]!.toMs);
+  const told = later.map((mark) => `${mark.database} ${mark.kind} ${mark.collections ?? mark.count}`);
+  assert.deepEqual([...new Set(told)].sort(), [
+    'mongo deletes shop.logs',
+    'mongo drop-database spare.notes',
+    'mongo rename shop.orders',
+    'redis deletes 1200',
+    'redis flushdb 1',
+  ]);
+  const ofOneShard = restoreBefore(later.filter(({ kind }) => kind === 'flushdb'));
+  assert.equal(ofOneShard['redisConflict'], undefined, 'the other shards keep their later writes');
 });

@@ -19,6 +19,9 @@ import { useCoverage } from '../use-retention.ts';
 import { Preview } from './Preview.tsx';
 import en from './en.json';
 
+/** Whoever asks for a time wants the values of that time. The plan says what is overwritten. */
+const REPLACING = { redisConflict: 'replace' };
+
 export interface Chosen {
   readonly atMs: number;
   /** Where it is just before a mark: that mark, and the time as exactly as it is known. */
@@ -45,7 +48,7 @@ export function ChosenTime({ sets, lanes, chosen, onChoose }: ChosenTimeProps) {
     onChoose(atMs === undefined ? null : { atMs, typed });
   };
   return (
-    <div className="flex flex-wrap items-start gap-x-24 gap-y-10">
+    <div className="flex flex-wrap items-start gap-x-24 gap-y-10 pt-12 border-t border-line">
       <div className="w-240">
         <TextField
           type="datetime-local"
@@ -93,10 +96,12 @@ function Answers({ sets, lanes, chosen }: Pick<ChosenTimeProps, 'sets' | 'lanes'
               {t(isCovered.redis ? 'redis.yes' : 'redis.no')}
             </HealthWord>
             {isCovered.redis && (
-              <ButtonLink href={planOf({ what: 'redis', until: time })}>{t('redis.plan')}</ButtonLink>
+              <ButtonLink href={planOf({ what: 'redis', until: time, ...REPLACING })}>{t('redis.plan')}</ButtonLink>
             )}
             {databases.length > 1 && (
-              <ButtonLink href={planOf({ what: 'all', until: until.mongo, redisUntil: time })}>
+              <ButtonLink
+                href={planOf({ what: 'all', mode: 'in-place', until: until.mongo, redisUntil: time, ...REPLACING })}
+              >
                 {t('planBoth')}
               </ButtonLink>
             )}

@@ -1,9 +1,11 @@
 // Turns continuous backup on or off, and says for each database how much is not saved yet.
 
 import { useState } from 'react';
+import { isRpoLate } from '../../../../shared/backups/rpo.ts';
 import type { SideStatus } from '../../../../shared/model/continuous.ts';
 import { CheckField } from '../../../components/Field.tsx';
 import { HealthWord } from '../../../components/Health.tsx';
+import { HelpLink } from '../../../components/HelpLink.tsx';
 import { ErrorNote, type ShownError } from '../../../components/States.tsx';
 import { call } from '../../../rpc/connection.ts';
 import { useShownProfileId } from '../../../stores/profile-store.ts';
@@ -12,9 +14,6 @@ import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
 import { TIMELINE_PERIOD_MS } from './use-timeline.ts';
 import en from './en.json';
-
-/** What continuous backup promises. */
-const RPO_MS = 10_000;
 
 export function ContinuousSwitch() {
   const t = useWords(en);
@@ -29,12 +28,13 @@ export function ContinuousSwitch() {
   };
   const sides = status?.enabled ? status.sides : [];
   return (
-    <div className="stack flex-1 gap-8">
-      <div className="row flex-wrap gap-x-20 gap-y-6">
+    <div className="stack flex-[1_1_320px] gap-8">
+      <div className="row flex-wrap gap-x-20 gap-y-6 min-h-30">
         <CheckField label={t('continuous')} isSelected={status?.enabled ?? false} isDisabled={!status} onChange={set} />
         {sides.map((side) => (
           <Rpo key={side.side} status={side} />
         ))}
+        {status?.enabled === false && <HelpLink task="continuous-backup">{t('continuous.off')}</HelpLink>}
       </div>
       {refusal && <ErrorNote error={refusal} />}
       {sides.map(({ side, error }) => error && <ErrorNote key={side} error={error} />)}
@@ -47,5 +47,9 @@ function Rpo({ status: { side, phase, rpoMs } }: { readonly status: SideStatus }
   const name = useViewWords()(`timeline.${side}`);
   if (rpoMs === null || phase === 'base')
     return <HealthWord health="unknown">{t(phase === 'base' ? 'rpo.base' : 'rpo.unknown', { name })}</HealthWord>;
-  return <HealthWord health={rpoMs <= RPO_MS ? 'healthy' : 'attention'}>{t('rpo', { name, rpoMs })}</HealthWord>;
+  return (
+    <HealthWord health={isRpoLate(rpoMs) ? 'attention' : 'healthy'}>
+      {t('rpo', { name, rpoMs: Math.ceil(rpoMs / 1000) * 1000 })}
+    </HealthWord>
+  );
 }

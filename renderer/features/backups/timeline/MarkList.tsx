@@ -1,7 +1,7 @@
 // What destroyed data, newest first, each with the restore that undoes it.
 
 import type { Mark, Timeline } from '../../../../shared/model/timeline.ts';
-import { markWords, restoreBefore } from '../../../../shared/timeline/marks.ts';
+import { foremost, markWords, restoreBefore } from '../../../../shared/timeline/marks.ts';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
 import { HealthWord } from '../../../components/Health.tsx';
 import { Disclosure } from '../../../components/Screen.tsx';
@@ -46,12 +46,13 @@ export function MarkList({ timeline: { marks, moreMarks }, onLook }: MarkListPro
     </ul>
   );
   if (marks.length === 0) return null;
+  const first = foremost(marks, AT_FIRST);
   return (
     <>
-      {list(marks.slice(0, AT_FIRST))}
+      {list(first)}
       {marks.length > AT_FIRST && (
         <Disclosure summary={t('mark.older', { marks: marks.length - AT_FIRST + moreMarks })}>
-          {list(marks.slice(AT_FIRST))}
+          {list(marks.filter((mark) => !first.includes(mark)))}
           {moreMarks > 0 && <p className="small">{t('mark.more')}</p>}
         </Disclosure>
       )}

@@ -5,11 +5,14 @@ import type { PreviewRequest } from '../../../../shared/contract/timeline.ts';
 import type { AppError } from '../../../../shared/errors.ts';
 import type { Database, Mark, PreviewedValue, PreviewResult, PreviewState } from '../../../../shared/model/timeline.ts';
 import { changeWords } from '../../../../shared/timeline/parts.ts';
-import { Button } from '../../../components/Button.tsx';
+import { restorePreviewed } from '../../../../shared/timeline/previewed.ts';
+import { viewText } from '../../../../shared/views/view.ts';
+import { Button, ButtonLink } from '../../../components/Button.tsx';
 import { Segmented, TextField } from '../../../components/Field.tsx';
 import { ProgressBar } from '../../../components/Progress.tsx';
 import { Scrollable } from '../../../components/Screen.tsx';
 import { ErrorNote } from '../../../components/States.tsx';
+import { href } from '../../../route.ts';
 import { watch } from '../../../rpc/connection.ts';
 import { useShownProfileId } from '../../../stores/profile-store.ts';
 import { useViewWords } from '../../../views/view-words.ts';
@@ -29,6 +32,7 @@ export function Preview({ databases, until, mark }: PreviewProps) {
   const profileId = useShownProfileId();
   const [wanted, setDatabase] = useState(mark?.database);
   const [key, setKey] = useState('');
+  const [keys, setKeys] = useState('');
   const [collections, setCollections] = useState(mark?.collections?.join(', ') ?? '');
   const [id, setId] = useState('');
   const [asked, setAsked] = useState<PreviewRequest | null>(null);
@@ -38,14 +42,15 @@ export function Preview({ databases, until, mark }: PreviewProps) {
   const { state, error } = usePreview(asked?.at === at && asked.database === database ? asked : null);
   const one = database === 'redis' ? key : id;
   const ask = (): void => {
-    const what = database === 'redis' ? { key } : { collections: collections.trim(), id: id.trim() };
+    const what =
+      database === 'redis' ? (key === '' ? { keys } : { key }) : { collections: collections.trim(), id: id.trim() };
     setAsked({ profileId, database, at, ...Object.fromEntries(Object.entries(what).filter(([, value]) => value)) });
   };
   const isBusy = state !== undefined && state.result === null && error === undefined;
   return (
     <section className="stack basis-full gap-10 pt-12 border-t border-line min-w-0" aria-label={t('preview.title')}>
-      <p>
-        <span className="font-semibold">{t('preview.title')}</span>{' '}
+      <p className="row flex-wrap gap-x-12">
+        <span className="font-semibold">{t('preview.title')}</span>
         <span className="text-muted">{t('preview.text')}</span>
       </p>
       <div className="flex flex-wrap items-end gap-12">
@@ -58,7 +63,10 @@ export function Preview({ databases, until, mark }: PreviewProps) {
           />
         )}
         {database === 'redis' ? (
-          <TextField label={t('preview.key')} value={key} onChange={setKey} code />
+          <>
+            <TextField label={t('preview.keys')} value={keys} onChange={setKeys} placeholder="cart:*" code />
+            <TextField label={t('preview.key')} value={key} onChange={setKey} code />
+          </>
         ) : (
           <>
             <TextField
@@ -83,6 +91,7 @@ export function Preview({ databases, until, mark }: PreviewProps) {
         )}
         {state?.result && <Result result={state.result} />}
       </output>
+      {asked && state?.result && <RestoreLink asked={asked} result={state.result} />}
     </section>
   );
 }
@@ -104,7 +113,21 @@ function usePreview(request: PreviewRequest | null): { readonly state?: PreviewS
   return seen?.of === request ? seen : { state: { stage: 'starting', share: null, result: null } };
 }
 
-function Result({ result: { value, changes, collections = [] } }: { readonly result: PreviewResult }) {
+/** Plans the restore of what was looked at, and of nothing else. */
+function RestoreLink({ asked, result }: { readonly asked: PreviewRequest; readonly result: PreviewResult }) {
+  const t = useWords(en);
+  const isOne = asked.key !== undefined;
+  if (isOne && !result.value?.past) return null;
+  const label =
+    asked.database === 'mongo' ? 'preview.restoreBeside' : isOne ? 'preview.restoreKey' : 'preview.restoreKeys';
+  return (
+    <div>
+      <ButtonLink href={href('runbooks', 'backup.restore', restorePreviewed(asked, result))}>{t(label)}</ButtonLink>
+    </div>
+  );
+}
+
+function Result({ result: { value, changes, expired = 0, collections = [] } }: { readonly result: PreviewResult }) {
   const say = useViewWords();
   return (
     <>
@@ -115,6 +138,7 @@ function Result({ result: { value, changes, collections = [] } }: { readonly res
         </div>
       )}
       {changes && <p className="font-semibold">{say(changeWords(changes))}</p>}
+      {expired > 0 && <p className="text-muted">{say(viewText('timeline.expired', { expired }))}</p>}
       {collections
         .filter(({ created, changed, removed }) => created + changed + removed > 0)
         .map((each) => (
@@ -144,6 +168,7 @@ function Value({ title, value }: { readonly title: string; readonly value: Previ
         )}
       </Scrollable>
       {value?.isCut && <p className="small">{say('timeline.cut')}</p>}
+      {value?.hasExpired && <p className="small">{say('timeline.hasExpired')}</p>}
     </div>
   );
 }

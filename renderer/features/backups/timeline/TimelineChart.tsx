@@ -3,30 +3,34 @@
 
 import type { CSSProperties } from 'react';
 import type { Lane, Period, Timeline } from '../../../../shared/model/timeline.ts';
-import { markWords, restoreBefore } from '../../../../shared/timeline/marks.ts';
+import { isBurst, markWords, restoreBefore } from '../../../../shared/timeline/marks.ts';
 import { gapWords } from '../../../../shared/timeline/parts.ts';
 import { Swatch } from '../../../components/Health.tsx';
 import { href } from '../../../route.ts';
 import { useViewWords } from '../../../views/view-words.ts';
-import { formatDateTime, formatExactTime, formatRate, formatTime } from '../../../words/format.ts';
+import { formatDateTime, formatDay, formatExactTime, formatMinute, formatRate } from '../../../words/format.ts';
 import { useWords } from '../../../words/words.ts';
 import en from './en.json';
 import styles from './TimelineChart.module.css';
 
 const DAY_MS = 86_400_000;
-const TICKS = [0, 0.25, 0.5, 0.75, 1];
+const MOST_TICKS = 7;
+const TICK_MINUTES = [1, 10, 60, 240, 1440];
 
 interface TimelineChartProps {
   readonly timeline: Timeline;
+  /** It does not end now. */
+  readonly isOfPast: boolean;
   readonly chosenMs: number | undefined;
   readonly onChoose: (atMs: number) => void;
 }
 
-export function TimelineChart({ timeline, chosenMs, onChoose }: TimelineChartProps) {
+export function TimelineChart({ timeline, isOfPast, chosenMs, onChoose }: TimelineChartProps) {
   const t = useWords(en);
   const { fromMs, toMs } = timeline;
   const lengthMs = toMs - fromMs;
   const stepMs = Math.max(1, Math.round(lengthMs / 600_000)) * 1000;
+  const ticks = ticksOf(timeline);
   const isInSight = chosenMs !== undefined && fromMs <= chosenMs && chosenMs <= toMs;
   return (
     <figure className="stack gap-6">
@@ -47,21 +51,26 @@ export function TimelineChart({ timeline, chosenMs, onChoose }: TimelineChartPro
           onChange={({ target }) => onChoose(target.valueAsNumber)}
         />
       </div>
-      <div className="row justify-between small" dir="ltr" aria-hidden>
-        {TICKS.map((share) => (
-          <bdi key={share}>
-            {(lengthMs >= DAY_MS || Date.now() - toMs > DAY_MS / 2 ? formatDateTime : formatTime)(
-              fromMs + share * lengthMs,
-            )}
-          </bdi>
+      <div className={styles.axis} dir="ltr" aria-hidden>
+        {ticks.map((atMs, index) => (
+          <span key={atMs} className="small" style={placeOf(atMs, timeline)}>
+            <bdi>{tickText(atMs, lengthMs, isOfPast && index === 0)}</bdi>
+          </span>
         ))}
       </div>
       <figcaption className="row flex-wrap gap-x-16 gap-y-4 small">
         <Swatch colour="var(--healthy)">{t('legend.covered')}</Swatch>
         <Swatch colour="var(--attention)">{t('legend.gap')}</Swatch>
-        <Swatch colour="var(--text)">{t('legend.backup')}</Swatch>
+        <span className={styles.key}>
+          <span className={styles.backup} />
+          {t('legend.backup')}
+        </span>
         <Swatch colour="var(--information)">{t('legend.writes')}</Swatch>
         <Swatch colour="var(--critical)">{t('legend.deletes')}</Swatch>
+        <span className={styles.key}>
+          <span className={styles.unlisted} />
+          {t('legend.mark')}
+        </span>
       </figcaption>
     </figure>
   );
@@ -76,7 +85,7 @@ function LaneRow({ lane, timeline }: { readonly lane: Lane; readonly timeline: T
     ...placeOf(fromMs, timeline),
     inlineSize: `${(shareOf(toMs, timeline) - shareOf(fromMs, timeline)) * 100}%`,
   });
-  const marks = timeline.marks.filter(({ database, isRestorable }) => database === lane.database && isRestorable);
+  const marks = timeline.marks.filter(({ database }) => database === lane.database);
   return (
     <div className={styles.lane}>
       <p className={styles.name}>
@@ -98,20 +107,48 @@ function LaneRow({ lane, timeline }: { readonly lane: Lane; readonly timeline: T
           <span key={id} className={styles.backup} style={placeOf(atMs, timeline)} title={id} />
         ))}
       </div>
+      {lane.marked.map((column) => (
+        <span
+          key={column}
+          className={styles.unlisted}
+          style={{ insetInlineStart: `${((column + 0.5) / lane.writes.length) * 100}%` }}
+        />
+      ))}
       {/* For the pointer. The list below has the same links, with their words. */}
       {marks.map((mark) => (
         <a
           key={`${mark.kind} ${mark.atMs}`}
           className={styles.mark}
+          data-burst={isBurst(mark) || undefined}
           style={placeOf(mark.atMs, timeline)}
-          href={href('runbooks', 'backup.restore', restoreBefore([mark]))}
-          title={t('mark.title', { what: say(markWords(mark)), at: formatExactTime(mark.atMs) })}
+          href={mark.isRestorable ? href('runbooks', 'backup.restore', restoreBefore([mark])) : undefined}
+          title={t(mark.isRestorable ? 'mark.title' : 'mark.lost', {
+            what: say(markWords(mark)),
+            at: formatExactTime(mark.atMs),
+          })}
           tabIndex={-1}
           aria-hidden
         />
       ))}
     </div>
   );
+}
+
+/** At round times of this machine's clock, and not so near an end that the label would be cut. */
+function ticksOf({ fromMs, toMs }: Period): readonly number[] {
+  const lengthMs = toMs - fromMs;
+  const stepMs = (TICK_MINUTES.find((minutes) => minutes * 60_000 * MOST_TICKS >= lengthMs) ?? 7200) * 60_000;
+  const zoneMs = new Date(toMs).getTimezoneOffset() * 60_000;
+  const firstMs = Math.ceil((fromMs - zoneMs) / stepMs) * stepMs + zoneMs;
+  return Array.from({ length: MOST_TICKS + 1 }, (_, index) => firstMs + index * stepMs).filter(
+    (atMs) => atMs > fromMs + lengthMs / 25 && atMs < toMs - lengthMs / 25,
+  );
+}
+
+function tickText(atMs: number, lengthMs: number, withDate: boolean): string {
+  // Half a day on, so that a change of daylight saving time cannot name the day before.
+  if (lengthMs > DAY_MS) return formatDay(atMs + DAY_MS / 2);
+  return withDate || lengthMs === DAY_MS ? formatDateTime(atMs) : formatMinute(atMs);
 }
 
 function shareOf(atMs: number, { fromMs, toMs }: Period): number {

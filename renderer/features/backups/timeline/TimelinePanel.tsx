@@ -1,10 +1,12 @@
 // Both databases on one axis of time, what destroyed data, and the way from a chosen time to its restore.
 
 import { useState } from 'react';
+import { ChevronLeft, ChevronRight } from 'lucide-react';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
 import type { Lane, Mark } from '../../../../shared/model/timeline.ts';
 import { timeBefore } from '../../../../shared/timeline/marks.ts';
 import { laneParts } from '../../../../shared/timeline/parts.ts';
+import { Button } from '../../../components/Button.tsx';
 import { Segmented } from '../../../components/Field.tsx';
 import { HealthWord } from '../../../components/Health.tsx';
 import { HelpLink } from '../../../components/HelpLink.tsx';
@@ -23,44 +25,91 @@ const MINUTE_MS = 60_000;
 const ZOOMS = { '5m': 5, '1h': 60, '6h': 360, '1d': 1440, '7d': 7 * 1440, '30d': 30 * 1440 } as const;
 type Zoom = keyof typeof ZOOMS;
 
+interface View {
+  readonly zoom: Zoom;
+  /** Absent: it follows the present. */
+  readonly toMs?: number;
+}
+
+/** It follows the present wherever that keeps the time in sight. */
+function viewAround(zoom: Zoom, atMs = Infinity): View {
+  const lengthMs = ZOOMS[zoom] * MINUTE_MS;
+  return atMs > Date.now() - lengthMs * 0.9 ? { zoom } : { zoom, toMs: Math.max(1, Math.round(atMs + lengthMs / 2)) };
+}
+
+/** `steps`: halves of what is shown. */
+function moved({ zoom, toMs = Date.now() }: View, steps: number): View {
+  const movedMs = Math.max(1, toMs + (steps * ZOOMS[zoom] * MINUTE_MS) / 2);
+  return movedMs >= Date.now() - MINUTE_MS ? { zoom } : { zoom, toMs: movedMs };
+}
+
+/** The shortest that shows every backup, but a day at most: what was lost is usually recent. */
+function firstView(sets: readonly BackupSet[]): View {
+  const ageMs = Date.now() - (sets.at(-1)?.startedMs ?? Date.now());
+  return { zoom: (['5m', '1h', '6h'] as const).find((zoom) => ageMs < ZOOMS[zoom] * MINUTE_MS * 0.9) ?? '1d' };
+}
+
+/** `sets`: newest first. */
 export function TimelinePanel({ sets }: { readonly sets: readonly BackupSet[] }) {
   const t = useWords(en);
   const say = useViewWords();
-  const [view, setView] = useState<{ readonly zoom: Zoom; readonly toMs?: number }>({ zoom: '1h' });
+  const [view, setView] = useState(() => firstView(sets));
   const [chosen, setChosen] = useState<Chosen | null>(null);
   const timeline = useTimeline(ZOOMS[view.zoom] * MINUTE_MS, view.toMs);
-  /** Keeps the chosen time in sight, and follows the present wherever that does. */
-  const show = (zoom: Zoom, atMs = Infinity): void => {
-    const lengthMs = ZOOMS[zoom] * MINUTE_MS;
-    setView(
-      atMs > Date.now() - lengthMs * 0.9 ? { zoom } : { zoom, toMs: Math.max(1, Math.round(atMs + lengthMs / 2)) },
-    );
-  };
   const choose = (next: Chosen | null): void => {
     setChosen(next);
-    if (next === null) show(view.zoom);
-    else if (timeline && (next.atMs < timeline.fromMs || next.atMs > timeline.toMs)) show(view.zoom, next.atMs);
+    if (next && timeline && (next.atMs < timeline.fromMs || next.atMs > timeline.toMs))
+      setView(viewAround(view.zoom, next.atMs));
   };
+  const zoomTo = (zoom: Zoom): void =>
+    setView(viewAround(zoom, chosen?.atMs ?? (view.toMs && view.toMs - (ZOOMS[view.zoom] * MINUTE_MS) / 2)));
   const lookBefore = (mark: Mark): void => choose({ atMs: mark.atMs, until: timeBefore(mark), mark });
+  const hasLanes = timeline !== undefined && timeline.lanes.length > 0;
   return (
     <Panel title={say('timeline.title')} aside={<HelpLink task="restore-to-a-moment" />}>
       <div className="stack gap-14">
-        <div className="row flex-wrap justify-between gap-12">
+        <div className="flex flex-wrap items-start justify-between gap-12">
           <ContinuousSwitch />
-          <Segmented
-            label={t('zoom')}
-            value={view.zoom}
-            onChange={(zoom) => show(zoom, chosen?.atMs)}
-            choices={(Object.keys(ZOOMS) as Zoom[]).map((value) => ({ value, label: t(`zoom.${value}`) }))}
-          />
+          {hasLanes && (
+            <div className="row flex-wrap gap-8">
+              <div className="row" dir="ltr">
+                <Button kind="quiet" icon aria-label={t('earlier')} onPress={() => setView(moved(view, -1))}>
+                  <ChevronLeft size={15} aria-hidden />
+                </Button>
+                <Button
+                  kind="quiet"
+                  icon
+                  aria-label={t('later')}
+                  isDisabled={view.toMs === undefined}
+                  onPress={() => setView(moved(view, 1))}
+                >
+                  <ChevronRight size={15} aria-hidden />
+                </Button>
+              </div>
+              {view.toMs !== undefined && (
+                <Button onPress={() => setView({ zoom: view.zoom })}>{say('timeline.now')}</Button>
+              )}
+              <Segmented
+                label={t('zoom')}
+                value={view.zoom}
+                onChange={zoomTo}
+                choices={(Object.keys(ZOOMS) as Zoom[]).map((value) => ({ value, label: t(`zoom.${value}`) }))}
+              />
+            </div>
+          )}
         </div>
         {timeline === undefined && <Skeleton lines={3} />}
         {timeline?.lanes.length === 0 && <p className="text-muted">{say('coverage.none')}</p>}
-        {timeline !== undefined && timeline.lanes.length > 0 && (
+        {hasLanes && (
           <>
-            <TimelineChart timeline={timeline} chosenMs={chosen?.atMs} onChoose={(atMs) => setChosen({ atMs })} />
-            <MarkList timeline={timeline} onLook={lookBefore} />
+            <TimelineChart
+              timeline={timeline}
+              isOfPast={view.toMs !== undefined}
+              chosenMs={chosen?.atMs}
+              onChoose={(atMs) => setChosen({ atMs })}
+            />
             <Parts lanes={timeline.lanes} />
+            <MarkList timeline={timeline} onLook={lookBefore} />
             <ChosenTime sets={sets} lanes={timeline.lanes} chosen={chosen} onChoose={choose} />
           </>
         )}

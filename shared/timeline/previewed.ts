@@ -1,0 +1,20 @@
+// From a preview to the parameters of `backup.restore` for exactly what it showed.
+
+import type { PreviewRequest } from '../contract/timeline.ts';
+import type { PreviewResult } from '../model/timeline.ts';
+
+export function restorePreviewed(asked: PreviewRequest, { value }: PreviewResult): Readonly<Record<string, string>> {
+  const { database, at: until, collections, redisDatabase } = asked;
+  // It goes to a new database: one document is no reason to replace its collection.
+  if (database === 'mongo') return { what: 'mongo', until, ...(collections && { collections }) };
+  // A form trims what is typed, so a space goes into a class.
+  const redisKeys = asked.key?.replaceAll(/[*?[\]\\]/g, '\\$&').replaceAll(/^ | $/g, '[ ]') ?? asked.keys;
+  return {
+    what: 'redis',
+    until,
+    redisConflict: 'replace',
+    ...(redisKeys && { redisKeys }),
+    ...(redisDatabase !== undefined && { redisDatabase: String(redisDatabase) }),
+    ...(value?.past?.hasExpired && { redisTimes: 'shift' }),
+  };
+}

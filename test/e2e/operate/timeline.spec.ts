@@ -1,0 +1,75 @@
+// The README's tour: flush Redis, drop a collection, look at what was there, and get both back.
+
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Timeline } from '../../../shared/model/timeline.ts';
+import { expect, test, type Demo } from '../demo.ts';
+import { violations } from '../page-checks.ts';
+import { startButton, startPlan } from '../runbook-page.ts';
+
+test('continuous backup is turned on, and two clicks undo a flush and a drop', async ({ demo, open }) => {
+  const page = await open('#/backups');
+  const panel = page.getByRole('region', { name: 'Timeline' });
+  const toggle = panel.getByText('Continuous backup', { exact: true });
+  const orders = demo.mongo.db('almashooq').collection<{ _id: number; total: number }>('orders');
+  const primaries = await primariesOf(demo);
+  /** Only the owner of the key's slot takes it. */
+  const redis = (...command: [string, ...string[]]) =>
+    Promise.any(primaries.map((port) => demo.redis(port, ...command)));
+  await expect(panel.getByRole('checkbox')).toBeEnabled();
+  await toggle.click();
+  try {
+    await expect(panel.getByText(/^(?:Redis|MongoDB): RPO/)).toHaveCount(2);
+    // No full backup has these.
+    await orders.insertOne({ _id: 42, total: 99 });
+    await redis('SET', 'tour:cart', 'three books');
+    expect((await demo.marsad('lab', 'accident')).code).toBe(0);
+    await expect(redis('GET', 'tour:cart')).resolves.toBeNull();
+
+    const marks = panel.getByRole('list', { name: 'Events that deleted data' }).getByRole('listitem');
+    const drop = marks.filter({ hasText: 'Collection dropped (almashooq.orders)' });
+    await drop.getByRole('button', { name: 'Preview' }).click();
+    await panel.getByLabel('One document’s _id').fill('42');
+    await panel.getByRole('button', { name: 'Compare with now' }).click();
+    await expect(panel.getByLabel('At that time')).toContainText('total: 99');
+    await expect(panel.getByLabel('Now', { exact: true })).toHaveText('It does not exist.');
+    expect(await violations(page)).toEqual([]);
+
+    await page.goto(page.url().replace(/#.*/, '#/fleet'));
+    await page.getByRole('link', { name: 'Restore both databases…' }).click();
+    await expect(page.getByText(/those that have expired since are not restored/)).toBeVisible();
+    await startPlan(page);
+    await expect(page.getByText(/^Done in /)).toBeVisible();
+    expect(await redis('GET', 'tour:cart')).toBe('three books');
+    expect(await orders.findOne({ _id: 42 })).toEqual({ _id: 42, total: 99 });
+
+    const timeline = JSON.parse((await demo.marsad('backups', 'timeline', '--json')).output) as Timeline;
+    expect(timeline.marks.map(({ kind }) => kind)).toEqual(expect.arrayContaining(['flushall', 'drop']));
+
+    await page.goto(page.url().replace(/#.*/, '#/backups'));
+    const ask = panel.getByLabel('Can I restore to this time?');
+    await ask.fill('2020-01-01T00:00');
+    await expect(panel.getByText('No: continuous backup does not cover this time.')).toBeVisible();
+    await panel.getByRole('link', { name: /^Restore \d.*…$/ }).click();
+    await expect(startButton(page)).toBeEnabled();
+  } finally {
+    await demo.marsad('backups', 'continuous', 'off');
+    await orders.deleteOne({ _id: 42 });
+    await tidy(demo);
+  }
+});
+
+async function primariesOf(demo: Demo): Promise<readonly number[]> {
+  const ports = (await demo.servers()).filter(({ kind }) => kind === 'redis').map(({ port }) => port);
+  const roles = (await Promise.all(ports.map((port) => demo.redis(port, 'ROLE')))) as [string][];
+  return ports.filter((_, index) => roles[index]![0] === 'master');
+}
+
+/** The stories that follow share this lab, and expect neither saved writes nor leftovers. */
+async function tidy(demo: Demo): Promise<void> {
+  for (const { id } of JSON.parse((await demo.marsad('backups', 'left', '--json')).output) as { id: string }[])
+    await demo.marsad('run', 'backup.release', `restored=${id}`, `typed=${id}`);
+  const { stores } = JSON.parse((await demo.marsad('backups', '--json')).output) as { stores: [{ place: string }] };
+  for (const part of ['oplog', 'redis-stream'])
+    await rm(join(stores[0].place, part), { recursive: true, force: true, maxRetries: 5 });
+}
