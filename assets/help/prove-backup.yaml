@@ -1,5 +1,5 @@
 chapter: backups
-order: 3
+order: 4
 screens: [backups, start]
 title:
   en: Prove that a backup restores

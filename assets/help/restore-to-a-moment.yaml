@@ -1,35 +1,39 @@
 chapter: backups
-order: 5
+order: 6
 screens: [backups]
 title:
-  en: Restore MongoDB to a point in time
-  ar: استعادة MongoDB إلى لحظة محددة
+  en: Restore to a point in time
+  ar: الاستعادة إلى لحظة محددة
 when:
-  en: A wrong command ran at a known time, and the last backup is hours older. A point-in-time restore (PITR) replays the oplog on top of a backup, so oplog slices must cover the time in between.
-  ar: نُفّذ أمر خاطئ في وقت معروف، وآخر نسخة أقدم منه بساعات. تعيد الاستعادة إلى لحظة محددة (PITR) تطبيق الـ oplog فوق نسخة احتياطية، فيجب أن تغطي مقاطع oplog المدة بينهما.
+  en: Somebody flushed Redis or dropped a collection, or a bad release overwrote data. A point-in-time restore (PITR) replays the saved writes on top of a backup, up to just before the mistake.
+  ar: أفرغ أحدهم Redis أو حذف collection، أو أفسد إصدار معيب البيانات. تعيد الاستعادة إلى لحظة محددة (PITR) تطبيق الكتابات المحفوظة فوق نسخة احتياطية، حتى ما قبل الخطأ مباشرة.
 steps:
-  - en: In advance, schedule **Save the oplog** every few minutes. That interval is how much data you can lose (RPO).
-    ar: 'مسبقًا: جدول **حفظ oplog** كل بضع دقائق. هذه المدة هي مقدار ما قد تفقده من البيانات (RPO).'
-    go: '#/schedules?new=oplog'
-  - en: Open **Backups**. Under **Point-in-time restore ranges for MongoDB**, enter the time just before the mistake.
-    ar: افتح **النسخ الاحتياطية**. تحت **الأوقات التي يمكن استعادة MongoDB إليها** أدخل الوقت الذي سبق الخطأ مباشرة.
+  - en: Open **Backups**. The **Timeline** is green where you can restore, and marks flushes, drops and bursts of deletes.
+    ar: افتح **النسخ الاحتياطية**. يظهر **الخط الزمني** بالأخضر حيث تمكن الاستعادة، وعليه علامات التفريغ و drop والحذف المكثف.
     go: '#/backups'
-  - en: Press **Plan the restore…** and continue as with any restore. Writes from that time onwards are not restored.
-    ar: اضغط **خطة الاستعادة…** وتابع كأي استعادة. لن يكون فيها شيء كُتب من تلك اللحظة فصاعدًا.
+  - en: Press **Preview** beside the event. If the mistake has no mark, click the timeline or enter a time under **Can I restore to this time?**
+    ar: اضغط **معاينة** بجانب الحدث. وإن لم تكن للخطأ علامة فانقر على الخط الزمني، أو أدخل وقتًا تحت **هل يمكن الاستعادة إلى هذا الوقت؟**
+  - en: Press **Count the changes**, or enter one key or document and press **Compare with now**. Your servers are only read.
+    ar: اضغط **عدّ التغييرات**، أو أدخل مفتاحًا أو مستندًا واحدًا واضغط **مقارنة بالقيمة الحالية**. لا يُكتب شيء في خوادمك.
+  - en: Press **Restore to just before this…**, or the restore button beside the chosen time. Read the plan, and start it.
+    ar: اضغط **استعادة إلى ما قبل ذلك…** أو زر الاستعادة بجانب الوقت المختار. اقرأ الخطة ثم ابدأ التنفيذ.
 commands:
-  - run: marsad backups coverage --at '2026-11-20 14:32'
-    en: Shows whether that point in time can be restored, and from which backup.
-    ar: يخبرك هل يمكن الاستعادة إلى تلك اللحظة، ومن أي نسخة.
-  - run: marsad run backup.restore set=<backup> until='2026-11-20 14:32'
-    en: Restores up to that time, in this machine's time zone.
-    ar: يستعيد حتى تلك اللحظة، بتوقيت هذا الجهاز.
+  - run: marsad backups timeline
+    en: Lists what is covered and what deleted data, with the command that undoes each event.
+    ar: يسرد الأوقات المغطاة والأحداث التي حذفت بيانات، مع أمر الاستعادة لكل حدث.
+  - run: marsad backups preview redis --at '2026-11-20 14:32' --key cart:42
+    en: Shows one key at that time, and now.
+    ar: يعرض مفتاحًا واحدًا في ذلك الوقت والآن.
+  - run: marsad run backup.restore until='2026-11-20 14:32' mode=in-place redisConflict=replace
+    en: Restores both databases to that time, in this machine's time zone.
+    ar: يستعيد القاعدتين إلى تلك اللحظة، بتوقيت هذا الجهاز.
 trouble:
-  - en: 'No oplog slice covers that time yet. Run **Save the oplog** now: the servers may still have those entries.'
-    ar: لا يغطي أي مقطع oplog تلك اللحظة بعد. نفّذ **حفظ oplog** فورًا، فقد تكون ما زالت لدى الخوادم.
+  - en: 'Continuous backup was off. For MongoDB, run **Save the oplog** now: the servers may still have the writes since the last backup. Redis can then be restored only from a backup.'
+    ar: كان النسخ المستمر متوقفًا. لـ MongoDB نفّذ **حفظ oplog** فورًا، فقد تكون الكتابات منذ آخر نسخة ما زالت لدى الخوادم. أما Redis فلا يُستعاد حينها إلا من نسخة احتياطية.
+  - en: Keys that have expired since are not restored. With `redisTimes=shift` they get back the TTL that they had left.
+    ar: لا تُستعاد المفاتيح التي انتهت صلاحيتها بعد ذلك الوقت. مع `redisTimes=shift` تعود بما كان متبقيًا من الـ TTL.
   - en: Replaying an oplog requires the MongoDB role `root`. The plan says so if the user lacks it.
     ar: لا يسمح MongoDB بإعادة تطبيق الـ oplog إلا للدور `root`. تذكر الخطة ذلك إن لم يكن للمستخدم.
-  - en: Redis has no oplog. Its keys can be restored only as they were in a backup.
-    ar: ليس لـ Redis سجل oplog. لا تعود مفاتيحه إلا كما كانت في نسخة احتياطية.
-next: [restore]
-more: [docs/backup-format.md]
-keywords: [PITR, point-in-time restore, point-in-time recovery, oplog replay, RPO, recovery point objective]
+next: [continuous-backup, restore]
+more: [docs/backups.md, docs/continuous-backup.md]
+keywords: [PITR, point-in-time restore, point-in-time recovery, oplog replay, undo FLUSHALL, dropDatabase, timeline]

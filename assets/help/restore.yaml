@@ -1,5 +1,5 @@
 chapter: backups
-order: 4
+order: 5
 screens: [backups]
 title:
   en: Restore lost data
