@@ -16,40 +16,47 @@ const GATHER_MS = 1000;
 const OLDEST_BASE_MS = 25 * 3_600_000;
 const LEAST_REPLAY_BYTES = 64 * 1024 * 1024;
 
+type Priority = 'normal' | 'low';
+type Wanted = Map<ContinuousSide, Priority>;
+
 export interface Bases {
-  /** Resolves with the backup's id. `onBegin` is called unless the pause after the last one refuses it. */
-  take(side: ContinuousSide, onBegin?: () => void): Promise<string>;
+  /**
+   * Resolves with the backup's id. `onBegin` is called unless the pause after the last one refuses it. At low priority a busy machine may
+   * take many times as long, so that is only for a backup that no restore waits for.
+   */
+  take(side: ContinuousSide, priority: Priority, onBegin?: () => void): Promise<string>;
 }
 
 export function createBases(engine: Engine, session: Session, signal: AbortSignal): Bases {
   const { clock } = engine;
   const last: Partial<Record<ContinuousSide, { endedMs: number; pauseMs: number; failure: unknown }>> = {};
   const underWay = new Map<ContinuousSide, Promise<string>>();
-  let gathering: { readonly sides: Set<ContinuousSide>; readonly taken: Promise<string> } | undefined;
+  let gathering: { readonly sides: Wanted; readonly taken: Promise<string> } | undefined;
   let queue: Promise<unknown> = Promise.resolve();
 
-  async function takeNow(sides: ReadonlySet<ContinuousSide>): Promise<string> {
+  async function takeNow(sides: Wanted): Promise<string> {
     await clock.sleep(GATHER_MS, signal);
     gathering = undefined;
     const { profile, backups } = session;
-    const parameters = { what: sides.size > 1 ? 'all' : [...sides][0]!, priority: 'low' };
+    const priority = [...sides.values()].includes('normal') ? 'normal' : 'low';
+    const parameters = { what: sides.size > 1 ? 'all' : [...sides.keys()][0]!, priority };
     const state = await runUnattended(engine, { profile, runbookId: 'backup.take', parameters, signal });
     backups.expire();
     return state!.outputs['set']!;
   }
 
-  function join(side: ContinuousSide): Promise<string> {
+  function join(side: ContinuousSide, priority: Priority): Promise<string> {
     if (gathering === undefined) {
-      const sides = new Set<ContinuousSide>();
+      const sides: Wanted = new Map();
       gathering = { sides, taken: queue.then(() => takeNow(sides)) };
       queue = gathering.taken.catch(() => undefined); // those who asked hear of it
     }
-    gathering.sides.add(side);
+    gathering.sides.set(side, priority);
     return gathering.taken;
   }
 
   return {
-    async take(side, onBegin) {
+    async take(side, priority, onBegin) {
       const before = last[side];
       const sinceMs = Math.abs(clock.now() - (before?.endedMs ?? 0));
       if (before && sinceMs < before.pauseMs) throw before.failure ?? appError('limited', 'continuous.base-too-soon');
@@ -62,7 +69,7 @@ export function createBases(engine: Engine, session: Session, signal: AbortSigna
         last[side] = { endedMs: clock.now(), pauseMs, failure };
         underWay.delete(side);
       };
-      const taken = join(side);
+      const taken = join(side, priority);
       underWay.set(side, taken);
       taken.then(() => ended(null), ended);
       return taken;

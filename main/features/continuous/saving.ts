@@ -74,7 +74,7 @@ async function keepFollowing({ engine, session, states, signal }: Saving, side: 
     },
     onTrouble,
     onGap: (gap) => void (state.gap = gap),
-    takeBase: () => bases.take(side, () => void ([state.phase, state.error] = ['base', null])),
+    takeBase: () => bases.take(side, 'normal', () => void ([state.phase, state.error] = ['base', null])),
   });
   while (!signal.aborted) {
     try {
@@ -102,7 +102,7 @@ async function keepTidy(saving: Saving, side: ContinuousSide, bases: Bases): Pro
   }
   async function renewBase(): Promise<void> {
     if (state.phase !== 'saving') return;
-    if (await isBaseDue(session, side, await DATABASES[side].slices(), clock.now())) await bases.take(side);
+    if (await isBaseDue(session, side, await DATABASES[side].slices(), clock.now())) await bases.take(side, 'low');
   }
   const errors: (AppError | null)[] = [];
   const chores = [tidy, renewBase].map((chore, index) =>

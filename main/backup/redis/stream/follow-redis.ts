@@ -199,7 +199,7 @@ class Capture {
   }
 
   async #keepBase(): Promise<void> {
-    const { backups, profile, clock, onSaved, onGap, takeBase } = this.#following;
+    const { backups, profile, clock, onSaved, onGap, onTrouble, takeBase } = this.#following;
     this.#checkAfterMs = clock.now();
     let checkedMs = 0;
     while (!this.#signal.aborted) {
@@ -224,7 +224,8 @@ class Capture {
       // A backup that is newer than the slices may still join them.
       const mayJoin = bases.some(({ atMs }) => savedMs < atMs && atMs <= checkedMs);
       if (mayJoin || !this.#shards.isAttached) continue;
-      await unlessAborted(this.#signal, takeBase());
+      // It stays attached if none can be taken now: a full backup that somebody else takes joins the streams as well.
+      await unlessAborted(this.#signal, takeBase().catch(onTrouble));
       this.#checkAfterMs = clock.now();
     }
   }
