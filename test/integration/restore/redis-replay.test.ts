@@ -112,14 +112,14 @@ test('a key that is migrating is neither lost nor stale, and no other key comes 
     [2, 'DEL twice', 'SET reborn new', 'SET young new', 'DEL reborn young'],
   ];
   const target: Stream = [
-    [-3, 'RESTORE-ASKING twice 0 DUMP', 'APPEND twice +'],
+    [-3, 'CLUSTER SETSLOT 7 IMPORTING source', 'RESTORE-ASKING twice 0 DUMP', 'APPEND twice +'],
     [3, 'RESTORE-ASKING lost 0 DUMP', 'APPEND lost +', 'RESTORE-ASKING reborn 0 DUMP', 'RESTORE-ASKING young 0 DUMP'],
   ];
   assert.deepEqual(await replay([source, target]), [[], ['0 lost=moved', '0 twice=moved+']]);
 });
 
 test('a command that fails, is unknown or reaches beyond the data stops the replay', async () => {
-  for (const command of ['LPUSH text x', 'JSON.SET a $ 1', 'CONFIG SET maxmemory 1'])
+  for (const command of ['LPUSH text x', 'JSON.SET a $ 1', 'CONFIG SET maxmemory 1', 'CLUSTER FLUSHSLOT 7'])
     await assert.rejects(replay([[[-1, 'SET text x', command]]]), { code: 'unsupported' }, command);
 });
 

@@ -46,7 +46,8 @@ test('one server goes back to a time and forward again, whole or by one key', as
   await client.mset({ old: 'in the base', price: '1' });
   const dataFolder = await servers.newFolder('data');
   const passphrase = 'a long enough passphrase';
-  const bench = await backupBench({ dataFolder, lifetime, redisSeeds: [`127.0.0.1:${port}`], passphrase });
+  const stores = [{ kind: 'local', id: 'empty', folder: await servers.newFolder() }] as const;
+  const bench = await backupBench({ dataFolder, lifetime, redisSeeds: [`127.0.0.1:${port}`], passphrase, stores });
   const { settledMs } = await followBench(bench, lifetime);
   await client.multi().incr('price').hset('hash', 'a', 1).zadd('ranks', 1.5, 'a').expire('hash', 3600).exec();
   await client.eval("redis.call('sadd', 'set', 1, 2, 3) redis.call('spop', 'set') redis.call('pfadd', 'seen', 1)", 0);
@@ -67,7 +68,7 @@ test('one server goes back to a time and forward again, whole or by one key', as
   assertDone(await bench.run('backup.restore', { until: iso(thenMs), ...EXACTLY }));
   assert.equal(await digest(), then);
   assert.equal(await client.fcall('one', 0), 1);
-  assertDone(await bench.run('backup.restore', { until: iso(laterMs), ...EXACTLY }));
+  assertDone(await bench.run('backup.restore', { until: iso(laterMs), store: 'here', ...EXACTLY }));
   assert.equal(await digest(), later);
   assertDone(await bench.run('backup.restore', price.restore));
   assert.deepEqual(await client.mget('price', 'old', 'newer'), ['2', null, 'x']);
@@ -78,7 +79,8 @@ test('one server goes back to a time and forward again, whole or by one key', as
       code: 'bad_request',
       hint: /nearest/,
     });
-  await assert.rejects(bench.engine.plan('bench', 'backup.restore', {}), { code: 'bad_request' });
+  for (const parameters of [{}, { until: iso(thenMs), store: 'empty' }])
+    await assert.rejects(bench.engine.plan('bench', 'backup.restore', parameters), { code: 'bad_request' });
 });
 
 test('a flushed cluster and a collection dropped later both come back, and a drill restores a random second', async () => {

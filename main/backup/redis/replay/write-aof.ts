@@ -100,6 +100,11 @@ async function withFile<Result>(path: string, flags: string, use: (file: FileHan
   }
 }
 
+/** Valkey replicates it. The keys of the slot move by other commands. */
+function isSetSlot([, subcommand]: readonly Buffer[]): boolean {
+  return subcommand?.toString().toUpperCase() === 'SETSLOT';
+}
+
 type Cut = Pick<ShardAof, 'cut' | 'commands'>;
 
 class StreamCutter {
@@ -144,7 +149,7 @@ class StreamCutter {
       const { name, from, to } = cursor;
       const at = this.#size + from - kept;
       let instead: Buffer | null = null;
-      if (NO_WRITES.has(name)) instead = Buffer.alloc(0);
+      if (NO_WRITES.has(name) || (name === 'CLUSTER' && isSetSlot(cursor.words()))) instead = Buffer.alloc(0);
       else {
         if (name !== lastName && !this.isCut) this.#names.add((lastName = name));
         if (this.#hasRelativeTtl && WITH_TTL.has(name)) {

@@ -6,7 +6,7 @@ import type { RedisActivity } from '../../activity/redis-activity.ts';
 
 const [ARRAY, BULK, LINE_FEED, ZERO, NINE] = [0x2a, 0x24, 0x0a, 0x30, 0x39];
 const PING = Buffer.from('ping').readUInt32BE();
-/** The only commands of a stream that begin so are CLUSTER SYNCSLOTS and TRIMSLOTS. */
+/** A stream holds CLUSTER SYNCSLOTS, CLUSTER FLUSHSLOT and TRIMSLOTS, and from Valkey also the harmless CLUSTER SETSLOT. */
 const [CLUSTER, TRIMSLOTS] = ['clus', 'trim'].map((start) => Buffer.from(start).readUInt32BE());
 const LOWER_CASE = 0x20202020;
 
@@ -15,7 +15,7 @@ export class CommandScanner {
   offset: number;
   /** The offset at which the last whole command ends. */
   commandEnd: number;
-  /** Counts commands other than the PING that an idle primary sends. */
+  /** Counts commands other than CLUSTER SETSLOT, and the PING that an idle primary sends. */
   writes = 0;
   /** The first and last command of atomic slot migrations, since somebody emptied the list. */
   readonly migrations: { readonly atMs: number; readonly offset: number }[] = [];
@@ -23,6 +23,7 @@ export class CommandScanner {
   /** The start of the command's name. No name that matters is longer. */
   readonly #name = Buffer.alloc(16);
   #nameBytes = 0;
+  #subcommandBytes = 0;
   #parts = 0;
   #partsLeft = 0;
   /** Of the current argument, with its line end. */
@@ -66,6 +67,7 @@ export class CommandScanner {
         if (partsLeft === 0) this.#parts = partsLeft = number;
         else {
           if (partsLeft === this.#parts) this.#nameBytes = number;
+          else if (partsLeft === this.#parts - 1) this.#subcommandBytes = number;
           bytesLeft = number + 2;
         }
         number = -1;
@@ -81,7 +83,9 @@ export class CommandScanner {
     this.commandEnd = offset;
     const start = this.#name.readUInt32BE() | LOWER_CASE;
     if (start === PING && this.#nameBytes === 4) return;
-    if ((start === CLUSTER && this.#nameBytes === 7) || (start === TRIMSLOTS && this.#nameBytes === 9))
+    const isOfCluster = start === CLUSTER && this.#nameBytes === 7;
+    if (isOfCluster && this.#subcommandBytes === 'SETSLOT'.length) return;
+    if (isOfCluster || (start === TRIMSLOTS && this.#nameBytes === 9))
       this.migrations[Math.min(1, this.migrations.length)] = { atMs, offset };
     this.writes += 1;
     this.#activity.command(this.#name, 0, Math.min(this.#nameBytes, this.#name.length), this.#parts, atMs);
