@@ -41,6 +41,8 @@ export interface LaneOptions {
   readonly signal: AbortSignal;
   /** Receivers that evict already, and may evict to make room. */
   readonly evicting?: readonly string[] | undefined;
+  /** No atomic slot migration is begun. */
+  readonly isKeyByKey?: boolean;
   /** Is called between two groups of slots, when none is open. */
   untilContinued(): Promise<void>;
   /** `bytes`: what these keys took at their owner; null: not known. */
@@ -78,7 +80,7 @@ export async function moveAlong({ from, to, slots }: Pair, options: LaneOptions)
   const mayEvict = options.evicting?.includes(to.id) ?? false;
   const room = await guardRoom(redis, { ...ends, replicas: replicas.map(({ id }) => id), mayEvict });
   const route: Route = { ...ends, address, room, onMoved, onReplaced };
-  if (!isOpen && (await moveNatively(route, slots, signal))) return options.onGroup();
+  if (!isOpen && (await moveNatively(route, slots, options))) return options.onGroup();
   const silenceMs = options.staying === null ? SILENCE_OF_LARGE_MS : SILENCE_MS;
   const counts = await countKeys(redis, from.id, slots);
   const connections: { close(): void }[] = [];

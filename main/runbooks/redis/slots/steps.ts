@@ -21,7 +21,7 @@ import { expectedLoad } from './expected-load.ts';
 import type { LargeKey } from './lane.ts';
 import { createMoveProgress } from './move-progress.ts';
 import { isAgreed, isMoved, moveSlots } from './move.ts';
-import { movesByItself } from './native/move.ts';
+import { isStreamSaved, movesByItself } from './native/move.ts';
 import { withPatience, puttingTimeoutsBack } from '../large-keys/node-timeout.ts';
 import type { WantedMove } from './pairs.ts';
 import { draftOf, wantedOf, type MoveData } from './plan.ts';
@@ -127,8 +127,7 @@ function cleanCheck({ moves }: MoveData): CheckStep {
 function largeCheck(data: MoveData): CheckStep {
   const { moves, movesLarge } = data;
   return check('large', async (context) => {
-    const redis = redisOf(context);
-    if (await movesByItself(redis, moves)) return { ok: true, text: text('large.native') };
+    if (await movesByItself(context, moves)) return { ok: true, text: text('large.native') };
     const { large: found, seen, keys } = await surveyFor(context, data);
     if (found.length === 0)
       return { ok: true, text: text(seen < keys ? 'large.noneSeen' : 'large.none', { seen, keys }) };
@@ -174,6 +173,7 @@ async function move(context: StepContext, data: MoveData) {
     signal: context.signal,
     movesLarge: data.movesLarge,
     evicting: data.evicting,
+    isKeyByKey: await isStreamSaved(context),
     untilContinued: () => context.untilContinued(),
     onMoved: (keys, bytes) => progress.moved(keys, bytes),
     onReplaced: (key) => void replaced.push(key),

@@ -3,14 +3,18 @@
 
 import { hasSlot, toRanges } from '../../../../../shared/slots.ts';
 import { AppError } from '../../../../../shared/errors.ts';
+import { readPulse } from '../../../../backup/continuous/pulse.ts';
 import { appError } from '../../../../kit/app-error.ts';
+import { withinTime } from '../../../../kit/within-time.ts';
 import { keyspaceOf, parseInfo } from '../../../../redis/reading/parse-info.ts';
-import type { RedisAccess } from '../../../../redis/redis-access.ts';
+import type { RunbookContext } from '../../../../runbook/runbook.ts';
+import { redisOf } from '../../../../readings/shared-reading.ts';
 import type { Route } from '../migrate-keys.ts';
 import { DIALECTS, migrationsIn, type Dialect, type Migration } from './dialects.ts';
 import { countKeys, sizeSlots } from '../slot-keys.ts';
 
 const LOOK_EVERY_MS = 100;
+const STORE_WITHIN_MS = 3000;
 /** A server that goes on trying by itself gets so long until we stop it. */
 const LONGEST_FAILING_MS = 30_000;
 /** Between two of these a run can be paused, and says how far it is. */
@@ -22,7 +26,11 @@ const ANY_MORE = { bytes: 1, largest: 0 };
  * Moves the first of these slots; the caller looks again at what is left. False where these servers have no such thing, or where old keys of these
  * slots lie at the receiver: it would delete them.
  */
-export async function moveNatively(route: Route, slots: readonly number[], signal: AbortSignal): Promise<boolean> {
+export async function moveNatively(
+  route: Route,
+  slots: readonly number[],
+  { signal, isKeyByKey }: { readonly signal: AbortSignal; readonly isKeyByKey?: boolean },
+): Promise<boolean> {
   const { redis, from, to, onMoved } = route;
   const [dialect, before] = (await dialectOf(route)) ?? [];
   if (dialect === undefined || before === undefined) return false;
@@ -35,6 +43,7 @@ export async function moveNatively(route: Route, slots: readonly number[], signa
     onMoved(0, null);
     throw lookAgain;
   }
+  if (isKeyByKey) return false;
   const counts = await countKeys(redis, from, slots);
   const { group, keys } = firstOf(slots, counts);
   if ([...(await countKeys(redis, to, group)).values()].some((count) => count > 0)) return false;
@@ -130,11 +139,22 @@ const ENDS = ['from', 'to'] as const;
 type Ends = readonly (typeof ENDS)[number][];
 type Servers = Pick<Route, 'redis' | 'from' | 'to'>;
 
+/** Continuous backup can replay MIGRATE, but not an atomic slot migration. A store that does not answer must not hold up a resharding. */
+export async function isStreamSaved({ backups, profile, clock }: RunbookContext): Promise<boolean> {
+  if (profile.stores.length === 0) return false;
+  const pulse = await withinTime(readPulse(backups, profile.id), { clock, timeoutMs: STORE_WITHIN_MS }).catch(
+    () => null,
+  );
+  return pulse?.on === true && pulse.sides.redis !== undefined;
+}
+
 /** True if all of these servers move whole slots: then no key is too large for them. */
 export async function movesByItself(
-  redis: RedisAccess,
+  context: RunbookContext,
   moves: readonly { readonly from: { readonly id: string }; readonly to: { readonly id: string } }[],
 ): Promise<boolean> {
+  if (await isStreamSaved(context)) return false;
+  const redis = redisOf(context);
   const found = await Promise.all(moves.map(({ from, to }) => dialectOf({ redis, from: from.id, to: to.id })));
   return found.every((dialect) => dialect !== undefined);
 }

@@ -119,7 +119,7 @@ export function migrateCheck({ moves }: MoveData): CheckStep {
           refusedAt(context, move.from, AT_OWNER),
           refusedAt(context, move.to, AT_RECEIVER),
         ]);
-        return refused.flat().length === 0 || (await movesByItself(redisOf(context), [move])) ? [] : refused.flat();
+        return refused.flat().length === 0 || (await movesByItself(context, [move])) ? [] : refused.flat();
       });
     const [refusal] = (await Promise.all(each)).flat();
     return { ok: refusal === undefined, text: refusal ?? text('migrate.ok') };
