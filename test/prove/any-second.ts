@@ -153,6 +153,7 @@ async function writeThroughFaults(site: Site, random: () => number, only: RegExp
     }
     await delay(2000);
     await saved(site);
+    outcome.wrong.push(...(await harmOf(site)));
   } finally {
     end.abort();
   }
@@ -213,15 +214,16 @@ function judgeGaps(lanes: readonly Lane[], { happened, gaps, wrong }: Outcome): 
 
 /** WAIT must count the real replicas alone, and a Sentinel must list no others. */
 async function harmOf({ withRole, sentinel, nodes }: Site): Promise<readonly string[]> {
-  const primaries = await withRole('master');
-  const replicas = nodes.length / primaries.length - 1;
-  const { client } = primaries[0]!;
-  await client.publish('anything', 'gives WAIT an offset');
-  const counted = await client.wait(replicas + 1, 1500);
+  const counts = (await withRole('master')).map(async ({ client }) => {
+    const replicas = (await client.info('replication')).match(/,port=\d+,/g)?.length ?? 0;
+    await client.function('FLUSH').catch(() => client.script('FLUSH')); // a write without a key, for WAIT to wait for
+    const counted = await client.wait(replicas + 1, 1000);
+    return counted > replicas ? [`WAIT counts ${counted} of ${replicas} replicas`] : [];
+  });
   const listed = sentinel ? ((await sentinel.call('SENTINEL', 'REPLICAS', 'lab')) as unknown[]).length : 0;
   return [
-    ...(counted > replicas ? [`WAIT counts ${counted} replicas`] : []),
-    ...(listed > replicas ? [`a Sentinel lists ${listed} replicas`] : []),
+    ...(await Promise.all(counts)).flat(),
+    ...(listed >= nodes.length ? [`a Sentinel lists ${listed} replicas`] : []),
   ];
 }
 

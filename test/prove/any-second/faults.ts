@@ -4,6 +4,7 @@ import { execFile } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { findProgram } from '../../../main/lab/programs/programs.ts';
+import { runRunbook } from '../../fixtures/console.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { oneOf } from '../proof.ts';
 import type { Node, Site } from './site.ts';
@@ -13,9 +14,15 @@ export type Faults = Readonly<Record<string, () => Promise<unknown>>>;
 /** After any other fault, the saved stream has to go on where it ended. */
 export const BREAKS_STREAM: ReadonlySet<string> = new Set(['backlog overrun', 'restart', 'atomic slot move']);
 /** The console does not see a primary for a while. The writes are saved, but not when they were made. */
-export const HIDES_TIMES: ReadonlySet<string> = new Set([...BREAKS_STREAM, 'console killed', 'primary killed']);
+export const HIDES_TIMES: ReadonlySet<string> = new Set([
+  ...BREAKS_STREAM,
+  'console killed',
+  'console frozen',
+  'primary killed',
+]);
 
-const MOVED_SLOTS = 400;
+const FROZEN_MS = 6000;
+const MOVED_SLOTS = 300;
 const ignore = (): void => undefined;
 
 export function faultsAt(site: Site, random: () => number): Faults {
@@ -29,6 +36,7 @@ export function faultsAt(site: Site, random: () => number): Faults {
       await saver.stop('SIGKILL');
       saver.start();
     },
+    'console frozen': () => saver.freeze(FROZEN_MS),
     async 'backlog overrun'() {
       await saver.stop('SIGKILL');
       for (let n = 0; n < 48; n += 1) await waitFor(() => redis.set(`ballast:${n % 8}`, Buffer.alloc(500_000, n)));
@@ -81,10 +89,25 @@ function clusterFaults(site: Site, random: () => number): Faults {
     const program = (await findProgram('redis-server')).path.replace(/server$/, 'cli');
     await promisify(execFile)(program, ['--cluster', command, `127.0.0.1:${nodes[0]!.server.port}`, ...words]);
   };
+  const agreed = () => waitFor(() => cli('check').then(() => true), { what: 'the nodes to agree', intervalMs: 300 });
+  const rangeOf = async ({ client }: Node) => {
+    const [, first, last] = / myself,.* connected.*? (\d+)-(\d+)/.exec(String(await client.call('CLUSTER', 'NODES')))!;
+    return { first: Number(first), last: Number(last) };
+  };
   const move = async (from: Node, to: Node): Promise<void> => {
-    await waitFor(() => cli('check').then(() => true), { what: 'the nodes to agree', intervalMs: 300 });
+    await agreed();
     const ends = ['--cluster-from', await idOf(from), '--cluster-to', await idOf(to)];
     await cli('reshard', ...ends, '--cluster-slots', `${MOVED_SLOTS}`, '--cluster-yes');
+  };
+  const addShard = async (): Promise<readonly [from: Node, added: Node]> => {
+    const [from] = (await withRole('master')) as [Node];
+    const added = await site.addNode();
+    await from.client.call('CLUSTER', 'MEET', '127.0.0.1', added.server.port, added.server.busPort!);
+    const knowsAll = async ({ client }: Node) =>
+      String(await client.call('CLUSTER', 'NODES')).match(/^(?!.*handshake).* connected/gm)?.length === nodes.length;
+    await waitFor(async () => (await Promise.all(nodes.map(knowsAll))).every(Boolean), { what: 'the new node' });
+    await move(from, added);
+    return [from, added];
   };
   const failover =
     (...how: string[]) =>
@@ -95,26 +118,32 @@ function clusterFaults(site: Site, random: () => number): Faults {
     };
   const moveAtomically = async (): Promise<void> => {
     const [from, to] = (await withRole('master')) as [Node, Node];
-    const ownRange = async () => / myself,.* connected (\d+)-/.exec(String(await from.client.call('CLUSTER', 'NODES')));
-    const first = Number((await ownRange())![1]);
+    const { first, last } = await rangeOf(from);
+    const range = [first, Math.min(last, first + MOVED_SLOTS)];
     await (setup.version === 'valkey-9.1'
-      ? from.client.call('CLUSTER', 'MIGRATESLOTS', 'SLOTSRANGE', first, first + 99, 'NODE', await idOf(to))
-      : to.client.call('CLUSTER', 'MIGRATION', 'IMPORT', first, first + 99));
-    await waitFor(async () => Number((await ownRange())![1]) !== first, { what: 'the slots to move' });
+      ? from.client.call('CLUSTER', 'MIGRATESLOTS', 'SLOTSRANGE', ...range, 'NODE', await idOf(to))
+      : to.client.call('CLUSTER', 'MIGRATION', 'IMPORT', ...range));
+    await waitFor(async () => (await rangeOf(from)).first !== first, { what: 'the slots to move' });
   };
   return {
     ...deaths(site, random),
     failover: failover(),
     takeover: failover('TAKEOVER'),
     'slot move': async () => move(...((await withRole('master')) as [Node, Node])),
-    async 'new shard'() {
-      const [from] = (await withRole('master')) as [Node];
-      const added = await site.addNode();
-      await from.client.call('CLUSTER', 'MEET', '127.0.0.1', added.server.port, added.server.busPort!);
-      const knowsAll = async ({ client }: Node) =>
-        String(await client.call('CLUSTER', 'NODES')).match(/ connected/g)?.length === nodes.length;
-      await waitFor(async () => (await Promise.all(nodes.map(knowsAll))).every(Boolean), { what: 'the new node' });
-      await move(from, added);
+    async 'slot move by Marsad'() {
+      const [from, to] = (await withRole('master')) as [Node, Node];
+      const { first, last } = await rangeOf(from);
+      await agreed();
+      const slots = `${first}-${Math.min(last, first + MOVED_SLOTS)}`;
+      await runRunbook(site.console, 'redis.move-slots', { slots, to: await idOf(to) });
+    },
+    'new shard': addShard,
+    async 'shard removed'() {
+      const [from, added] = await addShard();
+      const id = await idOf(added);
+      await move(added, from);
+      await waitFor(() => cli('del-node', id).then(() => true), { what: 'the node to leave' });
+      await nodes.pop()!.server.stop();
     },
     ...(['redis-8.8', 'valkey-9.1'].includes(setup.version ?? '') && { 'atomic slot move': moveAtomically }),
   };

@@ -4,6 +4,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { copyFile, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { Cluster, Redis } from 'ioredis';
 import type { RedisNodeHandle } from '../../../main/lab/servers/redis-node.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
@@ -121,6 +122,11 @@ async function openSaver(servers: TestServers, folder: string, passphrase: strin
       child = spawn(process.execPath, [MAIN, 'backups', 'continuous', 'run', '--profile', 'test'], { env });
       for (const stream of [child.stdout!, child.stderr!])
         stream.on('data', (bytes: Buffer) => (saver.printed += `${new Date().toISOString()} ${bytes.toString()}`));
+    },
+    async freeze(ms: number): Promise<void> {
+      child!.kill('SIGSTOP');
+      await delay(ms);
+      child!.kill('SIGCONT');
     },
     async stop(signal: NodeJS.Signals): Promise<void> {
       if (child?.kill(signal)) await once(child, 'exit');

@@ -35,6 +35,15 @@ const REDIS_WRITES: readonly ((client: RedisClient, a: string, b: string, n: num
   (client, a, _b, n) => client.pfadd(a, n),
   (client, a, _b, n) => client.geoadd(a, n % 90, n % 80, 'member'),
   (client, a, b, n) => client.multi().sadd(b, n, 1, 2, 3).spop(b, 2).rename(b, a).exec(),
+  (client, a, _b, n) =>
+    client
+      .multi()
+      .xadd(a, '*', 'n', n)
+      .xgroup('CREATE', a, 'all', 0)
+      .xreadgroup('GROUP', 'all', 'one', 'STREAMS', a, '>')
+      .exec(),
+  // Servers before 8.0 refuse it.
+  (client, a, _b, n) => client.eval("redis.call('hsetex', KEYS[1], 'EX', 3600, 'FIELDS', 1, 'n', ARGV[1])", 1, a, n),
   (client, a, _b, n) => client.setex(a, 3600, n),
   // Both have expired long before the replay, unless it counts the PERSIST.
   (client, a, _b, n) => client.set(a, n, 'PX', SHORT_TTL_MS),
