@@ -32,7 +32,7 @@ steps:
       - en: Latency is a time, and traffic is a count per second. Saturation is something that can get full, such as memory.
         ar: زمن الاستجابة مدة، والحركة عدد في الثانية. والتشبّع شيء يمكن أن يمتلئ، كالذاكرة.
         costs: 5
-      - en: 'These five will do: "Redis: time to answer Marsad", "Redis: errors as a share of commands", "Redis: commands per second", "Redis: memory in use" and "Redis: hit rate".'
+      - en: 'These five will do: "Redis: response time to Marsad", "Redis: errors as a share of commands", "Redis: commands per second", "Redis: memory in use" and "Redis: hit rate".'
         ar: 'تكفي هذه الخمسة من أرقام Redis: «زمن الرد على مرصد» و«نسبة الأخطاء إلى الأوامر» و«الأوامر في الثانية» و«الذاكرة المستخدمة» والـ hit rate.'
         costs: 5
   - id: arranged
@@ -61,7 +61,7 @@ steps:
   - id: rules
     title: { en: Three rules are saved, ar: حُفظت ثلاث قواعد }
     how:
-      en: 'Add a rule for each of "Redis: time to answer Marsad", "Redis: clients" and "Redis: memory in use". The form shows the current value: set the limit clearly above it. Set "For minutes" to 0, because these faults are short.'
+      en: 'Add a rule for each of "Redis: response time to Marsad", "Redis: clients" and "Redis: memory in use". The form shows the current value: set the limit clearly above it. Set "For minutes" to 0, because these faults are short.'
       ar: 'أضف قاعدة لكل من «Redis: زمن الرد على مرصد» و«Redis: العملاء» و«Redis: الذاكرة المستخدمة». يعرض النموذج القيمة الحالية، فاجعل الحد أعلى منها بوضوح. واجعل «مدة بالدقائق» 0، لأن هذه الأعطال قصيرة.'
     open: alerts
     check:

@@ -53,7 +53,7 @@ steps:
           ar: السياسة مضبوطة، لكن لا حد للذاكرة. ومن دونه لا يُخرج Redis أي مفتاح.
   - id: monitoring
     title:
-      { en: Quiet alert rules watch the memory and the time to answer, ar: قواعد تنبيه ساكتة تراقب الذاكرة وزمن الرد }
+      { en: Quiet alert rules watch the memory and the response time, ar: قواعد تنبيه ساكتة تراقب الذاكرة وزمن الرد }
     check:
       - { reading: alerts.rules, of: redis.usedMemoryBytes, at-least: 1 }
       - { reading: alerts.rules, of: redis.answerMs, at-least: 1 }

@@ -15,7 +15,7 @@ steps:
   - id: cause
     title: { en: Name the cause, ar: سمِّ السبب }
     how:
-      en: Rule out one cause after the other. Read the hit rate in the Shop tab. On the MongoDB screen, read the running operations, the slow queries and the indexes. On the Redis screen, read the time to answer.
+      en: Rule out one cause after the other. Read the hit rate in the Shop tab. On the MongoDB screen, read the running operations, the slow queries and the indexes. On the Redis screen, read the response time.
       ar: استبعد الأسباب واحدًا بعد آخر. اقرأ نسبة hit rate في قسم المتجر. وفي شاشة MongoDB اقرأ العمليات الجارية والاستعلامات البطيئة والفهارس. وفي شاشة Redis اقرأ زمن الرد.
     open: mongo?tab=queries
     choose:

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
+import { globSync, readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { exerciseJsonSchemaText } from './format.ts';
 import type { Grounds } from './grounds.ts';
@@ -21,6 +23,21 @@ test('every shipped exercise is without fault, has its Arabic, and is named as i
     JSON.stringify(file, (key, value: { en?: string; ar?: string }) => {
       if (['title', 'goal', 'how', 'say', 'label'].includes(key) && typeof value === 'object')
         assert.match(value.ar ?? '', /\p{Script=Arabic}/u, `${fileName}: ${value.en}`);
+      return value;
+    });
+  }
+});
+
+test('the buttons, runbooks and figures that an exercise quotes are called so in the product', async () => {
+  const root = join(import.meta.dirname, '../../..');
+  const plain = (text: string): string => text.replaceAll(/[\u2066-\u2069]|\\u206[6-9]/g, '');
+  const files = globSync(['{main,shared,renderer}/**/*{en,ar}.json', 'assets/runbooks/*.yaml'], { cwd: root });
+  const product = plain(files.map((file) => readFileSync(join(root, file), 'utf8')).join('\n'));
+  for (const { fileName, file } of await shippedExercises()) {
+    JSON.stringify(file, (key, value: unknown) => {
+      const prose = key === 'en' || key === 'ar' ? plain(String(value)).replaceAll(/`[^`]*`/g, '') : '';
+      for (const [, quoted] of prose.matchAll(/(?:"|«|\*\*)(.+?)(?:"|»|\*\*)/g))
+        assert.ok(product.includes(quoted!), `${fileName}: ${quoted}`);
       return value;
     });
   }
