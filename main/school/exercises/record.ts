@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { LEVELS } from '../../../shared/model/school/exercise.ts';
 import type { Attempt } from '../../../shared/model/school/progress.ts';
+import { PLATFORM } from '../../kit/platform/system.ts';
 import { fillWording, wordingOf } from '../../runbook-files/wording.ts';
 import { storedFile, type StoredFile } from '../../settings/stored-file.ts';
 import { ExerciseFile, type ExerciseStep } from './format.ts';
@@ -112,7 +113,7 @@ export function stepOf({ file, held }: Current): ExerciseStep | undefined {
 export function variantOf({ file: { variants }, seed }: Pick<Current, 'file' | 'seed'>) {
   // Only Linux can simulate a full disk.
   const possible = variants?.filter(
-    ({ faults }) => process.platform === 'linux' || !faults.some((one) => 'fault' in one && one.fault === 'full-disk'),
+    ({ faults }) => PLATFORM === 'linux' || !faults.some((one) => 'fault' in one && one.fault === 'full-disk'),
   );
   return possible?.[seed % possible.length];
 }
