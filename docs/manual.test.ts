@@ -175,7 +175,7 @@ const TERMS: readonly (readonly [term: string, task: string, runbook?: string])[
   ['point-in-time restore', 'restore-to-a-moment', 'backup.restore'],
   ['point in time recovery', 'restore-to-a-moment', 'backup.restore'],
   ['PITR', 'restore-to-a-moment', 'backup.restore'],
-  ['RPO', 'restore-to-a-moment', 'backup.oplog-slice'],
+  ['RPO', 'continuous-backup', 'backup.oplog-slice'],
   ['RTO', 'prove-backup', 'backup.drill'],
   ['retention', 'retention', 'backup.retain'],
   ['resync', 'resync-member', 'mongo.resync-member'],

@@ -21,7 +21,7 @@ export async function causeAccident(paths: Pick<HostPaths, 'cache'>): Promise<vo
   );
   await Promise.all(nodes!.map(flushIfPrimary));
   if (members!.length === 0) return;
-  await using client = new MongoClient(`mongodb://${members!.join(',')}/`, { timeoutMS: TIMEOUT_MS });
+  await using client = new MongoClient(`mongodb://${members!.join(',')}/`, { socketTimeoutMS: TIMEOUT_MS });
   await client.db(SAMPLE_DATABASE).dropCollection('orders');
 }
 
