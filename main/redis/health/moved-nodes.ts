@@ -65,6 +65,20 @@ export class MovedNodes {
     return this.#moved.has(id) || isWithoutAddress(id, maps);
   }
 
+  /** True for a map that has an address at which it does not hear a node, while that node answers at another one. */
+  isStale(
+    map: ClusterMap,
+    watches: ClusterSight['watches'],
+    placeOf: (line: ClusterNodeLine) => RedisEndpoint | null,
+  ): boolean {
+    return map.values().some((line) => {
+      if (line.isMyself || isHeard(line) || this.#moved.has(line.id)) return false;
+      const [watch, place] = [watches.get(line.id), placeOf(line)];
+      const answers = watch?.error === null && watch.ownLine?.id === line.id;
+      return answers && place !== null && !isSameEndpoint(place, watch.connection.endpoint);
+    });
+  }
+
   /** True if an endpoint has changed. Only the first search of an outage is waited for; later answers count in the next tick. */
   async update({ lines, watches, maps }: ClusterSight, patienceMs: number): Promise<boolean> {
     const settled = [...this.#moved].filter(([id, { localAddress }]) => {

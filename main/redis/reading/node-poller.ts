@@ -313,10 +313,10 @@ export class NodePoller {
     const first = live.indexOf(this.#watches.get(asked ?? '')!);
     if (first > 0) live.unshift(...live.splice(first, 1));
     for (const watch of live) {
-      const own = watch.answer!.word.knowledge;
-      if (own !== null && isOutvoted(own, knowledge)) continue;
+      if (isOutvoted(watch.answer!.word.knowledge, knowledge)) continue;
       const map = watch.answer?.map ?? (await watch.readMap(leftMs()));
       if (![...map.values()].some((line) => line.isMyself)) continue;
+      if (this.#moved.isStale(map, this.#watches, (one) => this.#endpointOf(one, watch.connection.endpoint))) continue;
       const met = this.#adopt(inOrderOf(this.#lines, map), watch.connection.endpoint);
       if (met.length > 0) await this.#askAll(met, 'all', leftMs());
       return;

@@ -101,7 +101,8 @@ export function knowledgeOf(clusterInfo: Info | null): Knowledge | null {
 }
 
 /** More than half of the nodes that answered know a newer epoch, or more nodes. */
-export function isOutvoted(asked: Knowledge, all: readonly Knowledge[]): boolean {
+export function isOutvoted(asked: Knowledge | null, all: readonly Knowledge[]): boolean {
+  if (asked === null) return false;
   return isMost(all, ({ epoch }) => epoch > asked.epoch) || isMost(all, ({ nodes }) => nodes > asked.nodes);
 }
 

@@ -141,6 +141,15 @@ describe('Redis and its clients', { concurrency: true }, () => {
       problems.filter(({ id }) => /moved|down/.test(id)).map(({ id, runbook }) => [id, runbook?.id]),
       [['redis.nodes-moved', 'redis.meet-nodes']],
     );
+    // Each reading takes the map of another node, which has the former address of the seed that answered first.
+    const fresh = await benchOn(...moved);
+    const addresses = async () =>
+      Object.values((await fresh.context.redis!.read()).nodes)
+        .map(formatAddress)
+        .toSorted();
+    const present = moved.map(formatAddress).toSorted();
+    await waitFor(async () => String(await addresses()) === String(present));
+    for (const _ of moved) assert.deepEqual(await addresses(), present);
     const address = formatAddress(moved[1]!);
     // A node is known by its new address once that seed has answered.
     const giveUp = await waitFor(() => bench.plan('redis.give-up-shard', { node: address, consent: address }));
