@@ -16,6 +16,7 @@ import { createAuthorise, goesByRunbook } from './rpc/authorise.ts';
 import { createDispatcher, type DispatcherOptions } from './rpc/dispatcher.ts';
 import { serveWire } from './rpc/session.ts';
 import { findInfo } from './runbook/runbook.ts';
+import type { Workers } from './worker/console/workers.ts';
 
 export interface AppOptions extends Omit<EngineOptions, 'lifetime' | 'report' | 'managedLab' | 'self' | 'openConsole'> {
   readonly lifetime?: Lifetime;
@@ -30,6 +31,7 @@ export interface App extends Console {
   runbookInfo(runbookId: string): RunbookInfo | undefined;
   /** What a plan may reach of a connection: it only reads. For a process that copies one part of another's backup. */
   readonly contextOf: Engine['contextOf'];
+  readonly workers: Engine['workers'];
 }
 
 export async function createApp({ lifetime = new Lifetime('app'), ...options }: AppOptions): Promise<App> {
@@ -59,15 +61,16 @@ function isRunning({ runbooks }: Engine): boolean {
 }
 
 function serveEngine(
-  { fleet, library, runbooks, log, lifetime, contextOf }: Engine,
+  { fleet, library, runbooks, log, lifetime, contextOf, workers }: Engine,
   serviceOf: DispatcherOptions['serviceOf'],
 ): App {
+  let ofWorkers: Workers | undefined;
   const authorise = createAuthorise({
     isReadOnly: fleet.isReadOnly,
     profileName: (profileId) => fleet.profile(profileId).name,
     runbookEffect: (id) => library.loaded()?.find(id)?.effect,
     runOf(runId) {
-      const run = runbooks.runs.get().state.runs[runId];
+      const run = runbooks.runs.get().state.runs[runId] ?? ofWorkers?.state.get().state.runs[runId];
       return run && { profileId: run.profileId, runbookId: runbookIdOfRun(run) };
     },
   });
@@ -76,6 +79,7 @@ function serveEngine(
     async authorise(name, call, input) {
       // What a runbook may do is decided by the code that will run, never by a cached description.
       if (goesByRunbook(name)) await library.load();
+      if (goesByRunbook(name) && name !== 'runbooks.start') ofWorkers = await workers();
       authorise(name, call, input);
     },
     log,
@@ -98,6 +102,7 @@ function serveEngine(
     },
     isOwnRun: runbooks.isOwn,
     contextOf,
+    workers,
     runbookInfo: (runbookId) => findInfo(library, runbookId),
     dispose: () => lifetime.dispose(),
   };

@@ -90,7 +90,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
   const language = (): Language => settings.get().language;
   const audit = createAuditLog({
     folder: join(paths.data, 'audit'),
-    anchorFolder: paths.settings,
+    anchorFolder: paths.anchor ?? paths.settings,
     witnesses: () => runWitnesses(paths.data),
     secrets,
     clock,
@@ -182,7 +182,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
       cloudflareToken: () => fleet.cloudflareToken(profileId),
       operator: operator(),
       proofDays: settings.get().proofDays,
-      partRunner: async () => (await import('./worker/parts-file.ts')).openPartRunner(paths.settings),
+      partRunner: async () => (await import('./worker/kubernetes/parts-file.ts')).openPartRunner(paths.settings),
       slotSizes: scannedSlots.get(session)?.sizes,
       assertMayChange() {
         throw notArmedError(); // a run has a context of its own
@@ -261,6 +261,10 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     isOfLab: (profileId) => labs.profiles().some(({ id }) => id === profileId),
   });
 
+  let workers: ReturnType<Engine['workers']> | undefined;
+  const loadWorkers: Engine['workers'] = async () =>
+    (await import('./worker/console/workers.ts')).createWorkers({ ...options, fleet, audit, operator });
+
   return {
     host,
     clock,
@@ -280,6 +284,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     fleet,
     library,
     runbooks,
+    workers: () => (workers ??= loadWorkers()),
     notifier,
     loadRunbookFiles: ownLibrary.loadFiles,
     labBuiltMs: managedLab.builtMs,

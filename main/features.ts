@@ -49,6 +49,7 @@ const FEATURES = {
   serverLogs: () => import('./features/server-logs/feature.ts'),
   shop: () => import('./school/features/shop/feature.ts'),
   vitals: () => import('./features/vitals/feature.ts'),
+  workers: () => import('./features/workers/feature.ts'),
 };
 
 type FeatureName = keyof typeof FEATURES;

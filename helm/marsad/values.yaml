@@ -20,6 +20,12 @@ schedules:
     timeZone: Etc/UTC
     run: [backup.take]
 
+console:
+  # Lets consoles start backups, restores and drills here.
+  enabled: true
+  # Who gets the rights for that, as the subjects of a RoleBinding: [{ kind: Group, name: dba }]
+  subjects: []
+
 # Runs continuous backup as a Deployment.
 continuous: false
 
@@ -29,7 +35,7 @@ parts:
   retries: 3
   deadlineSeconds: 86400
 
-# Each schedule, and continuous backup, has a claim for its journals and its audit log.
+# The consoles' worker, each schedule and continuous backup have a claim for their journals and audit log.
 storage:
   size: 1Gi
   className: ''

@@ -48,6 +48,8 @@ export interface Fleet {
   sessionOf(profileId: string): Session | undefined;
   cloudflareToken(profileId: string): Promise<string | undefined>;
   sshPassword(profileId: string): Promise<string | undefined>;
+  /** For a worker, which has no keystore. */
+  secretsOf(profileId: string): Promise<Secrets>;
   /** What the backup stores hold, also of a profile that is not connected. Throws `not_found`. */
   storesOf(profileId: string): Promise<StoresReader>;
   /** Of a profile that is not connected: how it would begin. Throws `not_found`. */
@@ -282,6 +284,7 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     sessionOf,
     cloudflareToken: async (profileId) => (await secrets.of(profileId)).cloudflareToken,
     sshPassword: async (profileId) => (await secrets.of(profileId)).sshPassword,
+    secretsOf: secrets.of,
     storesOf: async (profileId) => sessionOf(profileId) ?? storesAlone.of(profile(profileId)),
     isReadOnly: (profileId) => sessionOf(profileId)?.isReadOnly() ?? startsReadOnly(profile(profileId)),
     setReadOnly,

@@ -16,6 +16,8 @@ export interface SecretStore {
 export interface HostPaths {
   /** Profiles and preferences. */
   readonly settings: string;
+  /** Where the audit log's anchor is kept, if not with the settings. */
+  readonly anchor?: string;
   /** Journals, audit log, backup catalogue. */
   readonly data: string;
   /** Downloaded programs, the lab. */

@@ -11,3 +11,6 @@ export const VERSION = packageInfo.version;
 export const Hello = z.object({ marsadWorker: z.string().max(100) });
 
 export const Ready = z.object({ ready: z.boolean(), error: z.custom<ErrorData>().optional() });
+
+/** The console that creates a worker's Job puts a random key into it. Whoever may read the pod can present it. */
+export const KEY_VARIABLE = 'MARSAD_WORKER_KEY';

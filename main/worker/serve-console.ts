@@ -1,19 +1,26 @@
-// The worker's end: a whole engine that serves one console over standard input and output. When the console goes away, the worker finishes
-// its runs and exits. Later consoles find those runs by their journals, as any two consoles of one machine do.
+// The worker's end: a whole engine that serves one console. When the console goes away, the engine finishes its runs and ends. Later consoles
+// find those runs by their journals, as any two consoles of one machine do.
 
 import type { RunsState } from '../../shared/model/run.ts';
+import type { Wire } from '../../shared/wire/wire.ts';
 import { appError, errorPart } from '../kit/app-error.ts';
 import { mapError } from '../kit/handlers.ts';
 import { parseInput } from '../kit/issue-wording.ts';
 import { unlessAborted } from '../kit/within-time.ts';
 import { openApp, type AppSession, type Session } from '../terminal/session.ts';
 import { VERSION } from './greeting.ts';
-import { lineWire, nextFrame } from './line-wire.ts';
+import { nextFrame } from './line-wire.ts';
 import { applySetup, Setup } from './setup.ts';
 
-export async function serveConsole(session: Session): Promise<void> {
-  const { signal, log } = session;
-  const wire = lineWire(process.stdin, process.stdout);
+/** Composes the engine that a console has asked for, or throws why not. */
+export type OpenEngine = (setup: Setup) => Promise<AppSession['app']>;
+
+export const engineAsAsked =
+  (session: Session): OpenEngine =>
+  async (setup) =>
+    openApp({ ...session, host: await applySetup(session.host, setup) });
+
+export async function serveConsole({ signal, log }: Session, wire: Wire, openEngine: OpenEngine): Promise<void> {
   const isGone = new Promise<void>((resolve) => wire.onClose(resolve));
   let app: AppSession['app'] | undefined;
   try {
@@ -23,8 +30,7 @@ export async function serveConsole(session: Session): Promise<void> {
       nextFrame(wire, (json) => json),
     );
     if (frame === null) throw appError('bad_request', 'worker.no-console');
-    const host = await applySetup(session.host, parseInput(Setup, frame, errorPart('thing.connection')));
-    app = await openApp({ ...session, host });
+    app = await openEngine(parseInput(Setup, frame, errorPart('thing.connection')));
     app.serve(wire);
     wire.send(JSON.stringify({ ready: true }));
     await unlessAborted(signal, isGone);

@@ -1,4 +1,4 @@
-// What a console tells a worker before its first call: the connections as they look from there, and who acts. It holds no secret.
+// What a console tells a worker before its first call: the connections as they look from there, and who acts. It holds no password.
 
 import { createHash } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
@@ -15,6 +15,8 @@ const SETTINGS_FILES = ['settings.json', 'approval-key.json'] as const;
 
 export const Setup = z.strictObject({
   login: z.string().min(1),
+  /** For a worker that listens on a port. */
+  key: z.string().optional(),
   /** Null: the console has no such file. */
   files: z.record(z.enum(SETTINGS_FILES), z.string().nullable()),
   /** The connection of the command comes first. The others are for a drill `into` them. */
@@ -26,12 +28,12 @@ export type Setup = z.infer<typeof Setup>;
 
 /** Throws `bad_request` if the first connection has no bucket: a folder of the console's machine is out of a worker's reach. */
 export async function describeSetup(host: Host, connections: readonly [Profile, ...Profile[]]): Promise<Setup> {
-  const profiles = connections.map(seenFromWorker);
+  const [own, ...others] = connections;
+  const profiles = [own, ...others.filter((other) => !signsInHere(other))].map(seenFromWorker);
   if (profiles[0]!.stores.length === 0)
-    throw appError('bad_request', 'worker.needs-bucket', { name: connections[0].name });
-  const { redis, mongo, name } = connections[0];
-  if ([redis?.signIn, mongo?.signIn].some((signIn) => signIn !== undefined && signIn.method !== 'certificate'))
-    throw appError('bad_request', 'worker.own-sign-in', { name });
+    throw appError('bad_request', 'worker.needs-bucket', { name: own.name });
+  // In Kubernetes the chart says how to sign in.
+  if (!own.kubernetes && signsInHere(own)) throw appError('bad_request', 'worker.own-sign-in', { name: own.name });
   const paths = new Set<string>();
   for (const profile of profiles) withCaFiles(profile, (path) => (paths.add(path), path));
   const authorities = await Promise.all([...paths].map(async (path) => [path, await readPem(path)] as const));
@@ -44,6 +46,10 @@ export async function describeSetup(host: Host, connections: readonly [Profile, 
   };
 }
 
+function signsInHere({ redis, mongo }: Profile): boolean {
+  return [redis?.signIn, mongo?.signIn].some((signIn) => signIn !== undefined && signIn.method !== 'certificate');
+}
+
 export async function textIfThere(path: string): Promise<string | null> {
   try {
     return valueOf(await readUserFile(path, 'stored'), path);
@@ -53,8 +59,8 @@ export async function textIfThere(path: string): Promise<string | null> {
   }
 }
 
-/** Only what backups need. The addresses of a connection with a jump host are already those that the jump host knows. */
-function seenFromWorker({ id, name, environment, colour, redis, mongo, stores, backup, approval }: Profile): Profile {
+/** Only what backups need. A connection's addresses are already those that its jump host or its cluster knows. */
+export function seenFromWorker({ id, name, environment, colour, redis, mongo, stores, backup, approval }: Profile): Profile {
   return {
     id,
     name,
@@ -74,13 +80,20 @@ function withCaFiles(profile: Profile, change: (path: string) => string): Profil
   return JSON.parse(JSON.stringify(profile), reviver) as Profile;
 }
 
-/** Writes the settings of a worker. It has folders of its own for each connection, so a console on the same machine keeps its settings. */
+const shortHash = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 16);
+
+/**
+ * Writes the settings of a worker, apart from those of a console on the same machine. The operators of a connection share its journals and
+ * its audit log, but not their settings: one's approval key must not pass for another's.
+ */
 export async function applySetup(host: Host, { login, files, profiles, authorities }: Setup): Promise<Host> {
   const own = (folder: string): string => join(folder, 'workers', profiles[0]!.id);
-  const paths = { ...host.paths, settings: own(host.paths.settings), data: own(host.paths.data) };
+  const anchor = own(host.paths.settings);
+  const settings = join(anchor, shortHash(JSON.stringify([login, files['approval-key.json']])));
+  const paths = { ...host.paths, anchor, settings, data: own(host.paths.data) };
   for (const folder of [paths.settings, paths.data]) await mkdir(folder, { recursive: true, mode: 0o700 });
   const fileOf = (path: string): string =>
-    join(paths.settings, `ca-${createHash('sha256').update(path).digest('hex').slice(0, 16)}.pem`);
+    Object.hasOwn(authorities, path) ? join(settings, `ca-${shortHash(path)}.pem`) : path;
   for (const [path, pem] of Object.entries(authorities)) await writeAtomically(fileOf(path), pem);
   for (const [name, text] of Object.entries(files)) {
     const path = join(paths.settings, name);

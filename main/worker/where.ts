@@ -1,6 +1,7 @@
 // `--on`: where the engine of a command runs. The default is in the command's own process.
 
 import { Option, type Command } from 'commander';
+import { WORKER_PLACES, type WorkerPlace } from '../../shared/model/places/worker.ts';
 import type { ExitCode } from '../terminal/exit-codes.ts';
 import { addCommonOptions, runWithApp, type AppSession, type CommonOptions } from '../terminal/session.ts';
 import { terminalWords } from '../terminal/words.ts';
@@ -10,14 +11,14 @@ import en from './en.json' with { type: 'json' };
 const t = terminalWords(en, ar);
 
 export interface WhereOptions extends CommonOptions {
-  readonly on?: 'jump-host';
+  readonly on?: WorkerPlace;
   readonly workerProgram?: string;
 }
 
 /** The common options, and those of a worker. */
 export function addWhereOptions(command: Command): Command {
   return addCommonOptions(command)
-    .addOption(new Option('--on <place>', t('help.on')).choices(['jump-host']))
+    .addOption(new Option('--on <place>', t('help.on')).choices(WORKER_PLACES))
     .addOption(new Option('--worker-program <path>', t('help.worker-program')).env('MARSAD_WORKER_PROGRAM'));
 }
 
@@ -26,11 +27,12 @@ export function runWhere(
   options: WhereOptions,
   command: (session: AppSession) => Promise<ExitCode | void>,
 ): Promise<void> {
-  if (options.on === undefined) return runWithApp(options, command);
+  const { on, workerProgram: program } = options;
+  if (on === undefined) return runWithApp(options, command);
   return runWithApp(options, async (session) => {
-    const { onJumpHost } = await import('./on-jump-host.ts');
-    return onJumpHost(session, options.workerProgram || 'marsad', async (there) => {
-      session.printer.note(t('onJumpHost'));
+    const { onWorker } = await import('./console/on-worker.ts');
+    return onWorker(session, { on, program }, async (there) => {
+      session.printer.note(t(`using.${on}`));
       return command(there);
     });
   });

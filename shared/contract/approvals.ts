@@ -3,6 +3,7 @@ import { call, Nothing } from './define.ts';
 import type { ExportedDocument, Plan, RunbookInfo } from '../model/run.ts';
 import type { Wording } from '../text.ts';
 import type { KeystoreGap } from './app.ts';
+import { OnWorker } from './runs.ts';
 
 /** The operator's own key pair. The private part is shown to nobody. */
 export interface ApprovalKey {
@@ -48,6 +49,7 @@ const PlanChoice = z.strictObject({
   parameters: z.record(z.string(), z.string()),
   from: z.string().max(200).nullable().default(null),
   planHash: z.string().max(100),
+  on: OnWorker,
 });
 const FileText = z.string().max(1_000_000);
 const Passphrase = z.string().max(500).nullable().default(null);

@@ -30,7 +30,7 @@ import { provisioningContract } from './ready/provisioning.ts';
 import { rehearsalsContract } from './rehearsals.ts';
 import { roadmapContract } from './ready/roadmap.ts';
 import { runbookFilesContract } from './runbook-files.ts';
-import { leasesContract, runsContract } from './runs.ts';
+import { leasesContract, runsContract, workersContract } from './runs.ts';
 import { roadContract } from './ready/road.ts';
 import { scorecardContract } from './ready/scorecard.ts';
 import { schedulesContract } from './schedules.ts';
@@ -75,6 +75,7 @@ export const contract = {
   ...roadmapContract,
   ...runbookFilesContract,
   ...runsContract,
+  ...workersContract,
   ...schedulesContract,
   ...roadContract,
   ...scorecardContract,

@@ -2,6 +2,8 @@ import { z } from 'zod';
 import { call, Nothing, OnProfile, stream } from './define.ts';
 import type { ErrorData } from '../errors.ts';
 import { BACKUPS_TABLES, type BackupsState } from '../model/backup.ts';
+import { WORKERS_TABLES, type WorkersState } from '../model/places/worker-runs.ts';
+import { WORKER_PLACES } from '../model/places/worker.ts';
 import {
   RUN_TABLES,
   RUNS_TABLES,
@@ -26,6 +28,8 @@ const TakeOver = z
   .strictObject({ reason: z.string().min(1).max(2000) })
   .nullable()
   .default(null);
+/** Absent: in this console. Later calls about the run find its worker by themselves. */
+export const OnWorker = z.enum(WORKER_PLACES).nullish();
 const Parameters = z.record(z.string(), z.string());
 
 export const runsContract = {
@@ -45,6 +49,7 @@ export const runsContract = {
       runbookId: z.string(),
       parameters: Parameters,
       from: z.string().max(200).nullable().default(null),
+      on: OnWorker,
     }),
   ),
   /**
@@ -58,6 +63,7 @@ export const runsContract = {
       runbookId: z.string(),
       parameters: Parameters,
       from: z.string().max(200).nullable().default(null),
+      on: OnWorker,
       planHash: z.string(),
       /** The profile's name, typed: asked on production profiles. */
       confirmation: z.string(),
@@ -119,6 +125,13 @@ export const runsContract = {
       language: z.enum(['en', 'ar']).default('en'),
     }),
   ),
+};
+
+export const workersContract = {
+  /** The runs on workers, as last heard of. While it is watched, the workers of runs that were going on are reached. */
+  'workers.watch': stream<WorkersState>()(Nothing, WORKERS_TABLES),
+  /** Asks a connection's worker for its runs, also for those of other people. Starts the worker where none runs. */
+  'workers.ask': call<null>()('read', OnProfile.extend({ on: z.enum(WORKER_PLACES) })),
 };
 
 export const leasesContract = {

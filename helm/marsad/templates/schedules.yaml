@@ -1,4 +1,7 @@
 {{- range $key, $schedule := .Values.schedules }}
+{{- if has $key (list "worker" "continuous") }}
+{{- fail (printf "schedules.%s: the chart uses this name itself" $key) }}
+{{- end }}
 {{- $name := printf "%s-%s" (include "marsad.name" $) $key }}
 {{- $run := required (printf "schedules.%s.run is required" $key) $schedule.run }}
 {{- $createsJobs := and (gt (int $.Values.parts.count) 0) (not (has (first $run) (list "backup.verify" "backup.retain" "backup.copy" "backup.drill"))) }}

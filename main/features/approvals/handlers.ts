@@ -7,6 +7,7 @@ import type { Engine } from '../feature.ts';
 import { audited } from '../../audit/audited.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import { appError } from '../../kit/app-error.ts';
+import { routeToWorkers } from '../../worker/route.ts';
 
 interface PlanChoice {
   readonly profileId: string;
@@ -16,14 +17,9 @@ interface PlanChoice {
   readonly planHash: string;
 }
 
-export function approvalsHandlers({
-  approvals,
-  runbooks,
-  library,
-  fleet,
-  audit,
-  operator,
-}: Engine): Handlers<typeof approvalsContract> {
+export function approvalsHandlers(engine: Engine): Handlers<typeof approvalsContract> {
+  const { approvals, runbooks, library, fleet, audit, operator } = engine;
+
   async function planOf({ profileId, runbookId, parameters, from, planHash }: PlanChoice): Promise<PlanToApprove> {
     const plan = await runbooks.plan(profileId, runbookId, parameters, from);
     if (plan.hash !== planHash) {
@@ -32,7 +28,7 @@ export function approvalsHandlers({
     return { plan, profile: fleet.profile(profileId), texts: library.info(runbookId).texts };
   }
 
-  return {
+  return routeToWorkers<Handlers<typeof approvalsContract>>(engine, {
     'approvals.key': () => approvals.key(),
     'approvals.createKey': ({ passphrase, replace }) =>
       audited(
@@ -50,5 +46,5 @@ export function approvalsHandlers({
       );
     },
     'approvals.check': async ({ approval, ...choice }) => approvals.check(await planOf(choice), approval),
-  };
+  });
 }

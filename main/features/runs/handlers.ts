@@ -5,13 +5,13 @@ import type { runsContract } from '../../../shared/contract/runs.ts';
 import type { Engine } from '../feature.ts';
 import { audited } from '../../audit/audited.ts';
 import type { Handlers } from '../../kit/handlers.ts';
+import { routeToWorkers } from '../../worker/route.ts';
 
-export function runsHandlers({
-  fleet,
-  runbooks,
-  operator,
-  audit,
-}: Engine): Handlers<typeof runsContract & typeof leasesContract> {
+export function runsHandlers(engine: Engine): Handlers<typeof runsContract & typeof leasesContract> {
+  return routeToWorkers(engine, ownHandlers(engine));
+}
+
+function ownHandlers({ fleet, runbooks, operator, audit }: Engine): ReturnType<typeof runsHandlers> {
   const nothing = (work: Promise<void>): Promise<null> => work.then(() => null);
   return {
     'backups.watch': async ({ profileId }) => {
@@ -33,7 +33,7 @@ export function runsHandlers({
     },
     'runbooks.plan': ({ profileId, runbookId, parameters, from }) =>
       runbooks.plan(profileId, runbookId, parameters, from),
-    'runbooks.start': async (request) => {
+    'runbooks.start': async ({ on: _on, ...request }) => {
       const production = fleet.profile(request.profileId).environment === 'production';
       return { runId: await runbooks.start({ ...request, production }) };
     },

@@ -5,6 +5,7 @@ import { useState } from 'react';
 import { Send } from 'lucide-react';
 import type { ApprovalVerdict } from '../../../shared/contract/approvals.ts';
 import type { AppError } from '../../../shared/errors.ts';
+import type { WorkerPlace } from '../../../shared/model/places/worker.ts';
 import type { Plan } from '../../../shared/model/run.ts';
 import { Button } from '../../components/Button.tsx';
 import { ErrorNote } from '../../components/States.tsx';
@@ -18,6 +19,8 @@ import en from './en.json';
 
 export interface ApprovalPanelProps {
   readonly plan: Plan;
+  /** The worker that made the plan. */
+  readonly on?: WorkerPlace | null;
   /** Stands in the request. */
   readonly reason?: string;
   /** The approval's text when it is good for this plan; null when there is none any more. */
@@ -25,13 +28,13 @@ export interface ApprovalPanelProps {
 }
 
 /** Give it the plan's hash as its key: an approval is good for that plan alone. */
-export function ApprovalPanel({ plan, reason = '', onApproval }: ApprovalPanelProps) {
+export function ApprovalPanel({ plan, on = null, reason = '', onApproval }: ApprovalPanelProps) {
   const t = useWords(en);
   const [verdict, setVerdict] = useState<ApprovalVerdict>();
   const [error, setError] = useState<AppError>();
   const [isBusy, setIsBusy] = useState(false);
   const { profileId, runbookId, from, hash: planHash } = plan;
-  const choice = { profileId, runbookId, parameters: { ...plan.parameters }, from, planHash };
+  const choice = { profileId, runbookId, parameters: { ...plan.parameters }, from, planHash, on };
 
   const doing = async (work: () => Promise<void>): Promise<void> => {
     setIsBusy(true);

@@ -28,6 +28,7 @@ import { RunBanner } from './RunBanner.tsx';
 import { RunSteps } from './RunSteps.tsx';
 import { Stopwatch } from './Stopwatch.tsx';
 import { WaysOut } from './ways/WaysOut.tsx';
+import { OutOfReach, PlaceTag } from './worker/WorkerParts.tsx';
 import { type RunMoment, stepChanges, type StepRow, stepRows } from './step-rows.ts';
 import en from './en.json';
 import guidedEn from './guided/en.json';
@@ -38,6 +39,7 @@ export function RunScreen({ id: runId }: Pick<OneProps, 'id'>) {
   const missing = stream.error?.code === 'not_found' && stream.data === undefined;
   return (
     <ScreenBody>
+      {stream.data?.run.on && stream.error && <OutOfReach error={stream.error} />}
       {missing ? (
         <EmptyState
           title={t('notFound.title')}
@@ -160,7 +162,7 @@ function Title({ state: { run }, texts }: HeadProps): ReactNode {
   const t = useWords(en);
   return (
     <>
-      {sayText(run.title, texts)} {run.dryRun && <Tag tone="information">{t('dryRun')}</Tag>}
+      {sayText(run.title, texts)} {run.dryRun && <Tag tone="information">{t('dryRun')}</Tag>} <PlaceTag run={run} />
     </>
   );
 }

@@ -1,6 +1,6 @@
 // Runs in a table: when, what, how it ended, how long it took, who and why.
 
-import { RUN_HEALTH, type RunStatus, type RunSummary } from '../../../shared/model/run.ts';
+import { isGoingOn, RUN_HEALTH, type RunStatus, type RunSummary } from '../../../shared/model/run.ts';
 import { findRunbook, runbookIdOfRun } from '../../../shared/runbook-id.ts';
 import { DataTable } from '../../components/DataTable.tsx';
 import { HealthWord, Tag } from '../../components/Health.tsx';
@@ -14,9 +14,18 @@ import { ButtonLink } from '../../components/Button.tsx';
 import { Notice } from '../../components/States.tsx';
 import { useStream } from '../../stores/use-stream.ts';
 import { countSteps, stepRows } from './step-rows.ts';
+import { PlaceTag } from './worker/WorkerParts.tsx';
 import en from './en.json';
+import workerEn from './worker/en.json';
 
-export function RunTable({ caption, runs }: { readonly caption: string; readonly runs: readonly RunSummary[] }) {
+export interface RunTableProps {
+  readonly caption: string;
+  readonly runs: readonly RunSummary[];
+  /** The worker of these runs is connected now. */
+  readonly hearsWorker?: boolean;
+}
+
+export function RunTable({ caption, runs, hearsWorker = false }: RunTableProps) {
   const t = useWords(en);
   const { runbooks } = useRunbooks();
   const textsOf = (run: RunSummary) => findRunbook(runbooks, runbookIdOfRun(run))?.texts;
@@ -41,11 +50,11 @@ export function RunTable({ caption, runs }: { readonly caption: string; readonly
               <a className="font-medium hover:underline" href={href('runs', run.id)}>
                 {sayText(run.title, textsOf(run))}
               </a>{' '}
-              {run.dryRun && <Tag tone="information">{t('dryRun')}</Tag>}
+              {run.dryRun && <Tag tone="information">{t('dryRun')}</Tag>} <PlaceTag run={run} />
             </>
           ),
         },
-        { id: 'result', header: t('list.result'), width: '190px', cell: (run) => <Result run={run} /> },
+        { id: 'result', header: t('list.result'), width: '190px', cell: (run) => <Result run={run} isCurrent={run.on === undefined || hearsWorker} /> },
         {
           id: 'took',
           header: t('list.took'),
@@ -64,7 +73,10 @@ export function RunTable({ caption, runs }: { readonly caption: string; readonly
   );
 }
 
-function Result({ run }: { readonly run: RunSummary }) {
+function Result({ run, isCurrent }: { readonly run: RunSummary; readonly isCurrent: boolean }) {
+  const [t, worker] = [useWords(en), useWords(workerEn)];
+  if (!isCurrent && isGoingOn(run.status))
+    return <HealthWord health="unknown">{worker('lastSeen', { status: t(`status.${run.status}`) })}</HealthWord>;
   return (
     <span title={run.error === null ? undefined : Object.values(sayError(run.error)).join(' ')}>
       <RunStatusWord status={run.status} />

@@ -6,21 +6,27 @@ import { EmptyState, StreamGate } from '../../components/States.tsx';
 import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
-import { useProfileId } from '../../stores/profile-store.ts';
+import { useProfileId, useProfileRow } from '../../stores/profile-store.ts';
 import { streamStore, useStream } from '../../stores/use-stream.ts';
 import { interruptedRuns, recentRuns } from './run-list.ts';
 import { InterruptedRun, RunTable } from './RunTable.tsx';
+import { AskWorkerButton, ContactNotice } from './worker/WorkerParts.tsx';
 import en from './en.json';
 
 export function RunsScreen() {
   const t = useWords(en);
   const profileId = useProfileId();
   const stream = useStream('runs.watch', {});
+  const profile = useProfileRow()?.profile;
+  const workers = useStream('workers.watch', {}, ({ data }) => data);
+  const contact = workers?.contacts[profileId ?? ''];
   return (
     <ScreenBody>
-      <ScreenHeader title={t('list.title')} subtitle={t('list.subtitle')} />
+      <ScreenHeader title={t('list.title')} subtitle={t('list.subtitle')} actions={profile && <AskWorkerButton profile={profile} />} />
+      <ContactNotice contact={contact} />
       <StreamGate stream={stream} onRetry={() => streamStore('runs.watch', {}).retry()}>
-        {({ runs }) => {
+        {(own) => {
+          const runs = { ...workers?.runs, ...own.runs };
           const recent = recentRuns(runs, profileId);
           const interrupted = interruptedRuns(runs, profileId);
           return (
@@ -37,7 +43,7 @@ export function RunsScreen() {
                     action={<ButtonLink href={href('runbooks')}>{t('list.emptyAction')}</ButtonLink>}
                   />
                 ) : (
-                  <RunTable caption={t('list.all')} runs={recent} />
+                  <RunTable caption={t('list.all')} runs={recent} hearsWorker={contact?.status === 'connected'} />
                 )}
               </Panel>
             </>

@@ -59,7 +59,7 @@ export function ConfirmPanel({ desk, profile, texts, isGuided, onAllowChanges, r
           />
         )}
         {plan?.needsApproval === true && (
-          <ApprovalPanel key={plan.hash} plan={plan} reason={desk.reason} onApproval={desk.setApproval} />
+          <ApprovalPanel key={`${plan.hash} ${desk.on}`} plan={plan} on={desk.on} reason={desk.reason} onApproval={desk.setApproval} />
         )}
         {starter.error && (
           <div ref={refusal}>
@@ -78,10 +78,10 @@ export function ConfirmPanel({ desk, profile, texts, isGuided, onAllowChanges, r
         )}
         {obstacle === 'read-only' && <Button onPress={onAllowChanges}>{t('confirm.allow')}</Button>}
         {obstacle === 'blocked' && <BlockingChecks desk={desk} texts={texts} />}
-        {plan !== null && (
+        {plan !== null && (desk.on === null || desk.dryRun !== null) && (
           <div className="row flex-wrap gap-8 first:*:flex-1">
             <span className="text-muted">{t('confirm.tryFirst')}</span>
-            <RehearseButton plan={plan} />
+            {desk.on === null && <RehearseButton plan={plan} />}
             {desk.dryRun !== null && (
               <Button isPending={starter.isStarting} onPress={desk.dryRun}>
                 {t('confirm.dryRun')}

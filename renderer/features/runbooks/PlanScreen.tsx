@@ -17,6 +17,7 @@ import { Age } from '../../components/Age.tsx';
 import { useUi } from '../../stores/ui-store.ts';
 import { AllowDialog } from '../shell/ReadOnlyControl.tsx';
 import { PlanExactly, unbroken } from '../run/PlanExactly.tsx';
+import { PlaceChoice } from '../run/worker/WorkerParts.tsx';
 import { MenuButton } from '../../components/Menu.tsx';
 import { showToast } from '../../components/toasts.ts';
 import { checklistText, plannedRows } from '../run/paper/checklist.ts';
@@ -109,6 +110,7 @@ function PlanWorkspace({ runbook, profile, asked }: PlanWorkspaceProps) {
       )}
       <Columns className="grid-cols-[minmax(0,1.5fr)_minmax(360px,1fr)] items-start @max-[900px]/screen:grid-cols-[minmax(0,1fr)_minmax(320px,360px)]">
         <Column>
+          {desk.place && <PlaceChoice place={desk.place} on={desk.on} onChange={desk.setOn} />}
           <Form runbook={runbook} desk={desk} />
           <Panel title={t('plan.title')} aside={plan && <ReadWhen desk={desk} />}>
             <Steps desk={desk} runbook={runbook} />

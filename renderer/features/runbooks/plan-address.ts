@@ -3,6 +3,7 @@
 
 import { href } from '../../route.ts';
 import type { Parameters } from './form/form.ts';
+import { WORKER_PLACES, type WorkerPlace } from '../../../shared/model/places/worker.ts';
 import type { RunState } from '../../../shared/model/run.ts';
 import { ownId } from '../../../shared/runbook-id.ts';
 
@@ -13,9 +14,11 @@ export interface PlanAddress {
   /** The run whose manual step offered this one, and the incident it belongs to. */
   readonly parentRunId: string | null;
   readonly incidentId: string | null;
+  /** Absent: in this console. */
+  readonly on?: WorkerPlace | null;
 }
 
-const RESERVED = { from: 'run.from', parentRunId: 'run.parent', incidentId: 'run.incident' } as const;
+const RESERVED = { from: 'run.from', parentRunId: 'run.parent', incidentId: 'run.incident', on: 'run.on' } as const;
 
 export function planHref(runbookId: string, address: Partial<PlanAddress> = {}): string {
   const query: Record<string, string> = { ...address.parameters };
@@ -28,11 +31,13 @@ export function planHref(runbookId: string, address: Partial<PlanAddress> = {}):
 
 export function parsePlanAddress(query: Readonly<Record<string, string>>): PlanAddress {
   const names: readonly string[] = Object.values(RESERVED);
+  const on = WORKER_PLACES.find((place) => place === query[RESERVED.on]);
   return {
     parameters: Object.fromEntries(Object.entries(query).filter(([name]) => !names.includes(name))),
     from: query[RESERVED.from] ?? null,
     parentRunId: query[RESERVED.parentRunId] ?? null,
     incidentId: query[RESERVED.incidentId] ?? null,
+    ...(on && { on }),
   };
 }
 
@@ -47,11 +52,12 @@ export function againFromHref({ run, plan }: Pick<RunState, 'run' | 'plan'>, ste
 }
 
 function hrefFrom({ run, plan }: Pick<RunState, 'run' | 'plan'>, from: string | null): string {
-  const { parentRunId, incidentId } = run;
+  const { parentRunId, incidentId, on = null } = run;
   return planHref(run.ownRunbook ? ownId(run.runbookId) : run.runbookId, {
     parameters: plan.parameters,
     from,
     parentRunId,
     incidentId,
+    on,
   });
 }

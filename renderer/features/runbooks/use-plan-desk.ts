@@ -11,6 +11,7 @@ import {
   type RunSummary,
 } from '../../../shared/model/run.ts';
 import type { AppError } from '../../../shared/errors.ts';
+import { runsOnWorker, workerPlaceOf, type WorkerPlace } from '../../../shared/model/places/worker.ts';
 import { findRunbook, runbookIdOfRun } from '../../../shared/runbook-id.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { goTo } from '../../route.ts';
@@ -20,13 +21,17 @@ import { useStream } from '../../stores/use-stream.ts';
 import { initialParameters, missingFields, type Parameters, sentParameters } from './form/form.ts';
 import { type PlanAddress, planHref } from './plan-address.ts';
 import { dryRunObstacle, startObstacle, type StartObstacle } from './start-conditions.ts';
-import { offeredValue, type Offers, useOffers, valuesOf } from './form/use-offers.ts';
+import { offeredValue, inBuckets, type Offers, useOffers, valuesOf } from './form/use-offers.ts';
 import { type LivePlan, usePlan } from './use-plan.ts';
 
 export interface PlanDesk {
   readonly offers: Offers;
   readonly values: Parameters;
   readonly change: (name: string, value: string) => void;
+  /** Where else this runbook can run on this connection, and where it will; null: in this console. */
+  readonly place: WorkerPlace | null;
+  readonly on: WorkerPlace | null;
+  readonly setOn: (on: WorkerPlace | null) => void;
   readonly missing: readonly ParameterField[];
   readonly live: LivePlan;
   /** The plan on screen; null while there is none for a whole form. */
@@ -49,7 +54,11 @@ export interface PlanDesk {
 export function usePlanDesk(runbook: RunbookInfo, profile: ProfileRow, asked: PlanAddress): PlanDesk {
   const { fields } = runbook;
   const profileId = profile.profile.id;
-  const offers = useOffers(profileId);
+  const place = runbook.origin !== 'own' && runsOnWorker(runbook.id) ? workerPlaceOf(profile.profile) : null;
+  const [wanted, setOn] = useState(asked.on ?? null);
+  const on = wanted === place ? place : null;
+  const allOffers = useOffers(profileId);
+  const offers = on === null ? allOffers : inBuckets(allOffers, profile.profile);
   const [touched, setTouched] = useState<Parameters>({});
   const [reason, setReason] = useState('');
   const [confirmation, setConfirmation] = useState('');
@@ -67,9 +76,9 @@ export function usePlanDesk(runbook: RunbookInfo, profile: ProfileRow, asked: Pl
   const values = { ...initialParameters(fields, named, offered), ...touched };
   const missing = missingFields(fields, values);
   const parameters = sentParameters(fields, values);
-  const live = usePlan(profileId, runbook.id, missing.length === 0 ? parameters : null, asked.from);
+  const live = usePlan(profileId, runbook.id, missing.length === 0 ? parameters : null, asked.from, on);
   const starter = useStart(live.readAgain);
-  const address = { ...asked, parameters };
+  const address = { ...asked, parameters, on };
   useAddress(planHref(runbook.id, address));
 
   const plan = missing.length === 0 ? live.plan : null;
@@ -92,6 +101,13 @@ export function usePlanDesk(runbook: RunbookInfo, profile: ProfileRow, asked: Pl
     change(name, value) {
       starter.forgetError();
       setTouched((before) => ({ ...before, [name]: value }));
+    },
+    place,
+    on,
+    setOn(chosen) {
+      starter.forgetError();
+      setGiven(null); // an approval counts where it was requested
+      setOn(chosen);
     },
     missing,
     live,

@@ -3,6 +3,7 @@
 
 import { useCallback, useEffect, useRef, useState } from 'react';
 import { isCancelled } from '../../../shared/errors.ts';
+import type { WorkerPlace } from '../../../shared/model/places/worker.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import type { Parameters } from './form/form.ts';
 import { newerTaken, NO_PLAN, planAsked, planFailed, planReceived, type PlanView } from './plan-view.ts';
@@ -23,11 +24,12 @@ export function usePlan(
   runbookId: string,
   parameters: Parameters | null,
   from: string | null,
+  on: WorkerPlace | null,
 ): LivePlan {
   const [view, setView] = useState<PlanView>(NO_PLAN);
   const [asked, setAsked] = useState(0);
   const answered = useRef(0);
-  const wanted = parameters === null ? null : JSON.stringify(parameters);
+  const wanted = parameters === null ? null : JSON.stringify([parameters, on]);
 
   useEffect(() => {
     if (wanted === null) return undefined;
@@ -40,7 +42,7 @@ export function usePlan(
     const planOnce = async (): Promise<void> => {
       setView(planAsked);
       try {
-        const input = { profileId, runbookId, parameters: JSON.parse(wanted) as Parameters, from };
+        const input = { profileId, runbookId, parameters: (JSON.parse(wanted) as [Parameters])[0], from, on };
         const answer = await call('runbooks.plan', input, { signal: controller.signal });
         if (!controller.signal.aborted) setView((before) => planReceived(before, answer, wanted));
       } catch (error) {
@@ -56,7 +58,7 @@ export function usePlan(
       clearTimeout(timer);
       controller.abort();
     };
-  }, [profileId, runbookId, wanted, from, asked]);
+  }, [profileId, runbookId, wanted, from, on, asked]);
 
   const readAgain = useCallback(() => setAsked((times) => times + 1), []);
   const takeNewer = useCallback(() => setView(newerTaken), []);

@@ -4,7 +4,9 @@ import assert from 'node:assert/strict';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { nearConsole, PASSPHRASE } from '../../fixtures/backup/near-console.ts';
+import { firstState } from '../../../main/kit/within-time.ts';
+import { isOver } from '../../../shared/model/run.ts';
+import { nearConsole, PASSPHRASE, screenOf } from '../../fixtures/backup/near-console.ts';
 import { s3Server } from '../../fixtures/backup/s3-server.ts';
 import { startJumpHost } from '../../fixtures/network/jump-host.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -23,14 +25,32 @@ test('a worker finishes a backup after its console has left, restores it, and ke
   servers.lifetime.add(() => node.disconnect());
   await seedAllTypes(node);
   const expected = await describeKeys(node);
-  const about = { redis: { seeds: [`127.0.0.1:${redis.port}`], asksPassword: true } };
-  const { marsad, json, folder } = await nearConsole(servers, { jump, bucket }, about, { redisPassword: PASSWORD });
+  const about = {
+ environment: 'production' as const, redis: { seeds: [`127.0.0.1:${redis.port}`], asksPassword: true } };
+  const near = await nearConsole(servers, { jump, bucket }, about, { redisPassword: PASSWORD });
+  const { marsad, json, folder } = near;
 
   const { runId } = await json<{ runId: string }>('run', 'backup.take', '--detach', ...ON);
   const taken = await json<{ status: string; result: { set: string } }>('runs', 'follow', runId, ...ON);
   assert.equal(taken.status, 'done');
   await node.flushall();
-  await json('run', 'backup.restore', `set=${taken.result.set}`, 'redisConflict=fail', '--yes', ...ON);
+
+  // A screen finds the command line's run, and restores on the same worker once read-only is lifted.
+  process.env['MARSAD_WORKER_PROGRAM'] = jump.program;
+  const screen = await screenOf(near, servers.lifetime);
+  const limit = { late: 'late.servers', timeoutMs: 100_000, signal: context.signal } as const;
+  const endOf = async (id: string) =>
+    (await firstState(screen, 'run.watch', { runId: id }, { ...limit, holds: ({ run }) => isOver(run.status) })).run;
+  const { runs } = await firstState(screen, 'workers.watch', {}, { ...limit, holds: () => true });
+  assert.deepEqual([runs[runId]?.status, (await endOf(runId)).on], ['done', 'jump-host']);
+  const parameters = { set: taken.result.set, redisConflict: 'fail' };
+  const asked = { profileId: 'shop', runbookId: 'backup.restore', parameters, on: 'jump-host' } as const;
+  const confirmed = { confirmation: 'Shop', reason: 'lost keys' };
+  const start = { ...asked, ...confirmed, planHash: (await screen.call('runbooks.plan', asked)).hash };
+  await assert.rejects(screen.call('runbooks.start', start), /read-only/);
+  await screen.call('profiles.setReadOnly', { profileId: 'shop', readOnly: false, ...confirmed });
+  assert.equal((await endOf((await screen.call('runbooks.start', start)).runId)).status, 'done');
+  await screen.dispose();
   assert.deepEqual(await describeKeys(node), expected);
 
   const audit = await readFile(join(folder, 'data/marsad/audit/audit.jsonl'), 'utf8');

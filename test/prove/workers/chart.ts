@@ -5,6 +5,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import type { V1JobSpec } from '@kubernetes/client-node';
 import { parse, parseAllDocuments } from 'yaml';
 import { shellLine } from '../../../main/kit/process/shell-words.ts';
 import { fetchCondaPackage, findCondaClient } from '../../../main/lab/programs/conda-forge.ts';
@@ -48,6 +49,13 @@ export async function installChart(
   await rig.apply(secret('passwords', variables), secret('token', { kubeconfig: await kubeconfigOfChart(rig) }));
   rig.node.images.set('marsad', await image(rig.folder));
   return manifests;
+}
+
+export function withoutClaims(given: V1JobSpec): V1JobSpec {
+  const spec = structuredClone(given);
+  const pod = spec.template.spec!;
+  pod.volumes = pod.volumes!.map((each) => (each.persistentVolumeClaim ? { name: each.name, emptyDir: {} } : each));
+  return spec;
 }
 
 /** The stand-in node mounts no token, so the chart's service account gets one this way. */

@@ -39,7 +39,7 @@ async function connection(place: Place, about: Partial<Profile> & { readonly id:
   return { ...near, node, take };
 }
 
-function assertRefused({ code, stderr }: Result, why: RegExp): void {
+export function assertRefused({ code, stderr }: Result, why: RegExp): void {
   assert.match(stderr, why);
   assert.ok(code === 2 || code === 3, `exit ${code}`);
 }

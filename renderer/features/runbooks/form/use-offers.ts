@@ -2,6 +2,7 @@
 
 import type { BackupsState } from '../../../../shared/model/backup.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
+import type { Profile } from '../../../../shared/model/profile.ts';
 import type { ParameterField } from '../../../../shared/model/run.ts';
 import { useStream } from '../../../stores/use-stream.ts';
 import {
@@ -51,6 +52,12 @@ function offersOf(fleet: FleetState | undefined, backups: BackupsState | undefin
     stores: backups === undefined ? null : storeOptions(backups.stores),
     unfinished: backups === undefined ? null : unfinishedOptions(backups.stores),
   };
+}
+
+/** A worker cannot reach the folders of this machine. */
+export function inBuckets(offers: Offers, { stores }: Profile): Offers {
+  const isBucket = (storeId: string): boolean => stores.some(({ id, kind }) => id === storeId && kind === 's3');
+  return { ...offers, stores: offers.stores?.filter(({ value }) => isBucket(value)) ?? null };
 }
 
 /** The value a field offers for what a link asks for: a server may be named by its address, too. */

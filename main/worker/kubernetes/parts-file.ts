@@ -2,11 +2,11 @@
 
 import { join } from 'node:path';
 import { z } from 'zod';
-import { KubernetesPlace } from '../../shared/model/places/kubernetes.ts';
-import type { PartRunner } from '../backup/parts/exchange.ts';
-import { parseCheckedJson } from '../kit/files/checked-json.ts';
-import { valueOf } from '../kit/files/user-file.ts';
-import { textIfThere } from './setup.ts';
+import { KubernetesPlace } from '../../../shared/model/places/kubernetes.ts';
+import type { PartRunner } from '../../backup/parts/exchange.ts';
+import { parseCheckedJson } from '../../kit/files/checked-json.ts';
+import { valueOf } from '../../kit/files/user-file.ts';
+import { textIfThere } from '../setup.ts';
 
 const PartsFile = z.strictObject({
   count: z.int().min(1).max(256),

@@ -1,11 +1,11 @@
 // `marsad worker part`: one pod of an Indexed Job.
 
-import { Ticket } from '../backup/parts/exchange.ts';
-import { appError } from '../kit/app-error.ts';
-import { parseCheckedJson } from '../kit/files/checked-json.ts';
-import { copyPart } from '../runbooks/backup/take/in-parts.ts';
-import { connectProfile } from '../terminal/choose-profile.ts';
-import type { AppSession } from '../terminal/session.ts';
+import { Ticket } from '../../backup/parts/exchange.ts';
+import { appError } from '../../kit/app-error.ts';
+import { parseCheckedJson } from '../../kit/files/checked-json.ts';
+import { copyPart } from '../../runbooks/backup/take/in-parts.ts';
+import { connectProfile } from '../../terminal/choose-profile.ts';
+import type { AppSession } from '../../terminal/session.ts';
 
 export async function servePart(session: AppSession, encoded: string): Promise<void> {
   const { value: ticket } = parseCheckedJson(Buffer.from(encoded, 'base64url').toString(), Ticket);

@@ -2,10 +2,10 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { V1Job } from '@kubernetes/client-node';
-import { AppError } from '../../shared/errors.ts';
-import type { PartRunner } from '../backup/parts/exchange.ts';
-import { appError } from '../kit/app-error.ts';
-import { JOBS, KubeClient } from '../kubernetes/client.ts';
+import { AppError } from '../../../shared/errors.ts';
+import type { PartRunner } from '../../backup/parts/exchange.ts';
+import { appError } from '../../kit/app-error.ts';
+import { JOBS, KubeClient } from '../../kubernetes/client.ts';
 import type { PartsFile } from './parts-file.ts';
 
 type Work = Parameters<PartRunner['run']>[0];
@@ -35,13 +35,15 @@ export async function runJob(settings: PartsFile, work: Work, signal: AbortSigna
 
 type Ending = NonNullable<NonNullable<V1Job['status']>['conditions']>[number];
 
+export function endingOf({ status }: V1Job): Ending | undefined {
+  return status?.conditions?.find((each) => each.status === 'True' && /^(?:Complete|Failed)$/.test(each.type));
+}
+
 async function untilEnded(client: KubeClient, name: string, signal: AbortSignal): Promise<Ending> {
   for (;;) {
     const job = await throughOutages(() => client.get(JOBS, name, { signal }), signal);
     if (job === null) throw appError('conflict', 'worker.job-deleted', { name });
-    const ending = job.status?.conditions?.find(
-      ({ type, status }) => status === 'True' && (type === 'Complete' || type === 'Failed'),
-    );
+    const ending = endingOf(job);
     if (ending) return ending;
     await sleep(POLL_MS, undefined, { signal });
   }

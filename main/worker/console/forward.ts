@@ -1,0 +1,140 @@
+// Passes a call of a screen on to a worker, after this console has authorised it. The worker authorises it again by its own rules.
+
+import type { CallName } from '../../../shared/contract/index.ts';
+import type { WorkerPlace } from '../../../shared/model/places/worker.ts';
+import type { Secrets } from '../../../shared/model/profile.ts';
+import { RUN_TABLES, type RunState } from '../../../shared/model/run.ts';
+import type { RpcClient } from '../../../shared/wire/rpc-client.ts';
+import type { KeyRing } from '../../backup/keys/key-ring.ts';
+import type { Fleet } from '../../fleet/fleet.ts';
+import { appError } from '../../kit/app-error.ts';
+import type { OpenedStream } from '../../kit/handlers.ts';
+import { live, type Live } from '../../kit/live.ts';
+import { firstState, unlessAborted } from '../../kit/within-time.ts';
+import { loadPodAccess } from '../../kubernetes/pod-access.ts';
+import { findInfo, type RunbookSource } from '../../runbook/runbook.ts';
+import { connectionsNamed } from '../../terminal/parameters.ts';
+import type { OpenWorker } from './open-worker.ts';
+import type { Workers } from './workers.ts';
+
+export interface Forwarder {
+  readonly fleet: Fleet;
+  readonly keyRing: KeyRing;
+  readonly library: RunbookSource;
+  workers(): Promise<Workers>;
+}
+
+export interface Destination {
+  readonly profileId: string;
+  readonly on: WorkerPlace;
+}
+
+/** The fields of inputs that matter here. */
+export interface Forwarded {
+  readonly on?: WorkerPlace | null;
+  readonly profileId?: string;
+  readonly runId?: string;
+  readonly runbookId?: string;
+  readonly parameters?: Readonly<Record<string, string>>;
+  readonly reason?: string;
+}
+
+const READS_SERVERS = /^(?:runbooks\.|approvals\.|runs\.(?:ways|resume|undo|stop))/;
+const STARTS_WORK = /^(?:runbooks\.start|runs\.(?:resume|undo|continue|answer))$/;
+
+export async function forwardCall(
+  engine: Forwarder,
+  { profileId, on }: Destination,
+  [name, { on: _on, ...input }]: readonly [string, Forwarded],
+  signal: AbortSignal,
+): Promise<unknown> {
+  const workers = await engine.workers();
+  const done = new AbortController();
+  let worker: OpenWorker | undefined;
+  try {
+    worker = await workers.borrow(profileId, on, AbortSignal.any([signal, done.signal]));
+    if (READS_SERVERS.test(name)) await connectAll(engine, worker, { profileId, on }, input, signal);
+    if (STARTS_WORK.test(name)) await allowAsHere(engine.fleet, worker, profileId, input.reason ?? '', signal);
+    return await worker.call(name as CallName, input as never, { signal });
+  } catch (error) {
+    throw worker?.closed ? appError('unreachable', 'worker.lost', { place: worker.place, on }) : error;
+  } finally {
+    done.abort();
+  }
+}
+
+/** The run's own connection, and those that its parameters name. */
+async function connectAll(
+  engine: Forwarder,
+  worker: RpcClient,
+  { profileId, on }: Destination,
+  { runId, runbookId = '', parameters = {} }: Forwarded,
+  signal: AbortSignal,
+): Promise<void> {
+  const plan =
+    runId === undefined
+      ? { runbookId, parameters }
+      : (await firstState(worker, 'run.watch', { runId }, firstOf(signal))).plan;
+  const others = connectionsNamed(plan.parameters, findInfo(engine.library, plan.runbookId));
+  for (const id of [...(on === 'kubernetes' ? [] : [profileId]), ...others])
+    await worker.call('profiles.connect', { profileId: id, secrets: await secretsOf(engine, id) }, { signal });
+}
+
+/** A worker has no keystore, and reads no Secret through the API. */
+async function secretsOf({ fleet, keyRing }: Forwarder, profileId: string): Promise<Secrets> {
+  const profile = fleet.profile(profileId);
+  const secrets = await fleet.secretsOf(profileId);
+  const keyId = profile.backup?.keyId;
+  if (keyId !== undefined && (await keyRing.find(keyId))) secrets.backupKey ??= await keyRing.export(keyId);
+  return profile.kubernetes ? (await loadPodAccess(profile)).withPasswords(secrets) : secrets;
+}
+
+/** The user has left read-only mode here, by typing the name. It is never locked from here: that would break a restore in the middle. */
+async function allowAsHere(
+  fleet: Fleet,
+  worker: RpcClient,
+  profileId: string,
+  reason: string,
+  signal: AbortSignal,
+): Promise<void> {
+  if (fleet.isReadOnly(profileId)) return;
+  const row = (await firstState(worker, 'profiles.watch', {}, firstOf(signal))).profiles[profileId];
+  if (row?.readOnly !== true) return;
+  const { name, environment } = fleet.profile(profileId);
+  if (environment !== row.profile.environment) return; // the chart says production, and nobody was asked here
+  await worker.call('profiles.setReadOnly', { profileId, readOnly: false, confirmation: name, reason }, { signal });
+}
+
+const firstOf = (signal: AbortSignal) =>
+  ({ holds: () => true, late: 'late.servers', timeoutMs: 30_000, signal }) as const;
+
+export async function forwardRun(
+  engine: Forwarder,
+  { profileId, on }: Destination,
+  runId: string,
+  signal: AbortSignal,
+): Promise<OpenedStream<RunState>> {
+  const ended = new AbortController();
+  const used = AbortSignal.any([signal, ended.signal]);
+  const first = Promise.withResolvers<Live<RunState>>();
+  let shown: Live<RunState> | undefined;
+  const worker = await (await engine.workers()).borrow(profileId, on, used).catch((error: unknown) => {
+    ended.abort(error);
+    throw error;
+  });
+  const stop = worker.watch(
+    'run.watch',
+    { runId },
+    {
+      onState(told) {
+        const state: RunState = { ...told, run: { ...told.run, on } };
+        if (shown) shown.update(() => state);
+        else first.resolve((shown = live(state, RUN_TABLES)));
+      },
+      onEnd: (error) =>
+        ended.abort(worker.closed ? appError('unreachable', 'worker.lost', { place: worker.place, on }) : error),
+    },
+  );
+  used.addEventListener('abort', stop);
+  return { live: await unlessAborted(used, first.promise), ended: ended.signal, close: () => ended.abort() };
+}

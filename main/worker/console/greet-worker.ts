@@ -1,0 +1,43 @@
+// The console's end of the greeting: from a worker that has started to a client of its engine.
+
+import { AppError } from '../../../shared/errors.ts';
+import { createRpcClient, type RpcClient } from '../../../shared/wire/rpc-client.ts';
+import type { Wire } from '../../../shared/wire/wire.ts';
+import { appError } from '../../kit/app-error.ts';
+import { systemClock } from '../../kit/system-clock.ts';
+import { withinTime } from '../../kit/within-time.ts';
+import { Hello, Ready, VERSION } from '../greeting.ts';
+import { nextFrame } from '../line-wire.ts';
+import type { Setup } from '../setup.ts';
+
+export interface StartedWorker {
+  /** Closing it does not end the worker's runs. */
+  readonly wire: Wire;
+  /** A host or a pod, for messages. */
+  readonly place: string;
+  /** What a worker that listens on a port demands. */
+  readonly key?: string;
+  /** Why the wire closed before the worker was ready. */
+  whyClosed(): Promise<AppError>;
+}
+
+const GREETING_MS = 120_000;
+
+export async function greetWorker(worker: StartedWorker, setup: Setup, signal: AbortSignal): Promise<RpcClient> {
+  const { wire, place, key } = worker;
+
+  async function greet(): Promise<void> {
+    const hello = await nextFrame(wire, (json) => Hello.safeParse(json).data);
+    if (hello === null) throw await worker.whyClosed();
+    if (hello.marsadWorker !== VERSION)
+      throw appError('conflict', 'worker.other-version', { place, theirs: hello.marsadWorker, ours: VERSION });
+    wire.send(JSON.stringify({ ...setup, key }));
+    const ready = await nextFrame(wire, (json) => Ready.safeParse(json).data);
+    if (ready === null) throw await worker.whyClosed();
+    if (ready.error) throw AppError.from(ready.error);
+  }
+
+  const late = (): Error => appError('timeout', 'worker.no-answer', { place });
+  await withinTime(greet(), { clock: systemClock, timeoutMs: GREETING_MS, signal, late });
+  return createRpcClient(wire);
+}
