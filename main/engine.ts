@@ -263,7 +263,13 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
 
   let workers: ReturnType<Engine['workers']> | undefined;
   const loadWorkers: Engine['workers'] = async () =>
-    (await import('./worker/console/workers.ts')).createWorkers({ ...options, fleet, audit, operator });
+    (await import('./worker/console/workers.ts')).createWorkers({
+      ...options,
+      fleet,
+      audit,
+      operator,
+      report: reportFile,
+    });
 
   return {
     host,

@@ -30,8 +30,7 @@ export type Setup = z.infer<typeof Setup>;
 export async function describeSetup(host: Host, connections: readonly [Profile, ...Profile[]]): Promise<Setup> {
   const [own, ...others] = connections;
   const profiles = [own, ...others.filter((other) => !signsInHere(other))].map(seenFromWorker);
-  if (profiles[0]!.stores.length === 0)
-    throw appError('bad_request', 'worker.needs-bucket', { name: own.name });
+  if (profiles[0]!.stores.length === 0) throw appError('bad_request', 'worker.needs-bucket', { name: own.name });
   // In Kubernetes the chart says how to sign in.
   if (!own.kubernetes && signsInHere(own)) throw appError('bad_request', 'worker.own-sign-in', { name: own.name });
   const paths = new Set<string>();
@@ -60,7 +59,17 @@ export async function textIfThere(path: string): Promise<string | null> {
 }
 
 /** Only what backups need. A connection's addresses are already those that its jump host or its cluster knows. */
-export function seenFromWorker({ id, name, environment, colour, redis, mongo, stores, backup, approval }: Profile): Profile {
+export function seenFromWorker({
+  id,
+  name,
+  environment,
+  colour,
+  redis,
+  mongo,
+  stores,
+  backup,
+  approval,
+}: Profile): Profile {
   return {
     id,
     name,

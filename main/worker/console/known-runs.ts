@@ -29,7 +29,12 @@ const Stored = z.looseObject({ runs: z.array(z.custom<WorkerRun>((run) => Summar
 const MAX_RUNS = 500;
 
 export function openKnownRuns(dataFolder: string, report: (error: unknown) => void): KnownRuns {
-  const file = storedFile({ path: join(dataFolder, 'worker-runs.json'), schema: Stored, initial: { runs: [] }, report });
+  const file = storedFile({
+    path: join(dataFolder, 'worker-runs.json'),
+    schema: Stored,
+    initial: { runs: [] },
+    report,
+  });
   const byId = ({ runs }: z.infer<typeof Stored>): Runs => Object.fromEntries(runs.map((run) => [run.id, run]));
   return {
     read: () => file.read().then(byId),

@@ -28,7 +28,9 @@ export async function onWorker<Result>(
     const app = { ...session.app, call: withOwnList(worker, session.app), watch: worker.watch, isOwnRun: () => false };
     return await command({ ...session, app, options: { ...options, profile: profile.id } });
   } catch (error) {
-    throw worker?.closed ? appError('unreachable', 'worker.lost', { place: worker.place, on }, { cause: error }) : error;
+    throw worker?.closed
+      ? appError('unreachable', 'worker.lost', { place: worker.place, on }, { cause: error })
+      : error;
   } finally {
     await lifetime.dispose();
   }
@@ -40,5 +42,6 @@ function withOwnList(worker: RpcClient, own: RpcClient): RpcClient['call'] {
     (await own.call('runbooks.list', {}))
       .filter(({ origin }) => origin !== 'own')
       .map((runbook) => ({ ...runbook, id: plainId(runbook.id) }));
-  return (name, input, options) => (name === 'runbooks.list' ? (shipped() as never) : worker.call(name, input, options));
+  return (name, input, options) =>
+    name === 'runbooks.list' ? (shipped() as never) : worker.call(name, input, options);
 }

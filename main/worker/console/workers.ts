@@ -9,7 +9,8 @@ import {
   type WorkerRun,
   type WorkersState,
 } from '../../../shared/model/places/worker-runs.ts';
-import type { WorkerPlace } from '../../../shared/model/places/worker.ts';
+import { workerPlaceOf, type WorkerPlace } from '../../../shared/model/places/worker.ts';
+import type { Profile } from '../../../shared/model/profile.ts';
 import { isGoingOn, isOver, type RunsState } from '../../../shared/model/run.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -43,7 +44,7 @@ interface Link {
   readonly opening: Promise<OpenWorker>;
   readonly lifetime: Lifetime;
   /** As it was sent to the worker. */
-  readonly profile: unknown;
+  readonly profile: Profile;
   users: number;
   usedMs: number;
 }
@@ -100,7 +101,8 @@ export async function createWorkers(options: WorkersOptions): Promise<Workers> {
     }));
   }
 
-  function openLink(profileId: string, on: WorkerPlace, profile: unknown): Link {
+  function openLink(profileId: string, on: WorkerPlace): Link {
+    const profile = fleet.profile(profileId);
     const own = lifetime.child(profileId);
     const ending = new AbortController();
     const close = (): void => void own.dispose().catch(report);
@@ -140,9 +142,10 @@ export async function createWorkers(options: WorkersOptions): Promise<Workers> {
 
   async function borrow(profileId: string, on: WorkerPlace, signal: AbortSignal): Promise<OpenWorker> {
     signal.throwIfAborted();
-    const profile = { ...fleet.profile(profileId), on };
+    const profile = fleet.profile(profileId);
+    if (workerPlaceOf(profile) !== on) throw appError('bad_request', `worker.needs-${on}`, { name: profile.name });
     const old = links.get(profileId);
-    const link = old && isSame(old.profile, profile) ? old : openLink(profileId, on, profile);
+    const link = old && isSame(old.profile, profile) ? old : openLink(profileId, on);
     if (old !== link) old?.lifetime.dispose().catch(report);
     link.users += 1;
     signal.addEventListener('abort', () => Object.assign(link, { users: link.users - 1, usedMs: clock.now() }));
@@ -160,9 +163,10 @@ export async function createWorkers(options: WorkersOptions): Promise<Workers> {
     async catchUp() {
       await readKnown();
       // Only connections that are open: the passwords of the others may not be known.
-      for (const { profileId, on, status } of runs())
-        if (isGoingOn(status) && fleet.sessionOf(profileId) && !links.has(profileId) && !lifetime.ended)
-          openLink(profileId, on, { ...fleet.profile(profileId), on });
+      for (const { profileId, on, status } of runs()) {
+        const isReachable = fleet.sessionOf(profileId) && workerPlaceOf(fleet.profile(profileId)) === on;
+        if (isGoingOn(status) && isReachable && !links.has(profileId) && !lifetime.ended) openLink(profileId, on);
+      }
     },
   };
 }

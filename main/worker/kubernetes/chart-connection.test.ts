@@ -38,7 +38,8 @@ test('a console that means other servers, buckets or encryption than the chart i
 test('the stricter rules count, whichever side has them', () => {
   const strict: Profile = { ...chart, environment: 'production', approval: { asks: 'changes', approvers: [] } };
   for (const lax of [chart, { ...chart, approval: { asks: 'destroy' as const, approvers: [] } }]) {
-    assert.deepEqual(withConsoleRules(strict, lax), strict);
+    assert.throws(() => withConsoleRules(strict, lax), / in environment\.$/);
+    assert.deepEqual(withConsoleRules(strict, { ...lax, environment: 'production' }), strict);
     assert.deepEqual(withConsoleRules(lax, strict), strict);
   }
 });

@@ -15,15 +15,14 @@ export async function readChartConnection(settingsFolder: string): Promise<Profi
   return valueOf(parseCheckedJson(text, z.looseObject({ profiles: z.tuple([Profile]) })), path).profiles[0];
 }
 
-/** Throws `conflict` where the console means other servers, another bucket or another encryption than the chart. */
+/** Throws `conflict` where the console means other servers, buckets or encryption than the chart, or does not know that it is production. */
 export function withConsoleRules(chart: Profile, asked: Profile): Profile {
   const field = differenceOf(chart, asked);
   if (field !== undefined) throw appError('conflict', 'worker.chart-differs', { field, id: asked.id });
   const strictness = ({ approval }: Profile): number =>
     ApprovalRule.shape.asks.options.indexOf(approval?.asks ?? 'never');
   const approval = strictness(asked) > strictness(chart) ? asked.approval : (chart.approval ?? asked.approval);
-  const environment = chart.environment === 'production' ? 'production' : asked.environment;
-  return { ...chart, name: asked.name, environment, ...(approval && { approval }) };
+  return { ...chart, name: asked.name, environment: asked.environment, ...(approval && { approval }) };
 }
 
 function differenceOf(chart: Profile, asked: Profile): string | undefined {
@@ -35,6 +34,7 @@ function differenceOf(chart: Profile, asked: Profile): string | undefined {
   const encryption = ({ backup }: Profile) => backup ?? { encryption: 'none' };
   const agreements = {
     id: chart.id === asked.id,
+    environment: chart.environment !== 'production' || asked.environment === 'production',
     'redis.seeds': sharesSeed('redis'),
     'mongo.seeds': sharesSeed('mongo'),
     stores: isSame(buckets(chart), buckets(asked)),

@@ -54,7 +54,12 @@ export function RunTable({ caption, runs, hearsWorker = false }: RunTableProps) 
             </>
           ),
         },
-        { id: 'result', header: t('list.result'), width: '190px', cell: (run) => <Result run={run} isCurrent={run.on === undefined || hearsWorker} /> },
+        {
+          id: 'result',
+          header: t('list.result'),
+          width: '190px',
+          cell: (run) => <Result run={run} isCurrent={run.on === undefined || hearsWorker} />,
+        },
         {
           id: 'took',
           header: t('list.took'),

@@ -22,7 +22,11 @@ export function RunsScreen() {
   const contact = workers?.contacts[profileId ?? ''];
   return (
     <ScreenBody>
-      <ScreenHeader title={t('list.title')} subtitle={t('list.subtitle')} actions={profile && <AskWorkerButton profile={profile} />} />
+      <ScreenHeader
+        title={t('list.title')}
+        subtitle={t('list.subtitle')}
+        actions={profile && <AskWorkerButton profile={profile} />}
+      />
       <ContactNotice contact={contact} />
       <StreamGate stream={stream} onRetry={() => streamStore('runs.watch', {}).retry()}>
         {(own) => {

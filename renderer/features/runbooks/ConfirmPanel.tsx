@@ -59,7 +59,13 @@ export function ConfirmPanel({ desk, profile, texts, isGuided, onAllowChanges, r
           />
         )}
         {plan?.needsApproval === true && (
-          <ApprovalPanel key={`${plan.hash} ${desk.on}`} plan={plan} on={desk.on} reason={desk.reason} onApproval={desk.setApproval} />
+          <ApprovalPanel
+            key={`${plan.hash} ${desk.on}`}
+            plan={plan}
+            on={desk.on}
+            reason={desk.reason}
+            onApproval={desk.setApproval}
+          />
         )}
         {starter.error && (
           <div ref={refusal}>

@@ -26,7 +26,9 @@ test('a worker finishes a backup after its console has left, restores it, and ke
   await seedAllTypes(node);
   const expected = await describeKeys(node);
   const about = {
- environment: 'production' as const, redis: { seeds: [`127.0.0.1:${redis.port}`], asksPassword: true } };
+    environment: 'production' as const,
+    redis: { seeds: [`127.0.0.1:${redis.port}`], asksPassword: true },
+  };
   const near = await nearConsole(servers, { jump, bucket }, about, { redisPassword: PASSWORD });
   const { marsad, json, folder } = near;
 

@@ -37,7 +37,12 @@ export const proveFromConsole: Part = async (rig, held) => {
     'marsad-worker @yearly',
   ]);
   assert.match((await marsad(['runs', ...ON])).stderr, /No Helm chart/);
-  await rig.apply(forStandIn(rig, cronJobs.find(({ metadata }) => metadata!.name === WORKER)!));
+  await rig.apply(
+    forStandIn(
+      rig,
+      cronJobs.find(({ metadata }) => metadata!.name === WORKER)!,
+    ),
+  );
   held("helm template and a strict server-side dry run accept the chart; the console's schedule is a CronJob");
 
   const newestRun = async (): Promise<Run> => (await json<Run[]>('runs', ...ON))[0]!;
@@ -54,7 +59,9 @@ export const proveFromConsole: Part = async (rig, held) => {
   });
   assert.equal(first.taken.status, 'done');
   await shop.desk.json('run', 'backup.verify', `set=${first.taken.result.set}`);
-  held('a backup of four parts ends well, though the console, a part and the API server are killed, and a part runs twice');
+  held(
+    'a backup of four parts ends well, though the console, a part and the API server are killed, and a part runs twice',
+  );
 
   await first.loseAll();
   const restore = ['run', 'backup.restore', `set=${first.taken.result.set}`, ...IN_PLACE, ...ON];
@@ -87,17 +94,24 @@ export const proveFromConsole: Part = async (rig, held) => {
   await screen.call('profiles.setReadOnly', { profileId: 'shop', readOnly: false, ...confirmed });
   const { runId } = await screen.call('runbooks.start', { ...asked, ...confirmed, planHash });
   const limit = { late: 'late.servers', timeoutMs: 600_000, signal: new AbortController().signal } as const;
-  const { run } = await firstState(screen, 'run.watch', { runId }, { ...limit, holds: (now) => isOver(now.run.status) });
+  const { run } = await firstState(
+    screen,
+    'run.watch',
+    { runId },
+    { ...limit, holds: (now) => isOver(now.run.status) },
+  );
   assert.deepEqual([run.status, run.on], ['done', 'kubernetes']);
   await screen.dispose();
-  held(`a screen's restore of that backup waits for read-only to be lifted, and is exact: ${await second.assertRestored()}`);
+  held(
+    `a screen's restore of that backup waits for read-only to be lifted, and is exact: ${await second.assertRestored()}`,
+  );
 
   await storeProfiles(far.folder, [{ ...far.profile, redis: { seeds: ['127.0.0.1:1'] } }]);
   assertRefused(await marsad(['plan', 'backup.take', ...ON]), /differs from this one in redis\.seeds/);
   await storeProfiles(far.folder, [{ ...far.profile, environment: 'staging' }]);
-  assertRefused(await marsad([...restore, '--yes']), /--confirm 'Shop'/);
+  assertRefused(await marsad([...restore, '--yes']), /differs from this one in environment/);
   await shop.assertNoSecretIn(manifests);
-  held("a connection to other servers is refused, the chart's production stays production, and no secret is shown");
+  held('a connection to other servers, or one that is not production, is refused, and no secret is shown');
 
   await patiently('its end', async () => (await rig.api<V1Job>('GET', `${JOBS}/${WORKER}`)).status?.succeeded === 1);
   assert.equal((await newestRun()).runId, runId);
@@ -109,9 +123,13 @@ function forStandIn({ folder }: Rig, given: V1CronJob): Manifest {
   const cronJob = structuredClone(given);
   const spec = (cronJob.spec!.jobTemplate.spec = withoutClaims(cronJob.spec!.jobTemplate.spec!));
   const container = spec.template.spec!.containers[0]!;
+  container.volumeMounts = container.volumeMounts!.filter(({ name }) => name !== 'scratch'); // or that folder would be moved into it
   container.args = container.args!.map((word) => word.replace('127.0.0.1', '$(POD_IP)'));
   container.env = [
-    ...container.env!.map(({ name, value }) => ({ name, value: value!.replace('/var/lib/marsad', join(folder, 'claim')) })),
+    ...container.env!.map(({ name, value }) => ({
+      name,
+      value: value!.replace('/var/lib/marsad', join(folder, 'claim')),
+    })),
     { name: 'POD_IP', valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } },
     { name: 'MARSAD_PROGRAMS_DIR', value: programsFolder() },
   ];
