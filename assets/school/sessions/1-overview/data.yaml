@@ -37,9 +37,9 @@ mistake:
     فهم النتيجة الفارغة على أن البيانات ضاعت. لا تعطي MongoDB خطأ إذا ذكرت collection أو حقلًا غير موجود، فإذا كتبت `db.product` بدل `db.products` لم تجد شيئًا. تحقق من الاسم أولًا.
 notes:
   en: |
-    Read the first statement aloud from left to right: database, collection, method, filter, projection. Ask how to count the toys with more than 100 in stock. The filter is `{ category: "toys", stock: { $gt: 100 } }`.
+    Read the first statement aloud from left to right: database, collection, method, filter, projection. Ask how to count the toys with more than 100 in stock. The filter is `{category: "toys", stock: {$gt: 100}}`.
   ar: |
-    اقرأ الأمر الأول جزءًا جزءًا: قاعدة البيانات، ثم الـ collection، ثم الدالة، ثم الشرط، ثم الـ projection. اسأل: كيف نعدّ الألعاب التي يزيد مخزونها على 100؟ الشرط هو `{ category: "toys", stock: { $gt: 100 } }`.
+    اقرأ الأمر الأول جزءًا جزءًا: قاعدة البيانات، ثم الـ collection، ثم الدالة، ثم الشرط، ثم الـ projection. اسأل: كيف نعدّ الألعاب التي يزيد مخزونها على 100؟ الشرط هو `{category: "toys", stock: {$gt: 100}}`.
 pictures:
   nesting:
     caption:

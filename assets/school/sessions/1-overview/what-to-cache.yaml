@@ -11,7 +11,7 @@ text:
 
     ::picture shared
 
-    Anything that the servers must agree on therefore belongs in Redis. One example is the **session**, which records who is logged in. If it lives in the memory of one server, the visitor is logged out whenever the load balancer picks another. A second example is a **rate limit**, which caps the requests of one client. The program below sends 40 requests through four servers with a limit of 5. `INCR` adds one to a number in Redis and returns the result.
+    Anything that the servers must agree on therefore belongs in Redis. One example is the **session**, which records who is logged in. If it lives in the memory of one server, the visitor is logged out whenever the load balancer picks another. A second example is a **rate limit**, which caps the requests of one client. The JavaScript program below, which you need not follow line by line yet, sends 40 requests through four servers with a limit of 5. `INCR` adds one to a number in Redis and returns the result.
 
     ::example shared-limit
 
@@ -25,7 +25,7 @@ text:
 
     ::picture shared
 
-    لذلك يوضع في Redis كل ما يجب أن تتفق عليه الخوادم. من ذلك **جلسة المستخدم** التي تبيّن من سجّل دخوله، فلو بقيت في ذاكرة خادم واحد لخرج الزائر من حسابه كلما اختار الـ load balancer خادمًا آخر. ومن ذلك **حد الطلبات** (rate limit) الذي يقيّد طلبات العميل الواحد. يرسل البرنامج التالي 40 طلبًا عبر أربعة خوادم، والحد 5 طلبات. ويزيد الأمر `INCR` رقمًا في Redis بواحد ويعيد الناتج.
+    لذلك يوضع في Redis كل ما يجب أن تتفق عليه الخوادم. من ذلك **جلسة المستخدم** التي تبيّن من سجّل دخوله، فلو بقيت في ذاكرة خادم واحد لخرج الزائر من حسابه كلما اختار الـ load balancer خادمًا آخر. ومن ذلك **حد الطلبات** (rate limit) الذي يقيّد طلبات العميل الواحد. البرنامج التالي مكتوب بلغة JavaScript، ولا يلزمك الآن فهم كل سطر فيه. وهو يرسل 40 طلبًا عبر أربعة خوادم، والحد 5 طلبات. ويزيد الأمر `INCR` رقمًا في Redis بواحد ويعيد الناتج.
 
     ::example shared-limit
 

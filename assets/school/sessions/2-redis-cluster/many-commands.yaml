@@ -44,8 +44,8 @@ pictures:
   trips:
     caption:
       {
-        en: 'Three commands, one by one and in a pipeline. Grey is time on the network.',
-        ar: ثلاثة أوامر، منفردة ثم في pipeline. الرمادي هو وقت الشبكة.,
+        en: 'Three commands, one by one and in a pipeline. Grey is time on the network, and green is work in Redis.',
+        ar: ثلاثة أوامر، منفردة ثم في pipeline. الرمادي وقت الشبكة، والأخضر عمل Redis.,
       }
     bars:
       - label: { en: One by one, ar: واحدًا بعد آخر }

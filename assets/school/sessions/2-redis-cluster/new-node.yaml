@@ -52,8 +52,8 @@ pictures:
   shares:
     caption:
       {
-        en: Each old primary gives a quarter of its slots to the new node.,
-        ar: تعطي كل عقدة primary قديمة ربع ما تملكه للعقدة الجديدة.,
+        en: 'Each old primary gives a quarter of its slots to redis-7, shown in green.',
+        ar: تعطي كل عقدة primary قديمة ربع ما تملكه للعقدة السابعة، وهي باللون الأخضر.,
       }
     bars:
       - label: { en: Before, ar: قبل }

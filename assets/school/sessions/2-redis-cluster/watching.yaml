@@ -73,6 +73,6 @@ pictures:
 examples:
   info:
     shell: |
-      redis-cli -p {{redis-1.port}} INFO |
-        grep -E '^(connected_clients|(used_|max)memory_human|instantaneous_ops|evicted_keys|keyspace_)'
+      redis-cli -p {{redis-1.port}} INFO | grep -e connected_clients -e memory_human \
+        -e instantaneous_ops -e evicted_keys -e keyspace_ | grep -v system
     expect: ['used_memory_human:', 'evicted_keys:\d+', 'keyspace_hits:\d+', 'keyspace_misses:\d+']

@@ -12,7 +12,7 @@ text:
     - `map.keys().next().value` is the first key, and so the oldest.
     - Setting a key that exists changes its value but not its place. To move a key to the end, delete it and set it again.
 
-    The shop's row of recently viewed products is the same problem. It shows the last three products that a visitor opened, without duplicates.
+    A shop's row of recently viewed products is the same problem. It shows the last three products that a visitor opened, without duplicates.
 
     ::example recently-viewed
 
@@ -29,7 +29,7 @@ text:
     - يعطي `map.keys().next().value` المفتاح الأول، أي الأقدم.
     - الكتابة إلى مفتاح موجود تغيّر قيمته ولا تغيّر مكانه. ولنقل مفتاح إلى النهاية احذفه ثم أضفه من جديد.
 
-    وقائمة «شاهدتها مؤخرًا» في المتجر هي المسألة نفسها. فهي تعرض آخر ثلاثة منتجات فتحها الزائر، دون تكرار.
+    وقائمة «شاهدتها مؤخرًا» في المتاجر هي المسألة نفسها. فهي تعرض آخر ثلاثة منتجات فتحها الزائر، دون تكرار.
 
     ::example recently-viewed
 
@@ -38,7 +38,7 @@ text:
     لاحظ ترتيب الخطوات: أضف أولًا، ولا تحذف إلا إذا تجاوز الحجم الحد بعد الإضافة. وفي الـ cache تُعدّ القراءة استخدامًا كالكتابة، فيجب أن تنقل كلتاهما المفتاح إلى النهاية.
 mistake:
   en: |
-    Evicting before storing whenever the cache is full. If the key was already there, the cache does not grow, and an innocent entry has been thrown out for nothing.
+    Evicting before storing whenever the cache is full. If the key was already there, the cache does not grow, and another entry has been thrown out for nothing.
   ar: |
     الحذف قبل التخزين كلما كان الـ cache ممتلئًا. فإن كان المفتاح موجودًا أصلًا لم يكبر الـ cache، وتكون قد أخرجت عنصرًا آخر بلا سبب.
 notes:

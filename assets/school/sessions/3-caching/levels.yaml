@@ -15,7 +15,7 @@ text:
 
     ::picture fill
 
-    The program does this for the stock of a product. It is JavaScript, as are the exercises. `await` waits for the reply of a server, and a `Map` holds values by key. Redis stores text, so values pass through `JSON.stringify` on their way in and `JSON.parse` on their way out.
+    The program does this for the stock of a product. It is JavaScript, as are the exercises. In all examples, `redis` and `db` are ready connections to the lab, and `sleep` waits for a number of milliseconds. `await` waits for the reply of a server, and a `Map` holds values by key. Redis stores text, so values pass through `JSON.stringify` on their way in and `JSON.parse` on their way out.
 
     ::example stock
 
@@ -35,7 +35,7 @@ text:
 
     ::picture fill
 
-    يطبّق البرنامج ذلك على مخزون منتج. وهو مكتوب بلغة JavaScript، كالتمارين. تنتظر `await` رد الخادم، ويحفظ `Map` القيم بمفاتيحها. ولأن Redis يخزّن نصوصًا، تمر القيمة بـ `JSON.stringify` عند حفظها وبـ `JSON.parse` عند قراءتها.
+    يطبّق البرنامج ذلك على مخزون منتج. وهو مكتوب بلغة JavaScript، كالتمارين. وفي كل الأمثلة يكون `redis` و`db` اتصالين جاهزين بالمختبر، وتنتظر `sleep` عددًا من الملّي ثواني. تنتظر `await` رد الخادم، ويحفظ `Map` القيم بمفاتيحها. ولأن Redis يخزّن نصوصًا، تمر القيمة بـ `JSON.stringify` عند حفظها وبـ `JSON.parse` عند قراءتها.
 
     ::example stock
 

@@ -13,7 +13,7 @@ text:
 
     ::picture parts
 
-    The patterns were shown as plain functions. In a class, their variables become fields of `this`. The example shows how, and one trap on the way.
+    The patterns were shown as plain functions. In a class, their variables become fields of `this`. The example shows how, with two workers that count sold-out products.
 
     ::example in-a-class
 
@@ -31,7 +31,7 @@ text:
 
     ::picture parts
 
-    عرضنا الأنماط في دوال عادية. وداخل الـ class تصير متغيراتها حقولًا في `this`. يبيّن المثال كيف يتم ذلك، ويتجنب فخًا في الطريق.
+    عرضنا الأنماط في دوال عادية. وداخل الـ class تصير متغيراتها حقولًا في `this`. ويبيّن المثال ذلك باثنين من الـ workers يعدّان المنتجات النافدة.
 
     ::example in-a-class
 
@@ -40,9 +40,9 @@ text:
     في التمارين يُحاكى Redis وقاعدة البيانات، ويسرد التعليق في أعلى الكود دوالهما. وهي تأخذ القيم وتعيدها كما هي، فلا تحتاج إلى JSON. ويعمل `console.log` هناك أيضًا.
 mistake:
   en: |
-    Deleting from memory first and from Redis afterwards. While you wait for Redis, a reader can copy the old value from there back into memory. Delete from the outside in: Redis first, then memory.
+    Deleting from memory first and from Redis afterwards. While you wait for Redis, a reader can copy the old value from there back into memory. Delete from Redis first, and then from memory.
   ar: |
-    الحذف من الذاكرة أولًا ثم من Redis. فبينما تنتظر Redis قد ينسخ قارئ القيمة القديمة منه إلى الذاكرة. احذف من الأبعد إلى الأقرب: Redis أولًا، ثم الذاكرة.
+    الحذف من الذاكرة أولًا ثم من Redis. فبينما تنتظر Redis قد ينسخ قارئ القيمة القديمة منه إلى الذاكرة. احذف من Redis أولًا، ثم من الذاكرة.
 notes:
   en: |
     Leave the five steps on the projector during the project. When somebody is stuck, ask which test is the first to fail and which page covers it. At the end, have two pairs present their invalidation, and ask the room what happens at each await. The shop's own version is cache.ts, in the Shop tab.
