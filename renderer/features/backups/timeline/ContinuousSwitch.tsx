@@ -34,6 +34,12 @@ export function ContinuousSwitch() {
         {sides.map((side) => (
           <Rpo key={side.side} status={side} />
         ))}
+        {status?.enabled &&
+          status.leftOut.map((side) => (
+            <HealthWord key={side} health="attention">
+              {t(`leftOut.${side}`)}
+            </HealthWord>
+          ))}
         {status?.enabled === false && <HelpLink task="continuous-backup">{t('continuous.off')}</HelpLink>}
       </div>
       {refusal && <ErrorNote error={refusal} />}
