@@ -167,7 +167,7 @@ function addBoxes(sheet: Sheet, { rows, arrows }: Boxes): number {
     );
     top += height + (across.some((arrow) => rowOf(arrow.from) === at && hasReturn(arrow)) ? overhang : 0);
     if (at < rows.length - 1)
-      top += down.length === 0 ? 14 : heightOf(...down.map(wordsOf)) + (down.some(({ say }) => say) ? 40 : 14);
+      top += down.length === 0 ? 14 : heightOf(...down.map(wordsOf)) + (down.some(({ say }) => say) ? 40 : 22);
   }
 
   for (const arrow of arrows) {

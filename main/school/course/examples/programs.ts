@@ -89,7 +89,7 @@ export async function inNginx(site: string, commands: string | undefined, signal
     /^access_log/m.test(site) ? '' : 'access_log access.log;',
     'include nginx.conf; }',
   ];
-  const started = `${nginx} -tq || exit; rm nginx.pid; ${nginx} &\nuntil [ -s nginx.pid ]; do kill -0 $! || exit; sleep 0.02; done`;
+  const started = `${nginx} -tq || exit; rm nginx.pid; ${nginx} & trap "kill $!" EXIT\nuntil [ -s nginx.pid ]; do kill -0 $! || exit; sleep 0.02; done`;
   const files = { 'main.conf': main.join('\n'), 'nginx.conf': `${site}\n` };
   const printed = await inShell(commands ? `${started}\n${commands}` : `${nginx} -t`, signal, files);
   return { ...printed, text: printed.text.replaceAll('main.conf', 'nginx.conf') };
