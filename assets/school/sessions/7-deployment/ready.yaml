@@ -9,7 +9,7 @@ text:
 
     ::picture ask-directly
 
-    The example asks each of the four servers directly.
+    The example asks each of the four servers directly, and keeps four fields of each response.
 
     ::example health
 
@@ -25,7 +25,7 @@ text:
 
     ::picture ask-directly
 
-    يسأل المثال كلًا من الخوادم الأربعة مباشرة.
+    يسأل المثال كلًا من الخوادم الأربعة مباشرة، ويعرض أربعة حقول من كل رد.
 
     ::example health
 
@@ -57,6 +57,7 @@ examples:
   health:
     shell: |
       for server in {{app-1}} {{app-2}} {{app-3}} {{app-4}}; do
-        curl -fsS http://$server/health && echo
+        curl -fsS http://$server/health |
+          grep -oE '"(status|name|version|open)":[^,]*' | xargs
       done
-    expect: ['"status":"ok","name":"app-1","version":"[\d.]+".*"open":\d+', '"status":"ok","name":"app-4"']
+    expect: ['^status:ok name:app-1 version:[\d.]+ open:\d+$', '^status:ok name:app-4']

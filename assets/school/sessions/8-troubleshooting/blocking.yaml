@@ -11,7 +11,7 @@ text:
 
     ::example blocked-ping
 
-    The `PING` waited about as long as the script ran, yet only the script is in the slow log. The log counts execution and not waiting, so it lists the culprit and none of the victims.
+    The `PING` had to wait until the script was done, yet only the script is in the slow log. The log counts execution and not waiting, so it lists the culprit and none of the victims.
 
     The most common culprit is `KEYS`, which examines every key in one go, whatever the pattern. `SCAN` does the same work in small steps, between which other clients get their turn. Each step returns a **cursor** for the next one, and some keys or none. You start with the cursor 0, and are finished when 0 comes back. `COUNT` only suggests the size of a step. Both commands see just the node that you ask, so in a cluster you scan every primary.
 
@@ -27,7 +27,7 @@ text:
 
     ::example blocked-ping
 
-    انتظر `PING` بقدر مدة السكربت تقريبًا، ومع ذلك لم يدخل السجلَّ إلا السكربت. فالسجل يحسب التنفيذ لا الانتظار، ولذلك يذكر المتسبب ولا يذكر المتضررين.
+    اضطر `PING` إلى انتظار انتهاء السكربت، ومع ذلك لم يدخل السجلَّ إلا السكربت. فالسجل يحسب التنفيذ لا الانتظار، ولذلك يذكر المتسبب ولا يذكر المتضررين.
 
     وأشهر المتسببين `KEYS`، فهو يمر على كل المفاتيح دفعة واحدة أيًا كان النمط. ويؤدي `SCAN` العمل نفسه بخطوات صغيرة يأخذ بينها بقية العملاء دورهم. تعيد كل خطوة **مؤشرًا** (cursor) للخطوة التالية، ومعه بعض المفاتيح أو لا شيء. تبدأ بالمؤشر صفر، وتنتهي حين يعود الصفر. وليس `COUNT` إلا اقتراحًا لحجم الخطوة. وكلا الأمرين لا يرى إلا العقدة التي تسألها، ففي الـ cluster مرّ على كل عقد primary.
 

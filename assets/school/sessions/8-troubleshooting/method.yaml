@@ -19,7 +19,7 @@ text:
 
     ::example layers
 
-    These are the values of a healthy lab; note your own, so that you can compare later. If only the first line is slow, look at nginx. If both requests are slow and both pings are fast, the time goes into queries or application code. If even a ping is slow, the server is blocked or the network is slow.
+    The values depend on the machine and its load, so note yours while the lab is healthy, and compare with them later. If only the first line is slow, look at nginx. If both requests are slow and both pings are fast, the time goes into queries or application code. If even a ping is slow, the server is blocked or the network is slow.
 
     In Marsad, begin on the **Overview**, and find the moment at which the symptom began in **History → Recorder**.
   ar: |
@@ -39,7 +39,7 @@ text:
 
     ::example layers
 
-    هذه قيم مختبر سليم، فدوّن القيم عندك لتقارن بها لاحقًا. إن كان السطر الأول وحده بطيئًا فانظر في nginx. وإن كان الطلبان بطيئين وأمرا ping سريعين فالوقت يضيع في الاستعلامات أو في كود التطبيق. وإن كان ping نفسه بطيئًا فالخادم مشغول بأمر يعطّله أو الشبكة بطيئة.
+    تختلف القيم باختلاف الجهاز وحمله، فدوّنها والمختبر سليم لتقارن بها لاحقًا. إن كان السطر الأول وحده بطيئًا فانظر في nginx. وإن كان الطلبان بطيئين وأمرا ping سريعين فالوقت يضيع في الاستعلامات أو في كود التطبيق. وإن كان ping نفسه بطيئًا فالخادم مشغول بأمر يعطّله أو الشبكة بطيئة.
 
     وفي مرصد ابدأ من **نظرة عامة**، وابحث عن لحظة بدء العَرَض في **سجل الأحداث** تحت **السجلات**.
 mistake:
