@@ -1,9 +1,9 @@
 # Written by `npm run examples -- 6`: what a class lab answered, with the ports of the course.
 
 probe: |-
-  200  0.015035 s  /health
-  200  0.005278 s  /index.html
-  200  0.990905 s  /api/customers/customer-00349/orders
+  200  0.042454 s  /health
+  200  0.024526 s  /index.html
+  200  0.729786 s  /api/customers/customer-00349/orders
 mean-and-p95: |-
   mean: 109 ms
   p50: 10 ms
@@ -11,7 +11,7 @@ mean-and-p95: |-
   mean of the two p95: 505 ms
 summarize: |-
   {
-    p95Ms: 1014,
+    p95Ms: 1304,
     requestsPerSecond: 6,
     hitRate: 90,
     errorRate: 0,

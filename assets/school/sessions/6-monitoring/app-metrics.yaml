@@ -77,4 +77,5 @@ examples:
         availability: share((r) => !r.failed),
       });
     patience: 5
+    slow: true
     expect: ['hitRate: (9\d|100)', 'errorRate: 0,', 'availability: 100']

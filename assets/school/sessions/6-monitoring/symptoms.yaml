@@ -63,4 +63,5 @@ examples:
         curl -s -o /dev/null --max-time 10 \
           -w "%{http_code}  %{time_total} s  /$path\n" http://{{nginx}}/$path
       done
+    slow: true
     expect: ['^200 .*/health', '^200 .*/index.html', '^200 .*/orders']

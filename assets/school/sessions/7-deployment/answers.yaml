@@ -26,10 +26,10 @@ two-endings: |-
   abrupt: connection lost
   graceful: order saved
 health: |-
-  {"status":"ok","name":"app-1","version":"1.0.0","pid":12879,"open":0,"served":48,"uses":{"mongo":"replica-set","redis":"cluster"}}
-  {"status":"ok","name":"app-2","version":"1.0.0","pid":12899,"open":0,"served":16,"uses":{"mongo":"replica-set","redis":"cluster"}}
-  {"status":"ok","name":"app-3","version":"1.0.0","pid":12904,"open":0,"served":13,"uses":{"mongo":"replica-set","redis":"cluster"}}
-  {"status":"ok","name":"app-4","version":"1.0.0","pid":12920,"open":0,"served":13,"uses":{"mongo":"replica-set","redis":"cluster"}}
+  status:ok name:app-1 version:1.0.0 open:0
+  status:ok name:app-2 version:1.0.0 open:0
+  status:ok name:app-3 version:1.0.0 open:0
+  status:ok name:app-4 version:1.0.0 open:0
 rename-field: |-
   almashooq-rs [primary] almashooq> const people = db.lesson_customers
   almashooq-rs [primary] almashooq> people.insertMany([{ _id: 1, phone: '0501' }, { _id: 2, phone: '0502' }]).acknowledged

@@ -78,4 +78,5 @@ examples:
       await time('app-1 directly', async () => (await fetch(`http://{{app-1}}${path}`)).text());
       await time('Redis ping', () => redis.ping());
       await time('MongoDB ping', () => db.command({ ping: 1 }));
+    slow: true
     expect: ['^through nginx +[\d.]+ ms', '^MongoDB ping +[\d.]+ ms']

@@ -5,7 +5,7 @@ text:
   en: |
     A server measures only its own work. The client also measures the way there and back, and any time spent in queues. When the client waits long and the slow log is empty, the difference is in the network or in the client itself, for example in an application server whose CPU is exhausted.
 
-    The example measures `GET` from both sides.
+    The example measures `PING` from both sides. `redis-cli --latency` sends it for a second and reports the mean that the client saw, and `INFO commandstats` has the mean time of its execution.
 
     ::example both-sides
 
@@ -17,7 +17,7 @@ text:
   ar: |
     يقيس الخادم عمله وحده. أما العميل فيقيس معه طريق الذهاب والعودة وكل انتظار في الطوابير. فإذا طال انتظار العميل وسجل الأوامر البطيئة فارغ، فالفرق في الشبكة أو في العميل نفسه، كخادم تطبيق استُنفد معالجه.
 
-    يقيس المثال الأمر `GET` من الجانبين.
+    يقيس المثال الأمر `PING` من الجانبين. يرسله `redis-cli --latency` مدة ثانية ويذكر المتوسط الذي رآه العميل، ويعطي `INFO commandstats` متوسط مدة تنفيذه.
 
     ::example both-sides
 
@@ -48,14 +48,10 @@ pictures:
       - { label: pipeline, parts: [{ size: 1, say: 5 × GET, tone: good }, { size: 4 }] }
 examples:
   both-sides:
-    js: |
-      const key = 'lesson:b'; // its slot is on the first shard
-      await redis.get(key);
-      const began = performance.now();
-      for (let i = 0; i < 10; i++) await redis.get(key);
-      console.log('client:', ((performance.now() - began) / 10).toFixed(3), 'ms for a GET');
-
-      const stats = await Promise.all(redis.nodes('master').map((n) => n.info('commandstats')));
-      const [, microseconds] = stats.join().match(/cmdstat_get:.*usec_per_call=([\d.]+)/);
-      console.log('server:', (microseconds / 1000).toFixed(3), 'ms for a GET');
+    shell: |
+      redis-cli -p {{redis-1.port}} --latency -i 1 --raw |
+        awk '{ print "client:", $3, "ms for a PING" }'
+      redis-cli -p {{redis-1.port}} INFO commandstats |
+        awk -F '[=,]' '/^cmdstat_ping:/ { printf "server: %.4f ms for a PING\n", $6 / 1000 }'
+    slow: true
     expect: ['^client: [\d.]+ ms', '^server: [\d.]+ ms']

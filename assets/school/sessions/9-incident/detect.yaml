@@ -79,4 +79,5 @@ examples:
         console.log(name.padEnd(16), result);
       }
     patience: 10
+    slow: true
     expect: ['^order history +200', '^health check +200', 'cluster_state:ok', '^MongoDB primary +127']
