@@ -214,6 +214,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
   const otherConnections = createOtherConnections({ connect: (id) => fleet.connect(id, {}), contextOf, openRun });
   const runbooks = await createRunbookEngine({
     dataFolder: paths.data,
+    isWatchedFromAfar: host.isWorker === true,
     clock,
     lifetime,
     library,

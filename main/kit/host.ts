@@ -26,6 +26,8 @@ export interface HostPaths {
 
 export interface Host {
   readonly face: 'desktop' | 'browser' | 'command-line';
+  /** The engine serves a console on another machine. */
+  readonly isWorker?: true;
   readonly paths: HostPaths;
   readonly secrets: SecretStore;
   /** Shows a notification of the desktop; absent where the page does it. `runId`: what a click opens. Rejects where the system refuses it. */

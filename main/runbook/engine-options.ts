@@ -11,6 +11,8 @@ import type { Runbook, RunbookContext, RunbookSource } from './runbook.ts';
 
 export interface RunbookEngineOptions {
   readonly dataFolder: string;
+  /** By a console elsewhere: progress is shown less often. */
+  readonly isWatchedFromAfar?: boolean;
   readonly clock: Clock;
   readonly library: RunbookSource;
   /** For planning, which changes nothing. Throws when the profile is unknown or not connected. */

@@ -110,5 +110,5 @@ export async function applySetup(host: Host, { login, files, profiles, authoriti
   }
   const stored = { version: 1, profiles: profiles.map((profile) => withCaFiles(profile, fileOf)) };
   await writeAtomically(join(paths.settings, 'profiles.json'), JSON.stringify(stored));
-  return { ...host, paths, operator: login };
+  return { ...host, paths, operator: login, isWorker: true };
 }

@@ -37,14 +37,14 @@ const LISTED_RUNS = 200;
 
 /** Resolves once all journals are read. `isOwn`: true while this process runs it, so that its journal tells nothing new. */
 export async function createRunList(
-  { dataFolder, clock, lifetime, onRunEvent }: RunbookEngineOptions,
+  { dataFolder, clock, lifetime, onRunEvent, isWatchedFromAfar }: RunbookEngineOptions,
   isOwn: (runId: string) => boolean,
 ): Promise<RunList> {
   const views = new Map<string, RunView>();
   const runs = live<RunsState>({ runs: {} }, RUNS_TABLES);
 
   function add(record: RunRecord, isNews = true): RunView {
-    const view = createRunView(record);
+    const view = createRunView(record, isWatchedFromAfar);
     const show = (tell: boolean): void => {
       const { run } = view.live.get().state;
       runs.update((state) => ({ runs: { ...state.runs, [run.id]: run } }));
@@ -209,8 +209,12 @@ export interface RunView {
 const SHOW_EVERY_MS = 60;
 const PROBE_BUCKET_MS = 20;
 
+/** The longer a run takes, the less often its progress crosses a slow link: from twice a second to every ten seconds. */
+const farPauseMs = ({ state }: RunRecord): number =>
+  Math.min(10_000, Math.max(500, (Date.now() - state.run.startedMs) / 30));
+
 /** Shows journal entries at once. Gathers progress and probe points, which may come a thousand times a second. */
-export function createRunView(initial: RunRecord): RunView {
+export function createRunView(initial: RunRecord, isWatchedFromAfar = false): RunView {
   let record = initial;
   let timer: NodeJS.Timeout | undefined;
   const shown = live<RunState>(initial.state, RUN_TABLES);
@@ -228,7 +232,7 @@ export function createRunView(initial: RunRecord): RunView {
 
   function gather(next: (record: RunRecord) => RunRecord): void {
     record = next(record);
-    timer ??= setTimeout(show, SHOW_EVERY_MS);
+    timer ??= setTimeout(show, isWatchedFromAfar ? farPauseMs(record) : SHOW_EVERY_MS);
   }
 
   function gatherState(next: (state: RunState) => Partial<RunState>): void {
