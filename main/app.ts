@@ -79,7 +79,8 @@ function serveEngine(
     async authorise(name, call, input) {
       // What a runbook may do is decided by the code that will run, never by a cached description.
       if (goesByRunbook(name)) await library.load();
-      if (goesByRunbook(name) && name !== 'runbooks.start') ofWorkers = await workers();
+      const { runId } = (input ?? {}) as { readonly runId?: string };
+      if (runId !== undefined && !runbooks.runs.get().state.runs[runId]) ofWorkers = await workers();
       authorise(name, call, input);
     },
     log,

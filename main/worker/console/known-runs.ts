@@ -37,7 +37,8 @@ export function openKnownRuns(dataFolder: string, report: (error: unknown) => vo
   });
   const byId = ({ runs }: z.infer<typeof Stored>): Runs => Object.fromEntries(runs.map((run) => [run.id, run]));
   return {
-    read: () => file.read().then(byId),
+    // A full disk must not keep anybody from the console's own runs.
+    read: () => file.read().then(byId, (error: unknown) => (report(error), {})),
     replace: (profileId, runs) =>
       file
         .change((stored) => ({
