@@ -22,9 +22,9 @@ test('continuous backup is turned on, and two clicks undo a flush and a drop', a
     await expect(panel.getByText(/^(?:Redis|MongoDB): RPO/)).toHaveCount(2);
     // No full backup has these.
     await orders.insertOne({ _id: 42, total: 99 });
-    await redis('SET', 'tour:cart', 'three books');
+    await redis('SET', 'cart:42', 'three books');
     expect((await demo.marsad('lab', 'accident')).code).toBe(0);
-    await expect(redis('GET', 'tour:cart')).resolves.toBeNull();
+    await expect(redis('GET', 'cart:42')).resolves.toBeNull();
 
     const marks = panel.getByRole('list', { name: 'Events that deleted data' }).getByRole('listitem');
     const drop = marks.filter({ hasText: 'Collection dropped (almashooq.orders)' });
@@ -40,7 +40,7 @@ test('continuous backup is turned on, and two clicks undo a flush and a drop', a
     await expect(page.getByText(/those that have expired since are not restored/)).toBeVisible();
     await startPlan(page);
     await expect(page.getByText(/^Done in /)).toBeVisible();
-    expect(await redis('GET', 'tour:cart')).toBe('three books');
+    expect(await redis('GET', 'cart:42')).toBe('three books');
     expect(await orders.findOne({ _id: 42 })).toEqual({ _id: 42, total: 99 });
 
     const timeline = JSON.parse((await demo.marsad('backups', 'timeline', '--json')).output) as Timeline;
