@@ -149,6 +149,7 @@ async function nodeTests(title, files, lanes) {
 const LONGEST = [
   ...['proofs', 'lab/lab', 'redis/redis-nodes', 'mongo/mongo-members', 'redis/redis-sentinel', 'runs/notify'],
   ...['runs/schedules', 'runs/rehearsal', 'runs/lease', 'restore/backup-cut-over', 'mongo/mongo-without-majority'],
+  'school/examples',
 ];
 
 function longestFirst(tests) {

@@ -204,7 +204,7 @@ export const PROOFS: Readonly<Record<string, ProofEntry>> = {
   },
   school: {
     shows:
-      'a robot trainee passes and fails every exercise as its file says, faults are undone, the shop shows its effects',
+      'every example of the lessons runs, a robot trainee passes and fails every exercise as its file says, faults are undone, the shop shows its effects',
     fullCount: Infinity,
     load: () => import('./school.ts'),
   },
