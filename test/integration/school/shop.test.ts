@@ -155,7 +155,7 @@ test('nginx follows its cache rules, keeps them when new ones are wrong, and pas
   await lab.call('tier', 'setCacheRules', { rules: 'none' });
   assert.deepEqual(await seen(), Array(4).fill('DYNAMIC undefined'));
   await lab.call('tier', 'setCacheRules', { text: rules });
-  await assert.rejects(lab.call('tier', 'setCacheRules', { text: 'expires soon;' }), /rejects.*cache-rules\.conf:1/);
+  await assert.rejects(lab.call('tier', 'setCacheRules', { text: 'expires soon;' }), /Syntax error in line 1: /);
   assert.equal(await lab.call('tier', 'cacheRules'), rules);
   assert.deepEqual(await seen(), ruled);
   for (const path of ['/admin/counters', '/%61dmin/counters']) await assert.rejects(ask('nginx', path), /404/);
