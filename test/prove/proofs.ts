@@ -56,7 +56,7 @@ export const PROOFS: Readonly<Record<string, ProofEntry>> = {
     shows:
       'restarts, upgrades and resyncs by systemd and Compose survive a killed console, and restart each server once',
     fullCount: Infinity,
-    load: () => import('./restarts.ts'),
+    load: () => import('./restarts/main.ts'),
   },
   crash: {
     shows: 'a console killed at any journal write loses nothing, and the next one brings the run to an end',

@@ -71,7 +71,7 @@ export class MovedNodes {
     watches: ClusterSight['watches'],
     placeOf: (line: ClusterNodeLine) => RedisEndpoint | null,
   ): boolean {
-    return map.values().some((line) => {
+    return [...map.values()].some((line) => {
       if (line.isMyself || isHeard(line) || this.#moved.has(line.id)) return false;
       const [watch, place] = [watches.get(line.id), placeOf(line)];
       const answers = watch?.error === null && watch.ownLine?.id === line.id;

@@ -158,7 +158,11 @@ function Value({ title, value }: { readonly title: string; readonly value: Previ
       <p className="small">
         {title} {value && <bdi>({value.type})</bdi>}
       </p>
-      <Scrollable role="group" label={title} className="max-h-280 p-10 border border-line rounded-small bg-background">
+      <Scrollable
+        role="document"
+        label={title}
+        className="max-h-280 p-10 border border-line rounded-small bg-background"
+      >
         {value === null ? (
           <span className="text-muted">{say('timeline.absent')}</span>
         ) : (

@@ -3,15 +3,15 @@
 
 import assert from 'node:assert/strict';
 import { Cluster } from 'ioredis';
-import type { ServerHandle } from '../../main/lab/servers/server-process.ts';
-import { Lifetime } from '../../shared/lifetime.ts';
-import type { RestartPlace } from '../../shared/model/profile.ts';
-import { sshHostWithShell } from '../fixtures/network/ssh-host.ts';
-import { PROJECT, serviceOf, standInsFor } from '../fixtures/processes/service-managers.ts';
-import { serversIn, type TestServers } from '../fixtures/servers.ts';
-import { takeWay } from '../fixtures/take-way.ts';
-import { killAfterIntent, type CutRun } from '../integration/killed-run.ts';
-import type { Prove } from './proof.ts';
+import type { ServerHandle } from '../../../main/lab/servers/server-process.ts';
+import { Lifetime } from '../../../shared/lifetime.ts';
+import type { RestartPlace } from '../../../shared/model/profile.ts';
+import { sshHostWithShell } from '../../fixtures/network/ssh-host.ts';
+import { PROJECT, serviceOf, standInsFor } from '../../fixtures/processes/service-managers.ts';
+import { serversIn, type TestServers } from '../../fixtures/servers.ts';
+import { takeWay } from '../../fixtures/take-way.ts';
+import { killAfterIntent, type CutRun } from '../../integration/killed-run.ts';
+import type { Prove } from '../proof.ts';
 
 const RECORDS = 500;
 
