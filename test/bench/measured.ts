@@ -23,7 +23,9 @@ const LOOK_EVERY_MS = 10;
 const TICKS_PER_SECOND = 100;
 
 export interface BenchEngine {
-  /** Has continuous backup run from now on. Its RPO, and what the engine has used since it started. */
+  /** Its peak memory counts from now. */
+  forgetPeak(): Promise<void>;
+  /** Has continuous backup run from now on. Its RPO, and what the engine has used. */
   saving(): Promise<{ readonly rpoMs: number | null } & Partial<Look>>;
   run(
     runbookId: string,
@@ -57,14 +59,16 @@ export async function openEngine(
     return answer;
   };
   await ask({ kind: 'open', options });
+  const forgetPeak = () => writeFile(`/proc/${child.pid}/clear_refs`, '5').catch(() => undefined);
   return {
+    forgetPeak,
     async saving() {
       const answer = await ask({ kind: 'continuous' });
       if (answer.kind !== 'saving') throw new Error(`the engine answered ${answer.kind}`);
       return { rpoMs: answer.rpoMs, ...(await look(child.pid!)) };
     },
     async run(runbookId, parameters = {}) {
-      await writeFile(`/proc/${child.pid}/clear_refs`, '5').catch(() => undefined); // its peak so far is forgotten
+      await forgetPeak();
       const answer = await ask({ kind: 'run', runbookId, parameters });
       if (answer.kind !== 'ran') throw new Error(`the engine answered ${answer.kind}`);
       return { ...answer, peakBytes: (await look(child.pid!))?.peakBytes ?? null };

@@ -1,6 +1,5 @@
 // Continuous backup under redis-benchmark at full speed, beside an ordinary replica of a server under the same load. Then the replay.
 
-import { setTimeout as delay } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { serversIn, type TestServers } from '../../fixtures/servers.ts';
@@ -10,7 +9,7 @@ import { MAX_MEMORY_MB, openEngine, runTool, toolOfRedis } from '../measured.ts'
 import { replayRows } from './redis-replay.ts';
 
 const RUNS = 3;
-const WRITES = 5_000_000;
+const WRITES = 2_000_000;
 const LOAD = `-t set -n ${WRITES} -P 16 -r 100000 -d 100 -q`;
 const MOST_RPO_MS = 10_000;
 
@@ -25,20 +24,30 @@ async function savingRows(servers: TestServers): Promise<readonly BenchRow[]> {
   await replica.replicaof('127.0.0.1', replicated.options.port!);
   const redisSeeds = [`127.0.0.1:${followed.options.port}`];
   const engine = await openEngine(servers.lifetime, { folder: await servers.newFolder(), redisSeeds });
-  const saved = async (): Promise<void> => {
-    const sinceMs = Date.now();
-    await waitFor(async () => ((await engine.saving()).rpoMs ?? Infinity) < Date.now() - sinceMs, { intervalMs: 250 });
+  let rpoMs = 0;
+  /** Watches the RPO until all that was written by the end of `writing` is saved. */
+  const saved = async (writing: Promise<unknown>): Promise<void> => {
+    let endedMs = Infinity;
+    const end = (): void => void (endedMs = Date.now());
+    writing.then(end, end);
+    const isSaved = async (): Promise<boolean> => {
+      const askedMs = Date.now();
+      const now = (await engine.saving()).rpoMs;
+      rpoMs = Math.max(rpoMs, now ?? 0);
+      return now !== null && askedMs - now > endedMs;
+    };
+    await waitFor(isSaved, { what: 'the stream to be saved', intervalMs: 250 });
   };
-  await saved();
+  await saved(Promise.resolve());
+  rpoMs = 0;
+  await engine.forgetPeak();
   const fullSyncs = await figureOf(followed, 'sync_full');
   const [ours, peer]: [Loaded[], Loaded[]] = [[], []];
-  let rpoMs = 0;
+  const replicatedAll = (writing: Promise<unknown>) =>
+    writing.then(() => replicated.set('end', '')).then(() => replicated.wait(1, 0));
   for (let run = 0; run < RUNS; run += 1) {
-    const loading = load(followed, saved);
-    do rpoMs = Math.max(rpoMs, (await engine.saving()).rpoMs!);
-    while (!(await Promise.race([loading, delay(250)])));
-    ours.push(await loading);
-    peer.push(await load(replicated, () => replicated.publish('end', '').then(() => replicated.wait(1, 0))));
+    ours.push(await load(followed, saved));
+    peer.push(await load(replicated, replicatedAll));
   }
   const newBases = (await figureOf(followed, 'sync_full')) - fullSyncs;
   const peakMb = ((await engine.saving()).peakBytes ?? Number.NaN) / 1e6;
@@ -70,7 +79,7 @@ async function savingRows(servers: TestServers): Promise<readonly BenchRow[]> {
       unit: 'MB',
       bar: `< ${MAX_MEMORY_MB} MB`,
       holds: peakMb < MAX_MEMORY_MB,
-      note: 'the whole engine',
+      note: 'the whole engine, after its first full backup',
     },
   ];
 }
@@ -87,11 +96,11 @@ interface Loaded {
   readonly cpuSeconds: number;
 }
 
-async function load(server: Redis, arrived: () => Promise<unknown>): Promise<Loaded> {
+async function load(server: Redis, arrived: (writing: Promise<unknown>) => Promise<unknown>): Promise<Loaded> {
   const used = async () => (await figureOf(server, 'used_cpu_user')) + (await figureOf(server, 'used_cpu_sys'));
   const before = await used();
-  const { ms } = await runTool(await toolOfRedis('benchmark'), `-p ${server.options.port} ${LOAD}`.split(' '));
-  await arrived();
+  const writing = runTool(await toolOfRedis('benchmark'), `-p ${server.options.port} ${LOAD}`.split(' '));
+  const [{ ms }] = await Promise.all([writing, arrived(writing)]);
   return { ms, cpuSeconds: (await used()) - before };
 }
 

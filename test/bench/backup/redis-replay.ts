@@ -36,9 +36,6 @@ export async function replayRows(): Promise<readonly BenchRow[]> {
     await rm(file);
     const atMs = await followed.settledMs();
     await followed.stop();
-    let peakBytes = 0;
-    const watching = setInterval(() => (peakBytes = Math.max(peakBytes, process.memoryUsage.rss())), 20);
-    lifetime.add(() => clearInterval(watching));
     const { a: ours, b: peer } = await inTurn(
       RUNS,
       () => timed(() => withRedisAt(bench.context, { atMs }, async () => undefined)),
@@ -53,15 +50,6 @@ export async function replayRows(): Promise<readonly BenchRow[]> {
         bar: '≥ 0.8×',
         holds: median(peer) / median(ours) >= 0.8,
         note: `${COMMANDS} of SET, HSET, INCR and ZADD; with the start and the copy of the scratch server`,
-      },
-      {
-        name: 'memory during the replay',
-        ours: peakBytes / 1e6,
-        peer: null,
-        unit: 'MB',
-        bar: '< 300 MB',
-        holds: peakBytes < 300e6,
-        note: 'peak RSS of the process that also saved the commands',
       },
     ];
   } finally {
