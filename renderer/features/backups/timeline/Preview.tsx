@@ -166,7 +166,7 @@ function Value({ title, value }: { readonly title: string; readonly value: Previ
         {value === null ? (
           <span className="text-muted">{say('timeline.absent')}</span>
         ) : (
-          <pre className="font-code whitespace-pre-wrap wrap-anywhere" dir="ltr">
+          <pre className="m-0 font-code whitespace-pre-wrap wrap-anywhere" dir="ltr">
             {value.text}
           </pre>
         )}
