@@ -60,7 +60,10 @@ pictures:
           label: { en: Away for 16 hours, ar: غياب 16 ساعة },
           parts: [{ size: 56 }, { size: 16, say: { en: catches up, ar: يلحق }, tone: good }],
         }
-      - { label: { en: Away for 3 days, ar: غياب 3 أيام }, parts: [{ size: 72, say: initial sync, tone: bad }] }
+      - {
+          label: { en: Away for 3 days, ar: غياب 3 أيام },
+          parts: [{ size: 72, say: { en: initial sync, ar: يلزم initial sync }, tone: bad }],
+        }
 examples:
   oplog-entry:
     mongosh: |

@@ -15,7 +15,7 @@ text:
 
     Much of this resembles Redis Cluster, but the differences matter:
 
-    | | Redis Cluster | MongoDB replica set |
+    | Aspect | Redis Cluster | MongoDB replica set |
     | --- | --- | --- |
     | Data on one server | A share of the keys | Everything |
     | Primaries | One for each shard | One |
@@ -34,7 +34,7 @@ text:
 
     يشبه كثير من هذا Redis Cluster، لكن الفروق مهمة:
 
-    | | Redis Cluster | الـ replica set في MongoDB |
+    | وجه المقارنة | Redis Cluster | الـ replica set في MongoDB |
     | --- | --- | --- |
     | البيانات على الخادم الواحد | حصة من المفاتيح | كل البيانات |
     | عدد خوادم primary | واحد لكل shard | واحد |

@@ -38,7 +38,7 @@ pictures:
       en: Both methods return the same page, but only one reads everything before it.
       ar: تعيد الطريقتان الصفحة نفسها، لكن إحداهما تقرأ كل ما قبلها.
     bars:
-      - label: skip
+      - label: { en: With skip, ar: مع skip }
         parts:
           - { size: 10, say: { en: Walked over, ar: يمر عليها كلها }, tone: bad }
           - { size: 2, say: { en: Page, ar: الصفحة }, tone: good }

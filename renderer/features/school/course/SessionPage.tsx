@@ -176,7 +176,7 @@ function Review({ session: { review, sources } }: { readonly session: CourseSess
       <ul className="stack gap-12 mb-12">
         {review.map(({ ask, answer }) => (
           <li key={ask.en}>
-            <p className="text-[14px]">{sayWording(ask)}</p>
+            <Markdown>{sayWording(ask)}</Markdown>
             <Disclosure summary={t('review.answer')}>
               <Markdown>{sayWording(answer)}</Markdown>
             </Disclosure>
