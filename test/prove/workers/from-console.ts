@@ -110,6 +110,7 @@ export const proveFromConsole: Part = async (rig, held) => {
   assertRefused(await marsad(['plan', 'backup.take', ...ON]), /differs from this one in redis\.seeds/);
   await storeProfiles(far.folder, [{ ...far.profile, environment: 'staging' }]);
   assertRefused(await marsad([...restore, '--yes']), /differs from this one in environment/);
+  await storeProfiles(far.folder, [far.profile]);
   await shop.assertNoSecretIn(manifests);
   held('a connection to other servers, or one that is not production, is refused, and no secret is shown');
 
