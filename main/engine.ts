@@ -193,6 +193,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
         (await import('./machines/create-machine-control.ts')).createMachineControl({
           profile,
           sshPassword: () => fleet.sshPassword(profileId),
+          dataFolder: paths.data,
         }),
       lab: managedLab.controlOf(profile),
       async followServers(change) {

@@ -27,6 +27,6 @@ trouble:
     ar: الخوادم خلف مضيف وسيط. أدخل **مضيف SSH**، وأكّد مفتاحه عند الاختبار.
   - en: A privilege is missing. The documentation lists the exact users for monitoring and for runbooks.
     ar: تنقص صلاحية. تجد في الوثائق تعريف المستخدمين بدقة، للقراءة وللـ runbooks.
-next: [read-the-board, backup-store]
+next: [read-the-board, backup-store, connect-kubernetes]
 more: [docs/connecting.md, docs/connecting.md#users-for-marsad]
 keywords: [connection string, URI, bastion]

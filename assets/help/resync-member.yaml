@@ -11,8 +11,8 @@ steps:
   - en: Open **Resync a MongoDB member**, choose the member, and read the plan.
     ar: افتح **نسخ عضو MongoDB من جديد (resync)**، واختر العضو، واقرأ الخطة.
     go: '#/runbooks/mongo.resync-member'
-  - en: Start the run. It tells you what to do on the member’s machine, then waits for the initial sync to finish.
-    ar: ابدأ التنفيذ. يخبرك بما تفعله على جهاز العضو، ثم ينتظر انتهاء النسخ.
+  - en: Start the run. Marsad empties the member itself if the connection allows restarts, and otherwise tells you how. It then waits for the initial sync to finish.
+    ar: ابدأ التنفيذ. يُفرغ مرصد العضو بنفسه إذا سمح ملف الاتصال بإعادة التشغيل، وإلا شرح لك الطريقة. ثم ينتظر انتهاء النسخ.
 commands:
   - run: marsad run mongo.resync-member member=<host:port>
     en: Guides you through the same steps.
@@ -20,6 +20,6 @@ commands:
 trouble:
   - en: 'The member becomes stale again. The oplog window is too short: use **Resize the oplog**.'
     ar: 'يتأخر العضو من جديد. المدة التي يغطيها الـ oplog قصيرة: استخدم **تغيير حجم الـ oplog**.'
-next: [replica-behind]
+next: [replica-behind, restart-servers]
 more: [docs/mongodb.md]
 keywords: [resync, initial sync, stale member]

@@ -67,7 +67,9 @@ export async function loadAccesses(factories: FleetFactories, profile: Profile):
   requireCompleteSignIn(profile);
   const redisSignIn = await loadSignIn(factories.dataFolder, profile, 'redis');
   const mongoSignIn = await loadSignIn(factories.dataFolder, profile, 'mongo');
-  const pods = profile.kubernetes && (await (await import('../kubernetes/pod-access.ts')).loadPodAccess(profile));
+  const pods =
+    profile.kubernetes &&
+    (await (await import('../kubernetes/pod-access.ts')).loadPodAccess(profile, factories.dataFolder));
   return (typed, lifetime, clock, known) => {
     const secrets = pods?.withPasswords(typed) ?? typed;
     const tunnel =

@@ -11,6 +11,8 @@ export interface Right {
   /** `pods`, `pods/log` */
   readonly resource: string;
   readonly namespace: string;
+  /** Only a ClusterRole can grant it. */
+  readonly isOfCluster?: true | undefined;
   readonly name?: string | undefined;
 }
 
@@ -29,7 +31,8 @@ export function refusalOf(status: number, body: string, right: Right, context: s
   if (status === 403 && /\bcannot \w+ resource\b/.test(reason)) {
     const rule = ruleFor(right);
     const values = { context, verbs: right.verbs.join(', '), resource, namespace, rule };
-    return appError('denied', 'kubernetes.forbidden', values, { details: { status, rule } });
+    const key = right.isOfCluster ? 'kubernetes.forbidden-in-cluster' : 'kubernetes.forbidden';
+    return appError('denied', key, values, { details: { status, rule } });
   }
   if (status === 404)
     return appError('not_found', 'kubernetes.not-found', { what: [resource, name].join(' ').trim(), namespace });

@@ -1,5 +1,5 @@
 // Requests to the API server, inside one namespace. Each has a time limit, and fails with an AppError that holds no credential.
-// Only the types of @kubernetes/client-node are used: its code is 27 MB, and takes a second to load.
+// Only the types of @kubernetes/client-node are used; docs/kubernetes.md says why.
 
 import type { IncomingMessage } from 'node:http';
 import { request as requestPlain } from 'node:http';
@@ -11,13 +11,15 @@ import { AppError } from '../../shared/errors.ts';
 import type { KubernetesPlace, SecretKey } from '../../shared/model/places/kubernetes.ts';
 import { appError } from '../kit/app-error.ts';
 import { refusalOf, type Right } from './api-errors.ts';
-import { logIn, type Login } from './login.ts';
+import { logIn, type Login, type LoginOptions } from './login.ts';
 
 /** `Item` is only there for the types of the answers. */
 export interface Resource<Item> {
   /** `v1`, `apps/v1` */
   readonly apiVersion: string;
   readonly plural: string;
+  /** It belongs to no namespace. */
+  readonly isOfCluster?: true;
   readonly item?: Item;
 }
 
@@ -47,14 +49,13 @@ const PAGE_ITEMS = '500';
 /** Nothing is read or run before the first request. Times in answers are strings, although the library's types say Date. */
 export class KubeClient {
   readonly place: KubernetesPlace;
-  readonly #signal: AbortSignal | undefined;
+  readonly #options: LoginOptions;
   #login: Login | undefined;
   #signingIn: Promise<Login> | undefined;
 
-  /** `signal` ends the requests and the credential plugin that are under way. */
-  constructor(place: KubernetesPlace, signal?: AbortSignal) {
+  constructor(place: KubernetesPlace, options: LoginOptions = {}) {
     this.place = place;
-    this.#signal = signal;
+    this.#options = options;
   }
 
   async list<Item>(resource: Resource<Item>, options: CallOptions = {}): Promise<Item[]> {
@@ -141,7 +142,7 @@ export class KubeClient {
       'content-type': verb === 'patch' ? 'application/merge-patch+json' : 'application/json',
       'content-length': Buffer.byteLength(body),
     };
-    const signal = AbortSignal.any([late, call.signal, this.#signal].flatMap((each) => each ?? []));
+    const signal = AbortSignal.any([late, call.signal, this.#options.signal].flatMap((each) => each ?? []));
     try {
       const answer = await new Promise<IncomingMessage>((resolve, reject) => {
         const request = url.protocol === 'http:' ? requestPlain : requestTls;
@@ -172,12 +173,17 @@ export class KubeClient {
   /** Requests that begin together share one run of the plugin. */
   async #signIn(): Promise<Login> {
     if (this.#login !== undefined && Date.now() < this.#login.renewAtMs) return this.#login;
-    this.#signingIn ??= logIn(this.place, this.#signal).finally(() => (this.#signingIn = undefined));
+    this.#signingIn ??= logIn(this.place, this.#options).finally(() => (this.#signingIn = undefined));
     return (this.#login = await this.#signingIn);
   }
 
-  #urlOf(server: string, { apiVersion, plural }: Resource<unknown>, { name, subresource, query }: Call): URL {
-    const steps = ['namespaces', this.place.namespace, plural, name, subresource].flatMap((step) => step ?? []);
+  #urlOf(
+    server: string,
+    { apiVersion, plural, isOfCluster }: Resource<unknown>,
+    { name, subresource, query }: Call,
+  ): URL {
+    const scope = isOfCluster ? [] : ['namespaces', this.place.namespace];
+    const steps = [...scope, plural, name, subresource].flatMap((step) => step ?? []);
     // URL would resolve these, and the request would be about something else.
     if (steps.some((step) => /^\.{0,2}$/.test(step)))
       throw appError('not_found', 'kubernetes.not-found', { what: plural, namespace: this.place.namespace });
@@ -185,10 +191,14 @@ export class KubeClient {
     return new URL(`${root}/${steps.map(encodeURIComponent).join('/')}?${new URLSearchParams(query)}`);
   }
 
-  #rightFor(verbs: readonly string[], { apiVersion, plural }: Resource<unknown>, { name, subresource }: Call): Right {
+  #rightFor(
+    verbs: readonly string[],
+    { apiVersion, plural, isOfCluster }: Resource<unknown>,
+    { name, subresource }: Call,
+  ): Right {
     const group = apiVersion.includes('/') ? apiVersion.split('/')[0]! : '';
     const resource = subresource === undefined ? plural : `${plural}/${subresource}`;
-    return { verbs, group, resource, namespace: this.place.namespace, name };
+    return { verbs, group, resource, namespace: this.place.namespace, isOfCluster, name };
   }
 }
 

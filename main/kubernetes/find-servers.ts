@@ -4,6 +4,7 @@ import type { V1Pod, V1Service } from '@kubernetes/client-node';
 import type { FoundServers } from '../../shared/model/places/found-servers.ts';
 import type { KubernetesPlace, SecretKey } from '../../shared/model/places/kubernetes.ts';
 import { KubeClient, PODS, SERVICES } from './client.ts';
+import type { LoginOptions } from './login.ts';
 import { isReady } from './pod-addresses.ts';
 import { serversIn, type ServerContainer } from './server-containers.ts';
 
@@ -13,9 +14,9 @@ const MAX_SEEDS = 6;
 export async function findServers(
   place: KubernetesPlace,
   readsSecrets: boolean,
-  signal: AbortSignal,
+  options: LoginOptions,
 ): Promise<readonly FoundServers[]> {
-  const client = new KubeClient(place, signal);
+  const client = new KubeClient(place, options);
   const pods = (await client.list(PODS)).filter((pod) => serversIn(pod).length > 0);
   // Only pods without a lasting name need a Service, and the right to list them.
   const services = pods.every(hasLastingName) ? [] : await client.list(SERVICES);

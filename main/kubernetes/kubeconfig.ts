@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { homedir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
-import { parse } from 'yaml';
+import { parse, YAMLError } from 'yaml';
 import { z } from 'zod';
 import type { KubernetesContext } from '../../shared/model/places/found-servers.ts';
 import type { CredentialPlugin } from '../../shared/model/places/kubernetes.ts';
@@ -67,6 +67,8 @@ export interface Context {
   readonly namespace: string;
   readonly cluster: Cluster | undefined;
   readonly user: Partial<User>;
+  /** The cluster or user that it names, and that no file defines. */
+  readonly missing: string | undefined;
 }
 
 /** Of several files, the first that defines a name wins, and those that do not exist are skipped. */
@@ -75,6 +77,8 @@ export async function readContexts(file: string | undefined): Promise<readonly C
   const paths = file !== undefined ? [file] : listed.length > 0 ? listed : [join(homedir(), '.kube', 'config')];
   const files = (await Promise.all(paths.map(readKubeconfig))).flatMap((each) => each ?? []);
   if (files.length === 0) throw appError('not_found', 'kubernetes.no-file', { paths: paths.join(', ') });
+  if (files.every(({ contexts }) => contexts.length === 0))
+    throw appError('not_found', 'kubernetes.no-contexts', { paths: paths.join(', ') });
   const current = files.map((each) => each['current-context']).find(Boolean);
   const clusters = files.flatMap((each) => each.clusters);
   const users = files.flatMap((each) => each.users);
@@ -87,24 +91,33 @@ export async function readContexts(file: string | undefined): Promise<readonly C
       namespace: context.namespace || 'default',
       cluster: clusters.find((each) => each.name === context.cluster)?.cluster,
       user: users.find((each) => each.name === context.user)?.user ?? {},
+      missing: missingIn(clusters, context.cluster) ?? missingIn(users, context.user),
     }));
+}
+
+function missingIn(
+  entries: readonly { readonly name: string }[],
+  wanted: string | null | undefined,
+): string | undefined {
+  return wanted && !entries.some(({ name }) => name === wanted) ? wanted : undefined;
 }
 
 /** Without their credentials. */
 export async function describeContexts(file: string | undefined): Promise<readonly KubernetesContext[]> {
-  return (await readContexts(file)).map(({ name, isCurrent, namespace, user: { exec } }) => ({
+  return (await readContexts(file)).map(({ name, isCurrent, namespace, cluster, user: { exec } }) => ({
     name,
     isCurrent,
     namespace,
-    plugin: exec ? pluginOf(exec) : null,
+    plugin: exec ? pluginOf(exec, cluster) : null,
   }));
 }
 
-export function pluginOf({ command, args, env }: Exec): CredentialPlugin {
+export function pluginOf({ command, args, env }: Exec, cluster: Cluster | undefined): CredentialPlugin {
   const words = [command, ...args].map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : JSON.stringify(word)));
-  const hash = createHash('sha256').update(JSON.stringify([command, args, env]));
+  const hash = createHash('sha256').update(JSON.stringify([command, args, env, cluster]));
   return {
     command: [...env.map(({ name }) => `${name}=…`), ...words].join(' '),
+    server: cluster?.server ?? '',
     fingerprint: hash.digest('hex').slice(0, 32),
   };
 }
@@ -117,7 +130,10 @@ async function readKubeconfig(path: string): Promise<File | undefined> {
   const text = valueOf(read, path);
   try {
     return schemaIn(dirname(resolve(path))).parse(parse(text, { logLevel: 'error', uniqueKeys: false }) ?? {});
-  } catch {
-    throw appError('bad_request', 'kubernetes.no-kubeconfig', { path });
+  } catch (error) {
+    const line = error instanceof YAMLError ? error.linePos?.[0].line : undefined;
+    const field = error instanceof z.ZodError ? error.issues[0]!.path.join('.') : '';
+    if (line !== undefined) throw appError('bad_request', 'kubernetes.no-yaml', { path, line: String(line) });
+    throw appError('bad_request', field ? 'kubernetes.wrong-field' : 'kubernetes.no-kubeconfig', { path, field });
   }
 }

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { after, test } from 'node:test';
@@ -11,6 +11,7 @@ import type { AppError } from '../../shared/errors.ts';
 import { describeServers } from './find-servers.ts';
 import { describeContexts } from './kubeconfig.ts';
 import { logIn } from './login.ts';
+import { confirmPlugin } from './trusted-plugins.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'marsad-kubeconfig-'));
 after(() => rm(folder, { recursive: true }));
@@ -30,11 +31,18 @@ test('of the files in KUBECONFIG the first wins, and a broken one is not quoted'
   assert.deepEqual(await describeContexts(undefined), [
     { name: 'c', isCurrent: false, namespace: 'first', plugin: null },
   ]);
-  await writeFile(files[0]!, 'users: [token: canary');
-  await assert.rejects(
-    describeContexts(undefined),
-    ({ code, message }: AppError) => code === 'bad_request' && !message.includes('canary'),
-  );
+  const broken = [
+    ['users:\n\t- token: canary', /line 2/],
+    ['users: [{ name: u, user: { token: [canary] } }]', /users\.0\.user\.token/],
+    ['contexts: [{ name: c, context: { cluster: c, user: typo } }]', /“typo”/],
+  ] as const;
+  for (const [content, cause] of broken) {
+    await writeFile(files[0]!, content);
+    await assert.rejects(
+      logIn({ context: 'c', namespace: 'shop' }, {}),
+      ({ message }: AppError) => cause.test(message) && !message.includes('canary'),
+    );
+  }
 });
 
 test('a credential plugin runs only as it was confirmed, and its output is in no error', async () => {
@@ -43,16 +51,20 @@ test('a credential plugin runs only as it was confirmed, and its output is in no
   const saying = (value: string) =>
     kubeconfigOf('plugin', { exec: { command: process.execPath, args, env: [{ name: 'SAYS', value }] } });
   const place = { kubeconfig: await saying('canary'), context: 'c', namespace: 'shop' };
-  const trusted = { ...place, trustedPlugin: (await describeContexts(place.kubeconfig))[0]!.plugin!.fingerprint };
-  await assert.rejects(logIn(place, undefined), /not confirmed/);
+  const options = { dataFolder: folder };
+  await assert.rejects(logIn(place, options), /not confirmed/);
+  await confirmPlugin(folder, (await describeContexts(place.kubeconfig))[0]!.plugin!);
+  await assert.rejects(logIn(place, {}), /not confirmed/);
   assert.equal(existsSync(mark), false);
   await assert.rejects(
-    logIn(trusted, undefined),
+    logIn(place, options),
     ({ message }: AppError) => /failed/.test(message) && !message.includes('canary'),
   );
   assert.equal(existsSync(mark), true);
+  await writeFile(place.kubeconfig, (await readFile(place.kubeconfig, 'utf8')).replace('127.0.0.1:1', '127.0.0.1:2'));
+  await assert.rejects(logIn(place, options), /not confirmed/, 'its token would go to another server');
   await saying('something else');
-  await assert.rejects(logIn(trusted, undefined), /not confirmed/);
+  await assert.rejects(logIn(place, options), /not confirmed/);
 });
 
 const podOf = (set: string, ...containers: V1Container[]): V1Pod => ({

@@ -9,11 +9,19 @@ import type { KubernetesPlace } from '../../shared/model/places/kubernetes.ts';
 import { appError } from '../kit/app-error.ts';
 import { readUserFile, valueOf } from '../kit/files/user-file.ts';
 import { pluginOf, readContexts, type Cluster, type Exec } from './kubeconfig.ts';
+import { requireConfirmed } from './trusted-plugins.ts';
 
 export interface Login {
   readonly server: string;
   readonly options: { readonly agent?: Agent; readonly headers?: Readonly<Record<string, string | string[]>> };
   readonly renewAtMs: number;
+}
+
+export interface LoginOptions {
+  /** Holds the confirmations of credential plugins. Absent: none is run. */
+  readonly dataFolder?: string | undefined;
+  /** Ends the requests and the credential plugin that are under way. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 const ExecCredential = z.object({
@@ -30,11 +38,14 @@ const PLUGIN_MS = 60_000;
 /** Other programs renew the tokens in files. */
 const REREAD_MS = 60_000;
 const BEFORE_EXPIRY_MS = 10_000;
+/** Well before a load balancer drops an unused connection. */
+const IDLE_MS = 10_000;
 
-export async function logIn(place: KubernetesPlace, signal: AbortSignal | undefined): Promise<Login> {
-  const { context, trustedPlugin } = place;
+export async function logIn(place: KubernetesPlace, { dataFolder, signal }: LoginOptions): Promise<Login> {
+  const { context } = place;
   const contexts = await readContexts(place.kubeconfig);
-  const { cluster, user } = contexts.find(({ name }) => name === context) ?? {};
+  const { cluster, user, missing } = contexts.find(({ name }) => name === context) ?? {};
+  if (missing !== undefined) throw appError('not_found', 'kubernetes.no-entry', { context, missing });
   if (!user || !cluster?.server || !/^https?:$/.test(URL.parse(cluster.server)?.protocol ?? ''))
     throw appError('not_found', 'kubernetes.no-context', {
       context,
@@ -46,14 +57,15 @@ export async function logIn(place: KubernetesPlace, signal: AbortSignal | undefi
   if (proxy && !/^https?:/.test(proxy)) throw appError('unsupported', 'kubernetes.proxy', { context });
   // Like kubectl, send no credential without TLS: such a server is `kubectl proxy`, which signs in itself.
   if (server.startsWith('http:')) return { server, options: {}, renewAtMs: Infinity };
-  const plugin = user.exec && pluginOf(user.exec);
-  if (plugin && plugin.fingerprint !== trustedPlugin)
-    throw appError('denied', 'kubernetes.plugin-unconfirmed', { context, ...plugin });
+  if (user.exec) await requireConfirmed(dataFolder, place, pluginOf(user.exec, cluster));
 
   const ca = await contentOf(cluster['certificate-authority-data'], cluster['certificate-authority']);
   const given = user.exec ? await runPlugin(user.exec, cluster, ca, signal) : undefined;
   const token = (given?.token ?? (await contentOf(null, user.tokenFile)) ?? user.token)?.trim();
   const agent = new Agent({
+    // Each socket to a pod begins with a look-up, whose TLS connection then carries the port-forward.
+    keepAlive: true,
+    timeout: IDLE_MS,
     ca,
     cert:
       given?.clientCertificateData ?? (await contentOf(user['client-certificate-data'], user['client-certificate'])),
@@ -94,7 +106,7 @@ async function runPlugin(
     return ExecCredential.parse(JSON.parse((await running).stdout)).status;
   } catch (error) {
     const { code, killed } = error as { readonly code?: string | number; readonly killed?: boolean };
-    const { command } = pluginOf(exec);
+    const { command } = pluginOf(exec, cluster);
     if (signal?.aborted) throw appError('cancelled', 'kit.call-cancelled');
     if (code === 'ENOENT') throw appError('denied', 'kubernetes.no-plugin', { command: exec.command });
     throw appError('denied', killed ? 'kubernetes.plugin-late' : 'kubernetes.plugin-failed', { command });

@@ -22,9 +22,12 @@ const REACH_MS = 4_000;
 /** Pollers ask every second, and a credential plugin may open a browser each time. */
 const REST_AFTER_REFUSAL_MS = 30_000;
 
-export async function loadPodAccess({ kubernetes, ssh }: Pick<Profile, 'kubernetes' | 'ssh'>): Promise<PodAccess> {
+export async function loadPodAccess(
+  { kubernetes, ssh }: Pick<Profile, 'kubernetes' | 'ssh'>,
+  dataFolder: string | undefined,
+): Promise<PodAccess> {
   if (ssh !== undefined) throw appError('bad_request', 'kubernetes.with-ssh');
-  const client = new KubeClient(kubernetes!);
+  const client = new KubeClient(kubernetes!, { dataFolder });
   const read: Secrets = {};
   for (const name of POD_PASSWORDS) {
     const key = kubernetes!.passwords?.[name];

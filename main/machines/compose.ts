@@ -95,7 +95,7 @@ export function compose({ project, sudo, ssh }: ComposePlace, ask: Ask, where: s
       const volumes = container.Mounts.filter(({ Type }) => Type !== 'tmpfs');
       if (folder === null || !volumes.some(({ Destination }) => isInside(folder, Destination)))
         throw appError('blocked', 'machines.data-on-no-volume', { name, folder: folder ?? undefined });
-      if (job.kind === 'upgrade') return [{ argv: await recreation(container) }];
+      if (job.kind !== 'resync') return [{ argv: await recreation(container) }];
       await checkDataFolder(job, server, (argv) => ask(docker('exec', name, ...argv)));
       const beside = ([program, ...args]: Argv): Argv =>
         docker(

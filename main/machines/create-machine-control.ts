@@ -9,6 +9,7 @@ import { isSame } from '../../shared/wire/same.ts';
 import { runProgram, thisMachine, type Argv, type ProgramHost } from '../connect/programs.ts';
 import { appError } from '../kit/app-error.ts';
 import { shellLine } from '../kit/process/shell-words.ts';
+import type { KubeClient } from '../kubernetes/client.ts';
 import { compose } from './compose.ts';
 import type { Candidate, MachineControl, ServerFacts, Service, ServiceManager } from './machine-control.ts';
 import { systemd } from './systemd.ts';
@@ -19,9 +20,11 @@ const CHANGE_MS = 30 * 60_000;
 const SHOWN_CHARACTERS = 400;
 
 export interface MachineOptions {
-  readonly profile: Pick<Profile, 'restarts' | 'ssh'>;
+  readonly profile: Pick<Profile, 'restarts' | 'ssh' | 'kubernetes'>;
   /** Of the connection's own SSH host. */
   readonly sshPassword: () => Promise<string | undefined>;
+  /** Holds the confirmations of credential plugins. */
+  readonly dataFolder?: string;
 }
 
 interface Found extends Candidate {
@@ -29,7 +32,20 @@ interface Found extends Candidate {
 }
 
 export function createMachineControl(options: MachineOptions): MachineControl {
-  const places = options.profile.restarts ?? [];
+  const { restarts: places = [], kubernetes } = options.profile;
+  let client: KubeClient | undefined;
+
+  function whereOf(place: RestartPlace): string {
+    if (place.manager === 'kubernetes') return `${kubernetes?.context}/${kubernetes?.namespace}`;
+    const { ssh } = place;
+    return ssh ? `${ssh.username}@${ssh.host}${ssh.port === undefined ? '' : `:${ssh.port}`}` : 'localhost';
+  }
+
+  /** A run that resumes must not follow a setting that was pointed elsewhere meanwhile. */
+  function placeName(place: RestartPlace): string {
+    const names = place.manager === 'systemd' ? place.units : place.manager === 'compose' ? [place.project] : [];
+    return [place.manager, whereOf(place), ...names].join(' ');
+  }
 
   function placeOf({ place, where, name }: Service): RestartPlace {
     const found = places.find((each) => placeName(each) === place);
@@ -37,21 +53,39 @@ export function createMachineControl(options: MachineOptions): MachineControl {
     return found;
   }
 
-  const withManager = <Result>(place: RestartPlace, work: (manager: ServiceManager) => Promise<Result>) =>
-    withHost(options, place.ssh, (host) => {
+  async function withManager<Result>(
+    place: RestartPlace,
+    work: (manager: Required<ServiceManager>) => Promise<Result>,
+  ): Promise<Result> {
+    if (place.manager === 'kubernetes') {
+      if (kubernetes === undefined) throw appError('blocked', 'machines.no-namespace');
+      const [{ pods }, { KubeClient }] = await Promise.all([import('./pods.ts'), import('../kubernetes/client.ts')]);
+      return work(pods((client ??= new KubeClient(kubernetes, { dataFolder: options.dataFolder }))));
+    }
+    return withHost(options, place.ssh, (host) => {
       const where = whereOf(place);
       const ask = (argv: Argv) => succeed(host, where, argv, READ_MS);
-      return work(place.manager === 'systemd' ? systemd(place, ask, where) : compose(place, ask, where));
+      return work({
+        allowsStop: async () => true,
+        ...(place.manager === 'systemd' ? systemd(place, ask, where) : compose(place, ask, where)),
+        async run(_name, { argv, printsNothing }) {
+          const { stdout } = await succeed(host, where, argv, CHANGE_MS);
+          if (printsNothing && stdout.trim() !== '')
+            throw appError('conflict', 'machines.files-left', { where, files: lastWords(stdout) });
+        },
+      });
     });
+  }
 
   return {
     async identify(wanted, others) {
+      const servers = [...new Map([...others, ...wanted].map((server) => [server.label, server])).values()];
       const lists = await Promise.all(
         places.map(async (place) =>
-          (await withManager(place, (manager) => manager.list())).map((candidate) => ({ ...candidate, place })),
+          (await withManager(place, (manager) => manager.list(servers))).map((candidate) => ({ ...candidate, place })),
         ),
       );
-      const matches = new Map([...others, ...wanted].map((server) => [server.label, matchesOf(server, lists.flat())]));
+      const matches = new Map(servers.map((server) => [server.label, matchesOf(server, lists.flat())]));
       return wanted.map(({ label }) => {
         const [found, ...more] = matches.get(label)!;
         if (found === undefined) throw appError('blocked', 'machines.no-service', { label });
@@ -60,36 +94,27 @@ export function createMachineControl(options: MachineOptions): MachineControl {
           const names = [found, ...more].map(({ name, place }) => `${name} (${whereOf(place)})`);
           throw appError('blocked', 'machines.ambiguous', { label, names: someOf(names) });
         }
-        return { place: placeName(found.place), where: whereOf(found.place), name: found.name };
+        const { place, name, uid } = found;
+        return { place: placeName(place), where: whereOf(place), name, ...(uid !== undefined && { uid }) };
       });
     },
     commandsFor: async (service, server, job) =>
       withManager(placeOf(service), (manager) => manager.commandsFor(service.name, server, job)),
     stateOf: async (service) => withManager(placeOf(service), (manager) => manager.stateOf(service.name)),
-    async run(service, { argv, printsNothing }) {
-      const { where } = service;
-      const { stdout } = await withHost(options, placeOf(service).ssh, (host) => succeed(host, where, argv, CHANGE_MS));
-      if (printsNothing && stdout.trim() !== '')
-        throw appError('conflict', 'machines.files-left', { where, files: lastWords(stdout) });
-    },
+    // Only pods can be held back, and a host would cost an SSH connection.
+    allowsStop: async (service) =>
+      service.uid === undefined || withManager(placeOf(service), (manager) => manager.allowsStop(service.name)),
+    run: async (service, command) => withManager(placeOf(service), (manager) => manager.run(service.name, command)),
   };
 }
 
 /** Machines that were cloned and started together look alike. Then the one that has the server's address counts. */
 function matchesOf(server: ServerFacts, found: readonly Found[]): readonly Found[] {
   const matches = found.filter((each) => each.is(server));
-  const atAddress = matches.filter(({ place }) => place.ssh?.host === parseAddress(server.label).host);
+  const atAddress = matches.filter(
+    ({ place }) => 'ssh' in place && place.ssh?.host === parseAddress(server.label).host,
+  );
   return atAddress.length > 0 ? atAddress : matches;
-}
-
-function whereOf({ ssh }: RestartPlace): string {
-  return ssh ? `${ssh.username}@${ssh.host}${ssh.port === undefined ? '' : `:${ssh.port}`}` : 'localhost';
-}
-
-/** A run that resumes must not follow a setting that was pointed elsewhere meanwhile. */
-function placeName(place: RestartPlace): string {
-  const names = place.manager === 'systemd' ? place.units : [place.project];
-  return [place.manager, whereOf(place), ...names].join(' ');
 }
 
 /** Other hosts are reached through the connection's SSH host, if it has one. Its password is sent to no other. */

@@ -21,26 +21,34 @@ export interface ServerFacts {
 }
 
 /** `folder` is the server's data directory. `aside` names the directory inside it that takes the old files. */
-export type Job =
-  | { readonly kind: 'restart' }
-  | { readonly kind: 'upgrade'; readonly folder: string | null }
-  | { readonly kind: 'resync'; readonly folder: string; readonly aside: string };
+export type Job = (
+  | { readonly kind: 'restart' | 'upgrade'; readonly folder: string | null }
+  | { readonly kind: 'resync'; readonly folder: string; readonly aside: string }
+) & {
+  /** The others find the server again if it comes back at another IP. */
+  readonly mayMove?: boolean;
+};
 
-/** A unit or a container. It is JSON, and goes into the journal. */
+/** A unit, a container or a pod. It is JSON, and goes into the journal. */
 export interface Service {
   /** The `placeName` of the connection's setting that it was found by. */
   readonly place: string;
   /** For people: where its commands run. */
   readonly where: string;
   readonly name: string;
+  /** Of a pod, whose successor has the same name. */
+  readonly uid?: string;
 }
 
 export interface ServiceCommand {
+  /** For a pod, a request to the API server: method, path and precondition. */
   readonly argv: Argv;
   /** It touches the server's files, so it is only sent while the service is stopped. */
   readonly needsStop?: true;
   /** It is a test, which fails by printing something. */
   readonly printsNothing?: true;
+  /** It gives up a claim, whose files stay on this PersistentVolume. The server keeps running, and it is safe to repeat. */
+  readonly leavesVolume?: string;
 }
 
 export interface ServiceState {
@@ -58,20 +66,27 @@ export interface MachineControl {
   /** Only reads. Throws `blocked` if the job is not safe there. The last command starts the server. */
   commandsFor(service: Service, server: ServerFacts, job: Job): Promise<readonly ServiceCommand[]>;
   stateOf(service: Service): Promise<ServiceState>;
+  /** False: not yet, because of a PodDisruptionBudget. Throws `blocked` if somebody else manages its restarts by now. */
+  allowsStop(service: Service): Promise<boolean>;
   /** Throws unless the command succeeds. The caller has made sure that the run may change servers. */
   run(service: Service, command: ServiceCommand): Promise<void>;
 }
 
-/** What systemd and Docker each do on one host. */
+/** What systemd and Docker each do on one host, and Kubernetes in one namespace. */
 export interface ServiceManager {
-  /** The services that run now. */
-  list(): Promise<readonly Candidate[]>;
+  /** The services that run now, or at least those that may be one of `servers`. */
+  list(servers: readonly ServerFacts[]): Promise<readonly Candidate[]>;
   commandsFor(name: string, server: ServerFacts, job: Job): Promise<readonly ServiceCommand[]>;
   stateOf(name: string): Promise<ServiceState>;
+  /** Absent: always. */
+  allowsStop?(name: string): Promise<boolean>;
+  /** Absent: the command is a program on the host. */
+  run?(name: string, command: ServiceCommand): Promise<void>;
 }
 
 export interface Candidate {
   readonly name: string;
+  readonly uid?: string;
   is(server: ServerFacts): boolean;
 }
 

@@ -122,8 +122,12 @@ const ComposePlace = z.strictObject({
 });
 export type ComposePlace = z.infer<typeof ComposePlace>;
 
-/** Services on one host that Marsad may restart. It holds names only: the programs that run are fixed. */
-export const RestartPlace = z.discriminatedUnion('manager', [SystemdPlace, ComposePlace]);
+/** What Marsad may restart: services on one host, or the pods of the connection's namespace. It holds names only: the programs that run are fixed. */
+export const RestartPlace = z.discriminatedUnion('manager', [
+  SystemdPlace,
+  ComposePlace,
+  z.strictObject({ manager: z.literal('kubernetes') }),
+]);
 export type RestartPlace = z.infer<typeof RestartPlace>;
 
 /** What an S3 store's keys are: typed, or kept in the keystore, by the store's id. */

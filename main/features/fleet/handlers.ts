@@ -17,6 +17,7 @@ export function fleetHandlers({
   approvals,
   clock,
   alerts,
+  host,
 }: Engine): Handlers<typeof fleetContract> {
   const log = { operator, audit };
   const stored = (): Profile[] => Object.values(fleet.profiles.get().state.profiles).map(({ profile }) => profile);
@@ -61,7 +62,10 @@ export function fleetHandlers({
     'profiles.kubernetesContexts': async ({ kubeconfig }) =>
       (await import('../../kubernetes/kubeconfig.ts')).describeContexts(kubeconfig),
     'profiles.findInKubernetes': async ({ place, readsSecrets }, { signal }) =>
-      (await import('../../kubernetes/find-servers.ts')).findServers(place, readsSecrets, signal),
+      (await import('../../kubernetes/find-servers.ts')).findServers(place, readsSecrets, {
+        dataFolder: host.paths.data,
+        signal,
+      }),
     'profiles.requestApproval': async ({ id, profile, reason }) => {
       await fleet.newestProfile(id);
       return approvals.request(profileChange(fleet.profile(id), profile, clock.now()), reason);

@@ -117,7 +117,7 @@ export async function serversAndPlaceOf(
 }
 
 /** The current context and its namespace are defaults now, and are written down for later. */
-async function placeOf({ app }: AppSession, options: KubernetesOptions): Promise<KubernetesPlace> {
+async function placeOf({ app, host }: AppSession, options: KubernetesOptions): Promise<KubernetesPlace> {
   const file = options.kubeconfig === undefined ? {} : { kubeconfig: resolve(options.kubeconfig) };
   const contexts = await app.call('profiles.kubernetesContexts', file);
   const chosen = contexts.find(({ name, isCurrent }) =>
@@ -127,10 +127,12 @@ async function placeOf({ app }: AppSession, options: KubernetesOptions): Promise
     const known = contexts.map(({ name }) => name).join(', ');
     throw appError('not_found', 'kubernetes.no-context', { context: options.context ?? 'current-context', known });
   }
-  return {
-    ...file,
-    context: chosen.name,
-    namespace: options.namespace ?? chosen.namespace,
-    ...(options.trustPlugin !== undefined && { trustedPlugin: options.trustPlugin }),
-  };
+  const { name: context, plugin } = chosen;
+  const { trustPlugin: fingerprint } = options;
+  if (fingerprint !== undefined) {
+    if (plugin?.fingerprint !== fingerprint)
+      throw appError('bad_request', 'kubernetes.other-plugin', { context, fingerprint });
+    await (await import('../../kubernetes/trusted-plugins.ts')).confirmPlugin(host.paths.data, plugin);
+  }
+  return { ...file, context, namespace: options.namespace ?? chosen.namespace };
 }

@@ -18,6 +18,7 @@ const t = terminalWords(en, ar);
 interface RestartsOptions extends CommonOptions {
   readonly systemd?: string;
   readonly compose?: string;
+  readonly pods?: true;
   readonly ssh?: string;
   readonly sshKey?: string;
   readonly hostKey?: string;
@@ -32,6 +33,16 @@ export function addRestartsCommand(connections: Command): void {
     .description(t('help.restarts'))
     .addOption(new Option('--systemd <units>', t('help.restarts.systemd')).conflicts('compose'))
     .option('--compose <project>', t('help.restarts.compose'))
+    .addOption(
+      new Option('--pods', t('help.restarts.pods')).conflicts([
+        'systemd',
+        'compose',
+        'ssh',
+        'sshKey',
+        'hostKey',
+        'sudo',
+      ]),
+    )
     .option('--ssh <user@host>', t('help.restarts.ssh'))
     .option('--ssh-key <file>', t('help.restarts.sshKey'))
     .option('--host-key <fingerprint>', t('help.restarts.hostKey'))
@@ -45,6 +56,7 @@ export function addRestartsCommand(connections: Command): void {
 async function restarts(session: AppSession, options: RestartsOptions): Promise<void> {
   const { profile: madeFrom } = await findProfile(session);
   const { restarts: before = [], ...rest } = madeFrom;
+  if (options.pods && madeFrom.kubernetes === undefined) throw appError('bad_request', 'machines.no-namespace');
   const added = await placesIn(options);
   const kept = options.clear ? [] : before.filter((place) => !added.some((each) => isSame(each, place)));
   const places = [...kept, ...added];
@@ -58,17 +70,22 @@ async function restarts(session: AppSession, options: RestartsOptions): Promise<
       ? [t('restarts.none')]
       : table(
           (['host', 'manager', 'services'] as const).map((name) => ({ title: t(`restarts.${name}`).toUpperCase() })),
-          places.map((place) => [
-            printable(place.ssh ? `${place.ssh.username}@${place.ssh.host}` : 'localhost'),
-            place.sudo ? `${place.manager} (sudo)` : place.manager,
-            place.manager === 'systemd' ? place.units.join(', ') : place.project,
-          ]),
+          places.map((place) =>
+            place.manager === 'kubernetes'
+              ? [printable(madeFrom.kubernetes?.context ?? '–'), place.manager, madeFrom.kubernetes?.namespace ?? '–']
+              : [
+                  printable(place.ssh ? `${place.ssh.username}@${place.ssh.host}` : 'localhost'),
+                  place.sudo ? `${place.manager} (sudo)` : place.manager,
+                  place.manager === 'systemd' ? place.units.join(', ') : place.project,
+                ],
+          ),
         ),
   );
 }
 
 /** None, or the one that the flags describe. */
 async function placesIn(options: RestartsOptions): Promise<readonly RestartPlace[]> {
+  if (options.pods) return [{ manager: 'kubernetes' }];
   const { systemd, compose, ssh, sshKey, hostKey, sudo } = options;
   if ([systemd, compose, ssh, sshKey, hostKey, sudo].every((flag) => flag === undefined)) return [];
   const isHostWhole = ssh === undefined ? (sshKey ?? hostKey) === undefined : hostKey !== undefined;

@@ -1,6 +1,7 @@
 // How `marsad connections add` is told to authenticate, and `marsad connections trust`, the only place where a stored sign-in is confirmed.
 
 import type { Command } from 'commander';
+import type { CredentialPlugin } from '../../../shared/model/places/kubernetes.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import { appError } from '../../kit/app-error.ts';
 import { shellLine } from '../../kit/process/shell-words.ts';
@@ -79,11 +80,25 @@ export async function trust(session: AppSession, isAgreed: boolean): Promise<voi
     printer.note(t(tls === undefined ? 'trust.sends.plain' : 'trust.sends', { servers }));
   }
   if (parts.length > 0 && profile.ssh) printer.note(t('trust.ssh', { host: printable(profile.ssh.host) }));
-  if (parts.length > 0 && !isAgreed) {
+  const plugin = await pluginOf(profile);
+  if (plugin) {
+    printer.note(t('trust.runs', { source: printable(plugin.command) }));
+    printer.note(t('trust.kubernetes', { server: printable(plugin.server) }));
+  }
+  const trusted = [...parts, ...(plugin ? ['kubernetes'] : [])];
+  if (trusted.length > 0 && !isAgreed) {
     if (!canAsk()) throw appError('bad_request', 'sign-in.needs-yes');
     const answer = await asking(signal, (ask) => ask(t('trust.question')));
     if (!/^y(es)?$/i.test(answer.trim())) throw appError('cancelled', 'terminal.nothing-started');
   }
   await confirmSignIns(session, profile);
-  printer.result({ id: profile.id, trusted: parts }, () => [t(parts.length > 0 ? 'trust.done' : 'trust.nothing')]);
+  if (plugin)
+    await (await import('../../kubernetes/trusted-plugins.ts')).confirmPlugin(session.host.paths.data, plugin);
+  printer.result({ id: profile.id, trusted }, () => [t(trusted.length > 0 ? 'trust.done' : 'trust.nothing')]);
+}
+
+async function pluginOf({ kubernetes }: Profile): Promise<CredentialPlugin | null> {
+  if (kubernetes === undefined) return null;
+  const contexts = await (await import('../../kubernetes/kubeconfig.ts')).describeContexts(kubernetes.kubeconfig);
+  return contexts.find(({ name }) => name === kubernetes.context)?.plugin ?? null;
 }

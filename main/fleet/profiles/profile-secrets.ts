@@ -179,7 +179,7 @@ function serversOf(profile: Profile | undefined, part: 'redis' | 'mongo'): unkno
 
 /** The namespace or SSH host that passwords go through. A host whose key is confirmed now was sent nothing before. */
 function wayOf(profile: Profile | undefined, after: Profile): unknown {
-  if (profile?.kubernetes !== undefined) return { ...profile.kubernetes, trustedPlugin: null };
+  if (profile?.kubernetes !== undefined) return profile.kubernetes;
   if (profile?.ssh === undefined) return null;
   const { asksPassword: _asked, ...way } = profile.ssh;
   return { ...way, hostKey: way.hostKey ?? after.ssh?.hostKey ?? null };

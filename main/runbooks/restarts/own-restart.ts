@@ -69,6 +69,8 @@ interface Around {
 
 const SPARE_MS = 60_000;
 const SPARE_PAUSE_MS = 500;
+const BUDGET_MS = 10 * 60_000;
+const BUDGET_PAUSE_MS = 2_000;
 
 export function ownRestartStep(restart: OwnRestart, around: Around): ActStep {
   const { label, service, commands } = restart;
@@ -92,7 +94,8 @@ export function ownRestartStep(restart: OwnRestart, around: Around): ActStep {
       if (state.instance !== progress.instance) return progress.done === commands.length - 1 ? 'done' : 'unknown';
       // Docker calls a container running while it stops, so only the server can tell that nothing was sent.
       const server = (await readFacts(context).catch(unlessRefused))?.find((each) => each.label === label);
-      return server?.process === progress.process && progress.done === 0 ? 'not-done' : 'unknown';
+      const mayRepeat = commands.slice(0, progress.done).every(({ leavesVolume }) => leavesVolume !== undefined);
+      return server?.process === progress.process && mayRepeat ? 'not-done' : 'unknown';
     },
     async act(context) {
       const { machines } = context;
@@ -120,7 +123,13 @@ async function begin(
   { label, service }: OwnRestart,
   { id, readFacts, canSpare }: Around,
 ): Promise<Progress> {
-  const all = await readFacts(context);
+  // A budget waits for the readiness probe of the pod before. That may take long, so it comes before the other checks.
+  const budgetEndMs = context.clock.now() + BUDGET_MS;
+  for (; !(await machines.allowsStop(service)); await context.clock.sleep(BUDGET_PAUSE_MS)) {
+    context.note(text('own.budget', { name: service.name }));
+    if (context.clock.now() > budgetEndMs) throw appError('blocked', 'machines.budget', { name: service.name });
+  }
+  const all = await readFacts({ ...context });
   const server = all.find((each) => each.label === label);
   if (server === undefined || !isSame((await machines.identify([server], all))[0]!, service))
     throw appError('blocked', 'machines.no-longer-that-service', { label, ...service });

@@ -11,6 +11,7 @@ import { appError } from '../../kit/app-error.ts';
 import type { OpenedStream } from '../../kit/handlers.ts';
 import { live, type Live } from '../../kit/live.ts';
 import { firstState, unlessAborted } from '../../kit/within-time.ts';
+import type { Host } from '../../kit/host.ts';
 import { loadPodAccess } from '../../kubernetes/pod-access.ts';
 import { findInfo, type RunbookSource } from '../../runbook/runbook.ts';
 import { connectionsNamed } from '../../terminal/parameters.ts';
@@ -18,6 +19,7 @@ import type { OpenWorker } from './open-worker.ts';
 import type { Workers } from './workers.ts';
 
 export interface Forwarder {
+  readonly host: Host;
   readonly fleet: Fleet;
   readonly keyRing: KeyRing;
   readonly library: RunbookSource;
@@ -81,12 +83,12 @@ async function connectAll(
 }
 
 /** A worker has no keystore, and reads no Secret through the API. */
-async function secretsOf({ fleet, keyRing }: Forwarder, profileId: string): Promise<Secrets> {
+async function secretsOf({ host, fleet, keyRing }: Forwarder, profileId: string): Promise<Secrets> {
   const profile = fleet.profile(profileId);
   const secrets = await fleet.secretsOf(profileId);
   const keyId = profile.backup?.keyId;
   if (keyId !== undefined && (await keyRing.find(keyId))) secrets.backupKey ??= await keyRing.export(keyId);
-  return profile.kubernetes ? (await loadPodAccess(profile)).withPasswords(secrets) : secrets;
+  return profile.kubernetes ? (await loadPodAccess(profile, host.paths.data)).withPasswords(secrets) : secrets;
 }
 
 /** The user has left read-only mode here, by typing the name. It is never locked from here: that would break a restore in the middle. */

@@ -51,7 +51,9 @@ export async function openWorker(parts: ConsoleParts, request: WorkerRequest): P
   if (workerPlaceOf(profile) !== on) throw appError('bad_request', `worker.needs-${on}`, { name: profile.name });
   const setup = await describeSetup(parts.host, [profile, ...neighboursOf(profile, parts.fleet)]);
   const started = profile.kubernetes
-    ? await (await import('./start-as-job.ts')).startAsJob(profile.kubernetes, profile.id, signal)
+    ? await (
+        await import('./start-as-job.ts')
+      ).startAsJob(profile.kubernetes, profile.id, { dataFolder: parts.host.paths.data, signal })
     : await (await import('./start-over-ssh.ts')).startOverSsh(profile.ssh!, request, lifetime);
   const { wire, place } = started;
   if (lifetime.ended) wire.close();

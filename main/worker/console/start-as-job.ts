@@ -10,6 +10,7 @@ import { AppError } from '../../../shared/errors.ts';
 import type { KubernetesPlace } from '../../../shared/model/places/kubernetes.ts';
 import { appError } from '../../kit/app-error.ts';
 import { JOBS, KubeClient, PODS, type Resource } from '../../kubernetes/client.ts';
+import type { LoginOptions } from '../../kubernetes/login.ts';
 import { KEY_VARIABLE } from '../greeting.ts';
 import { endingOf } from '../kubernetes/indexed-jobs.ts';
 import { lineWire } from '../line-wire.ts';
@@ -25,8 +26,13 @@ const HELLO_MS = 15_000;
 /** Waiting does not help against these. */
 const HOPELESS = /^(?:ImagePullBackOff|InvalidImageName|ErrImageNeverPull|CreateContainer(?:Config)?Error)$/;
 
-export async function startAsJob(place: KubernetesPlace, id: string, signal: AbortSignal): Promise<StartedWorker> {
-  const { client, template } = await findTemplate(place, id, signal);
+export async function startAsJob(
+  place: KubernetesPlace,
+  id: string,
+  login: LoginOptions & { readonly signal: AbortSignal },
+): Promise<StartedWorker> {
+  const { signal } = login;
+  const { client, template } = await findTemplate(place, id, login);
   const name = template.metadata!.name!;
   const { namespace } = client.place;
   const notStarted = (reason: string): AppError =>
@@ -65,12 +71,12 @@ export async function startAsJob(place: KubernetesPlace, id: string, signal: Abo
 async function findTemplate(
   place: KubernetesPlace,
   id: string,
-  signal: AbortSignal,
+  login: LoginOptions,
 ): Promise<{ readonly client: KubeClient; readonly template: V1CronJob }> {
   const query = { labelSelector: `app.kubernetes.io/name=marsad,app.kubernetes.io/component=worker,connection=${id}` };
   let refusal: AppError | undefined;
   for (const namespace of new Set([place.namespace, OWN_NAMESPACE])) {
-    const client = new KubeClient({ ...place, namespace }, signal);
+    const client = new KubeClient({ ...place, namespace }, login);
     const [template] = await client.list(CRON_JOBS, { query }).catch((error: unknown) => {
       if (!(error instanceof AppError) || error.details?.['status'] !== 403) throw error;
       if (namespace === place.namespace) refusal = error;

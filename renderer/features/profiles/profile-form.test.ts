@@ -197,11 +197,11 @@ test('no field of a connection is lost by saving the form unchanged', () => {
     { ...FULL, redis: { seeds: ['a:1'], sentinel: { master: 'mymaster', asksPassword: true } } },
     {
       ...FULL,
+      restarts: [{ manager: 'kubernetes' }],
       kubernetes: {
         kubeconfig: '/k',
         context: 'c',
         namespace: 'shop',
-        trustedPlugin: 'f',
         passwords: { redisPassword: { secret: 's', key: 'k' } },
       },
     },

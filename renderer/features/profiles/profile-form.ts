@@ -76,6 +76,7 @@ export interface ProfileDraft extends SentinelDraft, RedisLoginDraft {
   readonly apps: AppsDraft;
   readonly site: SiteDraft;
   readonly restarts: readonly PlaceDraft[];
+  readonly restartsPods: boolean;
   readonly localCommands: boolean | undefined;
   /** Folders beyond the first: kept as they are. */
   readonly otherStores: Profile['stores'];
@@ -166,7 +167,8 @@ export function draftOf(profile: Profile | null): ProfileDraft {
     approval: approvalDraft(profile?.approval),
     apps: appsDraft(profile?.apps),
     site: siteDraft(profile?.site),
-    restarts: profile?.restarts?.map(placeDraft) ?? [],
+    restarts: profile?.restarts?.filter((place) => place.manager !== 'kubernetes').map(placeDraft) ?? [],
+    restartsPods: profile?.restarts?.some(({ manager }) => manager === 'kubernetes') ?? false,
     localCommands: profile?.localCommands,
     otherStores: otherLocals,
   };
@@ -215,7 +217,7 @@ export function profileOf(
   const ssh = sshOf(draft.ssh);
   const apps = appsOf(draft.apps);
   const site = siteOf(draft.site);
-  const restarts = restartsOf(draft.restarts);
+  const restarts = restartsOf(draft.restarts, draft.restartsPods && draft.kubernetes !== undefined);
   const hasFolder = draft.folder.trim() !== '';
   const folderKeep = hasFolder ? keepOf(draft.folderKeep) : {};
   const hasServers = draft.hasRedis || draft.hasMongo || draft.apps.isOn;

@@ -18,8 +18,6 @@ export const KubernetesPlace = z.strictObject({
   /** Always named: `kubectl config use-context` must not move a connection to another cluster. */
   context: z.string().min(1).max(500),
   namespace: Namespace,
-  /** The fingerprint of the context's credential plugin, as the user confirmed it. Absent: no plugin is run. */
-  trustedPlugin: z.string().max(64).optional(),
   /** Passwords that the user allowed to be read from Secrets, whenever the connection opens. */
   passwords: z.partialRecord(z.enum(POD_PASSWORDS), SecretKey).optional(),
 });
@@ -29,6 +27,8 @@ export type KubernetesPlace = z.infer<typeof KubernetesPlace>;
 export interface CredentialPlugin {
   /** For people to read. The values of its variables may be secret, and are left out. */
   readonly command: string;
-  /** Changes with the program, its arguments and its variables. */
+  /** The API server that gets its credentials. */
+  readonly server: string;
+  /** Changes with the program, its arguments and variables, and the way to that server. */
   readonly fingerprint: string;
 }

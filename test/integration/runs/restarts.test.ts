@@ -2,6 +2,7 @@
 // through whole deployments.
 
 import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
 import { readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, test } from 'node:test';
@@ -84,6 +85,40 @@ test('a server is only taken for the one service that has its process, or its ad
   const redis = { ...server, pid: 1, port: 6379, hostname: null };
   assert.equal((await identify([COMPOSE], { ...redis, ip: '172.18.0.3' }, []))[0]!.name, unit);
   await refuses(identify([COMPOSE], { ...redis, ip: '172.18.0.4' }, []), 'machines.no-service');
+});
+
+test('names that a server or a container reports reach the shell of an SSH host as text, or not at all', async () => {
+  const mark = `${folder}-ran`; // where the user of the SSH host may write
+  lifetime.add(() => rm(mark, { force: true }));
+  const machines = createMachineControl({
+    profile: { restarts: [{ ...COMPOSE, ssh }] },
+    sshPassword: async () => undefined,
+  });
+  const server = (await mongoFacts({ ...byCompose.context })).find(({ label }) => label === member)!;
+  const service = (await machines.identify([server], []))[0]!;
+  const code = `/srv/x';touch ${mark};'$(touch ${mark})\`touch ${mark}\`\ntouch ${mark}`;
+  const labelled = (name: string) => {
+    const Labels = {
+      'com.docker.compose.service': name,
+      'com.docker.compose.project.working_dir': code,
+      'com.docker.compose.project.config_files': '/srv/the shop/compose.yaml',
+    };
+    odd.fields = {
+      [unit]: { Config: { Hostname: server.hostname, Labels }, Mounts: [{ Type: 'bind', Destination: '/' }] },
+    };
+  };
+  const upgrade = () => machines.commandsFor(service, server, { kind: 'upgrade', folder: data });
+  labelled(unit);
+  assert.ok((await upgrade())[0]!.argv.includes(`--project-directory=${code}`));
+  await refuses(
+    machines.commandsFor(service, server, { kind: 'resync', folder: code, aside: 'a' }),
+    'machines.odd-folder',
+  );
+  labelled('--remove-orphans');
+  await refuses(upgrade(), 'machines.no-compose-files');
+  odd.fields = { [unit]: { Name: code } };
+  await refuses(upgrade(), 'machines.not-understood');
+  assert.equal(existsSync(mark), false);
 });
 
 test('what would go wrong is refused in the plan, and by hand remains', async () => {

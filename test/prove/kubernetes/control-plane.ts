@@ -19,7 +19,10 @@ import { waitFor } from '../../fixtures/wait-for.ts';
 
 export const KUBERNETES = { name: 'kubernetes-server', version: '1.34.3' };
 const ETCD = { name: 'etcd', version: '3.4.16' };
-const CONTROLLERS = 'job,cronjob,serviceaccount,statefulset,deployment,replicaset,disruption,garbagecollector';
+const CONTROLLERS = [
+  'job,cronjob,serviceaccount,statefulset,deployment,replicaset,disruption,garbagecollector',
+  'persistentvolume-binder,pvc-protection',
+].join();
 
 export interface ControlPlane {
   readonly tls: ServerTls;

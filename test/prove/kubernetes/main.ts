@@ -4,6 +4,8 @@ import { Lifetime } from '../../../shared/lifetime.ts';
 import type { ProofOptions, ProofResult } from '../proof.ts';
 import { proveConnection } from './connection.ts';
 import { KUBERNETES } from './control-plane.ts';
+import { proveRefusals } from './refusals.ts';
+import { proveMongoRestarts, proveRedisRestarts } from './restarts.ts';
 import { startRig, type Part } from './rig.ts';
 import { proveRights } from './rights.ts';
 import { proveSentinels } from './sentinels.ts';
@@ -13,6 +15,9 @@ const PARTS: Readonly<Record<string, Part>> = {
   rights: proveRights,
   connection: proveConnection,
   sentinels: proveSentinels,
+  'redis-restarts': proveRedisRestarts,
+  'mongo-restarts': proveMongoRestarts,
+  refusals: proveRefusals,
 };
 
 export async function prove(_count: number, { only = '' }: ProofOptions = {}): Promise<ProofResult> {

@@ -1,6 +1,6 @@
 // Stands in for a node and its kubelet. Each container is a local process, and each new pod gets a new loopback address, to which it must
-// bind. A pod's working folder belongs to its name, so it outlives the pod as a volume claim would. Pods find each other's names in a hosts
-// file that only they see. There are no images, probes or init containers: a pod is ready while its containers' TCP ports accept.
+// bind. A pod's working folder belongs to its name, and the volume of a claim is mounted where only that pod sees it. So is the hosts file in
+// which pods find each other's names. There are no images, probes or init containers: a pod is ready while its containers' TCP ports accept.
 
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
@@ -14,6 +14,7 @@ import { WebSocketServer, type WebSocket } from 'ws';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import { runProgram, type ControlPlane } from './control-plane.ts';
 import { commandOf, type ReadEntries } from './pod-command.ts';
+import { claimMounts, provisionVolumes } from './volumes.ts';
 
 interface Container {
   readonly spec: V1Container;
@@ -32,7 +33,8 @@ interface RunningPod {
 }
 
 const NAME = 'stand-in';
-const WITH_HOSTS = ['unshare', '--map-root-user', '--mount', 'sh', '-c', 'mount --bind "$0" /etc/hosts && exec "$@"'];
+const OWN_MOUNTS = ['unshare', '--map-root-user', '--mount'];
+const WITH_MOUNT = ['sh', '-c', 'mount --bind "$0" "$1" && shift && exec "$@"'];
 
 export class StandInNode {
   /** Image → the folder of its programs, which goes first on its containers' PATH. */
@@ -92,6 +94,7 @@ export class StandInNode {
       this.#pods.set(pod.metadata!.uid!, { pod, ip, containers });
     }
     await this.#writeHosts();
+    await provisionVolumes(this.#plane);
     await Promise.all(items.map((pod) => this.#syncPod(pod).catch((error) => (this.trouble = error))));
   }
 
@@ -132,8 +135,13 @@ export class StandInNode {
     };
     const { words, env } = await commandOf(pod, container.spec, { ip, folder, read });
     const PATH = [this.images.get(container.spec.image!) ?? [], process.env['PATH']].flat().join(delimiter);
+    const mounts = [
+      [join(this.#folder, 'hosts'), '/etc/hosts'],
+      ...(await claimMounts(this.#plane, this.#folder, pod, container.spec)),
+    ];
     if (this.#lifetime.ended) return;
-    container.process = runProgram(this.#lifetime, [...WITH_HOSTS, join(this.#folder, 'hosts'), ...words], {
+    const mounting = mounts.flatMap((pair) => [...WITH_MOUNT, ...pair]);
+    container.process = runProgram(this.#lifetime, [...OWN_MOUNTS, ...mounting, ...words], {
       log: join(folder, `${container.spec.name}.log`),
       cwd: folder,
       env: { PATH, ...env },

@@ -1,8 +1,9 @@
 // What a kubelet would hand to a container, as a local command: its variables, and its Secret and ConfigMap volumes as local folders.
 
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { V1Container, V1EnvVar, V1Pod } from '@kubernetes/client-node';
+import { writeAtomically } from '../../../main/kit/platform/files.ts';
 
 /** The decoded entries of a Secret or a ConfigMap. */
 export type ReadEntries = (plural: 'secrets' | 'configmaps', name: string) => Promise<Record<string, string>>;
@@ -14,7 +15,8 @@ export async function commandOf(
 ): Promise<{ readonly words: readonly string[]; readonly env: Record<string, string> }> {
   const mounts = new Map<string, string>();
   for (const { name, mountPath } of container.volumeMounts ?? []) {
-    const { secret, configMap } = pod.spec!.volumes!.find((volume) => volume.name === name)!;
+    const { secret, configMap, persistentVolumeClaim } = pod.spec!.volumes!.find((volume) => volume.name === name)!;
+    if (persistentVolumeClaim) continue; // the node mounts it
     const local = join(folder, 'volumes', name);
     await mkdir(local, { recursive: true });
     const entries = secret
@@ -22,7 +24,8 @@ export async function commandOf(
       : configMap
         ? await read('configmaps', configMap.name!)
         : {};
-    for (const [key, value] of Object.entries(entries)) await writeFile(join(local, key), value, { mode: 0o600 });
+    // The pod's other container may be reading it.
+    for (const [key, value] of Object.entries(entries)) await writeAtomically(join(local, key), value, { mode: 0o600 });
     mounts.set(mountPath, local);
   }
   const env: Record<string, string> = { HOSTNAME: pod.spec!.hostname ?? pod.metadata!.name! };

@@ -3,13 +3,18 @@
 import assert from 'node:assert/strict';
 import { runRunbook } from '../../fixtures/console.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
+import { replacesEach } from './restarts.ts';
 import type { Part } from './rig.ts';
-import { addAndOpen, live, rulesFor } from './user.ts';
+import { addAndOpen, live, RESTART_RULES, rulesFor } from './user.ts';
 import { redisWithSentinels } from './workloads.ts';
 
 export const proveSentinels: Part = async (rig, held) => {
-  const { at } = await redisWithSentinels(rig, 'sessions');
-  const console = await addAndOpen(rig, await rig.placeFor('dba', rulesFor('sessions')), 'redis/sessions');
+  const { at, pods } = await redisWithSentinels(rig, 'sessions');
+  const console = await addAndOpen(
+    rig,
+    await rig.placeFor('dba', [...rulesFor('sessions'), ...RESTART_RULES]),
+    'redis/sessions',
+  );
   await console.shows('three servers', ({ redisNodes }) => live(redisNodes).length === 3);
   held('the servers are found through their Sentinels, with both passwords from a mounted Secret');
 
@@ -24,4 +29,9 @@ export const proveSentinels: Part = async (rig, held) => {
     .host.split('.')[0]!;
   assert.equal((await at(pod, (redis) => redis.role()))[0], 'master');
   held('a failover');
+
+  await at(pod, (redis) => redis.set('kept', 'yes'));
+  await replacesEach(rig, pods, () => runRunbook(console, 'redis.restart-nodes'));
+  for (const each of pods) assert.equal(await at(each, (redis) => redis.get('kept')), 'yes');
+  held('a rolling restart, in which each Sentinel goes with its server');
 };

@@ -19,25 +19,35 @@ export const rulesFor = (...secrets: string[]) => [
   { apiGroups: [''], resources: ['secrets'], resourceNames: secrets, verbs: ['get'] },
 ];
 
+/** What docs/restarts.md adds. */
+export const RESTART_RULES = [
+  { apiGroups: [''], resources: ['pods/eviction'], verbs: ['create'] },
+  { apiGroups: ['apps'], resources: ['statefulsets'], verbs: ['get'] },
+];
+
 export function marsad({ folder }: Rig, { kubeconfig }: KubernetesPlace, ...args: string[]): Promise<Result> {
   const home = join(folder, 'user');
   return runMarsad(args, { env: { ...environmentOf(home, join(home, 'lab')), KUBECONFIG: kubeconfig } });
 }
 
 export interface OpenConsole extends TestConsole {
+  readonly profile: Partial<Profile>;
   /** Waits until the board shows that. */
   shows(what: string, holds: (state: FleetState) => boolean): Promise<FleetState>;
 }
 
 export async function addAndOpen(rig: Rig, place: KubernetesPlace, ...words: string[]): Promise<OpenConsole> {
   const options = ['--namespace', place.namespace, '--use-secrets', '--environment', 'staging'];
-  const { code, stderr } = await marsad(rig, place, 'connections', 'add', 'Shop', ...words, ...options);
+  // The board is the test: that of `connections add` runs out of time on a busy machine.
+  const { code, stderr } = await marsad(rig, place, 'connections', 'add', 'Shop', ...words, ...options, '--untested');
   assert.equal(code, 0, stderr);
+  assert.equal((await marsad(rig, place, 'connections', 'restarts', '--profile', 'shop', '--pods')).code, 0);
   const stored = await readFile(join(rig.folder, 'user/config/marsad/profiles.json'), 'utf8');
-  const { redis, mongo, kubernetes } = (JSON.parse(stored) as { profiles: Profile[] }).profiles[0]!;
+  const { redis, mongo, kubernetes, restarts } = (JSON.parse(stored) as { profiles: Profile[] }).profiles[0]!;
   const profile = {
     ...(redis && { redis }),
     ...(mongo && { mongo }),
+    restarts,
     kubernetes: { ...kubernetes!, kubeconfig: place.kubeconfig },
   };
   const opened = await startConsole({ lifetime: rig.lifetime, folder: join(rig.folder, 'console'), profile });
@@ -60,7 +70,7 @@ export async function addAndOpen(rig: Rig, place: KubernetesPlace, ...words: str
       ]),
     );
   };
-  return { ...opened, shows: (what, holds) => waitFor(() => look(holds), { what, intervalMs: 250 }) };
+  return { ...opened, profile, shows: (what, holds) => waitFor(() => look(holds), { what, intervalMs: 250 }) };
 }
 
 export const live = <Row extends { readonly presence: string }>(rows: Readonly<Record<string, Row>>): Row[] =>

@@ -34,6 +34,9 @@ const secretOf = (name: string, stringData: object): Manifest => ({
 export const dnsNameOf = (pod: string): string =>
   `${pod}.${pod.replace(/-\d+$/, '')}-headless.${NAMESPACE}.svc.cluster.local`;
 
+/** Where each pod has its claim. */
+const dataOf = ({ folder }: Rig): string => join(folder, 'claim');
+
 async function startPods(
   rig: Rig,
   name: string,
@@ -42,13 +45,19 @@ async function startPods(
   volumes: V1Volume[] = [],
 ): Promise<string[]> {
   const labels = { app: name };
-  const template = { metadata: { labels }, spec: { containers, volumes, terminationGracePeriodSeconds: 5 } };
+  const mounted = containers.map(({ volumeMounts = [], ...container }) => ({
+    ...container,
+    volumeMounts: [...volumeMounts, { name: 'data', mountPath: dataOf(rig) }],
+  }));
+  const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
+  const template = { metadata: { labels }, spec: { containers: mounted, volumes, terminationGracePeriodSeconds: 30 } };
   const spec = {
     replicas,
     serviceName: `${name}-headless`,
     podManagementPolicy: 'Parallel',
     selector: { matchLabels: labels },
     template,
+    volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim }],
   };
   await rig.apply({ apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name }, spec });
   const pods = Array.from({ length: replicas }, (_, index) => `${name}-${index}`);
@@ -78,7 +87,10 @@ export async function redisCluster(rig: Rig, name: string): Promise<Workload<Red
     {
       name: 'redis',
       image: 'redis',
-      command: `${REDIS} --port ${port} --appendonly yes --replica-announce-ip $(POD_IP) ${cluster}`.split(' '),
+      command:
+        `${REDIS} --port ${port} --dir ${dataOf(rig)} --appendonly yes --replica-announce-ip $(POD_IP) ${cluster}`.split(
+          ' ',
+        ),
       ports: [{ name: 'tcp-redis', containerPort: port }],
       env: [POD_IP, fromSecret('REDIS_PASSWORD', name, 'redis-password')],
     },
@@ -135,7 +147,7 @@ export async function redisWithSentinels(rig: Rig, name: string): Promise<Worklo
     `monitor mymaster ${primary} ${port} 2`,
     'auth-pass mymaster $P',
   ];
-  const follow = `[ $HOSTNAME = ${name}-node-0 ] || echo replicaof ${primary} ${port} >> redis.conf`;
+  const follow = `[ $HOSTNAME = ${name}-node-0 -o -f follows ] || echo replicaof ${primary} ${port} | tee follows >> redis.conf`;
   const pods = await startPods(
     rig,
     `${name}-node`,
@@ -145,7 +157,11 @@ export async function redisWithSentinels(rig: Rig, name: string): Promise<Worklo
         ...common,
         name: 'redis',
         ports: [{ name: 'redis', containerPort: port }],
-        command: script('redis.conf', serverLines, `${follow}; exec redis-server redis.conf --bind $POD_IP`),
+        command: script(
+          'redis.conf',
+          serverLines,
+          `${follow}; exec redis-server redis.conf --bind $POD_IP --dir ${dataOf(rig)}`,
+        ),
       },
       {
         ...common,
@@ -179,7 +195,7 @@ export async function mongoSet(rig: Rig, name: string): Promise<Workload<MongoCl
   await rig.apply(secretOf(name, { user: 'owner', password, key: randomUUID().replaceAll('-', ''), pem }));
   const tls = `--tlsMode requireTLS --tlsCertificateKeyFile /secret/pem --tlsCAFile ${caFile} --tlsAllowConnectionsWithoutCertificates`;
   // The socket is for the localhost exception, by which the first user is made.
-  const mongod = `mongod --dbpath . --unixSocketPrefix . --bind_ip $(POD_IP),./first.sock --port ${port} --replSet rs0 --keyFile /secret/key`;
+  const mongod = `mongod --dbpath ${dataOf(rig)} --unixSocketPrefix . --bind_ip $(POD_IP),./first.sock --port ${port} --replSet rs0 --keyFile /secret/key`;
   const pods = await startPods(
     rig,
     name,
@@ -188,7 +204,10 @@ export async function mongoSet(rig: Rig, name: string): Promise<Workload<MongoCl
       {
         name: 'mongod',
         image: 'mongo',
-        command: `${mongod} --wiredTigerCacheSizeGB 0.25 ${tls}`.split(' '),
+        command:
+          `${mongod} --wiredTigerCacheSizeGB 0.25 --setParameter shutdownTimeoutMillisForSignaledShutdown=0 ${tls}`.split(
+            ' ',
+          ),
         ports: [{ name: 'mongodb', containerPort: port }],
         volumeMounts: [{ name: 'secret', mountPath: '/secret' }],
         env: [

@@ -54,9 +54,7 @@ export const mongoRestartMembers = defineRunbook({
       readFacts: mongoFacts,
       async jobOf({ label }) {
         const { member } = turns.find((turn) => turn.member.label === label)!;
-        return version === null
-          ? { kind: 'restart' }
-          : { kind: 'upgrade', folder: await dataFolderOf(context, member) };
+        return { kind: version === null ? 'restart' : 'upgrade', folder: await dataFolderOf(context, member) };
       },
     });
     const restarts = turns.map((turn) => ({ ...turn, own: own.get(turn.member.label) }));

@@ -19,6 +19,7 @@ interface ResyncData {
   readonly restart: Handled;
   /** Where its files are. Null: it does not tell. */
   readonly folder: string | null;
+  readonly isPod?: true;
 }
 
 export const mongoResyncMember = defineRunbook({
@@ -45,16 +46,22 @@ export const mongoResyncMember = defineRunbook({
       jobOf: () => ({ kind: 'resync', folder: folder ?? '?', aside }),
     });
     const own = planned.own.get(name.label);
-    const data: ResyncData = { restart: { ...restart, own }, folder };
+    const isPod = context.profile.kubernetes !== undefined;
+    const data: ResyncData = { restart: { ...restart, own }, folder, ...(isPod && { isPod }) };
+    const volume = own?.commands.find(({ leavesVolume }) => leavesVolume)?.leavesVolume;
+    const byHand = text(isPod ? 'wayBack.pod' : 'wayBack');
+    const byMarsad = volume
+      ? text('wayBack.volume', { volume })
+      : text('wayBack.aside', { aside: `${folder}/${aside}` });
     return {
       title: text('plan.title', { node: name.label }),
       changes: [{ where: name.label, now: text('now.state', { state: member.state }), after: text('after.copied') }],
       warnings: [text('warning.load'), ...planned.warnings, ...stopWarnings(reading, [name])],
-      wayBack: own ? text('wayBack.aside', { aside: `${folder}/${aside}` }) : text('wayBack'),
+      wayBack: own ? byMarsad : byHand,
       data,
     };
   },
-  steps: ({ restart, folder }: ResyncData): readonly Step[] => [
+  steps: ({ restart, folder, isPod }: ResyncData): readonly Step[] => [
     check('copies', async (context) => {
       const { members } = await mongoReading(context);
       const others = Object.values(members).filter(
@@ -68,7 +75,11 @@ export const mongoResyncMember = defineRunbook({
     ...byHandSteps(restart, {
       number: 1,
       title: text('manual.resync', { node: restart.member.label }),
-      how: folder === null ? text('guide.emptyUnknown') : text('guide.empty', { folder }),
+      how: isPod
+        ? text('guide.emptyPod')
+        : folder === null
+          ? text('guide.emptyUnknown')
+          : text('guide.empty', { folder }),
     }),
   ],
 });

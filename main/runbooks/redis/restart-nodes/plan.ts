@@ -51,9 +51,12 @@ export async function plan(
     labels: chosen.map(formatAddress),
     readFacts: redisFacts,
     async jobOf({ label }) {
-      if (version === undefined) return { kind: 'restart' };
       const { id } = chosen.find((node) => formatAddress(node) === label)!;
-      return { kind: 'upgrade', folder: await settingOn(context, id, 'dir').catch(unlessRefused) };
+      return {
+        kind: version === undefined ? 'restart' : 'upgrade',
+        folder: await settingOn(context, id, 'dir').catch(unlessRefused),
+        mayMove: mode === 'cluster', // Sentinels know a node by its address
+      };
     },
   });
   const restarts = await Promise.all(

@@ -1,7 +1,7 @@
-// The part of the profile editor that finds servers in a Kubernetes namespace, and fills the form with them. A credential plugin and the
-// reading of a Secret each need a tick of their own.
+// The part of the profile editor that finds servers in a Kubernetes namespace, and fills the form with them. Reading a Secret needs a tick.
+// A credential plugin cannot be allowed here: the error of the search names the command that does it in a terminal.
 
-import { useState } from 'react';
+import { useRef, useState } from 'react';
 import type { AppError } from '../../../../shared/errors.ts';
 import {
   secretKeysIn,
@@ -17,6 +17,8 @@ import { useWords } from '../../../words/words.ts';
 import en from '../en.json';
 import { withAddress, type SectionProps } from '../profile-form.ts';
 
+const NOWHERE: KubernetesPlace = { context: '', namespace: '' };
+
 export function KubernetesSection({ draft, change, problems }: SectionProps) {
   const t = useWords(en);
   const place = draft.kubernetes;
@@ -25,14 +27,28 @@ export function KubernetesSection({ draft, change, problems }: SectionProps) {
   const [readsSecrets, setReadsSecrets] = useState(place?.passwords !== undefined);
   const [isBusy, setBusy] = useState(false);
   const [error, setError] = useState<AppError>();
+  /** Counts questions and changes, so that a late answer about another place is dropped. */
+  const latest = useRef(0);
 
   const ask = <Answer,>(asking: Promise<Answer>, take: (answer: Answer) => void): void => {
+    const number = ++latest.current;
+    const answered = (use: () => void): void => {
+      if (number !== latest.current) return;
+      setBusy(false);
+      use();
+    };
     setBusy(true);
     setError(undefined);
-    asking.then(take, (failure: unknown) => setError(toAppError(failure))).finally(() => setBusy(false));
+    asking.then(
+      (answer) => answered(() => take(answer)),
+      (failure: unknown) => answered(() => setError(toAppError(failure))),
+    );
   };
   /** What was found and allowed in one place does not hold in another. */
   const moveTo = (kubernetes: KubernetesPlace | undefined): void => {
+    latest.current += 1;
+    setBusy(false);
+    setError(undefined);
     setFound(undefined);
     change({ kubernetes: kubernetes && { ...kubernetes, passwords: undefined } });
   };
@@ -52,14 +68,16 @@ export function KubernetesSection({ draft, change, problems }: SectionProps) {
     change({ ...withAddress(draft, { redis, mongo }), kubernetes: { ...from, passwords } });
   };
 
-  const plugin = contexts.find(({ name }) => name === place?.context)?.plugin;
   const names = contexts.length > 0 ? contexts.map(({ name }) => name) : place?.context ? [place.context] : [];
   return (
     <FormSection title="Kubernetes">
       <CheckField
         label={t('editor.kubernetes.isOn')}
         isSelected={place !== undefined}
-        onChange={(isOn) => moveTo(isOn ? { context: '', namespace: '' } : undefined)}
+        onChange={(isOn) => {
+          moveTo(isOn ? NOWHERE : undefined);
+          if (isOn) readContexts(NOWHERE);
+        }}
       />
       {place && (
         <>
@@ -94,20 +112,6 @@ export function KubernetesSection({ draft, change, problems }: SectionProps) {
               code
             />
           </div>
-          {plugin && (
-            <>
-              <CheckField
-                label={t('editor.kubernetes.trust')}
-                isSelected={place.trustedPlugin === plugin.fingerprint}
-                onChange={(trusts) =>
-                  change({ kubernetes: { ...place, trustedPlugin: trusts ? plugin.fingerprint : undefined } })
-                }
-              />
-              <code dir="ltr" className="wrap-anywhere">
-                {plugin.command}
-              </code>
-            </>
-          )}
           <CheckField
             label={t('editor.kubernetes.secrets')}
             isSelected={readsSecrets}

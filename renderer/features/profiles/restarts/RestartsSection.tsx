@@ -8,7 +8,7 @@ import type { SectionProps } from '../profile-form.ts';
 import { MANAGERS, placeDraft, type PlaceDraft, type PlaceProblems } from './restarts-form.ts';
 import en from './en.json';
 
-export function RestartsSection({ draft: { restarts }, change, problems }: SectionProps) {
+export function RestartsSection({ draft: { restarts, restartsPods, kubernetes }, change, problems }: SectionProps) {
   const t = useWords(en);
   return (
     <FormSection title={t('restarts.title')}>
@@ -25,9 +25,20 @@ export function RestartsSection({ draft: { restarts }, change, problems }: Secti
           onRemove={() => change({ restarts: restarts.filter((each) => each !== place) })}
         />
       ))}
-      <div>
-        <Button onPress={() => change({ restarts: [...restarts, placeDraft()] })}>{t('restarts.add')}</Button>
-      </div>
+      {kubernetes ? (
+        <>
+          <CheckField
+            label={t('restarts.pods')}
+            isSelected={restartsPods}
+            onChange={(isOn) => change({ restartsPods: isOn })}
+          />
+          <p className="small">{t('restarts.podsHelp')}</p>
+        </>
+      ) : (
+        <div>
+          <Button onPress={() => change({ restarts: [...restarts, placeDraft()] })}>{t('restarts.add')}</Button>
+        </div>
+      )}
     </FormSection>
   );
 }

@@ -1,6 +1,6 @@
 // The places where Marsad restarts servers, as the fields of a form, and back.
 
-import { RestartPlace } from '../../../../shared/model/profile.ts';
+import { RestartPlace, type ComposePlace, type SystemdPlace } from '../../../../shared/model/profile.ts';
 import { sshDraft, sshOf, type SshDraft, type SshProblems } from '../ssh-form.ts';
 
 export const MANAGERS = ['compose', 'systemd'] as const;
@@ -18,7 +18,7 @@ export interface PlaceProblems extends SshProblems {
   readonly project?: 'project';
 }
 
-export function placeDraft(place?: RestartPlace): PlaceDraft {
+export function placeDraft(place?: SystemdPlace | ComposePlace): PlaceDraft {
   return {
     manager: place?.manager ?? 'compose',
     units: place?.manager === 'systemd' ? place.units.join(', ') : '',
@@ -31,10 +31,12 @@ export function placeDraft(place?: RestartPlace): PlaceDraft {
 /** Problems are in the order of the drafts. */
 export function restartsOf(
   drafts: readonly PlaceDraft[],
+  restartsPods: boolean,
 ): { readonly restarts?: RestartPlace[] } | { readonly problems: readonly PlaceProblems[] } {
   const read = drafts.map(placeOf);
   const restarts = read.flatMap(({ place }) => place ?? []);
   if (restarts.length < drafts.length) return { problems: read.map(({ problems }) => problems) };
+  if (restartsPods) restarts.push({ manager: 'kubernetes' });
   return restarts.length === 0 ? {} : { restarts };
 }
 

@@ -1,0 +1,32 @@
+// The credential plugins that the user has confirmed on this machine. Only the command line confirms one: no call of the contract does, and
+// no field of a connection, so neither a page nor a visitor of `marsad serve` can.
+
+import { mkdir, readFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import type { CredentialPlugin, KubernetesPlace } from '../../shared/model/places/kubernetes.ts';
+import { appError } from '../kit/app-error.ts';
+import { writeAtomically } from '../kit/platform/files.ts';
+import { shellLine } from '../kit/process/shell-words.ts';
+
+/** Beside the confirmed credential commands, so that deleting one folder withdraws them all. */
+const fileOf = (dataFolder: string, { fingerprint }: CredentialPlugin): string =>
+  join(dataFolder, 'trusted-sign-ins', `kubernetes-${fingerprint}`);
+
+export async function confirmPlugin(dataFolder: string, plugin: CredentialPlugin): Promise<void> {
+  const path = fileOf(dataFolder, plugin);
+  await mkdir(dirname(path), { recursive: true, mode: 0o700 });
+  await writeAtomically(path, JSON.stringify(plugin), { mode: 0o600 });
+}
+
+export async function requireConfirmed(
+  dataFolder: string | undefined,
+  { kubeconfig, context, namespace }: KubernetesPlace,
+  plugin: CredentialPlugin,
+): Promise<void> {
+  const stored = dataFolder && (await readFile(fileOf(dataFolder, plugin), 'utf8').catch(() => null));
+  if (stored === JSON.stringify(plugin)) return;
+  const file = kubeconfig === undefined ? [] : ['--kubeconfig', kubeconfig];
+  const options = [...file, '--context', context, '--namespace', namespace, '--trust-plugin', plugin.fingerprint];
+  const confirm = shellLine(['marsad', 'connections', 'find', ...options]);
+  throw appError('denied', 'kubernetes.plugin-unconfirmed', { context, command: plugin.command, confirm });
+}
