@@ -128,6 +128,19 @@ describe('the replication stream of Redis', { concurrency: true }, () => {
     await assert.rejects(client.set('a', 'b'), /NOREPLICAS/);
   });
 
+  it('takes over from a console whose clock is ahead', async (t) => {
+    const servers = await serversOf(t);
+    const server = await servers.redisNode();
+    const client = clientOf(servers, server);
+    const following = await follow(servers, seedOf(server));
+    void following.start(following.backups, 3_600_000);
+    await following.saved();
+    await following.stop();
+    const resumes = await field(client, 'sync_partial_ok');
+    void following.start();
+    await waitFor(async () => (await field(client, 'sync_partial_ok')) !== resumes);
+  });
+
   it('refuses a primary that would count it', async (t) => {
     const servers = await serversOf(t);
     const server = await servers.redisNode({ settings: { 'min-replicas-to-write': '1' } });

@@ -154,7 +154,9 @@ class Capture {
       if (isFirst || isDue || this.#shards.unsavedBytes >= SLICE_BYTES) {
         cutMs = clock.now();
         await this.#save(signal);
-      } else await this.#rest(TICK_MS, 'full');
+      }
+      // Also after a turn that found nothing to save: that one waited for nothing, and no socket would ever be read again.
+      if (this.#shards.unsavedBytes < SLICE_BYTES) await this.#rest(TICK_MS, 'full');
     }
     await this.#save(signal);
   }
