@@ -2,6 +2,7 @@
 // tell how far it came. Where they cannot, nothing is sent again.
 
 import { z } from 'zod';
+import { AppError } from '../../../shared/errors.ts';
 import { someOf, text, type Text } from '../../../shared/text.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -49,6 +50,18 @@ export async function planOwnRestarts(context: RunbookContext, wanted: Wanted): 
   }
   const silent = wanted.labels.filter((label) => !own.has(label));
   return { own, warnings: silent.length === 0 ? [] : [text('warning.byHand', { nodes: someOf(silent) })] };
+}
+
+/** A port-forward opens before the pod's server listens, and then closes. To a TLS client that looks like a server without TLS. */
+export function whilePodStarts<Context extends RunbookContext>(
+  read: (context: Context) => Promise<Reading>,
+): (context: Context) => Promise<Reading> {
+  return (context) =>
+    read(context).catch((error: unknown) => {
+      const isCut = error instanceof AppError && error.details?.['fault'] === 'connect.noTls';
+      if (isCut && context.profile.kubernetes) return { ok: false, text: text('back.starting') };
+      throw error;
+    });
 }
 
 /** What the journal keeps from just before the first command. */

@@ -2,6 +2,7 @@
 
 import { Lifetime } from '../../../shared/lifetime.ts';
 import type { ProofOptions, ProofResult } from '../proof.ts';
+import { proveFromConsole } from '../workers/from-console.ts';
 import { proveConnection } from './connection.ts';
 import { KUBERNETES } from './control-plane.ts';
 import { proveRefusals } from './refusals.ts';
@@ -18,6 +19,7 @@ const PARTS: Readonly<Record<string, Part>> = {
   'redis-restarts': proveRedisRestarts,
   'mongo-restarts': proveMongoRestarts,
   refusals: proveRefusals,
+  'near-the-data': proveFromConsole,
 };
 
 export async function prove(_count: number, { only = '' }: ProofOptions = {}): Promise<ProofResult> {

@@ -13,7 +13,7 @@ import { memberCommand, unlessDenied } from '../../../readings/mongo-command.ts'
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import type { Reading, RunbookContext, Step, VerifyStep } from '../../../runbook/runbook.ts';
 import { majorityOf } from '../../parts.ts';
-import { ownRestartStep, type OwnRestart } from '../../restarts/own-restart.ts';
+import { ownRestartStep, whilePodStarts, type OwnRestart } from '../../restarts/own-restart.ts';
 import { mongoFacts } from '../../restarts/server-facts.ts';
 import { mongoFailover } from '../failover/failover.ts';
 import { plan as planStepDown, type StepDownData } from '../failover/plan.ts';
@@ -98,7 +98,7 @@ export function byHandSteps({ member, process, own }: Handled, { number, title, 
       timeoutMs: BACK_MS,
       pollMs: 500,
       when: async (context) => context.answerOf(question) !== 'skip',
-      async read(context) {
+      read: whilePodStarts(async (context) => {
         const hello = await askMember(context, member).catch(unlessDenied);
         // An emptied member has no users yet, and the driver signs in at an arbiter that does not yet know that it is one.
         if (hello === null) return { ok: false, text: text('back.refuses') };
@@ -107,7 +107,7 @@ export function byHandSteps({ member, process, own }: Handled, { number, title, 
         const serves = ['secondary', 'isWritablePrimary', 'arbiterOnly'].some((role) => hello[role] === true);
         if (!serves) return { ok: false, text: text('back.copies') };
         return isInStep(await mongoReading(context), member);
-      },
+      }),
     },
   ];
 }

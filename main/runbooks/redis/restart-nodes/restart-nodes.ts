@@ -9,7 +9,7 @@ import { redisOf } from '../../../readings/shared-reading.ts';
 import { numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
 import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { check, field, wordsIn } from '../../parts.ts';
-import { BY_FIELD, ownRestartStep } from '../../restarts/own-restart.ts';
+import { BY_FIELD, ownRestartStep, whilePodStarts } from '../../restarts/own-restart.ts';
 import { redisFacts } from '../../restarts/server-facts.ts';
 import { settingOn, shown } from '../configure/plan.ts';
 import { isCalm } from '../nodes/meeting.ts';
@@ -100,10 +100,10 @@ function stepsOf(restart: Restart, number: number, data: RestartData): readonly 
       timeoutMs: BACK_MS,
       pollMs: 250,
       when: async (context) => context.answerOf(`restart-${number}`) !== 'skip',
-      async read(context) {
+      read: whilePodStarts(async (context) => {
         const back = await isBack(context, restart);
         return back.ok && setting !== null ? hasSetting(context, node, setting) : back;
-      },
+      }),
     },
     ...(version === undefined ? [] : [versionStep(node, version, number)]),
     keptCheck(restart, number, data),
