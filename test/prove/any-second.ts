@@ -181,6 +181,7 @@ async function quietSecond(site: Site): Promise<number> {
 
 /** The restores were saved, too. Going back to the time after the first one replays all that it wrote. */
 async function tryGoingBack(site: Site, { atMs, contents }: Noted, { wrong }: Outcome): Promise<void> {
+  await site.mongo.db('other').collection('ticks').insertOne({}); // an idle MongoDB is covered only up to its last oplog entry
   await saved(site);
   await runRunbook(site.console, 'backup.restore', { ...RESTORE, until: new Date(atMs).toISOString() });
   if (!isDeepStrictEqual(await contentsOf(site), contents)) wrong.push('the result of a restore cannot be restored');

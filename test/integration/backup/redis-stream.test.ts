@@ -47,7 +47,7 @@ async function wordsAt(following: RedisFollowing, atMs: number): Promise<string[
   return [...text.matchAll(/<(\w+)>/g)].map(([, word]) => word!);
 }
 
-describe('the replication stream of Redis', { concurrency: true }, () => {
+describe('the replication stream of Redis', { concurrency: 3 }, () => {
   it('is saved from a single server, resumed after a pause, and begun anew after an overrun', async (t) => {
     const servers = await serversOf(t);
     const server = await servers.redisNode({ password: 'secret', settings: { 'repl-backlog-size': '16384' } });
