@@ -164,7 +164,7 @@ async function withRedis(
       {
         where: 'Redis',
         now: text('change.time.now'),
-        after: text(`change.time.${isAll ? 'all' : redis.conflict}`, chosen),
+        after: text(isAll ? 'change.time.all' : `change.time.${redis.conflict}`, chosen),
       },
     ],
     warnings: [...(mongo?.warnings ?? []), ...warnings.filter((warning) => warning !== false)],
