@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Lifetime } from '../../../shared/lifetime.ts';
@@ -144,4 +145,35 @@ test('servers behind an SSH host: its key is shown, trusted and saved, and the b
   } finally {
     await lifetime.dispose();
   }
+});
+
+test('a page cannot allow the credential plugin of a kubeconfig, and a terminal can', async ({ demo }) => {
+  await withOwnConsole(demo, { settings: { kubeconfig: '' } }, async ({ page, open, settingsFolder, marsad }) => {
+    const [kubeconfig, mark] = [join(settingsFolder, 'kubeconfig'), join(settingsFolder, 'plugin-ran')];
+    const config = {
+      clusters: [{ name: 'c', cluster: { server: 'https://127.0.0.1:1' } }],
+      users: [{ name: 'u', user: { exec: { command: 'touch', args: [mark] } } }],
+      contexts: [{ name: 'prod', context: { cluster: 'c', user: 'u', namespace: 'shop' } }],
+    };
+    await writeFile(kubeconfig, JSON.stringify(config));
+    await open('#/fleet');
+    await page.getByRole('button', { name: /^Connection:/ }).click();
+    await page.getByRole('menuitem', { name: 'New connection…' }).click();
+    const section = page.getByRole('dialog').getByRole('group', { name: 'Kubernetes' });
+    await section.getByText('The servers run on Kubernetes').click();
+    await section.getByLabel('Kubeconfig file').fill(kubeconfig);
+    await section.getByRole('button', { name: 'Read contexts' }).click();
+    await expect(section.getByLabel('Namespace')).toHaveValue('shop');
+    await section.getByRole('button', { name: 'Find servers' }).click();
+    await expect(section.getByRole('alert')).toContainText(`touch ${mark}`);
+    expect(existsSync(mark)).toBe(false);
+
+    const [, words = ''] = /marsad (connections find .* --trust-plugin \w+)/.exec(
+      await section.getByRole('alert').innerText(),
+    )!;
+    await marsad(...words.split(' '));
+    await section.getByRole('button', { name: 'Find servers' }).click();
+    await expect(section.getByRole('alert')).toContainText('The credential plugin failed');
+    expect(existsSync(mark)).toBe(true);
+  });
 });
