@@ -129,7 +129,7 @@ describe('a class', () => {
     );
     assert.deepEqual((await sync(deskB)).messages, []);
     const { allowedMs, steps, attempt } = (await school(deskA)).current!;
-    assert.equal(allowedMs, 30 * 60_000);
+    assert.equal(allowedMs, 20 * 60_000, 'the exercise has 10 minutes, and the trainer gave 10 more');
     assert.deepEqual(
       steps[0]!.hints.filter(({ words }) => words !== null).map(({ costs }) => costs),
       [0],
