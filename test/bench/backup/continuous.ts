@@ -9,7 +9,7 @@ import { MAX_MEMORY_MB, openEngine, runTool, toolOfRedis } from '../measured.ts'
 import { replayRows } from './redis-replay.ts';
 
 const RUNS = 3;
-const WRITES = 2_000_000;
+const WRITES = 5_000_000;
 const LOAD = `-t set -n ${WRITES} -P 16 -r 100000 -d 100 -q`;
 const MOST_RPO_MS = 10_000;
 
