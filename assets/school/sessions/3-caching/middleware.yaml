@@ -9,7 +9,7 @@ text:
     2. **Invalidation and expiry.** Delete a key from both caches. Store the end of each entry in memory, as the coupons did.
     3. **Metrics.** Add one to the counter of the level that had the value.
     4. **Single flight.** Keep the promise of the method from step 1 in a second `Map`, as the exchange rate did.
-    5. **The race.** Note the key's version before the first `await`, and store only if it is unchanged. When you invalidate, raise the version, and forget the load that is under way, so that no new reader joins it.
+    5. **The race.** Note the key's version before the first `await`, and store only if it is unchanged. When you invalidate, raise the version, and forget the load that is under way, so that no new reader joins it. When a load ends, remove its entry only if the entry is still that load's promise.
 
     ::picture parts
 
@@ -27,7 +27,7 @@ text:
     2. **الإبطال وانتهاء الصلاحية.** احذف المفتاح من المستويين. واحفظ في الذاكرة لحظة انتهاء كل عنصر، كما في مثال رموز الخصم.
     3. **المقاييس.** زد واحدًا على عدّاد المستوى الذي وُجدت فيه القيمة.
     4. **طريقة single flight.** احفظ الـ promise الذي تعيده دالة الخطوة 1 في `Map` ثانٍ، كما في مثال سعر الصرف.
-    5. **السباق.** سجّل رقم إصدار المفتاح قبل أول `await`، ولا تحفظ إلا إذا لم يتغير. وعند الإبطال زد الرقم، واحذف التحميل الجاري من قائمتك كي لا ينضم إليه قارئ جديد.
+    5. **السباق.** سجّل رقم إصدار المفتاح قبل أول `await`، ولا تحفظ إلا إذا لم يتغير. وعند الإبطال زد الرقم، واحذف التحميل الجاري من قائمتك كي لا ينضم إليه قارئ جديد. وحين ينتهي تحميل فلا تحذف قيده إلا إذا كان لا يزال يخص ذلك التحميل.
 
     ::picture parts
 

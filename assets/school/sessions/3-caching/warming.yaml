@@ -6,7 +6,7 @@ text:
     A warmer makes three decisions.
 
     1. **What to load.** Take the data without which the shop cannot work, such as settings and categories, and the items that are read most. `filter` keeps the elements of a list that pass a test.
-    2. **In which order.** The most important items come first, in case warming is cut short. `sort` takes a function that compares two elements, `a` and `b`. A negative result puts `a` first, so `b.total - a.total` sorts from the largest down. With `||`, a second comparison decides when the first gives 0. In a subtraction, `true` counts as 1 and `false` as 0.
+    2. **In which order.** The most important items come first, in case warming is cut short. `sort` takes a function that compares two elements, `a` and `b`. A negative result puts `a` first, so `b.total - a.total` sorts from the largest down. With `||`, a second comparison decides when the first gives 0. In a subtraction, `true` counts as 1 and `false` as 0. In a condition, `a || b` means a or b, and `a && b` means both.
     3. **How fast.** Loading one by one takes too long, and loading everything at once is a stampede of your own making.
 
     The answer to the third is a **worker pool**. You put the work into a list, and start a fixed number of workers. Each takes the next item with `shift()`, finishes it, and comes back until the list is empty.
@@ -24,7 +24,7 @@ text:
     يتخذ برنامج التسخين ثلاثة قرارات.
 
     1. **ماذا يحمّل.** خذ البيانات التي لا يعمل المتجر من دونها، كالإعدادات والتصنيفات، والعناصر الأكثر قراءة. وتُبقي `filter` من القائمة العناصر التي تحقق شرطًا.
-    2. **بأي ترتيب.** الأهم أولًا، تحسبًا لانقطاع التسخين. تأخذ `sort` دالة تقارن عنصرين، `a` و`b`. والنتيجة السالبة تقدّم `a`، فيرتب `b.total - a.total` من الأكبر إلى الأصغر. ومع `||` تحسم مقارنة ثانية الأمر إذا أعطت الأولى 0. وفي الطرح تُحسب `true` واحدًا و`false` صفرًا.
+    2. **بأي ترتيب.** الأهم أولًا، تحسبًا لانقطاع التسخين. تأخذ `sort` دالة تقارن عنصرين، `a` و`b`. والنتيجة السالبة تقدّم `a`، فيرتب `b.total - a.total` من الأكبر إلى الأصغر. ومع `||` تحسم مقارنة ثانية الأمر إذا أعطت الأولى 0. وفي الطرح تُحسب `true` واحدًا و`false` صفرًا. وفي الشرط يعني `a || b` تحقق أحدهما، ويعني `a && b` تحقق كليهما.
     3. **بأي سرعة.** التحميل واحدًا بعد آخر بطيء جدًا، وتحميل كل شيء معًا تدافع تصنعه بيدك.
 
     وحل المسألة الثالثة هو **worker pool**. تضع العمل في قائمة، وتشغّل عددًا ثابتًا من الـ workers. يأخذ كل منها العنصر التالي بـ `shift()`، وينجزه، ثم يعود إلى القائمة حتى تفرغ.
