@@ -24,6 +24,7 @@ import { NEWER_SITES } from './deployments/newer-sites.ts';
 import { SECURITY_SITES } from './deployments/security-sites.ts';
 import { POINT_SITES } from './deployments/point-sites.ts';
 import { REDIS_CLUSTER_SITES } from './deployments/redis-cluster-sites.ts';
+import { REDIS_CLUSTER_VARIANTS } from './deployments/redis-cluster-variants.ts';
 import { REDIS_SENTINEL_SITES } from './deployments/redis-sentinel-sites.ts';
 import { REDIS_SITES } from './deployments/redis-sites.ts';
 import { startRedisServers } from './deployments/redis-servers.ts';
@@ -31,7 +32,7 @@ import type { Prove } from './proof.ts';
 
 export const SITES_BY_KIND = [
   [...MONGO_CONTENT_SITES, ...MONGO_LOGIN_SITES, ...MONGO_MEMBER_SITES, ...MONGO_NETWORK_SITES],
-  REDIS_CLUSTER_SITES,
+  [...REDIS_CLUSTER_SITES, ...REDIS_CLUSTER_VARIANTS],
   REDIS_SITES,
   REDIS_SENTINEL_SITES,
   NEWER_SITES,

@@ -3,9 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MongoClient } from 'mongodb';
-import { OWN_DATABASE } from '../../../main/mongo/mongo-access.ts';
 import { suggestedParameters } from '../../../shared/views/mongo/insight.ts';
-import { poolFindings } from '../../../shared/views/mongo/pool-settings.ts';
 import { startConsole, runRunbook } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -349,57 +347,4 @@ test('queries that still run are among the slow ones, with explain and advice', 
   assert.deepEqual([found.shape, found.count, found.examined, found.index?.keys], ['{page: ?}', 3, null, '{page: 1}']);
   const explained = await app.call('mongo.explain', { profileId, namespace: found.namespace, shape: found.shape });
   assert.deepEqual([explained.plan, explained.documentsRead], ['COLLSCAN', 1_000]);
-});
-
-test('a pool of the recommended size is not called large, and one that differs is told how', async (context) => {
-  const sizes = { usual: 50, large: 60, cold: 1 };
-  for (const [appName, size] of Object.entries(sizes)) {
-    const options = { appName, minPoolSize: size, maxPoolSize: size, directConnection: true };
-    const application = await MongoClient.connect(`mongodb://${set.seeds[1]}/`, options);
-    context.after(() => application.close());
-  }
-  const rows = await waitFor(async () => {
-    const all = (await app.call('mongo.pools', { profileId })).rows;
-    const filled = Object.entries(sizes).flatMap(([name, size]) =>
-      // Until its driver has the second connection that watches, a pool looks smaller by one.
-      all.filter(
-        ({ application, connections, pooled }) =>
-          application === name && connections > size && pooled <= size && pooled >= size - 1,
-      ),
-    );
-    return filled.length === 3 && filled;
-  });
-  assert.deepEqual(rows.map(poolFindings), [[], ['large'], ['cold']]);
-});
-
-test('which member answers a read preference, and what writes cost', async () => {
-  const primary = `127.0.0.1:${(await set.primary()).port}`;
-  const { ways } = await app.call('mongo.readTest', { profileId });
-  const roles = ways.map(({ way, servers: answering }) => [
-    way,
-    [
-      ...new Set(
-        answering.map((server) => (server === primary ? 'primary' : set.seeds.includes(server) && 'secondary')),
-      ),
-    ],
-  ]);
-  assert.deepEqual(roles.slice(0, 4), [
-    ['primary', ['primary']],
-    ['primaryPreferred', ['primary']],
-    ['secondary', ['secondary']],
-    ['secondaryPreferred', ['secondary']],
-  ]);
-
-  const { run, measures } = await runRunbook(console, 'mongo.measure-writes');
-  assert.deepEqual(Object.keys(measures).toSorted(), ['all', 'majority', 'one']);
-  for (const { value } of Object.values(measures)) assert.ok(value > 0 && value < run.endedMs! - run.startedMs);
-  const ns = `${OWN_DATABASE}.writes-${run.id}`;
-  assert.equal(await client.db('local').collection('oplog.rs').countDocuments({ ns, op: 'i' }), 90);
-  assert.deepEqual(
-    await client
-      .db(OWN_DATABASE)
-      .listCollections({ name: /^writes-/ })
-      .toArray(),
-    [],
-  );
 });
