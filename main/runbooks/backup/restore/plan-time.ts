@@ -5,6 +5,7 @@ import { answerFor } from '../../../../shared/backups/coverage.ts';
 import { compareMoments, momentText, msOfMoment, parseMoment, type Moment } from '../../../../shared/backups/moment.ts';
 import { parseDateTime } from '../../../../shared/input/date-time.ts';
 import { text, type Text } from '../../../../shared/text.ts';
+import { readPulse } from '../../../backup/continuous/pulse.ts';
 import { readCoverage } from '../../../backup/read-coverage.ts';
 import { exactTimeText, historiesAt, timeNotCovered } from '../../../backup/redis/replay/histories-at.ts';
 import type { RedisTime } from '../../../backup/redis/replay/history.ts';
@@ -18,6 +19,8 @@ import { type Asked, planOfSet, redisRestore } from './plan.ts';
 
 /** Continuous backup saves more often than this. */
 const SAVED_WITHIN_MS = 12_000;
+/** An idle primary writes a no-op to its oplog every 10 s, but skips the first one after a write. Only that entry covers the time before it. */
+const IDLE_OPLOG_MS = 20_000;
 const LOOK_EVERY_MS = 500;
 /** MongoDB's times are whole seconds. */
 const SAME_TIME_MS = 1000;
@@ -69,7 +72,7 @@ async function redisTime(context: RunbookContext, asked: Asked): Promise<RedisTi
   const savedUpTo = async () => (await readRedisCoverage(backups, profile.id, storeId)).spans.at(-1)?.toMs;
   if (asked.set !== undefined && field === 'until' && (await savedUpTo()) === undefined) return null;
   const atMs = parseDateTime(typed).value ?? msOfMoment(momentOf(typed, field));
-  await untilSaved(context, atMs, savedUpTo);
+  await untilSaved(context, atMs, SAVED_WITHIN_MS, savedUpTo);
   return { atMs, ...(asked.redisStop === 'flush' && { stop: 'flush' as const }), ...(storeId && { storeId }) };
 }
 
@@ -81,12 +84,17 @@ function momentOf(until: string, field: string): Moment {
 }
 
 /** Waits a little for writes of a moment ago, if the saving is under way. Whoever asks next says what is not covered. */
-async function untilSaved(context: RunbookContext, atMs: number, savedUpTo: () => Promise<number | undefined>) {
+async function untilSaved(
+  context: RunbookContext,
+  atMs: number,
+  withinMs: number,
+  savedUpTo: () => Promise<number | undefined>,
+) {
   const { clock, backups, signal } = context;
   const startedMs = clock.now();
-  while (atMs <= startedMs && clock.now() < startedMs + SAVED_WITHIN_MS) {
+  while (atMs <= startedMs && clock.now() < startedMs + withinMs) {
     const savedMs = await savedUpTo();
-    if (savedMs === undefined || savedMs >= atMs || savedMs < clock.now() - 2 * SAVED_WITHIN_MS) return;
+    if (savedMs === undefined || savedMs >= atMs || savedMs < clock.now() - withinMs - SAVED_WITHIN_MS) return;
     await clock.sleep(LOOK_EVERY_MS, signal);
     for (const catalogue of [backups.oplog, backups.stream]) catalogue.expire();
   }
@@ -99,11 +107,11 @@ async function withSet(context: RunbookContext, asked: Asked): Promise<Asked & {
     throw appError('bad_request', 'backup.no-such-database-here', {}, { details: { field: 'what' } });
   const moment = momentOf(asked.until!, 'until');
   const read = () => readCoverage(context.backups, context.profile.id);
-  await untilSaved(context, msOfMoment(moment), async () => {
-    const coverage = await read();
-    const last = coverage.spans.at(-1);
-    if (answerFor(coverage, moment).possible) return Infinity;
-    return last && last.slices.length > 0 && compareMoments(last.to, moment) < 0 ? msOfMoment(last.to) - 1 : undefined;
+  // The coverage says it if the store cannot be read.
+  const pulse = await readPulse(context.backups, context.profile.id).catch(() => null);
+  await untilSaved(context, msOfMoment(moment), IDLE_OPLOG_MS + SAVED_WITHIN_MS, async () => {
+    const last = pulse?.on ? (await read()).spans.at(-1) : undefined;
+    return last && compareMoments(last.to, moment) < 0 ? msOfMoment(last.to) - 1 : undefined;
   });
   const coverage = await read();
   const answer = answerFor(coverage, moment);
