@@ -9,7 +9,7 @@ import type { Lane } from '../../shared/model/timeline.ts';
 import { runRunbook } from '../fixtures/console.ts';
 import { SERVER_VERSIONS } from '../fixtures/test-servers.ts';
 import { waitFor } from '../fixtures/wait-for.ts';
-import { BREAKS_STREAM, faultsAt, HIDES_TIMES } from './any-second/faults.ts';
+import { BREAKS_STREAM, explains, faultsAt } from './any-second/faults.ts';
 import { openSite, type Setup, type Site } from './any-second/site.ts';
 import * as written from './any-second/writes.ts';
 import { seededRandom, type Prove } from './proof.ts';
@@ -181,7 +181,6 @@ async function quietSecond(site: Site): Promise<number> {
 
 /** The restores were saved, too. Going back to the time after the first one replays all that it wrote. */
 async function tryGoingBack(site: Site, { atMs, contents }: Noted, { wrong }: Outcome): Promise<void> {
-  await site.mongo.db('other').collection('ticks').insertOne({}); // an idle MongoDB is covered only up to its last oplog entry
   await saved(site);
   await runRunbook(site.console, 'backup.restore', { ...RESTORE, until: new Date(atMs).toISOString() });
   if (!isDeepStrictEqual(await contentsOf(site), contents)) wrong.push('the result of a restore cannot be restored');
@@ -206,8 +205,7 @@ function judgeGaps(lanes: readonly Lane[], { happened, gaps, wrong }: Outcome): 
     for (const { reason, fromMs, toMs } of ofLane) {
       gaps.push(`${reason} ${Math.round((toMs - fromMs) / 1000)} s`);
       const faults = happened.filter((fault) => fault.fromMs <= toMs && fromMs <= fault.toMs + 5000);
-      const explains = reason === 'late' ? HIDES_TIMES : BREAKS_STREAM;
-      if (database === 'mongo' || !faults.some(({ name }) => explains.has(name)))
+      if (database === 'mongo' || !faults.some(({ name }) => explains(name, reason)))
         wrong.push(`no fault explains the gap of ${database} from ${timeOf(fromMs)} to ${timeOf(toMs)}: ${reason}`);
     }
   }

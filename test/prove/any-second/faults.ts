@@ -14,12 +14,18 @@ export type Faults = Readonly<Record<string, () => Promise<unknown>>>;
 /** After any other fault, the saved stream has to go on where it ended. */
 export const BREAKS_STREAM: ReadonlySet<string> = new Set(['backlog overrun', 'restart', 'atomic slot move']);
 /** The console does not see a primary for a while. The writes are saved, but not when they were made. */
-export const HIDES_TIMES: ReadonlySet<string> = new Set([
+const HIDES_TIMES: ReadonlySet<string> = new Set([
   ...BREAKS_STREAM,
   'console killed',
   'console frozen',
   'primary killed',
 ]);
+
+export function explains(fault: string, gap: string): boolean {
+  // A node keeps no backlog until somebody attaches, so keys that reach it before the console does are in no stream.
+  if (fault === 'new shard' && gap === 'new-shard') return true;
+  return (gap === 'late' ? HIDES_TIMES : BREAKS_STREAM).has(fault);
+}
 
 const FROZEN_MS = 6000;
 const MOVED_SLOTS = 300;
@@ -99,14 +105,13 @@ function clusterFaults(site: Site, random: () => number): Faults {
     const ends = ['--cluster-from', await idOf(from), '--cluster-to', await idOf(to)];
     await cli('reshard', ...ends, '--cluster-slots', `${MOVED_SLOTS}`, '--cluster-yes');
   };
-  const addShard = async (): Promise<readonly [from: Node, added: Node]> => {
+  const addNode = async (): Promise<readonly [from: Node, added: Node]> => {
     const [from] = (await withRole('master')) as [Node];
     const added = await site.addNode();
     await from.client.call('CLUSTER', 'MEET', '127.0.0.1', added.server.port, added.server.busPort!);
     const knowsAll = async ({ client }: Node) =>
       String(await client.call('CLUSTER', 'NODES')).match(/^(?!.*handshake).* connected/gm)?.length === nodes.length;
     await waitFor(async () => (await Promise.all(nodes.map(knowsAll))).every(Boolean), { what: 'the new node' });
-    await move(from, added);
     return [from, added];
   };
   const failover =
@@ -137,9 +142,12 @@ function clusterFaults(site: Site, random: () => number): Faults {
       const slots = `${first}-${Math.min(last, first + MOVED_SLOTS)}`;
       await runRunbook(site.console, 'redis.move-slots', { slots, to: await idOf(to) });
     },
-    'new shard': addShard,
+    'new shard': async () => move(...(await addNode())),
     async 'shard removed'() {
-      const [from, added] = await addShard();
+      const [from, added] = await addNode();
+      const isFollowed = async () => /state=online/.test(await added.client.info('replication'));
+      await waitFor(isFollowed, { what: 'the console to attach to the new node' });
+      await move(from, added);
       const id = await idOf(added);
       await move(added, from);
       await waitFor(() => cli('del-node', id).then(() => true), { what: 'the node to leave' });
