@@ -2,26 +2,43 @@
 
 import { damaged } from '../../set/errors.ts';
 
-const [STAR, DOLLAR, RETURN, ZERO] = Buffer.from('*$\r0');
+const [STAR, DOLLAR, RETURN, ZERO] = [0x2a, 0x24, 0x0d, 0x30];
 const NOTHING = Buffer.alloc(0);
 /** `$0`, and two line ends. */
 const LEAST_WORD_BYTES = 6;
 const MAX_NAME_BYTES = 64;
 /** More than any server has. */
 const MAX_NAMES = 2000;
+const NAME_BUCKETS = 1024;
+
+interface KnownName {
+  readonly bytes: Buffer;
+  readonly name: string;
+  /** The cursor stops at the next command of this name. */
+  stops: boolean;
+  /** Another one in the same bucket. */
+  readonly next: KnownName | null;
+}
 
 export class CommandCursor {
   /** Of the current command, in upper case. */
   name = '';
   from = 0;
   to = 0;
+  /** The commands before the current one, including those that were passed over. */
+  count = 0;
   #bytes: Buffer = NOTHING;
   #unfinished: Buffer[] = [];
   /** At least so many bytes of the unfinished command are still to come. */
   #missing = 0;
-  #isLengthCut = false;
-  #count = 0;
-  readonly #names = new Map<number, { readonly bytes: Buffer; readonly name: string }>();
+  #nameCount = 0;
+  readonly #names = Array.from({ length: NAME_BUCKETS }, (): KnownName | null => null);
+  readonly #watched: ReadonlySet<string>;
+
+  /** It stops at each command in `watched`, and at the first one of any other name. */
+  constructor(watched: ReadonlySet<string>) {
+    this.#watched = watched;
+  }
 
   /** Returns the bytes that `from` and `to` refer to: what was left of an unfinished command, and then `arrived`. */
   begin(arrived: Buffer): Buffer {
@@ -37,77 +54,74 @@ export class CommandCursor {
 
   /** False where no whole command is left; `from` is then the end of the last one. Throws `damaged`. */
   next(): boolean {
-    const end = this.#bytes.length;
-    this.from = this.to;
-    if (this.to === end) return false;
-    let words = this.#number(STAR!);
-    const nameBytes = this.#number(DOLLAR!);
-    const nameAt = this.to;
-    this.to += nameBytes + 2;
-    for (words -= 1; words > 0 && this.to <= end; words -= 1) {
-      const length = this.#number(DOLLAR!);
-      this.to += length + 2;
+    if (this.to > this.from) this.count += 1;
+    for (; (this.from = this.to) < this.#bytes.length; this.count += 1) {
+      const known = this.#read(null);
+      if (known === null) {
+        this.#unfinished.push(this.#bytes.subarray(this.from));
+        break;
+      }
+      if (!known.stops) continue;
+      known.stops = this.#watched.has((this.name = known.name));
+      return true;
     }
-    if (this.to > end) {
-      this.#unfinished.push(this.#bytes.subarray(this.from));
-      // Not to join and read a large command again for every piece of it.
-      this.#missing = this.#isLengthCut ? 1 : this.to - end + words * LEAST_WORD_BYTES;
-      this.#isLengthCut = false;
-      return false;
-    }
-    this.#count += 1;
-    if (words < 0 || nameBytes > MAX_NAME_BYTES) throw this.#malformed();
-    this.name = this.#nameAt(nameAt, nameBytes);
-    return true;
+    return false;
   }
 
   /** Of the current command, its name first. They lie in the bytes that were given. */
   words(): Buffer[] {
-    this.to = this.from;
-    return Array.from({ length: this.#number(STAR!) }, () => {
-      const length = this.#number(DOLLAR!);
-      this.to += length + 2;
-      return this.#bytes.subarray(this.to - length - 2, this.to - 2);
-    });
+    const words: Buffer[] = [];
+    this.#read(words);
+    return words;
   }
 
-  /** Where the bytes end before the number does, it is 0 and `to` lies past their end. */
-  #number(mark: number): number {
+  /** Moves `to` past the command at `from`. Null if the bytes end inside it. */
+  #read(words: Buffer[] | null): KnownName | null {
     const bytes = this.#bytes;
-    let at = this.to;
-    if (at < bytes.length && bytes[at] !== mark) throw this.#malformed();
-    let number = 0;
-    for (at += 1; at < bytes.length; at += 1) {
-      const byte = bytes[at]!;
-      if (byte === RETURN) {
-        this.to = at + 2;
-        return number;
+    const end = bytes.length;
+    let at = this.from;
+    let known: KnownName | null = null;
+    // Line 0 counts the words, and each further one gives the length of a word.
+    for (let line = 0, count = 0; line <= count; line += 1) {
+      if (at < end && bytes[at] !== (line === 0 ? STAR : DOLLAR)) throw this.#malformed();
+      let number = 0;
+      for (at += 1; at < end && bytes[at] !== RETURN; at += 1) {
+        const digit = bytes[at]! - ZERO;
+        if (digit < 0 || digit > 9) throw this.#malformed();
+        number = number * 10 + digit;
       }
-      if (byte < ZERO! || byte > ZERO! + 9) throw this.#malformed();
-      number = number * 10 + byte - ZERO!;
+      const wordAt = at + 2;
+      at = line === 0 ? wordAt : wordAt + number + 2;
+      if (at > end) {
+        // Not to join and read a large command again for every piece of it.
+        this.#missing = (wordAt > end ? 1 : at - end) + (count - line) * LEAST_WORD_BYTES;
+        return null;
+      }
+      if (line === 0) count = number;
+      else words?.push(bytes.subarray(wordAt, wordAt + number));
+      if (line === 1) known = this.#nameAt(wordAt, number);
     }
-    this.to = bytes.length + 1;
-    this.#isLengthCut = true;
-    return 0;
+    if (known === null) throw this.#malformed();
+    this.to = at;
+    return known;
   }
 
-  #nameAt(from: number, length: number): string {
+  #nameAt(from: number, length: number): KnownName {
     const bytes = this.#bytes;
-    let hash = 0;
-    for (let at = 0; at < length; at += 1) hash = (hash * 31 + bytes[from + at]!) & 0xffffff;
-    const known = this.#names.get(hash);
-    if (known?.bytes.length === length) {
+    const bucket = (bytes[from]! * 961 + bytes[from + length - 1]! * 31 + length) % NAME_BUCKETS;
+    const first = this.#names[bucket] ?? null;
+    for (let known = first; known !== null; known = known.next) {
+      if (known.bytes.length !== length) continue;
       let same = 0;
       while (same < length && known.bytes[same] === bytes[from + same]) same += 1;
-      if (same === length) return known.name;
+      if (same === length) return known;
     }
-    if (this.#names.size >= MAX_NAMES) throw this.#malformed();
-    const name = bytes.toString('latin1', from, from + length).toUpperCase();
-    this.#names.set(hash, { bytes: Buffer.from(bytes.subarray(from, from + length)), name });
-    return name;
+    if (length > MAX_NAME_BYTES || (this.#nameCount += 1) > MAX_NAMES) throw this.#malformed();
+    const own = Buffer.from(bytes.subarray(from, from + length));
+    return (this.#names[bucket] = { bytes: own, name: own.toString('latin1').toUpperCase(), stops: true, next: first });
   }
 
   #malformed(): Error {
-    return damaged('damage.aof-malformed', { number: this.#count + 1 });
+    return damaged('damage.aof-malformed', { number: this.count + 1 });
   }
 }

@@ -38,6 +38,8 @@ interface WriteOptions {
 
 /** They are replicated, and change no data. */
 const NO_WRITES: ReadonlySet<string> = new Set(['PING', 'REPLCONF', 'PUBLISH', 'SPUBLISH']);
+/** They decide where the stream is cut, or tell of migrating keys. */
+const WATCHED = ['MULTI', 'EXEC', 'SELECT', 'FLUSHALL', 'FLUSHDB', 'CLUSTER', 'DEL', 'RESTORE-ASKING'];
 const WRITE_BYTES = 1024 * 1024;
 
 /** Throws `damaged`, and `limited` on a full disk. */
@@ -112,14 +114,14 @@ class StreamCutter {
   readonly #held: Buffer[] = [];
   /** The size of the file with all that is held. */
   #size: number;
-  #commands = 0;
+  #leftOut = 0;
   #database: number;
   #transaction: Cut | null = null;
   #atTime: Cut | null = null;
   #atFlush: Cut | null = null;
   readonly #hasRelativeTtl: boolean;
   readonly #options: WriteOptions;
-  readonly #cursor = new CommandCursor();
+  readonly #cursor: CommandCursor;
   readonly #names = new Set(['SELECT', 'DEL']);
   readonly #migrations = new Migrations();
 
@@ -128,6 +130,7 @@ class StreamCutter {
     this.#database = database;
     this.#hasRelativeTtl = Number.parseInt(version, 10) < 7;
     this.#options = options;
+    this.#cursor = new CommandCursor(new Set([...NO_WRITES, ...WATCHED, ...(this.#hasRelativeTtl ? WITH_TTL : [])]));
     this.#hold(encodeCommand(['SELECT', String(database)]));
   }
 
@@ -143,15 +146,16 @@ class StreamCutter {
     const isNear = hasOtherShards && atMs >= time.atMs - MIGRATION_WITHIN_MS;
     // Commands that stay as they are go out in one piece, which begins here.
     let kept = 0;
-    let lastName = '';
     const bytes = cursor.begin(arrived);
     while (cursor.next()) {
       const { name, from, to } = cursor;
       const at = this.#size + from - kept;
       let instead: Buffer | null = null;
-      if (NO_WRITES.has(name) || (name === 'CLUSTER' && isSetSlot(cursor.words()))) instead = Buffer.alloc(0);
-      else {
-        if (name !== lastName && !this.isCut) this.#names.add((lastName = name));
+      if (NO_WRITES.has(name) || (name === 'CLUSTER' && isSetSlot(cursor.words()))) {
+        instead = Buffer.alloc(0);
+        this.#leftOut += 1;
+      } else {
+        if (!this.isCut) this.#names.add(name);
         if (this.#hasRelativeTtl && WITH_TTL.has(name)) {
           const words = withAbsoluteExpiry(name, cursor.words(), atMs);
           instead = words && encodeCommand(words);
@@ -161,7 +165,6 @@ class StreamCutter {
         else if (name === 'SELECT') this.#database = Number(cursor.words()[1]);
         else if (awaitsFlush && (name === 'FLUSHALL' || name === 'FLUSHDB')) this.#atFlush ??= this.#cutAt(at);
         else if (isNear) this.#noteMigration(at, instead?.length ?? to - from);
-        this.#commands += 1;
       }
       if (instead === null) continue;
       this.#hold(bytes.subarray(kept, from));
@@ -190,7 +193,7 @@ class StreamCutter {
   }
 
   #cutAt(cut: number): Cut {
-    return this.#transaction ?? { cut, commands: this.#commands };
+    return this.#transaction ?? { cut, commands: this.#cursor.count - this.#leftOut };
   }
 
   #hold(bytes: Buffer): void {

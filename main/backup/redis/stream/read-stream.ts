@@ -1,6 +1,5 @@
 // Reads what is saved of Redis' replication streams: which times can be restored, and the bytes of one shard.
 
-import { Readable } from 'node:stream';
 import { redisBasesOf, redisCoverageOf, unneededSlices } from '../../../../shared/backups/redis-coverage.ts';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
 import type {
@@ -57,9 +56,28 @@ export async function unneededRedisSlices(backups: BackupCatalogue, profileId: s
  */
 export async function* readShardStream(
   stream: SetCatalogue,
-  { offset, pieces }: Pick<ShardReplay, 'offset' | 'pieces'>,
+  shard: Pick<ShardReplay, 'offset' | 'pieces'>,
   reading: SetReading = {},
 ): AsyncGenerator<Arrival> {
+  const chunks = readChunks(stream, shard, reading);
+  try {
+    for (let chunk = await chunks.next(); !chunk.done;) {
+      // The next one is fetched and unpacked meanwhile. Damage in it must not fail a replay that ends before it.
+      const next = chunks.next();
+      next.catch(() => undefined);
+      yield* chunk.value;
+      chunk = await next;
+    }
+  } finally {
+    await chunks.return(undefined);
+  }
+}
+
+async function* readChunks(
+  stream: SetCatalogue,
+  { offset, pieces }: Pick<ShardReplay, 'offset' | 'pieces'>,
+  reading: SetReading,
+): AsyncGenerator<readonly Arrival[]> {
   const { signal, storeId } = reading;
   let reached = offset;
   let latestMs = 0;
@@ -71,17 +89,18 @@ export async function* readShardStream(
       const set = await stream.open(sliceId, reading);
       const frames = new FrameReader();
       let at = from;
-      // The next chunk is unpacked meanwhile.
-      for await (const portion of Readable.from(readFile(set, file), { highWaterMark: 1 }) as AsyncIterable<Buffer>) {
+      for await (const portion of readFile(set, file)) {
         signal?.throwIfAborted();
+        const arrivals: Arrival[] = [];
         for (const { atMs, bytes } of frames.push(portion)) {
           const wanted = bytes.subarray(Math.max(0, reached - at), Math.max(0, to - at));
           at += bytes.length;
           if (wanted.length === 0) continue;
           reached += wanted.length;
           latestMs = Math.max(latestMs, atMs);
-          yield { atMs: latestMs, bytes: wanted };
+          arrivals.push({ atMs: latestMs, bytes: wanted });
         }
+        yield arrivals;
       }
     } catch (error) {
       const merged = signal?.aborted ? undefined : await replacementOf(stream, storeId, piece, toRead);
