@@ -10,8 +10,7 @@ import { writeRecord, type LabProgress, type LabRecord, type ReportProgress } fr
 import { labProfile, startLabSentinels, startLabServers } from './lab-servers.ts';
 import type { SupervisorOptions } from './lab-shape.ts';
 import { labWords } from './lab-words.ts';
-import { loadSwitch, type LoadSwitch } from './load/load.ts';
-import { startLabSecure } from './secure-servers.ts';
+import type { LoadSwitch } from './load/load.ts';
 import type { ServerHandle } from './servers/server-process.ts';
 import { folderArgument, supervise, type SupervisedLab, type Supervision } from './supervisor/supervise.ts';
 
@@ -27,7 +26,7 @@ function createLab(folder: string, supervision: Supervision): SupervisedLab {
   let record: LabRecord = { status: 'starting', keeper, load: 'off', keep: false, profile: null, servers: [] };
   let writing: Promise<unknown> = Promise.resolve();
   let options: SupervisorOptions | undefined;
-  let started: Promise<LoadSwitch> | undefined;
+  let started: Promise<LoadSwitch | null> | undefined;
   let sentinels: Promise<void> | undefined;
   let secure: Promise<void> | undefined;
 
@@ -56,10 +55,10 @@ function createLab(folder: string, supervision: Supervision): SupervisedLab {
     });
   }
 
-  async function start(wanted: SupervisorOptions, load: Load): Promise<LoadSwitch> {
+  async function start(wanted: SupervisorOptions, load: Load): Promise<LoadSwitch | null> {
     const servers = await startLabServers({ folder, options: wanted, report, onSpawn, nowMs: Date.now() });
-    const theLoad = loadSwitch(servers, wanted.size);
-    await theLoad.set(load);
+    const theLoad = wanted.scratch ? null : (await import('./load/load.ts')).loadSwitch(servers, wanted.size);
+    await theLoad?.set(load);
     report('load', 'done', labWords(load === 'on' ? 'loadOn' : 'loadOff'));
     if (record.status === 'starting') await update({ status: 'ready', profile: labProfile(folder, servers), load });
     return theLoad;
@@ -82,7 +81,7 @@ function createLab(folder: string, supervision: Supervision): SupervisedLab {
     },
     ready: () => ready().then(() => record.profile),
     async setLoad(load: Load): Promise<void> {
-      await (await ready()).load.set(load);
+      await (await ready()).load?.set(load);
       await update({ load });
     },
     async startSentinels(): Promise<void> {
@@ -95,6 +94,7 @@ function createLab(folder: string, supervision: Supervision): SupervisedLab {
     },
     async startSecure(): Promise<void> {
       const { context } = await ready();
+      const { startLabSecure } = await import('./secure-servers.ts');
       secure ??= startLabSecure(context).then(async (servers) => {
         if (servers) return update({ secure: servers });
         secure = undefined;

@@ -1,8 +1,8 @@
 // Starts and fills what the lab consists of. What cannot be had is left out with a clear line, and the rest still runs.
+// MongoDB's driver is loaded only by a lab that needs it: every replay of Redis waits for this process to start.
 
 import { labWords } from './lab-words.ts';
 import { join } from 'node:path';
-import { MongoClient } from 'mongodb';
 import { formatAddress } from '../../shared/address.ts';
 import { AppError } from '../../shared/errors.ts';
 import type { Profile } from '../../shared/model/profile.ts';
@@ -15,15 +15,12 @@ import {
   type MongoShape,
   type RedisShape,
 } from './lab-shape.ts';
-import { startMongoSet } from './servers/mongo-set.ts';
-import { startMongod } from './servers/mongod.ts';
 import { findLabMongod } from './programs/lab-mongod.ts';
 import { findProgram, type FindOptions, type Program } from './programs/programs.ts';
 import type { LabPart, ReportProgress } from './lab-folder.ts';
 import { startRedisCluster } from './servers/redis-cluster.ts';
 import { startRedisNode } from './servers/redis-node.ts';
 import { startSentinelSetup } from './servers/redis-sentinel.ts';
-import { seedMongo } from './sample/seed-mongo.ts';
 import { seedRedis } from './sample/seed-redis.ts';
 import type { ServerHandle } from './servers/server-process.ts';
 import { appError, errorAdvice } from '../kit/app-error.ts';
@@ -198,6 +195,7 @@ async function startAndFillMongo(context: StartContext, shape: MongoShape, progr
     if (shape.mode === 'standalone') {
       const [port] = ports as [number];
       const args = options.scratch === null ? [] : SCRATCH_MONGO_ARGUMENTS;
+      const { startMongod } = await import('./servers/mongod.ts');
       const server = await startMongod({ folder: join(folder, `mongod-${port}`), port, program, args, onSpawn });
       const seed = formatAddress(server);
       report('mongo-members', 'done', labWords('serverUp', { port }));
@@ -209,6 +207,7 @@ async function startAndFillMongo(context: StartContext, shape: MongoShape, progr
       report('mongo-members', 'done', labWords('membersUp', { count: ports.length, ports: listPorts(ports) }));
       report('mongo-primary', 'start', labWords('electing', { name }));
     };
+    const { startMongoSet } = await import('./servers/mongo-set.ts');
     const { seeds, uri } = await startMongoSet({ folder, program, name, ports, members, onSpawn, onMembersUp });
     report('mongo-primary', 'done', labWords('elected', { server: seeds[0]!, name }));
     return { seeds, setName: name, uri };
@@ -227,6 +226,7 @@ async function fillRedis(redis: LabRedis, { size }: SupervisorOptions, report: R
 
 async function fillMongo(mongo: LabMongo, { options, report, nowMs }: StartContext): Promise<void> {
   report('seed-mongo', 'start', labWords('writingDocuments'));
+  const [{ MongoClient }, { seedMongo }] = await Promise.all([import('mongodb'), import('./sample/seed-mongo.ts')]);
   const client = await new MongoClient(mongo.uri, { serverSelectionTimeoutMS: 15_000 }).connect();
   try {
     let told = 0;
