@@ -28,7 +28,8 @@ export async function startLabWithLines(
       onProgress: (progress) => tell(printer, progress),
     });
     printer.progress(null);
-    printer.note(t(lab.joined ? 'joined' : 'ready'));
+    const missing = (!lab.profile.mongo && 'MongoDB') || (!lab.profile.redis && 'Redis');
+    printer.note(missing && !lab.joined ? t('readyWithout', { missing }) : t(lab.joined ? 'joined' : 'ready'));
     return lab;
   } catch (error) {
     if (signal.aborted) throw appError('cancelled', 'cli.lab-not-started', {}, { cause: error });

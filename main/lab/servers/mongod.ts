@@ -59,6 +59,7 @@ export async function startMongod(
       ...(auth && { auth, authSource: 'admin' }),
     }).connect();
   };
+  const logFile = join(options.folder, 'mongod.log');
   const server = await startServer({
     kind: 'mongod',
     name: options.name ?? `mongod-${port}`,
@@ -66,10 +67,11 @@ export async function startMongod(
     args: [...mongodArguments(options, port, dataFolder), ...(options.args ?? [])],
     folder: options.folder,
     port,
+    logFile,
     ...(options.onSpawn && { onSpawn: options.onSpawn }),
     answers: async (pid) => {
       // The log first: it is asked fifty times a second, and a client costs much more.
-      if (!isListening(await readFile(join(options.folder, 'mongod.log'), 'utf8'), pid)) return false;
+      if (!isListening(await readFile(logFile, 'utf8'), pid)) return false;
       const client = new MongoClient(`mongodb://${options.tls ? 'localhost' : '127.0.0.1'}:${port}/`, connection);
       try {
         await client.db('admin').command({ hello: 1 });

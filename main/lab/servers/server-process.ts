@@ -51,6 +51,8 @@ export interface ServerCommand<Kind extends string = ServerKind> {
    */
   readonly answers: (pid: number) => Promise<boolean>;
   readonly readyTimeoutMs?: number;
+  /** Where it logs once it has read its options. What it prints before that is in `server.log`. */
+  readonly logFile?: string;
   /** Called with every new process of this server (also after a restart), before it answers. */
   readonly onSpawn?: (server: ServerHandle<Kind>) => void;
 }
@@ -172,7 +174,8 @@ class ServerProcess<Kind extends string> implements ServerHandle<Kind> {
   }
 
   async #failure(key: ErrorKey): Promise<AppError> {
-    const file = join(this.folder, 'server.log');
+    const { logFile } = this.#command;
+    const file = logFile && existsSync(logFile) ? logFile : join(this.folder, 'server.log');
     const log = await readFile(file, 'utf8').catch(() => '');
     const tail = log.slice(-LOG_TAIL_CHARACTERS).trim();
     const { name, readyTimeoutMs: timeoutMs = READY_TIMEOUT_MS } = this.#command;
