@@ -2,12 +2,9 @@
 
 import { createHash, randomUUID } from 'node:crypto';
 import type { Collection, Document, MongoClient } from 'mongodb';
-import { answerFor } from '../../../shared/backups/coverage.ts';
-import { momentText, parseMoment } from '../../../shared/backups/moment.ts';
 import type { PreviewRequest } from '../../../shared/contract/timeline.ts';
 import type { Changes, CollectionChanges, PreviewedValue, PreviewResult } from '../../../shared/model/timeline.ts';
 import { namespaceOf, placeOf, type Place } from '../../backup/mongo/collections/names.ts';
-import { readCoverage } from '../../backup/read-coverage.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import { decodeDocument, decodeValue, elementsOf } from '../../mongo/values/documents.ts';
 import { parseValue } from '../../mongo/values/parse.ts';
@@ -34,12 +31,7 @@ export async function previewMongo(
     throw appError('bad_request', 'timeline.needs-collection');
   const filter = asked.id === undefined ? null : { _id: { $eq: parseValue(asked.id, 'id') } };
   const restore = context.runbook('backup.restore');
-  const parameters = {
-    set: await setFor(context, asked.at),
-    what: 'mongo',
-    until: asked.at,
-    collections: asked.collections,
-  };
+  const parameters = { what: 'mongo', until: asked.at, collections: asked.collections };
   const data = (await restore.plan(context, restore.parameters.parse(parameters))).data as RestoreData;
   const scratch = await context.scratch.open({ mongo: true, redis: false, signal, onWaiting: () => report('waiting') });
   try {
@@ -72,14 +64,6 @@ export async function previewMongo(
   } finally {
     await scratch.close();
   }
-}
-
-async function setFor({ backups, profile }: RunbookContext, until: string): Promise<string> {
-  const { value: moment, fault } = parseMoment(until);
-  if (fault) throw appError('bad_request', 'backup.no-date-time', { until, cause: fault.cause });
-  const answer = answerFor(await readCoverage(backups, profile.id), moment);
-  if (answer.possible) return answer.point.set.id;
-  throw appError('bad_request', 'timeline.not-covered', { at: momentText(moment) });
 }
 
 /** What the steps record stays in memory. A collection that they leave out would make the answer wrong, so it ends the preview. */

@@ -53,7 +53,7 @@ export function RequestReview({ text, request, ownKey, aside }: RequestReviewPro
         <Panel title={t('request.steps')}>
           <PlannedSteps plan={plan} texts={texts} />
         </Panel>
-        <PlanNotes plan={plan} texts={texts} />
+        <PlanNotes fields={[]} plan={plan} texts={texts} />
       </Column>
       <Column>
         <SignPanel key={request.requestId} text={text} request={request} ownKey={ownKey} />

@@ -12,11 +12,12 @@ import { Button, ButtonLink } from '../../components/Button.tsx';
 import { Notice } from '../../components/States.tsx';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
+import { sayAdvice, type FormOfRunbook } from './form/advice.ts';
 import type { Parameters } from './form/form.ts';
 import { type PlanAddress, planHref } from './plan-address.ts';
 import en from './en.json';
 
-export function PlanNotes({ plan, texts }: { readonly plan: Plan; readonly texts: RunbookInfo['texts'] }) {
+export function PlanNotes({ plan, fields, texts }: FormOfRunbook & { readonly plan: Plan }) {
   const t = useWords(en);
   if (plan.warnings.length === 0 && plan.wayBack === null) return null;
   return (
@@ -27,7 +28,7 @@ export function PlanNotes({ plan, texts }: { readonly plan: Plan; readonly texts
             <li key={index} className="flex gap-10 [&>svg]:mt-4">
               <HealthMark health="attention" />
               <span>
-                {sayText(warning, texts)} <RunLink runId={warning.values?.['runId']} />
+                {sayAdvice(warning, { fields, texts })} <RunLink runId={warning.values?.['runId']} />
               </span>
             </li>
           ))}

@@ -24,6 +24,7 @@ import { checklistText, plannedRows } from '../run/paper/checklist.ts';
 import { Paper, useChecklistWords } from '../run/paper/Paper.tsx';
 import { parsePlanAddress, planHref, type PlanAddress } from './plan-address.ts';
 import { ConfirmPanel, StartBar } from './ConfirmPanel.tsx';
+import { withAdvice } from './form/advice.ts';
 import { faultyField, FieldList } from './form/FieldList.tsx';
 import { PlanBelonging, PlanChanged, PlanNotes } from './PlanNotes.tsx';
 import { PlannedSteps } from './PlannedSteps.tsx';
@@ -122,7 +123,7 @@ function PlanWorkspace({ runbook, profile, asked }: PlanWorkspaceProps) {
           ) : (
             <div className="transition-opacity data-old:opacity-50" data-old={isOld(desk) || undefined}>
               <Column>
-                <PlanNotes plan={plan} texts={texts} />
+                <PlanNotes plan={plan} fields={runbook.fields} texts={texts} />
                 <PlanExactly plan={plan} texts={texts} />
               </Column>
             </div>
@@ -201,11 +202,11 @@ function Steps({ desk, runbook: { fields, texts } }: { readonly desk: PlanDesk; 
     return <p className="min-h-120 text-muted">{t('plan.faulty', { field: sayText(faulty.label, texts) })}</p>;
   return (
     <>
-      {live.error !== null && <ErrorState error={live.error} onRetry={live.readAgain} />}
+      {live.error !== null && <ErrorState error={withAdvice(live.error, { fields, texts })} onRetry={live.readAgain} />}
       {live.plan === null && live.error === null && <Skeleton lines={6} height={46} />}
       {live.plan !== null && (
         <div className="transition-opacity data-old:opacity-50" data-old={isOld(desk) || undefined}>
-          <PlannedSteps plan={live.plan} texts={texts} />
+          <PlannedSteps plan={live.plan} fields={fields} texts={texts} />
         </div>
       )}
     </>

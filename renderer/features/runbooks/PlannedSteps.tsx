@@ -10,6 +10,7 @@ import { sayText, useWords } from '../../words/words.ts';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
 import { CommandLine } from '../run/PlanExactly.tsx';
 import { PhasedSteps, StepGuideView } from '../run/StepDetails.tsx';
+import { sayAdvice, type FormOfRunbook } from './form/advice.ts';
 import { OfferLinks } from './OfferLinks.tsx';
 import runEn from '../run/en.json';
 import en from './en.json';
@@ -18,17 +19,19 @@ import guidedEn from '../run/guided/en.json';
 export interface PlannedStepsProps {
   readonly plan: Pick<Plan, 'steps'>;
   readonly texts: RunbookInfo['texts'];
+  /** Of the form beside it. */
+  readonly fields?: RunbookInfo['fields'];
 }
 
-export function PlannedSteps({ plan, texts }: PlannedStepsProps) {
+export function PlannedSteps({ plan, texts, fields = [] }: PlannedStepsProps) {
   return (
     <PhasedSteps steps={plan.steps} texts={texts}>
-      {(step) => <Step key={step.id} step={step} texts={texts} />}
+      {(step) => <Step key={step.id} step={step} fields={fields} texts={texts} />}
     </PhasedSteps>
   );
 }
 
-function Step({ step, texts }: { readonly step: PlannedStep; readonly texts: RunbookInfo['texts'] }) {
+function Step({ step, fields, texts }: FormOfRunbook & { readonly step: PlannedStep }) {
   const t = useWords(runEn);
   const words = useWords(en);
   const guided = useWords(guidedEn);
@@ -37,7 +40,13 @@ function Step({ step, texts }: { readonly step: PlannedStep; readonly texts: Run
     <StepLine
       sign={signOf(step)}
       title={sayText(step.title, texts)}
-      detail={step.reading === undefined ? <CommandLine commands={step.commands} /> : sayText(step.reading.text, texts)}
+      detail={
+        step.reading === undefined ? (
+          <CommandLine commands={step.commands} />
+        ) : (
+          sayAdvice(step.reading.text, { fields, texts })
+        )
+      }
       kind={step.limitMs === undefined ? kind : words('plan.atMost', { kind, limit: formatDurationIn(step.limitMs) })}
       word={words(`plan.${wordOf(step)}`)}
       more={

@@ -50,7 +50,13 @@ export const backupDrill = defineRunbook({
     { ...field('set', 'backup-set'), help: text('drill.field.set.help'), required: true },
     STORE_FIELD,
     field('into', 'connection'),
-    { ...field('until', 'text'), label: text('drill.field.until'), help: text('drill.field.until.help'), rare: true },
+    {
+      ...field('until', 'text'),
+      label: text('drill.field.until'),
+      help: text('drill.field.until.help'),
+      isMoment: true,
+      rare: true,
+    },
   ],
   parameters: z.strictObject({
     set: z.string().min(1),

@@ -36,6 +36,7 @@ export async function plan(context: RunbookContext, asked: Asked): Promise<PlanD
   const time = wanted.redis ? await redisTime(context, asked) : null;
   if (time === null && (redisUntil !== undefined || asked.redisStop === 'flush' || asked.redisNewer === 'remove'))
     throw appError('bad_request', 'backup.only-with-redis-time', {}, { details: { field: 'redisUntil' } });
+  if (wanted.mongo && until !== undefined) await untilOplogSaved(context, momentOf(until, 'until'));
   if (time === null) return planOfSet(context, await withSet(context, asked));
   const ofMongo = wanted.mongo && (set === undefined || (await holdsMongo(context, asked)));
   const mongo = ofMongo ? await planOfSet(context, await withSet(context, { ...asked, what: 'mongo' })) : null;
@@ -100,21 +101,23 @@ async function untilSaved(
   }
 }
 
+async function untilOplogSaved(context: RunbookContext, moment: Moment): Promise<void> {
+  const { backups, profile } = context;
+  const pulse = await readPulse(backups, profile.id).catch(() => null); // the plan says it if the store cannot be read
+  if (!pulse?.on) return;
+  await untilSaved(context, msOfMoment(moment), IDLE_OPLOG_MS + SAVED_WITHIN_MS, async () => {
+    const last = (await readCoverage(backups, profile.id)).spans.at(-1);
+    return last && compareMoments(last.to, moment) < 0 ? msOfMoment(last.to) - 1 : undefined;
+  });
+}
+
 /** Where no backup is named, it is the one from which MongoDB reaches the time with the shortest replay. */
 async function withSet(context: RunbookContext, asked: Asked): Promise<Asked & { readonly set: string }> {
   if (asked.set !== undefined) return { ...asked, set: asked.set };
   if (context.mongo === null || asked.what === 'redis')
     throw appError('bad_request', 'backup.no-such-database-here', {}, { details: { field: 'what' } });
   const moment = momentOf(asked.until!, 'until');
-  const read = () => readCoverage(context.backups, context.profile.id);
-  // The coverage says it if the store cannot be read.
-  const pulse = await readPulse(context.backups, context.profile.id).catch(() => null);
-  await untilSaved(context, msOfMoment(moment), IDLE_OPLOG_MS + SAVED_WITHIN_MS, async () => {
-    const last = pulse?.on ? (await read()).spans.at(-1) : undefined;
-    return last && compareMoments(last.to, moment) < 0 ? msOfMoment(last.to) - 1 : undefined;
-  });
-  const coverage = await read();
-  const answer = answerFor(coverage, moment);
+  const answer = answerFor(await readCoverage(context.backups, context.profile.id), moment);
   if (!answer.possible) {
     const near = [answer.before, answer.after].flatMap((each) => (each ? [`${momentText(each)} (${each})`] : []));
     throw timeNotCovered('MongoDB', momentText(moment), near);
@@ -151,8 +154,8 @@ async function withRedis(
   const isAll = redis.conflict === 'replace' && (redis.keys ?? redis.database) === undefined;
   const warnings: readonly (Text | false)[] = [
     text(time.stop ? 'warning.time.flush' : 'warning.time.exact', { moment, exactMs }),
-    histories.length > 1 && text('warning.time.shards'),
-    upTo !== undefined && text('warning.time.clocks', { moment: `${momentText(upTo)} (${upTo})` }),
+    histories.length > 1 && !time.stop && text('warning.time.shards'),
+    upTo !== undefined && asked.redisUntil === undefined && text('warning.time.clocks', { moment: momentText(upTo) }),
     text(redis.shiftsTimes ? 'warning.time.shifted' : 'warning.time.expired', {
       withTtl: sum('keysWithTtl'),
       keys: sum('keys'),

@@ -86,7 +86,7 @@ export const RESTORE_FIELDS: readonly ParameterField[] = [
   { ...field('accounts', 'boolean'), initial: 'false', when: ofMongo, rare: true },
   { ...field('redisKeys', 'text'), when: ofRedis, rare: true },
   { ...field('redisDatabase', 'number'), when: ofRedis, rare: true },
-  { ...field('redisUntil', 'text'), when: ofRedis, rare: true },
+  { ...field('redisUntil', 'text'), isMoment: true, when: ofRedis, rare: true },
   { ...choice('redisStop', 'time', ['time', 'flush']), when: ofRedis, rare: true },
   { ...choice('redisNewer', 'keep', ['keep', 'remove']), when: ofRedis, rare: true },
   { ...choice('redisTimes', 'keep', ['keep', 'shift']), when: ofRedis, rare: true },
@@ -166,9 +166,12 @@ export async function planOfSet(
       manifest.mongo?.missing === undefined,
   };
   return {
-    title: text(titleKey(mongo ? mode : null, data.redis), { set }),
+    title:
+      replay && !redis
+        ? text(`plan.mongo.${mode}`, { set, moment: momentText(replay.upTo) })
+        : text(titleKey(mongo ? mode : null, data.redis), { set }),
     changes: [
-      ...(mongo ? await mongoChanges(context, collections, placed, mode) : []),
+      ...(mongo ? await mongoChanges(context, collections, placed, mode, replay) : []),
       ...(data.redis ? [redisChange(manifest, data.redis)] : []),
       ...(data.redis?.functions ? [functionsChange(manifest, data.redis.functions)] : []),
     ],
@@ -234,6 +237,7 @@ async function mongoChanges(
   collections: readonly MongoCollectionInSet[],
   chosen: MongoChoice,
   mode: 'beside' | 'in-place',
+  replay: Replay | undefined,
 ): Promise<Plan['changes']> {
   const client = mongo!.client();
   const own = await withMongoErrors(errorPart('server.primary'), () => readOwnNames(client));
@@ -259,7 +263,9 @@ async function mongoChanges(
             collections: [...names.keys()].filter((name) => !name.startsWith('system.') && !own.hasCollection(name))
               .length,
           }),
-          after: text(mode === 'in-place' ? 'change.inPlace' : 'change.beside', {
+          // How many documents a replay leaves is known only afterwards.
+          after: text(`change.${mode === 'in-place' ? 'inPlace' : 'beside'}${replay ? '.until' : ''}`, {
+            ...(replay && { moment: momentText(replay.upTo) }),
             collections: mine.length,
             documents: mine.reduce((sum, { documents }) => sum + documents, 0),
             replaced: replaced.length,
@@ -343,6 +349,7 @@ function redisLeft({ redis }: Manifest): Text {
 async function warnings(context: RunbookContext, manifest: Manifest, data: RestoreData): Promise<readonly Text[]> {
   const { profile, redis } = context;
   const { profileId, mongo } = manifest;
+  const signsIn = (profile.mongo?.username ?? profile.mongo?.signIn) !== undefined;
   const hasKeysWithTtl = manifest.redis?.shards.some(({ keysWithTtl }) => keysWithTtl > 0);
   // Where it cannot be read now, the checks say so.
   const nodes = data.redis && redis ? await persistenceOf(redis).catch(() => []) : [];
@@ -350,7 +357,7 @@ async function warnings(context: RunbookContext, manifest: Manifest, data: Resto
     ...(profileId === profile.id ? [] : [text('warning.otherProfile', { profileId })]),
     ...(data.mongo && mongo?.unconfirmed ? [text('warning.unconfirmed')] : []),
     ...(await inPlaceWarnings(context, manifest, data)),
-    ...(data.mongo?.replay ? [replayWarning(data.mongo.replay)] : []),
+    ...(data.mongo?.replay && signsIn ? [replayWarning(data.mongo.replay)] : []),
     ...(data.mongo?.younger ? [text('warning.younger', { names: data.mongo.younger.join(', ') })] : []),
     ...(data.mongo?.replay && (data.mongo.accounts || data.mongo.replay.everyDatabase)
       ? [text('warning.replayAccounts')]

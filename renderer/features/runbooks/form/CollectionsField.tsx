@@ -72,11 +72,14 @@ function Ticks({
   help,
   value,
   onChange,
+  values,
   all,
-}: Omit<CollectionsFieldProps, 'values'> & { readonly all: readonly CollectionChoice[] | undefined }) {
+}: CollectionsFieldProps & { readonly all: readonly CollectionChoice[] | undefined }) {
   const t = useWords(en);
   const [filter, setFilter] = useState('');
   if (all === undefined) return <Skeleton lines={3} height={30} />;
+  // The oplog creates collections and changes counts, so the backup alone says nothing certain of either.
+  const isReplayed = Boolean(values['until']);
   const chosen = chosenOf(value, all);
   const unknown = unknownOf(value, all);
   const shown = all.filter(({ namespace }) => namespace.toLowerCase().includes(filter.trim().toLowerCase()));
@@ -87,9 +90,9 @@ function Ticks({
       <legend className="small flex justify-between gap-12 w-full mb-5 p-0 font-medium">
         <span>{label}</span>
         <span className="font-normal">
-          {chosen.size === 0
+          {chosen.size + unknown.length === 0
             ? t('form.allCollections', { count: all.length })
-            : t('form.ticked', { count: chosen.size, all: all.length })}
+            : t('form.ticked', { count: chosen.size + unknown.length, all: all.length + unknown.length })}
         </span>
       </legend>
       {all.length >= FILTER_FROM && <SearchBox label={t('form.filter')} value={filter} onChange={setFilter} small />}
@@ -109,7 +112,7 @@ function Ticks({
                   isSelected={chosen.has(each.namespace)}
                   onChange={(isTicked) => tick([each], isTicked)}
                 />
-                {each.documents !== undefined && (
+                {each.documents !== undefined && !isReplayed && (
                   <span className="small flex-none">
                     {t('form.documents', { count: each.documents })} · {formatSize(each.sizeBytes ?? 0)}
                   </span>
@@ -122,7 +125,7 @@ function Ticks({
       {unknown.map((word) => (
         <CheckField
           key={word}
-          label={t('form.gone', { value: word })}
+          label={isReplayed ? <Code>{word}</Code> : t('form.gone', { value: word })}
           isSelected
           onChange={() => onChange(withoutWord(value, word))}
         />

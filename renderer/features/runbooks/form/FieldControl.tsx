@@ -1,6 +1,7 @@
 // The control of one field: what is really there for replicas, members, collections and sets; a plain control for the rest.
 
 import type { ComponentProps } from 'react';
+import { momentText, parseMoment } from '../../../../shared/backups/moment.ts';
 import { useFleet } from '../../../stores/profile-store.ts';
 import type { ParameterField, RunbookInfo } from '../../../../shared/model/run.ts';
 import { CheckField, SelectField, TextField } from '../../../components/Field.tsx';
@@ -75,6 +76,7 @@ export function FieldControl({ field, value, onChange, offers, values, texts }: 
   const help = field.help === undefined ? undefined : sayText(field.help, texts);
   const helpProps = help === undefined ? {} : { help };
   const common = { label, help, isRequired: field.required, value, onChange };
+  if (field.isMoment) return <MomentField {...common} />;
   switch (field.kind) {
     case 'redis-replica':
       return <ReplicaField {...common} offered={offers.replicas} />;
@@ -148,6 +150,14 @@ export function FieldControl({ field, value, onChange, offers, values, texts }: 
         />
       );
   }
+}
+
+/** The timeline names the last write before a loss by its oplog timestamp, which nobody can read as a time. */
+function MomentField({ help, ...field }: Omit<TargetFieldProps<never>, 'offered'>) {
+  const t = useWords(en);
+  const isTimestamp = parseMoment(field.value).value === field.value;
+  const said = isTimestamp ? t('form.oplogTimestamp', { time: momentText(field.value) }) : help;
+  return <TextField {...field} {...(said !== undefined && { help: said })} />;
 }
 
 /** Backup stores in a form: one of them, or several. */

@@ -6,7 +6,9 @@ import type { ParameterField, RunbookInfo } from '../../../../shared/model/run.t
 import { Disclosure } from '../../../components/Screen.tsx';
 import { ErrorNote } from '../../../components/States.tsx';
 import { sayText, useWords } from '../../../words/words.ts';
+import { withAdvice } from './advice.ts';
 import { FieldControl } from './FieldControl.tsx';
+import { likelySet } from './field-options.ts';
 import { applies, changedRare, formSections, type Parameters } from './form.ts';
 import type { Offers } from './use-offers.ts';
 import en from '../en.json';
@@ -36,8 +38,10 @@ export function FieldList({ runbook: { fields, texts }, values, onChange, offers
   const [wasChanged] = useState(changed > 0); // opened for what the address set, never under the reader's hands
   const shown = fields.filter((field) => applies(field, fields, values) && !isOnlyChoice(field, offers));
   const faulty = faultyField(fields, values, error);
-  // A form may ask for collections before the backup. Until one is chosen, those of the newest are listed.
-  const newest = fields.some(({ kind }) => kind === 'backup-set') ? offers.sets?.[0]?.value : undefined;
+  // A form may ask for collections before the backup.
+  const newest = fields.some(({ kind }) => kind === 'backup-set')
+    ? likelySet(offers.sets ?? [], values['until'])
+    : undefined;
   const isNamed = (values['set'] || 'newest') !== 'newest';
   const known = newest === undefined || isNamed ? values : { ...values, set: newest };
   const controls = (some: readonly ParameterField[]) =>
@@ -51,7 +55,7 @@ export function FieldList({ runbook: { fields, texts }, values, onChange, offers
           values={known}
           texts={texts}
         />
-        {error && field === faulty && <ErrorNote error={error} />}
+        {error && field === faulty && <ErrorNote error={withAdvice(error, { fields, texts })} />}
       </div>
     ));
   const rare = shown.filter((field) => field.rare === true);

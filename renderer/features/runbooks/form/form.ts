@@ -68,6 +68,18 @@ export function formSections(fields: readonly ParameterField[]): FormSection[] {
     .map((grouped) => ({ title: grouped[0]?.section?.title, fields: grouped }));
 }
 
+/** Plans and errors give advice as the command line takes it, `redisNewer=remove`. Beside the form it names the field and its choice. */
+export function inFormWords(sentence: string, fields: readonly ParameterField[], say: (text: Text) => string): string {
+  // Arabic sentences hold such advice in a left-to-right isolate.
+  return sentence.replace(/\u2066(\w+=[\w-]+)\u2069|(\w+=[\w-]+)/g, (whole, isolated?: string, bare?: string) => {
+    const [name, value] = (isolated ?? bare)!.split('=');
+    const field = fields.find((each) => each.name === name);
+    const choice = field?.choices?.find((each) => each.value === value);
+    if (field && choice) return `“${say(field.label)}: ${say(choice.label)}”`;
+    return field?.kind === 'boolean' && value === 'true' ? `“${say(field.label)}”` : whole;
+  });
+}
+
 function fallback(field: ParameterField): string | undefined {
   if (field.kind === 'boolean') return 'false';
   if (field.kind === 'choice' && field.required) return field.choices?.[0]?.value;
