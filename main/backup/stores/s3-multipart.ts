@@ -15,9 +15,8 @@ import type { Bucket, ChecksumKind } from './s3-bucket.ts';
 import { isCut, refusesChecksum, unlessRefused } from './s3-errors.ts';
 import { abortUpload, asStored, listUploads, pagesOf } from './s3-objects.ts';
 
-/** S3's limits. Only the last part may be smaller, and Cloudflare R2 wants all the others to have one size. */
+/** S3's limit. Only the last part may be smaller, and Cloudflare R2 wants all the others to have one size. */
 export const MIN_PART_BYTES = 5 * 1024 * 1024;
-export const MAX_PARTS = 10_000;
 /** Aborting often follows a cancelled run or a dead endpoint, and must not hold either up for minutes. */
 const ABORT_TIMEOUT_MS = 15_000;
 

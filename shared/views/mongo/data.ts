@@ -6,7 +6,6 @@ import type {
   CollectionSample,
   DocumentPage,
   FieldRow,
-  FoundDocument,
   OtherTypes,
   ShardKeyVerdict,
 } from '../../contract/mongo/data.ts';
@@ -72,11 +71,6 @@ export const FIELD_COLUMNS: readonly NamedColumn<FieldRow>[] = [
 ];
 
 export const LARGEST_COLUMNS: readonly NamedColumn<CollectionSample['largest'][number]>[] = [
-  { id: 'id', title: 'mongo.id', value: ({ shellId }) => shellId },
-  { id: 'bytes', title: 'mongo.size', as: 'bytes' },
-];
-
-export const DOCUMENT_COLUMNS: readonly NamedColumn<FoundDocument>[] = [
   { id: 'id', title: 'mongo.id', value: ({ shellId }) => shellId },
   { id: 'bytes', title: 'mongo.size', as: 'bytes' },
 ];

@@ -1,6 +1,6 @@
 // Reads what is saved of Redis' replication streams: which times can be restored, and the bytes of one shard.
 
-import { redisBasesOf, redisCoverageOf, unneededSlices } from '../../../../shared/backups/redis-coverage.ts';
+import { redisBasesOf, redisCoverageOf } from '../../../../shared/backups/redis-coverage.ts';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
 import type {
   RedisCoverage,
@@ -43,11 +43,6 @@ export async function readRedisCoverage(
     readRedisSlices(backups.stream, profileId, storeId),
   ]);
   return redisCoverageOf(redisBasesOf(sets, profileId), slices);
-}
-
-export async function unneededRedisSlices(backups: BackupCatalogue, profileId: string): Promise<readonly string[]> {
-  const [sets, slices] = await Promise.all([backups.list(), readRedisSlices(backups.stream, profileId)]);
-  return unneededSlices(redisBasesOf(sets, profileId), slices);
 }
 
 /**
