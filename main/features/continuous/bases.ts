@@ -66,7 +66,8 @@ export function createBases(engine: Engine, session: Session, signal: AbortSigna
       const isAgain = before !== undefined && sinceMs < 2 * LONGEST_PAUSE_MS;
       const pauseMs = isAgain ? Math.min(LONGEST_PAUSE_MS, 2 * before.pauseMs) : FIRST_PAUSE_MS;
       const ended = (failure: unknown): void => {
-        last[side] = { endedMs: clock.now(), pauseMs, failure };
+        const isRoutine = priority === 'low' && failure === null;
+        last[side] = { endedMs: clock.now(), pauseMs: isRoutine ? FIRST_PAUSE_MS : pauseMs, failure };
         underWay.delete(side);
       };
       const taken = join(side, priority);

@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { manualClock } from '../../../test/fixtures/manual-clock.ts';
+import { createBases } from './bases.ts';
+
+/** Takes that many backups, 31 minutes apart, and asks for another one a minute after the last. */
+async function askAfter(count: number, priority: 'low' | 'normal') {
+  const clock = manualClock();
+  const runbooks = {
+    plan: async () => ({}),
+    start: async () => 'run',
+    settled: async () => ({ run: { status: 'done' }, outputs: { set: 'taken' } }),
+  };
+  const engine = { runbooks, clock: { now: clock.now, sleep: async () => undefined } };
+  const session = { profile: {}, backups: { expire: () => undefined } };
+  const bases = createBases(engine as never, session as never, new AbortController().signal);
+  for (let taken = 0; taken < count; taken += 1) {
+    await clock.advance(31 * 60_000);
+    await bases.take('redis', priority);
+  }
+  await clock.advance(60_000);
+  return bases.take('redis', 'normal');
+}
+
+test('the routine full backups of a busy server do not delay the one that closes a gap', async () => {
+  assert.equal(await askAfter(12, 'low'), 'taken');
+});
+
+test('one gap after the other does not become a stream of full backups', async () => {
+  await assert.rejects(askAfter(12, 'normal'), { code: 'limited' });
+});
