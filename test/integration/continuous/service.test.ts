@@ -47,6 +47,8 @@ test('it takes its own first backup, saves the last write on SIGTERM, and tells 
     (await json('fleet')).backups.continuous.map(({ side }: { side: string }) => side),
     ['mongo'],
   );
+  const idle = await marsad(['plan', 'backup.restore', `until=${new Date().toISOString()}`]);
+  assert.equal(idle.code, 0, `a second after the last oplog entry: ${idle.stderr}`);
   const { operationTime } = await write();
   end!('SIGTERM');
   assert.equal((await service).code, 0);
