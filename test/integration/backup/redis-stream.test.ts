@@ -113,6 +113,31 @@ describe('the replication stream of Redis', { concurrency: 3 }, () => {
     assert.equal(((await sentinel!.call('SENTINEL', 'REPLICAS', setup.name)) as unknown[]).length, 1);
   });
 
+  it('goes on at the promoted replica although the old primary is back before the Sentinel names the new one', async (t) => {
+    const servers = await serversOf(t);
+    const setup = await servers.redisSentinel({ replicas: 1, sentinels: 1, downAfterMs: 60_000 });
+    const [primary, replica, sentinel] = [...setup.nodes, ...setup.sentinels].map((each) => clientOf(servers, each));
+    const following = await follow(servers, setup.seeds, { sentinel: { master: setup.name } });
+    void following.start();
+    await following.saved();
+    await primary!.set('a', '<before>');
+    await primary!.wait(1, 0);
+    await setup.nodes[0]!.kill();
+    await replica!.replicaof('NO', 'ONE');
+    await setup.nodes[0]!.restart();
+    // Reading the counter is one more INFO, so only the others' calls count.
+    let own = 0;
+    await waitFor(
+      async () => Number(/info:calls=(\d+)/.exec(await primary!.info('commandstats'))?.[1]) - (own += 1) > 20,
+    );
+    await sentinel!.call('SENTINEL', 'REMOVE', setup.name);
+    await sentinel!.call('SENTINEL', 'MONITOR', setup.name, '127.0.0.1', setup.nodes[1]!.port, 1);
+    await replica!.set('a', '<after>');
+    await waitFor(() => isFollowed(replica!));
+    assert.deepEqual(await wordsAt(following, await following.saved()), ['before', 'after']);
+    assert.equal(following.bases(), 1);
+  });
+
   it('never counts for min-replicas-to-write, and outlasts repl-timeout', async (t) => {
     const servers = await serversOf(t);
     const settings = { 'repl-timeout': '2', 'repl-ping-replica-period': '1' };

@@ -49,6 +49,8 @@ const SILENCE_MS = 10_000;
 const MOST_GROWTH_BYTES = 16 * 1024 * 1024;
 /** The others learn of a failover a little later than it happens. */
 const UNNOTICED_MS = 2000;
+/** A primary that crashed may be back, with a new history, before its promoted replica is announced. The stream goes on at that replica. */
+const FAILOVER_MS = 10_000;
 
 export class ShardFollower {
   readonly record: ShardRecord;
@@ -197,15 +199,18 @@ export class ShardFollower {
 
   async #attach(primary: Source, signal: AbortSignal): Promise<void> {
     const { record } = this;
+    const { position } = record;
+    const absentMs = this.#around.clock.now() - record.confirmedMs;
+    const isLost = position !== null && wayOn(primary.state, position, absentMs) === 'restarted';
+    if (isLost && this.#replicaMs.size > 0 && primary.state.upMs < FAILOVER_MS) return;
     let fresh: { readonly node: RedisNode; readonly gap: StreamBreak | null } | undefined;
     for (const node of this.#candidates()) {
       const state = await this.#stateOf(node, signal).catch(() => null);
       if (!state?.isReady || state.isEnding || state.countsReplicas) continue;
       if (state.replicationId !== primary.state.replicationId) continue;
-      const { position } = record;
-      const absentMs = this.#around.clock.now() - record.confirmedMs;
-      const isLost = position !== null && wayOn(primary.state, position, absentMs) === 'restarted';
-      const way = position === null ? this.#firstGap : isLost ? 'restarted' : wayOn(state, position, absentMs);
+      // The stream may have moved on while the node was asked.
+      const reached = record.position;
+      const way = reached === null ? this.#firstGap : isLost ? 'restarted' : wayOn(state, reached, absentMs);
       if (typeof way === 'number') return this.#resume({ node, state }, way, primary.node, signal);
       fresh ??= { node, gap: way };
     }
