@@ -328,11 +328,16 @@ test('a member whose folder was emptied copies everything anew', async () => {
   const data = String(step.guide?.how?.values?.['folder']);
   assert.ok(data.startsWith(mongod.folder), `${data} is where its files are`);
   const expected = await besideWriter(async () => {
+    await mongod.restart();
+    await bench.engine.answer(runId, { stepId: question, value: 'done', note: '' });
+    await waitFor(
+      () => JSON.stringify(run.get().state.steps).includes('synced.not') || run.get().state.run.endedMs !== null,
+    );
+    assert.equal(run.get().state.run.endedMs, null, 'a restart on the old files is no resync');
     await mongod.stop();
     await rm(data, { recursive: true });
     await mkdir(data);
     await mongod.restart();
-    await bench.engine.answer(runId, { stepId: question, value: 'done', note: '' });
     assertDone(await bench.engine.settled(runId));
   });
   const copy = await mongod.connect();

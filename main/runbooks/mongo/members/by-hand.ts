@@ -50,6 +50,8 @@ export interface ByHand {
   readonly title: Text;
   /** Told beside the question; `guide.why`, `guide.how`, `guide.worked` unless they are here. */
   readonly how: Text;
+  /** Reads whether the person did more than restart it. Asked once the member is back in step. */
+  readonly worked?: (context: RunbookContext) => Promise<Reading>;
 }
 
 /** Waits until the others are there and up to date. */
@@ -64,7 +66,10 @@ export function sparedStep(member: MemberName, number: number): VerifyStep {
   };
 }
 
-export function byHandSteps({ member, process, own }: Handled, { number, title, how }: ByHand): readonly Step[] {
+export function byHandSteps(
+  { member, process, own }: Handled,
+  { number, title, how, worked }: ByHand,
+): readonly Step[] {
   const question = `restart-${number}`;
   return [
     sparedStep(member, number),
@@ -106,7 +111,8 @@ export function byHandSteps({ member, process, own }: Handled, { number, title, 
         // For some seconds the others still tell how it was before.
         const serves = ['secondary', 'isWritablePrimary', 'arbiterOnly'].some((role) => hello[role] === true);
         if (!serves) return { ok: false, text: text('back.copies') };
-        return isInStep(await mongoReading(context), member);
+        const back = isInStep(await mongoReading(context), member);
+        return back.ok && worked && !own ? worked(context) : back;
       }),
     },
   ];

@@ -5,9 +5,10 @@ import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { ASIDE_PREFIX } from '../../../machines/data-folder.ts';
-import { findMember, nameOf } from '../../../mongo/member-name.ts';
+import { findMember, nameOf, type MemberName } from '../../../mongo/member-name.ts';
+import { memberCommand, unlessDenied } from '../../../readings/mongo-command.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
-import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
+import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { check, field, wordsIn } from '../../parts.ts';
 import { By, BY_FIELD, planOwnRestarts } from '../../restarts/own-restart.ts';
 import { mongoFacts } from '../../restarts/server-facts.ts';
@@ -74,6 +75,7 @@ export const mongoResyncMember = defineRunbook({
     longStopCheck([restart.member]),
     ...byHandSteps(restart, {
       number: 1,
+      worked: (context) => ranInitialSync(context, restart.member),
       title: text('manual.resync', { node: restart.member.label }),
       how: isPod
         ? text('guide.emptyPod')
@@ -83,3 +85,11 @@ export const mongoResyncMember = defineRunbook({
     }),
   ],
 });
+
+/** A member that starts on its old files is SECONDARY again too, and as corrupt as before. */
+async function ranInitialSync(context: RunbookContext, member: MemberName): Promise<Reading> {
+  const status = await memberCommand(context, member, { serverStatus: 1 }, { timeoutMs: 5_000 }).catch(unlessDenied);
+  const completed = Number(status?.['metrics']?.['repl']?.['initialSync']?.['completed']);
+  if (Number.isNaN(completed)) return { ok: true, text: text('synced.unknown') };
+  return { ok: completed > 0, text: text(completed > 0 ? 'synced.ok' : 'synced.not') };
+}
