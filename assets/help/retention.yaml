@@ -25,6 +25,10 @@ commands:
 trouble:
   - en: An expired backup is still there. The newest backup, the last verified one and the last proven one are always kept.
     ar: بقيت نسخة انتهت مدتها. تبقى دائمًا أحدث نسخة، وآخر نسخة مفحوصة، وآخر نسخة اختُبرت استعادتها.
+  - en: Older backups are not expired. A policy applies only to the backups that its own connection took.
+    ar: لم تنتهِ مدة نسخ أقدم. لا تنطبق السياسة إلا على النسخ التي أخذها ملف الاتصال نفسه.
+  - en: The lab’s connection cannot be edited. Add a connection of your own to its servers.
+    ar: لا يمكن تعديل ملف اتصال المختبر. أضف ملف اتصال خاصًا بك إلى خوادمه.
 next: [schedule]
 more: [docs/backups.md]
 keywords: [retention policy, prune, expired backups]

@@ -9,7 +9,7 @@ import { SIDE_NAMES } from '../../../../shared/backups/marks.ts';
 import { momentText } from '../../../../shared/backups/moment.ts';
 import { restorePointMs, type SetFate } from '../../../../shared/backups/retention.ts';
 import { holdsOn } from '../../../../shared/backups/shrink.ts';
-import { text, type Text } from '../../../../shared/text.ts';
+import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { OPLOG_PART, STREAM_PART, type BackupCatalogue, type SetCatalogue } from '../../../backup/catalogue.ts';
 import { setIdIn } from '../../../backup/set/set-folder.ts';
 import type { SetStore } from '../../../backup/stores/set-store.ts';
@@ -152,7 +152,9 @@ async function warningsOf(
   { backups, profile }: RunbookContext,
   decisions: readonly StoreDecision[],
 ): Promise<readonly Text[]> {
-  const own = (await backups.list()).filter(({ profileId }) => profileId === profile.id);
+  const all = await backups.list();
+  const own = all.filter(({ profileId }) => profileId === profile.id);
+  const others = [...new Set(all.map(({ profileId }) => profileId))].filter((id) => id !== profile.id);
   const going = new Set(decisions.flatMap(({ store, goes }) => goes.map(({ set }) => `${store.id}/${set.id}`)));
   const isLost = ({ id, copies }: (typeof own)[number]): boolean =>
     copies.every(({ store }) => going.has(`${store}/${id}`));
@@ -170,6 +172,7 @@ async function warningsOf(
       ),
     ]),
     ...(going.size > 0 && own.every(({ proven }) => proven === null) ? [text('warning.neverProven')] : []),
+    ...(others.length > 0 ? [text('warning.others', { connections: someOf(others) })] : []),
   ];
 }
 
