@@ -57,8 +57,8 @@ test('the newest set is promised as far as it was proven', () => {
   assert.match(promise([proven], FINISHED_MS + 9 * DAY_MS).join(' '), /^attention .* too old\. Test again\.$/);
   assert.deepEqual(promise([proven, newer]), [
     'unknown',
-    'The newest backup has data up to <time>, and its restore is not tested yet. The last backup with a tested restore was taken on <time>.',
-    'The newest backup has no Redis data: the last backup with Redis is from <time>.',
+    'The newest full backup has data up to <time>, and its restore is not tested yet. The last backup with a tested restore was taken on <time>.',
+    'The newest full backup has no Redis data: the last backup with Redis is from <time>.',
   ]);
 });
 

@@ -197,6 +197,8 @@ function Steps({ desk, runbook: { fields, texts } }: { readonly desk: PlanDesk; 
     const fields = list.format(missing.map((field) => sayText(field.label, texts)));
     return <p className="min-h-120 text-muted">{t('plan.incomplete', { fields })}</p>;
   }
+  if (live.error?.details?.['isUnanswered'])
+    return <p className="min-h-120 text-muted">{sayError(live.error).message}</p>;
   const faulty = faultyField(fields, desk.values, live.error);
   if (faulty)
     return <p className="min-h-120 text-muted">{t('plan.faulty', { field: sayText(faulty.label, texts) })}</p>;

@@ -19,7 +19,7 @@ test('restore beside, cut over, undo, release: the screen leads from one to the 
   // The other way, in place, shows its warnings without scrolling.
   const page = await open(`#/runbooks/backup.restore?set=${set!.id}&mode=in-place`, { width: 1440, height: 900 });
   const warnings = page.getByRole('region', { name: 'Know before you start' }).getByRole('list');
-  await expect(warnings).toContainText('Between the two renames of a collection');
+  await expect(warnings).toContainText('is missing for a few milliseconds');
   await expect(warnings).toBeInViewport({ ratio: 1 });
   const isUncovered = await warnings.evaluate((list) => {
     const { left, width, bottom } = list.getBoundingClientRect();

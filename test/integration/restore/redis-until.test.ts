@@ -131,6 +131,16 @@ test('a flushed cluster and a collection dropped later both come back, and a dri
   );
   const look = { database: 'mongo', at: timeBefore(marks[0]!), collections: 'shop.orders' } as const;
   assert.deepEqual((await preview(bench, look)).changes, { created: 1, changed: 1, removed: 0, same: 0 });
+  const ofOne = await bench.engine.plan('bench', 'backup.restore', {
+    until: look.at,
+    collections: 'shop.orders',
+    mode: 'in-place',
+  });
+  assert.deepEqual(
+    ofOne.changes.map(({ where }) => where),
+    ['shop'],
+    'one collection brings no keys with it',
+  );
   assertDone(await bench.run('backup.restore', restoreBefore(marks)));
   assert.deepEqual(await digests(), before);
   assert.deepEqual(await orders.distinct('number'), [1, 2]);

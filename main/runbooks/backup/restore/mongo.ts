@@ -3,7 +3,7 @@
 
 import type { MongoClient } from 'mongodb';
 import { msOfMoment } from '../../../../shared/backups/moment.ts';
-import { text } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { expiryOf, startExpiry, withoutExpiry } from '../../../backup/mongo/collections/expiry.ts';
 import { namespaceOf, placeOf } from '../../../backup/mongo/collections/names.ts';
 import { readNames, viewDefinition, type Names } from '../../../backup/mongo/in-place/put-in-place.ts';
@@ -32,6 +32,7 @@ import type { MongoCollectionInSet } from '../../../backup/set/manifest.ts';
 import type { OpenSet } from '../../../backup/set/open-set.ts';
 import { createPace } from '../../../backup/workers/pace.ts';
 import { WorkerPool } from '../../../backup/workers/worker-pool.ts';
+import { shellLine } from '../../../kit/process/shell-words.ts';
 import { atOnce } from '../../../kit/at-once.ts';
 import { createPartsProgress } from '../../../runbook/progress.ts';
 import type { ActStep, StepContext } from '../../../runbook/runbook.ts';
@@ -144,16 +145,19 @@ async function eachStored(
   return { documents, collections: stored.length };
 }
 
+function likeMongorestore({ mode, only = [] }: NonNullable<RestoreData['mongo']>, database: string): string {
+  const included = only.filter((name) => name.startsWith(`${database}.`)).flatMap((name) => ['--nsInclude', name]);
+  const to = `${database}${mode === 'in-place' ? '.' : ''}__restore_<run>.*`;
+  return shellLine(['mongorestore', ...included, '--nsFrom', `${database}.*`, '--nsTo', to]);
+}
+
 export const loadMongo = (data: RestoreData): ActStep =>
   journalledAct('mongo-loaded', {
     id: 'mongo-load',
     title: text(data.mongo?.mode === 'in-place' ? 'act.load.inPlace' : 'act.load.beside'),
     commands: targetDatabases(data.mongo!).map((database) => ({
       where: database,
-      command:
-        data.mongo!.mode === 'in-place'
-          ? `mongorestore --nsFrom '${database}.*' --nsTo '${database}.__restore_<run>.*'`
-          : `mongorestore --nsFrom '${database}.*' --nsTo '${database}__restore_<run>.*'`,
+      command: likeMongorestore(data.mongo!, database),
     })),
     cancellable: true,
     foresee: (context) => foreseeMongo(context, data),
@@ -166,7 +170,9 @@ export const loadMongo = (data: RestoreData): ActStep =>
       for (const { namespace: where, reason } of missingOf(manifest, data.mongo!))
         await context.missing(where, text('missing.notInSet', { where, reason }));
       const loaded = await loadBeside(context, data);
-      return text('load.done', { ...loaded });
+      if (data.mongo!.mode === 'in-place') return text('load.done', { ...loaded });
+      const databases = targetDatabases(data.mongo!).map((name) => sideDatabase(shortIdOf(context.runId), name));
+      return text('load.done.beside', { ...loaded, databases: someOf(databases) });
     }),
   });
 

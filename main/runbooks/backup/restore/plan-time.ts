@@ -15,7 +15,7 @@ import { appError } from '../../../kit/app-error.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
 import { chosenCopy } from '../stored-set.ts';
 import type { RedisRestore, RestoreData } from './choice.ts';
-import { type Asked, planOfSet, redisRestore } from './plan.ts';
+import { type Asked, bringsAllKeys, planOfSet, redisRestore } from './plan.ts';
 
 /** Continuous backup saves more often than this. */
 const SAVED_WITHIN_MS = 12_000;
@@ -28,7 +28,7 @@ const SAME_TIME_MS = 1000;
 export async function plan(context: RunbookContext, asked: Asked): Promise<PlanDraft<RestoreData>> {
   const { set, until, redisUntil } = asked;
   if (set === undefined && until === undefined && redisUntil === undefined)
-    throw appError('bad_request', 'backup.name-set-or-time', {}, { details: { field: 'set' } });
+    throw appError('bad_request', 'backup.name-set-or-time', {}, { details: { field: 'set', isUnanswered: true } });
   const wanted = wantedBy(context, asked);
   const namesMongo = asked.what === 'all' || (asked.databases ?? asked.collections) !== undefined;
   if (set === undefined && until === undefined && namesMongo && context.mongo !== null)
@@ -54,8 +54,10 @@ function wantedBy(
   // Whoever asks for one key at a time does not want all of MongoDB with it.
   const isAboutKeys = what === 'usual' && namesKeys && !namesCollections && !hasTwoTimes;
   const ofMongo = mongo !== null && what !== 'redis' && (set !== undefined || (until !== undefined && !isAboutKeys));
-  const isOnlyBeside = what === 'usual' && ofMongo && mode === 'beside' && !namesKeys && asked.redisUntil === undefined;
-  return { mongo: ofMongo, redis: redis !== null && what !== 'mongo' && !isOnlyBeside };
+  // Nor does one collection bring all keys with it. From a named backup it does, as scripts expect, and the plan warns.
+  const isAboutMongo = mode === 'beside' || (namesCollections && set === undefined);
+  const leavesRedis = what === 'usual' && ofMongo && isAboutMongo && !namesKeys && asked.redisUntil === undefined;
+  return { mongo: ofMongo, redis: redis !== null && what !== 'mongo' && !leavesRedis };
 }
 
 async function holdsMongo(context: RunbookContext, { set, store }: Asked): Promise<boolean> {
@@ -124,7 +126,7 @@ async function withSet(context: RunbookContext, asked: Asked): Promise<Asked & {
   }
   // What is replaced has to be named, and nobody who restores everything should have to know that.
   const collections = asked.collections ?? (asked.mode === 'in-place' ? '*' : undefined);
-  return { ...asked, collections, set: answer.point.set.id };
+  return { ...asked, what: 'mongo', collections, set: answer.point.set.id };
 }
 
 async function withRedis(
@@ -153,6 +155,8 @@ async function withRedis(
   const mode = mongo?.data.mongo?.mode ?? 'redis';
   const isAll = redis.conflict === 'replace' && (redis.keys ?? redis.database) === undefined;
   const warnings: readonly (Text | false)[] = [
+    mongo !== null && bringsAllKeys(asked) && text('warning.redisToo'),
+    redis.conflict === 'skip' && text('warning.time.existing'),
     text(time.stop ? 'warning.time.flush' : 'warning.time.exact', { moment, exactMs }),
     histories.length > 1 && !time.stop && text('warning.time.shards'),
     upTo !== undefined && asked.redisUntil === undefined && text('warning.time.clocks', { moment: momentText(upTo) }),
@@ -163,13 +167,12 @@ async function withRedis(
     text(redis.removesNewer ? 'warning.time.removes' : 'warning.time.keeps'),
     own !== undefined && redisDatabase === undefined && text('warning.redisDatabases', { database: own }),
     nodes.some(({ keeps }) => keeps === 'nothing') && !redis.saves && text('warning.redisNotKept'),
-    text('warning.redis'),
   ];
   return {
     title:
       upTo !== undefined && Math.abs(msOfMoment(upTo) - time.atMs) > SAME_TIME_MS
         ? text(`plan.times.${mode}`, { moment, mongoMoment: momentText(upTo) })
-        : text(`plan.time.${mode}`, { moment }),
+        : text(`plan.time.${mongo === null && redis.keys ? 'keys' : mode}`, chosen),
     changes: [
       ...(mongo?.changes ?? []),
       {

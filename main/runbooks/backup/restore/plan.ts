@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { AppError } from '../../../../shared/errors.ts';
 import type { ParameterField, Plan } from '../../../../shared/model/run.ts';
 import { momentText } from '../../../../shared/backups/moment.ts';
-import { text, type Text } from '../../../../shared/text.ts';
+import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { accountCollections, placeOf } from '../../../backup/mongo/collections/names.ts';
 import { readNames } from '../../../backup/mongo/in-place/put-in-place.ts';
 import { persistenceOf } from '../../../backup/redis/restore/target.ts';
@@ -84,7 +84,7 @@ export const RESTORE_FIELDS: readonly ParameterField[] = [
   { ...field('keepOld', 'boolean'), initial: 'true', when: { name: 'mode', in: ['in-place'] }, section: WHERE_TO },
   { ...choice('redisConflict', 'skip', ['replace', 'skip', 'fail']), when: ofRedis, section: WHERE_TO },
   { ...field('accounts', 'boolean'), initial: 'false', when: ofMongo, rare: true },
-  { ...field('redisKeys', 'text'), when: ofRedis, rare: true },
+  { ...field('redisKeys', 'text'), when: ofRedis, section: WHAT },
   { ...field('redisDatabase', 'number'), when: ofRedis, rare: true },
   { ...field('redisUntil', 'text'), isMoment: true, when: ofRedis, rare: true },
   { ...choice('redisStop', 'time', ['time', 'flush']), when: ofRedis, rare: true },
@@ -176,6 +176,7 @@ export async function planOfSet(
       ...(data.redis?.functions ? [functionsChange(manifest, data.redis.functions)] : []),
     ],
     warnings: [
+      ...(mongo && redis && bringsAllKeys(asked) ? [text('warning.redisToo')] : []),
       ...(await markWarnings(context, manifest, data, wanted)),
       ...(await warnings(context, manifest, data)),
       ...(redis && until !== undefined ? [text('warning.replayRedis')] : []),
@@ -187,6 +188,15 @@ export async function planOfSet(
     onlyAdds: data.mongo?.mode === 'beside' && !data.mongo.accounts && data.redis === null,
     data,
   };
+}
+
+/** Only a part of MongoDB was named, and nothing was said of Redis. */
+export function bringsAllKeys({ what, databases, collections, redisKeys, redisDatabase, redisUntil }: Asked): boolean {
+  return (
+    what === 'usual' &&
+    (databases ?? collections) !== undefined &&
+    (redisKeys ?? redisDatabase ?? redisUntil) === undefined
+  );
 }
 
 function wayBackKey({ mongo, redis }: RestoreData): string {
@@ -265,7 +275,7 @@ async function mongoChanges(
           }),
           // How many documents a replay leaves is known only afterwards.
           after: text(`change.${mode === 'in-place' ? 'inPlace' : 'beside'}${replay ? '.until' : ''}`, {
-            ...(replay && { moment: momentText(replay.upTo) }),
+            ...(replay && { moment: momentText(replay.upTo), names: someOf(mine.map(({ name }) => name)) }),
             collections: mine.length,
             documents: mine.reduce((sum, { documents }) => sum + documents, 0),
             replaced: replaced.length,

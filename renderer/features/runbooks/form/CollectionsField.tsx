@@ -122,14 +122,18 @@ function Ticks({
           </div>
         ))}
       </Scrollable>
-      {unknown.map((word) => (
-        <CheckField
-          key={word}
-          label={isReplayed ? <Code>{word}</Code> : t('form.gone', { value: word })}
-          isSelected
-          onChange={() => onChange(withoutWord(value, word))}
-        />
-      ))}
+      {isReplayed ? (
+        <TextField label={t('form.byName')} value={value} onChange={onChange} />
+      ) : (
+        unknown.map((word) => (
+          <CheckField
+            key={word}
+            label={t('form.gone', { value: word })}
+            isSelected
+            onChange={() => onChange(withoutWord(value, word))}
+          />
+        ))
+      )}
       {help !== undefined && <p className="small">{help}</p>}
     </fieldset>
   );

@@ -34,8 +34,9 @@ export function faultyField(
 
 export function FieldList({ runbook: { fields, texts }, values, onChange, offers, error }: FieldListProps) {
   const t = useWords(en);
-  const changed = changedRare(fields, values).length;
-  const [wasChanged] = useState(changed > 0); // opened for what the address set, never under the reader's hands
+  // What the address set is not folded away. No field moves under the reader's hands.
+  const [preset] = useState(() => new Set(changedRare(fields, values).map(({ name }) => name)));
+  const changed = changedRare(fields, values).filter(({ name }) => !preset.has(name)).length;
   const shown = fields.filter((field) => applies(field, fields, values) && !isOnlyChoice(field, offers));
   const faulty = faultyField(fields, values, error);
   // A form may ask for collections before the backup.
@@ -55,10 +56,12 @@ export function FieldList({ runbook: { fields, texts }, values, onChange, offers
           values={known}
           texts={texts}
         />
-        {error && field === faulty && <ErrorNote error={withAdvice(error, { fields, texts })} />}
+        {error && field === faulty && !error.details?.['isUnanswered'] && (
+          <ErrorNote error={withAdvice(error, { fields, texts })} />
+        )}
       </div>
     ));
-  const rare = shown.filter((field) => field.rare === true);
+  const rare = shown.filter((field) => field.rare === true && !preset.has(field.name));
   return (
     <div className="stack gap-16">
       {formSections(shown.filter((field) => field.rare !== true)).map(({ title, fields: grouped }) =>
@@ -70,14 +73,14 @@ export function FieldList({ runbook: { fields, texts }, values, onChange, offers
           </Section>
         ),
       )}
+      {controls(shown.filter(({ name }) => preset.has(name)))}
       {rare.length > 0 && (
         <Disclosure
           summary={
             <span>
-              {t('form.more')} {changed > 0 && <span className="small">{t('form.changed', { count: changed })}</span>}
+              {t('form.more')} {changed > 0 && <span className="small">· {t('form.changed', { count: changed })}</span>}
             </span>
           }
-          isOpen={wasChanged}
         >
           <div className="stack gap-16">{controls(rare)}</div>
         </Disclosure>
