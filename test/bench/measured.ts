@@ -23,8 +23,6 @@ const LOOK_EVERY_MS = 10;
 const TICKS_PER_SECOND = 100;
 
 export interface BenchEngine {
-  /** Its peak memory counts from now. */
-  forgetPeak(): Promise<void>;
   /** Has continuous backup run from now on. Its RPO, and what the engine has used. */
   saving(): Promise<{ readonly rpoMs: number | null } & Partial<Look>>;
   run(
@@ -61,7 +59,6 @@ export async function openEngine(
   await ask({ kind: 'open', options });
   const forgetPeak = () => writeFile(`/proc/${child.pid}/clear_refs`, '5').catch(() => undefined);
   return {
-    forgetPeak,
     async saving() {
       const answer = await ask({ kind: 'continuous' });
       if (answer.kind !== 'saving') throw new Error(`the engine answered ${answer.kind}`);

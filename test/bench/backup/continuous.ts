@@ -40,7 +40,6 @@ async function savingRows(servers: TestServers): Promise<readonly BenchRow[]> {
   };
   await saved(Promise.resolve());
   rpoMs = 0;
-  await engine.forgetPeak();
   const fullSyncs = await figureOf(followed, 'sync_full');
   const [ours, peer]: [Loaded[], Loaded[]] = [[], []];
   const replicatedAll = (writing: Promise<unknown>) =>
@@ -79,7 +78,7 @@ async function savingRows(servers: TestServers): Promise<readonly BenchRow[]> {
       unit: 'MB',
       bar: `< ${MAX_MEMORY_MB} MB`,
       holds: peakMb < MAX_MEMORY_MB,
-      note: 'the whole engine, after its first full backup',
+      note: 'the whole engine, from its start',
     },
   ];
 }
