@@ -12,6 +12,7 @@ import {
   scratchCollection,
   shortIdOf,
   sideCollection,
+  sideDatabase,
   type TypedPlace,
 } from '../../../backup/mongo/in-place/restore-names.ts';
 import {
