@@ -93,7 +93,13 @@ function clusterFaults(site: Site, random: () => number): Faults {
   const idOf = async ({ client }: Node) => String(await client.call('CLUSTER', 'MYID'));
   const cli = async (command: string, ...words: string[]) => {
     const program = (await findProgram('redis-server')).path.replace(/server$/, 'cli');
-    await promisify(execFile)(program, ['--cluster', command, `127.0.0.1:${nodes[0]!.server.port}`, ...words]);
+    await promisify(execFile)(program, ['--cluster', command, `127.0.0.1:${nodes[0]!.server.port}`, ...words]).catch(
+      ({ stdout }) => {
+        // A node that gives away its last slot becomes a replica, at times before redis-cli has told it of the new owner.
+        if (!stdout.includes('SETSLOT only with masters'))
+          throw new Error(`redis-cli --cluster ${command}: ${stdout.slice(-300)}`);
+      },
+    );
   };
   const agreed = () => waitFor(() => cli('check').then(() => true), { what: 'the nodes to agree', intervalMs: 300 });
   const rangeOf = async ({ client }: Node) => {
@@ -102,6 +108,8 @@ function clusterFaults(site: Site, random: () => number): Faults {
   };
   const move = async (from: Node, to: Node): Promise<void> => {
     await agreed();
+    // A node refuses keys for its first two seconds.
+    await waitFor(async () => String(await to.client.call('CLUSTER', 'INFO')).includes('cluster_state:ok'));
     const ends = ['--cluster-from', await idOf(from), '--cluster-to', await idOf(to)];
     await cli('reshard', ...ends, '--cluster-slots', `${MOVED_SLOTS}`, '--cluster-yes');
   };
