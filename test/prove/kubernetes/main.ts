@@ -30,6 +30,7 @@ export async function prove(_count: number, { only = '' }: ProofOptions = {}): P
     let sinceMs = performance.now();
     const note = (what: string): void => {
       rows.push([name, ((performance.now() - sinceMs) / 1000).toFixed(1), what]);
+      console.error(rows.at(-1)!.join('  '));
       sinceMs = performance.now();
     };
     try {

@@ -138,6 +138,7 @@ export const prove: Prove = async (count, { only = '' } = {}) => {
     const result = await attempt(one, lifetime).then(() => 'holds', String);
     await lifetime.dispose();
     rows.push([name, result]);
+    console.error(`${name}  ${result}`);
   }
   const held = rows.filter(([, result]) => result === 'holds').length;
   return {
