@@ -168,12 +168,13 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     const { get: runbook } = await library.load();
     await fleet.newestProfile(profileId); // a rule that another console made counts here, too
     const session = fleet.session(profileId);
-    const { profile, redis, mongo, backups } = session;
+    const { profile, redis, mongo, backups, podOperatorOf } = session;
     return {
       profile,
       redis,
       mongo,
       backups,
+      podOperatorOf,
       scratch,
       clock,
       signal,

@@ -4,6 +4,7 @@ import type { Clock } from '../../shared/clock.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
 import type { MongoTarget, Profile, RedisTarget, Secrets, SshHost, StoreKeys } from '../../shared/model/profile.ts';
 import type { BackupCatalogue } from '../backup/catalogue.ts';
+import type { PodOperatorOf } from '../kubernetes/pod-access.ts';
 import type { MongoAccess } from '../mongo/mongo-access.ts';
 import type { RedisAccess } from '../redis/redis-access.ts';
 import type { Tunnel } from '../connect/tunnel.ts';
@@ -53,6 +54,9 @@ export interface Accesses {
   readonly tunnel: Tunnel | null;
   readonly redis: RedisAccess | null;
   readonly mongo: MongoAccess | null;
+  /** Resolves when the first credentials have come or failed, which takes at most a minute. */
+  readonly untilSignedIn?: () => Promise<unknown>;
+  readonly podOperatorOf?: PodOperatorOf | undefined;
 }
 
 /** Everything opened ends with `lifetime`. `known`: where to look when the profile's own seeds are silent. */
@@ -77,15 +81,19 @@ export async function loadAccesses(factories: FleetFactories, profile: Profile):
         ? createTunnel({ target: ssh, ...password(secrets.sshPassword), lifetime })
         : (pods?.tunnel(lifetime) ?? null);
     const common = { tunnel, lifetime, clock };
+    const [ofRedis, ofMongo] = [redisSignIn(clock, lifetime), mongoSignIn(clock, lifetime)];
     return {
       tunnel,
+      untilSignedIn: () =>
+        Promise.allSettled([ofRedis, ofMongo].map(({ credentials, awsKeys }) => (credentials ?? awsKeys)?.current())),
+      podOperatorOf: pods?.operatorOf,
       redis:
         redis && createRedis
           ? createRedis({
               target: redis,
               known: known?.redis ?? {},
               ...password(secrets.redisPassword),
-              ...redisSignIn(clock, lifetime),
+              ...ofRedis,
               ...(secrets.sentinelPassword !== undefined && { sentinelPassword: secrets.sentinelPassword }),
               ...common,
             })
@@ -96,7 +104,7 @@ export async function loadAccesses(factories: FleetFactories, profile: Profile):
               target: mongo,
               known: known?.mongo ?? {},
               ...password(secrets.mongoPassword),
-              ...mongoSignIn(clock, lifetime),
+              ...ofMongo,
               ...common,
             })
           : null,

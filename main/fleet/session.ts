@@ -16,6 +16,8 @@ import { collectBetweenRounds } from '../kit/garbage.ts';
 import { live, whileWatched, type Live } from '../kit/live.ts';
 import type { MongoAccess } from '../mongo/mongo-access.ts';
 import type { RedisAccess } from '../redis/redis-access.ts';
+import { unlessAborted } from '../kit/within-time.ts';
+import type { Accesses } from './connections.ts';
 import { areaReader } from './area-reader.ts';
 import { eventsBetween, initialState, isLargeFleet, profileRow, join, withProblems } from './state.ts';
 import { readApps } from './areas/apps/read-apps.ts';
@@ -44,7 +46,7 @@ const QUICK_START_MS = 100;
 /** In a large fleet, what a tick leaves to do waits until the page has drawn. */
 const DRAWING_MS = 70;
 
-export interface Session {
+export interface Session extends Pick<Accesses, 'podOperatorOf'> {
   readonly profile: Profile;
   /** Null: the profile has none. */
   readonly redis: RedisAccess | null;
@@ -78,10 +80,8 @@ export interface Session {
   readonly ended: AbortSignal;
 }
 
-export interface SessionOptions {
+export interface SessionOptions extends Omit<Accesses, 'tunnel'> {
   readonly profile: Profile;
-  readonly redis: RedisAccess | null;
-  readonly mongo: MongoAccess | null;
   readonly backups: BackupCatalogue;
   /** The numbers that shards had in an earlier session. */
   readonly shards?: ShardNumbers;
@@ -159,6 +159,9 @@ export function createSession(options: SessionOptions): Session {
   let pulse: Pulse | null = null;
 
   async function tick(signal: AbortSignal): Promise<void> {
+    // While somebody unlocks a password manager, no server has been asked, so none is late.
+    if (fleet.get().state.clock.tick === 0 && options.untilSignedIn)
+      await unlessAborted(signal, options.untilSignedIn()).catch(() => undefined);
     const startedMs = clock.now();
     const before = fleet.get().state;
     const isFirst = before.clock.tick === 0;
@@ -259,6 +262,7 @@ export function createSession(options: SessionOptions): Session {
     redis,
     mongo,
     backups,
+    podOperatorOf: options.podOperatorOf,
     fleet: whileWatched(watched(fleet), lookOn),
     unattended(hear) {
       recorders.add(hear);

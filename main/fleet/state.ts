@@ -5,7 +5,7 @@ import type { ErrorCode } from '../../shared/errors.ts';
 import type { AreaTrouble, FleetProfile, FleetState } from '../../shared/model/fleet.ts';
 import { worse, type FleetEvent, type Health, type Problem } from '../../shared/model/health.ts';
 import type { Profile } from '../../shared/model/profile.ts';
-import { roundedAge, type Wording } from '../../shared/text.ts';
+import { roundedAge, text, type Wording } from '../../shared/text.ts';
 import { rowsIn } from '../../shared/wire/table.ts';
 import { appError, errorWords, type Said } from '../kit/app-error.ts';
 import type { FleetArea, Tick } from './areas/area.ts';
@@ -57,7 +57,7 @@ export function profileRow({ id, name, environment, colour }: Profile, readOnly:
 export function join(before: FleetState, tick: Tick): FleetState {
   const { startedMs, endedMs: atMs, intervalMs } = tick;
   const trouble = AREAS.map(({ name, part }) => {
-    const isFirstAnswerLate = tick[part].kind === 'late' && before[part] === null;
+    const isFirstAnswerLate = tick[part].kind === 'late' && before[part] === null && before.trouble[name] === null;
     const outcome = isFirstAnswerLate ? NO_ANSWER_YET : tick[part];
     return [name, troubleAfter(before.trouble[name], outcome, atMs)];
   });
@@ -151,6 +151,9 @@ function saidInside(error: Said): { readonly message: Wording; readonly hint: Wo
   };
 }
 
+const NOT_OF_SERVERS = /^(?:connect\.expired$|sign-in\.|kubernetes\.(?!no-pod|not-found|refused))/;
+const OF_SIGN_IN = /^(?:sign-in\.|kubernetes\.(?:plugin-|no-plugin|not-signed-in))/;
+
 /** Nothing else is judged in an area that cannot be read at all. */
 const unreachableProblems: ProblemRule = ({ state }) =>
   AREAS.flatMap(({ name }): Finding[] => {
@@ -169,10 +172,13 @@ const unreachableProblems: ProblemRule = ({ state }) =>
           runbook: { id: 'redis.kill-script', parameters: {} },
         }),
       ];
-    if (trouble.text?.key !== 'connect.expired') return [finding('critical', `${name}.unreachable`, { cause, values })];
-    // The servers run, so the way out of a total failure would mislead. For Redis the hint says all that is to do.
-    const { runbook: _, ...found } = finding('critical', `${name}.unreachable`, { cause, values });
-    const runbook = name === 'mongo' ? WAYS_OUT['mongo.certificate-expired'] : undefined;
+    const key = trouble.text?.key ?? '';
+    const whole = finding('critical', `${name}.unreachable`, { cause, values });
+    if (name === 'backup' || (code !== 'denied' && !NOT_OF_SERVERS.test(key))) return [whole];
+    // Nothing says that the servers are down, so the way out of a total failure would mislead.
+    const { runbook: _, ...found } = whole;
+    if (OF_SIGN_IN.test(key)) return [{ ...found, title: text(`problem.${name}.unreachable.title.sign-in`) }];
+    const runbook = name === 'mongo' && key === 'connect.expired' ? WAYS_OUT['mongo.certificate-expired'] : undefined;
     return [{ ...found, ...(runbook && { runbook }) }];
   });
 

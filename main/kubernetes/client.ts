@@ -110,7 +110,7 @@ export class KubeClient {
   /** One connection to a port of a pod. */
   async forward(pod: string, port: number, timeoutMs = REQUEST_MS): Promise<Duplex> {
     const { openPortForward } = await import('./port-forward.ts');
-    const { server, options } = await this.#signIn();
+    const { server, options } = await this.signIn();
     const call = { name: pod, subresource: 'portforward', query: { ports: String(port) } };
     // A WebSocket begins with GET, and since Kubernetes 1.35 needs `create` as well.
     const right = this.#rightFor(['get', 'create'], PODS, call);
@@ -133,7 +133,7 @@ export class KubeClient {
   }
 
   async #send(verb: keyof typeof METHODS, resource: Resource<unknown>, call: Call): Promise<string> {
-    const { server, options } = await this.#signIn();
+    const { server, options } = await this.signIn();
     const url = this.#urlOf(server, resource, call);
     const late = AbortSignal.timeout(call.timeoutMs ?? REQUEST_MS);
     const body = call.body === undefined ? '' : JSON.stringify(call.body);
@@ -170,8 +170,12 @@ export class KubeClient {
     return appError('unreachable', 'kubernetes.unreachable', { server, reason: code ?? message });
   }
 
+  get isSigningIn(): boolean {
+    return this.#signingIn !== undefined;
+  }
+
   /** Requests that begin together share one run of the plugin. */
-  async #signIn(): Promise<Login> {
+  async signIn(): Promise<Login> {
     if (this.#login !== undefined && Date.now() < this.#login.renewAtMs) return this.#login;
     this.#signingIn ??= logIn(this.place, this.#options).finally(() => (this.#signingIn = undefined));
     return (this.#login = await this.#signingIn);

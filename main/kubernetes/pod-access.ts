@@ -1,7 +1,7 @@
 // What a connection needs to reach servers that are pods: a tunnel of port-forwards, and the passwords that its user allowed to be read.
 
 import type { Duplex } from 'node:stream';
-import { formatAddress } from '../../shared/address.ts';
+import { formatAddress, parseAddress } from '../../shared/address.ts';
 import type { AppError } from '../../shared/errors.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
 import { POD_PASSWORDS } from '../../shared/model/places/kubernetes.ts';
@@ -9,9 +9,14 @@ import type { Profile, Secrets } from '../../shared/model/profile.ts';
 import type { Tunnel } from '../connect/tunnel.ts';
 import { appError } from '../kit/app-error.ts';
 import { KubeClient, PODS } from './client.ts';
+import { operatorOfPod, type PodOperator } from './operators.ts';
 import { podBehind } from './pod-addresses.ts';
 
+/** Null: no operator manages those servers. Throws where that cannot be told. */
+export type PodOperatorOf = (part: 'redis' | 'mongo') => Promise<PodOperator | null>;
+
 export interface PodAccess {
+  readonly operatorOf: PodOperatorOf;
   /** A password that was typed goes before that of a Secret. */
   withPasswords(typed: Secrets): Secrets;
   tunnel(lifetime: Lifetime): Tunnel;
@@ -23,7 +28,7 @@ const REACH_MS = 4_000;
 const REST_AFTER_REFUSAL_MS = 30_000;
 
 export async function loadPodAccess(
-  { kubernetes, ssh }: Pick<Profile, 'kubernetes' | 'ssh'>,
+  { kubernetes, ssh, ...targets }: Pick<Profile, 'kubernetes' | 'ssh' | 'redis' | 'mongo'>,
   dataFolder: string | undefined,
 ): Promise<PodAccess> {
   if (ssh !== undefined) throw appError('bad_request', 'kubernetes.with-ssh');
@@ -34,13 +39,28 @@ export async function loadPodAccess(
     // `echo password | base64` leaves a line end, which the servers' start scripts drop.
     if (key !== undefined) read[name] = (await client.secretValue(key)).replace(/\r?\n$/, '');
   }
+  // A plugin may take longer than a reading waits for a server.
+  const refusal = await client.signIn().then(
+    () => null,
+    (error: AppError) => error,
+  );
   return {
+    async operatorOf(part) {
+      if (targets[part] === undefined) return null;
+      const { seeds, addressMap } = targets[part];
+      for (const seed of seeds) {
+        const { host, port } = parseAddress(addressMap?.[seed] ?? seed);
+        const found = await podBehind(client, host, port);
+        if (found !== null) return operatorOfPod(client, found.pod.metadata!);
+      }
+      throw appError('unreachable', 'kubernetes.no-pod', { namespace: client.place.namespace, address: seeds[0] });
+    },
     withPasswords(typed) {
       const secrets = { ...typed };
       for (const name of POD_PASSWORDS) if (name in read) secrets[name] ||= read[name];
       return secrets;
     },
-    tunnel: (lifetime) => new PodTunnel(client, lifetime),
+    tunnel: (lifetime) => new PodTunnel(client, lifetime, refusal),
   };
 }
 
@@ -50,27 +70,25 @@ class PodTunnel implements Tunnel {
   #trouble: AppError | null = null;
   #restsUntilMs = 0;
 
-  constructor(client: KubeClient, lifetime: Lifetime) {
+  constructor(client: KubeClient, lifetime: Lifetime, refusal: AppError | null) {
     this.#client = client;
     this.#lifetime = lifetime;
+    if (refusal !== null) this.#note(refusal);
   }
 
   get trouble(): AppError | null {
-    return this.#trouble;
+    return this.#trouble ?? (this.#client.isSigningIn ? appError('timeout', 'sign-in.waiting') : null);
   }
 
   async open(): Promise<void> {
+    this.#requireRested();
     await this.#client.list(PODS, { query: { fieldSelector: 'metadata.name=none' } });
   }
 
   async reach(host: string, port: number): Promise<Duplex> {
-    if (this.#trouble !== null && performance.now() < this.#restsUntilMs) throw this.#trouble;
+    this.#requireRested();
     const stream = await this.#forward(host, port).catch((error: AppError) => {
-      // A pod that is gone, or whose node does not answer, says nothing about the way to the others.
-      const isOfOnePod = /^kubernetes\.(?:no-pod|not-found|refused)$/.test(error.text?.key ?? '');
-      this.#trouble = isOfOnePod ? null : error;
-      const isOfSignIn = error.code === 'denied' && error.details?.['status'] !== 403;
-      if (isOfSignIn) this.#restsUntilMs = performance.now() + REST_AFTER_REFUSAL_MS;
+      this.#note(error);
       throw error;
     });
     this.#trouble = null;
@@ -80,6 +98,18 @@ class PodTunnel implements Tunnel {
     }
     const release = this.#lifetime.add(() => void stream.destroy());
     return stream.once('close', () => void release());
+  }
+
+  #requireRested(): void {
+    if (this.#trouble !== null && performance.now() < this.#restsUntilMs) throw this.#trouble;
+  }
+
+  #note(error: AppError): void {
+    // A pod that is gone, or whose node does not answer, says nothing about the way to the others.
+    const isOfOnePod = /^kubernetes\.(?:no-pod|not-found|refused)$/.test(error.text?.key ?? '');
+    this.#trouble = isOfOnePod ? null : error;
+    const isOfSignIn = error.code === 'denied' && error.details?.['status'] !== 403;
+    if (isOfSignIn) this.#restsUntilMs = performance.now() + REST_AFTER_REFUSAL_MS;
   }
 
   async #forward(host: string, port: number): Promise<Duplex> {

@@ -59,7 +59,8 @@ const CONNECT_MS = 5000;
 
 /** Connects when first asked. */
 export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
-  const { target, known = {}, credentials, tunnel = null, lifetime, clock, readFile } = options;
+  const { target, known = {}, tunnel = null, lifetime, clock, readFile } = options;
+  const credentials = options.credentials ?? options.awsKeys;
   const own = lifetime.child('mongo');
   const addresses = new MemberAddresses(target.addressMap);
   /** By `host:port`. The driver hears from a proxy only that it failed. */
@@ -132,7 +133,7 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
     running ??= poller
       .read(timeoutMs ?? (hasRead ? READ_TIMEOUT_MS : FIRST_READ_TIMEOUT_MS))
       .catch((error: unknown) => {
-        throw tunnel?.trouble ?? error; // the driver only knows that its connections end
+        throw tunnel?.trouble ?? credentials?.causeOf(error) ?? error; // the driver only knows that its connections end
       })
       .finally(() => (running = undefined));
     const reading = await running;

@@ -45,6 +45,8 @@ const SERVER_CODES: Readonly<Record<number, Meaning>> = {
 /** Any failure of a server as an AppError. An AppError passes unchanged. `where`: `host:port`, or the set's name. */
 export function toMongoError(error: unknown, where: string | Wording): AppError {
   if (error instanceof AppError) return error;
+  // The driver wraps what a source of credentials throws.
+  if (error instanceof Error && error.cause instanceof AppError) return error.cause;
   const server = errorPart('server.mongo', { where });
   const serverCode = serverCodeOf(error);
   const said = allWords(error);

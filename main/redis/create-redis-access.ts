@@ -143,7 +143,7 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
     running ??= poller
       .read(timeoutMs, isExact)
       .catch((error: unknown) => {
-        throw tunnel?.trouble ?? error; // while it opens, nodes only seem to be silent
+        throw tunnel?.trouble ?? credentials?.causeOf(error) ?? error; // while it opens, nodes only seem to be silent
       })
       .finally(() => (running = undefined));
     const reading = await abortable(running, options.signal);

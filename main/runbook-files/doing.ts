@@ -4,6 +4,7 @@ import type { Plan } from '../../shared/model/run.ts';
 import type { Text } from '../../shared/text.ts';
 import { wordingsOf } from '../../shared/text.ts';
 import { plainId } from '../../shared/runbook-id.ts';
+import { requireAvailable } from '../runbook/harm/service-limits.ts';
 import type { RunbookContext } from '../runbook/runbook.ts';
 import { readingTest } from './conditions.ts';
 import { durationMs, type Call, type FileStep, type Manual, type ReadingCondition } from './format.ts';
@@ -129,6 +130,7 @@ export async function planCall(call: Call, values: Values, context: RunbookConte
       message: issue ? issueWording(issue) : '',
     });
   }
+  await requireAvailable(context, runbook);
   const draft = await runbook.plan(context, parsed.data);
   const words = wordsFor({ textPrefix: `${plainId(call.runbook)}/`, catalogue: runbook.texts.en });
   return {

@@ -10,7 +10,7 @@ import type { RunList } from './records/run-list.ts';
 import type { RunRecord } from './records/run-record.ts';
 import type { CheckStep, Reading, Runbook, RunbookContext, Step, RunbookLibrary } from './runbook.ts';
 import { hashPlan } from './records/plan-hash.ts';
-import { unavailableRunbooks } from './harm/service-limits.ts';
+import { requireAvailable } from './harm/service-limits.ts';
 import { readCheck } from './steps.ts';
 import { areasOf } from './target-locks.ts';
 import { issueWording } from '../kit/issue-wording.ts';
@@ -59,8 +59,7 @@ async function planRun(
   { parameters, from }: PlanRequest,
 ): Promise<PlannedRun> {
   const { profile, clock } = context;
-  const refusal = (await unavailableRunbooks(context, runbook.id)).get(runbook.id);
-  if (refusal !== undefined) throw refusal;
+  await requireAvailable(context, runbook);
   const draft = await runbook.plan(context, parseParameters(runbook, parameters));
   const { data } = draft;
   const steps = [...(await shardRefusal(runbook, data, context)), ...stepsFrom(runbook.steps(data), from)];

@@ -8,6 +8,7 @@ import { text, type Text } from '../../shared/text.ts';
 import { ownIdentity } from '../kit/process/process-identity.ts';
 import type { StartRequest } from './engine-options.ts';
 import { runSteps, undoSteps } from './execute.ts';
+import { requireAvailable } from './harm/service-limits.ts';
 import { addToJournal, auditRun, dismissJournal, type Verdict } from './records/journal.ts';
 import { stepsOfRun } from './planning.ts';
 import { canonicalJson } from './records/plan-hash.ts';
@@ -66,6 +67,7 @@ export async function resumeOrUndo(
     target: { runId, runbook, profileId, data, operator, dryRun, takeOver, isKnownRun: true },
     async prepare({ context }) {
       await reload(parts, view);
+      if (!undo) await requireAvailable(context, runbook);
       requireWay(await findWays(options, view, context), way, choice.hash);
       if (takeOver) await auditRun(options, run, 'run.takeOver', 'started', { who: operator, why: takeOver.reason });
       await auditRun(options, run, `run.${way}`, 'started', { who: operator, why: reason });

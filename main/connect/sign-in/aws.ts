@@ -3,32 +3,37 @@
 import { createHash, createHmac } from 'node:crypto';
 import { fromNodeProviderChain } from '@aws-sdk/credential-providers';
 import { SignatureV4 } from '@smithy/signature-v4';
+import type { Clock } from '../../../shared/clock.ts';
 import type { ByElastiCache } from '../../../shared/model/access/sign-in.ts';
 import { appError } from '../../kit/app-error.ts';
-import type { IssuedLogin } from './credentials.ts';
+import { withinTime } from '../../kit/within-time.ts';
+import { FETCH_MS, type Expiring, type IssuedLogin } from './credentials.ts';
 
-export type AwsIdentity = ReturnType<typeof fromNodeProviderChain>;
+export type AwsKeys = Awaited<ReturnType<ReturnType<typeof fromNodeProviderChain>>> & Expiring;
 
 /** The longest that ElastiCache accepts. */
 const TOKEN_SECONDS = 900;
 
 /** The library caches and renews the keys. Its errors may quote what a `credential_process` printed, so they are not passed on. */
-export function awsIdentity(profile: string | undefined): AwsIdentity {
+export function awsIdentity(profile: string | undefined, clock: Clock): (signal?: AbortSignal) => Promise<AwsKeys> {
   const provider = fromNodeProviderChain(profile === undefined ? {} : { profile });
-  return () =>
-    provider().catch(() => {
+  const late = (): Error => appError('denied', 'sign-in.aws-late', { timeoutMs: FETCH_MS });
+  return async (signal) => {
+    const found = provider().catch(() => {
       throw appError('denied', 'sign-in.no-aws-credentials');
     });
+    const keys = await withinTime(found, { clock, timeoutMs: FETCH_MS, signal, late });
+    return { ...keys, expiresAtMs: keys.expiration?.getTime() ?? null };
+  };
 }
 
 /** The password is a presigned request to connect, without its scheme. Signing sends nothing. */
 export async function elastiCacheLogin(
   { cacheName, region, serverless }: ByElastiCache,
   username: string,
-  identity: AwsIdentity,
+  credentials: AwsKeys,
   nowMs: number,
 ): Promise<IssuedLogin> {
-  const credentials = await identity();
   const hostname = cacheName.toLowerCase();
   const signer = new SignatureV4({ service: 'elasticache', region, credentials, sha256: Sha256 });
   const { query = {} } = await signer.presign(
@@ -44,7 +49,7 @@ export async function elastiCacheLogin(
   );
   const pairs = Object.entries(query).map(([name, value]) => `${name}=${encodeURIComponent(String(value))}`);
   // A token ends with the temporary keys that signed it.
-  const expiresAtMs = Math.min(nowMs + TOKEN_SECONDS * 1000, credentials.expiration?.getTime() ?? Infinity);
+  const expiresAtMs = Math.min(nowMs + TOKEN_SECONDS * 1000, credentials.expiresAtMs ?? Infinity);
   return { username, password: `${hostname}/?${pairs.join('&')}`, expiresAtMs };
 }
 

@@ -8,11 +8,9 @@ import type { AppError } from '../../../shared/errors.ts';
 import { appError } from '../../kit/app-error.ts';
 import { signalTree } from '../../kit/platform/process-tree.ts';
 import { system } from '../../kit/platform/system.ts';
-import type { IssuedLogin } from './credentials.ts';
+import { FETCH_MS, type IssuedLogin } from './credentials.ts';
 import { readPrintedLogin } from './printed-login.ts';
 
-/** Long enough to unlock a password manager. */
-const TIMEOUT_MS = 60_000;
 const MAX_OUTPUT_BYTES = 64 * 1024;
 
 /** `username`: of the connection, for programs that print none. */
@@ -48,8 +46,8 @@ async function outputOf(program: string, args: readonly string[], clock: Clock, 
   const abort = (): void => stop(cancelled());
   signal.addEventListener('abort', abort, { once: true });
   const finished = new AbortController();
-  clock.sleep(TIMEOUT_MS, finished.signal).then(
-    () => stop(appError('denied', 'sign-in.late', { program, timeoutMs: TIMEOUT_MS })),
+  clock.sleep(FETCH_MS, finished.signal).then(
+    () => stop(appError('denied', 'sign-in.late', { program, timeoutMs: FETCH_MS })),
     () => undefined, // it finished in time
   );
   let output = Buffer.alloc(0);

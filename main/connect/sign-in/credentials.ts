@@ -2,7 +2,9 @@
 // for the next login. Logins stay in memory, and are never part of an error.
 
 import type { Clock } from '../../../shared/clock.ts';
+import { AppError } from '../../../shared/errors.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
+import { appError } from '../../kit/app-error.ts';
 
 export interface Login {
   readonly username: string | null;
@@ -10,21 +12,26 @@ export interface Login {
   readonly password: string | null;
 }
 
-export interface IssuedLogin extends Login {
-  readonly password: string;
+export interface Expiring {
   /** Null: it is used until a server rejects it. */
   readonly expiresAtMs: number | null;
 }
 
-export interface Credentials {
+export interface IssuedLogin extends Login, Expiring {
+  readonly password: string;
+}
+
+export interface Credentials<Issued = IssuedLogin> {
   /** A login that has neither expired nor been rejected, if one can be had. Rejects with an AppError. */
-  current(): Promise<IssuedLogin>;
+  current(): Promise<Issued>;
   /** The newest one, without waiting. Null before the first. */
-  newest(): IssuedLogin | null;
+  newest(): Issued | null;
   /** A server did not accept `login`: the next `current` fetches another. */
-  rejected(login: Login): void;
+  rejected(login: Login | Issued): void;
+  /** Why a reading really failed with `error`: for want of a login, servers only seem to be silent or to reject a password. */
+  causeOf(error: unknown): unknown;
   /** Returns how to stop listening. */
-  onRenewed(listener: (login: IssuedLogin) => void): () => void;
+  onRenewed(listener: (login: Issued) => void): () => void;
 }
 
 /** A fixed login, unless `credentials` gives a newer one. */
@@ -36,6 +43,8 @@ export async function loginOf(source: LoginSource): Promise<Login> {
   return source.credentials?.current() ?? source;
 }
 
+/** Long enough to unlock a password manager. */
+export const FETCH_MS = 60_000;
 /** A thousand nodes that reject a login must not start a thousand programs, nor create a thousand users in Vault. */
 const RETRY_MS = 5000;
 /** The pause doubles while every new login is rejected too. */
@@ -44,16 +53,18 @@ const SOONEST_RENEWAL_MS = 1000;
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
 /** Fetches when first asked, and again when half of a login's life has passed, so that the old one still works while sockets change over. */
-export function renewing(
-  fetchLogin: (signal: AbortSignal) => Promise<IssuedLogin>,
+export function renewing<Issued extends Expiring = IssuedLogin>(
+  fetchLogin: (signal: AbortSignal) => Promise<Issued>,
   clock: Clock,
   lifetime: Lifetime,
-): Credentials {
-  const listeners = new Set<(login: IssuedLogin) => void>();
+): Credentials<Issued> {
+  const listeners = new Set<(login: Issued) => void>();
   const ended = new AbortController();
-  let newest: IssuedLogin | null = null;
+  let newest: Issued | null = null;
   let isRejected = false;
-  let attempt: Promise<IssuedLogin> | undefined;
+  /** Of the last attempt that has ended. */
+  let failure: unknown;
+  let attempt: Promise<Issued> | undefined;
   /** Infinite while the attempt runs. */
   let nextAttemptAtMs = 0;
   let pauseMs = RETRY_MS;
@@ -73,15 +84,17 @@ export function renewing(
       .catch(() => undefined);
   }
 
-  async function fetchAndTell(): Promise<IssuedLogin> {
+  async function fetchAndTell(): Promise<Issued> {
     try {
       const login = await fetchLogin(ended.signal);
       newest = login;
       isRejected = false;
+      failure = undefined;
       if (login.expiresAtMs !== null) renewIn((login.expiresAtMs - clock.now()) / 2);
       for (const listener of listeners) listener(login);
       return login;
     } catch (error) {
+      failure = error;
       const old = unexpired();
       if (old === null) {
         pauseMs = RETRY_MS;
@@ -95,7 +108,7 @@ export function renewing(
     }
   }
 
-  function start(): Promise<IssuedLogin> {
+  function start(): Promise<Issued> {
     renewal.abort();
     const isRejectedAgain = isRejected && clock.now() < nextAttemptAtMs + LONGEST_PAUSE_MS;
     pauseMs = isRejectedAgain ? Math.min(pauseMs * 2, LONGEST_PAUSE_MS) : RETRY_MS;
@@ -104,7 +117,7 @@ export function renewing(
     return attempt;
   }
 
-  function unexpired(): IssuedLogin | null {
+  function unexpired(): Issued | null {
     return (newest?.expiresAtMs ?? Infinity) <= clock.now() ? null : newest;
   }
 
@@ -114,6 +127,11 @@ export function renewing(
     newest: () => newest,
     rejected(login) {
       if (login === newest) isRejected = true;
+    },
+    causeOf(error) {
+      const hasLogin = !isRejected && unexpired() !== null;
+      if (hasLogin || (error instanceof AppError && error.code === 'unreachable')) return error;
+      return failure ?? (nextAttemptAtMs === Infinity ? appError('timeout', 'sign-in.waiting') : error);
     },
     onRenewed(listener) {
       listeners.add(listener);

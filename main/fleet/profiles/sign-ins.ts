@@ -7,8 +7,8 @@ import { dirname, join } from 'node:path';
 import type { Clock } from '../../../shared/clock.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
-import type { AwsIdentity } from '../../connect/sign-in/aws.ts';
-import { renewing, type Credentials } from '../../connect/sign-in/credentials.ts';
+import type { AwsKeys } from '../../connect/sign-in/aws.ts';
+import { renewing, type Credentials, type IssuedLogin } from '../../connect/sign-in/credentials.ts';
 import { appError } from '../../kit/app-error.ts';
 import { writeAtomically } from '../../kit/platform/files.ts';
 
@@ -17,7 +17,7 @@ export type Part = 'redis' | 'mongo';
 export interface SignInSource {
   readonly credentials?: Credentials;
   /** For MongoDB, whose driver signs by itself. */
-  readonly awsIdentity?: AwsIdentity;
+  readonly awsKeys?: Credentials<AwsKeys>;
 }
 
 export function partsToConfirm(profile: Profile): readonly Part[] {
@@ -94,10 +94,12 @@ export async function loadSignIn(
     });
   }
   const { awsIdentity, elastiCacheLogin } = await import('../../connect/sign-in/aws.ts');
-  const identity = awsIdentity(signIn.awsProfile);
   const cache = profile.redis?.signIn;
-  if (part === 'mongo' || cache?.method !== 'aws') return () => ({ awsIdentity: identity });
-  return (clock, lifetime) => ({
-    credentials: renewing(() => elastiCacheLogin(cache, username ?? '', identity, clock.now()), clock, lifetime),
-  });
+  return (clock, lifetime) => {
+    const identity = awsIdentity(signIn.awsProfile, clock);
+    if (part === 'mongo' || cache?.method !== 'aws') return { awsKeys: renewing(identity, clock, lifetime) };
+    const token = async (signal: AbortSignal): Promise<IssuedLogin> =>
+      elastiCacheLogin(cache, username ?? '', await identity(signal), clock.now());
+    return { credentials: renewing(token, clock, lifetime) };
+  };
 }

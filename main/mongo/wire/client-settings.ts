@@ -3,7 +3,7 @@
 import type { MongoClientOptions } from 'mongodb';
 import { isSocketPath } from '../../../shared/address.ts';
 import type { MongoTarget } from '../../../shared/model/profile.ts';
-import type { AwsIdentity } from '../../connect/sign-in/aws.ts';
+import type { AwsKeys } from '../../connect/sign-in/aws.ts';
 import type { Credentials } from '../../connect/sign-in/credentials.ts';
 import type { ProxyPlace } from './local-proxy.ts';
 import { lifeOf, loadTlsOptions, type CertificateLife, type ReadFile } from '../../connect/tls-files.ts';
@@ -18,7 +18,7 @@ export interface ClientOptions extends MongoClientOptions {
 export interface LoginParts {
   readonly password?: string | undefined;
   readonly credentials?: Credentials;
-  readonly awsIdentity?: AwsIdentity;
+  readonly awsKeys?: Credentials<AwsKeys>;
 }
 
 export interface ClientSettings {
@@ -73,14 +73,14 @@ export function clientSettings(target: MongoTarget, parts: LoginParts, readFile?
   };
 }
 
-function loginOptions(target: MongoTarget, { password = '', credentials, awsIdentity }: LoginParts): ClientOptions {
+function loginOptions(target: MongoTarget, { password = '', credentials, awsKeys }: LoginParts): ClientOptions {
   const { signIn, username, authSource = 'admin' } = target;
   if (credentials) return { auth: { username: 'renewed', password: 'renewed' }, authSource, renewed: credentials };
-  if (awsIdentity)
+  if (awsKeys)
     return {
       authMechanism: 'MONGODB-AWS',
       authSource: '$external',
-      authMechanismProperties: { AWS_CREDENTIAL_PROVIDER: awsIdentity },
+      authMechanismProperties: { AWS_CREDENTIAL_PROVIDER: awsKeys.current },
     };
   // Without a user name, the server takes the certificate's subject.
   if (signIn?.method === 'certificate')

@@ -1,10 +1,12 @@
-// Which runbooks cannot work because the servers do not offer a command to anybody. Managed services are known by their host names, because
-// they list some commands that they then refuse. What a user may not do is left to the checks of each runbook, and unknown never refuses.
+// Which runbooks cannot work because the servers do not offer a command to anybody, or because a Kubernetes operator would undo them. Managed
+// services are known by their host names, because they list some commands that they then refuse. What a user may not do is left to the checks of
+// each runbook.
 
-import type { Profile } from '../../../shared/model/profile.ts';
 import type { AppError } from '../../../shared/errors.ts';
+import { plainId } from '../../../shared/runbook-id.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { RedisAccess } from '../../redis/redis-access.ts';
+import type { Runbook, RunbookContext } from '../runbook.ts';
 import { unlessUnread } from './sample.ts';
 
 /** A command, and the runbooks that cannot do without it. */
@@ -31,6 +33,30 @@ export const NEEDED_BY = {
   updateUser: ['mongo.change-user', 'mongo.rotate-password'],
 } as const satisfies Readonly<Record<string, readonly string[]>>;
 type Command = keyof typeof NEEDED_BY;
+
+/** Members, slots, settings and users are in an operator's resource. Failovers are not: they also happen by themselves. */
+export const LEFT_TO_OPERATORS: Readonly<Record<Service['part'], readonly string[]>> = {
+  redis: [
+    ...NEEDED_BY.CONFIG,
+    ...NEEDED_BY['ACL SETUSER'],
+    ...NEEDED_BY['CLUSTER SETSLOT'],
+    ...NEEDED_BY['CLUSTER MEET'],
+    ...NEEDED_BY['CLUSTER FORGET'],
+    ...NEEDED_BY['CLUSTER REPLICATE'],
+    'redis.sentinel-monitor',
+    'redis.sentinel-set',
+    'road.cluster-mode',
+    'road.plain-redis',
+  ],
+  mongo: [
+    ...NEEDED_BY.replSetReconfig,
+    ...NEEDED_BY.replSetInitiate,
+    ...NEEDED_BY.replSetResizeOplog,
+    ...NEEDED_BY.updateUser,
+    'mongo.require-login',
+    'mongo.roll-index',
+  ],
+};
 
 interface Service {
   readonly name: string;
@@ -61,13 +87,21 @@ const SERVICES: readonly Service[] = [
 const OFTEN_RENAMED = /^(CONFIG|ACL)/;
 const ASK_MS = 1000;
 
-interface Servers {
-  readonly profile: Profile;
-  readonly redis: RedisAccess | null;
+type Servers = Pick<RunbookContext, 'profile' | 'redis' | 'podOperatorOf'>;
+
+/** Before a runbook is planned, called by another, or resumed. */
+export async function requireAvailable(servers: Servers, runbook: Runbook): Promise<void> {
+  if (runbook.origin === 'own') return; // it may have the id of a shipped one
+  const id = plainId(runbook.id);
+  const refusal = (await unavailableRunbooks(servers, id)).get(id);
+  if (refusal !== undefined) throw refusal;
 }
 
 /** By runbook id: why it cannot work here. `only`: asks the servers nothing that this runbook does not depend on. */
-export async function unavailableRunbooks({ profile, redis }: Servers, only?: string): Promise<Map<string, AppError>> {
+export async function unavailableRunbooks(
+  { profile, redis, podOperatorOf }: Servers,
+  only?: string,
+): Promise<Map<string, AppError>> {
   const services = SERVICES.filter(({ part, host }) =>
     [...(profile[part]?.seeds ?? []), ...Object.keys(profile[part]?.addressMap ?? {})].some((name) => host.test(name)),
   );
@@ -80,6 +114,14 @@ export async function unavailableRunbooks({ profile, redis }: Servers, only?: st
     if (service === undefined && !(await isRemoved())) continue;
     const key = service === undefined ? 'runbook.command-removed' : 'runbook.service-withholds';
     for (const id of ids) reasons.set(id, appError('unsupported', key, { command, service }));
+  }
+  for (const part of ['redis', 'mongo'] as const) {
+    const ids = LEFT_TO_OPERATORS[part];
+    if (podOperatorOf === undefined || (only !== undefined && !ids.includes(only))) continue;
+    // Where nobody can tell, the list marks nothing, and a plan fails with the reason.
+    const operator = await (only === undefined ? podOperatorOf(part).catch(unlessUnread) : podOperatorOf(part));
+    if (operator)
+      for (const id of ids) reasons.set(id, appError('blocked', 'runbook.operator-undoes', { owner: operator.owner }));
   }
   return reasons;
 }

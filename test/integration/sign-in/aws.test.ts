@@ -10,9 +10,11 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { BSON, type Document } from 'mongodb';
 import { awsIdentity, elastiCacheLogin } from '../../../main/connect/sign-in/aws.ts';
+import { renewing } from '../../../main/connect/sign-in/credentials.ts';
 import { readAddress } from '../../../main/fleet/profiles/address/read-address.ts';
 import { systemClock as clock } from '../../../main/kit/system-clock.ts';
 import { createMongoAccess } from '../../../main/mongo/create-mongo-access.ts';
+import { toMongoError } from '../../../main/mongo/errors.ts';
 import { testServers } from '../../fixtures/servers.ts';
 
 const { folder, lifetime } = await testServers();
@@ -41,7 +43,7 @@ function signatureOf(request: readonly string[], date: string, region: string, s
 
 test('an ElastiCache token is a request to connect, signed for the cache and the user', async () => {
   const cache = { method: 'aws', cacheName: 'Shop', region: 'eu-west-1', serverless: true } as const;
-  const { password, expiresAtMs } = await elastiCacheLogin(cache, 'marsad', awsIdentity('shop'), 0);
+  const { password, expiresAtMs } = await elastiCacheLogin(cache, 'marsad', await awsIdentity('shop', clock)(), 0);
   const { host, searchParams: query } = new URL(`http://${password}`);
   const signature = query.get('X-Amz-Signature');
   query.delete('X-Amz-Signature');
@@ -95,8 +97,14 @@ test('MongoDB gets a signed GetCallerIdentity for the nonce that it sent', async
   const { port } = server.address() as AddressInfo;
   const { mongo } = await readAddress(`mongodb://127.0.0.1:${port}/?authSource=$external&authMechanism=MONGODB-AWS`);
   assert.deepEqual(mongo?.signIn, { method: 'aws' });
-  const access = createMongoAccess({ target: mongo, awsIdentity: awsIdentity('shop'), lifetime, clock });
-  await access.client().db('admin').command({ ping: 1 });
+  const accessAs = (profile: string) =>
+    createMongoAccess({
+      target: mongo,
+      awsKeys: renewing(awsIdentity(profile, clock), clock, lifetime),
+      lifetime,
+      clock,
+    });
+  await accessAs('shop').client().db('admin').command({ ping: 1 });
 
   const body = 'Action=GetCallerIdentity&Version=2011-06-15';
   const headers: Readonly<Record<string, string>> = {
@@ -113,4 +121,13 @@ test('MongoDB gets a signed GetCallerIdentity for the nonce that it sent', async
   const lines = Object.entries(headers).map(([name, value]) => `${name}:${value}\n`);
   const request = ['POST', '/', '', lines.join(''), Object.keys(headers).join(';'), sha256(body)];
   assert.equal(signature, signatureOf(request, proof['d'], region, 'sts'));
+
+  const keyless = accessAs('nobody');
+  const refusal = await keyless
+    .client()
+    .db('admin')
+    .command({ ping: 1 })
+    .catch((error: unknown) => error);
+  assert.equal(toMongoError(refusal, 'db').text?.key, 'sign-in.no-aws-credentials');
+  await assert.rejects(keyless.read(), { code: 'denied', message: /^No AWS credentials/ });
 });

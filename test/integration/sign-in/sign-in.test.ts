@@ -13,12 +13,15 @@ import { withReplicationStream } from '../../../main/backup/redis/copy/replicati
 import { renewing, type Credentials } from '../../../main/connect/sign-in/credentials.ts';
 import { readAddress } from '../../../main/fleet/profiles/address/read-address.ts';
 import { confirmSignIn } from '../../../main/fleet/profiles/sign-ins.ts';
+import { appError } from '../../../main/kit/app-error.ts';
 import { systemClock as clock } from '../../../main/kit/system-clock.ts';
 import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
 import { createMongoAccess } from '../../../main/mongo/create-mongo-access.ts';
 import { createRedisAccess } from '../../../main/redis/create-redis-access.ts';
 import { encodeCommand } from '../../../main/redis/wire/resp.ts';
-import { NEEDED_BY } from '../../../main/runbook/harm/service-limits.ts';
+import { LEFT_TO_OPERATORS, NEEDED_BY } from '../../../main/runbook/harm/service-limits.ts';
+import type { FleetState } from '../../../shared/model/fleet.ts';
+import type { Problem } from '../../../shared/model/health.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import { runRunbook, startConsole } from '../../fixtures/console.ts';
 import { manualClock } from '../../fixtures/manual-clock.ts';
@@ -216,6 +219,41 @@ test('a command runs only once it is trusted for these servers, and its output i
   assert.equal(existsSync(`${mark}-page`), false);
 });
 
+test('the board blames a failing command, and offers no recovery of servers', async () => {
+  const folder = await servers.newFolder();
+  const signIn = { method: 'command' as const, argv: [process.execPath, '-e', 'process.exit(2)'] };
+  const profile = { mongo: { ...onTls, signIn } };
+  await confirmSignIn(join(folder, 'data'), profile as Profile, 'mongo');
+  const { app, profileId } = await startConsole({ lifetime, folder, profile });
+  let problem: Problem | undefined;
+  const onState = ({ problems }: FleetState): void => void (problem = problems['mongo.unreachable']);
+  lifetime.add(app.watch('fleet.watch', { profileId }, { onState, onEnd: () => undefined }));
+  const { title, cause, runbook } = await waitFor(() => problem, 'the problem');
+  assert.deepEqual([title.key, runbook], ['problem.mongo.unreachable.title.sign-in', undefined]);
+  assert.match(JSON.stringify(cause), /credential command .* failed \(2\)/);
+});
+
+test('where a revoked login cannot be replaced, a reading blames the command and not the password', async () => {
+  const node = await servers.redisNode({ password: 'owner' });
+  const owner = new Redis({ port: node.port, password: 'owner' });
+  lifetime.add(() => owner.disconnect());
+  const users = admin.db('admin');
+  const { credentials, time } = issuer(async (name, pwd) => {
+    if (name !== 'v1') throw appError('denied', 'sign-in.failed', { program: 'vault', code: '2' });
+    await owner.call('ACL', 'SETUSER', name, 'on', `>${pwd}`, '~*', '+@all');
+    await users.command({ createUser: name, pwd, roles: ['root'] });
+  });
+  const accesses = [
+    createRedisAccess({ target: { seeds: [`127.0.0.1:${node.port}`] }, credentials, lifetime, clock }),
+    createMongoAccess({ target: onTls, credentials, lifetime, clock }),
+  ];
+  for (const access of accesses) await access.read();
+  await owner.call('ACL', 'DELUSER', 'v1');
+  await users.command({ dropUser: 'v1' });
+  await time.advance(5000);
+  for (const access of accesses) await waitFor(() => assert.rejects(access.read(), /vault failed/).then(() => true));
+});
+
 test('runbooks that need a command which the servers lack are named before any plan', async () => {
   const node = await servers.redisNode({ settings: { 'rename-command': 'CONFIG ""' } });
   const { app, profileId } = await startConsole({
@@ -230,7 +268,7 @@ test('runbooks that need a command which the servers lack are named before any p
   );
   const known = new Set((await app.call('runbooks.list', {})).map(({ id }) => id));
   assert.deepEqual(
-    Object.values(NEEDED_BY)
+    Object.values({ ...NEEDED_BY, ...LEFT_TO_OPERATORS })
       .flat()
       .filter((id) => !known.has(id)),
     [],

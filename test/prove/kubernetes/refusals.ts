@@ -46,6 +46,7 @@ export const proveRefusals: Part = async (rig, held) => {
   const before = await uidsOf(rig, pods);
   const changeSet = (change: object) => api('PATCH', `${SETS}/cache`, change);
 
+  await refused(console, 'kubernetes.forbidden', 'redis.rebalance'); // nobody can tell whether there is an operator
   for (const rule of RESTART_RULES.toReversed()) {
     await waitFor(async () =>
       (await refused(console, 'kubernetes.forbidden', RESTART)).hint!.includes(JSON.stringify(rule)),
@@ -62,11 +63,22 @@ export const proveRefusals: Part = async (rig, held) => {
     const key = field ? 'machines.operator-field' : 'machines.operator';
     const { message, hint = '' } = await refused(console, key, RESTART, { version: '8.8' });
     assert.ok(message.includes(`${kind}/shop`) && hint.includes(field ?? 'its manual'), `${message} ${hint}`);
+    assert.ok((await refused(console, 'runbook.operator-undoes', 'redis.rebalance')).hint!.includes(`${kind}/shop`));
   }
   await changeSet({ metadata: { ownerReferences: null, labels: { 'app.kubernetes.io/managed-by': 'some-operator' } } });
   assert.match((await refused(console, 'machines.operator', RESTART)).message, /some-operator/);
+  const setting = { setting: 'slowlog-max-len', value: '200' };
+  assert.match(
+    (await refused(console, 'runbook.operator-undoes', 'redis.configure', setting)).message,
+    /some-operator/,
+  );
+  const unavailable = Object.keys(await app.call('runbooks.unavailable', { profileId }));
+  assert.ok(unavailable.includes('redis.remove-node') && !unavailable.includes('redis.failover'), unavailable.join());
+  await runRunbook(console, 'backup.take');
   await changeSet({ metadata: { labels: { 'app.kubernetes.io/managed-by': 'Helm' } } });
   held('the pods of four known operators, of an unknown one, and of one that only sets a label');
+  await runRunbook(console, 'redis.configure', setting);
+  held('a change of settings is refused under an operator, and runs under Helm; a backup runs under an operator');
 
   // The partition keeps Kubernetes from going on with it.
   const updateStrategy = { rollingUpdate: { partition: pods.length } };

@@ -2,8 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { shellLine } from '../../../main/kit/process/shell-words.ts';
 import { freePorts } from '../../../main/lab/servers/free-ports.ts';
 import type { KubernetesPlace } from '../../../shared/model/places/kubernetes.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -84,6 +85,38 @@ export const proveRights: Part = async (rig, held) => {
   const trusted = await add(byPlugin, '--use-secrets', '--trust-plugin', /--trust-plugin (\w+)/.exec(stderr)![1]!);
   assert.ok(trusted.code === 0 && existsSync(mark), trusted.stderr);
   held('a credential plugin runs only once it is confirmed');
+
+  // Longer than a first reading waits for servers, as when a person unlocks a password manager.
+  const broken = join(rig.folder, 'signed-out');
+  const slowly = (printed: string): string[] => [
+    '-e',
+    'setTimeout(() => { console.log(process.argv[1]); process.exit(+fs.existsSync(process.argv[2])) }, 8000)',
+    printed,
+    broken,
+  ];
+  const slowExec = { command: process.execPath, args: slowly(JSON.stringify({ status: { token } })) };
+  const bySlowPlugin = { ...place, kubeconfig: await rig.writeKubeconfig('slow', { exec: slowExec }) };
+  for (const [name, from, command] of [
+    ['command', place, [process.execPath, ...slowly('of-the-queue')]],
+    ['plugin', bySlowPlugin, ['echo', 'of-the-queue']],
+  ] as const) {
+    const words = ['connections', 'add', name, 'redis://queue', '--namespace', namespace];
+    const addSlow = (...more: string[]) =>
+      marsad(rig, from, ...words, '--redis-credentials', shellLine(command), ...more);
+    const consent = /--trust-plugin \w+/.exec((await addSlow('--untested')).stderr)?.[0].split(' ');
+    if (consent) await addSlow('--untested', ...consent);
+    const board = () => marsad(rig, from, 'fleet', '--profile', name);
+    const waited = await board();
+    assert.match(waited.stdout, /queue:6379/, waited.stdout + waited.stderr);
+    assert.doesNotMatch(waited.stdout, /cannot (be read|sign in)/);
+    await writeFile(broken, '');
+    const [shown, tested] = await Promise.all([board(), addSlow()]);
+    for (const said of [shown, tested])
+      assert.match(said.stdout + said.stderr, new RegExp(`credential ${name}.* failed`));
+    assert.doesNotMatch(shown.stdout, /total-failure/);
+    await rm(broken);
+    held(`a slow credential ${name} is waited for, and one that fails is named as the cause`);
+  }
 
   const certificate = { 'client-certificate': rig.tls.certFile, 'client-key': rig.tls.keyFile };
   const known = await add({ ...place, kubeconfig: await rig.writeKubeconfig('certificate', certificate) });
