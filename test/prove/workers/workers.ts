@@ -12,6 +12,7 @@ import { startRelay, type Relay } from '../../fixtures/network/relay.ts';
 import { serversIn } from '../../fixtures/servers.ts';
 import { seededRandom, type Prove } from '../proof.ts';
 import { audit, openBank } from '../size/bank.ts';
+import { startOnBusyServer } from './busy-server.ts';
 import { GUARDS, ON, type Run } from './guards.ts';
 import { createTrials } from './trials.ts';
 
@@ -46,6 +47,9 @@ export const prove: Prove = async (count, { seed: first = 0, only = '' } = {}) =
     }
     for (const [name, guard] of Object.entries(GUARDS))
       await judge(name, () => guard({ servers, jump, bucket }).then(() => ''));
+    await judge('a backup starts although the server stalls and its oplog window changes', () =>
+      startOnBusyServer(servers),
+    );
   } finally {
     await lifetime.dispose();
   }

@@ -6,6 +6,7 @@ import { AppError } from '../../../../shared/errors.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import { storageStatsOf } from '../../../backup/mongo/collections/list-collections.ts';
 import { canReadOplog, oldestEntry, OPLOG } from '../../../backup/mongo/oplog/slice-range.ts';
+import type { MongoAccess } from '../../../mongo/mongo-access.ts';
 import { isShard } from '../../../mongo/reading/set-status.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
@@ -17,9 +18,12 @@ const SHORT_WINDOW_MS = 5 * 60_000;
 /** Well below full: the server truncates a tenth at a time, and the warning must not come and go between a plan and its start. */
 const MIN_SHARE = 0.5;
 
+/** What the last plan said of the window. It crosses the limit by itself, and a start with another warning than its plan would be refused. */
+const wasWindowShort = new WeakMap<MongoAccess, boolean>();
+
 /** None if the servers cannot be asked now: the checks say that. */
 export async function consistencyWarnings(
-  { mongo }: RunbookContext,
+  { mongo, isConfirmed }: RunbookContext,
   { mongoFrom }: TakeData,
 ): Promise<readonly Text[]> {
   try {
@@ -28,7 +32,9 @@ export async function consistencyWarnings(
     return await withMongoErrors(member.host, async () => {
       const ofShard = (await isShard(client)) ? [text('warning.shard')] : [];
       if (!(await canReadOplog(client))) return [...ofShard, text('warning.noOplog')];
-      if (await isWindowShort(client)) return [...ofShard, text('warning.shortOplog')];
+      const isShort = (isConfirmed && wasWindowShort.get(mongo!)) ?? (await isWindowShort(client));
+      wasWindowShort.set(mongo!, isShort);
+      if (isShort) return [...ofShard, text('warning.shortOplog')];
       return ofShard.length > 0 ? ofShard : [text('warning.mongo')];
     });
   } catch (error) {

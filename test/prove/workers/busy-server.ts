@@ -1,0 +1,34 @@
+// Two things that a busy server does between the plan of a backup and its start, and that must not refuse it.
+
+import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { startConsole } from '../../fixtures/console.ts';
+import type { TestServers } from '../../fixtures/servers.ts';
+
+/** More than half of the test server's oplog. */
+const WRITTEN_MB = 150;
+
+export async function startOnBusyServer(servers: TestServers): Promise<string> {
+  const { lifetime } = servers;
+  const set = await servers.mongoSet({ members: [{}] });
+  const client = await set.connect();
+  lifetime.add(() => client.close());
+  const orders = client.db('shop').collection('orders');
+  for (let megabyte = 0; megabyte < WRITTEN_MB; megabyte += 1) await orders.insertOne({ text: 'x'.repeat(1e6) });
+  await orders.deleteMany();
+  const profile = { mongo: { seeds: [...set.seeds], replicaSet: set.name } };
+  const { app, profileId } = await startConsole({ lifetime, folder: await servers.newFolder(), profile });
+  const asked = { profileId, runbookId: 'backup.take', parameters: {} };
+  const { hash: planHash, warnings } = await app.call('runbooks.plan', asked);
+  assert.equal(warnings[0]?.key, 'warning.shortOplog');
+
+  const member = set.members[0]!;
+  member.pause();
+  const [stalled] = await Promise.all([app.call('runbooks.plan', asked), sleep(2000).then(() => member.resume())]);
+  assert.deepEqual([stalled.blocked, stalled.hash], [false, planHash]);
+
+  await client.db('admin').command({ replSetResizeOplog: 1, size: 990 });
+  await app.call('runbooks.start', { ...asked, planHash, confirmation: '', reason: '' });
+  assert.equal((await app.call('runbooks.plan', asked)).warnings[0]?.key, 'warning.mongo');
+  return '';
+}
