@@ -14,11 +14,11 @@ import { proveSentinels } from './sentinels.ts';
 /** Each has a cluster of its own, and ends at its first failed check. `--only` chooses among them. */
 const PARTS: Readonly<Record<string, Part>> = {
   rights: proveRights,
+  refusals: proveRefusals,
   connection: proveConnection,
   sentinels: proveSentinels,
   'redis-restarts': proveRedisRestarts,
   'mongo-restarts': proveMongoRestarts,
-  refusals: proveRefusals,
   'near-the-data': proveFromConsole,
 };
 
