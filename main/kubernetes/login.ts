@@ -106,9 +106,9 @@ async function runPlugin(
     return ExecCredential.parse(JSON.parse((await running).stdout)).status;
   } catch (error) {
     const { code, killed } = error as { readonly code?: string | number; readonly killed?: boolean };
-    const { command } = pluginOf(exec, cluster);
+    const { command } = exec; // its arguments may hold a client secret, and this error goes into alerts
     if (signal?.aborted) throw appError('cancelled', 'kit.call-cancelled');
-    if (code === 'ENOENT') throw appError('denied', 'kubernetes.no-plugin', { command: exec.command });
+    if (code === 'ENOENT') throw appError('denied', 'kubernetes.no-plugin', { command });
     throw appError('denied', killed ? 'kubernetes.plugin-late' : 'kubernetes.plugin-failed', { command });
   }
 }

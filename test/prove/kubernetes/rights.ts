@@ -103,8 +103,8 @@ export const proveRights: Part = async (rig, held) => {
     const words = ['connections', 'add', name, 'redis://queue', '--namespace', namespace];
     const addSlow = (...more: string[]) =>
       marsad(rig, from, ...words, '--redis-credentials', shellLine(command), ...more);
-    const consent = /--trust-plugin \w+/.exec((await addSlow('--untested')).stderr)?.[0].split(' ');
-    if (consent) await addSlow('--untested', ...consent);
+    await addSlow('--untested');
+    await marsad(rig, from, 'connections', 'trust', '--profile', name, '--yes');
     const board = () => marsad(rig, from, 'fleet', '--profile', name);
     const waited = await board();
     assert.match(waited.stdout, /queue:6379/, waited.stdout + waited.stderr);
@@ -113,7 +113,7 @@ export const proveRights: Part = async (rig, held) => {
     const [shown, tested] = await Promise.all([board(), addSlow()]);
     for (const said of [shown, tested])
       assert.match(said.stdout + said.stderr, new RegExp(`credential ${name}.* failed`));
-    assert.doesNotMatch(shown.stdout, /total-failure/);
+    assert.doesNotMatch(shown.stdout, /total-failure|setTimeout/);
     await rm(broken);
     held(`a slow credential ${name} is waited for, and one that fails is named as the cause`);
   }
