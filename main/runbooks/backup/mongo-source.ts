@@ -1,13 +1,12 @@
 // Which member of a replica set a backup reads: the primary, or a secondary by choice, and another one when that goes away.
 
-import { setTimeout as delay } from 'node:timers/promises';
 import type { MongoClient } from 'mongodb';
 import { LAG_GRAVE_MS } from '../../../shared/readings/reading.ts';
 import { formatAddress } from '../../../shared/address.ts';
 import { AppError } from '../../../shared/errors.ts';
 import { mongoFigure, type MongoMember } from '../../../shared/model/mongo.ts';
 import type { DumpSource } from '../../backup/mongo/copy/snapshots.ts';
-import { DOWN_AFTER_MS } from '../../connect/server-watch.ts';
+import { readPatiently } from '../../backup/read-patiently.ts';
 import type { MongoAccess, MongoReading } from '../../mongo/mongo-access.ts';
 import { withMongoErrors } from '../mongo/primary.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
@@ -40,22 +39,9 @@ const ANY: SourceChoice = { from: 'primary', mostLagSeconds: null, tags: {} };
 
 /** Throws `blocked` when no member can be read, or none is as it was asked for. */
 export async function mongoSource(mongo: MongoAccess, choice: SourceChoice = ANY): Promise<MongoSource> {
-  const reading = await readPatiently(mongo);
+  const reading = await readPatiently(() => mongo.read());
   const [member, instead] = await chooseMember(mongo, reading, choice);
   return { reading, member, client: mongo.member(member.key), instead };
-}
-
-const ASK_AGAIN_MS = 250;
-
-/** A reading gives up after a second, as the board needs it. A backup waits until a silent server counts as down. */
-async function readPatiently(mongo: MongoAccess): Promise<MongoReading> {
-  for (const endMs = performance.now() + DOWN_AFTER_MS; ; await delay(ASK_AGAIN_MS)) {
-    try {
-      return await mongo.read();
-    } catch (error) {
-      if (!(error instanceof AppError) || error.code !== 'timeout' || performance.now() > endMs) throw error;
-    }
-  }
 }
 
 async function chooseMember(

@@ -23,6 +23,7 @@ import { roomCheck } from '../new-set.ts';
 import type { TakeData } from './plan.ts';
 import { failedBefore } from './unfinished.ts';
 import { errorAdvice } from '../../../kit/app-error.ts';
+import { readRedisPatiently } from '../../../backup/read-patiently.ts';
 
 export const mongoCheck = ({ mongoFrom, leavesDenied }: TakeData): CheckStep =>
   checkStep(
@@ -47,8 +48,8 @@ export const mongoCheck = ({ mongoFrom, leavesDenied }: TakeData): CheckStep =>
   );
 
 export const coverageCheck = ({ redisFrom, redisBy, parameters }: TakeData): CheckStep =>
-  check('redis', async ({ redis }) => {
-    const reading = await redis!.read();
+  check('redis', async ({ redis, signal }) => {
+    const reading = await readRedisPatiently(redis!, signal);
     const nodes = shardSources(reading, redisFrom).map(({ node }) => node);
     await readSlotLayout(redis!, reading);
     const slots = reading.summary.mode === 'cluster' ? reading.summary.slotsCovered : SLOT_COUNT;
@@ -110,7 +111,7 @@ async function databaseBytes(client: MongoClient, database: string): Promise<num
   return bytes;
 }
 
-export async function redisBytes({ redis }: RunbookContext): Promise<number> {
-  const { nodes, figures } = await redis!.read();
+export async function redisBytes({ redis, signal }: RunbookContext): Promise<number> {
+  const { nodes, figures } = await readRedisPatiently(redis!, signal);
   return cacheTotals({ redisNodes: nodes, redisFigures: figures }).usedMemoryBytes ?? 0;
 }

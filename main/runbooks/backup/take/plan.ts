@@ -17,6 +17,7 @@ import { SOURCES, type SourceChoice } from '../mongo-source.ts';
 import { chooseStores, type SetUnderWay } from '../new-set.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { typedNumber } from '../../typed-number.ts';
+import { readRedisPatiently } from '../../../backup/read-patiently.ts';
 
 export interface TakeData {
   /** The unfinished set to go on with. Absent: a new one is made. */
@@ -169,11 +170,11 @@ function mongoCommands(
 
 /** Where a cluster cannot be read now, the checks say so; the plan then names no nodes. */
 async function redisCommands(
-  { redis }: RunbookContext,
+  { redis, signal }: RunbookContext,
   from: RedisSource,
   by: RedisMethod,
 ): Promise<readonly PlannedCommand[]> {
-  const reading = await redis?.read().catch(() => null);
+  const reading = redis && (await readRedisPatiently(redis, signal).catch(() => null));
   if (!reading) return [];
   const command = by === 'scan' ? 'SCAN <cursor>; DUMP <key>' : 'PSYNC ? -1';
   try {

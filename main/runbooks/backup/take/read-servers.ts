@@ -28,6 +28,7 @@ import { partsOf } from './in-parts.ts';
 import type { TakeData } from './plan.ts';
 import { cleanUpTaken, takePart, type MongoPiece, type PartUnderWay } from './unfinished.ts';
 import { appError } from '../../../kit/app-error.ts';
+import { readRedisPatiently } from '../../../backup/read-patiently.ts';
 
 /** Beside the figures of the progress. */
 function spaceLeft(room: RoomWatch): () => Text | null {
@@ -55,7 +56,7 @@ export const takeRedis = (data: TakeData): ActStep => ({
         const at = timeText(Math.min(...shards.map(({ startedMs }) => startedMs)));
         return text('redis.kept', { keys: keysOf(kept.redis), shards: shards.length, at });
       }
-      const reading = await redis.read({ signal: context.signal });
+      const reading = await readRedisPatiently(redis, context.signal);
       const sources = shardSources(reading, data.redisFrom);
       const total = await redisBytes(context);
       const method = data.redisBy ?? 'psync';

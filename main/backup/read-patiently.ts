@@ -1,0 +1,29 @@
+// A reading gives up after a second, as the board needs it. A backup must not be refused for that: it waits until a silent server counts as down.
+
+import { setTimeout as delay } from 'node:timers/promises';
+import { AppError } from '../../shared/errors.ts';
+import { DOWN_AFTER_MS } from '../connect/server-watch.ts';
+import type { RedisAccess, RedisReading } from '../redis/redis-access.ts';
+
+const ASK_AGAIN_MS = 250;
+
+export async function readPatiently<Reading>(
+  read: () => Promise<Reading>,
+  isLate: (reading: Reading) => boolean = () => false,
+): Promise<Reading> {
+  for (const endMs = performance.now() + DOWN_AFTER_MS; ; await delay(ASK_AGAIN_MS)) {
+    try {
+      const reading = await read();
+      if (!isLate(reading) || performance.now() > endMs) return reading;
+    } catch (error) {
+      if (!(error instanceof AppError) || error.code !== 'timeout' || performance.now() > endMs) throw error;
+    }
+  }
+}
+
+export function readRedisPatiently(redis: RedisAccess, signal: AbortSignal): Promise<RedisReading> {
+  return readPatiently(
+    () => redis.read({ signal }),
+    ({ nodes }) => Object.values(nodes).some(({ presence }) => presence === 'late'),
+  );
+}
