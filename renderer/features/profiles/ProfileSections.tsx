@@ -176,6 +176,7 @@ export function SshSection({ draft, change, problems, secrets, changeSecret, isN
     change: (part) => change({ ssh: { ...ssh, ...part } }),
     problems: { host: problems.sshHost, username: problems.sshUser, hostKey: problems.sshHostKey },
   });
+  if (draft.kubernetes && !ssh.isOn) return null; // pods are reached through the API server
   return (
     <FormSection title={t('editor.ssh.title')}>
       <CheckField {...check('isOn')} />
