@@ -20,7 +20,7 @@ test('every problem has a title and says its cause', () => {
 
 test('a title is no sentence, a cause is one', () => {
   for (const [key, template] of Object.entries(ENGLISH)) {
-    if (/^problem\..*\.title$|^event\./.test(key)) assert.doesNotMatch(template, /\.$/, key);
+    if (/^problem\..*\.title\b|^event\./.test(key)) assert.doesNotMatch(template, /\.$/, key);
     else if (key.startsWith('problem.')) assert.match(template, /[.}]$/, key);
   }
 });
