@@ -14,11 +14,11 @@ import { proveSentinels } from './sentinels.ts';
 /** Each has a cluster of its own, and ends at its first failed check. `--only` chooses among them. */
 const PARTS: Readonly<Record<string, Part>> = {
   rights: proveRights,
+  refusals: proveRefusals,
   connection: proveConnection,
   sentinels: proveSentinels,
   'redis-restarts': proveRedisRestarts,
   'mongo-restarts': proveMongoRestarts,
-  refusals: proveRefusals,
   'near-the-data': proveFromConsole,
 };
 
@@ -30,6 +30,7 @@ export async function prove(_count: number, { only = '' }: ProofOptions = {}): P
     let sinceMs = performance.now();
     const note = (what: string): void => {
       rows.push([name, ((performance.now() - sinceMs) / 1000).toFixed(1), what]);
+      console.error(rows.at(-1)!.join('  '));
       sinceMs = performance.now();
     };
     try {
