@@ -1,10 +1,11 @@
 // Answers the contract of the course from the shipped files, and from one file that says how far the trainee has come.
 
+import { once } from 'node:events';
 import { join } from 'node:path';
+import { Worker } from 'node:worker_threads';
 import type { courseContract } from '../../../../shared/contract/school/course.ts';
 import type { ExportedDocument } from '../../../../shared/model/run.ts';
 import type { Language } from '../../../../shared/text.ts';
-import type { Page } from '../../../evidence/page.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { Handlers } from '../../../kit/handlers.ts';
 import { handoutOf, missedPaperOf, type Paper } from '../../course/handouts.ts';
@@ -72,16 +73,9 @@ export function courseHandlers({ host, classLab, clock, reportFile }: SchoolEngi
   };
 }
 
-async function pdfOf(
-  { title, markdown, pictures = new Map() }: Paper,
-  name: string,
-  language: Language,
-): Promise<ExportedDocument> {
-  const { pdfOfMarkdown } = await import('../../../evidence/pdf-of-markdown.ts');
-  const { drawPicture } = await import('../../course/draw-picture.ts');
-  const figures = new Map(
-    [...pictures].map(([place, picture]) => [place, (page: Page) => drawPicture(page, picture, language)]),
-  );
-  const content = (await pdfOfMarkdown(markdown, { title, language, hasChapters: true, figures })).toString('base64');
+async function pdfOf(paper: Paper, name: string, language: Language): Promise<ExportedDocument> {
+  const workerData = { ...paper, language };
+  const thread = new Worker(new URL('../../course/pdf-thread.ts', import.meta.url), { workerData });
+  const [content] = await once(thread, 'message');
   return { fileName: `marsad-${name}-${language}.pdf`, mediaType: 'application/pdf', encoding: 'base64', content };
 }

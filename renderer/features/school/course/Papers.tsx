@@ -1,6 +1,7 @@
 // What of the course can be saved as a PDF.
 
 import { FileType } from 'lucide-react';
+import { useState } from 'react';
 import type { Language } from '../../../../shared/text.ts';
 import { Button } from '../../../components/Button.tsx';
 import { MenuButton, type MenuAction } from '../../../components/Menu.tsx';
@@ -31,8 +32,14 @@ export function HandoutMenu(which: { readonly session?: number }) {
 export function MissedButton({ missed }: { readonly missed: number }) {
   const t = useWords(en);
   const language = useUi((state) => state.language);
+  const [isPending, setPending] = useState(false);
+  async function save(): Promise<void> {
+    setPending(true);
+    await call('course.missed', { language }).then(saveDocument, showErrorToast);
+    setPending(false);
+  }
   return (
-    <Button onPress={() => void call('course.missed', { language }).then(saveDocument, showErrorToast)}>
+    <Button isPending={isPending} onPress={() => void save()}>
       <FileType size={14} aria-hidden />
       {t('missed', { missed })}
     </Button>
