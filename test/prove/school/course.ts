@@ -208,7 +208,7 @@ async function onTheLab({ app, page, open, press, look }: Walk): Promise<void> {
   await page.getByRole('button', { name: 'فتح المتجر' }).waitFor();
   await look('a step on the servers');
   await press('فتح المتجر');
-  await page.getByRole('checkbox', { name: 'التخزين في cache', exact: true }).press('Space');
+  await page.getByRole('checkbox', { name: 'استخدام الـ cache', exact: true }).press('Space');
   await page.getByText('نجحت').waitFor();
   await page.getByRole('link', { name: 'العودة إلى التمرين' }).click();
   await look('passed');

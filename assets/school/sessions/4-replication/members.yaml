@@ -25,7 +25,7 @@ text:
 
     تدل `op: 'u'` على تحديث، ويسمّي `ns` قاعدة البيانات والـ collection. لاحظ أن القيد لا يقول «اطرح 3»، بل يقول «صار المخزون 7». فالقيود **idempotent**، أي أن تطبيق القيد مرتين يعطي نتيجة تطبيقه مرة واحدة، ولذلك يستطيع العضو أن يعيد بعضها بأمان بعد عطل.
 
-    حجم الـ oplog محدود، وهو افتراضيًا 5 بالمئة من المساحة الحرة على القرص، وتفسح القيود القديمة المكان للجديدة. والمدة بين أقدم قيد وأحدث قيد هي الـ **oplog window**.
+    حجم الـ oplog محدود، وهو افتراضيًا 5 بالمئة من المساحة الحرة على القرص، وتفسح القيود القديمة المكان للجديدة. والمدة بين أقدم قيد وأحدث قيد هي **نافذة الـ oplog**، وتسمّيها شاشات مرصد «مدة تغطية oplog».
 
     ::picture window
 
@@ -34,7 +34,7 @@ mistake:
   en: |
     Treating the window as a fixed time. It is a size divided by the rate of writes, so a large import can shrink it from days to minutes. Check it before you take a member down for maintenance.
   ar: |
-    اعتبار الـ oplog window مدة ثابتة. إنها حجم مقسوم على معدل الكتابة، فقد يقلّصها استيراد كبير من أيام إلى دقائق. تحقق منها قبل أن توقف عضوًا للصيانة.
+    اعتبار نافذة الـ oplog مدة ثابتة. إنها حجم مقسوم على معدل الكتابة، فقد يقلّصها استيراد كبير من أيام إلى دقائق. تحقق منها قبل أن توقف عضوًا للصيانة.
 notes:
   en: |
     Before you run the example, ask which number will be in the entry, 3 or 7. Ask what the counterpart of the oplog is in Redis: the backlog. Then ask whether a window of one day is enough for a member that fails on Thursday evening and is repaired on Sunday. It is not.

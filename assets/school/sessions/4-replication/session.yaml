@@ -42,7 +42,7 @@ review:
       }
     answer:
       en: As long as the oplog window of the others. After that it needs an initial sync.
-      ar: بقدر الـ oplog window عند بقية الأعضاء. وبعد ذلك يحتاج إلى initial sync.
+      ar: بقدر نافذة الـ oplog عند بقية الأعضاء. وبعد ذلك يحتاج إلى initial sync.
 sources:
   - https://www.mongodb.com/docs/manual/core/replica-set-oplog/
   - https://www.mongodb.com/docs/manual/core/replica-set-elections/
