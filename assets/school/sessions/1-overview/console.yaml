@@ -11,14 +11,14 @@ text:
 
     - Under **Overview**, the tab **Fleet** lists what is wrong now, and **Topology** shows each server with its role.
     - **Redis** and **MongoDB** show the details of each system, such as keys and members.
-    - **Runbooks** change the servers. A runbook is a procedure that first shows you its plan, then checks that it is safe, acts, and verifies the result.
+    - **Runbooks** change the servers. A runbook is a procedure that first shows you its plan, then checks that it is safe, acts, and verifies the result. Fill in its form, read the plan, and press the button at the foot of the page.
     - Under **School**, the tab **Class lab** stops and starts servers. The tab **Shop** puts load on the shop and has its switches, of which the first is **Caching**.
 
     ::picture runbook
 
     Try it now. In **Class lab**, kill `app-2`. Find it in **Topology**, and run the example again: one server is missing. Then run the first example of this lesson, and notice that the shop still responds. Finally, start `app-2` again.
 
-    The exercises work the same way. Marsad judges the state of the servers and not what you typed, so you may use its screens or a terminal.
+    The exercises work the same way. Marsad judges the state of the servers and not what you typed, so you may use its screens or a terminal. If your terminal does not know `redis-cli`, press **Check this machine** in **Class lab**. It shows the folder of `redis-server`, which also holds `redis-cli`. Marsad does not install `mongosh`, and no exercise needs it.
   ar: |
     سألت حتى الآن عدة خوادم يدويًا. أما مرصد فيسألها كلها باستمرار ويجمع ردودها. ويقرأ من خادم التطبيق **فحص السلامة** (health check)، وهو عنوان يبيّن هل الخادم قادر على العمل.
 
@@ -28,14 +28,14 @@ text:
 
     - في **نظرة عامة** يسرد التبويب الأول المشكلات القائمة، ويعرض تبويب **البنية** كل خادم ودوره.
     - تعرض شاشتا **Redis** و**MongoDB** تفاصيل كل نظام، كالمفاتيح والأعضاء.
-    - تغيّر الـ **runbooks** الخوادم. والـ runbook إجراء يعرض عليك خطته أولًا، ثم يفحص أن التنفيذ آمن، ثم يغيّر، ثم يتأكد من النتيجة.
+    - تغيّر الـ **runbooks** الخوادم. والـ runbook إجراء يعرض عليك خطته أولًا، ثم يفحص أن التنفيذ آمن، ثم يغيّر، ثم يتأكد من النتيجة. املأ نموذجه، واقرأ الخطة، ثم اضغط الزر في أسفل الصفحة.
     - في **المدرسة** يوقف تبويب **مختبر الصف** الخوادم ويشغّلها. ويولّد تبويب **المتجر** حملًا على المتجر، وفيه خياراته، وأولها **استخدام الـ cache**.
 
     ::picture runbook
 
     جرّب ذلك الآن. أنهِ `app-2` من **مختبر الصف**، وابحث عنه في **البنية**، ثم أعد تنفيذ المثال لترى أن خادمًا قد غاب. ثم نفّذ أول مثال في هذا الدرس، ولاحظ أن المتجر ما زال يرد. وأخيرًا شغّل `app-2` من جديد.
 
-    وتعمل التمارين بالطريقة نفسها. يحكم مرصد على حالة الخوادم لا على ما كتبته، فلك أن تستخدم شاشاته أو الطرفية.
+    وتعمل التمارين بالطريقة نفسها. يحكم مرصد على حالة الخوادم لا على ما كتبته، فلك أن تستخدم شاشاته أو الطرفية. وإن لم تجد الطرفية الأمر `redis-cli` فاضغط **فحص هذا الجهاز** في **مختبر الصف**، فيظهر مجلد `redis-server`، وفيه `redis-cli` أيضًا. ولا يثبّت مرصد `mongosh`، ولا يحتاج إليه أي تمرين.
 mistake:
   en: |
     Working on the wrong connection. Before you change anything, check which connection is selected. During this course it should always be the class lab.

@@ -21,7 +21,7 @@ text:
 
     The majority counts all primaries, including those that are down. If two of three stop together, the one that is left cannot elect anybody, and the cluster stays down although every replica is healthy.
 
-    To try this yourself, use **Kill** or **Pause** in the **Class lab** tab, watch **Topology**, and then start the node again. Older guides use `DEBUG SLEEP`, which Redis has refused by default since version 7.
+    To try this yourself, open the **Class lab** tab. **Kill** ends a node as a crash would, and **Pause** freezes it as if its machine hung. Watch **Topology**, and start or resume the node only after its replica has taken over: a primary that returns before the timeout keeps its role. Older guides use `DEBUG SLEEP`, which Redis has refused by default since version 7.
   ar: |
     العقدة الصامتة قد تكون متعطلة، وقد تكون منقطعة عن العقدة السائلة وحدها. ولو رقّت كل عقدة replica نفسها لمجرد الاشتباه لقبلت عقدتا primary الكتابة في الـ slots نفسها. لذلك يحتاج الـ failover إلى اتفاق.
 
@@ -41,7 +41,7 @@ text:
 
     تُحسب الأغلبية من كل عقد primary، ومنها المتوقفة. فإذا توقفت اثنتان من ثلاث معًا لم تستطع الباقية أن تنتخب أحدًا، وبقي الـ cluster متوقفًا مع أن كل عقد replica سليمة.
 
-    لتجرّب ذلك بنفسك استخدم **إنهاء** أو **تجميد** في تبويب **مختبر الصف**، وراقب **البنية**، ثم شغّل العقدة من جديد. وتستخدم الشروح القديمة الأمر `DEBUG SLEEP`، وهو مرفوض افتراضيًا منذ الإصدار 7.
+    لتجرّب ذلك بنفسك افتح تبويب **مختبر الصف**. يوقف زر **إنهاء** العقدة كأنها انهارت، ويجمّدها زر **تجميد** كأن جهازها توقف عن الاستجابة. راقب **البنية**، ولا تشغّل العقدة أو تستأنفها إلا بعد أن تحل الـ replica محلها، فالـ primary التي تعود قبل انقضاء المهلة تحتفظ بدورها. وتستخدم الشروح القديمة الأمر `DEBUG SLEEP`، وهو مرفوض افتراضيًا منذ الإصدار 7.
 mistake:
   en: |
     Lowering the timeout to a second to get faster failovers. A slow command or a brief network delay then looks like a dead node, and each needless failover can lose writes.
