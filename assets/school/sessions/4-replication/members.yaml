@@ -29,7 +29,7 @@ text:
 
     ::picture window
 
-    العضو الذي غاب أقل من هذه المدة يقرأ ما فاته ويلحق من تلقاء نفسه. فإن غاب أطول منها كانت القيود التي يحتاج إليها قد زالت، ووجب تفريغه ونسخ البيانات كلها إليه من جديد. وهذا هو الـ **initial sync**، وقد يستغرق ساعات.
+    العضو الذي غاب أقل من هذه المدة يقرأ ما فاته ويلحق من تلقاء نفسه. فإن غاب أطول منها كانت القيود التي يحتاج إليها قد زالت، ووجب تفريغه ونسخ البيانات كلها إليه من جديد. وهذه هي **المزامنة الأولى** (initial sync)، وقد تستغرق ساعات.
 mistake:
   en: |
     Treating the window as a fixed time. It is a size divided by the rate of writes, so a large import can shrink it from days to minutes. Check it before you take a member down for maintenance.
