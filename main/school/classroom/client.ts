@@ -69,8 +69,6 @@ export interface ClassroomClientOptions {
   report(error: unknown): void;
 }
 
-export type ClassroomClient = ReturnType<typeof createClassroomClient>;
-
 export function createClassroomClient({ path, clock, work, signal, report }: ClassroomClientOptions) {
   const file = storedFile({ path, schema: Stored, initial: NOBODY, report });
   const read = async (): Promise<Stored> => (existsSync(path) ? file.read() : NOBODY);

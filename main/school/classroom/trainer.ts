@@ -40,8 +40,6 @@ interface Opening {
   readonly port?: number | undefined;
 }
 
-export type Trainer = ReturnType<typeof createTrainer>;
-
 export function createTrainer({ store, clock, staysOpen, report }: TrainerOptions) {
   let serving: { readonly classId: string; readonly server: ClassroomServer; readonly listener: Listener } | undefined;
   let hasEnded = false;
