@@ -235,10 +235,6 @@ describe('a class', () => {
     await trainer.dispose();
     const left = await readdir(join(folder, 'trainer'), { recursive: true, withFileTypes: true });
     for (const { parentPath, name } of left.filter((entry) => entry.isFile()))
-      assert.doesNotMatch(
-        await readFile(join(parentPath, name), 'utf8'),
-        /ClassroomServer A|ClassroomServer B|SUM\(|"presentation"/,
-        name,
-      );
+      assert.doesNotMatch(await readFile(join(parentPath, name), 'utf8'), /Desk A|Desk B|SUM\(|"presentation"/, name);
   });
 });
