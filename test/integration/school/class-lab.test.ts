@@ -106,6 +106,26 @@ test('a reset forgets what was written, and a server that was shut down starts a
   });
 });
 
+test('its clients find an acknowledged write that is missing, and do not guess while the servers are silent', async () => {
+  const tally = () => lab.call('load', 'tally');
+  const known = () => waitFor(async () => ((found) => found.lostWrites !== null && found)(await tally()));
+  await lab.call('load', 'start');
+  await assert.rejects(lab.call('load', 'start'), { code: 'conflict' });
+  await waitFor(async () => (await tally()).acknowledgedWrites >= 3);
+  await lab.call('load', 'stop');
+  assert.equal((await known()).lostWrites, 0);
+
+  const [key] = (await onPrimary('KEYS', 'visits:*')).answer as string[];
+  const { answer: held } = await onPrimary('BITCOUNT', key!);
+  await onPrimary('DEL', key!);
+  assert.equal((await known()).lostWrites, held);
+
+  for (const { kind, pid } of now().servers) if (kind === 'redis') process.kill(pid, 'SIGKILL');
+  await waitFor(async () => (await tally()).lostWrites === null);
+  await lab.call('load', 'reset');
+  assert.deepEqual(await tally(), { requests: 0, errors: 0, acknowledgedWrites: 0, lostWrites: 0 });
+});
+
 test('a killed supervisor leaves no server, and the next one ends with its last console', async () => {
   const killed = (await readSupervisorRecord(runningFolder(lab.folder)))!;
   process.kill(killed.keeper.pid, 'SIGKILL');

@@ -1,25 +1,22 @@
-// The shop on a small class lab: what each switch does to the counters and the answers. Times are for the proof.
+// The shop on a small class lab: what each switch does to the counters and the answers. Then some faults on the same lab, which has
+// no failover. Times, and all faults and scenarios, are for the proof.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { after, test } from 'node:test';
 import { Redis } from 'ioredis';
 import { MongoClient } from 'mongodb';
 import { httpClient, type HttpAnswer, type HttpRequest } from '../../../main/load/http-client.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { FIRST_SHOP_SETTINGS, type ShopChange, type ShopCounters } from '../../../shared/model/school/shop.ts';
 import { countersSince } from '../../../shared/shop-figures.ts';
-import { testClassLab, type TestClassLab } from '../../fixtures/class-lab.ts';
+import { faultBench, inRedis, TRIALS, tryFault } from '../../fixtures/fault-trials.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 
 const lifetime = new Lifetime('shop');
 const PRODUCT = '/api/products/product-00001';
-let lab: TestClassLab;
-
-before(async () => {
-  lab = await testClassLab(lifetime, 'minimal', { size: { documents: 2500, keys: 100 } });
-  assert.equal(shop().withoutNginx, null);
-});
 after(() => lifetime.dispose());
+const bench = await faultBench(lifetime, 'minimal', { documents: 2500, keys: 100 });
+const { app, lab } = bench;
 
 const shop = () => lab.state.get().state.shop!;
 const jsonOf = ({ body }: HttpAnswer) => JSON.parse(body.toString());
@@ -141,6 +138,7 @@ test('an acknowledged order is in the database, and gets its receipt; a wrong on
 });
 
 test('nginx follows its cache rules, keeps them when new ones are wrong, and passes no admin route', async () => {
+  assert.equal(shop().withoutNginx, null);
   const seen = async (): Promise<string[]> => {
     const lines = [];
     for (const path of ['/assets/shop.css', '/images/logo.svg', '/index.html', PRODUCT]) {
@@ -178,4 +176,65 @@ test('a deployed instance comes back with its switches; the broken version fails
   await assert.rejects(ask('app-2', PRODUCT), /500/);
   assert.equal(jsonOf(await ask('app-2', '/admin/settings')).switches.batching, false);
   assert.equal(jsonOf(await ask('app-1', '/health')).version, '1.0.0');
+});
+
+/** The calls come from another console, and this one may hear of their effect later. */
+const now = () => lab.look();
+const write = () => inRedis(bench, 'redis-1', (redis) => redis.set('trial', 1));
+
+for (const [fault, repair] of [
+  ['kill', 'whole'],
+  ['full-memory', 'partial'],
+  ['full-disk', 'whole'],
+  ['lost-index', undefined],
+] as const) {
+  const skip = fault === 'full-disk' && process.platform !== 'linux';
+  test(`${fault} has its effect, and the undo ends it`, { skip }, () =>
+    tryFault(
+      bench,
+      TRIALS.find((trial) => trial.fault === fault)!,
+      repair,
+    ),
+  );
+}
+
+test('a fault that is made twice is undone to the sound state, also while its server is paused', async () => {
+  await app.call('classLab.inject', { fault: 'wrong-setting' });
+  await app.call('classLab.inject', { fault: 'wrong-setting' });
+  await app.call('classLab.inject', { fault: 'pause', on: 'redis-1' });
+  assert.deepEqual(
+    (await now()).faults.map(({ id }) => id),
+    ['wrong-setting:redis-1', 'pause:redis-1'],
+  );
+  assert.deepEqual(await app.call('classLab.undo', {}), { undone: 2 });
+  assert.equal(await write(), 'OK');
+});
+
+test('a scenario shows no cause until it is revealed, and is still told after its undo', async () => {
+  await app.call('classLab.scenario', { id: 'no-writes', seed: 5 });
+  await assert.rejects(write(), /NOREPLICAS/);
+  const hidden = await now();
+  assert.deepEqual([hidden.scenario?.seed, hidden.faults], [5, []]);
+  assert.doesNotMatch(JSON.stringify(hidden), /wrong-setting|min-replicas/);
+  await assert.rejects(app.call('classLab.scenario', { id: 'no-writes', seed: 0 }), { code: 'conflict' });
+
+  const told = await app.call('classLab.reveal', {});
+  assert.match(told.scenario!.story.en, /NOREPLICAS/);
+  assert.equal((await now()).faults[0]?.id, 'wrong-setting:redis-1');
+  await app.call('classLab.undo', {});
+  assert.deepEqual([(await now()).scenario, await write()], [null, 'OK']);
+  assert.deepEqual(await app.call('classLab.reveal', {}), told);
+});
+
+test('what does not fit is refused, and nothing is broken', async () => {
+  for (const [order, refusal] of [
+    [{ fault: 'kill', on: '127.0.0.1:6379' }, /has no server/],
+    [{ fault: 'full-memory', on: 'mongo-1' }, /cannot be injected into mongo-1/],
+    [{ fault: 'stuck-slot' }, /does not fit the shape minimal/],
+    [{ fault: 'damaged-backup' }, /no backup to damage/],
+  ] as const) {
+    await assert.rejects(app.call('classLab.inject', order), refusal);
+  }
+  await assert.rejects(app.call('classLab.undo', { id: 'kill:redis-9' }), { code: 'not_found' });
+  assert.deepEqual(await lab.call('faults', 'all'), []);
 });
