@@ -52,8 +52,8 @@ three-levels: |-
   127.0.0.1:3002 x-cache-level: l2
 shared-limit: "{ ownCounters: 20, sharedCounter: 5 }"
 measure-shop: |-
-  p50 26.8 ms | p95 439.2 ms | slowest 1217.4 ms
-  throughput 11 requests/s
+  p50 17.2 ms | p95 171.5 ms | slowest 980.3 ms
+  throughput 17 requests/s
   error rate 0 % | hit rate 90 %
 nines: |-
   one of each:       129.5 minutes

@@ -67,7 +67,7 @@ lag: |-
   ...   print(member.name, member.stateStr, "lag:", lag, "s");
   ... })
   127.0.0.1:27017 PRIMARY lag: 0 s
-  127.0.0.1:27018 SECONDARY lag: 3 s
+  127.0.0.1:27018 SECONDARY lag: 0 s
   127.0.0.1:27019 SECONDARY lag: 0 s
 election-settings: |-
   almashooq-rs [primary] almashooq> rs.conf().settings.heartbeatIntervalMillis
@@ -87,8 +87,8 @@ step-down: |-
   almashooq-rs [primary] almashooq> db.hello().primary
   127.0.0.1:27018
 two-concerns: |-
-  w: 1 takes 75.9 ms for each write
-  w: majority takes 228.3 ms for each write
+  w: 1 takes 70.2 ms for each write
+  w: majority takes 86.9 ms for each write
 who-answers: |-
   primary              127.0.0.1:27017 primary
   primaryPreferred     127.0.0.1:27017 primary

@@ -1,16 +1,16 @@
 # Written by `npm run examples -- 8`: what a class lab answered, with the ports of the course.
 
 layers: |-
-  through nginx    3102.0 ms
-  app-1 directly   219.5 ms
-  Redis ping       2.0 ms
-  MongoDB ping     19.7 ms
+  through nginx    136.8 ms
+  app-1 directly   157.3 ms
+  Redis ping       3.5 ms
+  MongoDB ping     8.0 ms
 hot-key: |-
   300 keys: [ 91, 106, 103 ]
   one key:  [ 0, 300, 0 ]
 blocked-ping: |-
-  PING waited 164 ms
-  slow log: 145 ms eval
+  PING waited 108 ms
+  slow log: 104 ms eval
 scan-step: |-
   127.0.0.1:7000> SCAN 0 MATCH lesson:rare:* COUNT 100
   1) "1744"
@@ -37,8 +37,8 @@ kill-report: |-
   { opid: 140289, ns: 'almashooq.orders', planSummary: 'COLLSCAN' }
   The report ended with: Interrupted
 both-sides: |-
-  client: 4.49 ms for a PING
-  server: 0.0023 ms for a PING
+  client: 3.04 ms for a PING
+  server: 0.0024 ms for a PING
 frozen-or-dead: |-
   running: PONG
   frozen: no response yet
