@@ -55,6 +55,10 @@ export async function deployments(lifetime: Lifetime): Promise<readonly Row[]> {
   const afterGood = await versions();
   const [broken, whileBroken] = await during(() => run('apps.deploy', { version: BROKEN_SHOP_VERSION, within: '3 s' }));
   const afterBroken = await versions();
+  // They tell a machine that cannot carry the load from a deployment that drops requests.
+  const { failures, lateSeconds } = (await lab.look()).load!;
+  const reasons = failures.map(({ reason, count }) => `${count} × ${reason}`).join(', ');
+  const why = reasons && ` (in both: ${reasons}; the machine sent late in ${lateSeconds} s)`;
   const [, whileNaive] = await during(() =>
     lab.call('tier', 'deploy', { instance: 'app-1', version: BROKEN_SHOP_VERSION }),
   );
@@ -67,7 +71,7 @@ export async function deployments(lifetime: Lifetime): Promise<readonly Row[]> {
     },
     {
       name: 'a broken version by the runbook',
-      seen: `${broken}, on ${afterBroken}: ${told(whileBroken)}`,
+      seen: `${broken}, on ${afterBroken}: ${told(whileBroken)}${why}`,
       holds: broken === 'failed' && afterBroken === '1.1.0' && isClean(whileBroken),
     },
     { name: 'the same version without draining', seen: told(whileNaive), holds: whileNaive.errors > 0 },
