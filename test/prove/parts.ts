@@ -3,7 +3,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ProofResult, Prove } from './proof.ts';
+import { formatTable, type ProofResult, type Prove } from './proof.ts';
 
 export const partsIn =
   (name: string): Prove =>
@@ -29,6 +29,8 @@ export const partsIn =
           holds: false,
         });
       }
+      const { rows, closing, holds } = results.at(-1)!;
+      if (chosen.length > 1) console.error(`${part}: ${closing}${holds ? '' : `\n${formatTable(rows)}`}`);
     }
     return {
       rows: results.flatMap(({ rows }, index) => (index === 0 ? rows : [[], ...rows])),
