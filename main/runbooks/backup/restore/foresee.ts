@@ -59,7 +59,7 @@ export async function foreseeMongo(context: StepContext, data: RestoreData): Pro
       targets.filter(({ database, name }) => shapes.has(`${database}.${name}`)).length + liveYounger.size;
     const collections = targets.length + younger.length;
     return {
-      text: text(`foresee.mongo.${mongo.replay ? 'until' : mongo.mode}`, {
+      text: text(mongo.replay ? 'foresee.mongo.until' : `foresee.mongo.${mongo.mode}`, {
         collections,
         replaced,
         created: collections - replaced,

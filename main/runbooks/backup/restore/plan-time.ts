@@ -172,7 +172,7 @@ async function withRedis(
     title:
       upTo !== undefined && Math.abs(msOfMoment(upTo) - time.atMs) > SAME_TIME_MS
         ? text(`plan.times.${mode}`, { moment, mongoMoment: momentText(upTo) })
-        : text(`plan.time.${mongo === null && redis.keys ? 'keys' : mode}`, chosen),
+        : text(mongo === null && redis.keys ? 'plan.time.keys' : `plan.time.${mode}`, chosen),
     changes: [
       ...(mongo?.changes ?? []),
       {
