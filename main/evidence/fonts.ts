@@ -2,6 +2,7 @@
 // evidence never shows an empty box where a name stood.
 
 import { readFile } from 'node:fs/promises';
+import { inflateSync } from 'node:zlib';
 import type { Font } from 'fontkit';
 import type { Span } from './blocks.ts';
 
@@ -31,7 +32,7 @@ export function loadFaces(): Promise<Faces> {
 async function readFaces(): Promise<Faces> {
   const { create } = await import('fontkit'); // large, and seldom wanted
   const read = async (face: Face): Promise<Font> => {
-    const font = create(await readFile(new URL(`${FOLDER}/${FILES[face]}`, import.meta.url)));
+    const font = create(inflated(await readFile(new URL(`${FOLDER}/${FILES[face]}`, import.meta.url))));
     if (!('layout' in font)) throw new Error(`${FILES[face]} is a collection, not a font`);
     // fontkit keeps a glyph with the characters it was first asked for. One that it first meets as a part of another (the comma of a
     // semicolon) would have none, and could not be copied or searched for in any later document.
@@ -40,6 +41,24 @@ async function readFaces(): Promise<Faces> {
   };
   const [plain, strong, code] = await Promise.all([read('plain'), read('strong'), read('code')]);
   return { plain, strong, code };
+}
+
+const WOFF = { tableCountAt: 12, headerBytes: 44, entryBytes: 20 };
+
+/** The same WOFF with its tables uncompressed. fontkit would inflate the table of all outlines again for each glyph. */
+function inflated(woff: Buffer): Buffer {
+  let whole = woff;
+  for (let table = 0; table < woff.readUInt16BE(WOFF.tableCountAt); table += 1) {
+    // An entry holds the table's tag, offset, stored length and plain length, in four bytes each.
+    const entry = WOFF.headerBytes + table * WOFF.entryBytes;
+    const [offset, stored] = [woff.readUInt32BE(entry + 4), woff.readUInt32BE(entry + 8)];
+    if (stored === woff.readUInt32BE(entry + 12)) continue;
+    const plain = inflateSync(woff.subarray(offset, offset + stored));
+    whole = Buffer.concat([whole, plain]);
+    whole.writeUInt32BE(whole.length - plain.length, entry + 4);
+    whole.writeUInt32BE(plain.length, entry + 8);
+  }
+  return whole;
 }
 
 /** The face that can draw the character: the wanted one, or the one of plain text; null where none can. */
