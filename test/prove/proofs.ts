@@ -82,7 +82,6 @@ export const PROOFS: Readonly<Record<string, ProofEntry>> = {
     shows:
       'databases with every kind of value, index and collection are restored as they were, by the servers’ own word',
     fullCount: 50,
-    smallCount: 1,
     load: () => import('./databases.ts'),
   },
   formats: {
@@ -143,7 +142,6 @@ export const PROOFS: Readonly<Record<string, ProofEntry>> = {
     shows:
       'a backup under load is of the moment it names: transfers add up, counters have no hole, whatever happens to a member and its clock',
     fullCount: 200,
-    smallCount: 2,
     load: () => import('./load.ts'),
   },
   outage: {
@@ -187,7 +185,6 @@ export const PROOFS: Readonly<Record<string, ProofEntry>> = {
     shows:
       'any moment between a set and the last slice is restored as it was: transfers add up, counters are exact up to it',
     fullCount: 100,
-    smallCount: 1,
     load: () => import('./until.ts'),
   },
   readiness: {
