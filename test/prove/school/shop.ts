@@ -49,7 +49,7 @@ const BY_THE_CLOCK: readonly ShopSwitch[] = [
 function showsEffect({ name, status, failed, figures: [figure], off, on }: ShopComparison): boolean {
   const [before, after, factor] = [off?.[figure!] ?? null, on?.[figure!] ?? null, EFFECTS[name]];
   if (status !== 'done' || failed > 0 || before === null || after === null || before === after) return false;
-  return factor < 1 ? after <= before * factor : after >= before * factor;
+  return factor <= 1 ? after <= before * factor : after >= before * factor;
 }
 
 export const prove: Prove = async (_, { only = '', seed = 1 } = {}) => {
