@@ -31,15 +31,23 @@ export async function nodeAt(context: RunbookContext, address: string): Promise<
 }
 
 /** The nodes of this cluster that answer, at a seed or elsewhere, although the cluster has a wrong address of them. */
-export async function movedNodes(context: RunbookContext, { nodes }: RedisReading): Promise<readonly FoundNode[]> {
+export async function movedNodes(
+  context: RunbookContext,
+  { nodes, views }: RedisReading,
+): Promise<readonly FoundNode[]> {
   const known = presentIn(nodes).filter(({ hasMoved }) => hasMoved);
   const addresses = new Set([...(context.profile.redis?.seeds ?? []), ...known.map(formatAddress)]);
   const answers = await Promise.allSettled([...addresses].map((address) => nodeAt(context, address)));
+  const unheard = Object.values(views)
+    .flat()
+    .filter(({ flags }) => flags.includes('fail?') || flags.includes('fail'));
   return answers
     .flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []))
     .filter(({ nodeId, place }) => {
       const node = nodes[nodeId];
       if (node === undefined || node.hasMoved) return node !== undefined;
+      // An open console may reach it as before, by a name or a forwarded port, while its peers dial another address.
+      if (unheard.some((line) => line.id === nodeId && formatAddress(line) !== formatAddress(place))) return true;
       return node.presence !== 'live' && node.presence !== 'unread' && formatAddress(place) !== formatAddress(node);
     });
 }
