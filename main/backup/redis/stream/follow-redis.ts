@@ -17,7 +17,7 @@ import { FollowedShards, type UnsavedSlice } from './followed-shards.ts';
 import { readRedisSlices } from './read-stream.ts';
 
 /** A slice is closed early at this size. */
-const SLICE_BYTES = 24 * 1024 * 1024;
+const SLICE_BYTES = 16 * 1024 * 1024;
 /** With this much in memory, nothing more is read until a slice is written. */
 const MOST_UNSAVED_BYTES = 64 * 1024 * 1024;
 const TICK_MS = 100;
