@@ -14,6 +14,7 @@ import { parseClusterNodes, type ClusterNodeLine } from '../reading/parse-cluste
 import {
   isHeard,
   isHeardByMost,
+  isMissedByMost,
   isWithoutAddress,
   linesAbout,
   peerWordOn,
@@ -33,6 +34,8 @@ export interface ClusterSight {
   readonly watches: ReadonlyMap<string, NodeWatch>;
   readonly maps: ClusterMaps;
 }
+
+type PlaceOf = (line: ClusterNodeLine, askedAt: RedisEndpoint) => RedisEndpoint | null;
 
 interface SeedAnswer {
   readonly seed: RedisEndpoint;
@@ -61,8 +64,11 @@ export class MovedNodes {
   }
 
   /** Of a node that answers. A peer that once found another node at its address has no address of it from then on. */
-  hasMoved(id: string, maps: ClusterMaps): boolean {
-    return this.#moved.has(id) || isWithoutAddress(id, maps);
+  hasMoved(id: string, { ownLine, connection: { endpoint } }: NodeWatch, maps: ClusterMaps, placeOf: PlaceOf): boolean {
+    if (ownLine?.id !== id) return false;
+    if (this.#moved.has(id) || isWithoutAddress(id, maps)) return true;
+    // Marsad never missed it, so no search found it.
+    return isMissedByMost(id, maps, (line) => !isSameEndpoint(placeOf(line, endpoint) ?? endpoint, endpoint));
   }
 
   /** True for a map that has an address at which it does not hear a node, while that node answers at another one. */

@@ -384,7 +384,7 @@ export class NodePoller {
       const own = watch?.presence(startMs) ?? 'down';
       const peers = own === 'live' ? null : isCluster ? peerWordOn(line.id, maps) : wordOfGroup(line);
       const node = observe(line, watch, own, peers, watch?.lastSeenMs ?? this.#lastSeen.get(line.id) ?? startMs);
-      const hasMoved = own === 'live' && watch?.ownLine?.id === line.id && this.#moved.hasMoved(line.id, maps);
+      const hasMoved = own === 'live' && watch && this.#moved.hasMoved(line.id, watch, maps, this.#endpointOf);
       return hasMoved ? { ...node, presence: own, hasMoved: true } : node;
     });
   }

@@ -51,6 +51,19 @@ export function isWithoutAddress(nodeId: string, maps: ClusterMaps): boolean {
   return doubtedIn(maps).has(nodeId) && linesAbout(nodeId, maps).some(({ flags }) => flags.includes('noaddr'));
 }
 
+/** True if most peers suspect the node, or have marked it as failed, at an address that `isWrong`. */
+export function isMissedByMost(
+  nodeId: string,
+  maps: ClusterMaps,
+  isWrong: (line: ClusterNodeLine) => boolean,
+): boolean {
+  if (!doubtedIn(maps).has(nodeId)) return false;
+  return isMost(
+    linesAbout(nodeId, maps),
+    (line) => line.flags.some((flag) => flag.startsWith('fail')) && isWrong(line),
+  );
+}
+
 /** As nearly all lines are. */
 function isPlain({ flags, linkState }: ClusterNodeLine): boolean {
   return flags.length === 0 && linkState === 'connected';

@@ -2,6 +2,8 @@
 // is the judge: the board has to name the error that this application gets.
 
 import assert from 'node:assert/strict';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { initialState, withProblems } from '../../../main/fleet/state.ts';
 import { startRedisNode, type RedisNodeHandle } from '../../../main/lab/servers/redis-node.ts';
@@ -163,5 +165,24 @@ describe('Redis and its clients', { concurrency: true }, () => {
     const replies = await Promise.all(moved.map((node) => errorOf(node, 'SET cart 1')));
     assert.deepEqual(replies.toSorted(), ['MOVED', 'MOVED', null]);
     await waitFor(async () => !(await problemsOn(bench)).some(({ health }) => health === 'critical'));
+  });
+
+  test('a console that still reaches the nodes says that their peers dial other addresses', async () => {
+    const { nodes } = await servers.redisCluster({ replicasPerPrimary: 0, nodeTimeoutMs: 1000 });
+    const bench = await benchOn(...nodes);
+    const saysMoved = async () => (await problemsOn(bench)).some(({ id }) => id === 'redis.nodes-moved');
+    assert.equal(await saysMoved(), false);
+    await Promise.all(nodes.map((node) => errorOf(node, 'CLUSTER SAVECONFIG')));
+    await Promise.all(nodes.map((node) => node.kill()));
+    for (const node of nodes) {
+      const file = join(node.folder, 'nodes.conf');
+      await writeFile(file, (await readFile(file, 'utf8')).replaceAll(' 127.0.0.1:', ' 127.0.9.1:'));
+      await node.restart();
+    }
+    await waitFor(saysMoved, { what: 'the board names the cause' });
+    assertDone(await bench.run('redis.meet-nodes'));
+    const replies = await Promise.all(nodes.map((node) => errorOf(node, 'SET cart 1')));
+    assert.deepEqual(replies.toSorted(), ['MOVED', 'MOVED', null]);
+    await waitFor(async () => !(await saysMoved()));
   });
 });
