@@ -6,7 +6,7 @@ minutes: 40
 lab: { shape: minimal, load: shop }
 goal:
   en: Build a dashboard for the connection "Class lab". Then write three alert rules for it. They watch the time that Redis needs to answer, its clients, and its memory. Marsad then breaks the lab three times. Each rule must fire at its fault, and none without one.
-  ar: ابنِ لوحة مراقبة لملف الاتصال «Class lab»، ثم اكتب له ثلاث قواعد تنبيه تراقب زمن رد Redis وعملاءه وذاكرته. بعدها يعطّل مرصد المختبر ثلاث مرات. يجب أن تنطلق كل قاعدة عند عطلها، وألا تنطلق أي منها دون عطل.
+  ar: ابنِ لوحة مراقبة لملف الاتصال «مختبر الصف»، ثم اكتب له ثلاث قواعد تنبيه تراقب زمن رد Redis وعملاءه وذاكرته. بعدها يعطّل مرصد المختبر ثلاث مرات. يجب أن تنطلق كل قاعدة عند عطلها، وألا تنطلق أي منها دون عطل.
 faults:
   - { act: dashboard.set, with: { figures: '' } }
 steps:

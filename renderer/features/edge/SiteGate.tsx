@@ -16,6 +16,7 @@ import { useWords } from '../../words/words.ts';
 import { draftOf, profileOf } from '../profiles/profile-form.ts';
 import { addressesOf, SAMPLE_ADDRESSES, siteDraft } from '../profiles/site-form.ts';
 import { chooseProfile } from '../profiles/use-chosen-profile.ts';
+import { sayProfile } from '../profiles/profile-name.ts';
 import profilesEn from '../profiles/en.json';
 import en from './en.json';
 
@@ -70,7 +71,7 @@ function FirstAddresses({ row: { profile, fromLab } }: { readonly row: ProfileRo
     );
   };
   return (
-    <Panel title={t('site.none', { name: profile.name })} className="max-w-720">
+    <Panel title={t('site.none', { name: sayProfile(profile) })} className="max-w-720">
       <div className="stack gap-12">
         {fromLab && <p className="text-muted">{t('site.lab')}</p>}
         <TextField

@@ -9,6 +9,7 @@ import { call } from '../../rpc/connection.ts';
 import { goTo } from '../../route.ts';
 import { useFleet, useProfileRow } from '../../stores/profile-store.ts';
 import { Tag, type Tone } from '../../components/Health.tsx';
+import { sayProfile } from '../profiles/profile-name.ts';
 import en from './en.json';
 
 export function DeclareDialog({ onClose }: { readonly onClose: () => void }) {
@@ -30,14 +31,14 @@ export function DeclareDialog({ onClose }: { readonly onClose: () => void }) {
   };
   return (
     <AskDialog
-      title={t('declare.title', { name: profile.name })}
+      title={t('declare.title', { name: sayProfile(profile) })}
       action={t('declare.confirm')}
       isReady={title.trim() !== ''}
       keepOpen={impact !== ''}
       onClose={onClose}
       onAct={declare}
     >
-      <p className="text-muted">{t('declare.text', { name: profile.name })}</p>
+      <p className="text-muted">{t('declare.text', { name: sayProfile(profile) })}</p>
       <TextField
         label={t('declare.name')}
         help={t('declare.nameHelp')}

@@ -25,6 +25,7 @@ import { Timeline } from './Timeline.tsx';
 import { tell, LeftGroup, useDraft } from './editing.tsx';
 import { recorderHref, type Range } from '../recorder/range.ts';
 import { dateTimeText, parseDateTime } from '../../../shared/input/date-time.ts';
+import { sayProfile } from '../profiles/profile-name.ts';
 import en from './en.json';
 
 export function IncidentScreen({ id: incidentId }: Pick<OneProps, 'id'>) {
@@ -110,7 +111,7 @@ function Subtitle({ state: { incident } }: { readonly state: IncidentState }) {
   return (
     <span className="row flex-wrap gap-x-14 gap-y-4">
       <SeverityTag incident={incident} />
-      <span>{incident.profileName}</span>
+      <span>{sayProfile({ id: incident.profileId, name: incident.profileName })}</span>
       <span>
         {incident.closedMs === null ? (
           <>

@@ -14,6 +14,7 @@ import { href } from '../../route.ts';
 import { useNow } from '../../stores/now-store.ts';
 import { streamStore, useStream } from '../../stores/use-stream.ts';
 import { DeclareDialog, SeverityTag } from './DeclareDialog.tsx';
+import { sayProfile } from '../profiles/profile-name.ts';
 import en from './en.json';
 
 export function IncidentsScreen() {
@@ -96,7 +97,12 @@ function IncidentTable({ incidents }: { readonly incidents: readonly IncidentSum
           width: '110px',
           cell: (one) => <Lasted incident={one} />,
         },
-        { id: 'profile', header: t('list.profile'), width: '150px', cell: ({ profileName }) => profileName },
+        {
+          id: 'profile',
+          header: t('list.profile'),
+          width: '150px',
+          cell: ({ profileId, profileName }) => sayProfile({ id: profileId, name: profileName }),
+        },
       ]}
     />
   );

@@ -14,6 +14,7 @@ import { useStream } from '../../stores/use-stream.ts';
 import { openEditor, chooseProfile } from './use-chosen-profile.ts';
 import type { StateOf } from '../../../shared/contract/index.ts';
 import { CLASS_LAB_PROFILE } from '../../../shared/model/school/class-lab.ts';
+import { sayProfile } from './profile-name.ts';
 import en from './en.json';
 import shellEn from '../shell/en.json';
 
@@ -52,9 +53,9 @@ export function ProfileMenu() {
             ) : (
               <FleetMark profileId={shown.profile.id} />
             )}
-            <span className="truncate min-w-0 font-semibold">{shown.profile.name}</span>
+            <span className="truncate min-w-0 font-semibold">{sayProfile(shown.profile)}</span>
             <span className="flex-none text-muted">
-              {shown.profile.name.toLowerCase() === environment.toLowerCase() ? (
+              {sayProfile(shown.profile).toLowerCase() === environment.toLowerCase() ? (
                 <Code>{hostOf(shown)}</Code>
               ) : (
                 environment
@@ -82,11 +83,11 @@ export function ProfileMenu() {
             <MenuItem
               id="edit"
               className="row gap-10 px-10 py-7 rounded-small cursor-pointer outline-none data-focused:bg-hover"
-              textValue={t('edit', { name: shown.profile.name })}
+              textValue={t('edit', { name: sayProfile(shown.profile) })}
               onAction={() => openEditor(shown.profile)}
             >
               <Pencil size={14} aria-hidden />
-              {t('edit', { name: shown.profile.name })}
+              {t('edit', { name: sayProfile(shown.profile) })}
             </MenuItem>
           )}
           {isDemo && load !== undefined && (
@@ -145,11 +146,11 @@ function Entry({ row, isShown }: { readonly row: ProfileRow; readonly isShown: b
     <MenuItem
       id={`profile ${profile.id}`}
       className="row gap-10 px-10 py-7 rounded-small cursor-pointer outline-none data-focused:bg-hover"
-      textValue={profile.name}
+      textValue={sayProfile(profile)}
     >
       <span className="flex-none w-10 h-10 rounded-[3px]" style={{ background: profile.colour }} aria-hidden />
       <span className="stack flex-1 min-w-0">
-        <span className="truncate min-w-0 font-semibold">{profile.name}</span>
+        <span className="truncate min-w-0 font-semibold">{sayProfile(profile)}</span>
         <span className="truncate small">
           {shell(`environment.${profile.environment}`)}
           {row.fromLab && ` · ${t('fromLab')}`}

@@ -3,7 +3,7 @@
 
 import { useEffect, useId, useRef } from 'react';
 import type { ProfileRow } from '../../../shared/contract/fleet.ts';
-import type { RunbookInfo, RunSummary } from '../../../shared/model/run.ts';
+import type { RunSummary } from '../../../shared/model/run.ts';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { EffectWord } from '../../components/Health.tsx';
 import { TextField } from '../../components/Field.tsx';
@@ -12,22 +12,23 @@ import { sayText, useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
 import { ApprovalPanel } from '../approval/ApprovalPanel.tsx';
 import { RehearseButton } from '../rehearsal/RehearseButton.tsx';
+import { sayAdvice, type FormOfRunbook } from './form/advice.ts';
 import { needsConfirmation } from './start-conditions.ts';
 import { StartRefused } from './StartRefused.tsx';
 import type { PlanDesk } from './use-plan-desk.ts';
+import { sayProfile } from '../profiles/profile-name.ts';
 import en from './en.json';
 
-export interface ConfirmPanelProps {
+export interface ConfirmPanelProps extends FormOfRunbook {
   readonly desk: PlanDesk;
   readonly profile: ProfileRow;
-  readonly texts: RunbookInfo['texts'];
   /** Steps by hand wait for the operator. */
   readonly isGuided: boolean;
   readonly onAllowChanges: () => void;
   readonly running: { readonly run: RunSummary; readonly title: string } | null;
 }
 
-export function ConfirmPanel({ desk, profile, texts, isGuided, onAllowChanges, running }: ConfirmPanelProps) {
+export function ConfirmPanel({ desk, profile, fields, texts, isGuided, onAllowChanges, running }: ConfirmPanelProps) {
   const { plan, obstacle, starter } = desk;
   const t = useWords(en);
   const isProductionChange = needsConfirmation({ plan, environment: profile.profile.environment });
@@ -83,7 +84,7 @@ export function ConfirmPanel({ desk, profile, texts, isGuided, onAllowChanges, r
           </p>
         )}
         {obstacle === 'read-only' && <Button onPress={onAllowChanges}>{t('confirm.allow')}</Button>}
-        {obstacle === 'blocked' && <BlockingChecks desk={desk} texts={texts} />}
+        {obstacle === 'blocked' && <BlockingChecks desk={desk} fields={fields} texts={texts} />}
         {plan !== null && (desk.on === null || desk.dryRun !== null) && (
           <div className="row flex-wrap gap-8 first:*:flex-1">
             <span className="text-muted">{t('confirm.tryFirst')}</span>
@@ -101,7 +102,7 @@ export function ConfirmPanel({ desk, profile, texts, isGuided, onAllowChanges, r
 }
 
 /** Each check that blocks, with what it read. */
-function BlockingChecks({ desk: { plan }, texts }: Pick<ConfirmPanelProps, 'desk' | 'texts'>) {
+function BlockingChecks({ desk: { plan }, fields, texts }: Pick<ConfirmPanelProps, 'desk' | 'fields' | 'texts'>) {
   const t = useWords(en);
   const blocking = (plan?.steps ?? []).filter((step) => step.reading?.ok === false);
   return (
@@ -109,7 +110,7 @@ function BlockingChecks({ desk: { plan }, texts }: Pick<ConfirmPanelProps, 'desk
       {blocking.map((step) => (
         <li key={step.id}>
           <strong className="font-semibold text-text">{sayText(step.title, texts)}</strong>:{' '}
-          {step.reading && sayText(step.reading.text, texts)}
+          {step.reading && sayAdvice(step.reading.text, { fields, texts })}
         </li>
       ))}
     </ul>
@@ -172,7 +173,7 @@ function useExplanation({ plan, live, obstacle, starter }: PlanDesk, profile: Pr
     case 'blocked':
       return t('confirm.blocked', { count: (plan?.steps ?? []).filter(({ reading }) => reading?.ok === false).length });
     case 'read-only':
-      return t('confirm.readOnly', { name: profile.profile.name });
+      return t('confirm.readOnly', { name: sayProfile(profile.profile) });
     case 'approval':
       return t('confirm.approval');
     case 'reason':

@@ -129,6 +129,7 @@ function PlanWorkspace({ runbook, profile, asked }: PlanWorkspaceProps) {
             </div>
           )}
           <ConfirmPanel
+            fields={runbook.fields}
             desk={desk}
             profile={profile}
             texts={texts}

@@ -13,6 +13,7 @@ import { StepMark, type StepSign } from '../../components/StepLine.tsx';
 import { href } from '../../route.ts';
 import { useProfileRow } from '../../stores/profile-store.ts';
 import { useWords } from '../../words/words.ts';
+import { sayProfile } from '../profiles/profile-name.ts';
 import profilesEn from '../profiles/en.json';
 import { openEditor } from '../profiles/use-chosen-profile.ts';
 import { progressOf, useFirstSteps, useReminder } from './StartReminder.tsx';
@@ -65,7 +66,7 @@ function Steps({ row, steps }: { readonly row: ProfileRow | undefined; readonly 
             {t('allDoneText')}
           </Notice>
         )}
-        <Panel title={row ? <bdi>{row.profile.name}</bdi> : t('own')} aside={t('count', { done, all })}>
+        <Panel title={row ? <bdi>{sayProfile(row.profile)}</bdi> : t('own')} aside={t('count', { done, all })}>
           <ProgressBar share={done / all} label={t('screen')} />
           <ol className="mt-4">
             {steps.map((step) => (

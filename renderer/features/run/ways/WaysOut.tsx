@@ -18,6 +18,7 @@ import { StartRefused } from '../../runbooks/StartRefused.tsx';
 import { AllowDialog } from '../../shell/ReadOnlyControl.tsx';
 import { useWays, type WaysDesk } from './use-ways.ts';
 import { WayCard } from './WayCard.tsx';
+import { sayProfile } from '../../profiles/profile-name.ts';
 import en from './en.json';
 
 export interface WaysOutProps {
@@ -119,7 +120,7 @@ function Choice({ state, desk, ways, texts }: ChoiceProps) {
       {isReadOnly && row !== undefined && (
         <Notice
           health="attention"
-          title={t('readOnly', { name: row.profile.name })}
+          title={t('readOnly', { name: sayProfile(row.profile) })}
           action={<Button onPress={() => setIsAllowing(true)}>{t('allow')}</Button>}
         />
       )}

@@ -30,6 +30,7 @@ import { NewPasswordField } from './NewPasswordField.tsx';
 import type { Offers } from './use-offers.ts';
 import { ChoiceRows } from './ChoiceRows.tsx';
 import type { StoreOption } from './field-options.ts';
+import { sayProfile } from '../../profiles/profile-name.ts';
 import en from '../en.json';
 
 export interface FieldControlProps {
@@ -55,7 +56,7 @@ function ConnectionField({ value, onChange, ...field }: Omit<TargetFieldProps<ne
   const shownId = useShownProfileId();
   const rows = useStream('profiles.watch', {}, ({ data }) => data?.profiles) ?? {};
   const others = Object.values(rows).filter(({ profile }) => profile.id !== shownId);
-  const choices = others.map(({ profile }) => ({ value: profile.id, label: profile.name }));
+  const choices = others.map(({ profile }) => ({ value: profile.id, label: sayProfile(profile) }));
   const isUnlisted = value !== '' && !choices.some((choice) => choice.value === value);
   return (
     <SelectField
