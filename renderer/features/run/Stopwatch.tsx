@@ -125,7 +125,11 @@ function ProbeChartView({ chart, isOver }: ProbeChartViewProps) {
             className="absolute -top-6 bottom-0 border-s border-dashed border-s-text"
             style={{ insetInlineStart: `${chart.handOverShare * 100}%` }}
           >
-            <span className="absolute bottom-full start-0 -translate-x-1/2 text-[10px] leading-[14px] whitespace-nowrap">
+            {/* Shifted by the same share of its own width, the label stays inside the chart at either end. */}
+            <span
+              className="absolute bottom-full start-0 text-[10px] leading-[14px] whitespace-nowrap"
+              style={{ transform: `translateX(${-chart.handOverShare * 100}%)` }}
+            >
               {t('stopwatch.handOver')}
             </span>
           </div>
