@@ -722,3 +722,32 @@
   source: https://redis.io/docs/latest/commands/scan/
   version: Redis 7–8
   checked: 2026-12-25
+
+- id: redis-046
+  topic: redis
+  session: 9
+  section: runbook
+  goal: verify-a-change
+  stem:
+    en: Your maintenance runbook sends `CLUSTER FAILOVER`, and the replica replies `OK`. What should its next step be?
+    ar: يرسل runbook الصيانة الذي كتبته `CLUSTER FAILOVER`، فترد عقدة replica بـ `OK`. ما الخطوة التالية فيه؟
+  right:
+    en: Read the roles until they change, with a time limit
+    ar: قراءة الأدوار حتى تتبدل، ضمن مهلة محددة
+    why:
+      en: The reply says that the failover was scheduled. Only the roles show that it happened.
+      ar: يعني الرد أن الـ failover جُدول. والأدوار وحدها تبيّن أنه حدث.
+  wrong:
+    - en: Restart the host of the former primary at once
+      ar: إعادة تشغيل مضيف العقدة القديمة فورًا
+      why:
+        en: That node may still be the primary.
+        ar: قد تكون تلك العقدة ما زالت primary.
+    - en: Wait for ten seconds, and then restart the old primary
+      ar: انتظار عشر ثوانٍ ثم إعادة تشغيل العقدة القديمة
+      why:
+        en: A pause proves nothing, because the failover can time out meanwhile.
+        ar: لا يثبت الانتظار شيئًا، فقد تنقضي خلاله مهلة الـ failover دون أن يتم.
+  source: https://redis.io/docs/latest/commands/cluster-failover/
+  version: Redis 7–8
+  checked: 2026-12-28

@@ -1,13 +1,20 @@
 // The examples of the lessons, in the order of the course, on one lab. Those that wait long or need a lab of their own are for the proof.
 
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { MongoClient } from 'mongodb';
 import type { App } from '../../../main/app.ts';
+import { shellWord } from '../../../main/kit/process/shell-words.ts';
+import { findMonitoring } from '../../../main/lab/servers/monitoring.ts';
 import { exampleOf } from '../../../main/school/course/examples/example.ts';
 import { runExample } from '../../../main/school/course/examples/run-example.ts';
 import { ExampleFile } from '../../../main/school/course/format.ts';
+import { readLesson } from '../../../main/school/course/sessions.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
+import { CLASS_LAB_PROFILE } from '../../../shared/model/school/class-lab.ts';
 import { consoleBeside, testClassLab, type TestClassLab } from '../../fixtures/class-lab.ts';
+import { runRunbook } from '../../fixtures/console.ts';
 import { lessonExamples } from '../../fixtures/school/lesson-examples.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 
@@ -75,4 +82,43 @@ test('an example that is cancelled ends, and tidies up', async () => {
   stop.abort();
   await assert.rejects(running, { name: 'AbortError' });
   assert.ok(await has(0));
+});
+
+const fileOf = async (session: number, id: string) =>
+  (await readLesson(session)).examples.find(({ shown }) => shown.id === id)!.shown.code;
+const addressOf = (server: string) => lab.state.get().state.servers.find(({ name }) => name === server)!.address;
+
+test('the connection string of session 4 leads a driver to the primary', async (t) => {
+  const line = (await fileOf(4, 'connection-string')).replaceAll(/db(\d):27017/g, (_, n) => addressOf(`mongo-${n}`));
+  const client = await MongoClient.connect(line.replace('MONGODB_URI=', ''));
+  t.after(() => client.close());
+  assert.equal((await client.db().command({ hello: 1 }))['isWritablePrimary'], true);
+  assert.ok(await client.db().collection('products').findOne());
+});
+
+test(
+  'promtool accepts the alert rules of session 6',
+  { skip: process.platform !== 'linux' && 'promtool is fetched on Linux only' },
+  async () => {
+    const check = `${shellWord(join(await findMonitoring(), 'usr/bin/promtool'))} check rules rules.yml`;
+    const { answer, isExpected } = await run({
+      name: 'rules.yml',
+      file: await fileOf(6, 'rules'),
+      check,
+      expect: ['SUCCESS: 3 rules'],
+    });
+    assert.ok(isExpected, answer);
+  },
+);
+
+// Last, because it changes the roles.
+test('the runbook of session 9 promotes the replica', async () => {
+  const source = await fileOf(9, 'hand-over');
+  await app.call('runbookFiles.save', { fileName: 'team.hand-over.yaml', source, replaces: null });
+  await app.call('profiles.connect', { profileId: CLASS_LAB_PROFILE, secrets: {} });
+  const role = async () =>
+    (await run({ shell: 'redis-cli -p {{redis-4.port}} ROLE | head -n 1', expect: ['.'] })).answer;
+  assert.equal(await role(), 'slave');
+  await runRunbook({ app, profileId: CLASS_LAB_PROFILE }, 'team.hand-over', { replica: addressOf('redis-4') });
+  assert.equal(await role(), 'master');
 });

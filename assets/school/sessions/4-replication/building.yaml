@@ -68,7 +68,14 @@ examples:
         mongod --replSet almashooq-rs --port $port --dbpath data-$port \
           --logpath data-$port/mongod.log &
       done
-    unchecked: It starts three servers on fixed ports, which the class lab may hold.
+    check: |
+      # One mongod on a free port, because the class lab may hold these three.
+      sed 's/27017 27018 27019/{{listen.port}}/' start-members.sh > one.sh
+      . ./one.sh
+      until grep -qs 'Waiting for connections' data-*/mongod.log; do kill -0 $! || exit; sleep 0.2; done
+      grep -o '"replSet":"[^"]*"' data-*/mongod.log
+    expect: ['"replSet":"almashooq-rs"']
+    slow: true
   initiate:
     lab: empty
     button: false

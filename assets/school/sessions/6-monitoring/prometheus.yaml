@@ -74,4 +74,4 @@ examples:
               expr: absent(http_requests_total)
               for: 3m
               labels: { severity: page }
-    unchecked: Prometheus is not part of the class lab. After a change, run `promtool check rules` on this text.
+    unchecked: Prometheus is not part of the class lab. test/integration/school/examples.test.ts gives the file to promtool.

@@ -8,7 +8,7 @@ goal:
   en: You can lead a team through an outage, bring back the service and its data, and write a report that others learn from.
   ar: تستطيع أن تقود فريقًا خلال انقطاع، وأن تعيد الخدمة وبياناتها، وأن تكتب تقريرًا يتعلم منه غيرك.
 sections: [detect, roles, updates, service-first, cache-down, broken-cluster, flushall, over, report]
-study: [lost-data]
+study: [lost-data, runbook]
 review:
   - ask:
       en: Which comes first in an outage, the cause or the service?
