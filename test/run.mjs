@@ -112,8 +112,8 @@ async function programs() {
 }
 
 async function types() {
-  for (const folder of ['shared', 'main', 'electron', 'renderer']) {
-    await oneTest(`types of ${folder}`, node, [join('node_modules', 'typescript', 'bin', 'tsc'), '-p', folder]);
+  for (const [folder, name = folder] of [['shared'], ['electron', 'main and electron'], ['renderer']]) {
+    await oneTest(`types of ${name}`, node, [join('node_modules', 'typescript', 'bin', 'tsc'), '-p', folder]);
   }
   await oneTest('lint', node, [join('node_modules', 'oxlint', 'bin', 'oxlint'), '--quiet']);
 }
