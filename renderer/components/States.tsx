@@ -126,7 +126,10 @@ export interface StreamGateProps<State> {
   readonly waiting?: ReactNode;
 }
 
-/** What a screen shows around a stream's data, faded when it went stale. Screens never test for `undefined` themselves. */
+/**
+ * What a screen shows around a stream's data. Screens never test for `undefined` themselves. Stale data loses its colour but keeps its
+ * contrast: in an outage the last figures are the ones that people read.
+ */
 export function StreamGate<State>({ stream, children, onRetry, waiting }: StreamGateProps<State>) {
   if (stream.data === undefined) {
     if (stream.error) return <ErrorState error={stream.error} onRetry={onRetry} />;
@@ -134,7 +137,7 @@ export function StreamGate<State>({ stream, children, onRetry, waiting }: Stream
   }
   return (
     <div
-      className="contents data-stale:*:opacity-70 data-stale:*:transition-opacity data-stale:*:duration-(--slow)"
+      className="contents data-stale:*:saturate-25 data-stale:*:text-muted data-stale:*:transition-[filter] data-stale:*:duration-(--slow)"
       data-stale={stream.status !== 'live' || undefined}
     >
       {children(stream.data)}

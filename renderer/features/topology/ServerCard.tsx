@@ -11,9 +11,9 @@ import { LabName } from './LabName.tsx';
 const PRESENCES: Readonly<Record<RedisNode['presence'], string>> = {
   live: 'bg-raised',
   unread: 'bg-raised',
-  late: 'bg-raised opacity-72',
+  late: 'bg-raised text-muted',
   down: 'border-dashed',
-  gone: 'border-dashed opacity-72',
+  gone: 'border-dashed text-muted',
 };
 
 const SIZES = {

@@ -1,4 +1,5 @@
 import { expect, test } from '../demo.ts';
+import { violations } from '../page-checks.ts';
 
 /** Screens that need no server, and their titles. */
 const SERVERLESS = [
@@ -80,6 +81,7 @@ test('a page that loses its engine says so, keeps its figures, and finds it agai
   await cut!();
   await expect(banner).toBeVisible();
   await expect(figure).toBeVisible();
+  expect(await violations(page, 'contrast'), 'the last figures stay readable').toEqual([]);
   isCut = false;
   await expect(banner).toBeHidden();
   await expect(figure).toBeVisible();
