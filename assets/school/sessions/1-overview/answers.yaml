@@ -3,7 +3,7 @@
 first-request: |-
   HTTP/1.1 200 OK
   Content-Type: application/json; charset=utf-8
-  x-served-by: app-2
+  x-served-by: app-1
   {"productId":"product-00042","sku":"SKU-0000042","storeId":"store-134","category":"gr
 balance: |-
   x-served-by: app-1
@@ -52,8 +52,8 @@ three-levels: |-
   127.0.0.1:3002 x-cache-level: l2
 shared-limit: "{ ownCounters: 20, sharedCounter: 5 }"
 measure-shop: |-
-  p50 17.2 ms | p95 171.5 ms | slowest 980.3 ms
-  throughput 17 requests/s
+  p50 1.4 ms | p95 19.0 ms | slowest 131.1 ms
+  throughput 183 requests/s
   error rate 0 % | hit rate 90 %
 nines: |-
   one of each:       129.5 minutes

@@ -29,8 +29,8 @@ tags: |-
   1) "2 items"
   2) "Salma"
 pipeline: |-
-  one by one: 520 ms
-  pipeline:   44 ms
+  one by one: 44 ms
+  pipeline:   12 ms
   200 replies
 transaction: |-
   127.0.0.1:7000> SET lesson:views 0 EX 60

@@ -87,8 +87,8 @@ step-down: |-
   almashooq-rs [primary] almashooq> db.hello().primary
   127.0.0.1:27018
 two-concerns: |-
-  w: 1 takes 70.2 ms for each write
-  w: majority takes 86.9 ms for each write
+  w: 1 takes 3.9 ms for each write
+  w: majority takes 7.0 ms for each write
 who-answers: |-
   primary              127.0.0.1:27017 primary
   primaryPreferred     127.0.0.1:27017 primary

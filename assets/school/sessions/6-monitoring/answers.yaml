@@ -1,9 +1,9 @@
 # Written by `npm run examples -- 6`: what a class lab answered, with the ports of the course.
 
 probe: |-
-  200  0.094052 s  /health
-  200  0.023178 s  /index.html
-  200  0.145583 s  /api/customers/customer-00349/orders
+  200  0.002630 s  /health
+  200  0.003279 s  /index.html
+  200  0.089605 s  /api/customers/customer-00349/orders
 mean-and-p95: |-
   mean: 109 ms
   p50: 10 ms
@@ -11,8 +11,8 @@ mean-and-p95: |-
   mean of the two p95: 505 ms
 summarize: |-
   {
-    p95Ms: 375,
-    requestsPerSecond: 20,
+    p95Ms: 23,
+    requestsPerSecond: 174,
     hitRate: 90,
     errorRate: 0,
     availability: 100

@@ -1,16 +1,16 @@
 # Written by `npm run examples -- 8`: what a class lab answered, with the ports of the course.
 
 layers: |-
-  through nginx    136.8 ms
-  app-1 directly   157.3 ms
-  Redis ping       3.5 ms
-  MongoDB ping     8.0 ms
+  through nginx    22.4 ms
+  app-1 directly   25.7 ms
+  Redis ping       0.4 ms
+  MongoDB ping     3.0 ms
 hot-key: |-
   300 keys: [ 91, 106, 103 ]
   one key:  [ 0, 300, 0 ]
 blocked-ping: |-
-  PING waited 108 ms
-  slow log: 104 ms eval
+  PING waited 102 ms
+  slow log: 100 ms eval
 scan-step: |-
   127.0.0.1:7000> SCAN 0 MATCH lesson:rare:* COUNT 100
   1) "1744"
@@ -37,8 +37,8 @@ kill-report: |-
   { opid: 140289, ns: 'almashooq.orders', planSummary: 'COLLSCAN' }
   The report ended with: Interrupted
 both-sides: |-
-  client: 3.04 ms for a PING
-  server: 0.0024 ms for a PING
+  client: 0.51 ms for a PING
+  server: 0.0019 ms for a PING
 frozen-or-dead: |-
   running: PONG
   frozen: no response yet
@@ -50,12 +50,12 @@ cluster-check: |-
   >>> Check slots coverage...
   [OK] All 16384 slots covered.
 nodes-conf: |-
-  0af86676 127.0.0.1:7000@29752 myself,master 0-5460
-  f90122a9 127.0.0.1:7001@29754 master 5461-10922
-  495b5e39 127.0.0.1:7002@29756 master 10923-16383
-  52bea880 127.0.0.1:7003@29758 slave 
-  e5151b7e 127.0.0.1:7004@29760 slave 
-  260f1b6a 127.0.0.1:7005@29762 slave
+  cdc2601c 127.0.0.1:7000@17000 myself,master 0-5460
+  cd0e60cd 127.0.0.1:7001@17001 master 5461-10922
+  9fd6962e 127.0.0.1:7002@17002 master 10923-16383
+  ce066f21 127.0.0.1:7003@17003 slave 
+  67f22269 127.0.0.1:7004@17004 slave 
+  1275a72f 127.0.0.1:7005@17005 slave
 esr-plans: |-
   almashooq-rs [primary] almashooq> const stages = (plan) => (plan ? [...stages(plan.inputStage), plan.stage] : [])
   almashooq-rs [primary] almashooq> function planWith(index, projection) {
