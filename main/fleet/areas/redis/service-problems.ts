@@ -53,7 +53,8 @@ function wayOut(code: string, node: string, [user = '']: readonly string[]): Fin
     case 'OOM':
       return { id: 'redis.configure', parameters: { setting: 'maxmemory' } };
     case 'MISCONF':
-      return { id: 'redis.configure', parameters: { setting: 'stop-writes-on-bgsave-error' } };
+      // No setting helps when the AOF cannot be written, and the one for snapshots only hides the cause.
+      return { id: 'issue.disk-full', parameters: {} };
     case 'PAUSE':
       return { id: 'redis.command', parameters: { command: 'CLIENT UNPAUSE', node } };
     case 'BUSY':
