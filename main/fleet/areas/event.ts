@@ -9,11 +9,13 @@ import type { Seen } from './rows.ts';
 
 export const EVENTS_KEPT = 200;
 
+type AreaEventKind = Extract<EventKind, `${Area}.${string}`>;
+
 /** `subject` tells events of one kind and moment apart. A kind begins with its area. */
 export function event(
   atMs: number,
   health: Health,
-  kind: Extract<EventKind, `${Area}.${string}`>,
+  kind: AreaEventKind,
   subject: string,
   values: Readonly<Record<string, TextValue>> = {},
 ): FleetEvent {
@@ -35,18 +37,19 @@ export function withEvents(
   return byId(newest);
 }
 
-/** Servers that came, went and came back. */
+/** Servers that came, went and came back. `downKind` words the loss of one that may still run. */
 export function presenceEvents<Row extends Seen & Address>(
   atMs: number,
   server: 'redis.node' | 'mongo.member',
   before: Rows<Row>,
   after: Rows<Row>,
   downHealth: (row: Row) => Health,
+  downKind: (row: Row) => AreaEventKind = () => `${server}-down`,
 ): FleetEvent[] {
   return renewedIn(after, before).flatMap((id) => {
     const [was, row] = [before[id], after[id]!];
     const told = (health: Health, what: 'new' | 'gone' | 'down' | 'back'): FleetEvent[] => [
-      event(atMs, health, `${server}-${what}`, id, { server: formatAddress(row) }),
+      event(atMs, health, what === 'down' ? downKind(row) : `${server}-${what}`, id, { server: formatAddress(row) }),
     ];
     if (was === undefined || was.presence === 'gone') return row.presence === 'gone' ? [] : told('healthy', 'new');
     if (row.presence === 'gone') return told('attention', 'gone');

@@ -51,6 +51,13 @@ test('a failover is told once, with both ends and the epoch, and not as moved sl
   ]);
 });
 
+test('a node that responds while its peers mark it as failed did not go down', () => {
+  const after = (troubleCode) =>
+    stateAfter(allRead(redisReading(3, { 4: { presence: 'down', flags: ['fail'], troubleCode } })), healthy);
+  assert.deepEqual(sentences(healthy, after(null)), ['Redis node 127.0.0.1:7004 was marked as failed by its peers']);
+  assert.deepEqual(sentences(healthy, after('unreachable')), ['Redis node 127.0.0.1:7004 went down']);
+});
+
 test('nodes that go, come back, leave and join', () => {
   const down = stateAfter(allRead(redisReading(3, { 4: { presence: 'down' } })), healthy);
   assert.deepEqual(sentences(healthy, down), ['Redis node 127.0.0.1:7004 went down']);

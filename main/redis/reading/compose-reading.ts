@@ -260,6 +260,8 @@ function rowOf(
 ): RedisNode {
   const { line, endpoint, presence, peers, lastSeenMs, answer } = node;
   const word = answer?.word;
+  // Its last answer is kept, and says nothing of its link now.
+  const isSilent = presence === 'down' && node.trouble !== null;
   const row = {
     host: endpoint?.host ?? line.host,
     port: endpoint?.port ?? line.port,
@@ -272,7 +274,7 @@ function rowOf(
     presence,
     trouble: troubleOf(node),
     loadingMs: presence === 'live' ? (word?.loadingMs ?? null) : null,
-    replicationLink: line.role === 'replica' ? (word?.replicationLink ?? null) : null,
+    replicationLink: line.role === 'replica' && !isSilent ? (word?.replicationLink ?? null) : null,
     peers,
     troubleCode: node.trouble?.code ?? null,
     primary: line.primary,

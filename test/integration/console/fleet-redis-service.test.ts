@@ -5,10 +5,12 @@ import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { initialState, withProblems } from '../../../main/fleet/state.ts';
+import { eventsBetween, initialState, withProblems } from '../../../main/fleet/state.ts';
 import { startRedisNode, type RedisNodeHandle } from '../../../main/lab/servers/redis-node.ts';
 import { formatAddress } from '../../../shared/address.ts';
 import type { Problem } from '../../../shared/model/health.ts';
+import { say } from '../../../shared/text.ts';
+import { ENGLISH } from '../../../shared/texts/texts.ts';
 import { backupsView, stateAfter, TEST_PROFILE } from '../../fixtures/fleet-rows.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -27,6 +29,18 @@ async function problemsOn({ context }: RunbookBench): Promise<readonly Problem[]
   const reading = await context.redis!.read();
   const { problems } = withProblems(stateAfter({ redis: { kind: 'read', reading } }, LAB), backupsView());
   return Object.values(problems).filter(({ area }) => area === 'redis');
+}
+
+/** Each call reads the servers once, and returns all events so far. */
+function eventsOn({ context }: RunbookBench) {
+  const events = [];
+  let state = LAB;
+  return async () => {
+    const before = state;
+    state = stateAfter({ redis: { kind: 'read', reading: await context.redis!.read() } }, before);
+    events.push(...eventsBetween(before, state).map(({ title }) => say(ENGLISH, title)));
+    return events;
+  };
 }
 
 /** Sends the commands on one connection. Returns the code of the first error, or null. */
@@ -59,14 +73,43 @@ describe('Redis and its clients', { concurrency: true }, () => {
     test(`the board names ${code} for as long as the application gets it`, async () => {
       const node = await servers.redisNode({ users: [SHOP] });
       const bench = await benchOn(node);
+      const events = eventsOn(bench);
+      await events();
       assert.equal(await errorOf(node, fault), null);
       await waitFor(async () => {
         assert.equal(await writeAsShop(node), code);
-        return (await problemsOn(bench)).some(({ id, health }) => id.endsWith(`/${code}`) && health === 'critical');
+        const isNamed = (await problemsOn(bench)).some(
+          ({ id, health }) => id.endsWith(`/${code}`) && health === 'critical',
+        );
+        return isNamed && (await events()).includes(`${formatAddress(node)} began to reject clients with ${code}`);
       });
       assert.equal(await errorOf(node, repair), null);
       await waitFor(async () => (await writeAsShop(node)) === null && (await problemsOn(bench)).length === 0);
+      assert.equal((await events()).at(-1), `${formatAddress(node)} no longer rejects clients with ${code}`);
     });
+
+  test('a flush is an event, and the deletion of some keys is none', async () => {
+    const node = await servers.redisNode();
+    const each = (count: number, call: string) => ['EVAL', `for key = 1, ${count} do redis.call(${call}) end`, '0'];
+    await errorOf(node, each(900, '"SET", key, 1'));
+    const events = eventsOn(await benchOn(node));
+    await events();
+    await errorOf(node, each(300, '"DEL", key'));
+    assert.deepEqual(await events(), []);
+    await errorOf(node, 'FLUSHALL');
+    assert.deepEqual(await events(), [`The number of keys on ${formatAddress(node)} fell from 600 to 0`]);
+  });
+
+  test('the link of a replica that is down is unknown', async () => {
+    const primary = await servers.redisNode();
+    const replica = await servers.redisNode({ settings: { replicaof: `${primary.host} ${primary.port}` } });
+    const { context } = await benchOn(primary);
+    const row = async () => (await context.redis!.read()).nodes[formatAddress(replica)];
+    await waitFor(async () => (await row())?.replicationLink === 'up');
+    await replica.kill();
+    await waitFor(async () => (await row())?.presence === 'down');
+    assert.equal((await row()).replicationLink, null);
+  });
 
   test('the mistakes of an application are no refusal', async () => {
     const node = await servers.redisNode({ users: [SHOP] });

@@ -1,11 +1,12 @@
-// What happened to a Redis Cluster between two readings: failovers, nodes, slots, the cluster's state.
+// What happened to a Redis Cluster between two readings: failovers, nodes, slots, refusals, lost keys, the cluster's state.
 
 import { formatAddress } from '../../../../shared/address.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
-import { isPresent, presentIn, type FleetEvent } from '../../../../shared/model/health.ts';
+import { isPresent, presentIn, type FleetEvent, type Health } from '../../../../shared/model/health.ts';
 import {
   holdsKeys,
   isBeingMet,
+  redisFigure,
   serviceOf,
   shardsOf,
   type RedisNode,
@@ -25,12 +26,25 @@ export function redisEvents(before: FleetState, after: FleetState): FleetEvent[]
   const known = presentIn(is).some(isBeingMet) ? byId(Object.values(is).filter((node) => !isBeingMet(node))) : is;
   return [
     ...(before.trouble.redis === null ? [] : [event(atMs, 'healthy', 'redis.reachable', 'all')]),
-    ...presenceEvents(atMs, 'redis.node', was, known, ({ role }) => (role === 'primary' ? 'critical' : 'attention')),
+    ...presenceEvents(
+      atMs,
+      'redis.node',
+      was,
+      known,
+      ({ role }) => (role === 'primary' ? 'critical' : 'attention'),
+      downKind,
+    ),
     ...promoted.map((promotion) => failoverEvent(was, promotion, atMs)),
     ...lossEvents(was, is, atMs),
+    ...refusalEvents(was, is, atMs),
+    ...keyEvents(before, after, atMs),
     ...slotEvents(was, is, promoted, atMs),
     ...stateEvents(before, after, atMs),
   ];
+}
+
+function downKind({ flags, troubleCode }: RedisNode): 'redis.node-failed' | 'redis.node-down' {
+  return flags.includes('fail') && troubleCode === null ? 'redis.node-failed' : 'redis.node-down';
 }
 
 /** Of a thousand nodes few have anything new to say. */
@@ -72,6 +86,41 @@ function lossEvents(before: Nodes, after: Nodes, atMs: number): FleetEvent[] {
       ? []
       : [event(atMs, 'critical', 'redis.writes-lost', id, { server: formatAddress(node), lostBytes })],
   );
+}
+
+/** CLUSTERDOWN is told once for the whole cluster. A node that cannot be read has not stopped refusing. */
+function refusalEvents(before: Nodes, after: Nodes, atMs: number): FleetEvent[] {
+  const codesOf = (node: RedisNode | undefined): string[] =>
+    node?.refusals?.flatMap(({ code, evidence }) => (code === 'CLUSTERDOWN' || evidence === 'script' ? [] : code)) ??
+    [];
+  return renewed(after, before).flatMap((node) => {
+    const [was, is] = [codesOf(before[node.id]), codesOf(node)];
+    const told = (health: Health, kind: 'redis.refuses' | 'redis.accepts') => (code: string) =>
+      event(atMs, health, kind, `${node.id}-${code}`, { server: formatAddress(node), code });
+    return [
+      ...is.filter((code) => !was.includes(code)).map(told('critical', 'redis.refuses')),
+      ...was.filter((code) => node.presence === 'live' && !is.includes(code)).map(told('healthy', 'redis.accepts')),
+    ];
+  });
+}
+
+/** A nearly empty node halves its keys in ordinary use. */
+const FEWEST_KEYS_LOST = 100;
+
+/** A primary lost most of its keys between two readings, and not by a migration: a flush, a mass expiry, or a restart without its data. */
+function keyEvents(before: FleetState, after: FleetState, atMs: number): FleetEvent[] {
+  return presentIn(after.redisNodes)
+    .filter(holdsKeys)
+    .flatMap((node) => {
+      const was = before.redisNodes[node.id];
+      const from = redisFigure(before.redisFigures[node.id], 'keys');
+      const to = redisFigure(after.redisFigures[node.id], 'keys');
+      if (was === undefined || from === null || to === null || from - to < Math.max(FEWEST_KEYS_LOST, from / 2))
+        return [];
+      const isMigrating = was.open.length + node.open.length > 0 || !isSame(was.ranges, node.ranges);
+      if (isMigrating || node.loadingMs !== null) return [];
+      return [event(atMs, 'attention', 'redis.keys-fell', node.id, { server: formatAddress(node), from, to })];
+    });
 }
 
 /** Slots that went from one primary to another, without those that a failover took along. */
