@@ -64,6 +64,7 @@ function useSentence(
   const current = rows[currentIndex];
   const error = run.error;
   const isHarmed = (state.aftermath?.harm.length ?? 0) > 0;
+  const hasRolledBack = state.aftermath?.rollback.some(({ done }) => done !== null);
   const titleOf = (stepId: string | null | undefined): string => {
     const step = rows.find((row) => row.id === stepId);
     return step === undefined ? '' : sayText(step.title, texts);
@@ -104,7 +105,10 @@ function useSentence(
     case 'failed':
       return {
         title: sayError(error).message ?? t('banner.failed', { took }),
-        text: sayError(error).hint ?? t('banner.failed', { took }),
+        text: sentence(
+          hasRolledBack ? t('banner.rolledBack') : undefined,
+          sayError(error).hint ?? t('banner.failed', { took }),
+        ),
       };
     case 'cancelled':
       return { title: t('banner.cancelled', { took }), text: t('banner.cancelledText') };
