@@ -1,7 +1,7 @@
 exercise: cdn.cache-rules
 session: 5
 number: 1
-title: { en: Four cache rules, ar: أربع قواعد الـ cache }
+title: { en: Four cache rules, ar: أربع قواعد للـ cache }
 minutes: 30
 lab: { shape: minimal }
 faults: [{ act: shop.cache-rules }]

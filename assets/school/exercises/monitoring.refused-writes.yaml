@@ -15,8 +15,8 @@ steps:
   - id: cause
     title: { en: Name the cause, ar: سمِّ السبب }
     how:
-      en: Read the error that the clients get. The Overview shows it, or try `SET a 1`, `SET b 1` and `SET c 1` in `redis-cli -c`; these keys belong to three different shards. The first word of the error names the cause.
-      ar: اقرأ الخطأ الذي يتلقاه العملاء. تعرضه شاشة «نظرة عامة»، أو جرّب `SET a 1` ثم `SET b 1` ثم `SET c 1` في `redis-cli -c`، فهذه المفاتيح تتبع ثلاثة shards مختلفة. أول كلمة في الخطأ تسمّي السبب.
+      en: Read the error that the clients get. The Overview shows it, or try `SET a 1`, `SET b 1` and `SET c 1` in `redis-cli -c -u redis://{redis-1.address}`; these keys belong to three different shards. The first word of the error names the cause.
+      ar: اقرأ الخطأ الذي يتلقاه العملاء. تعرضه شاشة «نظرة عامة»، أو جرّب `SET a 1` ثم `SET b 1` ثم `SET c 1` في `redis-cli -c -u redis://{redis-1.address}`، فهذه المفاتيح تتبع ثلاثة shards مختلفة. أول كلمة في الخطأ تسمّي السبب.
     open: fleet
     choose:
       - id: memory

@@ -8,8 +8,8 @@ export interface SourceAreaProps {
   readonly label: string;
   readonly source: string;
   readonly onChange: (source: string) => void;
-  readonly problems: readonly RunbookFileProblem[];
-  readonly area: RefObject<HTMLTextAreaElement | null>;
+  readonly problems: readonly Pick<RunbookFileProblem, 'line'>[];
+  readonly area?: RefObject<HTMLTextAreaElement | null>;
   readonly describedBy: string;
 }
 

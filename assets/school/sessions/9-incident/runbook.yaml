@@ -20,7 +20,7 @@ text:
 
     `{replica}` stands for the node that the operator chooses. The `check` stops the run while nothing has changed yet. The `call` reuses a runbook that Marsad ships. The `verify` reads the state of the servers until it is right, because a reply of `OK` says only that a command was accepted.
 
-    To try it, open **Runbooks**, press **Write your own**, and paste the text into a new file. Make a **Dry run** on the class lab, and then run it. Finally, kill a node and open the plan again: the check must block it.
+    To try it, open **Runbooks**, and press **Write your own** and then **Write one**. Choose any template, replace its text with this file, and press **Save**. Open its plan on the class lab, choose a replica, make a **Dry run**, and then run it. Finally, kill a node and open the plan again: the check must block it.
   ar: |
     في الثالثة فجرًا يكون المناوب متعبًا، وربما لم يقم بهذا العمل من قبل. ويعطيه الـ **runbook** إجراءً أعدّه غيره على مهل واختبره. اكتب واحدًا لكل تنبيه يستدعي المناوب، ولكل تغيير تجريه أكثر من مرة. والامتحان العملي يطلب منك واحدًا.
 
@@ -40,7 +40,7 @@ text:
 
     يدل `{replica}` على العقدة التي يختارها المشغّل. توقف الخطوة `check` التنفيذ قبل أن يتغير أي شيء. وتستدعي الخطوة `call` إجراءً يأتي مع مرصد. وتقرأ الخطوة `verify` حالة الخوادم حتى تصير كما ينبغي، لأن الرد `OK` لا يعني إلا أن الأمر قُبل.
 
-    لتجرّبه افتح **الـ runbooks**، واضغط **كتابة runbook خاص**، والصق النص في ملف جديد. أجرِ **محاكاة (dry run)** على مختبر الصف، ثم نفّذه. وأخيرًا أنهِ إحدى العقد وافتح الخطة من جديد: يجب أن يمنعها الفحص.
+    لتجرّبه افتح **الـ runbooks**، واضغط **كتابة runbook خاص** ثم **كتابة runbook**. اختر أي قالب، وضع هذا الملف مكان نصه، واضغط **حفظ**. افتح خطته على مختبر الصف، واختر عقدة replica، وأجرِ **محاكاة (dry run)**، ثم نفّذه. وأخيرًا أنهِ إحدى العقد وافتح الخطة من جديد: يجب أن يمنعها الفحص.
 mistake:
   en: Letting only the author test it. The author fills every gap from memory without noticing. Have a colleague follow it on a lab while you watch and say nothing.
   ar: ألا يختبره إلا كاتبه. فالكاتب يسدّ كل ثغرة من ذاكرته دون أن ينتبه. دع زميلًا يتبعه على مختبر، وراقبه دون أن تتكلم.

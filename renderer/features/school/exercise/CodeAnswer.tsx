@@ -1,6 +1,6 @@
 // A step that is answered with JavaScript. The engine runs it; the page never does.
 
-import { useId, useRef } from 'react';
+import { useId } from 'react';
 import { Button } from '../../../components/Button.tsx';
 import { useWords } from '../../../words/words.ts';
 import { SourceArea } from '../../editor/SourceArea.tsx';
@@ -15,12 +15,11 @@ export interface CodeAnswerProps extends AnswerProps {
 export function CodeAnswer({ label, given, starter, draftName, isLocked, isPending, onAnswer }: CodeAnswerProps) {
   const t = useWords(en);
   const helpId = useId();
-  const area = useRef<HTMLTextAreaElement>(null);
   const [source, change] = useDraft(draftName, typeof given === 'string' ? given : starter);
   return (
     <>
       <div className="stack h-380 min-h-200 overflow-hidden resize-y border border-line-strong rounded-small">
-        <SourceArea label={label} source={source} onChange={change} problems={[]} area={area} describedBy={helpId} />
+        <SourceArea label={label} source={source} onChange={change} problems={[]} describedBy={helpId} />
       </div>
       <div className="row flex-wrap gap-x-12 gap-y-4">
         <Button kind="primary" isDisabled={isLocked} isPending={isPending} onPress={() => onAnswer(source)}>

@@ -27,13 +27,14 @@ export interface ExercisePageProps {
   readonly school: SchoolState;
 }
 
-export function ExercisePage({ exercise, level, school: { current, isFrozen } }: ExercisePageProps) {
+export function ExercisePage({ exercise, level, school: { current, attempts, isFrozen } }: ExercisePageProps) {
   const t = useWords(en);
   const isSeatFrozen = useSeatFrozen();
   const { id: exerciseId, session, isDemo } = exercise;
   const view = current?.attempt.exerciseId === exerciseId && current.attempt.level === level ? current : null;
   const isWorking = view?.attempt.outcome === 'working';
   const other = !view && current?.attempt.outcome === 'working' && !current.isDemo ? current : null;
+  const last = attempts.filter((attempt) => attempt.exerciseId === exerciseId && attempt.level === level).at(-1);
   const replacesLab =
     useStream('classLab.watch', {}, ({ data }) => data?.status === 'ready') && exercise.shape !== null;
   const [asking, setAsking] = useState<'start' | 'reset' | 'leave'>();
@@ -106,6 +107,7 @@ export function ExercisePage({ exercise, level, school: { current, isFrozen } }:
         </Notice>
       )}
       {act.error && view?.phase !== 'no-lab' && <ErrorNote error={act.error} />}
+      {!view && last?.outcome === 'left' && <Notice title={t('ended.left', { points: last.points })} />}
       {view && !isWorking && isDemo && <Notice title={t('demo.ended')} />}
       {view && !isWorking && !isDemo && (
         <Notice

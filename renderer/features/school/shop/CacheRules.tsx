@@ -1,15 +1,15 @@
 // The cache rules of nginx, to edit. nginx tests them before it follows them, and says in which line it sees a mistake.
 
-import { useState } from 'react';
+import { useId, useState } from 'react';
 import type { AppError } from '../../../../shared/errors.ts';
 import { Button } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
-import { TextField } from '../../../components/Field.tsx';
 import { Disclosure } from '../../../components/Screen.tsx';
 import { ErrorNote, ErrorState, Skeleton } from '../../../components/States.tsx';
 import { call, toAppError } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useWords } from '../../../words/words.ts';
+import { SourceArea } from '../../editor/SourceArea.tsx';
 import { ActButton } from '../lab/ActButton.tsx';
 import en from './en.json';
 
@@ -28,6 +28,9 @@ export function CacheRules({ file, builtMs, isOpen }: CacheRulesProps) {
   const [draft, setDraft] = useState(unsent?.builtMs === builtMs ? unsent.text : null);
   const [outcome, setOutcome] = useState<AppError | 'applied' | null>(null);
   const text = draft ?? data?.text ?? '';
+  const helpId = useId();
+  const refusal = outcome === 'applied' ? null : outcome;
+  const line = refusal?.text?.values?.['line'];
   const edit = (next: string | null): void => {
     unsent = next === null ? null : { builtMs, text: next };
     setDraft(next);
@@ -51,8 +54,19 @@ export function CacheRules({ file, builtMs, isOpen }: CacheRulesProps) {
       {!error && !data && <Skeleton lines={4} />}
       {data && (
         <div className="stack gap-10">
-          <TextField code rows={16} label={t('rules.file')} help={t('rules.help')} value={text} onChange={edit} />
-          {outcome !== null && outcome !== 'applied' && <ErrorNote error={outcome} />}
+          <div className="stack h-320 min-h-200 overflow-hidden resize-y border border-line-strong rounded-small">
+            <SourceArea
+              label={t('rules.file')}
+              source={text}
+              onChange={edit}
+              problems={typeof line === 'number' ? [{ line }] : []}
+              describedBy={helpId}
+            />
+          </div>
+          <p id={helpId} className="small">
+            {t('rules.help')}
+          </p>
+          {refusal && <ErrorNote error={refusal} />}
           <div className="row flex-wrap gap-8">
             <ActButton kind="primary" act={apply}>
               {t('rules.apply')}
