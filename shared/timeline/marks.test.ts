@@ -32,3 +32,21 @@ test('a flush is one event until it has reached every shard, and only then overw
     ],
   );
 });
+
+test('a dropped database takes in the drops of its own collections, and no earlier one', () => {
+  const mark = (kind, seconds) => ({
+    kind,
+    atMs: seconds * 1000,
+    toMs: seconds * 1000,
+    count: 1,
+    before: `${seconds}.0`,
+  });
+  const marks = [mark('drop', 100), mark('drop', 104), mark('drop', 105), mark('drop-database', 109)];
+  assert.deepEqual(
+    eventsOf(marks, { database: 'mongo', spans: [] }).map(({ kind, before }) => [kind, before]),
+    [
+      ['drop', '100.0'],
+      ['drop-database', '104.0'],
+    ],
+  );
+});

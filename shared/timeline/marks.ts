@@ -27,7 +27,10 @@ export function eventsOf(marks: readonly SliceMark[], lane: Pick<Lane, 'database
     moves.some((move) => atMs >= move.atMs - SAME_EVENT_MS && toMs <= move.toMs + SAME_EVENT_MS);
   const drops = new Set(ofKind('drop'));
   const databases = ofKind('drop-database').map((mark) => {
-    const own = [...drops].filter(({ atMs, toMs }) => atMs <= mark.toMs && mark.atMs - toMs <= DROP_DATABASE_MS);
+    const near = [...drops].filter(({ atMs, toMs }) => atMs <= mark.toMs && mark.atMs - toMs <= DROP_DATABASE_MS);
+    // Its collections go in one row. An earlier drop is another event: a restore to before that would lose the writes in between.
+    const earlier = near.filter(({ atMs }) => atMs <= mark.atMs).slice(0, -1);
+    const own = near.slice(earlier.length);
     for (const drop of own) drops.delete(drop);
     return own[0] && own[0].atMs <= mark.atMs ? { ...mark, atMs: own[0].atMs, before: own[0].before } : mark;
   });
