@@ -96,8 +96,12 @@ who-answers: |-
   secondaryPreferred   127.0.0.1:27018 secondary
   nearest              127.0.0.1:27019 secondary
 unconfirmed: |-
-  almashooq-rs [primary] almashooq> db.lesson_orders.insertOne({ _id: "order-1", total: 25 }, { writeConcern: { w: 4 } })
-  MongoWriteConcernError[UnsatisfiableWriteConcern]: Not enough data-bearing nodes
+  almashooq-rs [primary] almashooq> try {
+  ...   db.lesson_orders.insertOne({ _id: "order-1", total: 25 }, { writeConcern: { w: 4 } })
+  ... } catch (error) {
+  ...   print(error.name + ": " + error.message)
+  ... }
+  MongoWriteConcernError: Not enough data-bearing nodes
   almashooq-rs [primary] almashooq> db.lesson_orders.findOne({ _id: "order-1" })
   { _id: 'order-1', total: 25 }
 with-arbiter: |-

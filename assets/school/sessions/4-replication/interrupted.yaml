@@ -63,7 +63,11 @@ pictures:
 examples:
   unconfirmed:
     mongosh: |
-      db.lesson_orders.insertOne({ _id: "order-1", total: 25 }, { writeConcern: { w: 4 } })
+      try {
+        db.lesson_orders.insertOne({ _id: "order-1", total: 25 }, { writeConcern: { w: 4 } })
+      } catch (error) {
+        print(error.name + ": " + error.message)
+      }
       db.lesson_orders.findOne({ _id: "order-1" })
     tidy: db.lesson_orders.drop()
     fails: true

@@ -51,6 +51,7 @@ hide-index: |-
   ...   const plan = db.lesson_items.find({ sku: 'A7' }).explain().queryPlanner.winningPlan
   ...   return (plan.inputStage ?? plan).stage
   ... }
+  [Function: stageWhen]
   almashooq-rs [primary] almashooq> stageWhen(true)
   COLLSCAN
   almashooq-rs [primary] almashooq> stageWhen(false)

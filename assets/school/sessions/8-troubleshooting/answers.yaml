@@ -29,6 +29,7 @@ explain: |-
   ...   const stats = cursor.explain('executionStats').executionStats
   ...   return { returned: stats.nReturned, examined: stats.totalDocsExamined }
   ... }
+  [Function: cost]
   almashooq-rs [primary] almashooq> cost(db.orders.find({ customerId: 'customer-00349' }))
   { returned: 6, examined: 6 }
   almashooq-rs [primary] almashooq> cost(db.orders.find({ customerId: 'customer-00349' }).hint({ $natural: 1 }))
@@ -63,6 +64,7 @@ esr-plans: |-
   ...   const query = db.lesson_sales.find({ status: 'paid', total: { $gt: 10 } }, projection)
   ...   return stages(query.sort({ date: 1 }).hint(index).explain().queryPlanner.winningPlan)
   ... }
+  [Function: planWith]
   almashooq-rs [primary] almashooq> planWith({ status: 1, total: 1, date: 1 })
   [ 'IXSCAN', 'SORT', 'FETCH' ]
   almashooq-rs [primary] almashooq> planWith({ status: 1, date: 1, total: 1 })
@@ -74,6 +76,7 @@ skip-or-range: |-
   ...   const page = cursor.sort({ orderNumber: 1 }).limit(20)
   ...   return page.explain('executionStats').executionStats.totalKeysExamined
   ... }
+  [Function: keysExamined]
   almashooq-rs [primary] almashooq> keysExamined(db.orders.find().skip(10000))
   10020
   almashooq-rs [primary] almashooq> keysExamined(db.orders.find({ orderNumber: { $gt: 'order-009999' } }))

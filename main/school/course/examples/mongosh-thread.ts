@@ -150,7 +150,9 @@ console.log = print;
 function evaluate(statement: string): void {
   const [, used] = /^use (\w+)$/.exec(statement) ?? [];
   if (used) shell.db = databaseOf(used);
-  const value: unknown = used ? `switched to db ${used}` : runInThisContext(statement);
+  // In mongosh, the declaration of a function has that function as its value.
+  const [, declared = ''] = /^function (\w+)/.exec(statement) ?? [];
+  const value: unknown = used ? `switched to db ${used}` : runInThisContext(`${statement}\n${declared}`);
   if (!(value instanceof Cursor)) return value === undefined ? undefined : print(value);
   const documents = value.toArray();
   if (documents.length > 0) print(documents.slice(0, BATCH));
