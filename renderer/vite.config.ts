@@ -13,6 +13,7 @@ export default defineConfig({
     emptyOutDir: true,
     license: { fileName: 'licenses.json' }, // for packages: the texts of what is bundled
     target: 'es2023',
+    chunkSizeWarningLimit: 700, // the Arabic texts are one chunk, which is loaded only for that language
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
   },
