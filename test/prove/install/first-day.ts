@@ -73,6 +73,7 @@ export async function firstDay(installation: Installation, scene: Scene): Promis
   await marsad('run', 'backup.take', 'what=all', '--yes');
   await marsad('run', 'backup.verify', 'set=newest', '--yes');
   assert.equal(JSON.parse(await marsad('backups', '--json')).sets.length, 1);
+  await marsad('course', 'handout', '5', '--output', 'handout.pdf'); // built in a thread
   await marsad('audit', '--export', 'audit.pdf');
   assert.match(await readFile(join(folder, 'audit.pdf'), 'latin1'), /^%PDF/);
   assert.equal(JSON.parse(await marsad('images', scene.image, '--json')).images[0].state, 'made');
