@@ -46,8 +46,8 @@ const MAX_SECOND_TRIES = 3;
 /** One may be chance. From the second on somebody has to look. */
 const ALLOWED_SECOND_TRIES = 1;
 const SLOWEST_SHOWN = 15;
-/** Two cores are half idle with two files at once, and with four still now and then: then more begin. */
-const INTEGRATION_LANES = { lanes: 4, mostLanes: 7 };
+/** More files begin only while the processors are idle: a file that waits for them keeps its servers and clients running, which costs more. */
+const INTEGRATION_LANES = { lanes: 3, mostLanes: 8 };
 const UNIT_LANES = { lanes: 2 };
 const LINES_OF_REASON = 12;
 
@@ -229,9 +229,11 @@ try {
   const chosen = (part) => only.length === 0 || only.includes(part);
   const tests = findTests('.');
   const isUnit = (file) => !file.startsWith('test/');
-  // Downloads leave the processors to the compiler.
-  await Promise.all([part('programs', programs), chosen('check') && part('types and lint', types)]);
+  // Downloads leave the processors idle. A unit test that needs a server waits for its download.
+  const downloads = part('programs', programs);
+  if (chosen('check')) await part('types and lint', types);
   if (chosen('unit') || chosen('check')) await part('unit', () => nodeTests('unit', tests.filter(isUnit), UNIT_LANES));
+  await downloads;
   if (chosen('integration'))
     await part('integration', () => nodeTests('integration', longestFirst(tests), INTEGRATION_LANES));
   if (chosen('e2e')) await part('end to end', endToEnd);
