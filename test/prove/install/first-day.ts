@@ -5,6 +5,7 @@ import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { globSync, readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
+import { stripTypeScriptTypes } from 'node:module';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
@@ -112,7 +113,7 @@ async function useLibraries({ root, env }: Installation, { s3, chromium }: Scene
   const libraries = globSync('{main,shared}/**/*.ts', { cwd: root })
     .filter((path) => !/^main\/school\/shop\/|\.test\.ts$/.test(path))
     .flatMap((path) => [
-      ...readFileSync(join(root, path), 'utf8').matchAll(
+      ...stripTypeScriptTypes(readFileSync(join(root, path), 'utf8')).matchAll(
         /(?:^(?:import|\}) [^\n]*from |await import\()'([^.'][^']*)'/gm,
       ),
     ])
