@@ -201,8 +201,11 @@ export class ShardFollower {
     const { record } = this;
     const { position } = record;
     const absentMs = this.#around.clock.now() - record.confirmedMs;
-    const isLost = position !== null && wayOn(primary.state, position, absentMs) === 'restarted';
-    if (isLost && this.#replicaMs.size > 0 && primary.state.upMs < FAILOVER_MS) return;
+    const wayAtPrimary = position && wayOn(primary.state, position, absentMs);
+    const isLost = wayAtPrimary === 'restarted';
+    // Whatever the break is called: after the promoted replica has confirmed the stream, the restart looks like an overrun.
+    const hasOtherHistory = typeof wayAtPrimary === 'string' && primary.state.replicationId !== position?.replicationId;
+    if (hasOtherHistory && this.#replicaMs.size > 0 && primary.state.upMs < FAILOVER_MS) return;
     let fresh: { readonly node: RedisNode; readonly gap: StreamBreak | null } | undefined;
     for (const node of this.#candidates()) {
       const state = await this.#stateOf(node, signal).catch(() => null);
