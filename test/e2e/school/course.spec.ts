@@ -2,7 +2,9 @@
 // of the course, which builds the whole platform.
 
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { parse } from 'yaml';
+import { withFileLock } from '../../../main/kit/files/file-lock.ts';
 import type { ExerciseFile } from '../../../main/school/exercises/format.ts';
 import { readLesson } from '../../../main/school/course/sessions.ts';
 import { expect, test } from '../demo.ts';
@@ -18,7 +20,7 @@ function codeOf(solution: string): string {
 
 test('a trainee reads a session in Arabic, is told of a known mistake, and passes the exercise', async ({ demo }) => {
   const { title, sections, servers } = (await readLesson(3)).session;
-  await withOwnConsole(demo, {}, async ({ page }) => {
+  await withOwnConsole(demo, {}, async ({ page, dataFolder }) => {
     const follow = (name: string | RegExp) => page.getByRole('link', { name }).first().click();
     const press = (name: string | RegExp) => page.getByRole('button', { name }).click();
     await follow('School');
@@ -29,14 +31,21 @@ test('a trainee reads a session in Arabic, is told of a known mistake, and passe
     await page.getByRole('button', { name: 'فحص الجواب' }).first().click();
     await expect(page.getByText('الصحيح', { exact: true })).toHaveCount(1);
     await press(/التالي: .?الدرس/);
-    await follow(/^التالي$/);
-    await expect(page.getByRole('heading', { name: sections[1]!.title.ar })).toBeVisible();
-    await expect(page.getByRole('region', { name: 'رسم للمختبر' }).locator('[data-server]')).toHaveCount(
-      servers.length,
-    );
+    // The page knows its place while the engine still waits to save it.
+    await withFileLock(
+      join(dataFolder, 'school', 'course.json'),
+      { staleMs: 10_000, waitMs: 60_000, lookEveryMs: 50 },
+      async () => {
+        await follow(/^التالي$/);
+        await expect(page.getByRole('heading', { name: sections[1]!.title.ar })).toBeVisible();
+        await expect(page.getByRole('region', { name: 'رسم للمختبر' }).locator('[data-server]')).toHaveCount(
+          servers.length,
+        );
 
-    await follow(/^الدورة$/);
-    await follow('المتابعة من حيث توقفت');
+        await follow(/^الدورة$/);
+        await follow('المتابعة من حيث توقفت');
+      },
+    );
     await expect(page.getByRole('heading', { name: sections[1]!.title.ar })).toBeVisible();
 
     // The lesson is read when its last page was reached. Without a lab, an example offers to start one.

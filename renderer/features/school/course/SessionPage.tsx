@@ -27,7 +27,7 @@ import { Presenter } from './Presenter.tsx';
 import { Quiz } from './Quiz.tsx';
 import { SessionExercises } from './SessionExercises.tsx';
 import { SessionText } from './SessionText.tsx';
-import { keep } from './use-progress.ts';
+import { keep, visit } from './use-progress.ts';
 
 export interface SessionPageProps {
   readonly session: CourseSession;
@@ -40,7 +40,7 @@ export function SessionPage({ session: shown, stage, section, learning }: Sessio
   const t = useWords(en);
   const { session, day, minutes, title, goal, sections } = shown;
   const [isPresenting, setPresenting] = useState(false);
-  useEffect(() => keep(call('course.visit', { session, stage, section })), [session, stage, section]);
+  useEffect(() => visit({ session, stage, section }), [session, stage, section]);
   useEffect(() => void document.getElementById('screen')?.scrollTo(0, 0), [stage, section]);
   // The sections for study may be left for later, so the main text has a last page of its own.
   const isRead = stage === 'text' && [sections.length, allSections(shown).length].includes(section);

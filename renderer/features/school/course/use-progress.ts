@@ -2,21 +2,32 @@
 
 import { useStore } from 'zustand';
 import { createStore } from 'zustand/vanilla';
-import type { CourseProgress } from '../../../../shared/model/school/course.ts';
+import type { CoursePlace, CourseProgress } from '../../../../shared/model/school/course.ts';
 import { showErrorToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
 import { useAnswer, type Answer } from '../../../rpc/use-answer.ts';
 
-const store = createStore<{ readonly progress?: CourseProgress }>(() => ({}));
+const store = createStore<{ readonly progress?: CourseProgress; readonly unsaved: CoursePlace | null }>(() => ({
+  unsaved: null,
+}));
 
 export function useProgress(): Answer<CourseProgress> {
   const answer = useAnswer('progress', async (signal) =>
     store.setState({ progress: await call('course.progress', {}, { signal }) }),
   );
-  return { ...answer, data: useStore(store, ({ progress }) => progress) };
+  const { progress, unsaved } = useStore(store);
+  return { ...answer, data: progress && unsaved ? { ...progress, place: unsaved } : progress };
 }
 
-/** `keep(call('course.visit', place))` */
+/** The place counts at once: on a slow disk, "Continue" would otherwise lead to the page before. */
+export function visit(place: CoursePlace): void {
+  store.setState({ unsaved: place });
+  keep(
+    call('course.visit', place).finally(() => store.getState().unsaved === place && store.setState({ unsaved: null })),
+  );
+}
+
+/** `keep(call('course.finish', done))` */
 export function keep(change: Promise<CourseProgress>): void {
   change.then((progress) => store.setState({ progress }), showErrorToast);
 }
