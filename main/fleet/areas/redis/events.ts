@@ -107,7 +107,7 @@ function refusalEvents(before: Nodes, after: Nodes, atMs: number): FleetEvent[] 
 /** A nearly empty node halves its keys in ordinary use. */
 const FEWEST_KEYS_LOST = 100;
 
-/** A primary lost most of its keys between two readings, and not by a migration: a flush, a mass expiry, or a restart without its data. */
+/** A primary lost most of its keys between two consecutive readings, and not by a migration: a flush or a mass expiry. */
 function keyEvents(before: FleetState, after: FleetState, atMs: number): FleetEvent[] {
   return presentIn(after.redisNodes)
     .filter(holdsKeys)
