@@ -46,8 +46,8 @@ const MAX_SECOND_TRIES = 3;
 /** One may be chance. From the second on somebody has to look. */
 const ALLOWED_SECOND_TRIES = 1;
 const SLOWEST_SHOWN = 15;
-/** More files begin only while the processors are idle: a file that waits for them keeps its servers and clients running, which costs more. */
-const INTEGRATION_LANES = { lanes: 3, mostLanes: 8 };
+/** Two cores are half idle with two files at once, and with four still now and then: then more begin. */
+const INTEGRATION_LANES = { lanes: 4, mostLanes: 7 };
 const UNIT_LANES = { lanes: 2 };
 const LINES_OF_REASON = 12;
 
