@@ -152,9 +152,13 @@ const LONGEST = [
   'school/examples',
 ];
 
+/** Every other test file runs with the unit tests, so that none is left out. */
+const isIntegration = (file) => file.startsWith(join('test', 'integration'));
+const isUnit = (file) => !isIntegration(file);
+
 function longestFirst(tests) {
   const placeOf = (file) => LONGEST.indexOf(relative('test/integration', file).replace('.test.ts', '')) + 1 || Infinity;
-  return tests.filter((file) => file.startsWith('test/integration')).toSorted((a, b) => placeOf(a) - placeOf(b) || 0);
+  return tests.filter(isIntegration).toSorted((a, b) => placeOf(a) - placeOf(b) || 0);
 }
 
 async function endToEnd() {
@@ -228,7 +232,6 @@ function leftovers() {
 try {
   const chosen = (part) => only.length === 0 || only.includes(part);
   const tests = findTests('.');
-  const isUnit = (file) => !file.startsWith('test/');
   // Downloads leave the processors idle. A unit test that needs a server waits for its download.
   const downloads = part('programs', programs);
   if (chosen('check')) await part('types and lint', types);
