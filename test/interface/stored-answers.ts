@@ -40,6 +40,8 @@ export function questions(app: App, nowMs: number): Readonly<Record<string, () =
     runbookFiles: () => stateOf(app, 'runbookFiles.watch', {}),
     runs: async () =>
       each((await stateOf(app, 'runs.watch', {})).runs, (runId) => stateOf(app, 'run.watch', { runId })),
+    continuous: async () => (await app.call('continuous.status', onProfile)).enabled,
+    workerRuns: async () => (await stateOf(app, 'workers.watch', {})).runs,
     incidents: async () =>
       each((await stateOf(app, 'incidents.watch', {})).incidents, (incidentId) =>
         stateOf(app, 'incident.watch', { incidentId }),

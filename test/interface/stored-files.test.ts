@@ -18,14 +18,16 @@ import { PROFILE_ID as profileId, questions, stateOf } from './stored-answers.ts
 const RELEASES = globSync(join(import.meta.dirname, '../fixtures/releases/*/answers.json').replaceAll('\\', '/')).map(
   dirname,
 );
-assert.ok(RELEASES.length > 0);
+const answersOf = (release: string) => JSON.parse(readFileSync(join(release, 'answers.json'), 'utf8'));
+/** It has every format. */
+const NEWEST = RELEASES.toSorted((a, b) => answersOf(a).nowMs - answersOf(b).nowMs).at(-1)!;
 
 async function copyOf(release: string, context: TestContext) {
   const folder = await mkdtemp(join(tmpdir(), 'marsad-release-'));
   const paths = { settings: join(folder, 'settings'), data: join(folder, 'data'), cache: join(folder, 'cache') };
   await cp(release, folder, { recursive: true });
   await rename(join(paths.settings, 'audit-anchor'), anchorFileOf(join(paths.data, 'audit'), paths.settings));
-  const { nowMs, answers } = JSON.parse(readFileSync(join(release, 'answers.json'), 'utf8'));
+  const { nowMs, answers } = answersOf(release);
   const files = globSync('{settings,data}/**', { cwd: folder })
     .map((file) => join(folder, file))
     .filter((file) => statSync(file).isFile());
@@ -91,6 +93,7 @@ function saves(app: App): Readonly<Record<string, () => Promise<unknown>>> {
         rule: { ...chart, id: 'new', side: 'above', limit: 1, minutes: 0, level: 'page' },
       }),
     dashboards: () => app.call('recorder.placeChart', { chart, place: 0 }),
+    continuous: () => app.call('continuous.set', { profileId, enabled: false }),
     backupKeys: () => app.call('backupKeys.create', { name: 'New' }),
     approvalKey: () => app.call('approvals.createKey', { passphrase: 'an example passphrase', replace: true }),
     roadmap: () => app.call('roadmap.change', { profileId, planId: 'production', change: { do: 'choose' } }),
@@ -116,7 +119,7 @@ for (const release of RELEASES) {
 
 for (const [kind, spoil] of Object.entries(SPOILED)) {
   test(`files ${kind} are reported and stay as they are, whatever is read or saved`, async (context) => {
-    const { files, nowMs, answers, open } = await copyOf(RELEASES[0]!, context);
+    const { files, nowMs, answers, open } = await copyOf(NEWEST, context);
     // Most files are reached through the connection, and most saves through the audit log. The next test spoils the log.
     const spoiled = files.filter(
       (file) => /\.(?:jsonl?|db)$/.test(file) && !/(?:profiles\.json|audit\.jsonl)$/.test(file),
@@ -146,7 +149,7 @@ for (const [kind, spoil] of Object.entries(SPOILED)) {
 }
 
 test('nothing is added to an audit log or a verification of a newer version', async (context) => {
-  const { folder, open } = await copyOf(RELEASES[0]!, context);
+  const { folder, open } = await copyOf(NEWEST, context);
   const spoiled = [join(folder, 'data/audit/audit.jsonl'), join(folder, 'verification.json')];
   writeFileSync(spoiled[1]!, '{}');
   for (const file of spoiled) setVersion(file, 99);

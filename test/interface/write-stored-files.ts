@@ -28,6 +28,9 @@ const { createApp }: typeof import('../../main/app.ts') = await load('main/app.t
 const { createNodeHost }: typeof import('../../main/kit/node-host.ts') = await load('main/kit/node-host.ts');
 const { createFileLog }: typeof import('../../main/kit/log.ts') = await load('main/kit/log.ts');
 const { systemClock }: typeof import('../../main/kit/system-clock.ts') = await load('main/kit/system-clock.ts');
+const { openKnownRuns }: typeof import('../../main/worker/console/known-runs.ts') = await load(
+  'main/worker/console/known-runs.ts',
+);
 const { Lifetime }: typeof import('../../shared/lifetime.ts') = await load('shared/lifetime.ts');
 const { serversIn }: typeof import('../fixtures/servers.ts') = await load('test/fixtures/servers.ts');
 const { runRunbook }: typeof import('../fixtures/console.ts') = await load('test/fixtures/console.ts');
@@ -41,9 +44,10 @@ const PASSPHRASE = 'an example passphrase';
 const onProfile = { profileId };
 const lifetime = new Lifetime('stored files');
 
+const servers = await serversIn(lifetime);
+const [redis, set] = await Promise.all([servers.redisNode(), servers.mongoSet({ members: [{}] })]);
+
 async function connect(app: App): Promise<void> {
-  const servers = await serversIn(lifetime);
-  const [redis, set] = await Promise.all([servers.redisNode(), servers.mongoSet({ members: [{}] })]);
   const site = createServer((_, response) => response.setHeader('content-type', 'text/html').end('<h1>Shop</h1>'));
   await new Promise<void>((listening) => site.listen(0, '127.0.0.1', listening));
   lifetime.add(() => void site.close().closeAllConnections());
@@ -68,6 +72,41 @@ async function connect(app: App): Promise<void> {
     secrets: {},
   });
   await app.call('notifications.test', { channel: 'webhook' });
+}
+
+/** The store gets a full backup in which both counters are 1, and slices that take them to 2 and then to 3. Returns a time at which they were 2. */
+async function backUpContinuously(app: App): Promise<string> {
+  const [keys, documents] = [redis.connect(), await set.connect()];
+  lifetime.add(() => (keys.disconnect(), documents.close()));
+  const counters = documents.db('released').collection('counters');
+  const count = () =>
+    Promise.all([keys.incr('released:counter'), counters.updateOne({}, { $inc: { n: 1 } }, { upsert: true })]);
+  async function restorableTime(): Promise<string> {
+    const until = new Date(Math.ceil(Date.now() / 1000 + 2) * 1000).toISOString();
+    await waitFor(() => Date.now() > Date.parse(until) + 2000);
+    await waitFor(() => app.call('runbooks.plan', { profileId, runbookId: 'backup.restore', parameters: { until } }));
+    return until;
+  }
+  await count();
+  await app.call('continuous.set', { profileId, enabled: true });
+  await waitFor(async () =>
+    (await app.call('continuous.status', onProfile)).sides.every(({ phase }) => phase === 'saving'),
+  );
+  await count();
+  const until = await restorableTime();
+  await count();
+  await restorableTime();
+  await cp(join(HOME, 'store'), join(out, 'store'), { recursive: true });
+  await app.call('continuous.set', { profileId, enabled: false });
+  return until;
+}
+
+/** No worker is started: the release's own code notes one of the console's runs as that of a jump host. */
+async function noteWorkerRun(app: App): Promise<void> {
+  const [run] = Object.values((await stateOf(app, 'runs.watch', {})).runs);
+  await openKnownRuns(paths.data, console.error).replace(profileId, [
+    { ...run!, id: 'near-the-data', on: 'jump-host' },
+  ]);
 }
 
 async function observe(app: App): Promise<void> {
@@ -149,7 +188,9 @@ async function teach(app: App): Promise<void> {
 try {
   const app = await open('browser', systemClock);
   lifetime.add(() => app.dispose());
-  for (const work of [connect, operate, observe, teach]) await work(app);
+  await connect(app);
+  const until = await backUpContinuously(app);
+  for (const work of [operate, noteWorkerRun, observe, teach]) await work(app);
   await waitFor(async () => (await readdir(paths.settings)).includes('alert-episodes.json'), {
     what: 'an open alert',
     timeoutMs: 300_000,
@@ -166,7 +207,7 @@ try {
   lifetime.add(() => reader.dispose());
   const answers: Record<string, unknown> = {};
   for (const [name, ask] of Object.entries(questions(reader, nowMs))) answers[name] = await ask();
-  await writeFile(join(out, 'answers.json'), `${JSON.stringify({ nowMs, answers })}\n`);
+  await writeFile(join(out, 'answers.json'), `${JSON.stringify({ nowMs, until, answers })}\n`);
 } finally {
   await lifetime.dispose();
   await rm(HOME, { recursive: true });
