@@ -5,7 +5,6 @@ import assert from 'node:assert/strict';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { commandLine } from '../../fixtures/processes/command-line.ts';
-import { waitFor } from '../../fixtures/wait-for.ts';
 
 const { folder, marsad, json } = await commandLine();
 
@@ -16,16 +15,10 @@ interface Slots {
   }[];
 }
 
-/** Of the first shard. Right after a failover the node that is asked may not have heard who follows whom: it is asked again. */
+/** Of the first shard. */
 async function aReplica(): Promise<{ replica: string; primary: string }> {
-  return waitFor(
-    async () => {
-      const { shards } = await json<Slots>('slots');
-      const [replica] = shards[0]!.replicas;
-      return shards.length === 3 && replica ? { replica: replica.id, primary: shards[0]!.primary.id } : undefined;
-    },
-    { what: 'a replica of the first shard' },
-  );
+  const { primary, replicas } = (await json<Slots>('slots')).shards[0]!;
+  return { replica: replicas[0]!.id, primary: primary.id };
 }
 
 describe('plan and run', () => {
@@ -54,7 +47,7 @@ describe('plan and run', () => {
     assert.equal(run.status, 'done');
     assert.ok(run.steps.every(({ status }) => status === 'done'));
     assert.ok(run.measures.length > 0);
-    await waitFor(async () => (await aReplica()).primary === replica, { what: 'every node to know the new primary' });
+    assert.equal((await aReplica()).primary, replica);
   });
 
   it('a check that blocks ends with 3, before anything is changed', async () => {
@@ -89,7 +82,7 @@ describe('plan and run', () => {
     assert.equal((await aReplica()).primary, primary);
     const right = await marsad([...args, '--confirm', 'The shop', '--reason', 'planned']);
     assert.equal(right.code, 0, right.stderr);
-    await waitFor(async () => (await aReplica()).primary === replica, { what: 'every node to know the new primary' });
+    assert.equal((await aReplica()).primary, replica);
   });
 });
 

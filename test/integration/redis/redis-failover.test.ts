@@ -50,9 +50,12 @@ test('a plain failover moves the shard, measures what clients saw, and can be fa
 
   const state = await bench.run('redis.failover', { replica });
   assertDone(state);
-  await waitFor(async () => (await redis.read()).nodes[primary]?.primary === replica, {
-    what: 'the asked node has heard',
-  });
+  // The old primary tells of its new role only with its pings, which take up to half the node timeout to reach all.
+  for (const [id, node] of cluster.byId) {
+    const client = node.connect();
+    const map = await client.cluster('NODES').finally(() => client.disconnect());
+    assert.match(String(map), new RegExp(`^${primary} \\S+ (myself,)?slave\\S* ${replica} `, 'm'), `${id} has heard`);
+  }
   assert.equal((await redis.read()).nodes[replica]?.role, 'primary');
   for (const name of ['accepted', 'promotion', 'agreement', 'writeGap', 'lost']) assert.ok(state.measures[name], name);
   assert.equal(state.measures['lost']!.value, 0);
@@ -71,16 +74,7 @@ test('a plain failover moves the shard, measures what clients saw, and can be fa
     'the probe leaves no key',
   );
 
-  const back = (await healthyReplica(0)).replica;
-  // Right away it is blocked until the voters have heard of the first failover, and planned anew until all nodes have.
-  await waitFor(
-    async () => {
-      const views = await Promise.all([...cluster.byId.keys()].map((id) => redis.viewOf(id)));
-      return views.every((view) => view.find((node) => node.id === back)?.primary === replica);
-    },
-    { what: 'every node knows the new replica' },
-  );
-  assertDone(await bench.run('redis.failover', { replica: back }));
+  assertDone(await bench.run('redis.failover', { replica: primary }));
 });
 
 async function count(port: number): Promise<number> {

@@ -11,7 +11,7 @@ import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { takeWay } from '../../fixtures/take-way.ts';
 import { killAfterIntent } from '../killed-run.ts';
-import { assertDone, runbookBench } from '../runbook-bench.ts';
+import { assertDone, readingOf, runbookBench } from '../runbook-bench.ts';
 import { restartByHand } from './rolling-restart.ts';
 
 const [redisPassword, sentinelPassword] = ['of-the-servers', 'of-the-Sentinels'];
@@ -107,6 +107,19 @@ test('the runbook fails over under writes, and none that was acknowledged is los
   const after = await redis.read();
   assert.notEqual(primaryOf(after).id, before.id);
   assert.equal(after.nodes[before.id]!.primary, primaryOf(after).id);
+});
+
+test('a failover is done only when the next one is not blocked', async () => {
+  // It turns one replica a second to the new primary, and has no peers whose agreement would take longer than that.
+  const own = await servers.redisSentinel({ sentinels: 1, replicas: 4 });
+  const lifetime = servers.lifetime;
+  const dataFolder = await servers.newFolder('data');
+  const alone = await runbookBench({ dataFolder, lifetime, redisSeeds: own.seeds, sentinel: { master: own.name } });
+  await waitFor(async () => !(await alone.plan('redis.sentinel-failover')).blocked);
+  assertDone(await alone.run('redis.sentinel-failover'));
+  const next = await alone.plan('redis.sentinel-failover');
+  for (const check of ['rest', 'successor']) assert.deepEqual(readingOf(next, check), { ok: true, key: `${check}.ok` });
+  await own.stop();
 });
 
 test('a Sentinel that is killed is named, and the others still lead to the primary', async () => {

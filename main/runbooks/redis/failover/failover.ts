@@ -1,5 +1,5 @@
 // Makes a chosen replica the primary of its shard. Plain first: it loses nothing. FORCE and TAKEOVER only where plain
-// cannot work, each with the reason on screen. Done when a majority of nodes agrees.
+// cannot work, each with the reason on screen. Done when all nodes that answer know the new roles.
 
 import { AppError } from '../../../../shared/errors.ts';
 import { text, type Text } from '../../../../shared/text.ts';
@@ -7,6 +7,7 @@ import { redisOf } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Step, type StepContext } from '../../../runbook/runbook.ts';
 import { choice, field, wordsIn } from '../../parts.ts';
 import { measureMs } from '../../write-probe.ts';
+import { nodesAgree } from '../agreement/agreement.ts';
 import { redisCli } from '../nodes/redis-cli.ts';
 import { failoverChecks } from './checks.ts';
 import { MODES, neededAgreement, Parameters, plan, saysPromoted, type FailoverData, type NodeName } from './plan.ts';
@@ -21,7 +22,7 @@ export const redisFailover = defineRunbook({
   area: 'redis',
   effect: 'write',
   intends: (data: FailoverData) => ['reduces-redundancy', ...acceptedIn(data)],
-  texts: wordsIn(import.meta.dirname, '../parity'),
+  texts: wordsIn(import.meta.dirname, '../agreement', '../parity'),
   fields: [
     { ...field('replica', 'redis-replica'), required: true },
     choice('mode', 'plain', MODES, { words: 'mode' }),
@@ -79,6 +80,7 @@ export const redisFailover = defineRunbook({
         }
       },
     },
+    nodesAgree(),
   ],
 });
 

@@ -12,6 +12,7 @@ import { redisOf } from '../../../readings/shared-reading.ts';
 import type { RedisReading } from '../../../redis/redis-access.ts';
 import { defineRunbook, type ActStep, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { check, field, majorityOf, offer, wordsIn, verdictOf } from '../../parts.ts';
+import { nodesAgree } from '../agreement/agreement.ts';
 import { isLost } from '../failover/plan.ts';
 import { copiesStep, followAct } from '../nodes/following.ts';
 import { forgetAct, goneVerify, type Leaving } from '../nodes/forgetting.ts';
@@ -26,7 +27,7 @@ export const redisRemoveNode = defineRunbook({
   area: 'redis',
   effect: 'write',
   intends: (data: RemoveData) => ['reduces-redundancy', ...acceptedIn(data)],
-  texts: wordsIn(import.meta.dirname, '../nodes', '../parity'),
+  texts: wordsIn(import.meta.dirname, '../agreement', '../nodes', '../parity'),
   fields: [{ ...field('node', 'redis-node'), required: true }, IMPACT_FIELD],
   parameters: Parameters,
   plan,
@@ -50,6 +51,7 @@ export const redisRemoveNode = defineRunbook({
     }),
     ...(data.server === null ? [] : [resetAct(data.server)]),
     goneVerify(leavingOf(data)),
+    ...(data.replicas.length === 0 ? [] : [nodesAgree()]),
   ],
 });
 

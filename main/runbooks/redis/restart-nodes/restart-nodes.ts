@@ -11,6 +11,7 @@ import { defineRunbook, type Reading, type RunbookContext, type Step } from '../
 import { check, field, wordsIn } from '../../parts.ts';
 import { BY_FIELD, ownRestartStep, whilePodStarts } from '../../restarts/own-restart.ts';
 import { redisFacts } from '../../restarts/server-facts.ts';
+import { nodesAgree, sentinelsAgree } from '../agreement/agreement.ts';
 import { settingOn, shown } from '../configure/plan.ts';
 import { isCalm } from '../nodes/meeting.ts';
 import { linkOf } from '../nodes/following.ts';
@@ -33,6 +34,7 @@ export const redisRestartNodes = defineRunbook({
   guided: true,
   texts: wordsIn(
     import.meta.dirname,
+    '../agreement',
     '../sentinels',
     '../sentinel-failover',
     '../failover',
@@ -49,6 +51,8 @@ export const redisRestartNodes = defineRunbook({
     check('calm', isCalm),
     restartImpact.check(data),
     ...data.restarts.flatMap((restart, index) => stepsOf(restart, index + 1, data)),
+    ...(data.restarts.some(({ failover }) => failover) ? [nodesAgree()] : []),
+    ...(data.restarts.some(({ sentinelFailover }) => sentinelFailover) ? [sentinelsAgree()] : []),
   ],
 });
 

@@ -17,6 +17,7 @@ import {
 } from '../../../runbook/runbook.ts';
 import { choice, majorityOf, wordsIn, verdictOf } from '../../parts.ts';
 import { measureMs, startWriteProbe, type WriteProbe } from '../../write-probe.ts';
+import { sentinelsAgree } from '../agreement/agreement.ts';
 import { redisCli } from '../nodes/redis-cli.ts';
 import { requirePrimaryOf, sentinelGroup } from '../sentinels/group.ts';
 import { failoverChecks } from './checks.ts';
@@ -30,7 +31,7 @@ export const redisSentinelFailover = defineRunbook({
   area: 'redis',
   effect: 'write',
   intends: (data: SentinelFailoverData) => ['reduces-redundancy', ...acceptedIn(data)],
-  texts: wordsIn(import.meta.dirname, '../sentinels', '../failover', '../parity'),
+  texts: wordsIn(import.meta.dirname, '../agreement', '../sentinels', '../failover', '../parity'),
   fields: [choice('mode', 'plain', MODES, { words: 'sentinelMode' }), IMPACT_FIELD],
   parameters: Parameters,
   plan,
@@ -62,6 +63,7 @@ export const redisSentinelFailover = defineRunbook({
       pollMs: 200,
       read: (context) => doAllFollow(context, data),
     },
+    sentinelsAgree(),
   ],
 });
 
