@@ -210,6 +210,24 @@ describe('Redis and its clients', { concurrency: true }, () => {
     await waitFor(async () => !(await problemsOn(bench)).some(({ health }) => health === 'critical'));
   });
 
+  test('no shard is given up as lost before its peers have begun to suspect the node that moved', async () => {
+    const nodeTimeoutMs = 600_000;
+    const cluster = await servers.redisCluster({ replicasPerPrimary: 0, nodeTimeoutMs });
+    await Promise.all(cluster.nodes.map((node) => errorOf(node, 'CLUSTER SAVECONFIG')));
+    await Promise.all(cluster.nodes.map((node) => node.stop()));
+    const moved = await Promise.all(
+      cluster.nodes.map(({ folder }) => startRedisNode({ folder, cluster: { nodeTimeoutMs } })),
+    );
+    for (const node of moved) servers.lifetime.add(() => node.stop());
+    const bench = await benchOn(...moved);
+    // One of them is the seed that answered first, which the console has never missed.
+    for (const id of cluster.byId.keys())
+      await waitFor(async () => {
+        const plan = await bench.plan('redis.give-up-shard', { node: id });
+        return readingOf(plan, 'check-lost').key === 'lost.moved';
+      });
+  });
+
   test('a console that still reaches the nodes says that their peers dial other addresses', async () => {
     const { nodes } = await servers.redisCluster({ replicasPerPrimary: 0, nodeTimeoutMs: 1000 });
     const bench = await benchOn(...nodes);

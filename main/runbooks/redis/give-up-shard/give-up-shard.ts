@@ -19,6 +19,7 @@ import {
   type VerifyStep,
 } from '../../../runbook/runbook.ts';
 import { check, field, offer, verdictOf, wordsIn } from '../../parts.ts';
+import { nodesAgree } from '../agreement/agreement.ts';
 import { isLost } from '../failover/plan.ts';
 import { movedNodes } from '../meet-nodes/whereabouts.ts';
 import { forgetAct, goneVerify } from '../nodes/forgetting.ts';
@@ -32,7 +33,7 @@ export const redisGiveUpShard = defineRunbook({
   area: 'redis',
   effect: 'destroy',
   intends: () => ['removes-keys', 'reduces-redundancy'],
-  texts: wordsIn(import.meta.dirname, '../nodes'),
+  texts: wordsIn(import.meta.dirname, '../agreement', '../nodes'),
   fields: [
     { ...field('node', 'redis-node'), required: true },
     { ...field('consent', 'text'), required: true },
@@ -58,6 +59,7 @@ export const redisGiveUpShard = defineRunbook({
           throw appError('blocked', 'redis.node-owns-slots', { node: data.primary.label });
       }),
       goneVerify(leaving),
+      nodesAgree(),
     ];
   },
 });
@@ -65,15 +67,20 @@ export const redisGiveUpShard = defineRunbook({
 /** A server of the shard that may still live has the keys: then nothing is given up. */
 async function isGone(context: RunbookContext, { primary, lost }: GiveUpData): Promise<Reading> {
   const reading = await clusterReading(context);
-  const moved = (await movedNodes(context, reading)).filter(({ nodeId }) => lost.some(({ id }) => id === nodeId));
-  if (moved.length > 0) {
-    const nodes = someOf(moved.map(({ label }) => label));
+  const known = lost.flatMap(({ id }) => reading.nodes[id] ?? []);
+  const found = (await movedNodes(context, reading)).filter(({ nodeId }) => lost.some(({ id }) => id === nodeId));
+  // One that the reading found counts although it was too slow to answer a second time.
+  const moved = new Set([
+    ...found.map(({ label }) => label),
+    ...known.filter((each) => each.hasMoved).map(formatAddress),
+  ]);
+  if (moved.size > 0) {
+    const nodes = someOf([...moved]);
     return { ok: false, text: text('lost.moved', { nodes }), offers: [offer('meet', 'redis.meet-nodes')] };
   }
   const node = reading.nodes[primary.id];
   if (node !== undefined && !isLost(node)) return { ok: false, text: text('lost.not', { node: primary.label }) };
   // One that was promised to be dead may have returned, and be a primary by now.
-  const known = lost.flatMap(({ id }) => reading.nodes[id] ?? []);
   const living = [...new Set([...known, ...replicasIn(reading, primary)])].filter((each) => !isLost(each));
   if (living.length > 0) return { ok: false, text: text('lost.replica', { nodes: someOf(living.map(formatAddress)) }) };
   // The cluster also misses a node that is busy with a script, or one that refuses Marsad while it is cut off.

@@ -3,7 +3,7 @@
 import { formatAddress } from '../../../../shared/address.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
-import { serverAt, type RedisReading } from '../../../redis/redis-access.ts';
+import { serverAt, type RedisNodeView, type RedisReading } from '../../../redis/redis-access.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { ipOf, type MeetingPlace } from '../nodes/outsider.ts';
@@ -38,18 +38,26 @@ export async function movedNodes(
   const known = presentIn(nodes).filter(({ hasMoved }) => hasMoved);
   const addresses = new Set([...(context.profile.redis?.seeds ?? []), ...known.map(formatAddress)]);
   const answers = await Promise.allSettled([...addresses].map((address) => nodeAt(context, address)));
-  const unheard = Object.values(views)
-    .flat()
-    .filter(({ flags }) => flags.includes('fail?') || flags.includes('fail'));
+  const lines = Object.values(views).flat();
   return answers
     .flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []))
     .filter(({ nodeId, place }) => {
       const node = nodes[nodeId];
       if (node === undefined || node.hasMoved) return node !== undefined;
       // An open console may reach it as before, by a name or a forwarded port, while its peers dial another address.
-      if (unheard.some((line) => line.id === nodeId && formatAddress(line) !== formatAddress(place))) return true;
+      if (lines.some((line) => line.id === nodeId && leadsElsewhere(line, place))) return true;
       return node.presence !== 'live' && node.presence !== 'unread' && formatAddress(place) !== formatAddress(node);
     });
+}
+
+/**
+ * Another host alone may be a second way to the same node, so the peer must also have lost its link. It suspects the node only a node
+ * timeout later.
+ */
+function leadsElsewhere({ host, port, flags, linkState }: RedisNodeView, place: MeetingPlace): boolean {
+  const isUnheard = linkState === 'disconnected' || flags.includes('fail?') || flags.includes('fail');
+  if (isUnheard) return formatAddress({ host, port }) !== formatAddress(place);
+  return port !== place.port;
 }
 
 /** The nodes that answer where the cluster knows them. */
