@@ -23,7 +23,8 @@ jobs:
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       # The window's stories then run on the Electron that is shipped, not on an older one.
       - run: npm ci && node node_modules/electron/install.js
-      - run: .ci/run
+      # Only root can mount the small disks that tests fill, and a skipped test fails here.
+      - run: sudo --preserve-env env "PATH=$PATH" .ci/run
 
   check:
     strategy:

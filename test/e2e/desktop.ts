@@ -1,5 +1,5 @@
 // The desktop's own window on the demo, from a package that is built once for all its stories, on whatever Electron can be had here.
-// Without one, the window's own stories say which were tried, and the others run in the browser.
+// Without one, the stories of the project `desktop` are skipped with the reason. In another project they run in the browser.
 
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -42,7 +42,8 @@ export interface Desktops {
 
 export const test = base.extend<Desktops, { readonly installed: Installed; readonly shells: Shells }>({
   installed: [
-    async ({ demo }, use) => {
+    async ({ demo }, use, { project }) => {
+      if (project.name !== 'desktop') return use({ unavailable: 'this project runs in the browser' });
       const runtime = await electronRuntime();
       if ('unavailable' in runtime) return use({ unavailable: `no Electron: ${runtime.unavailable}` });
       const lifetime = new Lifetime('installed desktop');
@@ -97,9 +98,9 @@ export const test = base.extend<Desktops, { readonly installed: Installed; reado
     await show(desktop.page, '');
     await use(desktop);
   },
-  /** In the window; in the browser where no window can be had. */
-  open: async ({ installed, shells, open }, use) => {
-    if ('unavailable' in installed) return use(open);
+  open: async ({ installed, shells, open }, use, { project }) => {
+    if (project.name !== 'desktop') return use(open);
+    base.skip('unavailable' in installed, 'unavailable' in installed ? installed.unavailable : '');
     const { page } = await shells.shared();
     const troubles: string[] = [];
     const onError = ({ message }: Error): void => void troubles.push(message);

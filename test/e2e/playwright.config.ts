@@ -2,25 +2,30 @@
 // Each worker has a lab of real servers, which its stories share; a file's stories run in their order.
 
 import { defineConfig } from 'playwright/test';
+import { FULL_TAG } from '../runner/suites.ts';
 
-/** Each story runs once: these in the desktop's window, which has the same pages, the others in the browser. */
-const inWindow = /[\\/](?:desktop[\w-]*|backup|redis-failover|schedules|slot-map)\.spec\.ts$/;
+/** `npm test` runs these in the browser. */
+const MAIN_STORIES = /[\\/](?:first-look|arabic|slot-map|backup|redis-failover|mongo-runbooks|timeline)\.spec\.ts$/;
+/** `npm run test:full` runs these in the desktop's window, which has the same pages, and all that are left in the browser. */
+const IN_WINDOW = /[\\/](?:desktop[\w-]*|backup|redis-failover|schedules|slot-map)\.spec\.ts$/;
+
+// One worker, which builds the shell once; and first, since it would otherwise go on alone at the end.
+const desktop = { name: 'desktop', testMatch: IN_WINDOW, workers: 1 };
+const main = { name: 'main', testMatch: MAIN_STORIES, grepInvert: FULL_TAG };
+const tagged = { name: 'tagged', testMatch: MAIN_STORIES, grep: FULL_TAG };
+const others = { name: 'browser', testMatch: /\.spec\.ts$/, testIgnore: [MAIN_STORIES, IN_WINDOW] };
+const suite = process.env['MARSAD_TEST_SUITE'];
 
 export default defineConfig({
   testDir: '.',
   outputDir: process.env['PLAYWRIGHT_OUTPUT_DIR'] ?? '../../test-results',
-  workers: 2,
+  workers: suite === 'full' ? 2 : 1,
   fullyParallel: false,
   // One patience for all stories: it costs time only where one fails.
   timeout: 420_000,
   expect: { timeout: 110_000 },
-  retries: 1, // the run's last lines say which story needed it
   use: { actionTimeout: 110_000 },
   forbidOnly: process.env['CI'] === 'true',
   reporter: 'list',
-  projects: [
-    // One worker, which builds the shell once; and first, since it would otherwise go on alone at the end.
-    { name: 'desktop', testMatch: inWindow, workers: 1 },
-    { name: 'browser', testMatch: /\.spec\.ts$/, testIgnore: inWindow },
-  ],
+  projects: suite === 'quick' ? [main] : suite === 'full' ? [desktop, tagged, others] : [main, desktop, tagged, others],
 });

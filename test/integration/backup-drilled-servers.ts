@@ -17,7 +17,7 @@ export interface DrilledServers {
 export async function drilledServers(servers: Awaited<ReturnType<typeof testServers>>): Promise<DrilledServers> {
   // Thresholds of its own: the scratch server keeps the same values in other encodings.
   const settings = { 'hash-max-listpack-entries': '4096', 'zset-max-listpack-entries': '4096', rdbcompression: 'no' };
-  const [mongo, node] = await Promise.all([servers.mongoSet({ members: [{}] }), servers.redisNode({ settings })]);
+  const [mongo, node] = await Promise.all([servers.sharedSet(), servers.redisNode({ settings })]);
   const client = await mongo.connect();
   servers.lifetime.add(() => client.close());
   await seedMongo(client);

@@ -1,14 +1,14 @@
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { systemdAnalyze } from '../../../test/fixtures/ready/kit.ts';
 import { parseCron } from './times/cron-fields.ts';
 import { nextTimes } from './times/due-times.ts';
 import { kindsOf, onCalendar, thisProgram, unitsOf } from './units.ts';
 
-const hasSystemd = spawnSync('systemd-analyze', ['--version']).status === 0;
 const program = {
   node: process.execPath,
   marsad: '/opt/Marsad $5 100%/main/cli/marsad.mjs',
@@ -43,18 +43,14 @@ test('the task of Windows names the program with its whole path: it is not in th
   assert.deepEqual(notes, ['logged-in', 'secrets']);
 });
 
-test('units are what systemd itself accepts', { skip: !hasSystemd && 'no systemd-analyze here' }, async (context) => {
+test('units are what systemd itself accepts', async (context) => {
   const folder = await mkdtemp(join(tmpdir(), 'marsad-units-'));
   context.after(() => rm(folder, { recursive: true }));
   const { files } = unitsOf('systemd', [nightly, sundays, monthly], program);
   for (const { name, content } of files) await writeFile(join(folder, name), content);
-  const checked = spawnSync(
-    'systemd-analyze',
+  const checked = await systemdAnalyze(
     ['verify', '--user', '--man=no', ...files.map(({ name }) => join(folder, name))],
-    {
-      encoding: 'utf8',
-      env: { ...process.env, XDG_RUNTIME_DIR: folder },
-    },
+    { XDG_RUNTIME_DIR: folder },
   );
   const ours = checked.stderr.split('\n').filter((line) => line.includes('marsad'));
   assert.deepEqual([checked.status, ours], [0, []], checked.stderr);
@@ -72,7 +68,7 @@ test('folders of its own are found by the system’s scheduler as well', () => {
   assert.match(crontab, / XDG_CONFIG_HOME='\/srv\/my 100\\% \$5' /);
 });
 
-test('systemd and the console agree on the times', { skip: !hasSystemd && 'no systemd-analyze here' }, () => {
+test('systemd and the console agree on the times', async () => {
   const from = Date.parse('2026-11-20T10:20:30Z');
   for (const { cron, timeZone } of [
     nightly,
@@ -83,17 +79,16 @@ test('systemd and the console agree on the times', { skip: !hasSystemd && 'no sy
     monthly,
   ]) {
     const expressions = onCalendar(parseCron(cron), timeZone);
-    const theirs = [...new Set(expressions.flatMap((expression) => iterations(expression, from)))].sort(
-      (a, b) => a - b,
-    );
+    const times = await Promise.all(expressions.map((expression) => iterations(expression, from)));
+    const theirs = [...new Set(times.flat())].sort((a, b) => a - b);
     assert.deepEqual(theirs.slice(0, 6), nextTimes({ cron, timeZone }, from, 6), `${cron} in ${timeZone}`);
   }
 });
 
-function iterations(expression: string, fromMs: number): number[] {
+async function iterations(expression: string, fromMs: number): Promise<number[]> {
   const base = new Date(fromMs).toISOString().replace('T', ' ').slice(0, 19);
   const words = ['calendar', '--iterations=6', `--base-time=${base} UTC`, expression];
-  const told = execFileSync('systemd-analyze', words, { encoding: 'utf8', env: { ...process.env, TZ: 'UTC' } });
+  const { stdout: told } = await systemdAnalyze(words, { TZ: 'UTC' });
   return [...told.matchAll(/(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d) UTC$/gm)].map(([, day, time]) =>
     Date.parse(`${day}T${time}Z`),
   );

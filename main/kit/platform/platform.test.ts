@@ -1,4 +1,4 @@
-// These hold on every system. test/integration/systems.test.ts also runs them under the rules of Windows and macOS.
+// These hold on every system. test/integration/systems.full.test.ts also runs them under the rules of Windows and macOS.
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';

@@ -32,6 +32,8 @@ export interface ServerHandle<Kind extends string = ServerKind> {
   restart(): Promise<void>;
   /** Ends it for good; data stay in the folder. Safe to repeat. */
   stop(): Promise<void>;
+  /** Lets this process end although the server still runs. */
+  unref(): void;
 }
 
 export interface ServerCommand<Kind extends string = ServerKind> {
@@ -103,6 +105,7 @@ class ServerProcess<Kind extends string> implements ServerHandle<Kind> {
   async kill(signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> {
     if (!this.#child || !this.running) return;
     const gone = once(this.#child, 'exit');
+    this.#child.ref();
     this.#signal(signal);
     if (signal === 'SIGTERM') this.#signal('SIGCONT');
     await gone;
@@ -130,6 +133,10 @@ class ServerProcess<Kind extends string> implements ServerHandle<Kind> {
 
   async stop(): Promise<void> {
     await this.kill();
+  }
+
+  unref(): void {
+    this.#child?.unref();
   }
 
   #signal(name: NodeJS.Signals): void {

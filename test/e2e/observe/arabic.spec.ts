@@ -53,7 +53,7 @@ test.afterEach(async ({ demo }) => {
   });
 });
 
-test('every screen speaks Arabic from right to left', async ({ open }) => {
+test('every screen speaks Arabic from right to left @full', async ({ open }) => {
   const page = await open('', { theme: 'dark' });
   await expect(page.getByRole('heading', { name: 'Fleet', level: 1 })).toBeVisible();
   await page.getByRole('button', { name: 'العربية' }).click();

@@ -22,7 +22,7 @@ test('the fleet is on one board: Redis, MongoDB and backups, each with its healt
 });
 
 // The rules that do not depend on the theme are tried once, in arabic.spec.ts.
-test('no screen lacks contrast in the light theme or is wider than the window', async ({ open }) => {
+test('no screen lacks contrast in the light theme or is wider than the window @full', async ({ open }) => {
   const page = await open('', { theme: 'light' });
   for (const place of PLACES) {
     await page.goto(page.url().replace(/#.*|$/, `#/${place}`));

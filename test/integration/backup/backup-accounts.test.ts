@@ -22,7 +22,7 @@ let bench: BackupBench;
 let set: BackupSet;
 
 before(async () => {
-  mongo = await servers.mongoSet({ members: [{}] });
+  mongo = await servers.sharedSet();
   client = await mongo.connect();
   servers.lifetime.add(() => client.close());
   await client.db('shop').collection('orders').insertOne({ a: 1 });

@@ -28,7 +28,7 @@ let source: MongoSetHandle;
 let client: MongoClient;
 
 before(async () => {
-  source = await servers.mongoSet({ members: [{}] });
+  source = await servers.sharedSet();
   client = await source.connect();
   servers.lifetime.add(() => client.close());
   await seedMongo(client);
@@ -114,7 +114,7 @@ test('users and roles in the dump of one database come back', async (t) => {
   assert.equal(users.length, 1);
 });
 
-test('taken while clients write, with its oplog: up to its end all of it is of one moment, as mongorestore makes it', async (t) => {
+test('taken while clients write, with its oplog: up to its end all of it is of one moment, as mongorestore makes it @full', async (t) => {
   const [mongodump, mongorestore] = [await toolOrReason('mongodump'), await toolOrReason('mongorestore')];
   if ('unavailable' in mongodump) return t.skip(mongodump.unavailable);
   if ('unavailable' in mongorestore) return t.skip(mongorestore.unavailable);

@@ -19,7 +19,7 @@ let redis: Redis;
 let target: Pick<BackupBenchOptions, 'lifetime' | 'redisSeeds' | 'mongo'>;
 
 before(async () => {
-  const [mongo, node] = await Promise.all([servers.mongoSet({ members: [{}] }), servers.redisNode()]);
+  const [mongo, node] = await Promise.all([servers.sharedSet(), servers.redisNode()]);
   client = await mongo.connect();
   servers.lifetime.add(() => client.close());
   await client

@@ -23,10 +23,7 @@ let client: MongoClient;
 let redis: Cluster;
 
 before(async () => {
-  const [mongo, cluster] = await Promise.all([
-    servers.mongoSet({ members: [{}] }),
-    servers.redisCluster({ replicasPerPrimary: 0 }),
-  ]);
+  const [mongo, cluster] = await Promise.all([servers.sharedSet(), servers.sharedCluster({ replicasPerPrimary: 0 })]);
   ({ seeds } = cluster);
   client = await mongo.connect();
   servers.lifetime.add(() => client.close());

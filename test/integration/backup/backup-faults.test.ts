@@ -35,7 +35,7 @@ let redis: Redis;
 const COLLECTIONS = ['a', 'b', 'c', 'd', 'e', 'f'];
 
 before(async () => {
-  const [mongo, node] = await Promise.all([servers.mongoSet({ members: [{}] }), servers.redisNode()]);
+  const [mongo, node] = await Promise.all([servers.sharedSet(), servers.redisNode()]);
   client = await mongo.connect();
   servers.lifetime.add(() => client.close());
   for (const name of COLLECTIONS) {
@@ -128,11 +128,10 @@ test('a disk that fills up while backup.take runs: it stops while there is room 
 
 test('a backup that is cancelled leaves nothing', async () => {
   const bench = await newBench();
-  const runId = await bench.start('backup.take');
+  const runId = await bench.start('backup.take', { rate: '1' }); // too slow to end before the cancel
   await waitFor(async () => (await inStore(bench)).some((name) => name.endsWith('.partial')));
   await bench.engine.cancel(runId);
   const state = await bench.engine.settled(runId);
-  if (state.run.status === 'done') return; // it was faster
   assert.equal(state.run.status, 'cancelled');
   assert.deepEqual(await inStore(bench), []);
 });
@@ -177,7 +176,7 @@ const startChild = (target: ConsoleTarget, runbookId: string, parameters: Parame
 const nextConsole = (target: ConsoleTarget) => consoleAfter(servers.lifetime, target);
 
 for (const part of ['redis', 'mongo']) {
-  test(`kill -9 while a backup copies ${part}: no set is listed, and the run can be finished`, async () => {
+  test(`kill -9 while a backup copies ${part}: no set is listed, and the run can be finished @full`, async () => {
     const target = {
       ...options,
       dataFolder: await servers.newFolder('data'),
@@ -205,7 +204,7 @@ for (const part of ['redis', 'mongo']) {
 }
 
 for (const moment of ['__restore_', '__before_']) {
-  test(`kill -9 of a restore in place once ${moment} collections exist: nothing is lost, and the run can be finished`, async () => {
+  test(`kill -9 of a restore in place once ${moment} collections exist: nothing is lost, and the run can be finished @full`, async () => {
     const target = {
       ...options,
       dataFolder: await servers.newFolder('data'),
@@ -243,7 +242,7 @@ for (const moment of ['__restore_', '__before_']) {
   });
 }
 
-test('an interrupted restore can be given up: what it made beside is removed', async () => {
+test('an interrupted restore can be given up: what it made beside is removed @full', async () => {
   const target = {
     ...options,
     dataFolder: await servers.newFolder('data'),

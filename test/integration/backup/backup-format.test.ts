@@ -24,7 +24,7 @@ let client: MongoClient;
 let redis: Redis;
 
 beforeAll(async () => {
-  const [mongo, node] = await Promise.all([servers.mongoSet({ members: [{}] }), servers.redisNode()]);
+  const [mongo, node] = await Promise.all([servers.sharedSet(), servers.redisNode()]);
   client = await mongo.connect();
   servers.lifetime.add(() => client.close());
   await seedMongo(client);

@@ -26,7 +26,8 @@ let bench: BackupBench;
 let set: BackupSet;
 
 before(async () => {
-  source = await servers.mongoSet({ members: [{}] });
+  // Once the TTL monitor has begun its usual sleep of a minute, no parameter wakes it.
+  source = await servers.mongoSet({ members: [{}], args: ['--setParameter', 'ttlMonitorSleepSecs=1'] });
   client = await source.connect();
   servers.lifetime.add(() => client.close());
   await seedMongo(client);
@@ -162,7 +163,6 @@ test('what expires does not expire before it is compared, and does so again afte
   await db.collection('weather').insertMany(long.map(({ _id }) => ({ at: _id, place: _id.getTime() % 3 })));
   const taken = await bench.take();
   await db.dropDatabase();
-  await admin.command({ setParameter: 1, ttlMonitorSleepSecs: 1 });
   await admin.command({ setParameter: 1, ttlMonitorEnabled: true });
   assertDone(await bench.run('backup.restore', { set: taken.id, mode: 'beside', databases: 'expiring' }));
   const { databases } = await admin.admin().listDatabases();

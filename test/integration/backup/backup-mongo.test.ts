@@ -19,7 +19,7 @@ let client: MongoClient;
 let target: { readonly seeds: readonly string[]; readonly replicaSet: string };
 
 before(async () => {
-  const mongo = await servers.mongoSet({ members: [{}] });
+  const mongo = await servers.sharedSet();
   client = await mongo.connect();
   servers.lifetime.add(() => client.close());
   await seedMongo(client);

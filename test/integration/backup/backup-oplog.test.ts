@@ -24,7 +24,7 @@ let set: MongoSetHandle;
 let client: MongoClient;
 
 beforeAll(async () => {
-  set = await servers.mongoSet({ members: [{}] });
+  set = await servers.sharedSet();
   client = await set.connect();
   servers.lifetime.add(() => client.close());
   await write(20);

@@ -24,7 +24,7 @@ let set: BackupSet;
 let expected: Map<string, string>;
 
 before(async () => {
-  const cluster = await servers.redisCluster({ primaries: 3, replicasPerPrimary: 0 });
+  const cluster = await servers.sharedCluster({ replicasPerPrimary: 0 });
   const client = new Cluster(cluster.seeds.map((seed) => ({ host: '127.0.0.1', port: Number(seed.split(':')[1]) })));
   await seedAllTypes(client);
   expected = await describeKeys(client);

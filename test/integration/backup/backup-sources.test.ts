@@ -49,7 +49,7 @@ test('a shard behind TLS and a password, and one whose password is wrong', async
 });
 
 test('replicas instead of primaries, where they are in step', async () => {
-  const cluster = await servers.redisCluster({ primaries: 3, replicasPerPrimary: 1 });
+  const cluster = await servers.sharedCluster();
   const bench = await backupBench({
     dataFolder: await servers.newFolder('data'),
     lifetime: servers.lifetime,
@@ -84,7 +84,7 @@ test('a shard without its primary blocks the backup, with the reason', async () 
 });
 
 test('a secondary of MongoDB by default and by choice, and the reason where none is as it was asked for', async () => {
-  const mongo = await servers.mongoSet();
+  const mongo = await servers.sharedSet(3);
   const bench = await backupBench({
     dataFolder: await servers.newFolder('data'),
     lifetime: servers.lifetime,

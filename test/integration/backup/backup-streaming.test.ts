@@ -25,7 +25,7 @@ async function bytesBelow(folder: string): Promise<number> {
 test('a bucket with Object Lock as the only store', async (context) => {
   const server = await s3Server(servers, { withObjectLock: true });
   if ('unavailable' in server) return context.skip(server.unavailable);
-  const members = await servers.mongoSet({ members: [{}] });
+  const members = await servers.sharedSet();
   const mongo = { seeds: members.seeds, replicaSet: members.name };
   const client = await members.connect();
   servers.lifetime.add(() => client.close());

@@ -231,7 +231,7 @@ describe('lab', () => {
     assert.equal((await json<{ load: string }>('lab', 'load', 'off')).load, 'off');
   });
 
-  it('servers with a login and TLS beside the rest, whose passwords nobody has to type', async () => {
+  it('servers with a login and TLS beside the rest, whose passwords nobody has to type @full', async () => {
     const status = await json<{ hasSecure: boolean }>('lab', 'start', '--login');
     assert.equal(status.hasSecure, true);
     // A command looks but once; on a busy machine a server may answer later than that.

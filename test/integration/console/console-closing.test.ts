@@ -9,7 +9,7 @@ import { startConsole, type TestConsole } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';
 
 const servers = await testServers();
-const set = await servers.mongoSet({ members: [{}] });
+const set = await servers.sharedSet();
 const client = await set.connect();
 servers.lifetime.add(() => client.close());
 await client.db('shop').collection('orders').insertOne({ n: 1 });

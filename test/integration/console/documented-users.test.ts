@@ -141,7 +141,7 @@ test('those for runbooks back up, restore, fail over and rebuild an index', asyn
   }
 });
 
-test('every supported Redis and Valkey takes these users', async () => {
+test('every supported Redis and Valkey takes these users @full', async () => {
   for (const version of SERVER_VERSIONS) {
     const client = (await servers.redisNode({ version })).connect();
     for (const words of redisUsers) assert.equal(await client.call('ACL', ...words), 'OK', version);

@@ -23,7 +23,10 @@ before(async () => {
   await client
     .db('shop')
     .collection<{ _id: number }>('orders')
-    .insertMany(Array.from({ length: 100 }, (_, n) => ({ _id: n })));
+    .insertMany(
+      Array.from({ length: 100 }, (_, n) => ({ _id: n })),
+      { writeConcern: { w: 3 } },
+    );
   await client.close();
   fleet = await testFleet();
   await fleet.fleet.saveProfile(
@@ -59,10 +62,7 @@ test('all three members are live, one is primary, and the collections follow', a
   );
   assert.deepEqual(members.map((member) => member.state).sort(), ['PRIMARY', 'SECONDARY', 'SECONDARY']);
   assert.equal(state().mongo?.health, 'healthy');
-  const orders = await waitFor(() => state().mongoCollections['shop.orders'], {
-    // they are read every 30 s, and from a secondary, which may have had none yet
-    what: 'the collections',
-  });
+  const orders = await waitFor(() => state().mongoCollections['shop.orders'], { what: 'the collections' });
   assert.equal(orders.documents, 100);
 });
 

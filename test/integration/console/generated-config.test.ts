@@ -1,7 +1,7 @@
 // Paths and passwords of any spelling arrive whole in the programs that read generated configuration.
 
 import assert from 'node:assert/strict';
-import { execFile, spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -10,6 +10,7 @@ import fc from 'fast-check';
 import { cronLine, nginxInclude, nginxLiteral, systemdCommand } from '../../../main/kit/writers/config-text.ts';
 import { startRedisNode } from '../../../main/lab/servers/redis-node.ts';
 import { toolOrReason } from '../../fixtures/backup/vendor-tool.ts';
+import { systemdAnalyze } from '../../fixtures/ready/kit.ts';
 import { testServers } from '../../fixtures/servers.ts';
 
 const run = promisify(execFile);
@@ -58,23 +59,18 @@ test('Redis takes a password', async () => {
   for (const { name, password } of users) assert.equal(await client.auth(name, password), 'OK');
 });
 
-const hasSystemd = spawnSync('systemd-analyze', ['--version']).status === 0;
-
-test(
-  'systemd finds a program, and an argument begins no line',
-  { skip: !hasSystemd && 'no systemd-analyze' },
-  async () => {
-    const programs = (await foldersNamed(words(SIGNS).slice(0, 8))).map((folder) => join(folder, 'node'));
-    for (const program of programs) await writeFile(program, '#!/bin/sh\n', { mode: 0o755 });
-    const home = await servers.newFolder('systemd');
-    // It looks only for the first program of a unit.
-    const units = programs.map((_, index) => join(home, `u${index}.service`));
-    for (const [index, unit] of units.entries())
-      await writeFile(unit, `[Service]\nExecStart=${systemdCommand([programs[index]!, '"%z\nUnknown=1\\'])}\n`);
-    const { stderr } = await run('systemd-analyze', ['verify', '--man=no', ...units]);
-    assert.doesNotMatch(stderr, /u\d+\.service/);
-  },
-);
+test('systemd finds a program, and an argument begins no line', async () => {
+  const programs = (await foldersNamed(words(SIGNS).slice(0, 8))).map((folder) => join(folder, 'node'));
+  for (const program of programs) await writeFile(program, '#!/bin/sh\n', { mode: 0o755 });
+  const home = await servers.newFolder('systemd');
+  // It looks only for the first program of a unit.
+  const units = programs.map((_, index) => join(home, `u${index}.service`));
+  for (const [index, unit] of units.entries())
+    await writeFile(unit, `[Service]\nExecStart=${systemdCommand([programs[index]!, '"%z\nUnknown=1\\'])}\n`);
+  const { status, stderr } = await systemdAnalyze(['verify', '--man=no', ...units]);
+  assert.equal(status, 0, stderr);
+  assert.doesNotMatch(stderr, /u\d+\.service/);
+});
 
 test('what a format cannot hold is refused', () => {
   for (const write of [

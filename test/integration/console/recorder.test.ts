@@ -12,6 +12,7 @@ import { sayServer } from '../../../shared/texts/say-server.ts';
 import { openHistoryFile } from '../../../main/features/recorder/history-file.ts';
 import { readLines } from '../../../main/features/recorder/read-history.ts';
 import { startConsole, type TestConsole } from '../../fixtures/console.ts';
+import { clockAhead } from '../../fixtures/clocks/clock-ahead.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 
@@ -31,11 +32,12 @@ async function clientsOf({ app, profileId }: TestConsole, fromMs: number) {
 
 test('figures and events are on disk after the console ended, and the time without it is a gap', async () => {
   const [cluster, folder] = await Promise.all([servers.redisCluster(), servers.newFolder('recorder')]);
+  const clock = clockAhead();
   const open = async (): Promise<{ readonly console: TestConsole; readonly lifetime: Lifetime }> => {
     const lifetime = new Lifetime('recorder');
     servers.lifetime.add(() => lifetime.dispose());
     const about = { lifetime, folder: join(folder, 'console'), redisSeeds: cluster.seeds, face: 'browser' } as const;
-    return { console: await startConsole(about), lifetime };
+    return { console: await startConsole({ ...about, clock }), lifetime };
   };
   const fromMs = Date.now();
   const first = await open();
@@ -64,9 +66,9 @@ test('figures and events are on disk after the console ended, and the time witho
   );
   await first.lifetime.dispose();
   await victim!.restart();
-  await new Promise((resolve) => setTimeout(resolve, 24_000)); // shorter ones are a console that was started again
+  clock.skip(24_000); // shorter ones are a console that was started again
 
-  const againMs = Date.now();
+  const againMs = clock.now();
   const second = await open();
   assert.ok(await isTold(second.console));
   for (const chart of ['redis-lag', 'cache-cluster'] as const) {
@@ -86,7 +88,7 @@ test('figures and events are on disk after the console ended, and the time witho
 
 test('of two consoles one writes; when it ends, the other goes on', async () => {
   const [cluster, folder] = await Promise.all([
-    servers.redisCluster({ replicasPerPrimary: 0 }),
+    servers.sharedCluster({ replicasPerPrimary: 0 }),
     servers.newFolder('recorders'),
   ]);
   const open = async () => {
@@ -106,9 +108,9 @@ test('of two consoles one writes; when it ends, the other goes on', async () => 
   await waitFor(() => second.writer() === 'this');
 });
 
-test('a recorder that is killed with -9 loses no more than its last batch', async () => {
+test('a recorder that is killed with -9 loses no more than its last batch @full', async () => {
   const [cluster, folder] = await Promise.all([
-    servers.redisCluster({ replicasPerPrimary: 0 }),
+    servers.sharedCluster({ replicasPerPrimary: 0 }),
     servers.newFolder('killed'),
   ]);
   const profile = { id: 'killed', name: 'Killed', environment: 'staging', colour: '#5aa9e6', stores: [] };

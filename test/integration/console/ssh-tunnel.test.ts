@@ -31,8 +31,8 @@ await writeFile(plainFile, plain.private, { mode: 0o600 });
 const strangerFile = join(servers.folder, 'strangers-key');
 await writeFile(strangerFile, newSshKey().private, { mode: 0o600 });
 
-const cluster = await servers.redisCluster({ replicasPerPrimary: 0 });
-const set = await servers.mongoSet({ members: [{}] });
+const cluster = await servers.sharedCluster({ replicasPerPrimary: 0 });
+const set = await servers.sharedSet();
 const redis = cluster.nodes[0]!.connect();
 // Connected once and for all: whoever connects later is the console.
 const mongo = new MongoClient(set.uri, { maxPoolSize: 1, serverMonitoringMode: 'poll' });

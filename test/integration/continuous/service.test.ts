@@ -13,7 +13,7 @@ import { waitFor } from '../../fixtures/wait-for.ts';
 const servers = await testServers();
 
 test('it takes its own first backup, saves the last write on SIGTERM, and tells every console', async () => {
-  const [set, folder] = await Promise.all([servers.mongoSet({ members: [{}] }), servers.newFolder('console')]);
+  const [set, folder] = await Promise.all([servers.sharedSet(), servers.newFolder('console')]);
   const client = await set.connect();
   servers.lifetime.add(() => client.close());
   const write = () => client.db('shop').command({ insert: 'orders', documents: [{}] });

@@ -10,7 +10,7 @@ import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 
 const servers = await testServers();
-const set = await servers.mongoSet();
+const set = await servers.sharedSet(3);
 const client = await set.connect();
 servers.lifetime.add(() => client.close());
 const console = await startConsole({

@@ -19,7 +19,7 @@ import { startConsole, runRunbook } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';
 
 const servers = await testServers();
-const set = await servers.mongoSet({ members: [{}] });
+const set = await servers.sharedSet();
 const client = await set.connect();
 servers.lifetime.add(() => client.close());
 const orders = client.db('shop').collection<Document>('orders');

@@ -12,7 +12,7 @@ import { AREAS, type Look } from '../../../shared/model/ready/scorecard.ts';
 import { changesBetween, scoreOf } from '../../../shared/views/ready/scorecard.ts';
 import { TRIALS } from '../../prove/readiness/all-trials.ts';
 import { runRunbook, startConsole } from '../../fixtures/console.ts';
-import { clockAhead } from '../../fixtures/point-trials.ts';
+import { clockAhead } from '../../fixtures/clocks/clock-ahead.ts';
 import { testServers } from '../../fixtures/servers.ts';
 
 const servers = await testServers();

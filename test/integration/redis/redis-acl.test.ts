@@ -11,7 +11,7 @@ import { redisAclUser } from '../../../main/runbooks/redis/acl-user/acl-user.ts'
 import type { StepContext } from '../../../main/runbook/runbook.ts';
 import { testServers, type TestClusterOptions } from '../../fixtures/servers.ts';
 import { takeWay } from '../../fixtures/take-way.ts';
-import { SERVER_VERSIONS } from '../../fixtures/test-servers.ts';
+import { onServer, SERVER_VERSIONS } from '../../fixtures/test-servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { killAfterIntent } from '../killed-run.ts';
 import { assertDone, readingOf, runbookBench } from '../runbook-bench.ts';
@@ -73,7 +73,7 @@ async function lets(
 }
 
 for (const version of [undefined, ...SERVER_VERSIONS]) {
-  test(`a user is made, gets a new password, loses the old, and is deleted, on ${version ?? 'the server of the lab'}`, async () => {
+  test(`a user is made, gets a new password, loses the old, and is deleted, ${onServer(version)}`, async () => {
     const selector = version === 'redis-6.2' ? '' : ' (~stock:* +get)';
     const { run, plan, cluster, versionsOf, onAll } = await benchOn({
       replicasPerPrimary: 0,
@@ -114,7 +114,7 @@ for (const version of [undefined, ...SERVER_VERSIONS]) {
   });
 }
 
-test('a node dies in the middle: every other has exactly what it had, and the dead one gets it back later', async () => {
+test('a node dies in the middle: every other has exactly what it had, and the dead one gets it back later @full', async () => {
   const { context, cluster, onAll } = await benchOn();
   const ids = [...cluster.byId.keys()];
   // Each node has the user in its own way.
@@ -212,7 +212,7 @@ for (const [act, way] of [
   ['save', 'resume'],
   ['save', 'undo'],
 ] as const) {
-  test(`the console is killed while it changes a user (${act}): ${way}`, async () => {
+  test(`the console is killed while it changes a user (${act}): ${way} @full`, async () => {
     const { cluster, versionsOf, onAll } = await benchOn({ replicasPerPrimary: 0 });
     await onAll('ACL', 'SETUSER', 'shop', 'on', `>${OLD}`, '~cart:*', '+get');
     const before = await versionsOf('shop');
@@ -257,7 +257,7 @@ test('replicas go on copying after the password of their user has changed, and n
 });
 
 for (const way of ['resume', 'undo'] as const) {
-  test(`the console is killed while the nodes get a new password: ${way}`, async () => {
+  test(`the console is killed while the nodes get a new password: ${way} @full`, async () => {
     const { cluster, onAll, copiesAnew } = await benchOn({
       users: [{ name: 'copier', password: OLD, rules: '+psync +replconf +ping' }],
       settings: { masteruser: 'copier', masterauth: OLD },
@@ -277,7 +277,7 @@ for (const way of ['resume', 'undo'] as const) {
   });
 }
 
-test('Sentinels keep the user by which they watch', async () => {
+test('Sentinels keep the user by which they watch @full', async () => {
   const { plan, cluster, onAll } = await benchOn({ replicasPerPrimary: 0 });
   await onAll('ACL', 'SETUSER', 'watcher', 'on', `>${OLD}`, '+@all', '&*');
   const sentinel = cluster.nodes[0]!.connect();

@@ -10,7 +10,7 @@ import { testServers } from '../../fixtures/servers.ts';
 const servers = await testServers();
 
 test('a typed command reads, and changes something only as a run', async () => {
-  const cluster = await servers.redisCluster();
+  const cluster = await servers.sharedCluster();
   const client = new Cluster(cluster.nodes.map(({ port }) => ({ host: '127.0.0.1', port })));
   servers.lifetime.add(() => client.disconnect());
   const folder = await servers.newFolder('ask');

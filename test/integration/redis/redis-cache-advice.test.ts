@@ -8,7 +8,7 @@ import { SPANS } from '../../../shared/readings/expiry-outlook.ts';
 import { adviceOf, expiryOutlooks } from '../../../shared/views/redis/cache-advice.ts';
 import { startConsole } from '../../fixtures/console.ts';
 import { testServers, type TestClusterOptions } from '../../fixtures/servers.ts';
-import type { ServerVersion } from '../../fixtures/test-servers.ts';
+import { onServer, type ServerVersion } from '../../fixtures/test-servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 
 const servers = await testServers();
@@ -28,7 +28,7 @@ async function cacheOn(options: TestClusterOptions) {
 }
 
 for (const version of [undefined, 'valkey-9.1'] satisfies (ServerVersion | undefined)[]) {
-  test(`families are told by size, expiry and last use on ${version ?? 'the server of the lab'}`, async () => {
+  test(`families are told by size, expiry and last use ${onServer(version)}`, async () => {
     const { client, report } = await cacheOn({
       ...(version && { version }),
       settings: { maxmemory: '100mb', 'maxmemory-policy': 'volatile-lru' },

@@ -9,7 +9,7 @@ import type { KeyDetails, KeyScanState } from '../../../shared/contract/redis/in
 import { expiredWithin } from '../../../shared/readings/expiry-outlook.ts';
 import { startConsole } from '../../fixtures/console.ts';
 import { testServers, type TestClusterOptions } from '../../fixtures/servers.ts';
-import type { ServerVersion } from '../../fixtures/test-servers.ts';
+import { onServer, type ServerVersion } from '../../fixtures/test-servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 
 const servers = await testServers();
@@ -66,7 +66,7 @@ function stateNow(
 }
 
 for (const version of [undefined, 'redis-6.2', 'redis-8.8', 'valkey-9.1'] satisfies (ServerVersion | undefined)[]) {
-  test(`every key is counted once, by family, on ${version ?? 'the server of the lab'}`, async () => {
+  test(`every key is counted once, by family, ${onServer(version)}`, async () => {
     const { app, profileId, cluster, client } = await consoleOn({ replicasPerPrimary: 1, ...(version && { version }) });
     const hostile = Buffer.from('odd:\n\u0000\u202Ename');
     await client.set(hostile, 'value');
@@ -210,7 +210,7 @@ test('a scan can be stopped, and one at a time goes on', async () => {
   await app.call('redis.stopKeyScan', { profileId });
 });
 
-test('a dead node is named, and the others are read; a silent replica has its primary asked in its place', async () => {
+test('a dead node is named, and the others are read; a silent replica has its primary asked in its place @full', async () => {
   const { app, profileId, cluster, client } = await consoleOn({
     primaries: 3,
     replicas: [1, 0, 0],

@@ -163,7 +163,7 @@ test('an option is set on all Sentinels, and on none where one is down', async (
   await waitFor(async () => !(await isBlocked()));
 });
 
-test('killed in the middle, each run is brought to its end by the next console, and no acknowledged write is lost', async () => {
+test('killed in the middle, each run is brought to its end by the next console, and no acknowledged write is lost @full', async () => {
   const other = await servers.redisNode({ password: redisPassword });
   const ledger = writer();
   await waitFor(() => ledger.acknowledged.length > 20);
@@ -198,7 +198,7 @@ test('Sentinels watch another primary, and stop', async () => {
   asked.disconnect();
 });
 
-test('a rolling restart with a new setting: the Sentinels replace the primary before it is its turn, and no write is lost', async () => {
+test('a rolling restart with a new setting: the Sentinels replace the primary before it is its turn, and no write is lost @full', async () => {
   const primary = primaryOf(await redis.read());
   const ledger = writer();
   await waitFor(() => ledger.acknowledged.length > 20);
@@ -208,7 +208,7 @@ test('a rolling restart with a new setting: the Sentinels replace the primary be
   assert.equal(await ledger.lost(), 0);
 });
 
-test('Sentinels forget a replica that is gone for good, although the console is killed meanwhile', async () => {
+test('Sentinels forget a replica that is gone for good, although the console is killed meanwhile @full', async () => {
   const reading = await redis.read();
   const gone = Object.values(reading.nodes).find(({ role }) => role === 'replica')!;
   await nodeAt(gone.port).kill();
@@ -231,7 +231,7 @@ for (const [version, how] of [
   ['valkey-9.1', / SENTINEL FAILOVER lab COORDINATED$/],
   ['redis-6.2', / CLIENT PAUSE 30000 WRITE$/],
 ] as const) {
-  test(`${version} fails over under writes without losing one, in its own way`, async () => {
+  test(`${version} fails over under writes without losing one, in its own way @full`, async () => {
     const passwords = { password: redisPassword, sentinelPassword };
     const theirs = await servers.redisSentinel({ version, ...passwords });
     const own = await runbookBench({

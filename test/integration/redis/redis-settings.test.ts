@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import type { SettingRow } from '../../../shared/contract/redis/settings.ts';
 import { startConsole } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';
-import { SERVER_VERSIONS } from '../../fixtures/test-servers.ts';
+import { onServer, SERVER_VERSIONS } from '../../fixtures/test-servers.ts';
 
 const servers = await testServers();
 
@@ -27,7 +27,7 @@ const unsaved = (rows: readonly SettingRow[]) =>
   );
 
 for (const version of [undefined, ...SERVER_VERSIONS]) {
-  test(`only what was changed differs from the file, on ${version ?? 'the server of the lab'}`, async () => {
+  test(`only what was changed differs from the file, ${onServer(version)}`, async () => {
     const node = await servers.redisNode({
       settings: { maxmemory: '64mb', 'client-output-buffer-limit': 'pubsub 1mb 1mb 1' },
       ...(version && { version }),
@@ -87,7 +87,7 @@ test('nodes that differ, one that refuses to tell, and one that would be refused
   for (const client of [first!, second!, third!]) client.disconnect();
 });
 
-test('the same rights in other words are no difference, between versions too', async () => {
+test('the same rights in other words are no difference, between versions too @full', async () => {
   // No Valkey among them: beside a Redis 8 it comes to announce a wrong address.
   const cluster = await servers.redisCluster({ replicasPerPrimary: 0, versions: [null, 'redis-8.8', null] });
   const nodes = cluster.nodes.map((node) => node.connect());

@@ -169,7 +169,7 @@ for (const { server, options, at, log } of [
     log: ['CLUSTER', 'MIGRATION', 'STATUS', 'ALL'],
   },
 ] as const)
-  test(`${server} moves them by itself`, { skip: await lacksTestServer(options.version) }, async (context) => {
+  test(`${server} moves them by itself @full`, { skip: await lacksTestServer(options.version) }, async (context) => {
     const { bench, client, ports } = await clusterWithKeys(2000, { ...options, replicasPerPrimary: 0 });
     const ledger = await startLedger(ports, servers.lifetime);
     const [first, second] = await primariesOf(bench);

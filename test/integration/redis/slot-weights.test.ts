@@ -61,7 +61,7 @@ test('memory, as the newest scan of the keys has seen it', async () => {
   assert.equal(slots.filter((bytes) => bytes !== 0).length, 2);
 });
 
-test('traffic of now, where the servers count it', async () => {
+test('traffic of now, where the servers count it @full', async () => {
   const { app, profileId, cluster } = await consoleWithKeys('valkey-9.1');
   await assert.rejects(app.call('redis.slotWeights', { profileId, by: 'traffic' }), { code: 'unsupported' });
   const clients = cluster.nodes.map(({ port }) => new Redis({ host: '127.0.0.1', port }));

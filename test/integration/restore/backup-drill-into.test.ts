@@ -22,7 +22,7 @@ import { testServers } from '../../fixtures/servers.ts';
 
 const servers = await testServers();
 const [sourceSet, sourceNode, spareMongod, spareNode] = await Promise.all([
-  servers.mongoSet({ members: [{}] }),
+  servers.sharedSet(),
   servers.redisNode(),
   servers.mongod(),
   servers.redisNode(),

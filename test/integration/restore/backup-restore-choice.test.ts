@@ -15,7 +15,7 @@ let set: BackupSet;
 let client: MongoClient;
 
 before(async () => {
-  const mongo = await servers.mongoSet({ members: [{}] });
+  const mongo = await servers.sharedSet();
   client = await mongo.connect();
   servers.lifetime.add(() => client.close());
   for (const name of ['orders', 'audit_1', 'audit_2', 'users']) {

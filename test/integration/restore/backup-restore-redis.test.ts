@@ -127,7 +127,7 @@ test('a family of keys, one database, and times that are shifted', async () => {
   assert.deepEqual(await restore({ redisKeys: 'session:*' }), ['0 session:1']);
   assert.deepEqual(await restore({ redisKeys: 'session:*', redisTimes: 'shift' }), ['0 session:1', '0 session:2']);
 
-  const cluster = await servers.redisCluster({ primaries: 3, replicasPerPrimary: 0 });
+  const cluster = await servers.sharedCluster({ replicasPerPrimary: 0 });
   const other = await benchOn(cluster.seeds, source.storeFolder);
   await waitFor(async () => {
     const plan = await other.engine.plan('bench', 'backup.restore', { set: set.id, redisDatabase: '0' });
@@ -221,7 +221,7 @@ test('a pattern names the keys that KEYS names', async () => {
   }
 });
 
-test('a primary that dies in the middle: its replica takes over, and no key is missing', async () => {
+test('a primary that dies in the middle: its replica takes over, and no key is missing @full', async () => {
   const cluster = await servers.redisCluster({ primaries: 3, replicasPerPrimary: 1, nodeTimeoutMs: 1000 });
   const client = new Cluster(cluster.seeds.map((seed) => ({ host: '127.0.0.1', port: Number(seed.split(':')[1]) })));
   servers.lifetime.add(() => client.disconnect());

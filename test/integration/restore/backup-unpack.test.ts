@@ -26,7 +26,7 @@ let bench: BackupBench;
 let set: BackupSet;
 
 before(async () => {
-  source = await servers.mongoSet({ members: [{}] });
+  source = await servers.sharedSet();
   client = await source.connect();
   servers.lifetime.add(() => client.close());
   await seedMongo(client);

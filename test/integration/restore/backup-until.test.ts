@@ -28,7 +28,7 @@ const moments: { readonly name: string; readonly at: string; readonly shop: Desc
 type Described = Awaited<ReturnType<typeof describeDatabase>>;
 
 before(async () => {
-  set = await servers.mongoSet({ members: [{}] });
+  set = await servers.sharedSet();
   client = await set.connect();
   servers.lifetime.add(() => client.close());
   bench = await backupBench({

@@ -123,12 +123,25 @@ test('a command that fails, is unknown or reaches beyond the data stops the repl
     await assert.rejects(replay([[[-1, 'SET text x', command]]]), { code: 'unsupported' }, command);
 });
 
-test('Redis 6.2: a relative TTL counts from its arrival', { skip: await lacksTestServer('redis-6.2') }, async () => {
-  const stream: Stream = [
-    [-1000, 'SET a ex PX 1500', 'set b x ex 2', 'SETEX c 3 x', 'PSETEX d 5000 x', 'SET e x', 'EXPIRE e 6'],
-    [-1000, 'SET f x', 'PEXPIRE f 7000', 'RESTORE g 8000 DUMP REPLACE', 'RESTORE h 0 DUMP'],
-  ];
-  assert.deepEqual(await (await replayer({ version: 'redis-6.2' }))([stream]), [
-    ['0 a=ex@500', '0 b=x@1000', '0 c=x@2000', '0 d=x@4000', '0 e=x@5000', '0 f=x@6000', '0 g=moved@7000', '0 h=moved'],
-  ]);
-});
+test(
+  'Redis 6.2: a relative TTL counts from its arrival @full',
+  { skip: await lacksTestServer('redis-6.2') },
+  async () => {
+    const stream: Stream = [
+      [-1000, 'SET a ex PX 1500', 'set b x ex 2', 'SETEX c 3 x', 'PSETEX d 5000 x', 'SET e x', 'EXPIRE e 6'],
+      [-1000, 'SET f x', 'PEXPIRE f 7000', 'RESTORE g 8000 DUMP REPLACE', 'RESTORE h 0 DUMP'],
+    ];
+    assert.deepEqual(await (await replayer({ version: 'redis-6.2' }))([stream]), [
+      [
+        '0 a=ex@500',
+        '0 b=x@1000',
+        '0 c=x@2000',
+        '0 d=x@4000',
+        '0 e=x@5000',
+        '0 f=x@6000',
+        '0 g=moved@7000',
+        '0 h=moved',
+      ],
+    ]);
+  },
+);

@@ -57,7 +57,7 @@ function refusalOf(bench: BackupBench, path: string): Promise<string | undefined
 }
 
 for (const version of ['redis-6.2', 'valkey-9.1'] as const)
-  test(`${version} without PSYNC is backed up by SCAN, into an RDB that it loads and that is adopted again`, async () => {
+  test(`${version} without PSYNC is backed up by SCAN, into an RDB that it loads and that is adopted again @full`, async () => {
     const { client, bench } = await start({ version, settings: { 'rename-command': 'PSYNC ""', appendonly: 'no' } });
     await fillRedis(client, random, KEYS);
     const expected = await contentOf(client, false);
@@ -83,7 +83,7 @@ for (const version of ['redis-6.2', 'valkey-9.1'] as const)
   });
 
 test('a scan of a cluster holds every lasting key once while its tables shrink, and its files are adopted together', async () => {
-  const { seeds, byId } = await servers.redisCluster({ primaries: 3, replicasPerPrimary: 0 });
+  const { seeds, byId } = await servers.sharedCluster({ replicasPerPrimary: 0 });
   const bench = await benchOn(seeds);
   const nodes = [...byId.values()].map((node) => node.connect());
   const cluster = new Cluster([...byId.values()].map(({ port }) => ({ host: '127.0.0.1', port })));
@@ -113,7 +113,7 @@ test('a scan of a cluster holds every lasting key once while its tables shrink, 
   assert.deepEqual(await single.client.mget(lasting), lasting);
 });
 
-test('an AOF is adopted in each of its forms', async () => {
+test('an AOF is adopted in each of its forms @full', async () => {
   for (const [version, preamble] of [
     [undefined, 'yes'],
     [undefined, 'no'],
@@ -169,7 +169,9 @@ test('files that are damaged, incomplete or overlapping are refused, and nothing
 
   // As `redis-cli --rdb - | gzip` writes it, beside a shard whose key expired long ago and was then kept.
   const path = await folderOf({ 'one.rdb.gz': gzipSync(Buffer.concat([rdb, Buffer.from('0a'.repeat(20))])) });
-  const other = await folderOf({ 'two.aof': aof('SET c 1', 'PEXPIREAT c 1000', 'INCR c', 'PERSIST c', `SET far 1 PXAT ${2n ** 63n - 1n}`) });
+  const other = await folderOf({
+    'two.aof': aof('SET c 1', 'PEXPIREAT c 1000', 'INCR c', 'PERSIST c', `SET far 1 PXAT ${2n ** 63n - 1n}`),
+  });
   await cp(other, join(path, 'shard/data'), { recursive: true });
   assertDone(await bench.run('backup.adopt-rdb', { path }));
   await restoreNewest(bench, client);

@@ -17,7 +17,7 @@ assert.ok(withStore.length > 0);
 
 for (const release of withStore)
   test(`the backup and slices of ${basename(release)} give the counters of that second`, async () => {
-    const [redis, mongo] = await Promise.all([servers.redisNode(), servers.mongoSet({ members: [{}] })]);
+    const [redis, mongo] = await Promise.all([servers.redisNode(), servers.sharedSet()]);
     const [keys, documents] = [redis.connect(), await mongo.connect()];
     lifetime.add(() => (keys.disconnect(), documents.close()));
     const folder = await servers.newFolder('console');

@@ -24,7 +24,7 @@ import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 
 const servers = await testServers();
-const [cluster, set] = await Promise.all([servers.redisCluster(), servers.mongoSet()]);
+const [cluster, set] = await Promise.all([servers.sharedCluster(), servers.sharedSet(3)]);
 const onRedis = { redisSeeds: cluster.seeds };
 const onMongo = { mongo: { seeds: set.seeds, replicaSet: set.name } };
 const BOTH = [
@@ -106,7 +106,7 @@ for (const [area, target] of BOTH) {
     await grace.ask({ do: 'close' });
   });
 
-  test(`${area}: a holder that was paused is replaced with a reason, and can write no more when it wakes`, async () => {
+  test(`${area}: a holder that was paused is replaced with a reason, and can write no more when it wakes @full`, async () => {
     const [ada, grace] = await twoConsoles(servers, target);
     await open(ada, namesOf(area));
     assert.equal((await ada.ask({ do: 'write', area, value: 'before' })).error, null);

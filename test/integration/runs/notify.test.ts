@@ -28,6 +28,7 @@ import { lastPeriod } from '../../../main/features/reports/reports.ts';
 import { appError } from '../../../main/kit/app-error.ts';
 import { createNodeHost } from '../../../main/kit/node-host.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
+import { clockAhead } from '../../fixtures/clocks/clock-ahead.ts';
 import { startConsole } from '../../fixtures/console.ts';
 import { manualClock } from '../../fixtures/manual-clock.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -334,11 +335,11 @@ test('what is told is bounded', () => {
 
 test('the report of the week that is over is mailed once, as a PDF in each language', async () => {
   const { port, mails } = await mailServer(false);
-  const home = join(folder, 'reporting');
+  const [home, clock] = [join(folder, 'reporting'), clockAhead()];
   const open = async () => {
     const own = new Lifetime('reporting');
     lifetime.add(() => own.dispose());
-    return { own, console: await startConsole({ lifetime: own, folder: home, face: 'browser' }) };
+    return { own, console: await startConsole({ lifetime: own, folder: home, face: 'browser', clock }) };
   };
   const first = await open();
   await first.console.app.call('notifications.save', {
@@ -362,6 +363,7 @@ test('the report of the week that is over is mailed once, as a PDF in each langu
 
   process.env['MARSAD_SMTP_PASSWORD'] = PASSWORD; // as a service gives it
   const second = await open();
+  await waitFor(() => clock.endSleepOf(60_000), { what: 'the minute in which connections are opened' });
   const [mail] = await waitFor(() => mails.length > 0 && mails, { what: 'the report' });
   const names = [...mail!.matchAll(/filename=(\S+)/g)].map(([, name]) => name);
   assert.equal(names.length, 2, mail!.slice(0, 2000));

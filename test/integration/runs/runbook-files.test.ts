@@ -18,7 +18,7 @@ import { waitFor } from '../../fixtures/wait-for.ts';
 import { assertDone, runbookBench } from '../runbook-bench.ts';
 
 const servers = await testServers();
-const [cluster, set] = await Promise.all([servers.redisCluster(), servers.mongoSet()]);
+const [cluster, set] = await Promise.all([servers.sharedCluster(), servers.sharedSet(3)]);
 const shipped = await readFolder(shippedFolder(), 'shipped');
 let runbooks: readonly Runbook[] = [];
 const store = await servers.newFolder('store');

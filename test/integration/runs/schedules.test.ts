@@ -14,6 +14,7 @@ import type { StateOf, StreamName } from '../../../shared/contract/index.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import type { RunSummary } from '../../../shared/model/run.ts';
 import type { Schedule, ScheduleOutcome } from '../../../shared/model/schedule.ts';
+import { clockAhead } from '../../fixtures/clocks/clock-ahead.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 
@@ -76,7 +77,7 @@ function dueNow(id: string): Schedule {
 }
 
 /** A console with a page: it runs what is due by itself. */
-async function consoleIn({ folder }: Place): Promise<App> {
+async function consoleIn({ folder }: Place, clock = systemClock): Promise<App> {
   const paths = Object.fromEntries(
     Object.entries({ settings: 'config', data: 'data', cache: 'cache' }).map(([name, part]) => [
       name,
@@ -85,7 +86,7 @@ async function consoleIn({ folder }: Place): Promise<App> {
   ) as { settings: string; data: string; cache: string };
   const app = await createApp({
     host: { ...createNodeHost('browser'), paths },
-    clock: systemClock,
+    clock,
     log: createFileLog({ folder: join(folder, 'logs'), now: Date.now }),
   });
   servers.lifetime.add(() => app.dispose());
@@ -161,7 +162,9 @@ test(
     child.kill('SIGKILL');
     await output;
 
-    const next = watched(await consoleIn(place), 'schedules.watch');
+    const clock = clockAhead();
+    clock.skip(MINUTE_MS);
+    const next = watched(await consoleIn(place, clock), 'schedules.watch');
     const left = await waitFor(() => outcomesOf(next()).find(({ id, endedMs }) => id === going.id && endedMs !== null));
     assert.equal(left.result, 'interrupted');
     assert.equal(left.runId, going.runId);

@@ -30,6 +30,7 @@ import { commandRunner } from '../../fixtures/processes/command-runner.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { writingRedis } from '../../fixtures/writing-access.ts';
+import { onServer } from '../../fixtures/test-servers.ts';
 
 const servers = await testServers();
 const { lifetime } = servers;
@@ -90,7 +91,7 @@ test('MongoDB by X.509 from a pasted address: the subject is the user, and a bac
   await assert.rejects(readAddress(address.replace('//', '//u:p@')), { code: 'bad_request' });
 });
 
-test('Redis by certificate: the common name is the user, and `default` is never taken in its place', async () => {
+test('Redis by certificate: the common name is the user, and `default` is never taken in its place @full', async () => {
   const settings = { 'tls-auth-clients': 'optional', 'tls-auth-clients-user': 'CN' };
   const node = await servers.redisNode({ version: 'redis-8.8', tls, settings });
   const target = {
@@ -108,7 +109,7 @@ test('Redis by certificate: the common name is the user, and `default` is never 
 });
 
 for (const version of [undefined, 'redis-8.8'] as const)
-  test(`Redis ${version ?? '7.0'}: every kind of socket, a running copy too, outlives the user that opened it`, async () => {
+  test(`every kind of socket, a running copy too, outlives the user that opened it, ${onServer(version)}`, async () => {
     const node = await servers.redisNode({ password: 'owner', ...(version && { version }) });
     const owner = new Redis({ port: node.port, password: 'owner' });
     lifetime.add(() => owner.disconnect());

@@ -4,8 +4,8 @@ import type { RunbookInfo } from '../../../shared/model/run.ts';
 
 /** They change the cluster itself, which the other runbooks here need whole. Tests of their own cut them, and compare what is left. */
 const CUT_ELSEWHERE: ReadonlySet<string> = new Set([
-  ...['redis.move-slots', 'redis.rebalance', 'redis.repair-slots'], // test/prove/slots.ts, test/integration/redis/redis-repair-slots.test.ts
-  ...['redis.create-cluster', 'redis.add-node', 'redis.remove-node', 'redis.give-up-shard'], // test/integration/redis/redis-nodes.test.ts
+  ...['redis.move-slots', 'redis.rebalance', 'redis.repair-slots'], // test/prove/slots.ts, test/integration/redis/redis-repair-slots.full.test.ts
+  ...['redis.create-cluster', 'redis.add-node', 'redis.remove-node', 'redis.give-up-shard'], // test/integration/redis/redis-nodes.full.test.ts
   ...['redis.follow', 'redis.restart-nodes', 'redis.configure'], // the same
   ...['redis.acl-user', 'redis.node-password'], // test/integration/redis/redis-acl.test.ts
   ...['redis.sentinel-failover', 'redis.sentinel-monitor', 'redis.sentinel-set', 'redis.sentinel-reset'], // test/integration/redis/redis-sentinel.test.ts

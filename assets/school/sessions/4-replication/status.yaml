@@ -69,4 +69,4 @@ examples:
   connection-string:
     name: .env
     file: MONGODB_URI=mongodb://db1:27017,db2:27017,db3:27017/almashooq?replicaSet=almashooq-rs
-    unchecked: Its host names stand for the reader's own. test/integration/school/examples.test.ts connects with those of the lab.
+    unchecked: Its host names stand for the reader's own. test/integration/school/examples.full.test.ts connects with those of the lab.

@@ -74,4 +74,4 @@ examples:
               expr: absent(http_requests_total)
               for: 3m
               labels: { severity: page }
-    unchecked: Prometheus is not part of the class lab. test/integration/school/examples.test.ts gives the file to promtool.
+    unchecked: Prometheus is not part of the class lab. test/integration/school/examples.full.test.ts gives the file to promtool.

@@ -86,4 +86,4 @@ examples:
           title: Every primary has a replica again
           otherwise: Do not restart the host. Read the log of the former primary.
           verify: { reading: redis.primaries.alone, is: 0, within: 1 min }
-    unchecked: It needs a console. test/integration/school/examples.test.ts runs it in one.
+    unchecked: It needs a console. test/integration/school/examples.full.test.ts runs it in one.

@@ -26,7 +26,7 @@ export interface Tool {
 }
 
 /** Also where only root looks, and where the lab and the tests keep what they have fetched. */
-function environment(): NodeJS.ProcessEnv {
+export function toolEnvironment(): NodeJS.ProcessEnv {
   const own = programsFolder();
   const [logrotate, systemd] = [join(own, 'unpacked/logrotate'), join(own, 'unpacked/systemd')];
   const folders = [
@@ -60,7 +60,7 @@ export async function runTool({ words, folder, shown, complaint }: Tool, signal:
     said: inBoth(() => lines.slice(-5).join('\n')),
   });
   try {
-    const { stdout, stderr } = await run(path, rest, { cwd: folder, env: environment(), timeout: 300_000, signal });
+    const { stdout, stderr } = await run(path, rest, { cwd: folder, env: toolEnvironment(), timeout: 300_000, signal });
     const faults = `${stdout}${stderr}`.split('\n').filter((line) => complaint?.test(line));
     return faults.length > 0
       ? refused(faults)

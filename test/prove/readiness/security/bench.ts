@@ -6,7 +6,7 @@ import type { Clock } from '../../../../shared/clock.ts';
 import type { RequestOf } from '../../../../shared/contract/index.ts';
 import type { Finding, ProbeId, SecurityReport } from '../../../../shared/model/ready/security.ts';
 import type { TestConsole } from '../../../fixtures/console.ts';
-import { clockAhead } from '../../../fixtures/point-trials.ts';
+import { clockAhead } from '../../../fixtures/clocks/clock-ahead.ts';
 
 /** Stands for every password, cookie and token of the trials. No report may hold it. */
 export const SECRET = 'never-to-be-shown-7391';

@@ -5,7 +5,8 @@ import { readdir, rename, writeFile } from 'node:fs/promises';
 import { DAY_MS, HOUR_MS } from '../../../../main/features/scorecard/point.ts';
 import { s3Server } from '../../../fixtures/backup/s3-server.ts';
 import { runRunbook } from '../../../fixtures/console.ts';
-import { clockAhead, followRemedy, type Trial } from '../../../fixtures/point-trials.ts';
+import { clockAhead } from '../../../fixtures/clocks/clock-ahead.ts';
+import { followRemedy, type Trial } from '../../../fixtures/point-trials.ts';
 
 export const trials: readonly Trial[] = [
   {

@@ -8,7 +8,8 @@ import type { Collection, MongoClient } from 'mongodb';
 import type { MongodOptions } from '../../../../main/lab/servers/mongod.ts';
 import type { Figures } from '../../../../shared/readings/recorded-figures.ts';
 import { runRunbook, type TestConsole } from '../../../fixtures/console.ts';
-import { clockAhead, followRemedy, type Trial, type TrialBench } from '../../../fixtures/point-trials.ts';
+import { clockAhead } from '../../../fixtures/clocks/clock-ahead.ts';
+import { followRemedy, type Trial, type TrialBench } from '../../../fixtures/point-trials.ts';
 import { defaultMongod, findTestServer } from '../../../fixtures/test-servers.ts';
 import { forHours, readFigures, recordPast } from './past.ts';
 

@@ -10,7 +10,8 @@ import { startPrometheus } from '../../../../main/lab/servers/monitoring.ts';
 import { serveMetrics } from '../../../../main/serve/serve-metrics.ts';
 import { DEFAULT_NOTIFICATIONS } from '../../../../shared/model/alerting/notification.ts';
 import { startWebhook } from '../../../fixtures/network/webhook.ts';
-import { clockAhead, type Trial } from '../../../fixtures/point-trials.ts';
+import { clockAhead } from '../../../fixtures/clocks/clock-ahead.ts';
+import { type Trial } from '../../../fixtures/point-trials.ts';
 
 const READ_EVERY_MS = 5 * 60_000;
 

@@ -28,7 +28,7 @@ const run = promisify(execFile);
 const HOUR_MS = 3_600_000;
 
 const servers = await testServers();
-const [mongo, redis] = await Promise.all([servers.mongoSet({ members: [{}] }), servers.redisNode()]);
+const [mongo, redis] = await Promise.all([servers.sharedSet(), servers.redisNode()]);
 const client = await mongo.connect();
 await client
   .db('shop')

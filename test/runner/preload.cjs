@@ -13,7 +13,7 @@ hooks.createHook = (callbacks) => (String(callbacks.init).includes('testResource
 // For each of the engine's 5,000 imports Node looks for links and for a package.json: a quarter of the time it takes to start. Our sources
 // name each other by their whole names. The Node that runs npm may be too old for this hook.
 const SOURCES = /^(?:main|shared|test)\/.*\.ts$/;
-const root = pathToFileURL(`${__dirname}/../`).href;
+const root = pathToFileURL(`${__dirname}/../../`).href;
 const isSource = (url = '') => url.startsWith(root) && SOURCES.test(url.slice(root.length));
 registerHooks?.({
   resolve(name, context, next) {

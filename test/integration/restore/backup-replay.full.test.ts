@@ -27,7 +27,7 @@ let target: ConsoleTarget;
 let base: string;
 
 before(async () => {
-  set = await servers.mongoSet({ members: [{}] });
+  set = await servers.sharedSet();
   client = await set.connect();
   servers.lifetime.add(() => client.close());
   target = {

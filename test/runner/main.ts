@@ -1,0 +1,122 @@
+// `npm test [-- word…]` and `npm run test:full [-- word…]`: brings the programs that are missing, and runs the suite. A word is a part
+// (`check`, `unit`, `integration`, `e2e`), or a piece of the path of the files to run. `--bail` ends the run at its first failure.
+
+import { spawn, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { rmSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { bringPrograms } from './programs.ts';
+import { createReport, type Result } from './report.ts';
+import { runFiles } from './run-files.ts';
+import { endLeftovers, enterScratch } from './scratch.ts';
+import type { StoriesMessage } from './stories.ts';
+import { isIntegration, testFilesOf } from './suites.ts';
+
+const CHECKS = {
+  'types of shared': ['typescript/bin/tsc', '-p', 'shared'],
+  'types of main and electron': ['typescript/bin/tsc', '-p', 'electron'],
+  'types of renderer': ['typescript/bin/tsc', '-p', 'renderer'],
+  lint: ['oxlint/bin/oxlint', '--quiet'],
+  formatting: ['prettier/bin/prettier.cjs', '--check', '--cache', '--log-level', 'warn', '.'],
+};
+const PARTS = ['check', 'unit', 'integration', 'e2e'];
+/** What a lane takes with its servers, or a worker of Playwright with its browser and lab. */
+const LANE_BYTES = 1.5e9;
+
+const { values: flags, positionals: words } = parseArgs({
+  allowPositionals: true,
+  options: { full: { type: 'boolean' }, bail: { type: 'boolean' } },
+});
+const suite = flags.full ? 'full' : 'quick';
+const [parts, paths] = [words.filter((word) => PARTS.includes(word)), words.filter((word) => !PARTS.includes(word))];
+const has = (part: string): boolean => parts.length === 0 || parts.includes(part);
+
+const scratch = enterScratch();
+process.env['MARSAD_TEST_SUITE'] = suite;
+const beganMs = Number(process.env['MARSAD_TEST_BEGAN_MS'] ?? Date.now());
+const report = createReport({ isCi: process.env['CI'] === 'true', beganMs });
+const children = new Set<ChildProcess>();
+
+const lanesInMemory = Math.max(1, Math.floor(process.availableMemory() / LANE_BYTES));
+const lanes = Math.min(2 * availableParallelism(), lanesInMemory);
+/** Most files wait for their servers half of the time. */
+const mostLanes = Math.min(4 * availableParallelism(), lanesInMemory);
+
+function add(file: string, results: readonly Result[], tookMs: number): void {
+  report.add(file, results, tookMs);
+  if (flags.bail && report.hasFailed()) end();
+}
+
+function end(): never {
+  for (const child of children) child.kill();
+  endLeftovers(scratch);
+  rmSync(scratch, { recursive: true, force: true, maxRetries: 10 });
+  report.close();
+  process.exit(report.hasFailed() ? 1 : 0);
+}
+
+/** Runs a program of node_modules, and resolves with whether it ended well. */
+async function succeeds([program, ...args]: readonly string[], onMessage?: (message: never) => void): Promise<boolean> {
+  const child = spawn(process.execPath, [join('node_modules', program!), ...args], {
+    stdio: ['ignore', 'inherit', 'inherit', ...(onMessage ? (['ipc'] as const) : [])],
+  });
+  children.add(child.on('message', (message) => onMessage?.(message as never)));
+  const [code] = await once(child, 'close');
+  children.delete(child);
+  return code === 0;
+}
+
+async function check(): Promise<void> {
+  for (const [name, command] of Object.entries(CHECKS)) {
+    const fromMs = performance.now();
+    const status = (await succeeds(command)) ? 'passed' : 'failed';
+    add(name, [{ file: 'check', name, status }], performance.now() - fromMs);
+  }
+}
+
+async function stories(): Promise<void> {
+  let isExplained = false;
+  const onMessage = (message: StoriesMessage): void => {
+    if ('files' in message) return report.expect(message.files);
+    isExplained ||= message.results.some(({ status }) => status !== 'passed');
+    add(message.file, message.results, message.tookMs);
+  };
+  process.env['PLAYWRIGHT_OUTPUT_DIR'] ??= join(scratch, 'e2e');
+  const options = ['--config=test/e2e/playwright.config.ts', '--reporter=./test/runner/stories.ts'];
+  const chosen = paths.length > 0 ? ['--pass-with-no-tests', ...paths] : [];
+  if ((await succeeds(['playwright/cli.js', 'test', ...options, ...chosen], onMessage)) || isExplained) return;
+  fail('test/e2e', 'Playwright itself', 'It ended with an error, see above.');
+}
+
+function fail(file: string, name: string, reason: string): void {
+  report.expect(1);
+  add(file, [{ file, name, status: 'failed', reason }], 0);
+}
+
+for (const signal of ['SIGINT', 'SIGTERM'])
+  process.once(signal, () => (fail('the run', 'comes to its end', signal), end()));
+
+const files = testFilesOf(suite).filter((file) => paths.length === 0 || paths.some((path) => file.includes(path)));
+const unit = has('unit') || has('check') ? files.filter((file) => !isIntegration(file)) : [];
+const integration = has('integration') ? files.filter(isIntegration) : [];
+const checks = suite === 'quick' && has('check') && paths.length === 0;
+report.expect(unit.length + integration.length + (checks ? Object.keys(CHECKS).length : 0));
+
+// Downloads leave the processors idle, so what needs none runs beside them. A unit test that needs a server waits for its own.
+const programs = integration.length > 0 || has('e2e') ? bringPrograms(suite) : Promise.resolve([]);
+const checked = checks && check();
+await runFiles(unit, { suite, lanes: Math.min(2, lanes), onFile: add });
+for (const { name, reason } of await programs) fail('programs', name, reason);
+
+const runIntegration = () => runFiles(integration, { suite, lanes, mostLanes, onFile: add });
+const runStories = async () => has('e2e') && stories();
+if (lanesInMemory > lanes + 1) await Promise.all([runIntegration(), runStories()]);
+else await runIntegration().then(runStories);
+await checked;
+
+const left = endLeftovers(scratch);
+if (left.length > 0) fail('the run', 'no process is left behind', left.join('\n'));
+if (report.isEmpty()) fail('the run', 'has a test', `No file of this suite matches ${paths.join(' or ')}.`);
+end();

@@ -1,0 +1,70 @@
+// Brings the programs that a suite runs on, so that no test waits for a download. One that cannot be had is said here once, and each test
+// that needs it is then skipped by name. Only without the servers themselves there is no run.
+
+import type { ProgramName } from '../../main/lab/programs/program-sources.ts';
+import { findProgram } from '../../main/lab/programs/programs.ts';
+import { findMonitoring } from '../../main/lab/servers/monitoring.ts';
+import { findNssWrapper, findOpenSsh } from '../fixtures/network/ssh-host.ts';
+import { electronRuntime } from '../fixtures/page/electron-runtime.ts';
+import { findCompose, findLogrotate, findSystemd } from '../fixtures/ready/kit.ts';
+import {
+  defaultMongod,
+  findMinio,
+  findRedisModule,
+  findTestServer,
+  SERVER_VERSIONS,
+} from '../fixtures/test-servers.ts';
+import type { Suite } from './suites.ts';
+
+type Finders = Readonly<Record<string, () => Promise<unknown>>>;
+
+const ofLab = (...names: ProgramName[]): Finders =>
+  Object.fromEntries(
+    names.map((name) => [name, () => findProgram(name, { onProgress: (line) => console.log(`      ${line.en}`) })]),
+  );
+
+const SERVERS = ofLab('redis-server', 'redis-cli', 'redis-check-rdb', 'mongod');
+
+/** The rows come at the same time, and the programs of a row one after the other: apt takes one order at a time. */
+const QUICK: readonly Finders[] = [
+  {
+    ...SERVERS,
+    ...ofLab('mongodump', 'mongorestore', 'chromium', 'nginx'),
+    openssh: findOpenSsh,
+    nss_wrapper: findNssWrapper,
+    ...ofLab('versitygw'),
+  },
+  { 'mongod 6.0': defaultMongod },
+];
+
+const FULL: readonly Finders[] = [
+  {
+    ...QUICK[0],
+    redisearch: findRedisModule,
+    'prometheus and alertmanager': findMonitoring,
+    logrotate: findLogrotate,
+    'systemd-analyze': findSystemd,
+  },
+  {
+    ...QUICK[1],
+    ...Object.fromEntries(SERVER_VERSIONS.map((name) => [name, () => findTestServer(name)])),
+    minio: findMinio,
+    'docker-compose': findCompose,
+  },
+  { electron: electronRuntime },
+];
+
+/** Resolves with the servers that could not be had. */
+export async function bringPrograms(suite: Suite): Promise<{ readonly name: string; readonly reason: string }[]> {
+  const missing: { name: string; reason: string }[] = [];
+  await Promise.all(
+    (suite === 'quick' ? QUICK : FULL).map(async (row) => {
+      for (const [name, find] of Object.entries(row))
+        await find().catch(({ message, hint = '' }: Error & { readonly hint?: string }) => {
+          console.log(`      no ${name}: ${message}. ${hint}`);
+          if (name in SERVERS) missing.push({ name, reason: `${message}. ${hint}` });
+        });
+    }),
+  );
+  return missing;
+}

@@ -1,0 +1,39 @@
+// Which test belongs to `npm test`, and which to `npm run test:full`. Each belongs to exactly one of them.
+// The stories in the browser are divided in test/e2e/playwright.config.ts.
+
+import { globSync, readFileSync } from 'node:fs';
+
+export type Suite = 'quick' | 'full';
+
+/** At the end of a test's name, it takes that test alone to the full suite. The name `*.full.test.ts` takes a whole file there. */
+export const FULL_TAG = /@full\b/;
+const FULL_FILE = /\.full\.test\.ts$/;
+
+/** What Node's test runner needs to run the tests of a file that belong to the suite. */
+export function filterOf(suite: Suite, file: string): { testNamePatterns?: RegExp[]; testSkipPatterns?: RegExp[] } {
+  if (suite === 'quick') return { testSkipPatterns: [FULL_TAG] };
+  return FULL_FILE.test(file) ? {} : { testNamePatterns: [FULL_TAG] };
+}
+
+/** The files that have tests of the suite, in the order in which they begin. */
+export function testFilesOf(suite: Suite): string[] {
+  const isInSuite = (file: string): boolean =>
+    suite === 'quick'
+      ? !FULL_FILE.test(file)
+      : FULL_FILE.test(file) || / @full['`]|\bonServer\(/.test(readFileSync(file, 'utf8'));
+  const placeOf = (file: string): number =>
+    LONGEST.findIndex((pattern) => pattern.test(file)) + 1 || LONGEST.length + 1;
+  return globSync('**/*.test.ts', { exclude: ['node_modules', 'dist', 'out'] })
+    .map((file) => file.replaceAll('\\', '/'))
+    .filter(isInSuite)
+    .toSorted((a, b) => placeOf(a) - placeOf(b) || (a < b ? -1 : 1));
+}
+
+/** A long file that begins last leaves a core idle. */
+const LONGEST = [
+  /proofs/,
+  /\/(?:redis-nodes|mongo-members|rehearsal|examples|shop-and-faults|apps|road|package)\.full/,
+  /\/(?:cli|redis-until|mongo-insight|redis-sentinel|backup-drill|backup-cut-over|mongo-reindex|edge|alerts|schedules)\.test/,
+];
+
+export const isIntegration = (file: string): boolean => file.startsWith('test/integration/');
