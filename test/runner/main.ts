@@ -1,12 +1,15 @@
 // `npm test [-- word…]` and `npm run test:full [-- word…]`: brings the programs that are missing, and runs the suite. A word is a part
 // (`check`, `unit`, `integration`, `e2e`), or a piece of the path of the files to run. `--bail` ends the run at its first failure.
 
-import { spawn, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
+import { spawn } from 'node:child_process';
+import { once, setMaxListeners } from 'node:events';
 import { rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
+import { stderr, stdout } from 'node:process';
 import { parseArgs } from 'node:util';
+import { ensureRendererBuilt } from '../../main/cli/repository.ts';
+import { createPrinter } from '../../main/terminal/printer.ts';
 import { bringPrograms } from './programs.ts';
 import { createReport, type Result } from './report.ts';
 import { runFiles } from './run-files.ts';
@@ -37,7 +40,9 @@ const scratch = enterScratch();
 process.env['MARSAD_TEST_SUITE'] = suite;
 const beganMs = Number(process.env['MARSAD_TEST_BEGAN_MS'] ?? Date.now());
 const report = createReport({ isCi: process.env['CI'] === 'true', beganMs });
-const children = new Set<ChildProcess>();
+const over = new AbortController();
+const { signal } = over;
+setMaxListeners(0, signal);
 
 const lanesInMemory = Math.max(1, Math.floor(process.availableMemory() / LANE_BYTES));
 const lanes = Math.min(2 * availableParallelism(), lanesInMemory);
@@ -50,21 +55,21 @@ function add(file: string, results: readonly Result[], tookMs: number): void {
 }
 
 function end(): never {
-  for (const child of children) child.kill();
+  over.abort();
   endLeftovers(scratch);
-  rmSync(scratch, { recursive: true, force: true, maxRetries: 10 });
   report.close();
+  rmSync(scratch, { recursive: true, force: true, maxRetries: 10 });
   process.exit(report.hasFailed() ? 1 : 0);
 }
 
 /** Runs a program of node_modules, and resolves with whether it ended well. */
 async function succeeds([program, ...args]: readonly string[], onMessage?: (message: never) => void): Promise<boolean> {
   const child = spawn(process.execPath, [join('node_modules', program!), ...args], {
+    signal,
     stdio: ['ignore', 'inherit', 'inherit', ...(onMessage ? (['ipc'] as const) : [])],
   });
-  children.add(child.on('message', (message) => onMessage?.(message as never)));
+  child.on('message', (message) => onMessage?.(message as never));
   const [code] = await once(child, 'close');
-  children.delete(child);
   return code === 0;
 }
 
@@ -95,8 +100,7 @@ function fail(file: string, name: string, reason: string): void {
   add(file, [{ file, name, status: 'failed', reason }], 0);
 }
 
-for (const signal of ['SIGINT', 'SIGTERM'])
-  process.once(signal, () => (fail('the run', 'comes to its end', signal), end()));
+for (const name of ['SIGINT', 'SIGTERM']) process.once(name, () => (fail('the run', 'comes to its end', name), end()));
 
 const files = testFilesOf(suite).filter((file) => paths.length === 0 || paths.some((path) => file.includes(path)));
 const unit = has('unit') || has('check') ? files.filter((file) => !isIntegration(file)) : [];
@@ -105,14 +109,19 @@ const checks = suite === 'quick' && has('check') && paths.length === 0;
 report.expect(unit.length + integration.length + (checks ? Object.keys(CHECKS).length : 0));
 
 // Downloads leave the processors idle, so what needs none runs beside them. A unit test that needs a server waits for its own.
-const programs = integration.length > 0 || has('e2e') ? bringPrograms(suite) : Promise.resolve([]);
+const needsServers = integration.length > 0 || has('e2e');
+const programs = needsServers ? bringPrograms(suite) : [];
+// Here, because a second build would empty the folder from which the first console serves its pages.
+const screens = needsServers && ensureRendererBuilt(createPrinter({ isJson: false, stdout, stderr }));
 const checked = checks && check();
-await runFiles(unit, { suite, lanes: Math.min(2, lanes), onFile: add });
+await runFiles(unit, { suite, lanes: Math.min(2, lanes), signal, onFile: add });
 for (const { name, reason } of await programs) fail('programs', name, reason);
+await screens;
 
-const runIntegration = () => runFiles(integration, { suite, lanes, mostLanes, onFile: add });
+const runIntegration = () => runFiles(integration, { suite, lanes, mostLanes, signal, onFile: add });
 const runStories = async () => has('e2e') && stories();
-if (lanesInMemory > lanes + 1) await Promise.all([runIntegration(), runStories()]);
+// In the full suite both build packages in dist/.
+if (suite === 'quick' && lanesInMemory > lanes + 1) await Promise.all([runIntegration(), runStories()]);
 else await runIntegration().then(runStories);
 await checked;
 

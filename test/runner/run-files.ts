@@ -15,6 +15,8 @@ export interface RunOptions {
   /** Up to so many while the processors have time left. Default: `lanes`. */
   readonly mostLanes?: number;
   readonly longestTestMs?: number;
+  /** Kills the lanes, for a process that is about to end. */
+  readonly signal?: AbortSignal;
   /** A file that hangs, ends its process or fails outside of its tests has one more failed test. */
   onFile(file: string, results: readonly Result[], tookMs: number): void;
 }
@@ -25,7 +27,7 @@ const LONGEST_TEST_MS = 15 * 60_000;
 const PRELOAD = `--require=${JSON.stringify(join(import.meta.dirname, 'preload.cjs'))}`;
 
 export async function runFiles(files: readonly string[], options: RunOptions): Promise<void> {
-  const { lanes, mostLanes = lanes, onFile } = options;
+  const { lanes, mostLanes = lanes, signal, onFile } = options;
   const env = { ...process.env, NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} ${PRELOAD}`.trim() };
   const left = [...files];
   /** Lanes between two files. The last one is taken first: its code is the fastest by now. */
@@ -35,7 +37,13 @@ export async function runFiles(files: readonly string[], options: RunOptions): P
 
   function newLane(): ChildProcess {
     const stdio = ['ignore', 'inherit', 'inherit', 'ipc'] as const;
-    const lane = fork(join(import.meta.dirname, 'lane.ts'), { execArgv: [], env, stdio: [...stdio] });
+    const lane = fork(join(import.meta.dirname, 'lane.ts'), {
+      execArgv: [],
+      env,
+      stdio: [...stdio],
+      signal,
+      killSignal: 'SIGKILL',
+    });
     ends.push(once(lane, 'exit'));
     return lane;
   }
