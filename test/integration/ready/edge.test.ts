@@ -12,6 +12,7 @@ import { startNginxBefore, startPurgeApi, startWorkerBefore, TOKEN, ZONE } from 
 import { RULED_PATHS, startOrigin } from '../../fixtures/edge/origin.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
+import { findChromium } from '../../fixtures/page/chromium.ts';
 
 const servers = await testServers();
 const { lifetime } = servers;
@@ -160,6 +161,7 @@ test('a purge at Cloudflare goes in batches, waits when it is told to, and its t
 });
 
 test('a slow, shifting page is found so, with what to change, and the click on it orders nothing', async () => {
+  await findChromium();
   const { profileId } = await withSite(at(origin.url, ['/']));
   const measurement = await app.call('vitals.measure', { profileId, address: '/slow.html', loads: 1 });
   const { figures, advice } = measurement;
