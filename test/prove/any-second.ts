@@ -9,10 +9,11 @@ import type { Lane } from '../../shared/model/timeline.ts';
 import { runRunbook } from '../fixtures/console.ts';
 import { SERVER_VERSIONS } from '../fixtures/test-servers.ts';
 import { waitFor } from '../fixtures/wait-for.ts';
+import { Unavailable } from '../runner/unavailable.ts';
 import { BREAKS_STREAM, explains, faultsAt } from './any-second/faults.ts';
 import { openSite, type Setup, type Site } from './any-second/site.ts';
 import * as written from './any-second/writes.ts';
-import { seededRandom, type Prove } from './proof.ts';
+import { verdictOf, seededRandom, type Prove } from './proof.ts';
 
 /** Four versions and five shapes meet in every way within 20 seeds. */
 const VERSIONS = [undefined, ...SERVER_VERSIONS];
@@ -50,6 +51,7 @@ function setupOf(seed: number): Setup {
 export const prove: Prove = async (count, { seed: first = 0, only = '' } = {}) => {
   const rows = [['seed', 'servers', 'faults', 'gaps', 'restored', 'exact to ms', 'refused', 'wrong']];
   const all: Outcome[] = [];
+  const notRun = new Set<string>();
   for (let seed = first; seed < first + count; seed += 1) {
     const setup = setupOf(seed);
     const outcome: Outcome = { happened: [], gaps: [], wrong: [], exactMs: [], refused: 0 };
@@ -57,9 +59,12 @@ export const prove: Prove = async (count, { seed: first = 0, only = '' } = {}) =
     let site: Site | undefined;
     try {
       site = await openSite(lifetime, setup);
+      for (const [fault, reason] of Object.entries(site.lackingFaults))
+        if (new RegExp(only).test(fault)) notRun.add(`${fault}: ${reason}`);
       await trySite(site, seededRandom(seed), new RegExp(only), outcome);
     } catch (error) {
-      outcome.wrong.push(String(error));
+      if (error instanceof Unavailable) notRun.add(`seed ${seed}: ${error.message}`);
+      else outcome.wrong.push(String(error));
     }
     await lifetime.dispose();
     all.push(outcome);
@@ -85,7 +90,7 @@ export const prove: Prove = async (count, { seed: first = 0, only = '' } = {}) =
   const restored = all.reduce((sum, { exactMs }) => sum + exactMs.length, 0);
   const failed = all.filter(({ wrong }) => wrong.length > 0).length;
   const closing = `${restored} restores to a random second in ${count} seeds; ${failed} seeds went wrong.`;
-  return { rows, closing, holds: failed === 0 && restored > 0 };
+  return { rows, closing, ...verdictOf(restored, failed, [...notRun]) };
 };
 
 async function trySite(site: Site, random: () => number, only: RegExp, outcome: Outcome): Promise<void> {

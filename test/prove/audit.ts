@@ -15,7 +15,7 @@ const SEED = 20_261_120;
 const ENTRIES = 24;
 const RATE_ENTRIES = 100_000;
 const RATE_BAR = 100_000;
-/** A few tries are those of `npm test`, where a rate tells more of the machine than of the code. */
+/** A few tries are those of the small run, where a rate tells more of the machine than of the code. */
 const FEW = 1_000;
 
 export const prove: Prove = async (count) => {

@@ -28,8 +28,7 @@ interface Seeded {
 
 type Failure = Seeded & { readonly violation: Violation };
 
-export const prove: Prove = async (count, { seed = 1, only = '', budgetMs = Infinity } = {}) => {
-  const deadlineMs = performance.now() + budgetMs;
+export const prove: Prove = async (count, { seed = 1, only = '' } = {}) => {
   const lifetime = new Lifetime('clients proof');
   const counts = new Map<string, number>();
   const tally: Tally = (what) => void counts.set(what, (counts.get(what) ?? 0) + 1);
@@ -37,7 +36,7 @@ export const prove: Prove = async (count, { seed = 1, only = '', budgetMs = Infi
   let played = 0;
 
   async function work(engine: Engine, queue: Seeded[], yieldsToLoad: boolean): Promise<void> {
-    while (queue.length > 0 && performance.now() < deadlineMs) {
+    while (queue.length > 0) {
       if (yieldsToLoad && loadavg()[0]! > MAX_LOAD) {
         await delay(1000);
         continue;
@@ -53,7 +52,7 @@ export const prove: Prove = async (count, { seed = 1, only = '', budgetMs = Infi
       const alike = failures.get(nameOf(failure)) ?? [];
       failures.set(nameOf(failure), alike);
       if (alike.push(failure) > 1) continue;
-      alike[0] = await shrink(failure, (shorter) => attempt(engine, shorter, () => {}), deadlineMs);
+      alike[0] = await shrink(failure, (shorter) => attempt(engine, shorter, () => {}));
       console.error(describe(alike).join('\n'));
     }
   }
@@ -69,11 +68,13 @@ export const prove: Prove = async (count, { seed = 1, only = '', budgetMs = Infi
   } finally {
     await lifetime.dispose();
   }
+  const lacking = await lacksTestServer('mongo-8.0');
   const failed = [...failures.values()].flat().length;
   return {
     rows: [...tableOf(counts), [], ...[...failures.values()].flatMap(describe).map((line) => [line])],
     closing: `${played} of ${count} seeds played, ${failed} failed in ${failures.size} ways.`,
     holds: played > 0 && failed === 0,
+    notRun: lacking ? [`other server versions: ${lacking}`] : [],
   };
 };
 
@@ -99,14 +100,9 @@ async function attempt(engine: Engine, seeded: Seeded, tally: Tally): Promise<Fa
 }
 
 /** Leaves out one line after the other, and keeps every shorter case that fails in the same way. */
-async function shrink(
-  failure: Failure,
-  tryOut: (shorter: Seeded) => Promise<Failure | undefined>,
-  deadlineMs: number,
-): Promise<Failure> {
+async function shrink(failure: Failure, tryOut: (shorter: Seeded) => Promise<Failure | undefined>): Promise<Failure> {
   let shortest = failure;
   for (const index of failure.kept.slice(0, -1).toReversed()) {
-    if (performance.now() > deadlineMs) break;
     const again = await tryOut({ ...shortest, kept: shortest.kept.filter((each) => each !== index) });
     if (again && nameOf(again) === nameOf(failure)) shortest = again;
   }

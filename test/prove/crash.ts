@@ -6,6 +6,7 @@
 import { performance } from 'node:perf_hooks';
 import { Lifetime } from '../../shared/lifetime.ts';
 import type { RunbookInfo } from '../../shared/model/run.ts';
+import { Unavailable } from '../runner/unavailable.ts';
 import { openDesk } from './crash/desk.ts';
 import { openLedger } from './crash/ledger.ts';
 import { loginTriers, REQUIRE_LOGIN } from './crash/logins.ts';
@@ -23,18 +24,12 @@ const HEADER = ['runbook', 'journal writes', 'console killed', 'server killed', 
 const MAX_FAULTS_SHOWN = 30;
 /** From so many points per runbook on every harm is tried on each, and the runbooks that take long are among them. */
 const WHOLE_FROM = 10;
-/** Names of runbooks, parted by commas: only these are tried. What is left out is said at the end. */
-const ONLY = process.env['MARSAD_CRASH_RUNBOOKS']?.split(',');
 
-/** Those that change servers come first: where the time is up, the others were left out. */
+/** Those that change servers come first. */
 const EFFECTS = ['destroy', 'write', 'read'];
-/** Of the time there is, for runs that nothing harms: they tell where harm can be done. */
-const LISTING_SHARE = 0.4;
 
-/** `count`: points per runbook; all of them where a run has no more. However slow the machine, one harm is tried. */
-export const prove: Prove = async (count, { budgetMs = Infinity } = {}) => {
-  const beganMs = performance.now();
-  const hasTime = (share = 1): boolean => performance.now() - beganMs < budgetMs * share;
+/** `count`: points per runbook; all of them where a run has no more. `only`: a pattern of the runbooks' ids. */
+export const prove: Prove = async (count, { only } = {}) => {
   const lifetime = new Lifetime('crash proof');
   try {
     const world = await createWorld(lifetime);
@@ -45,18 +40,25 @@ export const prove: Prove = async (count, { budgetMs = Infinity } = {}) => {
     const runbooks = (await desk.app.call('runbooks.list', {}))
       .filter(({ origin }) => origin !== 'own')
       .toSorted((a, b) => EFFECTS.indexOf(a.effect) - EFFECTS.indexOf(b.effect));
-    const chosen = runbooks.filter((runbook) => ONLY?.includes(runbook.id) ?? isCutHere(runbook, count >= WHOLE_FROM));
-    const trials = await listTrials(bench, chosen, count, () => hasTime(LISTING_SHARE));
-    const planned = trials.reduce((sum, { harms }) => sum + harms.length, 0);
+    const chosen = runbooks.filter(
+      (runbook) =>
+        isCutHere(runbook, only !== undefined || count >= WHOLE_FROM) && new RegExp(only ?? '').test(runbook.id),
+    );
+    const trials = await listTrials(bench, chosen, count);
+    const notRun = new Set<string>();
     let points = 0;
     let lost = 0;
     let invented = 0;
     // Round by round: what one runbook needs to settle, the others use.
     for (let round = 0; trials.some(({ harms }) => round < harms.length); round += 1)
       for (const trial of trials.filter(({ harms }) => round < harms.length)) {
-        if (points > 0 && !hasTime()) break;
-        await tryHarm(trial, round);
-        points += 1;
+        try {
+          await tryHarm(trial, round);
+          points += 1;
+        } catch (error) {
+          if (!(error instanceof Unavailable)) throw error;
+          notRun.add(`${trial.harms[round]!.kind}: ${error.message}`);
+        }
         const page = await ledger.turnPage();
         lost += page.lost.length;
         invented += page.invented.length;
@@ -65,7 +67,7 @@ export const prove: Prove = async (count, { budgetMs = Infinity } = {}) => {
           ...page.invented.map((each) => `${trial.runbook.id}: nobody sent this write: ${each}`),
         );
       }
-    for (const trial of trials) if (hasTime()) await planAgain(trial);
+    for (const trial of trials) await planAgain(trial);
     const acknowledged = await ledger.close();
     const faults = trials.flatMap((trial) => trial.faults);
     const left = runbooks.length - new Set(trials.map(({ runbook }) => runbook.id)).size;
@@ -74,10 +76,10 @@ export const prove: Prove = async (count, { budgetMs = Infinity } = {}) => {
       closing: [
         `${points} harms in ${runbooks.length - left} runbooks, ${faults.length} at fault;`,
         `of ${acknowledged} acknowledged writes meanwhile ${lost} lost, and ${invented} invented.`,
-        ...(points < planned ? [`For ${planned - points} more harms there was no time.`] : []),
         ...(left > 0 ? [`${left} runbooks were left out.`] : []),
       ].join(' '),
       holds: faults.length === 0 && points > 0 && acknowledged > 0,
+      notRun: [...notRun],
     };
   } finally {
     await lifetime.dispose();
@@ -95,17 +97,11 @@ interface Trial {
   readonly faults: string[];
 }
 
-async function listTrials(
-  bench: Bench,
-  runbooks: readonly RunbookInfo[],
-  count: number,
-  hasTime: () => boolean,
-): Promise<readonly Trial[]> {
+async function listTrials(bench: Bench, runbooks: readonly RunbookInfo[], count: number): Promise<readonly Trial[]> {
   const random = seededRandom(SEED);
   const othersFor = otherHarms(count);
   const trials: Trial[] = [];
   for (const runbook of runbooks) {
-    if (trials.length > 0 && !hasTime()) break;
     const triers =
       runbook.id === REQUIRE_LOGIN
         ? loginTriers(bench)
@@ -137,6 +133,7 @@ async function tryHarm({ runbook, its, harms, entries, tally, faults }: Trial, r
   const where = `${runbook.id} ${sayHarm(harm, entries)}`;
   const outcome = await timed(where, () =>
     its.tryPoint(harm, round % 2 === 0 ? 'resume' : 'undo').catch((error: unknown): Outcome => {
+      if (error instanceof Unavailable) throw error;
       faults.push(`${where}: ${messageOf(error)}`);
       console.error(faults.at(-1));
       return 'at fault';

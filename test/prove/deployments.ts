@@ -10,7 +10,7 @@ import { createNodeHost } from '../../main/kit/node-host.ts';
 import { systemClock } from '../../main/kit/system-clock.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
 import { serversIn } from '../fixtures/servers.ts';
-import { lacksTestServer } from '../fixtures/test-servers.ts';
+import { Unavailable } from '../runner/unavailable.ts';
 import { APP_SITES } from './deployments/app-sites.ts';
 import type { Site } from './deployments/deployment.ts';
 import { judge } from './deployments/judge.ts';
@@ -28,7 +28,7 @@ import { REDIS_CLUSTER_VARIANTS } from './deployments/redis-cluster-variants.ts'
 import { REDIS_SENTINEL_SITES } from './deployments/redis-sentinel-sites.ts';
 import { REDIS_SITES } from './deployments/redis-sites.ts';
 import { startRedisServers } from './deployments/redis-servers.ts';
-import type { Prove } from './proof.ts';
+import { verdictOf, type Prove } from './proof.ts';
 
 export const SITES_BY_KIND = [
   [...MONGO_CONTENT_SITES, ...MONGO_LOGIN_SITES, ...MONGO_MEMBER_SITES, ...MONGO_NETWORK_SITES],
@@ -42,24 +42,13 @@ export const SITES_BY_KIND = [
   MANAGED_SITES,
 ];
 
-export const prove: Prove = async (count, { only = '', budgetMs = Infinity } = {}) => {
-  const beganMs = performance.now();
-  const leftOut: string[] = [];
+export const prove: Prove = async (count, { only = '' } = {}) => {
+  const notRun: string[] = [];
   const rows: string[][] = [['deployment', 'seconds', '']];
   const faults: string[] = [];
   let tried = 0;
   let wrongOnes = 0;
   for (const site of choose(count, only)) {
-    if (performance.now() - beganMs > budgetMs) {
-      leftOut.push(...site.deployments.map(({ name }) => name));
-      continue;
-    }
-    const version = site.servers.version ?? (site.servers.kind === 'redis' && site.servers.versions?.find(Boolean));
-    const lacking = version && (await lacksTestServer(version));
-    if (lacking) {
-      rows.push(...site.deployments.map(({ name }) => [name, '', `skipped: ${lacking}`]));
-      continue;
-    }
     const lifetime = new Lifetime('deployments proof');
     try {
       for await (const { name, tookMs, wrong } of tryOut(site, lifetime)) {
@@ -70,6 +59,10 @@ export const prove: Prove = async (count, { only = '', budgetMs = Infinity } = {
         faults.push(...wrong.map((each) => `${name}: ${each}`));
       }
     } catch (error) {
+      if (error instanceof Unavailable) {
+        notRun.push(...site.deployments.map(({ name }) => `${name}: ${error.message}`));
+        continue;
+      }
       wrongOnes += 1;
       faults.push(
         `${site.deployments.map(({ name }) => name).join('; ')}: the servers did not start: ${String(error)}`,
@@ -80,8 +73,8 @@ export const prove: Prove = async (count, { only = '', budgetMs = Infinity } = {
   }
   return {
     rows: [...rows, [], ...faults.map((fault) => [fault])],
-    closing: `${tried} deployments, ${wrongOnes} at fault.${leftOut.length > 0 ? ` No time for ${leftOut.join('; ')}.` : ''}`,
-    holds: tried > 0 && faults.length === 0,
+    closing: `${tried} deployments, ${wrongOnes} at fault.`,
+    ...verdictOf(tried, faults.length, notRun),
   };
 };
 
@@ -115,14 +108,10 @@ async function* tryOut(site: Site, lifetime: Lifetime) {
   }
 }
 
-/** The kinds take turns, so that a budget of time does not always leave out the same kind. */
 function choose(count: number, only: string): readonly Site[] {
-  const total = SITES_BY_KIND.flat().reduce((sum, { deployments }) => sum + deployments.length, 0);
-  return SITES_BY_KIND.flatMap((sites) =>
-    wantedOf(sites, only, count < total && only === '').map((site, turn) => ({ site, turn })),
-  )
-    .sort((a, b) => a.turn - b.turn)
-    .map(({ site }) => site);
+  const sites = SITES_BY_KIND.flat();
+  const total = sites.reduce((sum, { deployments }) => sum + deployments.length, 0);
+  return wantedOf(sites, only, count < total && only === '');
 }
 
 /** Where only a sample is wanted, it is the deployments marked for it. */

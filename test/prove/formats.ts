@@ -8,7 +8,7 @@ import { fuzzArchives } from './formats/archive-fuzz.ts';
 import { bsonThereAndBack } from './formats/bson.ts';
 import { compareEncodings } from './formats/rdb-encodings.ts';
 import { fuzzReader } from './formats/rdb-fuzz.ts';
-import type { Prove } from './proof.ts';
+import { joined, unlessUnavailable, type Prove } from './proof.ts';
 
 /** `count`: files that are made to hurt the RDB reader; a quarter as many archives. */
 export const prove: Prove = async (count) => {
@@ -18,13 +18,9 @@ export const prove: Prove = async (count) => {
     const { files, ...encodings } = await compareEncodings(servers);
     const fuzz = await fuzzReader(files, count, await servers.newFolder('fuzz'));
     const archives = await fuzzArchives(Math.ceil(count / 4));
-    const bson = await bsonThereAndBack(servers);
-    const parts = [encodings, fuzz, archives, bson];
-    return {
-      rows: parts.flatMap(({ rows }, index) => (index === 0 ? rows : [[], ...rows])),
-      closing: `${parts.map(({ closing }) => closing).join('; ')}.`,
-      holds: parts.every(({ holds }) => holds),
-    };
+    const bson = await unlessUnavailable('MongoDB’s own tools', () => bsonThereAndBack(servers));
+    const all = joined([encodings, fuzz, archives, bson], '; ');
+    return { ...all, closing: `${all.closing}.` };
   } finally {
     await lifetime.dispose();
   }

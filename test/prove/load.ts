@@ -47,6 +47,7 @@ export async function prove(count: number): Promise<ProofResult> {
     const servers = await serversIn(lifetime);
     const clocks = await shiftedClocks(servers.folder);
     const conditions = CONDITIONS.filter(({ clocksApart }) => !(clocksApart && 'unavailable' in clocks));
+    const isApartDue = CONDITIONS.slice(0, count).some(({ clocksApart }) => clocksApart);
     const worlds = new Map<boolean, Promise<World>>();
     const counts = new Map<Condition, Counts>();
     for (let round = 0; round < count; round += 1) {
@@ -65,11 +66,11 @@ export async function prove(count: number): Promise<ProofResult> {
       rows: [
         ['meanwhile', 'backups', 'transfers', 'numbers counted', 'slowest backup', 'violations'],
         ...[...counts].map(([condition, of]) => rowOf(nameOf(condition), of)),
-        ...('unavailable' in clocks ? [[`SKIPPED: clocks ± 5 s apart. ${clocks.unavailable}`]] : []),
         ...found.slice(0, 10).map((violation) => ['', violation]),
       ],
       closing: `${count} backups restored, each against the moment it names: ${found.length} violations.`,
       holds: found.length === 0 && all.every(({ transfers, numbers }) => transfers > 0 && numbers > 0),
+      notRun: 'unavailable' in clocks && isApartDue ? [`clocks ± 5 s apart: ${clocks.unavailable}`] : [],
     };
   } finally {
     await lifetime.dispose();

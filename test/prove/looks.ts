@@ -4,6 +4,10 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { findProgram } from '../../main/lab/programs/programs.ts';
+import { ensureRendererBuilt } from '../../main/cli/repository.ts';
+import { createPrinter } from '../../main/terminal/printer.ts';
+import { needGit, needProgram } from '../fixtures/systems/needs.ts';
 import type { ProofOptions, ProofResult } from './proof.ts';
 import { PLACES } from './looks/places.ts';
 
@@ -18,10 +22,14 @@ const DIFFERENCES = join(FOLDER, 'differences');
  * commit.
  */
 export async function prove(count: number, { only = '', against = 'HEAD' }: ProofOptions = {}): Promise<ProofResult> {
+  await needGit();
+  await needProgram('Chromium', findProgram('chromium'));
   const commit = run('git', ['rev-parse', '--short', against]).trim();
   const places = Object.keys(PLACES).filter((name) => only.split(',').some((start) => name.startsWith(start)));
+  // Other tests may be serving the present page, so it is built only where it is out of date.
+  await ensureRendererBuilt(createPrinter({ isJson: false, stdout: process.stdout, stderr: process.stderr }));
   const unrecorded = (): string[] => places.filter((name) => !existsSync(join(RECORDINGS, `${name}.json`)));
-  if (unrecorded().length > 0) runPlaywright('record', {});
+  if (unrecorded().length > 0) runPlaywright('record', { places: unrecorded() });
   if (unrecorded().length > 0) throw new Error(`Not recorded, try again: ${unrecorded().join(', ')}`);
 
   const pictures = join(FOLDER, commit, 'pictures');
@@ -30,7 +38,6 @@ export async function prove(count: number, { only = '', against = 'HEAD' }: Proo
   const untaken = places.filter((name) => taken(name) < count);
   if (untaken.length > 0)
     runPlaywright('pictures', { page: pageOf(commit), pictures, places: untaken, count }, '--update-snapshots=all');
-  build(ROOT);
   const results = runPlaywright('pictures', { page: join(ROOT, 'dist', 'renderer'), pictures, places, count });
 
   const rows = results.flatMap(({ title, errors }) => {
@@ -43,7 +50,7 @@ export async function prove(count: number, { only = '', against = 'HEAD' }: Proo
   return {
     rows: [['place', 'pictures', 'pixels at most'], ...rows],
     closing: `${results.length - rows.length} of ${places.length} places look as at ${commit}; the rest is in ${DIFFERENCES}.`,
-    holds: rows.length === 0 && results.length === places.length,
+    holds: places.length > 0 && rows.length === 0 && results.length === places.length,
   };
 }
 

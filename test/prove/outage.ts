@@ -8,6 +8,7 @@ import type { ServerHandle } from '../../main/lab/servers/server-process.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
 import type { BackupsState } from '../../shared/model/backup.ts';
 import type { RunState } from '../../shared/model/run.ts';
+import { onPath } from '../../main/lab/programs/on-path.ts';
 import { quantile } from '../bench/bench.ts';
 import { openConsolePage, type ConsolePage } from '../fixtures/page/console-page.ts';
 import { runRunbook, startConsole, type TestConsole } from '../fixtures/console.ts';
@@ -47,7 +48,7 @@ const MAX_MS = 3_000;
 const NOTICED_MS = 6_000;
 const SHORTEST_MS = 1_000;
 const LONGEST_MS = 120_000;
-/** A few tries are those of `npm test`, which has no time for long ones. */
+/** A few tries are those of the small run, which has no time for long ones. */
 const FEW = 10;
 const LONGEST_OF_FEW_MS = 7_000;
 const DOCUMENTS = 3_000;
@@ -92,7 +93,8 @@ export async function prove(count: number, { seed = 9 }: ProofOptions = {}): Pro
           `${round + 1} of ${count}: ${fault} for ${seconds(silenceMs)}, live after ${seconds(of.recoveriesMs.at(-1) ?? NaN)}; ${resultOf(counts, isFew).closing}\n`,
         );
     }
-    return resultOf(counts, isFew);
+    const wasCut = !counts.has('connections cut') || (await canCut());
+    return { ...resultOf(counts, isFew), notRun: wasCut ? [] : ['connections cut: it takes root on Linux, and ss'] };
   } finally {
     await lifetime.dispose();
   }
@@ -185,6 +187,10 @@ async function strike({ servers }: World, fault: Fault): Promise<void> {
 async function recover({ servers }: World, fault: Fault): Promise<void> {
   if (fault === 'killed') await Promise.all(servers.map((server) => server.restart()));
   else for (const server of servers) server.resume();
+}
+
+async function canCut(): Promise<boolean> {
+  return process.getuid?.() === 0 && (await onPath(['ss'])).length > 0;
 }
 
 /** By the kernel, on both sides, as a firewall that forgets: Linux and root only. Elsewhere the servers are just silent. */
@@ -304,6 +310,6 @@ function resultOf(counts: ReadonlyMap<Fault, Counts>, isFew: boolean): ProofResu
     ],
     closing: `${readings.length} outages, the page live again ${late} times later than ${MAX_READINGS} readings and ${slow} times later than ${seconds(MAX_MS)} after the servers, ${violations.length} violations.`,
     // A run of a few is one of many tests at once: there seconds tell more of the machine than of the page.
-    holds: late === 0 && violations.length === 0 && (isFew || slow === 0),
+    holds: readings.length > 0 && late === 0 && violations.length === 0 && (isFew || slow === 0),
   };
 }

@@ -3,7 +3,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { formatTable, type ProofResult, type Prove } from './proof.ts';
+import { joined, unlessUnavailable, formatTable, type ProofResult, type Prove } from './proof.ts';
 
 export const partsIn =
   (name: string): Prove =>
@@ -21,7 +21,9 @@ export const partsIn =
     for (const part of chosen) {
       try {
         const loaded = (await import(`./${name}/${part}.ts`)) as { readonly prove: Prove };
-        results.push(await loaded.prove(count, { ...options, ...(inside && { only: inside }) }));
+        results.push(
+          await unlessUnavailable(part, () => loaded.prove(count, { ...options, ...(inside && { only: inside }) })),
+        );
       } catch (error) {
         results.push({
           rows: [[part, String(error)]],
@@ -30,11 +32,8 @@ export const partsIn =
         });
       }
       const { rows, closing, holds } = results.at(-1)!;
-      if (chosen.length > 1) console.error(`${part}: ${closing}${holds ? '' : `\n${formatTable(rows)}`}`);
+      if (chosen.length > 1 && holds !== null)
+        console.error(`${part}: ${closing}${holds ? '' : `\n${formatTable(rows)}`}`);
     }
-    return {
-      rows: results.flatMap(({ rows }, index) => (index === 0 ? rows : [[], ...rows])),
-      closing: results.map(({ closing }) => closing).join(' '),
-      holds: results.every(({ holds }) => holds),
-    };
+    return joined(results);
   };

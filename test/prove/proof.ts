@@ -1,16 +1,19 @@
 // What a proof is: it tries something often, on the real thing, counts what happened, and holds or does not.
 
+import { Unavailable } from '../runner/unavailable.ts';
+
 export interface ProofResult {
   /** The table, header first. An empty row begins another table. */
   readonly rows: readonly (readonly string[])[];
   /** One sentence with the figure that matters. */
   readonly closing: string;
-  readonly holds: boolean;
+  /** Of what ran. Null: nothing could, so nobody knows. */
+  readonly holds: boolean | null;
+  /** What this machine cannot try, each as `part: reason`. */
+  readonly notRun?: readonly string[];
 }
 
 export interface ProofOptions {
-  /** Nothing new is begun after it, where a proof heeds it; it says what it left out. A slow machine tries less, and rejects nothing that is right. */
-  readonly budgetMs?: number;
   /** For other tries than the usual ones, where chance decides. */
   readonly seed?: number;
   /** A pattern of names, where a proof tries things that have some. */
@@ -21,6 +24,37 @@ export interface ProofOptions {
 
 /** Tries `count` times; what "once" means is the proof's own. */
 export type Prove = (count: number, options?: ProofOptions) => Promise<ProofResult>;
+
+/** A proof that tried nothing does not hold, unless the machine is the reason: then nobody knows. */
+export function verdictOf(
+  tried: number,
+  failed: number,
+  notRun: readonly string[],
+): Pick<ProofResult, 'holds' | 'notRun'> {
+  const isUnknown = tried === 0 && failed === 0 && notRun.length > 0;
+  return { holds: isUnknown ? null : tried > 0 && failed === 0, notRun };
+}
+
+/** The result of a proof that consists of these. */
+export function joined(parts: readonly ProofResult[], separator = ' '): ProofResult {
+  const ran = parts.filter(({ holds }) => holds !== null);
+  const notRun = parts.flatMap((part) => part.notRun ?? []);
+  return {
+    rows: ran.flatMap(({ rows }, index) => (index === 0 ? rows : [[], ...rows])),
+    closing: ran.map(({ closing }) => closing).join(separator),
+    ...verdictOf(ran.length, ran.filter(({ holds }) => !holds).length, notRun),
+  };
+}
+
+/** Names the part as not run where it throws `Unavailable`. */
+export async function unlessUnavailable(part: string, run: () => Promise<ProofResult>): Promise<ProofResult> {
+  try {
+    return await run();
+  } catch (error) {
+    if (!(error instanceof Unavailable)) throw error;
+    return { rows: [], closing: '', holds: null, notRun: [`${part}: ${error.message}`] };
+  }
+}
 
 /** Columns aligned, two spaces between. An empty row begins another table, with widths of its own. */
 export function formatTable(rows: ProofResult['rows']): string {

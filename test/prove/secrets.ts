@@ -54,6 +54,7 @@ export const prove: Prove = async (count) => {
     ],
     closing: `${Object.keys(FLOWS).length} flows, ${searched} files and texts searched, ${leaks.length} secrets found.`,
     holds: leaks.length === 0 && faults.length === 0,
+    notRun: process.platform === 'linux' ? [] : ['process arguments: it takes Linux'],
   };
 };
 

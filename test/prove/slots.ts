@@ -63,7 +63,7 @@ export const prove: Prove = proveSlots;
 /** The servers have this `version`; without it they are those of the lab. */
 export async function proveSlots(
   count: number,
-  { seed = 12, budgetMs = Infinity, only = '', version }: ProofOptions & { readonly version?: ServerVersion } = {},
+  { seed = 12, only = '', version }: ProofOptions & { readonly version?: ServerVersion } = {},
 ): Promise<ProofResult> {
   const harms = Object.keys(HARMS).filter((name) => name.includes(only));
   if (harms.length === 0) return { rows: [], closing: `No harm has “${only}” in its name.`, holds: false };
@@ -71,11 +71,9 @@ export async function proveSlots(
   try {
     const world = await startWorld(lifetime, { seed, version });
     const points = await pointsOf(world);
-    // On a slow machine the beginning alone may take as long: one is tried in any case.
-    const untilMs = performance.now() + budgetMs;
     const counts = new Map<string, Counts>();
     const tried = new Set<number>();
-    for (let round = 0; round < count && (round === 0 || performance.now() < untilMs); round += 1) {
+    for (let round = 0; round < count; round += 1) {
       const harm = harms[round % harms.length]!;
       // Each harm begins at another point, and comes to all of them.
       const index = (Math.floor(round / harms.length) + (round % harms.length) * 5) % points.length;

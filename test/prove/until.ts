@@ -15,7 +15,7 @@ import { serversIn } from '../fixtures/servers.ts';
 import { waitFor } from '../fixtures/wait-for.ts';
 import { openBank, violations, type Bank } from './load/bank.ts';
 import { injectFault, recover } from './load/faults.ts';
-import { seededRandom, type ProofResult } from './proof.ts';
+import { seededRandom, type ProofOptions, type ProofResult } from './proof.ts';
 
 interface World {
   readonly set: MongoSetHandle;
@@ -36,9 +36,8 @@ const SLICES = 3;
 const MOMENTS = 2;
 
 /** `count`: databases that are filled, each restored to a few moments. */
-export async function prove(count: number): Promise<ProofResult> {
+export async function prove(count: number, { seed = Date.now() % 1_000_000 }: ProofOptions = {}): Promise<ProofResult> {
   const lifetime = new Lifetime('until');
-  const seed = Date.now() % 1_000_000;
   try {
     const world = await startWorld(lifetime, seededRandom(seed));
     const counts: Counts = { moments: 0, transfers: 0, numbers: 0, slices: 0, violations: [] };

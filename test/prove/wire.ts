@@ -3,7 +3,7 @@
 
 import { prove as proveMessages } from './hostile/messages.ts';
 import { prove as proveRunbooks } from './hostile/runbooks.ts';
-import type { Prove } from './proof.ts';
+import { joined, type Prove } from './proof.ts';
 
 const MESSAGES_PER_FILE = 10;
 
@@ -11,9 +11,5 @@ const MESSAGES_PER_FILE = 10;
 export const prove: Prove = async (count) => {
   const messages = await proveMessages(count);
   const files = await proveRunbooks(Math.ceil(count / MESSAGES_PER_FILE));
-  return {
-    rows: [...messages.rows, [], ...files.rows],
-    closing: `${messages.closing} ${files.closing}`,
-    holds: messages.holds && files.holds,
-  };
+  return joined([messages, files]);
 };

@@ -10,6 +10,7 @@ export interface Result {
 /** What continuous integration may leave out. Any other skip fails there. */
 const ALLOWED_SKIPS: readonly { readonly reason: RegExp; readonly why: string }[] = [
   { reason: /^this machine has no (?:IPv6|other address)$/, why: 'the network of a container is not ours to choose' },
+  { reason: /^wine: it takes Wine /, why: 'the Wine of Debian 12 is too old to start Node 24' },
 ];
 
 const SLOWEST_SHOWN = 10;

@@ -47,7 +47,7 @@ export async function prove(count: number, { only }: ProofOptions = {}): Promise
     return {
       rows: [['fault', 'told after', '', 'messages'], ...rows],
       closing: `${rows.length} faults, ${wrong} without exactly their own alert.`,
-      holds: wrong === 0,
+      holds: rows.length > 0 && wrong === 0,
     };
   } finally {
     await lifetime.dispose();

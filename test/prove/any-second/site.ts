@@ -90,6 +90,7 @@ export async function openSite(lifetime: Lifetime, setup: Setup) {
     nodes,
     sentinel: watched && connect(watched.sentinels[0]!),
     storeFaults: store.faults,
+    lackingFaults: store.lacking,
     saver: await openSaver(servers, folder, passphrase),
     /** Of the nodes that answer. */
     async withRole(role: 'master' | 'slave'): Promise<Node[]> {

@@ -7,12 +7,15 @@ import type { StoreTarget } from '../../../shared/model/profile.ts';
 import { s3Server } from '../../fixtures/backup/s3-server.ts';
 import { smallDisk } from '../../fixtures/faults.ts';
 import type { TestServers } from '../../fixtures/servers.ts';
+import { available } from '../../fixtures/systems/needs.ts';
 
 export type StoreKind = 'folder' | 'bucket';
 
 export interface FailingStore {
   readonly target: StoreTarget;
   readonly faults: Readonly<Record<string, () => Promise<void>>>;
+  /** The faults that this machine cannot make, with the reason. */
+  readonly lacking: Readonly<Record<string, string>>;
 }
 
 /** Longer than a slice and its retries. */
@@ -24,8 +27,7 @@ export async function openStore(servers: TestServers, kind: StoreKind): Promise<
 }
 
 async function openBucket(servers: TestServers): Promise<FailingStore> {
-  const server = await s3Server(servers);
-  if ('unavailable' in server) throw new Error(server.unavailable);
+  const server = available(await s3Server(servers));
   process.env['AWS_ACCESS_KEY_ID'] = server.keys.accessKeyId;
   process.env['AWS_SECRET_ACCESS_KEY'] = server.keys.secretAccessKey;
   const faults = {
@@ -40,10 +42,9 @@ async function openBucket(servers: TestServers): Promise<FailingStore> {
       server.resume();
     },
   };
-  return { target: { ...server.target, credentials: 'environment' }, faults };
+  return { target: { ...server.target, credentials: 'environment' }, faults, lacking: {} };
 }
 
-/** Without the right to mount a small disk, the folder has no fault. */
 async function openFolder(servers: TestServers): Promise<FailingStore> {
   const folder = await servers.newFolder('disk');
   const disk = await smallDisk(servers.lifetime, folder, DISK_BYTES);
@@ -56,5 +57,6 @@ async function openFolder(servers: TestServers): Promise<FailingStore> {
   return {
     target: { kind: 'local', id: 'local', folder: join(folder, 'store') },
     faults: 'unavailable' in disk ? {} : { 'disk full': fill },
+    lacking: 'unavailable' in disk ? { 'disk full': disk.unavailable } : {},
   };
 }

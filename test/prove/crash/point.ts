@@ -6,6 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
 import type { TestConsole } from '../../fixtures/console.ts';
 import { smallDisk } from '../../fixtures/faults.ts';
+import { available } from '../../fixtures/systems/needs.ts';
 import { FILLER } from './child.ts';
 import { openConsole } from './console.ts';
 import { beginRun, newestRun, planWhenPossible, takeWayOut, untilEnded } from './drive.ts';
@@ -137,10 +138,7 @@ async function killConsole(
   try {
     const folder = await world.servers.newFolder('console');
     const order = { ...world.console(folder), runbookId: runbook.id, harm };
-    if (harm.kind === 'disk') {
-      const disk = await smallDisk(own, folder, DISK_BYTES);
-      if ('unavailable' in disk) throw new Error(disk.unavailable);
-    }
+    if (harm.kind === 'disk') available(await smallDisk(own, folder, DISK_BYTES));
     const told = await victims.send({ ...order, parameters: await scenario.parameters(world) });
     if (harm.kind === 'disk') await rm(join(folder, FILLER), { force: true });
     return await goOn(await openConsole(order, own), told, wish);

@@ -95,7 +95,7 @@ export interface Apps {
 
 export interface Deployment extends Words {
   readonly name: string;
-  /** Tried in `npm test`, too: cheap, and unlike the others. */
+  /** In the small run, too: cheap, and unlike the others. */
   readonly inSample?: boolean;
   /** The public thread where people met it. */
   readonly met?: string;

@@ -8,6 +8,7 @@ import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
 import type { AppsTarget } from '../../../shared/model/app-tier.ts';
 import type { MongoTarget, RedisTarget, Secrets } from '../../../shared/model/profile.ts';
 import type { PlannedStep } from '../../../shared/model/run.ts';
+import { available } from '../../fixtures/systems/needs.ts';
 import type { Board } from './marsad.ts';
 import type { Deployment, Person, Step } from './deployment.ts';
 
@@ -69,8 +70,7 @@ export async function authorities(
 /** What makes a program believe that it is so many days ago. */
 async function agoBy(days: number, folder: string): Promise<NodeJS.ProcessEnv> {
   if (days === 0) return process.env;
-  const clocks = await shiftedClocks(folder);
-  if ('unavailable' in clocks) throw new Error(clocks.unavailable);
+  const clocks = available(await shiftedClocks(folder));
   return clocks.environment(-days * 86_400);
 }
 

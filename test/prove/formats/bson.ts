@@ -9,6 +9,7 @@ import { findProgram } from '../../../main/lab/programs/programs.ts';
 import type { TestServers } from '../../fixtures/servers.ts';
 import { backupBench, type BackupBench } from '../../integration/backup-bench.ts';
 import { seedMongo } from '../../integration/backup-mongo-data.ts';
+import { needProgram } from '../../fixtures/systems/needs.ts';
 import type { ProofResult } from '../proof.ts';
 
 const run = promisify(execFile);
@@ -16,12 +17,8 @@ const DATABASES = ['shop', 'other'];
 
 export async function bsonThereAndBack(servers: TestServers): Promise<ProofResult> {
   const header = ['MongoDB', 'collections', 'with the same hash'];
-  const tool = await findProgram('mongorestore', { mayFetch: false }).catch(() => null);
-  if (tool === null) {
-    const reason = 'mongorestore is not on this machine: not tried';
-    return { rows: [header, ['a set through mongorestore', reason, '']], closing: reason, holds: true };
-  }
-  const dumpTool = await findProgram('mongodump', { mayFetch: false }).catch(() => null);
+  const tool = await needProgram('mongorestore', findProgram('mongorestore'));
+  const dumpTool = await needProgram('mongodump', findProgram('mongodump'));
   const [first, second, third] = await Promise.all(
     ['one', 'two', 'three'].map((name) => servers.mongoSet({ name, members: [{}] })),
   );
@@ -60,22 +57,16 @@ export async function bsonThereAndBack(servers: TestServers): Promise<ProofResul
     };
     const again = await (await benchOf(second!, ours.storeFolder)).take();
     const afterUs = await restore(again.id);
-    const afterDump =
-      dumpTool === null ? null : await restore(await adopted(dumpTool.path, second!.uri, ours, servers));
+    const afterDump = await restore(await adopted(dumpTool.path, second!.uri, ours, servers));
     const equal = (hashes: ReadonlyMap<string, string>): number =>
       [...expected].filter(([name, hash]) => hashes.get(name) === hash).length;
-    const found = [afterTool, afterUs, ...(afterDump === null ? [] : [afterDump])];
-    const isSame = found.every((each) => equal(each) === expected.size);
+    const isSame = [afterTool, afterUs, afterDump].every((each) => equal(each) === expected.size);
     return {
       rows: [
         header,
         ['our set, restored by mongorestore', String(expected.size), String(equal(afterTool))],
         ['backed up from there, restored by us', String(expected.size), String(equal(afterUs))],
-        [
-          'mongodump’s archive from there, adopted, restored by us',
-          afterDump === null ? 'mongodump is not on this machine: not tried' : String(expected.size),
-          afterDump === null ? '' : String(equal(afterDump)),
-        ],
+        ['mongodump’s archive from there, adopted, restored by us', String(expected.size), String(equal(afterDump))],
       ],
       closing: `${equal(afterUs)} of ${expected.size} collections have the same dbHash after mongorestore and a restore of ours`,
       holds: isSame && expected.size > 0,

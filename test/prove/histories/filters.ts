@@ -8,7 +8,7 @@ import { Lifetime } from '../../../shared/lifetime.ts';
 import { startConsole } from '../../fixtures/console.ts';
 import { serversIn } from '../../fixtures/servers.ts';
 import { findTestServer, lacksTestServer } from '../../fixtures/test-servers.ts';
-import type { Prove } from '../proof.ts';
+import { verdictOf, type Prove } from '../proof.ts';
 import { documentsOf, type Filter, filtersOn } from './filters/queries.ts';
 import {
   archive,
@@ -46,17 +46,18 @@ interface Tally {
 /** By kind of fault: the seeds that show it, and its first case, shrunk. */
 type Faults = Map<string, { readonly seeds: number[]; readonly example: string }>;
 
-export const prove: Prove = async (count, { seed: first = 1, budgetMs = Infinity } = {}) => {
+export const prove: Prove = async (count, { seed: first = 1 } = {}) => {
   const faults: Faults = new Map();
+  const notRun: string[] = [];
   const rows = [['MongoDB', 'seeds', 'hold', 'filters', 'select some but not all']];
   const tallies: Tally[] = [];
   const allSeeds = Array.from({ length: count }, (_, index) => first + index);
   const byVersion = Map.groupBy(allSeeds, (seed) => VERSIONS[Math.floor(seed / 10) % VERSIONS.length]!);
   for (const [version, seeds] of byVersion) {
     const lacking = version !== '6.0' && (await lacksTestServer(`mongo-${version}`));
-    if (lacking) rows.push([`${version} is skipped: ${lacking}`]);
+    if (lacking) notRun.push(`MongoDB ${version}: ${lacking}`);
     else {
-      const tally = await proveOn(version, seeds, faults, budgetMs / byVersion.size);
+      const tally = await proveOn(version, seeds, faults);
       tallies.push(tally);
       rows.push([version, ...[tally.seeds, tally.holding, tally.filters, tally.selective].map(String)]);
     }
@@ -70,14 +71,13 @@ export const prove: Prove = async (count, { seed: first = 1, budgetMs = Infinity
   return {
     rows: [...rows, ...reports],
     closing: `In ${sum('holding')} of ${sum('seeds')} seeds, typed filters select what the driver selects.`,
-    holds: faults.size === 0 && sum('selective') > 0,
+    ...verdictOf(sum('selective'), faults.size, notRun),
   };
 };
 
-async function proveOn(version: Version, seeds: readonly number[], faults: Faults, budgetMs: number): Promise<Tally> {
+async function proveOn(version: Version, seeds: readonly number[], faults: Faults): Promise<Tally> {
   const lifetime = new Lifetime(`filters on ${version}`);
   const tally: Tally = { seeds: 0, holding: 0, filters: 0, selective: 0 };
-  const endMs = performance.now() + budgetMs;
   try {
     const servers = await serversIn(lifetime);
     const program = version === '6.0' ? {} : { program: (await findTestServer(`mongo-${version}`)).path };
@@ -90,7 +90,6 @@ async function proveOn(version: Version, seeds: readonly number[], faults: Fault
       const holds = await trySeed({ marsad, db: client.db('shop') }, seed, tally, faults);
       tally.seeds += 1;
       tally.holding += Number(holds);
-      if (performance.now() > endMs) break;
     }
     return tally;
   } finally {

@@ -13,7 +13,7 @@ const SEEDS_PER_SET = 10;
 export const prove: Prove = async (count, options = {}) => {
   const tried = await trySets(buildTwice, 'indexes built', Math.ceil(count / SEEDS_PER_SET), options);
   const closing = `${tried.holding} of ${tried.sets} index sets are built, recognised and rebuilt as the server defines them.`;
-  return { rows: tried.rows, closing, holds: tried.holds };
+  return { ...tried, closing };
 };
 
 const buildTwice: Trial = async (world, set) => {

@@ -7,9 +7,9 @@ import { build, documentWith, FIELDS, refused, valuesOf, type Index, type IndexS
 import { trySets, type Failure, type Trial } from './indexes/trials.ts';
 
 export const prove: Prove = async (count, options = {}) => {
-  const { rows, holds, sets, holding, judged } = await trySets(dropRedundant, 'called redundant', count, options);
+  const { sets, holding, judged, ...result } = await trySets(dropRedundant, 'called redundant', count, options);
   const closing = `${holding} of ${sets} index sets lose nothing without their ${judged} redundant indexes.`;
-  return { rows, closing, holds };
+  return { ...result, closing };
 };
 
 const dropRedundant: Trial = async ({ database, marsad: { app, profileId } }, set) => {

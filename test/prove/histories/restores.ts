@@ -7,7 +7,7 @@ import { Lifetime } from '../../../shared/lifetime.ts';
 import { startConsole } from '../../fixtures/console.ts';
 import { serversIn } from '../../fixtures/servers.ts';
 import { findTestServer, lacksTestServer } from '../../fixtures/test-servers.ts';
-import { type Prove, seededRandom } from '../proof.ts';
+import { verdictOf, type Prove, seededRandom } from '../proof.ts';
 import {
   type Cast,
   castOf,
@@ -27,7 +27,7 @@ import { upTo } from './restores/values.ts';
 const VERSIONS = ['6.0', '8.0', '8.3'] as const;
 type Version = (typeof VERSIONS)[number];
 
-/** `npm test` does not download MongoDB 8.3, so its few seeds go to the other two. */
+/** The small run does not download MongoDB 8.3, so its few seeds go to the other two. */
 const MIN_COUNT_FOR_ALL = 10;
 
 /** Shrinking takes as long as dozens of seeds, so only the first kinds of failure get it. */
@@ -48,12 +48,13 @@ interface Tally {
 /** By kind of failure: where it was seen, and its first case. */
 type Failures = Map<string, { readonly seeds: string[]; readonly example: Case }>;
 
-export const prove: Prove = async (count, { seed: first = 1, only = '', budgetMs = Infinity } = {}) => {
+export const prove: Prove = async (count, { seed: first = 1, only = '' } = {}) => {
   const versions =
     only === '' && count < MIN_COUNT_FOR_ALL
       ? VERSIONS.slice(0, 2)
       : VERSIONS.filter((version) => version.startsWith(only));
   const failures: Failures = new Map();
+  const notRun: string[] = [];
   const rows = [['MongoDB', 'seeds', 'hold', 'commands', 'commands and options', 'restores', 'collections compared']];
   const crashes: string[][] = [];
   const all = { seeds: 0, holding: 0, compared: 0 };
@@ -61,10 +62,11 @@ export const prove: Prove = async (count, { seed: first = 1, only = '', budgetMs
     const seeds = Array.from({ length: count }, (_, index) => first + index).filter(
       (seed) => (seed - first) % versions.length === turn,
     );
+    if (seeds.length === 0) continue;
     const lacking = version !== '6.0' && (await lacksTestServer(`mongo-${version}`));
-    if (lacking) rows.push([`${version} is skipped: ${lacking}`]);
-    if (lacking || seeds.length === 0) continue;
-    const tally = await proveOn(version, seeds, failures, budgetMs / versions.length);
+    if (lacking) notRun.push(`MongoDB ${version}: ${lacking}`);
+    if (lacking) continue;
+    const tally = await proveOn(version, seeds, failures);
     const figures = [tally.seeds, tally.holding, tally.commands, tally.words.size, tally.restores, tally.compared];
     rows.push([version, ...figures.map(String)]);
     crashes.push(...tally.crashes.map((crash) => [crash]));
@@ -77,19 +79,13 @@ export const prove: Prove = async (count, { seed: first = 1, only = '', budgetMs
       ...[...failures].flatMap(([kind, { seeds, example }]) => reportOf(kind, seeds, example)),
     ],
     closing: `${all.holding} of ${all.seeds} histories are restored as the server said they were.`,
-    holds: failures.size === 0 && all.compared > 0,
+    ...verdictOf(all.compared, failures.size, notRun),
   };
 };
 
-async function proveOn(
-  version: Version,
-  seeds: readonly number[],
-  failures: Failures,
-  budgetMs: number,
-): Promise<Tally> {
+async function proveOn(version: Version, seeds: readonly number[], failures: Failures): Promise<Tally> {
   let lifetime = new Lifetime('histories');
   const tally: Tally = { seeds: 0, holding: 0, commands: 0, restores: 0, compared: 0, words: new Set(), crashes: [] };
-  const endMs = performance.now() + budgetMs;
   try {
     let world = await startWorld(version, lifetime);
     for (const seed of seeds) {
@@ -125,7 +121,6 @@ async function proveOn(
           });
         failures.get(failure.kind)!.seeds.push(`${seed} on ${version}`);
       }
-      if (performance.now() > endMs) break;
     }
     return tally;
   } finally {

@@ -14,6 +14,7 @@ import { findProgram } from '../../../main/lab/programs/programs.ts';
 import packageInfo from '../../../package.json' with { type: 'json' };
 import { s3Server } from '../../fixtures/backup/s3-server.ts';
 import type { TestServers } from '../../fixtures/servers.ts';
+import { available, needProgram } from '../../fixtures/systems/needs.ts';
 
 const run = promisify(execFile);
 const COMMAND_TIMEOUT_MS = 15 * 60_000;
@@ -41,8 +42,7 @@ export async function startScene(servers: TestServers): Promise<Scene> {
     servers.redisNode(),
     s3Server(servers),
   ]);
-  if ('unavailable' in s3) throw new Error(s3.unavailable);
-  const { target, keys } = s3;
+  const { target, keys } = available(s3);
   const [documents, values] = [await mongo.connect(), redis.connect()];
   await documents.db('shop').collection('orders').insertOne({ number: 1 });
   await values.set('basket', 'full');
@@ -60,7 +60,7 @@ export async function startScene(servers: TestServers): Promise<Scene> {
       credentials: keys,
       forcePathStyle: true,
     },
-    chromium: (await findProgram('chromium')).path,
+    chromium: (await needProgram('Chromium', findProgram('chromium'))).path,
   };
 }
 

@@ -11,6 +11,7 @@ import { onPath } from '../../../main/lab/programs/on-path.ts';
 import { programsFolder } from '../../../main/lab/programs/programs.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { serversIn, type TestServers } from '../../fixtures/servers.ts';
+import { needGit, needRegistry } from '../../fixtures/systems/needs.ts';
 import { firstDay, startScene, type Installation } from './first-day.ts';
 import type { Prove } from '../proof.ts';
 
@@ -22,17 +23,21 @@ type Environment = NodeJS.ProcessEnv;
 type Install = (folder: string, env: Environment) => Promise<Installation & { readonly measured: string }>;
 
 export const prove: Prove = async (_count, { only = '' } = {}) => {
+  await needGit();
+  await needRegistry();
   const lifetime = new Lifetime('install proof');
   const rows = [['installation', 'seconds', 'MB of files', 'MB on disk', '']];
   const faults: string[] = [];
   try {
     const servers = await serversIn(lifetime);
     const scene = await startScene(servers);
-    const nodes = { 'Node 20': await node20(servers), 'Node 24': process.execPath };
+    let old: Promise<string> | undefined;
+    const nodes = { 'Node 20': () => (old ??= node20(servers)), 'Node 24': async () => process.execPath };
     for (const [way, install] of Object.entries(waysToInstall(servers)))
-      for (const [nodeName, node] of Object.entries(nodes)) {
+      for (const [nodeName, findNode] of Object.entries(nodes)) {
         const name = `${way}, ${nodeName}`;
         if (!new RegExp(only).test(name)) continue;
+        const node = await findNode();
         const folder = await servers.newFolder('new user');
         const row = [name, '', '', '', 'WRONG'];
         rows.push(row);

@@ -16,6 +16,8 @@ import { freePorts } from '../../../main/lab/servers/free-ports.ts';
 import type { ServerTls } from '../../../main/lab/servers/redis-process.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
+import { Unavailable } from '../../runner/unavailable.ts';
+import { needUserNamespaces } from '../../fixtures/systems/needs.ts';
 
 export const KUBERNETES = { name: 'kubernetes-server', version: '1.34.3' };
 const ETCD = { name: 'etcd', version: '3.4.16' };
@@ -57,8 +59,10 @@ export function runProgram(
 }
 
 export async function startControlPlane(lifetime: Lifetime, folder: string): Promise<ControlPlane> {
+  await needUserNamespaces();
   const conda = await findCondaClient();
-  if (conda === null) throw new Error('Kubernetes comes from conda-forge: no micromamba, mamba or conda is on PATH');
+  if (conda === null)
+    throw new Unavailable('Kubernetes comes from conda-forge: no micromamba, mamba or conda is on PATH');
   const kubernetes = await fetchCondaPackage(conda, KUBERNETES, programsFolder());
   const etcd = await fetchCondaPackage(conda, ETCD, programsFolder());
   const [etcdPort, peerPort, port] = await freePorts(3);

@@ -1,7 +1,8 @@
 // Proof: Marsad works on servers that are pods. The control plane is the real one; node.ts says what stands in for the rest.
 
 import { Lifetime } from '../../../shared/lifetime.ts';
-import type { ProofOptions, ProofResult } from '../proof.ts';
+import { Unavailable } from '../../runner/unavailable.ts';
+import { verdictOf, type ProofOptions, type ProofResult } from '../proof.ts';
 import { proveFromConsole } from '../workers/from-console.ts';
 import { proveConnection } from './connection.ts';
 import { KUBERNETES } from './control-plane.ts';
@@ -24,6 +25,7 @@ const PARTS: Readonly<Record<string, Part>> = {
 
 export async function prove(_count: number, { only = '' }: ProofOptions = {}): Promise<ProofResult> {
   const rows: string[][] = [];
+  const notRun: string[] = [];
   let failures = 0;
   for (const [name, part] of Object.entries(PARTS).filter(([each]) => new RegExp(only).test(each))) {
     const lifetime = new Lifetime(name);
@@ -36,6 +38,10 @@ export async function prove(_count: number, { only = '' }: ProofOptions = {}): P
     try {
       await part(await startRig(lifetime), note);
     } catch (error) {
+      if (error instanceof Unavailable) {
+        notRun.push(`${name}: ${error.message}`);
+        continue;
+      }
       failures += 1;
       note(`FAILED: ${(error as Error).stack}`);
     } finally {
@@ -45,6 +51,6 @@ export async function prove(_count: number, { only = '' }: ProofOptions = {}): P
   return {
     rows: [['part', 'seconds', 'what held'], ...rows],
     closing: `${rows.length - failures} checks held on Kubernetes ${KUBERNETES.version}, and ${failures} failed.`,
-    holds: failures === 0 && rows.length > 0,
+    ...verdictOf(rows.length, failures, notRun),
   };
 }

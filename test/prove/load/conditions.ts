@@ -10,7 +10,7 @@ export interface Condition {
 
 export const CLOCKS_APART_SECONDS = [5, 0, -5] as const;
 
-/** In turn. `npm test` tries the first four. */
+/** In turn. */
 export const CONDITIONS: readonly Condition[] = [
   { fault: 'nothing', clocksApart: false },
   { fault: 'election', clocksApart: false },

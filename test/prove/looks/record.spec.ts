@@ -47,6 +47,10 @@ const WRONG = GUIDED.replace('looks.guided', 'looks.wrong')
   .replace('summary:', 'sumary:')
   .replace('is: ok', 'is: okay');
 
+/** Those that looks.ts has no recording of. */
+const WANTED = process.env['LOOKS_PLACES']!.split(',');
+const needsOwnConsole = (name: string): boolean => name.startsWith('shop') || name === 'run-interrupted';
+
 test('every screen, as a real console shows it', async ({ demo, open }) => {
   const folder = join(demo.environment['XDG_CONFIG_HOME']!, 'marsad', 'runbooks');
   await mkdir(folder, { recursive: true });
@@ -83,16 +87,12 @@ test('every screen, as a real console shows it', async ({ demo, open }) => {
   await expect(page.getByRole('row', { name: /Morning/ })).toBeVisible();
 
   const failures: string[] = [];
-  for (const name of Object.keys(PLACES).filter((each) => !each.startsWith('shop') && each !== 'run-interrupted'))
+  for (const name of WANTED.filter((each) => !needsOwnConsole(each)))
     await record(name, known, () => open('')).catch((error: unknown) => failures.push(`${name}: ${String(error)}`));
   expect(failures).toEqual([]);
 });
 
-const isAsked = Object.keys(PLACES)
-  .filter((name) => name.startsWith('shop') || name === 'run-interrupted')
-  .some((name) => !existsSync(fileOf(name)));
-
-(isAsked ? test : test.skip)(
+(WANTED.some(needsOwnConsole) ? test : test.skip)(
   'a production connection that asks for a second person, and a run that lost its console',
   async ({ demo }) => {
     const approval: Profile['approval'] = {

@@ -20,8 +20,9 @@ import type { RunState } from '../../../shared/model/run.ts';
 import { runRunbook, startConsole, type TestConsole } from '../../fixtures/console.ts';
 import { closeGaps, findCompose, findLogrotate, findSystemd, gapsOf } from '../../fixtures/ready/kit.ts';
 import { serversIn, type TestServers } from '../../fixtures/servers.ts';
-import { findTestServer, lacksTestServer } from '../../fixtures/test-servers.ts';
-import type { Prove } from '../proof.ts';
+import { findTestServer } from '../../fixtures/test-servers.ts';
+import { Unavailable } from '../../runner/unavailable.ts';
+import { verdictOf, type Prove } from '../proof.ts';
 import { tryBalancer } from './provisioning/balancer.ts';
 import { consoleOn, deploy, firstStart, searchSecrets } from './provisioning/deployed.ts';
 
@@ -230,7 +231,6 @@ const programs: Trial = async (_, tell) => {
     return `${named('accepted')}, ${named('unchecked')}`;
   };
   tell(await check({ redis: 'standalone', mongo: 'standalone', tls: 'no' }));
-  if (await lacksTestServer('mongo-8.0')) return;
   const before = { ...process.env };
   process.env['MARSAD_MONGOD'] = (await findTestServer('mongo-8.0')).path;
   process.env['MARSAD_REDIS_SERVER'] = (await findTestServer('redis-8.8')).path;
@@ -248,6 +248,7 @@ const TRIALS = { cluster, sentinel: watched, 'replica set': replicaSet, nginx: t
 export const prove: Prove = async (_count, { only = '' } = {}) => {
   const rows: string[][] = [['kit', 'what was seen']];
   const chosen = Object.entries(TRIALS).filter(([name]) => new RegExp(only).test(name));
+  const notRun: string[] = [];
   let held = 0;
   for (const [name, trial] of chosen) {
     const lifetime = new Lifetime(name);
@@ -255,7 +256,8 @@ export const prove: Prove = async (_count, { only = '' } = {}) => {
       await trial(await serversIn(lifetime), (what) => rows.push([name, what]));
       held += 1;
     } catch (error) {
-      rows.push([name, `FAILED: ${error instanceof Error ? error.stack : String(error)}`]);
+      if (error instanceof Unavailable) notRun.push(`${name}: ${error.message}`);
+      else rows.push([name, `FAILED: ${error instanceof Error ? error.stack : String(error)}`]);
     } finally {
       await lifetime.dispose();
     }
@@ -263,6 +265,6 @@ export const prove: Prove = async (_count, { only = '' } = {}) => {
   return {
     rows,
     closing: `${held} of ${chosen.length} trials of the provisioning kit held.`,
-    holds: held > 0 && held === chosen.length,
+    ...verdictOf(held, chosen.length - held - notRun.length, notRun),
   };
 };

@@ -2,7 +2,7 @@
 // Then the restarts are done as on real machines, with what goes wrong there. `--only road/walk` and `--only road/by-hand` run one of the two.
 
 import { Lifetime } from '../../../shared/lifetime.ts';
-import type { ProofResult, Prove } from '../proof.ts';
+import { joined, type ProofResult, type Prove } from '../proof.ts';
 import { byHand } from './road/by-hand.ts';
 import { walk } from './road/walk.ts';
 
@@ -15,9 +15,5 @@ export const prove: Prove = async (_count, { only = '' } = {}) => {
     const lifetime = new Lifetime(name);
     results.push(await trial(lifetime).finally(() => lifetime.dispose()));
   }
-  return {
-    rows: results.flatMap(({ rows }, index) => (index === 0 ? rows : [[], ...rows])),
-    closing: results.map(({ closing }) => closing).join(' '),
-    holds: results.length > 0 && results.every(({ holds }) => holds),
-  };
+  return joined(results);
 };

@@ -3,7 +3,8 @@
 
 import { POINTS } from '../../../main/features/scorecard/catalogue.ts';
 import { evidenceOf, runTrial } from '../../fixtures/point-trials.ts';
-import type { Prove } from '../proof.ts';
+import { Unavailable } from '../../runner/unavailable.ts';
+import { verdictOf, type Prove } from '../proof.ts';
 import { TRIALS } from './all-trials.ts';
 
 export const prove: Prove = async (_count, { only } = {}) => {
@@ -11,19 +12,25 @@ export const prove: Prove = async (_count, { only } = {}) => {
   const chosen = TRIALS.filter(({ name, points }) => [name, ...points].some((each) => pattern.test(each)));
   const rows = [['point', 'state', 'evidence']];
   const shown = new Set<string>();
+  const notRun: string[] = [];
   let failed = 0;
   for (const trial of chosen) {
     try {
       for (const point of await runTrial(trial)) rows.push([point.id, point.state, evidenceOf(point).slice(0, 140)]);
       for (const id of trial.points) shown.add(id);
     } catch (error) {
+      if (error instanceof Unavailable) {
+        notRun.push(`${trial.name}: ${error.message}`);
+        continue;
+      }
       failed += 1;
       rows.push([`FAILED: ${trial.name}: ${error instanceof Error ? error.stack : String(error)}`]);
     }
   }
+  const unshown = only === undefined && notRun.length === 0 ? POINTS.filter(({ id }) => !shown.has(id)).length : 0;
   return {
     rows,
     closing: `${shown.size} of ${POINTS.length} points were earned and lost; ${failed} of ${chosen.length} trials failed.`,
-    holds: chosen.length > 0 && failed === 0 && (only !== undefined || POINTS.every(({ id }) => shown.has(id))),
+    ...verdictOf(chosen.length - notRun.length, failed + unshown, notRun),
   };
 };

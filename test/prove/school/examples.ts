@@ -48,6 +48,7 @@ export const prove: Prove = async (_, { only = '' } = {}) => {
     rows: [...rows, ...(wrong.length > 0 ? [[], ['example', 'way', 'what'], ...wrong] : [])],
     closing: `${examples.length} examples of the lessons gave ${wrong.length} wrong answers.`,
     holds: examples.length > 0 && wrong.length === 0,
+    notRun: MONGOSH ? [] : ['beside mongosh: MARSAD_MONGOSH names none'],
   };
 };
 

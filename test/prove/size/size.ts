@@ -10,14 +10,15 @@ import type { MongoClient } from 'mongodb';
 import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import type { RunState } from '../../../shared/model/run.ts';
+import { findProgram } from '../../../main/lab/programs/programs.ts';
 import { s3Server, type S3Server } from '../../fixtures/backup/s3-server.ts';
-import { toolOrReason } from '../../fixtures/backup/vendor-tool.ts';
 import { smallDisk } from '../../fixtures/faults.ts';
 import { serversIn, type TestServers } from '../../fixtures/servers.ts';
 import { takeWay } from '../../fixtures/take-way.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { assertDone, type BackupBench } from '../../integration/backup-bench.ts';
 import { consoleAfter, killWhen, startConsoleToKill, type ConsoleTarget } from '../../integration/killed-console.ts';
+import { needProgram } from '../../fixtures/systems/needs.ts';
 import { injectFault, recover } from '../load/faults.ts';
 import { type Prove, seededRandom } from '../proof.ts';
 import { audit, type Bank, openBank } from './bank.ts';
@@ -44,6 +45,7 @@ interface World {
   readonly client: MongoClient;
   /** Null where no S3 server can be had: then a folder is the store. */
   readonly bucket: S3Server | null;
+  readonly notRun: Set<string>;
 }
 
 export const prove: Prove = async (count, { seed: first = 0, only = '' } = {}) => {
@@ -52,13 +54,15 @@ export const prove: Prove = async (count, { seed: first = 0, only = '' } = {}) =
   const rows = [
     ['seed', 'faults', 'store', 'seconds', 'segments', 'writes saved', 'restored by', 'transfers', 'wrong'],
   ];
+  const notRun = new Set<string>();
   try {
     const servers = await serversIn(lifetime);
     const args = isLong ? [] : ['--setParameter', `minSnapshotHistoryWindowInSeconds=${HISTORY_SECONDS}`];
     const [set, found] = await Promise.all([servers.mongoSet({ args }), s3Server(servers)]);
     const client = await set.connect();
     lifetime.add(() => client.close());
-    const world = { servers, set, client, bucket: 'unavailable' in found ? null : found };
+    if ('unavailable' in found) notRun.add(`a bucket: ${found.unavailable}`);
+    const world = { servers, set, client, notRun, bucket: 'unavailable' in found ? null : found };
     for (let seed = first; seed < first + (isLong ? 1 : count); seed += 1)
       rows.push(await proveOnce(world, seed, isLong));
   } finally {
@@ -66,7 +70,7 @@ export const prove: Prove = async (count, { seed: first = 0, only = '' } = {}) =
   }
   const exact = rows.filter((row) => row.at(-1) === '').length;
   const closing = `${exact} of ${rows.length - 1} backups that outlasted the snapshot history are restored exactly.`;
-  return { rows, closing, holds: exact === rows.length - 1 };
+  return { rows, closing, holds: exact === rows.length - 1, notRun: [...notRun] };
 };
 
 async function proveOnce(world: World, seed: number, isLong: boolean): Promise<string[]> {
@@ -100,11 +104,12 @@ async function proveOnce(world: World, seed: number, isLong: boolean): Promise<s
   return [seed, faults.join(', '), store, seconds, segments, writes, by, ours.transfers, wrong.join('; ')].map(String);
 }
 
-async function consoleTarget({ servers, set, bucket }: World, lifetime: Lifetime) {
+async function consoleTarget({ servers, set, bucket, notRun }: World, lifetime: Lifetime) {
   const folder = await servers.newFolder('console');
   const base = { mongo: { seeds: set.seeds, replicaSet: set.name }, rangeBytes: BANK_BYTES / 4 };
   if (bucket === null) return { store: 'folder', target: { ...base, dataFolder: folder } };
   const disk = await smallDisk(lifetime, join(folder, 'disk'), DISK_BYTES);
+  if ('unavailable' in disk) notRun.add(`disk: ${disk.unavailable}`);
   const stores = [await bucket.newBucket()];
   const target: ConsoleTarget = {
     ...base,
@@ -174,9 +179,16 @@ async function pauseBeyondHistory({ client }: World, { engine }: BackupBench, ru
 }
 
 /** Null where mongorestore cannot be had. */
-async function auditByMongorestore({ servers, set, client }: World, bench: BackupBench, id: string, bank: Bank) {
-  const tool = await toolOrReason('mongorestore');
-  if ('unavailable' in tool) return null;
+async function auditByMongorestore(
+  { servers, set, client, notRun }: World,
+  bench: BackupBench,
+  id: string,
+  bank: Bank,
+) {
+  const tool = await needProgram('mongorestore', findProgram('mongorestore')).catch((error: Error) => {
+    notRun.add(`MongoDB’s own tools: ${error.message}`);
+  });
+  if (!tool) return null;
   const folder = join(await servers.newFolder('unpacked'), 'set');
   assertDone(await bench.run('backup.unpack', { set: id, folder }));
   const host = `${set.name}/${set.seeds.join(',')}`;

@@ -3,7 +3,7 @@
 
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { serversIn } from '../../fixtures/servers.ts';
-import type { ProofResult, Prove } from '../proof.ts';
+import { joined, type ProofResult, type Prove } from '../proof.ts';
 import { proveSlots } from '../slots.ts';
 import { ROWS } from './doctor-rows.ts';
 import { openWard, type Ward } from './ward.ts';
@@ -14,12 +14,7 @@ export const prove: Prove = async (count, options = {}) => {
   if (options.only === 'doctor') return proveDoctor();
   const moves = await proveSlots(count, { ...options, version });
   if (options.only !== undefined) return moves;
-  const doctor = await proveDoctor();
-  return {
-    rows: [...moves.rows, [], ...doctor.rows],
-    closing: `${moves.closing} ${doctor.closing}`,
-    holds: moves.holds && doctor.holds,
-  };
+  return joined([moves, await proveDoctor()]);
 };
 
 async function proveDoctor(): Promise<ProofResult> {

@@ -4,7 +4,9 @@ import { ensureRendererBuilt } from '../../../main/cli/repository.ts';
 import { createPrinter } from '../../../main/terminal/printer.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { testUnderRules, type Imitated } from '../../fixtures/systems/under-rules.ts';
-import type { Prove } from '../proof.ts';
+import { needLinux } from '../../fixtures/systems/needs.ts';
+import { Unavailable } from '../../runner/unavailable.ts';
+import { verdictOf, type Prove } from '../proof.ts';
 import { deskUnderRules, type Desk } from './desk.ts';
 import { startServers } from './servers.ts';
 import { deskUnderWine } from './wine.ts';
@@ -77,25 +79,34 @@ function workAt(openDesk: (lifetime: Lifetime) => Promise<Desk>): Part {
 /** `--only` is a pattern for the parts, and after a slash one for their steps or files: `wine/backs|restores`. */
 function inParts(parts: Readonly<Record<string, Part>>): Prove {
   return async (_count, { only = '' } = {}) => {
+    needLinux();
     const rows: string[][] = [];
+    const notRun: string[] = [];
     const [ofParts = '', ofSteps = ''] = only.split(/\/(.*)/);
     for (const [name, part] of Object.entries(parts).filter(([each]) => new RegExp(ofParts).test(each))) {
       await part(async (what, act) => {
-        const fault = await act().then(
-          () => null,
-          (error: unknown) => String(error),
-        );
+        let fault: string | null = null;
+        try {
+          await act();
+        } catch (error) {
+          if (error instanceof Unavailable) {
+            notRun.push(`${name}: ${error.message}`);
+            return false;
+          }
+          fault = String(error);
+        }
         console.error(`${name}: ${what}: ${fault ?? 'holds'}`);
         rows.push([name, what, fault === null ? 'holds' : 'FAILS']);
         return fault === null;
       }, new RegExp(ofSteps));
     }
-    if (rows.length === 0) return { rows, closing: `The parts are ${Object.keys(parts).join(', ')}.`, holds: false };
+    if (rows.length + notRun.length === 0)
+      return { rows, closing: `The parts are ${Object.keys(parts).join(', ')}.`, holds: false };
     const held = rows.filter(([, , result]) => result === 'holds').length;
     return {
       rows: [['part', 'what', 'result'], ...rows],
       closing: `${held} of ${rows.length} hold.`,
-      holds: held === rows.length,
+      ...verdictOf(rows.length, rows.length - held, notRun),
     };
   };
 }

@@ -8,6 +8,7 @@ import { promisify } from 'node:util';
 import { programsFolder } from '../../../main/lab/programs/programs.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import { REPOSITORY } from '../../fixtures/systems/under-rules.ts';
+import { Unavailable } from '../../runner/unavailable.ts';
 import { HOME_NAME, scratchFolder, start, type Desk } from './desk.ts';
 
 const run = promisify(execFile);
@@ -60,10 +61,7 @@ async function requireWine(env: NodeJS.ProcessEnv): Promise<void> {
     () => 'none',
   );
   if (Number(/^wine-(\d+)/.exec(version)?.[1]) >= MIN_WINE) return;
-  throw new Error(
-    `This needs Wine ${MIN_WINE} or newer for x86-64, and found ${version}. Put wine on PATH or name it in MARSAD_WINE ` +
-      '(Debian 13: apt-get install wine wine64). `--only rules` runs the parts that need no Wine.',
-  );
+  throw new Unavailable(`it takes Wine ${MIN_WINE} or newer for x86-64, on PATH or in MARSAD_WINE`);
 }
 
 /** Copies what a package holds, and links its libraries. Returns the path of node.exe. */

@@ -6,6 +6,7 @@ import { Cluster } from 'ioredis';
 import { nearConsole, PASSPHRASE } from '../../fixtures/backup/near-console.ts';
 import { s3Server } from '../../fixtures/backup/s3-server.ts';
 import { serversIn } from '../../fixtures/servers.ts';
+import { available } from '../../fixtures/systems/needs.ts';
 import type { Rig } from '../kubernetes/rig.ts';
 import { seededRandom } from '../proof.ts';
 import { audit, openBank } from '../size/bank.ts';
@@ -21,8 +22,7 @@ const SHORT_HISTORY = ['--setParameter', 'minSnapshotHistoryWindowInSeconds=3'];
 export async function openShop(rig: Rig) {
   const { lifetime } = rig;
   const servers = await serversIn(lifetime);
-  const bucket = await s3Server(servers);
-  if ('unavailable' in bucket) throw new Error(bucket.unavailable);
+  const bucket = available(await s3Server(servers));
   const set = await servers.mongoSet({ members: [{}], args: SHORT_HISTORY });
   const cluster = await servers.redisCluster({ primaries: 3, replicasPerPrimary: 0, nodeTimeoutMs: 60_000 });
   const [mongo, redis] = [await set.connect(), new Cluster([...cluster.seeds])];

@@ -10,6 +10,8 @@ import { s3Server } from '../../fixtures/backup/s3-server.ts';
 import { startJumpHost, type JumpHost } from '../../fixtures/network/jump-host.ts';
 import { startRelay, type Relay } from '../../fixtures/network/relay.ts';
 import { serversIn } from '../../fixtures/servers.ts';
+import { findOpenSsh } from '../../fixtures/network/ssh-host.ts';
+import { available, needProgram } from '../../fixtures/systems/needs.ts';
 import { seededRandom, type Prove } from '../proof.ts';
 import { audit, openBank } from '../size/bank.ts';
 import { startOnBusyServer } from './busy-server.ts';
@@ -33,8 +35,8 @@ export const prove: Prove = async (count, { seed: first = 0, only = '' } = {}) =
   const { judge, result } = createTrials(only);
   try {
     const servers = await serversIn(lifetime);
-    const bucket = await s3Server(servers);
-    if ('unavailable' in bucket) throw new Error(bucket.unavailable);
+    await needProgram('sshd', findOpenSsh());
+    const bucket = available(await s3Server(servers));
     const [jump, set] = await Promise.all([startJumpHost(lifetime), servers.mongoSet({ members: [{}] })]);
     const link = await startRelay(lifetime, jump.ssh.port!);
     const client = await set.connect();

@@ -5,7 +5,7 @@ import { Lifetime } from '../../../../shared/lifetime.ts';
 import { startConsole, type TestConsole } from '../../../fixtures/console.ts';
 import { serversIn } from '../../../fixtures/servers.ts';
 import { findTestServer, lacksTestServer } from '../../../fixtures/test-servers.ts';
-import type { ProofOptions } from '../../proof.ts';
+import { verdictOf, type ProofOptions } from '../../proof.ts';
 import { inventIndexSet, linesOf, shrink, type IndexSet } from './generate.ts';
 
 export interface World {
@@ -35,8 +35,9 @@ const SEEDS_IN_A_ROW = 5;
 
 /** `judgedAs`: heads the column of the indexes that were judged. */
 export async function trySets(trial: Trial, judgedAs: string, count: number, options: ProofOptions) {
-  const { seed: first = 1, only = '', budgetMs = Infinity } = options;
+  const { seed: first = 1, only = '' } = options;
   const versions = VERSIONS.filter((version) => version.startsWith(only));
+  const notRun: string[] = [];
   const rows = [['MongoDB', 'index sets', 'hold', judgedAs]];
   const failures = new Map<string, { readonly seeds: string[]; readonly lines: readonly string[] }>();
   const all = { sets: 0, holding: 0, judged: 0 };
@@ -47,14 +48,13 @@ export async function trySets(trial: Trial, judgedAs: string, count: number, opt
     if (seeds.length === 0) continue;
     const lacking = version !== '6.0' && (await lacksTestServer(`mongo-${version}`));
     if (lacking) {
-      rows.push([`${version} is skipped: ${lacking}`]);
+      notRun.push(`MongoDB ${version}: ${lacking}`);
       continue;
     }
     const before = { ...all };
     const lifetime = new Lifetime(`index sets on ${version}`);
     try {
       const world = await startWorld(version, lifetime);
-      const endMs = performance.now() + budgetMs / versions.length;
       const attempt = (set: IndexSet) => trial(world, set).finally(() => world.database.dropDatabase());
       for (const set of seeds.map(inventIndexSet)) {
         const outcome = await attempt(set);
@@ -65,7 +65,6 @@ export async function trySets(trial: Trial, judgedAs: string, count: number, opt
           if (!failures.has(kind)) failures.set(kind, { seeds: [], lines: await shortest(set, failure!, attempt) });
           failures.get(kind)!.seeds.push(`${set.seed} on ${version}`);
         }
-        if (performance.now() > endMs) break;
       }
     } finally {
       await lifetime.dispose();
@@ -81,7 +80,7 @@ export async function trySets(trial: Trial, judgedAs: string, count: number, opt
       [`${kind} (seed ${seeds.slice(0, 8).join(', ')}; ${seeds.length} in all)`],
       ...lines.map((line) => [`  ${line}`]),
     );
-  return { ...all, rows, holds: failures.size === 0 && all.judged > 0 };
+  return { ...all, rows, ...verdictOf(all.judged, failures.size, notRun) };
 }
 
 async function shortest(set: IndexSet, first: Failure, attempt: (set: IndexSet) => Promise<Outcome>) {

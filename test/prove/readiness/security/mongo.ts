@@ -7,7 +7,7 @@ import { MongoClient } from 'mongodb';
 import { makeCertificates } from '../../../../main/lab/servers/certificates.ts';
 import type { MongodHandle } from '../../../../main/lab/servers/mongod.ts';
 import type { Trial, TrialBench } from '../../../fixtures/point-trials.ts';
-import { defaultMongod, findTestServer, lacksTestServer } from '../../../fixtures/test-servers.ts';
+import { defaultMongod, findTestServer } from '../../../fixtures/test-servers.ts';
 import { authorities } from '../../deployments/servers-of-site.ts';
 import { clockOfList, finds, SECRET } from './bench.ts';
 
@@ -127,7 +127,6 @@ export const trials: readonly Trial[] = [
     name: 'security: a new MongoDB',
     points: [],
     async run({ servers, console }) {
-      if (await lacksTestServer('mongo-8.3')) return;
       const mongod = await servers.mongod({ program: (await findTestServer('mongo-8.3')).path });
       const on = await console({ mongo: { seeds: [`127.0.0.1:${mongod.port}`] }, clock: clockOfList() });
       await finds(on, { login: 'failed', holes: ['failed', /CVE-2026-89099/], support: 'passed' });

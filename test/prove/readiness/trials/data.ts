@@ -1,12 +1,12 @@
 // The points of data management.
 
-import assert from 'node:assert/strict';
 import { readdir, rename, writeFile } from 'node:fs/promises';
 import { DAY_MS, HOUR_MS } from '../../../../main/features/scorecard/point.ts';
 import { s3Server } from '../../../fixtures/backup/s3-server.ts';
 import { runRunbook } from '../../../fixtures/console.ts';
 import { clockAhead } from '../../../fixtures/clocks/clock-ahead.ts';
 import { followRemedy, type Trial } from '../../../fixtures/point-trials.ts';
+import { Unavailable } from '../../../runner/unavailable.ts';
 
 export const trials: readonly Trial[] = [
   {
@@ -66,7 +66,7 @@ export const trials: readonly Trial[] = [
     points: ['data.second-store'],
     async run({ servers, console, expect }) {
       const [node, s3] = await Promise.all([servers.redisNode(), s3Server(servers)]);
-      if ('unavailable' in s3) assert.fail(s3.unavailable);
+      if ('unavailable' in s3) throw new Unavailable(s3.unavailable);
       const redisSeeds = [`127.0.0.1:${node.port}`];
       const local = async (id: string) => ({ kind: 'local' as const, id, folder: await servers.newFolder(id) });
       const [first, beside] = [await local('first'), await local('beside')];
