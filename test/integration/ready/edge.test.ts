@@ -113,6 +113,7 @@ test('a purge of nginx counts first, takes only its paths, and the next request 
 });
 
 test('the hit rate of visitors comes from the access log, without any request of Marsad', async () => {
+  await findChromium();
   const site = { ...at(nginx, RULED_PATHS), ...files };
   const logged = (path: string) => waitFor(async () => (await readFile(files.accessLog, 'utf8')).includes(path));
   await get(`${nginx}/api/last-before`);
