@@ -54,6 +54,8 @@ function add(file: string, results: readonly Result[], tookMs: number): void {
   if (flags.bail && report.hasFailed()) end();
 }
 
+const forFiles = { signal, onFile: add, ...(flags.bail && { afterFailureMs: 0 }) };
+
 function end(): never {
   over.abort();
   endLeftovers(scratch);
@@ -114,11 +116,11 @@ const programs = needsServers ? bringPrograms(suite) : [];
 // Here, because a second build would empty the folder from which the first console serves its pages.
 const screens = needsServers && ensureRendererBuilt(createPrinter({ isJson: false, stdout, stderr }));
 const checked = checks && check();
-await runFiles(unit, { suite, lanes: Math.min(2, lanes), signal, onFile: add });
+await runFiles(unit, { suite, lanes: Math.min(2, lanes), ...forFiles });
 for (const { name, reason } of await programs) fail('programs', name, reason);
 await screens;
 
-const runIntegration = () => runFiles(integration, { suite, lanes, mostLanes, signal, onFile: add });
+const runIntegration = () => runFiles(integration, { suite, lanes, mostLanes, ...forFiles });
 const runStories = async () => has('e2e') && stories();
 // In the full suite both build packages in dist/.
 if (suite === 'quick' && lanesInMemory > lanes + 1) await Promise.all([runIntegration(), runStories()]);

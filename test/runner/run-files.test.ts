@@ -45,7 +45,9 @@ test('however a file fails, it is told with its reason, and the next one runs', 
 
 test('a file that never ends is ended', async () => {
   const results = await run([`test('a', () => void setInterval(() => {}, 1000));`], { longestTestMs: 3000 });
-  assert.match(results.at(-1)!.reason!, /^It hung/);
+  assert.match(results.at(-1)!.reason!, /^It was ended/);
+  const [first] = await run([`test('a', () => (setInterval(() => {}, 1000), fail()));`], { afterFailureMs: 0 });
+  assert.match(first!.reason!, /on purpose/);
 });
 
 test('the next file has the same process, without the variables of the last', async () => {

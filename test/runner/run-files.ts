@@ -15,6 +15,8 @@ export interface RunOptions {
   /** Up to so many while the processors have time left. Default: `lanes`. */
   readonly mostLanes?: number;
   readonly longestTestMs?: number;
+  /** The same once a test of the file has failed, which may have left a client that reconnects for ever. */
+  readonly afterFailureMs?: number;
   /** Kills the lanes, for a process that is about to end. */
   readonly signal?: AbortSignal;
   /** A file that hangs, ends its process or fails outside of its tests has one more failed test. */
@@ -23,6 +25,7 @@ export interface RunOptions {
 
 /** It ends what hangs; a slow machine does not come near it. */
 const LONGEST_TEST_MS = 15 * 60_000;
+const AFTER_FAILURE_MS = 150_000;
 
 const PRELOAD = `--require=${JSON.stringify(join(import.meta.dirname, 'preload.cjs'))}`;
 
@@ -88,13 +91,15 @@ function idleWatch(): () => boolean {
 }
 
 function runIn(lane: ChildProcess, file: string, options: RunOptions): Promise<Result[]> {
-  const { suite, longestTestMs = LONGEST_TEST_MS } = options;
+  const { suite, longestTestMs = LONGEST_TEST_MS, afterFailureMs = AFTER_FAILURE_MS } = options;
   return new Promise((done) => {
     const results: Result[] = [];
-    const patience = setTimeout(() => lane.kill('SIGKILL'), longestTestMs);
+    const killAfter = (ms: number) => setTimeout(() => lane.kill('SIGKILL'), ms);
+    let patience = killAfter(longestTestMs);
     const add = (test: Omit<Result, 'file'>): void => {
       results.push({ ...test, file });
-      patience.refresh();
+      clearTimeout(patience);
+      patience = killAfter(results.some(({ status }) => status === 'failed') ? afterFailureMs : longestTestMs);
     };
     const end = (): void => {
       clearTimeout(patience);
@@ -104,7 +109,7 @@ function runIn(lane: ChildProcess, file: string, options: RunOptions): Promise<R
     };
     const onMessage = ({ test }: { readonly test?: Omit<Result, 'file'> }): void => (test ? add(test) : end());
     const onClose = (code: number | null, signal: string | null): void => {
-      const what = lane.killed ? 'It hung' : `Its process ended with ${signal ?? code}`;
+      const what = lane.killed ? 'It was ended, because it hung or had failed' : `Its process ended with ${signal ?? code}`;
       const when = results.length === 0 ? 'before its first test was over' : `after "${results.at(-1)!.name}"`;
       add({ name: 'the file comes to its end', status: 'failed', reason: `${what} ${when}.` });
       end();
