@@ -14,7 +14,7 @@ export interface Place {
 }
 
 export const PLACES: readonly Place[] = [
-  { group: 'observe', name: 'overview', screens: ['fleet', 'topology', 'lag'] },
+  { group: 'observe', name: 'overview', screens: ['fleet', 'topology', 'lag', 'connections'] },
   { group: 'observe', screens: ['redis', 'slots', 'cache'], hasOwnTabs: true },
   { group: 'observe', screens: ['mongo'] },
   { group: 'observe', name: 'history', screens: ['recorder', 'audit'] },

@@ -27,6 +27,7 @@ export const SCREENS = [
   'about',
   'school',
   'start',
+  'connections',
 ] as const;
 export type Screen = (typeof SCREENS)[number];
 

@@ -7,6 +7,7 @@ import { TONES, type Tone } from './Health.tsx';
 import commonEn from '../words/en.json';
 
 const SPARK_WIDTH = 300;
+const SPARK_HEIGHT = 40;
 const SPARK_PADDING = 3;
 
 export interface FigureProps {
@@ -79,27 +80,28 @@ export interface SparklineProps {
   /** What it shows, for screen readers. */
   readonly label: string;
   readonly colour: string;
-  readonly height?: number;
+  /** It runs from zero to at least this, so that noise does not look like an event. */
+  readonly scale: number;
 }
 
-/** A small line of what a figure did lately. It takes the width it is given and keeps its height while there is nothing yet. */
-export function Sparkline({ values, label, colour, height = 40 }: SparklineProps) {
-  const { line, area } = useMemo(() => pathsOf(values, height), [values, height]);
+/** A small line of what a figure did lately. It fills the nearest positioned element. */
+export function Sparkline({ values, label, colour, scale }: SparklineProps) {
+  const { line, area } = useMemo(() => pathsOf(values, scale), [values, scale]);
   return (
     <svg
-      className="block flex-none w-full overflow-visible"
+      className="absolute inset-0 size-full overflow-visible"
       role="img"
       aria-label={label}
-      viewBox={`0 0 ${SPARK_WIDTH} ${height}`}
+      viewBox={`0 0 ${SPARK_WIDTH} ${SPARK_HEIGHT}`}
       preserveAspectRatio="none"
-      style={{ blockSize: height, color: colour }}
+      style={{ color: colour }}
     >
       <line
         className="stroke-line-strong [stroke-dasharray:2_4]"
         x1={0}
-        y1={height}
+        y1={SPARK_HEIGHT}
         x2={SPARK_WIDTH}
-        y2={height}
+        y2={SPARK_HEIGHT}
         vectorEffect="non-scaling-stroke"
       />
       <path className="fill-current opacity-14" d={area} />
@@ -112,21 +114,17 @@ export function Sparkline({ values, label, colour, height = 40 }: SparklineProps
   );
 }
 
-function pathsOf(values: readonly (number | null)[], height: number): { line: string; area: string } {
+function pathsOf(values: readonly (number | null)[], scale: number): { line: string; area: string } {
   const figures = values.filter((value) => value !== null);
   if (figures.length < 2) return { line: '', area: '' };
-  const lowest = Math.min(...figures);
-  const highest = Math.max(...figures);
-  const spread = highest - lowest || Math.max(Math.abs(highest), 1);
-  const floor = highest === lowest ? lowest - spread / 2 : lowest;
+  const highest = Math.max(scale, ...figures);
   const x = (index: number): number => (index / (values.length - 1)) * SPARK_WIDTH;
-  const y = (value: number): number =>
-    height - SPARK_PADDING - ((value - floor) / spread) * (height - 2 * SPARK_PADDING);
+  const y = (value: number): number => SPARK_HEIGHT - (value / highest) * (SPARK_HEIGHT - SPARK_PADDING);
   let line = '';
   let area = '';
   let start: number | undefined;
   const finish = (end: number): void => {
-    if (start !== undefined) area += `L${x(end).toFixed(1)} ${height}L${x(start).toFixed(1)} ${height}Z`;
+    if (start !== undefined) area += `L${x(end).toFixed(1)} ${SPARK_HEIGHT}L${x(start).toFixed(1)} ${SPARK_HEIGHT}Z`;
     start = undefined;
   };
   values.forEach((value, index) => {

@@ -62,16 +62,18 @@ export interface ServerFacts {
   readonly details: readonly Fact[];
 }
 
-export function redisFacts(fleet: FleetState): ServerFacts {
+/** Beside the lists, the facts that the Overview draws large have names. */
+export function redisFacts(fleet: FleetState) {
   const totals = cacheTotals(fleet);
-  const [hitRate, ops, , evicted] = cacheFacts(totals) as readonly [Fact, Fact, Fact, Fact];
+  const [hitRate, ops, used, evicted] = cacheFacts(totals) as readonly [Fact, Fact, Fact, Fact];
   const nodes = presentIn(fleet.redisNodes);
   const figuresOf = ({ id }: RedisNode): FiguresRow | undefined => fleet.redisFigures[id];
   const replicas = nodes.filter(({ role }) => role === 'replica');
   const lag = lagFact(replicas.map((node) => lagOf(node, figuresOf(node))));
   const part = totals.read < totals.all ? [viewText('area.part', { read: totals.read, all: totals.all })] : [];
   const memory: Fact = { title: viewText('memory'), value: [memoryOf(totals), ...part], as: 'bytes' };
-  const ofMode =
+  const failover = redisFailoverFact(fleet);
+  const ofMode: readonly Fact[] =
     fleet.redis?.mode === 'standalone'
       ? [
           ...(replicas.length > 0 ? [linkFact(replicas), lag] : []),
@@ -83,7 +85,7 @@ export function redisFacts(fleet: FleetState): ServerFacts {
             as: 'number',
           } as const,
         ]
-      : [slotsFact(fleet), redisFailoverFact(fleet), lag, memory, evicted];
+      : [slotsFact(fleet), failover, lag, memory, evicted];
   const { mode, state = '', currentEpoch: epoch = 0, agreeing = 0, known = 0, version = '' } = fleet.redis ?? {};
   const about = { state, epoch, agreeing, known, version };
   const exported = fleet.redis?.exported;
@@ -94,6 +96,12 @@ export function redisFacts(fleet: FleetState): ServerFacts {
         : viewText('area.aboutExported', { ...about, nodes: exported.nodes, age: fleet.clock.atMs - exported.sinceMs }),
     figures: [hitRate, ops],
     details: ofMode,
+    hitRate,
+    ops,
+    memory: used,
+    evicted,
+    lag,
+    failover,
   };
 }
 
@@ -153,7 +161,7 @@ function redisFailoverFact(fleet: FleetState): Fact {
   };
 }
 
-export function mongoFacts(fleet: FleetState): ServerFacts {
+export function mongoFacts(fleet: FleetState): ServerFacts & Readonly<Record<'lag' | 'ops' | 'cache', Fact>> {
   const rows = mongoRows(fleet).filter(isPresent);
   const primary = rows.find(({ key }) => key === fleet.mongo?.primary);
   const {
@@ -162,7 +170,7 @@ export function mongoFacts(fleet: FleetState): ServerFacts {
     cacheUsedBytes = null,
     cacheMaxBytes = null,
   } = primary ?? {};
-  const load: readonly Fact[] = [
+  const load: readonly [Fact, Fact] = [
     {
       title: viewText('connections'),
       value:
@@ -179,14 +187,20 @@ export function mongoFacts(fleet: FleetState): ServerFacts {
   const ops = rows.filter(({ arbiter }) => !arbiter).map(({ opsPerSecond }) => opsPerSecond);
   const read = ops.filter((each) => each !== null).length;
   const part = read > 0 && read < ops.length ? [viewText('area.partOfSet', { read, all: ops.length })] : [];
-  const figures: readonly Fact[] = [
+  const figures: readonly [Fact, Fact] = [
     lagFact(rows),
     { title: viewText('ops'), value: part.length === 0 ? sumOf(ops) : [sumOf(ops), ...part], as: 'rate' },
   ];
+  const named = {
+    lag: figures[0],
+    ops: { ...figures[1], value: read < ops.length ? null : sumOf(ops) },
+    cache: load[1],
+  };
   const { mode, term = 0, version = '' } = fleet.mongo ?? {};
-  if (mode === 'standalone') return { about: viewText('area.version', { version }), figures, details: load };
+  if (mode === 'standalone') return { about: viewText('area.version', { version }), figures, details: load, ...named };
   return {
     about: viewText('area.aboutSet', { term, version }),
+    ...named,
     figures,
     details: [
       {

@@ -3,7 +3,6 @@
 import { memo, useState } from 'react';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Area, FleetEvent } from '../../../shared/model/health.ts';
-import { EmptyState, Skeleton } from '../../components/States.tsx';
 import { HealthMark } from '../../components/Health.tsx';
 import { Panel, Scrollable } from '../../components/Screen.tsx';
 import { Segmented } from '../../components/Field.tsx';
@@ -20,12 +19,12 @@ import styles from './EventList.module.css';
 type Filter = Area | 'all';
 const FILTERS: readonly Filter[] = ['all', 'redis', 'mongo', 'backup'];
 
-export function EventList({ events }: { readonly events: FleetState['events'] | undefined }) {
+export const EventList = memo(function EventList({ events }: { readonly events: FleetState['events'] }) {
   const t = useWords(en);
   const today = useToday();
   const { runbooks } = useRunbooks();
   const [filter, setFilter] = useState<Filter>('all');
-  const shown = Object.values(events ?? {})
+  const shown = Object.values(events)
     .filter(({ area }) => filter === 'all' || area === filter)
     .sort((a, b) => b.atMs - a.atMs || (a.id < b.id ? 1 : -1));
   const choices = FILTERS.map((value) => ({ value, label: t(`events.${value}`) }));
@@ -35,9 +34,11 @@ export function EventList({ events }: { readonly events: FleetState['events'] | 
       className={styles.panel}
       aside={<Segmented label={t('events.filter')} value={filter} onChange={setFilter} choices={choices} />}
     >
-      {events === undefined && <Skeleton lines={3} height={18} />}
-      {events !== undefined && shown.length === 0 && (
-        <EmptyState title={filter === 'all' ? t('events.none') : t('events.noneOfArea')} text={t('events.noneText')} />
+      {shown.length === 0 && (
+        <>
+          <p>{filter === 'all' ? t('events.none') : t('events.noneOfArea')}</p>
+          <p className="text-muted">{t('events.noneText')}</p>
+        </>
       )}
       {shown.length > 0 && (
         <Scrollable label={t('events.title')} className={styles.list}>
@@ -54,7 +55,7 @@ export function EventList({ events }: { readonly events: FleetState['events'] | 
       )}
     </Panel>
   );
-}
+});
 
 /** An event never changes, so its line is drawn once. */
 const Line = memo(function Line({ event }: { readonly event: FleetEvent }) {

@@ -1,23 +1,30 @@
-// The board: one sentence, what is wrong first, then Redis, MongoDB and backups in one health grammar, then what happened.
+// The Overview: what is wrong first, then the servers as they stand, what can be restored, and what happened.
 
+import { useRef } from 'react';
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import { ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
-import { ErrorState } from '../../components/States.tsx';
-import { problemsInOrder } from '../../../shared/texts/problem-order.ts';
 import { roundedAge } from '../../../shared/text.ts';
+import { problemsInOrder } from '../../../shared/texts/problem-order.ts';
 import { fleetSummary } from '../../../shared/views/fleet.ts';
-import { useWords } from '../../words/words.ts';
-import { useFleet, useShownProfileId } from '../../stores/profile-store.ts';
+import { Panel } from '../../components/Screen.tsx';
+import { ErrorState, Skeleton } from '../../components/States.tsx';
 import { useNow } from '../../stores/now-store.ts';
+import { useFleet, useShownProfileId } from '../../stores/profile-store.ts';
 import { streamStore } from '../../stores/use-stream.ts';
 import { useViewWords } from '../../views/view-words.ts';
+import { useWords } from '../../words/words.ts';
 import { RecentLoss } from '../backups/timeline/RecentLoss.tsx';
 import { StartReminder } from '../start/StartReminder.tsx';
-import { AreaSkeleton } from './AreaCard.tsx';
-import { BackupCard } from './BackupCard.tsx';
+import { MemberInspector } from '../topology/MemberInspector.tsx';
+import { isOneHost } from '../topology/node-facts.ts';
+import { NodeInspector } from '../topology/NodeInspector.tsx';
+import { useChosenServer } from '../topology/use-chosen-server.ts';
+import { useMoves } from '../topology/use-moves.ts';
 import { EventList } from './EventList.tsx';
+import { Operations } from './Operations.tsx';
+import { MongoPanel } from './panels/MongoPanel.tsx';
+import { RecoveryPanel } from './panels/RecoveryPanel.tsx';
+import { RedisPanel } from './panels/RedisPanel.tsx';
 import { ProblemList } from './ProblemList.tsx';
-import { ServerCard } from './ServerCard.tsx';
 import en from './en.json';
 import styles from './FleetScreen.module.css';
 
@@ -25,31 +32,31 @@ export function FleetScreen() {
   const t = useWords(en);
   const profileId = useShownProfileId();
   const { data: fleet, status, error, sinceMs } = useFleet((stream) => stream);
-  if (error && !fleet) {
-    return (
-      <ScreenBody>
-        <ErrorState error={error} onRetry={() => streamStore('fleet.watch', { profileId }).retry()} />
-      </ScreenBody>
-    );
-  }
-  const problems = fleet && problemsInOrder(fleet.problems);
+  if (error && !fleet)
+    return <ErrorState error={error} onRetry={() => streamStore('fleet.watch', { profileId }).retry()} />;
   const isStale = fleet !== undefined && status !== 'live';
   return (
-    <ScreenBody>
-      <ScreenHeader
-        title={t('title')}
-        subtitle={fleet ? <Summary fleet={fleet} staleSinceMs={isStale ? sinceMs : null} /> : t('reading')}
-        actions={<StartReminder />}
-      />
-      <RecentLoss />
-      <div className={styles.board} data-stale={isStale || undefined}>
-        <div className={styles.news}>
-          <ProblemList problems={problems} />
-          <EventList events={fleet?.events} />
-        </div>
-        <div className={styles.cards}>{fleet ? <Cards fleet={fleet} /> : <Skeletons />}</div>
+    <div className={styles.screen}>
+      <header className="row flex-wrap gap-x-12 gap-y-8 min-h-32">
+        <h1 className="text-title font-title">{t('title')}</h1>
+        <p className="flex-[1_1_160px] text-muted">
+          {fleet ? <Summary fleet={fleet} staleSinceMs={isStale ? sinceMs : null} /> : t('reading')}
+        </p>
+        <StartReminder />
+        {fleet && <Operations fleet={fleet} />}
+      </header>
+      <div className={styles.loss}>
+        <RecentLoss />
       </div>
-    </ScreenBody>
+      {fleet && <ProblemList problems={problemsInOrder(fleet.problems)} />}
+      {fleet ? (
+        <Board key={profileId} fleet={fleet} isStale={isStale} />
+      ) : (
+        <Panel fill>
+          <Skeleton lines={6} height={40} />
+        </Panel>
+      )}
+    </div>
   );
 }
 
@@ -59,31 +66,43 @@ interface SummaryProps {
   readonly staleSinceMs: number | null;
 }
 
-/** The state of everything in a few sentences. */
+/** How many things are wrong. That all else is well is left to the panels. */
 function Summary({ fleet, staleSinceMs }: SummaryProps) {
   const t = useWords(en);
   const say = useViewWords();
   const nowMs = useNow();
-  const stale = staleSinceMs === null ? [] : [t('stale', { age: roundedAge(nowMs - staleSinceMs) })];
-  return [...stale, ...fleetSummary(fleet).map(say)].join(' ');
+  if (staleSinceMs !== null) return t('stale', { age: roundedAge(nowMs - staleSinceMs) });
+  const sentences = fleetSummary(fleet).filter(({ key }) => key !== 'fleet.restWell');
+  return <span data-all-well={sentences[0]?.key === 'fleet.allWell' || undefined}>{sentences.map(say).join(' ')}</span>;
 }
 
-function Cards({ fleet }: { readonly fleet: FleetState }) {
+function Board({ fleet, isStale }: { readonly fleet: FleetState; readonly isStale: boolean }) {
+  const board = useRef<HTMLDivElement>(null);
+  useMoves(board);
+  const { node, member } = useChosenServer(fleet);
+  const servers = { fleet, selected: node?.id ?? member?.key, isPortEnough: isOneHost(fleet) };
+  const hasRedis = fleet.redis !== null || fleet.trouble.redis !== null;
+  const hasMongo = fleet.mongo !== null || fleet.trouble.mongo !== null;
   return (
-    <>
-      <ServerCard fleet={fleet} kind="redis" />
-      <ServerCard fleet={fleet} kind="mongo" />
-      <BackupCard fleet={fleet} />
-    </>
-  );
-}
-
-function Skeletons() {
-  return (
-    <>
-      <AreaSkeleton name="area.redisCluster" />
-      <AreaSkeleton name="area.mongo" />
-      <AreaSkeleton name="area.backup" />
-    </>
+    <div ref={board} className={styles.board} data-stale={isStale || undefined}>
+      <div className={styles.servers} data-both={(hasRedis && hasMongo) || undefined}>
+        {hasRedis && <RedisPanel {...servers} />}
+        {node && (
+          <div className={styles.inspector} data-side="end">
+            <NodeInspector key={node.id} node={node} fleet={fleet} />
+          </div>
+        )}
+        {hasMongo && <MongoPanel {...servers} />}
+        {member && (
+          <div className={styles.inspector} data-side={hasRedis ? 'start' : 'end'}>
+            <MemberInspector key={member.key} member={member} fleet={fleet} />
+          </div>
+        )}
+      </div>
+      <div className={styles.past}>
+        <RecoveryPanel fleet={fleet} />
+        <EventList events={fleet.events} />
+      </div>
+    </div>
   );
 }

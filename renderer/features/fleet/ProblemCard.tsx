@@ -30,8 +30,7 @@ export const ProblemCard = memo(function ProblemCard({ problem, isOver, isFirst 
       <li className={styles.problem} data-health="healthy">
         <HealthMark health="healthy" />
         <div className={styles.words}>
-          <p className={styles.title}>{sayText(title)}</p>
-          <p className={styles.cause}>{t('problemOver')}</p>
+          <p className={styles.title}>{sayText(title)}</p> <p className={styles.cause}>{t('problemOver')}</p>
         </div>
       </li>
     );
@@ -40,8 +39,7 @@ export const ProblemCard = memo(function ProblemCard({ problem, isOver, isFirst 
     <li className={styles.problem} data-health={health}>
       <HealthMark health={health} />
       <div className={styles.words}>
-        <p className={styles.title}>{sayText(title)}</p>
-        <p className={styles.cause}>{sayText(cause)}</p>
+        <p className={styles.title}>{sayText(title)}</p> <p className={styles.cause}>{sayText(cause)}</p>
       </div>
       <a className={`${styles.since} hover:underline`} href={recorderHref(around(sinceMs))} title={t('lookBack')}>
         <Age atMs={sinceMs} lasting />

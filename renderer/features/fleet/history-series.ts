@@ -1,4 +1,4 @@
-// One line from a chart's history, oldest first: a figure of all servers together. Pure.
+// One line from a chart's history, oldest first: a figure of all servers together, or the largest among them. Pure.
 
 import type { HistoryState } from '../../../shared/model/fleet.ts';
 
@@ -10,9 +10,12 @@ const WINDOW_MS = 300_000;
  */
 export function seriesOf(history: HistoryState | undefined, figure: string): (number | null)[] {
   if (!history) return [];
-  const place = history.columns.findIndex((column) => column.figure === figure) + 1;
+  const places = history.columns.flatMap((column, index) => (column.figure === figure ? [index + 1] : []));
   const points = Object.values(history.points).sort((a, b) => timeOf(a) - timeOf(b));
-  const values = points.map((point) => (place === 0 ? null : (point[place] ?? null)));
+  const values = points.map((point) => {
+    const known = places.flatMap((place) => point[place] ?? []);
+    return known.length === 0 ? null : Math.max(...known);
+  });
   return [...Array.from({ length: unseenPoints(points.map(timeOf)) }, () => null), ...values];
 }
 

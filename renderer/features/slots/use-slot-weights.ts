@@ -9,6 +9,7 @@ import { call, toAppError } from '../../rpc/connection.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
 
 export interface SlotWeighing {
+  readonly slots: SlotWeights['slots'] | null;
   readonly strengths: SlotStrengths | null;
   /** Null: there is nothing in any slot. */
   readonly heaviest: HeavySlot | null;
@@ -26,10 +27,10 @@ interface Answer {
 }
 
 const EVERY_MS = 10_000;
-const NOTHING: SlotWeighing = { strengths: null, heaviest: null, unread: 0, scan: null, error: undefined };
+const NOTHING: SlotWeighing = { slots: null, strengths: null, heaviest: null, unread: 0, scan: null, error: undefined };
 
-/** Null: by owner alone. */
-export function useSlotWeights(by: SlotWeight | null): SlotWeighing {
+/** Null: by owner alone. `givesUp`: servers that refuse are not asked again, since each refusal is counted in their error statistics. */
+export function useSlotWeights(by: SlotWeight | null, { givesUp = false } = {}): SlotWeighing {
   const profileId = useShownProfileId();
   const [answer, setAnswer] = useState<Answer>();
   const wanted = `${profileId} ${by}`;
@@ -41,6 +42,7 @@ export function useSlotWeights(by: SlotWeight | null): SlotWeighing {
       const next = await call('redis.slotWeights', { profileId, by }, { signal: abort.signal }).catch(toAppError);
       if (abort.signal.aborted) return;
       setAnswer({ of: wanted, ...('slots' in next ? { weights: next } : { error: next }) });
+      if (givesUp && 'code' in next && (next.code === 'unsupported' || next.code === 'denied')) return;
       timer = setTimeout(() => void read(), EVERY_MS);
     };
     void read();
@@ -48,12 +50,13 @@ export function useSlotWeights(by: SlotWeight | null): SlotWeighing {
       abort.abort();
       clearTimeout(timer);
     };
-  }, [profileId, by, wanted]);
+  }, [profileId, by, wanted, givesUp]);
   const current = by === null || answer?.of !== wanted ? undefined : answer;
   return useMemo(() => {
     if (current?.weights === undefined) return { ...NOTHING, error: current?.error };
     const { slots, heaviest, scan } = current.weights;
     return {
+      slots,
       strengths: strengthsOf(slots),
       heaviest: heaviest[0] ?? null,
       unread: slots.filter((weight) => weight === null).length,

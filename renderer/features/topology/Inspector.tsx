@@ -8,12 +8,12 @@ import { HealthWord, Tag } from '../../components/Health.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import type { Health } from '../../../shared/model/health.ts';
 import { sayWording, useWords } from '../../words/words.ts';
-import { goTo } from '../../route.ts';
+import { goTo, parseRoute } from '../../route.ts';
 import en from './en.json';
 import { LabName } from './LabName.tsx';
 import type { Wording } from '../../../shared/text.ts';
 
-const close = (): void => goTo('topology');
+const close = (): void => goTo(parseRoute(window.location.hash).screen);
 
 export interface InspectorProps {
   readonly kind: string;

@@ -7,7 +7,7 @@ import { shardColour } from '../../charts/shard-colour.ts';
 import { Age } from '../../components/Age.tsx';
 import { formatNumber, formatRate, formatSize } from '../../words/format.ts';
 import { useWords, type Say } from '../../words/words.ts';
-import { href } from '../../route.ts';
+import { href, useRoute } from '../../route.ts';
 import { conditionOf } from './node-facts.ts';
 import { ServerCard } from './ServerCard.tsx';
 import en from './en.json';
@@ -26,12 +26,16 @@ export interface NodeCardProps {
 
 /** The figures change with every tick. Their words go past the card to where they stand, so that nothing else is drawn anew. */
 const Words = createContext('');
+/** Whole percent of `maxmemory`; null without a limit. */
+const MemoryUsed = createContext<number | null>(null);
 
 export function NodeCard({ figures, ...card }: NodeCardProps) {
   const t = useWords(en);
   return (
     <Words value={wordsOn(card.node, figures, t)}>
-      <Card {...card} />
+      <MemoryUsed value={memoryPercent(figures)}>
+        <Card {...card} />
+      </MemoryUsed>
     </Words>
   );
 }
@@ -46,9 +50,10 @@ const Card = memo(function Card({
   const t = useWords(en);
   const isPrimary = holdsKeys(node);
   const address = formatAddress(node);
+  const { screen } = useRoute();
   return (
     <ServerCard
-      href={isSelected ? href('topology') : href('topology', undefined, { node: node.id })}
+      href={isSelected ? href(screen) : href(screen, undefined, { node: node.id })}
       health={node.health}
       name={isPortEnough ? `:${node.port}` : address}
       title={address}
@@ -74,12 +79,32 @@ const Card = memo(function Card({
           </bdi>
         </span>
       </span>
+      {isPrimary && !compact && <MemoryBar colour={shardColour(shard)} />}
     </ServerCard>
   );
 });
 
 function NodeWords() {
   return use(Words);
+}
+
+/** Its space is kept where there is no limit, so that the links of all shards stay level. */
+function MemoryBar({ colour }: { readonly colour: string }) {
+  const t = useWords(en);
+  const percent = use(MemoryUsed);
+  if (percent === null) return <span className="h-4 my-2" />;
+  const label = t('node.memory', { share: percent / 100 });
+  return (
+    <span className="h-4 my-2 overflow-hidden rounded-[2px] bg-line" role="img" aria-label={label} title={label}>
+      <span className="block h-full" style={{ inlineSize: `${percent}%`, background: colour }} />
+    </span>
+  );
+}
+
+function memoryPercent(figures: FiguresRow | undefined): number | null {
+  const used = redisFigure(figures, 'usedMemoryBytes');
+  const limit = redisFigure(figures, 'maxMemoryBytes');
+  return used === null || !limit ? null : Math.round((used / limit) * 100);
 }
 
 function wordsOn(node: RedisNode, figures: FiguresRow | undefined, t: Say<typeof en>): string {

@@ -3,7 +3,7 @@
 import { isPresent, presentIn } from '../../../shared/model/health.ts';
 import { formatAddress } from '../../../shared/address.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import { redisFigure, type RedisNode } from '../../../shared/model/redis.ts';
+import { redisFigure, successorOf, type RedisNode } from '../../../shared/model/redis.ts';
 import { REDIS_READINGS, type RedisFigure } from '../../../shared/readings/redis.ts';
 import { countSlots, formatRanges } from '../../../shared/slots.ts';
 import { lagOf } from '../../../shared/views/redis/nodes.ts';
@@ -38,7 +38,8 @@ export function NodeInspector({ node, fleet }: { readonly node: RedisNode; reado
 function Actions({ node, fleet }: { readonly node: RedisNode; readonly fleet: FleetState }) {
   const t = useWords(en);
   const isCluster = fleet.redis?.mode === 'cluster' && isPresent(node);
-  const hasReplica = presentIn(fleet.redisNodes).some(({ primary }) => primary === node.id);
+  const replicas = presentIn(fleet.redisNodes).filter(({ primary }) => primary === node.id);
+  const successor = successorOf(replicas, fleet.redisFigures);
   return (
     <>
       {isCluster && node.role === 'replica' && (
@@ -46,8 +47,13 @@ function Actions({ node, fleet }: { readonly node: RedisNode; readonly fleet: Fl
           {t('inspector.failOverTo')}
         </ButtonLink>
       )}
-      {isCluster && node.role === 'primary' && hasReplica && (
-        <ButtonLink kind="primary" href={href('runbooks', 'redis.failover')}>
+      {isCluster && node.role === 'primary' && successor && (
+        <ButtonLink kind="primary" href={href('runbooks', 'redis.failover', { replica: successor.id })}>
+          {t('inspector.failOverFrom')}
+        </ButtonLink>
+      )}
+      {fleet.redis?.sentinel && successor && (
+        <ButtonLink kind="primary" href={href('runbooks', 'redis.sentinel-failover')}>
           {t('inspector.failOverFrom')}
         </ButtonLink>
       )}

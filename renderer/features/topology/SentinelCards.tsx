@@ -12,9 +12,9 @@ import en from './en.json';
 export function SentinelCards({ group }: { readonly group: SentinelGroup }) {
   const t = useWords(en);
   return (
-    <div className="mt-16">
-      <h3 className="small mb-7 font-medium">{t('sentinels', { master: group.master })}</h3>
-      <div className="grid grid-cols-[repeat(auto-fill,minmax(200px,1fr))] gap-10">
+    <div className="mt-12">
+      <h3 className="small mb-4 font-medium">{t('sentinels', { master: group.master })}</h3>
+      <div className="grid grid-cols-[repeat(auto-fill,minmax(190px,1fr))] gap-10">
         {group.sentinels.map((sentinel) => (
           <ServerCard
             key={sentinel.id}
@@ -23,6 +23,7 @@ export function SentinelCards({ group }: { readonly group: SentinelGroup }) {
             presence={sentinel.presence}
             name={formatAddress(sentinel)}
             tag="Sentinel"
+            size="line"
           >
             <span className="truncate small">
               {sentinel.opinion === null ? (

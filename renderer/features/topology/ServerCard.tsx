@@ -1,5 +1,5 @@
 // What every card of the topology is: a link to more about it, with its health, its address, its role, and a line of words. A server that
-// is silent stays, faded.
+// is silent stays: faded where nothing is known, red where it is down.
 
 import type { ReactNode } from 'react';
 import type { Health } from '../../../shared/model/health.ts';
@@ -12,14 +12,13 @@ const PRESENCES: Readonly<Record<RedisNode['presence'], string>> = {
   live: 'bg-raised',
   unread: 'bg-raised',
   late: 'bg-raised text-muted',
-  down: 'border-dashed',
+  down: 'bg-critical/14 ring-2 ring-critical ring-inset',
   gone: 'border-dashed text-muted',
 };
 
 const SIZES = {
   line: 'justify-center px-10 py-4',
-  usual: 'justify-center gap-4 min-h-60 px-12 py-8',
-  roomy: 'gap-4 min-h-76 px-12 py-8',
+  usual: 'gap-3 px-12 py-7',
 };
 
 export interface ServerCardProps {
@@ -34,9 +33,9 @@ export interface ServerCardProps {
   readonly tag?: ReactNode;
   readonly tagName?: string | undefined;
   readonly id?: string;
-  /** Of its border. */
+  /** Of its border, while it is well. */
   readonly colour?: string | undefined;
-  /** `line`: for large clusters. `roomy`: for several lines of words. */
+  /** `line`: for large clusters. */
   readonly size?: keyof typeof SIZES;
   readonly children: ReactNode;
 }
@@ -55,6 +54,12 @@ export function ServerCard({
   size = 'usual',
   children,
 }: ServerCardProps) {
+  const edge =
+    presence === 'down' || health === 'critical'
+      ? 'var(--critical)'
+      : health === 'attention'
+        ? 'var(--attention)'
+        : colour;
   return (
     <a
       data-presence={presence}
@@ -63,7 +68,7 @@ export function ServerCard({
       aria-current={isSelected || undefined}
       title={title}
       data-card={id}
-      style={colour === undefined ? undefined : { borderColor: colour }}
+      style={edge === undefined ? undefined : { borderColor: edge }}
     >
       <span className="row flex-wrap gap-x-8 gap-y-2 min-w-0">
         <HealthMark health={health} />

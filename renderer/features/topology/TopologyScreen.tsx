@@ -2,7 +2,6 @@
 
 import { presentIn } from '../../../shared/model/health.ts';
 import { memo, useRef, useState } from 'react';
-import { type Address, formatAddress } from '../../../shared/address.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { shardsOf } from '../../../shared/model/redis.ts';
 import { ButtonLink } from '../../components/Button.tsx';
@@ -11,7 +10,7 @@ import { Segmented } from '../../components/Field.tsx';
 import { StreamGate } from '../../components/States.tsx';
 import { listWords } from '../../words/format.ts';
 import { useWords } from '../../words/words.ts';
-import { href, useRoute } from '../../route.ts';
+import { href } from '../../route.ts';
 import { useFleet, useShownProfileId } from '../../stores/profile-store.ts';
 import { streamStore } from '../../stores/use-stream.ts';
 import { SlotMap } from '../../charts/SlotMap.tsx';
@@ -20,6 +19,7 @@ import { useSlotText } from '../slots/slot-text.ts';
 import { FleetSections, type View } from './FleetSections.tsx';
 import { MemberInspector } from './MemberInspector.tsx';
 import { NodeInspector } from './NodeInspector.tsx';
+import { useChosenServer } from './use-chosen-server.ts';
 import { useMoves } from './use-moves.ts';
 import en from './en.json';
 
@@ -35,20 +35,12 @@ export function TopologyScreen() {
   );
 }
 
-/** A link names a server by its key or by its address. */
-function serverCalled<Row extends Address>(rows: Readonly<Record<string, Row>>, asked?: string): Row | undefined {
-  if (asked === undefined) return undefined;
-  return rows[asked] ?? Object.values(rows).find((row) => formatAddress(row) === asked);
-}
-
 function Topology({ fleet }: { readonly fleet: FleetState }) {
   const t = useWords(en);
-  const { parameters } = useRoute();
   const [view, setView] = useState<View>('shards');
   const picture = useRef<HTMLDivElement>(null);
   useMoves(picture);
-  const node = serverCalled(fleet.redisNodes, parameters['node']);
-  const member = serverCalled(fleet.mongoMembers, parameters['member']);
+  const { node, member } = useChosenServer(fleet);
   const isCluster = fleet.redis?.mode === 'cluster';
   const side = node ? (
     <NodeInspector key={node.id} node={node} fleet={fleet} />
@@ -65,7 +57,7 @@ function Topology({ fleet }: { readonly fleet: FleetState }) {
         actions={<Actions view={view} onView={setView} isCluster={isCluster} isQuiet={Boolean(node ?? member)} />}
       />
       <div
-        className="grid flex-1 grid-cols-1 gap-14 min-h-520 data-side:grid-cols-[minmax(0,1.4fr)_minmax(310px,1fr)]"
+        className="grid flex-1 grid-cols-1 gap-14 min-h-520 data-side:grid-cols-[minmax(0,1.6fr)_minmax(310px,1fr)]"
         data-side={side !== null || undefined}
       >
         <Panel fill className="overflow-hidden">

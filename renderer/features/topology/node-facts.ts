@@ -2,13 +2,15 @@
 
 import { isSocketPath } from '../../../shared/address.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import { mongoFigure, type MongoMember } from '../../../shared/model/mongo.ts';
+import { isUnwell } from '../../../shared/model/health.ts';
+import { mongoFigure, standingOf, type MongoMember } from '../../../shared/model/mongo.ts';
 import {
   holdsKeys,
   machineOf,
   redisFigure,
   surestLagMs,
   shardsOf,
+  standbyOf,
   straysOf,
   type FiguresRow,
   type RedisNode,
@@ -40,6 +42,7 @@ export function replicationLink(replica: RedisNode, figures: FiguresRow | undefi
 
 export type Condition =
   | 'inSync'
+  | 'unfit'
   | 'behind'
   | 'linkDown'
   | 'syncing'
@@ -58,16 +61,34 @@ export function conditionOf(node: RedisNode, figures: FiguresRow | undefined): C
   const { kind } = replicationLink(node, figures);
   if (kind === 'down') return 'linkDown';
   if (kind === 'unknown') return 'reading';
-  return kind === 'close' ? 'inSync' : kind;
+  if (kind !== 'close') return kind;
+  return standbyOf(node) === 'ready' ? 'inSync' : 'unfit';
 }
 
-/** Members in the order of the set's configuration, so that a failover moves the tag and not the cards. */
+/** Members in the order of the set's configuration, so that nothing moves without a reason. */
 export function membersInOrder(members: FleetState['mongoMembers']): MongoMember[] {
   return Object.values(members).sort((a, b) => a.memberId - b.memberId || (a.key < b.key ? -1 : 1));
 }
 
 export function memberIsBehind(member: MongoMember, figures: FiguresRow | undefined): boolean {
   return isBehind({ lagMs: mongoFigure(figures, 'lagMs'), delaySeconds: member.delaySeconds });
+}
+
+/** How a member stands to the primary, against which its lag is measured wherever it syncs from. An arbiter has no link. */
+export function memberLink(member: MongoMember, figures: FiguresRow | undefined): LinkFacts | null {
+  const standing = standingOf(member);
+  const none = { lagBytes: null, lagMs: null };
+  if (standing === 'down' || standing === 'gone') return { kind: 'down', ...none };
+  if (member.arbiter) return null;
+  if (member.state === 'STARTUP2') return { kind: 'syncing', ...none };
+  const lagMs = mongoFigure(figures, 'lagMs');
+  return { kind: lagMs === null ? 'unknown' : memberIsBehind(member, figures) ? 'behind' : 'close', ...none, lagMs };
+}
+
+export const nodesIn = ({ primary, replicas }: Shard): readonly RedisNode[] => [primary, ...replicas];
+
+export function isShardUnwell({ primary, replicas }: Shard): boolean {
+  return replicas.length === 0 || isUnwell(primary) || replicas.some(isUnwell);
 }
 
 export interface Arrangement {

@@ -1,0 +1,48 @@
+// The frame of Redis, MongoDB and backups on the Overview: health, name, a few words, and why it cannot be read.
+
+import type { ReactNode } from 'react';
+import type { FleetState } from '../../../../shared/model/fleet.ts';
+import type { Area } from '../../../../shared/model/health.ts';
+import { areaView } from '../../../../shared/views/fleet.ts';
+import { HealthMark } from '../../../components/Health.tsx';
+import { href } from '../../../route.ts';
+import { useViewWords } from '../../../views/view-words.ts';
+import { formatWhen } from '../../../words/format.ts';
+import { sayError, useWords } from '../../../words/words.ts';
+import en from '../en.json';
+
+export interface AreaPanelProps {
+  readonly fleet: FleetState;
+  readonly area: Area;
+  readonly aside: ReactNode;
+  readonly children: ReactNode;
+}
+
+export function AreaPanel({ fleet, area, aside, children }: AreaPanelProps) {
+  const t = useWords(en);
+  const say = useViewWords();
+  const { name, health } = areaView(fleet, area);
+  const trouble = fleet.trouble[area];
+  return (
+    <section
+      className="stack gap-10 min-w-0 px-16 py-14 border border-line rounded-panel bg-panel"
+      aria-label={say(name)}
+    >
+      <header className="row flex-wrap gap-x-8">
+        <HealthMark health={health ?? 'unknown'} />
+        <h2 className="flex-[1_0_auto] max-w-[calc(100%-20px)] text-[14px] font-semibold wrap-anywhere">
+          <a className="hover:underline" href={href(area === 'backup' ? 'backups' : 'topology')}>
+            {say(name)}
+          </a>
+        </h2>
+        <p className="small">{trouble ? t('card.since', { time: formatWhen(trouble.sinceMs) }) : aside}</p>
+      </header>
+      {trouble && (
+        <p className="wrap-anywhere">
+          <strong className="font-semibold text-critical">{sayError(trouble).message}</strong> {sayError(trouble).hint}
+        </p>
+      )}
+      {children}
+    </section>
+  );
+}

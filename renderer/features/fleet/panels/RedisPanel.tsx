@@ -1,0 +1,167 @@
+// Redis on the Overview: every shard, or of a large cluster the exceptions; and its figures as a cache.
+
+import { memo, useMemo } from 'react';
+import type { FleetState } from '../../../../shared/model/fleet.ts';
+import type { Shard } from '../../../../shared/model/redis.ts';
+import { SLOT_COUNT } from '../../../../shared/slots.ts';
+import { redisFacts } from '../../../../shared/views/fleet.ts';
+import { rowsIn } from '../../../../shared/wire/table.ts';
+import { href } from '../../../route.ts';
+import { ViewCell } from '../../../views/ViewTable.tsx';
+import { useViewWords } from '../../../views/view-words.ts';
+import { useWords } from '../../../words/words.ts';
+import { useSlotWeights } from '../../slots/use-slot-weights.ts';
+import { SentinelCards } from '../../topology/SentinelCards.tsx';
+import { ShardColumn } from '../../topology/ShardColumn.tsx';
+import { Strays, useArrangement, type ShardRowsProps } from '../../topology/ShardRows.tsx';
+import { AreaPanel } from './AreaPanel.tsx';
+import { exceptionsOf, healthOfShard, trafficOf } from './shard-picture.ts';
+import { LAG_SCALE_MS, Trend, TRENDS } from './Trend.tsx';
+import en from '../en.json';
+
+/** So many shards stand side by side with full cards. */
+const ABREAST = 4;
+/** Up to so many shards and nodes are all drawn. */
+const MOST_SHARDS = 12;
+const MOST_NODES = 36;
+const COLOUR = 'var(--shard-1)';
+
+export function RedisPanel(props: ShardRowsProps) {
+  const t = useWords(en);
+  const say = useViewWords();
+  const { fleet } = props;
+  const { redis } = fleet;
+  const { shards, strays } = useArrangement(fleet.redisNodes);
+  const nodes = rowsIn(fleet.redisNodes).length;
+  const isLarge = shards.length > MOST_SHARDS || (nodes > MOST_NODES && shards.length > ABREAST);
+  const exceptions = useMemo(() => (isLarge ? exceptionsOf(shards) : []), [isLarge, shards]);
+  const shown = isLarge ? exceptions.slice(0, ABREAST - 1) : shards;
+  const traffic = useTraffic(redis, isLarge ? null : shards);
+  const compact = shown.length > ABREAST || shown.some(({ replicas }) => replicas.length > 1 && shards.length > 1);
+  const { hitRate, ops, memory, evicted, lag, failover } = redisFacts(fleet);
+  const aside =
+    redis?.mode === 'cluster' ? (
+      <>
+        <span className={redis.slotsCovered < SLOT_COUNT ? 'font-semibold text-critical' : ''}>
+          {t('redis.slots', { served: redis.slotsCovered, all: SLOT_COUNT })}
+        </span>
+        {` · ${say(failover.title)}: `}
+        <ViewCell cell={failover} />
+        {traffic && ` · ${t('redis.traffic')}`}
+      </>
+    ) : (
+      redis?.version
+    );
+  const cache = (figure: string) =>
+    ({ screen: 'cache', colour: COLOUR, line: { chart: 'cache-cluster', figure } }) as const;
+  return (
+    <AreaPanel fleet={fleet} area="redis" aside={aside}>
+      {redis && (
+        <>
+          {isLarge && <ShardCells shards={shards} exceptions={exceptions.length} shown={shown.length} />}
+          <div>
+            <ul className="grid grid-cols-[repeat(auto-fit,minmax(150px,1fr))] gap-x-10 gap-y-12">
+              {shown.map((shard) => (
+                <li key={shard.index} className="min-w-0">
+                  <ShardColumn
+                    {...props}
+                    shard={shard}
+                    shards={shards}
+                    compact={compact}
+                    traffic={traffic?.get(shard.index)}
+                  />
+                </li>
+              ))}
+            </ul>
+            <Strays {...props} nodes={strays.slice(0, ABREAST - 1)} compact />
+            {strays.length >= ABREAST && (
+              <a className="small underline" href={href('topology')}>
+                {t('redis.strays', { nodes: strays.length })}
+              </a>
+            )}
+            {redis.sentinel && <SentinelCards group={redis.sentinel} />}
+          </div>
+          <div className={TRENDS}>
+            <Trend fact={hitRate} {...cache('hitRatio')} />
+            <Trend fact={ops} {...cache('opsPerSecond')} />
+            <Trend fact={memory} {...cache('usedMemoryBytes')} />
+            <Trend fact={evicted} {...cache('evictedPerSecond')} />
+            {nodes > shards.length && (
+              <Trend
+                fact={lag}
+                screen="lag"
+                colour={COLOUR}
+                line={isLarge ? undefined : { chart: 'redis-lag', figure: 'lagMs', scale: LAG_SCALE_MS }}
+              />
+            )}
+          </div>
+        </>
+      )}
+    </AreaPanel>
+  );
+}
+
+/** Null where the servers do not count traffic by slot. None before version 8 does, and is not asked. */
+function useTraffic(redis: FleetState['redis'], shards: readonly Shard[] | null) {
+  const mayCount = shards !== null && redis?.mode === 'cluster' && Number(/\d+/.exec(redis.version)?.[0]) >= 8;
+  const { slots } = useSlotWeights(mayCount ? 'traffic' : null, { givesUp: true });
+  return useMemo(() => slots && shards && trafficOf(shards, slots), [slots, shards]);
+}
+
+interface ShardCellsProps {
+  readonly shards: readonly Shard[];
+  readonly exceptions: number;
+  readonly shown: number;
+}
+
+const CELLS = {
+  healthy: 'bg-healthy/35',
+  unknown: 'border border-dashed border-unknown',
+  attention: 'bg-attention [clip-path:polygon(50%_0,100%_100%,0_100%)]',
+  critical: 'bg-critical rotate-45',
+};
+
+/** A cell for each shard. It is for the eye and the pointer: the topology has the same as a list. */
+const ShardCells = memo(function ShardCells({ shards, exceptions, shown }: ShardCellsProps) {
+  const t = useWords(en);
+  return (
+    <div className="stack gap-6">
+      <div className="flex flex-wrap gap-2" aria-hidden>
+        {shards.map((shard) => (
+          <Cell
+            key={shard.index}
+            id={shard.primary.id}
+            look={CELLS[healthOfShard(shard)]}
+            isSmall={shards.length > 100}
+          />
+        ))}
+      </div>
+      <p className="small">
+        {t('redis.healthy', { well: shards.length - exceptions, all: shards.length })}{' '}
+        {exceptions > shown && `${t('redis.worst', { shown })} `}
+        <a className="underline" href={href('topology')}>
+          {t('redis.all')}
+        </a>
+      </p>
+    </div>
+  );
+});
+
+const Cell = memo(function Cell({
+  id,
+  look,
+  isSmall,
+}: {
+  readonly id: string;
+  readonly look: string;
+  readonly isSmall: boolean;
+}) {
+  return (
+    // oxlint-disable-next-line jsx-a11y/anchor-has-content
+    <a
+      className={`${isSmall ? 'size-7' : 'size-18'} ${look}`}
+      href={href('fleet', undefined, { node: id })}
+      tabIndex={-1}
+    />
+  );
+});

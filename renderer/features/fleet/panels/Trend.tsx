@@ -1,0 +1,65 @@
+// A large figure above its last five minutes.
+
+import { useMemo } from 'react';
+import type { Chart } from '../../../../shared/readings/reading.ts';
+import type { Fact } from '../../../../shared/views/view.ts';
+import { Sparkline } from '../../../components/Figure.tsx';
+import { href, type Screen } from '../../../route.ts';
+import { useShownProfileId } from '../../../stores/profile-store.ts';
+import { useStream } from '../../../stores/use-stream.ts';
+import { useViewWords } from '../../../views/view-words.ts';
+import { ViewFigure } from '../../../views/ViewTable.tsx';
+import { useWords } from '../../../words/words.ts';
+import { seriesOf } from '../history-series.ts';
+import en from '../en.json';
+
+export const TRENDS = 'grid flex-1 grid-flow-col auto-cols-fr gap-14 max-h-190 mt-auto pt-2 [--size-figure:24px]';
+
+/** A lag below this is drawn as the little that it is. */
+export const LAG_SCALE_MS = 200;
+
+interface LineProps {
+  readonly chart: Chart;
+  readonly figure: string;
+  /** The scale runs from zero to at least this. */
+  readonly scale?: number;
+}
+
+export interface TrendProps {
+  readonly fact: Fact;
+  /** It tells more. */
+  readonly screen: Screen;
+  readonly colour: string;
+  /** Absent: no history is kept, or it is too much to read for one line. */
+  readonly line?: LineProps | undefined;
+}
+
+export function Trend({ fact, screen, colour, line }: TrendProps) {
+  const shown = fact.tone === 'attention' || fact.tone === 'critical' ? `var(--${fact.tone})` : colour;
+  const share = fact.as === 'percent' && typeof fact.value === 'number' ? fact.value : null;
+  return (
+    <a className="stack gap-4 min-w-0 rounded-small [&_.small]:truncate hover:[&_.small]:text-text" href={href(screen)}>
+      <ViewFigure fact={fact} />
+      <div className="relative flex-1 min-h-30">
+        {line && <Line {...line} fact={fact} colour={shown} />}
+        {!line && share !== null && (
+          <div className="absolute inset-x-0 bottom-0 h-6 overflow-hidden rounded-[3px] bg-line">
+            <div className="h-full" style={{ inlineSize: `${share * 100}%`, background: shown }} />
+          </div>
+        )}
+      </div>
+    </a>
+  );
+}
+
+function Line({ chart, figure, scale = 1, fact, colour }: LineProps & Pick<TrendProps, 'fact' | 'colour'>) {
+  const t = useWords(en);
+  const say = useViewWords();
+  const history = useStream(
+    'history.watch',
+    { profileId: useShownProfileId(), chart, window: '5m' },
+    ({ data }) => data,
+  );
+  const values = useMemo(() => seriesOf(history, figure), [history, figure]);
+  return <Sparkline values={values} scale={scale} label={t('history', { figure: say(fact.title) })} colour={colour} />;
+}

@@ -1,0 +1,73 @@
+// All connections at a glance: one row each, on a screen and in a terminal.
+
+import { isRpoLate } from '../backups/rpo.ts';
+import { fleetHealth, type FleetState } from '../model/fleet.ts';
+import type { Health, Problem } from '../model/health.ts';
+import type { Profile } from '../model/profile.ts';
+import { roundedAge } from '../text.ts';
+import { problemsInOrder } from '../texts/problem-order.ts';
+import { mongoRows } from './mongo/members.ts';
+import { redisRows } from './redis/nodes.ts';
+import { isBehind } from '../readings/reading.ts';
+import { largestLag, surely } from './servers.ts';
+import { toneOf, viewText, type NamedColumn } from './view.ts';
+
+export interface ConnectionRow extends Pick<Profile, 'id' | 'name' | 'environment'> {
+  readonly health: Health;
+  readonly problems: number;
+  readonly worst: Problem | null;
+  /** The largest of both databases. */
+  readonly lagMs: number | null;
+  readonly isBehind: boolean;
+  /** How much a restore would lose now, of the database that would lose most. Null: there is no backup, or it is not known. */
+  readonly rpoMs: number | null;
+  /** Continuous backup saves both databases. Otherwise the RPO is the age of the last full backup. */
+  readonly isContinuous: boolean;
+}
+
+/** `fleet`: null while the connection is not read. Then nothing is claimed of it. */
+export function connectionRow({ id, name, environment }: Profile, fleet: FleetState | null): ConnectionRow {
+  const problems = fleet ? problemsInOrder(fleet.problems) : [];
+  const slowest = fleet && largestLag([...redisRows(fleet), ...mongoRows(fleet)]);
+  const lagMs = slowest && surely(slowest).lagMs;
+  return {
+    id,
+    name,
+    environment,
+    health: fleet ? fleetHealth(fleet) : 'unknown',
+    problems: problems.length,
+    worst: problems[0] ?? null,
+    lagMs: lagMs === null ? null : Math.round(lagMs),
+    isBehind: slowest !== null && isBehind(surely(slowest)),
+    ...(fleet ? rpoOf(fleet) : { rpoMs: null, isContinuous: false }),
+  };
+}
+
+function rpoOf(fleet: FleetState): Pick<ConnectionRow, 'rpoMs' | 'isContinuous'> {
+  const { backups, clock, trouble } = fleet;
+  const saved = (['redis', 'mongo'] as const)
+    .filter((side) => fleet[side] !== null || trouble[side] !== null)
+    .map((side) => backups?.continuous?.find((each) => each.side === side)?.rpoMs ?? null);
+  if (!backups?.lastSetMs || trouble.backup !== null) return { rpoMs: null, isContinuous: false };
+  const known = saved.filter((rpoMs) => rpoMs !== null);
+  return known.length > 0 && known.length === saved.length
+    ? { rpoMs: Math.ceil(Math.max(...known) / 1000) * 1000, isContinuous: true }
+    : { rpoMs: roundedAge(clock.atMs - backups.lastSetMs), isContinuous: false };
+}
+
+export const CONNECTION_COLUMNS = {
+  name: { id: 'name', title: 'connections.name' },
+  health: {
+    id: 'health',
+    title: 'health',
+    value: ({ health }) => viewText(`health.${health}`),
+    tone: ({ health }) => toneOf(health),
+  },
+  lag: { id: 'lagMs', title: 'area.lag', as: 'ms', tone: (row) => (row.isBehind ? 'attention' : undefined) },
+  rpo: {
+    id: 'rpoMs',
+    title: 'connections.rpo',
+    as: 'ms',
+    tone: ({ rpoMs, isContinuous }) => (isContinuous && isRpoLate(rpoMs ?? 0) ? 'attention' : undefined),
+  },
+} as const satisfies Readonly<Record<string, NamedColumn<ConnectionRow>>>;
