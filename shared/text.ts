@@ -70,6 +70,16 @@ export interface Manner {
   readonly groupMark?: string;
   /** A moment as short as it is clear, for `{atMs:when}`; elsewhere the whole date and time. */
   readonly when?: (ms: number) => string;
+  /** Rewrites a value that the engine gave as a time in UTC. */
+  readonly zoned?: (ms: number) => string;
+}
+
+const UTC_TIME = /^(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d(?:\.\d{3})?) UTC$/;
+
+function inZone(value: string, { zoned }: Manner): string {
+  const [, day, time] = (zoned && UTC_TIME.exec(value)) || [];
+  const atMs = day === undefined ? Number.NaN : Date.parse(`${day}T${time}Z`);
+  return zoned && !Number.isNaN(atMs) ? zoned(atMs) : value;
 }
 
 /**
@@ -91,7 +101,10 @@ export function say(
     if (typeof value === 'object') return value[language];
     if (format === 'words') return String(value);
     if (typeof value === 'number' && isNoun(format)) return countOf(value, format, language, manner);
-    return isolate(typeof value === 'number' ? formatFigure(value, format, language, manner) : value, language);
+    return isolate(
+      typeof value === 'number' ? formatFigure(value, format, language, manner) : inZone(value, manner),
+      language,
+    );
   });
 }
 

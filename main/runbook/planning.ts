@@ -62,7 +62,8 @@ async function planRun(
   await requireAvailable(context, runbook);
   const draft = await runbook.plan(context, parseParameters(runbook, parameters));
   const { data } = draft;
-  const steps = [...(await shardRefusal(runbook, data, context)), ...stepsFrom(runbook.steps(data), from)];
+  const needed = stepsFrom(runbook.steps(data), from).filter(({ isLeftOut }) => !isLeftOut);
+  const steps = [...(await shardRefusal(runbook, data, context)), ...needed];
   if (new Set(steps.map((step) => step.id)).size !== steps.length) {
     throw appError('internal', 'runbook.two-steps-same-id', { id: runbook.id });
   }
@@ -77,6 +78,7 @@ async function planRun(
     profileId: profile.id,
     parameters,
     title: draft.title,
+    ...(draft.outcome && { outcome: draft.outcome }),
     effect: draft.onlyAdds === true ? ('write' as const) : runbook.effect,
     ...(draft.writesElsewhere && { writesElsewhere: true as const }),
     target: profile.name,

@@ -146,6 +146,8 @@ interface StepBase {
   readonly limitMs?: number;
   /** True if the step reaches beyond the profile's servers: a command on this machine, HTTP. Rehearsals skip it. */
   readonly outside?: boolean;
+  /** True if the plan's data already shows that it will not run. Then no plan lists it. */
+  readonly isLeftOut?: boolean;
   /** Called when the run reaches the step. False skips the step. */
   when?(context: StepContext): Promise<boolean>;
 }
@@ -211,6 +213,7 @@ export type Step = CheckStep | ActStep | VerifyStep | ManualStep;
 /** What `plan` returns. The engine adds ids, readings and the hash. `data` must be JSON: it goes into the journal. */
 export interface PlanDraft<Data> {
   readonly title: Text;
+  readonly outcome?: Plan['outcome'];
   readonly changes: Plan['changes'];
   readonly warnings: readonly Text[];
   readonly wayBack: Text | null;

@@ -24,7 +24,7 @@ function locale(): string {
 const THIN_SPACE = '\u202f';
 
 /** How texts are said on a screen. */
-export const SCREEN_MANNER: Manner = { groupMark: THIN_SPACE, when: formatWhen };
+export const SCREEN_MANNER: Manner = { groupMark: THIN_SPACE, when: formatWhen, zoned: formatZonedTime };
 
 export function formatNumber(value: number, digits = 1): string {
   return numberWords(value, uiStore.getState().language, digits, THIN_SPACE);
@@ -119,6 +119,19 @@ export function formatDateTime(ms: number): string {
 export function formatExactTime(ms: number): string {
   const day = dateFormat(locale() === 'en' ? 'en-GB' : locale(), { day: 'numeric', month: 'short' });
   return listWords([day.format(ms), formatTime(ms)]);
+}
+
+/** `UTC+03:00`: the zone of every time on the screens. */
+export function zoneName(ms: number = Date.now()): string {
+  const minutes = -new Date(ms).getTimezoneOffset();
+  if (minutes === 0) return 'UTC';
+  return `UTC${minutes < 0 ? '-' : '+'}${new Date(Math.abs(minutes) * 60_000).toISOString().slice(11, 16)}`;
+}
+
+/** `2026-11-20 17:32:00 UTC+03:00`, which forms take as it is. */
+export function formatZonedTime(ms: number): string {
+  const wall = new Date(ms - new Date(ms).getTimezoneOffset() * 60_000).toISOString();
+  return `${wall.replace('T', ' ').replace(/(?:\.000)?Z/, '')} ${zoneName(ms)}`;
 }
 
 /** The time of day for today, date and time before. */

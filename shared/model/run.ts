@@ -131,10 +131,13 @@ export interface PlannedStep {
 /** Begins each line of a reading whose test does not hold. */
 export const UNMET = '✗ ';
 
+/** Readings of a restore that ran to its end, and could not show that the data is right. Stored runs have them, too. */
+const UNPROVEN: ReadonlySet<string> = new Set(['prove.differs', 'prove.missing', 'prove.uncompared']);
+
 /** A step that only reports lets the run go on, but must not look well where one of its tests does not hold. */
 export function tellsUnmet(reading: Text | null): boolean {
   const lines = reading?.key === 'words' ? String(reading.values?.['en']).split('\n') : [];
-  return lines.some((line) => line.startsWith(UNMET));
+  return UNPROVEN.has(reading?.key ?? '') || lines.some((line) => line.startsWith(UNMET));
 }
 
 export interface PlannedChange {
@@ -153,11 +156,20 @@ export interface PlannedChange {
   readonly removes?: string;
 }
 
+/** What a plan comes to. It sums up the rest of the plan and may hold live figures, so it is not part of what is confirmed. */
+export interface PlanOutcome {
+  readonly sentence: Text;
+  /** `isLoss`: so much is lost, or could be. */
+  readonly figures: readonly (Measure & { readonly isLoss?: true })[];
+}
+
 export interface Plan {
   readonly runbookId: string;
   readonly profileId: string;
   readonly parameters: Readonly<Record<string, string>>;
   readonly title: Text;
+  /** Absent: the runbook's summary stands in. */
+  readonly outcome?: PlanOutcome;
   readonly effect: RunbookInfo['effect'];
   /** It writes to the servers of another connection. `effect`, and all that is guarded by it, is about its own. */
   readonly writesElsewhere?: true;
@@ -180,7 +192,7 @@ export interface Plan {
   /** True when a check blocks: the run cannot start. */
   readonly blocked: boolean;
   readonly createdMs: number;
-  /** SHA-256 over everything above except `createdMs`, `seen` and the readings' text: what was confirmed is what runs. */
+  /** SHA-256 over everything above except `createdMs`, `outcome`, `seen` and the readings' text: what was confirmed is what runs. */
   readonly hash: string;
 }
 
@@ -329,6 +341,17 @@ export interface RunState {
 /** Tells what is offered after a run. A dry run has changed nothing that another could go on from. */
 export function nextOf({ run, plan }: Pick<RunState, 'run' | 'plan'>): readonly RunbookOffer[] {
   return run.status === 'done' && !run.dryRun ? (plan.next ?? []) : [];
+}
+
+/** The steps that ran, and whose reading says that something is not as it should be. A run's headline must not say more than they do. */
+export function unmetSteps({
+  plan,
+  steps,
+}: Pick<RunState, 'plan' | 'steps'>): readonly (PlannedStep & { readonly said: Text })[] {
+  return plan.steps.flatMap((step) => {
+    const { status, reading: said = null } = steps[step.id] ?? {};
+    return status === 'done' && said !== null && tellsUnmet(said) ? [{ ...step, said }] : [];
+  });
 }
 
 export const RUN_TABLES = [

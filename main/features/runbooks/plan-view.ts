@@ -1,12 +1,12 @@
 // A plan in words, which are the runbook's own: as JSON with stable keys, and as lines for people.
 
 import type { Plan, RunbookInfo } from '../../../shared/model/run.ts';
-import type { Text } from '../../../shared/text.ts';
+import { formatBytes, formatDuration, formatNumber, type Text } from '../../../shared/text.ts';
 import { offerLine, offerViews } from '../../terminal/parameters.ts';
 import { printable, printableLines, printableText } from '../../terminal/printable.ts';
 import { style, type Style } from '../../terminal/printer.ts';
 import { section } from '../../terminal/table.ts';
-import { runbookWords, terminalWords } from '../../terminal/words.ts';
+import { runbookWords, spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -14,6 +14,7 @@ const t = terminalWords(en, ar);
 
 export const planJson = (): string => `
   runbookId, profileId, parameters, title, effect, target (${t('json.target')}), planHash, createdMs, blocked
+  outcome: null or {sentence, figures[]: {label, value, unit}}
   database (0, 1, … | "all" | null)
   changes[]: where, now, after, seen (${t('json.seen')})
   steps[]: id, kind ("check" | "act" | "verify" | "manual"), title, commands[]: {where, command},
@@ -33,6 +34,13 @@ export function planView(plan: Plan, { texts }: Pick<RunbookInfo, 'texts'>) {
     profileId: plan.profileId,
     parameters: plan.parameters,
     title: words(plan.title),
+    outcome:
+      plan.outcome === undefined
+        ? null
+        : {
+            sentence: words(plan.outcome.sentence),
+            figures: plan.outcome.figures.map(({ label, value, unit }) => ({ label: words(label), value, unit })),
+          },
     effect: plan.effect,
     target: plan.target,
     database: plan.database ?? null,
@@ -80,6 +88,9 @@ export function planLines(plan: PlanView): string[] {
   return [
     style('bold', printableText(plan.title)),
     printableText(connectionLine(plan)),
+    ...(plan.outcome === null
+      ? []
+      : ['', printableText(plan.outcome.sentence), ...plan.outcome.figures.map(figureLine)]),
     '',
     ...section(
       t('changes'),
@@ -97,6 +108,11 @@ export function planLines(plan: PlanView): string[] {
       ? style('red', t('blocked'))
       : t(plan.needsApproval ? 'approval' : 'plan', { hash: plan.planHash.slice(0, 12) }),
   ];
+}
+
+function figureLine({ label, value, unit }: NonNullable<PlanView['outcome']>['figures'][number]): string {
+  const format = { ms: formatDuration, bytes: formatBytes, count: formatNumber }[unit];
+  return `  ${style('bold', format(value, spokenLanguage()))}  ${printableText(label)}`;
 }
 
 function connectionLine({ target: name, database }: PlanView): string {

@@ -18,12 +18,12 @@ export function canonicalJson(value: unknown): string {
 
 /**
  * The hash of what was shown and confirmed, as documented at {@link Plan.hash}. It leaves out what changes by itself: the
- * moment of planning, the wording of live readings, and figures that clients change.
+ * moment of planning, the wording of live readings, the summary of its outcome, and figures that clients change.
  */
 export function hashPlan(plan: Omit<Plan, 'hash' | 'createdMs'>): string {
   const steps = plan.steps.map(({ reading, ...step }) => ({ ...step, ...(reading ? { ok: reading.ok } : {}) }));
   const changes = plan.changes.map(({ seen: _seen, ...change }) => change);
   return createHash('sha256')
-    .update(canonicalJson({ ...plan, changes, steps }))
+    .update(canonicalJson({ ...plan, outcome: undefined, changes, steps }))
     .digest('hex');
 }

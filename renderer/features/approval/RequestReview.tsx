@@ -16,7 +16,7 @@ import { sayText, useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { PlanExactly } from '../run/PlanExactly.tsx';
 import { saveDocument } from '../run/save-document.ts';
-import { PlanNotes } from '../runbooks/PlanNotes.tsx';
+import { PlanWarnings, WayBack } from '../runbooks/PlanNotes.tsx';
 import { PlannedSteps } from '../runbooks/PlannedSteps.tsx';
 import en from './en.json';
 
@@ -53,7 +53,8 @@ export function RequestReview({ text, request, ownKey, aside }: RequestReviewPro
         <Panel title={t('request.steps')}>
           <PlannedSteps plan={plan} texts={texts} />
         </Panel>
-        <PlanNotes fields={[]} plan={plan} texts={texts} />
+        <PlanWarnings fields={[]} plan={plan} texts={texts} />
+        <WayBack plan={plan} texts={texts} />
       </Column>
       <Column>
         <SignPanel key={request.requestId} text={text} request={request} ownKey={ownKey} />

@@ -17,34 +17,43 @@ export interface PlanExactlyProps {
 
 export function PlanExactly({ plan, texts }: PlanExactlyProps) {
   const t = useWords(en);
-  const { target: name, database } = plan;
   return (
     <Panel title={t('plan.title')}>
       <p className="mb-10 font-semibold">
-        {database === undefined
-          ? t('plan.connection', { name })
-          : t(database === 'all' ? 'plan.connectionAll' : 'plan.connectionDatabase', { name, database })}
+        <PlanTarget plan={plan} />
       </p>
+      <PlanChanges plan={plan} texts={texts} />
+      <PlanCommands plan={plan} />
+    </Panel>
+  );
+}
+
+export function PlanTarget({ plan: { target: name, database } }: Pick<PlanExactlyProps, 'plan'>) {
+  const t = useWords(en);
+  if (database === undefined) return t('plan.connection', { name });
+  return t(database === 'all' ? 'plan.connectionAll' : 'plan.connectionDatabase', { name, database });
+}
+
+export function PlanChanges({ plan, texts }: PlanExactlyProps) {
+  const t = useWords(en);
+  return (
+    <>
       <SlotChange changes={plan.changes} />
       {plan.changes.length === 0 ? (
         <p className="text-muted">{t('plan.noChanges')}</p>
       ) : (
         <ChangeTable caption={t('plan.title')} changes={plan.changes} texts={texts} />
       )}
-      <Commands commands={commandsOf(plan)} onlyReads={plan.effect === 'read' && !plan.writesElsewhere} />
-    </Panel>
+    </>
   );
 }
 
 const SHOWN_AT_FIRST = 8;
 const SHORT_NAME = 10;
 
-interface CommandsProps {
-  readonly commands: readonly PlannedCommand[];
-  readonly onlyReads: boolean;
-}
-
-function Commands({ commands, onlyReads }: CommandsProps) {
+export function PlanCommands({ plan }: Pick<PlanExactlyProps, 'plan'>) {
+  const commands = commandsOf(plan);
+  const onlyReads = plan.effect === 'read' && !plan.writesElsewhere;
   const t = useWords(en);
   const [showsAll, setShowsAll] = useState(false);
   if (commands.length === 0)
@@ -79,7 +88,7 @@ function Commands({ commands, onlyReads }: CommandsProps) {
 }
 
 /** The commands of the steps that act, in the order they will run. Checks and verifications only read. */
-function commandsOf(plan: Plan): PlannedCommand[] {
+export function commandsOf(plan: Plan): PlannedCommand[] {
   return plan.steps.filter((step) => step.kind === 'act').flatMap((step) => step.commands);
 }
 

@@ -1,7 +1,7 @@
 // Where the run stands, in one sentence that is always in the same place: what it does now, or how it ended and what to do next.
 
 import type { ReactNode } from 'react';
-import { isOver, nextOf, RUN_HEALTH, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
+import { isOver, nextOf, RUN_HEALTH, unmetSteps, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
 import { HealthMark } from '../../components/Health.tsx';
 import { StepMark } from '../../components/StepLine.tsx';
 import { ButtonLink } from '../../components/Button.tsx';
@@ -31,19 +31,20 @@ export function RunBanner({ state, rows, texts, nowMs }: RunBannerProps) {
   const t = useWords(en);
   // Nobody may take it for a run that goes on by itself.
   const isStuck = run.status === 'waiting' || run.status === 'interrupted';
+  const hasDoubt = run.status === 'done' && unmetSteps(state).length > 0;
   const mayPlanAgain = isOver(run.status) && (run.status !== 'done' || run.dryRun);
   return (
     <div
-      className={`row flex-wrap gap-x-14 gap-y-8 min-h-60 px-16 py-9 border border-line border-s-3 rounded-panel transition-colors duration-(--slow) [&>svg]:size-14 ${isStuck ? 'bg-attention/12' : 'bg-panel'} ${EDGES[run.status] ?? 'border-s-attention'}`}
+      className={`row flex-wrap gap-x-14 gap-y-8 min-h-60 px-16 py-9 border border-line border-s-3 rounded-panel transition-colors duration-(--slow) [&>svg]:size-14 ${isStuck ? 'bg-attention/12' : 'bg-panel'} ${(hasDoubt ? undefined : EDGES[run.status]) ?? 'border-s-attention'}`}
     >
       {run.status === 'running' ? (
         <StepMark sign="running" />
       ) : (
-        <HealthMark health={RUN_HEALTH[run.status]} decorative />
+        <HealthMark health={hasDoubt ? 'attention' : RUN_HEALTH[run.status]} decorative />
       )}
       <div className="flex-1 min-w-240">
         <p className="font-semibold">{title}</p>
-        <p className="min-h-19 text-muted">{text}</p>
+        <p className="min-h-19 text-muted line-clamp-4">{text}</p>
       </div>
       <OfferLinks offers={nextOf(state)} texts={texts} belongs={{ incidentId: run.incidentId }} />
       {mayPlanAgain && <ButtonLink href={againHref(state)}>{t('banner.runAgain')}</ButtonLink>}
@@ -60,7 +61,10 @@ function useSentence(
   const t = useWords(en);
   const { run } = state;
   const took = Math.max(0, (run.endedMs ?? nowMs) - run.startedMs);
-  const currentIndex = rows.findIndex((row) => row.status === 'running');
+  const runningAt = rows.findIndex((row) => row.status === 'running');
+  // Between two steps the harm check may take seconds.
+  const isBetween = runningAt < 0 && rows.some((row) => row.wasReached);
+  const currentIndex = isBetween ? rows.findIndex((row) => row.status === 'pending') : runningAt;
   const current = rows[currentIndex];
   const error = run.error;
   const isHarmed = (state.aftermath?.harm.length ?? 0) > 0;
@@ -71,14 +75,15 @@ function useSentence(
   };
   switch (run.status) {
     case 'running':
-      if (current === undefined) return { title: t('banner.starting'), text: formatDurationIn(took) };
+      if (current === undefined)
+        return { title: t(isBetween ? 'banner.finishing' : 'banner.starting'), text: formatDurationIn(took) };
       return {
-        title: t('banner.running', {
+        title: t(isBetween ? 'banner.next' : 'banner.running', {
           position: currentIndex + 1,
           total: rows.length,
           step: sayText(current.title, texts),
         }),
-        text: cancelText(state, current.id, t),
+        text: isBetween ? formatDurationIn(took) : cancelText(state, current.id, t),
       };
     case 'waiting':
       return { title: t('banner.waiting', { step: titleOf(state.waitingFor) }), text: t('banner.waitingText') };
@@ -88,8 +93,12 @@ function useSentence(
       const where = { position: index + 1, total: rows.length, step: titleOf(rows[index]?.id) };
       return { title: t(runningIndex >= 0 ? 'banner.pausedIn' : 'banner.paused', where), text: t('banner.pausedText') };
     }
-    case 'done':
-      return { title: t('banner.done', { took }), text: t(doneText(state)) };
+    case 'done': {
+      const unmet = unmetSteps(state);
+      if (unmet.length === 0) return { title: t('banner.done', { took }), text: t(doneText(state)) };
+      const said = unmet.map((step) => `${sayText(step.title, texts)}: ${sayText(step.said, texts)}`);
+      return { title: t('banner.doneUnmet', { took, unmet: unmet.length }), text: said.join(' · ') };
+    }
     case 'incomplete':
       return {
         title: isHarmed ? t('banner.harmed') : t('banner.incomplete', { took }),

@@ -1,165 +1,142 @@
-// The last thing before anything happens: why, on production the typed name, and what else settles an obstacle. The button
-// itself is the bar below (StartBar).
+// The last thing before anything happens: why, on production the typed name, and the button, with what it does or why it cannot be pressed.
 
 import { useEffect, useId, useRef } from 'react';
 import type { ProfileRow } from '../../../shared/contract/fleet.ts';
 import type { RunSummary } from '../../../shared/model/run.ts';
 import { Button, ButtonLink } from '../../components/Button.tsx';
-import { EffectWord } from '../../components/Health.tsx';
 import { TextField } from '../../components/Field.tsx';
 import { Panel } from '../../components/Screen.tsx';
-import { sayText, useWords } from '../../words/words.ts';
+import { useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
 import { ApprovalPanel } from '../approval/ApprovalPanel.tsx';
 import { RehearseButton } from '../rehearsal/RehearseButton.tsx';
-import { sayAdvice, type FormOfRunbook } from './form/advice.ts';
 import { needsConfirmation } from './start-conditions.ts';
 import { StartRefused } from './StartRefused.tsx';
 import type { PlanDesk } from './use-plan-desk.ts';
 import { sayProfile } from '../profiles/profile-name.ts';
 import en from './en.json';
 
-export interface ConfirmPanelProps extends FormOfRunbook {
+export interface StartNotesProps {
   readonly desk: PlanDesk;
-  readonly profile: ProfileRow;
-  /** Steps by hand wait for the operator. */
-  readonly isGuided: boolean;
-  readonly onAllowChanges: () => void;
   readonly running: { readonly run: RunSummary; readonly title: string } | null;
 }
 
-export function ConfirmPanel({ desk, profile, fields, texts, isGuided, onAllowChanges, running }: ConfirmPanelProps) {
-  const { plan, obstacle, starter } = desk;
+/** What else stands before the start: an approval, a refusal, another run. */
+export function StartNotes({ desk, running }: StartNotesProps) {
+  const { plan, starter } = desk;
   const t = useWords(en);
-  const isProductionChange = needsConfirmation({ plan, environment: profile.profile.environment });
   const refusal = useRef<HTMLDivElement>(null);
   // The button stays in sight, so it is often pressed far from here.
   useEffect(() => {
     if (starter.error) refusal.current?.scrollIntoView({ block: 'center' });
   }, [starter.error]);
+  if (plan?.needsApproval !== true && !starter.error && !running) return null;
   return (
-    <Panel
-      title={t('confirm.title')}
-      aside={plan && <EffectWord effect={plan.writesElsewhere ? 'write' : plan.effect} byHand={isGuided} />}
-    >
-      <div className="stack gap-12">
-        <TextField
-          label={t('confirm.reason')}
-          help={t(isProductionChange ? 'confirm.reasonAsked' : 'confirm.reasonHelp')}
-          value={desk.reason}
-          onChange={desk.setReason}
-          rows={2}
-          isRequired={isProductionChange}
+    <Panel className="gap-12">
+      {plan?.needsApproval === true && (
+        <ApprovalPanel
+          key={`${plan.hash} ${desk.on}`}
+          plan={plan}
+          on={desk.on}
+          reason={desk.reason}
+          onApproval={desk.setApproval}
         />
-        {isProductionChange && obstacle !== 'read-only' && (
-          <TextField
-            label={t('confirm.typeName', { name: plan?.target ?? '' })}
-            help={t('confirm.typeNameHelp')}
-            value={desk.confirmation}
-            onChange={desk.setConfirmation}
+      )}
+      {starter.error && (
+        <div ref={refusal}>
+          <StartRefused
+            error={starter.error}
+            onRetry={() => desk.start()}
+            onTakeOver={(reason) => desk.start({ reason })}
           />
-        )}
-        {plan?.needsApproval === true && (
-          <ApprovalPanel
-            key={`${plan.hash} ${desk.on}`}
-            plan={plan}
-            on={desk.on}
-            reason={desk.reason}
-            onApproval={desk.setApproval}
-          />
-        )}
-        {starter.error && (
-          <div ref={refusal}>
-            <StartRefused
-              error={starter.error}
-              onRetry={() => desk.start()}
-              onTakeOver={(reason) => desk.start({ reason })}
-            />
-          </div>
-        )}
-        {running && (
-          <p className="row justify-between gap-12">
-            {t('confirm.running', { title: running.title })}{' '}
-            <ButtonLink href={href('runs', running.run.id)}>{t('confirm.runningOpen')}</ButtonLink>
-          </p>
-        )}
-        {obstacle === 'read-only' && <Button onPress={onAllowChanges}>{t('confirm.allow')}</Button>}
-        {obstacle === 'blocked' && <BlockingChecks desk={desk} fields={fields} texts={texts} />}
-        {plan !== null && (desk.on === null || desk.dryRun !== null) && (
-          <div className="row flex-wrap gap-8 first:*:flex-1">
-            <span className="text-muted">{t('confirm.tryFirst')}</span>
-            {desk.on === null && <RehearseButton plan={plan} />}
-            {desk.dryRun !== null && (
-              <Button isPending={starter.isStarting} onPress={desk.dryRun}>
-                {t('confirm.dryRun')}
-              </Button>
-            )}
-          </div>
-        )}
-      </div>
+        </div>
+      )}
+      {running && (
+        <p className="row justify-between gap-12">
+          {t('confirm.running', { title: running.title })}{' '}
+          <ButtonLink href={href('runs', running.run.id)}>{t('confirm.runningOpen')}</ButtonLink>
+        </p>
+      )}
     </Panel>
   );
 }
 
-/** Each check that blocks, with what it read. */
-function BlockingChecks({ desk: { plan }, fields, texts }: Pick<ConfirmPanelProps, 'desk' | 'fields' | 'texts'>) {
-  const t = useWords(en);
-  const blocking = (plan?.steps ?? []).filter((step) => step.reading?.ok === false);
-  return (
-    <ul className="mt-4 ps-16 list-disc" aria-label={t('confirm.blocked', { count: blocking.length })}>
-      {blocking.map((step) => (
-        <li key={step.id}>
-          <strong className="font-semibold text-text">{sayText(step.title, texts)}</strong>:{' '}
-          {step.reading && sayAdvice(step.reading.text, { fields, texts })}
-        </li>
-      ))}
-    </ul>
-  );
-}
-
-export interface StartBarProps {
+export interface ConfirmPanelProps {
   readonly desk: PlanDesk;
   readonly profile: ProfileRow;
   /** The act in words, as the button names it. */
   readonly act: string;
   /** Steps by hand wait for the operator. */
   readonly isGuided: boolean;
+  readonly onAllowChanges: () => void;
 }
 
-/**
- * The button that starts a plan, and in one line why it cannot be pressed or what it does. It stays in sight however long the plan
- * is, and it is low, so that it hides neither warnings nor commands.
- */
-export function StartBar({ desk, profile, act, isGuided }: StartBarProps) {
+/** It stays in sight however long the plan is, and it is low, so that it hides little of it. */
+export function ConfirmPanel({ desk, profile, act, isGuided, onAllowChanges }: ConfirmPanelProps) {
   const t = useWords(en);
   const explanationId = useId();
-  const { obstacle, starter } = desk;
+  const explanation = useExplanation(desk, profile, isGuided);
+  const { plan, obstacle, starter } = desk;
+  const isProductionChange = needsConfirmation({ plan, environment: profile.profile.environment });
   return (
-    <div
-      className="row sticky bottom-0 z-1 flex-wrap gap-x-12 gap-y-8 px-16 py-10 border border-line rounded-panel bg-raised shadow-[0_-8px_20px_var(--background)] [&>button]:flex-[1_1_220px] [&>button]:min-h-38 [&>button]:whitespace-normal"
-      role="group"
-      aria-label={t('confirm.start')}
+    <section
+      className="stack tall:sticky bottom-0 z-1 gap-8 px-16 py-10 border border-line rounded-panel bg-panel shadow-[0_-8px_20px_var(--background)]"
+      aria-label={t('confirm.title')}
+      data-sticky-bottom
     >
-      <span id={explanationId} className="flex-[1_1_220px] text-muted" data-obstacle={obstacle !== null || undefined}>
-        {useExplanation(desk, profile, isGuided)}
-      </span>
-      <Button
-        kind="primary"
-        isPending={starter.isStarting}
-        isDisabled={obstacle !== null}
-        onPress={() => desk.start()}
-        aria-describedby={explanationId}
+      <div className="flex flex-wrap items-end gap-10">
+        <div className="flex-[3_1_220px]">
+          <TextField
+            label={t('confirm.reason')}
+            placeholder={t(isProductionChange ? 'confirm.reasonAsked' : 'confirm.reasonHelp')}
+            value={desk.reason}
+            onChange={desk.setReason}
+            isRequired={isProductionChange}
+          />
+        </div>
+        {isProductionChange && obstacle !== 'read-only' && (
+          <div className="flex-[1_1_200px]">
+            <TextField
+              label={t('confirm.typeName', { name: plan?.target ?? '' })}
+              value={desk.confirmation}
+              onChange={desk.setConfirmation}
+            />
+          </div>
+        )}
+        {obstacle === 'read-only' && <Button onPress={onAllowChanges}>{t('confirm.allow')}</Button>}
+        {plan !== null && desk.on === null && <RehearseButton plan={plan} />}
+        {desk.dryRun !== null && (
+          <Button isPending={starter.isStarting} onPress={desk.dryRun}>
+            {t('confirm.dryRun')}
+          </Button>
+        )}
+      </div>
+      <div
+        className="row flex-wrap gap-x-12 gap-y-8 [&>button]:flex-initial [&>button]:min-w-220 [&>button]:min-h-34 [&>button]:whitespace-normal"
+        role="group"
+        aria-label={t('confirm.start')}
       >
-        <span className="min-w-0">{starter.isStarting ? t('confirm.starting') : act}</span>
-        <kbd
-          className="ms-6 px-6 py-1 border border-current/35 rounded-[4px] text-[10.5px] font-medium whitespace-nowrap"
-          dir="ltr"
-          aria-hidden
+        <span id={explanationId} className="flex-[1_1_220px] text-muted" data-obstacle={obstacle !== null || undefined}>
+          {explanation}
+        </span>
+        <Button
+          kind="primary"
+          isPending={starter.isStarting}
+          isDisabled={obstacle !== null}
+          onPress={() => desk.start()}
+          aria-describedby={explanationId}
         >
-          Ctrl ↵
-        </kbd>
-      </Button>
-    </div>
+          <span className="min-w-0">{starter.isStarting ? t('confirm.starting') : act}</span>
+          <kbd
+            className="ms-6 px-6 py-1 border border-current/35 rounded-[4px] text-[10.5px] font-medium whitespace-nowrap"
+            dir="ltr"
+            aria-hidden
+          >
+            Ctrl ↵
+          </kbd>
+        </Button>
+      </div>
+    </section>
   );
 }
 

@@ -1,4 +1,4 @@
-// What to know before, and what to do if it goes wrong: both stand beside the plan, never behind a click.
+// What blocks a plan, and what to know before it starts. Neither is ever behind a click.
 
 import type { Plan, RunbookInfo } from '../../../shared/model/run.ts';
 import type { TextValue } from '../../../shared/text.ts';
@@ -14,33 +14,53 @@ import { useRunbooks } from '../../stores/runbooks-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { sayAdvice, type FormOfRunbook } from './form/advice.ts';
 import type { Parameters } from './form/form.ts';
+import { OfferLinks } from './OfferLinks.tsx';
 import { type PlanAddress, planHref } from './plan-address.ts';
 import en from './en.json';
 
-export function PlanNotes({ plan, fields, texts }: FormOfRunbook & { readonly plan: Plan }) {
+export function PlanWarnings({ plan, fields, texts }: FormOfRunbook & { readonly plan: Plan }) {
   const t = useWords(en);
-  if (plan.warnings.length === 0 && plan.wayBack === null) return null;
+  if (plan.warnings.length === 0) return null;
   return (
-    <Panel title={plan.warnings.length > 0 ? t('plan.warnings') : t('plan.wayBack')}>
-      {plan.warnings.length > 0 && (
-        <ul className="stack gap-8">
-          {plan.warnings.map((warning, index) => (
-            <li key={index} className="flex gap-10 [&>svg]:mt-4">
-              <HealthMark health="attention" />
-              <span>
-                {sayAdvice(warning, { fields, texts })} <RunLink runId={warning.values?.['runId']} />
-              </span>
-            </li>
-          ))}
-        </ul>
-      )}
-      {plan.wayBack !== null && (
-        <>
-          {plan.warnings.length > 0 && <h3 className="mt-14 mb-4 text-body font-semibold">{t('plan.wayBack')}</h3>}
-          <p>{sayText(plan.wayBack, texts)}</p>
-        </>
-      )}
+    <Panel title={t('plan.warnings')}>
+      <ul className="stack gap-6">
+        {plan.warnings.map((warning, index) => (
+          <li key={index} className="flex gap-10 [&>svg]:mt-4">
+            <HealthMark health="attention" />
+            <span>
+              {sayAdvice(warning, { fields, texts })} <RunLink runId={warning.values?.['runId']} />
+            </span>
+          </li>
+        ))}
+      </ul>
     </Panel>
+  );
+}
+
+export function WayBack({ plan: { wayBack }, texts }: Pick<FormOfRunbook, 'texts'> & { readonly plan: Plan }) {
+  const t = useWords(en);
+  if (wayBack === null) return null;
+  return (
+    <p className="pt-10 border-t border-line text-muted">
+      <strong className="font-semibold text-text">{t('plan.wayBack')}</strong> {sayText(wayBack, texts)}
+    </p>
+  );
+}
+
+/** Each check that blocks, with what it read and what clears the way. */
+export function PlanBlocks({ plan, fields, texts }: FormOfRunbook & { readonly plan: Plan }) {
+  return plan.steps.map(
+    ({ id, title, reading }) =>
+      reading?.ok === false && (
+        <Notice
+          key={id}
+          health="critical"
+          title={sayText(title, texts)}
+          action={<OfferLinks offers={reading.offers ?? []} texts={texts} />}
+        >
+          <p className="whitespace-pre-line wrap-anywhere">{sayAdvice(reading.text, { fields, texts })}</p>
+        </Notice>
+      ),
   );
 }
 

@@ -1,13 +1,13 @@
-// The plan of one runbook: what it would do, on what, and everything read on the way. Nothing happens here until the button.
+// The plan of one runbook: its outcome first, then what changes, and all detail one click away. Nothing happens here until the button.
 
-import { useMemo, useState } from 'react';
-import { ClipboardList, Printer } from 'lucide-react';
+import { useMemo, useState, type ReactNode } from 'react';
+import { ClipboardList, Printer, SlidersHorizontal } from 'lucide-react';
 import type { ProfileRow } from '../../../shared/contract/fleet.ts';
 import type { Plan, RunbookInfo } from '../../../shared/model/run.ts';
 import { displacedBy, findRunbook } from '../../../shared/runbook-id.ts';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { EmptyState, ErrorState, Notice, Skeleton } from '../../components/States.tsx';
-import { Column, Columns, Panel, Rows, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
+import { Column, Panel, Rows, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { sayError, sayText, useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
 import { useProfileRow } from '../../stores/profile-store.ts';
@@ -16,18 +16,19 @@ import type { OneProps } from '../../screens.ts';
 import { Age } from '../../components/Age.tsx';
 import { useUi } from '../../stores/ui-store.ts';
 import { AllowDialog } from '../shell/ReadOnlyControl.tsx';
-import { PlanExactly, unbroken } from '../run/PlanExactly.tsx';
+import { unbroken } from '../run/PlanExactly.tsx';
 import { PlaceChoice } from '../run/worker/WorkerParts.tsx';
 import { MenuButton } from '../../components/Menu.tsx';
 import { showToast } from '../../components/toasts.ts';
 import { checklistText, plannedRows } from '../run/paper/checklist.ts';
 import { Paper, useChecklistWords } from '../run/paper/Paper.tsx';
 import { parsePlanAddress, planHref, type PlanAddress } from './plan-address.ts';
-import { ConfirmPanel, StartBar } from './ConfirmPanel.tsx';
+import { ConfirmPanel, StartNotes } from './ConfirmPanel.tsx';
 import { withAdvice } from './form/advice.ts';
 import { faultyField, FieldList } from './form/FieldList.tsx';
-import { PlanBelonging, PlanChanged, PlanNotes } from './PlanNotes.tsx';
-import { PlannedSteps } from './PlannedSteps.tsx';
+import { PlanDetails } from './outcome/PlanDetails.tsx';
+import { PlanOutcome } from './outcome/PlanOutcome.tsx';
+import { PlanBelonging, PlanBlocks, PlanChanged, PlanWarnings } from './PlanNotes.tsx';
 import { type PlanDesk, usePlanDesk, useRunningRun, useStartKey } from './use-plan-desk.ts';
 import { useUnavailable } from './use-unavailable.ts';
 import en from './en.json';
@@ -80,6 +81,7 @@ function PlanWorkspace({ runbook, profile, asked }: PlanWorkspaceProps) {
   const running = useRunningRun(profile.profile.id);
   const [isAllowing, setIsAllowing] = useState(false);
   const refusal = useUnavailable(profile.profile.id)[runbook.id];
+  const { hasForm, isFormOpen, isNeeded, toggleForm } = useFormOpen(runbook, desk, asked);
   useStartKey(desk.start);
   const title = sayText(plan === null ? { key: 'title' } : plan.title, texts);
   return (
@@ -87,8 +89,18 @@ function PlanWorkspace({ runbook, profile, asked }: PlanWorkspaceProps) {
       <ScreenHeader
         trail={<a href={href('runbooks')}>{t('title')}</a>}
         title={title}
-        subtitle={sayText({ key: 'summary' }, texts)}
-        actions={plan && <PlanPaper plan={plan} texts={texts} />}
+        actions={
+          <>
+            {plan && <ReadWhen desk={desk} />}
+            {hasForm && (
+              <Button aria-expanded={isFormOpen} isDisabled={isNeeded} onPress={toggleForm}>
+                <SlidersHorizontal size={14} aria-hidden />
+                {t('form.options')}
+              </Button>
+            )}
+            {plan && <PlanPaper plan={plan} texts={texts} />}
+          </>
+        }
       />
       {/* Once the form is filled in, the plan gives the same reason. */}
       {refusal && desk.missing.length > 0 && (
@@ -109,42 +121,36 @@ function PlanWorkspace({ runbook, profile, asked }: PlanWorkspaceProps) {
       {plan !== null && live.newer !== null && (
         <PlanChanged before={plan} now={live.newer} texts={texts} onTake={desk.takeNewer} />
       )}
-      <Columns className="grid-cols-[minmax(0,1.5fr)_minmax(360px,1fr)] items-start @max-[900px]/screen:grid-cols-[minmax(0,1fr)_minmax(320px,360px)]">
+      <div
+        className="grid flex-1 items-start gap-14 grid-cols-[minmax(0,1fr)] @min-[860px]/screen:data-form:grid-cols-[minmax(340px,1fr)_minmax(0,1.4fr)]"
+        data-form={isFormOpen || undefined}
+      >
+        {isFormOpen && (
+          <Column>
+            {desk.place && <PlaceChoice place={desk.place} on={desk.on} onChange={desk.setOn} />}
+            <Form runbook={runbook} desk={desk} />
+          </Column>
+        )}
         <Column>
-          {desk.place && <PlaceChoice place={desk.place} on={desk.on} onChange={desk.setOn} />}
-          <Form runbook={runbook} desk={desk} />
-          <Panel title={t('plan.title')} aside={plan && <ReadWhen desk={desk} />}>
-            <Steps desk={desk} runbook={runbook} />
-          </Panel>
-        </Column>
-        <Column>
-          {plan === null ? (
-            <PlanToCome isPlanning={desk.missing.length === 0 && live.error === null} />
-          ) : (
-            <div className="transition-opacity data-old:opacity-50" data-old={isOld(desk) || undefined}>
-              <Column>
-                <PlanNotes plan={plan} fields={runbook.fields} texts={texts} />
-                <PlanExactly plan={plan} texts={texts} />
-              </Column>
+          <NoPlan desk={desk} runbook={runbook} />
+          {plan !== null && (
+            <div className="stack gap-14 transition-opacity data-old:opacity-50" data-old={isOld(desk) || undefined}>
+              <PlanOutcome plan={plan} runbook={runbook} />
+              <PlanBlocks plan={plan} fields={runbook.fields} texts={texts} />
+              <PlanWarnings plan={plan} fields={runbook.fields} texts={texts} />
+              <PlanDetails plan={plan} runbook={runbook} />
             </div>
           )}
-          <ConfirmPanel
-            fields={runbook.fields}
-            desk={desk}
-            profile={profile}
-            texts={texts}
-            isGuided={runbook.guided}
-            onAllowChanges={() => setIsAllowing(true)}
-            running={running}
-          />
-          <StartBar
-            desk={desk}
-            profile={profile}
-            act={runbook.origin === 'code' ? unbroken(title) : t('confirm.startOf', { title: unbroken(title) })}
-            isGuided={runbook.guided}
-          />
+          <StartNotes desk={desk} running={running} />
         </Column>
-      </Columns>
+      </div>
+      <ConfirmPanel
+        desk={desk}
+        profile={profile}
+        act={runbook.origin === 'code' ? unbroken(title) : t('confirm.startOf', { title: unbroken(title) })}
+        isGuided={runbook.guided}
+        onAllowChanges={() => setIsAllowing(true)}
+      />
       {isAllowing && (
         <AllowDialog
           row={profile}
@@ -177,50 +183,44 @@ function Form({ runbook, desk }: { readonly runbook: RunbookInfo; readonly desk:
   );
 }
 
-/** Keeps the place of the plan, so that nothing moves when it comes. */
-function PlanToCome({ isPlanning }: { readonly isPlanning: boolean }) {
+/** Why there is no plan, or its place while it comes. */
+function NoPlan({ desk, runbook: { fields, texts } }: { readonly desk: PlanDesk; readonly runbook: RunbookInfo }) {
   const t = useWords(en);
+  const language = useUi((ui) => ui.language);
+  const list = useMemo(() => new Intl.ListFormat(language, { type: 'conjunction' }), [language]);
+  const { live, missing, plan } = desk;
+  if (plan !== null && live.error === null) return null;
+  const faulty = faultyField(fields, desk.values, live.error);
+  const why = (): ReactNode => {
+    if (missing.length > 0)
+      return t('plan.incomplete', { fields: list.format(missing.map((field) => sayText(field.label, texts))) });
+    if (live.error === null) return <Skeleton lines={4} height={36} />;
+    if (live.error.details?.['isUnanswered']) return sayError(live.error).message;
+    if (faulty) return t('plan.faulty', { field: sayText(faulty.label, texts) });
+    return <ErrorState error={withAdvice(live.error, { fields, texts })} onRetry={live.readAgain} />;
+  };
   return (
-    <Panel title={t('plan.exactly')}>
-      <div className="min-h-230 text-muted">
-        {isPlanning ? <Skeleton lines={5} height={28} /> : t('plan.exactlyToCome')}
-      </div>
+    <Panel>
+      {plan === null && <p className="mb-12 text-[15px]">{sayText({ key: 'summary' }, texts)}</p>}
+      <div className="text-muted">{why()}</div>
     </Panel>
   );
 }
 
-function Steps({ desk, runbook: { fields, texts } }: { readonly desk: PlanDesk; readonly runbook: RunbookInfo }) {
-  const t = useWords(en);
-  const language = useUi((ui) => ui.language);
-  const list = useMemo(() => new Intl.ListFormat(language, { type: 'conjunction' }), [language]);
-  const { live, missing } = desk;
-  if (missing.length > 0) {
-    const fields = list.format(missing.map((field) => sayText(field.label, texts)));
-    return <p className="min-h-120 text-muted">{t('plan.incomplete', { fields })}</p>;
-  }
-  if (live.error?.details?.['isUnanswered'])
-    return <p className="min-h-120 text-muted">{sayError(live.error).message}</p>;
-  const faulty = faultyField(fields, desk.values, live.error);
-  if (faulty)
-    return <p className="min-h-120 text-muted">{t('plan.faulty', { field: sayText(faulty.label, texts) })}</p>;
-  return (
-    <>
-      {live.error !== null && <ErrorState error={withAdvice(live.error, { fields, texts })} onRetry={live.readAgain} />}
-      {live.plan === null && live.error === null && <Skeleton lines={6} height={46} />}
-      {live.plan !== null && (
-        <div className="transition-opacity data-old:opacity-50" data-old={isOld(desk) || undefined}>
-          <PlannedSteps plan={live.plan} fields={fields} texts={texts} />
-        </div>
-      )}
-    </>
-  );
+/** An address that fills the form in, as those of problems and marks do, opens it closed. It opens when a field needs the reader. */
+function useFormOpen({ fields }: RunbookInfo, desk: PlanDesk, asked: PlanAddress) {
+  const [isOpen, setOpen] = useState(Object.keys(asked.parameters).length === 0);
+  const isNeeded = desk.missing.length > 0 || faultyField(fields, desk.values, desk.live.error) !== undefined;
+  if (isNeeded && !isOpen) setOpen(true);
+  const hasForm = fields.length > 0 || desk.place !== null;
+  return { hasForm, isFormOpen: hasForm && isOpen, isNeeded, toggleForm: () => setOpen(!isOpen) };
 }
 
 function ReadWhen({ desk: { live } }: { readonly desk: PlanDesk }) {
   const t = useWords(en);
   if (live.plan === null) return null;
   return (
-    <span className="row gap-6">
+    <span className="row small gap-6">
       <span>
         {t('plan.read')} <Age atMs={live.plan.createdMs} />
       </span>

@@ -51,7 +51,7 @@ export function Shell({ children }: { readonly children: ReactNode }) {
         <Navigation />
         <main
           id="screen"
-          className="@container-size/screen stack flex-1 min-w-0 overflow-auto bg-background outline-none"
+          className="@container-size/screen stack flex-1 min-w-0 overflow-auto bg-background outline-none has-data-sticky-bottom:scroll-pb-140"
           tabIndex={-1}
         >
           <TabsOfPlace />

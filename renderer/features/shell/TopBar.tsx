@@ -3,10 +3,12 @@
 import { Button } from 'react-aria-components';
 import { Languages, Monitor, Moon, Search, Sun } from 'lucide-react';
 import { Code } from '../../components/Code.tsx';
+import { zoneName } from '../../words/format.ts';
 import { useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
 import { useProfileRow } from '../../stores/profile-store.ts';
 import { uiStore, useUi } from '../../stores/ui-store.ts';
+import { useStream } from '../../stores/use-stream.ts';
 import { ProfileMenu } from '../profiles/ProfileMenu.tsx';
 import { Chip, LiveControl } from './LiveControl.tsx';
 import { ReadOnlyControl } from './ReadOnlyControl.tsx';
@@ -30,13 +32,29 @@ export function TopBar() {
       </a>
       <ProfileMenu />
       {row && row.connection !== 'idle' && <LiveControl profileId={row.profile.id} />}
+      <OtherConnections />
       <div className="flex flex-1 justify-end gap-[inherit] min-w-0 max-small:flex-[1_0_auto]">
+        <bdi className="small self-center flex-none" title={t('zone')}>
+          {zoneName()}
+        </bdi>
         <SearchButton />
         <LanguageSwitch />
         <ThemeSwitch />
         {row && <ReadOnlyControl row={row} />}
       </div>
     </header>
+  );
+}
+
+/** It only counts them: nothing is connected before somebody asks. */
+function OtherConnections() {
+  const t = useWords(en);
+  const others = useStream('profiles.watch', {}, ({ data }) => Object.keys(data?.profiles ?? {}).length - 1);
+  if (others < 1) return null;
+  return (
+    <a className="small whitespace-nowrap hover:text-text max-medium:hidden" href={href('connections')}>
+      {t('allConnections', { all: others + 1 })}
+    </a>
   );
 }
 

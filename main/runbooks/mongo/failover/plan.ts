@@ -71,6 +71,10 @@ export async function plan(
   const names = { primary: nameOf(primary).label, successor: successor ? nameOf(successor).label : '' };
   return {
     title: text(successor ? 'plan.title' : 'plan.anyTitle', names),
+    outcome: {
+      sentence: text(successor ? 'outcome.chosen' : 'outcome.any', names),
+      figures: [{ label: text('outcome.ineligible', names), value: STEP_DOWN_SECONDS * 1000, unit: 'ms' }],
+    },
     changes: [
       {
         where: names.primary,

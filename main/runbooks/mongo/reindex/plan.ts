@@ -66,6 +66,13 @@ export async function plan(
   const indexes = specs.map((spec) => plannedIndex(spec, mode, major));
   return {
     title: text('plan.title', { count: indexes.length, namespace: parameters.namespace }),
+    outcome: {
+      sentence: text(mode === 'standalone' ? 'outcome.locked' : 'outcome.online', { namespace: parameters.namespace }),
+      figures: [
+        { label: text('outcome.indexes'), value: indexes.length, unit: 'count' },
+        { label: text('outcome.members'), value: members.length, unit: 'count' },
+      ],
+    },
     changes: indexes.map((index, position) => ({
       where: `${parameters.namespace} ${index.name}`,
       now: text('now.built'),

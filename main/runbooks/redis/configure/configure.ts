@@ -80,6 +80,8 @@ export const redisConfigure = defineRunbook({
           return rewrite(context, data.nodes);
         },
       }),
+      isLeftOut: !data.nodes.some(({ hasFile }) => hasFile),
+      // For the runs of earlier versions, whose plans list it.
       when: async () => data.nodes.some(({ hasFile }) => hasFile),
     },
   ],

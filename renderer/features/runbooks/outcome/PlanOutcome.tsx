@@ -1,0 +1,78 @@
+// What a plan comes to, before all detail: one sentence, a few figures, and the way back.
+
+import { tellsUnmet, type Measure, type Plan, type RunbookInfo } from '../../../../shared/model/run.ts';
+import { Figure } from '../../../components/Figure.tsx';
+import { EffectWord } from '../../../components/Health.tsx';
+import { useStream } from '../../../stores/use-stream.ts';
+import { durationParts, formatNumber, sizeParts, type FigureParts } from '../../../words/format.ts';
+import { sayText, useWords } from '../../../words/words.ts';
+import { WayBack } from '../PlanNotes.tsx';
+import en from '../en.json';
+
+export interface PlanOutcomeProps {
+  readonly plan: Plan;
+  readonly runbook: RunbookInfo;
+}
+
+export function PlanOutcome({ plan, runbook: { texts, guided } }: PlanOutcomeProps) {
+  const t = useWords(en);
+  const tookMs = useLastDuration(plan);
+  const { passed, all } = checksOf(plan);
+  const figures = plan.outcome?.figures ?? [];
+  return (
+    <section className="stack gap-12 p-16 border border-line rounded-panel bg-panel" aria-label={t('outcome.title')}>
+      <div className="flex flex-wrap items-baseline justify-between gap-x-16 gap-y-4">
+        <p className="flex-[1_1_300px] text-[15px] wrap-anywhere">
+          {sayText(plan.outcome?.sentence ?? { key: 'summary' }, texts)}
+        </p>
+        <EffectWord effect={plan.writesElsewhere ? 'write' : plan.effect} byHand={guided} />
+      </div>
+      <div className="flex flex-wrap gap-x-44 gap-y-10 empty:hidden [--size-figure:24px]">
+        {figures.map((figure) => (
+          <Figure
+            key={figure.label.key}
+            parts={partsOf(figure)}
+            label={sayText(figure.label, texts)}
+            tone={figure.isLoss ? 'attention' : 'plain'}
+          />
+        ))}
+        {figures.length === 0 && plan.changes.length > 0 && (
+          <Figure parts={count(plan.changes.length)} label={t('outcome.changes')} />
+        )}
+        {all > 0 && (
+          <Figure
+            parts={{ value: formatNumber(passed), unit: `/ ${formatNumber(all)}` }}
+            label={t('outcome.checks')}
+            tone={plan.blocked ? 'critical' : passed < all ? 'attention' : 'healthy'}
+          />
+        )}
+        {tookMs !== null && <Figure parts={durationParts(tookMs)} label={t('outcome.lastTook')} />}
+      </div>
+      <WayBack plan={plan} texts={texts} />
+    </section>
+  );
+}
+
+/** Of those that were read while planning. */
+export function checksOf({ steps }: Plan): { readonly passed: number; readonly all: number } {
+  const readings = steps.flatMap(({ reading }) => reading ?? []);
+  return { passed: readings.filter(({ ok, text }) => ok && !tellsUnmet(text)).length, all: readings.length };
+}
+
+const count = (value: number): FigureParts => ({ value: formatNumber(value), unit: '' });
+
+function partsOf({ value, unit }: Measure): FigureParts {
+  return { ms: durationParts, bytes: sizeParts, count }[unit](value);
+}
+
+/** Of the last real run of this runbook on these servers. */
+function useLastDuration({ profileId, runbookId }: Plan): number | null {
+  return useStream('runs.watch', {}, ({ data }) => {
+    const [last] = Object.values(data?.runs ?? {})
+      .filter(
+        (run) => run.profileId === profileId && run.runbookId === runbookId && run.status === 'done' && !run.dryRun,
+      )
+      .sort((a, b) => b.startedMs - a.startedMs);
+    return last?.endedMs ? last.endedMs - last.startedMs : null;
+  });
+}
