@@ -3,7 +3,7 @@
 import type { Block, ListItem, Span } from './blocks.ts';
 import { drawTable } from './draw-table.ts';
 import { directionOf, linesOf, type Direction } from './lines.ts';
-import { BODY_SIZE, INK, LINE_HEIGHT, type Frame, type Page } from './page.ts';
+import { BODY_SIZE, INK, LINE_HEIGHT, type Drawing, type Frame, type Page } from './page.ts';
 
 const HEADING_SIZES = [17, 13, 11, 10] as const;
 const INDENT = 18;
@@ -11,26 +11,27 @@ const GAP = 6;
 const CODE_SIZE = 8.5;
 const CODE_PADDING = 6;
 
-export function drawBlocks(page: Page, blocks: readonly Block[], frame: Frame): void {
-  for (const block of blocks) drawBlock(page, block, frame);
+export function* drawBlocks(page: Page, blocks: readonly Block[], frame: Frame): Drawing {
+  for (const block of blocks) yield* drawBlock(page, block, frame);
 }
 
-function drawBlock(page: Page, block: Block, frame: Frame): void {
+function* drawBlock(page: Page, block: Block, frame: Frame): Drawing {
+  yield;
   switch (block.type) {
     case 'heading':
       return drawHeading(page, block, frame);
     case 'paragraph':
       return drawText(page, block.spans, frame);
     case 'list':
-      for (const item of block.items) drawItem(page, item, frame);
+      for (const item of block.items) yield* drawItem(page, item, frame);
       page.y += GAP / 2;
       return;
     case 'code':
-      return drawCode(page, block.text, frame);
+      return yield* drawCode(page, block.text, frame);
     case 'quote':
-      return drawQuote(page, block.blocks, frame);
+      return yield* drawQuote(page, block.blocks, frame);
     case 'table':
-      return drawTable(page, block, frame);
+      return yield* drawTable(page, block, frame);
     case 'rule':
       return drawRule(page, frame);
   }
@@ -57,7 +58,8 @@ function drawText(page: Page, spans: readonly Span[], { left, right }: Frame, ga
   page.y += gap;
 }
 
-function drawItem(page: Page, { mark, blocks }: ListItem, frame: Frame): void {
+function* drawItem(page: Page, { mark, blocks }: ListItem, frame: Frame): Drawing {
+  yield;
   page.need(BODY_SIZE * LINE_HEIGHT);
   const top = page.y;
   const { faces } = page;
@@ -70,32 +72,35 @@ function drawItem(page: Page, { mark, blocks }: ListItem, frame: Frame): void {
   page.line(line!, { ...frame, size: BODY_SIZE, ink: INK.muted });
   page.y = top;
   const inner = indented(frame, page.direction);
-  blocks.forEach((block) => {
+  for (const block of blocks) {
     if (block.type === 'paragraph') drawText(page, block.spans, inner, 2);
-    else drawBlock(page, block, inner);
-  });
+    else yield* drawBlock(page, block, inner);
+  }
   if (blocks.length === 0) page.y += BODY_SIZE * LINE_HEIGHT;
 }
 
-function drawCode(page: Page, text: string, { left, right }: Frame): void {
+function* drawCode(page: Page, text: string, { left, right }: Frame): Drawing {
   const setting = {
     faces: page.faces,
     size: CODE_SIZE,
     width: right - left - 2 * CODE_PADDING,
     direction: 'ltr',
   } as const;
-  for (const line of text.split('\n').flatMap((row) => linesOf([{ text: row, style: 'code' }], setting))) {
-    page.need(CODE_SIZE * LINE_HEIGHT);
-    page.document.rect(left, page.y, right - left, CODE_SIZE * LINE_HEIGHT).fill(INK.shade);
-    page.line(line, { left: left + CODE_PADDING, right, size: CODE_SIZE, direction: 'ltr' });
+  for (const row of text.split('\n')) {
+    yield;
+    for (const line of linesOf([{ text: row, style: 'code' }], setting)) {
+      page.need(CODE_SIZE * LINE_HEIGHT);
+      page.document.rect(left, page.y, right - left, CODE_SIZE * LINE_HEIGHT).fill(INK.shade);
+      page.line(line, { left: left + CODE_PADDING, right, size: CODE_SIZE, direction: 'ltr' });
+    }
   }
   page.y += GAP;
 }
 
-function drawQuote(page: Page, blocks: readonly Block[], frame: Frame): void {
+function* drawQuote(page: Page, blocks: readonly Block[], frame: Frame): Drawing {
   const top = page.y;
   const before = page.document.bufferedPageRange().count;
-  drawBlocks(page, blocks, indented(frame, page.direction));
+  yield* drawBlocks(page, blocks, indented(frame, page.direction));
   if (page.document.bufferedPageRange().count !== before) return; // a bar across pages would be drawn on the wrong one
   const x = page.direction === 'rtl' ? frame.right - 4 : frame.left + 4;
   page.document

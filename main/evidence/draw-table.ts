@@ -2,7 +2,7 @@
 
 import type { Block, TableCell } from './blocks.ts';
 import { directionOf, linesOf, widthOnOneLine, type Line } from './lines.ts';
-import { INK, LINE_HEIGHT, type Frame, type Page } from './page.ts';
+import { INK, LINE_HEIGHT, type Drawing, type Frame, type Page } from './page.ts';
 
 const SIZE = 8.5;
 const PADDING = 4;
@@ -10,7 +10,7 @@ const MIN_COLUMN = 30;
 
 type Table = Extract<Block, { type: 'table' }>;
 
-export function drawTable(page: Page, { header, rows }: Table, frame: Frame): void {
+export function* drawTable(page: Page, { header, rows }: Table, frame: Frame): Drawing {
   const widths = columnWidths(page, [header, ...rows], frame.right - frame.left);
   const strong = header.map((cell) => ({
     ...cell,
@@ -20,6 +20,7 @@ export function drawTable(page: Page, { header, rows }: Table, frame: Frame): vo
   page.need(head.height * 2.5);
   drawRow(page, head, widths, frame, true);
   for (const row of rows) {
+    yield;
     const set = setRow(page, row, widths);
     const pages = page.document.bufferedPageRange().count;
     page.need(set.height);

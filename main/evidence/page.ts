@@ -10,6 +10,9 @@ export const INK = { text: '#16202b', muted: '#56677a', line: '#d5dde6', shade: 
 
 const FEATURES: never[] = []; // given at all, pdfkit lays a run out whole; without, word by word in the wrong order
 
+/** Work on a document that yields wherever it may be paused. */
+export type Drawing = Generator<void, void, void>;
+
 export interface Page {
   readonly faces: Faces;
   readonly direction: Direction;

@@ -2,12 +2,13 @@
 // fetched. The header carries the SHA-256 of the Markdown, so that paper and file can be compared.
 
 import { hash } from 'node:crypto';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Language } from '../../shared/text.ts';
 import { blocksOf } from './blocks.ts';
 import { drawBlocks } from './draw-blocks.ts';
 import { loadFaces } from './fonts.ts';
 import { linesOf, type Direction } from './lines.ts';
-import { createPage, INK, MARGIN, type Page } from './page.ts';
+import { createPage, INK, MARGIN, type Drawing, type Page } from './page.ts';
 
 export interface PdfOptions {
   /** In the header of every page, and the document's own title. */
@@ -24,6 +25,8 @@ export interface PdfOptions {
   readonly figures?: ReadonlyMap<string, (page: Page) => void>;
 }
 
+/** A report of hundreds of pages takes seconds, in the process that also reads the servers and renews leases. */
+const SLICE_MS = 20;
 const SMALL = 7.5;
 const PAGE_WORDS: Readonly<Record<Language, (page: number, of: number) => string>> = {
   en: (page, of) => `Page ${page} of ${of}`,
@@ -31,26 +34,37 @@ const PAGE_WORDS: Readonly<Record<Language, (page: number, of: number) => string
 };
 
 export async function pdfOfMarkdown(markdown: string, options: PdfOptions): Promise<Buffer> {
-  const { title, language, createdMs = Date.now(), hasChapters = false } = options;
+  const { title, language, createdMs = Date.now() } = options;
   const direction: Direction = language === 'ar' ? 'rtl' : 'ltr';
   const page = await createPage({ faces: await loadFaces(), direction, title, language, createdMs });
   const bytes = collect(page.document);
-  for (const block of blocksOf(markdown)) {
-    if (hasChapters && block.type === 'heading' && block.depth === 1) page.need(Number.POSITIVE_INFINITY);
-    const figure = block.type === 'paragraph' && options.figures?.get(block.spans.map(({ text }) => text).join(''));
-    if (figure) figure(page);
-    else drawBlocks(page, [block], { left: page.left, right: page.right });
+  let pausedMs = performance.now();
+  for (const _ of drawDocument(page, markdown, options)) {
+    if (performance.now() - pausedMs < SLICE_MS) continue;
+    await nextTurn();
+    pausedMs = performance.now();
   }
-  stampPages(page, options, hash('sha256', markdown));
   page.document.end();
   return bytes;
 }
 
-function stampPages(page: Page, { title, language, footer = '' }: PdfOptions, digest: string): void {
+function* drawDocument(page: Page, markdown: string, options: PdfOptions): Drawing {
+  const { hasChapters = false } = options;
+  for (const block of blocksOf(markdown)) {
+    if (hasChapters && block.type === 'heading' && block.depth === 1) page.need(Number.POSITIVE_INFINITY);
+    const figure = block.type === 'paragraph' && options.figures?.get(block.spans.map(({ text }) => text).join(''));
+    if (figure) figure(page);
+    else yield* drawBlocks(page, [block], { left: page.left, right: page.right });
+  }
+  yield* stampPages(page, options, hash('sha256', markdown));
+}
+
+function* stampPages(page: Page, { title, language, footer = '' }: PdfOptions, digest: string): Drawing {
   const { count } = page.document.bufferedPageRange();
   const middle = page.document.page.width / 2;
   const { left, right, bottom } = page;
   for (let index = 0; index < count; index += 1) {
+    yield;
     page.document.switchToPage(index);
     small(page, title, { y: MARGIN - 14, left, right: right - 210, align: 'start' });
     small(page, `SHA-256 ${digest.slice(0, 32)}`, { y: MARGIN - 14, left, right, align: 'end' }, 'code');
