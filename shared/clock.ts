@@ -5,6 +5,8 @@ export interface Clock {
   now(): number;
   /** Resolves after `ms`, or rejects with the signal's reason. */
   sleep(ms: number, signal?: AbortSignalLike): Promise<void>;
+  /** How long this process stood still, in the stalls that ended within the last `withinMs`: it was asleep, stopped or starved. */
+  stalledMs?(withinMs: number): number;
 }
 
 /** True if a rest of `restMs` until `untilMs` is over. One that seems longer is: the clock was set back meanwhile. */

@@ -6,6 +6,8 @@ import { wordsOf } from '../../shared/name-patterns.ts';
 import { CARRIED_WORDS, type Catalogue, text, type Text, wordsText } from '../../shared/text.ts';
 import { plainId } from '../../shared/runbook-id.ts';
 import type { Runbook } from '../runbook/runbook.ts';
+import { ANY_COLLECTION } from '../runbook/harm/losses.ts';
+import { collectionsOf } from '../runbook/harm/plan-scope.ts';
 import { areasOf } from '../runbook/target-locks.ts';
 import { expandFile } from './expand.ts';
 import type { FileParameter, RunbookFile, Words } from './format.ts';
@@ -50,6 +52,10 @@ export function compileFile(file: RunbookFile, { hash, origin, find }: CompileOp
     holds: (data) => [...(file.area === 'operations' ? [] : [file.area]), ...ofCalls(data, areasOf)],
     locks: (data) => ofCalls(data, (runbook, given) => runbook.locks?.(given) ?? []),
     intends: (data) => [...(file.intends ?? []), ...ofCalls(data, (runbook, given) => runbook.intends?.(given) ?? [])],
+    collections: (data) => [
+      ...(file.intends?.includes('changes-collections') ? [ANY_COLLECTION] : []),
+      ...ofCalls(data, collectionsOf),
+    ],
     database(data) {
       const databases = new Set(
         ofCalls(data, (runbook, given) =>

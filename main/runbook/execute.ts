@@ -32,8 +32,14 @@ export async function runSteps(execution: Execution): Promise<Outcome> {
   // Where an act can safely stand still for a pause, it can also stop for harm.
   const untilContinued = (signal: AbortSignal) => execution.untilContinued(signal).then(harm.assertNoHarm);
   const outcome = await runChecked(execution, { ...execution, untilContinued }, harm).finally(harm.close);
-  if (outcome.status !== 'failed' && (outcome.status === 'interrupted' || harm.found().length === 0)) return outcome;
-  const aftermath = await aftermathOf(execution, harm.found());
+  if (outcome.status === 'interrupted') return outcome;
+  const isBad = outcome.status === 'failed' || harm.found().length > 0;
+  const aftermath = isBad ? await aftermathOf(execution, harm.found()) : null;
+  const noted = await harm.noted().catch((error: unknown) => void execution.report(error));
+  if (noted?.length) {
+    const rest = aftermath ?? { harm: [], rollback: [], now: [] };
+    return { ...outcome, aftermath: { ...rest, byOthers: noted.map(wordsText) } };
+  }
   return aftermath === null ? outcome : { ...outcome, aftermath };
 }
 

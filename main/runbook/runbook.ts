@@ -229,6 +229,8 @@ export interface Runbook<Parameters extends z.ZodType = z.ZodType, Data = unknow
   holds?(data: Data): readonly Area[];
   /** The changes that a plan makes on purpose. The harm check stops the run for all others. Pure, like `steps`. */
   intends?(data: Data): readonly Intent[];
+  /** The namespaces of a plan that changes collections. The harm check blames it for losses in no other. Pure, like `steps`. */
+  collections?(data: Data): readonly string[];
   /** The Redis database of a plan about keys. Pure, like `steps`. */
   database?(data: Data): number | undefined;
   /** What else no two runs may work on at once, and only this machine can lock: its nginx. Pure, like `steps`. */

@@ -307,7 +307,7 @@ export interface Measure {
 /** One probe of a failover's write probe: `[ms since the run started, latency in ms or null when the write failed]`. */
 export type ProbePoint = readonly [number, number | null];
 
-/** What a run that failed or did harm has left behind. */
+/** What a run that failed or did harm has left behind, and what others did beside it. */
 export interface Aftermath {
   /** What the harm check found, and how much. */
   readonly harm: readonly Text[];
@@ -315,6 +315,8 @@ export interface Aftermath {
   readonly rollback: readonly { readonly step: Text; readonly done: Text | null }[];
   /** The state of the servers, read when all of that was over. */
   readonly now: readonly Text[];
+  /** Data that went while it ran, and not by its doing. That is no harm of the run. */
+  readonly byOthers?: readonly Text[];
 }
 
 export interface RunState {

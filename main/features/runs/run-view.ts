@@ -1,6 +1,6 @@
 // A run in words: as JSON with stable keys, and as lines for people.
 
-import { nextOf, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
+import { nextOf, unmetSteps, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
 import { bytes, count, duration } from '../../terminal/figures.ts';
 import { offerLine, offerViews } from '../../terminal/parameters.ts';
 import { printable, printableLines, printableText } from '../../terminal/printable.ts';
@@ -20,6 +20,8 @@ export const runJson = (): string => `
            foreseen[]: where, now, after (${t('json.foreseen')})
   measures[]: name, label, value, unit ("ms" | "bytes" | "count")
   missing[]: ${t('json.missing')}
+  findings[]: ${t('json.findings')}
+  byOthers[]: ${t('json.byOthers')}
   aftermath (${t('json.aftermath')}): null or {harm[], rollback[], now[], wayBack (or null)}
   result: ${t('json.result')}
   next[]: label, command
@@ -69,8 +71,10 @@ export function runView(
       unit,
     })),
     missing: Object.values(missing).map((what) => say(what)),
+    findings: unmetSteps({ plan, steps }).map(({ title, said }) => `${say(title)}: ${say(said)}`),
+    byOthers: (aftermath?.byOthers ?? []).map((what) => say(what)),
     aftermath:
-      aftermath === undefined
+      aftermath === undefined || run.status === 'done'
         ? null
         : {
             harm: aftermath.harm.map((what) => say(what)),
@@ -89,7 +93,9 @@ export function runLines(view: RunResult): string[] {
   const words = { ms: duration, bytes, count } as const;
   const status =
     view.status === 'done'
-      ? style('green', t('done'))
+      ? view.findings.length > 0
+        ? style('yellow', t('doneUnmet'))
+        : style('green', t('done'))
       : style(view.status === 'incomplete' ? 'yellow' : 'red', t(`status.${view.status}`));
   const dry = view.dryRun ? style('yellow', t('dryRun')) : '';
   return [
@@ -100,6 +106,11 @@ export function runLines(view: RunResult): string[] {
         foreseen.map(({ where, now, after }) => printableText(`${where}: ${now} → ${after}`)),
       ),
     ),
+    ...section(
+      t('findings'),
+      view.findings.map((finding) => printableLines(finding, '  ')),
+    ),
+    ...section(t('byOthers'), view.byOthers.map(printableText)),
     ...section(t('missing'), view.missing.map(printableText)),
     ...section(
       t('measured'),

@@ -86,10 +86,10 @@ export class RefusalWatch {
 }
 
 /** Summed over commands that write. Null where the server does not count commands. */
-export function writeCounts(status: Document, field: 'failed' | 'total', commands = WRITE_COMMANDS): number | null {
+export function writeCounts(status: Document, field: 'failed' | 'total'): number | null {
   const metrics = sectionOf(status, 'metrics');
   if (!('commands' in metrics)) return null;
-  return commands.reduce((sum, name) => sum + (numberOf(sectionOf(metrics['commands'], name)[field]) ?? 0), 0);
+  return COUNTED_COMMANDS.reduce((sum, name) => sum + (numberOf(sectionOf(metrics['commands'], name)[field]) ?? 0), 0);
 }
 
 /** True if a login, a write or a connection has failed since the member started. */
@@ -102,8 +102,8 @@ export function hasFailureCounts(status: Document): boolean {
 function countsIn(status: Document): Readonly<Record<Counter, number | null>> {
   const metrics = sectionOf(status, 'metrics');
   return {
-    writes: writeCounts(status, 'failed', COUNTED_COMMANDS),
-    allWrites: writeCounts(status, 'total', COUNTED_COMMANDS),
+    writes: writeCounts(status, 'failed'),
+    allWrites: writeCounts(status, 'total'),
     wtimeouts: numberOf(sectionOf(metrics, 'getLastError')['wtimeouts']),
     connections: numberOf(sectionOf(status, 'connections')['rejected']),
   };

@@ -18,6 +18,8 @@ const KNOWN: ReadonlySet<string> = new Set([
   ...ACCESS_DENIED,
   ...['NOREPLICAS', 'OOM', 'MISCONF', 'READONLY', 'CLUSTERDOWN', 'MASTERDOWN', 'BUSY', 'maxclients'],
 ]);
+/** Only writes get these, so no rejected call of monitoring can be one of them. */
+const OF_WRITES = ['NOREPLICAS', 'OOM', 'READONLY'];
 /** What Marsad, exporters and health checks poll. Cluster clients cannot work without the slot map, so that is not among them. */
 const MONITORING =
   /^(?!cluster\|(slots|shards)$)(acl|client|cluster|command|config|dbsize|hello|info|latency|memory|module|ping|role|slowlog|time)(\||$)/;
@@ -135,6 +137,11 @@ function quietAfterMs(episode: Episode): number {
   return Math.min(QUIET_MS.max, Math.max(QUIET_MS.min, 3 * usualPauseMs));
 }
 
+/** The certain refusals of clients' own work between two samples, by code. The harm check counts by the same rule as the board. */
+export function clientRefusalsBetween(before: CounterSample, after: CounterSample): [code: string, count: number][] {
+  return refusalsBetween(before, after, true).flatMap(([{ code }, count]) => (KNOWN.has(code) ? [[code, count]] : []));
+}
+
 function refusalsBetween(before: CounterSample | null, after: CounterSample, hasWritten: boolean): [Refusal, number][] {
   const errors = growth(before?.errors, after.errors);
   const rejected = growth(before?.rejected, after.rejected);
@@ -146,9 +153,10 @@ function refusalsBetween(before: CounterSample | null, after: CounterSample, has
   return errors.flatMap(([code, count]): [Refusal, number][] => {
     // A refused login or connection is no rejected call.
     if (code === 'WRONGPASS' || code === 'maxclients') return [[{ code, evidence: 'counters' }, count]];
-    if (ORDINARY.has(code) || count <= ofMonitoring) return [];
+    const ofWork = OF_WRITES.includes(code) ? count : count - ofMonitoring;
+    if (ORDINARY.has(code) || ofWork <= 0) return [];
     if (KNOWN.has(code) || sum(rejected) > explained + ofMonitoring)
-      return [[{ code, evidence: 'counters', commands }, count - ofMonitoring]];
+      return [[{ code, evidence: 'counters', commands }, ofWork]];
     // Scripts and modules answer with codes of their own, such as a rate limiter's. That is harmless while writes succeed.
     return hasWritten ? [] : [[{ code, evidence: 'script' }, count]];
   });

@@ -5,6 +5,7 @@ import { wordsText, type Wording } from '../../../shared/text.ts';
 import type { Execution } from '../step-context.ts';
 import { areasOf } from '../target-locks.ts';
 import { startHarmCheck, type HarmCheck } from './harm-check.ts';
+import { collectionsOf } from './plan-scope.ts';
 import type { Sample } from './sample.ts';
 import { stateNow } from './state-now.ts';
 
@@ -16,6 +17,7 @@ export function harmCheckOf(execution: Execution): HarmCheck {
     areas: checkedAreas(execution),
     intents: runbook.intends?.(view.record().data) ?? [],
     hasCommands: hasCommands(execution),
+    collections: collectionsOf(runbook, view.record().data),
     report,
   });
 }

@@ -2,9 +2,9 @@
 // that something may be going on: a failover on a quiet deployment starts at once.
 
 import type { Clock } from '../../../shared/clock.ts';
-import { grownBetween, Ledger, sum, WINDOW_MS } from './ledger.ts';
+import { grownBetween, isRefusal, Ledger, sum, WINDOW_MS } from './ledger.ts';
 import type { Sample } from './sample.ts';
-import { isEvicting, isRefusal, MIN_REFUSALS } from './symptoms.ts';
+import { isEvicting, MIN_REFUSALS } from './symptoms.ts';
 
 /** The plan was made again just before, under the leases. Its reading of the topology serves the first sample too. */
 const PLANNED_MS = 100;

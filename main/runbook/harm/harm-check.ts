@@ -1,17 +1,20 @@
 // The harm check around every run that changes a server. It samples the deployment before, during and after the run, and holds everything that is
-// worse than before, and that the runbook has not declared, against the run. It knows nothing about any runbook.
+// worse than before, and that the runbook has not declared, against the run. What the run cannot have caused is only noted.
 
 import { joinedWords, type Wording } from '../../../shared/text.ts';
-import { appError } from '../../kit/app-error.ts';
+import { appError, errorPart } from '../../kit/app-error.ts';
 import { unlessAborted } from '../../kit/within-time.ts';
 import type { RunbookContext, Step } from '../runbook.ts';
 import type { ReportError } from '../step-context.ts';
 import { openLedger } from './baseline.ts';
 import type { Intent } from './intents.ts';
 import type { Ledger } from './ledger.ts';
+import { ANY_COLLECTION, type Reach } from './losses.ts';
 import { sampleMongo } from './mongo-sample.ts';
+import { removalsSince } from './mongo-stock.ts';
 import { sampleRedis } from './redis-sample.ts';
 import type { Sample } from './sample.ts';
+import type { Symptom } from './symptom.ts';
 import { symptomsOf } from './symptoms.ts';
 
 export interface HarmCheck {
@@ -23,16 +26,16 @@ export interface HarmCheck {
   finish(signal: AbortSignal): Promise<boolean>;
   /** What was harmed, and how much. */
   found(): readonly Wording[];
+  /** What others did to the data meanwhile, as the last sample has it. */
+  noted(): Promise<readonly Wording[]>;
   close(): void;
 }
 
-export interface HarmCheckOptions {
+export interface HarmCheckOptions extends Reach {
   /** Its connections only read, and do not depend on the run's leases. */
   readonly context: RunbookContext;
   readonly areas: readonly Sample['area'][];
   readonly intents: readonly Intent[];
-  /** True if the run starts programs or sends requests, whose effect on the servers nobody can foresee. */
-  readonly hasCommands: boolean;
   readonly report: ReportError;
 }
 
@@ -52,15 +55,24 @@ const BOARD_DECIDES_MS = 3500;
 const lastSamples = new WeakMap<object, Sample>();
 
 /** Begins to read the baseline at once, beside the run's first checks. */
-export function startHarmCheck({ context, areas, intents, hasCommands, report }: HarmCheckOptions): HarmCheck {
+export function startHarmCheck({ context, areas, intents, report, ...reach }: HarmCheckOptions): HarmCheck {
   const { clock } = context;
+  const { hasCommands } = reach;
   const closed = new AbortController();
   /** The run may change what clients are allowed, which they notice only with their next request. */
   const changesRules = hasCommands || intents.includes('changes-settings');
-  const samplers = samplersOf(context, areas, changesRules);
+  const samplers = samplersOf(
+    context,
+    areas,
+    changesRules,
+    reach.collections.filter((name) => name !== ANY_COLLECTION),
+  );
   const harm = new Map<string, Wording>();
   /** Since when each symptom has been seen without a break. */
   let sinceMs = new Map<string, number>();
+  let byOthers: readonly Symptom[] = [];
+  const startedMs = clock.now();
+  let judgedMs = startedMs;
   let isFinishing = false;
   let previousAct: Step | null = null;
   let looking = Promise.resolve(false);
@@ -95,15 +107,19 @@ export function startHarmCheck({ context, areas, intents, hasCommands, report }:
 
   function judge(ledgers: readonly Ledger[]): boolean {
     const nowMs = clock.now();
-    const symptoms = ledgers
-      .flatMap((ledger) =>
-        symptomsOf(ledger, hasCommands).map((one) => ({ ...one, id: ledger.baseline.area + one.id })),
-      )
-      .filter(({ acceptedBy }) => !acceptedBy.some((intent) => intents.includes(intent)))
+    const unaccepted = ledgers
+      .flatMap((ledger) => symptomsOf(ledger, reach).map((one) => ({ ...one, id: ledger.baseline.area + one.id })))
+      .filter(({ acceptedBy }) => !acceptedBy.some((intent) => intents.includes(intent)));
+    byOthers = unaccepted.filter(({ byOthersIn }) => byOthersIn !== undefined);
+    const symptoms = unaccepted
+      .filter(({ byOthersIn }) => byOthersIn === undefined)
       // The board compares users only now and then, so a difference that is older than the run can look new.
       .filter(({ id }) => changesRules || !id.includes('redis.user-differs/'))
       .filter(({ isOutage }) => isFinishing || !isOutage);
-    sinceMs = new Map(symptoms.map(({ id }) => [id, sinceMs.get(id) ?? nowMs]));
+    // Nobody saw a symptom last while this process stood still.
+    const stalledMs = clock.stalledMs?.(nowMs - judgedMs) ?? 0;
+    judgedMs = nowMs;
+    sinceMs = new Map(symptoms.map(({ id }) => [id, Math.min(nowMs, (sinceMs.get(id) ?? nowMs) + stalledMs)]));
     for (const { id, what, patienceMs } of symptoms)
       if (harm.has(id) || nowMs - sinceMs.get(id)! >= patienceMs) harm.set(id, what);
     return isUndecided();
@@ -152,8 +168,15 @@ export function startHarmCheck({ context, areas, intents, hasCommands, report }:
       }
     },
     found: () => [...harm.values()],
+    noted: () => Promise.all(byOthers.map(withCause)),
     close: () => closed.abort(),
   };
+
+  async function withCause({ id, what, byOthersIn }: Symptom): Promise<Wording> {
+    if (!id.startsWith('mongo') || context.mongo === null) return what;
+    const commands = await removalsSince(context.mongo.client(), byOthersIn!, startedMs);
+    return commands.length === 0 ? what : errorPart('harm.in-oplog', { what, commands: commands.join(', ') });
+  }
 
   function isStale(ledgers: readonly Ledger[]): boolean {
     return ledgers.some(({ latest }) => clock.now() - latest.atMs > RECHECK_MS);
@@ -168,6 +191,7 @@ export function samplersOf(
   context: RunbookContext,
   areas: readonly Sample['area'][],
   watchesWrites = false,
+  namespaces: readonly string[] = [],
 ): readonly { readonly access: object; sample(maxAgeMs?: number): Promise<Sample> }[] {
   const { redis, mongo } = context;
   return [
@@ -175,7 +199,7 @@ export function samplersOf(
       ? [{ access: redis, sample: (maxAgeMs?: number) => sampleRedis(context, redis, maxAgeMs) }]
       : []),
     ...(mongo && areas.includes('mongo')
-      ? [{ access: mongo, sample: () => sampleMongo(context, mongo, watchesWrites) }]
+      ? [{ access: mongo, sample: () => sampleMongo(context, mongo, watchesWrites, namespaces) }]
       : []),
   ];
 }

@@ -1,9 +1,11 @@
 // Follows the counters of one deployment from the start of a run, and knows how fast they grew before it. Pure.
 
+import { clientRefusalsBetween } from '../../redis/health/refusal-counter.ts';
 import type { Sample, ServerSample } from './sample.ts';
 
 /** Replicas repeat what their primary does, and would count it again. */
 const OF_PRIMARIES: ReadonlySet<string> = new Set(['expired', 'deleted']);
+const DATA_COUNTERS: ReadonlySet<string> = new Set(['evicted', 'expired', 'deleted']);
 /** The shortest time over which a rate is measured before a run. */
 export const WINDOW_MS = 500;
 /** A rate that would have shown this many events in the baseline window is known to have ended if it showed none. */
@@ -20,6 +22,7 @@ export class Ledger {
   /** The first sample of every server, by its name. */
   readonly #first = new Map<string, ServerSample>();
   readonly #grewAtMs = new Map<string, number>();
+  readonly #removedInBulk = new Map<string, number>();
 
   /** `earlier` opens the baseline window. It may be the baseline itself. */
   constructor(earlier: Sample, baseline: Sample) {
@@ -55,6 +58,8 @@ export class Ledger {
         this.#growth.set(counter, byServer.set(server.name, (byServer.get(server.name) ?? 0) + count));
         this.#grewAtMs.set(counter, sample.atMs);
       }
+      for (const [database, keys] of bulkRemovals(this.#seen.get(server.id), server))
+        this.#removedInBulk.set(database, this.removedInBulk(database) + keys);
       this.#seen.set(server.id, sample.area === 'mongo' ? withHighest(this.#seen.get(server.id), server) : server);
     }
     this.#latest = sample;
@@ -67,6 +72,11 @@ export class Ledger {
 
   totalOf(counter: string): number {
     return sum(this.growthOf(counter).values());
+  }
+
+  /** The keys of a Redis database that commands removed beyond one a call, as a flush or an UNLINK of many does. */
+  removedInBulk(database: string): number {
+    return this.#removedInBulk.get(database) ?? 0;
   }
 
   quietMs(counter: string): number {
@@ -96,6 +106,10 @@ export function grownBetween(before: Sample, after: Sample, counter: string): nu
   return sum(after.servers.map((server) => growthBetween(known.get(server.id), server).get(counter) ?? 0));
 }
 
+export function isRefusal(counter: string): boolean {
+  return !DATA_COUNTERS.has(counter);
+}
+
 export function sum(counts: Iterable<number>): number {
   return [...counts].reduce((total, count) => total + count, 0);
 }
@@ -119,5 +133,30 @@ function growthBetween(before: ServerSample | undefined, after: ServerSample): R
   const counts = Object.entries(after.counters)
     .filter(([counter]) => before.isPrimary || after.isPrimary || !OF_PRIMARIES.has(counter))
     .map(([counter, count]) => [counter, count - (before.counters[counter] ?? 0)] as const);
-  return new Map(counts.filter(([, count]) => count > 0));
+  const grown = counts.filter(([, count]) => count > 0);
+  if (!before.redis || !after.redis) return new Map(grown);
+  const refusals = new Map(clientRefusalsBetween(before.redis, after.redis));
+  return new Map(
+    grown.flatMap(([counter, count]) => {
+      const counted = isRefusal(counter) ? refusals.get(counter) : count;
+      return counted === undefined ? [] : [[counter, counted] as const];
+    }),
+  );
+}
+
+/**
+ * By how much each database of one primary shrank while it ran commands that remove keys. What a failover or a restart loses is never a fall
+ * within one process. What a migration loses may be, so a node that hands keys over is believed only where it was flushed.
+ */
+function bulkRemovals(before: ServerSample | undefined, after: ServerSample): readonly (readonly [string, number])[] {
+  if (!before?.redis || !after.redis || !after.isPrimary) return [];
+  const { keys, flushes, handedOver } = after.redis;
+  const grown = (counter: string): number => (after.counters[counter] ?? 0) - (before.counters[counter] ?? 0);
+  const hasDeleted = grown('deleted') > 0 && (handedOver === before.redis.handedOver || !before.isPrimary);
+  if (flushes <= before.redis.flushes && !hasDeleted) return [];
+  const counted = grown('deleted') + grown('expired') + grown('evicted');
+  return [...before.redis.keys].map(([database, had]) => [
+    database,
+    Math.max(0, had - (keys.get(database) ?? 0) - counted),
+  ]);
 }

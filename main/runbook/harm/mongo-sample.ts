@@ -6,25 +6,16 @@ import type { MongoMember } from '../../../shared/model/mongo.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import { inBoth, type Wording } from '../../../shared/text.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
-import { atOnce } from '../../kit/at-once.ts';
 import { withinTime } from '../../kit/within-time.ts';
 import { isUnauthorized } from '../../mongo/errors.ts';
-import { OWN_DATABASE, SYSTEM_DATABASES, type MongoAccess } from '../../mongo/mongo-access.ts';
+import { OWN_DATABASE, type MongoAccess } from '../../mongo/mongo-access.ts';
 import { signInCounts } from '../../mongo/reading/member-figures.ts';
 import { writeCounts } from '../../mongo/reading/refusals.ts';
 import type { RunbookContext } from '../runbook.ts';
-import {
-  boardOf,
-  outcomeOf,
-  SAMPLE_TIMEOUT_MS,
-  unlessUnread,
-  type Sample,
-  type ServerSample,
-  type Stock,
-} from './sample.ts';
+import { countCollections, countDatabases } from './mongo-stock.ts';
+import { boardOf, outcomeOf, SAMPLE_TIMEOUT_MS, unlessUnread, type Sample, type ServerSample } from './sample.ts';
 
 const LIMITED = { maxTimeMS: SAMPLE_TIMEOUT_MS } as const;
-const DATABASES_AT_ONCE = 4;
 const WRITE_TIMEOUT_MS = 2000;
 const MAX_TIME_EXPIRED = 50;
 
@@ -33,6 +24,7 @@ export async function sampleMongo(
   context: RunbookContext,
   mongo: MongoAccess,
   watchesWrites: boolean,
+  namespaces: readonly string[],
 ): Promise<Sample> {
   const outcome = await outcomeOf(mongo.read());
   const reading = outcome.kind === 'read' ? outcome.reading : null;
@@ -40,8 +32,9 @@ export async function sampleMongo(
     ({ presence, arbiter }) => presence === 'live' && !arbiter,
   );
   const primary = members.find(({ key }) => key === reading?.summary.primary || reading?.summary.mode === 'standalone');
-  const [stock = null, writeError] = await Promise.all([
-    primary && countDocuments(mongo.member(primary.key)).catch(unlessUnread),
+  const [stock = null, touched, writeError] = await Promise.all([
+    primary && countDatabases(mongo.member(primary.key)).catch(unlessUnread),
+    primary && countCollections(mongo.member(primary.key), namespaces).catch(unlessUnread),
     primary && tryWrite(mongo.leaseClient(), context.clock),
   ]);
   // Read after the documents were counted, the counters include every deletion that the count has missed.
@@ -56,6 +49,7 @@ export async function sampleMongo(
     }),
     // Without the counters of the primary, deletions by clients would look like a loss.
     stock: primary && statuses[members.indexOf(primary)] ? stock : null,
+    ...(touched && { touched }),
     ...(writeError !== undefined && { writeError }),
   };
 }
@@ -90,13 +84,6 @@ function serverSample(
       }),
     },
   };
-}
-
-async function countDocuments(client: MongoClient): Promise<ReadonlyMap<string, Stock>> {
-  const { databases } = await client.db('admin').command({ listDatabases: 1, nameOnly: true }, LIMITED);
-  const names = (databases as { name: string }[]).map(({ name }) => name).filter((name) => !SYSTEM_DATABASES.has(name));
-  const stats = await atOnce(names, DATABASES_AT_ONCE, (name) => client.db(name).command({ dbStats: 1 }, LIMITED));
-  return new Map(stats.map(({ objects }, at) => [names[at]!, { count: Number(objects), expiring: Number(objects) }]));
 }
 
 /**

@@ -6,11 +6,19 @@ import { sharedText } from '../../../shared/texts/texts.ts';
 import { isShard } from '../../mongo/reading/set-status.ts';
 import type { CheckStep, Runbook, RunbookContext } from '../runbook.ts';
 import { areasOf } from '../target-locks.ts';
+import { ANY_COLLECTION } from './losses.ts';
 import { unlessUnread } from './sample.ts';
 
 export function databaseOfPlan(runbook: Runbook, data: unknown, { redis }: Profile): Pick<Plan, 'database'> {
   if (redis === undefined || !areasOf(runbook, data).includes('redis')) return {};
   return { database: runbook.database?.(data) ?? 'all' };
+}
+
+/** The namespaces that a run may write to. One that changes collections and does not say which may write to any. */
+export function collectionsOf(runbook: Runbook, data: unknown): readonly string[] {
+  return (
+    runbook.collections?.(data) ?? (runbook.intends?.(data).includes('changes-collections') ? [ANY_COLLECTION] : [])
+  );
 }
 
 /**

@@ -2,8 +2,9 @@
 
 import { formatAddress } from '../../../shared/address.ts';
 import type { RedisNode } from '../../../shared/model/redis.ts';
+import { countSlots } from '../../../shared/slots.ts';
 import { fieldsBeginning, InfoText, numberOf } from '../../redis/reading/parse-info.ts';
-import { errorCountsIn, isRefusalCode } from '../../redis/health/refusal-counter.ts';
+import { errorCountsIn, isRefusalCode, rejectedCallsIn } from '../../redis/health/refusal-counter.ts';
 import type { RedisAccess } from '../../redis/redis-access.ts';
 import type { RunbookContext } from '../runbook.ts';
 import { sum } from './ledger.ts';
@@ -63,6 +64,8 @@ async function sampleNode(redis: RedisAccess, node: RedisNode): Promise<NodeSamp
   const figure = (field: string): number => numberOf(info, field) ?? 0;
   const keyspace = [...fieldsBeginning(info, 'db')].filter(([field]) => /^db\d+$/.test(field));
   const removing = [...fieldsBeginning(info, 'cmdstat_')].filter(([field]) => REMOVING.test(field));
+  const calls = (command: string): number => partOf(info.get(`cmdstat_${command}`) ?? '', 'calls');
+  const errors = errorCountsIn(info);
   return {
     id: info.get('run_id') ?? node.id,
     name: formatAddress(node),
@@ -75,7 +78,14 @@ async function sampleNode(redis: RedisAccess, node: RedisNode): Promise<NodeSamp
       evicted: figure('evicted_keys'),
       expired: figure('expired_keys') + figure('expired_subkeys') + figure('expired_fields'),
       deleted: sum(removing.map(([, line]) => partOf(line, 'calls'))),
-      ...Object.fromEntries([...errorCountsIn(info)].filter(([code]) => isRefusalCode(code))),
+      ...Object.fromEntries([...errors].filter(([code]) => isRefusalCode(code))),
+    },
+    redis: {
+      errors,
+      rejected: rejectedCallsIn(info),
+      keys: new Map(keyspace.map(([field, line]) => [field.slice('db'.length), partOf(line, 'keys')])),
+      flushes: calls('flushall') + calls('flushdb') + calls('swapdb'),
+      handedOver: `${calls('migrate')} ${calls('cluster|setslot')} ${countSlots(node.ranges)}`,
     },
   };
 }

@@ -6,6 +6,7 @@ import type { Wording } from '../../../shared/text.ts';
 import type { Outcome } from '../../fleet/area-reader.ts';
 import type { Tick } from '../../fleet/areas/area.ts';
 import { initialState, join, withProblems } from '../../fleet/state.ts';
+import type { CounterSample } from '../../redis/health/refusal-counter.ts';
 import type { RunbookContext } from '../runbook.ts';
 
 export interface Sample {
@@ -17,6 +18,8 @@ export interface Sample {
   readonly servers: readonly ServerSample[];
   /** By database, on all primaries together. Null while one of them cannot be counted. */
   readonly stock: ReadonlyMap<string, Stock> | null;
+  /** Of MongoDB: the collections that the run works on, by namespace. */
+  readonly touched?: ReadonlyMap<string, Stock>;
   /** Why a write with the default write concern was not acknowledged. Null: it was. Absent: it could not be tried. */
   readonly writeError?: Wording | null;
 }
@@ -41,6 +44,17 @@ export interface ServerSample {
   readonly keys: number;
   /** `evicted`, `expired`, `deleted` (requests that can remove something), and the codes of refusals, all since the server started. */
   readonly counters: Readonly<Record<string, number>>;
+  readonly redis?: RedisCounts;
+}
+
+/** What tells the work of a Redis node's clients from that of a run. */
+export interface RedisCounts extends CounterSample {
+  /** By database. */
+  readonly keys: ReadonlyMap<string, number>;
+  /** Calls of FLUSHALL, FLUSHDB and SWAPDB. */
+  readonly flushes: number;
+  /** Changes when the node gives keys or slots away. */
+  readonly handedOver: string;
 }
 
 /** A server that is silent for longer is left out of the sample. */

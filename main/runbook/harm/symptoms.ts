@@ -2,40 +2,25 @@
 // enough to be harm.
 
 import type { Problem } from '../../../shared/model/health.ts';
-import { someOf, type Wording } from '../../../shared/text.ts';
+import { someOf } from '../../../shared/text.ts';
 import { serverWording } from '../../../shared/texts/say-server.ts';
 import type { ProblemKind } from '../../../shared/texts/texts.ts';
 import { errorPart } from '../../kit/app-error.ts';
 import type { Intent } from './intents.ts';
-import { sum, type Ledger } from './ledger.ts';
+import { isRefusal, sum, type Ledger } from './ledger.ts';
+import { losses, type Reach } from './losses.ts';
 import type { ServerSample } from './sample.ts';
+import { LASTING_MS, usual, type Symptom } from './symptom.ts';
 
-export interface Symptom {
-  readonly id: string;
-  readonly what: Wording;
-  /** It is harm once it has lasted this long. */
-  readonly patienceMs: number;
-  readonly acceptedBy: readonly Intent[];
-  /**
-   * True for what every restart and failover passes through. Such a state is no safe point, because a later step may be the one that brings the
-   * server back. It is judged when the run ends.
-   */
-  readonly isOutage: boolean;
-}
-
-/** Traffic varies. A counter has to grow this much faster than before. */
-const TOLERANCE = 3;
 /** Covers the gossip of a cluster, an election, and a replica that reconnects. */
 const OUTAGE_MS = 15_000;
-const LASTING_MS = 1500;
 
-/** `hasCommands`: the run starts programs, which the servers cannot tell from clients. */
-export function symptomsOf(ledger: Ledger, hasCommands: boolean): readonly Symptom[] {
+export function symptomsOf(ledger: Ledger, reach: Reach): readonly Symptom[] {
   const problems = newProblems(ledger);
   const isInOutage = problems.some(({ isOutage }) => isOutage);
   return [
     ...evictions(ledger),
-    ...losses(ledger, hasCommands),
+    ...losses(ledger, reach),
     ...refusals(ledger, isInOutage),
     ...unacknowledgedWrite(ledger, isInOutage),
     ...problems,
@@ -68,43 +53,6 @@ export function isEvicting(servers: readonly ServerSample[]): boolean {
   return servers.some(({ isFull }) => isFull) && servers.some(({ counters }) => (counters['evicted'] ?? 0) > 0);
 }
 
-/** One DEL or UNLINK can name many keys. */
-const MULTI_KEY_SHARE = 0.1;
-/** A capped collection drops documents without counting them. */
-const CAPPED_SHARE = 0.01;
-/** The average since a server started understates its busy hours. */
-const PEAK_FACTOR = 10;
-
-/** The counters of a server are for all of its databases, so each database may use the whole of them to explain its loss. */
-function losses(ledger: Ledger, hasCommands: boolean): Symptom[] {
-  const { baseline, latest } = ledger;
-  const isRedis = baseline.area === 'redis';
-  const usualDeletions = Math.max(
-    usual(ledger, 'deleted'),
-    PEAK_FACTOR * ledger.averageRate('deleted') * ledger.elapsedMs,
-  );
-  const deleted = Math.min(ledger.totalOf('deleted'), hasCommands ? usualDeletions : Infinity);
-  const isReplaced = baseline.servers.some(
-    ({ id, isPrimary }) => isPrimary && !latest.servers.some((now) => now.id === id && (isRedis || now.isPrimary)),
-  );
-  // MongoDB's counts come from collection metadata, which an unclean shutdown leaves behind by any amount.
-  if (!isRedis && isReplaced) return [];
-  const uncountedShare = isRedis ? (deleted >= 1 ? MULTI_KEY_SHARE : 0) : CAPPED_SHARE;
-  return [...(baseline.stock ?? [])].flatMap(([database, { count: before, expiring }]): Symptom[] => {
-    if (latest.stock === null) return [];
-    const now = latest.stock.get(database)?.count ?? 0;
-    // Keys that expire while Redis restarts are dropped as it loads, and no counter has them.
-    const expired = Math.min(expiring, isReplaced ? Infinity : ledger.totalOf('expired'));
-    const lost = Math.floor(before - now - expired - ledger.totalOf('evicted') - deleted);
-    if (lost <= before * uncountedShare) return [];
-    const what = errorPart(isRedis ? 'harm.keys-lost' : 'harm.documents-lost', { database, lost, before, now });
-    const acceptedBy = [isRedis ? 'removes-keys' : 'removes-documents'] as const;
-    // The servers are not counted at one instant, so keys that are moving can be missed once.
-    return [{ id: `lost/${database}`, what, patienceMs: LASTING_MS, acceptedBy, isOutage: false }];
-  });
-}
-
-const DATA_COUNTERS: ReadonlySet<string> = new Set(['evicted', 'expired', 'deleted']);
 const OUTAGE_CODES: ReadonlySet<string> = new Set(['CLUSTERDOWN', 'MASTERDOWN', 'READONLY', 'PAUSE']);
 const ACCESS_CODES: ReadonlySet<string> = new Set(['WRONGPASS', 'NOAUTH', 'NOPERM', 'AuthenticationFailed']);
 /** Refusals have ended when there was none for this long. It is shorter than `LASTING_MS`, so a single one is never harm. */
@@ -113,10 +61,6 @@ const QUIET_MS = 1200;
 export const MIN_REFUSALS = 5;
 /** So many refused logins are no mistyped password, also if the client has given up since. */
 const MANY_DENIALS = 25;
-
-export function isRefusal(counter: string): boolean {
-  return !DATA_COUNTERS.has(counter);
-}
 
 function refusals(ledger: Ledger, isInOutage: boolean): Symptom[] {
   return ledger.counters.filter(isRefusal).flatMap((code): Symptom[] => {
@@ -141,11 +85,6 @@ function refusals(ledger: Ledger, isInOutage: boolean): Symptom[] {
       },
     ];
   });
-}
-
-/** A burst is allowed for as well, by one second more. */
-function usual(ledger: Ledger, counter: string): number {
-  return TOLERANCE * ledger.usualRate(counter) * (ledger.elapsedMs + 1000);
 }
 
 /** Each try takes up to two seconds, and a secondary may be catching up with what the run wrote. */

@@ -24,6 +24,7 @@ export function RunAftermath({ state: { aftermath }, texts }: RunAftermathProps)
       ),
     },
     { title: t('aftermath.now'), lines: aftermath.now.map((line) => sayText(line, texts)) },
+    { title: t('aftermath.byOthers'), lines: (aftermath.byOthers ?? []).map((line) => sayText(line, texts)) },
   ].filter(({ lines }) => lines.length > 0);
   return (
     <div className="grid grid-cols-[repeat(auto-fit,minmax(300px,1fr))] gap-14 empty:hidden">

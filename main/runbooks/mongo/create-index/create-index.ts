@@ -60,6 +60,7 @@ export const mongoCreateIndex = defineRunbook({
   area: 'mongo',
   effect: 'write',
   intends: () => ['changes-collections'],
+  collections: ({ database, collection }: CreateData) => [`${database}.${collection}`],
   texts: wordsIn(import.meta.dirname, '..', '../reindex'),
   fields: [
     { ...field('namespace', 'mongo-collection', false), required: true },

@@ -38,6 +38,7 @@ export const mongoDropIndex = defineRunbook({
   area: 'mongo',
   effect: 'write',
   intends: () => ['changes-collections'],
+  collections: ({ database, collection }: DropData) => [`${database}.${collection}`],
   texts: wordsIn(import.meta.dirname, '..'),
   fields: [
     { ...field('namespace', 'mongo-collection', false), required: true },

@@ -46,6 +46,7 @@ export const mongoEditDocument = defineRunbook({
   area: 'mongo',
   effect: 'write',
   intends: () => ['changes-collections'],
+  collections: ({ database, collection }: EditData) => [`${database}.${collection}`],
   texts: wordsIn(import.meta.dirname, '..'),
   fields: [
     { ...field('namespace', 'mongo-collection', false), required: true },

@@ -37,6 +37,7 @@ export const mongoReindex = defineRunbook({
   area: 'mongo',
   effect: 'destroy',
   intends: () => ['changes-collections'],
+  collections: ({ database, collection }: ReindexData) => [`${database}.${collection}`],
   texts: wordsIn(import.meta.dirname),
   fields: [
     { ...field('namespace', 'mongo-collection', false), required: true },

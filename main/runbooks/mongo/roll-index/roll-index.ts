@@ -32,6 +32,7 @@ export const mongoRollIndex = defineRunbook({
   area: 'mongo',
   effect: 'write',
   intends: () => ['changes-collections'],
+  collections: ({ database, collection }: RollData) => [`${database}.${collection}`],
   needsNoMajority: true,
   guided: true,
   texts: wordsIn(import.meta.dirname, '../failover', '..', '../members', '../create-index'),

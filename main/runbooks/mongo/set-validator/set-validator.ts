@@ -39,6 +39,7 @@ export const mongoSetValidator = defineRunbook({
   area: 'mongo',
   effect: 'write',
   intends: () => ['changes-collections', 'changes-settings'],
+  collections: ({ database, collection }: ValidatorData) => [`${database}.${collection}`],
   texts: wordsIn(import.meta.dirname, '..'),
   fields: [
     { ...field('namespace', 'mongo-collection', false), required: true },
