@@ -23,6 +23,7 @@ import { eventsBetween, initialState, isLargeFleet, profileRow, join, withProble
 import { readApps } from './areas/apps/read-apps.ts';
 import { withEvents } from './areas/event.ts';
 import { createHistory, type Recall } from './history.ts';
+import { stallFilter } from './own-stall.ts';
 import { createPoller } from './poller.ts';
 import { appError } from '../kit/app-error.ts';
 import type { ShardNumbers } from './areas/redis/shard-numbers.ts';
@@ -158,6 +159,14 @@ export function createSession(options: SessionOptions): Session {
   let oplog: OplogReading | null = null;
   let pulse: Pulse | null = null;
 
+  const addEvent: Session['addEvent'] = (event) => {
+    eventCount += 1;
+    const atMs = clock.now();
+    const whole: FleetEvent = { ...event, id: `${atMs}-own-${eventCount}`, atMs };
+    fleet.update((state) => ({ ...state, events: withEvents(state.events, [whole]) }));
+  };
+  const withoutOwnStall = stallFilter(clock, addEvent);
+
   async function tick(signal: AbortSignal): Promise<void> {
     // While somebody unlocks a password manager, no server has been asked, so none is late.
     if (fleet.get().state.clock.tick === 0 && options.untilSignedIn)
@@ -185,8 +194,7 @@ export function createSession(options: SessionOptions): Session {
       startedMs,
       endedMs: clock.now(),
       intervalMs: paceMs(),
-      redis: ofRedis,
-      mongo: ofMongo,
+      ...withoutOwnStall(before, startedMs, { redis: ofRedis, mongo: ofMongo }),
       collections: ofCollections,
       backups: ofBackups,
       apps: ofApps,
@@ -275,12 +283,7 @@ export function createSession(options: SessionOptions): Session {
     backupSets: watched(backupSets),
     history: history.of,
     reading: () => nextReading(fleet, hold, ended.signal),
-    addEvent(event) {
-      eventCount += 1;
-      const atMs = clock.now();
-      const whole: FleetEvent = { ...event, id: `${atMs}-own-${eventCount}`, atMs };
-      fleet.update((state) => ({ ...state, events: withEvents(state.events, [whole]) }));
-    },
+    addEvent,
     backupsChanged: () => {
       backups.expire();
       readers.backups.expire();

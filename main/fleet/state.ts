@@ -2,7 +2,7 @@
 // readings make of the state before. Pure; it invents nothing.
 
 import type { ErrorCode } from '../../shared/errors.ts';
-import type { AreaTrouble, FleetProfile, FleetState } from '../../shared/model/fleet.ts';
+import { isRouter, type AreaTrouble, type FleetProfile, type FleetState } from '../../shared/model/fleet.ts';
 import { worse, type FleetEvent, type Health, type Problem } from '../../shared/model/health.ts';
 import type { Profile } from '../../shared/model/profile.ts';
 import { roundedAge, text, type Wording } from '../../shared/text.ts';
@@ -173,6 +173,7 @@ const unreachableProblems: ProblemRule = ({ state }) =>
         }),
       ];
     const key = trouble.text?.key ?? '';
+    if (isRouter(trouble)) return [finding('unknown', 'mongo.router', { values })];
     const whole = finding('critical', `${name}.unreachable`, { cause, values });
     if (name === 'backup' || (code !== 'denied' && !NOT_OF_SERVERS.test(key))) return [whole];
     // Nothing says that the servers are down, so the way out of a total failure would mislead.

@@ -2,7 +2,35 @@
 
 import type { Clock } from '../../shared/clock.ts';
 
+const BEAT_MS = 500;
+/** A beat that is later than this was not merely behind other work. */
+const STALL_MS = 1500;
+/** The beat ends when nobody has asked for so many beats. */
+const IDLE_BEATS = 120;
+const STALLS_KEPT = 20;
+
+let stalls: readonly { readonly endedMs: number; readonly lastedMs: number }[] = [];
+let beating: { readonly timer: NodeJS.Timeout; lastMs: number; unasked: number } | undefined;
+
+/** By the wall clock, because the monotonic one stops while a machine sleeps. */
+function beat(): void {
+  if (beating === undefined) return;
+  const endedMs = Date.now();
+  const lastedMs = endedMs - beating.lastMs;
+  beating.lastMs = endedMs;
+  if (lastedMs > BEAT_MS + STALL_MS) stalls = [...stalls.slice(-STALLS_KEPT), { endedMs, lastedMs }];
+  if ((beating.unasked += 1) <= IDLE_BEATS) return;
+  clearInterval(beating.timer);
+  beating = undefined;
+}
+
 export const systemClock: Clock = {
+  stalledMs(withinMs) {
+    beating ??= { timer: setInterval(beat, BEAT_MS).unref(), lastMs: Date.now(), unasked: 0 };
+    beating.unasked = 0;
+    beat(); // after a stall, whoever asks may come before the timer
+    return stalls.reduce((sum, { endedMs, lastedMs }) => (endedMs >= Date.now() - withinMs ? sum + lastedMs : sum), 0);
+  },
   now: () => Date.now(),
   // Every command to a server is timed by it, so it makes no error that nobody reads, as `node:timers/promises` does.
   sleep: (ms, signal) =>

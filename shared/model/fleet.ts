@@ -77,6 +77,11 @@ export interface AreaTrouble {
   readonly sinceMs: number;
 }
 
+/** The connection leads to a mongos. It answers, so nothing is broken; Marsad only cannot monitor through it. */
+export function isRouter(trouble: AreaTrouble | null): boolean {
+  return trouble?.text?.key === 'mongo.mongodb-at-mongos-router-sharded';
+}
+
 /** Gives back the error that the trouble was made of, so that a command can end with it. */
 export function troubleError({ hint, ...trouble }: AreaTrouble): AppError {
   return new AppError(trouble.code, trouble.message, { ...trouble, ...(hint !== null && { hint }) });

@@ -145,6 +145,8 @@ export interface RedisNode {
   readonly refusals?: readonly Refusal[];
   /** Why this replica could not replace its primary, even with a working link. */
   readonly replicaFault?: ReplicaFault;
+  /** Its primary has begun so many full syncs, and it has finished none. `isBufferLimit`: the primary counts clients that it cut off. */
+  readonly syncLoop?: { readonly syncs: number; readonly isBufferLimit: boolean };
   /** It answers at `host:port`, and the cluster has another address of it. */
   readonly hasMoved?: true;
 }

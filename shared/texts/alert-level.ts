@@ -142,6 +142,7 @@ const ROWS: Readonly<Record<ProblemKind, Row>> = {
   'redis.no-max-memory': { usual: NOBODY },
   'redis.versions-differ': { usual: NOBODY },
   'redis.hit-ratio': { usual: NOBODY },
+  'mongo.router': { usual: NOBODY },
   'mongo.member-cut-off': { usual: NOBODY },
   'mongo.member-silent': { usual: NOBODY },
   'mongo.member-partial': { usual: NOBODY },

@@ -66,6 +66,7 @@ const HARM: Readonly<Record<ProblemKind, number>> = {
   'redis.sentinel-refuses': 3,
   'redis.sentinel-unreached': 3,
   'redis.node-unreached': 3,
+  'mongo.router': 3,
   'mongo.member-cut-off': 3,
   'mongo.member-silent': 3,
   'apps.silent': 3,

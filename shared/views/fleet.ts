@@ -1,7 +1,7 @@
 // The board: what is wrong first, then Redis and MongoDB in a few figures each, as cards on a screen and as lines in a terminal.
 
 import { cacheTotals, sumOf } from '../readings/cache-totals.ts';
-import { isAnyServerRead, type FleetState } from '../model/fleet.ts';
+import { isAnyServerRead, isRouter, type FleetState } from '../model/fleet.ts';
 import { isPresent, type Area, type Health, presentIn } from '../model/health.ts';
 import { isElectable, standbyObstacle } from '../model/mongo.ts';
 import { FEWEST_VOTERS, type FiguresRow, redisFigure, type RedisNode, shardsOf, standbyOf } from '../model/redis.ts';
@@ -38,8 +38,8 @@ export function areaView(fleet: FleetState, area: Area): AreaView {
   const count = Object.values(fleet.problems).filter((problem) => problem.area === area).length;
   const isUnread = fleet.trouble[area] !== null;
   // A lab may lack backups without a warning, but that does not make them healthy.
-  const isEmpty = area === 'backup' && fleet.backups?.sets === 0 && fleet.backups.health === 'healthy';
-  const health = isUnread ? 'critical' : isEmpty ? 'unknown' : (part?.health ?? null);
+  const isEmpty = !isUnread && area === 'backup' && fleet.backups?.sets === 0 && fleet.backups.health === 'healthy';
+  const health = isEmpty || isRouter(fleet.trouble[area]) ? 'unknown' : isUnread ? 'critical' : (part?.health ?? null);
   const word = isUnread
     ? viewText('area.unreadable')
     : count > 0

@@ -25,6 +25,7 @@ import type { ClusterNodeLine } from './parse-cluster-nodes.ts';
 import { numberOf } from './parse-info.ts';
 import type { RedisEndpoint, RedisReading } from '../redis-access.ts';
 import { replicaFaultOf } from '../health/replica-fitness.ts';
+import { SyncLoopWatch } from '../health/sync-loop.ts';
 import { attachedAs } from './replication-group.ts';
 import { lagBehind, NO_LAG_FIGURE, OffsetHistory, type Lag } from './replication-lag.ts';
 import type { Wording } from '../../../shared/text.ts';
@@ -76,6 +77,7 @@ export interface Observation {
 class KnownNode {
   readonly meter = new NodeMeter();
   readonly history = new OffsetHistory();
+  readonly syncs = new SyncLoopWatch();
   seen!: ObservedNode;
   /** It had this node's stream when it last was a replica. */
   followed: KnownNode | undefined;
@@ -121,6 +123,12 @@ export class NodeMemory {
     const isLiveReplica = seen.line.role === 'replica' && seen.presence === 'live';
     const fault = isLiveReplica ? replicaFaultOf(seen, this.#nodes.get(seen.line.primary ?? '')?.seen) : null;
     const row = withLoss(withLack(rowOf(seen, lag, fault, made?.row), known), known);
+    const syncLoop =
+      isLiveReplica &&
+      seen.answer &&
+      source?.seen.answer &&
+      known.syncs.take(seen.answer.info, source.seen.answer.info);
+    if (syncLoop) Object.assign(row, { syncLoop });
     const figures = figuresOf(seen, lag, meter);
     return (known.made = { seen, source: source?.seen, row: isSame(made?.row, row) ? made!.row : row, figures });
   }

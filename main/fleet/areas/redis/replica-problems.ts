@@ -4,6 +4,7 @@ import { formatAddress } from '../../../../shared/address.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import { redisFigure, standbyOf, type RedisNode } from '../../../../shared/model/redis.ts';
+import { text } from '../../../../shared/text.ts';
 import { finding, type Finding, type ProblemRule } from '../finding.ts';
 
 export const redisReplicaProblems: ProblemRule = ({ state }) =>
@@ -14,6 +15,12 @@ export const redisReplicaProblems: ProblemRule = ({ state }) =>
     if (cause === null || primary === undefined || primary.presence === 'down') return [];
     const maxBytes = redisFigure(state.redisFigures[node.id], 'maxMemoryBytes') ?? 0;
     const values = { server: formatAddress(node), primary: formatAddress(primary), maxBytes };
+    if (node.syncLoop) {
+      const said = { ...values, syncs: node.syncLoop.syncs };
+      const runbook = { id: 'redis.configure', parameters: { setting: 'client-output-buffer-limit' } };
+      const found = finding('attention', 'redis.replica-unfit', { subject: node.id, cause, values: said, runbook });
+      return [{ ...found, title: text('problem.redis.replica-unfit.title.loop', said) }];
+    }
     const runbook = wayOut(cause, node, primary);
     return [finding('attention', 'redis.replica-unfit', { subject: node.id, cause, values, runbook })];
   });
@@ -21,6 +28,7 @@ export const redisReplicaProblems: ProblemRule = ({ state }) =>
 function causeOf(node: RedisNode, { redis, redisNodes }: FleetState): string | null {
   const { replicaFault = null, replicationLink, presence } = node;
   if (presence !== 'live') return null;
+  if (node.syncLoop) return node.syncLoop.isBufferLimit ? 'loop-buffer' : 'loop';
   if (replicaFault !== null && replicaFault !== 'priority') return replicaFault;
   // A full sync and a priority of 0 are normal while another replica is ready. In a cluster the problem of the shard says when none is.
   const cause = replicationLink === 'syncing' ? 'syncing' : replicaFault;

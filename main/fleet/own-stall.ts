@@ -1,0 +1,54 @@
+// A console that was asleep or starved finds its questions timed out, through no fault of the servers. What it reads right afterwards
+// counts as late, not as bad news, and it says that it stood still.
+
+import type { Clock } from '../../shared/clock.ts';
+import type { FleetState } from '../../shared/model/fleet.ts';
+import type { FleetEvent } from '../../shared/model/health.ts';
+import { text } from '../../shared/text.ts';
+import { rowsIn } from '../../shared/wire/table.ts';
+import { DOWN_AFTER_MS } from '../connect/server-watch.ts';
+import type { Tick } from './areas/area.ts';
+
+type Readings = Pick<Tick, 'redis' | 'mongo'>;
+
+/** On a machine that stalls all the time, a real outage must still be told. */
+const MAX_DOUBTED_TICKS = 5;
+/** A stall this long is a hole in the history, and is told even if nothing was misread. */
+const LONG_STALL_MS = 30_000;
+const LATE = { kind: 'late' } as const;
+
+/** Returns what is called with the readings of each tick. */
+export function stallFilter(clock: Clock, tell: (event: Omit<FleetEvent, 'id' | 'atMs'>) => void) {
+  let doubted = 0;
+  let isTold = false;
+  return (before: FleetState, startedMs: number, { redis, mongo }: Readings): Readings => {
+    const stalledMs = clock.stalledMs?.(clock.now() - startedMs + DOWN_AFTER_MS) ?? 0;
+    if (stalledMs === 0 || before.clock.tick === 0) {
+      [doubted, isTold] = [0, false];
+      return { redis, mongo };
+    }
+    const isRedisWorse =
+      redis.kind === 'read'
+        ? hasFallenSilent(before.redisNodes, redis.reading.nodes)
+        : redis.kind === 'failed' && !before.trouble.redis;
+    const isMongoWorse =
+      mongo.kind === 'read'
+        ? hasFallenSilent(before.mongoMembers, mongo.reading.members)
+        : mongo.kind === 'failed' && !before.trouble.mongo;
+    const isWorse = isRedisWorse || isMongoWorse;
+    if (!isTold && (isWorse || stalledMs >= LONG_STALL_MS)) {
+      isTold = true;
+      tell({ area: 'operations', health: 'unknown', title: text('event.console.stalled', { stalledMs }) });
+    }
+    doubted = isWorse ? doubted + 1 : 0;
+    if (doubted > MAX_DOUBTED_TICKS) return { redis, mongo };
+    return { redis: isRedisWorse ? LATE : redis, mongo: isMongoWorse ? LATE : mongo };
+  };
+}
+
+type Servers = Readonly<Record<string, { readonly presence: string }>>;
+
+function hasFallenSilent(before: Servers, now: Servers): boolean {
+  const isSilent = ({ presence }: Servers[string]): boolean => presence === 'down' || presence === 'unread';
+  return rowsIn(now).filter(isSilent).length > rowsIn(before).filter(isSilent).length;
+}
