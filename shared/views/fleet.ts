@@ -102,6 +102,7 @@ export function redisFacts(fleet: FleetState) {
     evicted,
     lag,
     failover,
+    maxMemoryBytes: totals.maxMemoryBytes,
   };
 }
 

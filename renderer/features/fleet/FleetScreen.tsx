@@ -42,7 +42,9 @@ export function FleetScreen() {
         <p className="flex-[1_1_160px] text-muted">
           {fleet ? <Summary fleet={fleet} staleSinceMs={isStale ? sinceMs : null} /> : t('reading')}
         </p>
-        <StartReminder />
+        <div className={styles.reminder}>
+          <StartReminder />
+        </div>
         {fleet && <Operations fleet={fleet} />}
       </header>
       <div className={styles.loss}>

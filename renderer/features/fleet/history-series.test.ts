@@ -18,8 +18,16 @@ test('a figure in the order of time; where it was not known there is a gap', () 
 });
 
 test('a young line keeps its place in the window', () => {
-  const history: HistoryState = { columns: COLUMNS, points: { a: [0, 2, 0], b: [60_000, 4, 0] } };
+  const history: HistoryState = { columns: COLUMNS, points: { a: [0, 2, 0], b: [12_000, 4, 0] } };
   assert.deepEqual(seriesOf(history, 'opsPerSecond'), [null, null, null, null, 2, 4]);
+});
+
+test('of several servers the line is the largest, and a long line keeps its peaks', () => {
+  const columns = ['a', 'b'].map((subject) => ({ subject, figure: 'lagMs' }));
+  const points = Array.from({ length: 300 }, (_, second) => [second, [second * 1000, 1, second === 101 ? 900 : null]]);
+  const line = seriesOf({ columns, points: Object.fromEntries(points) }, 'lagMs');
+  assert.equal(line.length, 75);
+  assert.deepEqual(new Set(line), new Set([1, 900]));
 });
 
 test('without a history there is no line', () => {

@@ -2,11 +2,14 @@
 
 import type { HistoryState } from '../../../shared/model/fleet.ts';
 
-const WINDOW_MS = 300_000;
+/** A line covers at least this, and grows to the five minutes that are kept. */
+const WINDOW_MS = 60_000;
+/** More would be noise at this size. */
+const MOST_POINTS = 75;
 
 /**
- * The last five minutes of a figure. What was not watched yet is null in front, so that a young line starts where it began
- * and is not stretched over time nobody saw.
+ * The last minutes of a figure. What was not watched yet of the first one is null in front, so that a few seconds
+ * are not stretched over all of the line.
  */
 export function seriesOf(history: HistoryState | undefined, figure: string): (number | null)[] {
   if (!history) return [];
@@ -16,7 +19,23 @@ export function seriesOf(history: HistoryState | undefined, figure: string): (nu
     const known = places.flatMap((place) => point[place] ?? []);
     return known.length === 0 ? null : Math.max(...known);
   });
-  return [...Array.from({ length: unseenPoints(points.map(timeOf)) }, () => null), ...values];
+  return [
+    ...Array.from({ length: unseenPoints(points.map(timeOf)) }, () => null),
+    ...thinned(points.map(timeOf), values),
+  ];
+}
+
+/** The highest of each few seconds, so that no peak is lost. They are fixed by the clock, or the line would change its shape with every tick. */
+function thinned(times: readonly number[], values: readonly (number | null)[]): (number | null)[] {
+  const stepMs = Math.ceil(values.length / MOST_POINTS) * 1000;
+  if (stepMs <= 1000) return [...values];
+  const highest = new Map<number, number | null>();
+  values.forEach((value, index) => {
+    const step = Math.floor(times[index]! / stepMs);
+    const before = highest.get(step) ?? null;
+    highest.set(step, value === null ? before : Math.max(value, before ?? value));
+  });
+  return [...highest.values()];
 }
 
 function unseenPoints(times: readonly number[]): number {

@@ -95,7 +95,7 @@ export function TabsOfPlace() {
   const showsOne = id !== undefined && doorOf(screen).loadOne !== undefined;
   if (place.screens.length === 1 || place.hasOwnTabs || showsOne || !hasConnection) return null;
   return (
-    <div className="flex-none px-20 pt-20 -mb-6">
+    <div className="flex-none px-20 pt-8 -mb-6">
       <PlaceTabs
         label={name}
         tabs={place.screens.map((each) => ({

@@ -25,7 +25,7 @@ export function AreaPanel({ fleet, area, aside, children }: AreaPanelProps) {
   const trouble = fleet.trouble[area];
   return (
     <section
-      className="stack gap-10 min-w-0 px-16 py-14 border border-line rounded-panel bg-panel"
+      className="stack gap-8 min-w-0 px-16 py-12 border border-line rounded-panel bg-panel"
       aria-label={say(name)}
     >
       <header className="row flex-wrap gap-x-8">
@@ -39,7 +39,10 @@ export function AreaPanel({ fleet, area, aside, children }: AreaPanelProps) {
       </header>
       {trouble && (
         <p className="wrap-anywhere">
-          <strong className="font-semibold text-critical">{sayError(trouble).message}</strong> {sayError(trouble).hint}
+          <strong className={`font-semibold ${health === 'critical' ? 'text-critical' : ''}`}>
+            {sayError(trouble).message}
+          </strong>{' '}
+          {sayError(trouble).hint}
         </p>
       )}
       {children}

@@ -23,7 +23,10 @@ export function MongoPanel(props: MemberSetProps) {
     <AreaPanel fleet={fleet} area="mongo" aside={aside.join(' · ')}>
       {fleet.mongo && (
         <>
-          <MemberSet {...props} />
+          {/* Beside a cluster, whose shards are taller, the links take up the difference. */}
+          <div className={fleet.redis?.mode === 'cluster' ? '@min-[1100px]/screen:[--link-length:76px]' : ''}>
+            <MemberSet {...props} />
+          </div>
           <div className={TRENDS}>
             <Trend fact={ops} screen="mongo" colour={COLOUR} line={{ chart: 'mongo-ops', figure: 'opsPerSecond' }} />
             {isSet && (

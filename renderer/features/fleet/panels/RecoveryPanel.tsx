@@ -60,7 +60,9 @@ const Recovery = memo(function Recovery({ state }: { readonly state: BackupsStat
   return (
     <>
       {timeline !== undefined && timeline.lanes.length > 0 ? (
-        <Chart timeline={timeline} isOfPast={false} chosenMs={chosenMs} onChoose={setChosenMs} />
+        <div className="[@media(max-height:1000px)]:[&_svg]:h-34!">
+          <Chart timeline={timeline} isOfPast={false} chosenMs={chosenMs} onChoose={setChosenMs} />
+        </div>
       ) : (
         <div className="grid grid-cols-4 gap-14 [--size-figure:24px]">
           {[facts.last, facts.lastProven, facts.size, facts.free].map((fact) => (

@@ -38,7 +38,7 @@ export function RedisPanel(props: ShardRowsProps) {
   const shown = isLarge ? exceptions.slice(0, ABREAST - 1) : shards;
   const traffic = useTraffic(redis, isLarge ? null : shards);
   const compact = shown.length > ABREAST || shown.some(({ replicas }) => replicas.length > 1 && shards.length > 1);
-  const { hitRate, ops, memory, evicted, lag, failover } = redisFacts(fleet);
+  const { hitRate, ops, memory, evicted, lag, failover, maxMemoryBytes } = redisFacts(fleet);
   const aside =
     redis?.mode === 'cluster' ? (
       <>
@@ -52,8 +52,8 @@ export function RedisPanel(props: ShardRowsProps) {
     ) : (
       redis?.version
     );
-  const cache = (figure: string) =>
-    ({ screen: 'cache', colour: COLOUR, line: { chart: 'cache-cluster', figure } }) as const;
+  const cache = (figure: string, scale = 1) =>
+    ({ screen: 'cache', colour: COLOUR, line: { chart: 'cache-cluster', figure, scale } }) as const;
   return (
     <AreaPanel fleet={fleet} area="redis" aside={aside}>
       {redis && (
@@ -84,7 +84,7 @@ export function RedisPanel(props: ShardRowsProps) {
           <div className={TRENDS}>
             <Trend fact={hitRate} {...cache('hitRatio')} />
             <Trend fact={ops} {...cache('opsPerSecond')} />
-            <Trend fact={memory} {...cache('usedMemoryBytes')} />
+            <Trend fact={memory} {...cache('usedMemoryBytes', maxMemoryBytes || 1)} />
             <Trend fact={evicted} {...cache('evictedPerSecond')} />
             {nodes > shards.length && (
               <Trend

@@ -1,4 +1,4 @@
-// A large figure above its last five minutes.
+// A large figure above what it did lately.
 
 import { useMemo } from 'react';
 import type { Chart } from '../../../../shared/readings/reading.ts';
@@ -13,7 +13,8 @@ import { useWords } from '../../../words/words.ts';
 import { seriesOf } from '../history-series.ts';
 import en from '../en.json';
 
-export const TRENDS = 'grid flex-1 grid-flow-col auto-cols-fr gap-14 max-h-190 mt-auto pt-2 [--size-figure:24px]';
+export const TRENDS =
+  'grid flex-1 grid-flow-col auto-cols-fr gap-14 max-h-[max(112px,11vh)] mt-auto pt-4 [--size-figure:24px]';
 
 /** A lag below this is drawn as the little that it is. */
 export const LAG_SCALE_MS = 200;
@@ -38,12 +39,12 @@ export function Trend({ fact, screen, colour, line }: TrendProps) {
   const shown = fact.tone === 'attention' || fact.tone === 'critical' ? `var(--${fact.tone})` : colour;
   const share = fact.as === 'percent' && typeof fact.value === 'number' ? fact.value : null;
   return (
-    <a className="stack gap-4 min-w-0 rounded-small [&_.small]:truncate hover:[&_.small]:text-text" href={href(screen)}>
+    <a className="stack gap-4 min-w-0 rounded-small hover:[&_.small]:text-text" href={href(screen)}>
       <ViewFigure fact={fact} />
-      <div className="relative flex-1 min-h-30">
+      <div className="relative flex-1 min-h-26">
         {line && <Line {...line} fact={fact} colour={shown} />}
         {!line && share !== null && (
-          <div className="absolute inset-x-0 bottom-0 h-6 overflow-hidden rounded-[3px] bg-line">
+          <div className="absolute inset-x-0 top-4 h-6 overflow-hidden rounded-[3px] bg-line">
             <div className="h-full" style={{ inlineSize: `${share * 100}%`, background: shown }} />
           </div>
         )}

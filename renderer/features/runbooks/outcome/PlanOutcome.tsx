@@ -9,6 +9,9 @@ import { sayText, useWords } from '../../../words/words.ts';
 import { WayBack } from '../PlanNotes.tsx';
 import en from '../en.json';
 
+/** So many changes can be told in a sentence. */
+const MAX_TOLD = 2;
+
 export interface PlanOutcomeProps {
   readonly plan: Plan;
   readonly runbook: RunbookInfo;
@@ -23,7 +26,7 @@ export function PlanOutcome({ plan, runbook: { texts, guided } }: PlanOutcomePro
     <section className="stack gap-12 p-16 border border-line rounded-panel bg-panel" aria-label={t('outcome.title')}>
       <div className="flex flex-wrap items-baseline justify-between gap-x-16 gap-y-4">
         <p className="flex-[1_1_300px] text-[15px] wrap-anywhere">
-          {sayText(plan.outcome?.sentence ?? { key: 'summary' }, texts)}
+          <Sentence plan={plan} texts={texts} />
         </p>
         <EffectWord effect={plan.writesElsewhere ? 'write' : plan.effect} byHand={guided} />
       </div>
@@ -36,7 +39,7 @@ export function PlanOutcome({ plan, runbook: { texts, guided } }: PlanOutcomePro
             tone={figure.isLoss ? 'attention' : 'plain'}
           />
         ))}
-        {figures.length === 0 && plan.changes.length > 0 && (
+        {figures.length === 0 && plan.changes.length > MAX_TOLD && (
           <Figure parts={count(plan.changes.length)} label={t('outcome.changes')} />
         )}
         {all > 0 && (
@@ -51,6 +54,23 @@ export function PlanOutcome({ plan, runbook: { texts, guided } }: PlanOutcomePro
       <WayBack plan={plan} texts={texts} />
     </section>
   );
+}
+
+/** The runbook's own sentence, or else what its few changes come to, or else what the runbook does in general. */
+function Sentence({
+  plan: { outcome, changes },
+  texts,
+}: {
+  readonly plan: Plan;
+  readonly texts: RunbookInfo['texts'];
+}) {
+  if (outcome || changes.length === 0 || changes.length > MAX_TOLD)
+    return sayText(outcome?.sentence ?? { key: 'summary' }, texts);
+  return changes.map(({ where, after }, index) => (
+    <span key={index} className="block">
+      <bdi className="font-semibold">{where}</bdi>: {sayText(after, texts)}
+    </span>
+  ));
 }
 
 /** Of those that were read while planning. */
