@@ -45,7 +45,10 @@ function walk(root: Command, words: readonly string[]): Place {
       const option = command.options.find(({ long, short }) => word === long || word === short);
       if (option?.required) open = option;
     } else {
-      const child = given.length === 0 ? command.commands.find((each) => each.name() === word) : undefined;
+      const child =
+        given.length === 0
+          ? command.commands.find((each) => [each.name(), ...each.aliases()].includes(word))
+          : undefined;
       if (child) command = child;
       else given = [...given, word];
     }

@@ -27,6 +27,36 @@ export function addHelpCommand(program: Command): Command {
   return program.helpCommand('help [command]', t('help.help'));
 }
 
+const WIDTH = 80;
+const NAMES_WIDTH = 12;
+
+/** Fits a terminal of 80 by 24: the daily commands, and a line for each other group. */
+export function shortHelp(program: Command): string {
+  const commands = program
+    .createHelp()
+    .visibleCommands(program)
+    .filter((command) => command.name() !== 'help');
+  const { Daily: daily = [], ...groups } = Object.groupBy(commands, (command) => command.helpGroup());
+  const row = (name: string, words: string): string => `  ${name.padEnd(NAMES_WIDTH)}${words}`;
+  const groupRow = ([group, members = []]: [string, Command[] | undefined]): string => {
+    const names = members.map((command) => command.name());
+    const fitting = names.filter((_, at) => row('', names.slice(0, at + 1).join(', ')).length + ', …'.length <= WIDTH);
+    const listed = [...fitting, ...(fitting.length < names.length ? ['…'] : [])].join(', ');
+    return row(t(`group.${group as 'Setup'}`), spokenLanguage() === 'ar' ? `\u2066${listed}\u2069` : listed);
+  };
+  return [
+    `${t('title.Usage')} marsad <command> [options]`,
+    '',
+    t('title.Daily'),
+    ...daily.map((command) => row(command.name(), styleDescriptionText(command.description()))),
+    '',
+    ...Object.entries(groups).map(groupRow),
+    '',
+    t('help.rest'),
+    '',
+  ].join('\n');
+}
+
 function withChoices({ description, argChoices: choices = [], defaultValue: value }: Option | Argument): string {
   return [
     description,
@@ -53,6 +83,7 @@ const WRONG = [
   'missingMandatoryOptionValue',
   'excessArguments',
   'invalidArgument',
+  'conflictingOption',
 ] as const;
 
 /** Undefined where nothing is wrong: help was shown. */
@@ -64,6 +95,7 @@ export function usageError({ code, message }: CommanderError): string | undefine
   const values = {
     name: found(/'([^']+)'/),
     value: found(/(?:argument|value) '([^']*)' is invalid/),
+    other: found(/cannot be used with [^']*'([^']+)'/),
     choices: found(/Allowed choices are (.+)\.$/),
   };
   return [t(`wrong.${key}`, values), ...(meant === '' ? [] : [t('wrong.meant', { meant })])].join('\n');

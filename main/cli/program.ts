@@ -2,7 +2,7 @@
 
 import { Command, CommanderError } from 'commander';
 import { COMMANDS } from './command-list.ts';
-import { addHelpCommand, speakHelp, usageError } from './help.ts';
+import { addHelpCommand, shortHelp, speakHelp, usageError } from './help.ts';
 import { terminalWords, languageIn, speak, spokenLanguage } from '../terminal/words.ts';
 import { cachedForCode } from '../kit/files/code-cache.ts';
 import { createNodeHost } from '../kit/node-host.ts';
@@ -16,6 +16,7 @@ const t = terminalWords(en, ar);
 /** What the list in `marsad --help` shows of a command. */
 interface Heading {
   readonly name: string;
+  readonly aliases: readonly string[];
   readonly arguments: readonly string[];
   readonly description: string;
   readonly hasOptions: boolean;
@@ -37,7 +38,8 @@ export async function createProgramFor(words: readonly string[]): Promise<Comman
   for (const [index, { group, load }] of COMMANDS.entries()) {
     program.commandsGroup(group);
     const headings = allHeadings[index]!;
-    if (headings.some(({ name }) => words.includes(name))) (await load())(program);
+    if (headings.some(({ name, aliases }) => [name, ...aliases].some((each) => words.includes(each))))
+      (await load())(program);
     else for (const heading of headings) addHeading(program, heading);
   }
   return addHelpCommand(program);
@@ -60,6 +62,7 @@ function readHeadings(): Promise<readonly (readonly Heading[])[]> {
       const visible = program.createHelp().visibleCommands(program);
       return program.commands.map((command) => ({
         name: command.name(),
+        aliases: command.aliases(),
         arguments: command.registeredArguments.map((argument) => {
           const name = `${argument.name()}${argument.variadic ? '...' : ''}`;
           return argument.required ? `<${name}>` : `[${name}]`;
@@ -73,8 +76,11 @@ function readHeadings(): Promise<readonly (readonly Heading[])[]> {
 }
 
 function addHeading(program: Command, heading: Heading): void {
-  const { name, description, hasOptions, hidden } = heading;
-  const command = program.command([name, ...heading.arguments].join(' '), { hidden }).description(description);
+  const { name, aliases, description, hasOptions, hidden } = heading;
+  const command = program
+    .command([name, ...heading.arguments].join(' '), { hidden })
+    .aliases(aliases)
+    .description(description);
   if (hasOptions) command.option('--json'); // any option makes the help say "[options]"
 }
 
@@ -83,7 +89,12 @@ export async function runCommand(words: readonly string[]): Promise<void> {
   speak(await languageIn(createNodeHost('command-line').paths.settings));
   try {
     const program = await createProgramFor(words);
-    await program.parseAsync(words, { from: 'user' });
+    const line = words.join(' ');
+    if (words.length === 0) {
+      process.exitCode = EXIT.badInput;
+      program.configureOutput().writeErr!(shortHelp(program));
+    } else if (/^(?:help|--help|-h)$/.test(line)) program.configureOutput().writeOut!(shortHelp(program));
+    else await program.parseAsync(/^(?:help|--help|-h) --all$/.test(line) ? ['--help'] : words, { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     process.exitCode = error.exitCode === 0 ? EXIT.done : EXIT.badInput;

@@ -87,12 +87,16 @@ export type IsEnough = (state: FleetState) => boolean;
  */
 export async function readFleet(session: AppSession, isEnough?: IsEnough): Promise<FleetState> {
   const { profile } = await connectProfile(session);
+  return readConnected(session, profile.id, isEnough);
+}
+
+export function readConnected(session: AppSession, profileId: string, isEnough?: IsEnough): Promise<FleetState> {
   const quickStart = isEnough !== undefined;
   const untilMs = performance.now() + MAX_DECISION_MS;
   const isDecided = ({ redis }: FleetState): boolean => !redis?.isUndecided || performance.now() > untilMs;
   const isRead = (state: FleetState): boolean =>
     isComplete(state, quickStart ? 3 : 2) || (quickStart && allAnswer(state) && isEnough(state));
-  const input = { profileId: profile.id, quickStart };
+  const input = { profileId, quickStart };
   return stateOf(session, 'fleet.watch', input, (state) => isRead(state) && isDecided(state));
 }
 

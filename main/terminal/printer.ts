@@ -17,6 +17,8 @@ export interface Printer {
   readonly isJson: boolean;
   /** The one result: as JSON, or as what `human` gives, which is lines or the content of a text file with its own line ends. */
   result(value: unknown, human: () => readonly string[] | string): void;
+  /** A result that replaces the last one: in place on a terminal, elsewhere below it; with --json one line each. */
+  frame(value: unknown, human: () => readonly string[]): void;
   /** One of several documents, each a line of its own. */
   line(value: unknown): void;
   /** A line for people, on stderr: what is being done. Never a result. */
@@ -62,6 +64,15 @@ export function createPrinter({ isJson, stdout, stderr }: PrinterOptions): Print
       if (shown === null) stdout.write(`${jsonText(value)}\n`);
       else if (typeof shown === 'string') stdout.write(printableFile(shown));
       else stdout.write(shown.map((line) => `${harmless(line)}\n`).join(''));
+    },
+    frame(value, human) {
+      if (isJson) return void stdout.write(`${jsonText(value, 0)}\n`);
+      const lines = human().flatMap((line) => harmless(line).split('\n'));
+      if (!stdout.isTTY) return void stdout.write(`${lines.join('\n')}\n\n`);
+      // Drawn over the last frame, which does not flicker, and without wrapping, so that the top stays in sight.
+      const room = Math.max(1, (stdout.rows || lines.length + 1) - 1);
+      const shown = lines.length > room ? [...lines.slice(0, room - 1), '…'] : lines;
+      stdout.write(`\u001B[H\u001B[?7l${shown.map((line) => `\u001B[2K${line}\n`).join('')}\u001B[?7h\u001B[J`);
     },
     line(value) {
       clearProgress();

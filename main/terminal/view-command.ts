@@ -19,6 +19,8 @@ export interface ViewOptions extends CommonOptions {
 export interface ViewCommand<View, Options> {
   /** With its arguments, as it is typed. */
   readonly name: string;
+  /** Its name in earlier releases, which keeps working. */
+  readonly alias?: string;
   readonly description: string;
   /** A line more for its help. */
   readonly help?: string;
@@ -26,6 +28,8 @@ export interface ViewCommand<View, Options> {
   readonly servers?: readonly ('redis' | 'mongo')[];
   /** What `--json` writes of the view. */
   readonly json: Shape<View>;
+  /** Takes over for options that ask for something else than the one view. Undefined where they do not. */
+  instead?(session: AppSession, options: Options): Promise<ExitCode> | undefined;
   /** Undefined: it has streamed its result itself. */
   read(session: AppSession, options: Options, words: readonly string[]): Promise<View | undefined>;
   /** A string is the content of a text file. */
@@ -52,9 +56,10 @@ export function runSpeaking(
 
 export function addView<View, Options extends ViewOptions = ViewOptions>(
   program: Command,
-  { name, description, help = '', servers, json, read, lines, exitCode }: ViewCommand<View, Options>,
+  { name, alias, description, help = '', servers, json, instead, read, lines, exitCode }: ViewCommand<View, Options>,
 ): Command {
   return addCommonOptions(program.command(name))
+    .aliases(alias === undefined ? [] : [alias])
     .description(description)
     .addOption(languageOption())
     .addHelpText('after', help === '' ? '' : `\n${help}`)
@@ -63,6 +68,8 @@ export function addView<View, Options extends ViewOptions = ViewOptions>(
       const command = given.at(-1) as Command; // behind its words and options
       const options = command.optsWithGlobals<Options>(); // of a command inside another, --json is said to both
       const show = async (session: AppSession): Promise<ExitCode | void> => {
+        const other = instead?.(session, options);
+        if (other !== undefined) return other;
         const view = await read(session, options, command.args);
         if (view === undefined) return;
         session.printer.result(shaped(view, json as AnyShape), () => lines(view, drawIn(spokenLanguage())));

@@ -15,20 +15,19 @@ export async function readCommands(
 ): Promise<readonly (readonly [subject: string, facts: readonly string[]])[]> {
   const { program, sites } = await captureProgram(checkout);
   using compiler = openCompiler(checkout);
-  return withDescendants(program).map((command) => {
+  return withDescendants(program).flatMap((command) => {
     const { keys, exits } = compiler.outputOf(sites.get(command) ?? [], () => keysInHelp(helpOf(command)));
-    return [
-      `command ${pathOf(command)}`,
-      [
-        ...command.aliases().map((alias) => `is also called ${alias}`),
-        ...command.registeredArguments.flatMap(argumentFacts),
-        ...command.options.flatMap(optionFacts),
-        ...[...keys].map((key) => `prints ${key}`),
-        ...[...exits].flatMap((name) =>
-          exitCodes[name] === 0 ? [] : [`may exit with ${exitCodes[name]}`, `uses exit code ${exitCodes[name]}`],
-        ),
-      ],
+    const facts = [
+      ...command.aliases().map((alias) => `is also called ${alias}`),
+      ...command.registeredArguments.flatMap(argumentFacts),
+      ...command.options.flatMap(optionFacts),
+      ...[...keys].map((key) => `prints ${key}`),
+      ...[...exits].flatMap((name) =>
+        exitCodes[name] === 0 ? [] : [`may exit with ${exitCodes[name]}`, `uses exit code ${exitCodes[name]}`],
+      ),
     ];
+    // A renamed command offers everything under its old name, too.
+    return pathsOf(command).map((path) => [`command ${path}`, facts] as const);
   });
 }
 
@@ -65,7 +64,10 @@ async function captureProgram(checkout: string): Promise<{ program: Command; sit
 }
 
 const withDescendants = (command: Command): Command[] => [command, ...command.commands.flatMap(withDescendants)];
-const pathOf = (command: Command): string => (command.parent ? `${pathOf(command.parent)} ` : '') + command.name();
+const pathsOf = (command: Command): string[] =>
+  (command.parent ? pathsOf(command.parent).map((path) => `${path} `) : ['']).flatMap((above) =>
+    [command.name(), ...command.aliases()].map((name) => above + name),
+  );
 
 function argumentFacts(argument: Argument, index: number): readonly string[] {
   const name = `argument ${index + 1}`;

@@ -1,4 +1,4 @@
-// `marsad exposed`: passwords of databases that others on this machine can read.
+// `marsad exposed-passwords`: passwords of databases that others on this machine can read.
 
 import type { Command } from 'commander';
 import { EXPOSED_COLUMNS, exposedSummary, wayOutTexts } from '../../../shared/views/mongo/users.ts';
@@ -13,7 +13,8 @@ const t = terminalWords(en, ar);
 
 export function registerExposed(program: Command): void {
   addView(program, {
-    name: 'exposed',
+    name: 'exposed-passwords',
+    alias: 'exposed',
     description: t('help.exposed'),
     json: {
       atMs: '',

@@ -1,6 +1,6 @@
 // `marsad fleet`: the whole board in one page; what is wrong first.
 
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Area, Problem } from '../../../shared/model/health.ts';
 import { MONGO_FIGURES } from '../../../shared/model/mongo.ts';
@@ -21,15 +21,17 @@ import {
 import { mongoRows } from '../../../shared/views/mongo/members.ts';
 import { redisRows } from '../../../shared/views/redis/nodes.ts';
 import { viewText } from '../../../shared/views/view.ts';
-import type { Draw } from '../../terminal/draw.ts';
-import { EXIT } from '../../terminal/exit-codes.ts';
-import { fields } from '../../terminal/json-shape.ts';
+import { drawIn, type Draw } from '../../terminal/draw.ts';
+import { EXIT, type ExitCode } from '../../terminal/exit-codes.ts';
+import { fields, shaped, type AnyShape, type Shape } from '../../terminal/json-shape.ts';
 import { printable } from '../../terminal/printable.ts';
 import { style } from '../../terminal/printer.ts';
 import { hasProblems, readFleet } from '../../terminal/choose-profile.ts';
-import { stateOf } from '../../terminal/session.ts';
-import { addView } from '../../terminal/view-command.ts';
-import { errorLines, terminalWords } from '../../terminal/words.ts';
+import { stateOf, type AppSession } from '../../terminal/session.ts';
+import { addView, type ViewOptions } from '../../terminal/view-command.ts';
+import { errorLines, spokenLanguage, terminalWords } from '../../terminal/words.ts';
+import { isCriticalOrUnread, showAllConnections } from './board/all-connections.ts';
+import { nextReading, readAtLine, untilInterrupted } from './board/watch.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -37,81 +39,112 @@ const t = terminalWords(en, ar);
 
 const TROUBLE = fields('code', 'message', 'hint', 'sinceMs');
 
+const SHAPE: Shape<Board> = {
+  profile: fields('id', 'name', 'environment', 'readOnly'),
+  ...fields('atMs', 'tookMs'),
+  problems: [fields('id', 'area', 'health', 'title', 'cause', 'sinceMs', 'runbookId')],
+  trouble: { redis: TROUBLE, mongo: TROUBLE, backup: TROUBLE },
+  redis: {
+    ...fields('mode', 'health', 'state', 'version', 'currentEpoch', 'agreeing', 'known', 'slotsCovered'),
+    ...fields('slotsAssigned', 'voters', 'votersUp'),
+    nodes: [
+      {
+        ...fields('id', 'host', 'port', 'role', 'primaryId', 'health', 'presence', 'loadingMs', 'trouble'),
+        ...fields('replicationLink', 'linkState', 'flags', 'slots', 'open', 'version'),
+        figures: fields(...REDIS_FIGURES),
+      },
+    ],
+  },
+  mongo: {
+    ...fields('mode', 'health', 'name', 'version', 'term', 'primary', 'votersUp', 'voters', 'oplogWindowMs'),
+    members: [
+      {
+        ...fields('key', 'host', 'port', 'state', 'health', 'presence', 'priority', 'votes', 'hidden', 'arbiter'),
+        ...fields('syncSource', 'version'),
+        figures: fields(...MONGO_FIGURES),
+      },
+    ],
+  },
+  backups: fields(
+    'health',
+    'sets',
+    'verifiedSets',
+    'lastSetMs',
+    'lastVerifiedMs',
+    'totalBytes',
+    'shrunk',
+    'inconsistent',
+    'running',
+    'continuous',
+  ),
+  openRuns: [fields('runId', 'runbookId', 'status', 'startedMs')],
+};
+
+interface FleetOptions extends ViewOptions {
+  readonly all?: boolean;
+  readonly watch?: boolean;
+}
+
+type Board = Awaited<ReturnType<typeof boardOf>>;
+
 export function registerFleet(program: Command): void {
-  addView(program, {
+  addView<Board, FleetOptions>(program, {
     name: 'fleet',
     description: t('help.fleet'),
     help: t('help.fleet.more'),
-    json: {
-      profile: fields('id', 'name', 'environment', 'readOnly'),
-      ...fields('atMs', 'tookMs'),
-      problems: [fields('id', 'area', 'health', 'title', 'cause', 'sinceMs', 'runbookId')],
-      trouble: { redis: TROUBLE, mongo: TROUBLE, backup: TROUBLE },
-      redis: {
-        ...fields('mode', 'health', 'state', 'version', 'currentEpoch', 'agreeing', 'known', 'slotsCovered'),
-        ...fields('slotsAssigned', 'voters', 'votersUp'),
-        nodes: [
-          {
-            ...fields('id', 'host', 'port', 'role', 'primaryId', 'health', 'presence', 'loadingMs', 'trouble'),
-            ...fields('replicationLink', 'linkState', 'flags', 'slots', 'open', 'version'),
-            figures: fields(...REDIS_FIGURES),
-          },
-        ],
-      },
-      mongo: {
-        ...fields('mode', 'health', 'name', 'version', 'term', 'primary', 'votersUp', 'voters', 'oplogWindowMs'),
-        members: [
-          {
-            ...fields('key', 'host', 'port', 'state', 'health', 'presence', 'priority', 'votes', 'hidden', 'arbiter'),
-            ...fields('syncSource', 'version'),
-            figures: fields(...MONGO_FIGURES),
-          },
-        ],
-      },
-      backups: fields(
-        'health',
-        'sets',
-        'verifiedSets',
-        'lastSetMs',
-        'lastVerifiedMs',
-        'totalBytes',
-        'shrunk',
-        'inconsistent',
-        'running',
-        'continuous',
-      ),
-      openRuns: [fields('runId', 'runbookId', 'status', 'startedMs')],
+    json: SHAPE,
+    instead(session, { all = false, watch = false }) {
+      if (all) return showAllConnections(session, watch);
+      return watch ? watchBoard(session) : undefined;
     },
-    async read(session) {
-      const fleet = await readFleet(session, hasProblems);
-      const { runs } = await stateOf(session, 'runs.watch', {});
-      const sets = await stateOf(session, 'backups.watch', { profileId: fleet.profile.id });
-      return { ...fleetView(fleet), openRuns: openRunsOf(fleet.profile.id, Object.values(runs)), fleet, sets };
-    },
-    exitCode: ({ problems }) => (problems.some(({ health }) => health === 'critical') ? EXIT.critical : EXIT.done),
-    lines: ({ fleet, redis, mongo, sets, openRuns }, draw) => {
-      const { name, environment, readOnly } = fleet.profile;
-      const area = (of: Area, lines: () => readonly string[]) => areaLines(fleet, of, draw, lines);
-      const facts = ({ about, figures, details }: ServerFacts) => [
-        draw.say(about),
-        ...draw.facts([...figures, ...details]),
-        '',
-      ];
-      return [
-        style('bold', printable(`${name} (${environment}${readOnly ? ', read-only' : ''})`)),
-        fleetSummary(fleet).map(draw.say).join(' '),
-        '',
-        ...draw.section('fleet.problems', problemsInOrder(fleet.problems).flatMap(problemLines(draw))),
-        ...draw.section('fleet.openRuns', openRuns.map(openRunLine(draw))),
-        ...area('redis', () => [...facts(redisFacts(fleet)), ...draw.table(FLEET_NODES, redis?.nodes ?? [])]),
-        ...area('mongo', () => [...facts(mongoFacts(fleet)), ...draw.table(FLEET_MEMBERS, mongo?.members ?? [])]),
-        ...area('backup', () => [
-          ...draw.facts([...rpoFacts(fleet.backups), ...Object.values(backupFacts(sets, Date.now()))]),
-          ...boardNotices(fleet.backups).map(draw.say),
-        ]),
-      ];
-    },
+    read: async (session) => boardOf(session, await readFleet(session, hasProblems)),
+    exitCode: ({ fleet }) => (isCriticalOrUnread(fleet) ? EXIT.critical : EXIT.done),
+    lines: boardLines,
+  })
+    .addOption(new Option('--all', t('help.fleet.all')).conflicts(['profile', 'passwordFile']))
+    .option('--watch', t('help.fleet.watch'));
+}
+
+async function boardOf(session: AppSession, fleet: FleetState) {
+  const { runs } = await stateOf(session, 'runs.watch', {});
+  const sets = await stateOf(session, 'backups.watch', { profileId: fleet.profile.id });
+  return { ...fleetView(fleet), openRuns: openRunsOf(fleet.profile.id, Object.values(runs)), fleet, sets };
+}
+
+async function watchBoard(session: AppSession): Promise<ExitCode> {
+  let fleet = await readFleet(session, hasProblems);
+  return untilInterrupted(session, async () => {
+    const board = await boardOf(session, fleet);
+    const draw = drawIn(spokenLanguage());
+    session.printer.frame(shaped(board, SHAPE as AnyShape), () => [
+      readAtLine(fleet.clock.atMs),
+      ...boardLines(board, draw),
+    ]);
+    fleet = await nextReading(session, fleet);
   });
+}
+
+function boardLines({ fleet, redis, mongo, sets, openRuns }: Board, draw: Draw): readonly string[] {
+  const { name, environment, readOnly } = fleet.profile;
+  const area = (of: Area, lines: () => readonly string[]) => areaLines(fleet, of, draw, lines);
+  const facts = ({ about, figures, details }: ServerFacts) => [
+    draw.say(about),
+    ...draw.facts([...figures, ...details]),
+    '',
+  ];
+  return [
+    style('bold', printable(`${name} (${environment}${readOnly ? ', read-only' : ''})`)),
+    fleetSummary(fleet).map(draw.say).join(' '),
+    '',
+    ...draw.section('fleet.problems', problemsInOrder(fleet.problems).flatMap(problemLines(draw))),
+    ...draw.section('fleet.openRuns', openRuns.map(openRunLine(draw))),
+    ...area('redis', () => [...facts(redisFacts(fleet)), ...draw.table(FLEET_NODES, redis?.nodes ?? [])]),
+    ...area('mongo', () => [...facts(mongoFacts(fleet)), ...draw.table(FLEET_MEMBERS, mongo?.members ?? [])]),
+    ...area('backup', () => [
+      ...draw.facts([...rpoFacts(fleet.backups), ...Object.values(backupFacts(sets, Date.now()))]),
+      ...boardNotices(fleet.backups).map(draw.say),
+    ]),
+  ];
 }
 
 /** What `--json` tells. */

@@ -152,7 +152,8 @@ export function registerElections(program: Command): void {
 
 export function registerReads(program: Command): void {
   addView(program, {
-    name: 'reads',
+    name: 'read-preferences',
+    alias: 'reads',
     description: t('help.reads'),
     json: {
       atMs: '',

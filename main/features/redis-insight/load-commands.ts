@@ -1,4 +1,4 @@
-// `marsad slowlog`, `clients` and `commands` show what keeps all nodes busy; `marsad ask` sends one reading command to one of them.
+// `marsad slowlog`, `clients` and `commands` show what keeps all nodes busy; `marsad redis-command` sends one reading command to one of them.
 
 import type { Command } from 'commander';
 import {
@@ -55,7 +55,8 @@ export function registerClients(program: Command): void {
 
 export function registerCommands(program: Command): void {
   addView(program, {
-    name: 'commands',
+    name: 'commandstats',
+    alias: 'commands',
     description: t('help.commands'),
     json: {
       ...listShape(),
@@ -81,7 +82,7 @@ export function registerCommands(program: Command): void {
   });
 }
 
-// `marsad ask`: one reading command to one Redis node, without another login.
+// `marsad redis-command`: one reading command to one Redis node, without another login.
 
 interface AskOptions extends ViewOptions, DatabaseOption {
   readonly node?: string;
@@ -89,7 +90,8 @@ interface AskOptions extends ViewOptions, DatabaseOption {
 
 export function registerAsk(program: Command): void {
   addView<TypedAnswer, AskOptions>(program, {
-    name: 'ask <command>',
+    name: 'redis-command <command>',
+    alias: 'ask',
     description: t('help.ask'),
     help: t('help.ask.more'),
     json: { server: '', database: '', tookMs: '', text: t('json.reply'), isCut: '' },

@@ -1,4 +1,4 @@
-// `marsad settings`: how the Redis nodes are set up, compared.
+// `marsad config-diff`: how the Redis nodes are set up, compared.
 
 import type { Command } from 'commander';
 import type { SettingList, UserList } from '../../../shared/contract/redis/settings.ts';
@@ -35,7 +35,8 @@ const UNREAD = [{ server: '', error: fields('code', 'message', 'hint') }] as con
 
 export function registerSettings(program: Command): void {
   addView<SettingsView, SettingsOptions>(program, {
-    name: 'settings',
+    name: 'config-diff',
+    alias: 'settings',
     description: t('help.settings'),
     help: t('help.settings.more'),
     json: {

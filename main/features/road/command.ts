@@ -1,4 +1,4 @@
-// `marsad road`: where a connection stands on the road to a replica set and a cluster, and the command that leads on.
+// `marsad scale-out`: where a connection stands on the road to a replica set and a cluster, and the command that leads on.
 
 import type { Command } from 'commander';
 import type { Road } from '../../../shared/model/ready/road.ts';
@@ -21,7 +21,8 @@ const SIGNS = { done: '✓', open: '·', unknown: '?', 'not-used': '–' } as co
 
 export function registerRoad(program: Command): void {
   addView<Shown>(program, {
-    name: 'road',
+    name: 'scale-out',
+    alias: 'road',
     description: t('help'),
     json: {
       ...fields('atMs', 'next', 'command', 'unfinishedRunId'),

@@ -1,0 +1,40 @@
+// What `marsad fleet --watch` needs: one frame for each reading, until Ctrl-C.
+
+import type { FleetState } from '../../../../shared/model/fleet.ts';
+import { EXIT, type ExitCode } from '../../../terminal/exit-codes.ts';
+import { style } from '../../../terminal/printer.ts';
+import { stateOf, type AppSession } from '../../../terminal/session.ts';
+import { unread } from '../../../terminal/terminal.ts';
+import { terminalWords } from '../../../terminal/words.ts';
+import ar from '../ar.json' with { type: 'json' };
+import en from '../en.json' with { type: 'json' };
+
+const t = terminalWords(en, ar);
+
+/** Far more than the longest poll interval. */
+const NEXT_READING_MS = 300_000;
+
+/** Ctrl-C is how it is meant to end, and so is a reader that went away, as `head` does. */
+export async function untilInterrupted({ signal }: AppSession, frame: () => Promise<void>): Promise<ExitCode> {
+  try {
+    while (!signal.aborted && !unread.aborted) await frame();
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  }
+  return EXIT.done;
+}
+
+export function nextReading(session: AppSession, { profile, clock }: FleetState): Promise<FleetState> {
+  return stateOf(
+    session,
+    'fleet.watch',
+    { profileId: profile.id },
+    (now) => now.clock.tick > clock.tick,
+    NEXT_READING_MS,
+  );
+}
+
+/** A frame that stands still must not pass for the present. */
+export function readAtLine(atMs: number): string {
+  return style('dim', t('watch.readAt', { atMs }));
+}
