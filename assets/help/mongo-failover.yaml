@@ -8,9 +8,9 @@ when:
   en: You need to work on the primary's machine, or want another member to be primary. This is a planned stepdown.
   ar: عليك العمل على جهاز العضو primary، أو تريد أن يقود عضو آخر.
 steps:
-  - en: Open **Topology**, select the member that should become primary, and press **Make this member primary…**
-    ar: افتح **البنية**، واختر العضو الذي سيقود، ثم اضغط **ترقية هذا العضو إلى primary…**
-    go: '#/topology'
+  - en: Open **Overview**, select the member that should become primary, and press **Make this member primary…**
+    ar: افتح **نظرة عامة**، واختر العضو الذي سيقود، ثم اضغط **ترقية هذا العضو إلى primary…**
+    go: '#/fleet'
   - en: Read the plan, and start the run. The primary steps down only after that member has caught up.
     ar: اقرأ الخطة وابدأ. لا يترك العضو primary دوره إلا بعد أن يلحق به الآخر.
 commands:

@@ -8,9 +8,9 @@ when:
   en: You need to restart or replace a primary's machine, or the primary is down and no replica took over.
   ar: عليك إعادة تشغيل جهاز عقدة primary أو استبداله، أو تعطلت ولم تحل محلها عقدة replica.
 steps:
-  - en: Open **Topology**, choose a replica of that primary, and press **Fail over to this replica…**
-    ar: افتح **البنية**، واختر عقدة replica تتبعها، ثم اضغط **تنفيذ failover إلى عقدة replica هذه…**
-    go: '#/topology'
+  - en: Open **Overview**, choose a replica of that primary, and press **Fail over to this replica…**
+    ar: افتح **نظرة عامة**، واختر عقدة replica تتبعها، ثم اضغط **تنفيذ failover إلى عقدة replica هذه…**
+    go: '#/fleet'
   - en: Read the plan, and start the run. The plain mode loses no writes.
     ar: اقرأ الخطة وابدأ. لا يضيع شيء في النمط العادي.
   - en: Watch the **Stopwatch**. The run ends when the cluster agrees on the new primary.
@@ -26,8 +26,8 @@ commands:
     en: Fails over under Sentinel.
     ar: ينفّذه عبر Sentinel.
 trouble:
-  - en: The primary is down, so the plain mode cannot work. Choose the mode `force`. Writes that have not reached the replica are lost.
-    ar: عقدة primary متوقفة، فلا يعمل النمط العادي. اختر النمط `force`. تضيع الكتابات التي لم تصل إلى عقدة replica.
+  - en: The primary is down, so the plain mode cannot work. Choose the mode `force` under **Options**. Writes that have not reached the replica are lost.
+    ar: عقدة primary متوقفة، فلا يعمل النمط العادي. اختر النمط `force` من **الخيارات**. تضيع الكتابات التي لم تصل إلى عقدة replica.
   - en: Most primaries are down. Only `takeover` works then, and it can leave a slot with two owners.
     ar: فُقدت أغلب عقد primary. لا يعمل حينها إلا `takeover`، وقد يترك slot واحدًا بمالكَين.
 next: [replica-behind]

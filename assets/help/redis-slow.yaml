@@ -20,7 +20,7 @@ commands:
   - run: marsad slowlog
     en: Lists the slow commands of all nodes.
     ar: يسرد الأوامر البطيئة في كل العقد.
-  - run: marsad commands
+  - run: marsad commandstats
     en: Shows which commands take the most time, and the errors.
     ar: يعرض الأوامر التي تستهلك الوقت، والأخطاء.
 trouble:

@@ -21,7 +21,7 @@ steps:
   - en: Press **Open the runbook**, and read its plan. The run tells you what to do on the machines. Come back after each run.
     ar: اضغط **فتح runbook** واقرأ خطته. يخبرك التنفيذ بما تفعله على الأجهزة. عد بعد كل تنفيذ.
 commands:
-  - run: marsad road
+  - run: marsad scale-out
     en: Shows the stations, and the next command.
     ar: يعرض المحطات والأمر التالي.
   - run: marsad run road.plain-redis

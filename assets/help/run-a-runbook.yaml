@@ -8,11 +8,11 @@ when:
   en: Whenever you change something. A runbook shows its plan first, does exactly that, and checks the result.
   ar: كلما أردت تغيير شيء. يعرض الـ runbook خطته أولًا، وينفّذها كما هي، ثم يتأكد من النتيجة.
 steps:
-  - en: Open **Runbooks**, choose one, and fill in its fields.
-    ar: افتح **الـ runbooks**، واختر واحدًا، واملأ حقوله.
+  - en: Open **Runbooks**, choose one, and fill in its fields. If a button has filled them in, **Options** shows them.
+    ar: افتح **الـ runbooks**، واختر واحدًا، واملأ حقوله. وإن ملأها زر عنك فتجدها في **الخيارات**.
     go: '#/runbooks'
-  - en: Read the plan. **Exact plan** lists every command.
-    ar: اقرأ الخطة. تجد كل الأوامر في **الخطة بالتفصيل**.
+  - en: Read the outcome, the warnings and **What will change**. **Exact commands** lists every command.
+    ar: اقرأ النتيجة والتحذيرات و**ما الذي سيتغير**. تجد كل الأوامر في **الأوامر بنصّها**.
   - en: If you are unsure, press **Dry run** or **Rehearse in a lab**. Neither changes your servers.
     ar: إن لم تكن متأكدًا فاضغط **محاكاة (dry run)** أو **تجربة في المختبر**. لا يغيّر أي منهما خوادمك.
   - en: Give a reason, and start. The tab **Runs** keeps its steps and its report.

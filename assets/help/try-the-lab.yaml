@@ -10,9 +10,9 @@ when:
 steps:
   - en: Run `marsad lab start` in a terminal. The lab's connection appears in the console automatically.
     ar: نفّذ `marsad lab start` في الطرفية. يظهر ملف اتصال المختبر في مرصد تلقائيًا.
-  - en: Open **Topology**, choose a replica, and press **Fail over to this replica…**
-    ar: افتح **البنية**، واختر عقدة replica، ثم اضغط **تنفيذ failover إلى عقدة replica هذه…**
-    go: '#/topology'
+  - en: Open **Overview**, choose a replica, and press **Fail over to this replica…**
+    ar: افتح **نظرة عامة**، واختر عقدة replica، ثم اضغط **تنفيذ failover إلى عقدة replica هذه…**
+    go: '#/fleet'
   - en: Kill a server, and read what the board says.
     ar: أنهِ عملية أحد الخوادم، واقرأ ما تقوله اللوحة.
     go: '#/fleet'

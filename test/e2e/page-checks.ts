@@ -21,7 +21,7 @@ export async function settled(page: Page): Promise<void> {
 
 /** The board shows a reading. Before that, every problem is absent from it. */
 export async function boardDrawn(page: Page): Promise<void> {
-  await page.getByRole('heading', { name: 'Fleet', level: 1 }).waitFor();
+  await page.getByRole('heading', { name: 'Overview', level: 1 }).waitFor();
   await page
     .getByRole('region', { name: /Redis Cluster/ })
     .getByText(/of 3 shards/)

@@ -41,7 +41,7 @@ test('a node is found by its address, and looked at, with the keyboard alone', a
 });
 
 test('a card that is out of view goes on telling its figures', async () => {
-  await open('fleet');
+  await open('cache');
   await page.locator('[data-card]').first().waitFor({ state: 'detached' });
   await open('topology');
   const card = page.locator('li[data-unseen]').last().locator('[data-card]').first();
@@ -49,6 +49,14 @@ test('a card that is out of view goes on telling its figures', async () => {
     const words = await card.textContent();
     await card.filter({ hasNotText: words! }).waitFor();
   }
+});
+
+test('the Overview draws only the worst shards, and counts the others', async () => {
+  await open('fleet');
+  const panel = page.getByRole('region', { name: 'Redis Cluster' });
+  await panel.getByText(new RegExp(`Healthy shards: \\d+ of ${SHARDS}`)).waitFor();
+  await panel.locator('[data-card][data-presence="down"]').first().waitFor();
+  assert.ok((await panel.getByRole('heading', { name: /^Shard/ }).count()) <= 3);
 });
 
 test('a link to a node opens the list where it stands', async () => {

@@ -28,7 +28,12 @@ const LATE_MS = 25;
 
 /** Each with the place where it shows the figure that tells the tick. */
 const SCREENS = [
-  { screen: 'fleet', marker: 'lagMs', selector: '[aria-label="Redis Cluster"]', pattern: 'largest lag\\D*(\\d{3})' },
+  {
+    screen: 'fleet',
+    marker: 'lagMs',
+    selector: '[aria-label="Redis Cluster"]',
+    pattern: '(\\d{3})\\s*ms\\s*largest lag',
+  },
   { screen: 'topology', marker: 'opsPerSecond', selector: '[data-card]', pattern: '(\\d{3}) ops' },
   { screen: 'slots', marker: 'keys', selector: 'tbody tr:has(button)', pattern: '500\\D(\\d{3})' },
   { screen: 'lag', marker: 'lagMs', selector: 'tbody tr', pattern: '(\\d{3}) ms' },

@@ -37,7 +37,7 @@ test('the page is locked in: no Node, no other page, no new window, no permissio
     app.evaluate(({ Menu }) =>
       Menu.getApplicationMenu()?.items.flatMap(({ submenu }) => submenu?.items.map(({ label }) => label)),
     );
-  await expect.poll(inMenu).toEqual(expect.arrayContaining(['Fleet', 'Slot map', 'About Marsad']));
+  await expect.poll(inMenu).toEqual(expect.arrayContaining(['Overview', 'Slot map', 'About Marsad']));
   await page.evaluate(() =>
     (globalThis as unknown as { marsad: { showMenu(menu: object): void } }).marsad.showMenu({
       language: 'ar',

@@ -55,7 +55,7 @@ test.afterEach(async ({ demo }) => {
 
 test('every screen speaks Arabic from right to left @full', async ({ open }) => {
   const page = await open('', { theme: 'dark' });
-  await expect(page.getByRole('heading', { name: 'Fleet', level: 1 })).toBeVisible();
+  await expect(page.getByRole('heading', { name: 'Overview', level: 1 })).toBeVisible();
   await page.getByRole('button', { name: 'العربية' }).click();
   await expect(page.getByRole('heading', { name: 'نظرة عامة', level: 1 })).toBeVisible();
   for (const place of [...PLACES, ...TABS]) {

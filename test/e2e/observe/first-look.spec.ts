@@ -1,6 +1,7 @@
 import { SCREENS } from '../../../renderer/route.ts';
 import { expect, test } from '../demo.ts';
 import { overflows, settled, violations } from '../page-checks.ts';
+import { startButton } from '../runbook-page.ts';
 
 /** Of a cluster, `redis` shows the slot map once more. */
 const PLACES = [
@@ -11,7 +12,7 @@ const PLACES = [
 
 test('the fleet is on one board: Redis, MongoDB and backups, each with its health', async ({ demo, open }) => {
   const page = await open('');
-  await expect(page.getByRole('heading', { name: 'Fleet', level: 1 })).toBeVisible();
+  await expect(page.getByRole('heading', { name: 'Overview', level: 1 })).toBeVisible();
   await expect(page.getByRole('region', { name: /Redis Cluster/ })).toBeVisible();
   await expect(page.getByRole('region', { name: /MongoDB almashooq-rs/ })).toBeVisible();
   await expect(page.getByRole('region', { name: /Backups/ }).first()).toBeVisible();
@@ -19,6 +20,49 @@ test('the fleet is on one board: Redis, MongoDB and backups, each with its healt
   await expect(page.getByText('3 of 3 shards')).toBeVisible();
   const primary = (await demo.mongo.db('admin').command({ hello: 1 }))['primary'] as string;
   await expect(page.getByRole('region', { name: /MongoDB almashooq-rs/ })).toContainText(primary.split(':')[1]!);
+});
+
+test('the Overview has every server without scrolling, and opens one in place', async ({ demo, open }) => {
+  const page = await open('');
+  const servers = await demo.servers();
+  for (const { port } of servers)
+    await expect(page.locator(`[data-card][title$=":${port}"]`)).toBeInViewport({ ratio: 1 });
+  for (const name of ['Backups', 'What happened']) await expect(page.getByRole('heading', { name })).toBeInViewport();
+  const { port } = servers.find(({ kind }) => kind === 'redis')!;
+  await page.locator(`[data-card][title$=":${port}"]`).click();
+  await expect(
+    page.getByRole('region', { name: `127.0.0.1:${port}` }).getByRole('link', { name: /^Fail over/ }),
+  ).toHaveAttribute('href', /replica=\w{40}/);
+  await expect(page).toHaveURL(/#\/fleet\?node=/);
+});
+
+test('each of the four operations is ready to start after two clicks at most', async ({ demo, open }) => {
+  expect((await demo.marsad('run', 'backup.take')).code).toBe(0);
+  const page = await open('');
+  const operations = page.getByRole('group', { name: 'Operations' });
+  for (const [name, runbook, choice] of [
+    ['Fail over…', 'redis.failover', /^Redis shard 1/],
+    ['Fail over…', 'mongo.failover', /^MongoDB/],
+    ['Back up…', 'backup.take', null],
+    ['Restore…', 'backup.restore', null],
+    ['Reindex…', 'mongo.reindex', /^almashooq\.orders/],
+  ] as const) {
+    await operations.getByRole(choice ? 'button' : 'link', { name }).click();
+    if (choice) await page.getByRole('menuitem', { name: choice }).click();
+    await expect(page).toHaveURL(new RegExp(`#/runbooks/${runbook}`));
+    await expect(page.getByRole('region', { name: 'Outcome' })).toBeInViewport();
+    await expect(startButton(page), runbook).toBeEnabled();
+    await expect(startButton(page)).toBeInViewport();
+    await page.goBack();
+  }
+});
+
+test('all connections have a row, which leads to their Overview', async ({ open }) => {
+  const page = await open('#/connections');
+  const row = page.getByRole('row').filter({ has: page.getByRole('link', { name: 'Lab', exact: true }) });
+  await expect(row).toContainText(/(healthy|attention).*\d m?s/);
+  await row.getByRole('link').click();
+  await expect(page.getByRole('heading', { name: 'Overview', level: 1 })).toBeVisible();
 });
 
 // The rules that do not depend on the theme are tried once, in arabic.spec.ts.
@@ -40,7 +84,7 @@ test('no screen lacks contrast in the light theme or is wider than the window @f
 
 test('the palette finds a node, a screen and a runbook by keyboard alone', async ({ demo, open }) => {
   const page = await open('');
-  await expect(page.getByRole('heading', { name: 'Fleet', level: 1 })).toBeVisible();
+  await expect(page.getByRole('heading', { name: 'Overview', level: 1 })).toBeVisible();
   await page.keyboard.press('Control+k');
   await page.keyboard.type('slot map');
   await page.keyboard.press('Enter');

@@ -2,7 +2,7 @@ import { expect, test } from '../demo.ts';
 
 test('from a failover on the board to the figures of that minute, and closer', async ({ demo, open }) => {
   const page = await open('');
-  await expect(page.getByRole('heading', { name: 'Fleet', level: 1 })).toBeVisible();
+  await expect(page.getByRole('heading', { name: 'Overview', level: 1 })).toBeVisible();
   const servers = (await demo.servers()).filter(({ kind }) => kind === 'redis');
   const roles = await Promise.all(servers.map(async ({ port }) => String(await demo.redis(port, 'ROLE'))));
   const replica = servers[roles.findIndex((role) => role.startsWith('slave'))]!;

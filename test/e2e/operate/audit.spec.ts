@@ -49,7 +49,7 @@ test('a run is found in the audit log with what was before and after, and taken 
     await page.getByRole('button', { name: 'Check again' }).click();
     await expect(verdict).toContainText('was changed after it was written');
     await open('#/fleet');
-    await expect(page.getByRole('heading', { name: 'Fleet', level: 1 })).toBeVisible();
+    await expect(page.getByRole('heading', { name: 'Overview', level: 1 })).toBeVisible();
     const banner = page.getByRole('alert').filter({ hasText: 'The audit log is damaged.' });
     await banner.getByRole('link', { name: 'Review it' }).click();
     expect(await violations(page)).toEqual([]);

@@ -42,7 +42,7 @@ test('from six empty nodes to a balanced cluster of eight and back to six: each 
     await startAndFinish(page);
     await follow('Add a replica for it…');
     await page.getByRole('textbox', { name: 'Server' }).fill(replica);
-    await expect(page.getByRole('region', { name: 'Exact plan' })).toContainText(`replica of ${primary}`);
+    await expect(page.getByRole('region', { name: 'What will change' })).toContainText(`replica of ${primary}`);
     await startAndFinish(page);
     await follow(/its share of the slots…/);
     await startAndFinish(page);

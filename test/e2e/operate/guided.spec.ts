@@ -152,7 +152,7 @@ test('an offered runbook is linked to the run whose step offered it', async ({ d
   await page.getByRole('button', { name: 'What to do with step 3' }).click();
   await page.getByRole('menuitem', { name: 'Run again from here…' }).click();
   await expect(page.getByText('Run again from: Look at the graphs')).toBeVisible();
-  await expect(page.getByRole('region', { name: 'The plan, step by step' })).not.toContainText('Restart web-1');
+  await expect(page.getByRole('region', { name: 'Steps' })).not.toContainText('Restart web-1');
 });
 
 test('a dry run reads everything, changes nothing, and says so', async ({ demo, open }) => {

@@ -10,7 +10,7 @@ test('the primary of the set steps down for a chosen member', async ({ demo, ope
   const page = await open('#/topology');
   await page.getByTitle(successor, { exact: true }).click();
   await page.getByRole('link', { name: 'Make this member primary…' }).click();
-  await expect(page.getByRole('region', { name: 'Exact plan' })).toContainText('replSetStepDown');
+  await expect(page.getByRole('region', { name: 'Exact commands' })).toContainText('replSetStepDown');
   await startAndFinish(page);
   const after = await demo.mongo.db('admin').command({ hello: 1 });
   expect(after['primary']).toBe(successor);

@@ -16,9 +16,8 @@ test('a replica becomes primary: planned, started, seen on the slot map, and tru
   const page = await open('#/topology');
   await page.getByRole('link', { name: new RegExp(`:${port}\\b`) }).click();
   await page.getByRole('link', { name: 'Fail over to this replica…' }).click();
-  const changes = page.getByRole('region', { name: 'Exact plan' });
-  await expect(changes).toContainText('CLUSTER FAILOVER');
-  await expect(changes).toContainText(String(primaryPort));
+  await expect(page.getByRole('region', { name: 'Exact commands' })).toContainText('CLUSTER FAILOVER');
+  await expect(page.getByRole('region', { name: 'What will change' })).toContainText(String(primaryPort));
   await startAndFinish(page);
 
   await expect(page.getByRole('region', { name: 'Stopwatch' })).toContainText(/ms/);
@@ -53,5 +52,5 @@ test('a replica is chosen by keyboard alone', async ({ open }) => {
   await expect(first).toBeFocused();
   await page.keyboard.press('Space');
   await expect(first).toBeChecked();
-  await expect(page.getByRole('region', { name: 'Exact plan' })).toContainText('CLUSTER FAILOVER');
+  await expect(page.getByRole('region', { name: 'Exact commands' })).toContainText('CLUSTER FAILOVER');
 });

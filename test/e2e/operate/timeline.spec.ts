@@ -38,8 +38,10 @@ test('continuous backup is turned on, and two clicks undo a flush and a drop', a
     await page.goto(page.url().replace(/#.*/, '#/fleet'));
     await page.getByRole('link', { name: 'Restore both databases…' }).click();
     await expect(page.getByText(/those that have expired since are not restored/)).toBeVisible();
+    await expect(page.getByRole('region', { name: 'Parameters' }), 'a plan from a mark is filled in').toHaveCount(0);
+    await page.getByRole('button', { name: 'Options' }).click();
     await expect(page.getByRole('checkbox', { name: 'orders', exact: true })).toBeChecked();
-    await expect(page.getByText(/UTC, as an oplog timestamp/)).toBeVisible();
+    await expect(page.getByText(/UTC\S*, as an oplog timestamp/)).toBeVisible();
     await expect(page.getByText('“Redis keys created after the point in time: Delete them”')).toBeVisible();
     await startPlan(page);
     await expect(page.getByText(/^Done in /)).toBeVisible();

@@ -22,6 +22,7 @@ export const PLACES: Readonly<Record<string, Place>> = {
   fleet: { address: '#/fleet' },
   recorder: { address: '#/recorder' },
   alerts: { address: '#/alerts' },
+  connections: { address: '#/connections' },
   topology: { address: '#/topology' },
   'topology-hosts': { address: '#/topology', act: radio('Hosts') },
   'topology-node': {
@@ -36,7 +37,7 @@ export const PLACES: Readonly<Record<string, Place>> = {
     address: '#/topology',
     act: (page) =>
       page
-        .getByRole('link', { name: /writes here/ })
+        .getByRole('link', { name: /primary.*connections/ })
         .first()
         .click(),
   },

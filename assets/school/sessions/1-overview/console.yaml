@@ -9,7 +9,7 @@ text:
 
     Each server reports its status, its name and its version. Choose the connection of the class lab in Marsad to see the same, and much more:
 
-    - Under **Overview**, the tab **Fleet** lists what is wrong now, and **Topology** shows each server with its role.
+    - **Overview** shows what is wrong now, and each database server with its role. Its tab **Topology** adds the application servers.
     - **Redis** and **MongoDB** show the details of each system, such as keys and members.
     - **Runbooks** change the servers. A runbook is a procedure that first shows you its plan, then checks that it is safe, acts, and verifies the result. Fill in its form, read the plan, and press the button at the foot of the page.
     - Under **School**, the tab **Class lab** stops and starts servers. The tab **Shop** puts load on the shop and has its switches, of which the first is **Caching**.
@@ -26,7 +26,7 @@ text:
 
     يذكر كل خادم حالته واسمه وإصداره. اختر ملف اتصال مختبر الصف في مرصد لترى ذلك وأكثر منه:
 
-    - في **نظرة عامة** يسرد التبويب الأول المشكلات القائمة، ويعرض تبويب **البنية** كل خادم ودوره.
+    - تعرض **نظرة عامة** المشكلات القائمة وكل خادم قاعدة بيانات ودوره. ويضيف تبويب **البنية** خوادم التطبيق.
     - تعرض شاشتا **Redis** و**MongoDB** تفاصيل كل نظام، كالمفاتيح والأعضاء.
     - تغيّر الـ **runbooks** الخوادم. والـ runbook إجراء يعرض عليك خطته أولًا، ثم يفحص أن التنفيذ آمن، ثم يغيّر، ثم يتأكد من النتيجة. املأ نموذجه، واقرأ الخطة، ثم اضغط الزر في أسفل الصفحة.
     - في **المدرسة** يوقف تبويب **مختبر الصف** الخوادم ويشغّلها. ويولّد تبويب **المتجر** حملًا على المتجر، وفيه خياراته، وأولها **استخدام الـ cache**.
