@@ -22,3 +22,15 @@ export function keepWriting(lifetime: Lifetime, onLastingConnections: Round, onN
     return writing;
   });
 }
+
+/** The pace of a neighbour. What it is refused is not judged. */
+export function keepRepeating(lifetime: Lifetime, everyMs: number, work: (round: number) => Promise<unknown>): void {
+  const over = new AbortController();
+  lifetime.add(() => over.abort());
+  void (async () => {
+    for (let round = 0; !over.signal.aborted; round += 1) {
+      await work(round).catch(() => undefined);
+      await delay(everyMs, undefined, { signal: over.signal }).catch(() => undefined);
+    }
+  })();
+}

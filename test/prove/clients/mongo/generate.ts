@@ -2,6 +2,7 @@
 
 import { drawLines, type Case, type Draw } from '../case.ts';
 import { faultsOf } from './faults.ts';
+import { drawNeighbours } from './neighbours.ts';
 import { runsOf } from './runs.ts';
 import { MongoSite, type Shape } from './site.ts';
 import { traitsOf } from './traits.ts';
@@ -16,10 +17,11 @@ export function drawMongoCase(draw: Draw, hasCondaForge: boolean): Case<MongoSit
     version: hasCondaForge ? version : 'mongo-6.0',
     hasLogin: draw.chance(topology === 'P' ? 0.4 : 0.65) && !isShard,
   };
+  const lines = drawLines(draw, { traits: traitsOf(shape), faults: faultsOf(shape), runs: runsOf(shape) });
   return {
     area: 'mongo',
     label: `${shape.version} ${shape.topology}${shape.hasLogin ? ', with logins' : ''}`,
-    lines: drawLines(draw, { traits: traitsOf(shape), faults: faultsOf(shape), runs: runsOf(shape) }),
+    lines: [...drawNeighbours(draw), ...lines],
     start: (lifetime) => MongoSite.start(lifetime, shape),
   };
 }

@@ -42,6 +42,7 @@ export class MongoSite implements Site {
   readonly area = 'mongo';
   readonly shape: Shape;
   readonly secrets: Secrets;
+  readonly lifetime: Lifetime;
   application!: MongoApplication;
   /** Follows the primary, or goes through the router. */
   keeper!: MongoClient;
@@ -57,13 +58,14 @@ export class MongoSite implements Site {
   #nextPort!: () => Promise<number>;
   #options: { program?: string; keyFile?: string } = {};
 
-  private constructor(shape: Shape) {
+  private constructor(lifetime: Lifetime, shape: Shape) {
+    this.lifetime = lifetime;
     this.shape = shape;
     this.secrets = shape.hasLogin ? { mongoPassword: CONSOLE.password } : {};
   }
 
   static async start(lifetime: Lifetime, shape: Shape): Promise<MongoSite> {
-    const site = new MongoSite(shape);
+    const site = new MongoSite(lifetime, shape);
     site.#nextPort = reservePorts(lifetime);
     site.#servers = await serversIn(lifetime);
     await site.#formSet();

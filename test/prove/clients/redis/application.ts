@@ -6,6 +6,7 @@ import { keepWriting } from '../keep-writing.ts';
 import { codeOf, Router, type Entry, type Login } from './router.ts';
 
 export const APP: Login = { username: 'app', password: 'of-the-application' };
+export const NEIGHBOUR: Login = { username: 'neighbour', password: 'of-the-neighbour' };
 /** The proof's own user, with which it sets the scene and reads the data back. */
 export const KEEPER: Login = { username: 'keeper', password: 'of-the-proof' };
 /** Hash tags of the slots 3300, 7365 and 15495: one in each third of the key space. */

@@ -2,6 +2,7 @@
 
 import { drawLines, type Case, type Draw } from '../case.ts';
 import { faultsOf } from './faults.ts';
+import { drawNeighbours } from './neighbours.ts';
 import { changeKeys, RUNS } from './runs.ts';
 import { RedisSite, type Shape } from './site.ts';
 import { traitsOf } from './traits.ts';
@@ -30,10 +31,11 @@ export function drawRedisCase(draw: Draw, hasCondaForge: boolean): Case<RedisSit
   };
   const { replicas, database, hasLogin } = shape;
   const runs = [...RUNS[topology], ...(database === 0 ? [] : [changeKeys, changeKeys])];
+  const lines = drawLines(draw, { traits: traitsOf(shape), faults: faultsOf(shape), runs });
   return {
     area: 'redis',
     label: `${version} ${topology}, replicas ${replicas}, database ${database}${hasLogin ? ', with logins' : ''}`,
-    lines: drawLines(draw, { traits: traitsOf(shape), faults: faultsOf(shape), runs }),
+    lines: [...drawNeighbours(draw, shape), ...lines],
     start: (lifetime) => RedisSite.start(lifetime, shape),
   };
 }

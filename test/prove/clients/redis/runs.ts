@@ -243,7 +243,8 @@ const command: Runs = (draw) => {
       const login = ['--user', KEEPER.username, '--pass', KEEPER.password];
       const argv = [path, '-h', HOST, '-p', String(node.port), ...login, ...text.split(' ')].map(escapeBraces);
       const ownSteps = [{ id: 'send', title: 'Send it', command: { argv, changes: true } }];
-      return { runbookId: 'own file', parameters, isHarmless, ownSteps, onDone };
+      // No server can tell the deletions of a local command from those of a job, so the harm check may stop such a run.
+      return { runbookId: 'own file', parameters, isHarmless: isHarmless && !site.hasBatchJob, ownSteps, onDone };
     }),
   ];
 };

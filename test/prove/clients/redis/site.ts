@@ -11,7 +11,7 @@ import { serversIn, type TestServers } from '../../../fixtures/servers.ts';
 import { findTestServer } from '../../../fixtures/test-servers.ts';
 import { PATIENCE_MS, waitFor } from '../../../fixtures/wait-for.ts';
 import type { Site } from '../case.ts';
-import { APP, KEEPER, RedisApplication, TAGS } from './application.ts';
+import { APP, KEEPER, NEIGHBOUR, RedisApplication, TAGS } from './application.ts';
 import { reservePorts } from '../ports.ts';
 import { connect, HOST, MASTER_NAME, type Entry } from './router.ts';
 
@@ -78,6 +78,7 @@ export class RedisSite implements Site {
   application!: RedisApplication;
   isRisky = false;
   hasMemoryLimit = false;
+  hasBatchJob = false;
   hasFailedOver = false;
   wasRebalanced = false;
   /** The servers that belong to the deployment, dead ones included. */
@@ -100,7 +101,7 @@ export class RedisSite implements Site {
     site.#nextPort = reservePorts(lifetime);
     site.#servers = await serversIn(lifetime);
     await (shape.topology === 'cluster' ? site.#formCluster() : site.#formGroup());
-    site.application = new RedisApplication(lifetime, () => site.#entry, shape.database);
+    site.application = new RedisApplication(lifetime, () => site.entry, shape.database);
     const family = (name: string, count: number): string[] => Array.from({ length: count }, (_, n) => `${name}:${n}`);
     await site.application.load(family('session', 240), 500, ['EX', 86_400]);
     await site.application.load([...family('cart', 40), ...family('cart:{c}', 10), ...family('carton', 10)], 50);
@@ -114,7 +115,7 @@ export class RedisSite implements Site {
     return topology === 'sentinel' ? `redis-sentinel://${place}/${MASTER_NAME}${path}` : `redis://${place}${path}`;
   }
 
-  get #entry(): Entry {
+  get entry(): Entry {
     const { topology } = this.shape;
     const via = topology === 'cluster' || topology === 'sentinel' ? topology : 'primary';
     return { via, ports: (via === 'cluster' ? this.running : this.#seeds).map(({ port }) => port) };
@@ -177,6 +178,7 @@ export class RedisSite implements Site {
     const lines = [
       ...[KEEPER, CONSOLE].map(({ username, password }) => `user ${username} on >${password} ~* &* +@all`),
       `user ${APP.username} on >${APP.password} ~* &* +@all -@dangerous +cluster|slots`,
+      `user ${NEIGHBOUR.username} on >${NEIGHBOUR.password} ~* +@read +@write +ping +asking +cluster|slots`,
     ];
     const server = await this.#spawn({ folder, settings, lines, password: hasLogin ? DEFAULT_PASSWORD : undefined });
     return new Node(server, false);
