@@ -8,6 +8,14 @@ const catalogue = {
   plain: 'term {term}, twice {term}',
 };
 
+test('a screen may rewrite a value that is a time in UTC, and no other text', () => {
+  const said = (at: string): string =>
+    say({ at: 'until {at}' }, { key: 'at', values: { at } }, 'en', { zoned: String });
+  assert.equal(said('1970-01-01 00:00:01.250 UTC'), 'until 1250');
+  for (const kept of ['key 1970-01-01 00:00:01 UTC', '1970-13-01 00:00:01 UTC'])
+    assert.equal(said(kept), `until ${kept}`);
+});
+
 test('a text is put into words with the formats its template asks for', () => {
   assert.equal(
     say(catalogue, text('lag', { server: 'a:1', lagMs: 1250, lagBytes: 412_000 })),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { afterEach, test } from 'node:test';
 import { CommanderError, type Command } from 'commander';
 import { speak } from '../terminal/words.ts';
-import { usageError } from './help.ts';
+import { shortHelp, usageError } from './help.ts';
 import { createProgram, createProgramFor } from './program.ts';
 
 afterEach(() => speak('en'));
@@ -46,7 +46,34 @@ test('the help lists every command in a group, the daily ones first, under headi
   }
 });
 
+test('the short help fits a terminal of 80 by 24, and begins every group', async () => {
+  const program = await createProgramFor([]);
+  for (const language of ['en', 'ar'] as const) {
+    speak(language);
+    assert.ok(shortHelp(program).split('\n').length <= 24);
+  }
+  speak('en');
+  const help = shortHelp(program);
+  assert.deepEqual(
+    help.split('\n').filter((line) => line.length > 80),
+    [],
+  );
+  for (const [first] of Map.groupBy(program.commands, (command) => command.helpGroup()).values())
+    assert.match(help, new RegExp(`  ${first!.name()}\\b`));
+});
+
+test('a renamed command is loaded by its old name', async () => {
+  for (const old of ['ask', 'commands', 'settings', 'reads', 'exposed', 'road']) {
+    const command = (await createProgramFor([old])).commands.find((each) => each.aliases().includes(old));
+    assert.ok(
+      command?.options.some(({ long }) => long === '--language'),
+      old,
+    );
+  }
+});
+
 for (const [language, line, words] of [
+  ['en', 'fleet --all --profile shop', 'error: --all cannot be used with --profile <id>'],
   ['en', 'audit --sarch x', 'error: unknown option --sarch\nDid you mean --search?'],
   ['en', 'lab load half', 'error: half is not a valid value. Choose one of: on, off'],
   ['en', 'audit --format txt', 'error: txt is not a valid value. Choose one of: json, csv, pdf'],

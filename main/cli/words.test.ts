@@ -154,6 +154,8 @@ describe('a run that is looked at afterwards', () => {
       notes: [],
       measures: [],
       missing: [],
+      findings: [],
+      byOthers: [],
       result: {},
       next: [],
       error: null,

@@ -54,6 +54,20 @@ test('long text flows over pages, a table repeats its header', async () => {
   for (let n = 0; n < 120; n += 1) assert.ok(pages.some((page) => page.includes(`node-${n} `)));
 });
 
+test('a long document lets other work go on', async (context) => {
+  await pdfOfMarkdown('warm', OPTIONS);
+  // Every look at the clock finds the time slice used up, however fast the machine is.
+  let [nowMs, turns] = [0, 0];
+  context.mock.method(performance, 'now', () => (nowMs += 100));
+  const count = (): void => {
+    turns += 1;
+    timer = setImmediate(count);
+  };
+  let timer = setImmediate(count);
+  await pdfOfMarkdown(`| a |\n|---|\n${'| row |\n'.repeat(200)}`, OPTIONS).finally(() => clearImmediate(timer));
+  assert.ok(nowMs >= 200 * 100 && turns >= 200, `${turns} turns`);
+});
+
 test('chapters begin on pages of their own, and the first on the first', async () => {
   const pages = await pagesOf(await pdfOfMarkdown('# One\n\n## Part\n\n# Two', { ...OPTIONS, hasChapters: true }));
   assert.deepEqual(

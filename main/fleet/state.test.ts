@@ -19,6 +19,7 @@ import {
   stateAfter,
 } from '../../test/fixtures/fleet-rows.ts';
 import { standingOf } from '../../shared/model/mongo.ts';
+import { appError } from '../kit/app-error.ts';
 import type { RedisReading } from '../redis/redis-access.ts';
 import { eventsBetween, initialState, withProblems } from './state.ts';
 import { GONE_KEPT_MS } from './areas/rows.ts';
@@ -32,6 +33,19 @@ test('nothing is claimed before the first reading', () => {
   const state = initialState({ id: 'x', name: 'X', environment: 'lab', colour: '#000000', stores: [] }, false, 1000);
   assert.equal(state.clock.tick, 0);
   assert.deepEqual([state.redis, state.mongo, state.backups], [null, null, null]);
+});
+
+test('a mongos is named, and is no emergency', () => {
+  const mongo = {
+    kind: 'failed',
+    error: appError('unsupported', 'mongo.mongodb-at-mongos-router-sharded', { host: 'a:1' }),
+  } as const;
+  const { problems } = withProblems(stateAfter({ ...allRead(), mongo }), backupsView());
+  const found = Object.values(problems).filter(({ area }) => area === 'mongo');
+  assert.deepEqual(
+    found.map(({ id, health, runbook }) => [id, health, runbook]),
+    [['mongo.router', 'unknown', undefined]],
+  );
 });
 
 test('when nothing changed only the clock travels', () => {

@@ -2,7 +2,7 @@
 // is kept in the plan, in the reading's own unit, and read and compared while the run goes on.
 
 import { AppError } from '../../shared/errors.ts';
-import { UNMET } from '../../shared/model/run.ts';
+import { UNMET } from '../../shared/unmet.ts';
 import { wordsText, type Language, type Wording } from '../../shared/text.ts';
 import { READINGS } from '../readings/all-readings.ts';
 import { exampleOf, parseQuantity, type KnownReadings, type Unit, type ReadingValue } from '../readings/reading.ts';

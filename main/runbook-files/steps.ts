@@ -2,7 +2,7 @@
 // The steps of a called runbook become steps of the calling one: ids, records, measures and keys of words get a prefix, so that two calls
 // of one runbook never see each other's memory. What the steps do and how they are observed stays their own.
 
-import { UNMET } from '../../shared/model/run.ts';
+import { UNMET } from '../../shared/unmet.ts';
 import { type Catalogue, inBoth, type Language, say, type Text, wordsText } from '../../shared/text.ts';
 import type { Wording } from '../../shared/text.ts';
 import { plainId, shippedId } from '../../shared/runbook-id.ts';

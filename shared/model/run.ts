@@ -128,18 +128,6 @@ export interface PlannedStep {
   readonly cancellable: boolean;
 }
 
-/** Begins each line of a reading whose test does not hold. */
-export const UNMET = '✗ ';
-
-/** Readings of a restore that ran to its end, and could not show that the data is right. Stored runs have them, too. */
-const UNPROVEN: ReadonlySet<string> = new Set(['prove.differs', 'prove.missing', 'prove.uncompared']);
-
-/** A step that only reports lets the run go on, but must not look well where one of its tests does not hold. */
-export function tellsUnmet(reading: Text | null): boolean {
-  const lines = reading?.key === 'words' ? String(reading.values?.['en']).split('\n') : [];
-  return UNPROVEN.has(reading?.key ?? '') || lines.some((line) => line.startsWith(UNMET));
-}
-
 export interface PlannedChange {
   readonly where: string;
   readonly now: Text;
@@ -343,17 +331,6 @@ export interface RunState {
 /** Tells what is offered after a run. A dry run has changed nothing that another could go on from. */
 export function nextOf({ run, plan }: Pick<RunState, 'run' | 'plan'>): readonly RunbookOffer[] {
   return run.status === 'done' && !run.dryRun ? (plan.next ?? []) : [];
-}
-
-/** The steps that ran, and whose reading says that something is not as it should be. A run's headline must not say more than they do. */
-export function unmetSteps({
-  plan,
-  steps,
-}: Pick<RunState, 'plan' | 'steps'>): readonly (PlannedStep & { readonly said: Text })[] {
-  return plan.steps.flatMap((step) => {
-    const { status, reading: said = null } = steps[step.id] ?? {};
-    return status === 'done' && said !== null && tellsUnmet(said) ? [{ ...step, said }] : [];
-  });
 }
 
 export const RUN_TABLES = [

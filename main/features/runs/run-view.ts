@@ -1,6 +1,7 @@
 // A run in words: as JSON with stable keys, and as lines for people.
 
-import { nextOf, unmetSteps, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
+import { nextOf, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
+import { unmetSteps } from '../../../shared/unmet.ts';
 import { bytes, count, duration } from '../../terminal/figures.ts';
 import { offerLine, offerViews } from '../../terminal/parameters.ts';
 import { printable, printableLines, printableText } from '../../terminal/printable.ts';

@@ -1,7 +1,8 @@
 // Where the run stands, in one sentence that is always in the same place: what it does now, or how it ended and what to do next.
 
 import type { ReactNode } from 'react';
-import { isOver, nextOf, RUN_HEALTH, unmetSteps, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
+import { isOver, nextOf, RUN_HEALTH, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
+import { unmetSteps } from '../../../shared/unmet.ts';
 import { HealthMark } from '../../components/Health.tsx';
 import { StepMark } from '../../components/StepLine.tsx';
 import { ButtonLink } from '../../components/Button.tsx';

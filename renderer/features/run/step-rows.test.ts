@@ -41,6 +41,11 @@ const rowsOf = (steps: readonly RunStep[], nowMs = 0): StepRow[] =>
     nowMs,
   );
 
+test('a restore that could not prove its data is not shown as well', () => {
+  assert.equal(signOf({ status: 'done', reading: { key: 'prove.differs' } }), 'unmet');
+  assert.equal(signOf({ status: 'done', reading: { key: 'prove.done' } }), 'done');
+});
+
 test('rows keep the order of the plan, and a step nothing is known of is pending', () => {
   const rows = rowsOf(
     [step('agreed', { status: 'running', startedMs: 100 }), step('in-sync', { status: 'done' })],

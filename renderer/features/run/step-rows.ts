@@ -1,13 +1,7 @@
 // One row per planned step, with what is known of it now. Pure; the order is the plan's, never the table's.
 
-import {
-  tellsUnmet,
-  type PlannedStep,
-  type Progress,
-  type RunState,
-  type RunStatus,
-  type RunStep,
-} from '../../../shared/model/run.ts';
+import type { PlannedStep, Progress, RunState, RunStatus, RunStep } from '../../../shared/model/run.ts';
+import { tellsUnmet } from '../../../shared/unmet.ts';
 import type { Text } from '../../../shared/text.ts';
 
 export interface StepRow {

@@ -1,7 +1,8 @@
 // The plan as the steps it will take, under their phases: checks with their live reading, acts with their first command, steps
 // by hand with the answers they wait for, and what is to be read about each.
 
-import { tellsUnmet, type Plan, type PlannedStep, type RunbookInfo } from '../../../shared/model/run.ts';
+import type { Plan, PlannedStep, RunbookInfo } from '../../../shared/model/run.ts';
+import { tellsUnmet } from '../../../shared/unmet.ts';
 import { Disclosure } from '../../components/Screen.tsx';
 import { StepLine } from '../../components/StepLine.tsx';
 import { Tag } from '../../components/Health.tsx';

@@ -106,6 +106,9 @@ it('figures of servers that cannot be read are an error, never an empty answer',
     assert.match(stderr, /refuses connections/, command);
   }
   assert.equal((await run(['fleet', '--profile', 'dark'])).code, 8);
+  const all = await run(['fleet', '--all', '--json']);
+  const [row] = (JSON.parse(all.stdout) as { connections: Record<string, unknown>[] }).connections;
+  assert.deepEqual([all.code, row?.['id'], row?.['health'], row?.['lagMs']], [8, 'dark', 'critical', null]);
   await writeFile(join(dark, 'config', 'marsad', 'settings.json'), JSON.stringify({ language: 'ar' }));
   for (const command of ['lag', 'slots'])
     assert.match((await run([command, '--profile', 'dark'])).stderr, /يرفض الاتصال[^]*هل الخادم يعمل/, command);
@@ -128,6 +131,19 @@ describe('reading', () => {
     assert.equal(fleet.redis.nodes.length, 6);
     assert.equal(fleet.mongo.members.length, 3);
     assert.deepEqual(fleet.trouble, { redis: null, mongo: null, backup: null });
+  });
+
+  it('fleet --watch writes a line for each reading, and ends with its reader', async () => {
+    const main = join(import.meta.dirname, '../../../main/cli/main.ts');
+    const line = '"$0" "$1" fleet --watch --json | head -n 2; exit ${PIPESTATUS[0]}';
+    const { stdout } = await promisify(execFile)('bash', ['-c', line, process.execPath, main], {
+      env: environmentOf(folder, join(folder, 'lab')),
+    });
+    const [first, second] = stdout
+      .trim()
+      .split('\n')
+      .map((each) => (JSON.parse(each) as { atMs: number }).atMs);
+    assert.ok(second! > first!, stdout);
   });
 
   it('slots, and the slot of a key with a hash tag', async () => {

@@ -7,10 +7,13 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Redis } from 'ioredis';
+import { z } from 'zod';
 import { resolveFiles } from '../../../main/runbook-files/resolve-files.ts';
+import { defineRunbook, type Runbook } from '../../../main/runbook/runbook.ts';
+import { journalledAct } from '../../../main/runbooks/parts.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
-import { runbookBench } from '../runbook-bench.ts';
+import { runbookBench, type BenchTarget } from '../runbook-bench.ts';
 
 const servers = await testServers();
 const set = await servers.mongoSet({ members: [{}] });
@@ -172,6 +175,90 @@ test('MongoDB: what a client has been deleting is no loss, however long the serv
   const { status, harm } = await run(MONGO, 'setTimeout(() => undefined, 1000)', { isLast: true });
   isWorking = false;
   await working;
+  assert.deepEqual({ status, harm }, { status: 'done', harm: '' });
+});
+
+/** A built-in runbook with one act that sends nothing. `meanwhile` happens during that act. */
+async function runBeside(
+  target: Partial<BenchTarget>,
+  meanwhile: () => Promise<unknown>,
+  declared: Pick<Runbook, 'collections'> = {},
+) {
+  const title = { key: 'title' };
+  const act = () => meanwhile().then(() => title);
+  const runbook = defineRunbook({
+    id: 'test.beside',
+    area: target.mongo ? 'mongo' : 'redis',
+    effect: 'write',
+    texts: { en: { title: 'Beside', summary: 'A test' } },
+    fields: [],
+    parameters: z.object({}),
+    plan: async () => ({ title, changes: [], warnings: [], wayBack: null, data: {} }),
+    steps: () => [journalledAct('acted', { id: 'act', title, cancellable: false, act })],
+    ...declared,
+  });
+  const lifetime = servers.lifetime.child('bench');
+  const bench = await runbookBench({
+    ...target,
+    dataFolder: await servers.newFolder('data'),
+    lifetime,
+    runbooks: () => [runbook],
+  });
+  const { run: ended, aftermath } = await bench.run(runbook.id).finally(() => lifetime.dispose());
+  const [harm, noted] = [aftermath?.harm, aftermath?.byOthers].map((texts = []) =>
+    texts.map(({ values }) => values?.['en']).join('\n'),
+  );
+  return { status: ended.status, harm: harm!, noted: noted! };
+}
+
+test("a neighbour's flush or bulk deletion is a note, and its refused handshakes are nothing", async (context) => {
+  const { target, admin, counted } = await redisWithApplication(context, { work: (client) => client.ping() });
+  await admin.acl('SETUSER', 'library', 'on', '>secret', '~*', '+@read');
+  const library = new Redis({
+    port: admin.options.port!,
+    username: 'library',
+    password: 'secret',
+    enableReadyCheck: false,
+  });
+  context.after(() => library.disconnect());
+  const sessions = Array.from({ length: 1000 }, (_, n) => `session:${n + 1}`);
+  const handshakes = () => Promise.allSettled(Array.from({ length: 100 }, () => library.client('SETNAME', 'library')));
+  for (const [meanwhile, note] of [
+    [handshakes, /^$/],
+    [() => admin.unlink(sessions), /fell from 2,00\d to 1,00\d. The command counters show that clients/],
+    [() => admin.flushdb(), /fell from 1,00\d to \d\b/],
+  ] as const) {
+    const { status, harm, noted } = await runBeside(target, meanwhile);
+    assert.deepEqual({ status, harm }, { status: 'done', harm: '' });
+    assert.match(noted, note);
+  }
+  assert.ok((await counted('errorstat_NOPERM')) >= 100);
+  const refused = () => Promise.allSettled(Array.from({ length: 100 }, () => library.set('key', 1)));
+  assert.match(
+    (await runBeside(target, () => Promise.all([handshakes(), refused()]))).harm,
+    /NOPERM.*rejections: 100\b/,
+  );
+});
+
+test('MongoDB: a run answers for the collections that it writes to, and for no other', async () => {
+  const database = mongo.db('mixed');
+  for (const name of ['own', 'scratch'])
+    await database.collection(name).insertMany(Array.from({ length: 300 }, () => ({})));
+  const declared = { collections: () => ['mixed.own'] };
+  const beside = await runBeside(MONGO, () => database.dropCollection('scratch'), declared);
+  assert.deepEqual([beside.status, beside.harm], ['done', '']);
+  assert.match(beside.noted, /mixed fell from 600 to 300.*oplog has: drop scratch/);
+  const own = await runBeside(MONGO, () => database.dropCollection('own'), declared);
+  assert.deepEqual([own.status, own.noted], ['incomplete', '']);
+  assert.match(own.harm, /mixed\.own fell from 300 to 0/);
+});
+
+test('MongoDB: a capped log that turns over is no loss, even beside a local command', async () => {
+  const log = await mongo.db('logs').createCollection('lines', { capped: true, size: 100_000 });
+  await log.insertMany(Array.from({ length: 1500 }, () => ({ line: 'x'.repeat(30) })));
+  const turn = `for (let n = 0; n < 40; n += 1) await client.db('logs').collection('lines').insertOne({ line: 'x'.repeat(3000) })`;
+  const { status, harm } = await run(MONGO, onMongo(turn));
+  assert.ok((await log.countDocuments()) < 100);
   assert.deepEqual({ status, harm }, { status: 'done', harm: '' });
 });
 

@@ -95,7 +95,7 @@ function linesOf(readings: readonly Reading[]): readonly string[] {
 }
 
 function jsonOf(readings: readonly Reading[]) {
-  const connections = rowsOf(readings).map(({ worst, error, isBehind: _, ...row }) => ({
+  const connections = rowsOf(readings).map(({ worst, error, isBehind: _tone, ...row }) => ({
     ...row,
     worstProblem: worst && { id: worst.id, health: worst.health, title: sayServer(worst.title) },
     error: error && { code: error.code, message: error.message },

@@ -53,6 +53,8 @@ export const mongoArchive = defineRunbook({
   id: 'mongo.archive',
   area: 'mongo',
   effect: 'destroy',
+  collections: ({ from, into }: ArchiveData) =>
+    [from, ...(into ? [into] : [])].map(({ database, collection }) => `${database}.${collection}`),
   intends: ({ into }: ArchiveData) => [
     'changes-collections',
     ...(into === null ? (['removes-documents'] as const) : []),

@@ -157,10 +157,10 @@ const Cell = memo(function Cell({
   readonly isSmall: boolean;
 }) {
   return (
-    // oxlint-disable-next-line jsx-a11y/anchor-has-content
     <a
       className={`${isSmall ? 'size-7' : 'size-18'} ${look}`}
       href={href('fleet', undefined, { node: id })}
+      aria-label={id}
       tabIndex={-1}
     />
   );

@@ -1,6 +1,7 @@
 // What a plan comes to, before all detail: one sentence, a few figures, and the way back.
 
-import { tellsUnmet, type Measure, type Plan, type RunbookInfo } from '../../../../shared/model/run.ts';
+import type { Measure, Plan, RunbookInfo } from '../../../../shared/model/run.ts';
+import { tellsUnmet } from '../../../../shared/unmet.ts';
 import { Figure } from '../../../components/Figure.tsx';
 import { EffectWord } from '../../../components/Health.tsx';
 import { useStream } from '../../../stores/use-stream.ts';

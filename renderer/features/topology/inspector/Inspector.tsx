@@ -2,16 +2,16 @@
 
 import { useEffect, type ReactNode } from 'react';
 import { X } from 'lucide-react';
-import { Button } from '../../components/Button.tsx';
-import { Code } from '../../components/Code.tsx';
-import { HealthWord, Tag } from '../../components/Health.tsx';
-import { Panel } from '../../components/Screen.tsx';
-import type { Health } from '../../../shared/model/health.ts';
-import { sayWording, useWords } from '../../words/words.ts';
-import { goTo, parseRoute } from '../../route.ts';
-import en from './en.json';
-import { LabName } from './LabName.tsx';
-import type { Wording } from '../../../shared/text.ts';
+import { Button } from '../../../components/Button.tsx';
+import { Code } from '../../../components/Code.tsx';
+import { HealthWord, Tag } from '../../../components/Health.tsx';
+import { Panel } from '../../../components/Screen.tsx';
+import type { Health } from '../../../../shared/model/health.ts';
+import { sayWording, useWords } from '../../../words/words.ts';
+import { goTo, parseRoute } from '../../../route.ts';
+import en from '../en.json';
+import { LabName } from '../LabName.tsx';
+import type { Wording } from '../../../../shared/text.ts';
 
 const close = (): void => goTo(parseRoute(window.location.hash).screen);
 

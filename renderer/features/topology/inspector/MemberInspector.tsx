@@ -1,18 +1,18 @@
 // All of one MongoDB member.
 
-import { formatAddress } from '../../../shared/address.ts';
-import type { FleetState } from '../../../shared/model/fleet.ts';
-import { isElectable, mongoFigure, type MongoMember, standingOf } from '../../../shared/model/mongo.ts';
-import { MONGO_READINGS, type MongoFigure } from '../../../shared/readings/mongo.ts';
-import { Age } from '../../components/Age.tsx';
-import { ButtonLink } from '../../components/Button.tsx';
-import { formatDateTime, formatDurationIn, formatNumber, formatSize } from '../../words/format.ts';
-import { useViewWords } from '../../views/view-words.ts';
-import { useWords } from '../../words/words.ts';
-import { href } from '../../route.ts';
+import { formatAddress } from '../../../../shared/address.ts';
+import type { FleetState } from '../../../../shared/model/fleet.ts';
+import { isElectable, mongoFigure, type MongoMember, standingOf } from '../../../../shared/model/mongo.ts';
+import { MONGO_READINGS, type MongoFigure } from '../../../../shared/readings/mongo.ts';
+import { Age } from '../../../components/Age.tsx';
+import { ButtonLink } from '../../../components/Button.tsx';
+import { formatDateTime, formatDurationIn, formatNumber, formatSize } from '../../../words/format.ts';
+import { useViewWords } from '../../../views/view-words.ts';
+import { useWords } from '../../../words/words.ts';
+import { href } from '../../../route.ts';
 import { type Fact, Facts, Inspector } from './Inspector.tsx';
-import { StateWord } from './MemberSet.tsx';
-import en from './en.json';
+import { StateWord } from '../MemberSet.tsx';
+import en from '../en.json';
 
 export function MemberInspector({ member, fleet }: { readonly member: MongoMember; readonly fleet: FleetState }) {
   const t = useWords(en);

@@ -1,21 +1,21 @@
 // All of one Redis node.
 
-import { isPresent, presentIn } from '../../../shared/model/health.ts';
-import { formatAddress } from '../../../shared/address.ts';
-import type { FleetState } from '../../../shared/model/fleet.ts';
-import { redisFigure, successorOf, type RedisNode } from '../../../shared/model/redis.ts';
-import { REDIS_READINGS, type RedisFigure } from '../../../shared/readings/redis.ts';
-import { countSlots, formatRanges } from '../../../shared/slots.ts';
-import { lagOf } from '../../../shared/views/redis/nodes.ts';
-import { viewText } from '../../../shared/views/view.ts';
-import { Age } from '../../components/Age.tsx';
-import { ButtonLink, CopyButton } from '../../components/Button.tsx';
-import { formatDurationIn, formatNumber, formatPercent, formatSize, listWords } from '../../words/format.ts';
-import { useViewWords } from '../../views/view-words.ts';
-import { useWords } from '../../words/words.ts';
-import { href } from '../../route.ts';
+import { isPresent, presentIn } from '../../../../shared/model/health.ts';
+import { formatAddress } from '../../../../shared/address.ts';
+import type { FleetState } from '../../../../shared/model/fleet.ts';
+import { redisFigure, successorOf, type RedisNode } from '../../../../shared/model/redis.ts';
+import { REDIS_READINGS, type RedisFigure } from '../../../../shared/readings/redis.ts';
+import { countSlots, formatRanges } from '../../../../shared/slots.ts';
+import { lagOf } from '../../../../shared/views/redis/nodes.ts';
+import { viewText } from '../../../../shared/views/view.ts';
+import { Age } from '../../../components/Age.tsx';
+import { ButtonLink, CopyButton } from '../../../components/Button.tsx';
+import { formatDurationIn, formatNumber, formatPercent, formatSize, listWords } from '../../../words/format.ts';
+import { useViewWords } from '../../../views/view-words.ts';
+import { useWords } from '../../../words/words.ts';
+import { href } from '../../../route.ts';
 import { Facts, Inspector, type Fact } from './Inspector.tsx';
-import en from './en.json';
+import en from '../en.json';
 
 export function NodeInspector({ node, fleet }: { readonly node: RedisNode; readonly fleet: FleetState }) {
   const t = useWords(en);
