@@ -1,4 +1,4 @@
-// Fail over, back up, restore, reindex. Each leads to its plan, filled in; where there is a choice of servers or collections, a menu comes first.
+// Fail over, back up, restore, reindex. Each leads to its plan, filled in; where there is a choice, a menu comes first.
 
 import { memo } from 'react';
 import { formatAddress } from '../../../shared/address.ts';
@@ -28,7 +28,7 @@ export function Operations({ fleet }: { readonly fleet: FleetState }) {
     <div className="flex flex-wrap gap-8" role="group" aria-label={t('operations')}>
       <Operation label={t('failOver')} choices={[...redisFailovers(fleet, t), ...mongoFailovers(fleet, t)]} />
       <ButtonLink href={href('runbooks', 'backup.take')}>{t('backUp')}</ButtonLink>
-      <ButtonLink href={href('runbooks', 'backup.restore')}>{t('restore')}</ButtonLink>
+      <Operation label={t('restore')} choices={restores(fleet, t)} />
       <Operation label={t('reindex')} choices={reindexes(fleet, t)} />
     </div>
   );
@@ -77,6 +77,11 @@ function redisFailovers({ redis, redisNodes, redisFigures }: FleetState, t: Say<
 function mongoFailovers({ mongo, mongoMembers }: FleetState, t: Say<typeof en>): readonly Choice[] {
   if (mongo?.mode !== 'replica-set' || presentIn(mongoMembers).filter(isElectable).length < 2) return [];
   return [{ label: t('failOver.mongo', { name: mongo.name }), href: href('runbooks', 'mongo.failover') }];
+}
+
+function restores({ backups }: FleetState, t: Say<typeof en>): readonly Choice[] {
+  const newest = { label: t('restore.newest'), href: href('runbooks', 'backup.restore', { set: 'newest' }) };
+  return [...(backups?.sets ? [newest] : []), { label: t('restore.other'), href: href('runbooks', 'backup.restore') }];
 }
 
 /** Those with the largest indexes first. The index on `_id` cannot be rebuilt. */

@@ -131,7 +131,7 @@ function PlanWorkspace({ runbook, profile, asked }: PlanWorkspaceProps) {
             <Form runbook={runbook} desk={desk} />
           </Column>
         )}
-        <Column>
+        <Column className="@min-[860px]/screen:sticky top-14">
           <NoPlan desk={desk} runbook={runbook} />
           {plan !== null && (
             <div className="stack gap-14 transition-opacity data-old:opacity-50" data-old={isOld(desk) || undefined}>
@@ -207,10 +207,13 @@ function NoPlan({ desk, runbook: { fields, texts } }: { readonly desk: PlanDesk;
   );
 }
 
-/** An address that fills the form in, as those of problems and marks do, opens it closed. It opens when a field needs the reader. */
+/** An address that fills the form in, as those of problems and marks do, opens it closed. It opens when a field needs the reader, or may clear a check that blocks. */
 function useFormOpen({ fields }: RunbookInfo, desk: PlanDesk, asked: PlanAddress) {
   const [isOpen, setOpen] = useState(Object.keys(asked.parameters).length === 0);
-  const isNeeded = desk.missing.length > 0 || faultyField(fields, desk.values, desk.live.error) !== undefined;
+  const isNeeded =
+    desk.missing.length > 0 ||
+    desk.plan?.blocked === true ||
+    faultyField(fields, desk.values, desk.live.error) !== undefined;
   if (isNeeded && !isOpen) setOpen(true);
   const hasForm = fields.length > 0 || desk.place !== null;
   return { hasForm, isFormOpen: hasForm && isOpen, isNeeded, toggleForm: () => setOpen(!isOpen) };
