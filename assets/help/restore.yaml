@@ -11,8 +11,8 @@ steps:
   - en: Open **Backups**, choose the backup, and press **Restore…**
     ar: افتح **النسخ الاحتياطية**، واختر النسخة، ثم اضغط **استعادة…**
     go: '#/backups'
-  - en: Choose the collections, and start the run. By default, they are restored to new databases.
-    ar: اختر الـ collections وابدأ. توضع افتراضيًا في قواعد بيانات خاصة بها.
+  - en: Choose the collections under **Options**, and start the run. By default, they are restored to new databases.
+    ar: افتح **الخيارات**. اختر الـ collections وابدأ. توضع افتراضيًا في قواعد بيانات خاصة بها.
   - en: Inspect the restored documents. Their database has `__restore_` in its name.
     ar: افحص المستندات المستعادة. في اسم قاعدة بياناتها `__restore_`.
     go: '#/mongo?tab=data'

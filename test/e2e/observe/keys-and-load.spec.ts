@@ -87,5 +87,6 @@ test('a typed command finds its node, and what would change something becomes a 
   await line.press('ArrowUp');
   await expect(line).toHaveValue('SET typed "good morning"');
   await page.getByRole('link', { name: 'Send it as a runbook…' }).click();
+  await page.getByRole('button', { name: 'Options' }).click();
   await expect(page.getByRole('textbox', { name: 'Command' })).toHaveValue('SET typed "good morning"');
 });
