@@ -81,6 +81,12 @@ export class RefusalCounter {
   #sample: CounterSample | null = null;
   #readMs = -Infinity;
   readonly #episodes = new Map<string, Episode>();
+  #deniedWork: number | null = null;
+
+  /** How often clients got NOPERM for their own work, and not for a handshake or monitoring. It only grows. Null before the first sample. */
+  get deniedWork(): number | null {
+    return this.#deniedWork;
+  }
 
   /** True if a count that matters has changed, so that `take` needs a new sample. A healthy server is never asked for one. */
   needsSample(errors: Counts): boolean {
@@ -94,8 +100,11 @@ export class RefusalCounter {
     const isContinued = atMs >= this.#readMs && atMs - this.#readMs <= MAX_READING_GAP_MS;
     this.#readMs = atMs;
     if (!isContinued) this.#episodes.clear();
-    if (sample !== null && isContinued)
-      for (const [refusal, count] of refusalsBetween(this.#sample, sample, hasWritten)) this.#add(refusal, count, atMs);
+    if (sample !== null) {
+      const found = refusalsBetween(this.#sample, sample, hasWritten);
+      this.#deniedWork = (this.#deniedWork ?? 0) + (found.find(([{ code }]) => code === 'NOPERM')?.[1] ?? 0);
+      if (isContinued) for (const [refusal, count] of found) this.#add(refusal, count, atMs);
+    }
     this.#sample = sample ?? this.#sample;
     for (const [code, episode] of this.#episodes) {
       // Otherwise the few readings that happen to fall between two writes would add up to a refusal.

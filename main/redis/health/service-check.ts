@@ -30,6 +30,8 @@ export interface Service {
   readonly isPastValidity: boolean;
   /** The server takes no snapshots, so a failed one was a copy for a replica and says nothing of now. */
   readonly isSavingOff: boolean;
+  /** See `RefusalCounter.deniedWork`. */
+  readonly deniedWork: number | null;
 }
 
 /** The server counts and logs every refusal, so a question that it has refused is not repeated for a long time. */
@@ -81,6 +83,7 @@ export class ServiceCheck {
       isUndecided: byState.length === 0 && (this.#counter.isUndecided || isPaused),
       hasFailureCounts: hasRefused(errors) || (numberOf(info, 'evicted_keys') ?? 0) > 0,
       isPastValidity: isPastValidity(info, settings),
+      deniedWork: this.#counter.deniedWork,
       isSavingOff: settings.get('save') === '',
     };
   }

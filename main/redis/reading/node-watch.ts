@@ -152,13 +152,13 @@ export class NodeWatch extends ServerWatch<NodeAnswer, NodeQuestion> {
   }
 }
 
-/** Leaves out what would look like trouble: the status of a snapshot that nobody needs, and the refusals of Marsad's own questions. */
-function withoutNoise(info: Info, { isSavingOff }: Service, ownDenials: number): Info {
-  if (!isSavingOff && ownDenials === 0) return info;
+/** Leaves out what would look like trouble: the status of a snapshot that nobody needs, and refused handshakes and monitoring, Marsad's included. */
+function withoutNoise(info: Info, { isSavingOff, deniedWork }: Service, ownDenials: number): Info {
+  if (!isSavingOff && ownDenials === 0 && (deniedWork === null || !info.has('errorstat_NOPERM'))) return info;
   const fields = new Map(info);
   if (isSavingOff) fields.delete(SAVE_STATUS);
   const denials = errorCountsIn(info).get('NOPERM');
-  if (denials !== undefined) fields.set('errorstat_NOPERM', `count=${Math.max(0, denials - ownDenials)}`);
+  if (denials !== undefined) fields.set('errorstat_NOPERM', `count=${deniedWork ?? Math.max(0, denials - ownDenials)}`);
   return fields;
 }
 
