@@ -73,10 +73,10 @@ export function ServerCard({
       <span className="row flex-wrap gap-x-8 gap-y-2 min-w-0">
         <HealthMark health={health} />
         <LabName address={title ?? name} />
-        {/* On one line with the mark; the tag goes below a long name. */}
+        {/* On one line with the mark; the tag goes below a long name. In a narrow shard the card's place tells its role. */}
         <Code className="min-w-0 max-w-[calc(100%-20px)] overflow-hidden font-semibold text-ellipsis">{name}</Code>
         {tag !== undefined && (
-          <span className="inline-flex" data-tag={tagName}>
+          <span className={`inline-flex ${size === 'line' ? '@max-[200px]/shard:sr-only' : ''}`} data-tag={tagName}>
             <Tag>{tag}</Tag>
           </span>
         )}

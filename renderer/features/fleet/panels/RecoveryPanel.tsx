@@ -60,7 +60,7 @@ const Recovery = memo(function Recovery({ state }: { readonly state: BackupsStat
   return (
     <>
       {timeline !== undefined && timeline.lanes.length > 0 ? (
-        <div className="[@media(max-height:1000px)]:[&_svg]:h-34!">
+        <div className="[&_svg]:h-[clamp(34px,calc((100vh-690px)/6),110px)]!">
           <Chart timeline={timeline} isOfPast={false} chosenMs={chosenMs} onChoose={setChosenMs} />
         </div>
       ) : (

@@ -60,9 +60,11 @@ export function RedisPanel(props: ShardRowsProps) {
         <>
           {isLarge && <ShardCells shards={shards} exceptions={exceptions.length} shown={shown.length} />}
           <div>
-            <ul className="grid grid-cols-[repeat(auto-fit,minmax(150px,1fr))] gap-x-10 gap-y-12">
+            <ul
+              className={`grid gap-x-10 gap-y-12 ${isLarge ? 'grid-cols-3' : 'grid-cols-[repeat(auto-fit,minmax(136px,1fr))]'}`}
+            >
               {shown.map((shard) => (
-                <li key={shard.index} className="min-w-0">
+                <li key={shard.index} className="@container/shard min-w-0">
                   <ShardColumn
                     {...props}
                     shard={shard}

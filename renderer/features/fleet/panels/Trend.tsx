@@ -14,7 +14,7 @@ import { seriesOf } from '../history-series.ts';
 import en from '../en.json';
 
 export const TRENDS =
-  'grid flex-1 grid-flow-col auto-cols-fr gap-14 max-h-[max(112px,11vh)] mt-auto pt-4 [--size-figure:24px]';
+  'grid flex-1 grid-flow-col auto-cols-fr gap-14 max-h-[max(112px,calc(30vh-130px))] mt-auto pt-4 [--size-figure:24px]';
 
 /** A lag below this is drawn as the little that it is. */
 export const LAG_SCALE_MS = 200;
