@@ -16,6 +16,8 @@ export function PlanDetails({ plan, runbook: { texts, fields, guided } }: PlanOu
   const steps = plan.steps.filter((step) => !checks.includes(step));
   const commands = commandsOf(plan).length;
   const isAllThereIs = plan.changes.length === 0;
+  // Where data could be lost, the checks count and name it, unless the plan's own outcome does.
+  const isPreview = plan.effect === 'destroy' && plan.outcome === undefined;
   return (
     <>
       {!isAllThereIs && (
@@ -25,7 +27,11 @@ export function PlanDetails({ plan, runbook: { texts, fields, guided } }: PlanOu
       )}
       <div className="px-16 py-2 border border-line rounded-panel bg-panel">
         {checks.length > 0 && (
-          <Fold title={t('plan.checks')} aside={t('plan.checksPass', checksOf(plan))} startsOpen={isAllThereIs}>
+          <Fold
+            title={t('plan.checks')}
+            aside={t('plan.checksPass', checksOf(plan))}
+            startsOpen={isAllThereIs || isPreview}
+          >
             <PlannedSteps plan={{ steps: checks }} fields={fields} texts={texts} />
           </Fold>
         )}
