@@ -30,7 +30,7 @@ test('commands with wrong arguments do not turn the code of a script into a refu
 test('a refused handshake is not counted as denied work', () => {
   const counter = new RefusalCounter();
   for (let at = 1; at <= 3; at += 1) {
-    const rejected = new Map(Object.entries({ 'client|setinfo': 20 * at, set: at }));
+    const rejected = new Map(Object.entries({ 'client|setinfo': 10 * at, readonly: 10 * at, set: at }));
     counter.take(at * 1000, { errors: new Map([['NOPERM', 21 * at]]), rejected }, true);
   }
   assert.equal(counter.deniedWork, 3);

@@ -20,9 +20,12 @@ const KNOWN: ReadonlySet<string> = new Set([
 ]);
 /** Only writes get these, so no rejected call of monitoring can be one of them. */
 const OF_WRITES = ['NOREPLICAS', 'OOM', 'READONLY'];
-/** What Marsad, exporters and health checks poll. Cluster clients cannot work without the slot map, so that is not among them. */
+/**
+ * What Marsad, exporters and health checks poll, and what libraries send on connecting and can do without. Cluster clients cannot work without
+ * the slot map, so that is not among them.
+ */
 const MONITORING =
-  /^(?!cluster\|(slots|shards)$)(acl|client|cluster|command|config|dbsize|hello|info|latency|memory|module|ping|role|slowlog|time)(\||$)/;
+  /^(?!cluster\|(slots|shards)$)(acl|client|cluster|command|config|dbsize|hello|info|latency|memory|module|ping|readonly|readwrite|role|slowlog|time)(\||$)/;
 
 /** A refusal is reported once it was seen in this many readings, over this time. A failover or a mistyped password is shorter. */
 const MIN_READINGS = 3;
