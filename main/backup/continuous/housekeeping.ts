@@ -1,5 +1,6 @@
 // Keeps the slices of one database few and in every store: merges short ones, copies them, and removes those that a longer one replaced.
-// Every step only adds a whole slice or removes a spare one, so it may be cut off anywhere.
+// Every step only adds a whole slice or removes a spare one, so it may be cut off anywhere. Headers only say which slices may be
+// spare: one is removed after the merged slice was read, and found to hold the same bytes.
 
 import { runsToMerge, settled, SETTLED_MS, type Piece } from '../../../shared/backups/merging.ts';
 import { AppError } from '../../../shared/errors.ts';
@@ -7,7 +8,7 @@ import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { ContinuousSide } from '../../../shared/model/continuous.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
 import { startedMsOf } from '../set/set-folder.ts';
-import type { SliceKind } from './slice-kind.ts';
+import type { Replaced, SliceKind } from './slice-kind.ts';
 import type { SliceTarget } from './write-slice.ts';
 
 /** Replaced slices stay this long, for listings that are under way and plans that were just made. */
@@ -61,13 +62,22 @@ function isIn({ copies }: BackupSet, storeId: string): boolean {
 
 async function removeSpare(work: Housekeeping, storeId: string): Promise<void> {
   const { kind, backups, clock, signal, mayRemove } = work;
-  const store = await kind.catalogueIn(backups).find(storeId);
+  const catalogue = kind.catalogueIn(backups);
+  const store = await catalogue.find(storeId);
   const { sets, slices, unfinished } = await readStore(work, storeId);
   const finishedMs = new Map(slices.map((slice) => [slice.id, slice.finishedMs]));
   const due = kind.replacedIn(sets, slices).filter(({ by }) => clock.now() - finishedMs.get(by)! >= GRACE_MS);
   for (const [by, replaced] of Map.groupBy(due, (each) => each.by)) {
     if ((await store.incompleteness(by)) !== null) continue;
-    for (const { id } of replaced) {
+    // Another store may keep its copy in an archive storage class. Its hashes were compared when it was copied.
+    const copy = isIn(
+      slices.find(({ id }) => id === by)!,
+      work.storeId,
+    )
+      ? work.storeId
+      : storeId;
+    const merged = await catalogue.open(by, { storeId: copy, signal }).catch(unless('not_found'));
+    for (const id of merged ? await kind.provenIn(merged, openEach(work, storeId, replaced), signal) : []) {
       signal.throwIfAborted();
       if (!mayRemove()) return;
       await store.remove(id, { evenIfLocked: true }).catch(unless('not_found'));
@@ -76,6 +86,14 @@ async function removeSpare(work: Housekeeping, storeId: string): Promise<void> {
   for (const { name, setId, lastWriteMs } of unfinished)
     if (clock.now() - Math.max(lastWriteMs, startedMsOf(setId)) > ABANDONED_MS)
       await store.removeUnfinished(name).catch(unless('not_found', 'denied'));
+}
+
+/** Passes over those that have gone since they were listed. */
+async function* openEach({ kind, backups, signal }: Housekeeping, storeId: string, slices: readonly Replaced[]) {
+  for (const { id } of slices) {
+    const slice = await kind.catalogueIn(backups).open(id, { storeId, signal }).catch(unless('not_found'));
+    if (slice) yield slice;
+  }
 }
 
 /**

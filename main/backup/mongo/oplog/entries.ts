@@ -28,6 +28,7 @@ export interface Operation {
 export interface Entry extends Operation {
   readonly at: Moment;
   readonly fields: RawFields;
+  readonly bytes: Buffer;
 }
 
 /** Each slice begins with the last entry of the one before it. A set alone, made of a dump with its oplog, works too. */
@@ -60,7 +61,7 @@ export async function* entriesOf(slices: readonly OpenSlice[], upTo: Moment): As
 
 function entryOf(bytes: Buffer): Entry {
   const fields = fieldsOf(bytes);
-  return { ...operationOf(fields), fields, at: momentOf(fields, 'ts') ?? '0.0' };
+  return { ...operationOf(fields), fields, bytes, at: momentOf(fields, 'ts') ?? '0.0' };
 }
 
 function operationOf(fields: RawFields): Operation {

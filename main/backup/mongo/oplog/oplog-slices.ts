@@ -16,6 +16,9 @@ import { readFile } from '../../set/read-file.ts';
 import { DocumentSplitter } from '../bson/split-documents.ts';
 import { DocumentsFile } from '../copy/write-documents.ts';
 import { OPLOG_FOLDER } from './dump-oplog.ts';
+import type { OpenSet } from '../../set/open-set.ts';
+import { ContentHash, hashKindOf } from '../bson/content-hash.ts';
+import { entriesOf } from './entries.ts';
 
 export const OPLOG_SLICES: SliceKind = {
   catalogueIn: ({ oplog }) => oplog,
@@ -31,6 +34,7 @@ export const OPLOG_SLICES: SliceKind = {
       return by ? [{ id, by: by.id }] : [];
     });
   },
+  provenIn,
   merge,
 };
 
@@ -44,6 +48,24 @@ function chainsIn(sets: readonly BackupSet[], slices: readonly BackupSet[]): rea
   const profileId = slices[0]?.profileId ?? '';
   const { spans } = coverageOf(basesOf(sets, profileId), slicesOf(slices, profileId));
   return spans.map((span) => span.slices).filter((chain) => chain.length > 0);
+}
+
+/** A part's manifest has the hash of its entries, so only the merged slice is read. */
+async function provenIn(merged: OpenSet, parts: AsyncIterable<OpenSet>, signal: AbortSignal): Promise<string[]> {
+  const all: (OplogInSet & { readonly id: string; readonly found: ContentHash })[] = [];
+  for await (const {
+    manifest: { id, oplog },
+  } of parts)
+    all.push({ ...oplog!, id, found: new ContentHash(hashKindOf(oplog!.contentHash)) });
+  const waiting = all.toSorted((a, b) => compareMoments(b.after, a.after));
+  let open: typeof all = [];
+  for await (const { at, bytes } of entriesOf([merged], merged.manifest.oplog!.upTo)) {
+    signal.throwIfAborted();
+    while (waiting.length > 0 && compareMoments(waiting.at(-1)!.after, at) <= 0) open.push(waiting.pop()!);
+    open = open.filter(({ upTo }) => compareMoments(at, upTo) <= 0);
+    for (const { found } of open) found.add(bytes);
+  }
+  return all.filter(({ found, contentHash }) => found.toString() === contentHash).map(({ id }) => id);
 }
 
 async function merge(target: SliceTarget, ids: readonly string[]): Promise<void> {

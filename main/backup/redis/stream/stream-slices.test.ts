@@ -50,6 +50,7 @@ test('merging keeps the bytes, their times and the coverage, also for a restore 
   await save(1, 4, '');
   await save(2, 4, 'two ');
   await save(2, 4, 'two '); // a second console
+  const clone = await save(1, 4, 'TW', { fromMs: MIDNIGHT_MS + 400_001, toMs: MIDNIGHT_MS + 400_002 });
   await save(3, 8, 'three rolled back');
   await save(4, 14, 'four ', { replicationId: NEW, fork: { replicationId: OLD, offset: 14 } });
   await save(5, 19, 'five', { replicationId: NEW });
@@ -72,5 +73,6 @@ test('merging keeps the bytes, their times and the coverage, also for a restore 
     assert.deepEqual(after.spans, before.spans);
     for (const { reaches } of [before, after]) assert.deepEqual(await read(reaches[0]!.shards[0]!), expected);
   }
-  assert.equal((await backups.stream.list()).length, 1);
+  const left = (await backups.stream.list()).map(({ id }) => id);
+  assert.deepEqual([left.length, left.includes(clone.id)], [2, true], 'other bytes at the same offsets stay');
 });

@@ -1,5 +1,6 @@
 // Redis' slices as housekeeping sees them. Merging joins the pieces of each shard end to end.
 
+import { createHash, type Hash } from 'node:crypto';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
 import type { RedisSliceHeader, StreamPiece } from '../../../../shared/model/redis-coverage.ts';
 import { mergeActivity } from '../../../../shared/timeline/activity.ts';
@@ -11,6 +12,7 @@ import type { SetFile } from '../../set/manifest.ts';
 import type { OpenSet } from '../../set/open-set.ts';
 import { readFile } from '../../set/read-file.ts';
 import { StreamInSet } from './slice-schema.ts';
+import { FrameReader } from './frames.ts';
 
 export const STREAM_SLICES: SliceKind = {
   catalogueIn: ({ stream }) => stream,
@@ -20,6 +22,7 @@ export const STREAM_SLICES: SliceKind = {
     return used.length === 0 ? [] : [used.toSorted((a, b) => a.toMs - b.toMs)];
   },
   replacedIn: (_sets, slices) => sortOut(slices).replaced,
+  provenIn,
   merge,
 };
 
@@ -59,6 +62,43 @@ function holds(long: StreamPiece, part: StreamPiece): boolean {
     (part.migrations === undefined || long.migrations !== undefined) &&
     (!part.isLast || long.isLast);
   return hasBytes && saysAsMuch && long.fromMs <= part.fromMs && part.toMs <= long.toMs;
+}
+
+/** Two servers that were cloned with their memory write different bytes under the same replication id and offsets. */
+async function provenIn(merged: OpenSet, parts: AsyncIterable<OpenSet>, signal: AbortSignal): Promise<string[]> {
+  const ids: string[] = [];
+  const ranges: (ByteRange & { readonly id: string; readonly piece: StreamPiece; readonly expected: string })[] = [];
+  for await (const part of parts) {
+    const { id, stream } = part.manifest;
+    ids.push(id);
+    for (const piece of stream!.pieces.filter(({ file }) => file !== null)) {
+      const own = { ...piece, hash: createHash('sha256') };
+      await hashRanges(part, piece, [own], signal);
+      ranges.push({ ...own, id, piece, expected: own.hash.digest('hex'), hash: createHash('sha256') });
+    }
+  }
+  const { pieces } = merged.manifest.stream!;
+  for (const [long, within] of Map.groupBy(ranges, ({ piece }) => pieces.find((each) => holds(each, piece))))
+    if (long) await hashRanges(merged, long, within, signal);
+  const different = new Set(ranges.filter(({ hash, expected }) => hash.digest('hex') !== expected).map(({ id }) => id));
+  return ids.filter((id) => !different.has(id));
+}
+
+interface ByteRange extends Pick<StreamPiece, 'from' | 'to'> {
+  readonly hash: Hash;
+}
+
+async function hashRanges(set: OpenSet, piece: StreamPiece, ranges: readonly ByteRange[], signal: AbortSignal) {
+  const frames = new FrameReader();
+  let at = piece.from;
+  for await (const portion of readFile(set, piece.file!)) {
+    signal.throwIfAborted();
+    for (const { bytes } of frames.push(portion)) {
+      for (const { from, to, hash } of ranges)
+        if (from < at + bytes.length && at < to) hash.update(bytes.subarray(Math.max(0, from - at), to - at));
+      at += bytes.length;
+    }
+  }
 }
 
 interface Joined {
