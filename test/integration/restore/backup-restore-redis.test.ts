@@ -6,7 +6,6 @@ import { randomBytes } from 'node:crypto';
 import { test } from 'node:test';
 import { Cluster, Redis } from 'ioredis';
 import { LARGE_VALUE_BYTES } from '../../../main/backup/redis/rdb/rdb-reader.ts';
-import { keyPattern } from '../../../main/backup/redis/restore/key-pattern.ts';
 import { restoreKeys } from '../../../main/backup/redis/restore/restore-keys.ts';
 import { createRedisAccess } from '../../../main/redis/create-redis-access.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
@@ -17,6 +16,7 @@ import { waitFor } from '../../fixtures/wait-for.ts';
 import { writingRedis } from '../../fixtures/writing-access.ts';
 import { assertDone, backupBench, type BackupBench } from '../backup-bench.ts';
 import { describeKeys } from '../backup-redis-data.ts';
+import { compilePattern } from '../../../main/redis/keys/key-pattern.ts';
 
 const servers = await testServers();
 
@@ -215,7 +215,7 @@ test('a pattern names the keys that KEYS names', async () => {
     '[]',
   ];
   for (const pattern of [...patterns, ...more]) {
-    const matches = keyPattern(pattern);
+    const matches = compilePattern(pattern);
     const ours = keys.filter((key) => matches(Buffer.from(key))).sort();
     assert.deepEqual(ours, (await client.keys(pattern)).sort(), pattern);
   }

@@ -11,15 +11,15 @@ import { spareWorkers } from '../../workers/spare-workers.ts';
 import { type LargeRdbEntry, type RdbEntry, RdbReader } from '../rdb/rdb-reader.ts';
 import type { RdbSummary } from '../rdb/rdb-summary.ts';
 import { PAYLOAD_BYTES } from '../rdb/restore-payload.ts';
-import type { KeyFilter } from './key-pattern.ts';
 import type { TargetLimits } from './target.ts';
+import type { KeyPattern } from '../../../redis/keys/key-pattern.ts';
 
 export interface KeysOptions {
   readonly redis: RedisAccess;
   readonly set: OpenSet;
   readonly inSet: RedisInSet;
   /** Null for all keys. */
-  readonly filter: KeyFilter | null;
+  readonly filter: KeyPattern | null;
   /** Null for all databases. */
   readonly database: number | null;
   /** Passes over keys that the target cannot take. Absent: there are none. */

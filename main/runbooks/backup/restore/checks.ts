@@ -11,7 +11,6 @@ import { hasOlderForm, isRead } from '../../../backup/redis/rdb/older-form.ts';
 import { MODULE_TYPE } from '../../../backup/redis/rdb/rdb-grammar.ts';
 import { PAYLOAD_BYTES } from '../../../backup/redis/rdb/restore-payload.ts';
 import { countUnfit } from '../../../backup/redis/restore/each-key.ts';
-import { keyPattern } from '../../../backup/redis/restore/key-pattern.ts';
 import { roomForKeys } from '../../../backup/redis/restore/room-for-keys.ts';
 import {
   limitsOf,
@@ -30,6 +29,7 @@ import { blocked, blocks, check } from '../../parts.ts';
 import { collectionsOf, targetOf, type MongoChoice, type RestoreData } from './choice.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 import { AppError } from '../../../../shared/errors.ts';
+import { compilePattern } from '../../../redis/keys/key-pattern.ts';
 
 const READ_AT_ONCE = 8;
 
@@ -159,7 +159,7 @@ const fitCheck = (data: RestoreData): CheckStep =>
           set: await context.backups.open(data.set),
           inSet: manifest.redis!,
           shiftsToMs: null,
-          filter: keys === undefined ? null : keyPattern(keys),
+          filter: keys === undefined ? null : compilePattern(keys),
           database: database ?? null,
           onKeys: () => undefined,
         });
@@ -172,7 +172,7 @@ const fitCheck = (data: RestoreData): CheckStep =>
 const roomCheck = (data: RestoreData): CheckStep =>
   check('redisRoom', async (context) => {
     const { keys, database, whenFull } = data.redis!;
-    const filter = keys === undefined ? null : keyPattern(keys);
+    const filter = keys === undefined ? null : compilePattern(keys);
     const nowMs = context.clock.now();
     const nodes = await roomForKeys({
       redis: context.redis!,

@@ -6,7 +6,6 @@ import { originOf, type RedisTime, type ShardHistory } from '../../../backup/red
 import { historiesAt } from '../../../backup/redis/replay/histories-at.ts';
 import { openReplayed, replayShards, type ReplayOptions } from '../../../backup/redis/replay/replay-shards.ts';
 import type { KeysOptions } from '../../../backup/redis/restore/each-key.ts';
-import { keyPattern } from '../../../backup/redis/restore/key-pattern.ts';
 import { countChanges, type KeyChanges } from '../../../backup/redis/restore/newer-keys.ts';
 import { restoreKeys } from '../../../backup/redis/restore/restore-keys.ts';
 import { isOlder } from '../../../backup/mongo/collections/needed-version.ts';
@@ -17,6 +16,7 @@ import type { RedisAccess } from '../../../redis/redis-access.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import type { RedisProgram } from '../../../scratch/redis-programs.ts';
 import type { OpenScratchOptions } from '../../../scratch/scratch-targets.ts';
+import { compilePattern } from '../../../redis/keys/key-pattern.ts';
 
 export type ReplayContext = Pick<RunbookContext, 'backups' | 'scratch' | 'profile' | 'clock' | 'signal'>;
 
@@ -135,7 +135,7 @@ export function changesAt(
   time: RedisTime,
   { keys, database }: { readonly keys?: string | undefined; readonly database?: number | undefined } = {},
 ): Promise<KeyChanges> {
-  const chosen = { filter: keys === undefined ? null : keyPattern(keys), database: database ?? null };
+  const chosen = { filter: keys === undefined ? null : compilePattern(keys), database: database ?? null };
   return withRedisAt(context, time, (set) => countChanges({ ...allKeysOf(context, context.redis, set), ...chosen }));
 }
 

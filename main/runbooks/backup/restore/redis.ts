@@ -5,7 +5,6 @@ import { text } from '../../../../shared/text.ts';
 import { compareKeys, countExisting, FIRST_VALUES, SAMPLE_EVERY } from '../../../backup/redis/restore/compare-keys.ts';
 import type { KeysOptions } from '../../../backup/redis/restore/each-key.ts';
 import { librariesOf, loadLibraries } from '../../../backup/redis/restore/functions.ts';
-import { keyPattern } from '../../../backup/redis/restore/key-pattern.ts';
 import { restoreKeys, type LeftKeys } from '../../../backup/redis/restore/restore-keys.ts';
 import {
   limitsOf,
@@ -23,6 +22,7 @@ import { openChosen, openPaced } from '../stored-set.ts';
 import type { RedisRestore, RestoreData } from './choice.ts';
 import { foreseeRedis } from './foresee.ts';
 import { appError } from '../../../kit/app-error.ts';
+import { compilePattern } from '../../../redis/keys/key-pattern.ts';
 
 /** More than this share of keys that are not as in the set cannot be clients writing meanwhile. */
 const MAX_CHANGED_SHARE = 0.05;
@@ -42,7 +42,7 @@ export async function keysOptions(
     redis: context.redis!,
     set,
     inSet,
-    filter: keys === undefined ? null : keyPattern(keys),
+    filter: keys === undefined ? null : compilePattern(keys),
     database: database ?? null,
     ...(leavesUnfit && { limits: await limitsOf(context.redis!) }),
     shiftsToMs: shiftsTimes ? await shiftsTo(context) : null,
