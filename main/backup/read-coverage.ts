@@ -22,11 +22,19 @@ export async function withOutrun(
   clock: Clock,
 ): Promise<Coverage> {
   if (mongo === null || coverage.spans.length === 0) return coverage;
-  const { oldestEntry } = await import('./mongo/oplog/slice-range.ts'); // it loads the driver
-  const ask = async () => oldestEntry(mongo.client());
-  const oldest = await withinTime(ask(), { clock, timeoutMs: OPLOG_TIMEOUT_MS }).catch(() => null);
-  const end = coverage.spans.map(({ to }) => to).reduce(later);
-  return oldest && compareMoments(oldest.at, end) > 0 ? { ...coverage, outrun: true } : coverage;
+  // They load the driver.
+  const [{ oldestEntry }, { locate }] = await Promise.all([
+    import('./mongo/oplog/find-entry.ts'),
+    import('./mongo/oplog/lineage.ts'),
+  ]);
+  const { spans } = coverage;
+  const saved = { sets: spans.flatMap(({ sets }) => sets), slices: spans.flatMap(({ slices }) => slices) };
+  const ask = async (): Promise<Coverage> => {
+    if ((await locate(mongo.client(), saved)).fork) return { ...coverage, outrun: true, diverged: true };
+    const end = spans.map(({ to }) => to).reduce(later);
+    return compareMoments((await oldestEntry(mongo.client())).at, end) > 0 ? { ...coverage, outrun: true } : coverage;
+  };
+  return withinTime(ask(), { clock, timeoutMs: OPLOG_TIMEOUT_MS }).catch(() => coverage);
 }
 
 /** What the saving of the oplog is judged by. */

@@ -5,7 +5,8 @@ import { holdsAll, type BackupSet } from '../model/backup.ts';
 import { inconsistencyOf } from './marks.ts';
 import { compareMoments, later } from './moment.ts';
 import type { Moment } from './moment.ts';
-import type { BaseSet, Coverage, Gap, RestoreAnswer, Slice, Span } from '../model/coverage.ts';
+import type { BaseSet, Coverage, Gap, RestoreAnswer, RestorePoint, Slice, Span } from '../model/coverage.ts';
+import { branchOfSet, chainsOf, type Chain } from './branches.ts';
 
 /**
  * Null unless the set is of one point in time. The exception is an older set in which only capped collections were read later: the
@@ -14,32 +15,63 @@ import type { BaseSet, Coverage, Gap, RestoreAnswer, Slice, Span } from '../mode
 export function baseOf(set: BackupSet): BaseSet | null {
   const reason = inconsistencyOf(set, 'mongo');
   if (!set.mongo?.moment || (reason !== undefined && reason !== 'capped')) return null;
-  return { id: set.id, moment: set.mongo.moment, ...(!holdsAll(set) && { lacks: true }) };
+  return {
+    id: set.id,
+    moment: set.mongo.moment,
+    ...(!holdsAll(set) && { lacks: true }),
+    ...(set.lineage && { lineage: set.lineage }),
+  };
 }
 
 /** `slices` in any order, each once. A slice whose chain does not reach back to a set helps nobody. */
 export function coverageOf(sets: readonly BaseSet[], slices: readonly Slice[]): Coverage {
   const bases = [...sets].sort((a, b) => compareMoments(a.moment, b.moment));
   const chains = chainsOf(slices);
-  const ofChains = chains.flatMap((chain) => spanOf(chain, bases));
-  const alone = bases
-    .filter(({ moment }) => !ofChains.some((span) => isWithin(moment, span)))
-    .map((set): Span => ({ from: set.moment, to: set.moment, sets: [set], slices: [] }));
+  const ofChains = chains.flatMap((chain) => spansOf(chain, bases, chains));
+  const alone = bases.map((set): Span => ({
+    branch: branchOfSet(set, chains),
+    from: set.moment,
+    to: set.moment,
+    sets: [set],
+    slices: [],
+  }));
   const spans = withoutCovered([...ofChains, ...alone]).sort((a, b) => compareMoments(a.from, b.from));
-  return { spans, gaps: gapsBetween(spans, slices) };
+  const forks = bases.flatMap(({ lineage, moment }) =>
+    lineage?.fork ? [{ ...lineage.fork, branch: lineage.branch, at: moment }] : [],
+  );
+  return { spans, gaps: gapsBetween(spans, slices), ...(forks.length > 0 && { forks }) };
 }
 
-/** Says whether and how `moment` can be restored: from the last set before it that lacks nothing, so that least is replayed. */
-export function answerFor({ spans }: Coverage, moment: Moment): RestoreAnswer {
-  const span = [...spans].reverse().find((each) => isWithin(moment, each));
-  const before = (span?.sets ?? []).filter((each) => compareMoments(each.moment, moment) <= 0);
-  const set = [...before].reverse().find(({ lacks }) => !lacks) ?? before.at(-1);
-  if (span === undefined || set === undefined) {
-    const ends = spans.filter(({ to }) => compareMoments(to, moment) < 0).map(({ to }) => to);
-    const after = spans.find(({ from }) => compareMoments(from, moment) > 0)?.from ?? null;
-    return { possible: false, before: ends.length === 0 ? null : ends.reduce(later), after };
+/** What a restore may name beside the time. */
+export interface Narrowing {
+  readonly set?: string | undefined;
+  readonly branch?: string | undefined;
+}
+
+/** One for each branch that was live at `moment`: from its last set before that which lacks nothing, so that least is replayed. */
+export function pointsFor({ spans }: Coverage, moment: Moment, only: Narrowing = {}): readonly RestorePoint[] {
+  const points = new Map<string, RestorePoint>();
+  for (const { branch, sets, slices } of spans.filter((span) => isWithin(moment, span))) {
+    const before = sets.filter(
+      ({ id, moment: from, upTo: to = moment }) => (only.set ?? id) === id && isWithin(moment, { from, to }),
+    );
+    const set = [...before].reverse().find(({ lacks }) => !lacks) ?? before.at(-1);
+    if (set && (only.branch ?? branch) === branch)
+      points.set(branch, { moment, set, branch, slices: slicesBetween(slices, set.moment, moment) });
   }
-  return { possible: true, point: { moment, set, slices: slicesBetween(span.slices, set.moment, moment) } };
+  return [...points.values()];
+}
+
+/** Says whether and how `moment` can be restored. */
+export function answerFor(coverage: Coverage, moment: Moment, only: Narrowing = {}): RestoreAnswer {
+  const points = pointsFor(coverage, moment, only);
+  if (points.length === 1) return { possible: true, point: points[0]! };
+  if (points.length > 1)
+    return { possible: false, before: null, after: null, branches: points.map(({ branch }) => branch) };
+  const spans = coverage.spans.filter(({ branch }) => (only.branch ?? branch) === branch);
+  const ends = spans.filter(({ to }) => compareMoments(to, moment) < 0).map(({ to }) => to);
+  const after = spans.find(({ from }) => compareMoments(from, moment) > 0)?.from ?? null;
+  return { possible: false, before: ends.length === 0 ? null : ends.reduce(later), after };
 }
 
 /**
@@ -51,68 +83,41 @@ function slicesBetween(slices: readonly Slice[], from: Moment, to: Moment): read
   return slices.filter(({ after, upTo }) => compareMoments(upTo, from) >= 0 && compareMoments(after, to) < 0);
 }
 
-/** What the next slice names this one by. */
-export function endOf({ id, link, endsAs }: Pick<Slice, 'id' | 'link' | 'endsAs'>): NonNullable<Slice['previous']> {
-  return endsAs ?? { id, link };
-}
-
-/** The merged slice that has every write of `part`. */
-export function mergedOver(slices: readonly Slice[], part: Pick<Slice, 'after' | 'upTo'>): Slice | undefined {
-  return slices.find(
-    ({ endsAs, after, upTo }) =>
-      endsAs && compareMoments(after, part.after) <= 0 && compareMoments(part.upTo, upTo) <= 0,
-  );
-}
-
-/**
- * From the first slice of a chain to its last one. Where two go on from the same, the one that leads further is taken. A merged slice is
- * taken in place of its parts, and every console chooses the same.
- */
-function chainsOf(slices: readonly Slice[]): readonly (readonly Slice[])[] {
-  const inOrder = [...slices].sort(
-    (a, b) => compareMoments(a.upTo, b.upTo) || compareMoments(b.after, a.after) || (a.id < b.id ? -1 : 1),
-  );
-  const byEnd = new Map(inOrder.map((slice) => [endOf(slice).id, slice]));
-  const previousOf = ({ previous, after }: Slice): Slice | undefined => {
-    const before = previous === null ? undefined : byEnd.get(previous.id);
-    const fits = before && endOf(before).link === previous?.link && before.upTo === after;
-    return fits && compareMoments(before.after, after) < 0 ? before : undefined;
-  };
-  const taken = new Set<Slice>();
-  const chains: Slice[][] = [];
-  /** How far back the last chain reaches. What lies within it adds nothing. */
-  let reached: Moment | undefined;
-  for (const last of [...inOrder].reverse()) {
-    if (taken.has(last)) continue;
-    const chain: Slice[] = [];
-    // What is in another chain already is walked again: this one branched off from it.
-    for (let at: Slice | undefined = last; at; at = previousOf(at)) chain.push(at);
-    for (const slice of chain) taken.add(slice);
-    const { after } = chain.at(-1)!;
-    if (reached !== undefined && compareMoments(reached, after) <= 0) continue;
-    reached = after;
-    chains.push(chain.reverse());
+/** Empty where no set lies within the chain. There are several where no set leads across a swap. */
+function spansOf({ branch, slices }: Chain, bases: readonly BaseSet[], chains: readonly Chain[]): readonly Span[] {
+  const [first, end] = [slices[0]!, slices[slices.length - 1]!.upTo];
+  const swaps = slices.flatMap((slice) => slice.swaps ?? []);
+  const spans: Span[] = [];
+  for (const base of bases.filter(({ moment }) => isWithin(moment, { from: first.after, to: end }))) {
+    // Before format 5 a fork began at a backup of its parent. It was not live before the parent had ended.
+    const isOfParent = first.gap === 'rollback' && base.moment === first.after && base.lineage === undefined;
+    if (!isOfParent && branchOfSet(base, chains) !== branch) continue;
+    const parentEnds = chains
+      .map((other) => other.slices.at(-1)!.upTo)
+      .filter((upTo) => isOfParent && compareMoments(upTo, first.upTo) < 0);
+    const from = parentEnds.reduce(later, base.moment);
+    const swap = swaps.find(
+      ({ restore, last }) => base.lineage?.omits?.includes(restore) && compareMoments(base.moment, last) < 0,
+    );
+    const to = swap ? later(from, swap.before) : end;
+    const set = swap ? { ...base, upTo: to } : base;
+    const last = spans.at(-1);
+    if (last === undefined || compareMoments(last.to, from) < 0) spans.push({ branch, from, to, sets: [set], slices });
+    else spans[spans.length - 1] = { ...last, to: later(last.to, to), sets: [...last.sets, set] };
   }
-  return chains;
-}
-
-/** Empty where no set lies within the chain. */
-function spanOf(slices: readonly Slice[], bases: readonly BaseSet[]): readonly Span[] {
-  const [after, to] = [slices[0]!.after, slices[slices.length - 1]!.upTo];
-  const sets = bases.filter(({ moment }) => isWithin(moment, { from: after, to }));
-  return sets.length === 0 ? [] : [{ from: sets[0]!.moment, to, sets, slices }];
+  return spans;
 }
 
 function isWithin(moment: Moment, { from, to }: Pick<Span, 'from' | 'to'>): boolean {
   return compareMoments(from, moment) <= 0 && compareMoments(moment, to) <= 0;
 }
 
-/** A chain that lies within a longer one (two consoles, each with its own) adds nothing. */
+/** A span that lies within a longer one of its branch (two consoles, each with its own) adds nothing. */
 function withoutCovered(spans: readonly Span[]): Span[] {
   return spans.filter(
     (span, index) =>
       !spans.some((other, place) => {
-        const covers = isWithin(span.from, other) && isWithin(span.to, other);
+        const covers = span.branch === other.branch && isWithin(span.from, other) && isWithin(span.to, other);
         const isSame = other.from === span.from && other.to === span.to;
         return place !== index && covers && (!isSame || place < index);
       }),
@@ -124,22 +129,19 @@ function gapsBetween(spans: readonly Span[], slices: readonly Slice[]): readonly
     const before = spans.slice(0, index + 1).map(({ to }) => to);
     const from = before.reduce(later);
     if (compareMoments(from, span.from) >= 0) return [];
-    return [{ from, to: span.from, reason: reasonOf(span, from, slices) }];
+    return [{ from, to: span.from, reason: reasonOf(span, spans[index]!, from, slices) }];
   });
 }
 
-function reasonOf({ from: to, slices: [first] }: Span, from: Moment, all: readonly Slice[]): Gap['reason'] {
+function reasonOf(
+  { from: to, slices: [first], branch }: Span,
+  before: Span,
+  from: Moment,
+  all: readonly Slice[],
+): Gap['reason'] {
+  if (branch !== before.branch) return 'rollback';
+  if (compareMoments(before.to, before.slices.at(-1)?.upTo ?? before.to) < 0) return 'swap';
   if (first?.gap) return first.gap;
   const inGap = all.some((slice) => compareMoments(slice.upTo, from) > 0 && compareMoments(slice.upTo, to) <= 0);
   return inGap || (first !== undefined && first.previous !== null) ? 'missing' : 'not-saved';
-}
-
-/** What is replayed on that very set to come to `moment`. Null where nothing leads there from it. */
-export function slicesFrom({ spans }: Coverage, setId: string, moment: Moment): readonly Slice[] | null {
-  for (const span of spans) {
-    const set = span.sets.find(({ id }) => id === setId);
-    if (set && isWithin(moment, { from: set.moment, to: span.to }))
-      return slicesBetween(span.slices, set.moment, moment);
-  }
-  return null;
 }

@@ -37,6 +37,14 @@ export function momentText(moment: Moment): string {
   return `${new Date(msOfMoment(moment)).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
 }
 
+/** In a form that `until` takes: `2026-11-20 14:32:00.250 UTC`. */
+export function exactTimeText(atMs: number): string {
+  return new Date(atMs)
+    .toISOString()
+    .replace('T', ' ')
+    .replace(/(?:\.000)?Z/, ' UTC');
+}
+
 /** Everything written before that second, and nothing of it. */
 export function momentOfMs(atMs: number): Moment {
   return `${Math.floor(atMs / 1000)}.0`;

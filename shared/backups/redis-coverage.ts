@@ -38,14 +38,21 @@ export function redisCoverageOf(bases: readonly RedisBase[], slices: readonly Re
   return { spans, gaps, reaches };
 }
 
-/** Says whether and how `atMs` can be restored: from the last full backup before it, or else from `setId` alone. */
-export function redisAnswerFor({ spans, reaches }: RedisCoverage, atMs: number, setId?: string): RedisAnswer {
-  const allowed = reaches.filter(({ base }) => setId === undefined || base.id === setId);
-  const reach = [...allowed].reverse().find((each) => spansOf(each).some((span) => isWithin(atMs, span)));
+/**
+ * Says whether and how `atMs` can be restored: from the last full backup before it. `isBeforeFlush`: the replay ends at a saved flush, which
+ * is a place in the stream. That is exact even where times are not, as while a large flush blocks the server.
+ */
+export function redisAnswerFor(
+  { spans, reaches }: RedisCoverage,
+  atMs: number,
+  { isBeforeFlush = false } = {},
+): RedisAnswer {
+  const periodsOf = (reach: RedisReach) =>
+    isBeforeFlush ? [{ fromMs: reach.base.atMs, toMs: reach.toMs }] : spansOf(reach);
+  const reach = [...reaches].reverse().find((each) => periodsOf(each).some((span) => isWithin(atMs, span)));
   if (reach === undefined) {
-    const near = setId === undefined ? spans : allowed.flatMap(spansOf);
-    const beforeMs = near.filter(({ toMs }) => toMs < atMs).at(-1)?.toMs ?? null;
-    return { possible: false, beforeMs, afterMs: near.find(({ fromMs }) => fromMs > atMs)?.fromMs ?? null };
+    const beforeMs = spans.filter(({ toMs }) => toMs < atMs).at(-1)?.toMs ?? null;
+    return { possible: false, beforeMs, afterMs: spans.find(({ fromMs }) => fromMs > atMs)?.fromMs ?? null };
   }
   const shards = reach.shards.map((shard) => {
     const seen = shard.pieces.flatMap(({ slots }) => slots);

@@ -1,7 +1,7 @@
 // Which sets of a store stay and which go, by the store's rule and by what must never be lost: one decision, for the plan, the
 // removal itself and the screen. Pure; it knows neither folders nor buckets.
 
-import { answerFor, baseOf, coverageOf } from './coverage.ts';
+import { baseOf, coverageOf, pointsFor } from './coverage.ts';
 import { holdsAll, newestFirst, type BackupSet, type SetCopy } from '../model/backup.ts';
 import type { Slice } from '../model/coverage.ts';
 import type { Profile, Retention } from '../model/profile.ts';
@@ -75,7 +75,7 @@ export function retentionOf(
 }
 
 /**
- * Slices of a store that no moment of its days is restored with: those that end before the set `setNeededFor` names, or before
+ * Slices of a store that no moment of its days is restored with: those that end before the sets that `setsNeededFor` names, or before
  * the days themselves where no set does. A rule without days keeps them from the oldest set that stays. The last slice always
  * stays: the next one goes on from it. None goes while a set of MongoDB is held. Oldest first.
  */
@@ -127,18 +127,12 @@ export function restorePointMs({ mongo, startedMs }: BackupSet): number {
 }
 
 /**
- * The set that a store's days cannot be restored without: any moment of them is restored from the last set before it, with the
- * slices of the oplog in between. Null where no slices lead from a set to where those days begin.
+ * The sets that a store's days cannot be restored without: any moment of them is restored from the last set before it, with the
+ * slices of the oplog in between. One for each branch whose slices lead from a set to where those days begin.
  */
-function setNeededFor(
-  days: number,
-  sets: readonly BackupSet[],
-  slices: readonly Slice[],
-  nowMs: number,
-): string | null {
+function setsNeededFor(sets: readonly BackupSet[], slices: readonly Slice[], fromMs: number): readonly string[] {
   const bases = sets.flatMap((set) => baseOf(set) ?? []);
-  const answer = answerFor(coverageOf(bases, slices), momentOfMs(nowMs - days * DAY_MS));
-  return answer.possible ? answer.point.set.id : null;
+  return pointsFor(coverageOf(bases, slices), momentOfMs(fromMs)).map(({ set }) => set.id);
 }
 
 function redisSetNeededFor(sets: readonly BackupSet[], stream: readonly RedisSlice[], fromMs: number): string | null {
@@ -223,7 +217,8 @@ function keepersOf(held: readonly Held[], rule: Retention, known: Known): Readon
   );
   if (days !== undefined) {
     const sets = sound.map(({ set }) => set);
-    const ids = [setNeededFor(days, sets, slices, nowMs), redisSetNeededFor(sets, stream, nowMs - days * DAY_MS)];
+    const fromMs = nowMs - days * DAY_MS;
+    const ids = [...setsNeededFor(sets, slices, fromMs), redisSetNeededFor(sets, stream, fromMs)];
     keep('needed', ids.flatMap(withId));
   }
   keep(

@@ -3,10 +3,18 @@ import { call, Nothing, OnProfile, stream } from './define.ts';
 import type { CollectionInSet, RedisSettingsInSet, RestoreLeft } from '../model/backup.ts';
 import type { ContinuousStatus } from '../model/continuous.ts';
 import type { Coverage } from '../model/coverage.ts';
+import type { LaneCoverage, SavedDeployment } from '../model/timeline.ts';
 
 export const backupsContract = {
   /** Which moments of MongoDB can be restored, from all stores. Reads headers of sets and slices: asked when it is looked at. */
   'backups.coverage': call<Coverage>()('read', OnProfile),
+  /** The same of Redis. With `atMs`, also the full backup that a restore to that time would begin at, or null if there is none. */
+  'backups.redisCoverage': call<LaneCoverage & { readonly set?: string | null }>()(
+    'read',
+    OnProfile.extend({ atMs: z.number().int().optional() }),
+  ),
+  /** Every connection that has backups in this one's stores, the one with the newest first. Asks no server. */
+  'backups.deployments': call<readonly SavedDeployment[]>()('read', OnProfile),
   /** What restores have left on the servers of MongoDB, newest first. Reads all their names: asked when it is looked at. */
   'backups.restoresLeft': call<readonly RestoreLeft[]>()('read', OnProfile),
   /** The collections of a set. Reads its manifest. */

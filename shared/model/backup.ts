@@ -5,7 +5,7 @@ import type { Inconsistency, Omission, SetSizes, Shrink, Side } from '../backups
 import type { Moment } from '../backups/moment.ts';
 import type { Wording } from '../text.ts';
 import type { SlotRange } from '../slots.ts';
-import type { SliceHeader } from './coverage.ts';
+import type { SetLineage, SliceHeader } from './coverage.ts';
 import type { StoreTarget } from './profile.ts';
 import type { RedisPositions, RedisSliceHeader } from './redis-coverage.ts';
 
@@ -69,6 +69,8 @@ export interface BackupSet {
     readonly keys: number;
     readonly slotsCovered: number;
   } | null;
+  /** Of MongoDB. Absent before format 5, and where the oplog cannot be read. */
+  readonly lineage?: SetLineage;
   /** Of a slice of the oplog, which holds neither. Slices are not among the sets. */
   readonly oplog?: SliceHeader;
   /** Of a slice of Redis' replication stream. */

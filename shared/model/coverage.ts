@@ -3,6 +3,38 @@
 import type { Moment } from '../backups/moment.ts';
 import type { Activity } from '../timeline/activity.ts';
 
+/** Where a backup, or the end of a slice, lies in the tree of a connection's history. */
+export interface Lineage {
+  /** The replica set's `replicaSetId`. A clone has the same. Null if the user may not read it. */
+  readonly deployment: string | null;
+  readonly branch: string;
+  /** The term and hash of the oplog entry at that moment. Null if the oplog no longer had it. */
+  readonly entry: { readonly term: number; readonly hash: string } | null;
+}
+
+export interface SetLineage extends Lineage {
+  /** Only in the first backup of a branch. */
+  readonly fork?: Fork | undefined;
+  /** The restores whose leftover collections the servers had then. No backup holds those. */
+  readonly omits?: readonly string[] | undefined;
+}
+
+/** The servers no longer had the last saved write of `parent`: they went back, or others took their place. */
+export interface Fork {
+  readonly parent: string;
+  /** The last write that both branches have. Null for another deployment, or if the oplog does not tell. */
+  readonly shared: Moment | null;
+  /** The last saved write of `parent`. */
+  readonly lost: Moment;
+}
+
+/** Leftover collections of a restore were given live names after `before` and up to `last`: a cut-over or a cut-back. */
+export interface Swap {
+  readonly restore: string;
+  readonly before: Moment;
+  readonly last: Moment;
+}
+
 /** What a slice of the oplog says of itself to anybody, without any key. */
 export interface SliceHeader {
   /** The last write before the slice; it holds what came after it. */
@@ -21,9 +53,12 @@ export interface SliceHeader {
   readonly endsAs?: { readonly id: string; readonly link: string } | undefined;
   /** Absent in older slices. No part of the link. */
   readonly activity?: Activity | undefined;
+  /** Absent before format 5, as is `swaps`. No part of the link. */
+  readonly lineage?: Lineage | undefined;
+  readonly swaps?: readonly Swap[] | undefined;
 }
 
-/** `outrun`: the server had forgotten the writes after the last slice. `rollback`: it had taken the last of them back. */
+/** `outrun`: the server had forgotten the writes after the last slice. `rollback`: it went back, or is another one. */
 export type GapReason = 'outrun' | 'rollback';
 
 export interface Slice extends SliceHeader {
@@ -37,10 +72,14 @@ export interface BaseSet {
   readonly moment: Moment;
   /** Some of it could not be read when it was taken. */
   readonly lacks?: true;
+  readonly lineage?: SetLineage | undefined;
+  /** In a span: no replay on it goes further, because it lacks the collections that were swapped in next. */
+  readonly upTo?: Moment;
 }
 
-/** Every moment from one to the other can be restored. `from` is the moment of a set; without slices it is that moment alone. */
+/** Every moment from one to the other can be restored. Without slices it is the moment of one set. Spans of two branches may overlap. */
 export interface Span {
+  readonly branch: string;
   readonly from: Moment;
   readonly to: Moment;
   /** Oldest first; at least one. */
@@ -49,11 +88,12 @@ export interface Span {
   readonly slices: readonly Slice[];
 }
 
-/** `not-saved`: there is no slice at all in between. `missing`: a slice that was there once is not found, or is not the one it was. */
+/** `not-saved`: there is no slice at all in between. `missing`: a slice that was there once is not found, or is not the one it was.
+ * `swap`: see `BaseSet.upTo`. */
 export interface Gap {
   readonly from: Moment;
   readonly to: Moment;
-  readonly reason: GapReason | 'not-saved' | 'missing';
+  readonly reason: GapReason | 'not-saved' | 'missing' | 'swap';
 }
 
 export interface Coverage {
@@ -61,19 +101,29 @@ export interface Coverage {
   readonly spans: readonly Span[];
   /** Between the spans. */
   readonly gaps: readonly Gap[];
+  /** Oldest first, each with the moment of its branch's first backup. Absent while history has one branch. */
+  readonly forks?: readonly (Fork & { readonly branch: string; readonly at: Moment })[];
   /** The server's oplog no longer reaches back to the last span, so no slice can extend it. Absent: it does, or that is not known. */
   readonly outrun?: true;
+  /** With `outrun`: the servers went back or are others, so the store has writes that they lack. */
+  readonly diverged?: true;
 }
 
 /** How one moment would be restored. */
 export interface RestorePoint {
   readonly moment: Moment;
   readonly set: BaseSet;
+  readonly branch: string;
   /** Those to be replayed, oldest first; none where the set is of that very moment. */
   readonly slices: readonly Slice[];
 }
 
 export type RestoreAnswer =
   | { readonly possible: true; readonly point: RestorePoint }
-  /** The nearest moments that can be restored. */
-  | { readonly possible: false; readonly before: Moment | null; readonly after: Moment | null };
+  /** The nearest moments that can be restored. `branches`: several were live then, and one has to be chosen. */
+  | {
+      readonly possible: false;
+      readonly before: Moment | null;
+      readonly after: Moment | null;
+      readonly branches?: readonly string[];
+    };

@@ -13,10 +13,17 @@ export interface LaneGap extends Period {
   readonly reason: Gap['reason'] | RedisGap['reason'] | 'backlog' | 'stream-missing';
 }
 
+export interface LaneSpan extends Period {
+  /** Only where history has several. */
+  readonly branch?: string;
+}
+
 export interface Lane {
   readonly database: Database;
   /** What can be restored, oldest first. A backup without slices is a period of no length. */
-  readonly spans: readonly Period[];
+  readonly spans: readonly LaneSpan[];
+  /** The writes that the servers lost by going back, which exist only in the store. Absent: there are none. */
+  readonly abandoned?: readonly Required<LaneSpan>[];
   readonly gaps: readonly LaneGap[];
   readonly backups: readonly { readonly id: string; readonly atMs: number }[];
   /** Per second, in equal columns of the timeline. The deletes are among the writes. */
@@ -26,6 +33,26 @@ export interface Lane {
   readonly marked: readonly number[];
 }
 
+export type LaneCoverage = Pick<Lane, 'database' | 'spans' | 'gaps' | 'abandoned'>;
+
+/** What a store holds of one connection, which this console need not know. */
+export interface SavedDeployment {
+  /** What `from` of a restore takes. */
+  readonly id: string;
+  /** A few of its servers. Encrypted backups name none. */
+  readonly servers: readonly string[];
+  readonly backups: number;
+  readonly newest: {
+    readonly id: string;
+    readonly finishedMs: number;
+    readonly isEncrypted: boolean;
+    readonly keyId: string | null;
+  };
+  readonly lanes: readonly LaneCoverage[];
+  /** The parameters of `backup.restore` that bring back the last saved state of each database. */
+  readonly restore: Readonly<Record<string, string>>;
+}
+
 export interface Mark extends ActivityMark {
   readonly kind: Exclude<MarkKind, 'slot-move'>;
   readonly database: Database;
@@ -33,6 +60,8 @@ export interface Mark extends ActivityMark {
   readonly collections?: readonly string[];
   /** Of a flush: how many shards Redis had. `count` says how many it reached. */
   readonly shards?: number;
+  /** Only where history has several. */
+  readonly branch?: string;
   /** The time just before it is covered. */
   readonly isRestorable: boolean;
 }

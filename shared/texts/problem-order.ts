@@ -106,6 +106,7 @@ const HARM: Readonly<Record<ProblemKind, number>> = {
   'mongo.oplog-window': 4.3,
   'backup.oplog-outrun': 4.4,
   'backup.oplog-gap': 4.4,
+  'backup.fork': 4.4,
   'backup.oplog-adrift': 4.4,
   'backup.not-consistent': 4.4,
   'backup.old': 4.5,

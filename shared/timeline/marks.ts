@@ -16,7 +16,10 @@ const MOST_NAMES = 5;
 export type SliceMark = ActivityMark & Pick<Mark, 'shards'>;
 
 /** Of all slices of one database, oldest first. */
-export function eventsOf(marks: readonly SliceMark[], lane: Pick<Lane, 'database' | 'spans'>): readonly Mark[] {
+export function eventsOf(
+  marks: readonly SliceMark[],
+  lane: Pick<Lane, 'database' | 'spans'> & Partial<Pick<Lane, 'gaps'>>,
+): readonly Mark[] {
   const ofKind = (wanted: ActivityMark['kind']): SliceMark[] =>
     joinMarks(
       marks.filter(({ kind }) => kind === wanted),
@@ -43,7 +46,12 @@ export function eventsOf(marks: readonly SliceMark[], lane: Pick<Lane, 'database
     ...databases,
   ]
     .map((mark) => {
-      const isRestorable = covers(lane.spans, mark.before ? msOfMoment(mark.before) : mark.atMs);
+      // A restore stops at the flush itself, so it needs the writes before it and not their times.
+      const untimed =
+        mark.kind === 'flushall' || mark.kind === 'flushdb'
+          ? (lane.gaps ?? []).filter(({ reason }) => reason === 'late')
+          : [];
+      const isRestorable = covers([...lane.spans, ...untimed], mark.before ? msOfMoment(mark.before) : mark.atMs);
       return { ...mark, kind: mark.kind as Mark['kind'], database: lane.database, isRestorable };
     })
     .sort((a, b) => a.atMs - b.atMs);
@@ -95,7 +103,7 @@ export function restoreBefore(marks: readonly Mark[]): Readonly<Record<string, s
   const place = mongo?.collections && { mode: 'in-place', collections: mongo.collections.join(', ') };
   return {
     what: mongo && redis ? 'all' : mongo ? 'mongo' : 'redis',
-    ...(mongo && { until: timeBefore(mongo), ...place }),
+    ...(mongo && { until: timeBefore(mongo), ...(mongo.branch && { branch: mongo.branch }), ...place }),
     ...(redis && { [mongo ? 'redisUntil' : 'until']: timeBefore(redis) }),
     ...(redis && redis.kind !== 'deletes' && { redisStop: 'flush' }),
     // Whatever left other keys alone must not cost them their later writes. A cluster has one database, so FLUSHDB empties it too.

@@ -1,6 +1,6 @@
 // The spans and gaps of one database in words, for the screen and the command line.
 
-import type { Changes, Lane, LaneGap } from '../model/timeline.ts';
+import type { Changes, LaneCoverage, LaneGap, LaneSpan, SavedDeployment } from '../model/timeline.ts';
 import type { Text } from '../text.ts';
 import { viewText } from '../views/view.ts';
 
@@ -12,20 +12,39 @@ interface Part {
 }
 
 /** The newest, and those first. */
-export function laneParts({ spans, gaps }: Lane): readonly Part[] {
-  const covered = spans.map(({ fromMs: from, toMs: to }) => ({
+export function laneParts({ spans, gaps, abandoned = [] }: LaneCoverage): readonly Part[] {
+  const covered = spans.map(({ fromMs: from, toMs: to, branch }) => ({
     fromMs: from,
     health: 'healthy' as const,
-    words: from === to ? viewText('coverage.moment', { at: from }) : viewText('coverage.span', { from, to }),
+    words:
+      from === to
+        ? viewText('coverage.moment', { at: from })
+        : branch === undefined
+          ? viewText('coverage.span', { from, to })
+          : viewText('coverage.span.branch', { from, to, branch }),
   }));
   const missing = gaps.map((gap) => ({ fromMs: gap.fromMs + 1, health: 'attention' as const, words: gapWords(gap) }));
-  return [...covered, ...missing].sort((a, b) => b.fromMs - a.fromMs).slice(0, MOST_PARTS);
+  const lost = abandoned.map((each) => ({
+    fromMs: each.fromMs + 1,
+    health: 'attention' as const,
+    words: abandonedWords(each),
+  }));
+  return [...covered, ...missing, ...lost].sort((a, b) => b.fromMs - a.fromMs).slice(0, MOST_PARTS);
 }
 
 export function gapWords({ reason, fromMs: from, toMs: to }: LaneGap): Text {
   return viewText(`coverage.gap.${reason}`, { from, to });
 }
 
+export function abandonedWords({ fromMs: from, toMs: to, branch }: Required<LaneSpan>): Text {
+  return viewText('coverage.fork', { from, to, branch });
+}
+
 export function changeWords({ created, changed, removed, same }: Changes): Text {
   return viewText('timeline.changes', { created, changed, removed, same });
+}
+
+export function deploymentWords({ backups, newest }: SavedDeployment): readonly Text[] {
+  const key = newest.keyId === null ? viewText('recover.passphrase') : viewText('recover.key', { keyId: newest.keyId });
+  return [viewText('recover.backups', { backups, at: newest.finishedMs }), ...(newest.isEncrypted ? [key] : [])];
 }

@@ -1,6 +1,6 @@
 // Which moments of MongoDB can be restored: spans and gaps along one line of time, and the answer for one moment.
 
-import { answerFor } from '../backups/coverage.ts';
+import { answerFor, pointsFor } from '../backups/coverage.ts';
 import type { Coverage, Gap, RestorePoint } from '../model/coverage.ts';
 import { msOfMoment, type Moment } from '../backups/moment.ts';
 import type { Text } from '../text.ts';
@@ -8,7 +8,7 @@ import { viewText } from './view.ts';
 
 export interface BarPart {
   /** `since`: after the last moment that can be restored, until now. */
-  readonly kind: 'span' | 'since' | Gap['reason'];
+  readonly kind: 'span' | 'since' | 'diverged' | Gap['reason'];
   readonly fromMs: number;
   readonly toMs: number;
   /** Of the whole bar, 0 … 1. */
@@ -20,7 +20,7 @@ export interface BarPart {
 const THINNEST = 0.004;
 
 /** From the first moment that can be restored until now. Empty where there is none. */
-export function barParts({ spans, gaps, outrun }: Coverage, nowMs: number): readonly BarPart[] {
+export function barParts({ spans, gaps, outrun, diverged }: Coverage, nowMs: number): readonly BarPart[] {
   const times = spans.flatMap(({ from, to }) => [msOfMoment(from), msOfMoment(to)]);
   if (times.length === 0) return [];
   const [first, last] = [Math.min(...times), Math.max(...times)];
@@ -33,7 +33,7 @@ export function barParts({ spans, gaps, outrun }: Coverage, nowMs: number): read
   const parts = [
     ...gaps.map(({ from, to, reason }) => place(reason, msOfMoment(from), msOfMoment(to))),
     ...spans.map(({ from, to }) => place('span', msOfMoment(from), msOfMoment(to))),
-    ...(end > last ? [place(outrun ? 'outrun' : 'since', last, end)] : []),
+    ...(end > last ? [place(diverged ? 'diverged' : outrun ? 'outrun' : 'since', last, end)] : []),
   ];
   return parts.sort((a, b) => a.fromMs - b.fromMs || a.toMs - b.toMs);
 }
@@ -47,7 +47,7 @@ export interface Answer {
   readonly words: Text;
   /** How it would be restored; null where it cannot be. */
   readonly point: RestorePoint | null;
-  /** The nearest that can be, where it cannot. */
+  /** The nearest that can be, where it cannot; or the same moment on each branch that was live. */
   readonly near: readonly RestorePoint[];
   /** MongoDB may still have what was written since the last moment that is saved. */
   readonly isLater: boolean;
@@ -56,12 +56,19 @@ export interface Answer {
 export function answerWords(coverage: Coverage, moment: Moment): Answer {
   const answer = answerFor(coverage, moment);
   if (!answer.possible) {
+    if (answer.branches)
+      return { words: viewText('coverage.branches'), point: null, near: pointsFor(coverage, moment), isLater: false };
     const near = [answer.before, answer.after].flatMap((each) => {
-      const other = each === null ? null : answerFor(coverage, each);
-      return other?.possible ? [other.point] : [];
+      return each === null ? [] : pointsFor(coverage, each);
     });
     const isAfterAll = answer.before !== null && answer.after === null;
-    if (isAfterAll && coverage.outrun) return { words: viewText('coverage.outrun'), point: null, near, isLater: false };
+    if (isAfterAll && coverage.outrun)
+      return {
+        words: viewText(coverage.diverged ? 'coverage.diverged' : 'coverage.outrun'),
+        point: null,
+        near,
+        isLater: false,
+      };
     return { words: viewText('coverage.no'), point: null, near, isLater: isAfterAll };
   }
   const { set, slices } = answer.point;

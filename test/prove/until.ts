@@ -5,7 +5,6 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { MongoClient } from 'mongodb';
-import { timestampOf } from '../../main/backup/mongo/oplog/slice-range.ts';
 import { isSetId } from '../../main/backup/set/set-folder.ts';
 import type { MongoSetHandle } from '../../main/lab/servers/mongo-set.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
@@ -16,6 +15,7 @@ import { waitFor } from '../fixtures/wait-for.ts';
 import { openBank, violations, type Bank } from './load/bank.ts';
 import { injectFault, recover } from './load/faults.ts';
 import { seededRandom, type ProofOptions, type ProofResult } from './proof.ts';
+import { timestampOf } from '../../main/backup/mongo/oplog/find-entry.ts';
 
 interface World {
   readonly set: MongoSetHandle;

@@ -6,6 +6,8 @@ import { SYSTEM_DATABASES } from '../../mongo/mongo-access.ts';
 import { idOfSideDatabase, parseWorkingName } from '../../mongo/own-names.ts';
 import { documentOf, documentsOf, fieldsOf, isTrue, stringOf, type RawFields } from '../mongo/bson/bson.ts';
 import { ActivityRecorder } from './recorder.ts';
+import type { Swap } from '../../../shared/model/coverage.ts';
+import { placeOf } from '../mongo/collections/names.ts';
 
 const DATE = 0x09;
 
@@ -13,6 +15,7 @@ type OnDestroyed = (kind: MarkKind, namespace: string, atMs: number) => void;
 
 export class MongoActivity extends ActivityRecorder {
   readonly #onDestroyed: OnDestroyed | undefined;
+  readonly #swaps = new Map<string, Swap>();
 
   /** `onDestroyed` is told the names, which the activity does not keep. */
   constructor(onDestroyed?: OnDestroyed) {
@@ -30,7 +33,23 @@ export class MongoActivity extends ActivityRecorder {
     if (ts === undefined) return;
     const seconds = ts.readUInt32LE(4);
     const atMs = wall?.type === DATE ? Number(wall.bytes.readBigInt64LE(0)) : seconds * 1000;
-    this.#operation(fields, atMs, `${seconds}.${Math.max(0, ts.readUInt32LE(0) - 1)}`);
+    const before = `${seconds}.${Math.max(0, ts.readUInt32LE(0) - 1)}`;
+    this.#operation(fields, atMs, before);
+    const restore = swappedBy(fields);
+    if (restore === null) return;
+    this.#swaps.set(restore, {
+      restore,
+      before,
+      ...this.#swaps.get(restore),
+      last: `${seconds}.${ts.readUInt32LE(0)}`,
+    });
+  }
+
+  /** The cut-overs and cut-backs since they were last taken. */
+  takeSwaps(): readonly Swap[] {
+    const swaps = [...this.#swaps.values()];
+    this.#swaps.clear();
+    return swaps;
   }
 
   #operation(fields: RawFields, atMs: number, before: Moment): void {
@@ -53,6 +72,14 @@ export class MongoActivity extends ActivityRecorder {
     const name = kind === 'rename' ? stringOf(command, 'to') : prefix + stringOf(command, 'drop');
     this.#onDestroyed?.(kind, seriesName(name), atMs);
   }
+}
+
+/** The restore whose leftover collection this entry gives a live name. */
+function swappedBy(fields: RawFields): string | null {
+  if (stringOf(fields, 'op') !== 'c') return null;
+  const command = fieldsOf(documentOf(fields, 'o')!);
+  if (!command.has('renameCollection') || !isUsers(stringOf(command, 'to'))) return null;
+  return parseWorkingName(placeOf(stringOf(command, 'renameCollection')).name)?.id ?? null;
 }
 
 /** `prefix`: the database and a dot. */

@@ -20,11 +20,17 @@ import {
  * What can be known of a slice without its key. The next slice refers to it by `link`, a hash of everything that a new key leaves as it is.
  */
 export function sliceHeader(id: string, slice: Omit<SliceHeader, 'link'>, files: readonly StoredFile[]): SliceHeader {
-  const { after, upTo, term, entries, previous, gap, activity, endsAs } = slice;
+  const { after, upTo, term, entries, previous, gap, activity, endsAs, lineage, swaps } = slice;
   const hashes = files.map(({ path, sha256 }) => [path, sha256]);
   const linked = [id, after, upTo, term, entries, previous && [previous.id, previous.link], gap, hashes];
   const link = checksumOf(endsAs ? [...linked, [endsAs.id, endsAs.link]] : linked);
-  return { after, upTo, term, entries, previous, gap, link, ...(endsAs && { endsAs }), ...(activity && { activity }) };
+  const optional = {
+    ...(endsAs && { endsAs }),
+    ...(activity && { activity }),
+    ...(lineage && { lineage }),
+    ...(swaps && { swaps }),
+  };
+  return { after, upTo, term, entries, previous, gap, link, ...optional };
 }
 
 /** Without the manifest itself. */
@@ -33,7 +39,11 @@ export function sizeOf({ files }: { readonly files: readonly StoredFile[] }): nu
 }
 
 /** The figures of a set that a list shows. */
-export type Contents = Pick<BackupSet, 'mongo' | 'redis' | 'oplog' | 'stream' | 'positions' | 'checkpoint'> & SetMarks;
+export type Contents = Pick<
+  BackupSet,
+  'mongo' | 'redis' | 'oplog' | 'stream' | 'positions' | 'lineage' | 'checkpoint'
+> &
+  SetMarks;
 
 export function aboutOf(manifest: Manifest): Contents {
   const { id, mongo, redis, oplog, stream, files } = manifest;
@@ -45,6 +55,7 @@ export function aboutOf(manifest: Manifest): Contents {
     ...(oplog && { oplog: sliceHeader(id, oplog, files) }),
     ...(stream && { stream }),
     ...(positions && { positions }),
+    ...(mongo?.lineage && { lineage: mongo.lineage }),
     mongo: mongo && {
       version: mongo.version,
       replicaSet: mongo.replicaSet,

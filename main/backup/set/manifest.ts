@@ -12,6 +12,7 @@ import { StreamInSet } from '../redis/stream/slice-schema.ts';
 import { CHUNK_BYTES, COMPRESSIONS } from './compression.ts';
 import { damaged, storeError } from './errors.ts';
 import { appError } from '../../kit/app-error.ts';
+import { LineageInSet, LineageInSlice, SwapsInSlice } from '../mongo/oplog/lineage-schema.ts';
 
 /** Relative, with `/`, and never out of the folder. */
 const SetPath = z
@@ -33,9 +34,9 @@ export const LARGEST_MANIFEST_BYTES = 256 * 1024 * 1024;
 const FORMAT = 'marsad-set';
 /**
  * 1: files are hashed as a whole. 2: files are in chunks. 3: content hashes may be MurmurHash3. 4: a set may hold the oplog of its copy, and
- * collections in segments. All are read; new sets use 4.
+ * collections in segments. 5: sets and slices name their place in history. All are read; new sets use 5.
  */
-const FORMAT_VERSION = 4;
+const FORMAT_VERSION = 5;
 
 /** Data that does not compress grows a little, and a seal adds 16 bytes. */
 const LARGEST_CHUNK_BYTES = CHUNK_BYTES + 64 * 1024;
@@ -174,6 +175,7 @@ export const MongoInSet = z.strictObject({
    * after. Absent in older sets, and if there was no primary.
    */
   asOf: Between.optional(),
+  lineage: LineageInSet.optional(),
   /** The writes that were made during the copy. Absent if the files of the collections alone are as of `clusterTime`. */
   oplog: z.strictObject({ after: MomentText, parts: z.array(DocumentsInFile) }).optional(),
   /** Why the set is not one point in time of the whole deployment. */
@@ -278,6 +280,8 @@ export const OplogInSet = z.strictObject({
   gap: z.enum(['outrun', 'rollback']).nullable(),
   /** Absent in older slices. No part of the link. */
   activity: ActivityInSet.optional(),
+  lineage: LineageInSlice.optional(),
+  swaps: SwapsInSlice.optional(),
 });
 export type OplogInSet = z.infer<typeof OplogInSet>;
 
@@ -285,7 +289,7 @@ export const Tool = z.strictObject({ name: z.literal('marsad'), version: z.strin
 
 export const Manifest = z.strictObject({
   format: z.literal(FORMAT),
-  formatVersion: z.literal([1, 2, 3, FORMAT_VERSION]),
+  formatVersion: z.literal([1, 2, 3, 4, FORMAT_VERSION]),
   tool: Tool,
   id: z.string(),
   profileId: z.string(),

@@ -23,6 +23,7 @@ import {
 } from './manifest.ts';
 import { deriveKey, openText, sealText, type SetSeal } from './seal.ts';
 import { appError } from '../../kit/app-error.ts';
+import { LineageInSet, LineageInSlice, SwapsInSlice } from '../mongo/oplog/lineage-schema.ts';
 
 const Marks = z.strictObject({
   inconsistent: z.array(z.enum(INCONSISTENCIES)).optional(),
@@ -37,7 +38,7 @@ const Marks = z.strictObject({
 
 const Header = z.strictObject({
   format: z.literal('marsad-set'),
-  formatVersion: z.literal([2, 3, NEW_MANIFEST.formatVersion]),
+  formatVersion: z.literal([2, 3, 4, NEW_MANIFEST.formatVersion]),
   tool: Tool,
   id: z.string(),
   profileId: z.string(),
@@ -68,6 +69,8 @@ const Header = z.strictObject({
       gap: true,
       activity: true,
       endsAs: true,
+      lineage: true,
+      swaps: true,
     }).optional(),
     /** Absent in older sets. */
     checkpoint: Between.optional(),
@@ -75,6 +78,7 @@ const Header = z.strictObject({
     marks: Marks.optional(),
     stream: StreamInSet.optional(),
     positions: PositionsInSet.optional(),
+    lineage: LineageInSet.optional(),
   }),
   files: z.array(StoredFile),
 });
@@ -90,7 +94,7 @@ export type SealedManifest = z.infer<typeof SealedManifest>;
 
 export function sealedManifestText(manifest: Manifest, key: WrappedKey, seal: SetSeal): string {
   const { format, tool, id, profileId, startedMs, finishedMs } = manifest;
-  const { mongo, redis, checkpoint, stream, positions } = aboutOf(manifest);
+  const { mongo, redis, checkpoint, stream, positions, lineage } = aboutOf(manifest);
   const oplog = manifest.oplog && sliceOf(manifest.oplog);
   const header: Header = {
     format,
@@ -109,6 +113,7 @@ export function sealedManifestText(manifest: Manifest, key: WrappedKey, seal: Se
       ...((mongo ?? redis) && { marks: Marks.parse(marksWithoutNames(marksOf(manifest))) }),
       ...(stream && { stream: StreamInSet.parse(stream) }),
       ...(positions && { positions: PositionsInSet.parse(positions) }),
+      ...(lineage && { lineage: LineageInSet.parse(lineage) }),
     },
     files: manifest.files.map(({ path, sizeBytes, sha256 }) => ({ path, sizeBytes, sha256 })),
   };
@@ -126,7 +131,7 @@ export function openManifest({ key: _key, sealed, ...header }: SealedManifest, s
 
 /** For the catalogue: without names, which only the key reveals. */
 export function holdsOf({ id, holds, files }: SealedManifest): Contents {
-  const { mongo, redis, oplog, stream, positions, checkpoint = null } = holds;
+  const { mongo, redis, oplog, stream, positions, lineage, checkpoint = null } = holds;
   return {
     mongo: mongo && { ...mongo, moment: mongo.moment ?? null, replicaSet: '', databases: [] },
     redis,
@@ -135,6 +140,7 @@ export function holdsOf({ id, holds, files }: SealedManifest): Contents {
     ...(oplog && { oplog: sliceHeader(id, oplog, files) }),
     ...(stream && { stream }),
     ...(positions && { positions }),
+    ...(lineage && { lineage }),
   };
 }
 
@@ -145,7 +151,7 @@ function olderMarks({ mongo }: Header['holds']): SetMarks {
 }
 
 /** Without names. The order of the fields matters: the seal covers the text of the header. */
-function sliceOf({ after, upTo, term, entries, previous, gap, activity, endsAs }: OplogInSet) {
+function sliceOf({ after, upTo, term, entries, previous, gap, activity, endsAs, lineage, swaps }: OplogInSet) {
   return {
     after,
     upTo,
@@ -155,6 +161,8 @@ function sliceOf({ after, upTo, term, entries, previous, gap, activity, endsAs }
     gap,
     ...(activity && { activity: ActivityInSet.parse(activity) }),
     ...(endsAs && { endsAs }),
+    ...(lineage && { lineage: LineageInSlice.parse(lineage) }),
+    ...(swaps && { swaps: SwapsInSlice.parse(swaps) }),
   };
 }
 

@@ -13,11 +13,11 @@ import { timeText } from '../mongo/copy/moment.ts';
 import { ALL_IDS, placeToRead, type Segment } from '../mongo/copy/read-segments.ts';
 import { type DumpSource, isGone, isSnapshotRefused } from '../mongo/copy/snapshots.ts';
 import type { OplogPart } from '../mongo/oplog/save-writes.ts';
-import { canReadOplog, findEntry, timestampOf } from '../mongo/oplog/slice-range.ts';
 import { repeatWhenBrokenOff } from '../mongo/server-errors.ts';
 import type { ServerCount, SetFile } from '../set/manifest.ts';
 import type { Contents, UnfinishedWriter } from './journal.ts';
 import type { KeptMongo } from './take-over.ts';
+import { canReadOplog, findEntry, timestampOf } from '../mongo/oplog/find-entry.ts';
 
 export function noteDump(append: UnfinishedWriter['append'], atMs: number, note: DumpNote): Promise<void> {
   switch (note.kind) {

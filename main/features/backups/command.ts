@@ -30,7 +30,7 @@ import { registerLeft } from './left-command.ts';
 import { registerRemove } from './remove-command.ts';
 import { registerSettings } from './settings-command.ts';
 import { registerShow } from './show-command.ts';
-import { registerPreview, registerTimeline } from './timeline-commands.ts';
+import { registerPreview, registerRecover, registerTimeline } from './timeline-commands.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -154,6 +154,7 @@ export function registerBackups(program: Command): void {
   registerContinuous(backups);
   registerTimeline(backups);
   registerPreview(backups);
+  registerRecover(backups);
   registerRemove(backups);
   registerSettings(backups);
   registerLeft(backups);

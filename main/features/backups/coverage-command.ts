@@ -1,4 +1,4 @@
-// `marsad backups coverage`: which moments of MongoDB can be restored, and whether one of them can.
+// `marsad backups coverage`: which times of each database can be restored, and whether one of them can.
 
 import type { Command } from 'commander';
 import { answerFor } from '../../../shared/backups/coverage.ts';
@@ -10,6 +10,9 @@ import { fields } from '../../terminal/json-shape.ts';
 import { addView, type ViewOptions } from '../../terminal/view-command.ts';
 import { appError } from '../../kit/app-error.ts';
 import { terminalWords } from '../../terminal/words.ts';
+import { parseDateTime } from '../../../shared/input/date-time.ts';
+import { laneParts } from '../../../shared/timeline/parts.ts';
+import { viewText } from '../../../shared/views/view.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -29,6 +32,7 @@ export function registerCoverage(backups: Command): void {
         {
           from: t('json.clusterTime'),
           to: '',
+          branch: '',
           sets: [fields('id', 'moment')],
           slices: [
             {
@@ -39,8 +43,11 @@ export function registerCoverage(backups: Command): void {
           ],
         },
       ],
-      gaps: [{ ...fields('from', 'to'), reason: 'not-saved, outrun, rollback, missing' }],
+      gaps: [{ ...fields('from', 'to'), reason: 'not-saved, outrun, rollback, missing, swap' }],
+      forks: [fields('branch', 'parent', 'shared', 'lost', 'at')],
       outrun: 'true',
+      diverged: 'true',
+      redis: { spans: [fields('fromMs', 'toMs')], gaps: [fields('fromMs', 'toMs', 'reason')], set: '--at' },
       answer: '--at: {possible: true, point: {moment, set, slices[]}} | {possible: false, before, after}',
     },
     async read(session, { at }: CoverageOptions) {
@@ -48,28 +55,48 @@ export function registerCoverage(backups: Command): void {
       if (fault) throw appError('bad_request', 'backups.no-date-time-2', { at, cause: fault.cause });
       const { profile } = await connectProfile(session);
       const coverage = await session.app.call('backups.coverage', { profileId: profile.id });
-      return { ...coverage, answer: moment === null ? null : answerFor(coverage, moment), moment };
+      const atMs = moment === null ? undefined : (parseDateTime(at!).value ?? msOfMoment(moment));
+      const redis = profile.redis
+        ? await session.app.call('backups.redisCoverage', { profileId: profile.id, atMs })
+        : null;
+      const hasMongo = profile.mongo !== undefined || redis === null;
+      return {
+        ...coverage,
+        redis,
+        answer: moment === null ? null : answerFor(coverage, moment),
+        moment: hasMongo ? moment : null,
+      };
     },
-    exitCode: ({ answer }) => (answer?.possible === false ? EXIT.blocked : EXIT.done),
-    lines({ moment, ...coverage }, draw) {
+    // Where there are both, scripts have always been told about MongoDB.
+    exitCode: ({ answer, moment, redis }) =>
+      (moment === null ? redis?.set === null : !answer?.possible) ? EXIT.blocked : EXIT.done,
+    lines({ moment, redis, ...coverage }, draw) {
       const parts = barParts(coverage, Date.now()).toReversed();
       const asked = moment === null ? null : answerWords(coverage, moment);
+      const ofRedis = redis === null ? [] : laneParts(redis);
       return [
-        ...(parts.length === 0 ? [draw.say('coverage.none') + draw.command('plan backup.take')] : []),
+        ...(parts.length + ofRedis.length === 0 ? [draw.say('coverage.none') + draw.command('plan backup.take')] : []),
         ...draw.section(
           'coverage.title',
           parts.map((part) => draw.health(part.kind === 'span' ? 'healthy' : 'attention', partWords(part))),
         ),
-        ...(coverage.outrun ? [draw.command('run backup.take')] : []),
+        ...(coverage.outrun && !coverage.diverged ? [draw.command('run backup.take')] : []),
         ...(asked === null
           ? []
           : [
               draw.health(asked.point === null ? 'attention' : 'healthy', asked.words),
               ...asked.near.map(
-                (near) => `  ${draw.cell({ value: msOfMoment(near.moment), as: 'time' })}  (${near.moment})`,
+                (near) =>
+                  `  ${draw.cell({ value: msOfMoment(near.moment), as: 'time' })}  (${near.moment})${coverage.forks ? `  branch=${near.branch}` : ''}`,
               ),
               ...(asked.isLater ? [draw.command('run backup.oplog-slice')] : []),
             ]),
+        ...draw.section(
+          'coverage.redis.title',
+          ofRedis.map(({ health, words }) => draw.health(health, words)),
+        ),
+        ...(redis?.set ? [draw.health('healthy', viewText('coverage.redis.yes', { set: redis.set }))] : []),
+        ...(redis?.set === null ? [draw.health('attention', viewText('coverage.redis.no'))] : []),
       ];
     },
   }).option('--at <time>', t('help.backups.coverage.at'));

@@ -10,6 +10,10 @@ import type { Handlers } from '../../kit/handlers.ts';
 import { toMongoError } from '../../mongo/errors.ts';
 import type { Engine } from '../feature.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
+import { redisLane } from '../../../shared/timeline/lanes.ts';
+import { readRedisCoverage } from '../../backup/redis/stream/read-stream.ts';
+import { redisAnswerAt } from '../../backup/recovery/planner.ts';
+import { readDeployments } from '../../backup/recovery/deployments.ts';
 
 export function backupsHandlers(engine: Engine): Handlers<typeof backupsContract & typeof backupKeysContract> {
   const { fleet } = engine;
@@ -19,6 +23,14 @@ export function backupsHandlers(engine: Engine): Handlers<typeof backupsContract
       const coverage = await readCoverage((await fleet.storesOf(profileId)).backups, profileId);
       return withOutrun(coverage, fleet.sessionOf(profileId)?.mongo ?? null, engine.clock);
     },
+    'backups.redisCoverage': async ({ profileId, atMs }) => {
+      const { backups } = await fleet.storesOf(profileId);
+      const lane = redisLane(await readRedisCoverage(backups, profileId));
+      if (atMs === undefined) return lane;
+      const answer = await redisAnswerAt(backups, profileId, { atMs });
+      return { ...lane, set: answer.possible ? answer.point.setId : null };
+    },
+    'backups.deployments': async ({ profileId }) => readDeployments((await fleet.storesOf(profileId)).backups),
     'backups.restoresLeft': async ({ profileId }) => {
       const { mongo } = fleet.session(profileId);
       if (mongo === null) return [];

@@ -1,10 +1,11 @@
 // `marsad backups timeline` lists what destroyed data, with the restore for each. `marsad backups preview` looks at a point in time.
+// `marsad backups recover` lists what the stores hold of any connection.
 
 import { InvalidArgumentError, type Command } from 'commander';
 import type { PreviewRequest } from '../../../shared/contract/timeline.ts';
-import type { PreviewedValue, PreviewState } from '../../../shared/model/timeline.ts';
+import type { PreviewedValue, PreviewState, LaneCoverage } from '../../../shared/model/timeline.ts';
 import { markWords, restoreBefore, timeBefore } from '../../../shared/timeline/marks.ts';
-import { changeWords, laneParts } from '../../../shared/timeline/parts.ts';
+import { changeWords, laneParts, deploymentWords } from '../../../shared/timeline/parts.ts';
 import { viewText } from '../../../shared/views/view.ts';
 import { appError } from '../../kit/app-error.ts';
 import { shellWord } from '../../kit/process/shell-words.ts';
@@ -15,6 +16,7 @@ import { printable } from '../../terminal/printable.ts';
 import { stateOf } from '../../terminal/session.ts';
 import { addView, type ViewOptions } from '../../terminal/view-command.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
+import { style } from '../../terminal/printer.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -23,6 +25,8 @@ const t = terminalWords(en, ar);
 const DAY_MS = 86_400_000;
 const NAMES_WITHIN_MS = 20_000;
 const PERIOD = fields('fromMs', 'toMs');
+const SPAN = { ...PERIOD, branch: '' } as const;
+const LANE = { database: 'mongo, redis', spans: [SPAN], gaps: [{ ...PERIOD, reason: '' }], abandoned: [SPAN] } as const;
 const VALUE = fields('type', 'text', 'isCut', 'hasExpired');
 const CHANGES = fields('created', 'changed', 'removed', 'same');
 
@@ -33,17 +37,10 @@ export function registerTimeline(backups: Command): void {
     servers: [],
     json: {
       ...PERIOD,
-      lanes: [
-        {
-          database: 'mongo, redis',
-          spans: [PERIOD],
-          gaps: [{ ...PERIOD, reason: '' }],
-          backups: [fields('id', 'atMs')],
-        },
-      ],
+      lanes: [{ ...LANE, backups: [fields('id', 'atMs')] }],
       marks: [
         {
-          ...fields('database', 'atMs', 'toMs', 'count', 'shards', 'collections', 'isRestorable', 'before'),
+          ...fields('database', 'atMs', 'toMs', 'count', 'shards', 'collections', 'branch', 'isRestorable', 'before'),
           kind: 'flushall, flushdb, deletes, drop, drop-database, rename',
           restore: t('json.restore'),
         },
@@ -63,12 +60,7 @@ export function registerTimeline(backups: Command): void {
     },
     lines: ({ lanes, marks, moreMarks, profileId }, draw) => [
       ...(lanes.length === 0 ? [draw.say('coverage.none') + draw.command('plan backup.take')] : []),
-      ...lanes.flatMap((lane) =>
-        draw.section(
-          `timeline.${lane.database}`,
-          laneParts(lane).map(({ health, words }) => draw.health(health, words)),
-        ),
-      ),
+      ...laneLines(lanes, draw),
       ...draw.section('timeline.marks', [
         ...marks.flatMap((mark) => [
           `${draw.cell({ value: mark.atMs, as: 'time' })}  ${draw.health('critical', markWords(mark))}`,
@@ -78,6 +70,52 @@ export function registerTimeline(backups: Command): void {
       ]),
     ],
   }).option('--days <days>', t('help.backups.timeline.days'), wholeNumber(1));
+}
+
+export function registerRecover(backups: Command): void {
+  addView(backups, {
+    name: 'recover',
+    description: t('help.backups.recover'),
+    help: t('help.backups.recover.more'),
+    servers: [],
+    json: {
+      deployments: [
+        {
+          ...fields('id', 'servers', 'backups'),
+          newest: fields('id', 'finishedMs', 'isEncrypted', 'keyId'),
+          lanes: [LANE],
+          restore: t('json.restore'),
+        },
+      ],
+    },
+    async read(session) {
+      const { profile } = await connectProfile(session);
+      return {
+        deployments: await session.app.call('backups.deployments', { profileId: profile.id }),
+        profileId: profile.id,
+      };
+    },
+    lines: ({ deployments, profileId }, draw) =>
+      deployments.length === 0
+        ? [draw.say('recover.none')]
+        : deployments.flatMap((each) => [
+            `${style('bold', printable(each.id))}  ${printable(each.servers.join(', '))}`,
+            ...deploymentWords(each).map(draw.say),
+            ...laneLines(each.lanes, draw),
+            draw.say('recover.last'),
+            draw.command(restoreCommand(each.restore, profileId)),
+            '',
+          ]),
+  });
+}
+
+function laneLines(lanes: readonly LaneCoverage[], draw: Draw): readonly string[] {
+  return lanes.flatMap((lane) =>
+    draw.section(
+      `timeline.${lane.database}`,
+      laneParts(lane).map(({ health, words }) => draw.health(health, words)),
+    ),
+  );
 }
 
 function restoreCommand(parameters: Readonly<Record<string, string>>, profileId: string): string {

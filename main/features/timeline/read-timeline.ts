@@ -1,20 +1,22 @@
 // Joins sets and slices of all stores into the timeline. It asks no server, so it also works while they are down.
 
-import { compareMoments, msOfMoment } from '../../../shared/backups/moment.ts';
+import { compareMoments } from '../../../shared/backups/moment.ts';
 import { redisBasesOf, redisCoverageOf } from '../../../shared/backups/redis-coverage.ts';
 import { runsOf } from '../../../shared/backups/stream-runs.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { Coverage, Slice } from '../../../shared/model/coverage.ts';
 import type { RedisBase, RedisSlice, StreamPiece } from '../../../shared/model/redis-coverage.ts';
-import type { Database, Lane, Mark, Period, Timeline } from '../../../shared/model/timeline.ts';
+import type { Database, Lane, Mark, Period, Timeline, LaneCoverage } from '../../../shared/model/timeline.ts';
 import type { Activity, ActivityMark, MarkKind } from '../../../shared/timeline/activity.ts';
-import { eventsOf, foremost, type SliceMark } from '../../../shared/timeline/marks.ts';
+import { eventsOf, foremost } from '../../../shared/timeline/marks.ts';
 import { columnsOf, ratesOf } from '../../../shared/timeline/rates.ts';
 import type { BackupCatalogue } from '../../backup/catalogue.ts';
 import { readOplog, readSlices } from '../../backup/read-coverage.ts';
 import { readRedisSlices } from '../../backup/redis/stream/read-stream.ts';
 import type { Engine } from '../feature.ts';
 import { markNamer } from './mark-names.ts';
+import { chainsOf } from '../../../shared/backups/branches.ts';
+import { mongoLane, redisLane } from '../../../shared/timeline/lanes.ts';
 
 const MOST_LISTED = 100;
 const PATIENCE_MS = 2000;
@@ -28,9 +30,9 @@ interface Asked {
   readonly patienceMs?: number | undefined;
 }
 
-interface Saved extends Pick<Lane, 'database' | 'spans' | 'gaps'> {
+interface Saved extends LaneCoverage {
   readonly activity: readonly Activity[];
-  readonly marks: readonly SliceMark[];
+  readonly marks: readonly Mark[];
 }
 
 type Reader = (backups: BackupCatalogue, asked: Asked) => Promise<Timeline>;
@@ -44,15 +46,19 @@ export function timelineReader({ clock, lifetime }: Pick<Engine, 'clock' | 'life
       readRedisSlices(backups.stream, profileId),
     ]);
     const sets = all.filter((set) => set.profileId === profileId);
-    const slices = distinctSlices(oplog.saved);
-    const saved = [savedRedis(redisBasesOf(sets, profileId), stream), savedMongo(oplog.coverage, slices)].filter(
+    const branches = Map.groupBy(chainsOf(oplog.saved), ({ branch }) => branch);
+    const byBranch = new Map(
+      [...branches].map(([branch, chains]) => [branch, distinctSlices(chains.flatMap((chain) => chain.slices))]),
+    );
+    const slices = [...byBranch.values()].flat();
+    const saved = [savedRedis(redisBasesOf(sets, profileId), stream), savedMongo(oplog.coverage, byBranch)].filter(
       ({ database, activity }) => activity.length > 0 || sets.some((set) => set[database]),
     );
     const period = { fromMs: toMs - lengthMs, toMs };
     // A server's clock may be ahead of this one: what it wrote last must not be missing from a timeline that ends now.
     const endMs = toMs >= clock.now() - lengthMs / 100 ? Infinity : toMs;
     const marks = saved
-      .flatMap((lane) => eventsOf(lane.marks, lane))
+      .flatMap((lane) => lane.marks)
       .filter((mark) => mark.toMs >= period.fromMs && mark.atMs <= endMs)
       .sort((a, b) => b.atMs - a.atMs);
     const listed = new Set(foremost(marks, MOST_LISTED));
@@ -60,13 +66,11 @@ export function timelineReader({ clock, lifetime }: Pick<Engine, 'clock' | 'life
       marks.filter((mark) => mark.database === database && !listed.has(mark)).map(({ atMs }) => atMs);
     return {
       ...period,
-      lanes: saved.map(({ database, spans, gaps, activity }) => ({
-        database,
-        spans,
-        gaps,
+      lanes: saved.map(({ activity, marks: _marks, ...lane }) => ({
+        ...lane,
         ...ratesOf(activity, period),
-        marked: columnsOf(unlisted(database), period),
-        backups: backupsOf(sets, database, period),
+        marked: columnsOf(unlisted(lane.database), period),
+        backups: backupsOf(sets, lane.database, period),
       })),
       marks: await withNames([...listed], { profileId, oplog: backups.oplog, slices }, patienceMs),
       moreMarks: marks.length - listed.size,
@@ -89,25 +93,17 @@ export async function recentLosses(
 }
 
 function savedRedis(bases: readonly RedisBase[], all: readonly RedisSlice[]): Saved {
-  const { spans, gaps } = redisCoverageOf(bases, all);
+  const lane = redisLane(redisCoverageOf(bases, all));
   // For some minutes a merged slice stands beside its parts. A run has each byte once.
   const used = new Set<string>();
   for (const { pieces } of runsOf(all)) for (const { sliceId, from, to } of pieces) if (to > from) used.add(sliceId);
   const slices = all.filter(({ id }) => used.has(id));
-  return {
-    database: 'redis',
-    spans,
-    gaps: gaps.map(({ reason, ...gap }) => ({
-      ...gap,
-      reason: reason === 'outrun' ? 'backlog' : reason === 'missing' ? 'stream-missing' : reason,
-    })),
-    activity: slices.map(({ activity }) => activity),
-    marks: slices.flatMap(({ activity, pieces }) =>
-      activity.marks.map((mark) =>
-        mark.kind === 'flushall' || mark.kind === 'flushdb' ? { ...mark, shards: shardsAt(pieces, mark.atMs) } : mark,
-      ),
+  const marks = slices.flatMap(({ activity, pieces }) =>
+    activity.marks.map((mark) =>
+      mark.kind === 'flushall' || mark.kind === 'flushdb' ? { ...mark, shards: shardsAt(pieces, mark.atMs) } : mark,
     ),
-  };
+  );
+  return { ...lane, activity: slices.map(({ activity }) => activity), marks: eventsOf(marks, lane) };
 }
 
 /** After a failover a shard has several pieces, so shards are told apart by their slots. */
@@ -124,19 +120,17 @@ function distinctSlices(slices: readonly Slice[]): readonly Slice[] {
   return distinct;
 }
 
-function savedMongo({ spans, gaps }: Coverage, slices: readonly Slice[]): Saved {
-  const inMs = ({ from, to }: { readonly from: string; readonly to: string }): Period => ({
-    fromMs: msOfMoment(from),
-    toMs: msOfMoment(to),
+function savedMongo(coverage: Coverage, byBranch: ReadonlyMap<string, readonly Slice[]>): Saved {
+  const lane = mongoLane(coverage);
+  const marks = [...byBranch].flatMap(([branch, slices]) => {
+    const spans = lane.spans.filter((span) => (span.branch ?? branch) === branch);
+    const events = eventsOf(
+      slices.flatMap(({ activity }) => activity?.marks ?? []),
+      { database: 'mongo', spans },
+    );
+    return byBranch.size > 1 ? events.map((event) => ({ ...event, branch })) : events;
   });
-  const activity = slices.flatMap((slice) => slice.activity ?? []);
-  return {
-    database: 'mongo',
-    spans: spans.map(inMs),
-    gaps: gaps.map((gap) => ({ ...inMs(gap), reason: gap.reason })),
-    activity,
-    marks: activity.flatMap(({ marks }) => marks),
-  };
+  return { ...lane, activity: [...byBranch.values()].flat().flatMap(({ activity }) => activity ?? []), marks };
 }
 
 function backupsOf(sets: readonly BackupSet[], database: Database, { fromMs, toMs }: Period): Lane['backups'] {

@@ -130,7 +130,7 @@ test('a slice that is gone leaves a gap; slices go on, and what comes after the 
   assert.deepEqual(await problemsOf(own), [[`backup.oplog-gap/${slices[0]!.upTo}`, undefined]]);
 });
 
-test('writes the oplog does not have any more are said; a new set is asked for, and slices begin anew at it', async () => {
+test('servers that were made anew are told from the saved ones; a new set is asked for, and slices begin anew at it', async () => {
   const dataFolder = await servers.newFolder('data');
   const before = await bench({ dataFolder });
   await before.take({ what: 'mongo' });
@@ -144,7 +144,7 @@ test('writes the oplog does not have any more are said; a new set is asked for, 
   const plan = await own.engine.plan('bench', 'backup.oplog-slice', {});
   assert.equal(plan.blocked, true);
   const { reading } = plan.steps.find(({ id }) => id === 'check-range')!;
-  assert.match(inEnglish(reading?.text.values?.['reason']), /rolled over/);
+  assert.match(inEnglish(reading?.text.values?.['reason']), /these are other servers/);
   const otherClient = await other.connect();
   const isOutrun = async () =>
     (await withOutrun(await readCoverage(own.catalogue, 'bench'), { client: () => otherClient }, systemClock)).outrun;
@@ -159,7 +159,7 @@ test('writes the oplog does not have any more are said; a new set is asked for, 
   assert.equal(spans.length, 2);
   assert.deepEqual(
     gaps.map(({ reason }) => reason),
-    ['outrun'],
+    ['rollback'],
   );
 });
 

@@ -7,7 +7,6 @@ import { join } from 'node:path';
 import { before, test, type TestContext } from 'node:test';
 import { Redis } from 'ioredis';
 import type { MongoClient } from 'mongodb';
-import { timestampOf } from '../../../main/backup/mongo/oplog/slice-range.ts';
 import { UNFINISHED_FILE } from '../../../main/backup/set/set-folder.ts';
 import { readUnfinished } from '../../../main/backup/unfinished/journal.ts';
 import type { BackupSet, UnfinishedSet } from '../../../shared/model/backup.ts';
@@ -17,6 +16,7 @@ import { takeWay } from '../../fixtures/take-way.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { assertDone, backupBench, inStore, type BackupBench, type BackupBenchOptions } from '../backup-bench.ts';
 import { consoleAfter, killWhen, startConsoleToKill } from '../killed-console.ts';
+import { timestampOf } from '../../../main/backup/mongo/oplog/find-entry.ts';
 
 const DISK_BYTES = 100_000_000;
 /** What is left of the disk while it is full for a backup: less than stays free for others. */

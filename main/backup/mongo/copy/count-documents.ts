@@ -4,9 +4,9 @@ import type { Document, MongoClient } from 'mongodb';
 import type { Moment } from '../../../../shared/backups/moment.ts';
 import { orAsked } from '../bson/raw-batches.ts';
 import type { FoundCollection } from '../collections/list-collections.ts';
-import { timestampOf } from '../oplog/slice-range.ts';
 import { placeToRead } from './read-segments.ts';
 import { isGone, isSnapshotRefused } from './snapshots.ts';
+import { timestampOf } from '../oplog/find-entry.ts';
 
 export interface CountOptions {
   readonly client: MongoClient;

@@ -13,7 +13,6 @@ import type { FoundCollection } from '../collections/list-collections.ts';
 import { isAccounts, MONGO_FOLDER, namespaceOf } from '../collections/names.ts';
 import { OPLOG_FOLDER } from '../oplog/dump-oplog.ts';
 import { type OplogPart, SavedWrites } from '../oplog/save-writes.ts';
-import { canReadOplog } from '../oplog/slice-range.ts';
 import { repeatWhenBrokenOff } from '../server-errors.ts';
 import { Copies, type CopiesOptions, missingFor } from './copies.ts';
 import { describeCollection, withFiles } from './describe-collection.ts';
@@ -22,6 +21,7 @@ import { chooseEnd } from './end-of-copy.ts';
 import { chooseMoment, listAll, type Moment, type MomentOptions, timeText } from './moment.ts';
 import { Snapshots } from './snapshots.ts';
 import { writeMetadata } from './write-documents.ts';
+import { canReadOplog } from '../oplog/find-entry.ts';
 
 export interface DumpMongoOptions extends Omit<CopiesOptions, 'snapshots' | 'kept' | 'onNote'> {
   /** Default: every user database. */

@@ -11,9 +11,9 @@ import { boundAt, idOf, isMaxKey } from '../bson/id-order.ts';
 import { type IdRange, type RawBatch, readRawBatches, type ReadRawOptions } from '../bson/raw-batches.ts';
 import { storedPlaceOf, type FoundCollection } from '../collections/list-collections.ts';
 import { namespaceOf, segmentFile } from '../collections/names.ts';
-import { timestampOf } from '../oplog/slice-range.ts';
 import type { DumpSource, Reading, Snapshots } from './snapshots.ts';
 import { DocumentsFile, NO_DOCUMENTS } from './write-documents.ts';
+import { timestampOf } from '../oplog/find-entry.ts';
 
 export interface Segment extends IdRange, Reading {
   /** Null if the range is empty. */

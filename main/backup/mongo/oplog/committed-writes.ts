@@ -16,7 +16,7 @@ import {
 } from '../bson/bson.ts';
 import { readRawBatches } from '../bson/raw-batches.ts';
 import { OplogGap } from './dump-oplog.ts';
-import { OPLOG, timestampOf } from './slice-range.ts';
+import { OPLOG, timestampOf } from './find-entry.ts';
 
 export interface Committed {
   readonly operation: RawFields;

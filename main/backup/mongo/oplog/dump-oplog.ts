@@ -12,7 +12,7 @@ import { readRawBatches } from '../bson/raw-batches.ts';
 import type { DumpSource } from '../copy/snapshots.ts';
 import { repeatWhenBrokenOff } from '../server-errors.ts';
 import { DocumentsFile } from '../copy/write-documents.ts';
-import { OPLOG, type OpTime, timestampOf } from './slice-range.ts';
+import { OPLOG, type OpTime, timestampOf } from './find-entry.ts';
 
 export const OPLOG_FOLDER = 'oplog';
 
@@ -28,7 +28,7 @@ export interface DumpOplogOptions {
   readonly activity?: MongoActivity;
 }
 
-export type DumpedOplog = Pick<OplogInSet, 'entries' | 'sizeBytes' | 'contentHash' | 'activity'> & {
+export type DumpedOplog = Pick<OplogInSet, 'entries' | 'sizeBytes' | 'contentHash' | 'activity' | 'swaps'> & {
   readonly file: SetFile;
 };
 
@@ -76,7 +76,8 @@ async function dumpOnce(options: DumpOplogOptions): Promise<DumpedOplog> {
     if (last.at !== upTo.at || last.term !== upTo.term)
       throw damaged('damage.oplog-ended-early', { at: last.at, at2: upTo.at });
     const { documents, ...written } = await file.finish();
-    return { entries: documents - 1, ...written, activity: activity.take() };
+    const swaps = activity.takeSwaps();
+    return { entries: documents - 1, ...written, activity: activity.take(), ...(swaps.length > 0 && { swaps }) };
   } catch (error) {
     await file.abandon();
     if (error instanceof MongoServerError && error.code === CAPPED_POSITION_LOST) throw new OplogGap('outrun');

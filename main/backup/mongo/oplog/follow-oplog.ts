@@ -1,8 +1,7 @@
 // Saves the oplog as it is written: every few seconds one slice, of the kind that `backup.oplog-slice` writes. It saves only what a majority
 // has confirmed, so an election takes nothing back from it.
 
-import { endOf } from '../../../../shared/backups/coverage.ts';
-import { compareMoments } from '../../../../shared/backups/moment.ts';
+import { compareMoments, later } from '../../../../shared/backups/moment.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import type { Slice } from '../../../../shared/model/coverage.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
@@ -15,8 +14,10 @@ import { basesOf, readSlices } from '../../read-coverage.ts';
 import { sizeOf, sliceHeader } from '../../set/manifest-figures.ts';
 import { withPool, type WorkerPool } from '../../workers/worker-pool.ts';
 import { dumpOplog, OplogGap } from './dump-oplog.ts';
-import { findRange, type Saved, type SliceRange } from './slice-range.ts';
-import { chainOf } from './oplog-slices.ts';
+import { findRange, type SliceRange } from './slice-range.ts';
+import { endOf } from '../../../../shared/backups/branches.ts';
+import type { Saved } from './lineage.ts';
+import { coverageOf } from '../../../../shared/backups/coverage.ts';
 
 /** The store is listed this often, to notice a backup or slice that has gone from it. */
 const LISTING_LASTS_MS = 5 * 60_000;
@@ -49,15 +50,18 @@ async function follow(following: Following<MongoAccess>, pool: WorkerPool, hardS
   const work = { pool, signal: hardStop, activity: new MongoActivity() };
   for (;;) {
     const [isLast, askedMs] = [signal.aborted, clock.now()];
-    const range = await findRange(access.client(), saved, hardStop).catch(unlessBaseIsNeeded);
+    const range = saved.isCutOff ? null : await findRange(access.client(), saved, hardStop).catch(unlessBaseIsNeeded);
     if (range === null) {
       if (isLast) return;
       await following.takeBase();
       saved = await readSaved(following);
       continue;
     }
-    if (range.from.at !== range.upTo.at) saved = { ...saved, slices: [await save(following, range, work)] };
-    following.onSaved(askedMs);
+    if (range.from.at !== range.upTo.at) {
+      const slice = await save(following, range, work);
+      saved = slice.swaps ? await readSaved(following) : { ...saved, slices: [slice] };
+    }
+    if (!saved.isCutOff) following.onSaved(askedMs);
     if (isLast) return;
     if (Math.abs(clock.now() - listedMs) > LISTING_LASTS_MS) [saved, listedMs] = [await readSaved(following), askedMs];
     const restMs = Math.min(sliceEveryMs, Math.max(0, askedMs + sliceEveryMs - clock.now()));
@@ -70,8 +74,13 @@ function unlessBaseIsNeeded(error: unknown): null {
   throw error;
 }
 
+interface Followed extends Saved {
+  /** No backup leads to the end of the newest slice, because they lack the collections that were swapped in. */
+  readonly isCutOff: boolean;
+}
+
 /** Goes on only from slices that lead back to a full backup. Where one in the middle is gone, the oplog may still fill the gap. */
-async function readSaved({ backups, profile, storeId }: Following<MongoAccess>): Promise<Saved> {
+async function readSaved({ backups, profile, storeId }: Following<MongoAccess>): Promise<Followed> {
   // A store that cannot be read must not be taken for an empty one.
   for (const catalogue of [backups, backups.oplog]) {
     const store = await catalogue.find(storeId);
@@ -79,15 +88,18 @@ async function readSaved({ backups, profile, storeId }: Following<MongoAccess>):
     await store.read();
   }
   const sets = basesOf(await backups.list(), profile.id);
-  const slices = chainOf(sets, await readSlices(backups.oplog, profile.id, storeId));
+  const { spans } = coverageOf(sets, await readSlices(backups.oplog, profile.id, storeId));
+  const slices = [...new Set(spans.flatMap((span) => span.slices))];
+  const end = slices.map(({ upTo }) => upTo).reduce(later, '0.0');
+  const isCutOff = slices.length > 0 && spans.every(({ to }) => compareMoments(to, end) < 0);
   // A new chain begins at the newest backup: nobody asked for the days since an older one.
   const newest = sets.toSorted((a, b) => compareMoments(a.moment, b.moment)).slice(-1);
-  return { sets: slices.length === 0 ? newest : sets, slices };
+  return { sets: slices.length === 0 ? newest : sets, slices, isCutOff };
 }
 
 async function save(
   { access, backups, profile, storeId, operator, clock }: Following<MongoAccess>,
-  { from, upTo, previous, gap }: SliceRange,
+  { from, upTo, lineage, previous, gap }: SliceRange,
   { pool, signal, activity }: { pool: WorkerPool; signal: AbortSignal; activity: MongoActivity },
 ): Promise<Slice> {
   const admin = access.client().db('admin');
@@ -105,7 +117,14 @@ async function save(
       activity,
       onBytes: () => undefined,
     });
-    const range = { after: from.at, upTo: upTo.at, term: upTo.term, previous: previous && endOf(previous), gap };
+    const range = {
+      after: from.at,
+      upTo: upTo.at,
+      term: upTo.term,
+      previous: previous && endOf(previous),
+      gap,
+      lineage,
+    };
     return { oplog: { ...server, ...range, ...content, file: file.path }, files: [file] };
   });
   return { id: manifest.id, sizeBytes: sizeOf(manifest), ...sliceHeader(manifest.id, manifest.oplog!, manifest.files) };

@@ -1,13 +1,14 @@
 // Opens a slice of the oplog for a restore, which may outlast it: housekeeping removes slices once a merged one has their writes.
 
-import { mergedOver } from '../../../../shared/backups/coverage.ts';
 import type { Slice } from '../../../../shared/model/coverage.ts';
 import type { SetCatalogue } from '../../catalogue.ts';
 import { readSlices } from '../../read-coverage.ts';
 import type { OpenSet } from '../../set/open-set.ts';
+import { chainsOf, mergedOver } from '../../../../shared/backups/branches.ts';
 
 /** Runs of earlier versions did not note what a slice holds. */
-export type PlannedSlice = Pick<Slice, 'id' | 'link'> & Partial<Pick<Slice, 'after' | 'upTo'>>;
+export type PlannedSlice = Pick<Slice, 'id' | 'link'> &
+  Partial<Pick<Slice, 'after' | 'upTo'> & { readonly branch: string }>;
 
 export interface OpenSlice extends OpenSet {
   /** Opens the merged slice that has its writes. Null unless this one is gone. */
@@ -23,13 +24,18 @@ export interface SliceSource {
 /** Opens the merged slice that has its writes if it is gone itself. */
 export async function openSlice(source: SliceSource, planned: PlannedSlice): Promise<OpenSlice> {
   const { oplog, profileId, signal } = source;
-  const { id, after, upTo } = planned;
+  const { id, after, upTo, branch } = planned;
   const replacement = async (): Promise<OpenSlice | null> => {
     if (after === undefined || upTo === undefined) return null;
     oplog.expire();
     const slices = await readSlices(oplog, profileId);
-    const merged = slices.some((slice) => slice.id === id) ? undefined : mergedOver(slices, { after, upTo });
-    return merged ? openSlice(source, merged) : null;
+    if (slices.some((slice) => slice.id === id)) return null;
+    const chains = chainsOf(slices).filter((chain) => (branch ?? chain.branch) === chain.branch);
+    const [merged] = mergedOver(
+      chains.flatMap((chain) => chain.slices),
+      { after, upTo },
+    );
+    return merged ? openSlice(source, { ...merged, ...(branch !== undefined && { branch }) }) : null;
   };
   try {
     return { ...(await oplog.open(id, { signal })), replacement };

@@ -10,7 +10,7 @@ import { namespaceOf } from '../collections/names.ts';
 import { capsDuringReplay } from '../restore/apply-writes.ts';
 import { readMetadata } from '../restore/load-collection.ts';
 import { isReplayed, type ReplayedCollection, type SavedWrite, savedWrites } from './saved-writes.ts';
-import { timestampOf } from './slice-range.ts';
+import { timestampOf } from './find-entry.ts';
 
 const PIECE_BYTES = 1024 * 1024;
 

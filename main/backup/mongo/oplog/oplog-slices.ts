@@ -1,10 +1,10 @@
 // The oplog's slices as housekeeping sees them. A merged slice has the entries of its parts, begins where the first began, and is referred
 // to as the last was (`endsAs`), so no other slice is ever rewritten.
 
-import { coverageOf, endOf, mergedOver } from '../../../../shared/backups/coverage.ts';
+import { coverageOf } from '../../../../shared/backups/coverage.ts';
 import { compareMoments, msOfMoment } from '../../../../shared/backups/moment.ts';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
-import type { BaseSet, Slice } from '../../../../shared/model/coverage.ts';
+import type { Slice } from '../../../../shared/model/coverage.ts';
 import { mergeActivity } from '../../../../shared/timeline/activity.ts';
 import type { SliceKind } from '../../continuous/slice-kind.ts';
 import { writeSlice, type SliceTarget } from '../../continuous/write-slice.ts';
@@ -19,6 +19,7 @@ import { OPLOG_FOLDER } from './dump-oplog.ts';
 import type { OpenSet } from '../../set/open-set.ts';
 import { ContentHash, hashKindOf } from '../bson/content-hash.ts';
 import { entriesOf } from './entries.ts';
+import { endOf, mergedOver } from '../../../../shared/backups/branches.ts';
 
 export const OPLOG_SLICES: SliceKind = {
   catalogueIn: ({ oplog }) => oplog,
@@ -30,24 +31,17 @@ export const OPLOG_SLICES: SliceKind = {
     const used = new Map(chainsIn(sets, slices).flatMap((chain) => chain.map((slice) => [slice.id, slice] as const)));
     const merged = [...used.values()].filter(({ endsAs }) => endsAs !== undefined);
     return slices.flatMap(({ id, oplog }) => {
-      const by = oplog && !used.has(id) ? mergedOver(merged, oplog) : undefined;
-      return by ? [{ id, by: by.id }] : [];
+      return oplog && !used.has(id) ? mergedOver(merged, oplog).map((by) => ({ id, by: by.id })) : [];
     });
   },
   provenIn,
   merge,
 };
 
-/** The chain that reaches furthest, of those that lead back to a full backup. */
-export function chainOf(sets: readonly BaseSet[], slices: readonly Slice[]): readonly Slice[] {
-  const spans = coverageOf(sets, slices).spans.filter((span) => span.slices.length > 0);
-  return spans.toSorted((a, b) => compareMoments(a.to, b.to)).at(-1)?.slices ?? [];
-}
-
 function chainsIn(sets: readonly BackupSet[], slices: readonly BackupSet[]): readonly (readonly Slice[])[] {
   const profileId = slices[0]?.profileId ?? '';
   const { spans } = coverageOf(basesOf(sets, profileId), slicesOf(slices, profileId));
-  return spans.map((span) => span.slices).filter((chain) => chain.length > 0);
+  return [...new Set(spans.map((span) => span.slices))].filter((chain) => chain.length > 0);
 }
 
 /** A part's manifest has the hash of its entries, so only the merged slice is read. */
@@ -81,7 +75,9 @@ async function merge(target: SliceTarget, ids: readonly string[]): Promise<void>
         const endsAs = endOf({ id, ...sliceHeader(id, part, slice.manifest.files) });
         const { after, previous, gap } = all ?? part;
         const activity = mergeActivity([all?.activity, part.activity]);
-        all = { ...part, after, previous, gap, entries: (all?.entries ?? 0) + part.entries, activity, endsAs };
+        const swaps = [...(all?.swaps ?? []), ...(part.swaps ?? [])];
+        const entries = (all?.entries ?? 0) + part.entries;
+        all = { ...part, after, previous, gap, entries, activity, endsAs, ...(swaps.length > 0 && { swaps }) };
       }
       const { file, documents, ...written } = await out.finish();
       if (documents !== all!.entries + 1) throw damaged('damage.other-slice');

@@ -15,7 +15,7 @@ import { DocumentsFile, NO_DOCUMENTS } from '../copy/write-documents.ts';
 import { isBrokenOff, LONGEST_LOSS_MS, pauseBeforeNextTry } from '../server-errors.ts';
 import { commandIn, type Committed, committedBy, uuidOf } from './committed-writes.ts';
 import { OPLOG_FOLDER, OplogGap } from './dump-oplog.ts';
-import { OPLOG, timestampOf } from './slice-range.ts';
+import { OPLOG, timestampOf } from './find-entry.ts';
 
 /** The writes between two entries of the oplog. */
 export interface OplogPart {

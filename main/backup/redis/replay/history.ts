@@ -4,11 +4,14 @@ import type { RedisShardInSet } from '../../set/manifest.ts';
 import type { OpenSet } from '../../set/open-set.ts';
 import { readFile } from '../../set/read-file.ts';
 import type { Arrival } from '../stream/frames.ts';
+import type { SlotRange } from '../../../../shared/slots.ts';
 
 export interface ShardHistory {
   readonly set: OpenSet;
   /** Null: the shard was added later, and begins empty. */
   readonly base: RedisShardInSet | null;
+  /** Its slots at the point in time. */
+  readonly ranges: readonly SlotRange[];
   /** About the size of what is replayed. */
   readonly streamBytes: number;
   /** From the base on, in order. They go on past the point in time as far as they are saved. */
@@ -22,6 +25,8 @@ export interface RedisTime {
   readonly stop?: 'flush';
   /** Only this store's copies are read. Default: those of any store. */
   readonly storeId?: string;
+  /** The connection that saved the stream. Default: the one that is restored. */
+  readonly source?: string;
 }
 
 /** A client sends a flush to one primary after the other. */

@@ -53,7 +53,7 @@ export function replayShards(histories: readonly ShardHistory[], options: Replay
       const readFrom = { nodeId: '', role: 'primary', host: '', port: 0 } as const;
       shards.push({
         primary: `shard-${index + 1}`,
-        ranges: [],
+        ranges: [...histories[index]!.ranges],
         readFrom,
         ...figuresOfCopy(copy),
         startedMs: time.atMs,

@@ -27,7 +27,10 @@ export async function readRedisSlices(
     .toReversed();
 }
 
-async function listIn(catalogue: SetCatalogue, storeId: string | null | undefined): Promise<readonly BackupSet[]> {
+export async function listIn(
+  catalogue: SetCatalogue,
+  storeId: string | null | undefined,
+): Promise<readonly BackupSet[]> {
   const all = await catalogue.list();
   return all.filter(({ copies }) => !storeId || copies.some(({ store }) => store === storeId));
 }

@@ -21,8 +21,9 @@ export const oplogProblems: ProblemRule = (view) => {
   if (oplog === null) return [];
   // What cannot be read cannot be told from what is gone.
   if (oplog.troubled.length > 0) return troubleProblems(view, oplog);
-  if (oplog.saved.length === 0) return [];
-  return [...savingProblems(view, oplog), ...adriftProblems(oplog), ...gapProblems(oplog, view.nowMs)];
+  const forks = forkProblems(oplog, view.nowMs);
+  if (oplog.saved.length === 0) return forks;
+  return [...forks, ...savingProblems(view, oplog), ...adriftProblems(oplog), ...gapProblems(oplog, view.nowMs)];
 };
 
 /** Where all of the store is in trouble, that is said of the store itself. */
@@ -78,12 +79,31 @@ function adriftProblems({ saved, coverage: { spans } }: OplogReading): Finding[]
 }
 
 /** Between days that are covered again. Before the first slice there is no gap: nobody had begun. */
-function gapProblems({ coverage: { gaps } }: OplogReading, nowMs: number): Finding[] {
+function gapProblems({ coverage: { gaps, forks = [] } }: OplogReading, nowMs: number): Finding[] {
   return gaps
-    .filter(({ to, reason }) => reason !== 'not-saved' && nowMs - msOfMoment(to) < GAP_TOLD_MS)
+    .filter(
+      ({ to, reason }) =>
+        reason !== 'not-saved' && !forks.some(({ at }) => at === to) && nowMs - msOfMoment(to) < GAP_TOLD_MS,
+    )
     .map(({ from, to, reason }) => {
       const values = { from: momentText(from), to: momentText(to) };
       return finding('attention', 'backup.oplog-gap', { subject: from, cause: reason, values });
+    });
+}
+
+/** The branch that was left stays restorable. Somebody has to decide whether its writes are brought back. */
+function forkProblems({ coverage: { forks = [] } }: OplogReading, nowMs: number): Finding[] {
+  return forks
+    .filter(({ at }) => nowMs - msOfMoment(at) < GAP_TOLD_MS)
+    .map(({ branch, parent, shared, lost }) => {
+      const values = { parent, to: momentText(lost), ...(shared !== null && { from: momentText(shared) }) };
+      const runbook = { id: 'backup.restore', parameters: { what: 'mongo', until: lost, branch: parent } };
+      return finding('attention', 'backup.fork', {
+        subject: branch,
+        cause: shared === null ? 'other' : 'back',
+        values,
+        runbook,
+      });
     });
 }
 

@@ -2,10 +2,8 @@
 // it checks each link: the bases and slices by their hashes, that the servers take every replayed write, and every key against the replay.
 
 import { randomInt } from 'node:crypto';
-import { msOfMoment, parseMoment } from '../../../../shared/backups/moment.ts';
+import { msOfMoment, parseMoment, momentOfMs } from '../../../../shared/backups/moment.ts';
 import { text } from '../../../../shared/text.ts';
-import { readCoverage } from '../../../backup/read-coverage.ts';
-import { readRedisCoverage } from '../../../backup/redis/stream/read-stream.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { ActStep, RunbookContext, StepContext } from '../../../runbook/runbook.ts';
 import type { ScratchKinds } from '../../../scratch/scratch-targets.ts';
@@ -15,6 +13,9 @@ import { forgetReplayed, replayedSet } from '../restore/redis-state.ts';
 import type { DrillData } from './data.ts';
 import { compareRedis, insideScratch, perform } from './scratch.ts';
 import { startScratch } from './start-scratch.ts';
+import { coveredSeconds, type CoveredSeconds, type Seconds } from '../../../backup/recovery/planner.ts';
+import { pointsFor } from '../../../../shared/backups/coverage.ts';
+import { readCoverage } from '../../../backup/read-coverage.ts';
 
 /** Every key is compared here afterwards, and a full backup is not proven by what was replayed on it. */
 const LEFT_OUT: ReadonlySet<string> = new Set(['redis-compare', 'redis-forget', 'prove']);
@@ -37,24 +38,8 @@ export async function planDrillTime(
   return { until };
 }
 
-/** Whole seconds, both ends included. */
-type Seconds = readonly (readonly [from: number, to: number])[];
-
-/** The databases whose writes are saved, and the seconds that all of them cover. */
-async function covered(context: RunbookContext): Promise<{ readonly kinds: ScratchKinds; readonly seconds: Seconds }> {
-  const { backups, profile } = context;
-  const ofMongo = (context.mongo ? (await readCoverage(backups, profile.id)).spans : [])
-    .filter(({ slices }) => slices.length > 0)
-    .map(({ from, to }) => [msOfMoment(from) / 1000 + 1, msOfMoment(to) / 1000] as const);
-  const ofRedis = (context.redis ? (await readRedisCoverage(backups, profile.id)).spans : []).map(
-    ({ fromMs, toMs }) => [Math.ceil(fromMs / 1000), Math.floor(toMs / 1000)] as const,
-  );
-  const kinds = { mongo: ofMongo.length > 0, redis: ofRedis.length > 0 };
-  const seconds =
-    kinds.mongo && kinds.redis
-      ? ofMongo.flatMap((a) => ofRedis.map((b) => [Math.max(a[0], b[0]), Math.min(a[1], b[1])] as const))
-      : [...ofMongo, ...ofRedis];
-  return { kinds, seconds: seconds.filter(([from, to]) => from <= to) };
+function covered({ backups, profile, mongo, redis }: RunbookContext): Promise<CoveredSeconds> {
+  return coveredSeconds(backups, profile.id, { mongo: mongo !== null, redis: redis !== null });
 }
 
 function randomMs(seconds: Seconds): number | undefined {
@@ -99,7 +84,10 @@ async function restoreTo(context: StepContext, atMs: number, kinds: ScratchKinds
   try {
     const inside = insideScratch(context, servers, AbortSignal.any([context.signal, stop.signal]));
     const restore = context.runbook('backup.restore');
-    const asked = { until: new Date(atMs).toISOString(), what: 'all', redisConflict: 'replace' };
+    // Where two branches were live, either will do.
+    const [, second] = pointsFor(await readCoverage(context.backups, context.profile.id), momentOfMs(atMs));
+    const branch = kinds.mongo ? second?.branch : undefined;
+    const asked = { until: new Date(atMs).toISOString(), what: 'all', redisConflict: 'replace', branch };
     for (const step of restore.steps((await restore.plan(inside, restore.parameters.parse(asked))).data)) {
       if (LEFT_OUT.has(step.id) || (step.when && !(await step.when(inside)))) continue;
       inside.signal.throwIfAborted();

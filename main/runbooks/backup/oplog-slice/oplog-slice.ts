@@ -4,11 +4,10 @@
 import { z } from 'zod';
 import { formatAddress } from '../../../../shared/address.ts';
 import { encryptsSets } from '../../../../shared/model/profile.ts';
-import { endOf } from '../../../../shared/backups/coverage.ts';
 import { compareMoments, momentText } from '../../../../shared/backups/moment.ts';
 import { text } from '../../../../shared/text.ts';
 import { dumpOplog, OPLOG_FOLDER, OplogGap } from '../../../backup/mongo/oplog/dump-oplog.ts';
-import { findRange, type Saved, type SliceRange } from '../../../backup/mongo/oplog/slice-range.ts';
+import { findRange, type SliceRange } from '../../../backup/mongo/oplog/slice-range.ts';
 import { basesOf, readCoverage, readSlices } from '../../../backup/read-coverage.ts';
 import { COMPRESSIONS } from '../../../backup/set/compression.ts';
 import type { OplogInSet, SetFile } from '../../../backup/set/manifest.ts';
@@ -42,6 +41,8 @@ import {
 } from '../new-set.ts';
 import { copyCheck, countBytes } from '../stored-set.ts';
 import { appError } from '../../../kit/app-error.ts';
+import { endOf } from '../../../../shared/backups/branches.ts';
+import type { Saved } from '../../../backup/mongo/oplog/lineage.ts';
 
 /** `store`: where it is made. */
 interface SliceData extends UnderWayData {
@@ -173,7 +174,7 @@ const readSlice = (data: SliceData): ActStep => ({
   async act(context) {
     await removeAbandoned(context, data);
     const source = await sliceSource(context, data);
-    const { from, upTo, previous, gap } = await rangeNow(context, source);
+    const { from, upTo, lineage, previous, gap } = await rangeNow(context, source);
     if (from.at === upTo.at) {
       await context.record('nothing-new', true);
       return text('read.nothing', { moment: momentText(upTo.at) });
@@ -204,6 +205,7 @@ const readSlice = (data: SliceData): ActStep => ({
         file: file.path,
         previous: previous && endOf(previous),
         gap,
+        lineage,
       };
       await context.record('oplog', { oplog, files: [file] } satisfies SlicePiece);
       const figures = { entries: content.entries, bytes: file.sizeBytes, moment: momentText(upTo.at) };

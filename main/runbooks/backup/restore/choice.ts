@@ -69,6 +69,8 @@ export interface RestoreData {
       readonly upTo: Moment;
       readonly after: Moment;
       readonly slices: readonly PlannedSlice[];
+      /** The connection that saved them. Absent: the one that is restored. */
+      readonly source?: string;
       /** Instead of slices: what the dump the set was made of kept of its time. */
       readonly isOfDump?: true;
       /** Databases that were made since, too. */

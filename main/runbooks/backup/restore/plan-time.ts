@@ -1,21 +1,30 @@
 // Decides what a point in time means for each database, and which backups lead there. The plan names no slice of Redis' stream, so it
 // stays the same while continuous backup saves and merges them.
 
-import { answerFor } from '../../../../shared/backups/coverage.ts';
-import { compareMoments, momentText, msOfMoment, parseMoment, type Moment } from '../../../../shared/backups/moment.ts';
+import {
+  compareMoments,
+  momentText,
+  msOfMoment,
+  parseMoment,
+  type Moment,
+  exactTimeText,
+} from '../../../../shared/backups/moment.ts';
 import { parseDateTime } from '../../../../shared/input/date-time.ts';
-import { text, type Text } from '../../../../shared/text.ts';
+import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { readPulse } from '../../../backup/continuous/pulse.ts';
 import { readCoverage } from '../../../backup/read-coverage.ts';
-import { exactTimeText, historiesAt, timeNotCovered } from '../../../backup/redis/replay/histories-at.ts';
 import type { RedisTime } from '../../../backup/redis/replay/history.ts';
 import { persistenceOf } from '../../../backup/redis/restore/target.ts';
 import { readRedisCoverage } from '../../../backup/redis/stream/read-stream.ts';
-import { appError } from '../../../kit/app-error.ts';
+import { appError, type ErrorKey } from '../../../kit/app-error.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
-import { chosenCopy } from '../stored-set.ts';
+import { chosenCopy, chosenSet } from '../stored-set.ts';
 import type { RedisRestore, RestoreData } from './choice.ts';
-import { type Asked, bringsAllKeys, planOfSet, redisRestore } from './plan.ts';
+import { bringsAllKeys, planOfSet, redisRestore } from './plan.ts';
+import { planRedis, planMongo } from '../../../backup/recovery/planner.ts';
+import { SIDES } from '../../../../shared/backups/marks.ts';
+import type { Asked } from './parameters.ts';
+import type { AppError } from '../../../../shared/errors.ts';
 
 /** Continuous backup saves more often than this. */
 const SAVED_WITHIN_MS = 12_000;
@@ -25,7 +34,8 @@ const LOOK_EVERY_MS = 500;
 /** MongoDB's times are whole seconds. */
 const SAME_TIME_MS = 1000;
 
-export async function plan(context: RunbookContext, asked: Asked): Promise<PlanDraft<RestoreData>> {
+export async function plan(context: RunbookContext, typed: Asked): Promise<PlanDraft<RestoreData>> {
+  const asked = await withSource(context, typed);
   const { set, until, redisUntil } = asked;
   if (set === undefined && until === undefined && redisUntil === undefined)
     throw appError('bad_request', 'backup.name-set-or-time', {}, { details: { field: 'set', isUnanswered: true } });
@@ -36,11 +46,31 @@ export async function plan(context: RunbookContext, asked: Asked): Promise<PlanD
   const time = wanted.redis ? await redisTime(context, asked) : null;
   if (time === null && (redisUntil !== undefined || asked.redisStop === 'flush' || asked.redisNewer === 'remove'))
     throw appError('bad_request', 'backup.only-with-redis-time', {}, { details: { field: 'redisUntil' } });
-  if (wanted.mongo && until !== undefined) await untilOplogSaved(context, momentOf(until, 'until'));
+  if (asked.branch !== undefined && !(wanted.mongo && until !== undefined))
+    throw appError('bad_request', 'backup.branch-needs-time', {}, { details: { field: 'branch' } });
+  if (wanted.mongo && until !== undefined)
+    await untilOplogSaved(context, asked.from ?? context.profile.id, momentOf(until, 'until'));
   if (time === null) return planOfSet(context, await withSet(context, asked));
   const ofMongo = wanted.mongo && (set === undefined || (await holdsMongo(context, asked)));
   const mongo = ofMongo ? await planOfSet(context, await withSet(context, { ...asked, what: 'mongo' })) : null;
   return withRedis(context, asked, time, mongo);
+}
+
+/** With `from`, the newest backup is that connection's, and a database that it never saved is left out. */
+async function withSource({ backups, profile }: RunbookContext, asked: Asked): Promise<Asked> {
+  const { from, what } = asked;
+  if (from === undefined) return asked;
+  const all = await backups.list();
+  const own = all.filter(({ profileId }) => profileId === from);
+  const refuse = (key: ErrorKey): AppError => {
+    const others = someOf([...new Set(all.map(({ profileId }) => profileId))]) || '–';
+    return appError('bad_request', key, { from, others }, { details: { field: 'from' } });
+  };
+  if (own.length === 0) throw refuse('backup.no-such-source');
+  const set = asked.set && (await chosenSet({ backups, profile: { ...profile, id: from } }, asked.set));
+  if (set !== undefined && !own.some(({ id }) => id === set)) throw refuse('backup.set-of-other-source');
+  const sides = SIDES.filter((side) => own.some((each) => each[side] !== null));
+  return { ...asked, set, what: what === 'usual' && sides.length === 1 ? sides[0]! : what };
 }
 
 function wantedBy(
@@ -72,11 +102,17 @@ async function redisTime(context: RunbookContext, asked: Asked): Promise<RedisTi
   const typed = asked[field];
   if (typed === undefined) return null;
   const storeId = asked.store ? (await backups.find(asked.store)).id : undefined;
-  const savedUpTo = async () => (await readRedisCoverage(backups, profile.id, storeId)).spans.at(-1)?.toMs;
+  const savedUpTo = async () =>
+    (await readRedisCoverage(backups, asked.from ?? profile.id, storeId)).spans.at(-1)?.toMs;
   if (asked.set !== undefined && field === 'until' && (await savedUpTo()) === undefined) return null;
   const atMs = parseDateTime(typed).value ?? msOfMoment(momentOf(typed, field));
   await untilSaved(context, atMs, SAVED_WITHIN_MS, savedUpTo);
-  return { atMs, ...(asked.redisStop === 'flush' && { stop: 'flush' as const }), ...(storeId && { storeId }) };
+  return {
+    atMs,
+    ...(asked.redisStop === 'flush' && { stop: 'flush' as const }),
+    ...(storeId && { storeId }),
+    ...(asked.from && { source: asked.from }),
+  };
 }
 
 function momentOf(until: string, field: string): Moment {
@@ -103,12 +139,12 @@ async function untilSaved(
   }
 }
 
-async function untilOplogSaved(context: RunbookContext, moment: Moment): Promise<void> {
-  const { backups, profile } = context;
-  const pulse = await readPulse(backups, profile.id).catch(() => null); // the plan says it if the store cannot be read
+async function untilOplogSaved(context: RunbookContext, source: string, moment: Moment): Promise<void> {
+  const { backups } = context;
+  const pulse = await readPulse(backups, source).catch(() => null); // the plan says it if the store cannot be read
   if (!pulse?.on) return;
   await untilSaved(context, msOfMoment(moment), IDLE_OPLOG_MS + SAVED_WITHIN_MS, async () => {
-    const last = (await readCoverage(backups, profile.id)).spans.at(-1);
+    const last = (await readCoverage(backups, source)).spans.at(-1);
     return last && compareMoments(last.to, moment) < 0 ? msOfMoment(last.to) - 1 : undefined;
   });
 }
@@ -119,14 +155,10 @@ async function withSet(context: RunbookContext, asked: Asked): Promise<Asked & {
   if (context.mongo === null || asked.what === 'redis')
     throw appError('bad_request', 'backup.no-such-database-here', {}, { details: { field: 'what' } });
   const moment = momentOf(asked.until!, 'until');
-  const answer = answerFor(await readCoverage(context.backups, context.profile.id), moment);
-  if (!answer.possible) {
-    const near = [answer.before, answer.after].flatMap((each) => (each ? [`${momentText(each)} (${each})`] : []));
-    throw timeNotCovered('MongoDB', momentText(moment), near);
-  }
+  const { set } = await planMongo(context.backups, asked.from ?? context.profile.id, { moment, branch: asked.branch });
   // What is replaced has to be named, and nobody who restores everything should have to know that.
   const collections = asked.collections ?? (asked.mode === 'in-place' ? '*' : undefined);
-  return { ...asked, what: 'mongo', collections, set: answer.point.set.id };
+  return { ...asked, what: 'mongo', collections, set: set.id };
 }
 
 async function withRedis(
@@ -135,7 +167,7 @@ async function withRedis(
   time: RedisTime,
   mongo: PlanDraft<RestoreData> | null,
 ): Promise<PlanDraft<RestoreData>> {
-  const { histories, exactMs } = await historiesAt(context.backups, context.profile.id, time, context.signal);
+  const { histories, exactMs } = await planRedis(context.backups, context.profile.id, time, context.signal);
   const own = context.profile.redis?.database;
   const redisDatabase = asked.redisDatabase ?? (asked.redisKeys === undefined ? undefined : own);
   const redis: RedisRestore = {
@@ -155,6 +187,7 @@ async function withRedis(
   const mode = mongo?.data.mongo?.mode ?? 'redis';
   const isAll = redis.conflict === 'replace' && (redis.keys ?? redis.database) === undefined;
   const warnings: readonly (Text | false)[] = [
+    mongo === null && time.source !== undefined && text('warning.otherProfile', { profileId: time.source }),
     mongo !== null && bringsAllKeys(asked) && text('warning.redisToo'),
     redis.conflict === 'skip' && text('warning.time.existing'),
     text(time.stop ? 'warning.time.flush' : 'warning.time.exact', { moment, exactMs }),

@@ -3,7 +3,6 @@
 
 import { inBoth, say, text } from '../../../../shared/text.ts';
 import type { RedisTime } from '../../../backup/redis/replay/history.ts';
-import { exactTimeText } from '../../../backup/redis/replay/histories-at.ts';
 import { eachKey } from '../../../backup/redis/restore/each-key.ts';
 import { isOver } from '../../../backup/redis/restore/keys.ts';
 import { eachNewerKey, removeNewerKeys } from '../../../backup/redis/restore/newer-keys.ts';
@@ -17,6 +16,7 @@ import { foreseeRedis } from './foresee.ts';
 import { functionsIn } from './plan.ts';
 import { forgetReplayed, prepareReplay, replayedSet, withRedisAt } from './redis-state.ts';
 import { compareRedis, keysOptions, lookAtRedis, restoreFunctions, restoreRedis } from './redis.ts';
+import { exactTimeText } from '../../../../shared/backups/moment.ts';
 
 export interface RedisSteps {
   readonly checks: readonly CheckStep[];

@@ -3,7 +3,6 @@
 import { randomUUID } from 'node:crypto';
 import { AppError } from '../../../../shared/errors.ts';
 import { originOf, type RedisTime, type ShardHistory } from '../../../backup/redis/replay/history.ts';
-import { historiesAt } from '../../../backup/redis/replay/histories-at.ts';
 import { openReplayed, replayShards, type ReplayOptions } from '../../../backup/redis/replay/replay-shards.ts';
 import type { KeysOptions } from '../../../backup/redis/restore/each-key.ts';
 import { countChanges, type KeyChanges } from '../../../backup/redis/restore/newer-keys.ts';
@@ -17,6 +16,7 @@ import type { RunbookContext } from '../../../runbook/runbook.ts';
 import type { RedisProgram } from '../../../scratch/redis-programs.ts';
 import type { OpenScratchOptions } from '../../../scratch/scratch-targets.ts';
 import { compilePattern } from '../../../redis/keys/key-pattern.ts';
+import { planRedis } from '../../../backup/recovery/planner.ts';
 
 export type ReplayContext = Pick<RunbookContext, 'backups' | 'scratch' | 'profile' | 'clock' | 'signal'>;
 
@@ -34,7 +34,7 @@ export interface Replayer {
 /** Reads no stream, so a plan can afford it. Throws `bad_request` in a gap, `not_found` without a fitting server, and `limited`. */
 export async function prepareReplay(context: ReplayContext, time: RedisTime): Promise<Replayer> {
   const { backups, profile, scratch, signal } = context;
-  const { histories } = await historiesAt(backups, profile.id, time, signal);
+  const { histories } = await planRedis(backups, profile.id, time, signal);
   const origins = await Promise.all(histories.map(originOf));
   const program = await scratch.programFor(origins.reduce((a, b) => (isOlder(a.version, b.version) ? b : a)));
   const modules = new Set(histories.flatMap(({ base }) => Object.keys(base?.modules ?? {})));
@@ -62,7 +62,7 @@ interface Watching extends Pick<ReplayOptions, 'onShards'> {
 export async function replayedSet(context: ReplayContext, time: RedisTime, name: string, watching: Watching = {}) {
   const { backups, profile, scratch, clock, signal } = context;
   const folder = scratch.workFolder(name);
-  const { histories } = await historiesAt(backups, profile.id, time, signal);
+  const { histories } = await planRedis(backups, profile.id, time, signal);
   const kept = await openReplayed(folder, histories[0]!.set);
   if (kept) return kept;
   for (let tries = 1; ; tries += 1) {

@@ -1,10 +1,7 @@
 // The part of a restore that goes on from the set to a moment after it: slices are read whole before anything is written, then
 // replayed on what was loaded beside.
 
-import { answerFor, slicesFrom } from '../../../../shared/backups/coverage.ts';
-import { AppError } from '../../../../shared/errors.ts';
 import { momentText, msOfMoment, parseMoment, type Moment } from '../../../../shared/backups/moment.ts';
-import type { Coverage } from '../../../../shared/model/coverage.ts';
 import { text } from '../../../../shared/text.ts';
 import { namedPlaceOf, namespaceOf, placeOf } from '../../../backup/mongo/collections/names.ts';
 import { scratchCollection } from '../../../backup/mongo/in-place/restore-names.ts';
@@ -15,7 +12,7 @@ import { CannotGoOn } from '../../../backup/mongo/oplog/replay-point.ts';
 import { replay } from '../../../backup/mongo/oplog/replay.ts';
 import { namesBehind, survey } from '../../../backup/mongo/oplog/survey.ts';
 import { readMetadata } from '../../../backup/mongo/restore/load-collection.ts';
-import { readCoverage, withOutrun } from '../../../backup/read-coverage.ts';
+import { withOutrun } from '../../../backup/read-coverage.ts';
 import { openSlice, type OpenSlice, type PlannedSlice } from '../../../backup/mongo/oplog/open-slice.ts';
 import { sliceHeader } from '../../../backup/set/manifest-figures.ts';
 import type { DumpInSet, Manifest, MongoMissing } from '../../../backup/set/manifest.ts';
@@ -42,6 +39,8 @@ import {
 import { compareBeside, loadBeside, restoreWork } from './mongo.ts';
 import { applyOwnOplogAgain } from './own-oplog.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
+import { planMongo } from '../../../backup/recovery/planner.ts';
+import { hashOfEntry } from '../../../backup/mongo/oplog/lineage.ts';
 
 /** The form says it where the moment is typed. */
 const OF_MOMENT = { field: 'until' } as const;
@@ -55,7 +54,7 @@ type Replay = NonNullable<NonNullable<RestoreData['mongo']>['replay']>;
 export async function planReplay(
   { backups, profile, clock, mongo: servers }: RunbookContext,
   { id, profileId, mongo }: Manifest,
-  { until, databases, collections }: WantedReplay,
+  { until, databases, collections, branch, from }: WantedReplay,
 ): Promise<Replay> {
   const { value: upTo, fault } = parseMoment(until);
   if (fault) {
@@ -65,21 +64,38 @@ export async function planReplay(
   if (ofDump && collections !== undefined)
     throw appError('bad_request', 'backup.with-oplog-dump-whole-databases', {}, { details: { field: 'collections' } });
   if (ofDump) return replayOfDump(ofDump, upTo, databases === undefined);
-  const coverage = await readCoverage(backups, profileId);
-  const slices = slicesFrom(coverage, id, upTo);
-  if (slices === null || !mongo?.clusterTime)
-    throw notCovered(id, upTo, await withOutrun(coverage, profileId === profile.id ? servers : null, clock));
-  if (profileId !== profile.id) throw appError('bad_request', 'backup.set-taken-from-another-profile');
+  if (profileId !== (from ?? profile.id))
+    throw appError(
+      'bad_request',
+      'backup.set-taken-from-another-profile',
+      { profileId },
+      { details: { field: 'from' } },
+    );
+  const point = await planMongo(backups, profileId, {
+    moment: upTo,
+    set: id,
+    branch,
+    ...(profileId === profile.id && { explain: (coverage) => withOutrun(coverage, servers, clock) }),
+  });
   return {
     upTo,
-    after: mongo.clusterTime,
-    slices: slices.map((slice) => ({ id: slice.id, link: slice.link, after: slice.after, upTo: slice.upTo })),
+    after: point.set.moment,
+    slices: point.slices.map((slice) => ({
+      id: slice.id,
+      link: slice.link,
+      after: slice.after,
+      upTo: slice.upTo,
+      branch: point.branch,
+    })),
+    ...(profileId !== profile.id && { source: profileId }),
     everyDatabase: databases === undefined && collections === undefined,
   };
 }
 
 interface WantedReplay {
   readonly until: string;
+  readonly branch?: string | undefined;
+  readonly from?: string | undefined;
   readonly databases?: string | undefined;
   readonly collections?: string | undefined;
 }
@@ -100,22 +116,6 @@ function replayOfDump({ upTo }: NonNullable<DumpInSet['oplog']>, typed: Moment, 
   return { upTo, after: BEFORE_ALL, slices: [], isOfDump: true, everyDatabase };
 }
 
-function notCovered(id: string, moment: Moment, coverage: Coverage): AppError {
-  const answer = answerFor(coverage, moment);
-  const details = { details: OF_MOMENT };
-  const about = { moment: momentText(moment), id };
-  if (answer.possible)
-    return appError('bad_request', 'backup.moment-of-other-set', { ...about, other: answer.point.set.id }, details);
-  const near = [answer.before, answer.after].flatMap((each) =>
-    each === null ? [] : [`${momentText(each)} (${each})`],
-  );
-  if (near.length === 0) return appError('bad_request', 'backup.moment-none-near', about, details);
-  // What came after the last slice is mostly still in the servers' oplog.
-  const isLater = answer.before !== null && answer.after === null && !coverage.outrun;
-  const key = isLater ? 'backup.moment-later' : 'backup.moment-near';
-  return appError('bad_request', key, { ...about, near: near.join(', ') }, details);
-}
-
 /** Reads the slices for what users have created since the set. */
 export async function namesCreatedIn(
   context: RunbookContext,
@@ -128,7 +128,7 @@ export async function namesCreatedIn(
     if (isOfDump) yield* entriesOf([await backups.open(id)], upTo);
     for (const slice of slices) {
       signal.throwIfAborted();
-      yield* entriesOf([await openPlanned(context, slice)], upTo);
+      yield* entriesOf([await openPlanned(context, replayOf, slice)], upTo);
     }
   }
   const own = await withMongoErrors(errorPart('server.primary'), () => readOwnNames(context.mongo!.client()));
@@ -139,16 +139,17 @@ export async function namesCreatedIn(
   });
 }
 
-export const verifySlices = (data: RestoreData, { slices, upTo, after }: Replay): ActStep =>
+export const verifySlices = (data: RestoreData, replayOf: Replay): ActStep =>
   journalledAct('oplog-verified', {
     id: 'verify-oplog',
     title: text('act.verifyOplog'),
     cancellable: true,
     async act(context) {
+      const { slices, upTo, after } = replayOf;
       let bytes = 0;
       const verified = new Set<string>();
       for (const [index, planned] of slices.entries()) {
-        const slice = await openPlanned(context, planned);
+        const slice = await openPlanned(context, replayOf, planned);
         const { id, oplog, files } = slice.manifest;
         if (id === planned.id && (!oplog || sliceHeader(id, oplog, files).link !== planned.link))
           throw damagedSet(id, [faultIn(id, errorPart('damage.other-slice'))]);
@@ -156,15 +157,26 @@ export const verifySlices = (data: RestoreData, { slices, upTo, after }: Replay)
         verified.add(id);
         context.progress({ done: index + 1, total: slices.length, unit: 'files', detail: null });
       }
+      await requireSameHistory(context, data, replayOf);
       const { only } = data.mongo!;
       if (only !== undefined) {
-        const opened = await Promise.all(slices.map((slice) => openPlanned(context, slice)));
+        const opened = await Promise.all(slices.map((slice) => openPlanned(context, replayOf, slice)));
         const { renames } = await survey(entriesOf(opened, upTo), after);
         await recordNeeded(context, [...namesBehind(only, renames)]);
       }
       return text('verifyOplog.done', { slices: slices.length, bytes });
     },
   });
+
+/** The slices must hold the very entry that the set was taken at. */
+async function requireSameHistory(context: RunbookContext, data: RestoreData, replayOf: Replay): Promise<void> {
+  const { mongo } = await context.backups.manifestOf(data.set, data.fetchFrom ?? undefined);
+  const [expected, first] = [mongo?.lineage?.entry?.hash, replayOf.slices[0]];
+  if (expected === undefined || first === undefined) return;
+  for await (const { at, fields } of entriesOf([await openPlanned(context, replayOf, first)], replayOf.after))
+    if (at === replayOf.after && hashOfEntry(fields) === expected) return;
+  throw appError('conflict', 'backup.set-of-other-history', { id: data.set }, { retryable: false });
+}
 
 /** Resolves with the bytes that were read. */
 async function verifySlice(context: RunbookContext, slice: OpenSlice): Promise<number> {
@@ -183,8 +195,12 @@ async function verifySlice(context: RunbookContext, slice: OpenSlice): Promise<n
   }
 }
 
-function openPlanned({ backups: { oplog }, profile, signal }: RunbookContext, slice: PlannedSlice): Promise<OpenSlice> {
-  return openSlice({ oplog, profileId: profile.id, signal }, slice);
+function openPlanned(
+  { backups: { oplog }, profile, signal }: RunbookContext,
+  { source }: Replay,
+  slice: PlannedSlice,
+): Promise<OpenSlice> {
+  return openSlice({ oplog, profileId: source ?? profile.id, signal }, slice);
 }
 
 export const replayMongo = (data: RestoreData, replayOf: Replay): ActStep => ({
@@ -226,7 +242,7 @@ async function replayFrom(context: StepContext, data: RestoreData, replayOf: Rep
   }
   await context.record('replay-begun', true);
   const { client, id, set, loaded, sideOf } = await restoreWork(context, data);
-  const opened = isOfDump ? [set] : await Promise.all(slices.map((slice) => openPlanned(context, slice)));
+  const opened = isOfDump ? [set] : await Promise.all(slices.map((slice) => openPlanned(context, replayOf, slice)));
   const paced = opened.map((slice) => ({ ...slice, ...(set.pace && { pace: set.pace }) }));
   const found = await survey(entriesOf(opened, upTo), after);
   const own = await readOwnNames(client, found.restores);

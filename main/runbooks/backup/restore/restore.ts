@@ -15,7 +15,7 @@ import { isSomethingMissing } from './journalled.ts';
 import { compareMongo, indexMongo, loadMongo } from './mongo.ts';
 import { replayOwnOplog } from './own-oplog.ts';
 import { dropKept, makeDirect, placeMongo, restoreAccounts } from './place.ts';
-import { Parameters, RESTORE_FIELDS } from './plan.ts';
+import { Parameters, RESTORE_FIELDS } from './parameters.ts';
 import { plan } from './plan-time.ts';
 import { redisAtTime, type RedisSteps } from './redis-at-time.ts';
 import { compareRedis, lookAtRedis, restoreFunctions, restoreRedis, saveRedis } from './redis.ts';

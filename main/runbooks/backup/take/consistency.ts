@@ -5,13 +5,13 @@ import { msOfMoment } from '../../../../shared/backups/moment.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import { storageStatsOf } from '../../../backup/mongo/collections/list-collections.ts';
-import { canReadOplog, oldestEntry, OPLOG } from '../../../backup/mongo/oplog/slice-range.ts';
 import type { MongoAccess } from '../../../mongo/mongo-access.ts';
 import { isShard } from '../../../mongo/reading/set-status.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
 import { mongoSource } from '../mongo-source.ts';
 import type { TakeData } from './plan.ts';
+import { canReadOplog, oldestEntry, OPLOG } from '../../../backup/mongo/oplog/find-entry.ts';
 
 /** The oplog is read every second, so it only has to outlast an election or a short interruption. */
 const SHORT_WINDOW_MS = 5 * 60_000;

@@ -29,6 +29,9 @@ import type { TakeData } from './plan.ts';
 import { cleanUpTaken, takePart, type MongoPiece, type PartUnderWay } from './unfinished.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { readRedisPatiently } from '../../../backup/read-patiently.ts';
+import { basesOf, readSlices } from '../../../backup/read-coverage.ts';
+import { lineageOfSet } from '../../../backup/mongo/oplog/lineage.ts';
+import { repeatWhenBrokenOff } from '../../../backup/mongo/server-errors.ts';
 
 /** Beside the figures of the progress. */
 function spaceLeft(room: RoomWatch): () => Text | null {
@@ -158,6 +161,7 @@ export const takeMongo = (data: TakeData): ActStep => ({
       for (const { namespace, reason } of missing)
         await context.missing(namespace, text('missing', { where: namespace, reason }));
       const inconsistency = dumped.inconsistency ?? (isOfShard ? 'shard' : undefined);
+      const lineage = await lineageOf(context, source, dumped, formatAddress(member));
       const mongo: MongoInSet = {
         version: member.version,
         replicaSet: reading.summary.name,
@@ -165,6 +169,7 @@ export const takeMongo = (data: TakeData): ActStep => ({
         consistency: isOneMoment(dumped) ? 'point-in-time' : 'each-collection',
         clusterTime,
         ...(asOf && { asOf }),
+        ...(lineage && { lineage }),
         ...(dumped.oplog && { oplog: dumped.oplog }),
         ...(inconsistency && { inconsistency }),
         ...(isOfShard && { shard: true }),
@@ -185,6 +190,23 @@ export const takeMongo = (data: TakeData): ActStep => ({
       return text(apart.length === 0 ? 'mongo.done.moment' : 'mongo.done.apart', of);
     }),
 });
+
+/** Where the set lies in the history that the stores hold. */
+async function lineageOf(
+  { backups, profile, signal }: StepContext,
+  source: DumpSource,
+  { clusterTime: moment, databases }: DumpedMongo,
+  member: string,
+) {
+  if (moment === null) return undefined;
+  backups.oplog.expire();
+  const saved = {
+    sets: basesOf(await backups.list(), profile.id),
+    slices: await readSlices(backups.oplog, profile.id),
+  };
+  const ask = () => lineageOfSet(source.client(), saved, { moment, databases });
+  return withMongoErrors(member, () => repeatWhenBrokenOff(ask, source, signal));
+}
 
 /** What an earlier run has finished. Null if everything has to be read again. */
 async function keptMongo(

@@ -1,0 +1,24 @@
+// A place in history as manifests and clear headers hold it. Parsing also puts the fields in the order that a seal covers.
+
+import { z } from 'zod';
+import { isMoment } from '../../../../shared/backups/moment.ts';
+import type { Lineage, SetLineage, Swap } from '../../../../shared/model/coverage.ts';
+
+const Moment = z.string().refine(isMoment, 'seconds.increment');
+
+const Place = z.strictObject({
+  deployment: z.string().nullable(),
+  branch: z.string(),
+  entry: z.strictObject({ term: z.number().int(), hash: z.string() }).nullable(),
+});
+
+export const LineageInSlice: z.ZodType<Lineage> = Place;
+
+export const LineageInSet: z.ZodType<SetLineage> = Place.extend({
+  fork: z.strictObject({ parent: z.string(), shared: Moment.nullable(), lost: Moment }).optional(),
+  omits: z.array(z.string()).optional(),
+});
+
+export const SwapsInSlice: z.ZodType<readonly Swap[]> = z.array(
+  z.strictObject({ restore: z.string(), before: Moment, last: Moment }),
+);

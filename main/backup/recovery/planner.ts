@@ -1,0 +1,155 @@
+// The one planner: which full backup and which slices give a database as it was at a time, or why none do. Restores, drills, previews
+// and `backups coverage` ask here. It reads only headers in the stores; the rules are the pure ones of shared/backups, which the
+// timeline, the RPO and retention apply to the same headers.
+
+import { answerFor, type Narrowing } from '../../../shared/backups/coverage.ts';
+import { exactTimeText, momentText, msOfMoment, type Moment } from '../../../shared/backups/moment.ts';
+import { redisAnswerFor, redisBasesOf, redisCoverageOf } from '../../../shared/backups/redis-coverage.ts';
+import type { AppError } from '../../../shared/errors.ts';
+import type { Coverage, RestorePoint } from '../../../shared/model/coverage.ts';
+import type { RedisAnswer } from '../../../shared/model/redis-coverage.ts';
+import { someOf } from '../../../shared/text.ts';
+import { appError } from '../../kit/app-error.ts';
+import type { BackupCatalogue } from '../catalogue.ts';
+import { readCoverage } from '../read-coverage.ts';
+import { FLUSH_WITHIN_MS, type RedisTime, type ShardHistory } from '../redis/replay/history.ts';
+import { listIn, readRedisCoverage, readRedisSlices, readShardStream } from '../redis/stream/read-stream.ts';
+import { SIDE_NAMES, type Side } from '../../../shared/backups/marks.ts';
+
+/** The form shows the error where the time is typed. */
+const OF_TIME = { details: { field: 'until' } } as const;
+
+export interface MongoTime extends Narrowing {
+  readonly moment: Moment;
+  /** Adds what the servers know. It is asked only to explain a refusal. */
+  readonly explain?: (coverage: Coverage) => Promise<Coverage>;
+}
+
+/** `source`: the connection that saved the history. Throws `bad_request`, with the nearest times that can be restored. */
+export async function planMongo(backups: BackupCatalogue, source: string, time: MongoTime): Promise<RestorePoint> {
+  const { moment, set, branch, explain } = time;
+  const coverage = await readCoverage(backups, source);
+  const all = [...new Set(coverage.spans.map((span) => span.branch))];
+  const ofBranch = { details: { field: 'branch' } };
+  if (branch !== undefined && all.length > 0 && !all.includes(branch))
+    throw appError('bad_request', 'backup.no-such-branch', { branch, branches: all.join(', ') }, ofBranch);
+  const answer = answerFor(coverage, moment, time);
+  if (answer.possible) return answer.point;
+
+  const about = { moment: momentText(moment), id: set };
+  if (answer.branches)
+    throw appError(
+      'bad_request',
+      'backup.moment-of-two-branches',
+      { ...about, branches: answer.branches.join(', ') },
+      ofBranch,
+    );
+  const near = [answer.before, answer.after].flatMap((each) => (each ? [`${momentText(each)} (${each})`] : []));
+  if (set === undefined) throw await notCovered(backups, source, 'mongo', about.moment, near);
+  const other = answerFor(coverage, moment, { branch });
+  if (other.possible)
+    throw appError('bad_request', 'backup.moment-of-other-set', { ...about, other: other.point.set.id }, OF_TIME);
+  if (near.length === 0) throw appError('bad_request', 'backup.moment-none-near', about, OF_TIME);
+  // What came after the last slice is mostly still in the servers' oplog.
+  const isLater = answer.after === null && explain !== undefined && !(await explain(coverage)).outrun;
+  throw appError(
+    'bad_request',
+    isLater ? 'backup.moment-later' : 'backup.moment-near',
+    { ...about, near: near.join(', ') },
+    OF_TIME,
+  );
+}
+
+export async function redisAnswerAt(
+  backups: BackupCatalogue,
+  connection: string,
+  time: RedisTime,
+): Promise<RedisAnswer> {
+  const { atMs, stop, storeId, source = connection } = time;
+  const [sets, slices] = await Promise.all([
+    listIn(backups, storeId),
+    readRedisSlices(backups.stream, source, storeId),
+  ]);
+  const flushes = slices
+    .flatMap(({ activity }) => activity.marks)
+    .filter(({ kind }) => kind === 'flushall' || kind === 'flushdb');
+  const isBeforeFlush =
+    stop !== undefined && flushes.some((mark) => atMs <= mark.atMs && mark.atMs <= atMs + FLUSH_WITHIN_MS);
+  return redisAnswerFor(redisCoverageOf(redisBasesOf(sets, source), slices), atMs, { isBeforeFlush });
+}
+
+export interface RedisPlan {
+  readonly histories: readonly ShardHistory[];
+  /** See `RedisPoint`. */
+  readonly exactMs: number;
+}
+
+/** `connection`: whose history it is, unless the time names another. Throws as `planMongo` does. */
+export async function planRedis(
+  backups: BackupCatalogue,
+  connection: string,
+  time: RedisTime,
+  signal: AbortSignal,
+): Promise<RedisPlan> {
+  const { atMs, storeId, source = connection } = time;
+  const answer = await redisAnswerAt(backups, connection, time);
+  if (!answer.possible) {
+    const near = [answer.beforeMs, answer.afterMs].filter((each) => each !== null);
+    throw await notCovered(backups, source, 'redis', exactTimeText(atMs), near.map(exactTimeText));
+  }
+  const { setId, shards, exactMs } = answer.point;
+  const set = await backups.open(setId, { storeId, signal });
+  const histories = shards.map((shard) => ({
+    set,
+    base: shard.baseShard === null ? null : set.manifest.redis!.shards[shard.baseShard]!,
+    ranges: shard.ranges,
+    streamBytes: shard.bytes,
+    arrivals: () => readShardStream(backups.stream, shard, { storeId, signal }),
+  }));
+  return { histories, exactMs };
+}
+
+async function notCovered(
+  backups: BackupCatalogue,
+  source: string,
+  side: Side,
+  moment: string,
+  near: readonly string[],
+): Promise<AppError> {
+  const values = { database: SIDE_NAMES[side], moment, near: near.join(', ') };
+  if (near.length > 0) return appError('bad_request', 'backup.time-not-covered', values, OF_TIME);
+  const others = new Set((await backups.list()).flatMap((set) => (set[side] === null ? [] : [set.profileId])));
+  others.delete(source);
+  if (others.size === 0) return appError('bad_request', 'backup.time-never-saved', values, OF_TIME);
+  const owners = { ...values, source, others: someOf([...others]) };
+  return appError('bad_request', 'backup.time-of-other-connection', owners, { details: { field: 'from' } });
+}
+
+/** Whole seconds, both ends included. */
+export type Seconds = readonly (readonly [from: number, to: number])[];
+
+export interface CoveredSeconds {
+  /** Those of the databases that were asked for whose writes are saved. */
+  readonly kinds: Readonly<Record<Side, boolean>>;
+  readonly seconds: Seconds;
+}
+
+/** The seconds that all those databases can be restored to. */
+export async function coveredSeconds(
+  backups: BackupCatalogue,
+  source: string,
+  wanted: CoveredSeconds['kinds'],
+): Promise<CoveredSeconds> {
+  const ofMongo = (wanted.mongo ? (await readCoverage(backups, source)).spans : [])
+    .filter(({ slices }) => slices.length > 0)
+    .map(({ from, to }) => [msOfMoment(from) / 1000 + 1, msOfMoment(to) / 1000] as const);
+  const ofRedis = (wanted.redis ? (await readRedisCoverage(backups, source)).spans : []).map(
+    ({ fromMs, toMs }) => [Math.ceil(fromMs / 1000), Math.floor(toMs / 1000)] as const,
+  );
+  const kinds = { mongo: ofMongo.length > 0, redis: ofRedis.length > 0 };
+  const seconds =
+    kinds.mongo && kinds.redis
+      ? ofMongo.flatMap((a) => ofRedis.map((b) => [Math.max(a[0], b[0]), Math.min(a[1], b[1])] as const))
+      : [...ofMongo, ...ofRedis];
+  return { kinds, seconds: seconds.filter(([from, to]) => from <= to) };
+}

@@ -1,0 +1,35 @@
+// The coverage of each database on one axis of milliseconds.
+
+import { msOfMoment, type Moment } from '../backups/moment.ts';
+import type { Coverage } from '../model/coverage.ts';
+import type { RedisCoverage } from '../model/redis-coverage.ts';
+import type { LaneCoverage, Period } from '../model/timeline.ts';
+
+function inMs(from: Moment, to: Moment): Period {
+  return { fromMs: msOfMoment(from), toMs: msOfMoment(to) };
+}
+
+export function mongoLane({ spans, gaps, forks = [] }: Coverage): LaneCoverage {
+  const hasBranches = spans.some(({ branch }) => branch !== spans[0]!.branch);
+  const abandoned = forks.flatMap(({ parent, shared, lost }) => {
+    const first = spans.find(({ branch }) => branch === parent);
+    return first ? [{ ...inMs(shared ?? first.from, lost), branch: parent }] : [];
+  });
+  return {
+    database: 'mongo',
+    spans: spans.map(({ from, to, branch }) => ({ ...inMs(from, to), ...(hasBranches && { branch }) })),
+    gaps: gaps.map(({ from, to, reason }) => ({ ...inMs(from, to), reason })),
+    ...(abandoned.length > 0 && { abandoned }),
+  };
+}
+
+export function redisLane({ spans, gaps }: RedisCoverage): LaneCoverage {
+  return {
+    database: 'redis',
+    spans,
+    gaps: gaps.map(({ reason, ...gap }) => ({
+      ...gap,
+      reason: reason === 'outrun' ? 'backlog' : reason === 'missing' ? 'stream-missing' : reason,
+    })),
+  };
+}
