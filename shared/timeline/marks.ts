@@ -104,8 +104,10 @@ export function restoreBefore(marks: readonly Mark[]): Readonly<Record<string, s
   return {
     what: mongo && redis ? 'all' : mongo ? 'mongo' : 'redis',
     ...(mongo && { until: timeBefore(mongo), ...(mongo.branch && { branch: mongo.branch }), ...place }),
+    // A TTL index that was set by mistake shows as a burst of deletes, and is there again just before it.
+    ...(place && mongo.kind === 'deletes' && { mongoTtl: 'suspend' }),
     ...(redis && { [mongo ? 'redisUntil' : 'until']: timeBefore(redis) }),
-    ...(redis && redis.kind !== 'deletes' && { redisStop: 'flush' }),
+    ...(redis && redis.kind !== 'deletes' && { redisStop: redis.kind === 'flushdb' ? 'flushdb' : 'flush' }),
     // Whatever left other keys alone must not cost them their later writes. A cluster has one database, so FLUSHDB empties it too.
     ...(redis && isEmptied(redis) && { redisConflict: 'replace' }),
   };

@@ -15,8 +15,22 @@ const CANDIDATES = Array.from({ length: 16 * 32 }, (_, index) =>
 );
 
 export class RedisActivity extends ActivityRecorder {
+  /** By a hash of their bytes, so that only the first command of each name allocates. */
+  readonly #names = new Map<number, { readonly name: string; readonly atMs: number }>();
+
+  /** The names of the commands since they were last taken, in upper case, each with the time of its first. */
+  takeNames(): readonly { readonly name: string; readonly atMs: number }[] {
+    const names = [...this.#names.values()];
+    this.#names.clear();
+    return names;
+  }
+
   /** The name of the command is `bytes[from, to)`. `parts` counts the name and its arguments. */
   command(bytes: Uint8Array, from: number, to: number, parts: number, atMs: number): void {
+    let hash = 0;
+    for (let at = from; at < to; at += 1) hash = (hash * 31 + bytes[at]!) & 0x3fffffff;
+    if (!this.#names.has(hash))
+      this.#names.set(hash, { name: String.fromCharCode(...bytes.subarray(from, to)).toUpperCase(), atMs });
     const name = knownName(bytes, from, to);
     if (name === undefined) this.count(atMs, 1, 0);
     else if (name === 'del' || name === 'unlink') {

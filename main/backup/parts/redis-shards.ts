@@ -13,6 +13,7 @@ import {
 } from '../redis/copy/shard-sources.ts';
 import { CONTENTS } from '../unfinished/journal.ts';
 import { readRedisPatiently } from '../read-patiently.ts';
+import { trustedSources } from '../redis/copy/trusted-sources.ts';
 
 /** A shard is named by its first slot, which a failover does not change. */
 export const RedisShard = z.strictObject({
@@ -53,6 +54,6 @@ export async function copyShard(
   if (source === undefined) throw appError('conflict', 'worker.no-shard', { slot: String(slot) });
   const file = source.file.replace(/\.rdb$/, `-${randomBytes(4).toString('hex')}.rdb`);
   const ignore = (): void => undefined;
-  const sources = [{ ...source, file }];
+  const sources = await trustedSources([{ ...source, file }], from, options);
   return dumpRedis({ ...options, method, reading, sources, onBegin: ignore, onBytes: ignore, onEnd: ignore });
 }

@@ -73,8 +73,10 @@ export async function redisAnswerAt(
   const flushes = slices
     .flatMap(({ activity }) => activity.marks)
     .filter(({ kind }) => kind === 'flushall' || kind === 'flushdb');
-  const isBeforeFlush =
-    stop !== undefined && flushes.some((mark) => atMs <= mark.atMs && mark.atMs <= atMs + FLUSH_WITHIN_MS);
+  const next = flushes.filter((mark) => atMs <= mark.toMs && mark.atMs <= atMs + FLUSH_WITHIN_MS);
+  if (stop === 'flushdb' && !next.some(({ kind }) => kind === 'flushdb'))
+    throw appError('bad_request', 'backup.no-flushdb-there', {}, OF_TIME);
+  const isBeforeFlush = stop !== undefined && next.some((mark) => atMs <= mark.atMs);
   return redisAnswerFor(redisCoverageOf(redisBasesOf(sets, source), slices), atMs, { isBeforeFlush });
 }
 

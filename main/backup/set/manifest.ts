@@ -303,6 +303,8 @@ export const Manifest = z.strictObject({
   oplog: OplogInSet.optional(),
   /** Only in a slice of Redis' replication stream. */
   stream: StreamInSet.optional(),
+  /** Of such a slice: the real names of its renamed commands. They are secrets of the server, so no clear header has them. */
+  renamedCommands: z.record(z.string(), z.string()).optional(),
   files: z.array(SetFile),
 });
 export type Manifest = z.infer<typeof Manifest>;

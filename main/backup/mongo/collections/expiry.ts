@@ -1,9 +1,10 @@
 // When documents expire. What is restored beside is there to be looked at, and kept until a cut-over, but a server would delete every
 // expired document within a minute. So its documents do not expire there, and expire again once it is in place.
 
-import { Int32, type MongoClient } from 'mongodb';
+import { type Document, Int32, type MongoClient } from 'mongodb';
 import { z } from 'zod';
 import { isMadeWithCollection, type Metadata } from './metadata.ts';
+import type { Place } from './names.ts';
 
 export const Expiry = z.object({
   /** The collection's own time, as time series and clustered collections have it. */
@@ -54,6 +55,31 @@ export function withExpiry({ options, indexes }: Metadata, expiry: Expiry | unde
       return Object.hasOwn(expiry.indexes, name) ? { ...spec, expireAfterSeconds: expiry.indexes[name] } : spec;
     }),
   };
+}
+
+/** How many documents of the collection at `at` are past the TTL of `metadata` at that time. It reads all of them. */
+export async function countExpired(
+  client: MongoClient,
+  at: Place,
+  { options, indexes }: Metadata,
+  atMs: number,
+): Promise<number> {
+  const olderThan = (field: string, seconds: unknown): Document[] =>
+    seconds === undefined || !(Number(seconds) < FAR_SECONDS)
+      ? []
+      : [{ [field]: { $lt: new Date(atMs - Number(seconds) * 1000) } }];
+  const rules = [
+    ...olderThan(options['timeseries']?.timeField ?? '_id', options['expireAfterSeconds']),
+    ...indexes.flatMap(({ key, expireAfterSeconds, partialFilterExpression: only = {} }) =>
+      olderThan(firstFieldOf(key), expireAfterSeconds).map((rule) => ({ $and: [rule, only] })),
+    ),
+  ];
+  return rules.length === 0 ? 0 : client.db(at.database).collection(at.name).countDocuments({ $or: rules });
+}
+
+/** Where the order of its fields needs it, a decoded document is a map. */
+function firstFieldOf(key: Document): string {
+  return [...(key instanceof Map ? key.keys() : Object.keys(key))][0];
 }
 
 export async function startExpiry(

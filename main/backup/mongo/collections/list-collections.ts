@@ -8,6 +8,8 @@ import { type OwnNames, readOwnNames } from '../../../mongo/own-names.ts';
 import { decodeDocument } from '../../../mongo/values/documents.ts';
 import { rawDocumentsOf } from '../bson/raw-batches.ts';
 import type { Place } from './names.ts';
+import { isBrokenOff } from '../server-errors.ts';
+import { isMadeWithCollection } from './metadata.ts';
 
 export interface FoundCollection {
   readonly database: string;
@@ -81,7 +83,8 @@ export async function listCollections(
   const found = await atOnce(entries.filter(isWanted), INDEX_LISTS_AT_ONCE, async (entry) => {
     const { name, type = 'collection', options = {} } = entry;
     const storedUuid = uuidOf(entry) ?? uuids.get(storedName({ name, type })) ?? null;
-    const indexes = type === 'view' ? [] : await listIndexes(client, database, name).catch(unlessDropped);
+    const indexes =
+      type === 'view' ? [] : await listFinishedIndexes(client, { database, name, type }).catch(unlessDropped);
     return indexes && { database, name, type, options, uuid: uuidOf(entry), storedUuid, indexes };
   });
   return found.filter((each) => each !== null).sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -110,6 +113,27 @@ function uuidOf({ info }: Document): string | null {
 export async function listIndexes(client: MongoClient, database: string, name: string): Promise<readonly Document[]> {
   const specs = await rawDocumentsOf(client, database, { listIndexes: name });
   return specs.map(decodeDocument).map(withoutNamespace);
+}
+
+/** `listIndexes` also lists those that are being built. Such a build may be aborted; if it is committed, the oplog says so. */
+async function listFinishedIndexes(
+  client: MongoClient,
+  at: Place & Pick<FoundCollection, 'type'>,
+): Promise<readonly Document[]> {
+  const all = await listIndexes(client, at.database, at.name);
+  if (all.every(isMadeWithCollection)) return all;
+
+  const { database, name, ...raw } = await findStored(client, at, at.type);
+  const command = { listIndexes: name, includeBuildUUIDs: true, ...raw };
+  const listed = await rawDocumentsOf(client, database, command).catch((error: unknown) => {
+    // Servers that only speak MongoDB's protocol lack the option, and a user need not be allowed to list the buckets of a series.
+    if (error instanceof MongoServerError && !isBrokenOff(error)) return null;
+    throw error;
+  });
+  if (listed === null) return all;
+  // An unfinished one comes as `{ spec, buildUUID }`, without a name of its own.
+  const finished = new Set(listed.map((spec) => decodeDocument(spec)['name']));
+  return all.filter((spec) => finished.has(spec['name']));
 }
 
 /** Servers before MongoDB 4.4 put the namespace into every spec. */

@@ -54,7 +54,7 @@ export interface ReplayOptions {
 }
 
 /** Only their end counts, or they do not change documents. */
-const WITHOUT_EFFECT = /^(startIndexBuild|abortIndexBuild|commitTransaction|abortTransaction|dbCheck)$/;
+const WITHOUT_EFFECT = /^(startIndexBuild|commitTransaction|abortTransaction|dbCheck)$/;
 
 /** Operations before them would otherwise meet nothing, or another collection of that name. */
 const MUST_STAND_ALONE = new Set(['drop', 'dropDatabase', 'renameCollection']);
@@ -232,6 +232,16 @@ class Replaying {
       }
       case 'commitIndexBuild':
         return this.#addIndexes(known, o['indexes'] as Document[]);
+      case 'abortIndexBuild': // backups before format 5 hold the indexes that were being built
+        return (
+          known &&
+          this.#put(
+            (o['indexes'] as Document[]).reduce<ModelledCollection>(
+              (rest, { name }) => withoutIndex(rest, name),
+              known,
+            ),
+          )
+        );
       case 'dropIndexes':
       case 'deleteIndexes':
         return known && this.#put(withoutIndex(known, String(o['index'])));

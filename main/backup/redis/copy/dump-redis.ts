@@ -1,12 +1,9 @@
 // Copies every shard of a Redis Cluster into a set, all at once. Refuses the copies if slots moved meanwhile. Changes nothing on the
 // servers.
 
-import { formatAddress } from '../../../../shared/address.ts';
 import type { Clock } from '../../../../shared/clock.ts';
 import { AppError } from '../../../../shared/errors.ts';
-import { appError } from '../../../kit/app-error.ts';
 import { atOnce } from '../../../kit/at-once.ts';
-import { numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess, RedisReading } from '../../../redis/redis-access.ts';
 import type { SetFormat } from '../../set/file-writer.ts';
 import { RedisShardInSet, type RedisInSet, type SetFile } from '../../set/manifest.ts';
@@ -15,6 +12,7 @@ import { scanShard } from '../scan/scan-shard.ts';
 import { dumpShard, figuresOfCopy } from './dump-shard.ts';
 import { readServerSettings, writeServerSettings } from './server-settings.ts';
 import { readSlotLayout, requireSameLayout, type ShardSource, type SlotLayout } from './shard-sources.ts';
+import { untilInStep } from './trusted-sources.ts';
 
 /** `psync`: as a replica gets it, each shard of one point in time. `scan`: key by key, for servers that refuse that. */
 export const REDIS_METHODS = ['psync', 'scan'] as const;
@@ -113,28 +111,4 @@ async function dumpSource(source: ShardSource, options: DumpRedisOptions, onPage
     finishedMs: clock.now(),
   };
   return { inSet, files: [copy.file, settingsFile] };
-}
-
-const CATCH_UP_MS = 30_000;
-const LOOK_AGAIN_MS = 20;
-
-/**
- * A set promises every write that was acknowledged before it began. A replica whose link is up may still lack some: after a full sync, all
- * of the last second. It does not wait where one of the two tells no offset. Throws `blocked` if it stays behind.
- */
-async function untilInStep({ shard: { primary }, node }: ShardSource, { redis, clock, signal }: DumpRedisOptions) {
-  if (node.id === primary.id || primary.presence !== 'live' || node.replicationLink !== 'up') return;
-  const offsetOf = (id: string, field: string): Promise<number | null> =>
-    redis.command(id, ['INFO', 'replication'], { signal }).then(
-      (info) => numberOf(parseInfo(String(info)), field) ?? null,
-      () => null,
-    );
-  const wanted = await offsetOf(primary.id, 'master_repl_offset');
-  if (wanted === null) return;
-  const untilMs = clock.now() + CATCH_UP_MS;
-  while (((await offsetOf(node.id, 'slave_repl_offset')) ?? wanted) < wanted) {
-    if (clock.now() > untilMs)
-      throw appError('blocked', 'backup.shard-no-replica-step-with', { primary: formatAddress(primary) });
-    await clock.sleep(LOOK_AGAIN_MS, signal);
-  }
 }

@@ -31,3 +31,14 @@ export function withAbsoluteExpiry(name: string, words: readonly Buffer[], atMs:
   if (second.toString() === '0' || option(4, /^absttl$/i) >= 0) return null;
   return [...all.with(2, at(second, false)), 'ABSTTL'];
 }
+
+/** The year 3084, which every version takes as the expiry of a field. */
+const FAR_MS = String(2 ** 45);
+
+/**
+ * Redis' HPERSIST passes over a field whose time is up by today's clock, also while an AOF loads. HPEXPIREAT does not, so this command
+ * before it makes the field one that has not expired.
+ */
+export function beforeHpersist([, key, ...fields]: readonly Buffer[]): readonly Word[] {
+  return ['HPEXPIREAT', key!, FAR_MS, ...fields];
+}

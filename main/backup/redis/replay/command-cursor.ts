@@ -6,7 +6,8 @@ const [STAR, DOLLAR, RETURN, ZERO] = [0x2a, 0x24, 0x0d, 0x30];
 const NOTHING = Buffer.alloc(0);
 /** `$0`, and two line ends. */
 const LEAST_WORD_BYTES = 6;
-const MAX_NAME_BYTES = 64;
+/** A renamed command may have a long random name. */
+export const MAX_NAME_BYTES = 256;
 /** More than any server has. */
 const MAX_NAMES = 2000;
 const NAME_BUCKETS = 1024;
@@ -23,6 +24,8 @@ interface KnownName {
 export class CommandCursor {
   /** Of the current command, in upper case. */
   name = '';
+  /** The stream calls it by another name. */
+  isRenamed = false;
   from = 0;
   to = 0;
   /** The commands before the current one, including those that were passed over. */
@@ -34,10 +37,16 @@ export class CommandCursor {
   #nameCount = 0;
   readonly #names = Array.from({ length: NAME_BUCKETS }, (): KnownName | null => null);
   readonly #watched: ReadonlySet<string>;
+  readonly #renamed = new Map<string, string>();
 
   /** It stops at each command in `watched`, and at the first one of any other name. */
   constructor(watched: ReadonlySet<string>) {
     this.#watched = watched;
+  }
+
+  /** From now on `name` and `words` give these commands their real names. Both in upper case. */
+  rename(renamed: Readonly<Record<string, string>>): void {
+    for (const [alias, name] of Object.entries(renamed)) this.#renamed.set(alias, name);
   }
 
   /** Returns the bytes that `from` and `to` refer to: what was left of an unfinished command, and then `arrived`. */
@@ -62,7 +71,9 @@ export class CommandCursor {
         break;
       }
       if (!known.stops) continue;
-      known.stops = this.#watched.has((this.name = known.name));
+      this.name = this.#renamed.get(known.name) ?? known.name;
+      this.isRenamed = this.name !== known.name;
+      known.stops = this.isRenamed || this.#watched.has(this.name);
       return true;
     }
     return false;
@@ -72,7 +83,7 @@ export class CommandCursor {
   words(): Buffer[] {
     const words: Buffer[] = [];
     this.#read(words);
-    return words;
+    return this.isRenamed ? words.with(0, Buffer.from(this.name)) : words;
   }
 
   /** Moves `to` past the command at `from`. Null if the bytes end inside it. */

@@ -21,8 +21,9 @@ export interface ShardHistory {
 export interface RedisTime {
   /** What arrived before this millisecond is replayed. */
   readonly atMs: number;
-  /** Each shard goes on to just before its own next FLUSHALL or FLUSHDB, if one arrives within `FLUSH_WITHIN_MS`. */
-  readonly stop?: 'flush';
+  /** Each shard goes on to just before its own next FLUSHALL or FLUSHDB, if one arrives within `FLUSH_WITHIN_MS`.
+   * With `flushdb`, the result holds only the databases that were emptied there. */
+  readonly stop?: 'flush' | 'flushdb';
   /** Only this store's copies are read. Default: those of any store. */
   readonly storeId?: string;
   /** The connection that saved the stream. Default: the one that is restored. */

@@ -19,6 +19,7 @@ import { dumpShard, figuresOfCopy } from '../copy/dump-shard.ts';
 import type { RedisTime, ShardHistory } from './history.ts';
 import { settle } from './migrations.ts';
 import { finishAof, type ShardAof, writeAof } from './write-aof.ts';
+import { askIn, databasesInUse } from '../restore/keys.ts';
 
 export interface ReplayOptions {
   readonly time: RedisTime;
@@ -114,12 +115,17 @@ async function loadEach(
     await writing;
     const settlements = settle(aofs);
     const [node] = Object.keys((await redis.read()).nodes) as [string];
+    // Redis expires the fields of hashes by today's clock even while it loads. Versions without this switch do not.
+    await redis.pipeline(node, [['DEBUG', 'SET-ALLOW-ACCESS-EXPIRED', '1']]);
+    const flushed = new Set(aofs.flatMap((aof) => [...aof.flushed]));
+    if (time.stop === 'flushdb' && flushed.size === 0) throw appError('bad_request', 'backup.no-flushdb-there');
     for (const [index, aof] of aofs.entries()) {
       await finishAof(aof, settlements[index]!);
       await renamePath(aof.path, await aofPathOf(redis, node));
       const rdbVersion = histories[index]!.base?.rdbVersion ?? 0;
       const content = { path: errorPart('backup.stream-of', { shard: index + 1 }), rdbVersion, names: aof.names };
       await loadPlacedAof(content, { redis, node, clock, signal }).catch(asReplayError);
+      if (time.stop === 'flushdb') await keepOnly(flushed, redis, node);
       await onLoaded(redis, node, index);
       onShards?.(index + 1, aofs.length);
     }
@@ -134,6 +140,14 @@ async function loadEach(
     throw error;
   }
   return aofs.reduce((sum, { commands }) => sum + commands, 0);
+}
+
+async function keepOnly(databases: ReadonlySet<number>, redis: RedisAccess, node: string): Promise<void> {
+  for (const database of await databasesInUse(redis, node)) {
+    if (databases.has(database)) continue;
+    const [reply] = await askIn(redis, node, database, [['FLUSHDB', 'ASYNC']]);
+    if (reply instanceof Error) throw reply;
+  }
 }
 
 /** The advice for a user's own AOF does not help here. */

@@ -7,7 +7,7 @@ import { encodeCommand } from '../../../redis/wire/resp.ts';
 import { storeError } from '../../set/errors.ts';
 import { readFile } from '../../set/read-file.ts';
 import type { Arrival } from '../stream/frames.ts';
-import { WITH_TTL, withAbsoluteExpiry } from './absolute-expiry.ts';
+import { beforeHpersist, WITH_TTL, withAbsoluteExpiry } from './absolute-expiry.ts';
 import { CommandCursor } from './command-cursor.ts';
 import {
   type BaseOrigin,
@@ -19,6 +19,7 @@ import {
   type ShardHistory,
 } from './history.ts';
 import { Migrations, type Settlement } from './migrations.ts';
+import { SAME_EVENT_MS } from '../../../../shared/timeline/activity.ts';
 
 export interface ShardAof {
   readonly path: string;
@@ -27,6 +28,8 @@ export interface ShardAof {
   readonly commands: number;
   readonly names: ReadonlySet<string>;
   readonly migrations: Migrations;
+  /** The databases that the FLUSHDB at the cut emptied, with those that followed it at once. */
+  readonly flushed: ReadonlySet<number>;
 }
 
 interface WriteOptions {
@@ -59,7 +62,7 @@ export async function writeAof(history: ShardHistory, path: string, options: Wri
     for await (const arrival of history.arrivals()) {
       if (arrival.atMs > readsUntilMs(time)) break;
       stream.push(arrival);
-      if (stream.isCut && !hasOtherShards) break;
+      if (stream.isCut && !hasOtherShards && time.stop !== 'flushdb') break;
       if (stream.heldBytes < WRITE_BYTES) continue;
       signal.throwIfAborted();
       await writing;
@@ -119,18 +122,24 @@ class StreamCutter {
   #transaction: Cut | null = null;
   #atTime: Cut | null = null;
   #atFlush: Cut | null = null;
+  #flushedMs = -Infinity;
+  readonly #flushed = new Set<number>();
   readonly #hasRelativeTtl: boolean;
+  readonly #isRedis: boolean;
   readonly #options: WriteOptions;
   readonly #cursor: CommandCursor;
   readonly #names = new Set(['SELECT', 'DEL']);
   readonly #migrations = new Migrations();
 
-  constructor(baseBytes: number, { version, database }: BaseOrigin, options: WriteOptions) {
+  constructor(baseBytes: number, { server, version, database }: BaseOrigin, options: WriteOptions) {
     this.#size = baseBytes;
     this.#database = database;
     this.#hasRelativeTtl = Number.parseInt(version, 10) < 7;
+    this.#isRedis = server === 'Redis';
     this.#options = options;
-    this.#cursor = new CommandCursor(new Set([...NO_WRITES, ...WATCHED, ...(this.#hasRelativeTtl ? WITH_TTL : [])]));
+    this.#cursor = new CommandCursor(
+      new Set([...NO_WRITES, ...WATCHED, 'HPERSIST', ...(this.#hasRelativeTtl ? WITH_TTL : [])]),
+    );
     this.#hold(encodeCommand(['SELECT', String(database)]));
   }
 
@@ -138,14 +147,15 @@ class StreamCutter {
     return (this.#options.time.stop ? this.#atFlush : this.#atTime) !== null;
   }
 
-  push({ atMs, bytes: arrived }: Arrival): void {
+  push({ atMs, bytes: arrived, renamed }: Arrival): void {
     const { time, hasOtherShards } = this.#options;
     const cursor = this.#cursor;
     if (atMs >= time.atMs) this.#atTime ??= this.#cutAt(this.#size);
-    const awaitsFlush = time.stop === 'flush' && this.#atTime !== null && atMs <= time.atMs + FLUSH_WITHIN_MS;
+    const awaitsFlush = time.stop !== undefined && this.#atTime !== null && atMs <= time.atMs + FLUSH_WITHIN_MS;
     const isNear = hasOtherShards && atMs >= time.atMs - MIGRATION_WITHIN_MS;
     // Commands that stay as they are go out in one piece, which begins here.
     let kept = 0;
+    if (renamed) cursor.rename(renamed);
     const bytes = cursor.begin(arrived);
     while (cursor.next()) {
       const { name, from, to } = cursor;
@@ -160,10 +170,15 @@ class StreamCutter {
           const words = withAbsoluteExpiry(name, cursor.words(), atMs);
           instead = words && encodeCommand(words);
         }
+        if (name === 'HPERSIST' && this.#isRedis) {
+          const words = cursor.words();
+          instead = Buffer.concat([encodeCommand(beforeHpersist(words)), encodeCommand(words)]);
+        }
+        if (cursor.isRenamed) instead ??= encodeCommand(cursor.words());
         if (name === 'MULTI') this.#transaction = this.#cutAt(at);
         else if (name === 'EXEC') this.#transaction = null;
         else if (name === 'SELECT') this.#database = Number(cursor.words()[1]);
-        else if (awaitsFlush && (name === 'FLUSHALL' || name === 'FLUSHDB')) this.#atFlush ??= this.#cutAt(at);
+        else if (awaitsFlush && (name === 'FLUSHALL' || name === 'FLUSHDB')) this.#noteFlush(at, atMs);
         else if (isNear) this.#noteMigration(at, instead?.length ?? to - from);
       }
       if (instead === null) continue;
@@ -181,7 +196,14 @@ class StreamCutter {
 
   end(): Omit<ShardAof, 'path'> {
     const cut = this.#atFlush ?? this.#atTime ?? this.#cutAt(this.#size);
-    return { ...cut, names: this.#names, migrations: this.#migrations };
+    return { ...cut, names: this.#names, migrations: this.#migrations, flushed: this.#flushed };
+  }
+
+  #noteFlush(at: number, atMs: number): void {
+    if (this.#atFlush !== null && atMs - this.#flushedMs > SAME_EVENT_MS) return;
+    this.#atFlush ??= this.#cutAt(at);
+    this.#flushedMs = atMs;
+    if (this.#cursor.name === 'FLUSHDB') this.#flushed.add(this.#database);
   }
 
   #noteMigration(at: number, length: number): void {

@@ -1,11 +1,10 @@
 // Finds the keys of the servers that a set does not hold, and counts what else a restore would change.
 
-import { parseInfo } from '../../../redis/reading/parse-info.ts';
 import { MODULE_TYPE } from '../rdb/rdb-grammar.ts';
 import { valueDigest } from '../rdb/value-digest.ts';
 import { digestOfDump } from './dump-digest.ts';
 import { eachKey, type KeysOptions } from './each-key.ts';
-import { askIn, fingerprintOf, isOver } from './keys.ts';
+import { askIn, fingerprintOf, isOver, databasesInUse } from './keys.ts';
 import { SlotOwners } from './slot-owners.ts';
 import { primariesOf } from './target.ts';
 
@@ -15,23 +14,24 @@ const DUMPS_AT_ONCE = 200;
 type OnPage = (node: string, database: number, keys: readonly Buffer[]) => Promise<void>;
 
 /**
- * Walks the chosen keys of the servers that the set lacks, or that have expired in it, and resolves with their number. Holds 8 bytes
+ * Walks the chosen keys of the servers that did not exist at the time of the set, and resolves with their number. Holds 8 bytes
  * for each key of the set. Where two fingerprints are equal the key counts as one of the set, so none of the set is ever given.
  */
 export async function eachNewerKey(options: KeysOptions, onPage?: OnPage): Promise<number> {
-  const { redis, inSet, filter, clock, signal } = options;
+  const { redis, inSet, filter, signal } = options;
+  // A key whose TTL has run out since may have been renewed. It existed then, so it is not newer.
+  const thenMs = options.shiftsToMs ?? Math.min(...inSet.shards.map(({ startedMs }) => startedMs));
   const all = new Float64Array(inSet.shards.reduce((sum, { keys }) => sum + keys, 0));
   let [known, newer] = [0, 0];
   const note = (key: Buffer, database: number): undefined => void (all[known++] = fingerprintOf({ database, key }));
   await eachKey(
     options,
-    (chosen) => (isOver(chosen, clock) ? undefined : note(chosen.key, chosen.database)),
+    ({ expiresAtMs, key, database }) => ((expiresAtMs ?? Infinity) <= thenMs ? undefined : note(key, database)),
     (_why, key, database) => note(key, database),
   );
   const prints = all.subarray(0, known).sort();
   for (const { id: node } of await primariesOf(redis)) {
-    const inUse = [...parseInfo(String(await redis.command(node, ['INFO', 'keyspace']))).keys()];
-    for (const database of inUse.filter((name) => /^db\d+$/.test(name)).map((name) => Number(name.slice(2)))) {
+    for (const database of await databasesInUse(redis, node)) {
       if (options.database !== null && database !== options.database) continue;
       let cursor = '0';
       do {

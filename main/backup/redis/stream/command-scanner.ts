@@ -3,6 +3,7 @@
 
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisActivity } from '../../activity/redis-activity.ts';
+import { MAX_NAME_BYTES } from '../replay/command-cursor.ts';
 
 const [ARRAY, BULK, LINE_FEED, ZERO, NINE] = [0x2a, 0x24, 0x0a, 0x30, 0x39];
 const PING = Buffer.from('ping').readUInt32BE();
@@ -20,8 +21,7 @@ export class CommandScanner {
   /** The first and last command of atomic slot migrations, since somebody emptied the list. */
   readonly migrations: { readonly atMs: number; readonly offset: number }[] = [];
   readonly #activity: RedisActivity;
-  /** The start of the command's name. No name that matters is longer. */
-  readonly #name = Buffer.alloc(16);
+  readonly #name = Buffer.alloc(MAX_NAME_BYTES);
   #nameBytes = 0;
   #subcommandBytes = 0;
   #parts = 0;

@@ -15,6 +15,8 @@ import type { SetFile } from '../../set/manifest.ts';
 import { WorkerPool } from '../../workers/worker-pool.ts';
 import { FollowedShards, type UnsavedSlice } from './followed-shards.ts';
 import { readRedisSlices } from './read-stream.ts';
+import { RenamedCommands } from './renamed-commands.ts';
+import { mergeActivity, type ActivityMark } from '../../../../shared/timeline/activity.ts';
 
 /** A slice is closed early at this size. */
 const SLICE_BYTES = 16 * 1024 * 1024;
@@ -49,6 +51,7 @@ export const followRedis: Follower<RedisAccess> = async (following) => {
 class Capture {
   readonly #following: Following<RedisAccess>;
   readonly #shards: FollowedShards;
+  readonly #renamed: RenamedCommands;
   readonly #pool = new WorkerPool();
   readonly #stop = new AbortController();
   readonly #signal: AbortSignal;
@@ -66,6 +69,7 @@ class Capture {
 
   constructor(following: Following<RedisAccess>, redis: RedisAccess, saved: readonly RedisSlice[]) {
     this.#following = following;
+    this.#renamed = new RenamedCommands(redis);
     this.#signal = AbortSignal.any([following.signal, this.#stop.signal]);
     const options = {
       redis,
@@ -168,6 +172,8 @@ class Capture {
     if (slice.pieces.some(({ piece }) => piece.migrations)) this.#breaks.all += 1;
     const breaks = this.#breaks.all;
     if (slice.pieces.length === 0) return;
+    const nodes = this.#shards.followers.map(({ shard }) => shard.primary.id);
+    const renamed = await this.#renamed.among([...new Set(slice.names.map(({ name }) => name))], nodes);
     const target = {
       catalogue: backups.stream,
       storeId,
@@ -180,7 +186,7 @@ class Capture {
     // It stays attached while the store fails, for as long as memory lasts. Beginning again would need the backlog, and lose the writes' times.
     for (let tries = 1; ; tries += 1) {
       try {
-        await writeSlice(target, (format) => writePieces(format, slice));
+        await writeSlice(target, (format) => writePieces(format, slice, renamed));
         break;
       } catch (error) {
         if (this.#signal.aborted) throw error;
@@ -233,7 +239,11 @@ class Capture {
   }
 }
 
-async function writePieces(format: SetFormat, { pieces: unsaved, ...header }: UnsavedSlice): Promise<SliceContent> {
+async function writePieces(
+  format: SetFormat,
+  { pieces: unsaved, names, ...header }: UnsavedSlice,
+  renamedCommands: Readonly<Record<string, string>>,
+): Promise<SliceContent> {
   const files: SetFile[] = [];
   const pieces: StreamPiece[] = [];
   for (const [index, { piece, frames }] of unsaved.entries()) {
@@ -251,5 +261,12 @@ async function writePieces(format: SetFormat, { pieces: unsaved, ...header }: Un
     }
     pieces.push({ ...piece, file: files.at(-1)!.path });
   }
-  return { files, stream: { ...header, pieces } };
+  if (Object.keys(renamedCommands).length === 0) return { files, stream: { ...header, pieces } };
+  // Hardening guides advise renaming just the commands that the timeline is there to undo.
+  const marks = names.flatMap(({ name, atMs }): ActivityMark[] => {
+    const kind = renamedCommands[name]?.toLowerCase();
+    return kind === 'flushall' || kind === 'flushdb' ? [{ kind, atMs, toMs: atMs, count: 1 }] : [];
+  });
+  const activity = mergeActivity([header.activity, { stepMs: 1000, counts: [], marks }]);
+  return { files, stream: { ...header, pieces, activity }, renamedCommands };
 }

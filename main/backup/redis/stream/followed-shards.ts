@@ -20,6 +20,8 @@ export interface UnsavedSlice {
   readonly upToMs: number;
   readonly pieces: readonly UnsavedPiece[];
   readonly activity: Activity;
+  /** Of the commands in it, for each shard. */
+  readonly names: ReturnType<RedisActivity['takeNames']>;
 }
 
 interface Stream {
@@ -68,7 +70,8 @@ export class FollowedShards {
       .toSorted((a, b) => b.toMs - a.toMs)
       .map(({ pieces, toMs }) => {
         const last = pieces.reduce((a, b) => (b.to >= a.to ? b : a));
-        return newStream((activity) => new ShardRecord(activity, toMs, last.slots.at(-1)!.ranges, last));
+        const ends = pieces.map(({ to: offset, toMs: atMs }) => ({ offset, atMs }));
+        return newStream((activity) => new ShardRecord(activity, toMs, last.slots.at(-1)!.ranges, { ...last, ends }));
       });
   }
 
@@ -134,6 +137,7 @@ export class FollowedShards {
       upToMs: this.upToMs,
       pieces: streams.flatMap(({ record }) => record.take()),
       activity: mergeActivity(streams.map(({ activity }) => activity.take())),
+      names: streams.flatMap(({ activity }) => activity.takeNames()),
     };
   }
 

@@ -7,6 +7,8 @@ const FRAME_HEAD_BYTES = 10;
 export interface Arrival {
   readonly atMs: number;
   readonly bytes: Buffer;
+  /** The real names of commands that the server's `rename-command` has changed. */
+  readonly renamed?: Readonly<Record<string, string>>;
 }
 
 /** Takes a file in portions of any size. A frame that lies in two portions is returned in two parts. */

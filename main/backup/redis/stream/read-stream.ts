@@ -85,6 +85,7 @@ async function* readChunks(
     if (file === null || to <= reached) continue;
     try {
       const set = await stream.open(sliceId, reading);
+      const { renamedCommands: renamed } = set.manifest;
       const frames = new FrameReader();
       let at = from;
       for await (const portion of readFile(set, file)) {
@@ -96,7 +97,7 @@ async function* readChunks(
           if (wanted.length === 0) continue;
           reached += wanted.length;
           latestMs = Math.max(latestMs, atMs);
-          arrivals.push({ atMs: latestMs, bytes: wanted });
+          arrivals.push({ atMs: latestMs, bytes: wanted, ...(renamed && { renamed }) });
         }
         yield arrivals;
       }

@@ -52,3 +52,8 @@ export function wayOn(server: ServerState, position: StreamPosition, absentMs: n
   const offset = Math.min(position.offset, shared.offset);
   return server.oldest !== null && server.oldest <= offset ? offset : 'outrun';
 }
+
+/** True if a primary left the stream before `settledOffset`, as a replica does that is promoted long after it lost its link. */
+export function hasGoneBack({ fork }: ServerState, { replicationId }: StreamPosition, settledOffset: number): boolean {
+  return fork?.replicationId === replicationId && fork.offset < settledOffset;
+}

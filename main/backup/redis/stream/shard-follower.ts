@@ -11,7 +11,7 @@ import type { StreamBreak } from '../../../../shared/model/redis-coverage.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import { requireRoomForBacklog } from '../copy/backlog-room.ts';
-import { serverStateOf, wayOn, type ServerState } from './server-state.ts';
+import { hasGoneBack, serverStateOf, wayOn, type ServerState } from './server-state.ts';
 import type { ShardRecord } from './shard-record.ts';
 import { openStreamLink, type StreamLink } from './stream-link.ts';
 
@@ -201,7 +201,11 @@ export class ShardFollower {
     const { record } = this;
     const { position } = record;
     const absentMs = this.#around.clock.now() - record.confirmedMs;
-    const wayAtPrimary = position && wayOn(primary.state, position, absentMs);
+    const wayAtPrimary =
+      position &&
+      (hasGoneBack(primary.state, position, record.settledOffset)
+        ? 'restarted'
+        : wayOn(primary.state, position, absentMs));
     const isLost = wayAtPrimary === 'restarted';
     // Whatever the break is called: after the promoted replica has confirmed the stream, the restart looks like an overrun.
     const hasOtherHistory = typeof wayAtPrimary === 'string' && primary.state.replicationId !== position?.replicationId;

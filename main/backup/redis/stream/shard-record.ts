@@ -23,7 +23,18 @@ export interface UnsavedPiece {
 }
 
 /** What an earlier follower left. */
-export type Tail = Pick<StreamPiece, 'replicationId' | 'fork' | 'resumeAt'>;
+export interface Tail extends Pick<StreamPiece, 'replicationId' | 'fork' | 'resumeAt'> {
+  /** Of its pieces, oldest first. */
+  readonly ends: readonly End[];
+}
+
+interface End {
+  readonly offset: number;
+  readonly atMs: number;
+}
+
+/** A failover rolls back the writes of some seconds. A new primary that lacks older ones has gone back, and those are worth keeping. */
+const LONGEST_ROLLBACK_MS = 60_000;
 
 /** A longer time between two answers is listed by itself, so that it does not spoil the exactness of the whole piece. */
 const BLIND_MS = 1000;
@@ -55,6 +66,8 @@ export class ShardRecord {
   /** Writes since then may be missing or late, whatever was confirmed. */
   #doubtMs = Infinity;
   #stampMs = 0;
+  /** Of the latest pieces, from the last one that no failover takes back. */
+  #ends: End[];
 
   constructor(activity: RedisActivity, sinceMs: number, ranges: readonly SlotRange[], tail?: Tail) {
     this.#activity = activity;
@@ -62,6 +75,7 @@ export class ShardRecord {
     this.#slots = [{ fromMs: sinceMs, ranges }];
     this.#scanner = new CommandScanner(tail?.resumeAt ?? 0, activity);
     if (tail) this.#history = { replicationId: tail.replicationId, fork: tail.fork };
+    this.#ends = [...(tail?.ends ?? [])];
     this.#open = this.#newPiece(null);
   }
 
@@ -73,6 +87,11 @@ export class ShardRecord {
   /** The replication id that the last failover left behind. */
   get formerId(): string | undefined {
     return this.#history?.fork?.replicationId;
+  }
+
+  /** No failover rolls back what lies before this offset. */
+  get settledOffset(): number {
+    return this.#ends[this.#lastSettled()]?.offset ?? 0;
   }
 
   get ranges(): readonly SlotRange[] {
@@ -94,6 +113,7 @@ export class ShardRecord {
   begin({ replicationId, offset }: StreamPosition, gap: StreamBreak | null, isEmpty: boolean): void {
     this.#close(false);
     this.#switchTo({ replicationId, fork: null }, offset);
+    this.#ends = [];
     this.#doubtMs = this.confirmedMs;
     this.#open = { ...this.#newPiece(gap), emptyAt: isEmpty ? offset : null };
   }
@@ -102,6 +122,7 @@ export class ShardRecord {
   branch(replicationId: string, fork: StreamPosition, sinceMs: number): void {
     this.#close(false);
     this.#switchTo({ replicationId, fork }, fork.offset < this.#scanner.offset ? fork.offset : null);
+    this.#ends = this.#ends.filter(({ offset }) => offset <= fork.offset);
     this.#doubtMs = Math.min(this.#doubtMs, sinceMs);
     this.#open = this.#newPiece(null);
   }
@@ -151,6 +172,10 @@ export class ShardRecord {
     this.#confirmed = UNKNOWN;
   }
 
+  #lastSettled(): number {
+    return this.#ends.findLastIndex(({ atMs }) => atMs < this.confirmedMs - LONGEST_ROLLBACK_MS);
+  }
+
   #nextProbe(): Probe | undefined {
     this.#confirm();
     const [probe] = this.#probes;
@@ -191,6 +216,7 @@ export class ShardRecord {
     const ends = { to, resumeAt, toMs: this.confirmedMs, isLast, ...(migrations.length > 0 && { migrations }) };
     this.#closed.push({ piece: { ...this.#history, ...open, ...ends, slots: this.#slots, emptyAt }, frames });
     this.#slots = this.#slots.slice(-1);
+    this.#ends = [...this.#ends.slice(Math.max(0, this.#lastSettled())), { offset: to, atMs: this.confirmedMs }];
     return true;
   }
 }

@@ -8,7 +8,7 @@ import { isSame } from '../../../../shared/wire/same.ts';
 import type { Replaced, SliceKind } from '../../continuous/slice-kind.ts';
 import { writeSlice, type SliceTarget } from '../../continuous/write-slice.ts';
 import { FileWriter, type SetFormat } from '../../set/file-writer.ts';
-import type { SetFile } from '../../set/manifest.ts';
+import type { Manifest, SetFile } from '../../set/manifest.ts';
 import type { OpenSet } from '../../set/open-set.ts';
 import { readFile } from '../../set/read-file.ts';
 import { StreamInSet } from './slice-schema.ts';
@@ -113,9 +113,11 @@ async function merge(target: SliceTarget, ids: readonly string[]): Promise<void>
   const headers: RedisSliceHeader[] = [];
   const all: Joined[] = [];
   const lastOf = new Map<string, Joined>();
+  let renamedCommands: Manifest['renamedCommands'];
   for (const id of ids) {
     const set = await catalogue.open(id, { storeId, signal });
     headers.push(set.manifest.stream!);
+    if (set.manifest.renamedCommands) renamedCommands = { ...renamedCommands, ...set.manifest.renamedCommands };
     for (const piece of set.manifest.stream!.pieces) {
       let joined = lastOf.get(piece.replicationId);
       if (joined && !joined.isClosed && continues(joined.piece, piece)) joined.piece = join(joined.piece, piece);
@@ -137,7 +139,7 @@ async function merge(target: SliceTarget, ids: readonly string[]): Promise<void>
       pieces: all.map(({ piece }, index) => ({ ...piece, file: files[index]?.path ?? null })),
       activity: mergeActivity(headers.map(({ activity }) => activity)),
     });
-    return { stream, files: files.filter((file) => file !== null) };
+    return { stream, ...(renamedCommands && { renamedCommands }), files: files.filter((file) => file !== null) };
   });
 }
 

@@ -54,6 +54,8 @@ export interface RestoreData {
     readonly names?: Readonly<Record<string, string>>;
     readonly mode: 'beside' | 'in-place';
     readonly keepOld: boolean;
+    /** What becomes of a TTL that would delete the restored documents again. Absent: the restore stops. */
+    readonly ttl?: 'suspend' | 'go-on';
     /** What cannot be put in place, as the plan says. Absent: nothing. */
     readonly leftOut?: readonly LeftOut[];
     /** In place, some are made under their own names. */

@@ -26,6 +26,7 @@ export async function inPlaceWarnings(
   return [
     replay ? text(key, { moment: momentText(replay.upTo) }) : text(key),
     ...(mayExpire ? [text('warning.ttl')] : []),
+    ...(replay && mongo.ttl === 'suspend' ? [text('warning.ttl.suspend')] : []),
   ];
 }
 

@@ -66,6 +66,7 @@ import {
 } from './journalled.ts';
 import { removeSide } from './remove-side.ts';
 import { appError } from '../../../kit/app-error.ts';
+import { settleTtl, suspendedOf, withSuspendedTtl } from './ttl.ts';
 
 /** While one waits for the server to have its documents on disk, the other one sends. */
 const COLLECTIONS_AT_ONCE = 2;
@@ -103,9 +104,9 @@ export async function restoreWork(context: StepContext, data: RestoreData): Prom
   return {
     client: context.mongo!.client(),
     set,
-    made: (
-      replayedCollections(context) ?? loaded.map((each) => ({ ...each, metadata: () => readMetadata(set, each) }))
-    ).filter((collection) => !isLeftOut(context, collection)),
+    made: (replayedCollections(context) ?? loaded.map((each) => ({ ...each, metadata: () => readMetadata(set, each) })))
+      .filter((collection) => !isLeftOut(context, collection))
+      .map((collection) => withSuspendedTtl(context, collection)),
     loaded,
     stored: loaded.filter(({ type }) => type !== 'view'),
     direct: all.filter(isDirect),
@@ -244,6 +245,8 @@ export const indexMongo = (data: RestoreData): ActStep =>
     cancellable: true,
     act: onPrimary(async (context) => {
       await leaveOutUnplaceable(context, await restoreWork(context, data));
+      const expiring =
+        data.mongo!.mode === 'in-place' ? await settleTtl(context, data, await restoreWork(context, data)) : 0;
       const work = await restoreWork(context, data);
       let indexes = 0;
       let lasting = 0;
@@ -273,6 +276,9 @@ export const indexMongo = (data: RestoreData): ActStep =>
       const record = await recordOf(context, data, work);
       await rememberRestored(context, record);
       await context.output('restored', record.id);
+      const suspended = suspendedOf(context);
+      if (suspended.length > 0) return text('index.done.suspended', { indexes, names: suspended.join(', ') });
+      if (expiring > 0) return text('index.done.expiring', { indexes, documents: expiring });
       return text(lasting > 0 ? 'index.done.lasting' : 'index.done', { indexes, lasting });
     }),
   });

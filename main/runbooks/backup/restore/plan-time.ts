@@ -44,8 +44,10 @@ export async function plan(context: RunbookContext, typed: Asked): Promise<PlanD
   if (set === undefined && until === undefined && namesMongo && context.mongo !== null)
     throw appError('bad_request', 'backup.name-set-or-time', {}, { details: { field: 'until' } });
   const time = wanted.redis ? await redisTime(context, asked) : null;
-  if (time === null && (redisUntil !== undefined || asked.redisStop === 'flush' || asked.redisNewer === 'remove'))
+  if (time === null && (redisUntil !== undefined || asked.redisStop !== 'time' || asked.redisNewer === 'remove'))
     throw appError('bad_request', 'backup.only-with-redis-time', {}, { details: { field: 'redisUntil' } });
+  if (asked.redisStop === 'flushdb' && asked.redisNewer === 'remove')
+    throw appError('bad_request', 'backup.flushdb-keeps-newer', {}, { details: { field: 'redisNewer' } });
   if (asked.branch !== undefined && !(wanted.mongo && until !== undefined))
     throw appError('bad_request', 'backup.branch-needs-time', {}, { details: { field: 'branch' } });
   if (wanted.mongo && until !== undefined)
@@ -109,7 +111,7 @@ async function redisTime(context: RunbookContext, asked: Asked): Promise<RedisTi
   await untilSaved(context, atMs, SAVED_WITHIN_MS, savedUpTo);
   return {
     atMs,
-    ...(asked.redisStop === 'flush' && { stop: 'flush' as const }),
+    ...(asked.redisStop !== 'time' && { stop: asked.redisStop }),
     ...(storeId && { storeId }),
     ...(asked.from && { source: asked.from }),
   };
@@ -191,6 +193,7 @@ async function withRedis(
     mongo !== null && bringsAllKeys(asked) && text('warning.redisToo'),
     redis.conflict === 'skip' && text('warning.time.existing'),
     text(time.stop ? 'warning.time.flush' : 'warning.time.exact', { moment, exactMs }),
+    time.stop === 'flushdb' && text('warning.time.flushdb'),
     histories.length > 1 && !time.stop && text('warning.time.shards'),
     upTo !== undefined && asked.redisUntil === undefined && text('warning.time.clocks', { moment: momentText(upTo) }),
     text(redis.shiftsTimes ? 'warning.time.shifted' : 'warning.time.expired', {
@@ -198,7 +201,10 @@ async function withRedis(
       keys: sum('keys'),
     }),
     text(redis.removesNewer ? 'warning.time.removes' : 'warning.time.keeps'),
-    own !== undefined && redisDatabase === undefined && text('warning.redisDatabases', { database: own }),
+    own !== undefined &&
+      redisDatabase === undefined &&
+      time.stop !== 'flushdb' &&
+      text('warning.redisDatabases', { database: own }),
     nodes.some(({ keeps }) => keeps === 'nothing') && !redis.saves && text('warning.redisNotKept'),
   ];
   return {

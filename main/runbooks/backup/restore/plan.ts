@@ -76,6 +76,7 @@ export async function planOfSet(
           ...placed,
           mode,
           keepOld: keepOld === 'true',
+          ...(asked.mongoTtl !== 'stop' && { ttl: asked.mongoTtl }),
           ...(leftOut.length > 0 && { leftOut }),
           ...(mode === 'in-place' && (replay || collections.some(cannotBeRenamed)) && { makesDirect: true as const }),
           accounts: accounts === 'true',

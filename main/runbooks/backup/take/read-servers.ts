@@ -32,6 +32,7 @@ import { readRedisPatiently } from '../../../backup/read-patiently.ts';
 import { basesOf, readSlices } from '../../../backup/read-coverage.ts';
 import { lineageOfSet } from '../../../backup/mongo/oplog/lineage.ts';
 import { repeatWhenBrokenOff } from '../../../backup/mongo/server-errors.ts';
+import { trustedSources } from '../../../backup/redis/copy/trusted-sources.ts';
 
 /** Beside the figures of the progress. */
 function spaceLeft(room: RoomWatch): () => Text | null {
@@ -60,7 +61,10 @@ export const takeRedis = (data: TakeData): ActStep => ({
         return text('redis.kept', { keys: keysOf(kept.redis), shards: shards.length, at });
       }
       const reading = await readRedisPatiently(redis, context.signal);
-      const sources = shardSources(reading, data.redisFrom);
+      const sources = await trustedSources(shardSources(reading, data.redisFrom), data.redisFrom, {
+        ...context,
+        redis,
+      });
       const total = await redisBytes(context);
       const method = data.redisBy ?? 'psync';
       if (method === 'psync') context.note(text('redis.waiting'));

@@ -1,0 +1,96 @@
+// A backup is what the primary held. A replica whose link is up may hold something else: it evicts by itself, takes writes of its own, or
+// has lost keys earlier. So it is compared with its primary before it is copied.
+
+import { formatAddress } from '../../../../shared/address.ts';
+import type { Clock } from '../../../../shared/clock.ts';
+import { AppError } from '../../../../shared/errors.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { InfoText, keyspaceOf, numberOf } from '../../../redis/reading/parse-info.ts';
+import type { RedisAccess } from '../../../redis/redis-access.ts';
+import type { RedisSource, ShardSource } from './shard-sources.ts';
+
+interface Asking {
+  readonly redis: RedisAccess;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+}
+
+const CATCH_UP_MS = 30_000;
+const LOOK_AGAIN_MS = 20;
+/** No command creates or deletes a key in fewer bytes of the stream, except those that empty or swap a database. */
+const LEAST_BYTES_PER_KEY = 7;
+
+/** Takes the primary in place of a replica that differs from it. Throws `blocked` if only a replica will do, or if it stays behind. */
+export function trustedSources(
+  sources: readonly ShardSource[],
+  from: RedisSource,
+  asking: Asking,
+): Promise<readonly ShardSource[]> {
+  return Promise.all(
+    sources.map(async (source) => {
+      const {
+        node,
+        shard: { primary },
+      } = source;
+      const canCompare = node.id !== primary.id && primary.presence === 'live' && node.replicationLink === 'up';
+      if (!canCompare || !(await differs(source, asking))) return source;
+      if (from === 'replica') throw appError('blocked', 'backup.replica-differs', { replica: formatAddress(node) });
+      return { ...source, node: primary };
+    }),
+  );
+}
+
+/** False where one of the two does not tell. */
+async function differs(source: ShardSource, asking: Asking): Promise<boolean> {
+  const before = await infoOf(source.shard.primary.id, asking);
+  const replica = await caughtUp(source, before, asking);
+  const after = await infoOf(source.shard.primary.id, asking);
+  if (numberOf(replica, 'slave_read_only') === 0) return true;
+  if ((numberOf(replica, 'maxmemory') ?? 0) > 0) {
+    const setting = await answerOf(source.node.id, ['CONFIG', 'GET', 'replica-ignore-maxmemory'], asking);
+    if (setting.endsWith(',no')) return true;
+  }
+  const [from, to] = [before, after].map((info) => numberOf(info, 'master_repl_offset') ?? null);
+  if (from == null || to == null || !replica.has('slave_repl_offset')) return false;
+  // The replica was asked at an offset between these two.
+  const keys = keyspaceOf(replica).keys ?? 0;
+  return [before, after].every(
+    (info) => Math.abs((keyspaceOf(info).keys ?? 0) - keys) > (to - from) / LEAST_BYTES_PER_KEY,
+  );
+}
+
+/**
+ * A set promises every write that was acknowledged before it began. A replica whose link is up may still lack some: after a full sync, all
+ * of the last second. Throws `blocked` if it stays behind.
+ */
+export async function untilInStep(source: ShardSource, asking: Asking): Promise<void> {
+  const {
+    node,
+    shard: { primary },
+  } = source;
+  if (node.id === primary.id || primary.presence !== 'live' || node.replicationLink !== 'up') return;
+  await caughtUp(source, await infoOf(primary.id, asking), asking);
+}
+
+/** The replica's INFO once it has reached the offset in `primary`. It does not wait where one of the two tells no offset. */
+async function caughtUp({ shard, node }: ShardSource, primary: InfoText, asking: Asking): Promise<InfoText> {
+  const { clock, signal } = asking;
+  const wanted = numberOf(primary, 'master_repl_offset') ?? 0;
+  for (const untilMs = clock.now() + CATCH_UP_MS; clock.now() <= untilMs; await clock.sleep(LOOK_AGAIN_MS, signal)) {
+    const info = await infoOf(node.id, asking);
+    if ((numberOf(info, 'slave_repl_offset') ?? wanted) >= wanted) return info;
+  }
+  throw appError('blocked', 'backup.shard-no-replica-step-with', { primary: formatAddress(shard.primary) });
+}
+
+async function infoOf(node: string, asking: Asking): Promise<InfoText> {
+  return new InfoText(await answerOf(node, ['INFO'], asking));
+}
+
+/** Empty if the node does not answer, or may not be asked. */
+function answerOf(node: string, command: readonly string[], { redis, signal }: Asking): Promise<string> {
+  return redis.command(node, command, { signal }).then(String, (error: unknown) => {
+    if (error instanceof AppError) return '';
+    throw error;
+  });
+}

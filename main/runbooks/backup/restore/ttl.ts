@@ -1,0 +1,64 @@
+// What TTL indexes would delete as soon as restored collections are in place. Documents that have expired since the point in time would
+// have gone anyway. Those that were long overdue even then were being deleted by a new TTL, and are what the restore is to bring back.
+
+import type { MongoClient } from 'mongodb';
+import { msOfMoment } from '../../../../shared/backups/moment.ts';
+import { someOf } from '../../../../shared/text.ts';
+import { BURST_DELETES } from '../../../backup/activity/recorder.ts';
+import { countExpired, withoutExpiry } from '../../../backup/mongo/collections/expiry.ts';
+import { namespaceOf, type Place } from '../../../backup/mongo/collections/names.ts';
+import { appError } from '../../../kit/app-error.ts';
+import type { StepContext } from '../../../runbook/runbook.ts';
+import type { MadeCollection, RestoreData } from './choice.ts';
+
+/** The TTL monitor runs once a minute, and may fall somewhat behind. */
+const OVERDUE_MS = 10 * 60_000;
+
+const SUSPENDED = 'ttl-suspended';
+
+interface Loaded {
+  readonly client: MongoClient;
+  readonly made: readonly MadeCollection[];
+  sideOf(collection: MadeCollection): Place;
+}
+
+/** Resolves with the number of documents that will expire. Throws `blocked` where that undoes the restore, and nobody has said what to do. */
+export async function settleTtl(
+  context: StepContext,
+  { mongo }: RestoreData,
+  { client, made, sideOf }: Loaded,
+): Promise<number> {
+  const { replay, ttl } = mongo!;
+  const endangered = [...suspendedOf(context)];
+  let [expiring, overdue] = [0, 0];
+  for (const collection of made.filter(({ type }) => type !== 'view')) {
+    const [at, metadata] = [sideOf(collection), await collection.metadata()];
+    const now = await countExpired(client, at, metadata, context.clock.now());
+    const isJudged = now > 0 && replay !== undefined && ttl !== 'go-on';
+    const then = isJudged ? await countExpired(client, at, metadata, msOfMoment(replay.upTo) - OVERDUE_MS) : 0;
+    const all = then === 0 ? 0 : await client.db(at.database).collection(at.name).countDocuments();
+    if (then >= BURST_DELETES || then > all / 2) {
+      endangered.push(namespaceOf(collection));
+      overdue += now;
+    } else expiring += now;
+  }
+  if (overdue > 0 && ttl !== 'suspend')
+    throw appError(
+      'blocked',
+      'backup.ttl-would-delete',
+      { names: someOf(endangered), documents: overdue },
+      { retryable: false },
+    );
+  if (overdue > 0) await context.record(SUSPENDED, endangered);
+  return expiring;
+}
+
+/** The namespaces whose TTL is suspended. */
+export function suspendedOf(context: StepContext): readonly string[] {
+  return (context.recorded(SUSPENDED) as readonly string[] | undefined) ?? [];
+}
+
+export function withSuspendedTtl(context: StepContext, collection: MadeCollection): MadeCollection {
+  if (!suspendedOf(context).includes(namespaceOf(collection))) return collection;
+  return { ...collection, metadata: async () => withoutExpiry(await collection.metadata()) };
+}
