@@ -108,6 +108,16 @@ function rebuilt(lines: string[]): string[] {
   });
 }
 
+test('a log that was moved goes on, and the anchor of its old place hides no cut', () =>
+  withLog(async ({ folder, open, fault }) => {
+    const moved = `${folder}-moved`;
+    await cp(folder, moved, { recursive: true });
+    await open({ folder: moved }).append(event('moved'));
+    assert.equal((await open({ folder: moved }).verify()).entries, 5);
+    await cp(folder, moved, { recursive: true });
+    assert.equal(await fault({ folder: moved }), 'cut 5');
+  }));
+
 test('a log without its anchor is found', () =>
   withLog(async ({ anchor, fault }) => {
     await rm(anchor, { recursive: true });

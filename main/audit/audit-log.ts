@@ -3,7 +3,7 @@
 // Never holds a secret. Nothing here changes or removes an entry: a damaged log is set aside whole.
 
 import { hash, randomBytes } from 'node:crypto';
-import { access, mkdir } from 'node:fs/promises';
+import { access, mkdir, readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { Clock } from '../../shared/clock.ts';
 import type {
@@ -16,7 +16,7 @@ import type {
 } from '../../shared/model/audit.ts';
 import { withFileLock, type AssertHeld } from '../kit/files/file-lock.ts';
 import type { SecretStore } from '../kit/host.ts';
-import { createAnchor, type Anchor } from './anchor.ts';
+import { createAnchor, type Anchor, type AnchorRecord } from './anchor.ts';
 import { AUDIT_VERSION, createChainCheck, lineAfter, parseLine, type Link } from './chain.ts';
 import { appendLine, lengthOf, notWritten, nullIfMissing, readEnd, type LogEnd } from './log-file.ts';
 import { searchLog, type PageRequest } from './search.ts';
@@ -58,6 +58,7 @@ export interface AuditLogOptions {
 }
 
 const LOG = 'audit.jsonl';
+const ANCHOR = 'audit-anchor-';
 const OLD_HEAD = 'audit-head.json';
 
 /** Tells logs of several data folders apart, in the settings folder and in the keystore. */
@@ -66,7 +67,7 @@ function placeOf(folder: string): string {
 }
 
 export function anchorFileOf(folder: string, anchorFolder: string): string {
-  return join(anchorFolder, `audit-anchor-${placeOf(folder)}`);
+  return join(anchorFolder, ANCHOR + placeOf(folder));
 }
 
 export function createAuditLog(options: AuditLogOptions): AuditLog {
@@ -89,8 +90,25 @@ export function createAuditLog(options: AuditLogOptions): AuditLog {
     return end;
   }
 
+  /**
+   * An anchor is named after the log's path, which changes when the folders are moved or reached through a link. Another anchor takes the place
+   * of this path's if the log ends exactly where it says, and it is further on: an older one must not hide a cut.
+   */
+  async function followMove(anchor: Anchor): Promise<void> {
+    const [own, { line }] = [await anchor.read(), readEnd(logFile)];
+    const link = line === null ? null : linkOf(line);
+    if (link === null || (own !== null && own.number >= link.number)) return;
+    for (const name of await readdir(anchorFolder).catch(() => [])) {
+      if (!name.startsWith(ANCHOR) || join(anchorFolder, name) === anchorFile) continue;
+      const other = await createAnchor(join(anchorFolder, name), null).read();
+      if (other !== null && (own === null || own.chain === other.chain) && endsAt(other, link))
+        return anchor.confirm({ chain: other.chain, ...link }, clock.now());
+    }
+  }
+
   async function appendOne(event: AuditEvent, assertHeld: AssertHeld): Promise<AuditHead> {
     const { anchor, seal } = await opened();
+    await followMove(anchor);
     const { end, wholeBytes } = await anchoredEnd(anchor, knownEnd());
     const atMs = clock.now();
     const { line, link } = lineAfter(end, event, atMs);
@@ -123,6 +141,7 @@ export function createAuditLog(options: AuditLogOptions): AuditLog {
 
   async function snapshot(): Promise<Snapshot> {
     const { anchor, seal } = await opened();
+    await followMove(anchor);
     return { lengthBytes: await lengthOf(logFile), record: await anchor.read(), sealed: await seal.read() };
   }
 
@@ -178,14 +197,17 @@ async function anchoredEnd(
   if (record === null && line === null) return { end: newChain(), wholeBytes: 0 };
   const link = line === null ? null : linkOf(line);
   if (record !== null) {
-    const { chain, number, hash: anchored, next } = record;
+    const { chain, number, hash: anchored } = record;
     if (link === null && line === null && number === 0)
       return { end: { chain, number, hash: anchored }, wholeBytes: 0 };
-    const isThere = link?.number === number && link.hash === anchored;
-    const isAnnounced = link?.number === number + 1 && link.hash === next;
-    if (link && (isThere || isAnnounced)) return { end: { chain, ...link }, wholeBytes };
+    if (link && endsAt(record, link)) return { end: { chain, ...link }, wholeBytes };
   }
   throw appError('damaged', 'audit.audit-log-does-not-end');
+}
+
+/** True if the link is the anchor's, or the one that it announces. */
+function endsAt({ number, hash: anchored, next }: AnchorRecord, link: Link): boolean {
+  return (link.number === number && link.hash === anchored) || (link.number === number + 1 && link.hash === next);
 }
 
 /** Null where the line itself is damaged. */
