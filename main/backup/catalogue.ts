@@ -132,11 +132,16 @@ function openCatalogue(options: PartOptions, keys: BackupKeys): SetCatalogue {
     const sets: Record<string, BackupSet> = {};
     for (const { state, sets: stored } of readings) {
       for (const { header, learnt } of stored) {
-        const { accepted, ...checks } = learnt;
+        const { accepted, replayed, ...checks } = learnt;
         const set = sets[header.id] ?? { ...toBackupSet(header, state.id, learnt), copies: [] };
         const isLatest = accepted !== undefined && accepted.atMs > (set.accepted?.atMs ?? -1);
         const copies = [...set.copies, { store: state.id, ...checks }];
-        sets[header.id] = { ...set, copies, ...(isLatest && { accepted }) };
+        sets[header.id] = {
+          ...set,
+          copies,
+          ...(isLatest && { accepted }),
+          ...(replayed && { replayed: { ...replayed, ...set.replayed } }),
+        };
       }
     }
     for (const set of withShrinks(Object.values(sets))) sets[set.id] = set;

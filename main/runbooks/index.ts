@@ -87,6 +87,7 @@ import { roadPlainRedis } from './road/plain-redis/plain-redis.ts';
 import { roadReplicaSet } from './road/replica-set/replica-set.ts';
 import { roadSpreadSlots } from './road/spread-slots/spread-slots.ts';
 import { roadSwitchApps } from './road/switch-apps/switch-apps.ts';
+import { backupProveReplay } from './backup/prove-replay/prove-replay.ts';
 
 export const library: readonly Runbook[] = [
   redisFailover,
@@ -130,6 +131,7 @@ export const library: readonly Runbook[] = [
   backupOplogSlice,
   backupVerify,
   backupDrill,
+  backupProveReplay,
   backupRestore,
   backupCutOver,
   backupCutBack,

@@ -1,4 +1,4 @@
-// Chooses among the Redis and Valkey servers of this machine the one that replays a replication stream. It downloads nothing.
+// Chooses among the Redis and Valkey servers of this machine the one that replays a replication stream. If none fits, it fetches one from conda-forge.
 
 import { execFile } from 'node:child_process';
 import { readdir } from 'node:fs/promises';
@@ -8,6 +8,7 @@ import { isOlder } from '../backup/mongo/collections/needed-version.ts';
 import { appError } from '../kit/app-error.ts';
 import { onPath } from '../lab/programs/on-path.ts';
 import { programsFolder, settingOf } from '../lab/programs/programs.ts';
+import { fetchCondaPackage, findCondaClient } from '../lab/programs/conda-forge.ts';
 
 export interface RedisRelease {
   readonly server: 'Redis' | 'Valkey';
@@ -23,14 +24,44 @@ export interface RedisProgram extends RedisRelease {
 const NAMES = ['redis-server', 'valkey-server'];
 /** The first release that only one of the two can follow. */
 const PARTED_AT = '7.3';
+const FETCH_AGAIN_MS = 10 * 60_000;
+/** Continuous backup asks once a minute while a server is missing. */
+const triedMs = new Map<string, number>();
 
 /** The named program if it fits, else the nearest release that is not older, of the same server if there is one. Throws `not_found`. */
 export async function programFor(wanted: RedisRelease): Promise<RedisProgram> {
+  return installedFor(wanted).catch(async (error: unknown) => {
+    if (!(await fetchFor(wanted))) throw error;
+    return installedFor(wanted);
+  });
+}
+
+/** False without a conda client, a build for this system, or a network. */
+async function fetchFor({ server, version }: RedisRelease): Promise<boolean> {
+  const [name, series] = [`${server.toLowerCase()}-server`, seriesOf(version)];
+  const client = await findCondaClient();
+  if (client === null || Date.now() - (triedMs.get(name + series) ?? 0) < FETCH_AGAIN_MS) return false;
+  triedMs.set(name + series, Date.now());
+  // conda-forge skipped some series. A later one of the same or the next major version replays them.
+  const major = Number.parseInt(series, 10);
+  for (const each of [series, String(major), String(major + 1)]) {
+    const folder = await fetchCondaPackage(client, { name, version: each, isSeries: true }, programsFolder()).catch(
+      () => null,
+    );
+    const [program] = folder === null ? [] : await describe(join(folder, name), false);
+    if (program && !isOlder(program.version, series)) return true;
+  }
+  return false;
+}
+
+const seriesOf = (version: string): string => version.split('.', 2).join('.');
+
+async function installedFor(wanted: RedisRelease): Promise<RedisProgram> {
   const setting = settingOf('redis-server');
   const named = process.env[setting];
   const paths = [...(named ? [named] : []), ...(await onPath(NAMES)), ...(await cachedPaths())];
   const found = (await Promise.all(paths.map((path) => describe(path, path === named)))).flat();
-  const series = wanted.version.split('.', 2).join('.');
+  const series = seriesOf(wanted.version);
   const [best] = found
     .filter(
       ({ server, version }) => !isOlder(version, series) && (server === wanted.server || isOlder(series, PARTED_AT)),
@@ -42,8 +73,9 @@ export async function programFor(wanted: RedisRelease): Promise<RedisProgram> {
         a.version.localeCompare(b.version, 'en', { numeric: true }),
     );
   if (best) return best;
-  const here = [...new Set(found.map(({ server, version }) => `${server} ${version}`))].join(', ') || '–';
-  throw appError('not_found', 'backup.replay-needs-server', { wanted: `${wanted.server} ${series}`, here, setting });
+  const here = [...new Set(found.map(({ server, version }) => `${server} ${version}`))].join(', ');
+  const key = here === '' ? 'backup.replay-needs-any-server' : 'backup.replay-needs-server';
+  throw appError('not_found', key, { wanted: `${wanted.server} ${series}`, here, setting });
 }
 
 async function cachedPaths(): Promise<readonly string[]> {

@@ -73,6 +73,17 @@ test('two that go on from the same slice: the one that leads further counts', ()
   );
 });
 
+test('a fork in slices of format 4 is a branch, and a time means the branch that was live then', () => {
+  const [anew, ...rest] = chain('t', '10.1', '50.1', '60.1');
+  const slices = [...chain('s', '10.1', '20.1', '30.1'), { ...anew!, gap: 'rollback' as const, term: 2 }, ...rest];
+  const coverage = coverageOf([set('a', '10.1'), set('lost', '25.1'), set('b', '55.1')], slices);
+  const answers = ['22.0', '28.0', '45.0', '58.0'].map((moment) => {
+    const answer = answerFor(coverage, moment);
+    return answer.possible && [answer.point.set.id, ...answer.point.slices.map(({ id }) => id)].join(' ');
+  });
+  assert.deepEqual(answers, ['a s1 s2', 'lost s2', 'a t1', 'b t2']);
+});
+
 test('increments are numbers, not text', () => {
   const coverage = coverageOf([set('a', '10.9')], chain('s', '10.9', '10.10'));
   assert.equal(answerFor(coverage, '10.10').possible, true);

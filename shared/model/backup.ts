@@ -99,8 +99,23 @@ export interface BackupSet {
   } | null;
   /** Last restore that was compared and found equal. */
   readonly proven: { readonly atMs: number; readonly by: string; readonly tookMs: number } | null;
+  /** Whether the saved writes lead from the backup before it to exactly this one. Absent: nobody has tried. */
+  readonly replayed?: Readonly<Partial<Record<Side, ReplayVerdict | undefined>>> | undefined;
   /** Last restore drill that came to a verdict. */
   readonly drill: DrillVerdict | null;
+}
+
+/** Of the writes between two full backups. It bears no name of anything in them: the run has those. */
+export interface ReplayVerdict {
+  /** `unproven`: this machine could not replay them, for `reason`. */
+  readonly outcome: 'proven' | 'failed' | 'unproven';
+  readonly reason?: Wording | undefined;
+  /** The earlier backup, and the times of the two. */
+  readonly from: string;
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly atMs: number;
+  readonly runId: string;
 }
 
 /** Somebody said that a set is rightly as small as it is. Later sets are compared with it, and no longer with those before it. */

@@ -18,6 +18,10 @@ export interface LaneSpan extends Period {
   readonly branch?: string;
 }
 
+export interface LaneProof extends Period {
+  readonly outcome: 'proven' | 'failed';
+}
+
 export interface Lane {
   readonly database: Database;
   /** What can be restored, oldest first. A backup without slices is a period of no length. */
@@ -25,6 +29,8 @@ export interface Lane {
   /** The writes that the servers lost by going back, which exist only in the store. Absent: there are none. */
   readonly abandoned?: readonly Required<LaneSpan>[];
   readonly gaps: readonly LaneGap[];
+  /** Periods between two full backups whose writes were replayed and compared. The rest is only saved. */
+  readonly proofs?: readonly LaneProof[];
   readonly backups: readonly { readonly id: string; readonly atMs: number }[];
   /** Per second, in equal columns of the timeline. The deletes are among the writes. */
   readonly writes: readonly number[];
@@ -33,7 +39,7 @@ export interface Lane {
   readonly marked: readonly number[];
 }
 
-export type LaneCoverage = Pick<Lane, 'database' | 'spans' | 'gaps' | 'abandoned'>;
+export type LaneCoverage = Pick<Lane, 'database' | 'spans' | 'gaps' | 'abandoned' | 'proofs'>;
 
 /** What a store holds of one connection, which this console need not know. */
 export interface SavedDeployment {

@@ -110,6 +110,8 @@ const ROWS: Readonly<Record<ProblemKind, Row>> = {
   'backup.not-consistent': { usual: notify(5) },
   'backup.damaged': { usual: notify(5) },
   'backup.drill': { usual: notify(5) },
+  'backup.replay-failed': { usual: notify(1) },
+  'backup.unrestorable': { usual: notify(5) },
   'backup.unreachable': { usual: notify(5) },
   'backup.store': { usual: notify(5) },
   'backup.old': { usual: notify(5) },
@@ -152,6 +154,7 @@ const ROWS: Readonly<Record<ProblemKind, Row>> = {
   'mongo.even-voters': { usual: NOBODY },
   'mongo.priority': { usual: NOBODY },
   'backup.unfinished': { usual: NOBODY },
+  'backup.replay-unproven': { usual: NOBODY },
 };
 
 /** Null: nobody is told of it. */

@@ -3,7 +3,8 @@
 import { msOfMoment, type Moment } from '../backups/moment.ts';
 import type { Coverage } from '../model/coverage.ts';
 import type { RedisCoverage } from '../model/redis-coverage.ts';
-import type { LaneCoverage, Period } from '../model/timeline.ts';
+import type { LaneCoverage, Period, Database, LaneProof } from '../model/timeline.ts';
+import type { BackupSet } from '../model/backup.ts';
 
 function inMs(from: Moment, to: Moment): Period {
   return { fromMs: msOfMoment(from), toMs: msOfMoment(to) };
@@ -32,4 +33,11 @@ export function redisLane({ spans, gaps }: RedisCoverage): LaneCoverage {
       reason: reason === 'outrun' ? 'backlog' : reason === 'missing' ? 'stream-missing' : reason,
     })),
   };
+}
+
+export function proofsOf(sets: readonly BackupSet[], database: Database): readonly LaneProof[] {
+  return sets.flatMap(({ replayed }) => {
+    const { outcome = 'unproven', fromMs = 0, toMs = 0 } = replayed?.[database] ?? {};
+    return outcome === 'unproven' ? [] : [{ outcome, fromMs, toMs }];
+  });
 }

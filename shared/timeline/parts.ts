@@ -1,18 +1,18 @@
 // The spans and gaps of one database in words, for the screen and the command line.
 
-import type { Changes, LaneCoverage, LaneGap, LaneSpan, SavedDeployment } from '../model/timeline.ts';
+import type { Changes, LaneCoverage, LaneGap, LaneSpan, SavedDeployment, LaneProof } from '../model/timeline.ts';
 import type { Text } from '../text.ts';
 import { viewText } from '../views/view.ts';
 
 const MOST_PARTS = 50;
 
 interface Part {
-  readonly health: 'healthy' | 'attention';
+  readonly health: 'healthy' | 'attention' | 'critical';
   readonly words: Text;
 }
 
 /** The newest, and those first. */
-export function laneParts({ spans, gaps, abandoned = [] }: LaneCoverage): readonly Part[] {
+export function laneParts({ spans, gaps, abandoned = [], proofs = [] }: LaneCoverage): readonly Part[] {
   const covered = spans.map(({ fromMs: from, toMs: to, branch }) => ({
     fromMs: from,
     health: 'healthy' as const,
@@ -29,11 +29,20 @@ export function laneParts({ spans, gaps, abandoned = [] }: LaneCoverage): readon
     health: 'attention' as const,
     words: abandonedWords(each),
   }));
-  return [...covered, ...missing, ...lost].sort((a, b) => b.fromMs - a.fromMs).slice(0, MOST_PARTS);
+  const judged = proofs.map((proof): Part & { fromMs: number } => ({
+    fromMs: proof.fromMs - 1,
+    health: proof.outcome === 'proven' ? 'healthy' : 'critical',
+    words: proofWords(proof),
+  }));
+  return [...covered, ...missing, ...lost, ...judged].sort((a, b) => b.fromMs - a.fromMs).slice(0, MOST_PARTS);
 }
 
 export function gapWords({ reason, fromMs: from, toMs: to }: LaneGap): Text {
   return viewText(`coverage.gap.${reason}`, { from, to });
+}
+
+export function proofWords({ outcome, fromMs: from, toMs: to }: LaneProof): Text {
+  return viewText(`coverage.${outcome}`, { from, to });
 }
 
 export function abandonedWords({ fromMs: from, toMs: to, branch }: Required<LaneSpan>): Text {

@@ -34,6 +34,8 @@ import type { BackupSet } from '../../shared/model/backup.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
 import type { Profile, Retention, StoreKeys, StoreTarget } from '../../shared/model/profile.ts';
 import type { RunState } from '../../shared/model/run.ts';
+import { backupProveReplay } from '../../main/runbooks/backup/prove-replay/prove-replay.ts';
+import { GUIDE_FILE } from '../../main/backup/recovery/restore-guide.ts';
 
 export type Parameters = Readonly<Record<string, string>>;
 
@@ -120,7 +122,7 @@ export async function backupBench({
   const library = createRunbookLibrary(() => [
     ...[backupCopy, backupDrill, backupImport, backupOplogSlice, backupRestore, backupRetain],
     ...[backupAdoptDump, backupAdoptRdb, backupResume, backupRotateKey, backupTake, backupUnpack, backupVerify],
-    ...[backupAcceptSize, backupCutBack, backupCutOver, backupRelease],
+    ...[backupAcceptSize, backupCutBack, backupCutOver, backupProveReplay, backupRelease],
   ]);
   const contextOf = (_profileId: string, signal: AbortSignal): RunbookContext => ({
     profile,
@@ -184,7 +186,7 @@ export function assertDone(state: RunState): void {
   );
 }
 
-/** What is in the store, hidden files too, beside the place of the oplog's slices. */
+/** What is in the store, hidden files too, beside its guide and the place of the oplog's slices. */
 export async function inStore({ storeFolder }: BackupBench): Promise<string[]> {
-  return (await readdir(storeFolder)).filter((name) => name !== OPLOG_PART).sort();
+  return (await readdir(storeFolder)).filter((name) => name !== OPLOG_PART && name !== GUIDE_FILE).sort();
 }

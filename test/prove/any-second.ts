@@ -34,6 +34,7 @@ interface Outcome {
   /** What the plan of each restore stated. */
   readonly exactMs: number[];
   refused: number;
+  proven: number;
 }
 
 interface Noted {
@@ -49,12 +50,12 @@ function setupOf(seed: number): Setup {
 
 /** `only`: a pattern of the faults' names. */
 export const prove: Prove = async (count, { seed: first = 0, only = '' } = {}) => {
-  const rows = [['seed', 'servers', 'faults', 'gaps', 'restored', 'exact to ms', 'refused', 'wrong']];
+  const rows = [['seed', 'servers', 'faults', 'gaps', 'restored', 'exact to ms', 'refused', 'proven', 'wrong']];
   const all: Outcome[] = [];
   const notRun = new Set<string>();
   for (let seed = first; seed < first + count; seed += 1) {
     const setup = setupOf(seed);
-    const outcome: Outcome = { happened: [], gaps: [], wrong: [], exactMs: [], refused: 0 };
+    const outcome: Outcome = { happened: [], gaps: [], wrong: [], exactMs: [], refused: 0, proven: 0 };
     const lifetime = new Lifetime(`seed ${seed}`);
     let site: Site | undefined;
     try {
@@ -68,7 +69,7 @@ export const prove: Prove = async (count, { seed: first = 0, only = '' } = {}) =
     }
     await lifetime.dispose();
     all.push(outcome);
-    const { happened, gaps, exactMs, refused, wrong } = outcome;
+    const { happened, gaps, exactMs, refused, proven, wrong } = outcome;
     const servers = `${setup.version ?? 'redis-7.0'} ${setup.shape}, ${setup.store}`;
     const faults = happened.map(({ name }) => name).join(', ');
     const cells = [
@@ -79,6 +80,7 @@ export const prove: Prove = async (count, { seed: first = 0, only = '' } = {}) =
       exactMs.length,
       exactMs.join(' '),
       refused,
+      proven,
       wrong.join('; '),
     ];
     rows.push(cells.map(String));
@@ -101,6 +103,7 @@ async function trySite(site: Site, random: () => number, only: RegExp, outcome: 
   const last = await contentsOf(site);
   const { lanes } = await app.call('timeline.read', { profileId, lengthMs: written.HOUR_MS });
   judgeGaps(lanes, outcome);
+  await proveReplays(site, outcome);
 
   let afterFirst: Noted | undefined;
   // One second near each fault: from 2 s before it to 4 s after its end.
@@ -156,6 +159,8 @@ async function writeThroughFaults(site: Site, random: () => number, only: RegExp
       // Otherwise the next fault may find the console still recovering.
       if (BREAKS_STREAM.has(name) || random() < 0.5) await saved(site);
     }
+    // Under load, so that it has to be proven at an offset in the middle of the writes.
+    await waitFor(() => runRunbook(site.console, 'backup.take', {}), { what: 'a last full backup', intervalMs: 1000 });
     await delay(2000);
     await saved(site);
     outcome.wrong.push(...(await harmOf(site)));
@@ -202,6 +207,17 @@ async function isSettled({ withRole, nodes, setup }: Site): Promise<boolean> {
 async function contentsOf({ withRole, mongo }: Site) {
   const primaries = (await withRole('master')).map(({ client }) => client);
   return [await written.redisContents(primaries), await written.mongoContents(mongo)] as const;
+}
+
+/** Wherever saved writes lead from one full backup to the next, Marsad's own proof of them must hold. */
+async function proveReplays(site: Site, outcome: Outcome): Promise<void> {
+  await runRunbook(site.console, 'backup.prove-replay', { set: 'newest' }).then(
+    () => (outcome.proven += 1),
+    (error: unknown) => {
+      if (!(error instanceof AppError) || error.code !== 'bad_request')
+        outcome.wrong.push(`the proof fails: ${String(error)}`);
+    },
+  );
 }
 
 /** A product that refused every restore would pass without this. */

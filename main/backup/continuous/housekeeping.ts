@@ -10,6 +10,7 @@ import type { BackupCatalogue } from '../catalogue.ts';
 import { startedMsOf } from '../set/set-folder.ts';
 import type { Replaced, SliceKind } from './slice-kind.ts';
 import type { SliceTarget } from './write-slice.ts';
+import { leaveRestoreGuide } from '../recovery/restore-guide.ts';
 
 /** Replaced slices stay this long, for listings that are under way and plans that were just made. */
 export const GRACE_MS = 5 * 60_000;
@@ -107,7 +108,9 @@ async function copyInto(work: Housekeeping, storeId: string): Promise<void> {
   if (base === undefined) return;
   if (!isIn(base, storeId)) {
     const files = await (await backups.holderOf(base.id)).files(base.id, signal);
-    await (await backups.find(storeId)).put(base.id, files, { signal }, base.proven);
+    const store = await backups.find(storeId);
+    await store.put(base.id, files, { signal }, base.proven);
+    await leaveRestoreGuide(store);
   }
   const held = new Set(to.slices.map(({ id }) => id));
   const starts = kind.chainsOf(to.sets, to.slices).map((chain) => chain[0]!.toMs);

@@ -11,6 +11,8 @@ const Side = z.object({
   phase: z.enum(['starting', 'base', 'saving', 'retrying']),
   savedUpToMs: z.number().nullable(),
   problem: z.object({ en: z.string(), ar: z.string() }).nullable(),
+  /** Why the console that saves could not restore. Absent: it could, or has not looked yet. */
+  unrestorable: z.object({ en: z.string(), ar: z.string() }).optional(),
   /** Redis' newest. MongoDB's gaps are read from its slices, which a schedule may save too. */
   gap: z.object({ fromMs: z.number(), toMs: z.number(), reason: z.enum(GAP_REASONS) }).optional(),
 });

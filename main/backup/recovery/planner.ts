@@ -7,10 +7,10 @@ import { exactTimeText, momentText, msOfMoment, type Moment } from '../../../sha
 import { redisAnswerFor, redisBasesOf, redisCoverageOf } from '../../../shared/backups/redis-coverage.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import type { Coverage, RestorePoint } from '../../../shared/model/coverage.ts';
-import type { RedisAnswer } from '../../../shared/model/redis-coverage.ts';
+import type { RedisAnswer, RedisPoint } from '../../../shared/model/redis-coverage.ts';
 import { someOf } from '../../../shared/text.ts';
 import { appError } from '../../kit/app-error.ts';
-import type { BackupCatalogue } from '../catalogue.ts';
+import type { BackupCatalogue, SetReading } from '../catalogue.ts';
 import { readCoverage } from '../read-coverage.ts';
 import { FLUSH_WITHIN_MS, type RedisTime, type ShardHistory } from '../redis/replay/history.ts';
 import { listIn, readRedisCoverage, readRedisSlices, readShardStream } from '../redis/stream/read-stream.ts';
@@ -100,15 +100,23 @@ export async function planRedis(
     throw await notCovered(backups, source, 'redis', exactTimeText(atMs), near.map(exactTimeText));
   }
   const { setId, shards, exactMs } = answer.point;
-  const set = await backups.open(setId, { storeId, signal });
-  const histories = shards.map((shard) => ({
+  return { histories: await historiesOf(backups, setId, shards, { storeId, signal }), exactMs };
+}
+
+export async function historiesOf(
+  backups: BackupCatalogue,
+  setId: string,
+  shards: RedisPoint['shards'],
+  reading: SetReading,
+): Promise<readonly ShardHistory[]> {
+  const set = await backups.open(setId, reading);
+  return shards.map((shard) => ({
     set,
     base: shard.baseShard === null ? null : set.manifest.redis!.shards[shard.baseShard]!,
     ranges: shard.ranges,
     streamBytes: shard.bytes,
-    arrivals: () => readShardStream(backups.stream, shard, { storeId, signal }),
+    arrivals: () => readShardStream(backups.stream, shard, reading),
   }));
-  return { histories, exactMs };
 }
 
 async function notCovered(

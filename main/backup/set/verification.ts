@@ -12,6 +12,16 @@ export const VERIFICATION_FILE = 'verification.json';
 /** Limits the file however many files have faults. */
 const LARGEST_VERIFICATION_BYTES = 32 * 1024 * 1024;
 
+const ReplayVerdict = z.object({
+  outcome: z.enum(['proven', 'failed', 'unproven']),
+  reason: z.object({ en: z.string(), ar: z.string() }).optional(),
+  from: z.string(),
+  fromMs: z.number(),
+  toMs: z.number(),
+  atMs: z.number(),
+  runId: z.string(),
+});
+
 const Verification = z.object({
   verified: z
     .object({
@@ -49,6 +59,7 @@ const Verification = z.object({
     })
     .nullable()
     .default(null),
+  replayed: z.object({ mongo: ReplayVerdict.optional(), redis: ReplayVerdict.optional() }).optional(),
   /** Without it a set that shrank holds retention. */
   accepted: z
     .object({ atMs: z.number(), by: z.string(), runId: z.string(), sides: z.array(z.enum(SIDES)).readonly() })

@@ -37,7 +37,7 @@ export function registerTimeline(backups: Command): void {
     servers: [],
     json: {
       ...PERIOD,
-      lanes: [{ ...LANE, backups: [fields('id', 'atMs')] }],
+      lanes: [{ ...LANE, proofs: [{ ...PERIOD, outcome: 'proven, failed' }], backups: [fields('id', 'atMs')] }],
       marks: [
         {
           ...fields('database', 'atMs', 'toMs', 'count', 'shards', 'collections', 'branch', 'isRestorable', 'before'),

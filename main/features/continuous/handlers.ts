@@ -76,9 +76,11 @@ async function statusOf(
     leftOut: sidesOf(profile).filter((side) => !sides.includes(side)),
     sides: sides.map((side) => {
       const own = work?.sides[side];
-      const { problem = null } = told[side] ?? {};
+      const problem = told[side]?.problem ?? told[side]?.unrestorable ?? null;
       const savedUpToMs = own?.savedUpToMs ?? told[side]?.savedUpToMs ?? null;
-      const error = own ? own.error : problem && appError('unreachable', 'continuous.reported', { problem });
+      const error = own
+        ? (own.error ?? own.unrestorable)
+        : problem && appError('unreachable', 'continuous.reported', { problem });
       return {
         side,
         phase: own?.phase ?? (work?.error ? 'retrying' : enabled || pulse?.on ? 'standby' : 'off'),

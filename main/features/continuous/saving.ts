@@ -12,9 +12,12 @@ import type { Engine } from '../feature.ts';
 import { createBases, isBaseDue, type Bases } from './bases.ts';
 import { DATABASES } from './databases.ts';
 import { applyRetention } from './retention.ts';
+import { proveNewest, requireRestorable } from './assurance.ts';
 
 const TIDY_EVERY_MS = 60_000;
 const RETAIN_EVERY_MS = 3_600_000;
+const PROVE_EVERY_MS = 15 * 60_000;
+const CHECK_EVERY_MS = 24 * 3_600_000;
 const LONGEST_PAUSE_MS = 8000;
 
 export interface SideState {
@@ -23,6 +26,8 @@ export interface SideState {
   /** While `saving`, it is the error of housekeeping. */
   error: AppError | null;
   gap?: RedisGap | undefined;
+  /** What a restore on this machine would fail of, though the writes are saved. */
+  unrestorable?: AppError | null;
 }
 
 export type SideStates = Partial<Record<ContinuousSide, SideState>>;
@@ -41,7 +46,11 @@ export async function saveAll(saving: Saving): Promise<void> {
   const bases = createBases(saving.engine, saving.session, saving.signal);
   const sides = Object.keys(saving.states) as ContinuousSide[];
   await Promise.all([
-    ...sides.flatMap((side) => [keepFollowing(saving, side, bases), keepTidy(saving, side, bases)]),
+    ...sides.flatMap((side) => [
+      keepFollowing(saving, side, bases),
+      keepTidy(saving, side, bases),
+      keepChecking(saving, side),
+    ]),
     every(
       RETAIN_EVERY_MS,
       saving,
@@ -87,7 +96,7 @@ async function keepFollowing({ engine, session, states, signal }: Saving, side: 
   }
 }
 
-/** Tidying and renewing the full backup go on side by side: either may take hours. */
+/** Tidying, renewing the full backup and proving go on side by side: each may take hours. */
 async function keepTidy(saving: Saving, side: ContinuousSide, bases: Bases): Promise<void> {
   const { engine, session, states, signal, isHeld } = saving;
   const { clock, log } = engine;
@@ -104,9 +113,10 @@ async function keepTidy(saving: Saving, side: ContinuousSide, bases: Bases): Pro
     if (state.phase !== 'saving') return;
     if (await isBaseDue(session, side, await DATABASES[side].slices(), clock.now())) await bases.take(side, 'low');
   }
+  const prove = (): Promise<void> => proveNewest(saving, side, bases);
   const errors: (AppError | null)[] = [];
-  const chores = [tidy, renewBase].map((chore, index) =>
-    every(TIDY_EVERY_MS, saving, async () => {
+  const chores = [tidy, renewBase, prove].map((chore, index) =>
+    every(chore === prove ? PROVE_EVERY_MS : TIDY_EVERY_MS, saving, async () => {
       errors[index] = await chore().then(
         () => null,
         (thrown: unknown) => (signal.aborted ? null : mapError(thrown, 'continuous', log)),
@@ -115,6 +125,21 @@ async function keepTidy(saving: Saving, side: ContinuousSide, bases: Bases): Pro
     }),
   );
   await Promise.all(chores);
+}
+
+/** As soon as something is saved, then daily; once a minute for as long as something is missing. */
+function keepChecking(saving: Saving, side: ContinuousSide): Promise<void> {
+  const { clock, log } = saving.engine;
+  const state = saving.states[side]!;
+  let dueMs = 0;
+  return every(SLICE_EVERY_MS, saving, async () => {
+    if (state.phase !== 'saving' || clock.now() < dueMs) return;
+    state.unrestorable = await requireRestorable(saving, side).then(
+      () => null,
+      (thrown: unknown) => (saving.signal.aborted ? null : mapError(thrown, 'continuous', log)),
+    );
+    dueMs = clock.now() + (state.unrestorable ? TIDY_EVERY_MS : CHECK_EVERY_MS);
+  });
 }
 
 async function every(everyMs: number, saving: Saving, work: () => Promise<void>, firstMs = everyMs): Promise<void> {

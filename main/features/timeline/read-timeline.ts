@@ -16,7 +16,7 @@ import { readRedisSlices } from '../../backup/redis/stream/read-stream.ts';
 import type { Engine } from '../feature.ts';
 import { markNamer } from './mark-names.ts';
 import { chainsOf } from '../../../shared/backups/branches.ts';
-import { mongoLane, redisLane } from '../../../shared/timeline/lanes.ts';
+import { mongoLane, redisLane, proofsOf } from '../../../shared/timeline/lanes.ts';
 
 const MOST_LISTED = 100;
 const PATIENCE_MS = 2000;
@@ -68,6 +68,7 @@ export function timelineReader({ clock, lifetime }: Pick<Engine, 'clock' | 'life
       ...period,
       lanes: saved.map(({ activity, marks: _marks, ...lane }) => ({
         ...lane,
+        proofs: proofsOf(sets, lane.database),
         ...ratesOf(activity, period),
         marked: columnsOf(unlisted(lane.database), period),
         backups: backupsOf(sets, lane.database, period),

@@ -19,6 +19,8 @@ const MARK = 'complete';
 export interface CondaPackage {
   readonly name: string;
   readonly version: string;
+  /** `version` is the beginning of one, and the newest release that begins so is fetched. */
+  readonly isSeries?: true;
 }
 
 /** Null where there is none. */
@@ -39,7 +41,7 @@ export function cachedCondaPackage(wanted: CondaPackage, cacheFolder: string): s
 /** Gives the package an environment of its own in the cache, unless it has one. The answer is the folder of its programs. */
 export async function fetchCondaPackage(
   client: string,
-  { name, version }: CondaPackage,
+  { name, version, isSeries }: CondaPackage,
   cacheFolder: string,
 ): Promise<string> {
   const prefix = environmentOf({ name, version }, cacheFolder);
@@ -49,7 +51,7 @@ export async function fetchCondaPackage(
     await withFileLock(prefix, { staleMs: 30_000, waitMs: LONG_MS, lookEveryMs: 1_000 }, async () => {
       if (existsSync(mark)) return;
       await rm(prefix, { recursive: true, force: true });
-      const wanted = ['--override-channels', '--channel', 'conda-forge', `${name}==${version}`];
+      const wanted = ['--override-channels', '--channel', 'conda-forge', `${name}${isSeries ? '=' : '=='}${version}`];
       await run(client, ['create', '--yes', '--quiet', '--prefix', prefix, ...wanted], { timeout: LONG_MS });
       await writeFile(mark, '');
     });

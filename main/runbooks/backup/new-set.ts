@@ -27,6 +27,7 @@ import type { ActStep, CheckStep, RunbookContext, StepContext, VerifyStep } from
 import { check } from '../parts.ts';
 import { copyInto, damagedSet, readSet } from './stored-set.ts';
 import { errorPart } from '../../kit/app-error.ts';
+import { leaveRestoreGuide } from '../../backup/recovery/restore-guide.ts';
 
 export const ALL_STORES = 'all';
 
@@ -181,7 +182,9 @@ export async function finishUnderWay(
   };
   const seal = await sealOf(catalogue, set);
   const document = seal ? sealedManifestText(manifest, set.key!, seal) : manifestText(manifest);
-  await (await catalogue.find(store)).finish(manifest, document);
+  const target = await catalogue.find(store);
+  await target.finish(manifest, document);
+  if (manifest.oplog === undefined) await leaveRestoreGuide(target);
   return manifest;
 }
 

@@ -17,6 +17,7 @@ import type { ActStep, CheckStep, RunbookContext, StepContext, VerifyStep } from
 import { blocked, blocks, check, checkStep, field, journalledAct } from '../parts.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import type { FileFault } from '../../../shared/model/backup.ts';
+import { leaveRestoreGuide } from '../../backup/recovery/restore-guide.ts';
 
 const NEWEST = 'newest';
 
@@ -173,6 +174,7 @@ export async function copyInto(
   const copied = countBytes(context, total);
   const work = { signal: context.signal, isDamaged, onBytes: (bytes: number) => copied.add(bytes) };
   await store.put(source.name, source, work, proven);
+  await leaveRestoreGuide(store);
   return text('copy.done', { files: files.length, bytes: total });
 }
 

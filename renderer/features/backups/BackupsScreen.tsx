@@ -22,6 +22,7 @@ import { TimelinePanel } from './timeline/TimelinePanel.tsx';
 import { useRetention } from './use-retention.ts';
 import en from './en.json';
 import styles from './BackupsScreen.module.css';
+import { RecoverPanel } from './RecoverPanel.tsx';
 
 export function BackupsScreen() {
   const t = useWords(en);
@@ -58,12 +59,15 @@ function Backups({ state }: { readonly state: BackupsState }) {
   const { parameters } = useRoute();
   const sets = newestFirst(Object.values(state.sets));
   const retention = useRetention(sets);
+  const profileId = useShownProfileId();
+  const hasOwn = sets.some((set) => set.profileId === profileId);
   const asked = parameters['set'];
   const selected = asked === undefined ? sets[0] : state.sets[asked];
   const isUnread = Object.values(state.stores).some(({ trouble }) => trouble !== null);
   const select = (id: string): void => goTo('backups', undefined, { set: id });
   return (
     <div className={styles.screen}>
+      {!hasOwn && <RecoverPanel sets={sets} />}
       <PromisePanel state={state} />
       <TimelinePanel sets={sets} />
       <div className={styles.top}>
@@ -94,6 +98,7 @@ function Backups({ state }: { readonly state: BackupsState }) {
           </div>
         </div>
       )}
+      {hasOwn && <RecoverPanel sets={sets} />}
       <RestoresLeftPanel />
     </div>
   );

@@ -75,6 +75,7 @@ function Steps({ row, steps }: { readonly row: ProfileRow | undefined; readonly 
           </ol>
         </Panel>
         {row === undefined && <WithoutServers />}
+        {row === undefined && <Recover />}
         {row && next && <CheckField label={t('remind')} isSelected={isShown} onChange={show} />}
       </div>
     </ScreenBody>
@@ -133,6 +134,16 @@ function Action({ name, state, row, set }: ActionProps) {
   if (name === 'store' || state === 'unknown') return link(href('backups'), t('look'));
   if (name === 'backup' || state === 'failed') return link(href('runbooks', 'backup.take'), t('backup.action'));
   return link(href('runbooks', 'backup.drill', { set }), t('drill.action'));
+}
+
+function Recover() {
+  const t = useWords(en);
+  return (
+    <Panel title={t('recover.title')} aside={<HelpLink task="recover-from-a-store" />}>
+      <p className="mb-12 text-muted">{t('recover.text')}</p>
+      <Button onPress={() => openEditor(null)}>{t('recover.action')}</Button>
+    </Panel>
+  );
 }
 
 function WithoutServers() {

@@ -66,7 +66,8 @@ export const prove: Prove = async (count, { seed: first = 1, only = '' } = {}) =
     const lacking = version !== '6.0' && (await lacksTestServer(`mongo-${version}`));
     if (lacking) notRun.push(`MongoDB ${version}: ${lacking}`);
     if (lacking) continue;
-    const tally = await proveOn(version, seeds, failures);
+    // A proof starts a server for each seed, which a small run has no time for. The lab's cannot hold what 8.3 wrote.
+    const tally = await proveOn(version, seeds, failures, count >= MIN_COUNT_FOR_ALL && version !== '8.3');
     const figures = [tally.seeds, tally.holding, tally.commands, tally.words.size, tally.restores, tally.compared];
     rows.push([version, ...figures.map(String)]);
     crashes.push(...tally.crashes.map((crash) => [crash]));
@@ -83,11 +84,16 @@ export const prove: Prove = async (count, { seed: first = 1, only = '' } = {}) =
   };
 };
 
-async function proveOn(version: Version, seeds: readonly number[], failures: Failures): Promise<Tally> {
+async function proveOn(
+  version: Version,
+  seeds: readonly number[],
+  failures: Failures,
+  provesReplays: boolean,
+): Promise<Tally> {
   let lifetime = new Lifetime('histories');
   const tally: Tally = { seeds: 0, holding: 0, commands: 0, restores: 0, compared: 0, words: new Set(), crashes: [] };
   try {
-    let world = await startWorld(version, lifetime);
+    let world = await startWorld(version, lifetime, provesReplays);
     for (const seed of seeds) {
       const random = seededRandom(seed);
       const restores = inventRestores(random);
@@ -102,7 +108,7 @@ async function proveOn(version: Version, seeds: readonly number[], failures: Fai
       if (!outcome) {
         await lifetime.dispose();
         lifetime = new Lifetime('histories');
-        world = await startWorld(version, lifetime);
+        world = await startWorld(version, lifetime, provesReplays);
         continue;
       }
       tally.seeds += 1;
@@ -129,7 +135,7 @@ async function proveOn(version: Version, seeds: readonly number[], failures: Fai
 }
 
 /** One server and one engine for all seeds of a version. Nothing expires, or the source would change by itself. */
-async function startWorld(version: Version, lifetime: Lifetime): Promise<World> {
+async function startWorld(version: Version, lifetime: Lifetime, provesReplays: boolean): Promise<World> {
   const servers = await serversIn(lifetime);
   const set = await servers.mongoSet({
     members: [{}],
@@ -138,6 +144,7 @@ async function startWorld(version: Version, lifetime: Lifetime): Promise<World> 
   });
   const mongo = { seeds: set.seeds, name: set.name };
   return {
+    provesReplays,
     server: await connectTo(set.members[0]!.port, lifetime),
     marsad: await startConsole({ lifetime, folder: join(servers.folder, 'console'), mongo }),
   };

@@ -9,11 +9,18 @@ import { RdbCursor } from './rdb-cursor.ts';
 import { ARRAY_TYPE, isStream } from './rdb-grammar.ts';
 import { array, collectionOf, type Elements, MORE, need, type Reading, stream } from './value-elements.ts';
 
+export interface ValueForm {
+  readonly type: number;
+  readonly rdbVersion: number;
+  /** Of a stream, see {@link stream}. */
+  readonly isOutline?: boolean;
+}
+
 /** `value`: as in an RDB or a reply of DUMP. Throws `damaged`. */
-export function valueDigest(type: number, value: Buffer, rdbVersion: number): Buffer {
+export function valueDigest(type: number, value: Buffer, rdbVersion: number, isOutline = false): Buffer {
   const cursor = new RdbCursor();
   cursor.bytes = value;
-  const read = digestOf(type, rdbVersion, cursor).next();
+  const read = digestOf(type, rdbVersion, cursor, isOutline).next();
   if (read.done !== true) throw endsTooEarly();
   return read.value;
 }
@@ -22,12 +29,12 @@ export function valueDigest(type: number, value: Buffer, rdbVersion: number): Bu
  * The same for a value that arrives in parts, in bounded memory. Null if a single element is longer than `mostHeldBytes`. Throws `damaged`.
  */
 export async function streamedValueDigest(
-  { type, rdbVersion }: { readonly type: number; readonly rdbVersion: number },
+  { type, rdbVersion, isOutline = false }: ValueForm,
   parts: AsyncIterable<Buffer>,
   mostHeldBytes: number,
 ): Promise<Buffer | null> {
   const cursor = new RdbCursor();
-  const reading = digestOf(type, rdbVersion, cursor);
+  const reading = digestOf(type, rdbVersion, cursor, isOutline);
   let read = reading.next();
   let waiting: Buffer[] = [];
   let waitingBytes = 0;
@@ -59,10 +66,10 @@ function goesOn(): Error {
   return damaged('damage.value-goes-on-behind-end');
 }
 
-function* digestOf(type: number, rdbVersion: number, cursor: RdbCursor): Reading<Buffer> {
+function* digestOf(type: number, rdbVersion: number, cursor: RdbCursor, isOutline: boolean): Reading<Buffer> {
   if (type === 0) return yield* stringDigest(cursor);
   if (type === ARRAY_TYPE) return yield* inOrder('array', array(cursor));
-  if (isStream(type)) return yield* inOrder('stream', stream(cursor, type));
+  if (isStream(type)) return yield* inOrder('stream', stream(cursor, type, isOutline));
   const { kind, elements } = yield* collectionOf(type, rdbVersion, cursor);
   return yield* kind === 'list' ? inOrder(kind, elements) : anyOrder(kind, elements);
 }

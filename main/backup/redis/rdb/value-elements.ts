@@ -144,8 +144,11 @@ function withTtl(field: Buffer, value: Buffer, expiresAtMs: bigint): readonly Bu
   return expiresAtMs === 0n ? [field, value] : [field, value, Buffer.from(String(expiresAtMs))];
 }
 
-/** Entries, last id, and groups with their pending entries. Leaves out when consumers were last seen, and what newer formats add. */
-export function* stream(cursor: RdbCursor, type: number): Generator<Buffer | More> {
+/**
+ * Entries, last id, and groups with their pending entries. Leaves out when consumers were last seen, and what newer formats add.
+ * `isOutline`: also what a replica may hold otherwise: the packed entries, idle consumers, and when and how often entries were delivered.
+ */
+export function* stream(cursor: RdbCursor, type: number, isOutline = false): Generator<Buffer | More> {
   const number = (): Reading<Buffer> => need(cursor, () => Buffer.from(String(cursor.number64())));
   const skipNumber = (): Reading<void> => need(cursor, () => cursor.skipNumber());
   const raw = (bytes: number): Reading<Buffer> =>
@@ -153,7 +156,7 @@ export function* stream(cursor: RdbCursor, type: number): Generator<Buffer | Mor
       const from = cursor.skip(bytes);
       return Buffer.from(cursor.bytes.subarray(from, cursor.at));
     });
-  yield* strings(cursor, 2 * (yield* lengthAt(cursor))); // nodes: id, listpack
+  for (const part of strings(cursor, 2 * (yield* lengthAt(cursor)))) if (part === MORE || !isOutline) yield part; // nodes: id, listpack
   yield yield* number(); // length
   yield yield* number(); // last id
   yield yield* number();
@@ -164,13 +167,15 @@ export function* stream(cursor: RdbCursor, type: number): Generator<Buffer | Mor
     yield yield* number();
     if (type >= STREAM.counters) yield* skipNumber(); // entries read
     for (let pending = yield* lengthAt(cursor); pending > 0; pending -= 1) {
-      yield yield* raw(STREAM_ID_BYTES + TIME_BYTES);
-      yield yield* number(); // how often delivered
+      const [idAndTime, deliveries] = [yield* raw(STREAM_ID_BYTES + TIME_BYTES), yield* number()];
+      yield* isOutline ? [idAndTime.subarray(0, STREAM_ID_BYTES)] : [idAndTime, deliveries];
     }
     for (let consumers = yield* lengthAt(cursor); consumers > 0; consumers -= 1) {
-      yield yield* stringAt(cursor);
+      const name = yield* stringAt(cursor);
       yield* need(cursor, () => cursor.skip(type >= STREAM.activeTimes ? 2 * TIME_BYTES : TIME_BYTES));
-      for (let pending = yield* lengthAt(cursor); pending > 0; pending -= 1) yield yield* raw(STREAM_ID_BYTES);
+      let pending = yield* lengthAt(cursor);
+      if (!isOutline || pending > 0) yield name;
+      for (; pending > 0; pending -= 1) yield yield* raw(STREAM_ID_BYTES);
     }
     if (type >= STREAM.givenBack)
       for (let given = yield* lengthAt(cursor); given > 0; given -= 1) yield yield* raw(STREAM_ID_BYTES);

@@ -5,7 +5,7 @@ import { appError } from '../../../kit/app-error.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import { type LongReply, withLongReply } from '../../../redis/wire/stream-reply.ts';
 import { MODULE_TYPE, TEMPLATE } from '../rdb/rdb-grammar.ts';
-import { streamedValueDigest, valueDigest } from '../rdb/value-digest.ts';
+import { streamedValueDigest, valueDigest, type ValueForm } from '../rdb/value-digest.ts';
 
 /** RDB version and checksum at the end of a DUMP. */
 export const DUMP_TAIL_BYTES = 10;
@@ -13,13 +13,10 @@ export const DUMP_TAIL_BYTES = 10;
 const MAX_ELEMENT_BYTES = 64 * 1024 * 1024;
 /** Redis and Valkey both use some numbers of types. In a DUMP, only Valkey still writes this one. */
 const DUMP_VERSION = 80;
-const OPAQUE_TYPES: readonly number[] = [MODULE_TYPE, TEMPLATE.listpackById, TEMPLATE.arrayById];
+export const OPAQUE_TYPES: readonly number[] = [MODULE_TYPE, TEMPLATE.listpackById, TEMPLATE.arrayById];
 
 /** Null for what a module wrote, for a hash whose field names stand elsewhere, and for a value with an element that is too large to hold. */
-export async function digestOfLargeValue(
-  form: { readonly type: number; readonly rdbVersion: number },
-  value: AsyncIterable<Buffer>,
-): Promise<Buffer | null> {
+export async function digestOfLargeValue(form: ValueForm, value: AsyncIterable<Buffer>): Promise<Buffer | null> {
   return OPAQUE_TYPES.includes(form.type) ? null : streamedValueDigest(form, value, MAX_ELEMENT_BYTES);
 }
 

@@ -4,6 +4,7 @@ import { databaseName, isRpoLate, RPO_CRITICAL_MS, RPO_LATE_MS } from '../../../
 import { SIDES } from '../../../../shared/backups/marks.ts';
 import { finding, inStepsBelow, type Finding, type ProblemRule } from '../finding.ts';
 import { GAP_TOLD_MS } from './oplog-problems.ts';
+import { newestFirst } from '../../../../shared/model/backup.ts';
 
 export const rpoProblems: ProblemRule = ({ pulse, nowMs }) => {
   if (!pulse?.on) return [];
@@ -11,10 +12,12 @@ export const rpoProblems: ProblemRule = ({ pulse, nowMs }) => {
   return SIDES.flatMap((subject): Finding[] => {
     const side = pulse.sides[subject];
     if (side === undefined) return [];
-    const { phase, savedUpToMs, problem } = side;
+    const { phase, savedUpToMs, problem, unrestorable } = side;
     const database = databaseName(subject);
     const behindMs = nowMs - (savedUpToMs ?? pulse.sinceMs);
     if (!isRpoLate(behindMs)) {
+      if (unrestorable)
+        return [finding('attention', 'backup.unrestorable', { subject, values: { database, problem: unrestorable } })];
       if (phase !== 'saving' || problem === null) return [];
       return [finding('attention', 'backup.housekeeping', { subject, values: { database, problem } })];
     }
@@ -31,4 +34,23 @@ export const streamGapProblems: ProblemRule = ({ pulse, nowMs }) => {
   if (gap === undefined || nowMs - gap.toMs > GAP_TOLD_MS) return [];
   const { fromMs, toMs, reason: cause } = gap;
   return [finding('attention', 'backup.stream-gap', { subject: String(fromMs), cause, values: { fromMs, toMs } })];
+};
+
+/** The verdict of the newest backup that has one. A failure is told for as long as a gap is, even if a later proof holds. */
+export const replayProblems: ProblemRule = ({ backups, state, nowMs }) => {
+  const own = newestFirst(Object.values(backups?.sets ?? {})).filter(({ profileId }) => profileId === state.profile.id);
+  return SIDES.flatMap((subject): Finding[] => {
+    const verdicts = own.flatMap(({ id, replayed }) =>
+      replayed?.[subject] ? [{ ...replayed[subject], set: id }] : [],
+    );
+    const verdict =
+      verdicts.find(({ outcome, atMs }) => outcome === 'failed' && nowMs - atMs < GAP_TOLD_MS) ?? verdicts[0];
+    if (verdict === undefined || verdict.outcome === 'proven') return [];
+    const { outcome, fromMs, toMs, set, runId, reason = '?' } = verdict;
+    const values = { database: databaseName(subject), fromMs, toMs };
+    const runbook = { id: 'backup.prove-replay', parameters: { set, what: subject } };
+    return outcome === 'failed'
+      ? [finding('critical', 'backup.replay-failed', { subject, values: { ...values, runId }, runbook })]
+      : [finding('attention', 'backup.replay-unproven', { subject, values: { ...values, reason }, runbook })];
+  });
 };

@@ -8,7 +8,6 @@ import { restorableFacts } from '../../../../shared/backups/restorable.ts';
 import { joinedWords, text, type Wording } from '../../../../shared/text.ts';
 import { canRead } from '../../../backup/mongo/collections/needed-version.ts';
 import { settingOf } from '../../../lab/programs/programs.ts';
-import type { Manifest } from '../../../backup/set/manifest.ts';
 import {
   defineRunbook,
   type ActStep,
@@ -32,14 +31,8 @@ import {
 } from './scratch.ts';
 import { drillToTime, planDrillTime } from './to-time.ts';
 import { startScratch } from './start-scratch.ts';
-import { MEMORY_PER_BYTE } from '../restore/redis-state.ts';
 import { appError, errorAdvice, errorPart, errorWording } from '../../../kit/app-error.ts';
-
-/** mongod's journal and catalogue, before anything is in it. */
-const EMPTY_MONGO_BYTES = 128 * 1024 * 1024;
-const MONGO_MEMORY_BYTES = 400 * 1024 * 1024;
-/** Documents are packed on disk, indexes come on top. */
-const DISK_PER_BYTE = 1.2;
+import { needsOf } from './needs.ts';
 
 export const backupDrill = defineRunbook({
   id: 'backup.drill',
@@ -119,19 +112,6 @@ async function connectionNamed({ otherConnections, signal }: RunbookContext, id:
   if (otherConnections === undefined) throw appError('not_found', 'fleet.no-profile', { profileId: id });
   const { profile } = await otherConnections.read(id, signal);
   return { id, name: profile.name };
-}
-
-function needsOf({ mongo, redis, files }: Manifest): DrillData['needs'] {
-  const plainBytes = (path: string): number => {
-    const file = files.find((each) => each.path === path);
-    return file?.chunks?.plainBytes ?? file?.sizeBytes ?? 0;
-  };
-  const documents = mongo?.collections.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) ?? 0;
-  const keys = redis?.shards.reduce((sum, { file }) => sum + plainBytes(file), 0) ?? 0;
-  return {
-    diskBytes: mongo === null ? 0 : Math.ceil(documents * DISK_PER_BYTE) + EMPTY_MONGO_BYTES,
-    memoryBytes: Math.ceil(keys * MEMORY_PER_BYTE) + (mongo === null ? 0 : MONGO_MEMORY_BYTES),
-  };
 }
 
 const check = (id: string, read: CheckStep['read']): CheckStep =>

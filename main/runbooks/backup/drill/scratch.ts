@@ -24,6 +24,8 @@ import { appError, errorPart } from '../../../kit/app-error.ts';
  */
 const NOT_IN_A_DRILL: ReadonlySet<string> = new Set(['mongo-compare', 'redis-compare', 'prove', 'forget']);
 
+const LEFT_TO_CALLER: ReadonlySet<string> = new Set(['redis-compare', 'redis-forget', 'prove']);
+
 const IN_PART = 'in-part';
 
 /** The scratch servers did not take all of it: no comparison proves the rest. */
@@ -75,6 +77,20 @@ export async function restoreInside(context: StepContext, options: DrilledCopy &
   }
 }
 
+/** A restore that proves no set, and leaves all comparing of keys and the replayed set to its caller. */
+export async function restoreUnproven(
+  inside: StepContext,
+  asked: Readonly<Record<string, string | undefined>>,
+): Promise<void> {
+  const restore = inside.runbook('backup.restore');
+  for (const step of restore.steps((await restore.plan(inside, restore.parameters.parse(asked))).data)) {
+    if (LEFT_TO_CALLER.has(step.id) || (step.when && !(await step.when(inside)))) continue;
+    inside.signal.throwIfAborted();
+    inside.note(step.title);
+    await perform(inside, step);
+  }
+}
+
 /** Reads the checks of the restore, so that a plan shows missing privileges or memory. Throws `blocked`. */
 export async function requireRestorable(context: RunbookContext, { set, store }: DrilledCopy): Promise<void> {
   for (const step of await restoreSteps(context, { set, store, accounts: false })) {
@@ -94,7 +110,7 @@ async function restoreSteps(context: RunbookContext, { set, store, accounts }: D
   return restore.steps(withAccounts(data as RestoreData, await context.backups.manifestOf(set, store)));
 }
 
-export async function perform(context: StepContext, step: Step): Promise<void> {
+async function perform(context: StepContext, step: Step): Promise<void> {
   if (step.kind === 'act') return void (await step.act(context));
   if (step.kind !== 'check') throw appError('internal', 'backup.drill-cannot-do-step', { id: step.id });
   const reading = await step.read(context);

@@ -11,14 +11,11 @@ import { journalledAct, timeText } from '../../parts.ts';
 import { incompleteOf } from '../restore/journalled.ts';
 import { forgetReplayed, replayedSet } from '../restore/redis-state.ts';
 import type { DrillData } from './data.ts';
-import { compareRedis, insideScratch, perform } from './scratch.ts';
+import { compareRedis, insideScratch, restoreUnproven } from './scratch.ts';
 import { startScratch } from './start-scratch.ts';
 import { coveredSeconds, type CoveredSeconds, type Seconds } from '../../../backup/recovery/planner.ts';
 import { pointsFor } from '../../../../shared/backups/coverage.ts';
 import { readCoverage } from '../../../backup/read-coverage.ts';
-
-/** Every key is compared here afterwards, and a full backup is not proven by what was replayed on it. */
-const LEFT_OUT: ReadonlySet<string> = new Set(['redis-compare', 'redis-forget', 'prove']);
 
 /** The random second is drawn in the run, because a plan must be the same when it is confirmed. */
 export async function planDrillTime(
@@ -83,17 +80,12 @@ async function restoreTo(context: StepContext, atMs: number, kinds: ScratchKinds
   const servers = await startScratch(context, kinds, stop);
   try {
     const inside = insideScratch(context, servers, AbortSignal.any([context.signal, stop.signal]));
-    const restore = context.runbook('backup.restore');
+
     // Where two branches were live, either will do.
     const [, second] = pointsFor(await readCoverage(context.backups, context.profile.id), momentOfMs(atMs));
     const branch = kinds.mongo ? second?.branch : undefined;
     const asked = { until: new Date(atMs).toISOString(), what: 'all', redisConflict: 'replace', branch };
-    for (const step of restore.steps((await restore.plan(inside, restore.parameters.parse(asked))).data)) {
-      if (LEFT_OUT.has(step.id) || (step.when && !(await step.when(inside)))) continue;
-      inside.signal.throwIfAborted();
-      context.note(step.title);
-      await perform(inside, step);
-    }
+    await restoreUnproven(inside, asked);
     const redis = replayed && (await compareRedis(inside, replayed));
     const [first] = [...incompleteOf(inside), ...(redis?.differences ?? [])];
     if (first !== undefined) throw appError('damaged', 'drill.time-differs', { moment: timeText(atMs), first });

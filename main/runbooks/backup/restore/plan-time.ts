@@ -22,9 +22,10 @@ import { chosenCopy, chosenSet } from '../stored-set.ts';
 import type { RedisRestore, RestoreData } from './choice.ts';
 import { bringsAllKeys, planOfSet, redisRestore } from './plan.ts';
 import { planRedis, planMongo } from '../../../backup/recovery/planner.ts';
-import { SIDES } from '../../../../shared/backups/marks.ts';
+import { SIDES, SIDE_NAMES, type Side } from '../../../../shared/backups/marks.ts';
 import type { Asked } from './parameters.ts';
 import type { AppError } from '../../../../shared/errors.ts';
+import { proofsOf } from '../../../../shared/timeline/lanes.ts';
 
 /** Continuous backup saves more often than this. */
 const SAVED_WITHIN_MS = 12_000;
@@ -34,8 +35,28 @@ const LOOK_EVERY_MS = 500;
 /** MongoDB's times are whole seconds. */
 const SAME_TIME_MS = 1000;
 
-export async function plan(context: RunbookContext, typed: Asked): Promise<PlanDraft<RestoreData>> {
-  const asked = await withSource(context, typed);
+export async function plan(context: RunbookContext, asked: Asked): Promise<PlanDraft<RestoreData>> {
+  const draft = await planAsked(context, await withSource(context, asked));
+  return { ...draft, warnings: [...(await failedProofs(context, asked, draft.data)), ...draft.warnings] };
+}
+
+/** The restore may still be the best there is, so it is not refused. */
+async function failedProofs(
+  { backups, profile }: RunbookContext,
+  { from = profile.id }: Asked,
+  { mongo, redis }: RestoreData,
+): Promise<readonly Text[]> {
+  const times = { mongo: mongo?.replay && msOfMoment(mongo.replay.upTo), redis: redis?.time?.atMs };
+  if ((times.mongo ?? times.redis) === undefined) return [];
+  const sets = (await backups.list()).filter(({ profileId }) => profileId === from);
+  const hasFailed = (side: Side, atMs = -1): boolean =>
+    proofsOf(sets, side).some(({ outcome, fromMs, toMs }) => outcome === 'failed' && fromMs <= atMs && atMs <= toMs);
+  return SIDES.filter((side) => hasFailed(side, times[side])).map((side) =>
+    text('warning.proofFailed', { database: SIDE_NAMES[side] }),
+  );
+}
+
+async function planAsked(context: RunbookContext, asked: Asked): Promise<PlanDraft<RestoreData>> {
   const { set, until, redisUntil } = asked;
   if (set === undefined && until === undefined && redisUntil === undefined)
     throw appError('bad_request', 'backup.name-set-or-time', {}, { details: { field: 'set', isUnanswered: true } });

@@ -23,6 +23,7 @@ export type ReplayContext = Pick<RunbookContext, 'backups' | 'scratch' | 'profil
 /** What keys take in memory, by their bytes in an RDB. */
 export const MEMORY_PER_BYTE = 2.5;
 const MAX_TRIES = 3;
+const END_OF_TIME_MS = 2 ** 48;
 /** Every Redis 8 has it built in. */
 const BUILT_IN_MODULE = 'vectorset';
 
@@ -33,8 +34,11 @@ export interface Replayer {
 
 /** Reads no stream, so a plan can afford it. Throws `bad_request` in a gap, `not_found` without a fitting server, and `limited`. */
 export async function prepareReplay(context: ReplayContext, time: RedisTime): Promise<Replayer> {
-  const { backups, profile, scratch, signal } = context;
-  const { histories } = await planRedis(backups, profile.id, time, signal);
+  const { backups, profile, signal } = context;
+  return replayerFor(context, (await planRedis(backups, profile.id, time, signal)).histories);
+}
+
+async function replayerFor({ scratch }: ReplayContext, histories: readonly ShardHistory[]): Promise<Replayer> {
   const origins = await Promise.all(histories.map(originOf));
   const program = await scratch.programFor(origins.reduce((a, b) => (isOlder(a.version, b.version) ? b : a)));
   const modules = new Set(histories.flatMap(({ base }) => Object.keys(base?.modules ?? {})));
@@ -77,6 +81,24 @@ export async function replayedSet(context: ReplayContext, time: RedisTime, name:
       backups.stream.expire();
     }
   }
+}
+
+/** Replays all of these histories, whatever their times. Keeps the result as `replayedSet` does. */
+export async function replayedWhole(
+  context: ReplayContext,
+  histories: readonly ShardHistory[],
+  name: string,
+): Promise<OpenSet> {
+  const { scratch, clock, signal } = context;
+  const { program } = await replayerFor(context, histories);
+  const withServer: ReplayOptions['withServer'] = (use, onFolder) => onScratch(context, program, use, { onFolder });
+  return replayShards(histories, {
+    time: { atMs: END_OF_TIME_MS },
+    folder: scratch.workFolder(name),
+    withServer,
+    clock,
+    signal,
+  });
 }
 
 export function forgetReplayed({ scratch }: Pick<ReplayContext, 'scratch'>, name: string): Promise<void> {

@@ -125,8 +125,10 @@ function MongoAnswer({ coverage, moment }: { readonly coverage: Coverage; readon
       {point && <PlanLink point={point}>{t('plan')}</PlanLink>}
       {isLater && <ButtonLink href={href('runbooks', 'backup.oplog-slice')}>{t('saveSince')}</ButtonLink>}
       {near.map((other) => (
-        <PlanLink key={other.moment} point={other}>
-          {t('near', { at: formatExactTime(msOfMoment(other.moment)) })}
+        <PlanLink key={`${other.branch} ${other.moment}`} point={other}>
+          {other.moment === moment
+            ? t('planBranch', { branch: other.branch })
+            : t('near', { at: formatExactTime(msOfMoment(other.moment)) })}
         </PlanLink>
       ))}
     </>

@@ -4,7 +4,7 @@
 import type { CSSProperties } from 'react';
 import type { Lane, Period, Timeline } from '../../../../shared/model/timeline.ts';
 import { isBurst, markWords, restoreBefore } from '../../../../shared/timeline/marks.ts';
-import { gapWords } from '../../../../shared/timeline/parts.ts';
+import { abandonedWords, gapWords, proofWords } from '../../../../shared/timeline/parts.ts';
 import { Swatch } from '../../../components/Health.tsx';
 import { href } from '../../../route.ts';
 import { useViewWords } from '../../../views/view-words.ts';
@@ -15,6 +15,7 @@ import styles from './TimelineChart.module.css';
 
 const DAY_MS = 86_400_000;
 const MOST_TICKS = 7;
+const SAVED = 'color-mix(in srgb, var(--healthy) 55%, var(--panel))';
 const TICK_MINUTES = [1, 10, 60, 240, 1440];
 
 interface TimelineChartProps {
@@ -59,7 +60,20 @@ export function TimelineChart({ timeline, isOfPast, chosenMs, onChoose }: Timeli
         ))}
       </div>
       <figcaption className="row flex-wrap gap-x-16 gap-y-4 small">
-        <Swatch colour="var(--healthy)">{t('legend.covered')}</Swatch>
+        <Swatch colour={SAVED}>{t('legend.covered')}</Swatch>
+        <Swatch colour="var(--healthy)">{t('legend.proven')}</Swatch>
+        {timeline.lanes.some(({ proofs }) => proofs?.some(({ outcome }) => outcome === 'failed')) && (
+          <span className={styles.key}>
+            <span className={styles.failed} />
+            {t('legend.failed')}
+          </span>
+        )}
+        {timeline.lanes.some(({ abandoned }) => abandoned) && (
+          <span className={styles.key}>
+            <span className={styles.abandoned} />
+            {t('legend.abandoned')}
+          </span>
+        )}
         <Swatch colour="var(--attention)">{t('legend.gap')}</Swatch>
         <span className={styles.key}>
           <span className={styles.backup} />
@@ -101,7 +115,18 @@ function LaneRow({ lane, timeline }: { readonly lane: Lane; readonly timeline: T
           <span key={gap.fromMs} className={styles.gap} style={stretch(gap)} title={say(gapWords(gap))} />
         ))}
         {lane.spans.filter(isInSight).map((span) => (
-          <span key={span.fromMs} className={styles.span} style={stretch(span)} />
+          <span key={`${span.branch} ${span.fromMs}`} className={styles.span} style={stretch(span)} />
+        ))}
+        {lane.proofs?.filter(isInSight).map((proof) => (
+          <span
+            key={proof.toMs}
+            className={styles[proof.outcome]}
+            style={stretch(proof)}
+            title={say(proofWords(proof))}
+          />
+        ))}
+        {lane.abandoned?.filter(isInSight).map((lost) => (
+          <span key={lost.toMs} className={styles.abandoned} style={stretch(lost)} title={say(abandonedWords(lost))} />
         ))}
         {lane.backups.map(({ id, atMs }) => (
           <span key={id} className={styles.backup} style={placeOf(atMs, timeline)} title={id} />

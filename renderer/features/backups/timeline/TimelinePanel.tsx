@@ -3,12 +3,10 @@
 import { useState } from 'react';
 import { ChevronLeft, ChevronRight } from 'lucide-react';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
-import type { Lane, Mark } from '../../../../shared/model/timeline.ts';
+import type { Mark } from '../../../../shared/model/timeline.ts';
 import { timeBefore } from '../../../../shared/timeline/marks.ts';
-import { laneParts } from '../../../../shared/timeline/parts.ts';
 import { Button } from '../../../components/Button.tsx';
 import { Segmented } from '../../../components/Field.tsx';
-import { HealthWord } from '../../../components/Health.tsx';
 import { HelpLink } from '../../../components/HelpLink.tsx';
 import { Disclosure, Panel } from '../../../components/Screen.tsx';
 import { Skeleton } from '../../../components/States.tsx';
@@ -20,6 +18,7 @@ import { MarkList } from './MarkList.tsx';
 import { TimelineChart } from './TimelineChart.tsx';
 import { useTimeline } from './use-timeline.ts';
 import en from './en.json';
+import { LaneParts } from './LaneParts.tsx';
 
 const MINUTE_MS = 60_000;
 const ZOOMS = { '5m': 5, '1h': 60, '6h': 360, '1d': 1440, '7d': 7 * 1440, '30d': 30 * 1440 } as const;
@@ -108,36 +107,14 @@ export function TimelinePanel({ sets }: { readonly sets: readonly BackupSet[] })
               chosenMs={chosen?.atMs}
               onChoose={(atMs) => setChosen({ atMs })}
             />
-            <Parts lanes={timeline.lanes} />
+            <Disclosure summary={t('parts')}>
+              <LaneParts lanes={timeline.lanes} />
+            </Disclosure>
             <MarkList timeline={timeline} onLook={lookBefore} />
             <ChosenTime sets={sets} lanes={timeline.lanes} chosen={chosen} onChoose={choose} />
           </>
         )}
       </div>
     </Panel>
-  );
-}
-
-/** What the bars draw, in words. */
-function Parts({ lanes }: { readonly lanes: readonly Lane[] }) {
-  const t = useWords(en);
-  const say = useViewWords();
-  return (
-    <Disclosure summary={t('parts')}>
-      <div className="flex flex-wrap gap-x-32 gap-y-8">
-        {lanes.map((lane) => (
-          <div key={lane.database} className="stack gap-4">
-            <p className="font-semibold">{say(`timeline.${lane.database}`)}</p>
-            <ul className="stack gap-4">
-              {laneParts(lane).map(({ health, words }, index) => (
-                <li key={index}>
-                  <HealthWord health={health}>{say(words)}</HealthWord>
-                </li>
-              ))}
-            </ul>
-          </div>
-        ))}
-      </div>
-    </Disclosure>
   );
 }

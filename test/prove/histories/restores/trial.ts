@@ -12,6 +12,8 @@ import { type Collection, databasesOf, type Difference, differenceOf, type State
 export interface World {
   readonly server: Server;
   readonly marsad: TestConsole;
+  /** Each history ends with a second backup, and Marsad's own proof of the writes in between. */
+  readonly provesReplays: boolean;
 }
 
 export interface Failure extends Difference {
@@ -84,7 +86,11 @@ export async function tryHistory(
       else if (typeof step === 'string') pasts.set(step, await pastOf(world, pasts.get('backup'), slow));
       else if (!pasts.has('backup')) await slow?.copySome();
     }
-    if (restores.some(({ to }) => to === 'point in time')) await runToEnd(world, 'backup.oplog-slice', {});
+    const proves = world.provesReplays && pasts.has('point in time');
+    const second = proves ? await runToEnd(world, 'backup.take', { verify: 'false' }) : undefined;
+    if (second || restores.some(({ to }) => to === 'point in time')) await runToEnd(world, 'backup.oplog-slice', {});
+    // The history is replayed rightly, so a proof that fails is a false alarm.
+    if (second) await runToEnd(world, 'backup.prove-replay', { set: second.outputs['set']! });
   };
   await live().catch(noteFault(restores[0]!));
   // A history that is being shrunk may end before its backup, because that is where it failed.
@@ -165,7 +171,7 @@ async function tryRestore(world: World, restore: Restore, past: Past): Promise<n
   if (restore.way === 'in place') {
     if (placed.length === 0) return 0;
     const withUsers = restore.to === 'backup' && past.users.some((user) => isInDatabases(user, wanted));
-    const all = { ...parameters, mode: 'in-place', accounts: String(withUsers) };
+    const all = { ...parameters, mode: 'in-place', accounts: String(withUsers), mongoTtl: 'go-on' };
     const run = await runToEnd(world, 'backup.restore', all, blocked);
     await requirePlaced(server, before, placed);
     if (withUsers) requireUsers(past.users, await usersOf(server), run);

@@ -1,0 +1,97 @@
+// Compares the keys of two sets, without a server and in bounded memory: their values by content, and their expiry times. Each set is summed
+// into buckets by key. Only if those differ are both read again, to name the keys in some of those buckets.
+
+import { hash } from 'node:crypto';
+import { isOlder } from '../mongo/collections/needed-version.ts';
+import type { LargeRdbEntry, RdbEntry } from '../redis/rdb/rdb-reader.ts';
+import { valueDigest } from '../redis/rdb/value-digest.ts';
+import { digestOfLargeValue, OPAQUE_TYPES } from '../redis/restore/dump-digest.ts';
+import { readRdbFile } from '../redis/restore/each-key.ts';
+import { fingerprintOf, nameOfKey } from '../redis/restore/keys.ts';
+import type { OpenSet } from '../set/open-set.ts';
+import { readRange } from '../set/read-file.ts';
+
+const BUCKETS = 2 ** 18;
+const NAMED_BUCKETS = 20;
+/** A HyperLogLog caches its count in its own bytes whenever it is read, on a replica too. */
+const HYPERLOGLOG = Buffer.from('HYLL');
+
+export interface RdbComparison {
+  readonly keys: number;
+  /** Some of those that differ, or are in only one set. Empty if the sets are equal. */
+  readonly different: readonly string[];
+}
+
+/** Keys that had expired when `expected` was taken do not count. Throws `damaged`. */
+export async function compareRdbs(expected: OpenSet, found: OpenSet, signal: AbortSignal): Promise<RdbComparison> {
+  const { version, shards } = expected.manifest.redis!;
+  // Before 7.0 each server counts a TTL from when the command reached it.
+  const hasExactTimes = !isOlder(version, '7.0');
+  const asOfMs = Math.max(...shards.map(({ finishedMs }) => finishedMs));
+  const reading = { signal, hasExactTimes, expiredMs: hasExactTimes ? asOfMs : -1 };
+  const sums = new BigUint64Array(BUCKETS);
+  let keys = 0;
+  await eachDigest(expected, reading, (entry, digest) => {
+    sums[bucketOf(entry)]! += digest;
+    keys += 1;
+  });
+  await eachDigest(found, reading, (entry, digest) => void (sums[bucketOf(entry)]! -= digest));
+
+  const unequal = new Set<number>();
+  for (const [bucket, sum] of sums.entries()) if (sum !== 0n && unequal.size < NAMED_BUCKETS) unequal.add(bucket);
+  if (unequal.size === 0) return { keys, different: [] };
+  const byName = new Map<string, bigint>();
+  for (const [set, sign] of [
+    [expected, 1n],
+    [found, -1n],
+  ] as const) {
+    await eachDigest(set, reading, (entry, digest) => {
+      if (!unequal.has(bucketOf(entry))) return;
+      const name = `${nameOfKey(entry.key)} (db${entry.database})`;
+      byName.set(name, (byName.get(name) ?? 0n) + sign * digest);
+    });
+  }
+  return { keys, different: [...byName].flatMap(([name, sum]) => (sum === 0n ? [] : [name])).sort() };
+}
+
+type Entry = RdbEntry | LargeRdbEntry;
+
+const bucketOf = (entry: Entry): number => fingerprintOf(entry) % BUCKETS;
+
+interface Reading {
+  readonly signal: AbortSignal;
+  readonly hasExactTimes: boolean;
+  readonly expiredMs: number;
+}
+
+async function eachDigest(
+  set: OpenSet,
+  { signal, hasExactTimes, expiredMs }: Reading,
+  onKey: (entry: Entry, digest: bigint) => void,
+): Promise<void> {
+  const give = (entry: Entry, value: Buffer | null): void => {
+    const expiry = hasExactTimes ? entry.expiresAtMs : entry.expiresAtMs !== null;
+    const text = `${entry.database} ${entry.key.toString('base64')} ${expiry} ${value?.toString('base64')}`;
+    onKey(entry, hash('sha256', text, 'buffer').readBigUInt64LE());
+  };
+  for (const { file, rdbVersion } of set.manifest.redis!.shards) {
+    const large: LargeRdbEntry[] = [];
+    await readRdbFile(set, file, async (entries) => {
+      signal.throwIfAborted();
+      for (const entry of entries.filter(({ expiresAtMs }) => (expiresAtMs ?? Infinity) > expiredMs)) {
+        if ('value' in entry)
+          give(entry, isOpaque(entry) ? null : valueDigest(entry.type, entry.value, rdbVersion, true));
+        else large.push({ ...entry, key: Buffer.from(entry.key) });
+      }
+    });
+    for (const entry of large)
+      give(
+        entry,
+        await digestOfLargeValue({ type: entry.type, rdbVersion, isOutline: true }, readRange(set, file, entry)),
+      );
+  }
+}
+
+function isOpaque({ type, value }: RdbEntry): boolean {
+  return OPAQUE_TYPES.includes(type) || (type === 0 && value.subarray(0, 16).includes(HYPERLOGLOG));
+}

@@ -1,0 +1,54 @@
+// Two full backups and the slices between them check one another: a replay from the first to the exact position of the second must give
+// the second. This finds the first, and what leads from it.
+
+import { coverageOf, pointsFor } from '../../../shared/backups/coverage.ts';
+import { compareMoments, msOfMoment } from '../../../shared/backups/moment.ts';
+import type { ReplayVerdict } from '../../../shared/model/backup.ts';
+import type { RestorePoint } from '../../../shared/model/coverage.ts';
+import type { RedisReach, ShardReplay, StreamPosition } from '../../../shared/model/redis-coverage.ts';
+import type { BackupCatalogue } from '../catalogue.ts';
+import { basesOf, readSlices } from '../read-coverage.ts';
+import { readRedisCoverage } from '../redis/stream/read-stream.ts';
+
+export type ProofPeriod = Pick<ReplayVerdict, 'from' | 'fromMs' | 'toMs'>;
+
+/** Null unless saved writes lead to that set from an earlier one. */
+export async function planMongoProof(
+  backups: BackupCatalogue,
+  source: string,
+  setId: string,
+): Promise<(ProofPeriod & { readonly point: RestorePoint }) | null> {
+  const bases = basesOf(await backups.list(), source);
+  const set = bases.find(({ id }) => id === setId);
+  if (set === undefined) return null;
+  const earlier = bases.filter(({ moment }) => compareMoments(moment, set.moment) < 0);
+  const coverage = coverageOf(earlier, await readSlices(backups.oplog, source));
+  const [point] = pointsFor(coverage, set.moment, { branch: set.lineage?.branch });
+  return point
+    ? { from: point.set.id, fromMs: msOfMoment(point.set.moment), toMs: msOfMoment(set.moment), point }
+    : null;
+}
+
+/** The same for Redis. Each of `shards` ends at the very offset of one shard of the set. */
+export async function planRedisProof(
+  backups: BackupCatalogue,
+  source: string,
+  setId: string,
+): Promise<(ProofPeriod & { readonly shards: readonly ShardReplay[] }) | null> {
+  const { reaches } = await readRedisCoverage(backups, source);
+  const base = reaches.find((reach) => reach.base.id === setId)?.base;
+  const earlier = base && reaches.findLast((reach) => reach.base.atMs < base.atMs && base.atMs <= reach.toMs);
+  if (!earlier) return null;
+  const shards = base.shards.flatMap((position) => upTo(earlier, position) ?? []);
+  if (shards.length < base.shards.length) return null;
+  return { from: earlier.base.id, fromMs: earlier.base.atMs, toMs: base.atMs, shards };
+}
+
+function upTo({ shards }: RedisReach, { replicationId, offset }: StreamPosition): ShardReplay | undefined {
+  const shard = shards.find(({ pieces }) => pieces.some((piece) => piece.replicationId === replicationId));
+  if (shard === undefined || offset < shard.offset) return undefined;
+  const pieces = shard.pieces
+    .filter(({ from }) => from < offset)
+    .map((piece) => ({ ...piece, to: Math.min(piece.to, offset) }));
+  return { ...shard, pieces };
+}

@@ -1,0 +1,18 @@
+// Every store says how it is restored, for whoever finds it when the servers, the console and its settings are gone.
+
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { AppError } from '../../../shared/errors.ts';
+import type { SetStore } from '../stores/set-store.ts';
+
+export const GUIDE_FILE = 'HOW-TO-RESTORE.txt';
+
+/** A store that refuses it still holds its backups, so that fails nothing. */
+export async function leaveRestoreGuide(store: SetStore): Promise<void> {
+  const guide = await readFile(join(import.meta.dirname, '../../../assets', GUIDE_FILE), 'utf8');
+  try {
+    if ((await store.readNote(GUIDE_FILE)) !== guide) await store.writeNote(GUIDE_FILE, guide);
+  } catch (error) {
+    if (!(error instanceof AppError)) throw error;
+  }
+}

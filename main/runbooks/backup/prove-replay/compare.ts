@@ -1,0 +1,146 @@
+// Replays the saved writes of one database on scratch servers, up to the position of a full backup, and compares the result with it.
+
+import type { RestorePoint } from '../../../../shared/model/coverage.ts';
+import type { ShardReplay } from '../../../../shared/model/redis-coverage.ts';
+import { inBoth, isolate, type Wording } from '../../../../shared/text.ts';
+import { isAccounts, namespaceOf } from '../../../backup/mongo/collections/names.ts';
+import { canRead } from '../../../backup/mongo/collections/needed-version.ts';
+import { besidePlace, shortIdOf } from '../../../backup/mongo/in-place/restore-names.ts';
+import { compareDatabases } from '../../../backup/mongo/restore/compare-databases.ts';
+import { readContent } from '../../../backup/mongo/restore/load-collection.ts';
+import { compareRdbs } from '../../../backup/recovery/compare-rdbs.ts';
+import { historiesOf } from '../../../backup/recovery/planner.ts';
+import type { MongoCollectionInSet } from '../../../backup/set/manifest.ts';
+import type { OpenSet } from '../../../backup/set/open-set.ts';
+import { FREE_PACE } from '../../../backup/workers/pace.ts';
+import { withPool } from '../../../backup/workers/worker-pool.ts';
+import { appError, errorPart } from '../../../kit/app-error.ts';
+import type { StepContext } from '../../../runbook/runbook.ts';
+import { withMongoErrors } from '../../mongo/primary.ts';
+import { needsOf } from '../drill/needs.ts';
+import { insideScratch, restoreUnproven } from '../drill/scratch.ts';
+import { startScratch } from '../drill/start-scratch.ts';
+import { incompleteOf, replayedCollections } from '../restore/journalled.ts';
+import { forgetReplayed, replayedWhole } from '../restore/redis-state.ts';
+
+export interface Compared {
+  /** Documents or keys. */
+  readonly count: number;
+  readonly differences: readonly Wording[];
+}
+
+export async function compareRedisReplay(
+  context: StepContext,
+  set: OpenSet,
+  from: string,
+  shards: readonly ShardReplay[],
+): Promise<Compared> {
+  const { backups, signal, runId } = context;
+  const sized = shards.map((shard) => ({
+    ...shard,
+    ranges: [],
+    bytes: (shard.pieces.at(-1)?.to ?? shard.offset) - shard.offset,
+  }));
+  try {
+    const replayed = await replayedWhole(context, await historiesOf(backups, from, sized, { signal }), runId);
+    const { keys, different } = await compareRdbs(set, replayed, signal);
+    return { count: keys, differences: different.map((name) => inBoth((language) => isolate(name, language))) };
+  } finally {
+    await forgetReplayed(context, runId);
+  }
+}
+
+export async function compareMongoReplay(context: StepContext, set: OpenSet, point: RestorePoint): Promise<Compared> {
+  await requireFit(context, set);
+  const { mongo } = set.manifest;
+  const stop = new AbortController();
+  const servers = await startScratch(context, { mongo: true, redis: false }, stop);
+  try {
+    const signal = AbortSignal.any([context.signal, stop.signal]);
+    // What a replay leaves out shows as a difference.
+    const scratchRun = (runId: string): StepContext => ({
+      ...insideScratch(context, servers, signal),
+      runId,
+      missing: async () => undefined,
+    });
+    const inside = scratchRun(context.runId);
+    await restoreUnproven(inside, { set: point.set.id, what: 'mongo', until: point.moment, branch: point.branch });
+    const earlier = (await context.backups.manifestOf(point.set.id)).mongo!;
+    // Neither backup claims to hold these as they were at its moment.
+    const unclaimed = new Set(
+      [mongo!, earlier].flatMap(({ apart, missing = [] }) => [...apart, ...missing]).map(({ namespace }) => namespace),
+    );
+    const isClaimed = (each: Pick<MongoCollectionInSet, 'database' | 'name'>): boolean =>
+      !unclaimed.has(namespaceOf(each)) && !unclaimed.has(each.database);
+    const inSet = mongo!.collections.filter((each) => !isAccounts(each) && isClaimed(each));
+    const collections = await withContents(scratchRun(`${context.runId}-set`), set, inSet);
+    const found = await withMongoErrors(errorPart('drill.server'), () =>
+      compareDatabases({
+        client: servers.mongo!.client(),
+        set,
+        collections,
+        placeOf: (collection) => besidePlace(shortIdOf(inside.runId), collection),
+        incomplete: new Set(incompleteOf(inside)),
+        pace: FREE_PACE,
+        signal,
+        onDocuments: () => undefined,
+      }),
+    );
+    const names = new Set(inSet.map(namespaceOf));
+    const extra = (replayedCollections(inside) ?? []).filter(
+      (each) => isClaimed(each) && !names.has(namespaceOf(each)),
+    );
+    return {
+      count: collections.reduce((sum, { documents }) => sum + documents, 0),
+      differences: [
+        ...found.map(({ kind, where }) => errorPart(`drill.${kind}`, { where })),
+        ...extra.map((each) => errorPart('backup.only-in-replay', { where: namespaceOf(each) })),
+      ],
+    };
+  } finally {
+    await servers.close();
+  }
+}
+
+/** A collection that was written to during a long backup has no hash in the manifest. It gets one by restoring the backup as well. */
+async function withContents(
+  inside: StepContext,
+  set: OpenSet,
+  collections: readonly MongoCollectionInSet[],
+): Promise<readonly MongoCollectionInSet[]> {
+  if (!collections.some(({ replay }) => replay)) return collections;
+  await restoreUnproven(inside, { set: set.manifest.id, what: 'mongo' });
+  const reading = {
+    client: inside.mongo!.client(),
+    pace: FREE_PACE,
+    signal: inside.signal,
+    onDocuments: () => undefined,
+  };
+  return withPool(async (pool) => {
+    const hashed: MongoCollectionInSet[] = [];
+    for (const { replay, ...collection } of collections) {
+      const at = besidePlace(shortIdOf(inside.runId), collection);
+      hashed.push({ ...collection, ...(replay && (await readContent({ ...reading, pool, collection, at }))) });
+    }
+    return hashed;
+  });
+}
+
+/** Throws `not_found` or `limited`. */
+async function requireFit({ scratch }: StepContext, { manifest }: OpenSet): Promise<void> {
+  const [{ version, oplog }, { mongo: here }] = [
+    manifest.mongo!,
+    await scratch.versions({ mongo: true, redis: false }),
+  ];
+  if (!canRead(here!, version))
+    throw appError('not_found', 'backup.replay-needs-server', {
+      wanted: `MongoDB ${version}`,
+      here: here!,
+      setting: 'MARSAD_MONGOD',
+    });
+  const { diskBytes: once, memoryBytes } = needsOf({ ...manifest, redis: null });
+  const diskBytes = oplog ? 2 * once : once;
+  const { diskBytes: freeDisk, memoryBytes: freeMemory } = await scratch.room();
+  if (freeDisk < diskBytes || freeMemory < memoryBytes)
+    throw appError('limited', 'backup.replay-needs-room', { diskBytes, memoryBytes, freeDisk, freeMemory });
+}

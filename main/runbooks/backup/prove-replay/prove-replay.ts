@@ -1,0 +1,122 @@
+// Proves the writes that were saved before a full backup: replayed on the backup before it, they must give exactly this one. It reads only
+// the stores, and notes the verdict beside the backup.
+
+import { z } from 'zod';
+import { SIDE_NAMES, SIDES, type Side } from '../../../../shared/backups/marks.ts';
+import { AppError } from '../../../../shared/errors.ts';
+import type { ReplayVerdict } from '../../../../shared/model/backup.ts';
+import { joinedWords, text, type Wording } from '../../../../shared/text.ts';
+import { planMongoProof, planRedisProof, type ProofPeriod } from '../../../backup/recovery/plan-proof.ts';
+import type { OpenSet } from '../../../backup/set/open-set.ts';
+import { appError, errorAdvice, errorWording } from '../../../kit/app-error.ts';
+import { defineRunbook, type ActStep, type RunbookContext, type StepContext } from '../../../runbook/runbook.ts';
+import { choice, field, journalledAct, wordsIn } from '../../parts.ts';
+import { forgetReplayed } from '../restore/redis-state.ts';
+import { chosenSet, setCheck } from '../stored-set.ts';
+import { compareMongoReplay, compareRedisReplay, type Compared } from './compare.ts';
+
+interface ProofData {
+  readonly set: string;
+  readonly sides: readonly Side[];
+}
+
+const DIFFERENCES_IN_WORDS = 5;
+
+export const backupProveReplay = defineRunbook({
+  id: 'backup.prove-replay',
+  area: 'backup',
+  effect: 'read',
+  texts: wordsIn(import.meta.dirname, '../restore', '../drill', '../../mongo'),
+  fields: [{ ...field('set', 'backup-set'), required: true }, choice('what', 'all', ['all', 'mongo', 'redis'])],
+  parameters: z.strictObject({ set: z.string().min(1), what: z.enum(['all', ...SIDES]).default('all') }),
+  async plan(context, asked) {
+    const set = await chosenSet(context, asked.set);
+    await context.backups.holderOf(set);
+    const wanted = SIDES.filter((side) => asked.what === 'all' || asked.what === side);
+    const proofs = (await Promise.all(wanted.map((side) => proofOf(context, set, side)))).filter(
+      (each) => each !== null,
+    );
+    if (proofs.length === 0)
+      throw appError('bad_request', 'backup.nothing-leads-to-set', { set }, { details: { field: 'set' } });
+    const data: ProofData = { set, sides: proofs.map(({ side }) => side) };
+    return {
+      title: text('proof.plan', { set }),
+      changes: proofs.map(({ side, period: { from } }) => ({
+        where: SIDE_NAMES[side],
+        now: text('proof.now', { from }),
+        after: text('proof.after'),
+      })),
+      warnings: [],
+      wayBack: text('drill.wayBack'),
+      data,
+    };
+  },
+  holds: () => [],
+  steps: ({ set, sides }: ProofData) => [setCheck({ set }), ...sides.map((side) => prove(set, side))],
+});
+
+interface Proof {
+  readonly side: Side;
+  readonly period: ProofPeriod;
+  compare(context: StepContext, set: OpenSet): Promise<Compared>;
+}
+
+async function proofOf({ backups, profile }: RunbookContext, setId: string, side: Side): Promise<Proof | null> {
+  if (side === 'mongo') {
+    const plan = await planMongoProof(backups, profile.id, setId);
+    return plan && { side, period: plan, compare: (context, set) => compareMongoReplay(context, set, plan.point) };
+  }
+  const plan = await planRedisProof(backups, profile.id, setId);
+  return (
+    plan && { side, period: plan, compare: (context, set) => compareRedisReplay(context, set, plan.from, plan.shards) }
+  );
+}
+
+const prove = (set: string, side: Side): ActStep =>
+  journalledAct(`proven-${side}`, {
+    id: `prove-${side}`,
+    title: text('proof.act', { database: SIDE_NAMES[side] }),
+    cancellable: true,
+    cleanUp: (context) => forgetReplayed(context, context.runId),
+    async act(context) {
+      const { backups, signal, clock, runId } = context;
+      const proof = await proofOf(context, set, side);
+      if (proof === null) throw appError('conflict', 'backup.nothing-leads-to-set', { set });
+      const { from, fromMs, toMs } = proof.period;
+      const note = async (verdict: Pick<ReplayVerdict, 'outcome' | 'reason'>): Promise<void> => {
+        const own = { ...verdict, from, fromMs, toMs, atMs: clock.now(), runId };
+        await backups.learn(set, { replayed: { ...(await backups.learntOf(set)).replayed, [side]: own } });
+      };
+      const database = SIDE_NAMES[side];
+      const found = await proof.compare(context, await backups.open(set, { signal })).catch(asFinding);
+      if ('reason' in found) {
+        await note({ outcome: 'unproven', reason: found.reason });
+        const said = text('proof.unproven', { database, reason: found.reason });
+        await context.missing(side, said);
+        return said;
+      }
+      if (found.differences.length === 0) {
+        await note({ outcome: 'proven' });
+        return text(`proof.done.${side}`, { from, count: found.count });
+      }
+      await note({ outcome: 'failed' }).catch(() => undefined); // a store that cannot be written must not hide what was found
+      const first = joinedWords(found.differences.slice(0, DIFFERENCES_IN_WORDS));
+      throw appError('damaged', 'backup.replay-differs', { database, from, set, first }, { retryable: false });
+    },
+  });
+
+const OF_THIS_MACHINE: readonly (string | undefined)[] = [
+  'backup.replay-needs-server',
+  'backup.replay-needs-any-server',
+  'backup.replay-needs-modules',
+  'lab.not-on-machine',
+];
+
+/** A replay that cannot be done says as much about the saved writes as one that differs, unless this machine is the reason. */
+function asFinding(error: unknown): Compared | { readonly reason: Wording } {
+  if (!(error instanceof AppError)) throw error;
+  if (error.code === 'limited' || OF_THIS_MACHINE.includes(error.text?.key)) return { reason: errorAdvice(error) };
+  if (error.code === 'damaged' || error.code === 'unsupported' || error.code === 'conflict')
+    return { count: 0, differences: [errorWording(error)] };
+  throw error;
+}

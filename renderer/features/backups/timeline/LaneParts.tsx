@@ -1,0 +1,26 @@
+// What the bars of the timeline draw, in words.
+
+import type { LaneCoverage } from '../../../../shared/model/timeline.ts';
+import { laneParts } from '../../../../shared/timeline/parts.ts';
+import { HealthWord } from '../../../components/Health.tsx';
+import { useViewWords } from '../../../views/view-words.ts';
+
+export function LaneParts({ lanes }: { readonly lanes: readonly LaneCoverage[] }) {
+  const say = useViewWords();
+  return (
+    <div className="flex flex-wrap gap-x-32 gap-y-8">
+      {lanes.map((lane) => (
+        <div key={lane.database} className="stack gap-4">
+          <p className="font-semibold">{say(`timeline.${lane.database}`)}</p>
+          <ul className="stack gap-4">
+            {laneParts(lane).map(({ health, words }, index) => (
+              <li key={index}>
+                <HealthWord health={health}>{say(words)}</HealthWord>
+              </li>
+            ))}
+          </ul>
+        </div>
+      ))}
+    </div>
+  );
+}

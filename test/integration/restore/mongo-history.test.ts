@@ -1,0 +1,206 @@
+// MongoDB's history is a tree. Servers go back or are swapped, restores are undone, and the console is lost: every time that was saved comes
+// back as it was.
+
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { cp, readFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { promisify } from 'node:util';
+import type { MongoClient } from 'mongodb';
+import { keepHouse } from '../../../main/backup/continuous/housekeeping.ts';
+import { OPLOG_SLICES } from '../../../main/backup/mongo/oplog/oplog-slices.ts';
+import { readCoverage } from '../../../main/backup/read-coverage.ts';
+import { GUIDE_FILE } from '../../../main/backup/recovery/restore-guide.ts';
+import { manifestText, parseDocument } from '../../../main/backup/set/manifest.ts';
+import { withPool } from '../../../main/backup/workers/worker-pool.ts';
+import { timelineReader } from '../../../main/features/timeline/read-timeline.ts';
+import { restoreBefore } from '../../../shared/timeline/marks.ts';
+import { environmentOf } from '../../fixtures/processes/command-line.ts';
+import { testServers } from '../../fixtures/servers.ts';
+import { waitFor } from '../../fixtures/wait-for.ts';
+import {
+  assertDone,
+  backupBench,
+  type BackupBench,
+  type BackupBenchOptions,
+  type Parameters,
+} from '../backup-bench.ts';
+
+const servers = await testServers();
+const { lifetime } = servers;
+const args = ['--setParameter', 'enableTestCommands=1', '--setParameter', 'ttlMonitorEnabled=false'];
+
+async function deployment() {
+  const set = await servers.mongoSet({ members: [{}], args });
+  const client = await set.connect();
+  lifetime.add(() => client.close());
+  return { set, client, mongo: { seeds: set.seeds, replicaSet: set.name } };
+}
+
+const [one, other] = await Promise.all([deployment(), deployment()]);
+const { client } = one;
+
+async function bench(options: Partial<BackupBenchOptions> = {}): Promise<BackupBench> {
+  return backupBench({ dataFolder: await servers.newFolder('data'), lifetime, mongo: one.mongo, ...options });
+}
+
+/** Resolves with the time of the write. */
+async function write(database: string, n: number, to: MongoClient = client): Promise<string> {
+  const { operationTime } = await to
+    .db(database)
+    .command({ insert: 'orders', documents: [{ n }], writeConcern: { w: 'majority', j: true } });
+  return `${operationTime.t}.${operationTime.i}`;
+}
+
+const take = (on: BackupBench) => on.take({ verify: 'false' });
+const slice = async (on: BackupBench): Promise<void> => assertDone(await on.run('backup.oplog-slice'));
+
+async function restored(on: BackupBench, database: string, parameters: Parameters): Promise<number[]> {
+  const run = await on.run('backup.restore', { databases: database, ...parameters });
+  assertDone(run);
+  const side = on.context.mongo!.client().db(`${database}__restore_${run.outputs['restored']}`);
+  return (await side.collection('orders').distinct('n')).sort((a, b) => a - b);
+}
+
+async function tidy({ catalogue: backups, context: { clock: real, signal } }: BackupBench): Promise<void> {
+  for (const days of [2, 3]) {
+    const clock = { ...real, now: () => Date.now() + days * 86_400_000 };
+    const about = { profileId: 'bench', operator: 'tester', storeId: 'here', copyTo: [], side: 'mongo' } as const;
+    await withPool((pool) =>
+      keepHouse({ ...about, pool, clock, signal, backups, kind: OPLOG_SLICES, mayRemove: () => true }),
+    );
+  }
+}
+
+test('a server that comes back from a snapshot begins a branch, and the writes that it lost stay restorable', async () => {
+  const own = await bench();
+  const member = one.set.members[0]!;
+  const snapshot = join(await servers.newFolder('snapshot'), 'files');
+  const isUp = () =>
+    waitFor(() => client.db('admin').command({ appendOplogNote: 1, data: {}, writeConcern: { w: 'majority' } }));
+  await write('back', 1);
+  await take(own);
+  await write('back', 2);
+  await client.db('admin').command({ fsync: 1, lock: true });
+  await cp(member.folder, snapshot, { recursive: true });
+  await client.db('admin').command({ fsyncUnlock: 1 });
+  await slice(own);
+  const lost = await write('back', 3);
+  await slice(own);
+  await member.kill();
+  await rm(member.folder, { recursive: true });
+  await cp(snapshot, member.folder, { recursive: true });
+  await member.restart();
+  await isUp();
+
+  assert.equal((await own.engine.plan('bench', 'backup.oplog-slice', {})).blocked, true);
+  await take(own);
+  await write('back', 4);
+  await slice(own);
+  const later = await write('back', 5);
+  await slice(own);
+  await tidy(own);
+  const { forks = [], spans } = await readCoverage(own.catalogue, 'bench');
+  assert.deepEqual(
+    spans.map(({ branch }) => branch),
+    ['main', forks[0]?.branch],
+  );
+  assert.ok(forks[0]!.shared! < forks[0]!.lost);
+  assert.deepEqual(await restored(own, 'back', { until: lost }), [1, 2, 3]);
+  assert.deepEqual(await restored(own, 'back', { until: later }), [1, 2, 4, 5]);
+});
+
+test('where two deployments were live under one connection, the plan asks for the branch', async () => {
+  const place = { storeFolder: await servers.newFolder('store'), passphrase: 'correct horse battery' };
+  const [here, there] = [await bench(place), await bench({ ...place, mongo: other.mongo })];
+  await write('two', 1);
+  await take(here);
+  await write('two', 2, other.client);
+  await take(there);
+  const until = await write('two', 3, other.client);
+  await slice(there);
+  await waitFor(async () => Number.parseInt(await write('tick', 0)) > Number.parseInt(until));
+  await slice(here);
+  await assert.rejects(here.engine.plan('bench', 'backup.restore', { until }), { details: { field: 'branch' } });
+  const { branch } = (await readCoverage(here.catalogue, 'bench')).forks![0]!;
+  assert.deepEqual(await restored(here, 'two', { until, branch }), [2, 3]);
+  assert.deepEqual(await restored(here, 'two', { until, branch: 'main' }), [1]);
+});
+
+test('a time after a cut-back comes from a backup that has the old collections, and the next backup proves it', async () => {
+  const own = await bench();
+  await write('undone', 1);
+  const first = await take(own);
+  await write('undone', 2);
+  const placed = await own.run('backup.restore', { set: first.id, databases: 'undone', mode: 'in-place' });
+  const second = await take(own);
+  assertDone(await own.run('backup.cut-back', { restored: placed.outputs['restored']! }));
+  const until = await write('undone', 3);
+  const third = await take(own);
+  await slice(own);
+  assert.deepEqual(await restored(own, 'undone', { until }), [1, 2, 3]);
+  assertDone(await own.run('backup.prove-replay', { set: third.id }));
+
+  // A backup that claims another number of documents.
+  const path = join(own.storeFolder, third.id, 'manifest.json');
+  const manifest = parseDocument(await readFile(path, 'utf8')) as {
+    mongo: { collections: { database: string; documents: number }[] };
+  };
+  manifest.mongo.collections.find(({ database }) => database === 'undone')!.documents += 1;
+  await writeFile(path, manifestText(manifest));
+  assert.match((await own.run('backup.prove-replay', { set: third.id })).run.error?.message ?? '', /undone\.orders/);
+  assert.equal((await own.catalogue.learntOf(third.id)).replayed?.mongo?.outcome, 'failed');
+
+  await rm(join(own.storeFolder, first.id), { recursive: true });
+  const { gaps, spans } = await readCoverage(own.catalogue, 'bench');
+  assert.deepEqual([spans[0]!.sets[0]!.id, gaps.map(({ reason }) => reason)], [second.id, ['swap']]);
+});
+
+test('an index that was only being built is not restored, and a TTL that caused the loss does not delete again', async () => {
+  const own = await bench();
+  const invoices = client.db('ttl').collection('invoices');
+  const holdBuild = (mode: string) =>
+    client.db('admin').command({ configureFailPoint: 'hangAfterStartingIndexBuild', mode });
+  await invoices.insertMany(Array.from({ length: 1500 }, () => ({ at: new Date(0) })));
+  await holdBuild('alwaysOn');
+  const build = invoices.createIndex({ at: 1 }, { expireAfterSeconds: 90 });
+  await waitFor(() => client.db('local').collection('oplog.rs').findOne({ 'o.startIndexBuild': 'invoices' }));
+  const { id } = await take(own).finally(() => holdBuild('off'));
+  await build;
+  const { collections } = (await own.catalogue.manifestOf(id)).mongo!;
+  assert.equal(collections.find(({ name }) => name === 'invoices')?.indexes, 1);
+
+  await invoices.deleteMany({});
+  await slice(own);
+  const asked = { profileId: 'bench', lengthMs: 3_600_000, patienceMs: 60_000 };
+  const { marks } = await timelineReader({ clock: own.context.clock, lifetime })(own.catalogue, asked);
+  const offered = restoreBefore(marks);
+  const stopped = await own.run('backup.restore', { ...offered, mongoTtl: 'stop' });
+  assert.deepEqual([stopped.run.error?.text?.key, await invoices.countDocuments()], ['backup.ttl-would-delete', 0]);
+  assertDone(await own.run('backup.restore', offered));
+  assert.equal(await invoices.countDocuments(), 1500);
+  assert.ok((await invoices.indexes()).at(-1)!.expireAfterSeconds! > 1e9);
+});
+
+test('with nothing but the store, its own guide leads to the last saved write', async () => {
+  const lost = await bench({ mongo: other.mongo });
+  await write('rescued', 1, other.client);
+  await take(lost);
+  await write('rescued', 2, other.client);
+  await slice(lost);
+
+  const home = await servers.newFolder('home');
+  const main = join(import.meta.dirname, '../../../main/cli/main.ts');
+  const follow = async (line: string): Promise<string> => {
+    const words = line.match(/(?:[^\s']+|'[^']*')+/g)!.map((word) => word.replaceAll("'", ''));
+    const env = environmentOf(home, join(home, 'lab'));
+    return (await promisify(execFile)(process.execPath, [main, ...words], { env })).stdout;
+  };
+  const commandsIn = (text: string): string[] => [...text.matchAll(/\bmarsad (.+)/g)].map(([, line]) => line!);
+  const [add, list] = commandsIn(await readFile(join(lost.storeFolder, GUIDE_FILE), 'utf8'));
+  await follow(add!.replace(/<address[^>]*>/, one.set.uri).replace('<this folder>', `'${lost.storeFolder}'`));
+  const [restore] = commandsIn(await follow(list!));
+  await follow(`${restore} --yes`);
+  assert.deepEqual(await client.db('rescued').collection('orders').distinct('n'), [1, 2]);
+});
