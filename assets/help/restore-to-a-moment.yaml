@@ -32,8 +32,8 @@ trouble:
     ar: كان النسخ المستمر متوقفًا. لـ MongoDB نفّذ **حفظ oplog** فورًا، فقد تكون الكتابات منذ آخر نسخة ما زالت لدى الخوادم. أما Redis فلا يُستعاد حينها إلا من نسخة احتياطية.
   - en: Keys that have expired since are not restored. With `redisTimes=shift` they get back the TTL that they had left.
     ar: لا تُستعاد المفاتيح التي انتهت صلاحيتها بعد ذلك الوقت. مع `redisTimes=shift` تعود بما كان متبقيًا من الـ TTL.
-  - en: Replaying an oplog requires the MongoDB role `root`. The plan says so if the user lacks it.
-    ar: لا يسمح MongoDB بإعادة تطبيق الـ oplog إلا للدور `root`. تذكر الخطة ذلك إن لم يكن للمستخدم.
-next: [continuous-backup, restore]
+  - en: Replaying an oplog requires the MongoDB roles `restore` and `readWriteAnyDatabase`.
+    ar: تتطلب إعادة تطبيق الـ oplog الدورين `restore` و `readWriteAnyDatabase` في MongoDB.
+next: [continuous-backup, restore, recover-from-a-store]
 more: [docs/backups.md, docs/continuous-backup.md]
 keywords: [PITR, point-in-time restore, point-in-time recovery, oplog replay, undo FLUSHALL, dropDatabase, timeline]

@@ -27,6 +27,11 @@ export function later(a: Moment, b: Moment): Moment {
   return compareMoments(a, b) >= 0 ? a : b;
 }
 
+export function nextMoment(moment: Moment): Moment {
+  const [seconds, increment] = partsOf(moment);
+  return `${seconds}.${increment + 1}`;
+}
+
 /** To the second: that is what a cluster time knows of the clock. */
 export function msOfMoment(moment: Moment): number {
   return partsOf(moment)[0] * 1000;

@@ -6,7 +6,7 @@ import { holdsAll, newestFirst, type BackupSet, type SetCopy } from '../model/ba
 import type { Slice } from '../model/coverage.ts';
 import type { Profile, Retention } from '../model/profile.ts';
 import { inconsistencyOf, SIDES, type Side } from './marks.ts';
-import { compareMoments, earlier, momentOfMs } from './moment.ts';
+import { compareMoments, earlier, momentOfMs, nextMoment } from './moment.ts';
 import type { RedisSlice } from '../model/redis-coverage.ts';
 import { redisBasesOf, redisCoverageOf, unneededSlices } from './redis-coverage.ts';
 import { holdsOn, isAcceptedFor, withShrinks, type Hold } from './shrink.ts';
@@ -132,7 +132,13 @@ export function restorePointMs({ mongo, startedMs }: BackupSet): number {
  */
 function setsNeededFor(sets: readonly BackupSet[], slices: readonly Slice[], fromMs: number): readonly string[] {
   const bases = sets.flatMap((set) => baseOf(set) ?? []);
-  return pointsFor(coverageOf(bases, slices), momentOfMs(fromMs)).map(({ set }) => set.id);
+  const coverage = coverageOf(bases, slices);
+  const first = pointsFor(coverage, momentOfMs(fromMs));
+  // Beyond a cut-back, only a set from before the restore leads on.
+  const beyond = first.flatMap(({ set: { upTo }, branch }) =>
+    upTo ? pointsFor(coverage, nextMoment(upTo), { branch }) : [],
+  );
+  return [...first, ...beyond].map(({ set }) => set.id);
 }
 
 function redisSetNeededFor(sets: readonly BackupSet[], stream: readonly RedisSlice[], fromMs: number): string | null {

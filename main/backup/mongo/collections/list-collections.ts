@@ -9,7 +9,6 @@ import { decodeDocument } from '../../../mongo/values/documents.ts';
 import { rawDocumentsOf } from '../bson/raw-batches.ts';
 import type { Place } from './names.ts';
 import { isBrokenOff } from '../server-errors.ts';
-import { isMadeWithCollection } from './metadata.ts';
 
 export interface FoundCollection {
   readonly database: string;
@@ -121,7 +120,7 @@ async function listFinishedIndexes(
   at: Place & Pick<FoundCollection, 'type'>,
 ): Promise<readonly Document[]> {
   const all = await listIndexes(client, at.database, at.name);
-  if (all.every(isMadeWithCollection)) return all;
+  if (all.every(({ name }) => name === '_id_')) return all;
 
   const { database, name, ...raw } = await findStored(client, at, at.type);
   const command = { listIndexes: name, includeBuildUUIDs: true, ...raw };

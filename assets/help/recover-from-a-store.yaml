@@ -1,0 +1,34 @@
+chapter: backups
+order: 6
+screens: [backups]
+title:
+  en: Recover from a store
+  ar: الاستعادة من مخزن النسخ
+when:
+  en: The servers, the console and its settings are gone, and a backup store is left. The same steps put production into staging.
+  ar: فُقدت الخوادم ومرصد وإعداداته، وبقي مخزن النسخ. وبالخطوات نفسها تنقل بيانات الإنتاج إلى staging.
+steps:
+  - en: Add a connection to the new servers, and give it the old store. Its name and the shape of the servers may differ from the old ones.
+    ar: أضف ملف اتصال بالخوادم الجديدة، وضع فيه مخزن النسخ القديم. يجوز أن يختلف اسمه وبنية خوادمه عن القديم.
+  - en: If the backups are encrypted, import the recovery text of their key, or have their passphrase ready.
+    ar: إذا كانت النسخ مشفّرة فاستورد نص استرداد مفتاحها، أو جهّز عبارة المرور الخاصة بها.
+  - en: Open **Backups**. **Recover from a store** lists each deployment in the store, with the times that can be restored.
+    ar: افتح **النسخ الاحتياطية**. يعرض قسم **الاستعادة من مخزن النسخ** كل نظام في المخزن، مع الأوقات التي تمكن الاستعادة إليها.
+    go: '#/backups'
+  - en: Press **Restore into this connection…**. The form holds the last saved time; change it if you need an earlier one. Read the plan, and start it.
+    ar: اضغط **استعادة إلى ملف الاتصال هذا…**. في النموذج آخر وقت محفوظ، فغيّره إذا أردت وقتًا أقدم. اقرأ الخطة ثم ابدأ التنفيذ.
+commands:
+  - run: marsad backups recover
+    en: Lists the deployments in the stores, each with the command that restores its last saved state.
+    ar: يسرد الأنظمة الموجودة في المخازن، ومع كل منها الأمر الذي يستعيد آخر حالة محفوظة له.
+  - run: marsad run backup.restore from=shop until='2026-11-20 14:32' mode=in-place
+    en: Restores what the connection shop saved, as it was at that time.
+    ar: يستعيد ما حفظه ملف الاتصال shop كما كان في ذلك الوقت.
+trouble:
+  - en: The replay of Redis needs a Redis or Valkey on this machine that is not older than the lost one. With micromamba or conda installed, Marsad fetches it.
+    ar: تحتاج إعادة تطبيق كتابات Redis إلى Redis أو Valkey على هذا الجهاز، بإصدار ليس أقدم من المفقود. يجلبه مرصد إذا كان micromamba أو conda مثبتًا.
+  - en: Keys that exist in the new servers are kept. To overwrite them, add `redisConflict=replace`.
+    ar: تبقى المفاتيح الموجودة في الخوادم الجديدة كما هي. لاستبدالها أضف `redisConflict=replace`.
+next: [continuous-backup, restore-to-a-moment]
+more: [docs/backups.md]
+keywords: [new machine, lost console, bare metal, refresh staging]
