@@ -19,7 +19,13 @@ const NODE_COMPILE_CACHE = process.env.NODE_COMPILE_CACHE ?? (await compileCache
 const NODE_OPTIONS = [process.env.NODE_OPTIONS, ...hooksFor(root)].filter(Boolean).join(' ');
 const child = spawn(await requireNode(root), [...ENGINE_FLAGS, main, ...process.argv.slice(2)], {
   stdio: 'inherit',
-  env: { ...ENGINE_MEMORY, ...process.env, NODE_COMPILE_CACHE, ...(NODE_OPTIONS && { NODE_OPTIONS }) },
+  env: {
+    ...ENGINE_MEMORY,
+    ...process.env,
+    NODE_COMPILE_CACHE,
+    ...(NODE_OPTIONS && { NODE_OPTIONS }),
+    LAUNCHER_OF_MARSAD: String(process.pid),
+  },
 });
 
 /** A package is not written to: it may belong to root, and on macOS its signature seals it. */

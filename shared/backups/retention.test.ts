@@ -16,6 +16,7 @@ import {
   type Keeper,
   type StoreFates,
 } from './retention.ts';
+import { sliceChain } from '../../test/fixtures/backup/slices.ts';
 
 const DAY_MS = 86_400_000;
 const NOW_MS = Date.UTC(2026, 10, 20, 12);
@@ -252,5 +253,21 @@ test('the same holds for Redis: its days keep the backup before them, and the sl
       ...redisSlicesOver(fates!, stream, NOW_MS).map(({ id }) => id),
     ],
     ['12 days', '12 to 11', '11 to 10', '10 to 9'],
+  );
+});
+
+test('the days of a store keep the set that leads beyond a cut-back, too', () => {
+  const at = (daysAgo: number): string => `${(NOW_MS - daysAgo * DAY_MS) / 1000}.1`;
+  const sets = [0, 8, 9, 10].map((daysAgo) => ({
+    ...setOf({ daysAgo }),
+    mongo: { ...MONGO, moment: at(daysAgo) },
+    lineage: { deployment: null, branch: 'main', entry: null, omits: daysAgo === 8 ? ['k3f9'] : [] },
+  }));
+  const swaps = [{ restore: 'k3f9', before: at(5), last: at(4.99) }];
+  const slices = sliceChain('s', at(10), at(0)).map((slice) => ({ ...slice, swaps }));
+  const [store] = retentionOf({ id: 'orders', stores: [local('here', { days: 7 })] }, sets, slices, NOW_MS);
+  assert.deepEqual(
+    store!.fates.filter(goes).map(({ set }) => set.id),
+    ['10 days'],
   );
 });

@@ -11,6 +11,10 @@ import { readTimerPasswords, type TimerPasswords } from '../schedules/timer-pass
 
 const LOOK_EVERY_MS = 2000;
 
+/** SIGKILL ends only the launcher, which cannot pass it on. Whoever sent it means this process to end, too. */
+const wasLaunched = process.env['LAUNCHER_OF_MARSAD'] === String(process.ppid);
+const isOrphaned = (): boolean => wasLaunched && process.env['LAUNCHER_OF_MARSAD'] !== String(process.ppid);
+
 type LineOf = (status: SideStatus) => string;
 
 export async function runContinuous(options: CommonOptions, lineOf: LineOf): Promise<void> {
@@ -51,7 +55,7 @@ async function runUntilEnded(session: AppSession, passwords: TimerPasswords, lin
   }
 
   try {
-    for (;;) await look().then(() => sleep(LOOK_EVERY_MS, undefined, { signal }));
+    while (!isOrphaned()) await look().then(() => sleep(LOOK_EVERY_MS, undefined, { signal }));
   } catch (error) {
     if (!signal.aborted) throw error;
   }

@@ -111,7 +111,7 @@ test('a server that comes back from a snapshot begins a branch, and the writes t
   assert.deepEqual(await restored(own, 'back', { until: later }), [1, 2, 4, 5]);
 });
 
-test('where two deployments were live under one connection, the plan asks for the branch', async () => {
+test('where two deployments were live under one connection, the plan asks for the branch @full', async () => {
   const place = { storeFolder: await servers.newFolder('store'), passphrase: 'correct horse battery' };
   const [here, there] = [await bench(place), await bench({ ...place, mongo: other.mongo })];
   await write('two', 1);
@@ -128,7 +128,7 @@ test('where two deployments were live under one connection, the plan asks for th
   assert.deepEqual(await restored(here, 'two', { until, branch: 'main' }), [1]);
 });
 
-test('a time after a cut-back comes from a backup that has the old collections, and the next backup proves it', async () => {
+test('a time after a cut-back comes from a backup that has the old collections, and the next backup proves it @full', async () => {
   const own = await bench();
   await write('undone', 1);
   const first = await take(own);
@@ -183,7 +183,7 @@ test('an index that was only being built is not restored, and a TTL that caused 
   assert.ok((await invoices.indexes()).at(-1)!.expireAfterSeconds! > 1e9);
 });
 
-test('with nothing but the store, its own guide leads to the last saved write', async () => {
+test('with nothing but the store, its own guide leads to the last saved write @full', async () => {
   const lost = await bench({ mongo: other.mongo });
   await write('rescued', 1, other.client);
   await take(lost);

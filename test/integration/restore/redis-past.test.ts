@@ -32,7 +32,7 @@ async function site(options: Parameters<typeof servers.redisNode>[0] = {}) {
 
 const skip = await lacksTestServer('redis-8.8');
 
-test('every write command is replayed, and the next full backup proves it', { skip }, async () => {
+test('every write command is replayed, and the next full backup proves it @full', { skip }, async () => {
   const { client, bench } = await site({ version: 'redis-8.8' });
   const random = seededRandom(1);
   const { names, send } = await vocabularyOf(client, random);
@@ -63,7 +63,7 @@ test('every write command is replayed, and the next full backup proves it', { sk
   assert.match(warnings[0]!.key, /proofFailed/);
 });
 
-test('fields whose first TTL has passed by the time of the replay are as they were', { skip }, async () => {
+test('fields whose first TTL has passed by the time of the replay are as they were @full', { skip }, async () => {
   const { client, bench } = await site({ version: 'redis-8.8' });
   const random = seededRandom(2);
   const TTL_MS = 3000;
