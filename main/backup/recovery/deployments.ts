@@ -1,6 +1,6 @@
 // Lists what the stores hold of each connection, for whoever has the stores and nothing else.
 
-import { SIDES } from '../../../shared/backups/marks.ts';
+import { SIDES, type Side } from '../../../shared/backups/marks.ts';
 import { later } from '../../../shared/backups/moment.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { Coverage } from '../../../shared/model/coverage.ts';
@@ -11,7 +11,11 @@ import type { BackupCatalogue } from '../catalogue.ts';
 import { readCoverage } from '../read-coverage.ts';
 import { readRedisCoverage } from '../redis/stream/read-stream.ts';
 
-export async function readDeployments(backups: BackupCatalogue): Promise<readonly SavedDeployment[]> {
+/** `target`: the databases of the connection that they would be restored into. */
+export async function readDeployments(
+  backups: BackupCatalogue,
+  target: readonly Side[],
+): Promise<readonly SavedDeployment[]> {
   const deployments: SavedDeployment[] = [];
   for (const [id, sets] of Map.groupBy(await backups.list(), ({ profileId }) => profileId)) {
     const [mongo, redis] = await Promise.all([readCoverage(backups, id), readRedisCoverage(backups, id)]);
@@ -22,7 +26,7 @@ export async function readDeployments(backups: BackupCatalogue): Promise<readonl
       backups: sets.length,
       newest: { id: newest, finishedMs, isEncrypted, keyId },
       lanes: [mongoLane(mongo), redisLane(redis)].filter(({ spans }) => spans.length > 0),
-      restore: { from: id, ...lastState(sets, mongo, redis) },
+      restore: { from: id, ...lastState(sets, target, mongo, redis) },
     });
   }
   return deployments;
@@ -31,18 +35,20 @@ export async function readDeployments(backups: BackupCatalogue): Promise<readonl
 /** A database whose writes were not saved comes from its newest full backup. `sets`: newest first. */
 function lastState(
   sets: readonly BackupSet[],
+  target: readonly Side[],
   mongo: Coverage,
   redis: RedisCoverage,
 ): Readonly<Record<string, string>> {
-  const [lastMongo, lastRedis] = SIDES.map((side) => sets.find((set) => set[side] !== null));
+  const [lastMongo, lastRedis] = SIDES.map((side) => sets.find((set) => set[side] !== null && target.includes(side)));
   const until = mongo.spans.length === 0 ? undefined : mongo.spans.map(({ to }) => to).reduce(later);
   const savedMs = redis.spans.at(-1)?.toMs ?? 0;
   const redisUntil = lastRedis && savedMs >= lastRedis.startedMs ? new Date(savedMs).toISOString() : undefined;
-  if (lastMongo === undefined) return { what: 'redis', ...(redisUntil ? { until: redisUntil } : { set: sets[0]!.id }) };
+  if (lastMongo === undefined)
+    return { what: 'redis', ...(redisUntil ? { until: redisUntil } : { set: (lastRedis ?? sets[0]!).id }) };
   const ofMongo = until === undefined ? { set: lastMongo.id } : { until };
   if (redisUntil) return { what: 'all', mode: 'in-place', ...ofMongo, redisUntil };
   // Redis is restored as the backup holds it, which MongoDB's replay begins at.
-  const withRedis = lastMongo.redis !== null && savedMs === 0;
+  const withRedis = lastMongo === lastRedis && savedMs === 0;
   const named = withRedis && { set: lastMongo.id, ...(until && { collections: '*' }) };
   return { what: withRedis ? 'all' : 'mongo', mode: 'in-place', ...named, ...ofMongo };
 }

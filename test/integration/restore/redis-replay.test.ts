@@ -43,6 +43,7 @@ async function replayer(options: TestNodeOptions = {}) {
   const historyOf = (stream: Stream): ShardHistory => ({
     set,
     base,
+    ranges: [],
     streamBytes: 0,
     async *arrivals() {
       for (const [afterMs, ...commands] of stream) {

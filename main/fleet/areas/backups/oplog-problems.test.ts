@@ -49,6 +49,14 @@ test('slices that come, from a set on, are no problem; neither is a profile with
   assert.deepEqual(find(null), []);
 });
 
+test('a fork says which writes exist only in the store, and offers their restore', () => {
+  const fork = { parent: 'main', shared: ago(12), lost: ago(5) };
+  const anew = { ...baseSet('b', ago(3)), lineage: { deployment: null, branch: 'a1b2c3', entry: null, fork } };
+  const [problem, ...others] = find(readingOf([set, anew], everyFive));
+  assert.deepEqual([problem?.id, others], ['backup.fork/a1b2c3', []]);
+  assert.deepEqual(problem?.runbook?.parameters, { what: 'mongo', until: ago(5), branch: 'main' });
+});
+
 test('slices that stopped are late by their own rhythm', () => {
   const lateAfter = (...minutes: number[]): string[] =>
     idsOf(

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Pulse } from '../../../backup/continuous/pulse.ts';
 import type { ProblemView } from '../finding.ts';
-import { rpoProblems, streamGapProblems } from './rpo-problems.ts';
+import { replayProblems, rpoProblems, streamGapProblems } from './rpo-problems.ts';
 
 const NOW_MS = 1_800_000_000_000;
 const problem = { en: 'The disk is full.', ar: 'القرص ممتلئ.' };
@@ -27,6 +27,7 @@ function told(behindMs: number | null, side: object = {}, more: Partial<Pulse> =
 test('an RPO that grows is a problem with its cause, unless continuous backup was turned off', () => {
   assert.deepEqual(told(9000), []);
   assert.deepEqual(told(9000, { problem }), ['attention housekeeping.cause']);
+  assert.deepEqual(told(9000, { unrestorable: problem }), ['attention unrestorable.cause']);
   assert.deepEqual(told(40_000), ['attention rpo.cause.slow']);
   assert.deepEqual(told(40_000, { phase: 'retrying', problem }), ['attention rpo.cause.error']);
   assert.deepEqual(told(600_000, {}, { atMs: NOW_MS - 600_000 }), ['critical rpo.cause.nobody']);
@@ -47,4 +48,19 @@ test('a gap in the stream of Redis is a problem for a day', () => {
   };
   assert.deepEqual(causes(23 * 3_600_000), ['problem.backup.stream-gap.cause.outrun']);
   assert.deepEqual(causes(25 * 3_600_000), []);
+});
+
+test('a proof that failed is critical for a day, or for as long as it is the newest', () => {
+  const found = (...verdicts: readonly (readonly [outcome: string, hoursAgo: number])[]): string[] => {
+    const sets = verdicts.map(([outcome, hoursAgo]) => {
+      const atMs = NOW_MS - hoursAgo * 3_600_000;
+      return { id: `${hoursAgo}`, profileId: 'shop', finishedMs: atMs, replayed: { redis: { outcome, atMs } } };
+    });
+    const view = { backups: { sets }, state: { profile: { id: 'shop' } }, nowMs: NOW_MS } as unknown as ProblemView;
+    return replayProblems(view).map(({ health }) => health);
+  };
+  assert.deepEqual(found(['proven', 1], ['failed', 23]), ['critical']);
+  assert.deepEqual(found(['proven', 1], ['failed', 25]), []);
+  assert.deepEqual(found(['failed', 25]), ['critical']);
+  assert.deepEqual(found(['unproven', 1], ['proven', 25]), ['attention']);
 });

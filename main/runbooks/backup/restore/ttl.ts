@@ -10,6 +10,7 @@ import { namespaceOf, type Place } from '../../../backup/mongo/collections/names
 import { appError } from '../../../kit/app-error.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 import type { MadeCollection, RestoreData } from './choice.ts';
+import { isUnauthorized } from '../../../mongo/errors.ts';
 
 /** The TTL monitor runs once a minute, and may fall somewhat behind. */
 const OVERDUE_MS = 10 * 60_000;
@@ -33,7 +34,7 @@ export async function settleTtl(
   let [expiring, overdue] = [0, 0];
   for (const collection of made.filter(({ type }) => type !== 'view')) {
     const [at, metadata] = [sideOf(collection), await collection.metadata()];
-    const now = await countExpired(client, at, metadata, context.clock.now());
+    const now = await countExpired(client, at, metadata, context.clock.now()).catch(unlessUnauthorized);
     const isJudged = now > 0 && replay !== undefined && ttl !== 'go-on';
     const then = isJudged ? await countExpired(client, at, metadata, msOfMoment(replay.upTo) - OVERDUE_MS) : 0;
     const all = then === 0 ? 0 : await client.db(at.database).collection(at.name).countDocuments();
@@ -51,6 +52,12 @@ export async function settleTtl(
     );
   if (overdue > 0) await context.record(SUSPENDED, endangered);
   return expiring;
+}
+
+/** A role may reach only the buckets of a time series. */
+function unlessUnauthorized(error: unknown): number {
+  if (isUnauthorized(error)) return 0;
+  throw error;
 }
 
 /** The namespaces whose TTL is suspended. */

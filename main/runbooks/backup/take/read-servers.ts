@@ -208,6 +208,7 @@ async function lineageOf(
     sets: basesOf(await backups.list(), profile.id),
     slices: await readSlices(backups.oplog, profile.id),
   };
+  backups.expire(); // a bucket would remember that this set is being written, also after the run has failed
   const ask = () => lineageOfSet(source.client(), saved, { moment, databases });
   return withMongoErrors(member, () => repeatWhenBrokenOff(ask, source, signal));
 }
