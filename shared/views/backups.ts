@@ -46,7 +46,8 @@ export function promiseWords(
   { sets, promise, lastProven, heldElsewhere: elsewhere }: BackupsView,
   nowMs: number,
 ): { readonly health: Health; readonly words: readonly Text[] } {
-  if (promise === null) return { health: 'unknown', words: [viewText('promise.none')] };
+  if (promise === null)
+    return { health: 'unknown', words: [viewText(sets.length === 0 ? 'promise.none' : 'promise.others')] };
   const { state, provenMs, failedMs, tookMs, momentMs: moment } = promise;
   const byId = (id: string): BackupSet => sets.find((set) => set.id === id)!;
   const newest = byId(promise.set);

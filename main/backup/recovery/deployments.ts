@@ -19,10 +19,10 @@ export async function readDeployments(
   const deployments: SavedDeployment[] = [];
   for (const [id, sets] of Map.groupBy(await backups.list(), ({ profileId }) => profileId)) {
     const [mongo, redis] = await Promise.all([readCoverage(backups, id), readRedisCoverage(backups, id)]);
-    const { id: newest, finishedMs, isEncrypted, keyId, sources = [] } = sets[0]!;
+    const { id: newest, finishedMs, isEncrypted, keyId } = sets[0]!;
     deployments.push({
       id,
-      servers: sources,
+      servers: [...new Set(SIDES.flatMap((side) => sets.find((set) => set[side] !== null)?.sources ?? []))],
       backups: sets.length,
       newest: { id: newest, finishedMs, isEncrypted, keyId },
       lanes: [mongoLane(mongo), redisLane(redis)].filter(({ spans }) => spans.length > 0),

@@ -133,7 +133,12 @@ export function registerBackups(program: Command): void {
     },
     lines(view, draw) {
       const { health, words } = promiseWords(view, view.nowMs);
-      const way = view.promise === null ? 'plan backup.take' : 'run backup.drill set=newest';
+      const way =
+        view.promise === null
+          ? view.sets.length === 0
+            ? 'plan backup.take'
+            : 'backups recover'
+          : 'run backup.drill set=newest';
       return [
         words.map((sentence) => draw.health(health, sentence)).join(' ') +
           (view.promise?.state === 'proven' ? '' : draw.command(way)),

@@ -48,13 +48,13 @@ export function ContinuousSwitch() {
   );
 }
 
-function Rpo({ status: { side, phase, rpoMs } }: { readonly status: SideStatus }) {
+function Rpo({ status: { side, phase, rpoMs, error } }: { readonly status: SideStatus }) {
   const t = useWords(en);
   const name = useViewWords()(`timeline.${side}`);
   if (rpoMs === null || phase === 'base')
     return <HealthWord health="unknown">{t(phase === 'base' ? 'rpo.base' : 'rpo.unknown', { name })}</HealthWord>;
   return (
-    <HealthWord health={isRpoLate(rpoMs) ? 'attention' : 'healthy'}>
+    <HealthWord health={isRpoLate(rpoMs) || error ? 'attention' : 'healthy'}>
       {t('rpo', { name, rpoMs: Math.ceil(rpoMs / 1000) * 1000 })}
     </HealthWord>
   );
