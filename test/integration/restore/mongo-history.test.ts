@@ -26,6 +26,7 @@ import {
   type BackupBenchOptions,
   type Parameters,
 } from '../backup-bench.ts';
+import { compareMoments } from '../../../shared/backups/moment.ts';
 
 const servers = await testServers();
 const { lifetime } = servers;
@@ -83,7 +84,11 @@ test('a server that comes back from a snapshot begins a branch, and the writes t
   await take(own);
   await write('back', 2);
   await client.db('admin').command({ fsync: 1, lock: true });
-  await cp(member.folder, snapshot, { recursive: true });
+  // These files come and go in spite of the lock.
+  await cp(member.folder, snapshot, {
+    recursive: true,
+    filter: (path) => !/diagnostic\.data|WiredTiger(Tmp|Prep)log/.test(path),
+  });
   await client.db('admin').command({ fsyncUnlock: 1 });
   await slice(own);
   const lost = await write('back', 3);
@@ -106,7 +111,7 @@ test('a server that comes back from a snapshot begins a branch, and the writes t
     spans.map(({ branch }) => branch),
     ['main', forks[0]?.branch],
   );
-  assert.ok(forks[0]!.shared! < forks[0]!.lost);
+  assert.ok(compareMoments(forks[0]!.shared!, lost) < 0 && compareMoments(lost, forks[0]!.lost) <= 0);
   assert.deepEqual(await restored(own, 'back', { until: lost }), [1, 2, 3]);
   assert.deepEqual(await restored(own, 'back', { until: later }), [1, 2, 4, 5]);
 });
@@ -118,9 +123,12 @@ test('where two deployments were live under one connection, the plan asks for th
   await take(here);
   await write('two', 2, other.client);
   await take(there);
+  const secondOf = async (to: MongoClient): Promise<number> => Number.parseInt(await write('tick', 0, to));
+  const begun = await secondOf(client);
+  await waitFor(async () => (await secondOf(other.client)) > begun);
   const until = await write('two', 3, other.client);
   await slice(there);
-  await waitFor(async () => Number.parseInt(await write('tick', 0)) > Number.parseInt(until));
+  await waitFor(async () => (await secondOf(client)) > Number.parseInt(until));
   await slice(here);
   await assert.rejects(here.engine.plan('bench', 'backup.restore', { until }), { details: { field: 'branch' } });
   const { branch } = (await readCoverage(here.catalogue, 'bench')).forks![0]!;
@@ -162,7 +170,7 @@ test('an index that was only being built is not restored, and a TTL that caused 
   const invoices = client.db('ttl').collection('invoices');
   const holdBuild = (mode: string) =>
     client.db('admin').command({ configureFailPoint: 'hangAfterStartingIndexBuild', mode });
-  await invoices.insertMany(Array.from({ length: 1500 }, () => ({ at: new Date(0) })));
+  await invoices.insertMany(Array.from({ length: 5000 }, () => ({ at: new Date(0) })));
   await holdBuild('alwaysOn');
   const build = invoices.createIndex({ at: 1 }, { expireAfterSeconds: 90 });
   await waitFor(() => client.db('local').collection('oplog.rs').findOne({ 'o.startIndexBuild': 'invoices' }));
@@ -179,7 +187,7 @@ test('an index that was only being built is not restored, and a TTL that caused 
   const stopped = await own.run('backup.restore', { ...offered, mongoTtl: 'stop' });
   assert.deepEqual([stopped.run.error?.text?.key, await invoices.countDocuments()], ['backup.ttl-would-delete', 0]);
   assertDone(await own.run('backup.restore', offered));
-  assert.equal(await invoices.countDocuments(), 1500);
+  assert.equal(await invoices.countDocuments(), 5000);
   assert.ok((await invoices.indexes()).at(-1)!.expireAfterSeconds! > 1e9);
 });
 

@@ -122,15 +122,15 @@ test('a replica that differs is not copied, and one that is promoted long after 
   const [primary, replica] = await Promise.all([site(), site()]);
   const isLinked = async () => (await replica.client.info('replication')).includes('master_link_status:up');
   await primary.client.config('SET', 'repl-diskless-sync-delay', '0');
-  await primary.client.mset({ a: 1, b: 2 });
+  await primary.client.call('DEBUG', 'POPULATE', 1000);
   await replica.client.replicaof('127.0.0.1', primary.port);
   await waitFor(isLinked);
   await replica.client.config('SET', 'replica-read-only', 'no');
-  await replica.client.del('a');
+  await replica.client.flushall();
   await replica.client.config('SET', 'replica-read-only', 'yes');
   await waitFor(async () => Object.keys((await primary.bench.context.redis!.read()).nodes).length === 2);
-  await primary.client.config('SET', 'repl-ping-replica-period', '3600');
-  assert.equal((await primary.bench.take({ verify: 'false' })).redis?.keys, 2);
+
+  assert.equal((await primary.bench.take({ verify: 'false' })).redis?.keys, 1000);
 
   const first = await redisFollowing(primary.given);
   void first.start();

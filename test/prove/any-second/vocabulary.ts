@@ -14,8 +14,8 @@ const STRINGS = ['a', 'b', 'c', '1', '2'];
 const VALUES: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^num/, ['1']],
   [/^(timeout|milliseconds-block)$/, ['0.001']],
-  [/^(seconds|ttl)$/, ['86400']],
-  [/^milliseconds$/, ['86400000']],
+  [/^seconds$/, ['86400']],
+  [/^(milliseconds|ttl)$/, ['86400000']],
   [/^(id|last-id|threshold)$/i, ['1', '2', '0', '>']],
   [/^(min|max)$/, ['-', '+', '1', '2']],
   [/^encoding$/, ['u8']],
