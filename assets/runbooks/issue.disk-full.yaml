@@ -54,11 +54,7 @@ steps:
         manual:
           answers:
             - { value: backups, label: { en: Backups fill it, ar: تملؤه النسخ الاحتياطية }, then: done }
-            - {
-                value: logs,
-                label: { en: Logs or leftovers fill it, ar: تملؤه السجلات أو الملفات القديمة },
-                then: done,
-              }
+            - { value: logs, label: { en: Logs or leftovers fill it, ar: تملؤه السجلات أو الملفات القديمة }, then: done }
             - { value: data, label: { en: The data itself fills it, ar: تملؤه البيانات نفسها }, then: done }
       - id: calm
         title: { en: Stop heavy writers, ar: أوقف ما يكتب كثيرًا }

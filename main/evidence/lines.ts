@@ -79,8 +79,7 @@ function paragraphsOf(spans: readonly Span[]): Span[][] {
   const paragraphs: Span[][] = [[]];
   for (const span of spans) {
     span.text.split('\n').forEach((text, index) => {
-      if (index > 0 && span.style !== 'code' && span.text !== '\n')
-        text = ` ${text}`; // a soft break of Markdown
+      if (index > 0 && span.style !== 'code' && span.text !== '\n') text = ` ${text}`; // a soft break of Markdown
       else if (index > 0) paragraphs.push([]);
       paragraphs.at(-1)!.push({ ...span, text });
     });

@@ -3,7 +3,12 @@ import type { Text } from '../text.ts';
 
 /** Short text or small JSON. */
 export type AuditDetail =
-  string | number | boolean | null | readonly AuditDetail[] | { readonly [name: string]: AuditDetail };
+  | string
+  | number
+  | boolean
+  | null
+  | readonly AuditDetail[]
+  | { readonly [name: string]: AuditDetail };
 
 export interface AuditEvent {
   readonly who: string;

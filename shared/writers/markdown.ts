@@ -2,7 +2,11 @@
 
 /** An array is its parts in a row. */
 export type Inline =
-  string | { readonly strong: Inline } | { readonly emphasis: Inline } | { readonly code: string } | readonly Inline[];
+  | string
+  | { readonly strong: Inline }
+  | { readonly emphasis: Inline }
+  | { readonly code: string }
+  | readonly Inline[];
 
 export interface Block {
   readonly markdown: string;

@@ -22,7 +22,7 @@ const CHECKS = {
   'types of main and electron': ['typescript/bin/tsc', '-p', 'electron'],
   'types of renderer': ['typescript/bin/tsc', '-p', 'renderer'],
   lint: ['oxlint/bin/oxlint', '--quiet'],
-  formatting: ['prettier/bin/prettier.cjs', '--check', '--cache', '--log-level', 'warn', '.'],
+  formatting: ['oxfmt/bin/oxfmt', '--check'],
 };
 const PARTS = ['check', 'unit', 'integration', 'e2e'];
 /** What a lane takes with its servers, or a worker of Playwright with its browser and lab. */

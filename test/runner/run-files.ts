@@ -109,7 +109,9 @@ function runIn(lane: ChildProcess, file: string, options: RunOptions): Promise<R
     };
     const onMessage = ({ test }: { readonly test?: Omit<Result, 'file'> }): void => (test ? add(test) : end());
     const onClose = (code: number | null, signal: string | null): void => {
-      const what = lane.killed ? 'It was ended, because it hung or had failed' : `Its process ended with ${signal ?? code}`;
+      const what = lane.killed
+        ? 'It was ended, because it hung or had failed'
+        : `Its process ended with ${signal ?? code}`;
       const when = results.length === 0 ? 'before its first test was over' : `after "${results.at(-1)!.name}"`;
       add({ name: 'the file comes to its end', status: 'failed', reason: `${what} ${when}.` });
       end();

@@ -6,7 +6,8 @@ import type { Reporter, Suite, TestCase, TestError, TestResult } from 'playwrigh
 import type { Result } from './report.ts';
 
 export type StoriesMessage =
-  { readonly files: number } | { readonly file: string; readonly results: readonly Result[]; readonly tookMs: number };
+  | { readonly files: number }
+  | { readonly file: string; readonly results: readonly Result[]; readonly tookMs: number };
 
 const fileOf = (test: TestCase): string => relative('.', test.location.file).replaceAll('\\', '/');
 const tell = (message: StoriesMessage): void => void process.send!(message);

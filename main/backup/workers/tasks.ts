@@ -92,7 +92,8 @@ export interface TaskResults {
 export type TaskResult = TaskResults[keyof TaskResults];
 
 export type FromWorker =
-  { readonly id: number; readonly result: TaskResult } | { readonly id: number; readonly error: ErrorData };
+  | { readonly id: number; readonly result: TaskResult }
+  | { readonly id: number; readonly error: ErrorData };
 
 export interface Order {
   readonly id: number;

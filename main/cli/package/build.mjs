@@ -33,7 +33,7 @@ const SOURCES = [
   '.npmrc',
 ];
 /** Large development packages that no build needs. */
-const NOT_FOR_BUILDS = /^(?:electron.*|workerd|typescript|oxlint|prettier|playwright|pdfjs-dist|@types\/.*)$/;
+const NOT_FOR_BUILDS = /^(?:electron.*|workerd|typescript|oxlint|oxfmt|playwright|pdfjs-dist|@types\/.*)$/;
 
 /**
  * Throws if a build fails.

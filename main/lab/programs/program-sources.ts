@@ -20,7 +20,13 @@ const LONG_MS = 10 * 60_000;
 const REDIS_PROGRAMS = ['redis-server', 'redis-cli', 'redis-check-rdb'] as const;
 
 export type ProgramName =
-  (typeof REDIS_PROGRAMS)[number] | 'mongod' | 'mongodump' | 'mongorestore' | 'versitygw' | 'chromium' | 'nginx';
+  | (typeof REDIS_PROGRAMS)[number]
+  | 'mongod'
+  | 'mongodump'
+  | 'mongorestore'
+  | 'versitygw'
+  | 'chromium'
+  | 'nginx';
 
 /** From source, wherever there is Go. */
 const BUILT: readonly ProgramName[] = ['mongodump', 'mongorestore', 'versitygw'];

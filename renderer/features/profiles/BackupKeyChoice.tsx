@@ -88,7 +88,8 @@ export function BackupKeyChoice({ draft, change, problems, secrets, changeSecret
 }
 
 export type KeyTask =
-  { readonly kind: 'create' | 'import' } | { readonly kind: 'export' | 'check'; readonly key: BackupKeyInfo };
+  | { readonly kind: 'create' | 'import' }
+  | { readonly kind: 'export' | 'check'; readonly key: BackupKeyInfo };
 
 export interface BackupKeyDialogProps {
   readonly task: KeyTask;

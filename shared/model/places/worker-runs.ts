@@ -10,7 +10,8 @@ export interface WorkerRun extends RunSummary {
 }
 
 export type WorkerContact =
-  { readonly status: 'connecting' | 'connected' } | { readonly status: 'failed'; readonly error: ErrorData };
+  | { readonly status: 'connecting' | 'connected' }
+  | { readonly status: 'failed'; readonly error: ErrorData };
 
 export interface WorkersState {
   readonly runs: Readonly<Record<string, WorkerRun>>;

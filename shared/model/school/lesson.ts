@@ -80,7 +80,9 @@ export interface Bar {
 }
 
 export type Picture = { readonly caption: Wording } & (
-  { readonly sequence: Sequence } | { readonly boxes: Boxes } | { readonly bars: readonly Bar[] }
+  | { readonly sequence: Sequence }
+  | { readonly boxes: Boxes }
+  | { readonly bars: readonly Bar[] }
 );
 
 /** `text` is Markdown. */

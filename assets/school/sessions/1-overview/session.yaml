@@ -24,10 +24,7 @@ review:
       en: A replica or a secondary takes the place of its primary.
       ar: أن تحلّ عقدة replica أو عضو secondary محل الـ primary.
   - ask:
-      {
-        en: 'Why is latency reported as p95 and not as an average?',
-        ar: لماذا يُذكر زمن الاستجابة بقيمة p95 لا بالمتوسط؟,
-      }
+      { en: 'Why is latency reported as p95 and not as an average?', ar: لماذا يُذكر زمن الاستجابة بقيمة p95 لا بالمتوسط؟ }
     answer:
       en: Many fast responses hide a few very slow ones in the average. A percentile shows what the unlucky visitors experience.
       ar: لأن الردود السريعة الكثيرة تخفي في المتوسط ردودًا قليلة شديدة البطء، أما p95 فتبيّن ما يلقاه الزوار الأقل حظًا.

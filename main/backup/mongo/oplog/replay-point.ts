@@ -16,7 +16,8 @@ export interface ReplayPoint {
 
 /** `collections` null: they are as at the last point. Null as a whole: from here on, an interrupted replay can only begin anew. */
 export type NewPoint =
-  (Omit<ReplayPoint, 'collections'> & { readonly collections: ReplayPoint['collections'] | null }) | null;
+  | (Omit<ReplayPoint, 'collections'> & { readonly collections: ReplayPoint['collections'] | null })
+  | null;
 
 /** The server refuses an entry that an interrupted attempt may have applied before. Only beginning anew is left. */
 export class CannotGoOn extends Error {

@@ -91,7 +91,8 @@ export class RdbCursor {
 
   /** Reads the head of the next string. `storedBytes` follow, which unpack to `bytes`. A small number comes as text. */
   stringHead():
-    { readonly text: Buffer } | { readonly storedBytes: number; readonly bytes: number; readonly isPacked: boolean } {
+    | { readonly text: Buffer }
+    | { readonly storedBytes: number; readonly bytes: number; readonly isPacked: boolean } {
     const first = this.byte();
     if (first === 0xc3) {
       const storedBytes = this.length();

@@ -176,7 +176,10 @@ export async function expiryQuestion(redis: RedisAccess, clock: Clock): Promise<
   const { nodes } = await redis.read();
   const primaries = Object.values(nodes).filter(({ role, presence }) => role === 'primary' && presence === 'live');
   if (primaries.every(({ version }) => Number.parseInt(version, 10) >= 7))
-    return { command: 'PEXPIRETIME', isAt: (answer, expiresAtMs) => isBeyondNumbers(answer, expiresAtMs) || answer === (expiresAtMs ?? NEVER_EXPIRES) };
+    return {
+      command: 'PEXPIRETIME',
+      isAt: (answer, expiresAtMs) => isBeyondNumbers(answer, expiresAtMs) || answer === (expiresAtMs ?? NEVER_EXPIRES),
+    };
   const ahead = await Promise.all(primaries.map(({ id }) => aheadOf(redis, id, clock)));
   const least = Math.min(...ahead.map(({ leastMs }) => leastMs));
   const most = Math.max(...ahead.map(({ mostMs }) => mostMs));

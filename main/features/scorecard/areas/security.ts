@@ -33,7 +33,15 @@ function verdictOf(findings: readonly Finding[]): Verdict {
 }
 
 type Name =
-  'login' | 'tls' | 'certificates' | 'bind' | 'default-users' | 'dangerous-commands' | 'holes' | 'site' | 'audit-log';
+  | 'login'
+  | 'tls'
+  | 'certificates'
+  | 'bind'
+  | 'default-users'
+  | 'dangerous-commands'
+  | 'holes'
+  | 'site'
+  | 'audit-log';
 
 function point(name: Name, worth: number, effort: Effort, read: Point['read']): Point {
   return {
