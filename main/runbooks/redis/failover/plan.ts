@@ -4,7 +4,7 @@
 import { z } from 'zod';
 import { formatAddress } from '../../../../shared/address.ts';
 import type { RedisNode } from '../../../../shared/model/redis.ts';
-import { formatRanges, type SlotRange } from '../../../../shared/slots.ts';
+import { countSlots, formatRanges, type SlotRange } from '../../../../shared/slots.ts';
 import { text } from '../../../../shared/text.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import type { RedisNodeView, RedisReading } from '../../../redis/redis-access.ts';
@@ -113,6 +113,15 @@ export async function plan(
   };
   return {
     title: text('plan.title', names),
+    outcome: {
+      sentence: text(parameters.mode === 'plain' ? 'outcome.plain' : 'outcome.forced', names),
+      figures: [
+        { label: text('outcome.slots'), value: countSlots(primary.ranges), unit: 'count' },
+        ...(lacksBytes === undefined
+          ? []
+          : [{ label: text('outcome.lacks'), value: lacksBytes, unit: 'bytes', isLoss: true } as const]),
+      ],
+    },
     changes: [
       { where: names.replica, now: text('now.replica', names), after: text('now.primary', names) },
       {
