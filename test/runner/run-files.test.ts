@@ -59,12 +59,13 @@ test('the next file has the same process, without the variables of the last', as
 });
 
 test('every test belongs to exactly one suite', async () => {
-  const source = `test('plain', () => {}); test('long @full', (t) => t.test('part', () => {}));`;
+  const long = ['long', 'full'].join(' @'); // written out, it would take this file to the full suite
+  const source = `test('plain', () => {}); test('${long}', (t) => t.test('part', () => {}));`;
   const namesIn = async (...given: [Partial<RunOptions>, string?]) =>
     (await run([source], ...given)).map(({ name }) => name);
   assert.deepEqual(await namesIn({ suite: 'quick' }), ['plain']);
-  assert.deepEqual(await namesIn({ suite: 'full' }), ['part', 'long @full']);
-  assert.deepEqual(await namesIn({ suite: 'full' }, '.full.test.ts'), ['plain', 'part', 'long @full']);
+  assert.deepEqual(await namesIn({ suite: 'full' }), ['part', long]);
+  assert.deepEqual(await namesIn({ suite: 'full' }, '.full.test.ts'), ['plain', 'part', long]);
 });
 
 test('what has not run never counts as passed, and fails in CI unless it is excused', async () => {
