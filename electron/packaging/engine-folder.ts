@@ -13,16 +13,7 @@ import { createProgram } from '../../main/cli/program.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const NODE = join('node_modules', 'node', 'bin', process.platform === 'win32' ? 'node.exe' : 'node');
-const SOURCES = [
-  'main',
-  'shared',
-  join('assets', 'fonts'),
-  join('assets', 'help'),
-  join('assets', 'roadmaps'),
-  join('assets', 'runbooks'),
-  join('assets', 'school'),
-  'LICENSE',
-];
+const SOURCES = ['main', 'shared', 'assets', 'LICENSE'];
 const MAN = join('share', 'man', 'man1');
 /** sharp has a binary for each system. A package is made on the system it is for, and its Node needs glibc. */
 const SHARP_BINARY = /^node_modules\/@img\/sharp-(?:libvips-)?(.+)$/;
@@ -42,7 +33,7 @@ export async function makeEngineFolder(folder: string): Promise<void> {
   await promisify(execFile)(process.execPath, [join(root, 'main/cli/package/build.mjs'), 'shop']);
   await rm(folder, { recursive: true, force: true });
   for (const source of [...SOURCES, join('dist', 'renderer'), join('dist', 'shop'), NODE])
-    await copy(source, folder, (path) => path.endsWith('.test.ts'));
+    await copy(source, folder, (path) => /\.test\.ts$|^screenshot/.test(path));
   for (const path of packages) {
     const name = path.split('node_modules/').at(-1)!;
     // Packages inside of others have lines of their own in the lock file.
