@@ -1,5 +1,4 @@
-// `npm test [-- word…]` and `npm run test:full [-- word…]`: brings the programs that are missing, and runs the suite. A word is a part
-// (`check`, `unit`, `integration`, `e2e`), or a piece of the path of the files to run. `--bail` ends the run at its first failure.
+// `npm test` and `npm run test:full`: brings the programs that are missing, and runs the suite or what was chosen of it.
 
 import { spawn } from 'node:child_process';
 import { once, setMaxListeners } from 'node:events';
@@ -7,9 +6,9 @@ import { rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { stderr, stdout } from 'node:process';
-import { parseArgs } from 'node:util';
 import { ensureRendererBuilt } from '../../main/cli/repository.ts';
 import { createPrinter } from '../../main/terminal/printer.ts';
+import { readChoice } from './choice.ts';
 import { bringPrograms } from './programs.ts';
 import { createReport, type Result } from './report.ts';
 import { runFiles } from './run-files.ts';
@@ -24,17 +23,10 @@ const CHECKS = {
   lint: ['oxlint/bin/oxlint', '--quiet'],
   formatting: ['oxfmt/bin/oxfmt', '--check'],
 };
-const PARTS = ['check', 'unit', 'integration', 'e2e'];
 /** What a lane takes with its servers, or a worker of Playwright with its browser and lab. */
 const LANE_BYTES = 1.5e9;
 
-const { values: flags, positionals: words } = parseArgs({
-  allowPositionals: true,
-  options: { full: { type: 'boolean' }, bail: { type: 'boolean' } },
-});
-const suite = flags.full ? 'full' : 'quick';
-const [parts, paths] = [words.filter((word) => PARTS.includes(word)), words.filter((word) => !PARTS.includes(word))];
-const has = (part: string): boolean => parts.length === 0 || parts.includes(part);
+const { suite, bails, paths, has } = readChoice();
 
 const scratch = enterScratch();
 process.env['MARSAD_TEST_SUITE'] = suite;
@@ -51,10 +43,10 @@ const mostLanes = Math.min(4 * availableParallelism(), lanesInMemory);
 
 function add(file: string, results: readonly Result[], tookMs: number): void {
   report.add(file, results, tookMs);
-  if (flags.bail && report.hasFailed()) end();
+  if (bails && report.hasFailed()) end();
 }
 
-const forFiles = { signal, onFile: add, ...(flags.bail && { afterFailureMs: 0 }) };
+const forFiles = { signal, onFile: add, ...(bails && { afterFailureMs: 0 }) };
 
 function end(): never {
   over.abort();
@@ -102,7 +94,8 @@ function fail(file: string, name: string, reason: string): void {
   add(file, [{ file, name, status: 'failed', reason }], 0);
 }
 
-for (const name of ['SIGINT', 'SIGTERM']) process.once(name, () => (fail('the run', 'comes to its end', name), end()));
+for (const name of ['SIGINT', 'SIGTERM'])
+  process.once(name, () => (fail('the run', 'it was interrupted', name), end()));
 
 const files = testFilesOf(suite).filter((file) => paths.length === 0 || paths.some((path) => file.includes(path)));
 const unit = has('unit') || has('check') ? files.filter((file) => !isIntegration(file)) : [];
@@ -128,6 +121,6 @@ else await runIntegration().then(runStories);
 await checked;
 
 const left = endLeftovers(scratch);
-if (left.length > 0) fail('the run', 'no process is left behind', left.join('\n'));
-if (report.isEmpty()) fail('the run', 'has a test', `No file of this suite matches ${paths.join(' or ')}.`);
+if (left.length > 0) fail('the run', 'processes were left behind', left.join('\n'));
+if (report.isEmpty()) fail('the run', 'no test ran', 'No file is both in the chosen parts and in the chosen paths.');
 end();

@@ -23,7 +23,7 @@ export function judged(result: Result, isCi: boolean): Result {
   return {
     ...result,
     status: 'failed',
-    reason: `Skipped, which CI does not allow: ${reason || 'no reason was given'}`,
+    reason: `Skipped, which CI allows only for ALLOWED_SKIPS in test/runner/report.ts: ${reason || 'no reason was given'}`,
   };
 }
 

@@ -26,6 +26,7 @@ export interface RunOptions {
 /** It ends what hangs; a slow machine does not come near it. */
 const LONGEST_TEST_MS = 15 * 60_000;
 const AFTER_FAILURE_MS = 150_000;
+const NO_TEST = 'None of its tests belongs to this suite. If all are of the full suite, name the file *.full.test.ts.';
 
 const PRELOAD = `--require=${JSON.stringify(join(import.meta.dirname, 'preload.cjs'))}`;
 
@@ -104,7 +105,7 @@ function runIn(lane: ChildProcess, file: string, options: RunOptions): Promise<R
     const end = (): void => {
       clearTimeout(patience);
       lane.off('message', onMessage).off('close', onClose);
-      if (results.length === 0) results.push({ file, name: 'the file has a test', status: 'failed' });
+      if (results.length === 0) results.push({ file, name: 'no test ran', status: 'failed', reason: NO_TEST });
       done(results);
     };
     const onMessage = ({ test }: { readonly test?: Omit<Result, 'file'> }): void => (test ? add(test) : end());
@@ -113,7 +114,7 @@ function runIn(lane: ChildProcess, file: string, options: RunOptions): Promise<R
         ? 'It was ended, because it hung or had failed'
         : `Its process ended with ${signal ?? code}`;
       const when = results.length === 0 ? 'before its first test was over' : `after "${results.at(-1)!.name}"`;
-      add({ name: 'the file comes to its end', status: 'failed', reason: `${what} ${when}.` });
+      add({ name: 'the file did not come to its end', status: 'failed', reason: `${what} ${when}.` });
       end();
     };
     lane.on('message', onMessage).on('close', onClose);

@@ -1,0 +1,46 @@
+// What the words behind `npm test --` ask for. A word that means nothing ends the process with 2, so that a typo never looks like a pass.
+
+import { globSync } from 'node:fs';
+import { posix } from 'node:path';
+import { parseArgs } from 'node:util';
+import { testFilesOf, type Suite } from './suites.ts';
+
+const PARTS = ['check', 'unit', 'integration', 'e2e'] as const;
+type Part = (typeof PARTS)[number];
+
+const USAGE = `npm test [-- word… --bail], and npm run test:full likewise. A word is
+  a part: check (types, lint, formatting and unit tests), unit, integration or e2e
+  or a piece of the path of the test files to run, such as backup-until.
+--bail stops at the first failure.`;
+
+export interface Choice {
+  readonly suite: Suite;
+  readonly bails: boolean;
+  /** Empty: all files. */
+  readonly paths: readonly string[];
+  has(part: Part): boolean;
+}
+
+export function readChoice(): Choice {
+  const { values, positionals: words } = readArguments();
+  const suite = values.full ? 'full' : 'quick';
+  const parts = PARTS.filter((part) => words.includes(part));
+  const paths = words.filter((word) => !parts.includes(word as Part)).map((word) => posix.normalize(word));
+  const files = [...testFilesOf(suite), ...globSync('test/e2e/**/*.spec.ts')];
+  const unknown = paths.find((path) => !files.some((file) => file.includes(path)));
+  if (unknown !== undefined) refuse(`No file of the ${suite} suite has "${unknown}" in its path.`);
+  return { suite, bails: values.bail === true, paths, has: (part) => parts.length === 0 || parts.includes(part) };
+}
+
+function readArguments() {
+  try {
+    return parseArgs({ allowPositionals: true, options: { full: { type: 'boolean' }, bail: { type: 'boolean' } } });
+  } catch (error) {
+    return refuse(`${(error as Error).message.split('. ')[0]}.`);
+  }
+}
+
+function refuse(reason: string): never {
+  console.error(`${reason}\n\n${USAGE}`);
+  process.exit(2);
+}
