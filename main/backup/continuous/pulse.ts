@@ -30,20 +30,22 @@ const Pulse = z.object({
 export type Pulse = z.infer<typeof Pulse>;
 export type PulseSides = Pulse['sides'];
 
+const LARGEST_STATUS_BYTES = 64 * 1024;
+
 const nameOf = (profileId: string): string => `continuous-${encodeURIComponent(profileId)}.json`;
 
 /** Null if there is none. A damaged one counts as none, because the next beat replaces it. */
 export async function readPulse(backups: SetCatalogue, profileId: string): Promise<Pulse | null> {
-  const content = await (await backups.find()).readNote(nameOf(profileId));
+  const content = await (await backups.find()).objects.get(nameOf(profileId), LARGEST_STATUS_BYTES);
   try {
-    return content === null ? null : Pulse.parse(JSON.parse(content));
+    return content === null ? null : Pulse.parse(JSON.parse(content.toString()));
   } catch {
     return null;
   }
 }
 
 export async function writePulse(backups: SetCatalogue, profileId: string, pulse: Pulse): Promise<void> {
-  await (await backups.find()).writeNote(nameOf(profileId), `${JSON.stringify(pulse)}\n`);
+  await (await backups.find()).objects.put(nameOf(profileId), `${JSON.stringify(pulse)}\n`);
 }
 
 /** The same, turned on. What was saved before it was turned off says nothing of the RPO. */
@@ -68,7 +70,7 @@ export function pulseReader(backups: SetCatalogue, profileId: string, clock: Clo
   return {
     async read(): Promise<Pulse | null> {
       if (!isRested(dueMs, OFF_LASTS_MS, clock.now())) return last;
-      if (!last?.on && (await backups.find()).kind === 's3') dueMs = clock.now() + OFF_LASTS_MS;
+      if (!last?.on && (await backups.find()).objects.isRemote) dueMs = clock.now() + OFF_LASTS_MS;
       last = await readPulse(backups, profileId);
       if (last?.on) dueMs = Number.NEGATIVE_INFINITY;
       return last;

@@ -9,8 +9,7 @@ const { signal } = new AbortController();
 function consoles() {
   const store = { note: null as string | null, nowMs: 0 };
   const notes = {
-    readNote: async () => store.note,
-    writeNote: async (_: string, to: string) => void (store.note = to),
+    objects: { get: async () => store.note, put: async (_: string, to: string) => void (store.note = to) },
   };
   const backups = { find: async () => notes } as unknown as SetCatalogue;
   const clock = { now: () => store.nowMs, sleep: () => new Promise<void>((resolve) => setImmediate(resolve)) };

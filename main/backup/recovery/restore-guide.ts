@@ -6,12 +6,14 @@ import { AppError } from '../../../shared/errors.ts';
 import type { SetStore } from '../stores/set-store.ts';
 
 export const GUIDE_FILE = 'HOW-TO-RESTORE.txt';
+const LARGEST_GUIDE_BYTES = 64 * 1024;
 
 /** A store that refuses it still holds its backups, so that fails nothing. */
 export async function leaveRestoreGuide(store: SetStore): Promise<void> {
   const guide = await readFile(join(import.meta.dirname, '../../../assets', GUIDE_FILE), 'utf8');
   try {
-    if ((await store.readNote(GUIDE_FILE)) !== guide) await store.writeNote(GUIDE_FILE, guide);
+    if (String(await store.objects.get(GUIDE_FILE, LARGEST_GUIDE_BYTES)) !== guide)
+      await store.objects.put(GUIDE_FILE, guide);
   } catch (error) {
     if (!(error instanceof AppError)) throw error;
   }

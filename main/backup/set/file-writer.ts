@@ -10,7 +10,8 @@ import { CHUNK_BYTES, type Compression, packedName } from './compression.ts';
 import type { SetFile } from './manifest.ts';
 import type { RoomWatch } from './room.ts';
 import { type FileSeal, SALT_BYTES, sealOfFile, type SetSeal } from './seal.ts';
-import type { FileSink, SetFiles } from './set-files.ts';
+import type { SetFiles } from './set-files.ts';
+import type { FileSink } from '../stores/object-store.ts';
 
 const CROWDED_SLABS = 12;
 

@@ -76,9 +76,13 @@ export class SmallText {
   }
 
   static async of(portions: AsyncIterable<Buffer>, what?: string | Wording, mostBytes?: number): Promise<string> {
+    return (await SmallText.bytesOf(portions, what, mostBytes)).toString('utf8');
+  }
+
+  static async bytesOf(portions: AsyncIterable<Buffer>, what?: string | Wording, mostBytes?: number): Promise<Buffer> {
     const text = new SmallText(what, mostBytes);
     for await (const portion of portions) text.push(portion);
-    return text.toString();
+    return Buffer.concat(text.#parts);
   }
 
   push(portion: Buffer): void {

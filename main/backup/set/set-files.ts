@@ -13,44 +13,11 @@ import { removePath } from '../../kit/platform/files.ts';
 import { storeError } from './errors.ts';
 import { requireOnlyFiles, sizeOnDisk, spelledAsKnown, type LocalFile } from './files.ts';
 import { readManifestText, type SetFile, type StoredFile } from './manifest.ts';
+import type { FileSink, ObjectFolder } from '../stores/object-store.ts';
 
-export interface SetFiles {
-  /** The last part of `place`. Of a complete set it is the id. */
-  readonly name: string;
-  /** A folder, or `s3://bucket/prefix/id`. */
-  readonly place: string;
-  /**
-   * The size of every file by its path. A caller that compares the paths with its own passes them as `known`, because a disk may spell them
-   * differently. Throws `not_found`, and `damaged` if a folder holds anything but files and folders.
-   */
-  sizes(known?: Iterable<string>): Promise<ReadonlyMap<string, number>>;
+export interface SetFiles extends ObjectFolder {
   /** Throws `not_found`, `damaged`, `limited`. */
   manifestText(): Promise<string>;
-  /**
-   * Reads on from byte `from`, and yields one buffer for each of `lengths`, which the caller owns. Where the file ends early, the buffers
-   * are shorter or empty. Throws `not_found`.
-   */
-  read(path: string, from: number, lengths: readonly number[]): AsyncGenerator<Buffer>;
-  /** The stored bytes of a small file, if they were kept from an earlier `read`. Not for a verification. */
-  cached?(path: string): Buffer | undefined;
-  /** `expectedBytes`: about the most that will be written, if that is known. Throws `conflict` if the file exists. */
-  create(path: string, expectedBytes?: number): Promise<FileSink>;
-  /** Resolves when every finished file is durable, and throws if one of them failed. Needed only where writes are deferred. */
-  flush(): Promise<void>;
-  /** Removes a file, or a folder with everything in it. It need not exist. */
-  remove(path: string): Promise<void>;
-  /** The paths of those files that are still as they were written. */
-  intact(files: readonly StoredFile[], signal: AbortSignal): Promise<ReadonlySet<string>>;
-}
-
-/** A file that is written in order. */
-export interface FileSink {
-  /** The caller may reuse `bytes`, and call again, once it has resolved. */
-  write(bytes: Uint8Array): Promise<void>;
-  /** `sha256`: of all that was written, in hex. */
-  finish(sha256: string): Promise<void>;
-  /** Removes what was written. */
-  abandon(): Promise<void>;
 }
 
 const PIECE_BYTES = 1024 * 1024;
@@ -77,7 +44,7 @@ export function isSmall({ sizeBytes, chunks }: Sized): boolean {
 }
 
 /** The stored bytes of a file, up to the size that it should have. */
-export function readStored(files: SetFiles, { path, sizeBytes }: LocalFile): AsyncGenerator<Buffer> {
+export function readStored(files: ObjectFolder, { path, sizeBytes }: LocalFile): AsyncGenerator<Buffer> {
   const length = Math.ceil(sizeBytes / PIECE_BYTES);
   const lengths = Array.from({ length }, (_, index) => Math.min(PIECE_BYTES, sizeBytes - index * PIECE_BYTES));
   return files.read(path, 0, lengths);
@@ -113,15 +80,20 @@ export function folderFiles(folder: string): SetFiles {
 
   async function isIntact(file: StoredFile, signal: AbortSignal): Promise<boolean> {
     if ((await stat(join(folder, file.path))).size !== file.sizeBytes) return false;
-    const hash = createHash('sha256');
-    for await (const bytes of readStored(files, file)) {
-      signal.throwIfAborted();
-      hash.update(bytes);
-    }
-    return hash.digest('hex') === file.sha256;
+    return readsBack(files, file, signal);
   }
 
   return files;
+}
+
+/** True if the stored bytes have the file's SHA-256. */
+export async function readsBack(files: ObjectFolder, file: StoredFile, signal: AbortSignal): Promise<boolean> {
+  const hash = createHash('sha256');
+  for await (const bytes of readStored(files, file)) {
+    signal.throwIfAborted();
+    hash.update(bytes);
+  }
+  return hash.digest('hex') === file.sha256;
 }
 
 /** As `SetFiles.sizes`, but empty if the folder does not exist. */

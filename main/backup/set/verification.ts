@@ -10,7 +10,7 @@ import { isTextNewerThan, newerVersionError } from '../../kit/files/stored-versi
 
 export const VERIFICATION_FILE = 'verification.json';
 /** Limits the file however many files have faults. */
-const LARGEST_VERIFICATION_BYTES = 32 * 1024 * 1024;
+export const LARGEST_VERIFICATION_BYTES = 32 * 1024 * 1024;
 
 const ReplayVerdict = z.object({
   outcome: z.enum(['proven', 'failed', 'unproven']),

@@ -102,11 +102,14 @@ export function unlessRefused(error: unknown): null {
   throw error;
 }
 
-/** The endpoint does not take this kind of checksum. A checksum that does not match is another matter. */
+/**
+ * The endpoint may not take this kind of checksum, so the request is worth repeating without it. Cloudflare R2 answers 501, Backblaze B2 400,
+ * and Google Cloud Storage 400 or that the signature is wrong. A checksum that does not match is another matter.
+ */
 export function refusesChecksum(error: unknown): boolean {
   const failure = failureOf(error);
   const status = statusOf(error);
-  return status === 501 || (status === 400 && faultOf(failure) === 'other' && /checksum/i.test(wordsOf(failure)));
+  return status === 501 || failure.name === 'SignatureDoesNotMatch' || (status === 400 && faultOf(failure) === 'other');
 }
 
 export interface FailedRequest {

@@ -5,12 +5,15 @@ import { setMaxListeners } from 'node:events';
 import { appError } from '../../kit/app-error.ts';
 import { atOnce } from '../../kit/at-once.ts';
 import { MANIFEST_FILE, type StoredFile } from '../set/manifest.ts';
-import { SMALL_FILES_AT_ONCE, type FileSink, type SetFiles } from '../set/set-files.ts';
+import { SMALL_FILES_AT_ONCE, type SetFiles, readsBack } from '../set/set-files.ts';
 import type { Bucket } from './s3-bucket.ts';
 import { listObjects, readText, removeObjects } from './s3-objects.ts';
 import { readRanges } from './s3-ranges.ts';
 import { notThere, OBJECTS_FILE } from './s3-set.ts';
 import { ObjectSink } from './s3-sink.ts';
+import type { FileSink } from './object-store.ts';
+import { statusOf } from './s3-errors.ts';
+import { isArchiveClass } from '../../../shared/model/profile.ts';
 
 /**
  * A request that is cut off may still create its object a moment later, after the clean-up has looked. So writes that are under way get
@@ -76,13 +79,13 @@ export function bucketFiles(bucket: Bucket, setId: string, options: BucketFilesO
 
   const sizes = async (): Promise<ReadonlyMap<string, number>> => {
     await Promise.all(deferred);
-    const objects = [...(await listObjects(bucket, keyOf(''), signal))];
-    const all = objects.map(([key, { sizeBytes }]) => [key.slice(setId.length + 1), sizeBytes] as const);
+    const listed = [...(await listObjects(bucket, keyOf(''), signal))];
+    const all = listed.map(([key, { sizeBytes }]) => [key.slice(setId.length + 1), sizeBytes] as const);
     // Some tools make an empty object for each folder.
     return new Map(all.filter(([path]) => path !== OBJECTS_FILE && path !== '' && !path.endsWith('/')));
   };
 
-  return {
+  const objects: SetFiles = {
     name: setId,
     place: `${bucket.place}/${setId}`,
     sizes,
@@ -122,18 +125,20 @@ export function bucketFiles(bucket: Bucket, setId: string, options: BucketFilesO
       await Promise.all(deferred);
       const isMeant = (each: string): boolean => each === path || each.startsWith(`${path}/`);
       const keys = [...(await listObjects(bucket, keyOf(path), signal)).keys()];
-      const objects = keys.filter((key) => isMeant(key.slice(setId.length + 1))).map((key) => ({ path: key }));
-      await removeObjects(bucket, objects, signal);
+      const meant = keys.filter((key) => isMeant(key.slice(setId.length + 1))).map((key) => ({ path: key }));
+      await removeObjects(bucket, meant, signal);
       for (const each of created) if (isMeant(each)) created.delete(each);
     },
     async intact(files, stop) {
       const present = await sizes();
       const whole = files.filter(({ path, sizeBytes }) => present.get(path) === sizeBytes);
-      const check = (file: StoredFile, stopped: AbortSignal) => hasChecksum(bucket, keyOf(file.path), file, stopped);
+      const check = async (file: StoredFile, stopped: AbortSignal): Promise<boolean> =>
+        (await hasChecksum(bucket, keyOf(file.path), file, stopped)) ?? readsBack(objects, file, stopped);
       const verdicts = await atOnce(whole, SMALL_FILES_AT_ONCE, check, stop);
       return new Set(whole.filter((_, index) => verdicts[index]).map(({ path }) => path));
     },
   };
+  return objects;
 }
 
 function signalsOf(outer: AbortSignal) {
@@ -145,12 +150,24 @@ function signalsOf(outer: AbortSignal) {
 }
 
 /**
- * Nothing is downloaded. An object exists only once the bucket has checked every part of it, so where the bucket has no SHA-256 of the
- * whole, as for a multipart upload, its size has to do.
+ * Null if the bucket keeps no SHA-256, so that the object has to be read. An object exists only once the bucket has checked every part of it,
+ * so the size has to do for a multipart upload, which has no SHA-256 of the whole, and for an archived object.
  */
-async function hasChecksum(bucket: Bucket, key: string, { sha256 }: StoredFile, signal: AbortSignal): Promise<boolean> {
-  const command = new HeadObjectCommand({ ...bucket.at(key), ChecksumMode: 'ENABLED' });
-  const { ChecksumSHA256, ETag = '' } = await bucket.send(key, command, signal);
-  const isOfParts = ETag.includes('-') || ChecksumSHA256?.includes('-') === true;
-  return !ChecksumSHA256 || isOfParts || ChecksumSHA256 === Buffer.from(sha256, 'hex').toString('base64');
+async function hasChecksum(
+  bucket: Bucket,
+  key: string,
+  { sha256 }: StoredFile,
+  signal: AbortSignal,
+): Promise<boolean | null> {
+  const head = (ChecksumMode?: 'ENABLED') =>
+    bucket.send(key, new HeadObjectCommand({ ...bucket.at(key), ChecksumMode }), signal);
+  const withChecksum = () =>
+    head('ENABLED').catch((error: unknown) => {
+      if (statusOf(error) === undefined) throw error;
+      return head(); // An answer to HEAD does not say what was refused.
+    });
+  const { ChecksumSHA256, ETag = '' } = await (bucket.checksums.object === 'md5' ? head() : withChecksum());
+  if (ETag.includes('-') || ChecksumSHA256?.includes('-')) return true;
+  if (ChecksumSHA256) return ChecksumSHA256 === Buffer.from(sha256, 'hex').toString('base64');
+  return isArchiveClass(bucket.target.storageClass) ? true : null;
 }

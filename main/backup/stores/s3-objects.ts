@@ -49,12 +49,12 @@ export async function listObjects(
   return found;
 }
 
-/** What looks like folders at the top of the store. */
-export async function listFolders(bucket: Bucket, signal?: AbortSignal): Promise<readonly string[]> {
+/** What looks like folders directly after `start`. */
+export async function listFolders(bucket: Bucket, start: string, signal?: AbortSignal): Promise<readonly string[]> {
   const found: string[] = [];
-  for await (const page of objectPages(bucket, '/', { ...bucket.below(''), Delimiter: '/' }, signal)) {
-    const paths = page.CommonPrefixes?.map(({ Prefix }) => pathOf(bucket, Prefix, '')) ?? [];
-    found.push(...paths.filter((path) => path !== null).map((path) => path.replace(/\/$/, '')));
+  for await (const page of objectPages(bucket, '/', { ...bucket.below(start), Delimiter: '/' }, signal)) {
+    const paths = page.CommonPrefixes?.map(({ Prefix }) => pathOf(bucket, Prefix, start)) ?? [];
+    found.push(...paths.filter((path) => path !== null).map((path) => path.slice(start.length).replace(/\/$/, '')));
   }
   return found;
 }
@@ -181,10 +181,19 @@ export async function lockedUntilMs(bucket: Bucket, path: string): Promise<numbe
 
 /** Null if there is no such object. */
 export async function readText(bucket: Bucket, path: string, signal?: AbortSignal): Promise<string | null> {
+  return (await readWhole(bucket, path, LARGEST_MANIFEST_BYTES, signal))?.toString() ?? null;
+}
+
+export function readWhole(
+  bucket: Bucket,
+  path: string,
+  maxBytes: number,
+  signal?: AbortSignal,
+): Promise<Buffer | null> {
   return bucket.ask(path, signal, async (client, options) => {
     try {
       const { Body } = await client.send(new GetObjectCommand(bucket.at(path)), options);
-      return await SmallText.of(Body as AsyncIterable<Buffer>, `${bucket.place}/${path}`, LARGEST_MANIFEST_BYTES);
+      return await SmallText.bytesOf(Body as AsyncIterable<Buffer>, `${bucket.place}/${path}`, maxBytes);
     } catch (error) {
       if ((error as Error).name === 'NoSuchKey') return null;
       throw error;
@@ -220,7 +229,9 @@ export async function writeObject(
   if (bucket.checksums.object === 'sha256') {
     const ChecksumSHA256 = checksum ?? createHash('sha256').update(Body).digest('base64');
     try {
-      return (await bucket.send(path, new PutObjectCommand({ ...object, ChecksumSHA256 }), signal)).VersionId;
+      const answer = await bucket.send(path, new PutObjectCommand({ ...object, ChecksumSHA256 }), signal);
+      // An endpoint that does not repeat the checksum has ignored it.
+      if (answer.ChecksumSHA256 !== undefined) return answer.VersionId;
     } catch (error) {
       if (!refusesChecksum(error)) throw error;
     }
@@ -228,6 +239,7 @@ export async function writeObject(
   const ContentMD5 = createHash('md5').update(Body).digest('base64');
   const { VersionId } = await bucket.send(path, new PutObjectCommand({ ...object, ContentMD5 }), signal);
   bucket.checksums.object = 'md5';
+  bucket.checksums.part = 'md5';
   return VersionId;
 }
 

@@ -6,8 +6,9 @@ import {
   ListObjectVersionsCommand,
   ListPartsCommand,
   PutObjectRetentionCommand,
+  PutObjectCommand,
 } from '@aws-sdk/client-s3';
-import { randomUUID } from 'node:crypto';
+import { randomUUID, createHash } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
 import { AppError } from '../../../shared/errors.ts';
 import { isArchiveClass } from '../../../shared/model/profile.ts';
@@ -67,13 +68,15 @@ const LOCK_RIGHTS: readonly Right[] = ['s3:ListBucketVersions', ...RETENTION_RIG
 export async function probeBucket(bucket: Bucket, signal = new AbortController().signal): Promise<Text> {
   const { place, target } = bucket;
   const path = testPath();
-  const backups = (await listFolders(bucket, signal)).filter(isSetId).length;
+  const backups = (await listFolders(bucket, '', signal)).filter(isSetId).length;
   const { keptVersions, isLeft } = await probeObject(bucket, path, signal);
   await listUploads(bucket, path, signal);
   const missing = await missingRights(bucket, [...UPLOAD_RIGHTS, ...(target.objectLock ? LOCK_RIGHTS : [])], signal);
   // Every plan runs this test, so an upload that cannot be aborted is not begun.
   if (!missing.includes('s3:AbortMultipartUpload')) await probeUpload(bucket, path, signal);
+  const isUnchecked = bucket.checksums.object === 'md5' && (await takesWrongMd5(bucket, path, signal));
   const warnings = [
+    ...(isUnchecked ? [errorPart('s3.warning.unchecked')] : []),
     ...missing.map((right) => errorPart(OPTIONAL_RIGHTS[right], { right })),
     ...(keptVersions && target.objectLock === undefined ? [errorPart('s3.warning.versions')] : []),
     ...(isArchiveClass(target.storageClass) ? [errorPart('s3.warning.archive', { name: target.storageClass! })] : []),
@@ -96,6 +99,18 @@ async function probeObject(bucket: Bucket, path: string, signal: AbortSignal) {
     throw error;
   }
   return removeProbe(bucket, path, versionId);
+}
+
+/** Content-MD5 protects an upload only if the endpoint compares it. */
+async function takesWrongMd5(bucket: Bucket, path: string, signal: AbortSignal): Promise<boolean> {
+  const ContentMD5 = createHash('md5').digest('base64');
+  const command = new PutObjectCommand({ ...bucket.at(path), Body: path, ContentMD5 });
+  const answer = await bucket.send(path, command, signal).catch((error: unknown) => {
+    if (statusOf(error) === 400) return null;
+    throw error;
+  });
+  if (answer !== null) await removeProbe(bucket, path, answer.VersionId);
+  return answer !== null;
 }
 
 /** `isLeft`: a hidden version stays, because the bucket locks every new object or the key may not remove versions. */

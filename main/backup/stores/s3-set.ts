@@ -3,8 +3,7 @@
 import { HeadObjectCommand, PutObjectRetentionCommand, type ObjectLockRetention } from '@aws-sdk/client-s3';
 import { z } from 'zod';
 import type { AppError } from '../../../shared/errors.ts';
-import type { Wording } from '../../../shared/text.ts';
-import { appError, errorPart } from '../../kit/app-error.ts';
+import { appError } from '../../kit/app-error.ts';
 import { atOnce } from '../../kit/at-once.ts';
 import { damaged } from '../set/errors.ts';
 import { firstIncomplete } from '../set/files.ts';
@@ -72,15 +71,8 @@ export async function lockFiles(bucket: Bucket, setId: string, files: readonly S
   });
 }
 
-/** Null if every object of the set is there at full length. */
-export async function incompletenessOf(bucket: Bucket, setId: string): Promise<Wording | null> {
-  const present = await listObjects(bucket, `${setId}/`);
-  if (!present.has(`${setId}/${MANIFEST_FILE}`))
-    return errorPart('damage.file-missing', { file: `${setId}/${MANIFEST_FILE}` });
-  return firstIncomplete(await readObjects(bucket, setId), (path) => present.get(`${setId}/${path}`)?.sizeBytes ?? -1);
-}
-
-async function readObjects(bucket: Bucket, setId: string): Promise<readonly StoredFile[]> {
+/** What was uploaded. The copy of a damaged set differs in that from its manifest. */
+export async function readObjects(bucket: Bucket, setId: string): Promise<readonly StoredFile[]> {
   const content = await readText(bucket, `${setId}/${OBJECTS_FILE}`);
   if (content === null) throw damaged('damage.object-missing', { place: bucket.place, setId, file: OBJECTS_FILE });
   try {

@@ -1,4 +1,4 @@
-// A store in a bucket. Sets are streamed to and from it. A manifest never changes, so it is read once.
+// Sets in a bucket. They are streamed to and from it, and the manifest is written last and removed first.
 
 import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -6,51 +6,33 @@ import type { Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { S3Store, StoreKeys } from '../../../shared/model/profile.ts';
 import { atOnce } from '../../kit/at-once.ts';
-import { damaged, storeError } from '../set/errors.ts';
+import { storeError } from '../set/errors.ts';
 import { sizeOnDisk, sumOf } from '../set/files.ts';
 import { MANIFEST_FILE } from '../set/manifest.ts';
-import { headerOf, parseSetDocument } from '../set/open-set.ts';
 import { roomIn } from '../set/room.ts';
 import { folderFiles, sizesIn } from '../set/set-files.ts';
 import { isSetId, listPartials, partialFolder, removePartial, requireAbandoned, setIdIn } from '../set/set-folder.ts';
-import {
-  NOTHING_LEARNT,
-  changeableVerification,
-  parseVerification,
-  VERIFICATION_FILE,
-  verificationText,
-  type Verification,
-} from '../set/verification.ts';
 import { describeUnfinished } from '../unfinished/journal.ts';
 import { copyFiles, prepareCopy } from './copy-files.ts';
 import { openBucket, type Bucket } from './s3-bucket.ts';
 import { createDrafts } from './s3-drafts.ts';
-import { isArchived } from './s3-errors.ts';
 import { bucketFiles, SmallFileCache } from './s3-files.ts';
 import {
   abortUploads,
-  listFolders,
   listObjects,
   listUploads,
   listVersions,
   lockedUntilMs,
-  readText,
   removeObjects,
-  writeObject,
   type ObjectVersion,
 } from './s3-objects.ts';
 import { probeBucket } from './s3-probe.ts';
-import { completeSet, firstMissing, incompletenessOf, notThere } from './s3-set.ts';
-import type { Removing, SetStore, StoredSet, StoreReading, Unfinished } from './set-store.ts';
-import type { SetDocument } from '../set/sealed-manifest.ts';
-import { appError, errorAdvice, errorPart, errorWording } from '../../kit/app-error.ts';
+import { completeSet, firstMissing, notThere, readObjects } from './s3-set.ts';
+import type { Removing, SetStore, Unfinished } from './set-store.ts';
+import { appError } from '../../kit/app-error.ts';
 import { removePath } from '../../kit/platform/files.ts';
-import type { Wording } from '../../../shared/text.ts';
-
-/** Every request costs money, so a bucket is not read again sooner. What this console changes shows at once. */
-const READING_LASTS_MS = 60_000;
-const LEARNT_LASTS_MS = 10 * 60_000;
-const ASKED_AT_ONCE = 8;
+import { ASKED_AT_ONCE, storedSets, type StoredSetsOptions } from '../set/stored-sets.ts';
+import { bucketObjects } from './s3.ts';
 
 export interface S3StoreOptions {
   readonly target: S3Store;
@@ -74,31 +56,7 @@ export interface OpenS3Store extends SetStore {
 export function createS3Store({ target, keys, clock, ...options }: S3StoreOptions): OpenS3Store {
   const { madeFolder, fetchedFolder, learnsNothing = false } = options;
   const bucket = openBucket(target, keys, clock, options.silenceMs);
-  const documents = new Map<string, SetDocument>();
-  const learntOf = new Map<string, { readonly atMs: number; readonly learnt: Verification }>();
   let cached: { readonly setId: string; readonly files: SmallFileCache } | undefined;
-  let last: { readonly atMs: number; readonly reading: StoreReading } | undefined;
-
-  const find = async (setId: string): Promise<SetDocument | null> => {
-    const known = documents.get(setId);
-    if (known) return known;
-    const content = isSetId(setId) ? await readText(bucket, `${setId}/${MANIFEST_FILE}`) : null;
-    if (content === null) return null;
-    const read = parseSetDocument(content);
-    const { id } = headerOf(read);
-    if (id !== setId) throw damaged('damage.manifest-another-set', { setId, id });
-    documents.set(setId, read);
-    return read;
-  };
-
-  const learnt = async (setId: string): Promise<Verification> => {
-    if (learnsNothing) return NOTHING_LEARNT;
-    const known = learntOf.get(setId);
-    if (known && clock.now() - known.atMs < LEARNT_LASTS_MS) return known.learnt;
-    const read = parseVerification((await readText(bucket, `${setId}/${VERIFICATION_FILE}`)) ?? '');
-    learntOf.set(setId, { atMs: clock.now(), learnt: read });
-    return read;
-  };
 
   /**
    * A set may be unfinished on this machine and in the bucket. The side that has more of it counts. Null if neither has anything: in a
@@ -116,29 +74,9 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
     };
   };
 
-  const readNow = async (): Promise<StoreReading> => {
-    const names = (await listFolders(bucket)).filter(isSetId);
-    for (const setId of documents.keys()) if (!names.includes(setId)) forget(setId);
-    const found = await atOnce(
-      names,
-      ASKED_AT_ONCE,
-      async (setId): Promise<StoredSet | { readonly trouble: Wording } | null> => {
-        try {
-          const document = await find(setId);
-          return document && { header: headerOf(document), learnt: await learnt(setId) };
-        } catch (error) {
-          if (!(error instanceof AppError)) throw error;
-          if (isArchived(error))
-            return { trouble: errorPart('backup.trouble-with', { name: setId, trouble: errorAdvice(error) }) };
-          if (error.code === 'damaged' || error.code === 'unsupported')
-            return { trouble: errorPart('backup.trouble-with', { name: setId, trouble: errorWording(error) }) };
-          throw error;
-        }
-      },
-    );
+  const readRest: StoredSetsOptions['readRest'] = async (names, complete) => {
     const namesHere = await readdir(madeFolder).catch((): string[] => []);
     const begun = [...names, ...(await uploadsOf(bucket)), ...namesHere];
-    const complete = new Set(names.filter((_, index) => found[index] !== null));
     const partials = await listPartials(madeFolder).catch(() => []);
     // The objects of a set that this machine began are listed under the name of its journal's folder, and not while it is written.
     const ownIds = new Set(partials.map(({ name }) => setIdIn(name)));
@@ -152,19 +90,17 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
     const described = await atOnce([...unfinished].sort(), ASKED_AT_ONCE, (name) =>
       describe(name, namesHere.includes(name)),
     );
-    return {
-      sets: found.flatMap((each) => (each === null || 'trouble' in each ? [] : [each])),
-      troubles: found.flatMap((each) => (each !== null && 'trouble' in each ? [each.trouble] : [])),
-      freeBytes: null,
-      unfinished: described.filter((each) => each !== null),
-    };
+    return { freeBytes: null, unfinished: described.filter((each) => each !== null) };
   };
 
-  const forget = (setId: string): void => {
-    documents.delete(setId);
-    learntOf.delete(setId);
-    last = undefined;
-  };
+  const { forget, ...sets } = storedSets({
+    objects: bucketObjects(bucket),
+    clock,
+    skipsVerifications: learnsNothing,
+    filesOf: (setId) => readObjects(bucket, setId),
+    readRest,
+    notFound: (setId) => notThere(bucket, setId),
+  });
 
   const dropFetched = async (setId: string): Promise<void> => {
     if (cached?.setId === setId) cached = undefined;
@@ -190,7 +126,7 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
 
   const isComplete = async (setId: string): Promise<boolean> => {
     forget(setId);
-    return (await find(setId)) !== null;
+    return sets.has(setId);
   };
 
   const removeIncomplete = async (setId: string): Promise<void> => {
@@ -205,37 +141,9 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
   const dropMade = (setId: string): Promise<void> => removePath(join(madeFolder, setId));
 
   return {
+    ...sets,
     id: target.id,
     kind: 's3',
-    place: bucket.place,
-    async read() {
-      if (last && clock.now() - last.atMs < READING_LASTS_MS) return last.reading;
-      const reading = await readNow();
-      last = { atMs: clock.now(), reading };
-      return reading;
-    },
-    expire() {
-      last = undefined;
-    },
-    async document(setId) {
-      const found = await find(setId);
-      if (found) return found;
-      throw notThere(bucket, setId);
-    },
-    has: async (setId) => (await find(setId)) !== null,
-    incompleteness: (setId) => incompletenessOf(bucket, setId),
-    learnt,
-    async learn(setId, change) {
-      learntOf.delete(setId);
-      const key = `${setId}/${VERIFICATION_FILE}`;
-      const next = {
-        ...changeableVerification(learnsNothing ? '' : ((await readText(bucket, key)) ?? ''), key),
-        ...change,
-      };
-      await writeObject(bucket, key, verificationText(next), { isLocked: false });
-      learntOf.set(setId, { atMs: clock.now(), learnt: next });
-      last = undefined;
-    },
     async workFolder() {
       try {
         await mkdir(madeFolder, { recursive: true, mode: 0o700 });
@@ -287,14 +195,9 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
     },
     lockedUntilMs: async (setId) =>
       target.objectLock === undefined ? null : lockedUntilMs(bucket, `${setId}/${MANIFEST_FILE}`),
-    async replaceManifest(setId, document) {
-      await writeObject(bucket, `${setId}/${MANIFEST_FILE}`, document, { isLocked: true, inDefaultClass: true });
-      forget(setId);
-      await dropFetched(setId); // it has the manifest of before
-    },
+    // A copy that an earlier version downloaded has the manifest of before.
+    replaceManifest: (setId, document) => sets.replaceManifest(setId, document).then(() => dropFetched(setId)),
     remove: removeAll,
-    readNote: (name) => readText(bucket, name),
-    writeNote: async (name, content) => void (await writeObject(bucket, name, content, { isLocked: false })),
     close: bucket.close,
   };
 }

@@ -9,6 +9,7 @@ import type { SetFiles } from '../set/set-files.ts';
 import type { Verification } from '../set/verification.ts';
 import type { SetDocument } from '../set/sealed-manifest.ts';
 import type { Text, Wording } from '../../../shared/text.ts';
+import type { ObjectStore } from './object-store.ts';
 
 export interface StoredSet {
   readonly header: SetHeader;
@@ -61,11 +62,13 @@ export interface Removing {
   readonly evenIfLocked?: boolean;
 }
 
-export interface SetStore {
+export interface SetStore extends SetTransfer {
   readonly id: string;
   readonly kind: StoreTarget['kind'];
   /** A folder, or `s3://bucket/prefix`. */
   readonly place: string;
+  /** For files that are no part of any set. */
+  readonly objects: ObjectStore;
   /** Throws if the store as a whole cannot be read. */
   read(): Promise<StoreReading>;
   /** Forgets what `read` remembers of the store. */
@@ -77,6 +80,12 @@ export interface SetStore {
   incompleteness(setId: string): Promise<Wording | null>;
   learnt(setId: string): Promise<Verification>;
   learn(setId: string, change: Partial<Verification>): Promise<void>;
+  /** Replaces the manifest of a set by another one of the same files, in one step. */
+  replaceManifest(setId: string, document: string): Promise<void>;
+}
+
+/** How a set gets into a store and out of it in one step: a folder is renamed, and a bucket gets the manifest last and loses it first. */
+export interface SetTransfer {
   /** The folder of this machine that holds the store's unfinished sets (of a bucket only their journals), and the free space there. */
   workFolder(): Promise<{ readonly folder: string } & Room>;
   /** Where all files of the set lie on this machine. For a bucket that is so only if an earlier version made it and could not upload it. */
@@ -103,12 +112,6 @@ export interface SetStore {
   removeUnfinished(name: string): Promise<void>;
   /** Until when an object lock protects the set; null without one. */
   lockedUntilMs(setId: string): Promise<number | null>;
-  /** Replaces the manifest of a set by another one of the same files, in one step. */
-  replaceManifest(setId: string, document: string): Promise<void>;
   /** Removes a complete set. An interrupted removal leaves an unfinished set, never a damaged one. */
   remove(setId: string, options?: Removing): Promise<{ readonly keptVersions: boolean } | void>;
-  /** A small file beside the sets, which is no part of any. Null if it is not there. */
-  readNote(name: string): Promise<string | null>;
-  /** Replaces it in one step. */
-  writeNote(name: string, content: string): Promise<void>;
 }

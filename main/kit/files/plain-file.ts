@@ -104,7 +104,7 @@ export async function* streamPlain(
 }
 
 /** Writes it whole, for its owner alone. A link in its place is refused: what it points at would be overwritten. */
-export async function replacePlain(path: string, content: string): Promise<void> {
+export async function replacePlain(path: string, content: string | Buffer): Promise<void> {
   const found = await lstat(path).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return null;
     throw error;

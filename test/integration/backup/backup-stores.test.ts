@@ -1,4 +1,4 @@
-// One suite for every kind of store: a folder, versitygw and MinIO must behave alike behind `SetStore` and `SetFiles`. What only buckets
+// One suite for every kind of store: a folder, versitygw and MinIO must behave alike behind `ObjectStore` and `SetStore`. What only buckets
 // have follows it, on both servers. A server that cannot be had is skipped by name.
 
 import {
@@ -8,7 +8,7 @@ import {
   PutObjectLockConfigurationCommand,
 } from '@aws-sdk/client-s3';
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
+import { randomBytes, createHash } from 'node:crypto';
 import { test, type TestContext } from 'node:test';
 import { manifestText } from '../../../main/backup/set/manifest.ts';
 import type { SetStore } from '../../../main/backup/stores/set-store.ts';
@@ -30,8 +30,9 @@ import {
   writeFiles,
   writeSet,
 } from '../../fixtures/backup/store-sets.ts';
-import { httpGateway } from '../../fixtures/network/http-gateway.ts';
+import { httpGateway, refuseAsS3, type GatewayRule } from '../../fixtures/network/http-gateway.ts';
 import { testServers } from '../../fixtures/servers.ts';
+import type { IncomingMessage } from 'node:http';
 
 const DAY_MS = 86_400_000;
 const NOTHING = { sets: [], unfinished: [] };
@@ -59,6 +60,24 @@ const largeSet = await writeSet(await folderStore(servers), LARGE);
 async function everyStore(context: TestContext, newStore: () => Promise<SetStore>): Promise<void> {
   const check = (name: string, body: (store: SetStore) => Promise<void>) =>
     context.test(name, async () => body(await newStore()));
+
+  await check('a named object is replaced in one step, listed, read in ranges and removed', async ({ objects }) => {
+    const [name, folder] = ['undo/a b/1', objects.folder('undo')];
+    const state = async () => [await objects.get(name, 99), [...(await folder.sizes())]];
+    assert.deepEqual([await state(), await objects.stat(name), await objects.folders('undo')], [[null, []], null, []]);
+    await objects.put(name, 'first');
+    const first = await objects.stat(name);
+    await objects.put(name, BYTES.subarray(0, 50));
+    assert.deepEqual(await state(), [BYTES.subarray(0, 50), [['a b/1', 50]]]);
+    assert.equal(first?.sizeBytes, 5);
+    assert.notEqual((await objects.stat(name))?.version, first.version);
+    assert.deepEqual([await objects.folders(), await objects.folders('undo')], [['undo'], ['a b']]);
+    assert.deepEqual(await Array.fromAsync(folder.read('a b/1', 7, [3])), [BYTES.subarray(7, 10)]);
+    await assert.rejects(objects.get(name, 49), /too large/);
+    await assert.rejects(objects.put('undo/../../1', ''), { code: 'bad_request' });
+    await folder.remove('a b');
+    assert.deepEqual(await state(), [null, []]);
+  });
 
   await check('a streamed set reads back, whole and in ranges', async (store) => {
     const contents = { ...SMALL, ...EDGES };
@@ -235,3 +254,40 @@ for (const program of ['versitygw', 'minio'] as const) {
     await everyBucket(context, server);
   });
 }
+
+const hasChecksum = ({ headers }: IncomingMessage): boolean =>
+  Object.keys(headers).some((name) => /^x-amz-(sdk-)?checksum/.test(name));
+
+/** What these services are reported to refuse. None of them is contacted. */
+const LOOKALIKES: Readonly<Record<string, GatewayRule>> = {
+  'Google Cloud Storage': (request, response) =>
+    request.method === 'PUT'
+      ? hasChecksum(request) && refuseAsS3(response, 403, 'SignatureDoesNotMatch', 'Access denied.')
+      : (hasChecksum(request) || request.url!.includes('?delete')) &&
+        refuseAsS3(response, 400, 'ExcessHeaderValues', 'no'),
+  'Backblaze B2': (request, response) =>
+    hasChecksum(request) && refuseAsS3(response, 400, 'InvalidArgument', 'Unsupported header'),
+  'Cloudflare R2': (request, response) =>
+    ((hasChecksum(request) && request.url!.includes('partNumber=')) || /[?&](versions|retention)/.test(request.url!)) &&
+    refuseAsS3(response, 501, 'NotImplemented', 'no'),
+};
+
+test('endpoints that only resemble S3 @full', async (context) => {
+  const server = await s3Server(servers);
+  if ('unavailable' in server) return context.skip(server.unavailable);
+  const gateway = await httpGateway(servers.lifetime, server.port);
+  const newStore = async () =>
+    bucketStore(servers, { ...(await server.newBucket()), endpoint: gateway.url }, server.keys);
+  for (const [name, rule] of Object.entries(LOOKALIKES)) {
+    gateway.rule = rule;
+    await context.test(`like ${name}`, (inner) => everyStore(inner, newStore));
+  }
+  const uploads = gateway.requests.filter(({ method }) => method === 'PUT');
+  assert.ok(uploads.every((request) => hasChecksum(request) || 'content-md5' in request.headers));
+
+  // This one acknowledges whatever checksum it is sent.
+  const ofNothing = createHash('md5').digest('base64');
+  gateway.rule = (request, response) =>
+    (hasChecksum(request) || request.headers['content-md5'] === ofNothing) && Boolean(response.end());
+  assert.match(JSON.stringify(await (await newStore()).test()), /checksum is wrong/);
+});

@@ -1,0 +1,184 @@
+// The rules of sets and slices, for every kind of store: which folders are sets, whether one is complete, and what its checks found.
+// What is not a complete, undamaged set is reported as trouble or as unfinished, never as a set.
+
+import type { Clock } from '../../../shared/clock.ts';
+import { AppError } from '../../../shared/errors.ts';
+import type { Wording } from '../../../shared/text.ts';
+import { errorAdvice, errorPart } from '../../kit/app-error.ts';
+import { atOnce } from '../../kit/at-once.ts';
+import type { ObjectStore } from '../stores/object-store.ts';
+import { isArchived } from '../stores/s3-errors.ts';
+import type { SetStore, SetTransfer, StoredSet, StoreReading } from '../stores/set-store.ts';
+import { damaged, isBucketFailure, reasonOf, storeError } from './errors.ts';
+import { firstIncomplete, type LocalFile } from './files.ts';
+import { LARGEST_MANIFEST_BYTES, MANIFEST_FILE } from './manifest.ts';
+import { headerOf, parseSetDocument, type SetHeader } from './open-set.ts';
+import type { SetDocument } from './sealed-manifest.ts';
+import { isSetId } from './set-folder.ts';
+import {
+  changeableVerification,
+  LARGEST_VERIFICATION_BYTES,
+  NOTHING_LEARNT,
+  parseVerification,
+  VERIFICATION_FILE,
+  verificationText,
+  type Verification,
+} from './verification.ts';
+
+/** A remote store is not asked again sooner. What this console changes shows at once. */
+const READING_LASTS_MS = 60_000;
+const VERIFICATION_LASTS_MS = 10 * 60_000;
+export const ASKED_AT_ONCE = 8;
+
+export interface StoredSetsOptions {
+  readonly objects: ObjectStore;
+  readonly clock: Clock;
+  /** True for slices in a remote store: one request for each would cost money and tell nothing. */
+  readonly skipsVerifications?: boolean | undefined;
+  /** For a store in which only a finished set gets its name. A missing manifest is then damage, and no sign of an unfinished set. */
+  readonly isFinished?: (setId: string) => Promise<boolean>;
+  /** Default: the files that the manifest lists. */
+  readonly filesOf?: (setId: string) => Promise<readonly LocalFile[]>;
+  /** What lies beside the `complete` ones among the folders that are named like sets. */
+  readonly readRest: (
+    names: readonly string[],
+    complete: ReadonlySet<string>,
+  ) => Promise<Pick<StoreReading, 'unfinished' | 'freeBytes'>>;
+  readonly notFound: (setId: string) => AppError;
+}
+
+export interface StoredSets extends Omit<SetStore, keyof SetTransfer | 'id' | 'kind'> {
+  /** For whoever has changed the set. */
+  forget(setId: string): void;
+}
+
+type Listed = StoredSet | { readonly trouble: Wording } | null;
+
+export function storedSets(options: StoredSetsOptions): StoredSets {
+  const { objects, clock, skipsVerifications, isFinished, filesOf, readRest, notFound } = options;
+  const headers = new Map<string, { readonly version: string; readonly header: SetHeader }>();
+  // Only of a remote store.
+  const documents = new Map<string, SetDocument>();
+  const verifications = new Map<string, { readonly atMs: number; readonly found: Verification }>();
+  let last: { readonly atMs: number; readonly reading: StoreReading } | undefined;
+
+  function forget(setId: string): void {
+    for (const cache of [headers, documents, verifications]) cache.delete(setId);
+    last = undefined;
+  }
+
+  async function findDocument(setId: string): Promise<SetDocument | null> {
+    if (documents.has(setId)) return documents.get(setId)!;
+    const content = isSetId(setId) ? await objects.get(manifestIn(setId), LARGEST_MANIFEST_BYTES) : null;
+    if (content === null) return null;
+    const found = parseSetDocument(content.toString());
+    const { id } = 'sealed' in found ? found.sealed : found.manifest;
+    if (id !== setId) throw damaged('damage.manifest-another-set', { setId, id });
+    if (objects.isRemote) documents.set(setId, found);
+    return found;
+  }
+
+  async function document(setId: string): Promise<SetDocument> {
+    const found = await findDocument(setId);
+    if (found) return found;
+    throw (await isFinished?.(setId)) ? storeError({ code: 'ENOENT' }, MANIFEST_FILE) : notFound(setId);
+  }
+
+  async function findHeader(setId: string): Promise<SetHeader | null> {
+    const version = objects.isRemote ? '' : (await objects.stat(manifestIn(setId)))?.version;
+    if (version === undefined) return null;
+    if (headers.get(setId)?.version !== version) {
+      const found = await findDocument(setId);
+      if (found === null) return null;
+      headers.set(setId, { version, header: headerOf(found) });
+    }
+    return headers.get(setId)!.header;
+  }
+
+  /** Empty if the file is missing or damaged: losing it loses no data. */
+  async function verificationContent(setId: string): Promise<string> {
+    if (skipsVerifications) return '';
+    try {
+      return (await objects.get(verificationIn(setId), LARGEST_VERIFICATION_BYTES))?.toString() ?? '';
+    } catch (error) {
+      if (isBucketFailure(error)) throw error;
+      return '';
+    }
+  }
+
+  async function verificationOf(setId: string): Promise<Verification> {
+    const known = verifications.get(setId);
+    if (known && clock.now() - known.atMs < VERIFICATION_LASTS_MS) return known.found;
+    const content = await verificationContent(setId);
+    const found = content === '' ? NOTHING_LEARNT : parseVerification(content);
+    if (objects.isRemote) verifications.set(setId, { atMs: clock.now(), found });
+    return found;
+  }
+
+  async function list(name: string): Promise<Listed> {
+    const troubled = (trouble: Wording): Listed => ({ trouble: errorPart('backup.trouble-with', { name, trouble }) });
+    try {
+      const header = await findHeader(name);
+      if (header) return { header, learnt: await verificationOf(name) };
+      return (await isFinished?.(name)) ? troubled(errorPart('damage.file-missing', { file: MANIFEST_FILE })) : null;
+    } catch (error) {
+      if (error instanceof AppError && isArchived(error)) return troubled(errorAdvice(error));
+      if (isBucketFailure(error)) throw error;
+      return troubled(reasonOf(error));
+    }
+  }
+
+  async function read(): Promise<StoreReading> {
+    if (last && clock.now() - last.atMs < READING_LASTS_MS) return last.reading;
+    const names = (await objects.folders()).filter(isSetId);
+    const present = new Set(names);
+    for (const setId of [...headers.keys(), ...documents.keys()]) if (!present.has(setId)) forget(setId);
+    const found = await atOnce(names, ASKED_AT_ONCE, list);
+    const reading = {
+      sets: found.flatMap((each) => (each !== null && 'header' in each ? [each] : [])),
+      troubles: found.flatMap((each) => (each !== null && 'trouble' in each ? [each.trouble] : [])),
+      ...(await readRest(names, new Set(names.filter((_, index) => found[index] !== null)))),
+    };
+    if (objects.isRemote) last = { atMs: clock.now(), reading };
+    return reading;
+  }
+
+  const has = isFinished ?? (async (setId: string) => (await findDocument(setId)) !== null);
+  async function requireSet(setId: string): Promise<void> {
+    if (!(await has(setId))) throw notFound(setId);
+  }
+
+  return {
+    objects,
+    place: objects.location,
+    read,
+    expire: () => void (last = undefined),
+    forget,
+    document,
+    has,
+    async incompleteness(setId) {
+      if ((await objects.stat(manifestIn(setId))) === null)
+        return errorPart('damage.file-missing', { file: manifestIn(setId) });
+      const files = (await filesOf?.(setId)) ?? headerOf(await document(setId)).files;
+      const sizes = await objects.folder(setId).sizes(files.map(({ path }) => path));
+      return firstIncomplete(files, (path) => sizes.get(path) ?? -1);
+    },
+    learnt: verificationOf,
+    async learn(setId, change) {
+      await requireSet(setId);
+      const name = verificationIn(setId);
+      const before = changeableVerification(await verificationContent(setId), `${objects.location}/${name}`);
+      await objects.put(name, verificationText({ ...before, ...change }));
+      verifications.delete(setId);
+      last = undefined;
+    },
+    async replaceManifest(setId, content) {
+      await requireSet(setId);
+      await objects.put(manifestIn(setId), content, { isLocked: true });
+      forget(setId);
+    },
+  };
+}
+
+const manifestIn = (setId: string): string => `${setId}/${MANIFEST_FILE}`;
+const verificationIn = (setId: string): string => `${setId}/${VERIFICATION_FILE}`;

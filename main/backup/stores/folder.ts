@@ -1,0 +1,73 @@
+// Objects as files of this machine. Others may write into the folder, so only ordinary files are opened.
+
+import { existsSync } from 'node:fs';
+import { mkdir, readdir, stat } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { appError } from '../../kit/app-error.ts';
+import { readPlain, replacePlain } from '../../kit/files/plain-file.ts';
+import { storeError } from '../set/errors.ts';
+import { isMissing, syncFolders } from '../set/files.ts';
+import { folderFiles, sizesIn } from '../set/set-files.ts';
+import { objectName, type ObjectStore } from './object-store.ts';
+
+export interface FolderOptions {
+  readonly folder: string;
+  /** True if folders above it may be made, too. That holds inside the console's own data folder. */
+  readonly makesParents: boolean;
+  /** True if it lies inside another store. It is then made on the first write, and reading makes nothing. */
+  readonly isPart?: boolean;
+}
+
+export function folderObjects(options: FolderOptions): ObjectStore {
+  const { folder } = options;
+  const pathOf = (name: string): string => join(folder, objectName(name));
+  return {
+    location: folder,
+    isRemote: false,
+    get: async (name, mostBytes) => readPlain(pathOf(name), { mostBytes }).catch(unlessMissing(pathOf(name))),
+    put: (name, content) =>
+      inFolder(options, name, async () => {
+        await mkdir(dirname(pathOf(name)), { recursive: true, mode: 0o700 });
+        await replacePlain(pathOf(name), content);
+        await syncFolders(join(folder, '.'), [{ path: name }]);
+      }),
+    async stat(name) {
+      const found = await stat(pathOf(name)).catch(unlessMissing(basename(name)));
+      if (found === null || found.isDirectory()) return null;
+      return { sizeBytes: found.size, version: `${found.mtimeMs}:${found.size}:${found.ino}` };
+    },
+    async folders(name) {
+      const path = name === undefined ? folder : pathOf(name);
+      const entries = (await readdir(path, { withFileTypes: true }).catch(unlessMissing(path))) ?? [];
+      return entries.filter((entry) => !entry.isFile()).map((entry) => entry.name);
+    },
+    folder: (name) => ({ ...folderFiles(pathOf(name)), sizes: (known) => sizesIn(pathOf(name), known) }),
+  };
+}
+
+/**
+ * Makes the store's own folder before `work`. If the parent is missing, a disk is not mounted or the path is wrong. `about`: the path that
+ * an error names.
+ */
+export async function inFolder<Answer>(
+  { folder, makesParents, isPart }: FolderOptions,
+  about: string,
+  work: () => Promise<Answer>,
+): Promise<Answer> {
+  // In JSON, "C:\backups\new" is valid, and holds a backspace and a line feed.
+  if (!isPart && /\p{Cc}/u.test(folder) && !existsSync(folder))
+    throw appError('bad_request', 'backup.control-character-in-folder', { folder: JSON.stringify(folder) });
+  await mkdir(folder, { recursive: makesParents, mode: 0o700 }).catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== 'EEXIST') throw storeError(error, folder);
+  });
+  return work().catch((error: unknown) => {
+    throw storeError(error, about);
+  });
+}
+
+function unlessMissing(path: string): (error: unknown) => null {
+  return (error) => {
+    if (isMissing(error)) return null;
+    throw storeError(error, path);
+  };
+}
