@@ -9,7 +9,9 @@ const LICENCE = /(?:^|\/)(?:licen[cs]e|notice|copying)[^/]*$/i;
 const IN_SOME_PACKAGES = [
   [/^@(?:aws|aws-sdk|smithy)\//, /^dist-types$/],
   [/^@(?:aws-sdk|smithy)\//, /^dist-es$/],
+  [/^@msgpack\/msgpack$/, /^dist\.(?:esm|umd)$/],
   [/^fontkit$/, /^(?:src|dist\/browser.*)$/],
+  [/^papaparse$/, /^(?!papaparse\.js$|package\.json$)/],
   [/^pdfkit$/, /^js\/pdfkit\.(?:standalone|browser)\./],
   [/^playwright-core$/, /^lib\/vite$/],
   [/^yaml$/, /^browser$/],
