@@ -75,6 +75,7 @@ test('only the composition and the commands of the school import the school', ()
 
 /** The files that a feature opens to other features, and who may import each. Paths are below main/features, or for the school below main. */
 const DOORS: Readonly<Record<string, readonly string[]>> = {
+  'backups/revert-commands.ts': ['runbooks'],
   'cdn/kept-audit.ts': ['roadmap'],
   'cdn/rule-files.ts': ['provisioning'],
   'continuous/command.ts': ['backups'],

@@ -1,5 +1,5 @@
 chapter: backups
-order: 7
+order: 8
 screens: [backups]
 title:
   en: Encrypt backups

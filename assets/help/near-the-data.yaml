@@ -1,5 +1,5 @@
 chapter: backups
-order: 8
+order: 9
 screens: [backups, runs]
 title:
   en: Run a backup near the data

@@ -1,5 +1,5 @@
 chapter: backups
-order: 6
+order: 7
 screens: [backups]
 title:
   en: Recover from a store

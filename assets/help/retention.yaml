@@ -1,5 +1,5 @@
 chapter: backups
-order: 8
+order: 9
 screens: [backups]
 title:
   en: Change the retention policy

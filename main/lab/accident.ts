@@ -9,9 +9,10 @@ import { labProfilesOf, labStatus } from './lab.ts';
 import { SAMPLE_DATABASE } from './sample/sample-shape.ts';
 
 export const DROPPED = `${SAMPLE_DATABASE}.orders`;
+export const UPDATED = `${SAMPLE_DATABASE}.products`;
 const TIMEOUT_MS = 30_000;
 
-/** Sends FLUSHALL to every Redis primary, and drops one collection. Throws `not_found` when no lab runs. */
+/** Sends FLUSHALL to every Redis primary, sets every price to 0, and drops one collection. Throws `not_found` when no lab runs. */
 export async function causeAccident(paths: Pick<HostPaths, 'cache'>): Promise<void> {
   const [[profile], { servers }] = await Promise.all([labProfilesOf(paths), labStatus(paths)]);
   if (profile === undefined) throw appError('not_found', 'lab.no-lab-running');
@@ -22,6 +23,10 @@ export async function causeAccident(paths: Pick<HostPaths, 'cache'>): Promise<vo
   await Promise.all(nodes!.map(flushIfPrimary));
   if (members!.length === 0) return;
   await using client = new MongoClient(`mongodb://${members!.join(',')}/`, { socketTimeoutMS: TIMEOUT_MS });
+  await client
+    .db(SAMPLE_DATABASE)
+    .collection('products')
+    .updateMany({}, { $set: { price: 0 } });
   await client.db(SAMPLE_DATABASE).dropCollection('orders');
 }
 

@@ -96,7 +96,7 @@ async function planRun(
 }
 
 /** Forms send empty strings for fields without a value, so those do not count. */
-function parseParameters(runbook: Runbook, parameters: Readonly<Record<string, string>>): unknown {
+export function parseParameters(runbook: Runbook, parameters: Readonly<Record<string, string>>): unknown {
   const given = Object.fromEntries(Object.entries(parameters).filter(([, value]) => value !== ''));
   const known = new Set(runbook.fields.map((field) => field.name));
   const unknown = Object.keys(given).find((name) => !known.has(name));

@@ -88,6 +88,7 @@ import { roadReplicaSet } from './road/replica-set/replica-set.ts';
 import { roadSpreadSlots } from './road/spread-slots/spread-slots.ts';
 import { roadSwitchApps } from './road/switch-apps/switch-apps.ts';
 import { backupProveReplay } from './backup/prove-replay/prove-replay.ts';
+import { backupRevert } from './backup/revert/revert.ts';
 
 export const library: readonly Runbook[] = [
   redisFailover,
@@ -133,6 +134,7 @@ export const library: readonly Runbook[] = [
   backupDrill,
   backupProveReplay,
   backupRestore,
+  backupRevert,
   backupCutOver,
   backupCutBack,
   backupRelease,

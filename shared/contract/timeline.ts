@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { call, OnProfile, stream } from './define.ts';
 import type { Mark, PreviewState, Timeline } from '../model/timeline.ts';
+import type { RevertPreview, RevertRow, ValueHistory } from '../model/revert.ts';
 
 export const PreviewRequest = OnProfile.extend({
   database: z.enum(['mongo', 'redis']),
@@ -18,6 +19,23 @@ export const PreviewRequest = OnProfile.extend({
 });
 export type PreviewRequest = z.infer<typeof PreviewRequest>;
 
+const HistoryTarget = z.union([
+  /** The bytes of the key's name, in base64. */
+  z.strictObject({ key: z.base64().max(6000), redisDatabase: z.number().int().min(0).optional() }),
+  /** The `_id` as mongosh takes it. */
+  z.strictObject({ collection: z.string().min(1).max(300), id: z.string().min(1).max(4000) }),
+]);
+export type HistoryTarget = z.infer<typeof HistoryTarget>;
+
+const ValueHistoryRequest = OnProfile.extend({
+  of: HistoryTarget,
+  /** How far it looks back. Default: 7. */
+  days: z.number().int().min(1).max(99_999).optional(),
+  /** How many of the newest changes it lists. Default: 100. */
+  limit: z.number().int().min(1).max(10_000).optional(),
+});
+export type ValueHistoryRequest = z.infer<typeof ValueHistoryRequest>;
+
 export const timelineContract = {
   /** From the headers of sets and slices in all stores. It ends now, unless `toMs` says otherwise. */
   'timeline.read': call<Timeline>()(
@@ -29,8 +47,20 @@ export const timelineContract = {
       patienceMs: z.number().int().min(0).max(60_000).optional(),
     }),
   ),
-  /** The flushes and drops of the last half hour that can be undone, newest first. Cheap while there are none, so a board may ask. */
+  /** The flushes, drops and bulk changes of the last half hour that can be undone, newest first. Cheap while there are none, so a board may ask. */
   'timeline.losses': call<readonly Mark[]>()('read', OnProfile),
   /** Restores into scratch servers and compares with the connection's, which are only read. Closing the stream cancels it. */
   'timeline.preview': stream<PreviewState>()(PreviewRequest, []),
+  /** The saved changes of one document or key. */
+  'timeline.history': stream<PreviewState<ValueHistory>>()(ValueHistoryRequest, []),
+  /** What `backup.revert` would do with these parameters, for each database. It only reads. */
+  'timeline.revert': stream<PreviewState<readonly RevertPreview[]>>()(
+    OnProfile.extend({ parameters: z.record(z.string().max(100), z.string().max(20_000)) }),
+    [],
+  ),
+  /** What a run of `backup.revert` did not revert. Pages count from 1, and the first empty one is the end. */
+  'timeline.conflicts': call<readonly RevertRow[]>()(
+    'read',
+    OnProfile.extend({ runId: z.string().regex(/^[\w-]{1,100}$/), page: z.number().int().min(1) }),
+  ),
 };

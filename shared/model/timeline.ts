@@ -64,6 +64,9 @@ export interface Mark extends ActivityMark {
   readonly database: Database;
   /** `shop.orders` or `shop.*`. Absent where the slice was not read, for example without its key. */
   readonly collections?: readonly string[];
+  /** Of a bulk change, under the same condition: the fields that it wrote, and for Redis the patterns of its keys. */
+  readonly fields?: readonly string[];
+  readonly families?: readonly string[];
   /** Of a flush: how many shards Redis had. `count` says how many it reached. */
   readonly shards?: number;
   /** Only where history has several. */
@@ -113,9 +116,9 @@ export interface PreviewResult {
   readonly collections?: readonly CollectionChanges[];
 }
 
-export interface PreviewState {
+export interface PreviewState<Result = PreviewResult> {
   readonly stage: 'waiting' | 'starting' | 'replaying' | 'comparing' | 'done';
   /** Of the stage, from 0 to 1, where that is known. */
   readonly share: number | null;
-  readonly result: PreviewResult | null;
+  readonly result: Result | null;
 }

@@ -4,7 +4,16 @@
 import { compareMoments, type Moment } from '../backups/moment.ts';
 
 /** `slot-move` is never shown: it explains the deletes on the shard that the keys came from. */
-export const MARK_KINDS = ['flushall', 'flushdb', 'deletes', 'drop', 'drop-database', 'rename', 'slot-move'] as const;
+export const MARK_KINDS = [
+  'flushall',
+  'flushdb',
+  'deletes',
+  'drop',
+  'drop-database',
+  'rename',
+  'slot-move',
+  'updates',
+] as const;
 export type MarkKind = (typeof MARK_KINDS)[number];
 
 export interface ActivityMark {
@@ -12,7 +21,7 @@ export interface ActivityMark {
   /** Of its first and last command. Redis: when they arrived. MongoDB: by the primary's clock. */
   readonly atMs: number;
   readonly toMs: number;
-  /** Commands; for `deletes` keys or documents. */
+  /** Commands; for `deletes` and `updates` keys or documents. */
   readonly count: number;
   /** MongoDB only: the last point in time that has none of it. */
   readonly before?: Moment | undefined;

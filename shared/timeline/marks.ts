@@ -5,6 +5,8 @@ import type { Lane, Mark, Period } from '../model/timeline.ts';
 import { someOf, type Text } from '../text.ts';
 import { viewText } from '../views/view.ts';
 import { joinMarks, SAME_EVENT_MS, type ActivityMark } from './activity.ts';
+import { SIDE_NAMES } from '../backups/marks.ts';
+import { MARK_KINDS } from './activity.ts';
 
 /** Long enough to type FLUSHALL at one shard after the other. */
 const SAME_FLUSH_MS = 60_000;
@@ -41,6 +43,7 @@ export function eventsOf(
     ...joinFlushes(ofKind('flushall')),
     ...joinFlushes(ofKind('flushdb')),
     ...ofKind('deletes').filter((mark) => !isMove(mark)),
+    ...ofKind('updates'),
     ...ofKind('rename'),
     ...drops,
     ...databases,
@@ -74,9 +77,9 @@ function isPartial({ count, shards = 1 }: SliceMark): boolean {
   return count < shards;
 }
 
-/** Bursts of deletes may be routine, and there may be thousands of them. */
+/** Bursts of deletes or updates may be routine, and there may be thousands of them. */
 export function isBurst({ kind }: Pick<Mark, 'kind'>): boolean {
-  return kind === 'deletes';
+  return kind === 'deletes' || kind === 'updates';
 }
 
 /** The newest `most` of marks that are in order, newest first. Bursts get only the places that the others leave, but at least a fifth. */
@@ -95,22 +98,54 @@ export function timeBefore({ before, atMs }: Mark): string {
   return before ?? new Date(atMs).toISOString();
 }
 
-/** The parameters of `backup.restore` for at most one event of each database. Each goes back to just before its own. */
+/** The parameters of `backup.restore` for these events, of which at most one is of Redis. Each database goes back to just before its first. */
 export function restoreBefore(marks: readonly Mark[]): Readonly<Record<string, string>> {
-  const mongo = marks.find(({ database }) => database === 'mongo');
+  const ofMongo = marks.filter(({ database }) => database === 'mongo').sort((a, b) => a.atMs - b.atMs);
+  const [mongo] = ofMongo;
   const redis = marks.find(({ database }) => database === 'redis');
   // Only the names that are known are replaced. Without them it goes beside, and no collection loses its later writes.
-  const place = mongo?.collections && { mode: 'in-place', collections: mongo.collections.join(', ') };
+  const names = new Set(ofMongo.flatMap(({ collections = [] }) => collections));
+  const place = mongo &&
+    ofMongo.every(({ collections }) => collections) && { mode: 'in-place', collections: [...names].join(', ') };
   return {
     what: mongo && redis ? 'all' : mongo ? 'mongo' : 'redis',
     ...(mongo && { until: timeBefore(mongo), ...(mongo.branch && { branch: mongo.branch }), ...place }),
     // A TTL index that was set by mistake shows as a burst of deletes, and is there again just before it.
     ...(place && mongo.kind === 'deletes' && { mongoTtl: 'suspend' }),
     ...(redis && { [mongo ? 'redisUntil' : 'until']: timeBefore(redis) }),
-    ...(redis && redis.kind !== 'deletes' && { redisStop: redis.kind === 'flushdb' ? 'flushdb' : 'flush' }),
+    ...(redis && !isBurst(redis) && { redisStop: redis.kind === 'flushdb' ? 'flushdb' : 'flush' }),
     // Whatever left other keys alone must not cost them their later writes. A cluster has one database, so FLUSHDB empties it too.
     ...(redis && isEmptied(redis) && { redisConflict: 'replace' }),
+    ...(redis?.kind === 'updates' &&
+      redis.families?.length === 1 && { redisKeys: redis.families[0]!, redisConflict: 'replace' }),
   };
+}
+
+/** What an id says of its mark. It needs no look-up, so it stays valid while slices are merged. */
+export type MarkName = Pick<Mark, 'database' | 'kind' | 'atMs' | 'toMs' | 'before'>;
+
+export function markId({ kind, atMs, toMs, before }: MarkName): string {
+  return [kind, atMs, toMs - atMs, before ?? 'redis'].join('_');
+}
+
+export function parseMarkId(id: string): MarkName | null {
+  const [, name, at, length, before] =
+    /^([a-z-]+)_(\d{1,13})_(\d{1,10})_(?:redis|(\d{1,10}\.\d{1,10}))$/.exec(id) ?? [];
+  const kind = MARK_KINDS.find((each) => each === name);
+  if (kind === undefined || kind === 'slot-move') return null;
+  return { database: before ? 'mongo' : 'redis', kind, atMs: Number(at), toMs: Number(at) + Number(length), before };
+}
+
+/** The oplog has no writes for the documents that a rename brings, so there is nothing to merge by. */
+export function canRevert({ kind, isRestorable }: Mark): boolean {
+  return isRestorable && kind !== 'rename';
+}
+
+/** The parameters of `backup.revert` for these events. */
+export function revertOf(marks: readonly Mark[]): Readonly<Record<string, string>> {
+  const [first] = marks;
+  const dropped = marks.length === 1 && first!.kind === 'drop' && first!.collections;
+  return { mark: marks.map(markId).join(','), ...(dropped && { collections: dropped.join(', ') }) };
 }
 
 function isEmptied(mark: Mark): boolean {
@@ -121,6 +156,11 @@ export function markWords(mark: Mark): Text {
   const { database, kind, count, collections, shards = 1 } = mark;
   if ((kind === 'flushall' || kind === 'flushdb') && isPartial(mark))
     return viewText('timeline.mark.partial', { command: kind.toUpperCase(), flushed: count, shards });
+  if (kind === 'updates') {
+    const names = someOf(collections ?? mark.families ?? [SIDE_NAMES[database]], MOST_NAMES);
+    const fields = mark.fields?.length ? ` (${someOf(mark.fields, MOST_NAMES)})` : '';
+    return viewText(`timeline.mark.updates.${database}`, { updated: count, names: names + fields });
+  }
   const key = kind === 'deletes' ? (`timeline.mark.deletes.${database}` as const) : (`timeline.mark.${kind}` as const);
   return viewText(key, { deleted: count, names: collections ? someOf(collections, MOST_NAMES) : 'MongoDB' });
 }

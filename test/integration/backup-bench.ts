@@ -21,6 +21,7 @@ import { backupTake } from '../../main/runbooks/backup/take/take.ts';
 import { backupRetain } from '../../main/runbooks/backup/retain/retain.ts';
 import { backupVerify } from '../../main/runbooks/backup/verify/verify.ts';
 import { backupCopy } from '../../main/runbooks/backup/copy/copy.ts';
+import { backupRevert } from '../../main/runbooks/backup/revert/revert.ts';
 import { backupCutBack } from '../../main/runbooks/backup/cut-back/cut-back.ts';
 import { backupImport } from '../../main/runbooks/backup/import/import.ts';
 import { backupRelease } from '../../main/runbooks/backup/release/release.ts';
@@ -122,7 +123,7 @@ export async function backupBench({
   const library = createRunbookLibrary(() => [
     ...[backupCopy, backupDrill, backupImport, backupOplogSlice, backupRestore, backupRetain],
     ...[backupAdoptDump, backupAdoptRdb, backupResume, backupRotateKey, backupTake, backupUnpack, backupVerify],
-    ...[backupAcceptSize, backupCutBack, backupCutOver, backupProveReplay, backupRelease],
+    ...[backupAcceptSize, backupCutBack, backupCutOver, backupProveReplay, backupRelease, backupRevert],
   ]);
   const contextOf = (_profileId: string, signal: AbortSignal): RunbookContext => ({
     profile,

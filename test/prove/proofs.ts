@@ -46,6 +46,12 @@ export const PROOFS: Readonly<Record<string, ProofEntry>> = {
     small: { group: 4, count: 1, seed: 8, only: '^failover$' },
     load: () => import('./any-second.ts'),
   },
+  revert: {
+    shows: 'a revert under load, through a kill and a failover, leaves what a server without the mistake has',
+    fullCount: 200,
+    small: { group: 4, count: 4, only: 'redis' },
+    load: () => import('./revert/revert.ts'),
+  },
   audit: {
     shows: 'every edit of the audit log is found: changed, dropped, reordered, cut, rolled back, rebuilt',
     fullCount: 10_000,

@@ -23,6 +23,7 @@ steps:
     title: { en: Find out what was lost, ar: اعرف ما الذي ضاع }
     first:
       - { wait: 2 s }
+      - { now: after }
       - { act: redis.write, with: { prefix: new-order, keys: 40 } }
       - { act: backup.continuous }
     how:
@@ -54,21 +55,21 @@ steps:
   - id: restored
     title: { en: All 200 orders are back, ar: عادت الطلبات المئتان كلها }
     how:
-      en: On the Backups screen the timeline marks the flush. Press **Restore to just before this…**, read the plan, and run it. Keep the keys that were created since.
-      ar: يعلّم الخط الزمني في شاشة النسخ الاحتياطية لحظة المسح. اضغط **استعادة إلى ما قبل ذلك…**، واقرأ الخطة، ثم نفّذها. وأبقِ المفاتيح التي أُنشئت بعد ذلك.
+      en: On the Backups screen the timeline marks the flush. Press **Revert…**, read the plan, and run it. A revert keeps everything that was written since.
+      ar: يعلّم الخط الزمني في شاشة النسخ الاحتياطية لحظة المسح. اضغط **تراجع…**، واقرأ الخطة، ثم نفّذها. يُبقي التراجع كل ما كُتب بعد ذلك.
     open: backups
     check: { reading: lab.keys, of: 'order:*', is: 200 }
     wrong:
       - when: [{ reading: lab.keys, of: 'product:*', above: 0 }, { reading: lab.keys, of: 'order:*', is: 0 }]
         say:
-          en: The old keys are back, but not the orders, which are newer than the full backup. Restore to a point in time just before the flush.
-          ar: عادت المفاتيح القديمة ولم تعد الطلبات، فهي أحدث من النسخة الكاملة. استعد إلى لحظة تسبق المسح مباشرة.
+          en: The old keys are back, but not the orders, which are newer than the full backup. Revert the flush instead.
+          ar: عادت المفاتيح القديمة ولم تعد الطلبات، فهي أحدث من النسخة الكاملة. تراجع عن المسح بدلًا من ذلك.
     hints:
-      - en: The full backup does not have the orders. A point-in-time restore replays the writes that were saved after it.
-        ar: ليست الطلبات في النسخة الكاملة. أما الاستعادة إلى لحظة محددة فتعيد تطبيق الكتابات التي حُفظت بعدها.
+      - en: The full backup does not have the orders. A revert finds them in the writes that were saved after it.
+        ar: ليست الطلبات في النسخة الكاملة. أما التراجع فيجدها في الكتابات التي حُفظت بعدها.
         costs: 5
-      - en: Run "Restore a backup" with the point in time `{before}`.
-        ar: نفّذ «استعادة نسخة احتياطية» مع النقطة الزمنية `{before}`.
+      - en: Run "Revert a mistake" from `{before}` to `{after}`, with `drop` as the only kind of write.
+        ar: نفّذ «التراجع عن خطأ» من `{before}` إلى `{after}`، واختر `drop` نوعًا وحيدًا للكتابة.
         costs: 10
   - id: prevent
     title: { en: Choose what stops it from happening again, ar: اختر ما يمنع تكرار ذلك }
@@ -101,12 +102,19 @@ always:
       en: The orders that came after the flush are gone. Users keep writing during an incident, so keep the keys that were created since the point in time.
       ar: ضاعت الطلبات التي وصلت بعد المسح. يواصل المستخدمون الكتابة أثناء الحادثة، فأبقِ المفاتيح التي أُنشئت بعد النقطة الزمنية.
 solutions:
-  - name: restores-all
+  - name: reverts-all
     variant: every-shard
     passes: true
     do:
       - { answer: extent, with: [every-shard] }
-      - { runbook: backup.restore, with: { until: '{before}' } }
+      - { runbook: backup.revert, with: { from: '{before}', to: '{after}', kinds: drop } }
+      - { answer: prevent, with: [acl] }
+  - name: reverts-one
+    variant: one-shard
+    passes: true
+    do:
+      - { answer: extent, with: [one-shard] }
+      - { runbook: backup.revert, with: { from: '{before}', to: '{after}', kinds: drop } }
       - { answer: prevent, with: [acl] }
   - name: restores-one
     variant: one-shard

@@ -8,6 +8,8 @@ import { documentOf, documentsOf, fieldsOf, isTrue, stringOf, type RawFields } f
 import { ActivityRecorder } from './recorder.ts';
 import type { Swap } from '../../../shared/model/coverage.ts';
 import { placeOf } from '../mongo/collections/names.ts';
+import { hashOfBytes } from './bulk-detector.ts';
+import { mongoShape, updatedPaths } from './write-shapes.ts';
 
 const DATE = 0x09;
 
@@ -16,6 +18,8 @@ type OnDestroyed = (kind: MarkKind, namespace: string, atMs: number) => void;
 export class MongoActivity extends ActivityRecorder {
   readonly #onDestroyed: OnDestroyed | undefined;
   readonly #swaps = new Map<string, Swap>();
+  /** Of the entry that is being read. */
+  #hasSession = false;
 
   /** `onDestroyed` is told the names, which the activity does not keep. */
   constructor(onDestroyed?: OnDestroyed) {
@@ -34,6 +38,7 @@ export class MongoActivity extends ActivityRecorder {
     const seconds = ts.readUInt32LE(4);
     const atMs = wall?.type === DATE ? Number(wall.bytes.readBigInt64LE(0)) : seconds * 1000;
     const before = `${seconds}.${Math.max(0, ts.readUInt32LE(0) - 1)}`;
+    this.#hasSession = fields.has('lsid');
     this.#operation(fields, atMs, before);
     const restore = swappedBy(fields);
     if (restore === null) return;
@@ -57,9 +62,17 @@ export class MongoActivity extends ActivityRecorder {
     if (op === 'c') return this.#command(namespace, fieldsOf(documentOf(fields, 'o')!), atMs, before);
     if (op === 'n' || !isUsers(namespace)) return;
     this.count(atMs, 1, op === 'd' ? 1 : 0);
+    if (op === 'u' && !namespace.includes('.system.')) this.#update(namespace, fields, atMs, before);
     if (op !== 'd' || isTrue(fields, 'fromMigrate')) return;
     this.deleted(atMs, 1, before);
     this.#onDestroyed?.('deletes', seriesName(namespace), atMs);
+  }
+
+  #update(namespace: string, fields: RawFields, atMs: number, before: Moment): void {
+    const [o, id] = [documentOf(fields, 'o'), documentOf(fields, 'o2')];
+    if (!o || !id) return;
+    const shape = mongoShape(namespace, this.#hasSession, updatedPaths(o));
+    this.bulk.write(shape, this.#hasSession ? 'singles' : 'command', hashOfBytes(id, 0, id.length), atMs, 1, before);
   }
 
   #command(namespace: string, command: RawFields, atMs: number, before: Moment): void {
@@ -99,7 +112,7 @@ function seriesName(namespace: string): string {
   return namespace.replace('.system.buckets.', '.');
 }
 
-function isUsers(namespace: string): boolean {
+export function isUsers(namespace: string): boolean {
   const dot = namespace.indexOf('.');
   const [database, collection] = [namespace.slice(0, dot), namespace.slice(dot + 1)];
   if (SYSTEM_DATABASES.has(database) || /^tmp(?:\.agg_out|\w{5})\./.test(collection)) return false;

@@ -9,6 +9,7 @@ import {
   type Counts,
   type MarkKind,
 } from '../../../shared/timeline/activity.ts';
+import { BulkDetector } from './bulk-detector.ts';
 
 /** So many keys or documents, deleted within a second, are a burst. */
 export const BURST_DELETES = 1000;
@@ -19,6 +20,7 @@ const NEVER: { readonly atMs: number; readonly before: Moment | undefined } = { 
 
 /** Keep one for as long as a stream is read: a burst may begin in one slice and reach its size in the next. */
 export class ActivityRecorder {
+  protected readonly bulk = new BulkDetector();
   #counts: Counts[] = [];
   #marks: ActivityMark[] = [];
   #secondMs = 0;
@@ -63,6 +65,7 @@ export class ActivityRecorder {
   take(): Activity {
     this.#endSecond();
     this.#reportBurst();
+    this.#marks.push(...this.bulk.take(this.#secondMs));
     return mergeActivity([{ stepMs: 1000, counts: this.#counts.splice(0), marks: this.#marks.splice(0) }]);
   }
 

@@ -1,6 +1,9 @@
 // Tells the recorder what a command of the replication stream is. Most are decided by the length and first letter of their name.
 
 import { ActivityRecorder } from './recorder.ts';
+import { USUAL_FAMILY, writeUsualFamily } from '../../redis/keys/key-family.ts';
+import { hashOfBytes } from './bulk-detector.ts';
+import { OVERWRITES } from './write-shapes.ts';
 
 const NO_WRITES = ['ping', 'select', 'multi', 'exec', 'replconf', 'publish', 'spublish', 'script'];
 const NAMES = [...NO_WRITES, 'del', 'unlink', 'flushall', 'flushdb', 'restore-asking'].map((name) => ({
@@ -8,6 +11,7 @@ const NAMES = [...NO_WRITES, 'del', 'unlink', 'flushall', 'flushdb', 'restore-as
   letters: Buffer.from(name),
 }));
 const LOWER_CASE = 0x20;
+const COLON = 0x3a;
 
 /** By length and first letter. */
 const CANDIDATES = Array.from({ length: 16 * 32 }, (_, index) =>
@@ -17,6 +21,8 @@ const CANDIDATES = Array.from({ length: 16 * 32 }, (_, index) =>
 export class RedisActivity extends ActivityRecorder {
   /** By a hash of their bytes, so that only the first command of each name allocates. */
   readonly #names = new Map<number, { readonly name: string; readonly atMs: number }>();
+  /** The scanner puts the beginning of a command's first argument here. */
+  readonly key = Buffer.alloc(128);
 
   /** The names of the commands since they were last taken, in upper case, each with the time of its first. */
   takeNames(): readonly { readonly name: string; readonly atMs: number }[] {
@@ -26,11 +32,13 @@ export class RedisActivity extends ActivityRecorder {
   }
 
   /** The name of the command is `bytes[from, to)`. `parts` counts the name and its arguments. */
-  command(bytes: Uint8Array, from: number, to: number, parts: number, atMs: number): void {
-    let hash = 0;
-    for (let at = from; at < to; at += 1) hash = (hash * 31 + bytes[at]!) & 0x3fffffff;
+  command(bytes: Uint8Array, from: number, to: number, parts: number, atMs: number, keyBytes: number): void {
+    const hash = hashOfBytes(bytes, from, to);
     if (!this.#names.has(hash))
       this.#names.set(hash, { name: String.fromCharCode(...bytes.subarray(from, to)).toUpperCase(), atMs });
+    const command = this.#names.get(hash)!.name;
+    if (OVERWRITES.has(command))
+      this.#overwrite(hash, Math.min(keyBytes, this.key.length), command === 'MSET' ? parts >> 1 : 1, atMs);
     const name = knownName(bytes, from, to);
     if (name === undefined) this.count(atMs, 1, 0);
     else if (name === 'del' || name === 'unlink') {
@@ -41,6 +49,14 @@ export class RedisActivity extends ActivityRecorder {
       this.count(atMs, 1, 0);
       this.mark(name === 'restore-asking' ? 'slot-move' : name, atMs);
     }
+  }
+
+  #overwrite(command: number, keyBytes: number, keys: number, atMs: number): void {
+    const length = writeUsualFamily(this.key, 0, keyBytes);
+    const prefix = length > 0 || keyBytes === 0 ? 0 : this.key.lastIndexOf(COLON, keyBytes - 1);
+    if (length === 0 && prefix <= 0) return;
+    const shape = hashOfBytes(length > 0 ? USUAL_FAMILY : this.key, 0, length + prefix, command);
+    this.bulk.write(shape, 'unknown', hashOfBytes(this.key, 0, keyBytes), atMs, keys);
   }
 }
 

@@ -16,7 +16,7 @@ JSON (--json), start, status, load, restart:
   running, folder, profileId (or null), load ("on" | "off"), hasSentinels, hasSecure
   servers[]: name, kind ("redis" | "mongod"), port, pid, running
 JSON, accident:
-  dropped
+  dropped, updated
 JSON, stop:
   stopped (${t('json.stopped')})`;
 
@@ -51,9 +51,9 @@ export function registerLab(program: Command): void {
     );
   command('accident', t('help.lab.accident')).action((options: CommonOptions) =>
     runSession(options, async ({ host, printer }) => {
-      const { causeAccident, DROPPED: dropped } = await import('../../lab/accident.ts');
+      const { causeAccident, DROPPED: dropped, UPDATED: updated } = await import('../../lab/accident.ts');
       await causeAccident(host.paths);
-      printer.result({ dropped }, () => [t('labAccident', { dropped })]);
+      printer.result({ dropped, updated }, () => [t('labAccident', { dropped, updated })]);
     }),
   );
   command('restart <port>', t('help.lab.restart')).action((port: string, options: CommonOptions) =>

@@ -34,6 +34,7 @@ import { registerPreview, registerRecover, registerTimeline } from './timeline-c
 import { terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
+import { registerConflicts, registerValueHistory } from './revert-commands.ts';
 
 const t = terminalWords(en, ar);
 
@@ -159,6 +160,8 @@ export function registerBackups(program: Command): void {
   registerContinuous(backups);
   registerTimeline(backups);
   registerPreview(backups);
+  registerValueHistory(backups);
+  registerConflicts(backups);
   registerRecover(backups);
   registerRemove(backups);
   registerSettings(backups);

@@ -4,7 +4,7 @@
 import { InvalidArgumentError, type Command } from 'commander';
 import type { PreviewRequest } from '../../../shared/contract/timeline.ts';
 import type { PreviewedValue, PreviewState, LaneCoverage } from '../../../shared/model/timeline.ts';
-import { markWords, restoreBefore, timeBefore } from '../../../shared/timeline/marks.ts';
+import { canRevert, markWords, restoreBefore, revertOf, timeBefore } from '../../../shared/timeline/marks.ts';
 import { changeWords, laneParts, deploymentWords } from '../../../shared/timeline/parts.ts';
 import { viewText } from '../../../shared/views/view.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -13,7 +13,7 @@ import { connectProfile } from '../../terminal/choose-profile.ts';
 import { drawIn, type Draw } from '../../terminal/draw.ts';
 import { fields } from '../../terminal/json-shape.ts';
 import { printable } from '../../terminal/printable.ts';
-import { stateOf } from '../../terminal/session.ts';
+import { stateOf, type AppSession } from '../../terminal/session.ts';
 import { addView, type ViewOptions } from '../../terminal/view-command.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import { style } from '../../terminal/printer.ts';
@@ -23,6 +23,7 @@ import en from './en.json' with { type: 'json' };
 const t = terminalWords(en, ar);
 
 const DAY_MS = 86_400_000;
+export const LONGEST_PREVIEW_MS = DAY_MS;
 const NAMES_WITHIN_MS = 20_000;
 const PERIOD = fields('fromMs', 'toMs');
 const SPAN = { ...PERIOD, branch: '' } as const;
@@ -41,7 +42,9 @@ export function registerTimeline(backups: Command): void {
       marks: [
         {
           ...fields('database', 'atMs', 'toMs', 'count', 'shards', 'collections', 'branch', 'isRestorable', 'before'),
-          kind: 'flushall, flushdb, deletes, drop, drop-database, rename',
+          kind: 'flushall, flushdb, deletes, drop, drop-database, rename, updates',
+          ...fields('fields', 'families'),
+          revert: t('json.revert'),
           restore: t('json.restore'),
         },
       ],
@@ -54,6 +57,7 @@ export function registerTimeline(backups: Command): void {
       const marks = timeline.marks.map((mark) => ({
         ...mark,
         before: timeBefore(mark),
+        revert: canRevert(mark) ? revertOf([mark]) : null,
         restore: mark.isRestorable ? restoreBefore([mark]) : null,
       }));
       return { ...timeline, marks, profileId: profile.id };
@@ -64,7 +68,10 @@ export function registerTimeline(backups: Command): void {
       ...draw.section('timeline.marks', [
         ...marks.flatMap((mark) => [
           `${draw.cell({ value: mark.atMs, as: 'time' })}  ${draw.health('critical', markWords(mark))}`,
-          mark.restore ? draw.command(restoreCommand(mark.restore, profileId)) : `  ${draw.say('timeline.notCovered')}`,
+          ...(mark.revert ? [draw.command(runCommand('backup.revert', mark.revert, profileId))] : []),
+          mark.restore
+            ? draw.command(runCommand('backup.restore', mark.restore, profileId))
+            : `  ${draw.say('timeline.notCovered')}`,
         ]),
         ...(moreMarks > 0 ? [t('timeline.more', { moreMarks })] : []),
       ]),
@@ -103,7 +110,7 @@ export function registerRecover(backups: Command): void {
             ...deploymentWords(each).map(draw.say),
             ...laneLines(each.lanes, draw),
             draw.say('recover.last'),
-            draw.command(restoreCommand(each.restore, profileId)),
+            draw.command(runCommand('backup.restore', each.restore, profileId)),
             '',
           ]),
   });
@@ -118,12 +125,22 @@ function laneLines(lanes: readonly LaneCoverage[], draw: Draw): readonly string[
   );
 }
 
-function restoreCommand(parameters: Readonly<Record<string, string>>, profileId: string): string {
+export function runCommand(runbookId: string, parameters: Readonly<Record<string, string>>, profileId: string): string {
   const words = Object.entries(parameters).map(([name, value]) => `${name}=${shellWord(printable(value))}`);
-  return ['run', 'backup.restore', ...words, '--profile', shellWord(profileId)].join(' ');
+  return ['run', runbookId, ...words, '--profile', shellWord(profileId)].join(' ');
 }
 
-function wholeNumber(least: number): (typed: string) => number {
+/** Prints each stage of a preview as it begins, and returns true at the last one. */
+export function notingStages({ printer }: AppSession): (state: PreviewState<unknown>) => boolean {
+  let last = '';
+  return ({ stage }) => {
+    if (stage !== last && stage !== 'done') printer.note(drawIn(spokenLanguage()).say(`timeline.stage.${stage}`));
+    last = stage;
+    return stage === 'done';
+  };
+}
+
+export function wholeNumber(least: number): (typed: string) => number {
   return (typed) => {
     if (/^\d{1,5}$/.test(typed) && Number(typed) >= least) return Number(typed);
     throw new InvalidArgumentError(t('timeline.wholeNumber', { least }));
@@ -159,14 +176,7 @@ export function registerPreview(backups: Command): void {
         collections,
         id,
       };
-      let told = '';
-      const isDone = ({ stage }: PreviewState): boolean => {
-        if (stage !== told && stage !== 'done')
-          session.printer.note(drawIn(spokenLanguage()).say(`timeline.stage.${stage}`));
-        told = stage;
-        return stage === 'done';
-      };
-      return (await stateOf(session, 'timeline.preview', request, isDone, DAY_MS)).result!;
+      return (await stateOf(session, 'timeline.preview', request, notingStages(session), LONGEST_PREVIEW_MS)).result!;
     },
     lines: ({ value, changes, expired, collections = [] }, draw) => [
       ...(value ? draw.section('timeline.past', valueLines(value.past, draw)) : []),

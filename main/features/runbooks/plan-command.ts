@@ -15,6 +15,7 @@ import { terminalWords } from '../../terminal/words.ts';
 import { addWhereOptions, runWhere } from '../../worker/where.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
+import type { RevertPreview } from '../../../shared/model/revert.ts';
 
 const t = terminalWords(en, ar);
 
@@ -25,8 +26,17 @@ export function registerPlan(program: Command): void {
     .addHelpText('after', `\n${t('help.plan.more')}\n\nJSON (--json):${planJson()}`)
     .action((runbook: string, parameters: readonly string[], options: CommonOptions & { readonly from?: string }) =>
       runWhere(options, async (session) => {
-        const { view } = await makePlan(session, runbook, parameters, { from: options.from ?? null });
-        session.printer.result(view, () => [...planLines(view), t('nothingChanged')]);
+        const {
+          view,
+          plan,
+          runbook: info,
+        } = await makePlan(session, runbook, parameters, { from: options.from ?? null });
+        const { preview, lines } = await previewOf(session, { plan, runbook: info });
+        session.printer.result({ ...view, ...(preview && { preview }) }, () => [
+          ...planLines(view),
+          ...lines,
+          t('nothingChanged'),
+        ]);
         return view.blocked ? EXIT.blocked : EXIT.done;
       }),
     );
@@ -37,6 +47,17 @@ export interface MadePlan {
   readonly view: PlanView;
   readonly runbook: RunbookInfo;
   readonly chosen: ChosenProfile;
+}
+
+/** The counts and the sample of a revert. They hold values, so they are no part of its plan. */
+export async function previewOf(
+  session: AppSession,
+  { plan, runbook }: Pick<MadePlan, 'plan' | 'runbook'>,
+): Promise<{ readonly preview?: readonly RevertPreview[]; readonly lines: readonly string[] }> {
+  if (runbook.id !== 'backup.revert' || runbook.origin !== 'code' || plan.blocked) return { lines: [] };
+  const { previewOfPlan, previewLines } = await import('../backups/revert-commands.ts');
+  const preview = await previewOfPlan(session, plan);
+  return { preview, lines: previewLines(preview) };
 }
 
 export interface PlanWords {

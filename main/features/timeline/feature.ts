@@ -1,7 +1,8 @@
-// The timeline of both databases, and a look at a point in time before it is restored.
+// The timeline of both databases, and the previews of restores, reverts and the history of one value.
 
 import { timelineContract } from '../../../shared/contract/timeline.ts';
 import type { Feature } from '../feature.ts';
+import { openPreview } from './preview.ts';
 
 export const feature: Feature<typeof timelineContract> = {
   contract: timelineContract,
@@ -12,7 +13,22 @@ export const feature: Feature<typeof timelineContract> = {
       'timeline.read': async (asked) => read((await engine.fleet.storesOf(asked.profileId)).backups, asked),
       'timeline.losses': async ({ profileId }) =>
         recentLosses((await engine.fleet.storesOf(profileId)).backups, profileId, read, engine.clock.now()),
-      'timeline.preview': async (request) => (await import('./preview.ts')).openPreview(engine, request),
+      'timeline.preview': (request) =>
+        openPreview(engine, request, async (context, report) =>
+          request.database === 'mongo'
+            ? (await import('./preview-mongo.ts')).previewMongo(context, request, report)
+            : (await import('./preview-redis.ts')).previewRedis(context, request, report),
+        ),
+      'timeline.history': (request) =>
+        openPreview(engine, request, async (context, report) =>
+          (await import('./value-history.ts')).valueHistory(context, request, report),
+        ),
+      'timeline.revert': (request) =>
+        openPreview(engine, request, async (context, report) =>
+          (await import('./revert.ts')).previewOfRevert(context, request.parameters, report),
+        ),
+      'timeline.conflicts': async (request) =>
+        (await import('./revert.ts')).readConflicts((await engine.fleet.storesOf(request.profileId)).backups, request),
     };
   },
 };

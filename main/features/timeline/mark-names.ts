@@ -1,4 +1,4 @@
-// Finds the collections that the marks of MongoDB are about. Headers name none, so each slice with a mark is read, once and in the
+// Finds the collections, fields and keys that marks are about. Headers name none, so each slice with a mark is read, once and in the
 // background: a slice may hold a whole day, and the timeline must not wait for it.
 
 import { compareMoments } from '../../../shared/backups/moment.ts';
@@ -8,18 +8,20 @@ import type { Slice } from '../../../shared/model/coverage.ts';
 import type { Mark } from '../../../shared/model/timeline.ts';
 import type { ActivityMark } from '../../../shared/timeline/activity.ts';
 import { isBurst } from '../../../shared/timeline/marks.ts';
-import type { SetCatalogue } from '../../backup/catalogue.ts';
+import type { BackupCatalogue } from '../../backup/catalogue.ts';
 import { withinTime } from '../../kit/within-time.ts';
+import { markId } from '../../../shared/timeline/marks.ts';
 
 /** One reading of the timeline starts no further slice after so much. The next one goes on. */
 const MOST_READ_BYTES = 64 * 1024 * 1024;
+const MOST_READ_MARKS = 10;
 const MOST_REMEMBERED = 5000;
 /** Without the key, or while the store fails, marks are shown without names. */
 const RETRY_MS = 30_000;
 
 interface Source {
   readonly profileId: string;
-  readonly oplog: SetCatalogue;
+  readonly backups: BackupCatalogue;
   readonly slices: readonly Slice[];
 }
 
@@ -30,11 +32,12 @@ type Namer = (marks: readonly Mark[], source: Source, patienceMs: number) => Pro
 
 export function markNamer(clock: Clock, lifetime: Lifetime): Namer {
   const [known, failedMs] = [new Map<string, Found>(), new Map<string, number>()];
+  const ofBulk = new Map<string, Partial<Mark>>();
   const stop = new AbortController();
   let reading: Promise<void> | null = null;
   lifetime.add(() => (stop.abort(), reading ?? undefined));
 
-  const read = async (source: Source, slices: readonly Slice[]): Promise<void> => {
+  const read = async (source: Source, slices: readonly Slice[], bulk: readonly Mark[]): Promise<void> => {
     let leftBytes = MOST_READ_BYTES;
     for (const slice of slices) {
       if (leftBytes <= 0 || stop.signal.aborted) return;
@@ -44,23 +47,34 @@ export function markNamer(clock: Clock, lifetime: Lifetime): Namer {
         () => failedMs.set(slice.id, clock.now()),
       );
     }
+    for (const mark of bulk.slice(0, MOST_READ_MARKS)) {
+      const { mongoMarkRule, redisMarkRule } = await import('../../backup/revert/mark-rules.ts');
+      await (mark.database === 'mongo' ? mongoMarkRule : redisMarkRule)({ ...source, signal: stop.signal }, mark).then(
+        ({ names }) => ofBulk.set(bulkKey(source, mark), names),
+        () => failedMs.set(bulkKey(source, mark), clock.now()),
+      );
+    }
   };
 
   return async (marks, source, patienceMs) => {
-    for (const memory of [known, failedMs]) if (memory.size > MOST_REMEMBERED) memory.clear();
+    for (const memory of [known, ofBulk, failedMs]) if (memory.size > MOST_REMEMBERED) memory.clear();
     const marked = source.slices.filter(({ activity }) => activity?.marks.length);
     const slicesOf = (mark: Mark): readonly Slice[] =>
-      mark.database === 'mongo'
+      mark.database === 'mongo' && mark.kind !== 'updates'
         ? marked.filter(({ activity }) => activity!.marks.some((each) => isPart(each, mark)))
         : [];
+    const isUnread = (id: string): boolean =>
+      !known.has(id) && !ofBulk.has(id) && clock.now() - (failedMs.get(id) ?? 0) > RETRY_MS;
+    const bulk = marks.filter((mark) => mark.kind === 'updates' && isUnread(bulkKey(source, mark)));
     const unread = [
       ...new Set(marks.toSorted((a, b) => Number(isBurst(a)) - Number(isBurst(b))).flatMap(slicesOf)),
-    ].filter(({ id }) => !known.has(id) && clock.now() - (failedMs.get(id) ?? 0) > RETRY_MS);
-    if (unread.length > 0) {
-      reading ??= read(source, unread).finally(() => (reading = null));
+    ].filter(({ id }) => isUnread(id));
+    if (unread.length + bulk.length > 0) {
+      reading ??= read(source, unread, bulk).finally(() => (reading = null));
       await withinTime(reading, { clock, timeoutMs: patienceMs }).catch(() => undefined);
     }
     return marks.map((mark) => {
+      if (mark.kind === 'updates') return { ...mark, ...ofBulk.get(bulkKey(source, mark)) };
       const found = slicesOf(mark).map(({ id }) => known.get(id));
       // With only some of the names, the restore would bring back only a part.
       const collections = found.every((each) => each !== undefined) ? namesOf(mark, found.flat()) : [];
@@ -68,6 +82,8 @@ export function markNamer(clock: Clock, lifetime: Lifetime): Namer {
     });
   };
 }
+
+const bulkKey = ({ profileId }: Source, mark: Mark): string => `${profileId} ${markId(mark)}`;
 
 /** A dropped database is named by its collections, which MongoDB drops first. */
 function isPart(part: ActivityMark, mark: Mark): boolean {
@@ -84,7 +100,7 @@ function namesOf(mark: Mark, found: Found): readonly string[] {
   return [...sums].flatMap(([name, count]) => (count >= least ? [name] : [])).sort();
 }
 
-async function readNames({ oplog, profileId }: Source, slice: Slice, signal: AbortSignal): Promise<Found> {
+async function readNames({ backups: { oplog }, profileId }: Source, slice: Slice, signal: AbortSignal): Promise<Found> {
   const [{ entriesOf }, { openSlice }, { MongoActivity }] = await Promise.all([
     import('../../backup/mongo/oplog/entries.ts'),
     import('../../backup/mongo/oplog/open-slice.ts'),

@@ -1,24 +1,24 @@
-// A look at a point in time. It is a stream and no run, so that no value reaches a journal or a log, and it ends when nobody watches.
+// A look at saved values. It is a stream and no run, so that no value reaches a journal or a log, and it ends when nobody watches.
 
-import type { PreviewRequest } from '../../../shared/contract/timeline.ts';
 import type { PreviewState } from '../../../shared/model/timeline.ts';
 import type { OpenedStream } from '../../kit/handlers.ts';
 import { live } from '../../kit/live.ts';
 import type { Engine } from '../feature.ts';
+import type { RunbookContext } from '../../runbook/runbook.ts';
 
 export type Report = (stage: PreviewState['stage'], share?: number | null) => void;
 
-export async function openPreview(engine: Engine, request: PreviewRequest): Promise<OpenedStream<PreviewState>> {
+export async function openPreview<Result>(
+  engine: Engine,
+  request: { readonly profileId: string },
+  look: (context: RunbookContext, report: Report) => Promise<Result>,
+): Promise<OpenedStream<PreviewState<Result>>> {
   const [work, failed] = [new AbortController(), new AbortController()];
   const context = await engine.contextOf(request.profileId, work.signal);
-  const state = live<PreviewState>({ stage: 'starting', share: null, result: null }, []);
+  const state = live<PreviewState<Result>>({ stage: 'starting', share: null, result: null }, []);
   const report: Report = (stage, share = null) =>
     state.update(() => ({ stage, share: share && Math.round(share * 100) / 100, result: null }));
-  const preview =
-    request.database === 'mongo'
-      ? (await import('./preview-mongo.ts')).previewMongo(context, request, report)
-      : (await import('./preview-redis.ts')).previewRedis(context, request, report);
-  const ended = preview.then(
+  const ended = look(context, report).then(
     (result) => state.update(() => ({ stage: 'done', share: null, result })),
     (error: unknown) => failed.abort(error),
   );

@@ -21,7 +21,7 @@ import { mongoLane, redisLane, proofsOf } from '../../../shared/timeline/lanes.t
 const MOST_LISTED = 100;
 const PATIENCE_MS = 2000;
 const RECENT_MS = 30 * 60_000;
-const LOSSES: ReadonlySet<MarkKind> = new Set(['flushall', 'flushdb', 'drop', 'drop-database']);
+const LOSSES: ReadonlySet<MarkKind> = new Set(['flushall', 'flushdb', 'drop', 'drop-database', 'updates']);
 
 interface Asked {
   readonly profileId: string;
@@ -73,7 +73,7 @@ export function timelineReader({ clock, lifetime }: Pick<Engine, 'clock' | 'life
         marked: columnsOf(unlisted(lane.database), period),
         backups: backupsOf(sets, lane.database, period),
       })),
-      marks: await withNames([...listed], { profileId, oplog: backups.oplog, slices }, patienceMs),
+      marks: await withNames([...listed], { profileId, backups, slices }, patienceMs),
       moreMarks: marks.length - listed.size,
     };
   };
@@ -99,6 +99,14 @@ function savedRedis(bases: readonly RedisBase[], all: readonly RedisSlice[]): Sa
   const used = new Set<string>();
   for (const { pieces } of runsOf(all)) for (const { sliceId, from, to } of pieces) if (to > from) used.add(sliceId);
   const slices = all.filter(({ id }) => used.has(id));
+  // A bulk change is marked once it has ended, which may be in a slice without bytes.
+  const isNew = ({ kind, atMs }: ActivityMark): boolean =>
+    kind === 'updates' &&
+    !slices.some(({ activity }) =>
+      activity.marks.some((mark) => mark.kind === kind && mark.atMs <= atMs && atMs <= mark.toMs),
+    );
+  for (const slice of all)
+    if (slice.pieces.every(({ from, to }) => from === to) && slice.activity.marks.some(isNew)) slices.push(slice);
   const marks = slices.flatMap(({ activity, pieces }) =>
     activity.marks.map((mark) =>
       mark.kind === 'flushall' || mark.kind === 'flushdb' ? { ...mark, shards: shardsAt(pieces, mark.atMs) } : mark,

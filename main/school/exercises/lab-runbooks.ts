@@ -25,6 +25,7 @@ export const LAB_RUNBOOKS: ReadonlyMap<string, Readonly<Record<string, Parameter
     'mongo.failover': { successor: 'servers' },
     'mongo.create-index': { namespace: 'plain', keys: 'plain', unique: 'plain' },
     'backup.restore': { set: ['newest'], until: 'plain', redisStop: 'plain', redisNewer: 'plain' },
+    'backup.revert': { from: 'plain', to: 'plain', kinds: 'plain' },
     'apps.drain': { instance: 'plain' },
     'apps.undrain': { instance: 'plain' },
     'apps.deploy': { version: 'plain' },

@@ -32,6 +32,7 @@ import { OutOfReach, PlaceTag } from './worker/WorkerParts.tsx';
 import { type RunMoment, stepChanges, type StepRow, stepRows } from './step-rows.ts';
 import en from './en.json';
 import guidedEn from './guided/en.json';
+import { RevertResult } from '../backups/revert/RevertResult.tsx';
 
 export function RunScreen({ id: runId }: Pick<OneProps, 'id'>) {
   const t = useWords(en);
@@ -84,6 +85,7 @@ function Run({ state, isLive }: { readonly state: RunState; readonly isLive: boo
         }
       />
       <RunBanner state={state} rows={rows} texts={texts} nowMs={nowMs} />
+      {state.outputs['revert'] === state.run.id && state.run.endedMs !== null && <RevertResult run={state.run} />}
       <RunAftermath state={state} texts={texts} />
       <WaysOut state={state} texts={texts} />
       {isOneStep ? (

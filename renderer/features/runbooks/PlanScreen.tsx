@@ -35,6 +35,7 @@ import en from './en.json';
 import runEn from '../run/en.json';
 import commonEn from '../../words/en.json';
 import guidedEn from '../run/guided/en.json';
+import { RevertSample } from '../backups/revert/RevertSample.tsx';
 
 export function PlanScreen({ id: runbookId, parameters }: OneProps) {
   const t = useWords(en);
@@ -137,6 +138,9 @@ function PlanWorkspace({ runbook, profile, asked }: PlanWorkspaceProps) {
             <div className="stack gap-14 transition-opacity data-old:opacity-50" data-old={isOld(desk) || undefined}>
               <PlanOutcome plan={plan} runbook={runbook} />
               <PlanBlocks plan={plan} fields={runbook.fields} texts={texts} />
+              {runbook.id === 'backup.revert' && runbook.origin === 'code' && !plan.blocked && (
+                <RevertSample plan={plan} />
+              )}
               <PlanWarnings plan={plan} fields={runbook.fields} texts={texts} />
               <PlanDetails plan={plan} runbook={runbook} />
             </div>

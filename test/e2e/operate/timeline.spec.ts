@@ -26,7 +26,7 @@ test('continuous backup is turned on, and two clicks undo a flush and a drop', a
     expect((await demo.marsad('lab', 'accident')).code).toBe(0);
     await expect(redis('GET', 'cart:42')).resolves.toBeNull();
 
-    const marks = panel.getByRole('list', { name: 'Events that deleted data' }).getByRole('listitem');
+    const marks = panel.getByRole('list', { name: 'Events that deleted or overwrote data' }).getByRole('listitem');
     const drop = marks.filter({ hasText: 'Collection dropped (almashooq.orders)' });
     await drop.getByRole('button', { name: 'Preview' }).click();
     await panel.getByLabel('One document’s _id').fill('42');
@@ -60,6 +60,51 @@ test('continuous backup is turned on, and two clicks undo a flush and a drop', a
   } finally {
     await demo.marsad('backups', 'continuous', 'off');
     await orders.deleteOne({ _id: 42 });
+    await tidy(demo);
+  }
+});
+
+test('two clicks revert the accident, and keep what was written since @full', async ({ demo, open }) => {
+  const page = await open('#/backups');
+  const panel = page.getByRole('region', { name: 'Timeline' });
+  const shop = demo.mongo.db('almashooq');
+  const [orders, products] = [shop.collection<{ _id: number }>('orders'), shop.collection('products')];
+  const [product, ordered] = [(await products.findOne())!, await orders.countDocuments()];
+  await expect(panel.getByRole('checkbox')).toBeEnabled();
+  await panel.getByText('Continuous backup', { exact: true }).click();
+  try {
+    await expect(panel.getByText(/^(?:Redis|MongoDB): RPO/)).toHaveCount(2);
+    expect((await demo.marsad('lab', 'accident')).code).toBe(0);
+    await orders.insertOne({ _id: 43 });
+    await products.updateOne({ _id: product._id }, { $set: { price: 77 } });
+
+    await page.goto(page.url().replace(/#.*/, '#/fleet'));
+    for (const event of [/Bulk update of \W?almashooq.products \(price\)/, /Collection dropped/, /FLUSHALL on Redis/])
+      await expect(page.getByText(event)).toBeVisible();
+    await page.getByRole('link', { name: 'Revert all…' }).click();
+    await expect(page.getByRole('region', { name: 'What will change in MongoDB' })).toContainText(
+      /1\s*have a newer value/,
+    );
+    expect(await violations(page)).toEqual([]);
+    await startPlan(page);
+    await expect(page.getByRole('table', { name: 'Values that were not reverted' })).toContainText(
+      product._id.toHexString(),
+    );
+    expect(await products.countDocuments({ price: 0 })).toBe(0);
+    expect(await orders.countDocuments()).toBeGreaterThan(ordered);
+
+    await page.goto(page.url().replace(/#.*/, '#/backups'));
+    await panel.getByText('History of one document or key').click();
+    await panel.getByLabel('Collection name').fill('almashooq.products');
+    await panel.getByLabel('The document’s _id').fill(`ObjectId('${product._id.toHexString()}')`);
+    await panel.getByRole('button', { name: 'Show the history' }).click();
+    await expect(panel.getByRole('list', { name: 'Changes' }).getByRole('listitem').first()).toContainText(
+      /price\s*Before 0\s*After 77/,
+    );
+  } finally {
+    await demo.marsad('backups', 'continuous', 'off');
+    await orders.deleteOne({ _id: 43 });
+    await products.replaceOne({ _id: product._id }, product);
     await tidy(demo);
   }
 });

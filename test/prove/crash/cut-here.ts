@@ -18,6 +18,7 @@ const CUT_ELSEWHERE: ReadonlySet<string> = new Set([
   ...['redis.kill-script', 'redis.meet-nodes'], // they need a sick server, and their commands may be sent twice
   'maintenance.restart-members', // a person does the work
   'backup.prove-replay', // it needs two backups with slices between them, and only reads the stores until its one verdict
+  'backup.revert', // it needs saved writes and a mistake: test/prove/revert kills its console
   'apps.load', // GET alone: the load ends with its console, and leaves nothing
   'redis.command', // nobody can tell whether an unknown command has run: the run stops, and says so
 ]);

@@ -17,8 +17,8 @@ text:
 
     1. Stop the script, so that it cannot strike again.
     2. Find the extent: compare `DBSIZE` on all primaries.
-    3. On the **Backups** screen, find the flush on the timeline and press **Restore to just before this…**
-    4. Read the plan. Customers have kept writing, so keep the keys that were created since, which is the default.
+    3. On the **Backups** screen, find the flush on the timeline and press **Revert…**
+    4. Read the plan. A revert does the same replay, and merges the result with what customers have written since.
     5. Run it, and check some keys that you know.
 
     If Redis holds only a cache, let it refill instead. A restore is for data that exists nowhere else, such as sessions, baskets and queues.
@@ -37,8 +37,8 @@ text:
 
     1. أوقف السكربت حتى لا يتكرر الضرر.
     2. حدّد حجم الضرر بمقارنة `DBSIZE` في كل عقد primary.
-    3. في شاشة **النسخ الاحتياطية** ابحث عن لحظة المسح في الخط الزمني واضغط **استعادة إلى ما قبل ذلك…**
-    4. اقرأ الخطة. لقد واصل الزبائن الكتابة، فأبقِ المفاتيح التي أُنشئت بعد تلك اللحظة، وهذا هو السلوك الافتراضي.
+    3. في شاشة **النسخ الاحتياطية** ابحث عن لحظة المسح في الخط الزمني واضغط **تراجع…**
+    4. اقرأ الخطة. يعيد التراجع تطبيق الكتابات بالطريقة نفسها، ثم يدمج النتيجة مع ما كتبه الزبائن بعد ذلك.
     5. نفّذها، ثم افحص مفاتيح تعرفها.
 
     وإن لم يكن في Redis إلا cache فدعه يمتلئ من جديد. فالاستعادة للبيانات التي لا توجد في مكان آخر، كالجلسات والسلال والطوابير.

@@ -75,7 +75,7 @@ export async function withChangedIndex(
 }
 
 /** It keeps the place of an index of the same name. */
-function withSpec(collection: ModelledCollection, spec: Document): ModelledCollection {
+export function withSpec(collection: ModelledCollection, spec: Document): ModelledCollection {
   const byName = new Map([...collection.indexes, spec].map((each) => [each['name'], each]));
   return { ...collection, indexes: [...byName.values()] };
 }

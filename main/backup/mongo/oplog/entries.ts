@@ -59,7 +59,7 @@ export async function* entriesOf(slices: readonly OpenSlice[], upTo: Moment): As
   }
 }
 
-function entryOf(bytes: Buffer): Entry {
+export function entryOf(bytes: Buffer): Entry {
   const fields = fieldsOf(bytes);
   return { ...operationOf(fields), fields, bytes, at: momentOf(fields, 'ts') ?? '0.0' };
 }

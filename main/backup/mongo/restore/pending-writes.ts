@@ -34,7 +34,7 @@ export class PendingWrites {
     this.#isExact = isExact;
   }
 
-  add({ op, id, o }: SavedWrite): void {
+  add({ op, id, o }: Pick<SavedWrite, 'op' | 'id' | 'o'>): void {
     const key = `${id.type} ${id.bytes.toString('latin1')}`;
     const pending = this.#written.get(key);
     // A copy, or the whole chunk of the file would stay in memory.

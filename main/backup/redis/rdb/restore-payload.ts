@@ -47,7 +47,7 @@ export function writeRestoreArguments(out: CommandWriter, options: RestoreOption
 }
 
 const LAST_MOMENT = 2n ** 63n - 1n;
-const expiryText = (atMs: number): string => String(BigInt(atMs) < LAST_MOMENT ? BigInt(atMs) : LAST_MOMENT);
+export const expiryText = (atMs: number): string => String(BigInt(atMs) < LAST_MOMENT ? BigInt(atMs) : LAST_MOMENT);
 
 /** The whole command, for a value that arrives in portions. */
 export async function* restoreCommandParts(

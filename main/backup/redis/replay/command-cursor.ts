@@ -36,11 +36,11 @@ export class CommandCursor {
   #missing = 0;
   #nameCount = 0;
   readonly #names = Array.from({ length: NAME_BUCKETS }, (): KnownName | null => null);
-  readonly #watched: ReadonlySet<string>;
+  readonly #watched: Pick<ReadonlySet<string>, 'has'>;
   readonly #renamed = new Map<string, string>();
 
   /** It stops at each command in `watched`, and at the first one of any other name. */
-  constructor(watched: ReadonlySet<string>) {
+  constructor(watched: Pick<ReadonlySet<string>, 'has'>) {
     this.#watched = watched;
   }
 

@@ -1,4 +1,4 @@
-// Finds the commands in a replication stream that comes in portions of any size. It keeps no argument, so a value of any size passes, and
+// Finds the commands in a replication stream that comes in portions of any size. It keeps no value, so a value of any size passes, and
 // it allocates nothing.
 
 import { appError } from '../../../kit/app-error.ts';
@@ -41,6 +41,7 @@ export class CommandScanner {
   /** Throws `unsupported` if the bytes are not commands. */
   push(bytes: Buffer, atMs: number): void {
     const name = this.#name;
+    const { key } = this.#activity;
     const end = bytes.length;
     let partsLeft = this.#partsLeft;
     let bytesLeft = this.#bytesLeft;
@@ -52,6 +53,9 @@ export class CommandScanner {
         if (partsLeft === this.#parts) {
           let place = this.#nameBytes + 2 - bytesLeft;
           for (let from = at; from < next && place < name.length; from += 1) name[place++] = bytes[from]!;
+        } else if (partsLeft === this.#parts - 1) {
+          let place = this.#subcommandBytes + 2 - bytesLeft;
+          for (let from = at; from < next && place < key.length; from += 1) key[place++] = bytes[from]!;
         }
         bytesLeft -= next - at;
         at = next;
@@ -88,6 +92,13 @@ export class CommandScanner {
     if (isOfCluster || (start === TRIMSLOTS && this.#nameBytes === 9))
       this.migrations[Math.min(1, this.migrations.length)] = { atMs, offset };
     this.writes += 1;
-    this.#activity.command(this.#name, 0, Math.min(this.#nameBytes, this.#name.length), this.#parts, atMs);
+    this.#activity.command(
+      this.#name,
+      0,
+      Math.min(this.#nameBytes, this.#name.length),
+      this.#parts,
+      atMs,
+      this.#subcommandBytes,
+    );
   }
 }

@@ -146,7 +146,7 @@ function momentOf(until: string, field: string): Moment {
 }
 
 /** Waits a little for writes of a moment ago, if the saving is under way. Whoever asks next says what is not covered. */
-async function untilSaved(
+export async function untilSaved(
   context: RunbookContext,
   atMs: number,
   withinMs: number,

@@ -1,7 +1,7 @@
-// What destroyed data, newest first, each with the restore that undoes it.
+// What destroyed data, newest first, each with the revert and the restore that undo it.
 
 import type { Mark, Timeline } from '../../../../shared/model/timeline.ts';
-import { foremost, markWords, restoreBefore } from '../../../../shared/timeline/marks.ts';
+import { canRevert, foremost, isBurst, markWords, restoreBefore, revertOf } from '../../../../shared/timeline/marks.ts';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
 import { HealthWord } from '../../../components/Health.tsx';
 import { Disclosure } from '../../../components/Screen.tsx';
@@ -18,6 +18,12 @@ interface MarkListProps {
   readonly onLook: (mark: Mark) => void;
 }
 
+function dataHref(mark: Mark): string | undefined {
+  const [collection, pattern] = [mark.collections?.[0], mark.families?.[0]];
+  if (isBurst(mark) && collection) return href('mongo', undefined, { tab: 'data', collection });
+  return pattern && href('redis', undefined, { tab: 'keys', pattern });
+}
+
 export function MarkList({ timeline: { marks, moreMarks }, onLook }: MarkListProps) {
   const t = useWords(en);
   const say = useViewWords();
@@ -29,12 +35,23 @@ export function MarkList({ timeline: { marks, moreMarks }, onLook }: MarkListPro
           <span className="flex-[1_1_240px] min-w-0 wrap-anywhere">
             <HealthWord health="critical">{say(markWords(mark))}</HealthWord>
           </span>
+          {dataHref(mark) && (
+            <ButtonLink kind="quiet" href={dataHref(mark)!}>
+              {t('mark.data')}
+            </ButtonLink>
+          )}
           {mark.isRestorable ? (
             <>
               <Button kind="quiet" onPress={() => onLook(mark)}>
                 {t('mark.look')}
               </Button>
-              <ButtonLink href={href('runbooks', 'backup.restore', restoreBefore([mark]))}>
+              {canRevert(mark) && (
+                <ButtonLink href={href('runbooks', 'backup.revert', revertOf([mark]))}>{t('mark.revert')}</ButtonLink>
+              )}
+              <ButtonLink
+                kind={canRevert(mark) ? 'quiet' : 'plain'}
+                href={href('runbooks', 'backup.restore', restoreBefore([mark]))}
+              >
                 {t('mark.restore')}
               </ButtonLink>
             </>

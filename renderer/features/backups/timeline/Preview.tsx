@@ -1,23 +1,21 @@
 // One key or document at the chosen time beside its value now, or a count of what a restore would change.
 
-import { useEffect, useState } from 'react';
+import { useState } from 'react';
 import type { PreviewRequest } from '../../../../shared/contract/timeline.ts';
-import type { AppError } from '../../../../shared/errors.ts';
-import type { Database, Mark, PreviewedValue, PreviewResult, PreviewState } from '../../../../shared/model/timeline.ts';
+import type { Database, Mark, PreviewedValue, PreviewResult } from '../../../../shared/model/timeline.ts';
 import { changeWords } from '../../../../shared/timeline/parts.ts';
 import { restorePreviewed } from '../../../../shared/timeline/previewed.ts';
 import { viewText } from '../../../../shared/views/view.ts';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
 import { Segmented, TextField } from '../../../components/Field.tsx';
-import { ProgressBar } from '../../../components/Progress.tsx';
 import { Scrollable } from '../../../components/Screen.tsx';
 import { ErrorNote } from '../../../components/States.tsx';
 import { href } from '../../../route.ts';
-import { watch } from '../../../rpc/connection.ts';
 import { useShownProfileId } from '../../../stores/profile-store.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
 import en from './en.json';
+import { PreviewProgress, usePreview } from './PreviewProgress.tsx';
 
 interface PreviewProps {
   /** Those that can be restored to the time; at least one. */
@@ -39,7 +37,10 @@ export function Preview({ databases, until, mark }: PreviewProps) {
   const database = databases.find((each) => each === wanted) ?? databases[0]!;
   const at = until[database];
   // An answer about another time or database is not shown.
-  const { state, error } = usePreview(asked?.at === at && asked.database === database ? asked : null);
+  const { state, error } = usePreview(
+    'timeline.preview',
+    asked?.at === at && asked.database === database ? asked : null,
+  );
   const one = database === 'redis' ? key : id;
   const ask = (): void => {
     const what =
@@ -85,32 +86,12 @@ export function Preview({ databases, until, mark }: PreviewProps) {
       </div>
       {error && <ErrorNote error={error} />}
       <output className="stack gap-6">
-        {isBusy && <span className="small">{say(`timeline.stage.${state.stage}`)}</span>}
-        {isBusy && (
-          <ProgressBar share={state.share} label={say(`timeline.stage.${state.stage}`)} className="h-5 bg-raised" />
-        )}
+        <PreviewProgress state={state} />
         {state?.result && <Result result={state.result} />}
       </output>
       {asked && state?.result && <RestoreLink asked={asked} result={state.result} />}
     </section>
   );
-}
-
-/** Not a shared stream: those are opened again when they end, and closed while the page is hidden. */
-function usePreview(request: PreviewRequest | null): { readonly state?: PreviewState; readonly error?: AppError } {
-  const [seen, setSeen] = useState<{ of: PreviewRequest; state?: PreviewState; error?: AppError }>();
-  useEffect(() => {
-    if (request === null) return undefined;
-    return watch('timeline.preview', request, {
-      onState: (state) => setSeen({ of: request, state }),
-      onEnd: (error) =>
-        setSeen((last) =>
-          last?.of === request && last.state?.result ? last : { of: request, ...(error && { error }) },
-        ),
-    });
-  }, [request]);
-  if (request === null) return {};
-  return seen?.of === request ? seen : { state: { stage: 'starting', share: null, result: null } };
 }
 
 /** Plans the restore of what was looked at, and of nothing else. */

@@ -1,8 +1,8 @@
-// On the board and above the timeline: the last flush or drop of each database, with the restore that undoes it. It is no problem of the fleet, because most
+// On the board and above the timeline: the last flush, drop and bulk change of each database, with the ways back. It is no problem of the fleet, because most
 // are meant: it raises no alert, and it goes by itself.
 
 import { useState } from 'react';
-import { markWords, restoreBefore } from '../../../../shared/timeline/marks.ts';
+import { markWords, restoreBefore, revertOf, isBurst } from '../../../../shared/timeline/marks.ts';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
 import { Notice } from '../../../components/States.tsx';
 import { href } from '../../../route.ts';
@@ -15,6 +15,16 @@ import { formatTime } from '../../../words/format.ts';
 import { useWords } from '../../../words/words.ts';
 import { TIMELINE_PERIOD_MS } from './use-timeline.ts';
 import en from './en.json';
+import type { RunSummary } from '../../../../shared/model/run.ts';
+
+const TOGETHER_MS = 60_000;
+
+/** A revert with conflicts has done all that it can. */
+function hasBroughtBack({ runbookId, status }: RunSummary): boolean {
+  return runbookId === 'backup.revert'
+    ? status === 'done' || status === 'incomplete'
+    : runbookId === 'backup.restore' && status === 'done';
+}
 
 export function RecentLoss({ isOnTimeline = false }: { readonly isOnTimeline?: boolean }) {
   const t = useWords(en);
@@ -24,13 +34,20 @@ export function RecentLoss({ isOnTimeline = false }: { readonly isOnTimeline?: b
   const [, setSeen] = useState(0);
   const restoredMs = useStream('runs.watch', {}, ({ data }) =>
     Object.values(data?.runs ?? {})
-      .filter((run) => run.profileId === profileId && run.runbookId === 'backup.restore')
-      .reduce((last, run) => (run.status === 'done' && !run.dryRun ? Math.max(last, run.endedMs ?? 0) : last), 0),
+      .filter((run) => run.profileId === profileId && !run.dryRun)
+      .reduce((last, run) => (hasBroughtBack(run) ? Math.max(last, run.endedMs ?? 0) : last), 0),
   );
   const sinceMs = Math.max(restoredMs, Number(localStorage.getItem(remembered)));
   const read = (signal: AbortSignal) => call('timeline.losses', { profileId }, { signal });
   const recent = (useAskedAgain(profileId, '', read, TIMELINE_PERIOD_MS) ?? []).filter(({ atMs }) => atMs > sinceMs);
-  const marks = recent.filter((mark) => mark === recent.find(({ database }) => database === mark.database));
+  const latest = recent.filter(
+    (mark) => mark === recent.find((each) => each.database === mark.database && isBurst(each) === isBurst(mark)),
+  );
+  // Beside another event, a bulk write to Redis is mostly the application filling its cache again.
+  const loss = latest.find((mark) => !isBurst(mark)) ?? latest.find(({ database }) => database === 'mongo');
+  const marks = latest.filter(
+    (mark) => !loss || !isBurst(mark) || (mark.database === 'mongo' && Math.abs(loss.atMs - mark.atMs) <= TOGETHER_MS),
+  );
   if (marks.length === 0) return null;
   const dismiss = (): void => {
     localStorage.setItem(remembered, String(marks[0]!.atMs));
@@ -48,18 +65,22 @@ export function RecentLoss({ isOnTimeline = false }: { readonly isOnTimeline?: b
           {!isOnTimeline && <ButtonLink href={href('backups')}>{t('loss.timeline')}</ButtonLink>}
           <ButtonLink
             kind={isOnTimeline ? 'plain' : 'primary'}
-            href={href('runbooks', 'backup.restore', restoreBefore(marks))}
+            href={href('runbooks', 'backup.revert', revertOf(marks))}
           >
-            {t(marks.length > 1 ? 'loss.both' : 'mark.restore')}
+            {t(marks.length > 1 ? 'loss.revertAll' : 'mark.revert')}
+          </ButtonLink>
+          <ButtonLink href={href('runbooks', 'backup.restore', restoreBefore(marks))}>
+            {t(marks.some(({ database }) => database !== marks[0]!.database) ? 'loss.both' : 'mark.restore')}
           </ButtonLink>
         </>
       }
     >
       {marks.map((mark) => (
-        <p key={mark.database} className="wrap-anywhere">
+        <p key={`${mark.database} ${mark.kind}`} className="wrap-anywhere">
           <bdi>{formatTime(mark.atMs)}</bdi> · {say(markWords(mark))}
         </p>
       ))}
+      <p>{t('loss.choice')}</p>
       {recent.length > marks.length && <p>{t('loss.earlier', { marks: recent.length - marks.length })}</p>}
     </Notice>
   );

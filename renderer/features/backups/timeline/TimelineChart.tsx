@@ -3,7 +3,7 @@
 
 import type { CSSProperties } from 'react';
 import type { Lane, Period, Timeline } from '../../../../shared/model/timeline.ts';
-import { isBurst, markWords, restoreBefore } from '../../../../shared/timeline/marks.ts';
+import { isBurst, markWords, restoreBefore, canRevert, revertOf } from '../../../../shared/timeline/marks.ts';
 import { abandonedWords, gapWords, proofWords } from '../../../../shared/timeline/parts.ts';
 import { Swatch } from '../../../components/Health.tsx';
 import { href } from '../../../route.ts';
@@ -146,8 +146,14 @@ function LaneRow({ lane, timeline }: { readonly lane: Lane; readonly timeline: T
           className={styles.mark}
           data-burst={isBurst(mark) || undefined}
           style={placeOf(mark.atMs, timeline)}
-          href={mark.isRestorable ? href('runbooks', 'backup.restore', restoreBefore([mark])) : undefined}
-          title={t(mark.isRestorable ? 'mark.title' : 'mark.lost', {
+          href={
+            canRevert(mark)
+              ? href('runbooks', 'backup.revert', revertOf([mark]))
+              : mark.isRestorable
+                ? href('runbooks', 'backup.restore', restoreBefore([mark]))
+                : undefined
+          }
+          title={t(canRevert(mark) ? 'mark.revertTitle' : mark.isRestorable ? 'mark.title' : 'mark.lost', {
             what: say(markWords(mark)),
             at: formatExactTime(mark.atMs),
           })}

@@ -19,6 +19,7 @@ import { TimelineChart } from './TimelineChart.tsx';
 import { useTimeline } from './use-timeline.ts';
 import en from './en.json';
 import { LaneParts } from './LaneParts.tsx';
+import { HistoryLookup } from '../history/HistoryLookup.tsx';
 
 const MINUTE_MS = 60_000;
 const ZOOMS = { '5m': 5, '1h': 60, '6h': 360, '1d': 1440, '7d': 7 * 1440, '30d': 30 * 1440 } as const;
@@ -111,6 +112,7 @@ export function TimelinePanel({ sets }: { readonly sets: readonly BackupSet[] })
               <LaneParts lanes={timeline.lanes} />
             </Disclosure>
             <MarkList timeline={timeline} onLook={lookBefore} />
+            <HistoryLookup databases={timeline.lanes.map(({ database }) => database)} />
             <ChosenTime sets={sets} lanes={timeline.lanes} chosen={chosen} onChoose={choose} />
           </>
         )}

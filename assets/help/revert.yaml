@@ -1,0 +1,32 @@
+chapter: backups
+order: 6
+screens: [backups]
+title:
+  en: Revert a mistake
+  ar: التراجع عن خطأ
+when:
+  en: An update ran without its filter, or somebody deleted the wrong data, and customers have kept writing since. A revert takes back only the mistake.
+  ar: نُفّذ تعديل بلا فلتر، أو حذف أحدهم بيانات بالخطأ، وواصل الزبائن الكتابة بعد ذلك. يلغي التراجع الخطأ وحده.
+steps:
+  - en: Open **Backups**, and find the event on the **Timeline**. If it has no mark, open **History of one document or key** to find its time.
+    ar: افتح **النسخ الاحتياطية** وابحث عن الحدث في **الخط الزمني**. وإن لم تكن له علامة فافتح **سجل تغييرات مستند أو مفتاح** لتعرف وقته.
+    go: '#/backups'
+  - en: Press **Revert…**. Read the counts and the sample, and start the run. Clients can keep writing.
+    ar: اضغط **تراجع…**. اقرأ الأعداد والعيّنة ثم ابدأ التنفيذ. يمكن للعملاء مواصلة الكتابة.
+  - en: Check the **Conflicts** of the run. These values were written again after the mistake, and were left as they are.
+    ar: راجع **التعارضات** في شاشة التنفيذ. هذه قيم كُتبت مرة أخرى بعد الخطأ فتُركت كما هي.
+commands:
+  - run: marsad backups history --key cart:42
+    en: Lists the changes of one key, each with the command that reverts it.
+    ar: يسرد تغييرات مفتاح واحد، مع أمر التراجع عن كل منها.
+  - run: marsad plan backup.revert from='2026-11-20 11:02' to='2026-11-20 11:03' collections=shop.products fields=price
+    en: Shows what reverting the price changes of that minute would do.
+    ar: يعرض نتيجة التراجع عن تغييرات الأسعار في تلك الدقيقة.
+trouble:
+  - en: Values that clients computed from the bad ones, such as the total of an order, are not repaired.
+    ar: لا تُصلَح القيم التي حسبها العملاء من القيم الخاطئة، كإجمالي الطلب.
+  - en: If you reverted too much, press **Undo this revert…** on the screen of the run.
+    ar: إن تراجعت عن أكثر مما تريد فاضغط **إلغاء هذا التراجع…** في شاشة التنفيذ.
+next: [restore-to-a-moment, continuous-backup]
+more: [docs/revert.md]
+keywords: [flashback, updateMany, deleteMany, bad update, document history, key history, three-way merge]

@@ -1,0 +1,180 @@
+// Tells a bulk change from usual traffic. Its writes have one shape, come much faster than that shape usually does, reach each document or
+// key about once, and end. It sees only hashes, and is called for every write.
+
+import { SAME_EVENT_MS, type ActivityMark } from '../../../shared/timeline/activity.ts';
+import type { Moment } from '../../../shared/backups/moment.ts';
+
+/** The smallest bulk change. Single writes of MongoDB need more, because applications send many of those. */
+export const LEAST_BULK = 200;
+export const LEAST_BULK_OF_SINGLES = 1000;
+/** How many times faster than usual it is, at least. */
+export const ABOVE_USUAL = 3;
+const LEAST_PER_MS = 0.1;
+/** A server updates faster than this by itself. What is slower may be a client without retryable writes. */
+const COMMAND_PER_MS = 1;
+/** What lasts longer is the new usual. */
+const LONGEST_MS = 10 * 60_000;
+const GROUP_MS = 250;
+const GROUP_GAP_MS = 50;
+const LEAST_GROUP = 5;
+const MEMORY_MS = 30_000;
+const SAMPLED_IDS = 64;
+const MOST_SHAPES = 2000;
+
+interface Writes {
+  atMs: number;
+  toMs: number;
+  count: number;
+  before: Moment | undefined;
+}
+
+interface Shape {
+  readonly least: number;
+  /** Its writes come from one command on the server, so they are marked without waiting for their end. */
+  readonly isOneCommand: boolean;
+  usualPerMs: number;
+  /** The latest writes that came without a gap. */
+  readonly group: Writes;
+  previous: Writes;
+  wasRaised: boolean;
+  burst: (Writes & { reported: number; revisits: number; readonly ids: Set<number> }) | null;
+  lastId: number;
+  isActive: boolean;
+}
+
+export type WriteOrigin = 'command' | 'singles' | 'unknown';
+
+export class BulkDetector {
+  readonly #shapes = new Map<number | string, Shape>();
+  readonly #marks: ActivityMark[] = [];
+
+  write(key: number | string, origin: WriteOrigin, id: number, atMs: number, count: number, before?: Moment): void {
+    const shape = this.#shapes.get(key) ?? this.#add(key, origin, atMs);
+    const { group } = shape;
+    if (atMs - group.atMs >= GROUP_MS || atMs - group.toMs > GROUP_GAP_MS) this.#endGroup(shape, atMs);
+    if (group.count === 0) [group.atMs, group.before] = [atMs, before];
+    group.toMs = atMs;
+    group.count += count;
+    const { burst } = shape;
+    if (burst && id !== shape.lastId) {
+      if (burst.ids.has(id)) burst.revisits += 1;
+      else if (burst.ids.size < SAMPLED_IDS) burst.ids.add(id);
+    }
+    shape.lastId = id;
+    shape.isActive = true;
+  }
+
+  /** `streamMs`: the time that the stream has reached. */
+  take(streamMs: number): readonly ActivityMark[] {
+    for (const shape of this.#shapes.values()) {
+      const isCommand =
+        shape.isOneCommand &&
+        (shape.burst === null || lengthOf(shape.burst) <= SAME_EVENT_MS || rateOf(shape.burst) >= COMMAND_PER_MS);
+      if (!shape.isActive || isCommand || streamMs - shape.group.toMs > SAME_EVENT_MS) {
+        this.#endGroup(shape, Math.max(streamMs, shape.group.toMs));
+        this.#report(shape);
+      }
+      shape.isActive = false;
+    }
+    return this.#marks.splice(0);
+  }
+
+  #add(key: number | string, origin: WriteOrigin, atMs: number): Shape {
+    if (this.#shapes.size >= MOST_SHAPES) {
+      const weight = ({ burst, group, usualPerMs }: Shape): number =>
+        (burst?.count ?? 0) + group.count + usualPerMs * MEMORY_MS;
+      for (const [rare] of [...this.#shapes].sort(([, a], [, b]) => weight(a) - weight(b)).slice(0, MOST_SHAPES / 2))
+        this.#shapes.delete(rare);
+    }
+    const least = origin === 'singles' ? LEAST_BULK_OF_SINGLES : LEAST_BULK;
+    const group = { atMs, toMs: atMs, count: 0, before: undefined };
+    const shape = {
+      least,
+      isOneCommand: origin === 'command',
+      usualPerMs: 0,
+      group,
+      previous: group,
+      wasRaised: false,
+      burst: null,
+      lastId: -1,
+      isActive: true,
+    };
+    this.#shapes.set(key, shape);
+    return shape;
+  }
+
+  #endGroup(shape: Shape, nowMs: number): void {
+    const { group } = shape;
+    const expected = ABOVE_USUAL * shape.usualPerMs * Math.max(GROUP_GAP_MS, group.toMs - group.atMs);
+    const follows = shape.burst !== null && group.atMs - shape.burst.toMs <= GROUP_GAP_MS;
+    // Random traffic comes in small clusters. Where there is none, even a few writes may be the edge of a burst.
+    const isEdge = shape.usualPerMs * SAME_EVENT_MS < 1 && (follows || shape.isOneCommand);
+    const isRaised = group.count > expected + (isEdge ? 0 : LEAST_GROUP);
+    // Traffic that has just begun looks like a burst, and must not hide a real one.
+    if (
+      shape.burst &&
+      lengthOf(shape.burst) > SAME_EVENT_MS &&
+      shape.burst.reported === 0 &&
+      group.count > 10 * rateOf(shape.burst) * GROUP_MS
+    )
+      learn(shape);
+    // Amid other traffic, the first and last writes of a burst hide in the groups next to it.
+    if (isRaised || (follows && shape.wasRaised && group.count > 0)) {
+      shape.burst ??= {
+        ...(group.atMs - shape.previous.toMs <= GROUP_GAP_MS ? shape.previous : group),
+        count: 0,
+        reported: 0,
+        revisits: 0,
+        ids: new Set(),
+      };
+      shape.burst.toMs = group.toMs;
+      shape.burst.count += group.count;
+    } else shape.usualPerMs += group.count / MEMORY_MS;
+    shape.usualPerMs *= Math.exp(Math.min(0, group.atMs - nowMs) / MEMORY_MS);
+    if (group.count > 0) [shape.previous, shape.wasRaised] = [{ ...group }, isRaised];
+    [group.atMs, group.count] = [nowMs, 0];
+
+    if (shape.burst === null) return;
+    if (isTraffic(shape.burst)) learn(shape);
+    else if (nowMs - shape.burst.toMs > (shape.burst.count < shape.least ? GROUP_MS : SAME_EVENT_MS)) {
+      this.#report(shape);
+      if (shape.burst.count <= LEAST_GROUP) shape.usualPerMs += shape.burst.count / MEMORY_MS;
+      shape.burst = null;
+    }
+  }
+
+  #report({ burst, least, usualPerMs }: Shape): void {
+    if (burst === null || burst.count === burst.reported) return;
+    // A stream that stalls delivers some seconds of usual traffic at once.
+    if (burst.count < Math.max(least, usualPerMs * ABOVE_USUAL * Math.max(1000, lengthOf(burst)))) return;
+    const { atMs, toMs, count, reported, before } = burst;
+    this.#marks.push({
+      kind: 'updates',
+      atMs: Math.floor(atMs),
+      toMs: Math.floor(toMs),
+      count: count - reported,
+      ...(before && { before }),
+    });
+    burst.reported = count;
+  }
+}
+
+const lengthOf = ({ atMs, toMs }: Writes): number => Math.max(GROUP_MS, toMs - atMs);
+const rateOf = (writes: Writes): number => writes.count / lengthOf(writes);
+
+function isTraffic(burst: NonNullable<Shape['burst']>): boolean {
+  const isSlow = lengthOf(burst) > SAME_EVENT_MS && rateOf(burst) < LEAST_PER_MS;
+  return isSlow || burst.revisits > 2 * SAMPLED_IDS || lengthOf(burst) > LONGEST_MS;
+}
+
+function learn(shape: Shape): void {
+  shape.usualPerMs = Math.max(shape.usualPerMs, rateOf(shape.burst!));
+  shape.burst = null;
+}
+
+/** Fits a small integer, so that a map needs no allocation for it. */
+export function hashOfBytes(bytes: Uint8Array, from: number, to: number, seed = 0): number {
+  let hash = seed;
+  for (let at = from; at < to; at += 1) hash = (Math.imul(hash, 0x01000193) ^ bytes[at]!) & 0x3fffffff;
+  return hash;
+}

@@ -1,0 +1,168 @@
+// From a mark of the timeline to the writes that it stands for. A header has only its times, so the stream around a burst is read for
+// the shapes that came much faster than before it.
+
+import { compareMoments, momentOfMs, msOfMoment, type Moment } from '../../../shared/backups/moment.ts';
+import type { Mark } from '../../../shared/model/timeline.ts';
+import { isBurst, markId, type MarkName } from '../../../shared/timeline/marks.ts';
+import { appError } from '../../kit/app-error.ts';
+import { ABOVE_USUAL, LEAST_BULK, LEAST_BULK_OF_SINGLES } from '../activity/bulk-detector.ts';
+import { isUsers } from '../activity/mongo-activity.ts';
+import { OVERWRITES, parseMongoShape, redisShape } from '../activity/write-shapes.ts';
+import type { BackupCatalogue } from '../catalogue.ts';
+import { openSlice } from '../mongo/oplog/open-slice.ts';
+import { readSlices } from '../read-coverage.ts';
+import { redisAnswerAt } from '../recovery/planner.ts';
+import { OplogReader, shapeOfOperation } from './mongo/oplog-reader.ts';
+import { namesIn, overlap } from './paths.ts';
+import { kindOfCommand } from './redis/commands.ts';
+import { writtenValue } from './redis/key-survey.ts';
+import { StreamReader, type StreamCommand } from './redis/stream-reader.ts';
+import type { MongoRule, WriteRule } from './selection.ts';
+
+export interface MarkSource {
+  readonly backups: BackupCatalogue;
+  readonly profileId: string;
+  readonly signal: AbortSignal;
+}
+
+export interface MarkRule<Rule> {
+  readonly rule: Rule;
+  readonly names: Pick<Mark, 'collections' | 'fields' | 'families'>;
+}
+
+const USUAL_MS = 10_000;
+/** The mark of a burst of deletes may lack its last second. */
+const TAIL_MS = 2000;
+const PAUSE_MS = 250;
+/** With this share of equal values, the others were written by somebody else. */
+const SAME_VALUE_SHARE = 0.9;
+const NO_VALUE = Buffer.alloc(0);
+
+class ShapeTally {
+  readonly shapes = new Map<string, { usual: number; count: number; toMs: number; value: Buffer; lead: number }>();
+  readonly #mark: MarkName;
+
+  constructor(mark: MarkName) {
+    this.#mark = mark;
+  }
+
+  add(shape: string, atMs: number, value: Buffer): void {
+    const mark = this.#mark;
+    if (atMs < mark.atMs - USUAL_MS || atMs > mark.toMs + TAIL_MS) return;
+    const tally = this.shapes.get(shape) ?? { usual: 0, count: 0, toMs: mark.toMs, value: NO_VALUE, lead: 0 };
+    this.shapes.set(shape, tally);
+    if (atMs < mark.atMs) tally.usual += 1;
+    else if (atMs <= mark.toMs) {
+      tally.count += 1;
+      // Boyer and Moore's majority vote.
+      if (tally.lead === 0) tally.value = Buffer.from(value);
+      tally.lead += tally.value.equals(value) ? 1 : -1;
+    } else if (mark.kind === 'deletes' && atMs - tally.toMs <= PAUSE_MS) tally.toMs = Math.max(tally.toMs, atMs);
+  }
+
+  bulk(leastOf: (shape: string) => number): readonly string[] {
+    const share = Math.max(PAUSE_MS, this.#mark.toMs - this.#mark.atMs) / USUAL_MS;
+    return [...this.shapes].flatMap(([shape, { usual, count }]) =>
+      count >= leastOf(shape) && count > ABOVE_USUAL * usual * share ? [shape] : [],
+    );
+  }
+
+  ruleFor(shapes: readonly string[]): WriteRule {
+    const toMs = shapes.reduce((last, shape) => Math.max(last, this.shapes.get(shape)!.toMs), this.#mark.toMs);
+    if (shapes.length === 0)
+      throw appError('not_found', 'revert.no-such-mark', { mark: markId(this.#mark) }, { details: { field: 'mark' } });
+    const onlyValue = (shape: string): Buffer | null => {
+      const { value, lead, count, usual } = this.shapes.get(shape)!;
+      // In MongoDB a shape without other traffic is one command, whatever it computed.
+      const mayBeMixed = this.#mark.kind === 'updates' && (this.#mark.database === 'redis' || usual > 0);
+      return mayBeMixed && lead >= (2 * SAME_VALUE_SHARE - 1) * count ? value : null;
+    };
+    return { ...windowOf({ ...this.#mark, toMs }), shapes: new Map(shapes.map((shape) => [shape, onlyValue(shape)])) };
+  }
+}
+
+function windowOf({ kind, atMs, toMs }: MarkName): WriteRule {
+  return {
+    fromMs: atMs,
+    toMs: toMs + 1,
+    kinds: [kind === 'updates' ? 'update' : kind === 'deletes' ? 'delete' : 'drop'],
+  };
+}
+
+const distinct = (names: readonly string[]): readonly string[] =>
+  [...new Set(names)].filter((name) => name !== '').sort();
+
+export async function mongoMarkRule(
+  { backups: { oplog }, profileId, signal }: MarkSource,
+  mark: MarkName,
+): Promise<MarkRule<MongoRule>> {
+  const after = mark.before!;
+  // A cluster time may be ahead of the clock, so both are counted from the mark's beginning.
+  const [from, upTo] = [-USUAL_MS, mark.toMs - mark.atMs + TAIL_MS + 2000].map((ms) =>
+    momentOfMs(msOfMoment(after) + ms),
+  ) as [Moment, Moment];
+  if (!isBurst(mark)) return { rule: { ...windowOf(mark), after, upTo }, names: {} };
+  const near = (await readSlices(oplog, profileId))
+    .filter((slice) => compareMoments(slice.upTo, from) >= 0 && compareMoments(slice.after, upTo) < 0)
+    .sort((a, b) => compareMoments(a.after, b.after));
+  const slices = await Promise.all(near.map((slice) => openSlice({ oplog, profileId, signal }, slice)));
+  const [tally, op] = [new ShapeTally(mark), mark.kind === 'updates' ? 'u' : 'd'];
+  await new OplogReader({ slices, client: null, signal }, from).read((operation) => {
+    if (operation.op === op && isUsers(operation.namespace))
+      tally.add(shapeOfOperation(operation), operation.atMs, operation.o);
+  }, upTo);
+
+  const bulk = tally
+    .bulk((shape) => (parseMongoShape(shape).hasSession ? LEAST_BULK_OF_SINGLES : LEAST_BULK) / 2)
+    .map(parseMongoShape);
+  // One `updateMany` logs other fields for a document that had some of the values already, or lacked their parent.
+  const belongs = (shape: string): boolean => {
+    const { namespace, hasSession, paths } = parseMongoShape(shape);
+    return bulk.some(
+      (main) =>
+        main.namespace === namespace &&
+        main.hasSession === hasSession &&
+        (hasSession
+          ? main.paths.join() === paths.join()
+          : paths.some((path) => main.paths.some((each) => overlap(each, path)))),
+    );
+  };
+  return {
+    rule: { ...tally.ruleFor(tally.bulk(() => 1).filter(belongs)), after, upTo },
+    names: {
+      collections: distinct(bulk.map(({ namespace }) => namespace.replaceAll(',', '*'))),
+      fields: distinct(bulk.flatMap(({ paths }) => paths.map((path) => namesIn(path).join('.')))),
+    },
+  };
+}
+
+export async function redisMarkRule(
+  { backups, profileId, signal }: MarkSource,
+  mark: MarkName,
+): Promise<MarkRule<WriteRule>> {
+  if (!isBurst(mark)) return { rule: windowOf(mark), names: {} };
+  const answer = await redisAnswerAt(backups, profileId, { atMs: mark.atMs });
+  const tally = new ShapeTally(mark);
+  const counts = (command: StreamCommand): boolean =>
+    mark.kind === 'updates'
+      ? OVERWRITES.has(command.name)
+      : kindOfCommand(command) === 'delete' && !command.mayBeExpiry;
+  for (const { offset, pieces } of answer.possible ? answer.point.shards : []) {
+    const earlier = pieces.findLast(({ toMs, resumeAt, to }) => toMs < mark.atMs - USUAL_MS && resumeAt <= to);
+    for await (const commands of new StreamReader(Math.max(offset, earlier?.resumeAt ?? 0), 0).read(
+      backups.stream,
+      pieces,
+      signal,
+    )) {
+      if (commands[0]!.atMs > mark.toMs + TAIL_MS) break;
+      for (const each of commands.filter(counts))
+        tally.add(redisShape(each.name, each.words), each.atMs, writtenValue(each));
+    }
+  }
+  // Deletes by a pattern may reach families of any size.
+  const shapes = tally.bulk((shape) =>
+    mark.kind === 'deletes' && tally.shapes.get(shape)!.usual === 0 ? 1 : LEAST_BULK / 2,
+  );
+  const part = (index: number): readonly string[] => distinct(shapes.map((shape) => shape.split('\0')[index]!));
+  return { rule: tally.ruleFor(shapes), names: { families: part(1), fields: part(2) } };
+}

@@ -1,0 +1,166 @@
+// Brings the indexes and options of a dropped collection back, into the one that the application may have created since. Whatever would
+// delete or refuse a newer document is left out and named.
+
+import type { Collection, Document, MongoClient } from 'mongodb';
+import type { SkippedDefinition } from '../../../../shared/model/revert.ts';
+import { appError } from '../../../kit/app-error.ts';
+import {
+  comparableIndexes,
+  differencesOf,
+  isMadeWithCollection,
+  withoutIcuVersion,
+  type Metadata,
+} from '../../mongo/collections/metadata.ts';
+import { namespaceOf, type Place } from '../../mongo/collections/names.ts';
+import type { ModelledCollection } from '../../mongo/oplog/catalogue-model.ts';
+import { buildIndexes, isAccepted } from '../../mongo/restore/build-indexes.ts';
+import { LONGEST_LOSS_MS } from '../../mongo/server-errors.ts';
+import { liveDefinition } from './live-documents.ts';
+import { requireMergeable } from './mongo-mistake.ts';
+
+export interface DefinitionPlan {
+  readonly collection: ModelledCollection;
+  /** The options to create it with. Null if it exists. */
+  readonly create: Document | null;
+  readonly indexes: readonly Document[];
+  /** Set once the documents are back, because they may be older than the validator. */
+  readonly modify: Document;
+  readonly skipped: readonly SkippedDefinition[];
+}
+
+type Reason = SkippedDefinition['reason'];
+
+const VALIDATION = ['validator', 'validationLevel', 'validationAction'];
+const MODIFIABLE = new Set([...VALIDATION, 'changeStreamPreAndPostImages']);
+
+/** Only reads. */
+export async function planDefinition(
+  client: MongoClient,
+  collection: ModelledCollection,
+  signal: AbortSignal,
+): Promise<DefinitionPlan> {
+  const namespace = namespaceOf(collection);
+  const [live, mayModify] = await Promise.all([liveDefinition(client, collection), mayCollMod(client, collection)]);
+  const options = Object.entries(withoutIcuVersion(collection.options));
+  const specs = collection.indexes.filter((spec) => !isMadeWithCollection(spec));
+  if (live === undefined) {
+    const { first = [], last = [] } = Object.groupBy(options, ([name]) =>
+      mayModify && VALIDATION.includes(name) ? 'last' : 'first',
+    );
+    return {
+      collection,
+      create: Object.fromEntries(first),
+      indexes: specs,
+      modify: Object.fromEntries(last),
+      skipped: [],
+    };
+  }
+  requireMergeable(live);
+  if (live.type !== collection.type) throw appError('unsupported', 'revert.replaced', { namespace });
+
+  const documents = client.db(live.database).collection(live.name);
+  const [skipped, indexes, modify]: [SkippedDefinition[], Document[], Document] = [[], [], {}];
+  const whyNotOption = async (name: string, value: Document): Promise<Reason | null> => {
+    if (live.options[name] !== undefined) return 'redefined';
+    if (!MODIFIABLE.has(name)) return 'fixed';
+    if (!mayModify) return 'privilege';
+    return name === 'validator' && (await hasAny(documents, [{ $match: { $nor: [value] } }], signal))
+      ? 'invalid'
+      : null;
+  };
+  for (const [name, value] of options.toSorted(([a], [b]) => Number(b === 'validator') - Number(a === 'validator'))) {
+    const only = (of: unknown): Metadata => ({ indexes: [], options: of === undefined ? {} : { [name]: of } });
+    if (differencesOf(only(value), only(live.options[name])).length === 0) continue;
+    if (VALIDATION.includes(name) && skipped.some((each) => each.name === 'validator')) continue;
+    const reason = await whyNotOption(name, value);
+    if (reason) skipped.push({ namespace, name, reason });
+    else modify[name] = value;
+  }
+  for (const spec of specs) {
+    const name = String(spec['name']);
+    if (live.indexes.some((each) => comparableIndexes([{ ...each, name }]) === comparableIndexes([spec]))) continue;
+    const reason = live.indexes.some((each) => each['name'] === name)
+      ? 'redefined'
+      : await harmOfIndex(documents, spec, signal);
+    if (reason) skipped.push({ namespace, name, reason });
+    else indexes.push(spec);
+  }
+  return { collection: { ...collection, options: live.options }, create: null, indexes, modify, skipped };
+}
+
+async function harmOfIndex(documents: Collection, spec: Document, signal: AbortSignal): Promise<Reason | null> {
+  const { key, unique, sparse, expireAfterSeconds, partialFilterExpression = {}, collation } = withoutIcuVersion(spec);
+  const fields: readonly string[] = key instanceof Map ? [...key.keys()] : Object.keys(key);
+  const indexed = [
+    { $match: partialFilterExpression },
+    { $match: sparse ? { $or: fields.map((field) => ({ [field]: { $exists: true } })) } : {} },
+  ];
+  if (expireAfterSeconds !== undefined) {
+    const expired = { $match: { [fields[0]!]: { $lte: new Date(Date.now() - Number(expireAfterSeconds) * 1000) } } };
+    if (await hasAny(documents, [...indexed, expired], signal)) return 'expires';
+  }
+  const duplicates = [
+    { $group: { _id: fields.map((field) => `$${field}`), count: { $sum: 1 } } },
+    { $match: { count: { $gt: 1 } } },
+  ];
+  return unique && (await hasAny(documents, [...indexed, ...duplicates], signal, collation)) ? 'duplicates' : null;
+}
+
+async function hasAny(
+  documents: Collection,
+  pipeline: readonly Document[],
+  signal: AbortSignal,
+  collation?: { readonly locale: string },
+): Promise<boolean> {
+  const found = documents.aggregate([...pipeline, { $limit: 1 }, { $count: 'count' }], {
+    signal,
+    allowDiskUse: true,
+    ...(collation && { collation }),
+  });
+  return (await found.toArray()).length > 0;
+}
+
+async function mayCollMod(client: MongoClient, { database, name }: Place): Promise<boolean> {
+  const { authInfo } = await client.db('admin').command({ connectionStatus: 1, showPrivileges: true });
+  const grants = ({ resource, actions }: Document): boolean =>
+    (resource.anyResource || (['', database].includes(resource.db) && ['', name].includes(resource.collection))) &&
+    (actions.includes('collMod') || actions.includes('anyAction'));
+  return authInfo.authenticatedUsers.length === 0 || authInfo.authenticatedUserPrivileges.some(grants);
+}
+
+/** Before the documents come back, so that a unique index decides for the newer one. Returns what the server refused. */
+export async function createDefinition(
+  client: MongoClient,
+  { collection, create, indexes }: DefinitionPlan,
+  signal: AbortSignal,
+): Promise<readonly SkippedDefinition[]> {
+  const refused = create === null ? [] : await runDefinition(client, collection, 'create', create);
+  const faults = await buildIndexes(client, collection, { indexes, options: collection.options }, signal);
+  return [...refused, ...faults.refused.map((name) => refusal(collection, name))];
+}
+
+/** After the documents are back. */
+export async function finishDefinition(
+  client: MongoClient,
+  { collection, modify }: DefinitionPlan,
+): Promise<readonly SkippedDefinition[]> {
+  return Object.keys(modify).length === 0 ? [] : runDefinition(client, collection, 'collMod', modify);
+}
+
+async function runDefinition(
+  client: MongoClient,
+  at: Place,
+  command: string,
+  options: Document,
+): Promise<readonly SkippedDefinition[]> {
+  const running = client
+    .db(at.database)
+    .command({ [command]: at.name, ...options, writeConcern: { w: 'majority', wtimeout: LONGEST_LOSS_MS } });
+  return (await isAccepted(running)) ? [] : Object.keys(options).map((name) => refusal(at, name));
+}
+
+const refusal = (at: Place, name: string): SkippedDefinition => ({
+  namespace: namespaceOf(at),
+  name,
+  reason: 'refused',
+});

@@ -1,0 +1,112 @@
+// Merges documents field by field, as bytes, so that every BSON type stays exact. An array is one value.
+
+import { isSameElement, rawValue } from '../../../mongo/values/documents.ts';
+import { shellText } from '../../../mongo/values/print.ts';
+import { documentFrom, eachField, type RawField, type RawFields } from '../../mongo/bson/bson.ts';
+import type { MergeStep, ValueModel } from '../merge.ts';
+import { ROOT, namesIn, overlap, pathOf, type Path } from '../paths.ts';
+
+type Field = RawField | undefined;
+
+const DOCUMENT = 0x03;
+
+/** An `_id` as the index keeps it: its type, then its bytes. */
+export function packId({ type, bytes }: RawField): Buffer {
+  const packed = Buffer.allocUnsafe(bytes.length + 1);
+  packed[0] = type;
+  packed.set(bytes, 1);
+  return packed;
+}
+
+export const unpackId = (id: Buffer): RawField => ({ type: id[0]!, bytes: id.subarray(1) });
+
+const asField = (document: Buffer | null): Field => (document ? { type: DOCUMENT, bytes: document } : undefined);
+const isSame = (a: Field, b: Field): boolean => (a && b ? isSameElement(a, b) : a === b);
+
+/** Null for any other value, and for a document that could not be put together again from its names. */
+function childrenOf(field: Field): RawFields | null {
+  if (field?.type !== DOCUMENT) return null;
+  const children = new Map<string, RawField>();
+  for (const [name, child] of eachField(field.bytes)) {
+    if (children.has(name) || name.includes('\uFFFD')) return null;
+    children.set(name, child);
+  }
+  return children;
+}
+
+export function fieldAt(document: Buffer | null, path: Path): Field {
+  if (path === ROOT) return asField(document);
+  return namesIn(path).reduce((field: Field, name) => childrenOf(field)?.get(name), asField(document));
+}
+
+function takeBack(path: Path, before: Field, after: Field, now: Field, step: MergeStep): Field {
+  if (isSame(before, after) || isSame(before, now) || !step.fields.some((field) => overlap(field, path))) return now;
+  const isTouched = [...step.touched].some((touched) => overlap(touched, path));
+  const isAsLeft = !isTouched && isSame(after, now);
+  const isWhole = step.fields.some((field) => path.startsWith(field));
+  if (isAsLeft && isWhole) return before;
+
+  // An embedded document that the mistake created may have gained other fields since, and one that it removed may be wanted in part.
+  const open = (field: Field, mayLack: boolean): RawFields | null =>
+    field === undefined && mayLack && path !== ROOT ? new Map() : childrenOf(field);
+  const [old, bad, current] = [open(before, true), open(after, !isWhole), open(now, !isWhole)];
+  if (old && bad && current) {
+    const fields = namesInOrder(old, current).flatMap((name) => {
+      const merged = takeBack(path + pathOf(name), old.get(name), bad.get(name), current.get(name), step);
+      return merged ? [[name, merged] as const] : [];
+    });
+    const isGone = fields.length === 0 && (now === undefined || (before === undefined && !isTouched));
+    return isGone ? undefined : { type: DOCUMENT, bytes: documentFrom(fields) };
+  }
+  const isDeletedSince = path === ROOT && now === undefined && after !== undefined;
+  if (isAsLeft || (step.isForced && !isTouched && !isDeletedSince)) return before;
+  step.onConflict(path);
+  return now;
+}
+
+/** The current names, and each missing one behind the name that it followed. Queries compare embedded documents in their order. */
+function namesInOrder(old: RawFields, current: RawFields): readonly string[] {
+  const following = new Map<string | null, string[]>([[null, []]]);
+  let last: string | null = null;
+  for (const name of old.keys()) {
+    if (current.has(name)) following.set((last = name), []);
+    else following.get(last)!.push(name);
+  }
+  return [...following.get(null)!, ...[...current.keys()].flatMap((name) => [name, ...(following.get(name) ?? [])])];
+}
+
+export interface FieldDifference {
+  readonly path: Path;
+  readonly from: Field;
+  readonly to: Field;
+}
+
+function differences(path: Path, from: Field, to: Field): readonly FieldDifference[] {
+  if (isSame(from, to)) return [];
+  const [a, b] = [childrenOf(from), childrenOf(to)];
+  if (!a || !b) return [{ path, from, to }];
+  const common = [...a.keys()].filter((name) => b.has(name));
+  const isReordered = [...b.keys()].filter((name) => a.has(name)).some((name, index) => name !== common[index]);
+  if (isReordered) return [{ path, from, to }];
+  return [...new Set([...a.keys(), ...b.keys()])]
+    .filter((name) => !isSame(a.get(name), b.get(name)))
+    .flatMap((name) => differences(path + pathOf(name), a.get(name), b.get(name)));
+}
+
+export const fieldDifferences = (from: Buffer | null, to: Buffer | null): readonly FieldDifference[] =>
+  differences(ROOT, asField(from), asField(to));
+
+export const documentModel: ValueModel<Buffer> = {
+  takeBack: ({ before, after }, now, step) =>
+    takeBack(ROOT, asField(before), asField(after), asField(now), step)?.bytes ?? null,
+  isSame: (a, b, path = ROOT) => isSame(fieldAt(a, path), fieldAt(b, path)),
+  differences: (a, b) => fieldDifferences(a, b).map(({ path }) => path),
+  valueText(document, path) {
+    const field = fieldAt(document, path);
+    return field ? shellText(rawValue(field)) : null;
+  },
+  fieldText: (path) => namesIn(path).join('.'),
+  idText: (id) => shellText(rawValue(unpackId(id))),
+  encode: (document) => document.toString('base64'),
+  decode: (text) => Buffer.from(text, 'base64'),
+};

@@ -1,0 +1,113 @@
+// Reads the committed operations after a backup, first from the saved slices and then from the server's own oplog.
+
+import type { MongoClient } from 'mongodb';
+import { compareMoments, later, msOfMoment, type Moment } from '../../../../shared/backups/moment.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { mongoShape, updatedPaths } from '../../activity/write-shapes.ts';
+import { eachDocument } from '../../mongo/bson/bson.ts';
+import { readRawBatches } from '../../mongo/bson/raw-batches.ts';
+import {
+  commandOf,
+  entriesOf,
+  entryOf,
+  innerOperations,
+  partOfTransaction,
+  type Entry,
+  type Operation,
+} from '../../mongo/oplog/entries.ts';
+import { OPLOG, oldestEntry, timestampOf } from '../../mongo/oplog/find-entry.ts';
+import type { OpenSlice } from '../../mongo/oplog/open-slice.ts';
+import { repeatWhenBrokenOff } from '../../mongo/server-errors.ts';
+import { ROOT, type Path } from '../paths.ts';
+
+export interface CommittedOperation extends Operation {
+  /** Counts the operations since the reader began. */
+  readonly position: number;
+  /** Of its commit. */
+  readonly at: Moment;
+  readonly atMs: number;
+  readonly hasSession: boolean;
+}
+
+export interface OplogSource {
+  readonly slices: readonly OpenSlice[];
+  /** Null if the server's oplog cannot be read, or does not continue the slices. */
+  readonly client: MongoClient | null;
+  readonly signal: AbortSignal;
+}
+
+export const END_OF_OPLOG: Moment = '4294967295.0';
+const BATCH_ENTRIES = 2000;
+
+export class OplogReader {
+  position = 0;
+  readonly #source: OplogSource;
+  readonly #after: Moment;
+  #last: Moment = '0.0';
+  #hasReadSlices = false;
+  /** The parts of transactions that have not ended yet. */
+  readonly #open = new Map<string, Operation[]>();
+
+  constructor(source: OplogSource, after: Moment) {
+    this.#source = source;
+    this.#after = after;
+  }
+
+  /** Without `upTo` it can be called again, for what has come since. */
+  async read(onOperation: (operation: CommittedOperation) => void, upTo = END_OF_OPLOG): Promise<void> {
+    const { slices, client, signal } = this.#source;
+    for await (const entry of this.#hasReadSlices ? [] : entriesOf(slices, upTo)) this.#take(entry, onOperation);
+    this.#hasReadSlices = true;
+    if (client === null || compareMoments(upTo, slices.at(-1)?.manifest.oplog?.upTo ?? this.#after) <= 0) return;
+    const readLive = async (): Promise<void> => {
+      const from = later(this.#last, this.#after);
+      const filter = { ts: { $gt: timestampOf(from), $lte: timestampOf(upTo) } };
+      for await (const { array } of readRawBatches({
+        client,
+        ...OPLOG,
+        level: 'local',
+        filter,
+        batchSize: BATCH_ENTRIES,
+        signal,
+      }))
+        eachDocument(array, (start, end) => this.#take(entryOf(array.subarray(start, end)), onOperation));
+      if (compareMoments((await oldestEntry(client)).at, from) > 0) throw appError('conflict', 'revert.oplog-outrun');
+    };
+    await throughElections(readLive, signal);
+  }
+
+  #take(entry: Entry, onOperation: (operation: CommittedOperation) => void): void {
+    this.#source.signal.throwIfAborted();
+    const { at, fields } = entry;
+    this.#last = at;
+    const part = partOfTransaction(entry);
+    const parts = [...((part && this.#open.get(part.id)) ?? []), entry];
+    if (part?.isOpen) return void this.#open.set(part.id, parts);
+    if (part) this.#open.delete(part.id);
+    if (entry.op === 'n' || compareMoments(at, this.#after) <= 0 || (part && commandOf(entry) === 'abortTransaction'))
+      return;
+    if (part && part.count > 0 && parts.length === 1 && innerOperations(entry).length < part.count)
+      throw appError('unsupported', 'backup.transaction-committed-after-set-began');
+    const atMs = Number(fields.get('wall')?.bytes.readBigInt64LE(0) ?? msOfMoment(at));
+    const hasSession = fields.has('lsid');
+    const emit = (operation: Operation): void => {
+      const { op, namespace, o, o2 } = operation;
+      if (op === 'c' && commandOf(operation) === 'applyOps') innerOperations(operation).forEach(emit);
+      else if (op !== 'n') onOperation({ op, namespace, o, o2, at, atMs, hasSession, position: (this.position += 1) });
+    };
+    parts.forEach(emit);
+  }
+}
+
+/** The client follows the primary by itself, so there is nothing to renew. */
+export function throughElections<Result>(work: () => Promise<Result>, signal: AbortSignal): Promise<Result> {
+  return repeatWhenBrokenOff(work, { renew: () => Promise.resolve() }, signal);
+}
+
+export function touchedPaths({ op, o }: Pick<Operation, 'op' | 'o'>): readonly Path[] {
+  return op === 'u' ? updatedPaths(o) : [ROOT];
+}
+
+export function shapeOfOperation(operation: CommittedOperation): string {
+  return mongoShape(operation.namespace, operation.hasSession, touchedPaths(operation));
+}

@@ -1,0 +1,112 @@
+// Has a temporary server apply updates of the oplog to single documents, and match them against a query. Marsad interprets neither.
+
+import type { Document, MongoClient } from 'mongodb';
+import { BSONType, rawDocument } from '../../../mongo/values/documents.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { documentFrom, eachField, fieldsOf, type RawField } from '../../mongo/bson/bson.ts';
+import { findId, idOf } from '../../mongo/bson/id-order.ts';
+import { rawDocumentsOf } from '../../mongo/bson/raw-batches.ts';
+import { withoutIcuVersion } from '../../mongo/collections/metadata.ts';
+import { PendingWrites } from '../../mongo/restore/pending-writes.ts';
+import type { IndexedWrite } from '../write-index.ts';
+
+/** Starts the server when it is first needed. */
+export type TemporaryMongo = () => Promise<MongoClient>;
+
+export interface ReplayJob {
+  readonly container: string;
+  readonly document: Buffer | null;
+  readonly writes: readonly IndexedWrite[];
+}
+
+interface Pending {
+  document: Buffer | null;
+  readonly updates: Buffer[];
+}
+
+const WORK = { database: 'revert', name: 'documents' } as const;
+/** A server takes 1000 stages. */
+const MAX_STAGES = 200;
+const MAX_COMMAND_BYTES = 8 * 1024 * 1024;
+
+/** Each document after its writes. Throws `damaged` if the backup lacks one that is updated. */
+export async function replayDocuments(
+  server: TemporaryMongo,
+  jobs: readonly ReplayJob[],
+): Promise<readonly (Buffer | null)[]> {
+  const all = jobs.map(({ container, document, writes }): Pending => {
+    const last = writes.findLastIndex(({ operation, body }) => operation !== 'update' || findId(body!) !== undefined);
+    const pending = {
+      document: last < 0 ? document : writes[last]!.body,
+      updates: writes.slice(last + 1).map(({ body }) => body!),
+    };
+    if (pending.document === null && pending.updates.length > 0)
+      throw appError('damaged', 'backup.lacks-document-changed', { ns: container });
+    return pending;
+  });
+  for (let open = all; (open = open.filter(({ updates }) => updates.length > 0)).length > 0;) {
+    let bytes = 0;
+    const fitting = open.filter(
+      ({ document, updates }) =>
+        (bytes += updates.slice(0, MAX_STAGES).reduce((sum, { length }) => sum + length, document!.length)) <=
+        MAX_COMMAND_BYTES,
+    );
+    await (fitting.length > 0 ? applyTogether(await server(), fitting) : applyAlone(await server(), open[0]!));
+  }
+  return all.map(({ document }) => document);
+}
+
+/** The documents become the fields of one, so a single stage applies an update to each of them, and nothing is stored. */
+async function applyTogether(client: MongoClient, group: readonly Pending[]): Promise<void> {
+  const diffs: (readonly [string, RawField])[][] = [];
+  for (const [index, { updates }] of group.entries())
+    for (const [stage, update] of updates.splice(0, MAX_STAGES).entries())
+      (diffs[stage] ??= []).push([`sd${index}`, fieldsOf(update).get('diff')!]);
+  const joined = documentFrom(
+    group.map(({ document }, index) => [`d${index}`, { type: BSONType.object, bytes: document! }]),
+  );
+  const pipeline = [
+    { $documents: [{ $literal: rawDocument(joined) }] },
+    ...diffs.map((diff) => ({
+      $_internalApplyOplogUpdate: { oplogUpdate: { $v: 2, diff: rawDocument(documentFrom(diff)) } },
+    })),
+  ];
+  const [result] = await rawDocumentsOf(client, WORK.database, { aggregate: 1, pipeline });
+  for (const [name, { bytes }] of eachField(result!)) group[Number(name.slice(1))]!.document = bytes;
+}
+
+/** For a document that does not fit into one command together with its updates. */
+async function applyAlone(client: MongoClient, pending: Pending): Promise<void> {
+  const [writes, id] = [new PendingWrites(true), idOf(pending.document!)];
+  writes.add({ op: 'i', id, o: pending.document! });
+  writes.add({ op: 'u', id, o: pending.updates.shift()! });
+  await client.db(WORK.database).collection(WORK.name).deleteMany({});
+  if ((await writes.send(client, WORK)) > 0) throw appError('unsupported', 'revert.not-replayed');
+  pending.document = (await rawDocumentsOf(client, WORK.database, { find: WORK.name }))[0]!;
+}
+
+/** Those of the documents that match. */
+export async function matchingDocuments(
+  server: TemporaryMongo,
+  documents: readonly Buffer[],
+  filter: Document,
+  options: Document,
+): Promise<ReadonlySet<Buffer>> {
+  const { collation } = withoutIcuVersion(options);
+  const found = new Set<string>();
+  for (let from = 0; from < documents.length;) {
+    let bytes = 0;
+    const group = documents
+      .slice(from)
+      .filter(({ length }, index) => (bytes += length) <= MAX_COMMAND_BYTES || index === 0);
+    const pipeline = [{ $documents: { $literal: group.map(rawDocument) } }, { $match: filter }];
+    for (const match of await rawDocumentsOf(await server(), WORK.database, {
+      aggregate: 1,
+      pipeline,
+      ...(collation && { collation }),
+    }))
+      found.add(match.toString('latin1'));
+    from += group.length;
+  }
+  return new Set(documents.filter((document) => found.has(document.toString('latin1'))));
+}

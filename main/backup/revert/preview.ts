@@ -1,0 +1,65 @@
+// What a revert would do now, and what single changes did. Nothing is written.
+
+import { NO_COUNTS, type RevertPreview, type RevertRow, type ValueChange } from '../../../shared/model/revert.ts';
+import { mergeSubject, revertRows, type Change, type ValueModel, type Mistake } from './merge.ts';
+import { BATCH_SUBJECTS, batchesOf, outcomesOf, type LiveValues } from './revert.ts';
+
+const SAMPLE_ROWS = 50;
+const CONFLICT_ROWS = 1000;
+/** So that one large hash does not fill the sample. */
+const ROWS_OF_ONE = 10;
+const SHOWN_FIELDS = 100;
+const SHOWN_CHARACTERS = 2000;
+
+const cut = (value: string | null): string | null =>
+  value !== null && value.length > SHOWN_CHARACTERS ? `${value.slice(0, SHOWN_CHARACTERS)}…` : value;
+
+function* firstRows(rows: Iterable<RevertRow>, most: number): Generator<RevertRow> {
+  for (const row of rows) {
+    if ((most -= 1) < 0) return;
+    yield { ...row, before: cut(row.before), after: cut(row.after), now: cut(row.now), result: cut(row.result) };
+  }
+}
+
+export async function previewMistake<Value>(
+  mistake: Mistake<Value>,
+  live: LiveValues<Value>,
+  { oldWins, onShare }: { readonly oldWins: boolean; readonly onShare: (share: number) => void },
+): Promise<Omit<RevertPreview, 'database' | 'recreated' | 'skipped'>> {
+  const counts = { ...NO_COUNTS };
+  const [sample, conflicts]: [RevertRow[], RevertRow[]] = [[], []];
+  await mistake.catchUp();
+  for await (const { subjects, done } of batchesOf(mistake, 0, BATCH_SUBJECTS)) {
+    for (const [index, now] of (await live.read(subjects)).entries()) {
+      const subject = subjects[index]!;
+      const options = {
+        touches: mistake.touchesOf(subject),
+        fields: mistake.fields,
+        forcedUpTo: oldWins ? Infinity : undefined,
+      };
+      const merged = mergeSubject(live.model, subject, now, options);
+      for (const outcome of outcomesOf(merged)) {
+        counts[outcome] += 1;
+        if (outcome === 'unchanged') continue;
+        const rows = (most: number): Iterable<RevertRow> => firstRows(revertRows(live.model, merged, outcome), most);
+        if (sample.length < SAMPLE_ROWS) sample.push(...rows(ROWS_OF_ONE));
+        if (outcome !== 'reverted') conflicts.push(...rows(CONFLICT_ROWS - conflicts.length));
+      }
+    }
+    onShare(done / mistake.size);
+  }
+  return { counts, sample, conflicts, laterWrites: mistake.laterWrites, isStreamComplete: mistake.isStreamComplete };
+}
+
+export function changedFields<Value>(
+  model: ValueModel<Value>,
+  { before, after }: Change<Value>,
+): Pick<ValueChange, 'fields' | 'moreFields'> {
+  const paths = model.differences(before, after);
+  const fields = paths.slice(0, SHOWN_FIELDS).map((path) => ({
+    field: model.fieldText(path),
+    before: cut(model.valueText(before, path)),
+    after: cut(model.valueText(after, path)),
+  }));
+  return { fields, moreFields: paths.length - fields.length };
+}

@@ -1,0 +1,228 @@
+// Finds the keys that the selected commands changed, with their values before and after, and follows the saved stream for later writes.
+
+import type { Clock } from '../../../../shared/clock.ts';
+import type { RedisPoint, SavedPiece, ShardReplay } from '../../../../shared/model/redis-coverage.ts';
+import { slotOfKey, type SlotRange } from '../../../../shared/slots.ts';
+import { appError } from '../../../kit/app-error.ts';
+import type { RedisCommand } from '../../../redis/redis-access.ts';
+import { encodeCommands } from '../../../redis/wire/resp.ts';
+import type { BackupCatalogue } from '../../catalogue.ts';
+import { historiesOf } from '../../recovery/planner.ts';
+import { originOf, type ShardHistory } from '../../redis/replay/history.ts';
+import type { Arrival } from '../../redis/stream/frames.ts';
+import type { OpenSet } from '../../set/open-set.ts';
+import type { Change, Subject, Touches, Mistake } from '../merge.ts';
+import { ROOT, type Path } from '../paths.ts';
+import type { RedisSelection } from '../selection.ts';
+import { WriteIndex, type IndexedWrite } from '../write-index.ts';
+import { isFlush, keyWrites, type KeyWrite } from './commands.ts';
+import type { KeyValue } from './key-model.ts';
+import { KeySurvey } from './key-survey.ts';
+import { BEFORE_EXPIRY, SnapshotScript, collectCopies, copiedValue, dumpedEntries } from './snapshot-script.ts';
+import { StreamReader, type StreamCommand } from './stream-reader.ts';
+
+export interface RedisHistory {
+  readonly backups: BackupCatalogue;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  readonly point: RedisPoint;
+  /** False if the saved stream ends before the revert began. */
+  readonly isComplete: boolean;
+  /** The same shards, with the pieces that are saved by now. */
+  shardsNow(): Promise<readonly ShardReplay[]>;
+  /** Replays on a temporary server. The result exists while `use` runs. */
+  replay(histories: readonly ShardHistory[], use: (set: OpenSet) => Promise<void>): Promise<void>;
+}
+
+export interface KeyChange extends Change<KeyValue> {
+  readonly atMs: number;
+  readonly command: string;
+}
+
+interface FollowedShard {
+  readonly shard: RedisPoint['shards'][number];
+  readonly database: number;
+  reader: StreamReader;
+  pieces: readonly SavedPiece[];
+}
+
+const LOOK_EVERY_MS = 1000;
+/** An expiry is by the server's clock, and its arrival by that of a console. */
+const CLOCK_SLACK_MS = 1000;
+const ARRIVAL_BYTES = 256 * 1024;
+
+export class RedisMistake implements Mistake<KeyValue> {
+  laterWrites = 0;
+  readonly fields: readonly Path[] | undefined;
+  readonly isStreamComplete: boolean;
+  readonly #history: RedisHistory;
+  readonly #index: WriteIndex;
+  readonly #survey: KeySurvey;
+  readonly #fromMs: number;
+  readonly #followed: FollowedShard[] = [];
+  /** Those that are no part of the mistake. They also touch keys that were not there. */
+  readonly #flushes: {
+    readonly position: number;
+    readonly container: string | null;
+    readonly ranges: readonly SlotRange[];
+  }[] = [];
+  #lookedMs = 0;
+
+  /** `index` must have the tables `KEY_TABLES`. */
+  constructor(history: RedisHistory, selection: RedisSelection, index: WriteIndex) {
+    this.#history = history;
+    this.#index = index;
+    this.#survey = new KeySurvey(index, selection);
+    this.#fromMs = Math.min(...selection.rules.map(({ fromMs }) => fromMs));
+    this.fields = selection.fields;
+    this.isStreamComplete = history.isComplete;
+  }
+
+  get size(): number {
+    return this.#index.size;
+  }
+
+  /** Call it once, before anything else. With `most` it keeps that many of the newest writes, one by one. */
+  async load(most?: number): Promise<void> {
+    const { backups, point, signal } = this.#history;
+    const histories = await historiesOf(backups, point.setId, point.shards, { signal });
+    const origins = await Promise.all(histories.map(originOf));
+    for (const [number, { offset, pieces }] of point.shards.entries())
+      for await (const commands of new StreamReader(offset, origins[number]!.database).read(
+        backups.stream,
+        pieces,
+        signal,
+      ))
+        for (const command of commands) this.#survey.take(command, number, most);
+    this.#survey.end(most);
+    if (this.#survey.isEmpty) return;
+    for (const [number, shard] of point.shards.entries()) {
+      const { database } = origins[number]!;
+      this.#followed.push({ shard, database, reader: new StreamReader(shard.offset, database), pieces: shard.pieces });
+    }
+    const scripts = histories.map((history, number) => ({
+      ...history,
+      base: null,
+      arrivals: () => this.#script(history, number, most === undefined),
+    }));
+    await this.#history.replay(scripts, (set) => collectCopies(set, this.#index, signal));
+  }
+
+  async catchUp(): Promise<number> {
+    const { backups, clock, signal } = this.#history;
+    const shards = clock.now() - this.#lookedMs < LOOK_EVERY_MS ? [] : await this.#history.shardsNow();
+    for (const followed of this.#followed) {
+      const { shard, database, reader } = followed;
+      const pieces = shards.find(
+        ({ baseShard, offset }) => baseShard === shard.baseShard && offset === shard.offset,
+      )?.pieces;
+      if (pieces === undefined) continue;
+      // After a failover the stream may go on from an earlier offset than the one that was reached.
+      const { replicationId } = followed.pieces.at(-1)!;
+      if (pieces.some(({ fork }) => fork?.replicationId === replicationId && fork.offset < reader.offset))
+        followed.reader = new StreamReader(shard.offset, database);
+      followed.pieces = pieces;
+      const known = reader.position;
+      for await (const commands of followed.reader.read(backups.stream, pieces, signal)) {
+        for (const command of commands.filter(({ position }) => position > known)) {
+          this.#noteWholeDatabase(command, followed);
+          if (!isFlush(command)) for (const write of keyWrites(command)) this.#touch(command, write);
+        }
+      }
+      this.#lookedMs = clock.now();
+    }
+    return Math.max(0, ...this.#followed.map(({ reader }) => reader.position));
+  }
+
+  touchesOf({ number, container, id }: Subject<KeyValue>): Touches {
+    const touches = this.#index.touchesOf(number);
+    const holdsKey = ({ from, to }: SlotRange): boolean => from <= slotOfKey(id) && slotOfKey(id) <= to;
+    for (const flush of this.#flushes)
+      if ((flush.container ?? container) === container && (this.#followed.length === 1 || flush.ranges.some(holdsKey)))
+        touches.set(ROOT, Math.max(flush.position, touches.get(ROOT) ?? 0));
+    return touches;
+  }
+
+  async batchAfter(after: number, most: number): Promise<readonly Subject<KeyValue>[]> {
+    return this.#index.batchAfter(after, most).map(({ number, container, id, writes }) => {
+      const changes: KeyChange[] = [];
+      for (const [index, change] of changesIn(writes).entries()) {
+        const { operation, isSelected } = writes[2 * index]!;
+        const expiresAtMs = change.before?.expiresAtMs ?? Infinity;
+        const isExpiry = operation === BEFORE_EXPIRY && expiresAtMs <= change.atMs + CLOCK_SLACK_MS;
+        const hasSetIt = (earlier: KeyChange): boolean =>
+          earlier.after?.expiresAtMs === expiresAtMs && earlier.before?.expiresAtMs !== expiresAtMs;
+        if (!(isExpiry ? changes.some(hasSetIt) : isSelected)) this.#index.touch(number, [ROOT], change.position);
+        else if ((change.before ?? change.after) !== null) changes.push(change);
+      }
+      return { number, container: `db${container}`, id, changes };
+    });
+  }
+
+  /** Of the only key that was selected, oldest first. */
+  lastChanges(): { readonly changes: readonly KeyChange[]; readonly more: number } {
+    const changes = changesIn(this.#index.batchAfter(0, 1)[0]?.writes ?? []);
+    return { changes: changes.filter(({ before, after }) => (before ?? after) !== null), more: this.#survey.leftOut };
+  }
+
+  async *#script({ set, base }: ShardHistory, shard: number, joins: boolean): AsyncGenerator<Arrival> {
+    const { backups, signal } = this.#history;
+    const [survey, followed] = [this.#survey, this.#followed[shard]!];
+    const script = new SnapshotScript({
+      index: this.#index,
+      survey,
+      shard,
+      joins,
+      onOtherWrite: (command, write) => this.#touch(command, write),
+    });
+    for await (const entry of base ? dumpedEntries(set, base.file, (key) => survey.isNeeded(key), signal) : [])
+      yield* arrivalsOf(script.restore(entry), 0);
+    for await (const commands of followed.reader.read(backups.stream, followed.pieces, signal)) {
+      if (joins) for (const command of commands) this.#noteWholeDatabase(command, followed);
+      yield* arrivalsOf(script.takeAll(commands), commands[0]!.atMs);
+    }
+    yield* arrivalsOf(script.end(), 0);
+  }
+
+  #touch({ position, atMs }: StreamCommand, { database, key, paths }: KeyWrite): void {
+    const subject = atMs < this.#fromMs ? undefined : this.#index.find(database, key);
+    if (subject === undefined) return;
+    this.laterWrites += 1;
+    this.#index.touch(subject, paths, position);
+  }
+
+  #noteWholeDatabase(command: StreamCommand, { shard, pieces }: FollowedShard): void {
+    const { name, atMs, position, database } = command;
+    if (name.startsWith('EVAL') || (name === 'SWAPDB' && atMs >= this.#fromMs))
+      throw appError('unsupported', 'revert.command-not-followed', { command: name });
+    if (!isFlush(command) || this.#survey.meetsRules(command)) return;
+    const { ranges } = pieces.flatMap(({ slots }) => slots).findLast(({ fromMs }) => fromMs <= atMs) ?? shard;
+    this.#flushes.push({ position, container: name === 'FLUSHDB' ? `db${database}` : null, ranges });
+  }
+}
+
+function changesIn(copies: readonly IndexedWrite[]): readonly KeyChange[] {
+  return Array.from({ length: copies.length / 2 }, (_, index) => {
+    const [before, after] = [copies[2 * index]!, copies[2 * index + 1]!];
+    return {
+      before: copiedValue(before),
+      after: copiedValue(after),
+      position: after.position,
+      atMs: before.atMs,
+      command: after.operation,
+    };
+  });
+}
+
+function* arrivalsOf(commands: Iterable<RedisCommand>, atMs: number): Generator<Arrival> {
+  const held: RedisCommand[] = [];
+  let bytes = 0;
+  for (const command of commands) {
+    held.push(command);
+    bytes += command.reduce((sum, { length }) => sum + length, 0);
+    if (bytes < ARRIVAL_BYTES) continue;
+    yield { atMs, bytes: encodeCommands(held.splice(0)) };
+    bytes = 0;
+  }
+  if (held.length > 0) yield { atMs, bytes: encodeCommands(held) };
+}

@@ -1,0 +1,205 @@
+// Rewrites the history of a shard for the ordinary replay. It keeps only the needed keys, and adds a COPY of a key before and after each
+// selected write. The copies are then read from the result. No key expires during a replay, so they hold exactly what was there.
+
+import { buffer } from 'node:stream/consumers';
+import { payloadVersion } from '../../redis/rdb/older-form.ts';
+import { RdbReader, type LargeRdbEntry, type RdbEntry } from '../../redis/rdb/rdb-reader.ts';
+import { expiryText, restorePayload } from '../../redis/rdb/restore-payload.ts';
+import type { OpenSet } from '../../set/open-set.ts';
+import { readFile, readRange } from '../../set/read-file.ts';
+import { ROOT } from '../paths.ts';
+import { WriteIndex, asBuffer, type IndexedWrite } from '../write-index.ts';
+import { involvedKeys, isFlush, keyWrites, type KeyWrite } from './commands.ts';
+import { contentOfDump, type KeyValue } from './key-model.ts';
+import { KeySurvey } from './key-survey.ts';
+import type { StreamCommand } from './stream-reader.ts';
+
+type Words = readonly (string | Buffer)[];
+
+/** Followed by the row of the index that the copy belongs to. */
+const COPY_PREFIX = '\0marsad-revert\0';
+
+/** The operation of a row that holds a value before a change. The next row holds the value after it. */
+export const BEFORE = 'before';
+export const BEFORE_EXPIRY = 'before-expiry';
+
+export interface ScriptOptions {
+  readonly index: WriteIndex;
+  readonly survey: KeySurvey;
+  readonly shard: number;
+  /** Selected writes to a key that follow each other share one pair of copies. */
+  readonly joins: boolean;
+  /** A write that is no part of the mistake. */
+  onOtherWrite(command: StreamCommand, write: KeyWrite): void;
+}
+
+export interface DumpedEntry {
+  readonly database: number;
+  readonly key: Buffer;
+  readonly expiresAtMs: number | null;
+  readonly dump: Buffer;
+}
+
+export class SnapshotScript {
+  readonly #options: ScriptOptions;
+  #database = 0;
+
+  constructor(options: ScriptOptions) {
+    this.#options = options;
+    options.index.sql('DELETE FROM present').run();
+  }
+
+  *restore({ database, key, expiresAtMs, dump }: DumpedEntry): Generator<Words> {
+    this.#notePresent(database, key);
+    yield* this.#in(database, ['RESTORE', key, expiryText(expiresAtMs ?? 0), dump, 'ABSTTL']);
+  }
+
+  *takeAll(commands: readonly StreamCommand[]): Generator<Words> {
+    for (const command of commands) yield* this.#take(command);
+  }
+
+  *#take(command: StreamCommand): Generator<Words> {
+    const { index, survey } = this.#options;
+    const { name, words, database } = command;
+    if (isFlush(command)) {
+      // A real flush would delete the copies, too.
+      const only = name === 'FLUSHDB' ? database : -1;
+      for (const [db, key] of index.rows<[number, Uint8Array]>(
+        'SELECT db, key FROM present WHERE ?1 IN (db, -1)',
+        only,
+      ))
+        yield* this.#write({ ...command, database: db, words: [Buffer.from('DEL'), asBuffer(key)] }, [
+          { database: db, key: asBuffer(key), paths: [ROOT] },
+        ]);
+      index.sql('DELETE FROM present WHERE ?1 IN (db, -1)').run(only);
+    } else if (name === 'SWAPDB') {
+      index
+        .sql('INSERT OR IGNORE INTO present SELECT ?1 + ?2 - db, key FROM present WHERE db IN (?1, ?2)')
+        .run(Number(words[1]), Number(words[2]));
+      yield words;
+    } else if (involvedKeys(command).some((key) => survey.isNeeded(key))) {
+      const writes = keyWrites(command);
+      for (const write of writes) this.#notePresent(write.database, write.key);
+      yield* this.#write(command, writes);
+    }
+  }
+
+  *end(): Generator<Words> {
+    const { index } = this.#options;
+    for (const [subject, database, key, position] of index.rows<[number, number, Uint8Array, number]>(
+      'SELECT * FROM begun',
+    ))
+      yield* this.#copy(subject, { database, key: asBuffer(key) }, { position });
+    index.sql('DELETE FROM begun').run();
+  }
+
+  *#write(command: StreamCommand, writes: readonly KeyWrite[]): Generator<Words> {
+    const { index, survey, shard, joins, onOtherWrite } = this.#options;
+    const { name, position, atMs, mayBeExpiry } = command;
+    const isMigration = survey.isMigration(command, shard);
+    const ending = new Map<number, KeyWrite>();
+    for (const write of writes) {
+      const { database, key } = write;
+      const isSelected = !isMigration && survey.isSelected(command, write);
+      const subject = isSelected ? index.add(database, key) : index.find(database, key);
+      if (subject === undefined || ending.has(subject)) continue;
+      const begunAt = index.sql('DELETE FROM begun WHERE subject = ? RETURNING position').get(subject)?.[0] as
+        | number
+        | undefined;
+      const isJoined = isSelected && joins && !mayBeExpiry;
+      if (begunAt !== undefined && !isJoined) yield* this.#copy(subject, write, { position: begunAt });
+      // A key that expires after the mistake may do so because of it.
+      const isCopied = isSelected || (mayBeExpiry && !isMigration && joins && this.#wasSelectedLast(subject));
+      if (isCopied && (begunAt === undefined || !isJoined))
+        yield* this.#copy(subject, write, {
+          position,
+          atMs,
+          isSelected,
+          operation: mayBeExpiry ? BEFORE_EXPIRY : BEFORE,
+        });
+      if (isJoined) index.sql('INSERT INTO begun VALUES (?, ?, ?, ?)').run(subject, database, key, position);
+      else if (isCopied) ending.set(subject, write);
+      else if (!isMigration) onOtherWrite(command, write);
+    }
+    yield* this.#in(command.database, command.words);
+    for (const [subject, write] of ending) yield* this.#copy(subject, write, { position, operation: name });
+  }
+
+  #wasSelectedLast(subject: number): boolean {
+    return (
+      this.#options.index
+        .sql('SELECT isSelected FROM writes WHERE subject = ? ORDER BY position DESC, rowid DESC LIMIT 1, 1')
+        .get(subject)?.[0] === 1
+    );
+  }
+
+  #copy(subject: number, { database, key }: Omit<KeyWrite, 'paths'>, write: Partial<IndexedWrite>): Generator<Words> {
+    const row = this.#options.index.addWrite(subject, {
+      position: 0,
+      atMs: 0,
+      moment: '',
+      operation: '',
+      isSelected: true,
+      body: null,
+      ...write,
+    });
+    return this.#in(database, ['COPY', key, `${COPY_PREFIX}${row}`]);
+  }
+
+  #notePresent(database: number, key: Buffer): void {
+    this.#options.index.sql('INSERT OR IGNORE INTO present VALUES (?, ?)').run(database, key);
+  }
+
+  *#in(database: number, words: Words): Generator<Words> {
+    if (database !== this.#database) yield ['SELECT', String((this.#database = database))];
+    yield words;
+  }
+}
+
+/** The wanted keys of an RDB, each with its value as DUMP returns it. */
+export async function* dumpedEntries(
+  set: OpenSet,
+  file: string,
+  isWanted: (key: Buffer) => boolean,
+  signal: AbortSignal,
+): AsyncGenerator<DumpedEntry> {
+  const entries: (RdbEntry | LargeRdbEntry)[] = [];
+  const reader = new RdbReader({ onKey: (entry) => void (isWanted(entry.key) && entries.push(entry)) });
+  async function* found(): AsyncGenerator<DumpedEntry> {
+    for (const entry of entries.splice(0)) {
+      const { database, key, expiresAtMs, type } = entry;
+      const value = 'value' in entry ? entry.value : await buffer(readRange(set, file, entry));
+      yield {
+        database,
+        key: Buffer.from(key),
+        expiresAtMs,
+        dump: restorePayload(type, value, payloadVersion(type, reader.version)),
+      };
+    }
+  }
+  for await (const chunk of readFile(set, file)) {
+    signal.throwIfAborted();
+    for (let at = 0; at < chunk.length; yield* found()) reader.push(chunk.subarray(at, (at += SLICE_BYTES)));
+  }
+  reader.end();
+  yield* found();
+}
+
+const SLICE_BYTES = 64 * 1024;
+const EXPIRY_BYTES = 8;
+
+/** Puts the copies in the result of the replay into their rows. A row without one stands for a key that did not exist. */
+export async function collectCopies(set: OpenSet, index: WriteIndex, signal: AbortSignal): Promise<void> {
+  const isCopy = (key: Buffer): boolean => key.toString('latin1', 0, COPY_PREFIX.length) === COPY_PREFIX;
+  for (const { file } of set.manifest.redis!.shards) {
+    for await (const { key, expiresAtMs, dump } of dumpedEntries(set, file, isCopy, signal)) {
+      const body = Buffer.concat([Buffer.alloc(EXPIRY_BYTES), dump]);
+      body.writeDoubleLE(expiresAtMs ?? 0);
+      index.sql('UPDATE writes SET body = ? WHERE rowid = ?').run(body, Number(key.subarray(COPY_PREFIX.length)));
+    }
+  }
+}
+
+export function copiedValue({ body }: IndexedWrite): KeyValue | null {
+  return body && { content: contentOfDump(body.subarray(EXPIRY_BYTES)), expiresAtMs: body.readDoubleLE() || null };
+}

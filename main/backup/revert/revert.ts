@@ -1,0 +1,174 @@
+// Reverts a mistake batch by batch: read the live values, read the stream up to now, merge, save what will be replaced, and write on the
+// condition that nothing has changed meanwhile. It knows neither database.
+
+import { NO_COUNTS, type RevertCounts, type RevertOutcome } from '../../../shared/model/revert.ts';
+import {
+  conflictKind,
+  mergeSubject,
+  revertRows,
+  type Merged,
+  type Subject,
+  type Mistake,
+  type ValueModel,
+} from './merge.ts';
+import type { UndoLog } from './undo-log.ts';
+
+/** `unsure`: the condition failed, or the reply was lost. `mayPass`: it may be accepted once other documents are reverted. */
+export type WriteResult = 'written' | 'unsure' | { readonly reason: string; readonly mayPass?: boolean };
+
+export interface LiveValues<Value> {
+  readonly model: ValueModel<Value>;
+  read(subjects: readonly Subject<Value>[]): Promise<readonly (Value | null)[]>;
+  /** `tries`: how often these were sent before. */
+  write(edits: readonly Merged<Value>[], tries: number): Promise<readonly WriteResult[]>;
+}
+
+export interface Checkpoint {
+  /** Subjects up to this number are finished. */
+  readonly done: number;
+  readonly counts: RevertCounts;
+  readonly conflictPages: number;
+}
+
+export const FIRST_CHECKPOINT: Checkpoint = { done: 0, counts: NO_COUNTS, conflictPages: 0 };
+
+export interface RevertOptions {
+  readonly log: UndoLog;
+  readonly oldWins: boolean;
+  readonly from: Checkpoint;
+  readonly batchSize: number;
+  /** Awaited before each batch: the rate limit, a pause, a cancel. */
+  beforeBatch(size: number, done: number): Promise<void>;
+  onCheckpoint(checkpoint: Checkpoint): Promise<void>;
+}
+
+export const BATCH_SUBJECTS = 2000;
+const MAX_TRIES = 30;
+/** They wait in memory. */
+const MAX_POSTPONED = 20_000;
+
+export interface Settled<Value> extends Merged<Value> {
+  readonly refusal?: Exclude<WriteResult, string>;
+}
+
+export function outcomesOf(settled: Settled<unknown>): readonly RevertOutcome[] {
+  const outcomes: RevertOutcome[] = settled.isChanged ? [settled.refusal ? 'refused' : 'reverted'] : [];
+  if (settled.conflicts.length > 0) outcomes.push(conflictKind(settled));
+  return outcomes.length > 0 ? outcomes : ['unchanged'];
+}
+
+export async function revertMistake<Value>(
+  mistake: Mistake<Value>,
+  live: LiveValues<Value>,
+  options: RevertOptions,
+): Promise<Checkpoint> {
+  const { log, from, batchSize } = options;
+  const startedAt = await mistake.catchUp();
+  const write = (subjects: readonly Subject<Value>[]) =>
+    writeBatch(subjects, { mistake, live, log, forcedUpTo: options.oldWins ? startedAt : undefined });
+  const counts = { ...from.counts };
+  let { done, conflictPages } = from;
+  let postponed: Settled<Value>[] = [];
+
+  const report = async (batch: readonly Settled<Value>[]): Promise<void> => {
+    const rows = batch.flatMap((settled) =>
+      outcomesOf(settled).flatMap((outcome) => {
+        counts[outcome] += 1;
+        if (outcome === 'reverted' || outcome === 'unchanged') return [];
+        return [
+          ...revertRows(live.model, settled, outcome, outcome === 'refused' ? settled.refusal!.reason : undefined),
+        ];
+      }),
+    );
+    if (rows.length > 0) await log.saveConflicts((conflictPages += 1), rows);
+  };
+  const settle = async (subjects: readonly Subject<Value>[]): Promise<void> => {
+    await options.beforeBatch(subjects.length, done);
+    const batch = await write(subjects);
+    postponed.push(...batch.filter(({ refusal }) => refusal?.mayPass));
+    await report(batch.filter(({ refusal }) => !refusal?.mayPass));
+  };
+  // A unique value may still be held by a document whose turn comes later. Going backwards frees a whole chain of them.
+  const retryPostponed = async (): Promise<void> => {
+    for (let before = Infinity; postponed.length > 0 && postponed.length < before;) {
+      const subjects = postponed.map(({ subject }) => subject).reverse();
+      [before, postponed] = [subjects.length, []];
+      while (subjects.length > 0) await settle(subjects.splice(0, batchSize));
+    }
+    while (postponed.length > 0) await report(postponed.splice(0, batchSize));
+  };
+
+  for await (const batch of batchesOf(mistake, done, batchSize)) {
+    await settle(batch.subjects);
+    done = batch.done;
+    if (done === mistake.size || postponed.length > MAX_POSTPONED) await retryPostponed();
+    if (postponed.length === 0) await options.onCheckpoint({ done, counts: { ...counts }, conflictPages });
+  }
+  return { done, counts, conflictPages };
+}
+
+export async function* batchesOf<Value>(
+  mistake: Mistake<Value>,
+  after: number,
+  size: number,
+): AsyncGenerator<{ readonly subjects: readonly Subject<Value>[]; readonly done: number }> {
+  for (let done = after; done < mistake.size;) {
+    const batch = await mistake.batchAfter(done, size);
+    done = batch.at(-1)!.number;
+    yield { subjects: batch.filter(({ changes }) => changes.length > 0), done };
+  }
+}
+
+interface BatchWork<Value> {
+  readonly mistake: Mistake<Value>;
+  readonly live: LiveValues<Value>;
+  readonly log: UndoLog;
+  readonly forcedUpTo: number | undefined;
+}
+
+async function writeBatch<Value>(
+  subjects: readonly Subject<Value>[],
+  { mistake, live, log, forcedUpTo }: BatchWork<Value>,
+): Promise<readonly Settled<Value>[]> {
+  const { model } = live;
+  const settled = new Map<Subject<Value>, Settled<Value>>();
+  let open = (await live.read(subjects)).map((now, index) => ({ subject: subjects[index]!, now, forcedUpTo }));
+  for (let tries = 0; open.length > 0; tries += 1) {
+    await mistake.catchUp();
+    const edits: Merged<Value>[] = [];
+    for (const { subject, now, forcedUpTo } of open) {
+      const merged = mergeSubject(model, subject, now, {
+        touches: mistake.touchesOf(subject),
+        fields: mistake.fields,
+        forcedUpTo,
+      });
+      if (!merged.isChanged) settled.set(subject, settled.get(subject) ?? merged);
+      else if (tries === MAX_TRIES) settled.set(subject, { ...merged, refusal: { reason: 'WriteConflict' } });
+      else edits.push(merged);
+    }
+    if (edits.length === 0) break;
+
+    const page = await log.saveEdits(model, edits);
+    const results = await live.write(edits, tries);
+    const written = edits.filter((_, index) => results[index] === 'written');
+    const unsure = edits.filter((_, index) => results[index] === 'unsure');
+    const forced = new Map(open.map((each) => [each.subject, each.forcedUpTo]));
+    open = (await live.read(unsure.map(({ subject }) => subject))).map((now, index) => {
+      const edit = unsure[index]!;
+      if (model.differences(edit.now, edit.result).some((path) => model.isSame(edit.result, now, path)))
+        written.push(edit);
+      // The old value never wins over a client that writes during the revert.
+      return {
+        subject: edit.subject,
+        now,
+        forcedUpTo: model.isSame(edit.now, now) ? forced.get(edit.subject) : undefined,
+      };
+    });
+    for (const edit of written) settled.set(edit.subject, edit);
+    for (const [index, refusal] of results.entries())
+      if (typeof refusal === 'object') settled.set(edits[index]!.subject, { ...edits[index]!, refusal });
+    // An undo must not take back what was never written.
+    if (written.length < edits.length) await log.saveEdits(model, written, page);
+  }
+  return subjects.map((subject) => settled.get(subject)!);
+}

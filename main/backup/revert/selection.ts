@@ -1,0 +1,50 @@
+// Which writes are the mistake. A write is selected if it meets every condition of one rule.
+
+import type { Document } from 'mongodb';
+import type { WriteKind } from '../../../shared/model/revert.ts';
+import type { RawField } from '../mongo/bson/bson.ts';
+import type { Path } from './paths.ts';
+import type { Moment } from '../../../shared/backups/moment.ts';
+
+export interface WriteRule {
+  /** By the time of the write: `fromMs` is included, and `toMs` is not. */
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly kinds: readonly WriteKind[];
+  /** Of a bulk change: the shapes of its writes (`activity/write-shapes.ts`), each with its value if it wrote only one. */
+  readonly shapes?: ReadonlyMap<string, Buffer | null> | undefined;
+}
+
+export interface MongoRule extends WriteRule {
+  readonly after: Moment;
+  readonly upTo: Moment;
+}
+
+export interface MongoSelection {
+  readonly rules: readonly MongoRule[];
+  readonly hasCollection: (namespace: string) => boolean;
+  readonly id?: RawField | undefined;
+  readonly fields?: readonly Path[] | undefined;
+  /** A query that the document matches before or after the write. */
+  readonly filter?: Document | undefined;
+}
+
+export interface RedisSelection {
+  readonly rules: readonly WriteRule[];
+  /** Without `database`: in any of them. */
+  readonly hasKey: (key: Buffer, database?: number) => boolean;
+  readonly fields?: readonly Path[] | undefined;
+}
+
+export interface RuledWrite {
+  readonly atMs: number;
+  readonly kind: WriteKind;
+  shape(): string;
+  value(): Buffer;
+}
+
+export function meetsRule({ fromMs, toMs, kinds, shapes }: WriteRule, write: RuledWrite): boolean {
+  if (write.atMs < fromMs || write.atMs >= toMs || !kinds.includes(write.kind)) return false;
+  const value = shapes === undefined ? null : shapes.get(write.shape());
+  return value === null || value?.equals(write.value()) === true;
+}

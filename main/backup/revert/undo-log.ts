@@ -1,0 +1,169 @@
+// What a revert keeps in the backup store: the values that it replaced, and its conflicts. Both are numbered pages, compressed and
+// encrypted as backups are. docs/backup-format.md describes the files.
+
+import { randomBytes } from 'node:crypto';
+import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
+import { z } from 'zod';
+import type { RevertRow } from '../../../shared/model/revert.ts';
+import type { Database } from '../../../shared/model/timeline.ts';
+import { appError } from '../../kit/app-error.ts';
+import type { BackupCatalogue } from '../catalogue.ts';
+import { WrappedKey } from '../keys/wrapped-key.ts';
+import { SALT_BYTES, openChunk, sealChunk, sealOfFile, type SetSeal } from '../set/seal.ts';
+import type { Change, Merged, ValueModel, Mistake } from './merge.ts';
+import { WriteIndex, type IndexedWrite } from './write-index.ts';
+import type { ObjectStore } from '../stores/object-store.ts';
+
+const FOLDER = 'reverts';
+const HEADER = 'header.json';
+const MAX_PAGE_BYTES = 500 * 1024 * 1024;
+const Header = z.object({ version: z.literal(1), profileId: z.string(), key: WrappedKey.nullable() });
+const Edits = z.array(z.tuple([z.string(), z.string(), z.string().nullable(), z.string().nullable()]));
+
+export interface UndoLogName {
+  readonly profileId: string;
+  readonly runId: string;
+  readonly database: Database;
+}
+
+/** Null if that run reverted nothing in this database. Throws `denied` without the key. */
+export async function findUndoLog(
+  backups: BackupCatalogue,
+  { profileId, runId, database }: UndoLogName,
+): Promise<UndoLog | null> {
+  const { objects } = await backups.find();
+  const folder = `${FOLDER}/${runId}/${database}`;
+  const stored = await objects.get(`${folder}/${HEADER}`, MAX_PAGE_BYTES);
+  const header = stored && unlessDamaged(folder, () => Header.parse(JSON.parse(stored.toString())));
+  if (header?.profileId !== profileId) return null;
+  return new UndoLog(
+    objects,
+    folder,
+    header.key && { setId: runId, dataKey: await backups.keys.open(runId, header.key) },
+  );
+}
+
+/** A resumed run goes on in the log that it began. */
+export async function beginUndoLog(backups: BackupCatalogue, name: UndoLogName): Promise<UndoLog> {
+  const { profileId, runId, database } = name;
+  const begun = await findUndoLog(backups, name);
+  if (begun) return begun;
+  const header: z.infer<typeof Header> = { version: 1, profileId, key: await backups.keys.create(runId) };
+  await (await backups.find()).objects.put(`${FOLDER}/${runId}/${database}/${HEADER}`, JSON.stringify(header));
+  return (await findUndoLog(backups, name))!;
+}
+
+function unlessDamaged<Result>(name: string, read: () => Result): Result {
+  try {
+    return read();
+  } catch {
+    // The cause is dropped, because a parser's message quotes values.
+    throw appError('damaged', 'revert.log-damaged', { name });
+  }
+}
+
+export class UndoLog {
+  readonly #objects: ObjectStore;
+  readonly #folder: string;
+  readonly #seal: SetSeal | null;
+  #lastPage: number | undefined;
+
+  constructor(objects: ObjectStore, folder: string, seal: SetSeal | null) {
+    this.#objects = objects;
+    this.#folder = folder;
+    this.#seal = seal;
+  }
+
+  /** Adds a page, or replaces the given one. Returns its number. */
+  async saveEdits<Value>(model: ValueModel<Value>, edits: readonly Merged<Value>[], page?: number): Promise<number> {
+    page ??= this.#lastPage = (this.#lastPage ?? (await this.#countPages())) + 1;
+    const encoded = (value: Value | null): string | null => (value === null ? null : model.encode(value));
+    await this.#put(
+      `undo-${page}`,
+      edits.map(({ subject, now, result }) => [
+        subject.container,
+        subject.id.toString('base64'),
+        encoded(now),
+        encoded(result),
+      ]),
+    );
+    return page;
+  }
+
+  saveConflicts(page: number, rows: readonly RevertRow[]): Promise<void> {
+    return this.#put(`conflicts-${page}`, rows);
+  }
+
+  /** Pages count from 1. Null after the last one. */
+  conflicts(page: number): Promise<readonly RevertRow[] | null> {
+    return this.#get(`conflicts-${page}`, (rows) => rows as RevertRow[]);
+  }
+
+  /** The revert's own writes, as a mistake that can be reverted in turn. Later writes show in their values alone. */
+  async asMistake<Value>(model: ValueModel<Value>, index: WriteIndex): Promise<Mistake<Value>> {
+    const containers: string[] = [];
+    for (let page = 1, pages = await this.#countPages(); page <= pages; page += 1) {
+      const edits = await this.#get(`undo-${page}`, Edits.parse);
+      if (edits === null) throw appError('damaged', 'revert.log-damaged', { name: `${this.#folder}/undo-${page}` });
+      for (const [container, id, ...values] of edits) {
+        if (!containers.includes(container)) containers.push(container);
+        const subject = index.add(containers.indexOf(container), Buffer.from(id, 'base64'));
+        index.addWrite(subject, {
+          position: page,
+          atMs: 0,
+          moment: '',
+          operation: '',
+          isSelected: true,
+          body: Buffer.from(JSON.stringify(values)),
+        });
+      }
+    }
+    const changeOf = ({ position, body }: IndexedWrite): Change<Value> => {
+      const [before = null, after = null] = (JSON.parse(String(body)) as (string | null)[]).map((each) =>
+        each === null ? null : model.decode(each),
+      );
+      return { before, after, position };
+    };
+    return {
+      size: index.size,
+      laterWrites: 0,
+      isStreamComplete: true,
+      batchAfter: async (after, most) =>
+        index.batchAfter(after, most).map(({ number, container, id, writes }) => ({
+          number,
+          container: containers[container]!,
+          id,
+          changes: writes.map(changeOf),
+        })),
+      catchUp: async () => 0,
+      touchesOf: () => new Map(),
+    };
+  }
+
+  async #countPages(): Promise<number> {
+    const names = (await this.#objects.folder(this.#folder).sizes()).keys();
+    return [...names].reduce((last, name) => Math.max(last, Number(/^undo-(\d+)$/.exec(name)?.[1] ?? 0)), 0);
+  }
+
+  async #put(page: string, content: unknown): Promise<void> {
+    const [name, salt] = [`${this.#folder}/${page}`, randomBytes(SALT_BYTES)];
+    const packed = zstdCompressSync(JSON.stringify(content), { params: { [constants.ZSTD_c_checksumFlag]: 1 } });
+    await this.#objects.put(
+      name,
+      this.#seal ? Buffer.concat([salt, sealChunk(packed, sealOfFile(this.#seal, name, salt), ONLY_CHUNK)]) : packed,
+    );
+  }
+
+  async #get<Content>(page: string, parse: (json: unknown) => Content): Promise<Content | null> {
+    const name = `${this.#folder}/${page}`;
+    const stored = await this.#objects.get(name, MAX_PAGE_BYTES);
+    if (stored === null) return null;
+    return unlessDamaged(name, () => {
+      const seal = this.#seal && sealOfFile(this.#seal, name, stored.subarray(0, SALT_BYTES));
+      const packed = seal ? openChunk(stored.subarray(SALT_BYTES), seal, ONLY_CHUNK) : stored;
+      return parse(JSON.parse(zstdDecompressSync(packed, { maxOutputLength: MAX_PAGE_BYTES }).toString()));
+    });
+  }
+}
+
+const ONLY_CHUNK = { index: 0, isLast: true };

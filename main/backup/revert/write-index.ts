@@ -1,0 +1,130 @@
+// The writes of a stream, grouped by document or key. They lie in a temporary SQLite file, so that memory does not grow with the size of
+// the mistake. SQLite unlinks that file as it opens it, so nothing stays behind after a kill.
+
+import { DatabaseSync, type StatementSync } from 'node:sqlite';
+import { crc32 } from 'node:zlib';
+import type { Path } from './paths.ts';
+
+export interface IndexedWrite {
+  readonly position: number;
+  readonly atMs: number;
+  /** MongoDB: the cluster time. */
+  readonly moment: string;
+  readonly operation: string;
+  readonly isSelected: boolean;
+  readonly body: Buffer | null;
+}
+
+export interface IndexedSubject {
+  readonly number: number;
+  readonly container: number;
+  readonly id: Buffer;
+  /** In their order. */
+  readonly writes: readonly IndexedWrite[];
+}
+
+const SCHEMA = `
+  PRAGMA journal_mode = OFF;
+  PRAGMA cache_size = -16000;
+  CREATE TABLE subjects (number INTEGER PRIMARY KEY, container INTEGER, id BLOB, UNIQUE (container, id));
+  CREATE TABLE writes (subject INTEGER, position INTEGER, atMs INTEGER, moment TEXT, operation TEXT, isSelected INTEGER, body BLOB);
+  CREATE INDEX writes_in_order ON writes (subject, position);
+  CREATE TABLE touches (subject INTEGER, path TEXT, position INTEGER, PRIMARY KEY (subject, path)) WITHOUT ROWID;
+  BEGIN;`;
+const FILTER_BYTES = 4 * 1024 * 1024;
+const BATCH_BYTES = 4 * 1024 * 1024;
+
+type WriteRow = [number, number, Uint8Array, number | null, number, string, string, number, Uint8Array | null];
+
+export const asBuffer = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+
+export class WriteIndex implements Disposable {
+  /** Subjects are numbered from 1, in the order in which they were added. */
+  size = 0;
+  readonly #database = new DatabaseSync('');
+  readonly #statements = new Map<string, StatementSync>();
+  /** One bit for each hash of an id. It spares a query for nearly every document that the mistake left alone. */
+  readonly #filter = new Uint8Array(FILTER_BYTES);
+
+  constructor(moreTables = '') {
+    this.#database.exec(SCHEMA + moreTables);
+  }
+
+  /** Its rows are arrays. */
+  sql(text: string): StatementSync {
+    if (!this.#statements.has(text)) {
+      this.#statements.set(text, this.#database.prepare(text));
+      this.#statements.get(text)!.setReturnArrays(true);
+    }
+    return this.#statements.get(text)!;
+  }
+
+  rows<Row>(text: string, ...values: readonly (number | string | Buffer)[]): Iterable<Row> {
+    return this.sql(text).iterate(...values) as Iterable<Row>;
+  }
+
+  find(container: number, id: Buffer): number | undefined {
+    const hash = crc32(id);
+    if ((this.#filter[(hash >>> 3) % FILTER_BYTES]! & (1 << (hash & 7))) === 0) return undefined;
+    return this.sql('SELECT number FROM subjects WHERE container = ? AND id = ?').get(container, id)?.[0] as
+      | number
+      | undefined;
+  }
+
+  /** Returns its number, also if it was known. */
+  add(container: number, id: Buffer): number {
+    const known = this.find(container, id);
+    if (known !== undefined) return known;
+    const hash = crc32(id);
+    this.#filter[(hash >>> 3) % FILTER_BYTES]! |= 1 << (hash & 7);
+    this.sql('INSERT INTO subjects VALUES (?, ?, ?)').run((this.size += 1), container, id);
+    return this.size;
+  }
+
+  /** Returns the id of its row. */
+  addWrite(subject: number, { position, atMs, moment, operation, isSelected, body }: IndexedWrite): number {
+    const insert = this.sql('INSERT INTO writes VALUES (?, ?, ?, ?, ?, ?, ?)');
+    return Number(insert.run(subject, position, atMs, moment, operation, Number(isSelected), body).lastInsertRowid);
+  }
+
+  touch(subject: number, paths: readonly Path[], position: number): void {
+    const upsert = this.sql(
+      'INSERT INTO touches VALUES (?, ?, ?) ON CONFLICT DO UPDATE SET position = max(position, excluded.position)',
+    );
+    for (const path of paths) upsert.run(subject, path, position);
+  }
+
+  touchesOf(subject: number): Map<Path, number> {
+    return new Map(
+      this.sql('SELECT path, position FROM touches WHERE subject = ?').all(subject) as unknown as [Path, number][],
+    );
+  }
+
+  /** The next subjects after that number: at most `most`, and fewer if they are large. */
+  batchAfter(after: number, most: number): readonly IndexedSubject[] {
+    const batch: (IndexedSubject & { readonly writes: IndexedWrite[] })[] = [];
+    const rows = this.rows<WriteRow>(
+      `SELECT number, container, id, position, atMs, moment, operation, isSelected, body FROM subjects LEFT JOIN writes ON subject = number
+       WHERE number > ? AND number <= ? ORDER BY number, position, writes.rowid`,
+      after,
+      after + most,
+    );
+    let bytes = 0;
+    for (const [number, container, id, position, atMs, moment, operation, isSelected, body] of rows) {
+      if (batch.at(-1)?.number !== number) {
+        if (bytes > BATCH_BYTES) break;
+        batch.push({ number, container, id: asBuffer(id), writes: [] });
+      }
+      if (position === null) continue;
+      batch
+        .at(-1)!
+        .writes.push({ position, atMs, moment, operation, isSelected: isSelected === 1, body: body && asBuffer(body) });
+      bytes += body?.length ?? 0;
+    }
+    return batch;
+  }
+
+  [Symbol.dispose](): void {
+    this.#database.close();
+  }
+}

@@ -1,0 +1,160 @@
+// `marsad backups history` lists the changes of one document or key, and `marsad backups conflicts` what a revert left as it was.
+// `marsad plan backup.revert` gets its counts and its sample here.
+
+import type { Command } from 'commander';
+import { viewText } from '../../../shared/views/view.ts';
+import { fields } from '../../terminal/json-shape.ts';
+import { stateOf, type AppSession } from '../../terminal/session.ts';
+import ar from './ar.json' with { type: 'json' };
+import en from './en.json' with { type: 'json' };
+import { exactTimeText } from '../../../shared/backups/moment.ts';
+import type { HistoryTarget, ValueHistoryRequest } from '../../../shared/contract/timeline.ts';
+import type { RevertPreview, RevertRow } from '../../../shared/model/revert.ts';
+import type { Plan } from '../../../shared/model/run.ts';
+import {
+  ROW_FIELDS,
+  allConflicts,
+  orAbsent,
+  revertColumns,
+  revertCsv,
+  revertFacts,
+  revertNotes,
+} from '../../../shared/timeline/revert-view.ts';
+import { appError } from '../../kit/app-error.ts';
+import { connectProfile } from '../../terminal/choose-profile.ts';
+import { drawIn, type Draw } from '../../terminal/draw.ts';
+import { printable } from '../../terminal/printable.ts';
+import { style } from '../../terminal/printer.ts';
+import { addView, type ViewOptions } from '../../terminal/view-command.ts';
+import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
+import { LONGEST_PREVIEW_MS, notingStages, runCommand, wholeNumber } from './timeline-commands.ts';
+
+const t = terminalWords(en, ar);
+
+const SAMPLE_ROWS = 10;
+const CELL_CHARACTERS = 40;
+
+interface HistoryOptions extends ViewOptions, Pick<ValueHistoryRequest, 'days' | 'limit'> {
+  readonly key?: string;
+  readonly redisDatabase?: number;
+  readonly collection?: string;
+  readonly id?: string;
+}
+
+function targetOf({ key, redisDatabase, collection, id }: HistoryOptions): HistoryTarget {
+  if (key !== undefined && (collection ?? id) === undefined)
+    return { key: Buffer.from(key).toString('base64'), redisDatabase };
+  if (collection !== undefined && id !== undefined && (key ?? redisDatabase) === undefined) return { collection, id };
+  throw appError('bad_request', 'revert.history-usage');
+}
+
+export function registerValueHistory(backups: Command): void {
+  addView(backups, {
+    name: 'history',
+    description: t('help.backups.history'),
+    json: {
+      ...fields('fromMs', 'moreChanges'),
+      changes: [
+        {
+          ...fields('atMs', 'operation', 'moreFields'),
+          fields: [fields('field', 'before', 'after')],
+          revert: t('json.revert'),
+        },
+      ],
+    },
+    async read(session, options: HistoryOptions) {
+      const [of, { days, limit }] = [targetOf(options), options];
+      const profileId = (await connectProfile(session)).profile.id;
+      const { result } = await stateOf(
+        session,
+        'timeline.history',
+        { profileId, of, days, limit },
+        notingStages(session),
+        LONGEST_PREVIEW_MS,
+      );
+      return { ...result!, profileId };
+    },
+    lines: ({ fromMs, changes, moreChanges, profileId }, draw) => [
+      draw.say(viewText(changes.length === 0 ? 'revert.history.none' : 'revert.history.since', { fromMs })),
+      ...changes.flatMap(({ atMs, operation, fields: changed, moreFields, revert }) => [
+        '',
+        `${exactTimeText(atMs)}  ${style('bold', printable(operation))}`,
+        ...changed.map(
+          ({ field, before, after }) =>
+            `  ${field && `${printable(field)}: `}${[before, after].map((value) => draw.cell({ value: orAbsent(value) })).join(' → ')}`,
+        ),
+        ...(moreFields > 0 ? [`  ${draw.say(viewText('revert.history.moreFields', { more: moreFields }))}`] : []),
+        changed.length === 0
+          ? `  ${draw.say('revert.history.same')}`
+          : draw.command(runCommand('backup.revert', revert, profileId)),
+      ]),
+      ...(moreChanges > 0 ? ['', draw.say(viewText('revert.history.more', { more: moreChanges }))] : []),
+    ],
+  })
+    .option('--key <key>', t('help.backups.history.key'))
+    .option('--redis-database <number>', t('help.backups.preview.database'), wholeNumber(0))
+    .option('--collection <name>', t('help.backups.history.collection'))
+    .option('--id <id>', t('help.backups.history.id'))
+    .option('--days <days>', t('help.backups.timeline.days'), wholeNumber(1))
+    .option('--limit <count>', t('help.backups.history.limit'), wholeNumber(1));
+}
+
+export function registerConflicts(backups: Command): void {
+  addView(backups, {
+    name: 'conflicts <run>',
+    description: t('help.backups.conflicts'),
+    servers: [],
+    json: { conflicts: [{ ...fields(...ROW_FIELDS), outcome: 'conflict, deleted, refused' }] },
+    async read(session, { csv = false }: ViewOptions & { readonly csv?: boolean }, [runId]) {
+      const profileId = (await connectProfile(session)).profile.id;
+      return {
+        conflicts: await allConflicts((page) =>
+          session.app.call('timeline.conflicts', { profileId, runId: runId!, page }),
+        ),
+        csv,
+      };
+    },
+    lines: ({ conflicts, csv }, draw) =>
+      csv
+        ? revertCsv(conflicts)
+        : conflicts.length === 0
+          ? [draw.say('revert.noConflicts')]
+          : rowLines(conflicts, draw),
+  }).option('--csv', t('help.backups.conflicts.csv'));
+}
+
+function rowLines(rows: readonly RevertRow[], draw: Draw): readonly string[] {
+  const cut = (value: string | null): string | null =>
+    value !== null && value.length > CELL_CHARACTERS ? `${value.slice(0, CELL_CHARACTERS)}…` : value;
+  return draw.table(
+    revertColumns(rows),
+    rows.map((row) => ({
+      ...row,
+      before: cut(row.before),
+      after: cut(row.after),
+      now: cut(row.now),
+      result: cut(row.result),
+    })),
+  );
+}
+
+export async function previewOfPlan(
+  session: AppSession,
+  { profileId, parameters }: Plan,
+): Promise<readonly RevertPreview[]> {
+  return (
+    await stateOf(session, 'timeline.revert', { profileId, parameters }, notingStages(session), LONGEST_PREVIEW_MS)
+  ).result!;
+}
+
+export function previewLines(previews: readonly RevertPreview[]): readonly string[] {
+  const draw = drawIn(spokenLanguage());
+  return previews.flatMap((preview) => [
+    ...draw.section(`timeline.${preview.database}`, [
+      ...revertFacts(preview).map((fact) => `${draw.cell(fact)} ${draw.say(fact.title)}`),
+      ...revertNotes(preview).map(draw.say),
+      ...rowLines(preview.sample.slice(0, SAMPLE_ROWS), draw),
+    ]),
+    '',
+  ]);
+}

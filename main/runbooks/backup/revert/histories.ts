@@ -1,0 +1,166 @@
+// Asks the planner for the backup and the saved writes that lead through the window of a revert, and on to the present.
+
+import { randomUUID } from 'node:crypto';
+import { SIDE_NAMES } from '../../../../shared/backups/marks.ts';
+import {
+  compareMoments,
+  earlier,
+  exactTimeText,
+  later,
+  momentText,
+  msOfMoment,
+  type Moment,
+} from '../../../../shared/backups/moment.ts';
+import { AppError } from '../../../../shared/errors.ts';
+import type { Period, RedisCoverage, RedisReach } from '../../../../shared/model/redis-coverage.ts';
+import type { Database } from '../../../../shared/model/timeline.ts';
+import { covers } from '../../../../shared/timeline/marks.ts';
+import { readPulse } from '../../../backup/continuous/pulse.ts';
+import { canReadOplog, oldestEntry } from '../../../backup/mongo/oplog/find-entry.ts';
+import { openSlice } from '../../../backup/mongo/oplog/open-slice.ts';
+import { readCoverage, withOutrun } from '../../../backup/read-coverage.ts';
+import { planMongo, redisAnswerAt } from '../../../backup/recovery/planner.ts';
+import type { RedisTime } from '../../../backup/redis/replay/history.ts';
+import { readRedisCoverage } from '../../../backup/redis/stream/read-stream.ts';
+import type { MongoHistory } from '../../../backup/revert/mongo/mongo-mistake.ts';
+import { throughElections } from '../../../backup/revert/mongo/oplog-reader.ts';
+import type { RedisHistory } from '../../../backup/revert/redis/redis-mistake.ts';
+import type { MongoSelection, RedisSelection } from '../../../backup/revert/selection.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { atOnce } from '../../../kit/at-once.ts';
+import type { RunbookContext } from '../../../runbook/runbook.ts';
+import { untilSaved } from '../restore/plan-time.ts';
+import { forgetReplayed, replayedWhole } from '../restore/redis-state.ts';
+import type { AskedRevert } from './parameters.ts';
+import { timeAsked } from './selections.ts';
+
+/** Continuous backup saves more often than this. */
+const SAVED_WITHIN_MS = 12_000;
+
+function notCovered(database: Database, field: 'from' | 'to', spans: readonly (readonly string[])[]): AppError {
+  const values = {
+    database: SIDE_NAMES[database],
+    covered: spans
+      .slice(-3)
+      .map((ends) => ends.join(' – '))
+      .join(', '),
+  };
+  return appError('bad_request', spans.length === 0 ? 'revert.never-saved' : 'revert.not-covered', values, {
+    details: { field },
+  });
+}
+
+export interface PlannedHistory {
+  /** False if the writes between the last saved one and now cannot be read. */
+  readonly isComplete: boolean;
+  open(): Promise<MongoHistory>;
+}
+
+/** `upTo` must be covered, too. */
+export async function planMongoHistory(context: RunbookContext, after: Moment, upTo: Moment): Promise<PlannedHistory> {
+  const { backups, profile, clock, mongo, signal } = context;
+  const client = mongo!.client();
+  const coverage = await withOutrun(await readCoverage(backups, profile.id), mongo, clock);
+  // The live data descends from the newest branch alone.
+  const branch = coverage.forks?.at(-1)?.branch ?? coverage.spans.at(-1)?.branch;
+  if (coverage.diverged) throw appError('conflict', 'revert.diverged');
+  const spans = coverage.spans.filter((span) => span.branch === branch);
+  const refusal = (field: 'from' | 'to'): AppError =>
+    notCovered(
+      'mongo',
+      field,
+      spans.map(({ from, to }) => [from, to].map(momentText)),
+    );
+  const span = spans.findLast(({ from }) => compareMoments(from, after) <= 0);
+  if (span === undefined) throw refusal('from');
+  const end = span.slices.at(-1)?.upTo ?? span.to;
+  const isComplete = await throughElections(
+    async () => (await canReadOplog(client)) && compareMoments((await oldestEntry(client)).at, end) <= 0,
+    signal,
+  );
+  if (compareMoments(upTo, span.to) > 0) {
+    // What continuous backup is about to save is read from the server, so that nobody has to wait for it.
+    const isBeingSaved =
+      isComplete &&
+      span === spans.at(-1) &&
+      msOfMoment(upTo) <= clock.now() &&
+      (await readPulse(backups, profile.id))?.on;
+    if (!isBeingSaved) throw refusal('to');
+  }
+  const { set } = await planMongo(backups, profile.id, { moment: earlier(after, span.to), branch });
+  const needed = spans
+    .slice(spans.indexOf(span), isComplete ? spans.indexOf(span) + 1 : undefined)
+    .flatMap(({ slices }) => slices)
+    .filter((slice) => compareMoments(slice.upTo, set.moment) >= 0);
+  const source = { oplog: backups.oplog, profileId: profile.id, signal };
+  return {
+    isComplete,
+
+    open: async () => ({
+      set: await backups.open(set.id, { signal }),
+      after: set.moment,
+      slices: await atOnce(needed, 8, (slice) => openSlice(source, { ...slice, branch: span.branch }), signal),
+      client: isComplete ? client : null,
+      signal,
+    }),
+  };
+}
+
+/** The last point in time of the window that has to be covered. A mark is made of saved writes, so its beginning is enough. */
+export function mongoWindow({ rules }: MongoSelection, asked: AskedRevert): readonly [after: Moment, upTo: Moment] {
+  const starts = rules.map(({ after }) => after);
+  return [starts.reduce(earlier), asked.mark ? starts.reduce(later) : timeAsked(asked, 'to').moment];
+}
+
+export function redisWindow({ rules }: RedisSelection): Period & { readonly isFlush: boolean } {
+  const isFlush = rules.every(({ kinds }) => kinds.join() === 'drop');
+  return {
+    fromMs: Math.min(...rules.map(({ fromMs }) => fromMs)),
+    toMs: Math.max(...rules.map(({ toMs }) => toMs)) - 1,
+    isFlush,
+  };
+}
+
+/** `isFlush`: a flush is a place in the stream, which is exact even where times are not. `seenUpToMs`: it waits for the writes up to then. */
+export async function planRedisHistory(
+  context: RunbookContext,
+  { fromMs, toMs, isFlush }: ReturnType<typeof redisWindow>,
+  seenUpToMs = toMs,
+): Promise<RedisHistory> {
+  const { backups, profile, clock, signal } = context;
+  const coverageNow = (): Promise<RedisCoverage> => readRedisCoverage(backups, profile.id);
+  await untilSaved(context, seenUpToMs, SAVED_WITHIN_MS, async () => (await coverageNow()).spans.at(-1)?.toMs);
+  const { spans, reaches } = await coverageNow();
+  const time: RedisTime = { atMs: fromMs, ...(isFlush && { stop: 'flush' }) };
+  const answer = await redisAnswerAt(backups, profile.id, time);
+  const refusal = (field: 'from' | 'to'): AppError =>
+    notCovered(
+      'redis',
+      field,
+      spans.map((span) => [span.fromMs, span.toMs].map(exactTimeText)),
+    );
+  if (!answer.possible) throw refusal('from');
+  const { point } = answer;
+  const isOwn = ({ base }: RedisReach): boolean => base.id === point.setId;
+  const reach = reaches.findLast(isOwn);
+  if (reach === undefined || reach.toMs < toMs || !(isFlush || covers(spans, toMs))) throw refusal('to');
+  return {
+    backups,
+    clock,
+    signal,
+    point,
+    isComplete: reach.toMs >= Math.max(seenUpToMs, clock.now() - 2 * SAVED_WITHIN_MS),
+    async shardsNow() {
+      backups.stream.expire();
+      return (await coverageNow()).reaches.findLast(isOwn)?.shards ?? [];
+    },
+    async replay(histories, use) {
+      const name = randomUUID();
+      try {
+        await use(await replayedWhole(context, histories, name));
+      } finally {
+        await forgetReplayed(context, name);
+      }
+    },
+  };
+}

@@ -1,0 +1,137 @@
+// Puts the parts of a revert together for one database. The run and the preview both begin here, so they cannot disagree.
+
+import type { RevertPreview, SkippedDefinition } from '../../../../shared/model/revert.ts';
+import type { Database } from '../../../../shared/model/timeline.ts';
+import { wordsOf } from '../../../../shared/name-patterns.ts';
+import { namespaceOf } from '../../../backup/mongo/collections/names.ts';
+import { planDefinition, type DefinitionPlan } from '../../../backup/revert/mongo/definitions.ts';
+import { liveDocuments } from '../../../backup/revert/mongo/live-documents.ts';
+import { MongoMistake } from '../../../backup/revert/mongo/mongo-mistake.ts';
+import { throughElections } from '../../../backup/revert/mongo/oplog-reader.ts';
+import type { TemporaryMongo } from '../../../backup/revert/mongo/replay-documents.ts';
+import { previewMistake } from '../../../backup/revert/preview.ts';
+import { KEY_TABLES } from '../../../backup/revert/redis/key-survey.ts';
+import { liveKeys } from '../../../backup/revert/redis/live-keys.ts';
+import { RedisMistake } from '../../../backup/revert/redis/redis-mistake.ts';
+import type { LiveValues } from '../../../backup/revert/revert.ts';
+import { findUndoLog } from '../../../backup/revert/undo-log.ts';
+import { WriteIndex } from '../../../backup/revert/write-index.ts';
+import { appError, errorPart } from '../../../kit/app-error.ts';
+import { atOnce } from '../../../kit/at-once.ts';
+import type { RunbookContext } from '../../../runbook/runbook.ts';
+import type { ScratchTarget } from '../../../scratch/scratch-targets.ts';
+import { withMongoErrors } from '../../mongo/primary.ts';
+import { mongoWindow, planMongoHistory, planRedisHistory, redisWindow } from './histories.ts';
+import type { AskedRevert } from './parameters.ts';
+import { mongoSelection, redisSelection } from './selections.ts';
+import type { Mistake } from '../../../backup/revert/merge.ts';
+
+export interface OpenMistake<Value> {
+  readonly mistake: Mistake<Value>;
+  readonly live: LiveValues<Value>;
+  readonly definitions: readonly DefinitionPlan[];
+  readonly skipped: readonly SkippedDefinition[];
+}
+
+export interface MistakeRequest {
+  readonly asked: AskedRevert;
+  readonly database: Database;
+  /** It waits until the writes up to now are saved. */
+  readonly isRun: boolean;
+  onWaiting(): void;
+}
+
+/** The temporary server and the index exist while `use` runs. */
+export async function withMistake<Result>(
+  context: RunbookContext,
+  { asked, database, isRun, onWaiting }: MistakeRequest,
+  use: <Value>(open: OpenMistake<Value>) => Promise<Result>,
+): Promise<Result> {
+  const { backups, profile, clock, signal } = context;
+  using index = new WriteIndex(KEY_TABLES);
+  const undo = async <Value>(live: LiveValues<Value>, runId: string): Promise<Result> => {
+    const log = await findUndoLog(backups, { profileId: profile.id, runId, database });
+    if (log === null) throw appError('not_found', 'revert.no-such-run', { run: runId });
+    return use({ mistake: await log.asMistake(live.model, index), live, definitions: [], skipped: [] });
+  };
+
+  if (database === 'redis') {
+    const live = await liveKeys(context.redis!, clock, signal);
+    if (asked.undo) return await undo(live, asked.undo);
+    const { selection } = await redisSelection(context, asked);
+    const mistake = new RedisMistake(
+      await planRedisHistory(context, redisWindow(selection), isRun ? Math.floor(clock.now()) : undefined),
+      selection,
+      index,
+    );
+    await mistake.load();
+    return await use({ mistake, live, definitions: [], skipped: [] });
+  }
+  return await withTemporaryMongo(context, onWaiting, async (server) => {
+    const client = context.mongo!.client();
+    const live = liveDocuments(client, signal);
+    if (asked.undo) return undo(live, asked.undo);
+    const { selection } = await mongoSelection(context, asked);
+    const history = await planMongoHistory(context, ...mongoWindow(selection, asked));
+    const mistake = new MongoMistake(await history.open(), selection, index, server);
+    await mistake.load();
+    const unknown = wordsOf(asked.collections ?? '').find((pattern) => !mistake.knows(pattern));
+    if (unknown)
+      throw appError(
+        'bad_request',
+        'revert.no-such-collection',
+        { name: unknown },
+        { details: { field: 'collections' } },
+      );
+    const definitions = await atOnce(
+      mistake.dropped,
+      4,
+      (each) => throughElections(() => planDefinition(client, each, signal), signal),
+      signal,
+    );
+    return use({
+      mistake,
+      live,
+      definitions,
+      skipped: [...mistake.skipped, ...definitions.flatMap(({ skipped }) => skipped)],
+    });
+  });
+}
+
+export async function withTemporaryMongo<Result>(
+  { scratch, signal }: RunbookContext,
+  onWaiting: () => void,
+  use: (server: TemporaryMongo) => Promise<Result>,
+): Promise<Result> {
+  let opening: Promise<ScratchTarget> | undefined;
+  const server: TemporaryMongo = async () =>
+    (await (opening ??= scratch.open({ mongo: true, redis: false, signal, onWaiting }))).mongo!.client();
+  try {
+    return await withMongoErrors(errorPart('server.primary'), () => use(server));
+  } finally {
+    // A server that did not start has failed the work that needed it.
+    await opening?.then(
+      (target) => target.close(),
+      () => undefined,
+    );
+  }
+}
+
+export function previewRevert(
+  context: RunbookContext,
+  request: Omit<MistakeRequest, 'isRun'>,
+  onShare: (share: number) => void,
+): Promise<RevertPreview> {
+  return withMistake(context, { ...request, isRun: false }, async ({ mistake, live, definitions, skipped }) => ({
+    database: request.database,
+    ...(await previewMistake(mistake, live, {
+      oldWins: request.asked.conflict === 'old',
+      onShare(share) {
+        context.signal.throwIfAborted();
+        onShare(share);
+      },
+    })),
+    recreated: definitions.map(({ collection }) => namespaceOf(collection)),
+    skipped,
+  }));
+}

@@ -1,0 +1,61 @@
+// What a revert can be asked for, and its form.
+
+import { z } from 'zod';
+import { choice, field, section } from '../../parts.ts';
+import { WRITE_KINDS } from '../../../../shared/model/revert.ts';
+import type { ParameterField } from '../../../../shared/model/run.ts';
+import { wordsOf } from '../../../../shared/name-patterns.ts';
+import { typedNumber } from '../../typed-number.ts';
+
+const typed = (most: number) => z.string().min(1).max(most).optional();
+
+export const RevertParameters = z.strictObject({
+  from: typed(100),
+  to: typed(100),
+  /** Ids of marks of the timeline, in place of the two times. */
+  mark: typed(2000),
+  /** The id of an earlier revert's run, in place of everything that selects writes. */
+  undo: z
+    .string()
+    .regex(/^[\w-]{1,100}$/)
+    .optional(),
+  /** `usual`: the databases that the other parameters speak of, or else all whose writes are saved. */
+  what: z.enum(['usual', 'all', 'mongo', 'redis']).default('usual'),
+  collections: typed(10_000),
+  redisKeys: typed(20_000),
+  redisDatabase: typedNumber(z.number().int().min(0).max(1_000_000)).optional(),
+  kinds: z
+    .string()
+    .transform((list) => [...wordsOf(list)])
+    .pipe(z.array(z.enum(WRITE_KINDS)).min(1))
+    .optional(),
+  fields: typed(10_000),
+  filter: typed(10_000),
+  id: typed(4000),
+  conflict: z.enum(['newer', 'old']).default('newer'),
+  /** Documents or keys per second. */
+  rate: typedNumber(z.number().int().positive().max(10_000_000)).optional(),
+});
+
+export type AskedRevert = z.output<typeof RevertParameters>;
+
+const ofMongo = { name: 'what', in: ['usual', 'all', 'mongo'] } as const;
+const ofRedis = { name: 'what', in: ['usual', 'all', 'redis'] } as const;
+const [WHEN, WHAT] = [section(1, 'when'), section(2, 'what')];
+
+export const REVERT_FIELDS: readonly ParameterField[] = [
+  { ...field('from', 'text'), isMoment: true, section: WHEN },
+  { ...field('to', 'text'), isMoment: true, section: WHEN },
+  { ...choice('what', 'usual', ['usual', 'all', 'mongo', 'redis'], { hasHelp: false }), section: WHAT },
+  { ...field('collections', 'text'), when: ofMongo, section: WHAT },
+  { ...field('redisKeys', 'text'), when: ofRedis, section: WHAT },
+  { ...field('fields', 'text'), section: WHAT },
+  { ...choice('conflict', 'newer', ['newer', 'old']), section: WHAT },
+  { ...field('kinds', 'text'), rare: true },
+  { ...field('filter', 'text'), when: ofMongo, rare: true },
+  { ...field('id', 'text'), when: ofMongo, rare: true },
+  { ...field('redisDatabase', 'number'), when: ofRedis, rare: true },
+  { ...field('rate', 'number'), rare: true },
+  { ...field('mark', 'text'), rare: true },
+  { ...field('undo', 'text'), rare: true },
+];

@@ -1,0 +1,133 @@
+// The plan of a revert: what is selected, and whether the saved writes cover it. Counts and values need a replay, and must reach no
+// journal, so they come from the preview (features/timeline/revert.ts).
+
+import { SIDE_NAMES } from '../../../../shared/backups/marks.ts';
+import { exactTimeText, momentOfMs, momentText } from '../../../../shared/backups/moment.ts';
+import type { Database } from '../../../../shared/model/timeline.ts';
+import { wordsOf } from '../../../../shared/name-patterns.ts';
+import { someOf, text, type Text } from '../../../../shared/text.ts';
+import { isBurst, type MarkName } from '../../../../shared/timeline/marks.ts';
+import { isUsers } from '../../../backup/activity/mongo-activity.ts';
+import { placeOf } from '../../../backup/mongo/collections/names.ts';
+import { liveDefinition } from '../../../backup/revert/mongo/live-documents.ts';
+import { requireMergeable } from '../../../backup/revert/mongo/mongo-mistake.ts';
+import { appError, errorPart } from '../../../kit/app-error.ts';
+import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
+import { withMongoErrors } from '../../mongo/primary.ts';
+import { mongoWindow, planMongoHistory, planRedisHistory, redisWindow } from './histories.ts';
+import type { AskedRevert } from './parameters.ts';
+import {
+  databasesAsked,
+  marksAsked,
+  mongoSelection,
+  redisDatabaseAsked,
+  redisSelection,
+  timeAsked,
+} from './selections.ts';
+
+export interface RevertData {
+  readonly asked: AskedRevert;
+  readonly databases: readonly Database[];
+  readonly redisDatabase?: number | undefined;
+  /** The databases of MongoDB that are known to be written to. */
+  readonly mongoDatabases: readonly string[];
+}
+
+interface PlannedPart {
+  readonly database: Database;
+  readonly targets: readonly string[];
+  readonly fields: readonly string[];
+  readonly isComplete: boolean;
+}
+
+export async function planRevert(context: RunbookContext, asked: AskedRevert): Promise<PlanDraft<RevertData>> {
+  const databases = await databasesAsked(context, asked);
+  const parts = await Promise.all(
+    databases.map(async (database): Promise<PlannedPart> => {
+      if (asked.undo) return { database, targets: [], fields: [], isComplete: true };
+      return database === 'redis'
+        ? planKeys(context, asked)
+        : withMongoErrors(errorPart('server.primary'), () => planDocuments(context, asked));
+    }),
+  );
+  const where = ({ database, targets }: PlannedPart): string => someOf(targets, 5) || SIDE_NAMES[database];
+  const fields =
+    asked.fields ??
+    someOf(
+      parts.flatMap((part) => part.fields),
+      5,
+    );
+  const marks = marksAsked(asked);
+  const values = { where: parts.map(where).join(', '), fields };
+  const isEverything = [asked.mark, asked.undo, asked.kinds, asked.fields, asked.filter, asked.id].every(
+    (each) => each === undefined,
+  );
+  const collections = parts.find(({ database }) => database === 'mongo')?.targets ?? [];
+  return {
+    title: titleOf(asked, marks, values.where),
+    outcome: {
+      sentence: text(
+        asked.conflict === 'old' ? 'outcome.old' : fields && marks.length < 2 ? 'outcome.fields' : 'outcome.all',
+        values,
+      ),
+      figures: [],
+    },
+    changes: parts.map((part) => ({ where: where(part), now: text('change.now'), after: text('change.after') })),
+    warnings: [
+      ...(isEverything ? [text('warning.everything')] : []),
+      ...parts
+        .filter(({ isComplete }) => !isComplete)
+        .map(({ database }) => text('warning.unseen', { database: SIDE_NAMES[database] })),
+      text(asked.undo ? 'warning.undo' : 'warning.limits'),
+    ],
+    wayBack: text('wayBack'),
+    data: {
+      asked,
+      databases,
+      redisDatabase: redisDatabaseAsked(context, asked),
+      mongoDatabases: [...new Set(collections.flatMap((name) => /^[^*.]+(?=\.)/.exec(name) ?? []))],
+    },
+  };
+}
+
+function titleOf(asked: AskedRevert, marks: readonly MarkName[], where: string): Text {
+  const [mark] = marks;
+  if (asked.undo) return text('plan.undo', { run: asked.undo });
+  if (marks.length > 1) return text('plan.marks', { marks: marks.length });
+  if (mark)
+    return text(`plan.${isBurst(mark) ? mark.kind : mark.database === 'redis' ? 'flush' : 'drop'}`, {
+      where,
+      at: momentText(momentOfMs(mark.atMs)),
+    });
+  return text('plan.window', {
+    where,
+    from: exactTimeText(timeAsked(asked, 'from').atMs),
+    to: exactTimeText(timeAsked(asked, 'to').atMs),
+  });
+}
+
+async function planDocuments(context: RunbookContext, asked: AskedRevert): Promise<PlannedPart> {
+  const { selection, names } = await mongoSelection(context, asked);
+  const { isComplete } = await planMongoHistory(context, ...mongoWindow(selection, asked));
+  const ofMarks = names.every(({ collections }) => collections) ? names.flatMap(({ collections }) => collections!) : [];
+  const targets = asked.collections === undefined ? [...new Set(ofMarks)] : wordsOf(asked.collections);
+  for (const name of targets.filter((each) => !each.includes('*'))) {
+    if (!/^[^./\\ "$]+\../.test(name) || !isUsers(name))
+      throw appError('bad_request', 'revert.no-such-collection', { name }, { details: { field: 'collections' } });
+    const live = await liveDefinition(context.mongo!.client(), placeOf(name));
+    if (live) requireMergeable(live);
+  }
+  return { database: 'mongo', targets, fields: names.flatMap(({ fields = [] }) => fields), isComplete };
+}
+
+async function planKeys(context: RunbookContext, asked: AskedRevert): Promise<PlannedPart> {
+  const { selection, names } = await redisSelection(context, asked);
+  const { isComplete } = await planRedisHistory(context, redisWindow(selection));
+  const ofMarks = names.every(({ families }) => families) ? names.flatMap(({ families }) => families!) : [];
+  return {
+    database: 'redis',
+    targets: asked.redisKeys === undefined ? ofMarks : [asked.redisKeys],
+    fields: [],
+    isComplete,
+  };
+}

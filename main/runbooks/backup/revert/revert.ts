@@ -1,0 +1,138 @@
+// Reverts the writes of one mistake, and keeps everything that was written since. docs/revert.md has the rules, and main/backup/revert the
+// merge. The journal gets counts only: values go to the backup store.
+
+import ar from '../../../../shared/views/ar.json' with { type: 'json' };
+import en from '../../../../shared/views/en.json' with { type: 'json' };
+import { inBoth, say, text, wordsText, type Text } from '../../../../shared/text.ts';
+import { check, journalledAct, wordsIn } from '../../parts.ts';
+import { mongoTargetCheck, rightsCheck } from '../../mongo/primary.ts';
+import { SIDE_NAMES } from '../../../../shared/backups/marks.ts';
+import type { SkippedDefinition } from '../../../../shared/model/revert.ts';
+import type { Database } from '../../../../shared/model/timeline.ts';
+import { skippedText } from '../../../../shared/timeline/revert-view.ts';
+import { createDefinition, finishDefinition } from '../../../backup/revert/mongo/definitions.ts';
+import { throughElections } from '../../../backup/revert/mongo/oplog-reader.ts';
+import { BATCH_SUBJECTS, FIRST_CHECKPOINT, revertMistake, type Checkpoint } from '../../../backup/revert/revert.ts';
+import { beginUndoLog } from '../../../backup/revert/undo-log.ts';
+import { createPace } from '../../../backup/workers/pace.ts';
+import type { Intent } from '../../../runbook/harm/intents.ts';
+import { defineRunbook, type ActStep, type CheckStep, type StepContext } from '../../../runbook/runbook.ts';
+import { redisTargetCheck } from '../restore/checks.ts';
+import { previewRevert, withMistake, type OpenMistake } from './open-mistake.ts';
+import { REVERT_FIELDS, RevertParameters, type AskedRevert } from './parameters.ts';
+import { planRevert, type RevertData } from './plan.ts';
+
+const VIEW_WORDS = { en, ar };
+const COMMANDS = {
+  mongo: [
+    'db.<collection>.updateOne({_id: <id>, <field>: <current>}, {$set: {<field>: <old>}})',
+    'db.<collection>.insertOne(<deleted>)',
+    'db.<collection>.deleteOne(<inserted>)',
+  ],
+  redis: ['EVALSHA <compare-and-set> 1 <key> <current> <old>'],
+} as const;
+
+export const backupRevert = defineRunbook({
+  id: 'backup.revert',
+  area: 'backup',
+  effect: 'destroy',
+  texts: wordsIn(import.meta.dirname, '../../mongo'),
+  fields: REVERT_FIELDS,
+  parameters: RevertParameters,
+  plan: planRevert,
+  holds: ({ databases }: RevertData) => databases,
+  intends: ({ databases }: RevertData) =>
+    databases.flatMap((each): Intent[] =>
+      each === 'redis' ? ['removes-keys'] : ['removes-documents', 'changes-collections'],
+    ),
+  database: ({ redisDatabase }: RevertData) => redisDatabase,
+  steps: (data: RevertData) => [...checksOf(data), ...data.databases.map((database) => revertIn(database, data.asked))],
+});
+
+function checksOf({ asked, databases, mongoDatabases }: RevertData): readonly CheckStep[] {
+  const kinds = { mongo: databases.includes('mongo'), redis: databases.includes('redis') };
+  const needs = mongoDatabases.map((database) => ({
+    database,
+    actions: ['find', 'insert', 'update', 'remove'],
+    role: 'readWrite',
+  }));
+  const programs = check('programs', async ({ scratch }) => {
+    const versions = await scratch.versions(kinds);
+    return {
+      ok: true,
+      text: text('programs.ok', {
+        programs: databases.map((each) => `${SIDE_NAMES[each]} ${versions[each]}`).join(', '),
+      }),
+    };
+  });
+  return [
+    ...(kinds.mongo ? [mongoTargetCheck()] : []),
+    ...(needs.length > 0 ? [rightsCheck(needs)] : []),
+    ...(kinds.redis ? [redisTargetCheck()] : []),
+    ...(asked.undo ? [] : [programs]),
+  ];
+}
+
+function revertIn(database: Database, asked: AskedRevert): ActStep {
+  const request = (context: StepContext) => ({ asked, database, onWaiting: () => context.note(text('waiting')) });
+  return journalledAct(`${database}-reverted`, {
+    id: `revert-${database}`,
+    title: text(`act.${database}`),
+    commands: COMMANDS[database].map((command) => ({ where: SIDE_NAMES[database], command })),
+    cancellable: true,
+    goesOn: true,
+    async foresee(context) {
+      const { counts } = await previewRevert(context, request(context), () => undefined);
+      return { text: text('foreseen', counts), changes: [] };
+    },
+    act(context) {
+      context.note(text('reading'));
+      return withMistake(context, { ...request(context), isRun: true }, (open) =>
+        apply(context, database, asked, open),
+      );
+    },
+  });
+}
+
+async function apply<Value>(
+  context: StepContext,
+  database: Database,
+  { rate, conflict }: AskedRevert,
+  open: OpenMistake<Value>,
+): Promise<Text> {
+  const { backups, profile, runId, signal } = context;
+  const { mistake, live, definitions } = open;
+  const log = await beginUndoLog(backups, { profileId: profile.id, runId, database });
+  await context.output('revert', runId);
+  const skip = async (skipped: readonly SkippedDefinition[]): Promise<void> => {
+    for (const each of skipped)
+      await context.missing(
+        `${each.namespace} ${each.name}`,
+        wordsText(inBoth((language) => say(VIEW_WORDS[language], skippedText(each), language))),
+      );
+  };
+  await skip(open.skipped);
+  for (const each of definitions)
+    await skip(await throughElections(() => createDefinition(context.mongo!.client(), each, signal), signal));
+
+  context.note(text('writing'));
+  const pace = createPace({ bytesPerSecond: rate ?? null, untilContinued: context.untilContinued });
+  const { counts } = await revertMistake(mistake, live, {
+    log,
+    oldWins: conflict === 'old',
+    from: (context.recorded(database) as Checkpoint | undefined) ?? FIRST_CHECKPOINT,
+    batchSize: Math.min(BATCH_SUBJECTS, Math.ceil((rate ?? Infinity) / 4)),
+    async beforeBatch(size, done) {
+      context.progress({ done, total: mistake.size, unit: database === 'mongo' ? 'documents' : 'keys', detail: null });
+      await pace.take(size, signal);
+    },
+    onCheckpoint: (checkpoint) => context.record(database, checkpoint),
+  });
+
+  for (const each of definitions)
+    await skip(await throughElections(() => finishDefinition(context.mongo!.client(), each), signal));
+  context.measure(database, { label: text(`measure.${database}`), value: counts.reverted, unit: 'count' });
+  if (counts.conflict + counts.deleted + counts.refused > 0)
+    await context.missing(database, text('missing', { ...counts, database: SIDE_NAMES[database], run: runId }));
+  return mistake.size + definitions.length === 0 ? text('nothing') : text('done', counts);
+}

@@ -1,0 +1,154 @@
+// Turns the parameters of a revert into the selection of each database. Throws `bad_request` for any that could have no effect.
+
+import { parseDocument, parseValue } from '../../../mongo/values/parse.ts';
+import { SIDES, SIDE_NAMES } from '../../../../shared/backups/marks.ts';
+import { compareMoments, momentOfMs, msOfMoment, parseMoment, type Moment } from '../../../../shared/backups/moment.ts';
+import { parseDateTime } from '../../../../shared/input/date-time.ts';
+import { WRITE_KINDS } from '../../../../shared/model/revert.ts';
+import type { Database } from '../../../../shared/model/timeline.ts';
+import { matches, wordsOf } from '../../../../shared/name-patterns.ts';
+import type { TextValue } from '../../../../shared/text.ts';
+import { parseMarkId, type MarkName } from '../../../../shared/timeline/marks.ts';
+import { isUsers } from '../../../backup/activity/mongo-activity.ts';
+import { coveredSeconds } from '../../../backup/recovery/planner.ts';
+import { mongoMarkRule, redisMarkRule, type MarkRule, type MarkSource } from '../../../backup/revert/mark-rules.ts';
+import { pathOf } from '../../../backup/revert/paths.ts';
+import { memberPath } from '../../../backup/revert/redis/commands.ts';
+import type { MongoRule, MongoSelection, RedisSelection } from '../../../backup/revert/selection.ts';
+import { findUndoLog } from '../../../backup/revert/undo-log.ts';
+import { appError, type ErrorKey } from '../../../kit/app-error.ts';
+import { reads } from '../../../mongo/guard.ts';
+import { elementOf } from '../../../mongo/values/documents.ts';
+import { compilePattern } from '../../../redis/keys/key-pattern.ts';
+import type { RunbookContext } from '../../../runbook/runbook.ts';
+import type { AskedRevert } from './parameters.ts';
+
+export interface Selected<Selection> {
+  readonly selection: Selection;
+  readonly names: readonly MarkRule<unknown>['names'][];
+}
+
+function refuse(key: ErrorKey, field: string, values: Readonly<Record<string, TextValue>> = {}): never {
+  throw appError('bad_request', key, { field, ...values }, { details: { field } });
+}
+
+export function marksAsked({ mark = '' }: AskedRevert): readonly MarkName[] {
+  return wordsOf(mark).map((id) => parseMarkId(id) ?? refuse('revert.no-such-mark', 'mark', { mark: id }));
+}
+
+interface TypedTime {
+  readonly moment: Moment;
+  readonly atMs: number;
+}
+
+export function timeAsked(asked: AskedRevert, field: 'from' | 'to'): TypedTime {
+  const until = asked[field];
+  if (until === undefined)
+    throw appError('bad_request', 'revert.needs-window', {}, { details: { field, isUnanswered: true } });
+  const { value: moment, fault } = parseMoment(until);
+  if (fault) refuse('backup.no-date-time', field, { until, cause: fault.cause });
+  return { moment, atMs: parseDateTime(until).value ?? msOfMoment(moment) };
+}
+
+const OF_DATABASE = { mongo: ['collections', 'filter', 'id'], redis: ['redisKeys', 'redisDatabase'] } as const;
+
+export async function databasesAsked(context: RunbookContext, asked: AskedRevert): Promise<readonly Database[]> {
+  const { backups, profile } = context;
+  const { what, undo, mark } = asked;
+  const given = (names: readonly (keyof AskedRevert)[]): string | undefined =>
+    names.find((name) => asked[name] !== undefined);
+  const clash = undo
+    ? given(['from', 'to', 'mark', 'kinds', 'fields', ...OF_DATABASE.mongo, ...OF_DATABASE.redis])
+    : mark && given(['from', 'to', 'kinds']);
+  if (clash) refuse('revert.not-together', clash, { other: undo ? 'undo' : 'mark' });
+  const empty = (['mark', 'collections', 'fields'] as const).find((name) => wordsOf(asked[name] ?? '*').length === 0);
+  if (empty) refuse('revert.empty-list', empty);
+  if (!undo && !mark) {
+    const [from, to] = [timeAsked(asked, 'from'), timeAsked(asked, 'to')];
+    if ((compareMoments(from.moment, to.moment) || from.atMs - to.atMs) >= 0) refuse('revert.empty-window', 'to');
+  }
+
+  let databases: readonly Database[] = SIDES.filter(
+    (side) => context[side] !== null && (what === 'usual' || what === 'all' || what === side),
+  );
+  if (undo) {
+    const logs = await Promise.all(
+      databases.map((database) => findUndoLog(backups, { profileId: profile.id, runId: undo, database })),
+    );
+    databases = databases.filter((_, index) => logs[index] !== null);
+    if (databases.length === 0) refuse('revert.no-such-run', 'undo', { run: undo });
+  } else if (mark) databases = databases.filter((side) => marksAsked(asked).some(({ database }) => database === side));
+  else if (what === 'usual') {
+    const { kinds: saved } = await coveredSeconds(backups, profile.id, { mongo: true, redis: true });
+    const choices = [databases.filter((side) => given(OF_DATABASE[side])), databases.filter((side) => saved[side])];
+    databases = choices.find(({ length }) => length > 0) ?? databases;
+  }
+  if (databases.length === 0) refuse('backup.no-such-database-here', 'what');
+  for (const side of SIDES.filter((each) => !databases.includes(each))) {
+    const unused = given(OF_DATABASE[side]);
+    if (unused) refuse('revert.other-database', unused, { database: SIDE_NAMES[side] });
+  }
+  return databases;
+}
+
+const markSource = ({ backups, profile, signal }: RunbookContext): MarkSource => ({
+  backups,
+  profileId: profile.id,
+  signal,
+});
+
+export async function mongoSelection(context: RunbookContext, asked: AskedRevert): Promise<Selected<MongoSelection>> {
+  const { collections = '*', fields, filter, id, kinds = WRITE_KINDS } = asked;
+  const marks = await Promise.all(
+    marksAsked(asked)
+      .filter(({ database }) => database === 'mongo')
+      .map((mark) => mongoMarkRule(markSource(context), mark)),
+  );
+  const windowRule = (): MongoRule => {
+    const [from, to] = [timeAsked(asked, 'from'), timeAsked(asked, 'to')];
+    // A cluster time knows whole seconds. Within one, the primary's clock decides.
+    const end =
+      to.atMs % 1000 === 0 ? { upTo: to.moment, toMs: Infinity } : { upTo: momentOfMs(to.atMs + 1000), toMs: to.atMs };
+    return { after: from.moment, fromMs: from.atMs % 1000 === 0 ? 0 : from.atMs, ...end, kinds };
+  };
+  const known = new Map<string, boolean>();
+  const isAsked = (namespace: string): boolean =>
+    isUsers(namespace) && wordsOf(collections).some((pattern) => matches(pattern, namespace));
+  const selection: MongoSelection = {
+    rules: asked.mark ? marks.map(({ rule }) => rule) : [windowRule()],
+    hasCollection: (namespace) => known.get(namespace) ?? known.set(namespace, isAsked(namespace)).get(namespace)!,
+    id: id === undefined ? undefined : elementOf(parseValue(id, 'id')),
+    fields: fields === undefined ? undefined : wordsOf(fields).map((name) => pathOf(...name.split('.'))),
+    filter: filter === undefined ? undefined : parseDocument(filter, 'filter'),
+  };
+  if (!reads({ find: '', filter: selection.filter })) refuse('revert.no-javascript', 'filter');
+  return { selection, names: marks.map(({ names }) => names) };
+}
+
+/** As in a restore, a pattern means the connection's own database. */
+export function redisDatabaseAsked(
+  { profile }: RunbookContext,
+  { redisDatabase, redisKeys }: AskedRevert,
+): number | undefined {
+  return redisDatabase ?? (redisKeys === undefined ? undefined : profile.redis?.database);
+}
+
+export async function redisSelection(context: RunbookContext, asked: AskedRevert): Promise<Selected<RedisSelection>> {
+  const { redisKeys = '*', fields, kinds = WRITE_KINDS } = asked;
+  if (kinds.includes('insert') && !kinds.includes('update')) refuse('revert.no-redis-inserts', 'kinds');
+  const marks = await Promise.all(
+    marksAsked(asked)
+      .filter(({ database }) => database === 'redis')
+      .map((mark) => redisMarkRule(markSource(context), mark)),
+  );
+  const [fits, only] = [compilePattern(redisKeys), redisDatabaseAsked(context, asked)];
+  const selection: RedisSelection = {
+    rules: asked.mark
+      ? marks.map(({ rule }) => rule)
+      : [{ fromMs: timeAsked(asked, 'from').atMs, toMs: timeAsked(asked, 'to').atMs, kinds }],
+    hasKey: (key, database = only) => (only ?? database) === database && fits(key),
+    fields: fields === undefined ? undefined : wordsOf(fields).map((name) => memberPath(Buffer.from(name))),
+  };
+  if (selection.rules.some(({ fromMs, toMs }) => fromMs >= toMs)) refuse('revert.empty-window', 'to');
+  return { selection, names: marks.map(({ names }) => names) };
+}

@@ -1,0 +1,83 @@
+// Every saved change of one document or key, each with the revert that takes it back. It starts a temporary server when it is mounted.
+
+import { useMemo } from 'react';
+import en from './en.json';
+import type { HistoryTarget } from '../../../../shared/contract/timeline.ts';
+import type { ValueChange } from '../../../../shared/model/revert.ts';
+import { orAbsent } from '../../../../shared/timeline/revert-view.ts';
+import { viewText } from '../../../../shared/views/view.ts';
+import { ButtonLink } from '../../../components/Button.tsx';
+import { ErrorNote } from '../../../components/States.tsx';
+import { href } from '../../../route.ts';
+import { useShownProfileId } from '../../../stores/profile-store.ts';
+import { useViewWords } from '../../../views/view-words.ts';
+import { formatExactTime } from '../../../words/format.ts';
+import { useWords } from '../../../words/words.ts';
+import { SavedValue } from '../revert/RevertRows.tsx';
+import { PreviewProgress, usePreview } from '../timeline/PreviewProgress.tsx';
+
+export function ValueHistory({ of }: { readonly of: HistoryTarget }) {
+  const t = useWords(en);
+  const say = useViewWords();
+  const profileId = useShownProfileId();
+  const asked = JSON.stringify(of);
+  const request = useMemo(() => ({ profileId, of: JSON.parse(asked) as HistoryTarget }), [profileId, asked]);
+  const { state, error } = usePreview('timeline.history', request);
+  const history = state?.result;
+  return (
+    <div className="stack gap-10 min-w-0">
+      {error && <ErrorNote error={error} />}
+      <output className="stack gap-6">
+        <PreviewProgress state={state} />
+        {history && (
+          <span className="text-muted">
+            {say(
+              viewText(history.changes.length === 0 ? 'revert.history.none' : 'revert.history.since', {
+                fromMs: history.fromMs,
+              }),
+            )}
+          </span>
+        )}
+      </output>
+      {history && history.changes.length > 0 && (
+        <ol className="stack gap-10" aria-label={t('changes')}>
+          {history.changes.map((change, index) => (
+            <ChangeItem key={index} change={change} />
+          ))}
+        </ol>
+      )}
+      {history && history.moreChanges > 0 && (
+        <p className="small">{say(viewText('revert.history.more', { more: history.moreChanges }))}</p>
+      )}
+    </div>
+  );
+}
+
+function ChangeItem({ change: { atMs, operation, fields, moreFields, revert } }: { readonly change: ValueChange }) {
+  const t = useWords(en);
+  const say = useViewWords();
+  return (
+    <li className="stack gap-4 pt-10 border-t border-line">
+      <div className="row flex-wrap gap-x-12">
+        <bdi className="text-muted">{formatExactTime(atMs)}</bdi>
+        <bdi className="font-code font-semibold">{operation}</bdi>
+        <span className="flex-1 text-muted">{fields.length === 0 && say('revert.history.same')}</span>
+        {fields.length > 0 && <ButtonLink href={href('runbooks', 'backup.revert', revert)}>{t('revert')}</ButtonLink>}
+      </div>
+      {fields.map((change, index) => (
+        <div key={index} className="grid grid-cols-[minmax(0,1fr)_minmax(0,3fr)_minmax(0,3fr)] gap-x-12">
+          <p>
+            <SavedValue value={change.field} />
+          </p>
+          {(['before', 'after'] as const).map((side) => (
+            <p key={side}>
+              <span className="small">{say(`revert.history.${side}`)}</span>{' '}
+              <SavedValue value={orAbsent(change[side])} />
+            </p>
+          ))}
+        </div>
+      ))}
+      {moreFields > 0 && <p className="small">{say(viewText('revert.history.moreFields', { more: moreFields }))}</p>}
+    </li>
+  );
+}

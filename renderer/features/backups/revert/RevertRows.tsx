@@ -1,0 +1,51 @@
+// Documents or keys of a revert, each with its value before the mistake, after it, now, and after the revert.
+
+import { cellOf, wordsOf, type Cell } from '../../../../shared/views/view.ts';
+import type { RevertRow } from '../../../../shared/model/revert.ts';
+import { revertColumns, revertCsv } from '../../../../shared/timeline/revert-view.ts';
+import { DataTable } from '../../../components/DataTable.tsx';
+import { useViewWords } from '../../../views/view-words.ts';
+import { saveBlob } from '../../run/save-document.ts';
+
+const COLOURS = {
+  healthy: 'text-healthy',
+  attention: 'text-attention',
+  critical: 'text-critical',
+  muted: 'text-muted',
+} as const;
+const SHOWN_ROWS = 200;
+const SHOWN_CHARACTERS = 2000;
+
+export function RevertRows({ caption, rows }: { readonly caption: string; readonly rows: readonly RevertRow[] }) {
+  const say = useViewWords();
+  const shown = rows.slice(0, SHOWN_ROWS);
+  const columns = revertColumns(shown).map((column) => ({
+    id: column.id,
+    header: say(column.title),
+    cell: (row: RevertRow) => (
+      <div className="line-clamp-2">
+        <SavedValue {...cellOf(column, row)} />
+      </div>
+    ),
+  }));
+  return (
+    <div className="stack max-h-330">
+      <DataTable caption={caption} columns={columns} rows={shown} rowKey={(row) => String(shown.indexOf(row))} />
+    </div>
+  );
+}
+
+export function SavedValue({ value, tone }: Cell) {
+  const say = useViewWords();
+  if (typeof value !== 'string') return <span className={COLOURS[tone ?? 'muted']}>{wordsOf({ value }, say)}</span>;
+  const shown = value.slice(0, SHOWN_CHARACTERS + 1);
+  return (
+    <bdi dir="ltr" title={shown} className={`font-code whitespace-pre-wrap wrap-anywhere ${tone ? COLOURS[tone] : ''}`}>
+      {shown}
+    </bdi>
+  );
+}
+
+export function saveRows(rows: readonly RevertRow[], fileName: string): void {
+  saveBlob(new Blob([revertCsv(rows)], { type: 'text/csv' }), fileName);
+}

@@ -1,0 +1,73 @@
+// In the plan of a revert: what it would do now, in counts and in a sample.
+
+import { useMemo, useState } from 'react';
+import en from './en.json';
+import type { RevertPreview } from '../../../../shared/model/revert.ts';
+import type { Plan } from '../../../../shared/model/run.ts';
+import { revertFacts, revertNotes } from '../../../../shared/timeline/revert-view.ts';
+import { Button } from '../../../components/Button.tsx';
+import { Segmented } from '../../../components/Field.tsx';
+import { Panel } from '../../../components/Screen.tsx';
+import { ErrorNote } from '../../../components/States.tsx';
+import { ViewFigure } from '../../../views/ViewTable.tsx';
+import { useViewWords } from '../../../views/view-words.ts';
+import { useWords } from '../../../words/words.ts';
+import { PreviewProgress, usePreview } from '../timeline/PreviewProgress.tsx';
+import { RevertRows, saveRows } from './RevertRows.tsx';
+
+export function RevertSample({ plan: { profileId, parameters } }: { readonly plan: Plan }) {
+  const t = useWords(en);
+  // A plan is read again every few seconds, which must not begin the replay anew.
+  const asked = JSON.stringify(parameters);
+  const request = useMemo(
+    () => ({ profileId, parameters: JSON.parse(asked) as Plan['parameters'] }),
+    [profileId, asked],
+  );
+  const { state, error } = usePreview('timeline.revert', request);
+  if (state?.result) return state.result.map((preview) => <OfDatabase key={preview.database} preview={preview} />);
+  return (
+    <Panel title={t('sample.pending')}>
+      {error && <ErrorNote error={error} />}
+      <output className="stack gap-6">
+        <PreviewProgress state={state} />
+      </output>
+    </Panel>
+  );
+}
+
+function OfDatabase({ preview }: { readonly preview: RevertPreview }) {
+  const t = useWords(en);
+  const say = useViewWords();
+  const [shown, setShown] = useState<'sample' | 'conflicts'>('sample');
+  const title = t('sample.title', { database: say(`timeline.${preview.database}`) });
+  return (
+    <Panel title={title}>
+      <div className="stack gap-12">
+        <div className="flex flex-wrap items-end gap-x-44 gap-y-10 [--size-figure:24px]">
+          {revertFacts(preview).map((fact) => (
+            <ViewFigure key={fact.title.key} fact={fact} />
+          ))}
+          <div className="row gap-8 ms-auto">
+            {preview.conflicts.length > 0 && (
+              <Segmented
+                label={t('sample.rows')}
+                value={shown}
+                onChange={setShown}
+                choices={(['sample', 'conflicts'] as const).map((value) => ({ value, label: t(`sample.${value}`) }))}
+              />
+            )}
+            {preview.sample.length > 0 && (
+              <Button onPress={() => saveRows(preview[shown], `revert-${shown}.csv`)}>
+                {t('sample.save', { rows: preview[shown].length })}
+              </Button>
+            )}
+          </div>
+        </div>
+        {revertNotes(preview).map((note, index) => (
+          <p key={index}>{say(note)}</p>
+        ))}
+        {preview.sample.length > 0 && <RevertRows caption={t(`sample.${shown}`)} rows={preview[shown]} />}
+      </div>
+    </Panel>
+  );
+}

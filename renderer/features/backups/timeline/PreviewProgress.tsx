@@ -1,0 +1,50 @@
+// Follows a look at saved values, which takes a temporary server and some time.
+
+import { useEffect, useState } from 'react';
+import type { RequestOf, StateOf } from '../../../../shared/contract/index.ts';
+import { AppError } from '../../../../shared/errors.ts';
+import type { PreviewState } from '../../../../shared/model/timeline.ts';
+import { ProgressBar } from '../../../components/Progress.tsx';
+import { watch } from '../../../rpc/connection.ts';
+import { useViewWords } from '../../../views/view-words.ts';
+
+type PreviewName = 'timeline.preview' | 'timeline.history' | 'timeline.revert';
+
+interface Previewed<State> {
+  readonly state?: State;
+  readonly error?: AppError;
+}
+
+/** It begins anew for every new `request` object. Not a shared stream: those are opened again when they end, and closed while the page is hidden. */
+export function usePreview<Name extends PreviewName>(
+  name: Name,
+  request: RequestOf<Name> | null,
+): Previewed<StateOf<Name>> {
+  const [seen, setSeen] = useState<Previewed<PreviewState<unknown>> & { readonly of: unknown }>();
+  useEffect(() => {
+    if (request === null) return undefined;
+    return watch(name, request, {
+      onState: (state) => setSeen({ of: request, state: state as PreviewState<unknown> }),
+      onEnd: (error) =>
+        setSeen((last) =>
+          last?.of === request && last.state?.result ? last : { of: request, ...(error && { error }) },
+        ),
+    });
+  }, [name, request]);
+  if (request === null) return {};
+  return (seen?.of === request ? seen : { state: { stage: 'starting', share: null, result: null } }) as Previewed<
+    StateOf<Name>
+  >;
+}
+
+export function PreviewProgress({ state }: { readonly state: PreviewState<unknown> | undefined }) {
+  const say = useViewWords();
+  if (state === undefined || state.result !== null) return null;
+  const label = say(`timeline.stage.${state.stage}`);
+  return (
+    <>
+      <span className="small">{label}</span>
+      <ProgressBar share={state.share} label={label} className="h-5 bg-raised" />
+    </>
+  );
+}

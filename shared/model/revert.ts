@@ -1,0 +1,74 @@
+// What a revert comes to, and the history of one document or key. Values are text; null means that there is no such value.
+
+import type { Database } from './timeline.ts';
+
+export const WRITE_KINDS = ['insert', 'update', 'delete', 'drop'] as const;
+export type WriteKind = (typeof WRITE_KINDS)[number];
+
+/** `conflict`: a later write stays. `deleted`: it was deleted since. `refused`: the server did not accept the old value. */
+export type RevertOutcome = 'reverted' | 'conflict' | 'deleted' | 'refused' | 'unchanged';
+
+/** Documents or keys. One with a reverted field and a conflict in another counts as both. */
+export type RevertCounts = Readonly<Record<RevertOutcome, number>>;
+
+export const NO_COUNTS: RevertCounts = { reverted: 0, conflict: 0, deleted: 0, refused: 0, unchanged: 0 };
+
+export interface FieldChange {
+  /** Empty for the whole document or key. */
+  readonly field: string;
+  readonly before: string | null;
+  readonly after: string | null;
+}
+
+export interface RevertRow extends FieldChange {
+  /** A namespace, or a Redis database such as `db0`. */
+  readonly container: string;
+  /** An `_id` or a key. */
+  readonly id: string;
+  readonly now: string | null;
+  readonly result: string | null;
+  readonly outcome: RevertOutcome;
+  /** The server's name for its refusal. */
+  readonly reason?: string;
+}
+
+/** An index, option or schema change that a revert leaves as it is. */
+export interface SkippedDefinition {
+  readonly namespace: string;
+  readonly name: string;
+  readonly reason: 'duplicates' | 'expires' | 'invalid' | 'redefined' | 'fixed' | 'privilege' | 'refused' | 'command';
+}
+
+export interface RevertPreview {
+  readonly database: Database;
+  readonly counts: RevertCounts;
+  /** Other writes to the same collections or keys since the window began. */
+  readonly laterWrites: number;
+  /** False if some later writes could not be read, so that only values were compared for that time. */
+  readonly isStreamComplete: boolean;
+  /** The first rows, with long values cut. */
+  readonly sample: readonly RevertRow[];
+  readonly conflicts: readonly RevertRow[];
+  /** Dropped collections and views that come back. */
+  readonly recreated: readonly string[];
+  readonly skipped: readonly SkippedDefinition[];
+}
+
+export interface ValueChange {
+  readonly atMs: number;
+  /** `insert`, `update`, `delete`, `drop`, or the name of a Redis command. */
+  readonly operation: string;
+  readonly fields: readonly FieldChange[];
+  /** Changed fields that are not listed. */
+  readonly moreFields: number;
+  /** The parameters of `backup.revert` for this change. */
+  readonly revert: Readonly<Record<string, string>>;
+}
+
+export interface ValueHistory {
+  readonly fromMs: number;
+  /** Newest first. */
+  readonly changes: readonly ValueChange[];
+  /** Older changes since `fromMs` that are not listed. */
+  readonly moreChanges: number;
+}

@@ -1,0 +1,83 @@
+// The preview of a revert and its conflicts, as the screen and the terminal show them.
+
+import { someOf, type Text } from '../text.ts';
+import { viewText, type Fact, type NamedColumn, type Shown } from '../views/view.ts';
+import type { RevertPreview, RevertRow, SkippedDefinition } from '../model/revert.ts';
+import { csvFile } from '../writers/csv.ts';
+
+export function revertFacts({ database, counts, laterWrites }: RevertPreview): readonly Fact[] {
+  const others: readonly Fact[] = [
+    { title: viewText('revert.conflict'), value: counts.conflict, tone: 'attention' },
+    { title: viewText('revert.deleted'), value: counts.deleted },
+    { title: viewText('revert.unchanged'), value: counts.unchanged },
+    { title: viewText('revert.laterWrites'), value: laterWrites },
+  ];
+  return [
+    { title: viewText(`revert.reverted.${database}`), value: counts.reverted, tone: 'healthy' },
+    ...others.filter(({ value }) => value !== 0),
+  ];
+}
+
+export function skippedText({ reason, ...names }: SkippedDefinition): Text {
+  return viewText(`revert.skipped.${reason}`, names);
+}
+
+export function revertNotes({ counts, recreated, skipped }: RevertPreview): readonly Text[] {
+  const isEmpty = recreated.length === 0 && Object.values(counts).every((count) => count === 0);
+  return [
+    ...(isEmpty ? [viewText('revert.nothing')] : []),
+    ...(recreated.length > 0 ? [viewText('revert.recreated', { names: someOf(recreated) })] : []),
+    ...skipped.map(skippedText),
+  ];
+}
+
+export const orAbsent = (value: string | null): string | Text => value ?? viewText('revert.absent');
+
+function resultOf({ outcome, result, reason = '' }: RevertRow): Shown {
+  return outcome === 'reverted' || outcome === 'unchanged'
+    ? orAbsent(result)
+    : viewText(`revert.outcome.${outcome}`, { reason });
+}
+
+/** The collection or database is named only where the rows have several. */
+export function revertColumns(rows: readonly RevertRow[]): readonly NamedColumn<RevertRow>[] {
+  const isMixed = rows.some(({ container }) => container !== rows[0]!.container);
+  const columns: readonly NamedColumn<RevertRow>[] = [
+    { id: 'id', title: 'revert.column.id', value: ({ container, id }) => (isMixed ? `${container} ${id}` : id) },
+    { id: 'field', title: 'revert.column.field' },
+    { id: 'before', title: 'revert.column.before', value: ({ before }) => orAbsent(before) },
+    { id: 'after', title: 'revert.column.after', value: ({ after }) => orAbsent(after), tone: () => 'critical' },
+    { id: 'now', title: 'revert.column.now', value: ({ now }) => orAbsent(now) },
+    {
+      id: 'result',
+      title: 'revert.column.result',
+      value: resultOf,
+      tone: ({ outcome }) => (outcome === 'reverted' ? 'healthy' : 'attention'),
+    },
+  ];
+  return columns.filter(({ id }) => id !== 'field' || rows.some(({ field }) => field !== ''));
+}
+
+export const ROW_FIELDS = [
+  'container',
+  'id',
+  'field',
+  'before',
+  'after',
+  'now',
+  'result',
+  'outcome',
+  'reason',
+] as const;
+
+export function revertCsv(rows: readonly RevertRow[]): string {
+  return csvFile([ROW_FIELDS, ...rows.map((row) => ROW_FIELDS.map((field) => row[field]))]);
+}
+
+export async function allConflicts(
+  readPage: (page: number) => Promise<readonly RevertRow[]>,
+): Promise<readonly RevertRow[]> {
+  const pages: (readonly RevertRow[])[] = [];
+  while (pages.at(-1)?.length !== 0) pages.push(await readPage(pages.length + 1));
+  return pages.flat();
+}

@@ -1,0 +1,256 @@
+// `backup.revert`, its marks and the history of a document, on a real replica set. test/prove/revert has the generated cases.
+
+import assert from 'node:assert/strict';
+import { readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { zstdDecompressSync } from 'node:zlib';
+import { Decimal128, Long, Timestamp, type Document } from 'mongodb';
+import { timelineReader } from '../../../main/features/timeline/read-timeline.ts';
+import { previewOfRevert, readConflicts } from '../../../main/features/timeline/revert.ts';
+import { valueHistory } from '../../../main/features/timeline/value-history.ts';
+import type { RunState } from '../../../shared/model/run.ts';
+import { revertOf } from '../../../shared/timeline/marks.ts';
+import { testServers } from '../../fixtures/servers.ts';
+import { assertDone, backupBench } from '../backup-bench.ts';
+
+const servers = await testServers();
+const { lifetime } = servers;
+const set = await servers.sharedSet(1);
+const client = await set.connect();
+lifetime.add(() => client.close());
+const dataFolder = await servers.newFolder('data');
+const bench = await backupBench({
+  dataFolder,
+  lifetime,
+  passphrase: 'a long passphrase',
+  mongo: { seeds: set.seeds, replicaSet: set.name },
+});
+const named = (name: string, database = 'shop') => client.db(database).collection<Document & { _id: number }>(name);
+const all = (name: string, database?: string) => named(name, database).find().sort('_id').toArray();
+const quiet = (): void => undefined;
+const conflictsOf = ({ run }: RunState) =>
+  readConflicts(bench.catalogue, { profileId: 'bench', runId: run.id, page: 1 });
+
+async function now(): Promise<string> {
+  const { operationTime } = await client
+    .db('admin')
+    .command({ appendOplogNote: 1, data: {}, writeConcern: { w: 'majority' } });
+  return `${operationTime.t}.${operationTime.i}`;
+}
+
+async function windowOf(mistake: () => Promise<unknown>): Promise<{ from: string; to: string }> {
+  const from = await now();
+  await mistake();
+  const to = await now();
+  assertDone(await bench.run('backup.oplog-slice'));
+  return { from, to };
+}
+
+await named('products').insertMany(
+  Array.from({ length: 600 }, (_, _id) => ({ _id, price: `secret-${_id}`, stock: 10 })),
+);
+await bench.take({ verify: 'false' });
+
+test('a bulk update is marked, and its revert keeps later writes, lists them, and can be undone', async () => {
+  const products = named('products');
+  await windowOf(async () => {
+    await products.updateMany({ _id: { $lt: 300 } }, { $set: { price: 0 } });
+    await products.updateOne({ _id: 1 }, { $set: { price: 77 } });
+    await products.updateOne({ _id: 4 }, { $inc: { stock: -1 } });
+    await products.updateMany({ _id: { $gte: 300 } }, { $set: { price: 0 } });
+  });
+  for (const price of [5, 0]) await products.updateOne({ _id: 2 }, { $set: { price } });
+  await products.deleteOne({ _id: 3 });
+  const spoilt = await all('products');
+
+  const { marks } = await timelineReader({ ...bench.context, lifetime })(bench.catalogue, {
+    profileId: 'bench',
+    lengthMs: 3_600_000,
+    patienceMs: 60_000,
+  });
+  assert.deepEqual(
+    [marks[0]?.kind, marks[0]?.collections, marks[0]?.fields],
+    ['updates', ['shop.products'], ['price']],
+  );
+  const run = await bench.run('backup.revert', revertOf(marks));
+  assert.equal(run.run.status, 'incomplete', run.run.error?.message);
+  assert.deepEqual(
+    await all('products'),
+    spoilt.map((each) => ([1, 2].includes(each._id) ? each : { ...each, price: `secret-${each._id}` })),
+  );
+  assert.deepEqual(
+    (await conflictsOf(run)).map(({ id, field, before, after, now, outcome }) => [
+      id,
+      field,
+      before,
+      after,
+      now,
+      outcome,
+    ]),
+    [
+      ['1', 'price', "'secret-1'", '0', '77', 'conflict'],
+      ['2', 'price', "'secret-2'", '0', '0', 'conflict'],
+      ['3', 'price', "'secret-3'", '0', null, 'deleted'],
+    ],
+  );
+  for (const file of (await readdir(dataFolder, { recursive: true, withFileTypes: true })).filter((each) =>
+    each.isFile(),
+  )) {
+    const bytes = await readFile(join(file.parentPath, file.name));
+    assert.doesNotMatch(
+      bytes.toString(),
+      file.parentPath.startsWith(bench.storeFolder) ? /secret-\d|"price"|shop\.products/ : /secret-\d/,
+      file.name,
+    );
+    if (/^(?:undo|conflicts)-/.test(file.name)) assert.throws(() => zstdDecompressSync(bytes));
+  }
+
+  await products.updateOne({ _id: 0 }, { $set: { price: 1 } });
+  assert.equal((await bench.run('backup.revert', { undo: run.run.id })).run.status, 'incomplete');
+  assert.deepEqual(await all('products'), spoilt.with(0, { _id: 0, price: 1, stock: 10 }));
+});
+
+test('a dropped database comes back into the new collections, without what would harm newer documents', async () => {
+  const [db, users] = [client.db('crm'), named('users', 'crm')];
+  await db.createCollection('users', { validator: { mail: { $type: 'string' } } });
+  await db.createCollection('notes', { collation: { locale: 'en', strength: 2 } });
+  await db.createCollection('mails', { viewOn: 'users', pipeline: [{ $project: { mail: 1 } }] });
+  await users.createIndexes([
+    { key: { mail: 1 }, unique: true },
+    { key: { phone: 1 }, unique: true, sparse: true },
+    { key: { seen: 1 }, expireAfterSeconds: 60 },
+  ]);
+  await users.insertMany([1, 2, 3].map((_id) => ({ _id, mail: `m${_id}` })));
+  const window = await windowOf(() => db.dropDatabase());
+  const newer = [
+    { _id: 8, mail: 'm2', phone: 1, seen: new Date(0) },
+    { _id: 9, mail: 'm9', phone: 1 },
+  ];
+  await users.insertMany([...newer, { _id: 3 }]);
+  await users.deleteOne({ _id: 3 });
+
+  const [preview] = await previewOfRevert(bench.context, window, quiet);
+  assert.deepEqual(
+    preview!.skipped.map(({ name, reason }) => `${name} ${reason}`),
+    ['phone_1 duplicates', 'seen_1 expires'],
+  );
+  const run = await bench.run('backup.revert', window);
+  assert.deepEqual(await all('users', 'crm'), [{ _id: 1, mail: 'm1' }, ...newer]);
+  assert.deepEqual(
+    (await users.indexes()).map(({ name }) => name),
+    ['_id_', 'mail_1'],
+  );
+  assert.deepEqual((await users.options())['validator'], { mail: { $type: 'string' } });
+  assert.equal((await db.collection('notes').options())['collation'].strength, 2);
+  assert.equal((await all('mails', 'crm')).length, 3);
+  const refused = await readConflicts(bench.catalogue, { profileId: 'bench', runId: run.run.id, page: 2 });
+  assert.deepEqual(
+    [...(await conflictsOf(run)), ...refused].map(({ id, outcome, reason }) => [id, reason ?? outcome]),
+    [
+      ['3', 'deleted'],
+      ['2', 'DuplicateKey'],
+    ],
+  );
+});
+
+test('what cannot be reverted is refused with the way that works', async () => {
+  await client.db('shop').createCollection('log', { capped: true, size: 4096 });
+  const window = await windowOf(() => named('log').insertOne({ _id: 1 }));
+  const refusals: [Record<string, string>, RegExp][] = [
+    [{ ...window, collections: 'shop.log' }, /capped.*backup\.restore/],
+    [window, /capped.*backup\.restore/],
+    [{ ...window, from: '2020-01-01 10:00' }, /do not cover.*backup\.restore/],
+    [{ ...window, to: await now() }, /do not cover.*backup\.oplog-slice/],
+    [{ from: window.to, to: window.from }, /must end after/],
+    [{ ...window, collections: 'shop.prodcts' }, /no collection/],
+    [{ ...window, redisKeys: 'a*' }, /not part of this revert/],
+    [{ ...window, kinds: 'upsert' }, /kinds/],
+    [{ ...window, undo: 'x' }, /cannot be combined/],
+    [{ undo: 'x' }, /no revert/],
+    [{ mark: 'x' }, /no mark/],
+  ];
+  for (const [parameters, words] of refusals)
+    await assert.rejects(
+      previewOfRevert(bench.context, parameters, quiet),
+      ({ message, hint }) => (assert.match(`${message} ${hint}`, words), true),
+    );
+});
+
+test('odd and large documents, and shifted unique values, come back byte for byte @full', async () => {
+  const odd = named('odd');
+  await client.db('shop').createCollection('odd', { collation: { locale: 'en', strength: 2 } });
+  await odd.createIndex({ rank: 1 }, { unique: true });
+  const inner = new Map<string, unknown>([
+    ['2', Long.fromNumber(1)],
+    ['1', Decimal128.fromString('1.10')],
+    ['a.b', 1],
+    ['$c', /x/i],
+  ]);
+  await odd.insertMany(
+    [1, 2, 3, 4, 5].map((_id) => ({ _id, first: 'a', inner, rank: _id, ...(_id === 5 && { large: 'x'.repeat(9e6) }) })),
+  );
+  await odd.updateOne({ _id: 1 }, [{ $set: { stamp: { $literal: new Timestamp({ t: 0, i: 0 }) } } }]);
+  const bytes = async () =>
+    Buffer.concat((await odd.find({}, { raw: true }).sort('_id').toArray()) as unknown as Buffer[]);
+  const before = await bytes();
+  const window = await windowOf(async () => {
+    await odd.updateMany({}, { $inc: { rank: -1 }, $set: { 'inner.2': 1, first: 'A' } });
+    await odd.updateOne({ _id: 2 }, { $unset: { first: 1, 'inner.1': 1 } });
+    await odd.replaceOne({ _id: 3 }, { rank: 2, inner: {} });
+    await odd.deleteOne({ _id: 1 });
+  });
+  assertDone(await bench.run('backup.revert', window));
+  assert.ok(before.equals(await bytes()));
+});
+
+test('fields and a filter keep the good writes of the window, and the old value can win @full', async () => {
+  const items = named('items');
+  await items.insertMany([1, 2, 3].map((_id) => ({ _id, price: _id, stock: 9 })));
+  const window = await windowOf(async () => {
+    await items.updateMany({ _id: { $lt: 3 } }, { $set: { price: 0, stock: 8 } });
+    await items.updateOne({ _id: 3 }, { $set: { price: 30 } });
+    await items.insertOne({ _id: 4, price: 0, stock: 1 });
+  });
+  await items.updateOne({ _id: 2 }, { $set: { price: 20 } });
+  await items.rename('renamed');
+  assertDone(
+    await bench.run('backup.revert', {
+      ...window,
+      collections: 'shop.items',
+      fields: 'price',
+      filter: '{price: 0}',
+      conflict: 'old',
+    }),
+  );
+  assert.deepEqual((await all('renamed')).map(Object.values), [
+    [1, 1, 8],
+    [2, 2, 8],
+    [3, 30, 9],
+    [4, 0, 1],
+  ]);
+});
+
+test('the history of a document lists its changes, and each can be reverted @full', async () => {
+  const carts = named('carts');
+  await windowOf(async () => {
+    await carts.insertMany([{ _id: 1, total: 1 }, { _id: 2 }]);
+    for (const total of [2, 3]) await carts.updateMany({}, { $set: { total } });
+    await carts.deleteMany({});
+  });
+  const { changes, moreChanges } = await valueHistory(
+    bench.context,
+    { profileId: 'bench', of: { collection: 'shop.carts', id: '1' }, limit: 2 },
+    quiet,
+  );
+  assert.deepEqual(
+    [moreChanges, ...changes.map(({ operation, fields }) => [operation, ...fields])],
+    [
+      2,
+      ['delete', { field: '', before: '{ _id: 1, total: 3 }', after: null }],
+      ['update', { field: 'total', before: '2', after: '3' }],
+    ],
+  );
+  assertDone(await bench.run('backup.revert', changes[0]!.revert));
+  assert.deepEqual(await all('carts'), [{ _id: 1, total: 3 }]);
+});

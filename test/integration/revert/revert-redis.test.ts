@@ -1,0 +1,129 @@
+// `backup.revert`, its marks and the history of a key, on a real server. test/prove/revert has the generated cases on a cluster.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Redis } from 'ioredis';
+import { timelineReader } from '../../../main/features/timeline/read-timeline.ts';
+import { readConflicts } from '../../../main/features/timeline/revert.ts';
+import { valueHistory } from '../../../main/features/timeline/value-history.ts';
+import { revertOf } from '../../../shared/timeline/marks.ts';
+import { followBench } from '../../fixtures/backup/follow-bench.ts';
+import { testServers } from '../../fixtures/servers.ts';
+import { waitFor } from '../../fixtures/wait-for.ts';
+import { assertDone, backupBench } from '../backup-bench.ts';
+
+const servers = await testServers();
+const { lifetime } = servers;
+const { port } = await servers.redisNode();
+const [redis, other] = [0, 3].map((db) => new Redis({ host: '127.0.0.1', port, db })) as [Redis, Redis];
+for (const client of [redis, other]) lifetime.add(() => client.disconnect());
+const prices = Array.from({ length: 500 }, (_, index) => `price:${index}`);
+await redis.mset(prices.flatMap((key) => [key, key]));
+await other
+  .multi()
+  .xadd('events', '1-1', 'a', '1')
+  .set('large', Buffer.from(Float64Array.from({ length: 700_000 }, Math.random).buffer))
+  .exec();
+const bench = await backupBench({
+  dataFolder: await servers.newFolder('data'),
+  lifetime,
+  redisSeeds: [`127.0.0.1:${port}`],
+});
+const followed = await followBench(bench, lifetime);
+
+async function windowOf(mistake: () => Promise<unknown>): Promise<{ from: string; to: string }> {
+  const from = new Date(await followed.settledMs()).toISOString();
+  await mistake();
+  return { from, to: new Date(await followed.settledMs()).toISOString() };
+}
+
+test('a bulk write is marked, and its revert keeps a good write in the middle of it', async () => {
+  await redis.multi(prices.map((key, index) => ['set', key, index === 250 ? 'good' : '0'])).exec();
+  const read = timelineReader({ ...bench.context, lifetime });
+  const mark = await waitFor(async () =>
+    (await read(bench.catalogue, { profileId: 'bench', lengthMs: 3_600_000 })).marks.find(({ families }) => families),
+  );
+  assert.deepEqual([mark.kind, mark.families], ['updates', ['price:*']]);
+  assertDone(await bench.run('backup.revert', revertOf([mark])));
+  assert.deepEqual(await redis.mget(prices), prices.with(250, 'good'));
+});
+
+test('members are merged, and an expiry comes back unless it would take later writes with it', async () => {
+  await redis
+    .multi()
+    .hset('cart', { a: 1, b: 2 })
+    .expire('cart', 9000)
+    .set('session', 'x', 'EX', 9000)
+    .sadd('tags', 'a')
+    .zadd('ranks', '-inf', 'a', 0.1, 'b')
+    .set('gone', 'x')
+    .exec();
+  const window = await windowOf(() =>
+    redis
+      .multi()
+      .del('cart', 'session', 'gone')
+      .pexpire('tags', 1500)
+      .zadd('ranks', 'inf', 'a', 5, 'b')
+      .set('junk', 'x')
+      .exec(),
+  );
+  await redis.multi().hset('cart', { b: 20, c: 30 }).zincrby('ranks', 1, 'b').set('gone', 'y').del('gone').exec();
+  await waitFor(async () => (await redis.exists('tags')) === 0);
+  const state = async () =>
+    (await redis
+      .multi()
+      .hmget('cart', 'a', 'b', 'c')
+      .ttl('cart')
+      .mget('session', 'gone', 'junk')
+      .smembers('tags')
+      .zrange('ranks', 0, -1, 'WITHSCORES')
+      .exec())!.map(([, reply]) => reply);
+  const spoilt = await state();
+
+  const { run } = await bench.run('backup.revert', window);
+  assert.equal(run.status, 'incomplete', run.error?.message);
+  assert.deepEqual(await state(), [['1', '20', '30'], -1, ['x', null, null], ['a'], ['a', '-inf', 'b', '6']]);
+  assert.deepEqual([(await redis.ttl('session')) > 8000, await redis.ttl('tags')], [true, -1]);
+  const conflicts = await readConflicts(bench.catalogue, { profileId: 'bench', runId: run.id, page: 1 });
+  assert.deepEqual(
+    conflicts.map(({ id, field, outcome }) => `${id} ${field} ${outcome}`),
+    ['cart b conflict', 'cart (TTL) conflict', 'gone  deleted', 'ranks b conflict'],
+  );
+
+  assertDone(await bench.run('backup.revert', { undo: run.id }));
+  assert.deepEqual(await state(), spoilt);
+});
+
+test('a flush of one database is reverted, and the old value can win @full', async () => {
+  await other.multi().rpush('source', 'a', 'b').rename('source', 'queue').exec();
+  const large = await other.getBuffer('large');
+  const window = await windowOf(() => other.flushdb().then(() => redis.set('kept', '1')));
+  await other.set('queue', 'newer');
+  assertDone(await bench.run('backup.revert', { ...window, kinds: 'drop', conflict: 'old' }));
+  assert.deepEqual(
+    [await other.lrange('queue', 0, -1), await other.xlen('events'), await other.dbsize(), await redis.get('kept')],
+    [['a', 'b'], 1, 3, '1'],
+  );
+  assert.ok(large!.equals((await other.getBuffer('large'))!));
+});
+
+test('the history of a key follows a rename, and each change can be reverted @full', async () => {
+  await redis.multi().hset('draft', 'name', 'a').rename('draft', 'user*').exec();
+  await windowOf(() => redis.hset('user*', 'name', 'b'));
+  await redis.hincrby('user*', 'visits', 1);
+  const { changes } = await valueHistory(
+    bench.context,
+    { profileId: 'bench', of: { key: btoa('user*') } },
+    () => undefined,
+  );
+  assert.deepEqual(
+    changes.map(({ operation, fields }) => [operation, ...fields.flatMap(Object.values)]),
+    [
+      ['HINCRBY', 'visits', null, '"1"'],
+      ['HSET', 'name', '"a"', '"b"'],
+      ['RENAME', '', null, '{ "name": "a" }'],
+    ],
+  );
+  assertDone(await bench.run('backup.revert', changes[1]!.revert));
+  assert.deepEqual(await redis.hgetall('user*'), { name: 'a', visits: '1' });
+});
