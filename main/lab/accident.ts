@@ -10,7 +10,7 @@ import { SAMPLE_DATABASE } from './sample/sample-shape.ts';
 
 export const DROPPED = `${SAMPLE_DATABASE}.orders`;
 export const UPDATED = `${SAMPLE_DATABASE}.products`;
-const TIMEOUT_MS = 30_000;
+const TIMEOUT_MS = 120_000;
 
 /** Sends FLUSHALL to every Redis primary, sets every price to 0, and drops one collection. Throws `not_found` when no lab runs. */
 export async function causeAccident(paths: Pick<HostPaths, 'cache'>): Promise<void> {

@@ -101,12 +101,11 @@ export function timeBefore({ before, atMs }: Mark): string {
 /** The parameters of `backup.restore` for these events, of which at most one is of Redis. Each database goes back to just before its first. */
 export function restoreBefore(marks: readonly Mark[]): Readonly<Record<string, string>> {
   const ofMongo = marks.filter(({ database }) => database === 'mongo').sort((a, b) => a.atMs - b.atMs);
-  const [mongo] = ofMongo;
+  const mongo = ofMongo.find(({ collections }) => collections) ?? ofMongo[0];
   const redis = marks.find(({ database }) => database === 'redis');
   // Only the names that are known are replaced. Without them it goes beside, and no collection loses its later writes.
   const names = new Set(ofMongo.flatMap(({ collections = [] }) => collections));
-  const place = mongo &&
-    ofMongo.every(({ collections }) => collections) && { mode: 'in-place', collections: [...names].join(', ') };
+  const place = mongo?.collections && { mode: 'in-place', collections: [...names].join(', ') };
   return {
     what: mongo && redis ? 'all' : mongo ? 'mongo' : 'redis',
     ...(mongo && { until: timeBefore(mongo), ...(mongo.branch && { branch: mongo.branch }), ...place }),

@@ -35,3 +35,14 @@ for (const origin of ['command', 'singles', 'unknown'] as const) {
     }
   });
 }
+
+test('an updateMany that is slow and stalls makes one mark', () => {
+  const [detector, marks] = [new BulkDetector(), [] as ActivityMark[]];
+  const timeOf = (id: number): number => 1000 + id * 20 + Math.ceil(id / 150) * 5000;
+  for (let id = 0; id < 600; id += 1) {
+    detector.write(1, 'command', id, timeOf(id), 1, undefined, 7);
+    if (id % 150 === 0) marks.push(...detector.take(timeOf(id) + 3000));
+  }
+  marks.push(...detector.take(timeOf(600) + 4000));
+  assert.deepEqual(joinMarks(marks, SAME_EVENT_MS), [{ kind: 'updates', atMs: 1000, toMs: timeOf(599), count: 600 }]);
+});

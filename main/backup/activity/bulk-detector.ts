@@ -14,6 +14,7 @@ const LEAST_PER_MS = 0.1;
 const COMMAND_PER_MS = 1;
 /** What lasts longer is the new usual. */
 const LONGEST_MS = 10 * 60_000;
+const STALL_MS = 15_000;
 const GROUP_MS = 250;
 const GROUP_GAP_MS = 50;
 const LEAST_GROUP = 5;
@@ -39,6 +40,9 @@ interface Shape {
   wasRaised: boolean;
   burst: (Writes & { reported: number; revisits: number; readonly ids: Set<number> }) | null;
   lastId: number;
+  lastValue: number;
+  /** How many writes in a row had that value. */
+  equalValues: number;
   isActive: boolean;
 }
 
@@ -48,9 +52,19 @@ export class BulkDetector {
   readonly #shapes = new Map<number | string, Shape>();
   readonly #marks: ActivityMark[] = [];
 
-  write(key: number | string, origin: WriteOrigin, id: number, atMs: number, count: number, before?: Moment): void {
+  write(
+    key: number | string,
+    origin: WriteOrigin,
+    id: number,
+    atMs: number,
+    count: number,
+    before?: Moment,
+    value = id,
+  ): void {
     const shape = this.#shapes.get(key) ?? this.#add(key, origin, atMs);
     const { group } = shape;
+    shape.equalValues = value === shape.lastValue ? shape.equalValues + 1 : 1;
+    shape.lastValue = value;
     if (atMs - group.atMs >= GROUP_MS || atMs - group.toMs > GROUP_GAP_MS) this.#endGroup(shape, atMs);
     if (group.count === 0) [group.atMs, group.before] = [atMs, before];
     group.toMs = atMs;
@@ -97,6 +111,8 @@ export class BulkDetector {
       wasRaised: false,
       burst: null,
       lastId: -1,
+      lastValue: -1,
+      equalValues: 0,
       isActive: true,
     };
     this.#shapes.set(key, shape);
@@ -109,12 +125,14 @@ export class BulkDetector {
     const follows = shape.burst !== null && group.atMs - shape.burst.toMs <= GROUP_GAP_MS;
     // Random traffic comes in small clusters. Where there is none, even a few writes may be the edge of a burst.
     const isEdge = shape.usualPerMs * SAME_EVENT_MS < 1 && (follows || shape.isOneCommand);
-    const isRaised = group.count > expected + (isEdge ? 0 : LEAST_GROUP);
+    const isUniform = shape.isOneCommand && shape.burst?.revisits === 0 && shape.equalValues > shape.burst.count;
+    const isRaised = (isUniform && group.count > 0) || group.count > expected + (isEdge ? 0 : LEAST_GROUP);
     // Traffic that has just begun looks like a burst, and must not hide a real one.
     if (
       shape.burst &&
       lengthOf(shape.burst) > SAME_EVENT_MS &&
       shape.burst.reported === 0 &&
+      !isUniform &&
       group.count > 10 * rateOf(shape.burst) * GROUP_MS
     )
       learn(shape);
@@ -135,8 +153,11 @@ export class BulkDetector {
     [group.atMs, group.count] = [nowMs, 0];
 
     if (shape.burst === null) return;
-    if (isTraffic(shape.burst)) learn(shape);
-    else if (nowMs - shape.burst.toMs > (shape.burst.count < shape.least ? GROUP_MS : SAME_EVENT_MS)) {
+    // An `updateMany` on a busy server is slow and stalls, but it gives itself away by writing one value everywhere.
+    const isPatient = shape.isOneCommand && shape.burst.revisits === 0 && shape.equalValues >= shape.burst.count;
+    const pauseMs = isPatient ? STALL_MS : shape.burst.count < shape.least ? GROUP_MS : SAME_EVENT_MS;
+    if (isTraffic(shape.burst, isPatient)) learn(shape);
+    else if (nowMs - shape.burst.toMs > pauseMs) {
       this.#report(shape);
       if (shape.burst.count <= LEAST_GROUP) shape.usualPerMs += shape.burst.count / MEMORY_MS;
       shape.burst = null;
@@ -162,8 +183,8 @@ export class BulkDetector {
 const lengthOf = ({ atMs, toMs }: Writes): number => Math.max(GROUP_MS, toMs - atMs);
 const rateOf = (writes: Writes): number => writes.count / lengthOf(writes);
 
-function isTraffic(burst: NonNullable<Shape['burst']>): boolean {
-  const isSlow = lengthOf(burst) > SAME_EVENT_MS && rateOf(burst) < LEAST_PER_MS;
+function isTraffic(burst: NonNullable<Shape['burst']>, mayBeSlow: boolean): boolean {
+  const isSlow = !mayBeSlow && lengthOf(burst) > SAME_EVENT_MS && rateOf(burst) < LEAST_PER_MS;
   return isSlow || burst.revisits > 2 * SAMPLED_IDS || lengthOf(burst) > LONGEST_MS;
 }
 

@@ -12,6 +12,7 @@ import { hashOfBytes } from './bulk-detector.ts';
 import { mongoShape, updatedPaths } from './write-shapes.ts';
 
 const DATE = 0x09;
+const HASHED_BYTES = 256;
 
 type OnDestroyed = (kind: MarkKind, namespace: string, atMs: number) => void;
 
@@ -72,7 +73,15 @@ export class MongoActivity extends ActivityRecorder {
     const [o, id] = [documentOf(fields, 'o'), documentOf(fields, 'o2')];
     if (!o || !id) return;
     const shape = mongoShape(namespace, this.#hasSession, updatedPaths(o));
-    this.bulk.write(shape, this.#hasSession ? 'singles' : 'command', hashOfBytes(id, 0, id.length), atMs, 1, before);
+    this.bulk.write(
+      shape,
+      this.#hasSession ? 'singles' : 'command',
+      hashOfBytes(id, 0, id.length),
+      atMs,
+      1,
+      before,
+      hashOfBytes(o, 0, Math.min(o.length, HASHED_BYTES)),
+    );
   }
 
   #command(namespace: string, command: RawFields, atMs: number, before: Moment): void {

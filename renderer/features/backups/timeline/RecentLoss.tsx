@@ -46,7 +46,10 @@ export function RecentLoss({ isOnTimeline = false }: { readonly isOnTimeline?: b
   // Beside another event, a bulk write to Redis is mostly the application filling its cache again.
   const loss = latest.find((mark) => !isBurst(mark)) ?? latest.find(({ database }) => database === 'mongo');
   const marks = latest.filter(
-    (mark) => !loss || !isBurst(mark) || (mark.database === 'mongo' && Math.abs(loss.atMs - mark.atMs) <= TOGETHER_MS),
+    (mark) =>
+      !loss ||
+      !isBurst(mark) ||
+      (mark.database === 'mongo' && (mark === loss || Math.abs(loss.atMs - mark.toMs) <= TOGETHER_MS)),
   );
   if (marks.length === 0) return null;
   const dismiss = (): void => {
