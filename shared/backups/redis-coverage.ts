@@ -29,13 +29,29 @@ export function redisBasesOf(sets: readonly BackupSet[], profileId: string): rea
 export function redisCoverageOf(bases: readonly RedisBase[], slices: readonly RedisSlice[]): RedisCoverage {
   const runs = [...runsOf(slices)].sort((a, b) => b.toMs - a.toMs);
   const savedMs = slices.reduce((latest, { upToMs }) => Math.max(latest, upToMs), 0);
-  const reaches = [...bases].sort((a, b) => a.atMs - b.atMs).flatMap((base) => reachOf(base, runs, savedMs));
-  const spans = united(reaches.flatMap(spansOf));
-  const gaps = spans.slice(1).map(({ fromMs: toMs }, index): RedisGap => {
-    const gap = { fromMs: spans[index]!.toMs, toMs };
+  const branches = new Map(runs.map(({ branch, pieces }) => [branch, pieces[0]!.branch]));
+  const reaches = [...branches]
+    .flatMap(([name, begun]) => {
+      const own = runs.filter(({ branch }) => branch === name);
+      return bases.filter(({ atMs }) => atMs >= (begun?.atMs ?? 0)).flatMap((base) => reachOf(base, own, savedMs));
+    })
+    .sort((a, b) => a.base.atMs - b.base.atMs);
+  const spansOn = (name: string) => united(reaches.filter(({ branch }) => branch === name).flatMap(spansOf));
+  const spans = [...branches.keys()]
+    .flatMap((branch) => spansOn(branch).map((span) => (branches.size > 1 ? { ...span, branch } : span)))
+    .sort((a, b) => a.fromMs - b.fromMs);
+  const forks = [...branches.values()]
+    .flatMap((begun) => {
+      const last = begun && spansOn(begun.parent).at(-1);
+      return last ? [{ ...begun, lostMs: last.toMs }] : [];
+    })
+    .sort((a, b) => a.atMs - b.atMs);
+  const covered = united(spans);
+  const gaps = covered.slice(1).map(({ fromMs: toMs }, index): RedisGap => {
+    const gap = { fromMs: covered[index]!.toMs, toMs };
     return { ...gap, reason: reasonOf(gap, reaches, runs) };
   });
-  return { spans, gaps, reaches };
+  return { spans, gaps, forks, reaches };
 }
 
 /**
@@ -43,14 +59,19 @@ export function redisCoverageOf(bases: readonly RedisBase[], slices: readonly Re
  * is a place in the stream. That is exact even where times are not, as while a large flush blocks the server.
  */
 export function redisAnswerFor(
-  { spans, reaches }: RedisCoverage,
+  coverage: RedisCoverage,
   atMs: number,
-  { isBeforeFlush = false } = {},
+  { isBeforeFlush, branch }: { readonly isBeforeFlush?: boolean; readonly branch?: string | undefined } = {},
 ): RedisAnswer {
+  const reaches = coverage.reaches.filter((each) => (branch ?? each.branch) === each.branch);
   const periodsOf = (reach: RedisReach) =>
     isBeforeFlush ? [{ fromMs: reach.base.atMs, toMs: reach.toMs }] : spansOf(reach);
-  const reach = [...reaches].reverse().find((each) => periodsOf(each).some((span) => isWithin(atMs, span)));
+  const live = reaches.filter((each) => periodsOf(each).some((span) => isWithin(atMs, span)));
+  const branches = [...new Set(live.map((each) => each.branch))];
+  if (branches.length > 1) return { possible: false, beforeMs: null, afterMs: null, branches };
+  const reach = live.at(-1);
   if (reach === undefined) {
+    const spans = united(reaches.flatMap(spansOf));
     const beforeMs = spans.filter(({ toMs }) => toMs < atMs).at(-1)?.toMs ?? null;
     return { possible: false, beforeMs, afterMs: spans.find(({ fromMs }) => fromMs > atMs)?.fromMs ?? null };
   }
@@ -73,7 +94,7 @@ export function unneededSlices(bases: readonly RedisBase[], slices: readonly Red
   return slices.filter((slice) => !needed.has(slice.id) && endMs(slice) < newestMs).map(({ id }) => id);
 }
 
-/** Empty unless every shard of the base joins a stream. `runs`: those that lead furthest come first. */
+/** Empty unless every shard of the base joins a stream. `runs`: of one branch; those that lead furthest come first. */
 function reachOf(base: RedisBase, runs: readonly StreamRun[], savedMs: number): readonly RedisReach[] {
   const members: StreamRun[] = [];
   const shards: ShardReplay[] = [];
@@ -102,7 +123,7 @@ function reachOf(base: RedisBase, runs: readonly StreamRun[], savedMs: number): 
     if (emptyAt === null) toMs = Math.min(toMs, run.fromMs);
     else join(run, null, emptyAt);
   }
-  return toMs < base.atMs ? [] : [{ base, toMs, shards }];
+  return toMs < base.atMs ? [] : [{ branch: runs[0]!.branch, base, toMs, shards }];
 }
 
 /** The last offset before `atMs` at which the shard was empty, or else the one that its stream begins with. */

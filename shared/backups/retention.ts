@@ -141,9 +141,14 @@ function setsNeededFor(sets: readonly BackupSet[], slices: readonly Slice[], fro
   return [...first, ...beyond].map(({ set }) => set.id);
 }
 
-function redisSetNeededFor(sets: readonly BackupSet[], stream: readonly RedisSlice[], fromMs: number): string | null {
+function redisSetsNeededFor(
+  sets: readonly BackupSet[],
+  stream: readonly RedisSlice[],
+  fromMs: number,
+): readonly string[] {
   const { reaches } = redisCoverageOf(redisBasesOf(sets, sets[0]?.profileId ?? ''), stream);
-  return reaches.filter(({ base, toMs }) => base.atMs <= fromMs && fromMs <= toMs).at(-1)?.base.id ?? null;
+  const live = reaches.filter(({ base, toMs }) => base.atMs <= fromMs && fromMs <= toMs);
+  return [...new Map(live.map(({ branch, base }) => [branch, base.id])).values()];
 }
 
 interface Held {
@@ -224,7 +229,7 @@ function keepersOf(held: readonly Held[], rule: Retention, known: Known): Readon
   if (days !== undefined) {
     const sets = sound.map(({ set }) => set);
     const fromMs = nowMs - days * DAY_MS;
-    const ids = [...setsNeededFor(sets, slices, fromMs), redisSetNeededFor(sets, stream, fromMs)];
+    const ids = [...setsNeededFor(sets, slices, fromMs), ...redisSetsNeededFor(sets, stream, fromMs)];
     keep('needed', ids.flatMap(withId));
   }
   keep(

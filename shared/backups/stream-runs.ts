@@ -1,10 +1,12 @@
-// Puts the pieces of replication streams in order. They are joined by replication id and offset alone, so two consoles may save the same
-// bytes, and a merged slice may stand beside its parts.
+// Puts the pieces of replication streams in order. Within a branch they are joined by replication id and offset, so two consoles may
+// save the same bytes, and a merged slice may stand beside its parts.
 
-import type { RedisSlice, SavedPiece, StreamPosition } from '../model/redis-coverage.ts';
+import type { RedisSlice, SavedPiece, StreamPosition, StreamPiece } from '../model/redis-coverage.ts';
+import { FIRST_BRANCH } from './branches.ts';
 
 /** One shard's stream without a gap, through its failovers. */
 export interface StreamRun {
+  readonly branch: string;
   /** The replication ids it descends from, each with the last offset that was not rolled back. */
   readonly history: ReadonlyMap<string, number>;
   /** At least one. */
@@ -15,16 +17,33 @@ export interface StreamRun {
   readonly toMs: number;
 }
 
+export function branchOfPiece({ branch }: Pick<StreamPiece, 'branch'>): string {
+  return branch?.name ?? FIRST_BRANCH;
+}
+
+/** Servers that were cloned with their memory write different bytes under one replication id. */
+export function isSameStream(a: StreamPiece, b: StreamPiece): boolean {
+  return a.replicationId === b.replicationId && branchOfPiece(a) === branchOfPiece(b);
+}
+
 export function runsOf(slices: readonly RedisSlice[]): readonly StreamRun[] {
-  const byId = new Map<string, SavedPiece[]>();
-  const forks = new Map<string, StreamPosition>();
-  for (const { id, pieces } of slices) {
-    for (const piece of pieces) {
-      if (!byId.has(piece.replicationId)) byId.set(piece.replicationId, []);
-      byId.get(piece.replicationId)!.push({ ...piece, sliceId: id });
-      if (piece.fork) forks.set(piece.replicationId, piece.fork);
-    }
+  const all = slices.flatMap(({ id, pieces }) => pieces.map((piece) => ({ ...piece, sliceId: id })));
+  return [...groupedBy(all, branchOfPiece).values()].flatMap(runsOfBranch);
+}
+
+function groupedBy(pieces: readonly SavedPiece[], nameOf: (piece: SavedPiece) => string): Map<string, SavedPiece[]> {
+  const groups = new Map<string, SavedPiece[]>();
+  for (const piece of pieces) {
+    if (!groups.has(nameOf(piece))) groups.set(nameOf(piece), []);
+    groups.get(nameOf(piece))!.push(piece);
   }
+  return groups;
+}
+
+function runsOfBranch(all: readonly SavedPiece[]): readonly StreamRun[] {
+  const byId = groupedBy(all, ({ replicationId }) => replicationId);
+  const forks = new Map<string, StreamPosition>();
+  for (const { replicationId, fork } of all) if (fork) forks.set(replicationId, fork);
   const parents = new Set([...forks.values()].map(({ replicationId }) => replicationId));
   return [...byId.keys()]
     .filter((id) => !parents.has(id))
@@ -69,5 +88,5 @@ function joined(pieces: SavedPiece[], history: StreamRun['history']): readonly S
       run.toMs = Math.max(run.toMs, toMs);
     }
   }
-  return runs.map((run) => ({ ...run, history }));
+  return runs.map((run) => ({ ...run, history, branch: branchOfPiece(run.pieces[0]!) }));
 }

@@ -14,9 +14,19 @@ export interface Period {
   readonly toMs: number;
 }
 
-/** `outrun`: the backlog no longer held the next write. `restarted`: the server came back with other data. `new-shard`: it had keys. */
+/** `outrun`: the backlog no longer held the next write. `restarted`: it went back, or is another one. `new-shard`: it had keys. */
 export const STREAM_BREAKS = ['outrun', 'restarted', 'new-shard'] as const;
 export type StreamBreak = (typeof STREAM_BREAKS)[number];
+
+/** A line of history that began because a primary did not continue the saved stream. An ordinary failover begins none. */
+export interface RedisBranch {
+  readonly name: string;
+  readonly parent: string;
+  /** When that was noticed. No earlier backup belongs to the branch, whatever its offsets. */
+  readonly atMs: number;
+  /** The primary still had the writes up to then. Null if it does not say where it left the stream. */
+  readonly sharedMs: number | null;
+}
 
 /** A stretch of one shard's stream. With it, every write that was acknowledged before `toMs` is saved. */
 export interface StreamPiece extends Period {
@@ -44,6 +54,10 @@ export interface StreamPiece extends Period {
   readonly gap: StreamBreak | null;
   /** The shard gave up its slots and left. */
   readonly isLast: boolean;
+  /** Absent on the first branch. */
+  readonly branch?: RedisBranch | undefined;
+  /** A hash of the connection's addresses, and the primary's `run_id`. Absent before format 5. */
+  readonly source?: { readonly deployment: string; readonly runId: string } | undefined;
 }
 
 /** What a slice says of itself to anybody, without any key. */
@@ -87,6 +101,7 @@ export interface ShardReplay {
 
 /** What can be reached from one full backup: the times from `base.atMs` to `toMs`, except long blind periods. */
 export interface RedisReach {
+  readonly branch: string;
   readonly base: RedisBase;
   readonly toMs: number;
   readonly shards: readonly ShardReplay[];
@@ -102,9 +117,16 @@ export interface RedisGap extends Period {
   readonly reason: (typeof GAP_REASONS)[number];
 }
 
+/** `lostMs`: the last time of the parent that can be restored. */
+export interface RedisFork extends RedisBranch {
+  readonly lostMs: number;
+}
+
 export interface RedisCoverage {
-  /** Every time within one can be restored. Oldest first. */
-  readonly spans: readonly Period[];
+  /** Every time within one can be restored. Oldest first. They name their branch if there are several. */
+  readonly spans: readonly (Period & { readonly branch?: string })[];
+  /** Oldest first, for as long as the parent is kept. */
+  readonly forks: readonly RedisFork[];
   /** Between the spans. */
   readonly gaps: readonly RedisGap[];
   /** Of the full backups that join the stream, oldest first. */
@@ -123,5 +145,10 @@ export interface RedisPoint {
 
 export type RedisAnswer =
   | { readonly possible: true; readonly point: RedisPoint }
-  /** The nearest times that can be restored. */
-  | { readonly possible: false; readonly beforeMs: number | null; readonly afterMs: number | null };
+  /** The nearest times that can be restored. `branches`: several were live then, and one has to be chosen. */
+  | {
+      readonly possible: false;
+      readonly beforeMs: number | null;
+      readonly afterMs: number | null;
+      readonly branches?: readonly string[];
+    };

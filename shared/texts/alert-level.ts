@@ -119,6 +119,7 @@ const ROWS: Readonly<Record<ProblemKind, Row>> = {
   'backup.proof-stale': { usual: notify(5) },
   'backup.oplog-outrun': { usual: notify(5) },
   'backup.oplog-gap': { usual: notify(5) },
+  'backup.stream-fork': { usual: notify(5) },
   'backup.fork': { usual: notify(5) },
   'backup.oplog-adrift': { usual: notify(5) },
   'backup.rpo': { usual: notify(1) },

@@ -107,6 +107,7 @@ const HARM: Readonly<Record<ProblemKind, number>> = {
   'mongo.oplog-window': 4.3,
   'backup.oplog-outrun': 4.4,
   'backup.oplog-gap': 4.4,
+  'backup.stream-fork': 4.4,
   'backup.fork': 4.4,
   'backup.oplog-adrift': 4.4,
   'backup.not-consistent': 4.4,

@@ -24,10 +24,15 @@ export function mongoLane({ spans, gaps, forks = [] }: Coverage): LaneCoverage {
   };
 }
 
-export function redisLane({ spans, gaps }: RedisCoverage): LaneCoverage {
+export function redisLane({ spans, gaps, forks }: RedisCoverage): LaneCoverage {
+  // A server that does not say where it left the stream may have lost nothing, as after a restart from its AOF.
+  const abandoned = forks.flatMap(({ parent, sharedMs, lostMs }) =>
+    sharedMs === null ? [] : [{ fromMs: Math.min(sharedMs, lostMs), toMs: lostMs, branch: parent }],
+  );
   return {
     database: 'redis',
     spans,
+    ...(abandoned.length > 0 && { abandoned }),
     gaps: gaps.map(({ reason, ...gap }) => ({
       ...gap,
       reason: reason === 'outrun' ? 'backlog' : reason === 'missing' ? 'stream-missing' : reason,

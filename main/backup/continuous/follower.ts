@@ -3,7 +3,7 @@
 
 import type { Clock } from '../../../shared/clock.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
-import type { RedisGap } from '../../../shared/model/redis-coverage.ts';
+import type { RedisGap, RedisFork } from '../../../shared/model/redis-coverage.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
 
 /** A slice is closed this often, which leaves the rest of the promised 10 s for writing it. */
@@ -26,8 +26,8 @@ export interface Following<Access> {
   onSaved(atMs: number): void;
   /** It cannot save, and goes on trying by itself. The next `onSaved` ends the trouble. */
   onTrouble?(error: unknown): void;
-  /** The newest gap in Redis' coverage, whenever that was read. */
-  onGap?(gap: RedisGap | undefined): void;
+  /** The newest gap and forks in Redis' coverage, whenever that was read. */
+  onGap?(gap: RedisGap | undefined, forks: readonly RedisFork[]): void;
   /**
    * Takes a full backup of this database with `backup.take`, and resolves with its id. The follower may go on saving meanwhile. Rejects
    * if it fails, or if the last one was so recent that another would harm the servers.

@@ -36,16 +36,29 @@ export async function keepHouse(work: Housekeeping): Promise<void> {
   };
   const target = { ...work, catalogue: kind.catalogueIn(backups) };
   const { sets, slices } = await readStore(work, storeId);
-  for (const run of kind.chainsOf(sets, slices).flatMap((chain) => runsToMerge(chain, clock.now())))
-    await attempt(() =>
-      kind.merge(
-        target,
-        run.map(({ id }) => id),
-      ),
-    );
+  for (const run of kind.chainsOf(sets, slices).flatMap((chain) => runsToMerge(chain, clock.now()))) {
+    const ids = run.map(({ id }) => id);
+    await attempt(() => unlessRemoved(work, ids, () => kind.merge(target, ids)));
+  }
   await attempt(() => removeSpare(work, storeId));
   for (const other of copyTo) await attempt(() => copyInto(work, other).then(() => removeSpare(work, other)));
   if (failures.length > 0) throw failures[0];
+}
+
+/** Retention runs beside housekeeping, and may remove a slice while it is read. The next round does without it. */
+async function unlessRemoved(
+  work: Housekeeping,
+  ids: readonly string[],
+  step: () => Promise<void>,
+  storeId = work.storeId,
+): Promise<void> {
+  try {
+    await step();
+  } catch (error) {
+    work.kind.catalogueIn(work.backups).expire();
+    const present = new Set((await readStore(work, storeId)).slices.map(({ id }) => id));
+    if (ids.every((id) => present.has(id))) throw error;
+  }
 }
 
 /** The connection's full backups in all stores, and its slices in one. Throws if that store cannot be read. */
@@ -68,8 +81,8 @@ async function removeSpare(work: Housekeeping, storeId: string): Promise<void> {
   const { sets, slices, unfinished } = await readStore(work, storeId);
   const finishedMs = new Map(slices.map((slice) => [slice.id, slice.finishedMs]));
   const due = kind.replacedIn(sets, slices).filter(({ by }) => clock.now() - finishedMs.get(by)! >= GRACE_MS);
-  for (const [by, replaced] of Map.groupBy(due, (each) => each.by)) {
-    if ((await store.incompleteness(by)) !== null) continue;
+  const removeParts = async (by: string, replaced: readonly Replaced[]): Promise<void> => {
+    if (!mayRemove() || (await store.incompleteness(by)) !== null) return;
     // Another store may keep its copy in an archive storage class. Its hashes were compared when it was copied.
     const copy = isIn(
       slices.find(({ id }) => id === by)!,
@@ -83,7 +96,9 @@ async function removeSpare(work: Housekeeping, storeId: string): Promise<void> {
       if (!mayRemove()) return;
       await store.remove(id, { evenIfLocked: true }).catch(unless('not_found'));
     }
-  }
+  };
+  for (const [by, replaced] of Map.groupBy(due, (each) => each.by))
+    await unlessRemoved(work, [by, ...replaced.map(({ id }) => id)], () => removeParts(by, replaced), storeId);
   for (const { name, setId, lastWriteMs } of unfinished)
     if (clock.now() - Math.max(lastWriteMs, startedMsOf(setId)) > ABANDONED_MS)
       await store.removeUnfinished(name).catch(unless('not_found', 'denied'));
@@ -120,7 +135,7 @@ async function copyInto(work: Housekeeping, storeId: string): Promise<void> {
   const [source, target] = [await catalogue.find(work.storeId), await catalogue.find(storeId)];
   for (const chain of kind.chainsOf(from.sets, from.slices))
     for (const { id } of settled(chain, clock.now()).filter(isDue))
-      await target.put(id, await source.files(id, signal), { signal }, null);
+      await unlessRemoved(work, [id], async () => target.put(id, await source.files(id, signal), { signal }, null));
 }
 
 function unless(...codes: readonly AppError['code'][]) {

@@ -6,6 +6,7 @@ import { isRested, type Clock } from '../../../shared/clock.ts';
 import type { ContinuousSide } from '../../../shared/model/continuous.ts';
 import { GAP_REASONS } from '../../../shared/model/redis-coverage.ts';
 import type { SetCatalogue } from '../catalogue.ts';
+import { BranchInSlice } from '../redis/stream/slice-schema.ts';
 
 const Side = z.object({
   phase: z.enum(['starting', 'base', 'saving', 'retrying']),
@@ -15,6 +16,10 @@ const Side = z.object({
   unrestorable: z.object({ en: z.string(), ar: z.string() }).optional(),
   /** Redis' newest. MongoDB's gaps are read from its slices, which a schedule may save too. */
   gap: z.object({ fromMs: z.number(), toMs: z.number(), reason: z.enum(GAP_REASONS) }).optional(),
+  forks: z
+    .array(BranchInSlice.extend({ lostMs: z.number() }))
+    .readonly()
+    .optional(),
 });
 
 const Pulse = z.object({

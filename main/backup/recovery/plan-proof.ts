@@ -36,8 +36,10 @@ export async function planRedisProof(
   setId: string,
 ): Promise<(ProofPeriod & { readonly shards: readonly ShardReplay[] }) | null> {
   const { reaches } = await readRedisCoverage(backups, source);
-  const base = reaches.find((reach) => reach.base.id === setId)?.base;
-  const earlier = base && reaches.findLast((reach) => reach.base.atMs < base.atMs && base.atMs <= reach.toMs);
+  const { base, branch } = reaches.find((reach) => reach.base.id === setId) ?? {};
+  const earlier =
+    base &&
+    reaches.findLast((reach) => reach.branch === branch && reach.base.atMs < base.atMs && base.atMs <= reach.toMs);
   if (!earlier) return null;
   const shards = base.shards.flatMap((position) => upTo(earlier, position) ?? []);
   if (shards.length < base.shards.length) return null;

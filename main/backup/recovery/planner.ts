@@ -18,6 +18,7 @@ import { SIDE_NAMES, type Side } from '../../../shared/backups/marks.ts';
 
 /** The form shows the error where the time is typed. */
 const OF_TIME = { details: { field: 'until' } } as const;
+const OF_BRANCH = { details: { field: 'branch' } } as const;
 
 export interface MongoTime extends Narrowing {
   readonly moment: Moment;
@@ -29,21 +30,12 @@ export interface MongoTime extends Narrowing {
 export async function planMongo(backups: BackupCatalogue, source: string, time: MongoTime): Promise<RestorePoint> {
   const { moment, set, branch, explain } = time;
   const coverage = await readCoverage(backups, source);
-  const all = [...new Set(coverage.spans.map((span) => span.branch))];
-  const ofBranch = { details: { field: 'branch' } };
-  if (branch !== undefined && all.length > 0 && !all.includes(branch))
-    throw appError('bad_request', 'backup.no-such-branch', { branch, branches: all.join(', ') }, ofBranch);
+  requireBranch(branch, coverage.spans);
   const answer = answerFor(coverage, moment, time);
   if (answer.possible) return answer.point;
 
   const about = { moment: momentText(moment), id: set };
-  if (answer.branches)
-    throw appError(
-      'bad_request',
-      'backup.moment-of-two-branches',
-      { ...about, branches: answer.branches.join(', ') },
-      ofBranch,
-    );
+  if (answer.branches) throw twoBranches('mongo', about.moment, answer.branches);
   const near = [answer.before, answer.after].flatMap((each) => (each ? [`${momentText(each)} (${each})`] : []));
   if (set === undefined) throw await notCovered(backups, source, 'mongo', about.moment, near);
   const other = answerFor(coverage, moment, { branch });
@@ -60,12 +52,23 @@ export async function planMongo(backups: BackupCatalogue, source: string, time: 
   );
 }
 
+function requireBranch(branch: string | undefined, saved: readonly { readonly branch: string }[]): void {
+  const all = [...new Set(saved.map((each) => each.branch))];
+  if (branch !== undefined && all.length > 0 && !all.includes(branch))
+    throw appError('bad_request', 'backup.no-such-branch', { branch, branches: all.join(', ') }, OF_BRANCH);
+}
+
+function twoBranches(side: Side, moment: string, branches: readonly string[]): AppError {
+  const values = { database: SIDE_NAMES[side], moment, branches: branches.join(', ') };
+  return appError('bad_request', 'backup.moment-of-two-branches', values, OF_BRANCH);
+}
+
 export async function redisAnswerAt(
   backups: BackupCatalogue,
   connection: string,
   time: RedisTime,
 ): Promise<RedisAnswer> {
-  const { atMs, stop, storeId, source = connection } = time;
+  const { atMs, stop, storeId, branch, source = connection } = time;
   const [sets, slices] = await Promise.all([
     listIn(backups, storeId),
     readRedisSlices(backups.stream, source, storeId),
@@ -77,7 +80,9 @@ export async function redisAnswerAt(
   if (stop === 'flushdb' && !next.some(({ kind }) => kind === 'flushdb'))
     throw appError('bad_request', 'backup.no-flushdb-there', {}, OF_TIME);
   const isBeforeFlush = stop !== undefined && next.some((mark) => atMs <= mark.atMs);
-  return redisAnswerFor(redisCoverageOf(redisBasesOf(sets, source), slices), atMs, { isBeforeFlush });
+  const coverage = redisCoverageOf(redisBasesOf(sets, source), slices);
+  requireBranch(branch, coverage.reaches);
+  return redisAnswerFor(coverage, atMs, { isBeforeFlush, branch });
 }
 
 export interface RedisPlan {
@@ -96,6 +101,7 @@ export async function planRedis(
   const { atMs, storeId, source = connection } = time;
   const answer = await redisAnswerAt(backups, connection, time);
   if (!answer.possible) {
+    if (answer.branches) throw twoBranches('redis', exactTimeText(atMs), answer.branches);
     const near = [answer.beforeMs, answer.afterMs].filter((each) => each !== null);
     throw await notCovered(backups, source, 'redis', exactTimeText(atMs), near.map(exactTimeText));
   }

@@ -2,7 +2,7 @@
 
 import type { AppError } from '../../../shared/errors.ts';
 import type { ContinuousSide } from '../../../shared/model/continuous.ts';
-import type { RedisGap } from '../../../shared/model/redis-coverage.ts';
+import type { RedisGap, RedisFork } from '../../../shared/model/redis-coverage.ts';
 import { SLICE_EVERY_MS, type Following } from '../../backup/continuous/follower.ts';
 import { keepHouse } from '../../backup/continuous/housekeeping.ts';
 import { WorkerPool } from '../../backup/workers/worker-pool.ts';
@@ -26,6 +26,7 @@ export interface SideState {
   /** While `saving`, it is the error of housekeeping. */
   error: AppError | null;
   gap?: RedisGap | undefined;
+  forks?: readonly RedisFork[];
   /** What a restore on this machine would fail of, though the writes are saved. */
   unrestorable?: AppError | null;
 }
@@ -82,7 +83,7 @@ async function keepFollowing({ engine, session, states, signal }: Saving, side: 
       [state.phase, state.savedUpToMs, failures] = ['saving', atMs, 0];
     },
     onTrouble,
-    onGap: (gap) => void (state.gap = gap),
+    onGap: (gap, forks) => void Object.assign(state, { gap, forks }),
     takeBase: () => bases.take(side, 'normal', () => void ([state.phase, state.error] = ['base', null])),
   });
   while (!signal.aborted) {

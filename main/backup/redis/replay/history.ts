@@ -28,6 +28,8 @@ export interface RedisTime {
   readonly storeId?: string;
   /** The connection that saved the stream. Default: the one that is restored. */
   readonly source?: string;
+  /** Default: the one that was live then. */
+  readonly branch?: string;
 }
 
 /** A client sends a flush to one primary after the other. */

@@ -1,10 +1,11 @@
 // Saves the replication streams of all shards as slices, and asks for a full backup whenever they lead back to none. It attaches first and
 // takes the backup afterwards, so that the backup joins the stream however small the backlog is.
 
+import { hash } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
 import { redisBasesOf, redisCoverageOf } from '../../../../shared/backups/redis-coverage.ts';
 import { Lifetime } from '../../../../shared/lifetime.ts';
-import type { RedisSlice, StreamPiece } from '../../../../shared/model/redis-coverage.ts';
+import type { StreamPiece } from '../../../../shared/model/redis-coverage.ts';
 import { notArmedError } from '../../../connect/server-error.ts';
 import { unlessAborted } from '../../../kit/within-time.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
@@ -17,11 +18,13 @@ import { FollowedShards, type UnsavedSlice } from './followed-shards.ts';
 import { readRedisSlices } from './read-stream.ts';
 import { RenamedCommands } from './renamed-commands.ts';
 import { mergeActivity, type ActivityMark } from '../../../../shared/timeline/activity.ts';
+import { readTails, type SavedTails } from './saved-tails.ts';
 
 /** A slice is closed early at this size. */
 const SLICE_BYTES = 16 * 1024 * 1024;
 /** With this much in memory, nothing more is read until a slice is written. */
 const MOST_UNSAVED_BYTES = 64 * 1024 * 1024;
+const REPORTED_FORKS = 5;
 const TICK_MS = 100;
 const ACKNOWLEDGE_EVERY_MS = 250;
 const READ_EVERY_MS = 1000;
@@ -31,11 +34,13 @@ const CHECK_BASE_EVERY_MS = 60_000;
 const LAST_SLICE_MS = 10_000;
 
 export const followRedis: Follower<RedisAccess> = async (following) => {
-  const { access, backups, profile, storeId } = following;
+  const { access, backups, profile, storeId, signal } = following;
   await backups.store(storeId); // makes the folder of a store that was never used
   backups.stream.expire();
   await (await backups.stream.find(storeId)).read(); // throws where a list would be empty, and the streams would begin anew
-  const saved = await readRedisSlices(backups.stream, profile.id, storeId);
+  const slices = await readRedisSlices(backups.stream, profile.id, storeId);
+  const saved = await readTails(backups.stream, slices, { storeId });
+  if (signal.aborted) return;
   const lifetime = new Lifetime('redis stream');
   const permit = (): never => {
     throw notArmedError();
@@ -67,11 +72,13 @@ class Capture {
   /** Counts the breaks in the streams: those so far, those in the store, and those that a full backup is known to bridge. */
   readonly #breaks = { all: 1, saved: 0, based: 0 };
 
-  constructor(following: Following<RedisAccess>, redis: RedisAccess, saved: readonly RedisSlice[]) {
+  constructor(following: Following<RedisAccess>, redis: RedisAccess, saved: SavedTails) {
     this.#following = following;
     this.#renamed = new RenamedCommands(redis);
     this.#signal = AbortSignal.any([following.signal, this.#stop.signal]);
+    const { seeds, sentinel } = following.profile.redis!;
     const options = {
+      deployment: hash('sha256', JSON.stringify([seeds.toSorted(), sentinel?.master])).slice(0, 8),
       redis,
       clock: following.clock,
       signal: this.#signal,
@@ -221,8 +228,11 @@ class Capture {
       if (!slices.some(({ upToMs }) => upToMs >= savedMs)) continue; // the store cannot be read just now
       const bases = redisBasesOf(sets, profile.id);
       checkedMs = clock.now();
-      const { reaches, gaps } = redisCoverageOf(bases, slices);
-      onGap?.(gaps.findLast(({ reason }) => reason !== 'not-saved'));
+      const { reaches, gaps, forks } = redisCoverageOf(bases, slices);
+      onGap?.(
+        gaps.findLast(({ reason }) => reason !== 'not-saved'),
+        forks.slice(-REPORTED_FORKS),
+      );
       if (reaches.some(({ toMs }) => toMs >= savedMs)) {
         this.#breaks.based = breaks;
         if (this.#storeFailure === null) onSaved(savedMs);

@@ -1,11 +1,12 @@
 // Keeps one follower for each shard, as shards come, fail over and go, and gathers what they received.
 
+import { randomBytes } from 'node:crypto';
 import type { Clock } from '../../../../shared/clock.ts';
 import { formatAddress } from '../../../../shared/address.ts';
-import { runsOf } from '../../../../shared/backups/stream-runs.ts';
+import { branchOfPiece } from '../../../../shared/backups/stream-runs.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { holdsKeys, type Shard } from '../../../../shared/model/redis.ts';
-import type { RedisSlice, StreamBreak } from '../../../../shared/model/redis-coverage.ts';
+import type { StreamBreak } from '../../../../shared/model/redis-coverage.ts';
 import { SLOT_COUNT } from '../../../../shared/slots.ts';
 import { mergeActivity, type Activity } from '../../../../shared/timeline/activity.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -13,7 +14,8 @@ import type { RedisReading } from '../../../redis/redis-access.ts';
 import { RedisActivity } from '../../activity/redis-activity.ts';
 import { isWorthFollowing, matchShards, shardsToMatch, type ShardSigns } from './match-shards.ts';
 import { ShardFollower, type ShardSurroundings } from './shard-follower.ts';
-import { ShardRecord, type UnsavedPiece } from './shard-record.ts';
+import { ShardRecord, type UnsavedPiece, type Lineage } from './shard-record.ts';
+import type { SavedTails } from './saved-tails.ts';
 
 export interface UnsavedSlice {
   readonly version: string;
@@ -32,7 +34,8 @@ interface Stream {
   readonly stop: AbortController;
 }
 
-export interface ShardsOptions extends Omit<ShardSurroundings, 'probeEveryMs'> {
+export interface ShardsOptions extends Omit<ShardSurroundings, 'probeEveryMs' | 'onFork'> {
+  readonly deployment: string;
   readonly signal: AbortSignal;
   /** Takes a follower's run. What that throws ends all of them. */
   watch(run: Promise<void>): void;
@@ -50,6 +53,7 @@ export class FollowedShards {
   readonly #options: ShardsOptions;
   readonly #clock: Clock;
   readonly #startedMs: number;
+  readonly #lineage: Lineage;
   #streams: Stream[];
   #ended: Stream[] = [];
   #version = '';
@@ -57,22 +61,18 @@ export class FollowedShards {
   #readMs: number;
   #newGap: StreamBreak | null;
 
-  /** `saved`: the slices in the store, whose streams it continues. */
-  constructor(options: ShardsOptions, saved: readonly RedisSlice[]) {
+  constructor(options: ShardsOptions, { savedMs, branch, tails }: SavedTails) {
     this.#options = options;
     this.#clock = options.clock;
     this.#startedMs = Math.floor(options.clock.now());
-    const savedMs = saved.reduce((latest, { upToMs }) => Math.max(latest, upToMs), 0);
-    this.#readMs = saved.length === 0 ? this.#startedMs : savedMs;
-    this.#newGap = saved.length === 0 ? null : 'new-shard';
-    this.#streams = runsOf(saved)
-      .filter(({ toMs, pieces }) => toMs >= savedMs && !pieces.at(-1)!.isLast)
-      .toSorted((a, b) => b.toMs - a.toMs)
-      .map(({ pieces, toMs }) => {
-        const last = pieces.reduce((a, b) => (b.to >= a.to ? b : a));
-        const ends = pieces.map(({ to: offset, toMs: atMs }) => ({ offset, atMs }));
-        return newStream((activity) => new ShardRecord(activity, toMs, last.slots.at(-1)!.ranges, { ...last, ends }));
-      });
+    this.#lineage = { deployment: options.deployment, branch };
+    this.#readMs = savedMs ?? this.#startedMs;
+    this.#newGap = savedMs === null ? null : 'new-shard';
+    this.#streams = tails.map((tail) =>
+      newStream(
+        (activity) => new ShardRecord(activity, this.#lineage, tail.run.toMs, tail.last.slots.at(-1)!.ranges, tail),
+      ),
+    );
   }
 
   get followers(): readonly ShardFollower[] {
@@ -100,9 +100,10 @@ export class FollowedShards {
     if (shards.length === 0) return;
     const matched = matchShards(new Map(this.#streams.map((stream) => [stream, signsOf(stream)])), shards, isCluster);
     const kept = new Set(matched.values());
+    if (kept.size === 0 && this.#streams[0]) this.#fork(this.#streams[0].record, null); // servers of another shape
     for (const stream of this.#streams.filter((each) => !kept.has(each))) {
       stream.stop.abort();
-      if (stream.follower && slotsAssigned === SLOT_COUNT) stream.record.retire(readMs);
+      if (stream.follower && kept.size > 0 && slotsAssigned === SLOT_COUNT) stream.record.retire(readMs);
       this.#ended.push(stream);
       this.#options.onBreak();
     }
@@ -145,15 +146,29 @@ export class FollowedShards {
     return this.followers.filter((follower) => !isIdleNewcomer(follower));
   }
 
+  /** All shards go on in the new branch. Those that went back together begin only one. */
+  #fork(cause: ShardRecord, sharedMs: number | null): void {
+    for (const { record } of [...this.#ended, ...this.#streams]) record.closePiece();
+    const parent = branchOfPiece(this.#lineage);
+    if (cause.savedBranch !== parent) return;
+    this.#lineage.branch = {
+      name: randomBytes(3).toString('hex'),
+      parent,
+      atMs: Math.floor(this.#clock.now()),
+      sharedMs,
+    };
+  }
+
   #add({ primary }: Shard): Stream {
-    const stream = newStream((activity) => new ShardRecord(activity, this.#readMs, primary.ranges));
+    const stream = newStream((activity) => new ShardRecord(activity, this.#lineage, this.#readMs, primary.ranges));
     this.#streams.push(stream);
     return stream;
   }
 
   #follow({ record, stop }: Stream, shard: Shard): ShardFollower {
     const probeEveryMs = (): number => Math.max(PROBE_EVERY_MS, this.#streams.length * PROBE_MS_PER_SHARD);
-    const follower = new ShardFollower(record, shard, { ...this.#options, probeEveryMs }, this.#newGap);
+    const around = { ...this.#options, probeEveryMs, onFork: this.#fork.bind(this) };
+    const follower = new ShardFollower(record, shard, around, this.#newGap);
     this.#options.watch(follower.run(AbortSignal.any([this.#options.signal, stop.signal])));
     return follower;
   }

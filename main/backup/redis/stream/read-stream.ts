@@ -13,6 +13,7 @@ import type { BackupCatalogue, SetCatalogue, SetReading } from '../../catalogue.
 import { damaged } from '../../set/errors.ts';
 import { readFile } from '../../set/read-file.ts';
 import { FrameReader, type Arrival } from './frames.ts';
+import { isSameStream } from '../../../../shared/backups/stream-runs.ts';
 
 /** Only of this profile, because others may use the same store. Oldest first. `storeId`: only slices in that store. */
 export async function readRedisSlices(
@@ -121,7 +122,7 @@ async function replacementOf(
   stream.expire();
   const slices = await listIn(stream, storeId);
   if (slices.some(({ id }) => id === gone.sliceId)) return undefined;
-  const isOwn = ({ replicationId }: StreamPiece): boolean => replicationId === gone.replicationId;
+  const isOwn = (piece: StreamPiece): boolean => isSameStream(piece, gone);
   const end = rest.filter(isOwn).reduce((last, { to }) => Math.max(last, to), gone.to);
   return slices
     .flatMap(({ id, stream: header }) => header?.pieces.map((piece) => ({ ...piece, sliceId: id })) ?? [])

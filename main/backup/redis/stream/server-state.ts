@@ -16,6 +16,9 @@ export interface ServerState extends StreamPosition {
   /** The oldest offset that it can continue from. Null without a backlog. */
   readonly oldest: number | null;
   readonly upMs: number;
+  readonly runId: string;
+  /** It never was a replica, so its `fork` comes from the RDB that it started with. */
+  readonly isFromFile: boolean;
   /** It is a node of a cluster without keys. */
   readonly isEmpty: boolean;
 }
@@ -35,20 +38,29 @@ export function serverStateOf(reply: string): ServerState {
     fork: forkOffset < 0 ? null : { replicationId: info.get('master_replid2') ?? '', offset: forkOffset },
     oldest: figure('repl_backlog_active') === 1 ? figure('repl_backlog_first_byte_offset') - 1 : null,
     upMs: figure('uptime_in_seconds') * 1000,
+    runId: info.get('run_id') ?? '',
+    isFromFile: numberOf(info, 'total_net_repl_input_bytes') === 0,
     isEmpty: figure('cluster_enabled') === 1 && keyspaceOf(info).keys === 0,
   };
 }
 
 /**
  * The offset from which the server can continue a stream that was received up to `position`, or why it cannot. `absentMs`: how long ago that
- * stream was last known to be complete.
+ * stream was last known to be complete. `runId`: of the primary then.
  */
-export function wayOn(server: ServerState, position: StreamPosition, absentMs: number): number | StreamBreak {
+export function wayOn(
+  server: ServerState,
+  position: StreamPosition,
+  absentMs: number,
+  runId?: string,
+): number | StreamBreak {
   const shared = [server, server.fork].find((each) => each?.replicationId === position.replicationId);
   const isRestarted = server.upMs <= absentMs + 1000;
-  if (!shared) return isRestarted ? 'restarted' : 'outrun';
+  // A primary also changes its replication id when it frees an idle backlog.
+  if (!shared) return (runId ? runId !== server.runId : isRestarted) ? 'restarted' : 'outrun';
   // A primary that came back from an older RDB has lost writes that nobody rolled back. They are worth keeping.
-  if (shared !== server && server.isPrimary && isRestarted && shared.offset < position.offset) return 'restarted';
+  if (shared !== server && server.isPrimary && (isRestarted || server.isFromFile) && shared.offset < position.offset)
+    return 'restarted';
   const offset = Math.min(position.offset, shared.offset);
   return server.oldest !== null && server.oldest <= offset ? offset : 'outrun';
 }

@@ -24,6 +24,8 @@ export interface ShardSurroundings {
   untilRoom(): Promise<void> | null;
   /** The stream has begun anew, so a full backup may be needed. */
   onBreak(): void;
+  /** The primary does not continue what the record has. See `RedisBranch` for `sharedMs`. */
+  onFork(record: ShardRecord, sharedMs: number | null): void;
   /** A connection was lost, perhaps to a failover. */
   onDetached(): void;
 }
@@ -51,6 +53,8 @@ const MOST_GROWTH_BYTES = 16 * 1024 * 1024;
 const UNNOTICED_MS = 2000;
 /** A primary that crashed may be back, with a new history, before its promoted replica is announced. The stream goes on at that replica. */
 const FAILOVER_MS = 10_000;
+/** A former primary that is still called the primary after this long has taken over again. */
+const FORMER_MS = 30_000;
 
 export class ShardFollower {
   readonly record: ShardRecord;
@@ -68,6 +72,9 @@ export class ShardFollower {
   #surprises = { count: 0, untilMs: 0 };
   /** Since the store first kept it from reading, until it has caught up. `bytes`: how far behind it was then. */
   #held: { bytes: number | null } | null = null;
+  /** The replication id under which a server has other writes than the record. */
+  #divergedId: string | null = null;
+  #formerSinceMs: number | null = null;
   #wake = new AbortController();
   #failure: { readonly error: unknown } | null = null;
 
@@ -137,11 +144,16 @@ export class ShardFollower {
     const { clock } = this.#around;
     const node = this.#shard.primary;
     const askedMs = Math.floor(clock.now());
+    const { position, formerId } = this.record;
     try {
       const state = await this.#stateOf(node, signal);
-      if (!state.isPrimary || !state.isReady || state.replicationId === this.record.formerId) return null;
+      const { isPrimary, isReady, replicationId, offset, oldest } = state;
+      this.#formerSinceMs = isPrimary && replicationId === formerId ? (this.#formerSinceMs ?? askedMs) : null;
+      if (!isPrimary || !isReady || askedMs - (this.#formerSinceMs ?? -Infinity) < FORMER_MS) return null;
+      if (replicationId === position?.replicationId && offset < position.offset) this.#divergedId = replicationId;
+      if (replicationId === this.#divergedId) this.#detach();
       // Without a backlog the offset stands still, whatever is written.
-      if (state.oldest !== null) this.record.probed({ ...state, askedMs, answeredMs: Math.floor(clock.now()) });
+      else if (oldest !== null) this.record.probed({ ...state, askedMs, answeredMs: Math.floor(clock.now()) });
       this.trouble = this.isAttached ? null : this.trouble;
       return { node, state };
     } catch (error) {
@@ -201,17 +213,19 @@ export class ShardFollower {
     const { record } = this;
     const { position } = record;
     const absentMs = this.#around.clock.now() - record.confirmedMs;
+    const hasDiverged = primary.state.replicationId === this.#divergedId;
     const wayAtPrimary =
       position &&
-      (hasGoneBack(primary.state, position, record.settledOffset)
+      (hasDiverged || hasGoneBack(primary.state, position, record.settledOffset)
         ? 'restarted'
-        : wayOn(primary.state, position, absentMs));
+        : wayOn(primary.state, position, absentMs, record.runId));
     const isLost = wayAtPrimary === 'restarted';
     // Whatever the break is called: after the promoted replica has confirmed the stream, the restart looks like an overrun.
     const hasOtherHistory = typeof wayAtPrimary === 'string' && primary.state.replicationId !== position?.replicationId;
     if (hasOtherHistory && this.#replicaMs.size > 0 && primary.state.upMs < FAILOVER_MS) return;
     let fresh: { readonly node: RedisNode; readonly gap: StreamBreak | null } | undefined;
-    for (const node of this.#candidates()) {
+    // Replicas may still be on the history that their primary has left, under the same id.
+    for (const node of [...(hasDiverged ? [primary.node] : []), ...this.#candidates()]) {
       const state = await this.#stateOf(node, signal).catch(() => null);
       if (!state?.isReady || state.isEnding || state.countsReplicas) continue;
       if (state.replicationId !== primary.state.replicationId) continue;
@@ -219,29 +233,32 @@ export class ShardFollower {
       const reached = record.position;
       const way = reached === null ? this.#firstGap : isLost ? 'restarted' : wayOn(state, reached, absentMs);
       if (typeof way === 'number') return this.#resume({ node, state }, way, primary.node, signal);
-      fresh ??= { node, gap: way };
+      fresh ??= { node, gap: way === 'restarted' && !isLost ? 'outrun' : way }; // only the primary can go back
     }
     if (this.isAttached) return;
-    if (fresh) return this.#begin(fresh.node, fresh.gap, signal);
+    const { fork } = primary.state;
+    const isForkKnown = fork !== null && fork.replicationId === position?.replicationId && !hasDiverged;
+    if (fresh) return this.#begin(fresh.node, fresh.gap, isForkKnown ? record.timeOf(fork.offset) : null, signal);
     if (primary.state.countsReplicas)
       throw appError('blocked', 'backup.stream-would-count', { server: formatAddress(primary.node) });
   }
 
   async #resume(source: Source, offset: number, primary: RedisNode, signal: AbortSignal): Promise<void> {
     const { record } = this;
-    const { replicationId, fork } = source.state;
-    const link = await this.#open(source, () => offset, signal);
+    const { replicationId, fork, oldest } = source.state;
+    const link = await this.#open(source, () => offset, signal, record.bytesBetween(oldest!, offset));
     if (link === null) return;
+    record.resume();
     this.#detach();
     if (replicationId !== record.position!.replicationId) {
       const sinceMs = Math.min(record.confirmedMs, this.#replicaMs.get(primary.id) ?? Infinity);
-      record.branch(replicationId, fork!, Math.max(0, sinceMs - UNNOTICED_MS));
+      record.failOver(replicationId, fork!, Math.max(0, sinceMs - UNNOTICED_MS));
     }
     this.#read({ ...source, link, heardMs: this.#around.clock.now() }, offset);
   }
 
   /** Begins at the server's newest offset, which a small backlog holds under any load. */
-  async #begin(node: RedisNode, gap: StreamBreak | null, signal: AbortSignal): Promise<void> {
+  async #begin(node: RedisNode, gap: StreamBreak | null, sharedMs: number | null, signal: AbortSignal): Promise<void> {
     const { redis, clock } = this.#around;
     let state = await this.#stateOf(node, signal);
     if (!state.isReady || state.countsReplicas) return;
@@ -251,6 +268,8 @@ export class ShardFollower {
     const link = await this.#open({ node, state }, newest, signal);
     if (link === null) return;
     const isEmpty = state.isEmpty && this.record.ranges.length === 0;
+    if (gap === 'restarted') this.#around.onFork(this.record, sharedMs);
+    this.#divergedId = null;
     this.record.begin(state, gap, isEmpty);
     this.#around.onBreak();
     this.#read({ node, state, link, heardMs: clock.now() }, state.offset);
@@ -260,9 +279,15 @@ export class ShardFollower {
     { node, state: { replicationId } }: Source,
     offsetOf: () => number | Promise<number>,
     signal: AbortSignal,
-  ) {
+    expected?: Buffer,
+  ): Promise<StreamLink | null> {
     const { redis, clock } = this.#around;
-    const link = await openStreamLink(redis.socketOptions(node.id), replicationId, offsetOf, signal);
+    const link = await openStreamLink(redis.socketOptions(node.id), replicationId, offsetOf, signal, expected);
+    if (link === 'differs') {
+      if (this.isAttached) this.#shunnedMs.set(node.id, clock.now() + SHUNNED_MS);
+      else this.#divergedId = replicationId;
+      return null;
+    }
     const count = link === null ? this.#surprises.count + 1 : 0;
     this.#surprises = { count, untilMs: count < 2 ? 0 : clock.now() + 1000 * 2 ** count };
     this.trouble =

@@ -8,11 +8,14 @@ import { formatRanges, type SlotRange } from '../../../../shared/slots.ts';
 import type { RedisActivity } from '../../activity/redis-activity.ts';
 import { CommandScanner } from './command-scanner.ts';
 import { FrameBuffer } from './frames.ts';
+import { LastBytes, type Tail } from './saved-tails.ts';
+import { branchOfPiece } from '../../../../shared/backups/stream-runs.ts';
 
 /** An answer of the primary. */
 export interface Probe extends StreamPosition {
   readonly askedMs: number;
   readonly answeredMs: number;
+  readonly runId: string;
   /** It is a node of a cluster without keys. */
   readonly isEmpty: boolean;
 }
@@ -22,10 +25,10 @@ export interface UnsavedPiece {
   readonly frames: FrameBuffer;
 }
 
-/** What an earlier follower left. */
-export interface Tail extends Pick<StreamPiece, 'replicationId' | 'fork' | 'resumeAt'> {
-  /** Of its pieces, oldest first. */
-  readonly ends: readonly End[];
+/** What all shards of a connection have in common. */
+export interface Lineage {
+  readonly deployment: string;
+  branch: StreamPiece['branch'];
 }
 
 interface End {
@@ -38,6 +41,9 @@ const LONGEST_ROLLBACK_MS = 60_000;
 
 /** A longer time between two answers is listed by itself, so that it does not spoil the exactness of the whole piece. */
 const BLIND_MS = 1000;
+
+/** Beyond this, the older half is thinned out. */
+const MOST_ENDS = 1000;
 
 const UNKNOWN = { writes: -1, isEmpty: false };
 
@@ -66,16 +72,27 @@ export class ShardRecord {
   /** Writes since then may be missing or late, whatever was confirmed. */
   #doubtMs = Infinity;
   #stampMs = 0;
-  /** Of the latest pieces, from the last one that no failover takes back. */
+  /** Of its pieces, oldest first. */
   #ends: End[];
+  readonly #lineage: Lineage;
+  #lastBytes: LastBytes;
+  #source: StreamPiece['source'];
+  #savedBranch: string | null;
+  /** It was found in the store, and no server has shown yet that it continues it. */
+  #isUnchecked: boolean;
 
-  constructor(activity: RedisActivity, sinceMs: number, ranges: readonly SlotRange[], tail?: Tail) {
+  constructor(activity: RedisActivity, lineage: Lineage, sinceMs: number, ranges: readonly SlotRange[], tail?: Tail) {
     this.#activity = activity;
+    this.#lineage = lineage;
     this.confirmedMs = sinceMs;
     this.#slots = [{ fromMs: sinceMs, ranges }];
-    this.#scanner = new CommandScanner(tail?.resumeAt ?? 0, activity);
-    if (tail) this.#history = { replicationId: tail.replicationId, fork: tail.fork };
-    this.#ends = [...(tail?.ends ?? [])];
+    this.#scanner = new CommandScanner(tail?.last.resumeAt ?? 0, activity);
+    if (tail) this.#history = { replicationId: tail.last.replicationId, fork: tail.last.fork };
+    this.#ends = tail?.run.pieces.map(({ to: offset, toMs: atMs }) => ({ offset, atMs })) ?? [];
+    this.#lastBytes = tail?.bytes ?? new LastBytes();
+    this.#source = tail?.last.source;
+    this.#savedBranch = tail?.run.branch ?? null;
+    this.#isUnchecked = tail !== undefined;
     this.#open = this.#newPiece(null);
   }
 
@@ -86,12 +103,38 @@ export class ShardRecord {
 
   /** The replication id that the last failover left behind. */
   get formerId(): string | undefined {
-    return this.#history?.fork?.replicationId;
+    return this.#isRepointed() ? undefined : this.#history?.fork?.replicationId;
   }
 
   /** No failover rolls back what lies before this offset. */
   get settledOffset(): number {
-    return this.#ends[this.#lastSettled()]?.offset ?? 0;
+    if (this.#isRepointed()) return this.#scanner.offset;
+    return this.#ends.findLast(({ atMs }) => atMs < this.confirmedMs - LONGEST_ROLLBACK_MS)?.offset ?? 0;
+  }
+
+  /** Of the primary that last confirmed the stream. */
+  get runId(): string | undefined {
+    return this.#source?.runId;
+  }
+
+  /** The branch of its last closed piece. */
+  get savedBranch(): string | null {
+    return this.#savedBranch;
+  }
+
+  /** Every write before this time lies before the offset. Null if the offset is older than all that was saved. */
+  timeOf(offset: number): number | null {
+    return this.#ends.findLast((end) => end.offset <= offset)?.atMs ?? null;
+  }
+
+  /** The last bytes that were received between two offsets. */
+  bytesBetween(from: number, to: number): Buffer {
+    return this.#lastBytes.before(this.#scanner.offset - to, to - from);
+  }
+
+  /** A server has sent those bytes again. */
+  resume(): void {
+    this.#isUnchecked = false;
   }
 
   get ranges(): readonly SlotRange[] {
@@ -112,14 +155,16 @@ export class ShardRecord {
   /** Begins without what came before. `isEmpty`: the shard has neither slots nor keys there. */
   begin({ replicationId, offset }: StreamPosition, gap: StreamBreak | null, isEmpty: boolean): void {
     this.#close(false);
+    if (gap === 'restarted') this.#probes = [];
     this.#switchTo({ replicationId, fork: null }, offset);
     this.#ends = [];
+    this.#isUnchecked = false;
     this.#doubtMs = this.confirmedMs;
     this.#open = { ...this.#newPiece(gap), emptyAt: isEmpty ? offset : null };
   }
 
   /** Goes on in the history of a new primary, which may have taken writes since `sinceMs`. What lies beyond the fork was rolled back. */
-  branch(replicationId: string, fork: StreamPosition, sinceMs: number): void {
+  failOver(replicationId: string, fork: StreamPosition, sinceMs: number): void {
     this.#close(false);
     this.#switchTo({ replicationId, fork }, fork.offset < this.#scanner.offset ? fork.offset : null);
     this.#ends = this.#ends.filter(({ offset }) => offset <= fork.offset);
@@ -128,6 +173,7 @@ export class ShardRecord {
   }
 
   receive(bytes: Buffer, nowMs: number): void {
+    this.#lastBytes.push(bytes);
     for (let at = 0; at < bytes.length;) {
       const probe = this.#nextProbe();
       const part = bytes.subarray(at, probe && at + probe.offset - this.#scanner.offset);
@@ -158,22 +204,30 @@ export class ShardRecord {
     this.#history = null;
   }
 
+  closePiece(): void {
+    if (this.#close(false)) this.#open = this.#newPiece(null);
+  }
+
   /** What is new since it was last taken. */
   take(): readonly UnsavedPiece[] {
-    if (this.#close(false)) this.#open = this.#newPiece(null);
+    this.closePiece();
     return this.#closed.splice(0);
   }
 
   /** `offset`: null if the stream goes on with the next byte, perhaps inside a command. */
   #switchTo(history: Pick<StreamPiece, 'replicationId' | 'fork'>, offset: number | null): void {
     this.#history = history;
-    if (offset !== null) this.#scanner = new CommandScanner(offset, this.#activity);
+    if (offset !== null) {
+      this.#scanner = new CommandScanner(offset, this.#activity);
+      this.#lastBytes = new LastBytes();
+    }
     this.#probes = this.#probes.filter(({ offset: at }) => at >= this.#scanner.offset);
     this.#confirmed = UNKNOWN;
   }
 
-  #lastSettled(): number {
-    return this.#ends.findLastIndex(({ atMs }) => atMs < this.confirmedMs - LONGEST_ROLLBACK_MS);
+  /** The connection names other addresses than when the stream was saved, so what these servers lack was not rolled back by a failover. */
+  #isRepointed(): boolean {
+    return this.#isUnchecked && this.#source !== undefined && this.#source.deployment !== this.#lineage.deployment;
   }
 
   #nextProbe(): Probe | undefined {
@@ -183,10 +237,12 @@ export class ShardRecord {
   }
 
   #confirm(): void {
+    if (this.#isUnchecked) return;
     const { offset, writes } = this.#scanner;
     for (let probe = this.#probes[0]; probe; probe = this.#probes[0]) {
       if (probe.replicationId !== this.#history?.replicationId || probe.offset > offset) return;
       this.#probes.shift();
+      this.#source = { deployment: this.#lineage.deployment, runId: probe.runId };
       const period = { fromMs: Math.min(this.confirmedMs, this.#doubtMs), toMs: probe.answeredMs };
       const lagMs = period.toMs - period.fromMs;
       if (lagMs <= BLIND_MS && this.#doubtMs === Infinity) this.#open.lagMs = Math.max(this.#open.lagMs, lagMs);
@@ -214,9 +270,13 @@ export class ShardRecord {
     const emptyAt = open.emptyAt ?? (isQuiet && !hasSlots && this.#confirmed.isEmpty ? to : null);
     const migrations = this.#scanner.migrations.splice(0);
     const ends = { to, resumeAt, toMs: this.confirmedMs, isLast, ...(migrations.length > 0 && { migrations }) };
-    this.#closed.push({ piece: { ...this.#history, ...open, ...ends, slots: this.#slots, emptyAt }, frames });
+    const [{ branch }, source] = [this.#lineage, this.#source];
+    const names = { ...this.#history, ...(branch && { branch }), ...(source && { source }) };
+    this.#savedBranch = branchOfPiece(names);
+    this.#closed.push({ piece: { ...names, ...open, ...ends, slots: this.#slots, emptyAt }, frames });
     this.#slots = this.#slots.slice(-1);
-    this.#ends = [...this.#ends.slice(Math.max(0, this.#lastSettled())), { offset: to, atMs: this.confirmedMs }];
+    this.#ends.push({ offset: to, atMs: this.confirmedMs });
+    if (this.#ends.length > MOST_ENDS) this.#ends = this.#ends.filter((_, at) => at % 2 === 0 || at > MOST_ENDS / 2);
     return true;
   }
 }

@@ -8,6 +8,13 @@ const Count = z.number().int().nonnegative();
 const Position = z.strictObject({ replicationId: z.string(), offset: Count });
 const Ranges = z.array(z.strictObject({ from: Count, to: Count }));
 
+export const BranchInSlice = z.strictObject({
+  name: z.string(),
+  parent: z.string(),
+  atMs: Count,
+  sharedMs: Count.nullable(),
+});
+
 const Piece = z
   .strictObject({
     replicationId: z.string(),
@@ -25,6 +32,8 @@ const Piece = z
     migrations: z.array(z.strictObject({ atMs: Count, offset: Count })).optional(),
     gap: z.enum(STREAM_BREAKS).nullable(),
     isLast: z.boolean(),
+    branch: BranchInSlice.optional(),
+    source: z.strictObject({ deployment: z.string(), runId: z.string() }).optional(),
   })
   .refine(({ from, to, file }) => (file === null ? from === to : from < to));
 

@@ -20,14 +20,16 @@ const HANDSHAKE_MS = 5000;
 
 /**
  * Asks for the bytes after an offset, which is chosen at the last moment. Null if the server begins a full sync instead, or if its history is
- * no longer `replicationId`: it was then promoted since it was last asked, and what was found out about it no longer holds.
+ * no longer `replicationId`: it was then promoted since it was last asked, and what was found out about it no longer holds. `expected`: the
+ * bytes before that offset. They are asked for too, and the answer is `differs` if the server sends others.
  */
 export async function openStreamLink(
   options: RedisSocketOptions,
   replicationId: string,
   offsetOf: () => number | Promise<number>,
   signal: AbortSignal,
-): Promise<StreamLink | null> {
+  expected: Buffer = Buffer.alloc(0),
+): Promise<StreamLink | 'differs' | null> {
   const where = formatAddress(options);
   let socket: Socket | undefined;
   const close = (): void => {
@@ -56,16 +58,30 @@ export async function openStreamLink(
     await ask('REPLCONF', 'rdb-filter-only', '');
     const offset = await offsetOf();
     isAsked = true;
-    const reply = await ask('PSYNC', replicationId, String(offset + 1));
+    const reply = await ask('PSYNC', replicationId, String(offset - expected.length + 1));
     if (reply.startsWith('-')) throw refused(reply, where);
     if (reply !== `+CONTINUE ${replicationId}`) {
       close();
       return null;
     }
+    let rest: Buffer | null = null;
+    for (let at = 0; at < expected.length;) {
+      const portion = await feed.next();
+      const again = portion.subarray(0, expected.length - at);
+      if (!again.equals(expected.subarray(at, (at += again.length)))) {
+        close();
+        return 'differs';
+      }
+      if (portion.length > again.length) rest = portion.subarray(again.length);
+    }
     followRenewals();
     opened.setTimeout(0);
     return {
-      next: () => feed.next(),
+      next() {
+        const first = rest;
+        rest = null;
+        return first ? Promise.resolve(first) : feed.next();
+      },
       acknowledge: (offset) => void opened.write(encodeCommand(['REPLCONF', 'ACK', String(offset)])),
       close,
     };

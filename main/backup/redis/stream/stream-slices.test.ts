@@ -66,9 +66,23 @@ test('merging keeps the bytes, their times and the coverage, also for a restore 
   const before = await coverage();
   const expected = ['1:one ', '3:two ', '4:three ', '5:four ', '6:five'];
 
+  // Retention removes a slice that a merge has opened.
+  const [{ id: old }] = [
+    await save(-3, 0, 'old', { replicationId: 'gone' }),
+    await save(-3, 3, 'er', { replicationId: 'gone' }),
+  ];
+  const open: typeof backups.stream.open = async (id, reading) => {
+    const slice = await backups.stream.open(id, reading);
+    await (await backups.stream.find()).remove(id);
+    return slice;
+  };
+  const chores = { ...target, side: 'redis', kind: STREAM_SLICES, copyTo: [], mayRemove: () => true } as const;
+  await keepHouse({ ...chores, backups: { ...backups, stream: { ...backups.stream, open } } });
+  await assert.rejects(backups.stream.open(old), { code: 'not_found' });
+
   for (const minutes of [14, 20, 70, 80]) {
     nowMs = MIDNIGHT_MS + minutes * 60_000;
-    await keepHouse({ ...target, backups, side: 'redis', kind: STREAM_SLICES, copyTo: [], mayRemove: () => true });
+    await keepHouse({ ...chores, backups });
     const after = await coverage();
     assert.deepEqual(after.spans, before.spans);
     for (const { reaches } of [before, after]) assert.deepEqual(await read(reaches[0]!.shards[0]!), expected);

@@ -13,6 +13,7 @@ import type { OpenSet } from '../../set/open-set.ts';
 import { readFile } from '../../set/read-file.ts';
 import { StreamInSet } from './slice-schema.ts';
 import { FrameReader } from './frames.ts';
+import { isSameStream } from '../../../../shared/backups/stream-runs.ts';
 
 export const STREAM_SLICES: SliceKind = {
   catalogueIn: ({ stream }) => stream,
@@ -55,7 +56,7 @@ function sortOut(slices: readonly BackupSet[]): { used: readonly Listed[]; repla
 }
 
 function holds(long: StreamPiece, part: StreamPiece): boolean {
-  const hasBytes = long.replicationId === part.replicationId && long.from <= part.from && part.to <= long.to;
+  const hasBytes = isSameStream(long, part) && long.from <= part.from && part.to <= long.to;
   const saysAsMuch =
     (part.fork === null || long.fork !== null) &&
     (part.emptyAt === null || long.emptyAt !== null) &&
@@ -145,7 +146,12 @@ async function merge(target: SliceTarget, ids: readonly string[]): Promise<void>
 
 function continues(before: StreamPiece, next: StreamPiece): boolean {
   const isPlain = next.gap === null && !before.isLast && (next.fork === null || isSame(next.fork, before.fork));
-  return isPlain && next.from === before.to && (next.emptyAt === null) === (before.emptyAt === null);
+  return (
+    isPlain &&
+    isSameStream(before, next) &&
+    next.from === before.to &&
+    (next.emptyAt === null) === (before.emptyAt === null)
+  );
 }
 
 function join(before: StreamPiece, next: StreamPiece): StreamPiece {
@@ -155,6 +161,7 @@ function join(before: StreamPiece, next: StreamPiece): StreamPiece {
   return {
     ...before,
     ...(migrations.length > 0 && { migrations }),
+    ...(next.source && { source: next.source }),
     to: next.to,
     resumeAt: next.resumeAt,
     isLast: next.isLast,

@@ -5,6 +5,7 @@ import { SIDES } from '../../../../shared/backups/marks.ts';
 import { finding, inStepsBelow, type Finding, type ProblemRule } from '../finding.ts';
 import { GAP_TOLD_MS } from './oplog-problems.ts';
 import { newestFirst } from '../../../../shared/model/backup.ts';
+import type { RedisFork } from '../../../../shared/model/redis-coverage.ts';
 
 export const rpoProblems: ProblemRule = ({ pulse, nowMs }) => {
   if (!pulse?.on) return [];
@@ -30,11 +31,25 @@ export const rpoProblems: ProblemRule = ({ pulse, nowMs }) => {
 };
 
 export const streamGapProblems: ProblemRule = ({ pulse, nowMs }) => {
-  const gap = pulse?.on ? pulse.sides.redis?.gap : undefined;
-  if (gap === undefined || nowMs - gap.toMs > GAP_TOLD_MS) return [];
+  const { gap, forks = [] } = (pulse?.on && pulse.sides.redis) || {};
+  const ofForks = forks.filter(({ atMs }) => nowMs - atMs < GAP_TOLD_MS).map(forkProblem);
+  if (gap === undefined || nowMs - gap.toMs > GAP_TOLD_MS) return ofForks;
   const { fromMs, toMs, reason: cause } = gap;
-  return [finding('attention', 'backup.stream-gap', { subject: String(fromMs), cause, values: { fromMs, toMs } })];
+  return [
+    ...ofForks,
+    finding('attention', 'backup.stream-gap', { subject: String(fromMs), cause, values: { fromMs, toMs } }),
+  ];
 };
+
+function forkProblem({ name, parent, sharedMs, lostMs }: RedisFork): Finding {
+  const parameters = { what: 'redis', until: new Date(lostMs).toISOString(), branch: parent };
+  return finding('attention', 'backup.stream-fork', {
+    subject: name,
+    cause: sharedMs === null ? 'other' : 'back',
+    values: { parent, toMs: lostMs, ...(sharedMs !== null && { fromMs: Math.min(sharedMs, lostMs) }) },
+    runbook: { id: 'backup.restore', parameters },
+  });
+}
 
 /** The verdict of the newest backup that has one. A failure is told for as long as a gap is, even if a later proof holds. */
 export const replayProblems: ProblemRule = ({ backups, state, nowMs }) => {

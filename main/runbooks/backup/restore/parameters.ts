@@ -16,8 +16,9 @@ export const Parameters = z.strictObject({
   rename: z.string().max(10_000).optional(),
   /** A date and time, or a cluster time. */
   until: z.string().min(1).max(100).optional(),
-  /** Of MongoDB's history, where two were live at `until`. */
+  /** Where two were live at `until`. It is MongoDB's if both databases are restored. */
   branch: z.string().min(1).max(100).optional(),
+  redisBranch: z.string().min(1).max(100).optional(),
   /** The id of the connection that saved the backups, if it is not this one. */
   from: z.string().min(1).max(200).optional(),
   /** In place of `until`, for Redis. */
@@ -66,7 +67,8 @@ export const RESTORE_FIELDS: readonly ParameterField[] = [
   { ...field('redisKeys', 'text'), when: ofRedis, section: WHAT },
   { ...field('redisDatabase', 'number'), when: ofRedis, rare: true },
   { ...field('from', 'text'), rare: true },
-  { ...field('branch', 'text'), when: ofMongo, rare: true },
+  { ...field('branch', 'text'), rare: true },
+  { ...field('redisBranch', 'text'), when: ofRedis, rare: true },
   { ...field('redisUntil', 'text'), isMoment: true, when: ofRedis, rare: true },
   { ...choice('redisStop', 'time', ['time', 'flush', 'flushdb']), when: ofRedis, rare: true },
   { ...choice('redisNewer', 'keep', ['keep', 'remove']), when: ofRedis, rare: true },

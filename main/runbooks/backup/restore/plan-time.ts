@@ -64,15 +64,16 @@ async function planAsked(context: RunbookContext, asked: Asked): Promise<PlanDra
   const namesMongo = asked.what === 'all' || (asked.databases ?? asked.collections) !== undefined;
   if (set === undefined && until === undefined && namesMongo && context.mongo !== null)
     throw appError('bad_request', 'backup.name-set-or-time', {}, { details: { field: 'until' } });
-  const time = wanted.redis ? await redisTime(context, asked) : null;
+  const hasMongoTime = wanted.mongo && until !== undefined;
+  const redisBranch = asked.redisBranch ?? (hasMongoTime ? undefined : asked.branch);
+  const time = wanted.redis ? await redisTime(context, { ...asked, redisBranch }) : null;
   if (time === null && (redisUntil !== undefined || asked.redisStop !== 'time' || asked.redisNewer === 'remove'))
     throw appError('bad_request', 'backup.only-with-redis-time', {}, { details: { field: 'redisUntil' } });
   if (asked.redisStop === 'flushdb' && asked.redisNewer === 'remove')
     throw appError('bad_request', 'backup.flushdb-keeps-newer', {}, { details: { field: 'redisNewer' } });
-  if (asked.branch !== undefined && !(wanted.mongo && until !== undefined))
+  if (redisBranch !== undefined && time === null)
     throw appError('bad_request', 'backup.branch-needs-time', {}, { details: { field: 'branch' } });
-  if (wanted.mongo && until !== undefined)
-    await untilOplogSaved(context, asked.from ?? context.profile.id, momentOf(until, 'until'));
+  if (hasMongoTime) await untilOplogSaved(context, asked.from ?? context.profile.id, momentOf(until, 'until'));
   if (time === null) return planOfSet(context, await withSet(context, asked));
   const ofMongo = wanted.mongo && (set === undefined || (await holdsMongo(context, asked)));
   const mongo = ofMongo ? await planOfSet(context, await withSet(context, { ...asked, what: 'mongo' })) : null;
@@ -135,6 +136,7 @@ async function redisTime(context: RunbookContext, asked: Asked): Promise<RedisTi
     ...(asked.redisStop !== 'time' && { stop: asked.redisStop }),
     ...(storeId && { storeId }),
     ...(asked.from && { source: asked.from }),
+    ...(asked.redisBranch && { branch: asked.redisBranch }),
   };
 }
 
