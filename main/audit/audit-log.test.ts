@@ -118,6 +118,22 @@ test('a log that was moved goes on, and the anchor of its old place hides no cut
     assert.equal(await fault({ folder: moved }), 'cut 5');
   }));
 
+test('settings that were put back stop no backup or restore, and the fault stays to be seen', () =>
+  withLog(async ({ anchor, file, open, fault }) => {
+    const restore = { ...event('the worst day'), subject: 'backup.restore' };
+    await cp(anchor, `${anchor}-copy`, { recursive: true });
+    const { chain } = await open().append(event('since the copy'));
+    await cp(`${anchor}-copy`, anchor, { recursive: true });
+    assert.partialDeepStrictEqual(await open().append(restore), { chain, number: 6 });
+    assert.equal(await fault(), 'grown 5');
+    await assert.rejects(open().append({ ...restore, subject: 'backup.retain' }), { code: 'damaged' });
+    await rm(file); // a new machine got the settings alone
+    for (let count = 0; count < 5; count += 1) {
+      await open().append(restore);
+      assert.notEqual(await fault(), 'none');
+    }
+  }));
+
 test('a log without its anchor is found', () =>
   withLog(async ({ anchor, fault }) => {
     await rm(anchor, { recursive: true });

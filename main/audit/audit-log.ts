@@ -18,7 +18,7 @@ import { withFileLock, type AssertHeld } from '../kit/files/file-lock.ts';
 import type { SecretStore } from '../kit/host.ts';
 import { createAnchor, type Anchor, type AnchorRecord } from './anchor.ts';
 import { AUDIT_VERSION, createChainCheck, lineAfter, parseLine, type Link } from './chain.ts';
-import { appendLine, lengthOf, notWritten, nullIfMissing, readEnd, type LogEnd } from './log-file.ts';
+import { appendLine, lengthOf, notWritten, nullIfMissing, readEnd, type LogEnd, readLines } from './log-file.ts';
 import { searchLog, type PageRequest } from './search.ts';
 import { openSeal, type Seal } from './seal.ts';
 import { ACCEPT, verifyLog, type Snapshot, type Witness } from './verify-log.ts';
@@ -29,7 +29,7 @@ import { isTextNewerThan, newerVersionError } from '../kit/files/stored-version.
 export type { AuditDetail, AuditEntry, AuditEvent, AuditHead, AuditVerdict } from '../../shared/model/audit.ts';
 
 export interface AuditLog {
-  /** Resolves when the entry is on the disk. Throws `damaged` when the log does not end where its anchor says. */
+  /** Resolves when the entry is on the disk. Throws `damaged` when the log does not end where its anchor says, except for backups and restores. */
   append(event: AuditEvent): Promise<AuditHead>;
   /** Reads the whole log and holds it against its anchors. */
   verify(): Promise<AuditVerdict>;
@@ -109,7 +109,10 @@ export function createAuditLog(options: AuditLogOptions): AuditLog {
   async function appendOne(event: AuditEvent, assertHeld: AssertHeld): Promise<AuditHead> {
     const { anchor, seal } = await opened();
     await followMove(anchor);
-    const { end, wholeBytes } = await anchoredEnd(anchor, knownEnd());
+    const found = knownEnd();
+    const anchored = await anchoredEnd(anchor, found);
+    if (anchored === null) return appendUnanchored(event, found, assertHeld);
+    const { end, wholeBytes } = anchored;
     const atMs = clock.now();
     const { line, link } = lineAfter(end, event, atMs);
     assertHeld();
@@ -119,11 +122,29 @@ export function createAuditLog(options: AuditLogOptions): AuditLog {
     return written({ anchor, seal }, { chain: end.chain, ...link }, line, atMs);
   }
 
+  /**
+   * Settings that were put back from a copy bring an anchor of another day. That must not stop a backup or a restore, and must not hide a
+   * change either. So the entry is written, the anchors stay as they are, and `verify` reports the fault until somebody accepts it.
+   */
+  async function appendUnanchored(event: AuditEvent, found: LogEnd, assertHeld: AssertHeld): Promise<AuditHead> {
+    const end = isOfRecovery(event) ? await ownEnd(logFile, found) : null;
+    if (end === null) throw appError('damaged', 'audit.audit-log-does-not-end');
+    const { line, link } = lineAfter(end, event, clock.now());
+    assertHeld();
+    await appendLine(logFile, line, found.wholeBytes);
+    notify(line);
+    return { chain: end.chain, ...link };
+  }
+
+  function notify(line: string): void {
+    const entry = parseLine(line);
+    if (entry !== null) for (const listener of listeners) listener(entry);
+  }
+
   async function written({ anchor, seal }: Opened, head: AuditHead, line: string, atMs: number): Promise<AuditHead> {
     await anchor.confirm(head, atMs).catch(report); // the announcement stands
     seal.tell(head);
-    const entry = parseLine(line);
-    if (entry !== null) for (const listener of listeners) listener(entry);
+    notify(line);
     return head;
   }
 
@@ -188,11 +209,11 @@ interface Opened {
   readonly seal: Seal;
 }
 
-/** Where the next line goes. Throws `damaged` where the log does not end where its anchor says. */
+/** Where the next line goes. Null where the log does not end where its anchor says. */
 async function anchoredEnd(
   anchor: Anchor,
   { line, wholeBytes }: LogEnd,
-): Promise<{ end: AuditHead; wholeBytes: number }> {
+): Promise<{ end: AuditHead; wholeBytes: number } | null> {
   const record = await anchor.read();
   if (record === null && line === null) return { end: newChain(), wholeBytes: 0 };
   const link = line === null ? null : linkOf(line);
@@ -202,7 +223,26 @@ async function anchoredEnd(
       return { end: { chain, number, hash: anchored }, wholeBytes: 0 };
     if (link && endsAt(record, link)) return { end: { chain, ...link }, wholeBytes };
   }
-  throw appError('damaged', 'audit.audit-log-does-not-end');
+  return null;
+}
+
+/** Where the log ends by its own lines. Null if the first or the last is damaged. */
+async function ownEnd(logFile: string, { line, wholeBytes }: LogEnd): Promise<AuditHead | null> {
+  if (line === null) return newChain();
+  const [link, check] = [linkOf(line), createChainCheck()];
+  for await (const [first] of readLines(logFile, wholeBytes))
+    if (first) return link && check.take(first) === null ? { chain: check.chain!, ...link } : null;
+  return null;
+}
+
+/** Nothing that deletes backups is among them. */
+const RECOVERY_RUNBOOKS =
+  /^backup\.(take|resume|copy|oplog-slice|verify|drill|prove-replay|import|restore|cut-over|cut-back)$/;
+/** A restore may need a new connection, or one that is not read-only. */
+const RECOVERY_ACTIONS = ['profile.add', 'profile.unlock', 'profile.lock', 'continuous.enable'];
+
+function isOfRecovery({ action, subject }: AuditEvent): boolean {
+  return /^(run|worker)\./.test(action) ? RECOVERY_RUNBOOKS.test(subject) : RECOVERY_ACTIONS.includes(action);
 }
 
 /** True if the link is the anchor's, or the one that it announces. */
