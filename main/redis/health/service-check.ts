@@ -18,7 +18,15 @@ import {
   rejectedCallsIn,
   type CounterSample,
 } from './refusal-counter.ts';
-import { hasPausedClient, isPastValidity, refusalsByState, settingsNeededFor, type Settings } from './server-state.ts';
+import {
+  hasPausedClient,
+  isPastValidity,
+  refusalsByState,
+  settingsNeededFor,
+  type Settings,
+  hasRealReplica,
+  isFailingOver,
+} from './server-state.ts';
 
 export interface Service {
   readonly refusals: readonly Refusal[];
@@ -70,13 +78,15 @@ export class ServiceCheck {
     const [settings, sample, isPaused] = await Promise.all([
       this.#settings(settingsNeededFor(info, clusterState !== null)),
       this.#counter.needsSample(errors) ? this.#sample() : null,
-      this.#isPaused(info, hasWritten),
+      isFailingOver(info) || this.#isPaused(info, hasWritten),
     ]);
     this.#counter.take(atMs, sample, hasWritten);
     this.#pausedSinceMs = isPaused ? (this.#pausedSinceMs ?? atMs) : null;
     const isLongPause = atMs - (this.#pausedSinceMs ?? atMs) >= MIN_PAUSE_MS;
     const byState = refusalsByState(info, settings, clusterState);
-    if (isLongPause) byState.push({ code: 'PAUSE', evidence: 'state' });
+    if (isFailingOver(info) && (isLongPause || !hasRealReplica(info)))
+      byState.push({ code: 'FAILOVER', evidence: 'state' });
+    else if (isLongPause) byState.push({ code: 'PAUSE', evidence: 'state' });
     const counted = this.#counter.refusals().filter(({ code }) => !byState.some((known) => known.code === code));
     return {
       refusals: [...byState, ...(await this.#withUsers(counted))],

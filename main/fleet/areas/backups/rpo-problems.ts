@@ -32,8 +32,9 @@ export const rpoProblems: ProblemRule = ({ pulse, nowMs }) => {
 
 export const streamGapProblems: ProblemRule = ({ pulse, nowMs }) => {
   const { gap, forks = [] } = (pulse?.on && pulse.sides.redis) || {};
+  const isOfFork = forks.some(({ lostMs }) => lostMs === gap?.fromMs);
   const ofForks = forks.filter(({ atMs }) => nowMs - atMs < GAP_TOLD_MS).map(forkProblem);
-  if (gap === undefined || nowMs - gap.toMs > GAP_TOLD_MS) return ofForks;
+  if (gap === undefined || isOfFork || nowMs - gap.toMs > GAP_TOLD_MS) return ofForks;
   const { fromMs, toMs, reason: cause } = gap;
   return [
     ...ofForks,
@@ -63,7 +64,11 @@ export const replayProblems: ProblemRule = ({ backups, state, nowMs }) => {
     if (verdict === undefined || verdict.outcome === 'proven') return [];
     const { outcome, fromMs, toMs, set, runId, reason = '?' } = verdict;
     const values = { database: databaseName(subject), fromMs, toMs };
-    const runbook = { id: 'backup.prove-replay', parameters: { set, what: subject } };
+    // Without a run, the backup is one that no replay can be compared with.
+    const runbook =
+      runId === ''
+        ? { id: 'backup.take', parameters: { what: subject } }
+        : { id: 'backup.prove-replay', parameters: { set, what: subject } };
     return outcome === 'failed'
       ? [finding('critical', 'backup.replay-failed', { subject, values: { ...values, runId }, runbook })]
       : [finding('attention', 'backup.replay-unproven', { subject, values: { ...values, reason }, runbook })];

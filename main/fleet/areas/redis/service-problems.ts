@@ -12,7 +12,7 @@ const MAX_NAMED = 5;
 /** Codes that have a cause of their own in the texts. Any other is passed on as the server gave it. */
 const EXPLAINED: ReadonlySet<string> = new Set([
   ...['NOREPLICAS', 'OOM', 'MISCONF', 'READONLY', 'WRONGPASS', 'NOAUTH', 'NOPERM'],
-  ...['CLUSTERDOWN', 'MASTERDOWN', 'BUSY', 'PAUSE'],
+  ...['CLUSTERDOWN', 'MASTERDOWN', 'BUSY', 'PAUSE', 'FAILOVER'],
 ]);
 
 export const redisServiceProblems: ProblemRule = ({ state }) => {
@@ -57,6 +57,8 @@ function wayOut(code: string, node: string, [user = '']: readonly string[]): Fin
       return { id: 'issue.disk-full', parameters: {} };
     case 'PAUSE':
       return { id: 'redis.command', parameters: { command: 'CLIENT UNPAUSE', node } };
+    case 'FAILOVER':
+      return { id: 'redis.command', parameters: { command: 'FAILOVER ABORT', node } };
     case 'BUSY':
       return { id: 'redis.kill-script', parameters: { node } };
     case 'WRONGPASS':
