@@ -46,7 +46,7 @@ const RIGHTS: Readonly<Record<string, Right>> = {
   usersInfo: { action: 'viewUser', role: 'userAdminAnyDatabase' },
   rolesInfo: { action: 'viewRole', role: 'userAdminAnyDatabase' },
   _mergeAuthzCollections: { action: 'createUser', role: 'restore' },
-  applyOps: { action: 'applyOps', role: 'root' },
+  applyOps: { action: 'applyOps', role: 'restore' },
   listDatabases: { action: 'listDatabases', role: 'readAnyDatabase' },
   replSetGetStatus: { action: 'replSetGetStatus', ...MONITOR },
   replSetGetConfig: { action: 'replSetGetConfig', ...MONITOR },

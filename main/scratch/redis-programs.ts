@@ -56,6 +56,11 @@ async function fetchFor({ server, version }: RedisRelease): Promise<boolean> {
 
 const seriesOf = (version: string): string => version.split('.', 2).join('.');
 
+export function canReplay({ server, version }: RedisRelease, wanted: RedisRelease): boolean {
+  const series = seriesOf(wanted.version);
+  return !isOlder(version, series) && (server === wanted.server || isOlder(series, PARTED_AT));
+}
+
 async function installedFor(wanted: RedisRelease): Promise<RedisProgram> {
   const setting = settingOf('redis-server');
   const named = process.env[setting];
@@ -63,9 +68,7 @@ async function installedFor(wanted: RedisRelease): Promise<RedisProgram> {
   const found = (await Promise.all(paths.map((path) => describe(path, path === named)))).flat();
   const series = seriesOf(wanted.version);
   const [best] = found
-    .filter(
-      ({ server, version }) => !isOlder(version, series) && (server === wanted.server || isOlder(series, PARTED_AT)),
-    )
+    .filter((each) => canReplay(each, wanted))
     .toSorted(
       (a, b) =>
         Number(b.isNamed) - Number(a.isNamed) ||

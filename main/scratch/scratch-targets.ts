@@ -2,7 +2,8 @@
 // console, however that ends. Only one pair runs at a time on this machine.
 
 import { randomUUID } from 'node:crypto';
-import { mkdir, readdir, stat, statfs } from 'node:fs/promises';
+import { mkdir, readdir, stat, statfs, writeFile } from 'node:fs/promises';
+import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
 import lockfile from 'proper-lockfile';
 import type { Clock } from '../../shared/clock.ts';
@@ -40,6 +41,8 @@ export interface OpenScratchOptions extends ScratchKinds {
   readonly signal: AbortSignal;
   /** Called if another console of this machine has its servers running, and this one has to wait. */
   readonly onWaiting: () => void;
+  /** For background work: the servers run at low priority, and this is called when somebody else waits for the turn. */
+  readonly onWanted?: () => void;
   /** Called before the servers are ready, with a private folder that goes with them, even if this console is killed. */
   readonly onFolder?: (folder: string) => void;
 }
@@ -65,6 +68,8 @@ const findProgram: typeof import('../lab/programs/programs.ts').findProgram = as
   (await import('../lab/programs/programs.ts')).findProgram(...asked);
 
 const LOOK_EVERY_MS = 500;
+const WANTED_FILE = '../scratch-wanted';
+const WANTED_MS = 3000;
 const STALE_MS = 10_000;
 const WORK_KEPT_MS = 86_400_000;
 /** Leaves a part of the free memory to the rest of the machine. */
@@ -88,6 +93,7 @@ export function createScratchTargets({
     redisProgram,
     signal,
     onFolder,
+    onWanted,
   }: OpenScratchOptions): Promise<ScratchTarget> {
     // Before Redis 7 DEBUG is always allowed, and the setting is unknown.
     const enablesDebug =
@@ -106,6 +112,7 @@ export function createScratchTargets({
       ...(onFolder && { onFolder }),
       signal,
     });
+    if (onWanted) for (const { pid } of (await readRecord(lab.folder))?.servers ?? []) await lowerPriority(pid);
     return connect(lab, clock);
   }
 
@@ -125,9 +132,12 @@ export function createScratchTargets({
       try {
         await removeLeftovers(folder);
         const target = await start(options);
+        const closed = new AbortController();
+        if (options.onWanted) untilWanted(folder, clock, closed.signal).then(options.onWanted, () => undefined);
         return {
           ...target,
           close: async () => {
+            closed.abort();
             await target.close();
             await release();
           },
@@ -181,15 +191,35 @@ async function connect(lab: Lab, clock: Clock): Promise<ScratchTarget> {
 async function waitForTurn(
   folder: string,
   clock: Clock,
-  { signal, onWaiting }: OpenScratchOptions,
+  { signal, onWaiting, onWanted }: OpenScratchOptions,
 ): Promise<() => Promise<void>> {
   for (let isFirst = true; ; isFirst = false) {
     signal.throwIfAborted();
-    const release = await takeTurn(folder);
+    const release = onWanted && (await isWanted(folder)) ? undefined : await takeTurn(folder);
     if (release !== undefined) return release;
+    if (!onWanted) await writeFile(join(folder, WANTED_FILE), '');
     if (isFirst) onWaiting();
     await clock.sleep(LOOK_EVERY_MS, signal);
   }
+}
+
+/** True while somebody waits who is no background work. */
+async function isWanted(folder: string): Promise<boolean> {
+  const found = await stat(join(folder, WANTED_FILE)).catch(() => null);
+  return found !== null && Math.abs(Date.now() - found.mtimeMs) < WANTED_MS;
+}
+
+async function untilWanted(folder: string, clock: Clock, signal: AbortSignal): Promise<void> {
+  while (!(await isWanted(folder))) await clock.sleep(LOOK_EVERY_MS, signal);
+}
+
+/** On Linux each thread has a priority of its own. */
+async function lowerPriority(pid: number): Promise<void> {
+  const threads = await readdir(`/proc/${pid}/task`).catch(() => [pid]);
+  // A thread may have ended since.
+  await Promise.allSettled(
+    threads.map(async (id) => setPriority(Number(id), constants.priority.PRIORITY_BELOW_NORMAL)),
+  );
 }
 
 /** Undefined while another console has the turn. It ends by itself if that console dies. */

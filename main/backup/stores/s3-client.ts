@@ -125,7 +125,7 @@ function readAuthority(file: string, place: string): Promise<string> {
  * chain would go on after a mistyped name, and sign in with the role of the machine.
  */
 function signInOf(
-  { credentials, awsProfile }: S3Store,
+  { credentials, awsProfile = process.env['AWS_PROFILE'] || undefined }: S3Store,
   keys: StoreKeys | undefined,
   place: string,
 ): Pick<S3ClientConfig, 'credentials' | 'profile'> {

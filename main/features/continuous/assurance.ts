@@ -1,15 +1,13 @@
-// What continuous backup finds out by itself before the day: that this machine could restore what it saves, and that the saved writes lead
-// from one full backup to the next.
+// Continuous backup proves by itself that the saved writes lead from one full backup to the next.
 
 import type { ContinuousSide } from '../../../shared/model/continuous.ts';
 import { planMongoProof, planRedisProof } from '../../backup/recovery/plan-proof.ts';
-import { readCoverage } from '../../backup/read-coverage.ts';
-import { readRedisCoverage } from '../../backup/redis/stream/read-stream.ts';
 import type { Session } from '../../fleet/session.ts';
-import { prepareReplay } from '../../runbooks/backup/restore/redis-state.ts';
 import type { Engine } from '../feature.ts';
 import type { Bases } from './bases.ts';
 import { runUnattended } from './run-unattended.ts';
+import { baseOf } from '../../../shared/backups/coverage.ts';
+import { errorPart } from '../../kit/app-error.ts';
 
 /** By then the slices have passed the backup, and whatever made it necessary is over. */
 const PROOF_AFTER_MS = 10 * 60_000;
@@ -21,18 +19,6 @@ interface Assuring {
   readonly signal: AbortSignal;
 }
 
-/** Throws what a restore to the last saved time would lack: the key of its backup, and for Redis a server and room for the replay. */
-export async function requireRestorable({ engine, session, signal }: Assuring, side: ContinuousSide): Promise<void> {
-  const { backups, profile } = session;
-  if (side === 'mongo') {
-    const base = (await readCoverage(backups, profile.id)).spans.at(-1)?.sets.at(-1);
-    if (base) await backups.open(base.id, { signal });
-    return;
-  }
-  const span = (await readRedisCoverage(backups, profile.id)).spans.at(-1);
-  if (span) await prepareReplay(await engine.contextOf(profile.id, signal), { atMs: span.toMs });
-}
-
 /** Runs `backup.prove-replay` on the newest full backup, once. The board tells its verdict. */
 export async function proveNewest(
   { engine, session, signal }: Assuring,
@@ -42,7 +28,15 @@ export async function proveNewest(
   const { backups, profile } = session;
   const nowMs = engine.clock.now();
   const own = (await backups.list()).filter((each) => each.profileId === profile.id && each[side] !== null);
-  const [set, before] = own.filter(({ finishedMs }) => nowMs - finishedMs > PROOF_AFTER_MS);
+  const settled = own.filter(({ finishedMs }) => nowMs - finishedMs > PROOF_AFTER_MS);
+  const [set, before] = settled.filter((each) => (side === 'mongo' ? baseOf(each) : each.positions));
+  const [newest] = settled;
+  if (newest && set && newest !== set && newest.replayed?.[side] === undefined) {
+    const reason = errorPart('backup.no-exact-position', { set: newest.id });
+    const period = { from: set.id, fromMs: set.startedMs, toMs: newest.startedMs };
+    const verdict = { outcome: 'unproven', reason, ...period, atMs: nowMs, runId: '' };
+    await backups.learn(newest.id, { replayed: { ...newest.replayed, [side]: verdict } });
+  }
   const known = set?.replayed?.[side];
   if (set === undefined || (known && (known.outcome !== 'unproven' || nowMs - known.atMs < UNPROVEN_AGAIN_MS))) return;
   if ((await (side === 'mongo' ? planMongoProof : planRedisProof)(backups, profile.id, set.id)) === null) return;
@@ -50,7 +44,7 @@ export async function proveNewest(
     await runUnattended(engine, {
       profile,
       runbookId: 'backup.prove-replay',
-      parameters: { set: set.id, what: side },
+      parameters: { set: set.id, what: side, priority: 'low' },
       signal,
     });
   } catch (error) {

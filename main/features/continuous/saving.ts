@@ -12,12 +12,14 @@ import type { Engine } from '../feature.ts';
 import { createBases, isBaseDue, type Bases } from './bases.ts';
 import { DATABASES } from './databases.ts';
 import { applyRetention } from './retention.ts';
-import { proveNewest, requireRestorable } from './assurance.ts';
+import { proveNewest } from './assurance.ts';
+import { requireRestorable } from './restorable.ts';
 
 const TIDY_EVERY_MS = 60_000;
 const RETAIN_EVERY_MS = 3_600_000;
 const PROVE_EVERY_MS = 15 * 60_000;
 const CHECK_EVERY_MS = 24 * 3_600_000;
+const READ_AGAIN_MS = 3_600_000;
 const LONGEST_PAUSE_MS = 8000;
 
 export interface SideState {
@@ -128,18 +130,34 @@ async function keepTidy(saving: Saving, side: ContinuousSide, bases: Bases): Pro
   await Promise.all(chores);
 }
 
-/** As soon as something is saved, then daily; once a minute for as long as something is missing. */
+/**
+ * As soon as something is saved, then daily; once a minute for as long as something is missing. The writes themselves are first read when
+ * there are some, and after a failure of theirs only once an hour: that may take long.
+ */
 function keepChecking(saving: Saving, side: ContinuousSide): Promise<void> {
-  const { clock, log } = saving.engine;
+  const { engine, session, signal } = saving;
+  const { clock, log } = engine;
   const state = saving.states[side]!;
-  let dueMs = 0;
+  const checks = [
+    { readsWrites: false, dueMs: 0, againMs: TIDY_EVERY_MS },
+    { readsWrites: true, dueMs: clock.now() + PROVE_EVERY_MS, againMs: READ_AGAIN_MS },
+  ];
+  const errors: (AppError | null)[] = [];
   return every(SLICE_EVERY_MS, saving, async () => {
-    if (state.phase !== 'saving' || clock.now() < dueMs) return;
-    state.unrestorable = await requireRestorable(saving, side).then(
-      () => null,
-      (thrown: unknown) => (saving.signal.aborted ? null : mapError(thrown, 'continuous', log)),
-    );
-    dueMs = clock.now() + (state.unrestorable ? TIDY_EVERY_MS : CHECK_EVERY_MS);
+    for (const [index, check] of checks.entries()) {
+      if (state.phase !== 'saving' || clock.now() < check.dueMs || errors[index - 1]) continue;
+      try {
+        await requireRestorable(await engine.contextOf(session.profile.id, signal), side, check.readsWrites);
+        errors[index] = null;
+      } catch (thrown) {
+        errors[index] = signal.aborted ? null : mapError(thrown, 'continuous', log);
+      }
+      // A server that is away for a moment, as in a failover, has a problem of its own.
+      const isUnknown = ['unreachable', 'timeout'].includes(errors[index]?.code ?? '');
+      check.dueMs = clock.now() + (errors[index] ? check.againMs : CHECK_EVERY_MS);
+      if (isUnknown) errors[index] = null;
+      state.unrestorable = errors.find((error) => error) ?? null;
+    }
   });
 }
 

@@ -1,6 +1,6 @@
 // MongoDB at a point in time: the steps of the restore itself run on a scratch server, and the result is compared with the live data.
 
-import { createHash, randomUUID } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import type { Collection, Document, MongoClient } from 'mongodb';
 import type { PreviewRequest } from '../../../shared/contract/timeline.ts';
 import type { Changes, CollectionChanges, PreviewedValue, PreviewResult } from '../../../shared/model/timeline.ts';
@@ -14,9 +14,8 @@ import type { RestoreData } from '../../runbooks/backup/restore/choice.ts';
 import { restoreWork } from '../../runbooks/backup/restore/mongo.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
 import type { Report } from './preview.ts';
+import { withMongoRestored } from '../../runbooks/backup/restore/on-scratch.ts';
 
-/** No index is built: a TTL index would delete what was there at that time. */
-const STEPS: ReadonlySet<string> = new Set(['verify-oplog', 'mongo-load', 'mongo-oplog', 'mongo-replay']);
 const SHOWN_CHARACTERS = 20_000;
 const BATCH_DOCUMENTS = 500;
 
@@ -33,13 +32,8 @@ export async function previewMongo(
   const restore = context.runbook('backup.restore');
   const parameters = { what: 'mongo', until: asked.at, collections: asked.collections };
   const data = (await restore.plan(context, restore.parameters.parse(parameters))).data as RestoreData;
-  const scratch = await context.scratch.open({ mongo: true, redis: false, signal, onWaiting: () => report('waiting') });
-  try {
-    const inside = stepContext({ ...context, mongo: scratch.mongo, redis: null }, report);
-    for (const step of restore.steps(data)) {
-      signal.throwIfAborted();
-      if (step.kind === 'act' && STEPS.has(step.id)) await step.act(inside);
-    }
+  const progress: StepContext['progress'] = ({ done, total }) => report('replaying', total ? done / total : null);
+  return withMongoRestored(context, data, { progress, onWaiting: () => report('waiting') }, async (inside) => {
     report('comparing');
     const { client, made, sideOf } = await restoreWork(inside, data);
     return await withMongoErrors(errorPart('server.primary'), async () => {
@@ -61,28 +55,7 @@ export async function previewMongo(
       const changes = { created: sum('created'), changed: sum('changed'), removed: sum('removed'), same: sum('same') };
       return { changes, collections };
     });
-  } finally {
-    await scratch.close();
-  }
-}
-
-/** What the steps record stays in memory. A collection that they leave out would make the answer wrong, so it ends the preview. */
-function stepContext(context: RunbookContext, report: Report): StepContext {
-  const records = new Map<string, unknown>();
-  return {
-    ...context,
-    runId: randomUUID(),
-    note: () => undefined,
-    progress: ({ done, total }) => report('replaying', total ? done / total : null),
-    untilContinued: async () => context.signal.throwIfAborted(),
-    measure: () => undefined,
-    probe: () => undefined,
-    record: async (name, data) => void records.set(name, data),
-    recorded: (name) => records.get(name),
-    output: () => Promise.resolve(),
-    missing: (name) => Promise.reject(appError('unsupported', 'timeline.incomplete', { name })),
-    answerOf: () => null,
-  };
+  });
 }
 
 const at = (client: MongoClient, { database, name }: Place): Collection => client.db(database).collection(name);

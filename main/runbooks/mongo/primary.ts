@@ -94,13 +94,25 @@ export function needsOfRestore(databases: readonly string[], isInPlace: boolean,
   ];
 }
 
-/** Where nobody signs in, everybody may. */
+/** Slices of the oplog are replayed by `applyOps`, which also asks for the privilege of each write. Before 6.0 it has none of its own. */
+export function needsOfReplay(databases: readonly string[], isInPlace: boolean): readonly Need[] {
+  return [...needsOfRestore(databases, isInPlace, true), { database: null, actions: ['applyOps'], role: 'restore' }];
+}
+
+/** Null where nobody signs in, so that everybody may. */
+export async function missingRights(client: MongoClient, needs: readonly Need[]): Promise<readonly Wording[] | null> {
+  const status = await client.db('admin').command({ connectionStatus: 1, showPrivileges: true });
+  const { authenticatedUsers = [], authenticatedUserPrivileges = [] } = (status['authInfo'] ?? {}) as Document;
+  if (authenticatedUsers.length === 0) return null;
+  const ofReplay = needs.find(({ actions }) => actions.includes('applyOps'));
+  const isUnknown = ofReplay && (await client.db('admin').command({ buildInfo: 1 }))['versionArray'][0] < 6;
+  return needs.flatMap((need) => (isUnknown && need === ofReplay ? [] : lacking(need, authenticatedUserPrivileges)));
+}
+
 export const rightsCheck = (needs: readonly Need[]): CheckStep =>
   primaryCheck('rights', async (_context, client) => {
-    const status = await client.db('admin').command({ connectionStatus: 1, showPrivileges: true });
-    const { authenticatedUsers = [], authenticatedUserPrivileges = [] } = (status['authInfo'] ?? {}) as Document;
-    if (authenticatedUsers.length === 0) return { ok: true, text: text('rights.open') };
-    const missing = needs.flatMap((need) => lacking(need, authenticatedUserPrivileges));
+    const missing = await missingRights(client, needs);
+    if (missing === null) return { ok: true, text: text('rights.open') };
     return missing.length === 0
       ? { ok: true, text: text('rights.ok') }
       : { ok: false, text: text('rights.not', { missing: joinedWords(missing) }) };
@@ -128,6 +140,7 @@ function lacking({ database, actions, role }: Need, privileges: readonly Documen
   const own = privileges.filter(
     ({ resource }) =>
       resource.anyResource === true ||
+      (resource.cluster === true && actions.includes('applyOps')) ||
       (resource.collection === '' && (resource.db === '' || (database !== null && resource.db === database))),
   );
   const granted = new Set(own.flatMap((privilege) => privilege['actions'] as readonly string[]));

@@ -112,15 +112,14 @@ test('a plan warns only of what applies to this restore', async () => {
   };
   const inPlace = { what: 'mongo', mode: 'in-place' };
   assert.deepEqual(await notesOf({ what: 'mongo' }), ['wayBack.onlyBeside']);
-  assert.deepEqual(await notesOf(inPlace), ['warning.leftOut', 'warning.inPlace', 'warning.ttl', 'wayBack.kept']);
+  assert.deepEqual(await notesOf(inPlace), ['warning.leftOut', 'warning.inPlace', 'warning.ttl.named', 'wayBack.kept']);
   assert.deepEqual(await notesOf({ ...inPlace, collections: 'shop.orders' }), ['warning.inPlace', 'wayBack.kept']);
   assert.deepEqual(await notesOf({ ...inPlace, collections: 'shop.orders', keepOld: 'false' }), [
     'warning.inPlace.dropped',
     'wayBack.dropped',
   ]);
-  assert.deepEqual(await notesOf({ what: 'redis' }), ['warning.redis', 'warning.redisExpired', 'wayBack.addsKeys']);
+  assert.deepEqual(await notesOf({ what: 'redis' }), ['wayBack.addsKeys']);
   assert.deepEqual(await notesOf({ what: 'redis', redisTimes: 'shift', redisConflict: 'replace' }), [
-    'warning.redis',
     'warning.redisTimes',
     'wayBack.onlyRedis',
   ]);

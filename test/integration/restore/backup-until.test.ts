@@ -197,7 +197,7 @@ test('up to the last moment: every collection, index, option and view is as it w
   const moment = moments.at(-1)!;
   const parameters = { set: base, what: 'mongo', until: moment.at };
   const { warnings } = await bench.engine.plan('bench', 'backup.restore', parameters);
-  assert.ok(warnings.some(({ key }) => key === 'warning.replayAccounts'));
+  assert.ok(!warnings.some(({ key }) => key === 'warning.replayAccounts'), 'nobody signs in to these servers');
   const state = await bench.run('backup.restore', parameters);
   assertDone(state);
   const { accountChanges } = state.steps['mongo-replay']!.reading!.values!;

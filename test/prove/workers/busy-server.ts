@@ -32,6 +32,6 @@ export async function startOnBusyServer(servers: TestServers): Promise<string> {
 
   await client.db('admin').command({ replSetResizeOplog: 1, size: 990 });
   await app.call('runbooks.start', { ...asked, planHash: plan.hash, confirmation: '', reason: '' });
-  assert.equal((await app.call('runbooks.plan', asked)).warnings[0]?.key, 'warning.mongo');
+  assert.match((await app.call('runbooks.plan', asked)).outcome!.sentence.key, /consistent$/);
   return '';
 }

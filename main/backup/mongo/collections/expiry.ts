@@ -57,23 +57,29 @@ export function withExpiry({ options, indexes }: Metadata, expiry: Expiry | unde
   };
 }
 
-/** How many documents of the collection at `at` are past the TTL of `metadata` at that time. It reads all of them. */
-export async function countExpired(
-  client: MongoClient,
-  at: Place,
-  { options, indexes }: Metadata,
-  atMs: number,
-): Promise<number> {
-  const olderThan = (field: string, seconds: unknown): Document[] =>
-    seconds === undefined || !(Number(seconds) < FAR_SECONDS)
-      ? []
-      : [{ [field]: { $lt: new Date(atMs - Number(seconds) * 1000) } }];
-  const rules = [
-    ...olderThan(options['timeseries']?.timeField ?? '_id', options['expireAfterSeconds']),
-    ...indexes.flatMap(({ key, expireAfterSeconds, partialFilterExpression: only = {} }) =>
-      olderThan(firstFieldOf(key), expireAfterSeconds).map((rule) => ({ $and: [rule, only] })),
+export interface TtlRule {
+  readonly field: string;
+  readonly ms: number;
+  /** The filter of a partial index. */
+  readonly only: Document;
+}
+
+export function ttlRulesOf({ options, indexes }: Metadata): readonly TtlRule[] {
+  const rule = (field: string, seconds: unknown, only: Document = {}): TtlRule[] =>
+    seconds !== undefined && Number(seconds) < FAR_SECONDS ? [{ field, ms: Number(seconds) * 1000, only }] : [];
+  return [
+    ...rule(options['timeseries']?.timeField ?? '_id', options['expireAfterSeconds']),
+    ...indexes.flatMap((spec) =>
+      rule(firstFieldOf(spec['key']), spec['expireAfterSeconds'], spec['partialFilterExpression']),
     ),
   ];
+}
+
+/** How many documents of the collection at `at` are past the TTL of `metadata` at that time. It reads all of them. */
+export async function countExpired(client: MongoClient, at: Place, metadata: Metadata, atMs: number): Promise<number> {
+  const rules = ttlRulesOf(metadata).map(({ field, ms, only }) => ({
+    $and: [{ [field]: { $lt: new Date(atMs - ms) } }, only],
+  }));
   return rules.length === 0 ? 0 : client.db(at.database).collection(at.name).countDocuments({ $or: rules });
 }
 

@@ -124,7 +124,7 @@ async function joinParts({ parts }: FoundShard, copy: string, { signal, onBytes 
 }
 
 /** A server runs whatever an AOF says, without any access control. So the file may change keys, but not reach a disk or another host. */
-async function requireDataCommands(
+export async function requireDataCommands(
   names: readonly string[],
   values: { readonly path: string | Wording; readonly server: string },
   { redis, node }: LoadOptions,

@@ -39,8 +39,8 @@ export class CommandCursor {
   readonly #watched: Pick<ReadonlySet<string>, 'has'>;
   readonly #renamed = new Map<string, string>();
 
-  /** It stops at each command in `watched`, and at the first one of any other name. */
-  constructor(watched: Pick<ReadonlySet<string>, 'has'>) {
+  /** It stops at each command in `watched`, and at the first one of any other name. By default it stops at all. */
+  constructor(watched: Pick<ReadonlySet<string>, 'has'> = { has: () => true }) {
     this.#watched = watched;
   }
 

@@ -30,6 +30,8 @@ export interface RedisTime {
   readonly source?: string;
   /** Default: the one that was live then. */
   readonly branch?: string;
+  /** The connection of a spare server that replays in place of a temporary one. */
+  readonly replayOn?: string;
 }
 
 /** A client sends a flush to one primary after the other. */

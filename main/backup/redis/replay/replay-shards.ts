@@ -20,6 +20,8 @@ import type { RedisTime, ShardHistory } from './history.ts';
 import { settle } from './migrations.ts';
 import { finishAof, type ShardAof, writeAof } from './write-aof.ts';
 import { askIn, databasesInUse } from '../restore/keys.ts';
+import { POSTPONED_MS, sendShard } from './send-shard.ts';
+import { scanShard } from '../scan/scan-shard.ts';
 
 export interface ReplayOptions {
   readonly time: RedisTime;
@@ -33,6 +35,8 @@ export interface ReplayOptions {
     use: (redis: RedisAccess) => Promise<void>,
     onFolder: (folder: string) => void,
   ) => Promise<void>;
+  /** The server is a spare one instead, which is sent everything over its connection. */
+  readonly isSpare?: boolean;
   readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly onShards?: (done: number, total: number) => void;
@@ -40,7 +44,7 @@ export interface ReplayOptions {
 
 /** The result is encrypted like the first shard's base. Throws `damaged`, `unsupported`, `limited`. */
 export function replayShards(histories: readonly ShardHistory[], options: ReplayOptions): Promise<OpenSet> {
-  const { time, folder, signal } = options;
+  const { time, folder, clock, signal } = options;
   const { manifest: first, seal } = histories[0]!.set;
   const files = folderFiles(folder);
   return withPool(async (pool) => {
@@ -50,7 +54,10 @@ export function replayShards(histories: readonly ShardHistory[], options: Replay
     const commands = await loadEach(histories, options, async (redis, node, index) => {
       const path = `redis/shard-${index + 1}.rdb`;
       const socket = redis.socketOptions(node);
-      const copy = await dumpShard({ socket, format, path, signal, pace: FREE_PACE, onBytes: () => undefined });
+      const from = { socket, format, path, signal, pace: FREE_PACE, onBytes: () => undefined };
+      const copy = await (options.isSpare
+        ? scanShard({ ...from, clock, ranges: null, earlierMs: POSTPONED_MS, onPage: async () => undefined })
+        : dumpShard(from));
       const readFrom = { nodeId: '', role: 'primary', host: '', port: 0 } as const;
       shards.push({
         primary: `shard-${index + 1}`,
@@ -97,7 +104,7 @@ export async function openReplayed(folder: string, { manifest: base, seal }: Ope
 /** Has the scratch server hold one shard after the other. Resolves with the number of commands that were replayed. */
 async function loadEach(
   histories: readonly ShardHistory[],
-  { time, folder, withServer, clock, signal, onShards }: ReplayOptions,
+  { time, folder, withServer, isSpare = false, clock, signal, onShards }: ReplayOptions,
   onLoaded: (redis: RedisAccess, node: string, index: number) => Promise<void>,
 ): Promise<number> {
   await removePath(folder);
@@ -105,7 +112,7 @@ async function loadEach(
   const aofs: ShardAof[] = [];
   const hasOtherShards = histories.length > 1;
   const failed = new AbortController();
-  const options = { time, hasOtherShards, signal: AbortSignal.any([signal, failed.signal]) };
+  const options = { time, hasOtherShards, withoutBase: isSpare, signal: AbortSignal.any([signal, failed.signal]) };
   let writing = Promise.resolve();
   const write = async (place: string): Promise<void> => {
     for (const [index, history] of histories.entries())
@@ -115,16 +122,11 @@ async function loadEach(
     await writing;
     const settlements = settle(aofs);
     const [node] = Object.keys((await redis.read()).nodes) as [string];
-    // Redis expires the fields of hashes by today's clock even while it loads. Versions without this switch do not.
-    await redis.pipeline(node, [['DEBUG', 'SET-ALLOW-ACCESS-EXPIRED', '1']]);
     const flushed = new Set(aofs.flatMap((aof) => [...aof.flushed]));
     if (time.stop === 'flushdb' && flushed.size === 0) throw appError('bad_request', 'backup.no-flushdb-there');
     for (const [index, aof] of aofs.entries()) {
       await finishAof(aof, settlements[index]!);
-      await renamePath(aof.path, await aofPathOf(redis, node));
-      const rdbVersion = histories[index]!.base?.rdbVersion ?? 0;
-      const content = { path: errorPart('backup.stream-of', { shard: index + 1 }), rdbVersion, names: aof.names };
-      await loadPlacedAof(content, { redis, node, clock, signal }).catch(asReplayError);
+      await (isSpare ? sendShard : loadShard)(histories[index]!, aof, index, { redis, node, clock, signal });
       if (time.stop === 'flushdb') await keepOnly(flushed, redis, node);
       await onLoaded(redis, node, index);
       onShards?.(index + 1, aofs.length);
@@ -141,6 +143,19 @@ async function loadEach(
   }
   return aofs.reduce((sum, { commands }) => sum + commands, 0);
 }
+
+const loadShard: typeof sendShard = async ({ base }, { path, names }, index, receiver) => {
+  const { redis, node } = receiver;
+  // Redis expires the fields of hashes by today's clock even while it loads. Versions without this switch do not.
+  await redis.pipeline(node, [['DEBUG', 'SET-ALLOW-ACCESS-EXPIRED', '1']]);
+  await renamePath(path, await aofPathOf(redis, node));
+  const content = {
+    path: errorPart('backup.stream-of', { shard: index + 1 }),
+    rdbVersion: base?.rdbVersion ?? 0,
+    names,
+  };
+  await loadPlacedAof(content, receiver).catch(asReplayError);
+};
 
 async function keepOnly(databases: ReadonlySet<number>, redis: RedisAccess, node: string): Promise<void> {
   for (const database of await databasesInUse(redis, node)) {

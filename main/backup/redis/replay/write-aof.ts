@@ -36,6 +36,8 @@ interface WriteOptions {
   readonly time: RedisTime;
   /** Keys can migrate. */
   readonly hasOtherShards: boolean;
+  /** The file holds only the commands. */
+  readonly withoutBase?: boolean;
   readonly signal: AbortSignal;
 }
 
@@ -51,7 +53,7 @@ export async function writeAof(history: ShardHistory, path: string, options: Wri
   const origin = await originOf(history);
   return withFile(path, 'wx', async (file) => {
     let baseBytes = 0;
-    for await (const bytes of history.base ? readFile(history.set, history.base.file) : []) {
+    for await (const bytes of history.base && !options.withoutBase ? readFile(history.set, history.base.file) : []) {
       signal.throwIfAborted();
       await file.writeFile(bytes);
       baseBytes += bytes.length;

@@ -3,7 +3,6 @@
 
 import { createHash } from 'node:crypto';
 import type { Clock } from '../../../../shared/clock.ts';
-import { appError } from '../../../kit/app-error.ts';
 import type { RedisAccess, RedisBufferReply } from '../../../redis/redis-access.ts';
 import { ContentHash } from '../../mongo/bson/content-hash.ts';
 import type { RedisInSet } from '../../set/manifest.ts';
@@ -16,7 +15,7 @@ import { expiryQuestion } from './compare-keys.ts';
 import { digestOfDump, digestOfLargeValue, readLargeDigest } from './dump-digest.ts';
 import { readRdbFile } from './each-key.ts';
 import { askIn, familyOf, isOver, largestFirst, nameOfKey } from './keys.ts';
-import { primariesOf } from './target.ts';
+import { SlotOwners } from './slot-owners.ts';
 
 export interface FamilyContent {
   readonly family: string;
@@ -29,7 +28,6 @@ export interface FamilyContent {
 }
 
 export interface CompareFamiliesOptions {
-  /** Not a cluster: all keys are asked of one primary. */
   readonly redis: RedisAccess;
   readonly set: OpenSet;
   readonly inSet: RedisInSet;
@@ -61,9 +59,8 @@ interface Found {
 /** Ignores keys that have expired. */
 export async function compareFamilies(options: CompareFamiliesOptions): Promise<readonly FamilyContent[]> {
   const { redis, set, inSet, clock, signal, onKeys } = options;
-  const [primary] = await primariesOf(redis);
-  if (primary === undefined) throw appError('unreachable', 'drill.into-no-primary');
-  const nodeId = primary.id;
+  const owners = new SlotOwners(redis);
+  await owners.refresh();
   const question = await expiryQuestion(redis, clock);
   const families = new Map<string, Family>();
   let batch: Expected[] = [];
@@ -77,7 +74,7 @@ export async function compareFamilies(options: CompareFamiliesOptions): Promise<
   const flush = async (): Promise<void> => {
     const sent = batch;
     [batch, bytes] = [[], 0];
-    for (const [database, mine] of Map.groupBy(sent, (each) => each.database)) {
+    for (const [nodeId, database, mine] of owners.homesOf(sent)) {
       const askedMs = clock.now();
       const commands = mine.flatMap(({ key }) => [
         [question.command, key],
@@ -109,6 +106,7 @@ export async function compareFamilies(options: CompareFamiliesOptions): Promise<
     for (const entry of large) {
       signal.throwIfAborted();
       const { key, database, type } = entry;
+      const nodeId = owners.of(key);
       const digest = await digestOfLargeValue({ type, rdbVersion }, readRange(set, file, entry));
       const askedMs = clock.now();
       const [expiry] = await askIn(redis, nodeId, database, [[question.command, key]]);

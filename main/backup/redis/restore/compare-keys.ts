@@ -8,7 +8,7 @@ import { readRange } from '../../set/read-file.ts';
 import type { WrittenValue } from '../rdb/older-form.ts';
 import { MODULE_TYPE } from '../rdb/rdb-grammar.ts';
 import { valueDigest } from '../rdb/value-digest.ts';
-import { digestOfDump, digestOfLargeValue, DUMP_TAIL_BYTES, readLargeDigest } from './dump-digest.ts';
+import { digestOfDump, digestOfLargeValue, readLargeDigest, DUMP_TAIL_BYTES } from './dump-digest.ts';
 import { type ChosenKey, eachKey, type KeysOptions } from './each-key.ts';
 import { KeyBatches } from './key-batches.ts';
 import { isOver, messageOf, nameOfKey } from './keys.ts';
@@ -51,8 +51,17 @@ export interface ComparedKeys {
   readonly sampled: number;
   readonly otherValue: number;
   readonly example: string | null;
+  /** The first {@link MOST_DIFFERENCES}. A key may differ in two ways. */
+  readonly differences: readonly KeyDifference[];
 }
 
+export interface KeyDifference {
+  readonly key: Buffer;
+  readonly database: number;
+  readonly kind: 'missing' | 'otherTtl' | 'otherValue';
+}
+
+const MOST_DIFFERENCES = 100_000;
 export const SAMPLE_EVERY = 20;
 const CLOCKS_APART_MS = 60_000;
 const LARGEST_SAMPLE_BYTES = 64 * 1024;
@@ -60,10 +69,12 @@ const LARGEST_SAMPLE_BYTES = 64 * 1024;
 export const FIRST_VALUES = 1000;
 const FIRST_VALUES_BYTES = 8 * 1024 * 1024;
 /** Hashes whose fields expire change by themselves. */
-const EXPIRING_FIELDS: ReadonlySet<number> = new Set([22, 23, 24, 25]);
+export const EXPIRING_FIELDS: ReadonlySet<number> = new Set([22, 23, 24, 25]);
 
-/** What a reply is compared with: an expiry, or a value. Null: a key that never expires, as most do, needs no object. */
-type Expected = { readonly expiresAtMs: number; readonly askedMs: number } | WrittenValue | null;
+/** What a reply is compared with: an expiry, or a value. A key that never expires, as most do, needs no object: only its database. */
+type Expected =
+  | number
+  | ({ readonly database: number } & ({ readonly expiresAtMs: number; readonly askedMs: number } | WrittenValue));
 
 /** Checks for every key that it exists and expires at the same time, and for a sample that it has the same value. */
 export async function compareKeys(options: KeysOptions): Promise<ComparedKeys> {
@@ -73,19 +84,26 @@ export async function compareKeys(options: KeysOptions): Promise<ComparedKeys> {
   let missingExample: string | null = null;
   let firstBytes = 0;
   let smallestLarge: ChosenKey | undefined;
-  const countValue = (key: Buffer, isSame: boolean | null): void => {
+  const differences: KeyDifference[] = [];
+  const differs = (kind: KeyDifference['kind'], key: Buffer, database: number): void => {
+    if (differences.length < MOST_DIFFERENCES) differences.push({ kind, key: Buffer.from(key), database });
+  };
+  const countValue = (key: Buffer, database: number, isSame: boolean | null): void => {
     if (isSame !== null) sampled += 1;
     if (isSame !== false) return;
     otherValue += 1;
+    differs('otherValue', key, database);
     example ??= nameOfKey(key);
   };
   const question = await expiryQuestion(options.redis, clock);
   const head = commandHead(question.command, 2);
-  const batches = await KeyBatches.create<Expected>(options, (reply, expected, key) => {
+  const batches = await KeyBatches.create<Expected>(options, (reply, note, key) => {
+    const expected = typeof note === 'number' ? null : note;
+    const database = typeof note === 'number' ? note : note.database;
     const answer = answerOf(reply);
     if (expected !== null && 'value' in expected) {
       // A key that is gone is counted by the answer about its expiry.
-      if (Buffer.isBuffer(answer)) countValue(key(), isSameValue(expected, answer));
+      if (Buffer.isBuffer(answer)) countValue(key(), database, isSameValue(expected, answer));
       return;
     }
     const expiresAtMs = expected?.expiresAtMs ?? null;
@@ -93,10 +111,12 @@ export async function compareKeys(options: KeysOptions): Promise<ComparedKeys> {
       // The server's clock may be ahead of ours.
       if (expiresAtMs !== null && expiresAtMs <= clock.now() + CLOCKS_APART_MS) return;
       missing += 1;
+      differs('missing', key(), database);
       missingExample ??= nameOfKey(key());
       example ??= missingExample;
     } else if (!question.isAt(Number(answer), expiresAtMs, expected?.askedMs ?? 0)) {
       otherTtl += 1;
+      differs('otherTtl', key(), database);
       example ??= nameOfKey(key());
     }
     compared += 1;
@@ -105,7 +125,7 @@ export async function compareKeys(options: KeysOptions): Promise<ComparedKeys> {
     await eachKey(options, (chosen) => {
       if (isOver(chosen, clock)) return undefined;
       const { key, database, type, rdbVersion, expiresAtMs, value } = chosen;
-      const note = expiresAtMs === null ? null : { expiresAtMs, askedMs: clock.now() };
+      const note = expiresAtMs === null ? database : { database, expiresAtMs, askedMs: clock.now() };
       const waiting = batches.add({ key, database, head, note });
       seen += 1;
       if (value === null) {
@@ -115,13 +135,19 @@ export async function compareKeys(options: KeysOptions): Promise<ComparedKeys> {
       const isFirst = seen <= FIRST_VALUES && firstBytes + value.length <= FIRST_VALUES_BYTES;
       if (isFirst) firstBytes += value.length;
       else if (seen % SAMPLE_EVERY !== 1 || value.length > LARGEST_SAMPLE_BYTES) return waiting;
-      const also = batches.add({ key, database, head: DUMP, note: { type, rdbVersion, value: Buffer.from(value) } });
+      const also = batches.add({
+        key,
+        database,
+        head: DUMP,
+        note: { database, type, rdbVersion, value: Buffer.from(value) },
+      });
       return waiting && also ? Promise.all([waiting, also]).then(() => undefined) : (waiting ?? also);
     });
     await batches.finish();
     // DUMP of a large value blocks the server, so one is compared only if no other value was.
-    if (sampled === 0 && smallestLarge) countValue(smallestLarge.key, await isSameLargeValue(options, smallestLarge));
-    return { compared, missing, missingExample, otherTtl, sampled, otherValue, example };
+    if (sampled === 0 && smallestLarge)
+      countValue(smallestLarge.key, smallestLarge.database, await isSameLargeValue(options, smallestLarge));
+    return { compared, missing, missingExample, otherTtl, sampled, otherValue, example, differences };
   } finally {
     await batches.close();
   }

@@ -81,7 +81,14 @@ async function restoreOnce(options: RestoreKeysOptions): Promise<RestoredKeys & 
     else if (reply.word === 'BUSYKEY' && conflict === 'skip') skipped += 1;
     else if (reply.word === 'BUSYKEY' && again) restored += 1;
     else if (STOPPING.has(reply.word)) throw explain(reply, key());
-    else left.add(module === null ? 'refused' : 'module', module ?? messageOf(reply), key(), explain(reply, key()));
+    else if (module === null) left.add('refused', messageOf(reply), key(), explain(reply, key()));
+    else
+      left.add(
+        'module',
+        module,
+        key(),
+        appError('unsupported', 'backup.key-needs-module', { module, example: nameOfKey(key()) }),
+      );
   });
   const send = (chosen: ChosenKey, value: Buffer): Promise<void> | undefined => {
     const { key, database, type, rdbVersion, expiresAtMs } = chosen;

@@ -3,7 +3,7 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import { countSlots, type SlotRange } from '../../../../shared/slots.ts';
-import { numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
+import { numberOf, parseInfo, keyspaceOf } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import type { Manifest, RedisShardInSet } from '../../set/manifest.ts';
 import type { OpenSet } from '../../set/open-set.ts';
@@ -18,6 +18,8 @@ export interface RoomOnNode {
   readonly needBytes: number;
   readonly freeBytes: number;
   readonly policy: string;
+  /** About how many of its keys, of their average size, would have to make room. */
+  readonly evicted: number;
 }
 
 /** Memory per byte in the RDB, for sets that do not record the memory. */
@@ -38,7 +40,7 @@ export async function roomForKeys(options: RoomOptions): Promise<readonly RoomOn
   const { redis, manifest, set } = options;
   const nodes = await primariesOf(redis);
   const infos = await Promise.all(
-    nodes.map(async ({ id }) => parseInfo(String(await redis.command(id, ['INFO', 'memory']).catch(() => '')))),
+    nodes.map(async ({ id }) => parseInfo(String(await redis.command(id, ['INFO']).catch(() => '')))),
   );
   if (infos.every((info) => (numberOf(info, 'maxmemory') ?? 0) === 0)) return [];
   const shards = await Promise.all(
@@ -61,6 +63,9 @@ export async function roomForKeys(options: RoomOptions): Promise<readonly RoomOn
       node: formatAddress({ host, port }),
       needBytes: Math.ceil(need),
       freeBytes: Math.max(0, limit - used),
+      evicted: Math.ceil(
+        keyspaceOf(info).keys * Math.min(1, Math.max(0, used + need - limit) / Math.max(1, used - empty)),
+      ),
       policy: info.get('maxmemory_policy') ?? 'noeviction',
     };
   });

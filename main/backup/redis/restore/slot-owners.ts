@@ -35,6 +35,14 @@ export class SlotOwners {
     return owner;
   }
 
+  /** Groups them by the node and database where they are asked for. */
+  homesOf<Key extends { readonly key: Buffer; readonly database: number }>(
+    keys: readonly Key[],
+  ): readonly (readonly [node: string, database: number, keys: readonly Key[]])[] {
+    const homes = Map.groupBy(keys, ({ key, database }) => `${this.of(key)} ${database}`);
+    return [...homes.values()].map((own) => [this.of(own[0]!.key), own[0]!.database, own]);
+  }
+
   find(key: Buffer): string | undefined {
     return this.#owners[this.isCluster ? slotOfKey(key) : 0];
   }

@@ -76,6 +76,27 @@ export async function limitsOf(redis: RedisAccess): Promise<TargetLimits> {
   return { pieceBytes: Math.min(...pieces), databases: Math.min(...counts.map((count) => count ?? Infinity)) };
 }
 
+const RESTORING = [
+  ['RESTORE', 'key', '0', 'value'],
+  ['DUMP', 'key'],
+  ['PEXPIRETIME', 'key'],
+  ['EXISTS', 'key'],
+] as const;
+
+/** The commands of a restore that a primary denies this user. One that refuses ACL DRYRUN does not tell, nor does Redis 6. */
+export async function deniedCommands(redis: RedisAccess): Promise<readonly string[]> {
+  const ofNodes = (await primariesOf(redis)).map(async ({ id }) => {
+    const [user] = await redis.pipeline(id, [['ACL', 'WHOAMI']]);
+    if (!Buffer.isBuffer(user)) return [];
+    const replies = await redis.pipeline(
+      id,
+      RESTORING.map((command) => ['ACL', 'DRYRUN', user, ...command]),
+    );
+    return RESTORING.filter((_, index) => Buffer.isBuffer(replies[index]) && replies[index].includes('to run the'));
+  });
+  return [...new Set((await Promise.all(ofNodes)).flat().map(([name]) => name))];
+}
+
 export interface Persistence {
   readonly node: RedisNode;
   /** `unknown`: the user may not ask. */

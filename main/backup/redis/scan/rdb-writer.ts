@@ -27,11 +27,13 @@ export class RdbWriter {
   /** Reads what is written, so that no file is finished which cannot be restored. */
   readonly #reader = new RdbReader();
   readonly #usualVersion: number;
+  readonly #earlierMs: number;
   #isBegun = false;
   #database: number | null = null;
 
   /** The file gets the version of the first DUMP. `usualVersion` counts where none is held before the first bytes are written. */
-  constructor(file: FileWriter, usualVersion: number) {
+  constructor(file: FileWriter, usualVersion: number, earlierMs = 0) {
+    this.#earlierMs = earlierMs;
     this.#file = file;
     this.#usualVersion = usualVersion;
   }
@@ -46,7 +48,7 @@ export class RdbWriter {
     const parts = this.#select(database);
     for (const each of keys) {
       if (each.dump.length <= DUMP_TAIL_BYTES) throw appError('internal', 'backup.redis-answered-dump-none');
-      parts.push(...recordOf(each, each.dump.subarray(0, -DUMP_TAIL_BYTES)));
+      parts.push(...recordOf(each, each.dump.subarray(0, -DUMP_TAIL_BYTES), this.#earlierMs));
     }
     await this.#write(parts, keys[0]!.dump);
   }
@@ -57,7 +59,7 @@ export class RdbWriter {
     let at = 0;
     for await (const part of parts) {
       const value = part.subarray(0, Math.max(0, valueBytes - at));
-      await this.#write(at === 0 ? [...this.#select(database), ...recordOf(key, value)] : [value]);
+      await this.#write(at === 0 ? [...this.#select(database), ...recordOf(key, value, this.#earlierMs)] : [value]);
       at += part.length;
     }
   }
@@ -89,7 +91,7 @@ export class RdbWriter {
 }
 
 /** In a file the key stands between the type and the value. What modules attached to the key comes before the type. */
-function recordOf({ key, expiresAtMs }: ScannedKey, value: Buffer): Buffer[] {
+function recordOf({ key, expiresAtMs }: ScannedKey, value: Buffer, earlierMs: number): Buffer[] {
   const cursor = new RdbCursor();
   cursor.bytes = value;
   while (cursor.byte() === OPCODE.keyMetadata) skipParts(cursor, KEY_METADATA);
@@ -97,7 +99,7 @@ function recordOf({ key, expiresAtMs }: ScannedKey, value: Buffer): Buffer[] {
   if (expiresAtMs === null) return record;
   const expiry = Buffer.allocUnsafe(9);
   expiry[0] = OPCODE.expiresMs;
-  expiry.writeBigInt64LE(BigInt(expiresAtMs) < LAST_MOMENT ? BigInt(expiresAtMs) : LAST_MOMENT, 1);
+  expiry.writeBigInt64LE(BigInt(expiresAtMs) < LAST_MOMENT ? BigInt(expiresAtMs - earlierMs) : LAST_MOMENT, 1);
   return [expiry, ...record];
 }
 

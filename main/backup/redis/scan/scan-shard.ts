@@ -17,6 +17,8 @@ import { RecentKeys } from './recent-keys.ts';
 import { bulkOf, ScanConnection, type ScanConnectionOptions } from './scan-connection.ts';
 
 export interface ScanShardOptions extends DumpShardOptions, Pick<ScanConnectionOptions, 'clock'> {
+  /** Every key of the copy expires this much earlier than on the server. */
+  readonly earlierMs?: number;
   /** The slots of the shard; null outside a cluster. */
   readonly ranges: readonly SlotRange[] | null;
   /** Awaited between pages. It throws to end the scan. */
@@ -47,7 +49,7 @@ export async function scanShard(options: ScanShardOptions): Promise<CopiedShard>
     const [reply] = await connection.ask([['INFO']]);
     const info = parseInfo(String(bulkOf(connection.accepted(reply))));
     options.onSize?.(null);
-    const writer = new RdbWriter(file, formOf(info)?.rdbVersion ?? OLDEST_RDB_VERSION);
+    const writer = new RdbWriter(file, formOf(info)?.rdbVersion ?? OLDEST_RDB_VERSION, options.earlierMs);
     const libraries = numberOf(info, 'number_of_libraries');
     const functions = libraries === 0 ? null : bulkOf((await connection.ask([['FUNCTION', 'DUMP']]))[0]);
     if (functions !== null) await writer.addFunctions(functions);

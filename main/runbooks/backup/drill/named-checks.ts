@@ -20,9 +20,16 @@ export type Servers = Pick<Target, 'profile' | 'redis' | 'mongo'>;
 
 const MAX_NAMES_SHOWN = 3;
 
+/** A drill, or a replay of Redis. */
+type NamedUse = Pick<NamedDrill, 'into' | 'mongo' | 'redis'>;
+
 /** Read-only access to the named servers. Throws if the rules of their connection forbid a drill, which asks nobody to confirm. */
-export async function readNamed(context: RunbookContext, data: NamedDrill): Promise<Servers> {
-  const named = await context.otherConnections!.read(data.into.id, context.signal);
+export async function readNamed(
+  { otherConnections, signal }: Pick<RunbookContext, 'otherConnections' | 'signal'>,
+  data: NamedUse,
+): Promise<Servers> {
+  if (otherConnections === undefined) throw appError('not_found', 'fleet.no-profile', { profileId: data.into.id });
+  const named = await otherConnections.read(data.into.id, signal);
   const { name, environment } = named.profile;
   if (environment === 'production') throw appError('denied', 'drill.into-production', { name });
   if (needsSecondPerson(named.profile)) throw appError('denied', 'drill.into-needs-approval', { name });
@@ -33,12 +40,12 @@ export async function readNamed(context: RunbookContext, data: NamedDrill): Prom
 }
 
 /** A kind of server that the set has no data for is neither asked nor changed. */
-export function usedBy(data: NamedDrill, { profile, redis, mongo }: Servers): Servers {
+export function usedBy(data: NamedUse, { profile, redis, mongo }: Servers): Servers {
   return { profile, redis: data.redis && redis, mongo: data.mongo && mongo };
 }
 
 /** Throws the first reason why the drill cannot use these servers. */
-export async function requireUsable(source: Servers, named: Servers, data: NamedDrill): Promise<void> {
+export async function requireUsable(source: Servers, named: Servers, data: NamedUse): Promise<void> {
   await requireNotSource(usedBy(data, source), named);
   const { name } = named.profile;
   const { mongo, redis } = named;
@@ -62,7 +69,6 @@ export async function databaseNames(client: MongoClient): Promise<readonly strin
 }
 
 async function requireUsableRedis(redis: RedisAccess, name: string): Promise<void> {
-  if ((await redis.read()).summary.mode === 'cluster') throw appError('blocked', 'drill.into-cluster', { name });
   const keys = await keyCount(redis);
   if (keys > 0) throw appError('blocked', 'drill.into-has-keys', { name, keys });
 }

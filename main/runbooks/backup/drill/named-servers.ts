@@ -10,7 +10,6 @@ import { removeKeys } from '../../../backup/redis/restore/remove-keys.ts';
 import { primariesOf } from '../../../backup/redis/restore/target.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { idOfSideDatabase } from '../../../mongo/own-names.ts';
-import { parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 import { NEVER_ABORTED } from '../../../runbook/step-context.ts';
@@ -27,6 +26,8 @@ import {
   usedBy,
   type Servers,
 } from './named-checks.ts';
+import { hasSlot, slotOfKey } from '../../../../shared/slots.ts';
+import { evictedOn } from '../restore/redis.ts';
 
 /** True in the journal while something of this run may be on the servers. */
 const IN_USE = 'named-servers-in-use';
@@ -54,9 +55,11 @@ export async function openNamed(context: StepContext, data: NamedDrill, stop: Ab
     // Only a run may send FUNCTION, so the plan could not ask this.
     if (redis && (await libraryNames(redis)).length > 0)
       throw appError('blocked', 'drill.into-has-functions', { name: profile.name });
-    await context.record(REDIS_REMOVED, false);
+    await context.record(REDIS_REMOVED, true); // nothing but markers is written yet
     await context.record(IN_USE, true);
-    if (redis) await redis.command(await primaryOf(redis), ['SET', markerOf(context), data.set]);
+    if (redis)
+      for (const { node, key } of await markersOf(context, redis)) await redis.command(node, ['SET', key, data.set]);
+    await context.record(REDIS_REMOVED, false);
     const before = await stateOf(context, servers);
     const wereStable = async () => (await stateOf(context, servers).catch(() => null)) === before;
     return { ...servers, wereStable, close };
@@ -91,9 +94,8 @@ async function hold(context: StepContext, data: NamedDrill, onLost: (error: AppE
 /** Changes with every event by which the servers may have lost what they were given. */
 async function stateOf(context: StepContext, servers: Servers): Promise<string> {
   const { redis } = servers;
-  const stats = redis && parseInfo(String(await redis.command(await primaryOf(redis), ['INFO', 'stats'])));
   const isMarked = redis && (await hasMarker(context, redis));
-  return JSON.stringify([await identitiesOf(servers), stats?.get('evicted_keys'), isMarked]);
+  return JSON.stringify([await identitiesOf(servers), redis && (await evictedOn(redis)), isMarked]);
 }
 
 async function removeOwn(context: StepContext, data: NamedDrill, { mongo, redis, profile }: Servers): Promise<void> {
@@ -118,42 +120,52 @@ async function removeDatabases(client: MongoClient, id: string): Promise<void> {
  * server was flushed or replaced, and keys of those names may be somebody's real restore.
  */
 async function removeFromRedis(context: StepContext, data: NamedDrill, redis: RedisAccess): Promise<void> {
-  const node = await primaryOf(redis);
+  const markers = await markersOf(context, redis);
   const [keys, libraries] = [await keyCount(redis), await libraryNames(redis)];
-  if (!(await hasMarker(context, redis))) {
-    if (keys + libraries.length === 0 || context.recorded(REDIS_REMOVED) === true) return;
+  const isRemoved = context.recorded(REDIS_REMOVED) === true;
+  if (!isRemoved && !(await hasMarker(context, redis))) {
+    if (keys + libraries.length === 0) return;
     throw appError('conflict', 'drill.into-marker-gone', { name: data.into.name, marker: markerOf(context) });
   }
   // A set that cannot be read any more is no obstacle if nothing but the marker was written.
-  if (keys > 1 || libraries.length > 0) {
+  if (!isRemoved && (keys > markers.length || libraries.length > 0)) {
     const set = await openChosen(context, data);
     const inSet = set.manifest.redis!;
-    await removeKeys({ redis, node, set, inSet, clock: context.clock, signal: context.signal });
-    for (const { name } of libraries.length > 0 ? await librariesOf(set, inSet) : [])
-      if (libraries.includes(name)) await redis.command(node, ['FUNCTION', 'DELETE', name]);
+    await removeKeys({ redis, set, inSet, clock: context.clock, signal: context.signal });
+    const own = new Set(libraries.length > 0 ? (await librariesOf(set, inSet)).map(({ name }) => name) : []);
+    for (const { node, name } of libraries) if (own.has(name)) await redis.command(node, ['FUNCTION', 'DELETE', name]);
   }
   await context.record(REDIS_REMOVED, true);
-  await redis.command(node, ['DEL', markerOf(context)]);
+  for (const { node, key } of markers) await redis.command(node, ['DEL', key]);
 }
 
 const markerOf = ({ runId }: StepContext): string => `marsad:drill:${runId}`;
 
-async function hasMarker(context: StepContext, redis: RedisAccess): Promise<boolean> {
-  return (await redis.command(await primaryOf(redis), ['EXISTS', markerOf(context)])) === 1;
+/** One for each primary, in a slot of its own: a cluster is flushed shard by shard. */
+async function markersOf(context: StepContext, redis: RedisAccess): Promise<readonly { node: string; key: string }[]> {
+  const primaries = await primariesOf(redis);
+  if (primaries.length === 0) throw appError('unreachable', 'drill.into-no-primary');
+  return primaries.map(({ id: node, ranges }) => {
+    let key = markerOf(context);
+    for (let n = 0; ranges.length > 0 && !hasSlot(ranges, slotOfKey(Buffer.from(key))); n += 1)
+      key = `${markerOf(context)}:${n}`;
+    return { node, key };
+  });
 }
 
-async function primaryOf(redis: RedisAccess): Promise<string> {
-  const [primary] = await primariesOf(redis);
-  if (primary === undefined) throw appError('unreachable', 'drill.into-no-primary');
-  return primary.id;
+async function hasMarker(context: StepContext, redis: RedisAccess): Promise<boolean> {
+  const found = (await markersOf(context, redis)).map(({ node, key }) => redis.command(node, ['EXISTS', key]));
+  return (await Promise.all(found)).every((count) => count === 1);
 }
 
 /** A server that refuses FUNCTION LIST is given no library either, because a restore lists them first. */
-async function libraryNames(redis: RedisAccess): Promise<readonly string[]> {
-  const [reply] = await redis.pipeline(await primaryOf(redis), [['FUNCTION', 'LIST']]);
-  if (!Array.isArray(reply)) return [];
-  return reply.map((fields) => {
-    const words = Array.isArray(fields) ? fields.map(String) : [];
-    return words[words.indexOf('library_name') + 1] ?? '';
+async function libraryNames(redis: RedisAccess): Promise<readonly { node: string; name: string }[]> {
+  const ofNodes = (await primariesOf(redis)).map(async ({ id: node }) => {
+    const [reply] = await redis.pipeline(node, [['FUNCTION', 'LIST']]);
+    return (Array.isArray(reply) ? reply : []).map((fields) => {
+      const words = Array.isArray(fields) ? fields.map(String) : [];
+      return { node, name: words[words.indexOf('library_name') + 1] ?? '' };
+    });
   });
+  return (await Promise.all(ofNodes)).flat();
 }

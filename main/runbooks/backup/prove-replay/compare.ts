@@ -34,6 +34,7 @@ export async function compareRedisReplay(
   set: OpenSet,
   from: string,
   shards: readonly ShardReplay[],
+  replayOn?: string,
 ): Promise<Compared> {
   const { backups, signal, runId } = context;
   const sized = shards.map((shard) => ({
@@ -42,7 +43,7 @@ export async function compareRedisReplay(
     bytes: (shard.pieces.at(-1)?.to ?? shard.offset) - shard.offset,
   }));
   try {
-    const replayed = await replayedWhole(context, await historiesOf(backups, from, sized, { signal }), runId);
+    const replayed = await replayedWhole(context, await historiesOf(backups, from, sized, { signal }), runId, replayOn);
     const { keys, different } = await compareRdbs(set, replayed, signal);
     return { count: keys, differences: different.map((name) => inBoth((language) => isolate(name, language))) };
   } finally {

@@ -14,10 +14,13 @@ import { choice, field, journalledAct, wordsIn } from '../../parts.ts';
 import { forgetReplayed } from '../restore/redis-state.ts';
 import { chosenSet, setCheck } from '../stored-set.ts';
 import { compareMongoReplay, compareRedisReplay, type Compared } from './compare.ts';
+import { inBackground } from '../../../scratch/in-background.ts';
 
 interface ProofData {
   readonly set: string;
   readonly sides: readonly Side[];
+  readonly isGentle?: boolean;
+  readonly replayOn?: string;
 }
 
 const DIFFERENCES_IN_WORDS = 5;
@@ -27,8 +30,18 @@ export const backupProveReplay = defineRunbook({
   area: 'backup',
   effect: 'read',
   texts: wordsIn(import.meta.dirname, '../restore', '../drill', '../../mongo'),
-  fields: [{ ...field('set', 'backup-set'), required: true }, choice('what', 'all', ['all', 'mongo', 'redis'])],
-  parameters: z.strictObject({ set: z.string().min(1), what: z.enum(['all', ...SIDES]).default('all') }),
+  fields: [
+    { ...field('set', 'backup-set'), required: true },
+    choice('what', 'all', ['all', 'mongo', 'redis']),
+    { ...choice('priority', 'normal', ['normal', 'low']), rare: true },
+    { ...field('replayOn', 'connection'), rare: true },
+  ],
+  parameters: z.strictObject({
+    set: z.string().min(1),
+    what: z.enum(['all', ...SIDES]).default('all'),
+    priority: z.enum(['normal', 'low']).default('normal'),
+    replayOn: z.string().min(1).max(100).optional(),
+  }),
   async plan(context, asked) {
     const set = await chosenSet(context, asked.set);
     await context.backups.holderOf(set);
@@ -38,7 +51,12 @@ export const backupProveReplay = defineRunbook({
     );
     if (proofs.length === 0)
       throw appError('bad_request', 'backup.nothing-leads-to-set', { set }, { details: { field: 'set' } });
-    const data: ProofData = { set, sides: proofs.map(({ side }) => side) };
+    const data: ProofData = {
+      set,
+      sides: proofs.map(({ side }) => side),
+      isGentle: asked.priority === 'low',
+      ...(asked.replayOn && { replayOn: asked.replayOn }),
+    };
     return {
       title: text('proof.plan', { set }),
       changes: proofs.map(({ side, period: { from } }) => ({
@@ -52,7 +70,7 @@ export const backupProveReplay = defineRunbook({
     };
   },
   holds: () => [],
-  steps: ({ set, sides }: ProofData) => [setCheck({ set }), ...sides.map((side) => prove(set, side))],
+  steps: (data: ProofData) => [setCheck(data), ...data.sides.map((side) => prove(data, side))],
 });
 
 interface Proof {
@@ -61,18 +79,27 @@ interface Proof {
   compare(context: StepContext, set: OpenSet): Promise<Compared>;
 }
 
-async function proofOf({ backups, profile }: RunbookContext, setId: string, side: Side): Promise<Proof | null> {
+async function proofOf(
+  { backups, profile }: RunbookContext,
+  setId: string,
+  side: Side,
+  replayOn?: string,
+): Promise<Proof | null> {
   if (side === 'mongo') {
     const plan = await planMongoProof(backups, profile.id, setId);
     return plan && { side, period: plan, compare: (context, set) => compareMongoReplay(context, set, plan.point) };
   }
   const plan = await planRedisProof(backups, profile.id, setId);
   return (
-    plan && { side, period: plan, compare: (context, set) => compareRedisReplay(context, set, plan.from, plan.shards) }
+    plan && {
+      side,
+      period: plan,
+      compare: (context, set) => compareRedisReplay(context, set, plan.from, plan.shards, replayOn),
+    }
   );
 }
 
-const prove = (set: string, side: Side): ActStep =>
+const prove = ({ set, isGentle, replayOn }: ProofData, side: Side): ActStep =>
   journalledAct(`proven-${side}`, {
     id: `prove-${side}`,
     title: text('proof.act', { database: SIDE_NAMES[side] }),
@@ -80,7 +107,7 @@ const prove = (set: string, side: Side): ActStep =>
     cleanUp: (context) => forgetReplayed(context, context.runId),
     async act(context) {
       const { backups, signal, clock, runId } = context;
-      const proof = await proofOf(context, set, side);
+      const proof = await proofOf(context, set, side, replayOn);
       if (proof === null) throw appError('conflict', 'backup.nothing-leads-to-set', { set });
       const { from, fromMs, toMs } = proof.period;
       const note = async (verdict: Pick<ReplayVerdict, 'outcome' | 'reason'>): Promise<void> => {
@@ -88,7 +115,10 @@ const prove = (set: string, side: Side): ActStep =>
         await backups.learn(set, { replayed: { ...(await backups.learntOf(set)).replayed, [side]: own } });
       };
       const database = SIDE_NAMES[side];
-      const found = await proof.compare(context, await backups.open(set, { signal })).catch(asFinding);
+      const compare = async (own: StepContext): Promise<Compared> =>
+        proof.compare(own, await backups.open(set, { signal }));
+      const found = await (isGentle ? inBackground(context, compare) : compare(context)).catch(asFinding);
+      signal.throwIfAborted(); // a cancelled proof has no verdict
       if ('reason' in found) {
         await note({ outcome: 'unproven', reason: found.reason });
         const said = text('proof.unproven', { database, reason: found.reason });

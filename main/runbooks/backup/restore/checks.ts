@@ -18,6 +18,7 @@ import {
   primariesOf,
   targetForm,
   type TargetForm,
+  deniedCommands,
 } from '../../../backup/redis/restore/target.ts';
 import type { Manifest, RedisShardInSet } from '../../../backup/set/manifest.ts';
 import { atOnce } from '../../../kit/at-once.ts';
@@ -75,6 +76,8 @@ export const redisTargetCheck = (): CheckStep =>
     if (summary.state !== 'ok') return blocked('backup.cluster-not-ok');
     if (summary.mode === 'cluster' && summary.slotsCovered < SLOT_COUNT)
       return blocked('backup.slots-without-owner', { covered: summary.slotsCovered, all: SLOT_COUNT });
+    if ((await deniedCommands(redis)).includes('RESTORE'))
+      return blocked('backup.restore-needs-rights', { missing: 'RESTORE' });
     return { ok: true, text: text('redis.ok', { mode: summary.mode, nodes: summary.known }) };
   });
 
@@ -169,7 +172,7 @@ const fitCheck = (data: RestoreData): CheckStep =>
   });
 
 /** A full cache evicts live keys to make room for restored ones, and those again for the next. */
-const roomCheck = (data: RestoreData): CheckStep =>
+export const roomCheck = (data: RestoreData): CheckStep =>
   check('redisRoom', async (context) => {
     const { keys, database, whenFull } = data.redis!;
     const filter = keys === undefined ? null : compilePattern(keys);

@@ -38,6 +38,8 @@ export interface RedisRestore {
   readonly time?: RedisTime;
   /** Deletes the chosen keys that did not exist at that time. */
   readonly removesNewer?: true;
+  /** The full backup that is replayed on has no functions, so no step is listed for them. */
+  readonly expectsNoFunctions?: true;
 }
 
 export interface RestoreData {
@@ -56,6 +58,8 @@ export interface RestoreData {
     readonly keepOld: boolean;
     /** What becomes of a TTL that would delete the restored documents again. Absent: the restore stops. */
     readonly ttl?: 'suspend' | 'go-on';
+    /** A TTL may have caused the loss, so the plan checks. These are the parameters of the same restore with that TTL suspended. */
+    readonly checksTtl?: Readonly<Record<string, string>>;
     /** What cannot be put in place, as the plan says. Absent: nothing. */
     readonly leftOut?: readonly LeftOut[];
     /** In place, some are made under their own names. */

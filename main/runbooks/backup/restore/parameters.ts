@@ -23,6 +23,8 @@ export const Parameters = z.strictObject({
   from: z.string().min(1).max(200).optional(),
   /** In place of `until`, for Redis. */
   redisUntil: z.string().min(1).max(100).optional(),
+  /** The connection of a spare Redis, where this machine has none to replay on. */
+  replayOn: z.string().min(1).max(100).optional(),
   redisStop: z.enum(['time', 'flush', 'flushdb']).default('time'),
   redisNewer: z.enum(['keep', 'remove']).default('keep'),
   mode: z.enum(['beside', 'in-place']).default('beside'),
@@ -70,6 +72,7 @@ export const RESTORE_FIELDS: readonly ParameterField[] = [
   { ...field('branch', 'text'), rare: true },
   { ...field('redisBranch', 'text'), when: ofRedis, rare: true },
   { ...field('redisUntil', 'text'), isMoment: true, when: ofRedis, rare: true },
+  { ...field('replayOn', 'connection'), when: ofRedis, rare: true },
   { ...choice('redisStop', 'time', ['time', 'flush', 'flushdb']), when: ofRedis, rare: true },
   { ...choice('redisNewer', 'keep', ['keep', 'remove']), when: ofRedis, rare: true },
   { ...choice('redisTimes', 'keep', ['keep', 'shift']), when: ofRedis, rare: true },

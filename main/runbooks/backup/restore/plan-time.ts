@@ -26,17 +26,17 @@ import { SIDES, SIDE_NAMES, type Side } from '../../../../shared/backups/marks.t
 import type { Asked } from './parameters.ts';
 import type { AppError } from '../../../../shared/errors.ts';
 import { proofsOf } from '../../../../shared/timeline/lanes.ts';
+import { SAVED_WITHIN_MS, untilSaved } from './until-saved.ts';
+import { withOutcome } from './outcome.ts';
+import { usualSpare } from './spare-server.ts';
 
-/** Continuous backup saves more often than this. */
-const SAVED_WITHIN_MS = 12_000;
 /** An idle primary writes a no-op to its oplog every 10 s, but skips the first one after a write. Only that entry covers the time before it. */
 const IDLE_OPLOG_MS = 20_000;
-const LOOK_EVERY_MS = 500;
 /** MongoDB's times are whole seconds. */
 const SAME_TIME_MS = 1000;
 
 export async function plan(context: RunbookContext, asked: Asked): Promise<PlanDraft<RestoreData>> {
-  const draft = await planAsked(context, await withSource(context, asked));
+  const draft = await withOutcome(context, asked, await planAsked(context, await withSource(context, asked)));
   return { ...draft, warnings: [...(await failedProofs(context, asked, draft.data)), ...draft.warnings] };
 }
 
@@ -67,7 +67,10 @@ async function planAsked(context: RunbookContext, asked: Asked): Promise<PlanDra
   const hasMongoTime = wanted.mongo && until !== undefined;
   const redisBranch = asked.redisBranch ?? (hasMongoTime ? undefined : asked.branch);
   const time = wanted.redis ? await redisTime(context, { ...asked, redisBranch }) : null;
-  if (time === null && (redisUntil !== undefined || asked.redisStop !== 'time' || asked.redisNewer === 'remove'))
+  if (
+    time === null &&
+    ((redisUntil ?? asked.replayOn) !== undefined || asked.redisStop !== 'time' || asked.redisNewer === 'remove')
+  )
     throw appError('bad_request', 'backup.only-with-redis-time', {}, { details: { field: 'redisUntil' } });
   if (asked.redisStop === 'flushdb' && asked.redisNewer === 'remove')
     throw appError('bad_request', 'backup.flushdb-keeps-newer', {}, { details: { field: 'redisNewer' } });
@@ -136,6 +139,7 @@ async function redisTime(context: RunbookContext, asked: Asked): Promise<RedisTi
     ...(asked.redisStop !== 'time' && { stop: asked.redisStop }),
     ...(storeId && { storeId }),
     ...(asked.from && { source: asked.from }),
+    ...(asked.replayOn && { replayOn: asked.replayOn }),
     ...(asked.redisBranch && { branch: asked.redisBranch }),
   };
 }
@@ -145,23 +149,6 @@ function momentOf(until: string, field: string): Moment {
   if (fault)
     throw appError('bad_request', 'backup.no-date-time', { until, cause: fault.cause }, { details: { field } });
   return value;
-}
-
-/** Waits a little for writes of a moment ago, if the saving is under way. Whoever asks next says what is not covered. */
-export async function untilSaved(
-  context: RunbookContext,
-  atMs: number,
-  withinMs: number,
-  savedUpTo: () => Promise<number | undefined>,
-) {
-  const { clock, backups, signal } = context;
-  const startedMs = clock.now();
-  while (atMs <= startedMs && clock.now() < startedMs + withinMs) {
-    const savedMs = await savedUpTo();
-    if (savedMs === undefined || savedMs >= atMs || savedMs < clock.now() - withinMs - SAVED_WITHIN_MS) return;
-    await clock.sleep(LOOK_EVERY_MS, signal);
-    for (const catalogue of [backups.oplog, backups.stream]) catalogue.expire();
-  }
 }
 
 async function untilOplogSaved(context: RunbookContext, source: string, moment: Moment): Promise<void> {
@@ -198,6 +185,7 @@ async function withRedis(
   const redis: RedisRestore = {
     ...redisRestore({ ...asked, redisDatabase }, true),
     ...(asked.redisNewer === 'remove' && { removesNewer: true }),
+    ...(histories.every(({ base }) => !base?.functions) && { expectsNoFunctions: true }),
     time,
   };
   const bytesPerSecond = asked.rate === undefined ? null : asked.rate * 1e6;
@@ -211,6 +199,7 @@ async function withRedis(
   const upTo = mongo?.data.mongo?.replay?.upTo;
   const mode = mongo?.data.mongo?.mode ?? 'redis';
   const isAll = redis.conflict === 'replace' && (redis.keys ?? redis.database) === undefined;
+  const spare = time.replayOn ?? usualSpare();
   const warnings: readonly (Text | false)[] = [
     mongo === null && time.source !== undefined && text('warning.otherProfile', { profileId: time.source }),
     mongo !== null && bringsAllKeys(asked) && text('warning.redisToo'),
@@ -219,11 +208,13 @@ async function withRedis(
     time.stop === 'flushdb' && text('warning.time.flushdb'),
     histories.length > 1 && !time.stop && text('warning.time.shards'),
     upTo !== undefined && asked.redisUntil === undefined && text('warning.time.clocks', { moment: momentText(upTo) }),
-    text(redis.shiftsTimes ? 'warning.time.shifted' : 'warning.time.expired', {
-      withTtl: sum('keysWithTtl'),
-      keys: sum('keys'),
-    }),
-    text(redis.removesNewer ? 'warning.time.removes' : 'warning.time.keeps'),
+    sum('keysWithTtl') > 0 &&
+      text(redis.shiftsTimes ? 'warning.time.shifted' : 'warning.time.expired', {
+        withTtl: sum('keysWithTtl'),
+        keys: sum('keys'),
+      }),
+    redis.removesNewer === true && text('warning.time.removes'),
+    spare !== undefined && text('warning.spare', { name: spare }),
     own !== undefined &&
       redisDatabase === undefined &&
       time.stop !== 'flushdb' &&
@@ -244,6 +235,7 @@ async function withRedis(
       },
     ],
     warnings: [...(mongo?.warnings ?? []), ...warnings.filter((warning) => warning !== false)],
+    ...(spare !== undefined && { writesElsewhere: true }),
     wayBack: text(`wayBack.time.${wayBackOf(data)}`),
     data,
   };

@@ -25,7 +25,6 @@ import {
   type RedisRestore,
   type RestoreData,
 } from './choice.ts';
-import { inPlaceWarnings } from './in-place-warnings.ts';
 import { markWarnings } from './mark-warnings.ts';
 import { namesCreatedIn, planReplay } from './replay.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
@@ -300,23 +299,20 @@ async function warnings(context: RunbookContext, manifest: Manifest, data: Resto
   return [
     ...(profileId === profile.id ? [] : [text('warning.otherProfile', { profileId })]),
     ...(data.mongo && mongo?.unconfirmed ? [text('warning.unconfirmed')] : []),
-    ...(await inPlaceWarnings(context, manifest, data)),
-    ...(data.mongo?.replay && signsIn ? [replayWarning(data.mongo.replay)] : []),
+    ...(data.mongo?.mode === 'in-place' ? [inPlaceWarning(data.mongo)] : []),
     ...(data.mongo?.younger ? [text('warning.younger', { names: data.mongo.younger.join(', ') })] : []),
-    ...(data.mongo?.replay && (data.mongo.accounts || data.mongo.replay.everyDatabase)
+    ...(data.mongo?.replay && (data.mongo.accounts || (data.mongo.replay.everyDatabase && signsIn))
       ? [text('warning.replayAccounts')]
       : []),
     ...(data.mongo?.accounts ? [text('warning.accounts')] : []),
     ...(data.mongo?.lacksAdminAccounts ? [text('warning.accounts.admin')] : []),
-    ...(data.redis ? [text('warning.redis')] : []),
-    ...(data.redis && !data.redis.shiftsTimes && hasKeysWithTtl ? [text('warning.redisExpired')] : []),
     ...(nodes.some(({ keeps }) => keeps === 'nothing') && !data.redis?.saves ? [text('warning.redisNotKept')] : []),
     ...(data.redis?.shiftsTimes && hasKeysWithTtl ? [text('warning.redisTimes')] : []),
     ...(data.redis && !data.redis.functions && functionsIn(manifest) > 0 ? [text('warning.functions')] : []),
   ];
 }
 
-function replayWarning({ upTo, slices, isOfDump }: Replay): Text {
-  const moment = momentText(upTo);
-  return isOfDump ? text('warning.replayDump', { moment }) : text('warning.replay', { moment, slices: slices.length });
+function inPlaceWarning({ replay, keepOld }: NonNullable<RestoreData['mongo']>): Text {
+  const key = `warning.inPlace${replay ? '.until' : ''}${keepOld ? '' : '.dropped'}`;
+  return replay ? text(key, { moment: momentText(replay.upTo) }) : text(key);
 }

@@ -8,15 +8,19 @@ import { isOver } from '../../../backup/redis/restore/keys.ts';
 import { eachNewerKey, removeNewerKeys } from '../../../backup/redis/restore/newer-keys.ts';
 import type { OpenSet } from '../../../backup/set/open-set.ts';
 import { appError } from '../../../kit/app-error.ts';
-import type { ActStep, CheckStep, Foresight, StepContext } from '../../../runbook/runbook.ts';
+import type { ActStep, CheckStep, Foresight, StepContext, RunbookContext } from '../../../runbook/runbook.ts';
 import { check, journalledAct } from '../../parts.ts';
-import { keysChecks, redisTargetCheck } from './checks.ts';
+import { keysChecks, redisTargetCheck, roomCheck } from './checks.ts';
 import type { RestoreData } from './choice.ts';
 import { foreseeRedis } from './foresee.ts';
 import { functionsIn } from './plan.ts';
-import { forgetReplayed, prepareReplay, replayedSet, withRedisAt } from './redis-state.ts';
+import { forgetReplayed, prepareReplay, replayedSet, withRedisAt, MEMORY_PER_BYTE } from './redis-state.ts';
 import { compareRedis, keysOptions, lookAtRedis, restoreFunctions, restoreRedis } from './redis.ts';
 import { exactTimeText } from '../../../../shared/backups/moment.ts';
+import { planRedis } from '../../../backup/recovery/planner.ts';
+import { roomForKeys } from '../../../backup/redis/restore/room-for-keys.ts';
+import { readByTrial } from './trial.ts';
+import { usualSpare } from './spare-server.ts';
 
 export interface RedisSteps {
   readonly checks: readonly CheckStep[];
@@ -27,23 +31,29 @@ export interface RedisSteps {
 
 export function redisAtTime(asked: RestoreData, time: RedisTime): RedisSteps {
   const data = { ...asked, fetchFrom: null };
-  const { conflict, functions, removesNewer } = data.redis!;
+  const { conflict, functions, removesNewer, expectsNoFunctions } = data.redis!;
   const replayed = (context: StepContext): Promise<OpenSet> => replayedSet(context, time, context.runId);
   const onReplayed = (step: ActStep): ActStep => ({
     ...step,
     act: async (context) => step.act(reading(context, await replayed(context))),
   });
   const hasFunctions = async (context: StepContext) => context.recorded(LIBRARIES) !== 0;
+  const keys = restoreRedis(data);
+  /** Libraries that only the stream has loaded come with the keys. */
+  const withFunctions: ActStep['act'] = async (context) => {
+    if (functions && expectsNoFunctions && (await hasFunctions(context))) await restoreFunctions(data).act(context);
+    return keys.act(context);
+  };
   return {
-    checks: [redisTargetCheck(), replayCheck(time)],
+    checks: [redisTargetCheck(), replayCheck(time), roomAtTimeCheck(data, time)],
     preparing: [replayRedis(data, time), ...(conflict === 'fail' ? [onReplayed(lookAtRedis(data))] : [])],
     writing: [
       ...[
-        { ...restoreRedis(data), foresee: foresee(data, time) },
+        { ...keys, act: withFunctions, foresee: foresee(data, time) },
         compareRedis(data),
         ...(removesNewer ? [removeNewer(data)] : []),
       ].map(onReplayed),
-      ...(functions ? [{ ...onReplayed(restoreFunctions(data)), when: hasFunctions }] : []),
+      ...(functions && !expectsNoFunctions ? [{ ...onReplayed(restoreFunctions(data)), when: hasFunctions }] : []),
       forget(),
     ],
   };
@@ -52,7 +62,7 @@ export function redisAtTime(asked: RestoreData, time: RedisTime): RedisSteps {
 const LIBRARIES = 'redis-libraries';
 
 /** Whichever backup a step opens, it gets this one. */
-function reading(context: StepContext, set: OpenSet): StepContext {
+function reading<Context extends RunbookContext>(context: Context, set: OpenSet): Context {
   return { ...context, backups: { ...context.backups, open: async () => set, manifestOf: async () => set.manifest } };
 }
 
@@ -60,6 +70,26 @@ const replayCheck = (time: RedisTime): CheckStep =>
   check('redisReplay', async (context) => {
     const { server, version } = (await prepareReplay(context, time)).program;
     return { ok: true, text: text('redisReplay.ok', { server: `${server} ${version}` }) };
+  });
+
+/** It replays only if the full backup and the stream together might not fit. A plan writes to no spare server. */
+const roomAtTimeCheck = (data: RestoreData, time: RedisTime): CheckStep =>
+  check('redisRoom', async (context) => {
+    const { histories } = await planRedis(context.backups, context.profile.id, time, context.signal);
+    const { manifest } = histories[0]!.set;
+    const nodes = await roomForKeys({ redis: context.redis!, manifest, set: null, isChosen: () => true });
+    if (nodes.length === 0) return { ok: true, text: text('redisRoom.unlimited') };
+    const grownBytes = MEMORY_PER_BYTE * histories.reduce((sum, { streamBytes }) => sum + streamBytes, 0);
+    const least = nodes.reduce((a, b) => (a.freeBytes - a.needBytes <= b.freeBytes - b.needBytes ? a : b));
+    const needBytes = Math.ceil(least.needBytes + grownBytes);
+    if (needBytes <= least.freeBytes) return { ok: true, text: text('redisRoom.ok', { ...least, needBytes }) };
+    const bytes =
+      (time.replayOn ?? usualSpare())
+        ? Infinity
+        : histories.reduce((sum, { base }) => sum + (base?.memoryBytes ?? 0), grownBytes);
+    return readByTrial(context, bytes, (own) =>
+      withRedisAt(own, time, (set) => roomCheck(data).read(reading(own, set))),
+    );
   });
 
 const replayRedis = (data: RestoreData, time: RedisTime): ActStep =>

@@ -17,8 +17,10 @@ import type { RedisProgram } from '../../../scratch/redis-programs.ts';
 import type { OpenScratchOptions } from '../../../scratch/scratch-targets.ts';
 import { compilePattern } from '../../../redis/keys/key-pattern.ts';
 import { planRedis } from '../../../backup/recovery/planner.ts';
+import { onSpare, requireSpare, usualSpare, type SpareContext } from './spare-server.ts';
+import { requireSendable } from '../../../backup/redis/replay/send-shard.ts';
 
-export type ReplayContext = Pick<RunbookContext, 'backups' | 'scratch' | 'profile' | 'clock' | 'signal'>;
+export type ReplayContext = Pick<RunbookContext, 'backups' | 'clock'> & SpareContext;
 
 /** What keys take in memory, by their bytes in an RDB. */
 export const MEMORY_PER_BYTE = 2.5;
@@ -29,22 +31,25 @@ const BUILT_IN_MODULE = 'vectorset';
 
 export interface Replayer {
   readonly histories: readonly ShardHistory[];
+  /** Of a spare server it has no path. */
   readonly program: RedisProgram;
+  /** The connection of the spare server that replays. Absent: a temporary one does. */
+  readonly spare?: string;
 }
 
 /** Reads no stream, so a plan can afford it. Throws `bad_request` in a gap, `not_found` without a fitting server, and `limited`. */
 export async function prepareReplay(context: ReplayContext, time: RedisTime): Promise<Replayer> {
   const { backups, profile, signal } = context;
-  return replayerFor(context, (await planRedis(backups, profile.id, time, signal)).histories);
+  return replayerFor(context, (await planRedis(backups, profile.id, time, signal)).histories, time.replayOn);
 }
 
-async function replayerFor({ scratch }: ReplayContext, histories: readonly ShardHistory[]): Promise<Replayer> {
-  const origins = await Promise.all(histories.map(originOf));
-  const program = await scratch.programFor(origins.reduce((a, b) => (isOlder(a.version, b.version) ? b : a)));
-  const modules = new Set(histories.flatMap(({ base }) => Object.keys(base?.modules ?? {})));
-  modules.delete(BUILT_IN_MODULE);
-  if (modules.size > 0 && !program.isNamed)
-    throw appError('not_found', 'backup.replay-needs-modules', { modules: [...modules].join(', ') });
+async function replayerFor(
+  context: ReplayContext,
+  histories: readonly ShardHistory[],
+  spare = usualSpare(),
+): Promise<Replayer> {
+  const { scratch } = context;
+  const wanted = (await Promise.all(histories.map(originOf))).reduce((a, b) => (isOlder(a.version, b.version) ? b : a));
   const sizes = histories.map(({ set, base, streamBytes }) => {
     const file = set.manifest.files.find(({ path }) => path === base?.file);
     const baseBytes = file?.chunks?.plainBytes ?? file?.sizeBytes ?? 0;
@@ -53,8 +58,18 @@ async function replayerFor({ scratch }: ReplayContext, histories: readonly Shard
   const diskBytes = sizes.reduce((sum, { disk }) => sum + disk, 0);
   const memoryBytes = Math.ceil(Math.max(...sizes.map(({ memory }) => memory)));
   const { diskBytes: freeDisk, memoryBytes: freeMemory } = await scratch.room();
-  if (freeDisk < diskBytes || freeMemory < memoryBytes)
+  if (freeDisk < diskBytes || (spare === undefined && freeMemory < memoryBytes))
     throw appError('limited', 'backup.replay-needs-room', { diskBytes, memoryBytes, freeDisk, freeMemory });
+  if (spare !== undefined) {
+    for (const history of histories) requireSendable(history);
+    const release = await requireSpare(context, spare, wanted, memoryBytes);
+    return { histories, program: { ...release, path: '', isNamed: true }, spare };
+  }
+  const program = await scratch.programFor(wanted);
+  const modules = new Set(histories.flatMap(({ base }) => Object.keys(base?.modules ?? {})));
+  modules.delete(BUILT_IN_MODULE);
+  if (modules.size > 0 && !program.isNamed)
+    throw appError('not_found', 'backup.replay-needs-modules', { modules: [...modules].join(', ') });
   return { histories, program };
 }
 
@@ -64,17 +79,15 @@ interface Watching extends Pick<ReplayOptions, 'onShards'> {
 
 /** Keeps the result under `name` until `forgetReplayed`, and replays only if it is not there. */
 export async function replayedSet(context: ReplayContext, time: RedisTime, name: string, watching: Watching = {}) {
-  const { backups, profile, scratch, clock, signal } = context;
+  const { backups, profile, scratch, signal } = context;
   const folder = scratch.workFolder(name);
   const { histories } = await planRedis(backups, profile.id, time, signal);
   const kept = await openReplayed(folder, histories[0]!.set);
   if (kept) return kept;
   for (let tries = 1; ; tries += 1) {
-    const { histories, program } = await prepareReplay(context, time);
-    const withServer: ReplayOptions['withServer'] = (use, onFolder) =>
-      onScratch(context, program, use, { onFolder, ...(watching.onWaiting && { onWaiting: watching.onWaiting }) });
+    const replayer = await prepareReplay(context, time);
     try {
-      return await replayShards(histories, { ...watching, time, folder, withServer, clock, signal });
+      return await replay(context, replayer, { ...watching, time, folder });
     } catch (error) {
       // Continuous backup merges slices meanwhile, and removes those that it has merged.
       if (tries === MAX_TRIES || !(error instanceof AppError) || error.code !== 'not_found') throw error;
@@ -88,14 +101,24 @@ export async function replayedWhole(
   context: ReplayContext,
   histories: readonly ShardHistory[],
   name: string,
+  replayOn?: string,
 ): Promise<OpenSet> {
-  const { scratch, clock, signal } = context;
-  const { program } = await replayerFor(context, histories);
-  const withServer: ReplayOptions['withServer'] = (use, onFolder) => onScratch(context, program, use, { onFolder });
-  return replayShards(histories, {
-    time: { atMs: END_OF_TIME_MS },
-    folder: scratch.workFolder(name),
+  const replayer = await replayerFor(context, histories, replayOn);
+  return replay(context, replayer, { time: { atMs: END_OF_TIME_MS }, folder: context.scratch.workFolder(name) });
+}
+
+function replay(
+  context: ReplayContext,
+  replayer: Replayer,
+  { onWaiting, ...options }: Watching & Pick<ReplayOptions, 'time' | 'folder'>,
+): Promise<OpenSet> {
+  const { clock, signal } = context;
+  const withServer: ReplayOptions['withServer'] = (use, onFolder) =>
+    onReplayer(context, replayer, use, { onFolder, ...(onWaiting && { onWaiting }) });
+  return replayShards(replayer.histories, {
+    ...options,
     withServer,
+    isSpare: replayer.spare !== undefined,
     clock,
     signal,
   });
@@ -105,12 +128,14 @@ export function forgetReplayed({ scratch }: Pick<ReplayContext, 'scratch'>, name
   return removePath(scratch.workFolder(name));
 }
 
-async function onScratch<Result>(
-  { scratch, signal }: ReplayContext,
-  redisProgram: RedisProgram,
+async function onReplayer<Result>(
+  context: ReplayContext,
+  { program: redisProgram, spare }: Replayer,
   use: (redis: RedisAccess) => Promise<Result>,
   told: Partial<Pick<OpenScratchOptions, 'onWaiting' | 'onFolder'>> = {},
 ): Promise<Result> {
+  if (spare !== undefined) return onSpare(context, spare, redisProgram, use, told.onFolder);
+  const { scratch, signal } = context;
   const kinds = { redis: true, mongo: false, allowsDebug: true };
   const target = await scratch.open({ ...kinds, redisProgram, signal, onWaiting: () => undefined, ...told });
   try {
@@ -142,7 +167,7 @@ export function keyAt<Result>(
   read: (redis: RedisAccess, node: string) => Promise<Result>,
 ): Promise<Result> {
   return withRedisAt(context, time, async (set) =>
-    onScratch(context, (await prepareReplay(context, time)).program, async (redis) => {
+    onReplayer(context, await prepareReplay(context, time), async (redis) => {
       const chosen = { filter: (name: Uint8Array) => key.equals(name), database, shiftsToMs: context.clock.now() };
       const how = { form: null, conflict: 'replace', onAgain: () => undefined } as const;
       await restoreKeys({ ...allKeysOf(context, redis, set), ...chosen, ...how });

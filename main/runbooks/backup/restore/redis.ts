@@ -23,11 +23,13 @@ import type { RedisRestore, RestoreData } from './choice.ts';
 import { foreseeRedis } from './foresee.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { compilePattern } from '../../../redis/keys/key-pattern.ts';
+import { withoutClientWrites } from './client-writes.ts';
 
 /** More than this share of keys that are not as in the set cannot be clients writing meanwhile. */
 const MAX_CHANGED_SHARE = 0.05;
 /** Keys evicted on each node before the first was restored. */
 const EVICTED = 'redis-evicted-before';
+const BEGUN_MS = 'redis-begun-ms';
 
 export async function keysOptions(
   context: StepContext,
@@ -95,6 +97,7 @@ export const restoreRedis = (data: RestoreData): ActStep => {
     async act(context) {
       const wasBegun = context.recorded('redis-begun') === true;
       await context.record('redis-begun', true);
+      if (!wasBegun) await context.record(BEGUN_MS, Math.floor(context.clock.now()));
       // After a crash, keys that exist may be those this very run has written.
       const policy = wasBegun && conflict === 'fail' ? 'skip' : conflict;
       const redis = context.redis!;
@@ -134,12 +137,17 @@ export const compareRedis = (data: RestoreData): ActStep =>
     ],
     cancellable: true,
     async act(context) {
-      const { compared, missing, missingExample, otherTtl, otherValue, sampled, example } = await compareKeys(
-        await keysOptions(context, data),
-      );
+      const found = await compareKeys(await keysOptions(context, data));
       const skipped = Number(context.recorded('redis-skipped') ?? 0);
       const left = Number(context.recorded('redis-left') ?? 0);
       const evicted = await evictedSince(context);
+      // Of a key that stayed as it was, the time and the value may differ.
+      const mayDiffer = 2 * (skipped + left);
+      // The stream shows an eviction as it shows a client's DEL.
+      const asksStream = evicted === 0 && (found.missing > left || found.otherTtl + found.otherValue > mayDiffer);
+      const { compared, missing, missingExample, otherTtl, otherValue, sampled, example, written } = asksStream
+        ? await withoutClientWrites(context, found, Number(context.recorded(BEGUN_MS) ?? context.clock.now()))
+        : { ...found, written: 0 };
       const different = missing + otherTtl + otherValue;
       if (evicted > 0)
         await context.missing(
@@ -155,8 +163,9 @@ export const compareRedis = (data: RestoreData): ActStep =>
           example === null ? text('redis.absent', { absent }) : text('redis.absentNamed', { absent, example }),
         );
       }
-      // Of a key that stayed as it was, the time and the value may differ.
-      const explained = 2 * (skipped + left) + evicted;
+      if (otherTtl + otherValue > mayDiffer)
+        await context.missing('redis-different', text('redis.different', { example: example ?? '?' }));
+      const explained = mayDiffer + evicted;
       // The server checked each value's checksum when it took it, so another value points to clients and not to damage.
       if (missing + otherTtl - explained > Math.max(1, compared * MAX_CHANGED_SHARE)) {
         throw appError(
@@ -166,10 +175,15 @@ export const compareRedis = (data: RestoreData): ActStep =>
           { details: { missing, otherTtl, otherValue } },
         );
       }
-      await context.record('redis-equal', different + skipped === 0 && context.recorded('redis-in-part') !== true);
+      await context.record(
+        'redis-equal',
+        different + skipped + written === 0 && context.recorded('redis-in-part') !== true,
+      );
       await context.record('redis-uncompared', compared > 0 && sampled === 0);
       const isKept = data.redis!.conflict === 'skip' && skipped > 0 && left + evicted === 0 && different <= 2 * skipped;
       await context.record('redis-kept', isKept);
+      await context.record('redis-written', written > 0 && different === 0);
+      if (written > 0 && different === 0) return text('redisCompare.clients', { compared, written });
       const reading = isKept
         ? 'kept'
         : different === 0
@@ -199,7 +213,7 @@ function lacksAskedFunctions({ manifest }: OpenSet, { keys, database }: RedisRes
 const keysIn = (left: readonly LeftKeys[]): number => left.reduce((sum, { keys }) => sum + keys, 0);
 
 /** By node; nothing of one that does not tell. */
-async function evictedOn(redis: RedisAccess): Promise<Readonly<Record<string, number>>> {
+export async function evictedOn(redis: RedisAccess): Promise<Readonly<Record<string, number>>> {
   const counts = await Promise.all(
     (await primariesOf(redis)).map(async ({ id }) => {
       const info = parseInfo(String(await redis.command(id, ['INFO', 'stats']).catch(() => '')));

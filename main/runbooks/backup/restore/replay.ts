@@ -195,7 +195,7 @@ async function verifySlice(context: RunbookContext, slice: OpenSlice): Promise<n
   }
 }
 
-function openPlanned(
+export function openPlanned(
   { backups: { oplog }, profile, signal }: RunbookContext,
   { source }: Replay,
   slice: PlannedSlice,

@@ -6,7 +6,7 @@ import { dataFilesOf } from '../../../backup/mongo/collections/data-files.ts';
 import { isAccounts } from '../../../backup/mongo/collections/names.ts';
 import type { SetStore } from '../../../backup/stores/set-store.ts';
 import { defineRunbook, type ActStep, type Step, type StepContext } from '../../../runbook/runbook.ts';
-import { mongoTargetCheck, needsOfRestore, rightsCheck } from '../../mongo/primary.ts';
+import { mongoTargetCheck, needsOfRestore, rightsCheck, needsOfReplay } from '../../mongo/primary.ts';
 import { journalledAct, wordsIn } from '../../parts.ts';
 import { damagedSet, fetchSet, forgetFetched, openChosen, readBytes, setCheck } from '../stored-set.ts';
 import { mongoFormCheck, redisChecks } from './checks.ts';
@@ -20,6 +20,7 @@ import { plan } from './plan-time.ts';
 import { redisAtTime, type RedisSteps } from './redis-at-time.ts';
 import { compareRedis, lookAtRedis, restoreFunctions, restoreRedis, saveRedis } from './redis.ts';
 import { replayMongo, verifySlices } from './replay.ts';
+import { ttlCheck } from './ttl-check.ts';
 
 export const backupRestore = defineRunbook({
   id: 'backup.restore',
@@ -55,8 +56,13 @@ export const backupRestore = defineRunbook({
       ...(mongo
         ? [
             mongoTargetCheck(),
-            rightsCheck(needsOfRestore(targetDatabases(mongo), inPlace, mongo.hasOplog)),
+            rightsCheck(
+              mongo.replay
+                ? needsOfReplay(targetDatabases(mongo), inPlace)
+                : needsOfRestore(targetDatabases(mongo), inPlace, mongo.hasOplog),
+            ),
             mongoFormCheck(data, mongo),
+            ...(mongo.checksTtl ? [ttlCheck(data)] : []),
           ]
         : []),
       ...(keys?.checks ?? []),
@@ -155,6 +161,7 @@ const markProven = ({ set, fetchFrom, isWhole, mongo, redis }: RestoreData): Act
     if (isProof) return text(mongo?.lacksAdminAccounts ? 'prove.noAdminAccounts' : 'prove.done');
     if (isMissing) return text('prove.missing');
     if (isMongoEqual && context.recorded('redis-kept') === true) return text('prove.kept.keys');
+    if (isMongoEqual && context.recorded('redis-written') === true) return text('prove.clients');
     if (!isMongoEqual || !isRedisEqual) return text('prove.differs');
     if (isUncompared) return text('prove.uncompared');
     return text(keepsFunctions ? 'prove.kept.functions' : 'prove.part');

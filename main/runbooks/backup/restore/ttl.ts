@@ -13,7 +13,7 @@ import type { MadeCollection, RestoreData } from './choice.ts';
 import { isUnauthorized } from '../../../mongo/errors.ts';
 
 /** The TTL monitor runs once a minute, and may fall somewhat behind. */
-const OVERDUE_MS = 10 * 60_000;
+export const OVERDUE_MS = 10 * 60_000;
 
 const SUSPENDED = 'ttl-suspended';
 

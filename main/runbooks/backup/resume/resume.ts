@@ -46,7 +46,7 @@ export const backupResume = defineRunbook({
         after: text(data.mongo && data.redis ? 'change.all' : data.mongo ? 'change.mongo' : 'change.redis'),
       })),
       warnings: [
-        ...(data.mongo ? await consistencyWarnings(context, data) : []),
+        ...(data.mongo ? ((await consistencyWarnings(context, data)) ?? []) : []),
         ...(kept.redis !== null && data.mongo ? [text('warning.apart', { at: redisTime(kept) })] : []),
         ...(data.redis && kept.redis === null ? [text('warning.redis')] : []),
       ],

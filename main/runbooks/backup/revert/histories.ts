@@ -29,7 +29,7 @@ import type { MongoSelection, RedisSelection } from '../../../backup/revert/sele
 import { appError } from '../../../kit/app-error.ts';
 import { atOnce } from '../../../kit/at-once.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
-import { untilSaved } from '../restore/plan-time.ts';
+import { untilSaved } from '../restore/until-saved.ts';
 import { forgetReplayed, replayedWhole } from '../restore/redis-state.ts';
 import type { AskedRevert } from './parameters.ts';
 import { timeAsked } from './selections.ts';

@@ -21,11 +21,11 @@ const MIN_SHARE = 0.5;
 /** What the last plan said of the window. It crosses the limit by itself, and a start with another warning than its plan would be refused. */
 const wasWindowShort = new WeakMap<MongoAccess, boolean>();
 
-/** None if the servers cannot be asked now: the checks say that. */
+/** Null if the servers cannot be asked now: the checks say that. */
 export async function consistencyWarnings(
   { mongo, isConfirmed }: RunbookContext,
   { mongoFrom }: TakeData,
-): Promise<readonly Text[]> {
+): Promise<readonly Text[] | null> {
   try {
     const { reading, member, client } = await mongoSource(mongo!, mongoFrom);
     if (reading.summary.mode !== 'replica-set') return [text('warning.standalone')];
@@ -35,10 +35,10 @@ export async function consistencyWarnings(
       const isShort = (isConfirmed && wasWindowShort.get(mongo!)) ?? (await isWindowShort(client));
       wasWindowShort.set(mongo!, isShort);
       if (isShort) return [...ofShard, text('warning.shortOplog')];
-      return ofShard.length > 0 ? ofShard : [text('warning.mongo')];
+      return ofShard;
     });
   } catch (error) {
-    if (error instanceof AppError) return [];
+    if (error instanceof AppError) return null;
     throw error;
   }
 }

@@ -1,17 +1,18 @@
 // Takes one set: MongoDB as mongodump writes it, Redis as one RDB per shard, and a manifest over all of it. Only reads the
 // servers. A set that did not finish is never listed as one.
 
-import { text } from '../../../../shared/text.ts';
-import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
+import { text, someOf, type Text } from '../../../../shared/text.ts';
+import { defineRunbook, type Step, type RunbookContext } from '../../../runbook/runbook.ts';
 import { wordsIn } from '../../parts.ts';
 import { copyTaken, keyCheck, othersCheck, readBack, storeCheck, verifyListed } from '../new-set.ts';
 import { copyCheck } from '../stored-set.ts';
-import { coverageCheck, mongoCheck, spaceCheck } from './checks.ts';
+import { coverageCheck, mongoCheck, spaceCheck, mongoBytes, redisBytes } from './checks.ts';
 import { compareSize } from './compare-size.ts';
 import { consistencyWarnings } from './consistency.ts';
 import { holdsOfTake, prepareTake, TAKE_FIELDS, TakeParameters, type TakeData } from './plan.ts';
 import { takeMongo, takeRedis } from './read-servers.ts';
 import { failedBefore, finishSet } from './unfinished.ts';
+import type { Measure } from '../../../../shared/model/run.ts';
 
 export const backupTake = defineRunbook({
   id: 'backup.take',
@@ -25,13 +26,21 @@ export const backupTake = defineRunbook({
     const { data, stores } = await prepareTake(context, parameters);
     const { mongo, redis } = data;
     const failed = await failedBefore(context, data);
+    const inconsistencies = mongo ? await consistencyWarnings(context, data) : null;
+    const signsIn = (context.profile.mongo?.username ?? context.profile.mongo?.signIn) !== undefined;
+    const what = mongo && redis ? 'all' : mongo ? 'mongo' : 'redis';
+    const places = { stores: someOf(stores.map(({ id }) => id)) };
     return {
       title: text('plan.title'),
+      outcome: {
+        sentence: text(`outcome.${what}${inconsistencies?.length === 0 ? '.consistent' : ''}`, places),
+        figures: context.isConfirmed ? [] : await sizesOf(context, data),
+      },
       changes: [
         ...stores.map(({ place }) => ({
           where: place,
           now: text('change.now'),
-          after: text(mongo && redis ? 'change.all' : mongo ? 'change.mongo' : 'change.redis'),
+          after: text(`change.${what}`),
         })),
         ...failed.map(({ name, sizeBytes }) => ({
           where: `${stores[0]!.place}/${name}`,
@@ -40,12 +49,11 @@ export const backupTake = defineRunbook({
         })),
       ],
       warnings: [
-        ...(mongo ? await consistencyWarnings(context, data) : []),
+        ...(inconsistencies ?? []),
         ...(data.parts === undefined ? [] : [text('warning.parts', { parts: data.parts })]),
         ...(data.encrypts ? [text('warning.encrypted')] : []),
-        ...(mongo ? [text('warning.pause')] : []),
-        ...(mongo && data.mongoAccounts === 'databases' ? [text('warning.adminAccounts')] : []),
-        ...(redis ? [text(data.redisBy === 'scan' ? 'warning.redisScan' : 'warning.redis')] : []),
+        ...(mongo && signsIn && data.mongoAccounts === 'databases' ? [text('warning.adminAccounts')] : []),
+        ...(redis ? [redisWarning(data)] : []),
       ],
       wayBack: text('wayBack'),
       data,
@@ -59,6 +67,20 @@ export const backupTake = defineRunbook({
     ...actsOfTake(data),
   ],
 });
+
+/** A size that cannot be read is left out: the checks say why. */
+async function sizesOf(context: RunbookContext, { mongo, redis }: TakeData): Promise<readonly Measure[]> {
+  const sizes = await Promise.allSettled([mongo ? mongoBytes(context) : 0, redis ? redisBytes(context) : 0]);
+  const labels = [text('outcome.mongoBytes'), text('outcome.redisBytes')];
+  return sizes.flatMap((size, index) =>
+    size.status === 'fulfilled' && size.value > 0 ? [{ label: labels[index]!, value: size.value, unit: 'bytes' }] : [],
+  );
+}
+
+function redisWarning({ redisBy, commands }: TakeData): Text {
+  if (redisBy === 'scan') return text('warning.redisScan');
+  return text(commands.redis.length === 1 ? 'warning.fork' : 'warning.redis');
+}
 
 export const checksOfTake = (data: TakeData): readonly Step[] => [
   storeCheck(data),

@@ -1,0 +1,80 @@
+// Checks before the day all that a restore to the last saved time would need. The errors reach the status file, which is not encrypted, so
+// they name no data.
+
+import type { ContinuousSide } from '../../../shared/model/continuous.ts';
+import { joinedWords } from '../../../shared/text.ts';
+import { entriesOf } from '../../backup/mongo/oplog/entries.ts';
+import { openSlice } from '../../backup/mongo/oplog/open-slice.ts';
+import { survey } from '../../backup/mongo/oplog/survey.ts';
+import { readCoverage } from '../../backup/read-coverage.ts';
+import { planMongo } from '../../backup/recovery/planner.ts';
+import { deniedCommands } from '../../backup/redis/restore/target.ts';
+import { readRedisCoverage } from '../../backup/redis/stream/read-stream.ts';
+import { damagedBy } from '../../backup/set/errors.ts';
+import { sumOf } from '../../backup/set/files.ts';
+import { appError } from '../../kit/app-error.ts';
+import { isUnauthorized } from '../../mongo/errors.ts';
+import type { RunbookContext } from '../../runbook/runbook.ts';
+import { prepareReplay, withRedisAt } from '../../runbooks/backup/restore/redis-state.ts';
+import { missingRights, needsOfReplay, onPrimary } from '../../runbooks/mongo/primary.ts';
+import { inBackground } from '../../scratch/in-background.ts';
+
+/** Throws what is missing: files, the key, privileges, room or a server. `readsWrites`: it also goes through all writes since the full backup. */
+export function requireRestorable(context: RunbookContext, side: ContinuousSide, readsWrites: boolean): Promise<void> {
+  return (side === 'mongo' ? requireMongo : requireRedis)(context, readsWrites);
+}
+
+async function requireRedis(context: RunbookContext, readsWrites: boolean): Promise<void> {
+  const span = (await readRedisCoverage(context.backups, context.profile.id)).spans.at(-1);
+  if (span === undefined) return;
+  const time = { atMs: span.toMs, ...(span.branch && { branch: span.branch }) };
+  const { histories } = await prepareReplay(context, time);
+  await requireComplete(context, histories[0]!.set.manifest.id);
+  const denied = await deniedCommands(context.redis!);
+  if (denied.length > 0) throw appError('denied', 'backup.restore-needs-rights', { missing: denied.join(', ') });
+  if (readsWrites) await inBackground(context, (own) => withRedisAt(own, time, async () => undefined));
+}
+
+async function requireMongo(context: RunbookContext, readsWrites: boolean): Promise<void> {
+  const { backups, profile, signal } = context;
+  const span = (await readCoverage(backups, profile.id)).spans.at(-1);
+  if (span === undefined) return;
+  const { set, slices, moment, branch } = await planMongo(backups, profile.id, {
+    moment: span.to,
+    branch: span.branch,
+  });
+  const { mongo, files } = (await backups.open(set.id, { signal })).manifest;
+  await requireComplete(context, set.id);
+  await onPrimary(async (_, client) => {
+    // Either way of restoring will do.
+    const inPlace = await missingRights(client, needsOfReplay(mongo!.databases, true));
+    const beside = inPlace?.length ? await missingRights(client, needsOfReplay([], false)) : null;
+    if (beside?.length) throw appError('denied', 'backup.restore-needs-rights', { missing: joinedWords(beside) });
+    const stats = await client
+      .db('admin')
+      .stats()
+      .catch((error: unknown) => {
+        if (!isUnauthorized(error)) throw error;
+      });
+    const freeBytes = stats && Number(stats['fsTotalSize']) - Number(stats['fsUsedSize']);
+    const bytes = sumOf(files.filter(({ path }) => path.startsWith('mongo/')));
+    if (freeBytes !== undefined && freeBytes < bytes)
+      throw appError('limited', 'backup.restore-needs-disk', { bytes, freeBytes });
+  })(context);
+  if (!readsWrites) return;
+  const from = { oplog: backups.oplog, profileId: profile.id, signal };
+  const opened = await Promise.all(slices.map((slice) => openSlice(from, { ...slice, branch })));
+  const pace = async (): Promise<void> => signal.throwIfAborted();
+  await survey(
+    entriesOf(
+      opened.map((slice) => ({ ...slice, pace })),
+      moment,
+    ),
+    set.moment,
+  );
+}
+
+async function requireComplete({ backups }: RunbookContext, setId: string): Promise<void> {
+  const missing = await (await backups.holderOf(setId)).incompleteness(setId);
+  if (missing !== null) throw damagedBy(missing);
+}

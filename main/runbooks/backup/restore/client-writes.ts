@@ -1,0 +1,90 @@
+// Clients go on writing during a restore. The saved replication stream shows which of the keys that differ afterwards they have changed.
+
+import { runsOf, type StreamRun } from '../../../../shared/backups/stream-runs.ts';
+import { AppError } from '../../../../shared/errors.ts';
+import { CommandCursor } from '../../../backup/redis/replay/command-cursor.ts';
+import type { ComparedKeys, KeyDifference } from '../../../backup/redis/restore/compare-keys.ts';
+import { nameOfKey } from '../../../backup/redis/restore/keys.ts';
+import { readRedisSlices, readShardStream } from '../../../backup/redis/stream/read-stream.ts';
+import type { RunbookContext } from '../../../runbook/runbook.ts';
+import { SAVED_WITHIN_MS, untilSaved } from './until-saved.ts';
+
+/** Any of their arguments may be a key that they change. Every other command changes its first. */
+const SEVERAL_KEYS = /^(DEL|UNLINK|MSET.*|RENAME.*|COPY|[LS]MOVE|RPOPLPUSH|BITOP|SORT|GEORADIUS.*|XGROUP)$/;
+/** Another console's clock may have noted the times. */
+const MARGIN_MS = 2000;
+
+/** The comparison without the keys that clients have written since they were restored. `written`: how many those are. */
+export async function withoutClientWrites(
+  context: RunbookContext,
+  found: ComparedKeys,
+  sinceMs: number,
+): Promise<ComparedKeys & { readonly written: number }> {
+  const written = await readWritten(context, found.differences, sinceMs).catch((error: unknown) => {
+    if (!(error instanceof AppError) || context.signal.aborted) throw error;
+    return new Set<KeyDifference>(); // the differences then stay unexplained
+  });
+  const differences = found.differences.filter((each) => !written.has(each));
+  const left = (kind: KeyDifference['kind']): number =>
+    found[kind] - [...written].filter((each) => each.kind === kind).length;
+  const nameOf = (first: KeyDifference | undefined): string | null => (first ? nameOfKey(first.key) : null);
+  return {
+    ...found,
+    differences,
+    missing: left('missing'),
+    otherTtl: left('otherTtl'),
+    otherValue: left('otherValue'),
+    example: nameOf(differences[0]),
+    missingExample: nameOf(differences.find(({ kind }) => kind === 'missing')),
+    written: new Set([...written].map(({ database, key }) => `${database} ${key.toString('latin1')}`)).size,
+  };
+}
+
+async function readWritten(
+  context: RunbookContext,
+  differences: readonly KeyDifference[],
+  sinceMs: number,
+): Promise<ReadonlySet<KeyDifference>> {
+  const { backups, profile, clock, signal } = context;
+  const slices = () => readRedisSlices(backups.stream, profile.id);
+  backups.stream.expire();
+  // The restore's own writes may keep the saving busy.
+  await untilSaved(context, clock.now(), 5 * SAVED_WITHIN_MS, async () => {
+    const savedMs = (await slices()).reduce((latest, { upToMs }) => Math.max(latest, upToMs), 0);
+    return savedMs > sinceMs || savedMs > clock.now() - SAVED_WITHIN_MS ? savedMs : undefined;
+  });
+  const byName = Map.groupBy(differences, ({ key }) => key.toString('latin1'));
+  const written = new Set<KeyDifference>();
+  for (const run of runsOf(await slices()).filter(({ toMs }) => toMs >= sinceMs)) {
+    const offset = commandEndBefore(run, sinceMs - MARGIN_MS);
+    const cursor = new CommandCursor();
+    /** Unknown until the stream selects one. */
+    let selected: number | undefined;
+    for await (const { atMs, bytes, renamed } of readShardStream(
+      backups.stream,
+      { offset, pieces: run.pieces },
+      { signal },
+    )) {
+      if (renamed) cursor.rename(renamed);
+      for (cursor.begin(bytes); cursor.next();) {
+        const [{ name }, [, ...words]] = [cursor, cursor.words()];
+        if (name === 'SELECT') selected = Number(words[0]);
+        if (atMs < sinceMs || /^(SELECT|S?PUBLISH)$/.test(name)) continue;
+        const named = (SEVERAL_KEYS.test(name) ? words : words.slice(0, 1)).flatMap(
+          (key) => byName.get(key.toString('latin1')) ?? [],
+        );
+        for (const each of named.filter(({ database }) => (selected ?? database) === database)) {
+          // What a client wrote before the key was restored explains nothing.
+          if (name.startsWith('RESTORE')) written.delete(each);
+          else written.add(each);
+        }
+      }
+    }
+  }
+  return written;
+}
+
+function commandEndBefore({ pieces, from }: StreamRun, atMs: number): number {
+  const last = pieces.findLast(({ toMs }) => toMs < atMs);
+  return last ? Math.max(from, Math.min(last.resumeAt, last.to)) : from;
+}

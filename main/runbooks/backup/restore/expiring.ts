@@ -1,0 +1,136 @@
+// Counts for a plan what has expired by now, from the full backup. For a later point in time it assumes that the data then was as far from
+// its expiry as the backup's was. A plan must come quickly, so it reads only so much.
+
+import { msOfMoment } from '../../../../shared/backups/moment.ts';
+import { eachField, fieldsOf, type RawField } from '../../../backup/mongo/bson/bson.ts';
+import { DocumentSplitter } from '../../../backup/mongo/bson/split-documents.ts';
+import { dataFilesOf } from '../../../backup/mongo/collections/data-files.ts';
+import { ttlRulesOf } from '../../../backup/mongo/collections/expiry.ts';
+import { namespaceOf, placeOf } from '../../../backup/mongo/collections/names.ts';
+import { entriesOf } from '../../../backup/mongo/oplog/entries.ts';
+import { readMetadata } from '../../../backup/mongo/restore/load-collection.ts';
+import { RdbReader } from '../../../backup/redis/rdb/rdb-reader.ts';
+import type { OpenSet } from '../../../backup/set/open-set.ts';
+import { readFile } from '../../../backup/set/read-file.ts';
+import { atOnce } from '../../../kit/at-once.ts';
+import { BSONType, entriesOf as fieldsIn } from '../../../mongo/values/documents.ts';
+import { compilePattern } from '../../../redis/keys/key-pattern.ts';
+import type { RunbookContext } from '../../../runbook/runbook.ts';
+import { openChosen } from '../stored-set.ts';
+import { collectionsOf, type RedisRestore, type RestoreData } from './choice.ts';
+import { openPlanned } from './replay.ts';
+import { OVERDUE_MS } from './ttl.ts';
+
+const MOST_READ_BYTES = 8 * 1024 * 1024;
+/** Each is a request to the store. */
+const MOST_DEFINITIONS = 200;
+const AT_ONCE = 16;
+/** A TTL that is older has done its deleting. */
+const NEW_TTL_MS = 3_600_000;
+
+export interface KeyCounts {
+  /** The chosen ones that have not expired. */
+  readonly keys: number;
+  readonly expired: number;
+  readonly isExact: boolean;
+}
+
+/** An RDB holds its keys in no order, so the first ones stand for the rest. Null if they have none of the chosen keys, and so tell nothing. */
+export async function countKeys(
+  set: OpenSet,
+  { keys: pattern, database, shiftsTimes, time }: RedisRestore,
+  nowMs: number,
+): Promise<KeyCounts | null> {
+  const { shards } = set.manifest.redis!;
+  const all = shards.reduce((sum, { keys }) => sum + keys, 0);
+  const mayExpire = !shiftsTimes && shards.some(({ keysWithTtl }) => keysWithTtl > 0);
+  if (!mayExpire && (pattern ?? database) === undefined) return { keys: all, expired: 0, isExact: !time };
+  const matches = compilePattern(pattern ?? '*');
+  let [bytes, seen, keys, expired] = [0, 0, 0, 0];
+  for (const { file, startedMs } of shards) {
+    const limitMs = nowMs - (time ? time.atMs - startedMs : 0);
+    const reader = new RdbReader({
+      onKey(entry) {
+        seen += 1;
+        if ((database ?? entry.database) !== entry.database || !matches(entry.key)) return;
+        if (mayExpire && (entry.expiresAtMs ?? Infinity) <= limitMs) expired += 1;
+        else keys += 1;
+      },
+    });
+    for await (const portion of bytes < MOST_READ_BYTES ? readFile(set, file) : []) {
+      reader.push(portion);
+      if ((bytes += portion.length) >= MOST_READ_BYTES) break;
+    }
+  }
+  const isExact = seen === all && !time;
+  if (keys + expired === 0) return isExact ? { keys, expired, isExact } : null;
+  return { keys: Math.round((keys * all) / seen), expired: Math.round((expired * all) / seen), isExact };
+}
+
+export interface TtlSurvey {
+  /** The chosen collections that have a TTL in the backup. Null if there are too many to read. */
+  readonly names: readonly string[] | null;
+  /** Among the documents that were read, without time series and partial indexes. */
+  readonly expired: number;
+  /** A TTL was new at that time, or was far behind at the backup. */
+  readonly mayHaveCausedLoss: boolean;
+}
+
+export async function surveyTtl(context: RunbookContext, data: RestoreData): Promise<TtlSurvey> {
+  const { replay } = data.mongo!;
+  const set = await openChosen(context, data);
+  const stored = collectionsOf(set.manifest, data.mongo!).filter(({ type }) => type !== 'view');
+  const isNew = await hasNewTtl(context, data);
+  if (stored.length > MOST_DEFINITIONS) return { names: null, expired: 0, mayHaveCausedLoss: isNew };
+  const rules = await atOnce(stored, AT_ONCE, async (collection) => ttlRulesOf(await readMetadata(set, collection)));
+  const limitMs =
+    context.clock.now() - (replay && !replay.isOfDump ? msOfMoment(replay.upTo) - msOfMoment(replay.after) : 0);
+  let [bytes, expired, overdue] = [0, 0, 0];
+  for (const [index, collection] of stored.entries()) {
+    const plain = rules[index]!.filter(({ only }) => collection.type === 'collection' && fieldsIn(only).length === 0);
+    for (const { file } of plain.length > 0 ? dataFilesOf(collection) : []) {
+      const splitter = new DocumentSplitter();
+      for await (const portion of bytes < MOST_READ_BYTES ? readFile(set, file) : []) {
+        splitter.push(portion, (all, from, to) => {
+          const document = { type: BSONType.object, bytes: all.subarray(from, to) };
+          const expiresMs = Math.min(...plain.map(({ field, ms }) => earliestMs(document, field.split('.')) + ms));
+          if (expiresMs < limitMs) expired += 1;
+          if (expiresMs < set.manifest.startedMs - OVERDUE_MS) overdue += 1;
+        });
+        if ((bytes += portion.length) >= MOST_READ_BYTES) break;
+      }
+    }
+  }
+  const names = stored.filter((_, index) => rules[index]!.length > 0).map(namespaceOf);
+  return { names, expired, mayHaveCausedLoss: isNew || overdue > 0 };
+}
+
+/** A TTL goes by the earliest date at its path. Infinity if there is none. */
+function earliestMs({ type, bytes }: RawField, path: readonly string[]): number {
+  if (type === BSONType.array)
+    return [...eachField(bytes)].reduce((least, [, item]) => Math.min(least, earliestMs(item, path)), Infinity);
+  if (path.length === 0) return type === BSONType.date ? Number(bytes.readBigInt64LE()) : Infinity;
+  const inner = type === BSONType.object ? fieldsOf(bytes).get(path[0]!) : undefined;
+  return inner ? earliestMs(inner, path.slice(1)) : Infinity;
+}
+
+/** Reads the newest slices first. */
+async function hasNewTtl(context: RunbookContext, { mongo }: RestoreData): Promise<boolean> {
+  const { replay, databases } = mongo!;
+  if (replay === undefined) return false;
+  let bytes = 0;
+  for (const slice of replay.slices
+    .filter(({ upTo = replay.upTo }) => msOfMoment(upTo) > msOfMoment(replay.upTo) - NEW_TTL_MS)
+    .reverse()) {
+    for await (const entry of entriesOf([await openPlanned(context, replay, slice)], replay.upTo)) {
+      if (
+        entry.op === 'c' &&
+        databases.includes(placeOf(entry.namespace).database) &&
+        entry.o.includes('expireAfterSeconds')
+      )
+        return true;
+      if ((bytes += entry.bytes.length) > MOST_READ_BYTES) return false;
+    }
+  }
+  return false;
+}

@@ -1,0 +1,102 @@
+// What a restore comes to, in one sentence and a few figures, and what TTLs will make of it.
+
+import { AppError } from '../../../../shared/errors.ts';
+import type { PlanOutcome } from '../../../../shared/model/run.ts';
+import { inBoth, say, someOf, text, type Text } from '../../../../shared/text.ts';
+import { planRedis } from '../../../backup/recovery/planner.ts';
+import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
+import { openChosen } from '../stored-set.ts';
+import { collectionsOf, type RestoreData } from './choice.ts';
+import { countKeys, surveyTtl, type TtlSurvey } from './expiring.ts';
+import { Parameters, type Asked } from './parameters.ts';
+
+type Figures = PlanOutcome['figures'];
+
+export async function withOutcome(
+  context: RunbookContext,
+  asked: Asked,
+  draft: PlanDraft<RestoreData>,
+): Promise<PlanDraft<RestoreData>> {
+  const { data } = draft;
+  const { mongo, redis } = data;
+  const ttl = mongo?.mode === 'in-place' ? await surveyTtl(context, data).catch(unlessUnreadable) : null;
+  const checksTtl = ttl?.mayHaveCausedLoss && mongo?.replay && mongo.ttl === undefined;
+  const figures = [
+    ...(mongo ? await mongoFigures(context, data, ttl) : []),
+    ...((redis && (await redisFigures(context, data).catch(unlessUnreadable))) ?? []),
+  ];
+  return {
+    ...draft,
+    outcome: { sentence: sentenceOf(context, data), figures },
+    warnings: [...draft.warnings, ...(ttl ? ttlWarnings(data, ttl) : [])],
+    data: checksTtl ? { ...data, mongo: { ...mongo, checksTtl: { ...typedIn(asked), mongoTtl: 'suspend' } } } : data,
+  };
+}
+
+/** The checks and the verification report a backup that cannot be read. */
+function unlessUnreadable(error: unknown): null {
+  if (error instanceof AppError && error.code !== 'cancelled') return null;
+  throw error;
+}
+
+function typedIn(asked: Asked): Readonly<Record<string, string>> {
+  const defaults: Readonly<Record<string, unknown>> = Parameters.parse({});
+  return Object.fromEntries(
+    Object.entries(asked).flatMap(([name, value]) => (value === defaults[name] ? [] : [[name, String(value)]])),
+  );
+}
+
+function sentenceOf({ runbook }: RunbookContext, { mongo, redis }: RestoreData): Text {
+  const ofMongo =
+    mongo && text(`outcome.mongo.${mongo.mode === 'beside' ? 'beside' : mongo.keepOld ? 'kept' : 'dropped'}`);
+  const ofRedis =
+    redis &&
+    text(
+      `outcome.redis.${redis.conflict === 'replace' ? 'replace' : 'missing'}${redis.removesNewer ? '.removes' : ''}`,
+    );
+  if (!ofMongo || !ofRedis) return (ofMongo ?? ofRedis)!;
+  const { texts } = runbook('backup.restore');
+  const inWords = (part: Text) => inBoth((language) => say(texts[language] ?? texts.en, part, language));
+  return text('outcome.both', { mongo: inWords(ofMongo), redis: inWords(ofRedis) });
+}
+
+const count = (name: string, value: number): Figures[number] => ({
+  label: text(`outcome.${name}`),
+  value,
+  unit: 'count',
+});
+const loss = (name: string, value = 0): Figures => (value > 0 ? [{ ...count(name, value), isLoss: true }] : []);
+
+async function mongoFigures(
+  { backups }: RunbookContext,
+  { set, fetchFrom, mongo }: RestoreData,
+  ttl: TtlSurvey | null,
+): Promise<Figures> {
+  const chosen = collectionsOf(await backups.manifestOf(set, fetchFrom ?? undefined), mongo!);
+  const documents = chosen.reduce((sum, each) => sum + each.documents, 0);
+  const { replay, ttl: choice } = mongo!;
+  return [
+    ...(replay && documents === 0 ? [] : [count(replay ? 'documents.before' : 'documents', documents)]),
+    ...(choice === 'suspend' ? [] : loss(replay ? 'pastTtl.about' : 'pastTtl', ttl?.expired)),
+  ];
+}
+
+async function redisFigures(context: RunbookContext, data: RestoreData): Promise<Figures> {
+  const { backups, profile, clock, signal } = context;
+  const { time } = data.redis!;
+  const set = time
+    ? (await planRedis(backups, profile.id, time, signal)).histories[0]!.set
+    : await openChosen(context, data);
+  const counts = await countKeys(set, data.redis!, clock.now());
+  if (counts === null) return [];
+  const { keys, expired, isExact } = counts;
+  const about = isExact ? '' : '.about';
+  const restored = time ? count('keys.before', keys + expired) : count(`keys${about}`, keys);
+  return [...(time && restored.value === 0 ? [] : [restored]), ...loss(`expired${about}`, expired)];
+}
+
+function ttlWarnings({ mongo }: RestoreData, { names, mayHaveCausedLoss }: TtlSurvey): readonly Text[] {
+  if (mayHaveCausedLoss && mongo!.replay && mongo!.ttl === 'suspend') return [text('warning.ttl.suspend')];
+  if (names?.length) return [text('warning.ttl.named', { collections: names.length, names: someOf(names) })];
+  return names === null || (mayHaveCausedLoss && mongo!.ttl === 'go-on') ? [text('warning.ttl')] : [];
+}

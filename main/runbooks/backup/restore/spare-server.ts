@@ -1,0 +1,90 @@
+// A spare Redis that the user names replays where this machine has no fitting server. It must be what a drill may write to: not production,
+// not the connection's own, and empty. It is held under its leases, and emptied afterwards.
+
+import { randomUUID } from 'node:crypto';
+import { mkdir } from 'node:fs/promises';
+import { AppError } from '../../../../shared/errors.ts';
+import { emptyServer } from '../../../backup/redis/replay/send-shard.ts';
+import { formOf } from '../../../backup/redis/restore/target.ts';
+import { appError, errorWording } from '../../../kit/app-error.ts';
+import { removePath } from '../../../kit/platform/files.ts';
+import { numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
+import type { RedisAccess } from '../../../redis/redis-access.ts';
+import type { RunbookContext, StepContext } from '../../../runbook/runbook.ts';
+import { NEVER_ABORTED } from '../../../runbook/step-context.ts';
+import { canReplay, type RedisRelease } from '../../../scratch/redis-programs.ts';
+import { readNamed, requireUsable } from '../drill/named-checks.ts';
+
+export type SpareContext = Pick<
+  RunbookContext,
+  'profile' | 'redis' | 'otherConnections' | 'operator' | 'scratch' | 'signal'
+> &
+  Partial<Pick<StepContext, 'runId'>>;
+
+/** The connection that replays when no run names one. */
+export function usualSpare(): string | undefined {
+  return process.env['MARSAD_REPLAY_ON'] || undefined;
+}
+
+/** Resolves with what it runs. Throws `limited`. */
+export function requireSpare(
+  context: SpareContext,
+  id: string,
+  wanted: RedisRelease,
+  memoryBytes = 0,
+): Promise<RedisRelease> {
+  const read = async (): Promise<RedisRelease> => {
+    const use = { into: { id, name: id }, mongo: null, redis: wanted };
+    const named = await readNamed(context, use);
+    await requireUsable({ ...context, mongo: null }, named, use);
+    const { summary, nodes } = await named.redis!.read();
+    const [node, ...others] = Object.keys(nodes);
+    if (summary.mode === 'cluster' || others.length > 0) throw appError('blocked', 'backup.spare-not-standalone');
+    const info = parseInfo(String(await named.redis!.command(node!, ['INFO'])));
+    if (numberOf(info, 'number_of_libraries'))
+      throw appError('blocked', 'drill.into-has-functions', { name: named.profile.name });
+    const here = formOf(info)?.name ?? 'Redis 0';
+    const [server, version] = here.split(' ') as [RedisRelease['server'], string];
+    if (!canReplay({ server, version }, wanted))
+      throw appError('blocked', 'backup.spare-older', { here, wanted: `${wanted.server} ${wanted.version}` });
+    const limit = numberOf(info, 'maxmemory') || (numberOf(info, 'total_system_memory') ?? Infinity);
+    if (limit < memoryBytes) throw appError('blocked', 'backup.spare-too-small', { limit, memoryBytes });
+    return { server, version };
+  };
+  return read().catch(asUnfit(id));
+}
+
+/** `onFolder` gets a private folder, which is removed afterwards. */
+export async function onSpare<Result>(
+  context: SpareContext,
+  id: string,
+  release: RedisRelease,
+  use: (redis: RedisAccess) => Promise<Result>,
+  onFolder?: (folder: string) => void,
+): Promise<Result> {
+  const { otherConnections, operator, scratch, runId = randomUUID() } = context;
+  // A cancelled replay still has to empty the server. Without the lease, the next write is refused.
+  const holder = { operator, runId, runbookId: 'backup.restore', signal: NEVER_ABORTED, onLost: () => undefined };
+  const held = await otherConnections!.hold({ profileId: id, areas: ['redis'], ...holder }).catch(asUnfit(id));
+  const folder = scratch.workFolder(`${runId}-stream`);
+  try {
+    await requireSpare(context, id, release);
+    const redis = held.context.redis!;
+    const [node] = Object.keys((await redis.read()).nodes);
+    await removePath(folder);
+    await mkdir(folder, { recursive: true, mode: 0o700 });
+    onFolder?.(folder);
+    return await use(redis).finally(() => emptyServer(redis, node!));
+  } finally {
+    await held.close();
+    await removePath(folder);
+  }
+}
+
+/** What is wrong with the spare server says nothing about the saved writes. */
+function asUnfit(name: string): (error: unknown) => never {
+  return (error) => {
+    if (!(error instanceof AppError) || error.code === 'cancelled') throw error;
+    throw appError('limited', 'backup.spare-unfit', { name, reason: errorWording(error) }, { retryable: false });
+  };
+}

@@ -1,0 +1,32 @@
+// Some losses show only after a replay. Where one is possible and the data is small, the plan replays on a temporary server to find out.
+// The run always does, before it changes anything.
+
+import { AppError } from '../../../../shared/errors.ts';
+import { text } from '../../../../shared/text.ts';
+import type { Reading, RunbookContext } from '../../../runbook/runbook.ts';
+
+/** A plan must come within seconds. */
+const LARGEST_TRIAL_BYTES = 64 * 1024 * 1024;
+
+/** `bytes`: about what would be loaded. */
+export async function readByTrial(
+  context: RunbookContext,
+  bytes: number,
+  trial: (context: RunbookContext) => Promise<Reading>,
+): Promise<Reading> {
+  const later = { ok: true, text: text('trial.later') };
+  if (bytes > LARGEST_TRIAL_BYTES || 'runId' in context) return later;
+  const busy = new AbortController();
+  const open: RunbookContext['scratch']['open'] = (options) =>
+    context.scratch.open({ ...options, onWaiting: () => busy.abort() });
+  try {
+    return await trial({
+      ...context,
+      scratch: { ...context.scratch, open },
+      signal: AbortSignal.any([context.signal, busy.signal]),
+    });
+  } catch (error) {
+    if (context.signal.aborted || !(error instanceof AppError || busy.signal.aborted)) throw error;
+    return later;
+  }
+}

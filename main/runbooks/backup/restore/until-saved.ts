@@ -1,0 +1,24 @@
+// The newest writes reach the store a few seconds after they are made.
+
+import type { RunbookContext } from '../../../runbook/runbook.ts';
+
+/** Continuous backup saves more often than this. */
+export const SAVED_WITHIN_MS = 12_000;
+const LOOK_EVERY_MS = 500;
+
+/** Waits a little for writes of a moment ago, if the saving is under way. Whoever asks next says what is not covered. */
+export async function untilSaved(
+  context: RunbookContext,
+  atMs: number,
+  withinMs: number,
+  savedUpTo: () => Promise<number | undefined>,
+) {
+  const { clock, backups, signal } = context;
+  const startedMs = clock.now();
+  while (atMs <= startedMs && clock.now() < startedMs + withinMs) {
+    const savedMs = await savedUpTo();
+    if (savedMs === undefined || savedMs >= atMs || savedMs < clock.now() - withinMs - SAVED_WITHIN_MS) return;
+    await clock.sleep(LOOK_EVERY_MS, signal);
+    for (const catalogue of [backups.oplog, backups.stream]) catalogue.expire();
+  }
+}
