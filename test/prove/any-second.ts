@@ -13,7 +13,8 @@ import { Unavailable } from '../runner/unavailable.ts';
 import { BREAKS_STREAM, explains, faultsAt } from './any-second/faults.ts';
 import { openSite, type Setup, type Site } from './any-second/site.ts';
 import * as written from './any-second/writes.ts';
-import { verdictOf, seededRandom, type Prove } from './proof.ts';
+import { verdictOf, seededRandom, type Prove, joined } from './proof.ts';
+import { provePasts } from './any-second/pasts.ts';
 
 /** Four versions and five shapes meet in every way within 20 seeds. */
 const VERSIONS = [undefined, ...SERVER_VERSIONS];
@@ -48,8 +49,18 @@ function setupOf(seed: number): Setup {
   return { version, shape, members: seed % 3 === 0 ? 3 : 1, store: seed % 3 === 1 ? 'bucket' : 'folder', passphrase };
 }
 
-/** `only`: a pattern of the faults' names. */
-export const prove: Prove = async (count, { seed: first = 0, only = '' } = {}) => {
+/** A past takes a tenth of the time of a seed with faults. */
+const PASTS_PER_SEED = 10;
+
+/** `only`: a pattern of the faults' names, or `pasts` and perhaps `/` and a pattern of their events. */
+export const prove: Prove = async (count, options = {}) => {
+  const [part = '', only = ''] = options.only?.split('/') ?? [];
+  if (part === 'pasts') return provePasts(count, { ...options, only });
+  const ofFaults = await proveFaults(count, options);
+  return part === '' ? joined([ofFaults, await provePasts(PASTS_PER_SEED * count, options)]) : ofFaults;
+};
+
+const proveFaults: Prove = async (count, { seed: first = 0, only = '' } = {}) => {
   const rows = [['seed', 'servers', 'faults', 'gaps', 'restored', 'exact to ms', 'refused', 'proven', 'wrong']];
   const all: Outcome[] = [];
   const notRun = new Set<string>();

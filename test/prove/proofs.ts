@@ -108,7 +108,7 @@ export const PROOFS: Readonly<Record<string, ProofEntry>> = {
     shows:
       'generated histories of MongoDB 6.0, 8.0 and 8.3 are restored to any point in time as the server said they were',
     fullCount: 500,
-    small: { group: 6, count: 3 },
+    small: { group: 6, count: 3, only: '^(?!branches)' },
     load: () => import('./histories.ts'),
   },
   windows: {

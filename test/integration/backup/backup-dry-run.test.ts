@@ -35,6 +35,7 @@ before(async () => {
     await shop.collection(name).insertMany(Array.from({ length: 20 }, (_, index) => ({ index })));
   await shop.collection('orders').createIndex({ index: 1 });
   await shop.collection('users').createIndex({ seenAt: 1 }, { expireAfterSeconds: 3600 });
+  await shop.collection('users').updateMany({ index: { $lt: 7 } }, { $set: { seenAt: [1, new Date()] } });
   await shop.createCollection('recent', { viewOn: 'orders', pipeline: [] });
   await Promise.all(Array.from({ length: 700 }, (_, index) => redis.set(`user:${index}`, 'then')));
   await Promise.all(Array.from({ length: 300 }, (_, index) => redis.set(`session:${index}`, 'then')));
@@ -180,4 +181,20 @@ test('the policy and the choice count; the restore itself does what was told', a
   assert.deepEqual(foreseen(beside, 'mongo-load'), {
     'shop.orders': ['now.collection', 15, 'after.beside', undefined],
   });
+});
+
+test('a plan counts what comes back, and what has expired by now', async () => {
+  const figuresOf = async (parameters: Parameters, now = Date.now) => {
+    const context = { ...bench.context, clock: { ...bench.context.clock, now } };
+    const restore = context.runbook('backup.restore');
+    const { outcome } = await restore.plan(context, restore.parameters.parse({ set: set.id, ...parameters }));
+    return Object.fromEntries(outcome!.figures.map(({ label, value }) => [label.key.replace('outcome.', ''), value]));
+  };
+  // On a slow machine the short-lived key is gone before the backup.
+  const expired = set.redis!.keys > 1000 && { expired: 1 };
+  assert.deepEqual(await figuresOf({ what: 'redis' }), { keys: 1000, ...expired });
+  assert.deepEqual(await figuresOf({ what: 'redis', redisKeys: 'user:*' }), { keys: 700 });
+  const inPlace = { what: 'mongo', mode: 'in-place' };
+  assert.deepEqual(await figuresOf(inPlace), { documents: 60 });
+  assert.deepEqual(await figuresOf(inPlace, () => Date.now() + 7_200_000), { documents: 60, pastTtl: 7 });
 });

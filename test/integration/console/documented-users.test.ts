@@ -16,6 +16,9 @@ import { testServers } from '../../fixtures/servers.ts';
 import { SERVER_VERSIONS } from '../../fixtures/test-servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { run } from '../../prove/deployments/marsad.ts';
+import { backupBench } from '../backup-bench.ts';
+import type { MongoAccess } from '../../../main/mongo/mongo-access.ts';
+import { requireRestorable } from '../../../main/features/continuous/restorable.ts';
 
 const ADMIN = { username: 'root', password: 'of-the-admin' };
 const PASSWORD = 'CHANGE-ME';
@@ -139,6 +142,29 @@ test('those for runbooks back up, restore, fail over and rebuild an index', asyn
     });
     assert.equal(ended, 'done', `${runbook}: ${words}`);
   }
+});
+
+test('the daily check names the roles of a replay, and they are enough for one @full', async () => {
+  const { app, profileId } = await consoleOf('marsad');
+  await run(app, profileId, 'backup.take', { what: 'mongo' });
+  const { operationTime } = await admin.db('shop').command({ insert: 'orders', documents: [{}] });
+  await run(app, profileId, 'backup.oplog-slice', {});
+  const { context } = await backupBench({
+    dataFolder: await servers.newFolder(),
+    lifetime: servers.lifetime,
+    storeFolder: join(servers.folder, 'sets'),
+  });
+  const checkAs = async (username: string): Promise<void> => {
+    await using client = new MongoClient(set.uri, { auth: { username, password: PASSWORD } });
+    const mongo = { client: () => client } as MongoAccess;
+    await requireRestorable({ ...context, mongo, profile: { ...context.profile, id: profileId } }, 'mongo', true);
+  };
+  await assert.rejects(checkAs('marsad-reader'), /role readWriteAnyDatabase.*applyOps.*role restore/);
+  await checkAs('marsad');
+  const { ended, words } = await run(app, profileId, 'backup.restore', {
+    until: `${operationTime.t}.${operationTime.i}`,
+  });
+  assert.equal(ended, 'done', words);
 });
 
 test('every supported Redis and Valkey takes these users @full', async () => {

@@ -19,6 +19,7 @@ import type { RunState } from '../../../shared/model/run.ts';
 import { text } from '../../../shared/text.ts';
 import { runRunbook, startConsole } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';
+import { waitFor } from '../../fixtures/wait-for.ts';
 
 const servers = await testServers();
 const [sourceSet, sourceNode, spareMongod, spareNode] = await Promise.all([
@@ -190,4 +191,17 @@ test('a backup that is not what it says is still found out', async () => {
   assert.deepEqual(await onSpare(), EMPTY);
   const holds = ({ incidents }: { readonly incidents: object }): boolean => Object.keys(incidents).length === 1;
   await firstState(app, 'incidents.watch', {}, { ...waiting, holds });
+});
+
+test('a cluster takes the drill, and is left empty @full', async () => {
+  const cluster = await servers.sharedCluster();
+  await save({ ...SPARE, redis: { seeds: [...cluster.seeds] } });
+  await sourceRedis.pipeline().del('other:1').select(0).mset('a', 1, 'b', 2, 'c', 3).exec();
+  await runRunbook(source, 'backup.take', { what: 'redis' });
+  const clients = cluster.nodes.map((node) => node.connect());
+  servers.lifetime.add(() => clients.forEach((client) => client.disconnect()));
+  const run = await drill(async () => undefined);
+  assert.equal(run.status, 'done', run.error?.message);
+  for (const client of clients)
+    await waitFor(async () => (await client.dbsize()) + (await client.function('LIST')).length === 0);
 });

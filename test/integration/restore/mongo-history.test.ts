@@ -8,12 +8,10 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import type { MongoClient } from 'mongodb';
-import { keepHouse } from '../../../main/backup/continuous/housekeeping.ts';
 import { OPLOG_SLICES } from '../../../main/backup/mongo/oplog/oplog-slices.ts';
 import { readCoverage } from '../../../main/backup/read-coverage.ts';
 import { GUIDE_FILE } from '../../../main/backup/recovery/restore-guide.ts';
 import { manifestText, parseDocument } from '../../../main/backup/set/manifest.ts';
-import { withPool } from '../../../main/backup/workers/worker-pool.ts';
 import { timelineReader } from '../../../main/features/timeline/read-timeline.ts';
 import { restoreBefore } from '../../../shared/timeline/marks.ts';
 import { environmentOf } from '../../fixtures/processes/command-line.ts';
@@ -27,6 +25,7 @@ import {
   type Parameters,
 } from '../backup-bench.ts';
 import { compareMoments } from '../../../shared/backups/moment.ts';
+import { tidy } from '../../prove/drawn-events.ts';
 
 const servers = await testServers();
 const { lifetime } = servers;
@@ -64,16 +63,6 @@ async function restored(on: BackupBench, database: string, parameters: Parameter
   return (await side.collection('orders').distinct('n')).sort((a, b) => a - b);
 }
 
-async function tidy({ catalogue: backups, context: { clock: real, signal } }: BackupBench): Promise<void> {
-  for (const days of [2, 3]) {
-    const clock = { ...real, now: () => Date.now() + days * 86_400_000 };
-    const about = { profileId: 'bench', operator: 'tester', storeId: 'here', copyTo: [], side: 'mongo' } as const;
-    await withPool((pool) =>
-      keepHouse({ ...about, pool, clock, signal, backups, kind: OPLOG_SLICES, mayRemove: () => true }),
-    );
-  }
-}
-
 test('a server that comes back from a snapshot begins a branch, and the writes that it lost stay restorable', async () => {
   const own = await bench();
   const member = one.set.members[0]!;
@@ -105,7 +94,7 @@ test('a server that comes back from a snapshot begins a branch, and the writes t
   await slice(own);
   const later = await write('back', 5);
   await slice(own);
-  await tidy(own);
+  await tidy(own, 'mongo', OPLOG_SLICES);
   const { forks = [], spans } = await readCoverage(own.catalogue, 'bench');
   assert.deepEqual(
     spans.map(({ branch }) => branch),
@@ -184,7 +173,13 @@ test('an index that was only being built is not restored, and a TTL that caused 
   const asked = { profileId: 'bench', lengthMs: 3_600_000, patienceMs: 60_000 };
   const { marks } = await timelineReader({ clock: own.context.clock, lifetime })(own.catalogue, asked);
   const offered = restoreBefore(marks);
-  const stopped = await own.run('backup.restore', { ...offered, mongoTtl: 'stop' });
+  const { blocked, steps } = await own.engine.plan('bench', 'backup.restore', { ...offered, mongoTtl: 'stop' });
+  assert.ok(blocked);
+  assert.match(JSON.stringify(steps.find(({ id }) => id === 'check-mongoTtl')), /5,000.*"mongoTtl":"suspend"/);
+  // The plan cannot find out while the temporary servers are in use. The run still does.
+  const { scratch, signal } = own.context;
+  const busy = await scratch.open({ redis: true, mongo: false, signal, onWaiting: () => undefined });
+  const stopped = await own.run('backup.restore', { ...offered, mongoTtl: 'stop' }).finally(busy.close);
   assert.deepEqual([stopped.run.error?.text?.key, await invoices.countDocuments()], ['backup.ttl-would-delete', 0]);
   assertDone(await own.run('backup.restore', offered));
   assert.equal(await invoices.countDocuments(), 5000);

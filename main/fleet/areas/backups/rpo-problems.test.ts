@@ -64,3 +64,13 @@ test('a proof that failed is critical for a day, or for as long as it is the new
   assert.deepEqual(found(['failed', 25]), ['critical']);
   assert.deepEqual(found(['unproven', 1], ['proven', 25]), ['attention']);
 });
+
+test('a fork of Redis takes the place of its gap, and offers the branch that was left', () => {
+  const gap = { fromMs: NOW_MS - 9000, toMs: NOW_MS, reason: 'restarted' };
+  const forks = [{ name: 'a1b2c3', parent: 'main', atMs: NOW_MS, sharedMs: 1, lostMs: gap.fromMs }];
+  const view = { pulse: { on: true, sides: { redis: { gap, forks } } }, nowMs: NOW_MS } as unknown as ProblemView;
+  assert.deepEqual(
+    streamGapProblems(view).map(({ cause, runbook }) => [cause.key, runbook?.parameters]),
+    [['problem.backup.stream-fork.cause.back', { what: 'redis', until: '2027-01-15T07:59:51.000Z', branch: 'main' }]],
+  );
+});

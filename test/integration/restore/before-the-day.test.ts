@@ -1,0 +1,182 @@
+// What Marsad finds out before a restore is needed, in its plan, and right after it.
+
+import assert from 'node:assert/strict';
+import { getPriority } from 'node:os';
+import { test } from 'node:test';
+import { Redis } from 'ioredis';
+import { readRedisCoverage } from '../../../main/backup/redis/stream/read-stream.ts';
+import { requireRestorable } from '../../../main/features/continuous/restorable.ts';
+import { firstState } from '../../../main/kit/within-time.ts';
+import { createRunbookLibrary, type Runbook } from '../../../main/runbook/runbook.ts';
+import { backupRestore } from '../../../main/runbooks/backup/restore/restore.ts';
+import { journalledAct } from '../../../main/runbooks/parts.ts';
+import { inBackground } from '../../../main/scratch/in-background.ts';
+import { text } from '../../../shared/text.ts';
+import { redisLane } from '../../../shared/timeline/lanes.ts';
+import { followBench } from '../../fixtures/backup/follow-bench.ts';
+import { runRunbook, startConsole, type ConsoleOptions, type TestConsole } from '../../fixtures/console.ts';
+import { testServers } from '../../fixtures/servers.ts';
+import { waitFor } from '../../fixtures/wait-for.ts';
+import { provePasts, saveSpare } from '../../prove/any-second/pasts.ts';
+import { assertDone, backupBench } from '../backup-bench.ts';
+
+const servers = await testServers();
+const { lifetime } = servers;
+const iso = (atMs: number): string => new Date(atMs).toISOString();
+
+async function node() {
+  const server = await servers.redisNode({ settings: { appendonly: 'no' } });
+  const client = new Redis({ port: server.port, maxRetriesPerRequest: null }).on('error', () => undefined);
+  lifetime.add(() => client.disconnect());
+  return { server, client };
+}
+
+async function site(fill?: (client: Redis) => Promise<unknown>) {
+  const { server, client } = await node();
+  await fill?.(client);
+  const redisSeeds = [`127.0.0.1:${server.port}`];
+  const bench = await backupBench({ dataFolder: await servers.newFolder('data'), lifetime, redisSeeds });
+  const followed = await followBench(bench, lifetime);
+  const open = async (options: Partial<ConsoleOptions> = {}) =>
+    startConsole({ lifetime, folder: await servers.newFolder('console'), profile: bench.context.profile, ...options });
+  return { server, client, bench, open, ...followed };
+}
+
+async function problemOn({ app, profileId }: TestConsole, kind: RegExp) {
+  const waiting = { late: 'late.servers', timeoutMs: 120_000, signal: new AbortController().signal } as const;
+  const { problems } = await firstState(
+    app,
+    'fleet.watch',
+    { profileId },
+    { ...waiting, holds: (state) => Object.keys(state.problems).some((id) => kind.test(id)) },
+  );
+  return Object.values(problems).find(({ id }) => kind.test(id))!;
+}
+
+test('a primary that goes back begins a branch, and the one that it left is restored by name', async () => {
+  const { server, client, bench, settledMs, stop } = await site();
+  await client.save();
+  await client.set('lost', 1);
+  const lostMs = await settledMs();
+  await server.restart();
+  await settledMs().then(stop);
+  const coverage = await readRedisCoverage(bench.catalogue, 'bench');
+  const [left] = redisLane(coverage).abandoned!;
+  assert.ok(left!.branch === 'main' && left!.fromMs < lostMs && lostMs <= left!.toMs);
+  const plan = (branch: string) => bench.engine.plan('bench', 'backup.restore', { until: iso(lostMs), branch });
+  await assert.rejects(plan('other'), { details: { field: 'branch' } });
+  await assert.rejects(plan(coverage.forks[0]!.name), { details: { field: 'until' } });
+  assertDone(await bench.run('backup.restore', { until: iso(left!.toMs), branch: 'main' }));
+  assert.equal(await client.get('lost'), '1');
+});
+
+test('a clone with the same replication id, and an upgrade, are restored as they were @full', async (context) => {
+  for (const only of ['memory', 'upgrade']) {
+    const { holds, rows, notRun } = await provePasts(1, { seed: 0, only });
+    if (holds === null) return context.skip(notRun!.join());
+    assert.ok(holds, JSON.stringify(rows));
+  }
+});
+
+test('a FAILOVER that waits for continuous backup is named, and the offer ends it', async () => {
+  const { client, open, stop } = await site();
+  await client.failover();
+  const marsad = await open();
+  const { runbook } = await problemOn(marsad, /FAILOVER$/);
+  await runRunbook(marsad, runbook!.id, runbook!.parameters);
+  assert.equal(await client.set('order', 1), 'OK');
+  await stop();
+});
+
+test('a spare server replays by the clock of the past, and only an empty one that is not the source @full', async () => {
+  const library = "#!lua name=shop\nredis.register_function('one', function() return 1 end)";
+  const { server, client, open, settledMs, stop } = await site((own) => own.set('old', 1, 'EX', 86_400));
+  await client
+    .multi()
+    .set('session', 500, 'PX', 50)
+    .incr('session')
+    .expire('session', 3600)
+    .function('LOAD', library)
+    .exec();
+  const read = () =>
+    Promise.all([
+      client.mget('old', 'session'),
+      client.pexpiretime('old'),
+      client.pexpiretime('session'),
+      client.function('LIST'),
+    ]);
+  const [then, until] = [await read(), iso(await settledMs())];
+  await stop();
+  await client.multi().flushall().function('FLUSH').exec();
+  const [marsad, spare] = await Promise.all([open(), node()]);
+  const restore = () => runRunbook(marsad, 'backup.restore', { until, replayOn: 'spare' });
+  await saveSpare(marsad, server.port);
+  await assert.rejects(restore(), /points to the servers that are backed up/);
+  await saveSpare(marsad, spare.server.port);
+  await spare.client.set('theirs', 1);
+  await assert.rejects(restore(), /is not empty/);
+  assert.equal(await spare.client.del('theirs'), 1);
+  await restore();
+  assert.deepEqual([await read(), await spare.client.dbsize()], [then, 0]);
+  assert.match(await spare.client.info('commandstats'), /cmdstat_incr/);
+});
+
+test('a key that differs after a restore is no fault only if the saved stream shows who wrote it @full', async () => {
+  const { client, bench, open, stop } = await site((own) => own.mset('a', 1, 'b', 2, 'c', 3));
+  let meanwhile = (): Promise<unknown> => client.multi().incr('a').del('b').expire('c', 3600).exec();
+  const hook = journalledAct('hook', {
+    id: 'hook',
+    title: text('title'),
+    cancellable: true,
+    act: () => meanwhile().then(() => undefined),
+  });
+  const hooked: Runbook = {
+    ...backupRestore,
+    steps: (data) => backupRestore.steps(data).flatMap((step) => (step.id === 'redis-compare' ? [hook, step] : step)),
+  };
+  const marsad = await open({ library: createRunbookLibrary(() => [hooked]) });
+  const restore = () => runRunbook(marsad, 'backup.restore', { set: 'newest', redisConflict: 'replace' });
+  assert.deepEqual((await restore()).steps['redis-compare']?.reading?.values, { compared: 3, written: 3 });
+  // The script's write is not replicated, and the other one is in another database.
+  meanwhile = () =>
+    client.eval(
+      "redis.call('select', 1) redis.call('incr', 'a') redis.call('select', 0) redis.set_repl(redis.REPL_NONE) redis.call('incr', 'a')",
+      0,
+    );
+  await assert.rejects(restore(), /ended incomplete/);
+  await stop();
+
+  await requireRestorable(bench.context, 'redis', true);
+  await client.acl('SETUSER', 'default', '-restore');
+  await assert.rejects(requireRestorable(bench.context, 'redis', false), /lacks: RESTORE/);
+});
+
+test('the plan of a point in time is blocked where live keys would be evicted @full', async () => {
+  const { client, bench, settledMs, stop } = await site();
+  await client.mset(Array.from({ length: 200 }, (_, n) => [`old:${n}`, 'x'.repeat(20_000)]).flat());
+  const [full] = [iso(await settledMs()), await client.flushall()];
+  const empty = iso(await settledMs());
+  await stop();
+  await client.config('SET', 'maxmemory', '4mb', 'maxmemory-policy', 'allkeys-lru');
+  const isBlocked = async (until: string) => (await bench.engine.plan('bench', 'backup.restore', { until })).blocked;
+  assert.deepEqual([await isBlocked(full), await isBlocked(empty)], [true, false]);
+});
+
+test('background work runs at low priority, gives way, and begins again @full', async () => {
+  const { context } = await backupBench({ dataFolder: await servers.newFolder('data'), lifetime });
+  const kinds = { redis: true, mongo: false, onWaiting: () => undefined };
+  const order: string[] = [];
+  const background = inBackground(context, async ({ scratch, signal }) => {
+    const { redis, close } = await scratch.open({ ...kinds, signal });
+    const [id] = Object.keys((await redis!.read()).nodes);
+    const pid = Number(/process_id:(\d+)/.exec(String(await redis!.command(id!, ['INFO'])))![1]);
+    if (order.push(getPriority(pid) > 0 ? 'low' : 'normal') === 1) await waitFor(() => signal.aborted);
+    await close();
+  });
+  await waitFor(() => order.length > 0);
+  const urgent = await context.scratch.open({ ...kinds, signal: context.signal });
+  order.push('urgent');
+  await urgent.close();
+  await background;
+  assert.deepEqual(order, ['low', 'urgent', 'low']);
+});
