@@ -56,8 +56,8 @@ export interface StreamPiece extends Period {
   readonly isLast: boolean;
   /** Absent on the first branch. */
   readonly branch?: RedisBranch | undefined;
-  /** A hash of the connection's addresses, and the primary's `run_id`. Absent before format 5. */
-  readonly source?: { readonly deployment: string; readonly runId: string } | undefined;
+  /** A hash of the connection's addresses, and the primary's `run_id` and release, such as `Valkey 9.1.2`. Absent before format 5. */
+  readonly source?: { readonly deployment: string; readonly runId: string; readonly release: string } | undefined;
 }
 
 /** What a slice says of itself to anybody, without any key. */

@@ -121,6 +121,11 @@ export async function historiesOf(
     base: shard.baseShard === null ? null : set.manifest.redis!.shards[shard.baseShard]!,
     ranges: shard.ranges,
     streamBytes: shard.bytes,
+    releases: [
+      ...new Set(
+        shard.pieces.flatMap(({ from, source }) => (from < shard.offset + shard.bytes && source?.release) || []),
+      ),
+    ],
     arrivals: () => readShardStream(backups.stream, shard, reading),
   }));
 }

@@ -60,11 +60,12 @@ export function hasPausedClient(clientList: string): boolean {
 
 /** FAILOVER pauses writes until a replica has caught up. Without a TIMEOUT it waits for ever. */
 export function isFailingOver(info: Info): boolean {
-  return info.get('master_failover_state') === 'waiting-for-sync';
+  return (info.get('master_failover_state') ?? 'no-failover') !== 'no-failover';
 }
 
 /** A backup tool that reads the replication stream is listed as a replica without a port, and never takes over. */
 export function hasRealReplica(info: Info): boolean {
+  if (info.has('master_port')) return (numberOf(info, 'master_port') ?? 0) > 0; // it is handing over to that one
   const length = numberOf(info, 'connected_slaves') ?? 0;
   return Array.from({ length }, (_, index) => info.get(`slave${index}`) ?? '').some((line) =>
     /\bport=[1-9]/.test(line),

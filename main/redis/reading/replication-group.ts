@@ -115,6 +115,7 @@ export class ReplicationGroup {
     if (role === 'master') lines.set(line.id, { ...line, role: 'primary', primary: null });
     if (info === undefined || role !== 'slave') return;
     const endpoint = primaryIn(info);
+    if (endpoint.port < 0) return; // FAILOVER is trying to hand over to continuous backup, which is no server
     const primary = this.#idAt(endpoint, lines);
     lines.set(line.id, { ...line, ...follows(primary) });
     if (!lines.has(primary)) lines.set(primary, lineOf(primary, endpoint, null));

@@ -80,11 +80,14 @@ test('a clone with the same replication id, and an upgrade, are restored as they
 
 test('a FAILOVER that waits for continuous backup is named, and the offer ends it', async () => {
   const { client, open, stop } = await site();
-  await client.failover();
-  const marsad = await open();
-  const { runbook } = await problemOn(marsad, /FAILOVER$/);
-  await runRunbook(marsad, runbook!.id, runbook!.parameters);
-  assert.equal(await client.set('order', 1), 'OK');
+  // Before its first write, the primary even takes Marsad for a replica that has caught up.
+  for (const order of [1, 2]) {
+    await waitFor(() => client.failover());
+    const marsad = await open();
+    const { runbook } = await problemOn(marsad, /FAILOVER$/);
+    await runRunbook(marsad, runbook!.id, runbook!.parameters);
+    assert.equal(await client.set('order', order), 'OK');
+  }
   await stop();
 });
 

@@ -183,7 +183,7 @@ test('an index that was only being built is not restored, and a TTL that caused 
   assert.deepEqual([stopped.run.error?.text?.key, await invoices.countDocuments()], ['backup.ttl-would-delete', 0]);
   assertDone(await own.run('backup.restore', offered));
   assert.equal(await invoices.countDocuments(), 5000);
-  assert.ok((await invoices.indexes()).at(-1)!.expireAfterSeconds! > 1e9);
+  assert.deepEqual((await invoices.indexes()).at(-1), { v: 2, key: { at: 1 }, name: 'at_1' });
 });
 
 test('with nothing but the store, its own guide leads to the last saved write @full', async () => {

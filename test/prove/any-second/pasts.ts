@@ -243,7 +243,7 @@ async function openScene(lifetime: Lifetime, random: () => number, seed: number)
       profile,
     });
     // A spare server takes no expiring fields, which Redis 7.0 does not have.
-    const spare = version === undefined && seed % 4 === 2 && (await start());
+    const spare = version === undefined && seed % 4 === 2 && (await servers.redisNode());
     if (spare) await saveSpare(rescue, spare.port);
     for (const [index, { until, contents }] of notes.entries()) {
       await runRunbook(rescue, 'backup.restore', {

@@ -196,8 +196,8 @@ async function openScene(lifetime: Lifetime, random: () => number, seed: number)
       try {
         found.push(await restore({ until }));
       } catch (error) {
-        // Only two deployments can have been live at once.
-        const branches = other && (error as AppError).text?.values?.['branches'];
+        // Two deployments were live at once, or a server went back within a second.
+        const branches = (error as AppError).text?.values?.['branches'];
         if (typeof branches !== 'string') throw error;
         for (const branch of branches.split(', ')) found.push(await restore({ until, branch }));
       }

@@ -5,6 +5,7 @@ import type { OpenSet } from '../../set/open-set.ts';
 import { readFile } from '../../set/read-file.ts';
 import type { Arrival } from '../stream/frames.ts';
 import type { SlotRange } from '../../../../shared/slots.ts';
+import { isOlder } from '../../mongo/collections/needed-version.ts';
 
 export interface ShardHistory {
   readonly set: OpenSet;
@@ -14,6 +15,8 @@ export interface ShardHistory {
   readonly ranges: readonly SlotRange[];
   /** About the size of what is replayed. */
   readonly streamBytes: number;
+  /** Of the primaries that wrote it. After an upgrade, or with a base from a replica, they differ from the base's. */
+  readonly releases?: readonly string[];
   /** From the base on, in order. They go on past the point in time as far as they are saved. */
   arrivals(): AsyncIterable<Arrival>;
 }
@@ -44,9 +47,12 @@ export function readsUntilMs({ atMs, stop }: RedisTime): number {
   return atMs + MIGRATION_WITHIN_MS + (stop ? FLUSH_WITHIN_MS : 0);
 }
 
+/** `server` and `version` are the newest that wrote the base or the stream. */
 export interface BaseOrigin {
   readonly server: 'Redis' | 'Valkey';
   readonly version: string;
+  /** One of them is older than Redis 7. */
+  readonly hasRelativeTtl: boolean;
   /** The database that the stream begins in. A replica passes its primary's stream on without a new SELECT. */
   readonly database: number;
 }
@@ -55,7 +61,11 @@ const HEAD_BYTES = 512;
 const [INT8, INT16] = [0xc0, 0xc1];
 
 /** From the fields at the head of the RDB. */
-export async function originOf({ set, base }: Pick<ShardHistory, 'set' | 'base'>): Promise<BaseOrigin> {
+export async function originOf({
+  set,
+  base,
+  releases = [],
+}: Pick<ShardHistory, 'set' | 'base' | 'releases'>): Promise<BaseOrigin> {
   let head = Buffer.alloc(0);
   for await (const bytes of readFile(set, (base ?? set.manifest.redis!.shards[0]!).file)) {
     head = Buffer.from(bytes.subarray(0, HEAD_BYTES));
@@ -70,9 +80,13 @@ export async function originOf({ set, base }: Pick<ShardHistory, 'set' | 'base'>
     return head.toString('latin1', at + 1, at + 1 + head[at]!);
   };
   const ofValkey = field('valkey-ver');
+  const ofBase = ofValkey ? `Valkey ${ofValkey}` : `Redis ${field('redis-ver') ?? set.manifest.redis!.version}`;
+  const all = [ofBase, ...releases].map((name) => name.split(' ') as [BaseOrigin['server'], string]);
+  const [server, version] = all.reduce((a, b) => (isOlder(a[1], b[1]) ? b : a));
   return {
-    server: ofValkey === undefined ? 'Redis' : 'Valkey',
-    version: ofValkey ?? field('redis-ver') ?? set.manifest.redis!.version,
+    server,
+    version,
+    hasRelativeTtl: all.some(([, each]) => Number.parseInt(each, 10) < 7),
     database: base === null ? 0 : Math.max(0, Number(field('repl-stream-db') ?? 0)),
   };
 }

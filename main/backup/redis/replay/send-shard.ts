@@ -15,6 +15,7 @@ import { targetForm } from '../restore/target.ts';
 import { CommandCursor } from './command-cursor.ts';
 import type { ShardHistory } from './history.ts';
 import type { ShardAof } from './write-aof.ts';
+import { AppError } from '../../../../shared/errors.ts';
 
 /** About 127 years, in whole seconds. */
 export const POSTPONED_MS = 4e12;
@@ -68,11 +69,11 @@ export async function sendShard(
   const { redis, node, clock, signal } = receiver;
   const form = await targetForm(redis);
   const names = [...aof.names];
-  await requireDataCommands(
-    names,
-    { path: errorPart('backup.stream-of', { shard: index + 1 }), server: form?.name ?? 'Redis' },
-    receiver,
-  );
+  const values = { path: errorPart('backup.stream-of', { shard: index + 1 }), server: form?.name ?? 'Redis' };
+  await requireDataCommands(names, values, receiver).catch((error: unknown) => {
+    const command = error instanceof AppError && error.text?.values?.['what'];
+    throw command ? appError('limited', 'backup.spare-lacks-command', { command }, { retryable: false }) : error;
+  });
   await requireKnownTimes(names, receiver);
   await emptyServer(redis, node);
   const before = await lossesOf(names, receiver);

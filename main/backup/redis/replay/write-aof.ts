@@ -133,10 +133,10 @@ class StreamCutter {
   readonly #names = new Set(['SELECT', 'DEL']);
   readonly #migrations = new Migrations();
 
-  constructor(baseBytes: number, { server, version, database }: BaseOrigin, options: WriteOptions) {
+  constructor(baseBytes: number, { server, hasRelativeTtl, database }: BaseOrigin, options: WriteOptions) {
     this.#size = baseBytes;
     this.#database = database;
-    this.#hasRelativeTtl = Number.parseInt(version, 10) < 7;
+    this.#hasRelativeTtl = hasRelativeTtl;
     this.#isRedis = server === 'Redis';
     this.#options = options;
     this.#cursor = new CommandCursor(

@@ -40,7 +40,7 @@ export async function targetForm(redis: RedisAccess): Promise<TargetForm | null>
 }
 
 /** From a reply to INFO. Null if it tells no version. */
-export function formOf(info: ReadonlyMap<string, string>): TargetForm | null {
+export function formOf(info: Pick<ReadonlyMap<string, string>, 'get'>): TargetForm | null {
   const ofValkey = info.get('valkey_version');
   const version = ofValkey ?? info.get('redis_version');
   if (version === undefined || !/^\d/.test(version)) return null;

@@ -2,6 +2,7 @@
 
 import type { StreamBreak, StreamPosition } from '../../../../shared/model/redis-coverage.ts';
 import { InfoText, keyspaceOf, numberOf } from '../../../redis/reading/parse-info.ts';
+import { formOf } from '../restore/target.ts';
 
 export interface ServerState extends StreamPosition {
   readonly isPrimary: boolean;
@@ -17,6 +18,8 @@ export interface ServerState extends StreamPosition {
   readonly oldest: number | null;
   readonly upMs: number;
   readonly runId: string;
+  /** Empty if it does not say. */
+  readonly release: string;
   /** It never was a replica, so its `fork` comes from the RDB that it started with. */
   readonly isFromFile: boolean;
   /** It is a node of a cluster without keys. */
@@ -39,6 +42,7 @@ export function serverStateOf(reply: string): ServerState {
     oldest: figure('repl_backlog_active') === 1 ? figure('repl_backlog_first_byte_offset') - 1 : null,
     upMs: figure('uptime_in_seconds') * 1000,
     runId: info.get('run_id') ?? '',
+    release: formOf(info)?.name ?? '',
     isFromFile: numberOf(info, 'total_net_repl_input_bytes') === 0,
     isEmpty: figure('cluster_enabled') === 1 && keyspaceOf(info).keys === 0,
   };

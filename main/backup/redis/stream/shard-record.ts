@@ -16,6 +16,7 @@ export interface Probe extends StreamPosition {
   readonly askedMs: number;
   readonly answeredMs: number;
   readonly runId: string;
+  readonly release: string;
   /** It is a node of a cluster without keys. */
   readonly isEmpty: boolean;
 }
@@ -217,6 +218,7 @@ export class ShardRecord {
   /** `offset`: null if the stream goes on with the next byte, perhaps inside a command. */
   #switchTo(history: Pick<StreamPiece, 'replicationId' | 'fork'>, offset: number | null): void {
     this.#history = history;
+    this.#source = undefined;
     if (offset !== null) {
       this.#scanner = new CommandScanner(offset, this.#activity);
       this.#lastBytes = new LastBytes();
@@ -242,7 +244,7 @@ export class ShardRecord {
     for (let probe = this.#probes[0]; probe; probe = this.#probes[0]) {
       if (probe.replicationId !== this.#history?.replicationId || probe.offset > offset) return;
       this.#probes.shift();
-      this.#source = { deployment: this.#lineage.deployment, runId: probe.runId };
+      this.#source = { deployment: this.#lineage.deployment, runId: probe.runId, release: probe.release };
       const period = { fromMs: Math.min(this.confirmedMs, this.#doubtMs), toMs: probe.answeredMs };
       const lagMs = period.toMs - period.fromMs;
       if (lagMs <= BLIND_MS && this.#doubtMs === Infinity) this.#open.lagMs = Math.max(this.#open.lagMs, lagMs);

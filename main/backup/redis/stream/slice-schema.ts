@@ -33,7 +33,7 @@ const Piece = z
     gap: z.enum(STREAM_BREAKS).nullable(),
     isLast: z.boolean(),
     branch: BranchInSlice.optional(),
-    source: z.strictObject({ deployment: z.string(), runId: z.string() }).optional(),
+    source: z.strictObject({ deployment: z.string(), runId: z.string(), release: z.string() }).optional(),
   })
   .refine(({ from, to, file }) => (file === null ? from === to : from < to));
 

@@ -1,11 +1,11 @@
 // What TTL indexes would delete as soon as restored collections are in place. Documents that have expired since the point in time would
 // have gone anyway. Those that were long overdue even then were being deleted by a new TTL, and are what the restore is to bring back.
 
-import type { MongoClient } from 'mongodb';
+import type { MongoClient, Document } from 'mongodb';
 import { msOfMoment } from '../../../../shared/backups/moment.ts';
 import { someOf } from '../../../../shared/text.ts';
 import { BURST_DELETES } from '../../../backup/activity/recorder.ts';
-import { countExpired, withoutExpiry } from '../../../backup/mongo/collections/expiry.ts';
+import { countExpired } from '../../../backup/mongo/collections/expiry.ts';
 import { namespaceOf, type Place } from '../../../backup/mongo/collections/names.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
@@ -67,5 +67,13 @@ export function suspendedOf(context: StepContext): readonly string[] {
 
 export function withSuspendedTtl(context: StepContext, collection: MadeCollection): MadeCollection {
   if (!suspendedOf(context).includes(namespaceOf(collection))) return collection;
-  return { ...collection, metadata: async () => withoutExpiry(await collection.metadata()) };
+  // Even the longest TTL would delete documents that are dated 1970, as placeholders often are.
+  const withoutTtl = ({ expireAfterSeconds: _seconds, ...rest }: Document): Document => rest;
+  return {
+    ...collection,
+    async metadata() {
+      const { options, indexes } = await collection.metadata();
+      return { options: withoutTtl(options), indexes: indexes.map(withoutTtl) };
+    },
+  };
 }
