@@ -59,7 +59,7 @@ test('a missing right is named together with the role that grants it', () => {
       'update on marsad',
       '{ role: "readWrite", db: "marsad" }',
     ],
-    ['admin to execute command { applyOps: [ { op: "i" } ] }', 'applyOps', '{ role: "root", db: "admin" }'],
+    ['admin to execute command { applyOps: [ { op: "i" } ] }', 'applyOps', '{ role: "restore", db: "admin" }'],
   ];
   for (const [words, right, role] of cases) {
     const { details, hint } = toMongoError(serverError(13, `not authorized on ${words}`), WHERE);

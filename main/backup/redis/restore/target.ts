@@ -92,7 +92,7 @@ export async function deniedCommands(redis: RedisAccess): Promise<readonly strin
       id,
       RESTORING.map((command) => ['ACL', 'DRYRUN', user, ...command]),
     );
-    return RESTORING.filter((_, index) => Buffer.isBuffer(replies[index]) && replies[index].includes('to run the'));
+    return RESTORING.filter((_, index) => Buffer.isBuffer(replies[index]) && / command$/.test(String(replies[index])));
   });
   return [...new Set((await Promise.all(ofNodes)).flat().map(([name]) => name))];
 }

@@ -47,13 +47,9 @@ function typedIn(asked: Asked): Readonly<Record<string, string>> {
 }
 
 function sentenceOf({ runbook }: RunbookContext, { mongo, redis }: RestoreData): Text {
-  const ofMongo =
-    mongo && text(`outcome.mongo.${mongo.mode === 'beside' ? 'beside' : mongo.keepOld ? 'kept' : 'dropped'}`);
-  const ofRedis =
-    redis &&
-    text(
-      `outcome.redis.${redis.conflict === 'replace' ? 'replace' : 'missing'}${redis.removesNewer ? '.removes' : ''}`,
-    );
+  const collections = mongo?.mode === 'beside' ? 'beside' : mongo?.keepOld ? 'kept' : 'dropped';
+  const keys = (redis?.conflict === 'replace' ? 'replace' : 'missing') + (redis?.removesNewer ? '.removes' : '');
+  const [ofMongo, ofRedis] = [mongo && text(`outcome.mongo.${collections}`), redis && text(`outcome.redis.${keys}`)];
   if (!ofMongo || !ofRedis) return (ofMongo ?? ofRedis)!;
   const { texts } = runbook('backup.restore');
   const inWords = (part: Text) => inBoth((language) => say(texts[language] ?? texts.en, part, language));

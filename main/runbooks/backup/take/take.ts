@@ -29,11 +29,12 @@ export const backupTake = defineRunbook({
     const inconsistencies = mongo ? await consistencyWarnings(context, data) : null;
     const signsIn = (context.profile.mongo?.username ?? context.profile.mongo?.signIn) !== undefined;
     const what = mongo && redis ? 'all' : mongo ? 'mongo' : 'redis';
+    const consistent = inconsistencies?.length === 0 ? '.consistent' : '';
     const places = { stores: someOf(stores.map(({ id }) => id)) };
     return {
       title: text('plan.title'),
       outcome: {
-        sentence: text(`outcome.${what}${inconsistencies?.length === 0 ? '.consistent' : ''}`, places),
+        sentence: text(`outcome.${what}${consistent}`, places),
         figures: context.isConfirmed ? [] : await sizesOf(context, data),
       },
       changes: [
