@@ -3,7 +3,6 @@
 
 import { randomUUID } from 'node:crypto';
 import { mkdir, readdir, stat, statfs, writeFile } from 'node:fs/promises';
-import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
 import lockfile from 'proper-lockfile';
 import type { Clock } from '../../shared/clock.ts';
@@ -14,6 +13,7 @@ import type { Lab } from '../lab/lab.ts';
 import type { MongoAccess } from '../mongo/mongo-access.ts';
 import type { RedisAccess } from '../redis/redis-access.ts';
 import type { RedisProgram, RedisRelease } from './redis-programs.ts';
+import { lowerPriority } from '../kit/platform/priority.ts';
 
 export interface ScratchKinds {
   readonly redis: boolean;
@@ -211,15 +211,6 @@ async function isWanted(folder: string): Promise<boolean> {
 
 async function untilWanted(folder: string, clock: Clock, signal: AbortSignal): Promise<void> {
   while (!(await isWanted(folder))) await clock.sleep(LOOK_EVERY_MS, signal);
-}
-
-/** On Linux each thread has a priority of its own. */
-async function lowerPriority(pid: number): Promise<void> {
-  const threads = await readdir(`/proc/${pid}/task`).catch(() => [pid]);
-  // A thread may have ended since.
-  await Promise.allSettled(
-    threads.map(async (id) => setPriority(Number(id), constants.priority.PRIORITY_BELOW_NORMAL)),
-  );
 }
 
 /** Undefined while another console has the turn. It ends by itself if that console dies. */

@@ -7,7 +7,7 @@ import type { Wording } from '../../../shared/text.ts';
 import { errorAdvice, errorPart } from '../../kit/app-error.ts';
 import { atOnce } from '../../kit/at-once.ts';
 import type { ObjectStore } from '../stores/object-store.ts';
-import { isArchived } from '../stores/s3-errors.ts';
+import { isArchived } from '../stores/bucket/s3-errors.ts';
 import type { SetStore, SetTransfer, StoredSet, StoreReading } from '../stores/set-store.ts';
 import { damaged, isBucketFailure, reasonOf, storeError } from './errors.ts';
 import { firstIncomplete, type LocalFile } from './files.ts';

@@ -14,9 +14,9 @@ import { folderFiles, sizesIn } from '../set/set-files.ts';
 import { isSetId, listPartials, partialFolder, removePartial, requireAbandoned, setIdIn } from '../set/set-folder.ts';
 import { describeUnfinished } from '../unfinished/journal.ts';
 import { copyFiles, prepareCopy } from './copy-files.ts';
-import { openBucket, type Bucket } from './s3-bucket.ts';
-import { createDrafts } from './s3-drafts.ts';
-import { bucketFiles, SmallFileCache } from './s3-files.ts';
+import { openBucket, type Bucket } from './bucket/s3-bucket.ts';
+import { createDrafts } from './bucket/s3-drafts.ts';
+import { bucketFiles, SmallFileCache } from './bucket/s3-files.ts';
 import {
   abortUploads,
   listObjects,
@@ -25,9 +25,9 @@ import {
   lockedUntilMs,
   removeObjects,
   type ObjectVersion,
-} from './s3-objects.ts';
-import { probeBucket } from './s3-probe.ts';
-import { completeSet, firstMissing, notThere, readObjects } from './s3-set.ts';
+} from './bucket/s3-objects.ts';
+import { probeBucket } from './bucket/s3-probe.ts';
+import { completeSet, firstMissing, notThere, readObjects } from './bucket/s3-set.ts';
 import type { Removing, SetStore, Unfinished } from './set-store.ts';
 import { appError } from '../../kit/app-error.ts';
 import { removePath } from '../../kit/platform/files.ts';

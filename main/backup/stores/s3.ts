@@ -2,10 +2,10 @@
 
 import { HeadObjectCommand } from '@aws-sdk/client-s3';
 import { objectName, type ObjectStore } from './object-store.ts';
-import type { Bucket } from './s3-bucket.ts';
-import { statusOf } from './s3-errors.ts';
-import { bucketFiles } from './s3-files.ts';
-import { listFolders, readWhole, writeObject } from './s3-objects.ts';
+import type { Bucket } from './bucket/s3-bucket.ts';
+import { statusOf } from './bucket/s3-errors.ts';
+import { bucketFiles } from './bucket/s3-files.ts';
+import { listFolders, readWhole, writeObject } from './bucket/s3-objects.ts';
 
 export function bucketObjects(bucket: Bucket): ObjectStore {
   return {

@@ -25,7 +25,7 @@ import {
   type Parameters,
 } from '../backup-bench.ts';
 import { compareMoments } from '../../../shared/backups/moment.ts';
-import { tidy } from '../../prove/drawn-events.ts';
+import { tidy } from '../../prove/histories/drawn-events.ts';
 
 const servers = await testServers();
 const { lifetime } = servers;

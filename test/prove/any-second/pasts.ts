@@ -15,7 +15,7 @@ import { serversIn } from '../../fixtures/servers.ts';
 import type { ServerVersion } from '../../fixtures/test-servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { assertDone, backupBench } from '../../integration/backup-bench.ts';
-import { offeredRestore, proveDrawn, tidy, type Scene } from '../drawn-events.ts';
+import { offeredRestore, proveDrawn, tidy, type Scene } from '../histories/drawn-events.ts';
 import { oneOf } from '../proof.ts';
 import { vocabularyOf } from './vocabulary.ts';
 

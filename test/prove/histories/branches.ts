@@ -16,7 +16,7 @@ import { serversIn } from '../../fixtures/servers.ts';
 import { findTestServer } from '../../fixtures/test-servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { assertDone, backupBench, type Parameters } from '../../integration/backup-bench.ts';
-import { offeredRestore, proveDrawn, tidy, type Scene } from '../drawn-events.ts';
+import { offeredRestore, proveDrawn, tidy, type Scene } from './drawn-events.ts';
 import { oneOf } from '../proof.ts';
 
 const COLLECTIONS = ['orders', 'users'];

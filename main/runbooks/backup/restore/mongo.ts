@@ -51,7 +51,7 @@ import {
   type MadeCollection,
   type RestoreData,
 } from './choice.ts';
-import { foreseeMongo } from './foresee.ts';
+import { foreseeMongo } from './forecast/foresee.ts';
 import {
   incompleteOf,
   isLeftOut,

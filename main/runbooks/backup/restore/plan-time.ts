@@ -27,7 +27,7 @@ import type { Asked } from './parameters.ts';
 import type { AppError } from '../../../../shared/errors.ts';
 import { proofsOf } from '../../../../shared/timeline/lanes.ts';
 import { SAVED_WITHIN_MS, untilSaved } from './until-saved.ts';
-import { withOutcome } from './outcome.ts';
+import { withOutcome } from './forecast/outcome.ts';
 import { usualSpare } from './spare-server.ts';
 
 /** An idle primary writes a no-op to its oplog every 10 s, but skips the first one after a write. Only that entry covers the time before it. */

@@ -25,7 +25,7 @@ import {
   type RedisRestore,
   type RestoreData,
 } from './choice.ts';
-import { markWarnings } from './mark-warnings.ts';
+import { markWarnings } from './forecast/mark-warnings.ts';
 import { namesCreatedIn, planReplay } from './replay.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 import type { Asked } from './parameters.ts';

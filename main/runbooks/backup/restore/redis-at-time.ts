@@ -12,14 +12,14 @@ import type { ActStep, CheckStep, Foresight, StepContext, RunbookContext } from 
 import { check, journalledAct } from '../../parts.ts';
 import { keysChecks, redisTargetCheck, roomCheck } from './checks.ts';
 import type { RestoreData } from './choice.ts';
-import { foreseeRedis } from './foresee.ts';
+import { foreseeRedis } from './forecast/foresee.ts';
 import { functionsIn } from './plan.ts';
 import { forgetReplayed, prepareReplay, replayedSet, withRedisAt, MEMORY_PER_BYTE } from './redis-state.ts';
 import { compareRedis, keysOptions, lookAtRedis, restoreFunctions, restoreRedis } from './redis.ts';
 import { exactTimeText } from '../../../../shared/backups/moment.ts';
 import { planRedis } from '../../../backup/recovery/planner.ts';
 import { roomForKeys } from '../../../backup/redis/restore/room-for-keys.ts';
-import { readByTrial } from './trial.ts';
+import { readByTrial } from './forecast/trial.ts';
 import { usualSpare } from './spare-server.ts';
 
 export interface RedisSteps {

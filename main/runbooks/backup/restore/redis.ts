@@ -20,7 +20,7 @@ import type { ActStep, StepContext } from '../../../runbook/runbook.ts';
 import { journalledAct } from '../../parts.ts';
 import { openChosen, openPaced } from '../stored-set.ts';
 import type { RedisRestore, RestoreData } from './choice.ts';
-import { foreseeRedis } from './foresee.ts';
+import { foreseeRedis } from './forecast/foresee.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { compilePattern } from '../../../redis/keys/key-pattern.ts';
 import { withoutClientWrites } from './client-writes.ts';

@@ -20,7 +20,7 @@ import { plan } from './plan-time.ts';
 import { redisAtTime, type RedisSteps } from './redis-at-time.ts';
 import { compareRedis, lookAtRedis, restoreFunctions, restoreRedis, saveRedis } from './redis.ts';
 import { replayMongo, verifySlices } from './replay.ts';
-import { ttlCheck } from './ttl-check.ts';
+import { ttlCheck } from './forecast/ttl-check.ts';
 
 export const backupRestore = defineRunbook({
   id: 'backup.restore',

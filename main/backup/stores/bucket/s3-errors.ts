@@ -1,8 +1,8 @@
 // Says what went wrong with an S3 store and what to do. Messages never contain a key, only names of rights, hosts and files.
 
-import { AppError, isCancelled, type ErrorCode } from '../../../shared/errors.ts';
-import { connectionFault } from '../../connect/server-error.ts';
-import { appError } from '../../kit/app-error.ts';
+import { AppError, isCancelled, type ErrorCode } from '../../../../shared/errors.ts';
+import { connectionFault } from '../../../connect/server-error.ts';
+import { appError } from '../../../kit/app-error.ts';
 
 /** `s3.<fault>` of shared/errors says it, and what to do. */
 const FAULTS = {

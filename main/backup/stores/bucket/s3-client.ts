@@ -4,12 +4,12 @@ import { pipeline, Readable, Transform } from 'node:stream';
 import { S3Client, type S3ClientConfig } from '@aws-sdk/client-s3';
 import { fromIni } from '@aws-sdk/credential-provider-ini';
 import { createHash } from 'node:crypto';
-import type { S3Store, StoreKeys } from '../../../shared/model/profile.ts';
-import { proxyFor, type Proxy } from '../../connect/proxy.ts';
-import { trustSystemAuthorities } from '../../connect/tls-files.ts';
-import { appError } from '../../kit/app-error.ts';
-import { readPem } from '../../kit/files/user-file.ts';
-import { damaged } from '../set/errors.ts';
+import type { S3Store, StoreKeys } from '../../../../shared/model/profile.ts';
+import { proxyFor, type Proxy } from '../../../connect/proxy.ts';
+import { trustSystemAuthorities } from '../../../connect/tls-files.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { readPem } from '../../../kit/files/user-file.ts';
+import { damaged } from '../../set/errors.ts';
 
 const CONNECT_TIMEOUT_MS = 10_000;
 export const MAX_ATTEMPTS = 4;

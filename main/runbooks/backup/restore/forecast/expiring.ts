@@ -1,25 +1,25 @@
 // Counts for a plan what has expired by now, from the full backup. For a later point in time it assumes that the data then was as far from
 // its expiry as the backup's was. A plan must come quickly, so it reads only so much.
 
-import { msOfMoment } from '../../../../shared/backups/moment.ts';
-import { eachField, fieldsOf, type RawField } from '../../../backup/mongo/bson/bson.ts';
-import { DocumentSplitter } from '../../../backup/mongo/bson/split-documents.ts';
-import { dataFilesOf } from '../../../backup/mongo/collections/data-files.ts';
-import { ttlRulesOf } from '../../../backup/mongo/collections/expiry.ts';
-import { namespaceOf, placeOf } from '../../../backup/mongo/collections/names.ts';
-import { entriesOf } from '../../../backup/mongo/oplog/entries.ts';
-import { readMetadata } from '../../../backup/mongo/restore/load-collection.ts';
-import { RdbReader } from '../../../backup/redis/rdb/rdb-reader.ts';
-import type { OpenSet } from '../../../backup/set/open-set.ts';
-import { readFile } from '../../../backup/set/read-file.ts';
-import { atOnce } from '../../../kit/at-once.ts';
-import { BSONType, entriesOf as fieldsIn } from '../../../mongo/values/documents.ts';
-import { compilePattern } from '../../../redis/keys/key-pattern.ts';
-import type { RunbookContext } from '../../../runbook/runbook.ts';
-import { openChosen } from '../stored-set.ts';
-import { collectionsOf, type RedisRestore, type RestoreData } from './choice.ts';
-import { openPlanned } from './replay.ts';
-import { OVERDUE_MS } from './ttl.ts';
+import { msOfMoment } from '../../../../../shared/backups/moment.ts';
+import { eachField, fieldsOf, type RawField } from '../../../../backup/mongo/bson/bson.ts';
+import { DocumentSplitter } from '../../../../backup/mongo/bson/split-documents.ts';
+import { dataFilesOf } from '../../../../backup/mongo/collections/data-files.ts';
+import { ttlRulesOf } from '../../../../backup/mongo/collections/expiry.ts';
+import { namespaceOf, placeOf } from '../../../../backup/mongo/collections/names.ts';
+import { entriesOf } from '../../../../backup/mongo/oplog/entries.ts';
+import { readMetadata } from '../../../../backup/mongo/restore/load-collection.ts';
+import { RdbReader } from '../../../../backup/redis/rdb/rdb-reader.ts';
+import type { OpenSet } from '../../../../backup/set/open-set.ts';
+import { readFile } from '../../../../backup/set/read-file.ts';
+import { atOnce } from '../../../../kit/at-once.ts';
+import { BSONType, entriesOf as fieldsIn } from '../../../../mongo/values/documents.ts';
+import { compilePattern } from '../../../../redis/keys/key-pattern.ts';
+import type { RunbookContext } from '../../../../runbook/runbook.ts';
+import { openChosen } from '../../stored-set.ts';
+import { collectionsOf, type RedisRestore, type RestoreData } from '../choice.ts';
+import { openPlanned } from '../replay.ts';
+import { OVERDUE_MS } from '../ttl.ts';
 
 const MOST_READ_BYTES = 8 * 1024 * 1024;
 /** Each is a request to the store. */

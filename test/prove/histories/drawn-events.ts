@@ -1,14 +1,14 @@
 // A proof whose seeds each draw a few events, and then restore every time that was noted on the way.
 
-import { keepHouse } from '../../main/backup/continuous/housekeeping.ts';
-import type { SliceKind } from '../../main/backup/continuous/slice-kind.ts';
-import { withPool } from '../../main/backup/workers/worker-pool.ts';
-import { timelineReader } from '../../main/features/timeline/read-timeline.ts';
-import { Lifetime } from '../../shared/lifetime.ts';
-import { restoreBefore } from '../../shared/timeline/marks.ts';
-import type { BackupBench, Parameters } from '../integration/backup-bench.ts';
-import { Unavailable } from '../runner/unavailable.ts';
-import { oneOf, seededRandom, verdictOf, type Prove } from './proof.ts';
+import { keepHouse } from '../../../main/backup/continuous/housekeeping.ts';
+import type { SliceKind } from '../../../main/backup/continuous/slice-kind.ts';
+import { withPool } from '../../../main/backup/workers/worker-pool.ts';
+import { timelineReader } from '../../../main/features/timeline/read-timeline.ts';
+import { Lifetime } from '../../../shared/lifetime.ts';
+import { restoreBefore } from '../../../shared/timeline/marks.ts';
+import type { BackupBench, Parameters } from '../../integration/backup-bench.ts';
+import { Unavailable } from '../../runner/unavailable.ts';
+import { oneOf, seededRandom, verdictOf, type Prove } from '../proof.ts';
 
 export interface Scene {
   readonly events: Readonly<Record<string, () => Promise<unknown>>>;

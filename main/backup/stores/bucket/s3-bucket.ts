@@ -9,9 +9,9 @@ import {
   type ServiceInputTypes,
   type ServiceOutputTypes,
 } from '@aws-sdk/client-s3';
-import { AppError } from '../../../shared/errors.ts';
-import type { Clock } from '../../../shared/clock.ts';
-import type { S3Store, StoreKeys } from '../../../shared/model/profile.ts';
+import { AppError } from '../../../../shared/errors.ts';
+import type { Clock } from '../../../../shared/clock.ts';
+import type { S3Store, StoreKeys } from '../../../../shared/model/profile.ts';
 import { openClient, proxyOf } from './s3-client.ts';
 import { isCut, s3Error, statusOf } from './s3-errors.ts';
 

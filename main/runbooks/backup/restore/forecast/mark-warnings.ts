@@ -1,15 +1,15 @@
 // What the plan of a restore says about the set itself, as far as it concerns what is restored: that it is not consistent, that it
 // shrank, and what it leaves out.
 
-import { inconsistencyWords, omissionWords, shrinksWords } from '../../../../shared/backups/mark-words.ts';
-import { sideOf, type Omission } from '../../../../shared/backups/marks.ts';
-import { momentText } from '../../../../shared/backups/moment.ts';
-import { openShrinks } from '../../../../shared/backups/shrink.ts';
-import { text, type Text } from '../../../../shared/text.ts';
-import { inconsistenciesOf, omissionsOf } from '../../../backup/set-marks.ts';
-import type { Manifest } from '../../../backup/set/manifest.ts';
-import type { RunbookContext } from '../../../runbook/runbook.ts';
-import { missingOf, type RestoreData } from './choice.ts';
+import { inconsistencyWords, omissionWords, shrinksWords } from '../../../../../shared/backups/mark-words.ts';
+import { sideOf, type Omission } from '../../../../../shared/backups/marks.ts';
+import { momentText } from '../../../../../shared/backups/moment.ts';
+import { openShrinks } from '../../../../../shared/backups/shrink.ts';
+import { text, type Text } from '../../../../../shared/text.ts';
+import { inconsistenciesOf, omissionsOf } from '../../../../backup/set-marks.ts';
+import type { Manifest } from '../../../../backup/set/manifest.ts';
+import type { RunbookContext } from '../../../../runbook/runbook.ts';
+import { missingOf, type RestoreData } from '../choice.ts';
 
 /** What the operator asked for, whether the backup has it or not. */
 interface Wanted {

@@ -10,7 +10,7 @@ import {
   type Part,
 } from '@aws-sdk/client-s3';
 import { createHash } from 'node:crypto';
-import { appError } from '../../kit/app-error.ts';
+import { appError } from '../../../kit/app-error.ts';
 import type { Bucket, ChecksumKind } from './s3-bucket.ts';
 import { isCut, refusesChecksum, unlessRefused } from './s3-errors.ts';
 import { abortUpload, asStored, listUploads, pagesOf } from './s3-objects.ts';

@@ -1,7 +1,7 @@
 // Reads an object in ranges, and asks for the next ones while the caller works. All readers of this process share one allowance for that;
 // without a share of it a reader asks for one piece at a time.
 
-import { passedThrough } from '../../kit/garbage.ts';
+import { passedThrough } from '../../../kit/garbage.ts';
 import type { Bucket } from './s3-bucket.ts';
 import { readObject } from './s3-read.ts';
 

@@ -1,9 +1,9 @@
 // Some losses show only after a replay. Where one is possible and the data is small, the plan replays on a temporary server to find out.
 // The run always does, before it changes anything.
 
-import { AppError } from '../../../../shared/errors.ts';
-import { text } from '../../../../shared/text.ts';
-import type { Reading, RunbookContext } from '../../../runbook/runbook.ts';
+import { AppError } from '../../../../../shared/errors.ts';
+import { text } from '../../../../../shared/text.ts';
+import type { Reading, RunbookContext } from '../../../../runbook/runbook.ts';
 
 /** A plan must come within seconds. */
 const LARGEST_TRIAL_BYTES = 64 * 1024 * 1024;

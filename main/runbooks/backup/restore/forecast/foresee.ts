@@ -2,25 +2,25 @@
 // of it. Reads the set and the servers, and changes neither.
 
 import type { MongoClient } from 'mongodb';
-import type { PlannedChange } from '../../../../shared/model/run.ts';
-import { text, type Text } from '../../../../shared/text.ts';
-import type { FoundCollection } from '../../../backup/mongo/collections/list-collections.ts';
-import { differencesOf } from '../../../backup/mongo/collections/metadata.ts';
-import { namespaceOf, placeOf } from '../../../backup/mongo/collections/names.ts';
-import { shapesOf } from '../../../backup/mongo/in-place/collection-figures.ts';
-import { readNames, type Entry } from '../../../backup/mongo/in-place/put-in-place.ts';
-import { readMetadata } from '../../../backup/mongo/restore/load-collection.ts';
-import type { KeysOptions } from '../../../backup/redis/restore/each-key.ts';
-import { ASKED_OF_ALL, foreseeKeys, type ForeseenKeys } from '../../../backup/redis/restore/foresee-keys.ts';
-import { REST } from '../../../backup/redis/restore/keys.ts';
-import type { MongoCollectionInSet } from '../../../backup/set/manifest.ts';
-import { atOnce } from '../../../kit/at-once.ts';
-import { readOwnNames } from '../../../mongo/own-names.ts';
-import type { Foresight, StepContext } from '../../../runbook/runbook.ts';
-import { withMongoErrors } from '../../mongo/primary.ts';
-import { openChosen } from '../stored-set.ts';
-import { collectionsOf, targetDatabases, targetOf, type RedisRestore, type RestoreData } from './choice.ts';
-import { errorPart } from '../../../kit/app-error.ts';
+import type { PlannedChange } from '../../../../../shared/model/run.ts';
+import { text, type Text } from '../../../../../shared/text.ts';
+import type { FoundCollection } from '../../../../backup/mongo/collections/list-collections.ts';
+import { differencesOf } from '../../../../backup/mongo/collections/metadata.ts';
+import { namespaceOf, placeOf } from '../../../../backup/mongo/collections/names.ts';
+import { shapesOf } from '../../../../backup/mongo/in-place/collection-figures.ts';
+import { readNames, type Entry } from '../../../../backup/mongo/in-place/put-in-place.ts';
+import { readMetadata } from '../../../../backup/mongo/restore/load-collection.ts';
+import type { KeysOptions } from '../../../../backup/redis/restore/each-key.ts';
+import { ASKED_OF_ALL, foreseeKeys, type ForeseenKeys } from '../../../../backup/redis/restore/foresee-keys.ts';
+import { REST } from '../../../../backup/redis/restore/keys.ts';
+import type { MongoCollectionInSet } from '../../../../backup/set/manifest.ts';
+import { atOnce } from '../../../../kit/at-once.ts';
+import { readOwnNames } from '../../../../mongo/own-names.ts';
+import type { Foresight, StepContext } from '../../../../runbook/runbook.ts';
+import { withMongoErrors } from '../../../mongo/primary.ts';
+import { openChosen } from '../../stored-set.ts';
+import { collectionsOf, targetDatabases, targetOf, type RedisRestore, type RestoreData } from '../choice.ts';
+import { errorPart } from '../../../../kit/app-error.ts';
 
 /** More than a screen is read of; the rest is one row. */
 const MAX_ROWS = 500;

@@ -1,16 +1,16 @@
 // The plan's answer to whether a TTL would delete the very documents that a restore is to bring back.
 
-import { AppError } from '../../../../shared/errors.ts';
-import { text } from '../../../../shared/text.ts';
-import { sumOf } from '../../../backup/set/files.ts';
-import type { CheckStep } from '../../../runbook/runbook.ts';
-import { blocks, check, offer } from '../../parts.ts';
-import { collectionsOf, type RestoreData } from './choice.ts';
-import { restoreWork } from './mongo.ts';
-import { withMongoRestored } from './on-scratch.ts';
+import { AppError } from '../../../../../shared/errors.ts';
+import { text } from '../../../../../shared/text.ts';
+import { sumOf } from '../../../../backup/set/files.ts';
+import type { CheckStep } from '../../../../runbook/runbook.ts';
+import { blocks, check, offer } from '../../../parts.ts';
+import { collectionsOf, type RestoreData } from '../choice.ts';
+import { restoreWork } from '../mongo.ts';
+import { withMongoRestored } from '../on-scratch.ts';
 import { readByTrial } from './trial.ts';
-import { settleTtl } from './ttl.ts';
-import { errorAdvice } from '../../../kit/app-error.ts';
+import { settleTtl } from '../ttl.ts';
+import { errorAdvice } from '../../../../kit/app-error.ts';
 
 /** About how much larger an oplog is than its slices. */
 const OPLOG_COMPRESSION = 5;

@@ -14,13 +14,13 @@ import {
 } from '@aws-sdk/client-s3';
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import { AppError } from '../../../shared/errors.ts';
-import { damaged } from '../set/errors.ts';
-import { LARGEST_MANIFEST_BYTES } from '../set/manifest.ts';
-import { SmallText } from '../set/read-file.ts';
+import { AppError } from '../../../../shared/errors.ts';
+import { damaged } from '../../set/errors.ts';
+import { LARGEST_MANIFEST_BYTES } from '../../set/manifest.ts';
+import { SmallText } from '../../set/read-file.ts';
 import type { Bucket } from './s3-bucket.ts';
 import { refusesChecksum, statusOf } from './s3-errors.ts';
-import { appError } from '../../kit/app-error.ts';
+import { appError } from '../../../kit/app-error.ts';
 
 /** The most that S3 takes in one request. */
 const MAX_KEYS_PER_DELETE = 1000;

@@ -3,13 +3,13 @@
 
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { collectNow } from '../../kit/garbage.ts';
-import { sumOf } from '../set/files.ts';
-import type { Manifest } from '../set/manifest.ts';
-import { UNLIMITED_ROOM } from '../set/room.ts';
-import { folderFiles, sizesIn, type SetFiles } from '../set/set-files.ts';
-import { notAsWritten, openPartial, partialFolder, removeOwner, removePartial } from '../set/set-folder.ts';
-import { copyFiles, filesToCopy } from './copy-files.ts';
+import { collectNow } from '../../../kit/garbage.ts';
+import { sumOf } from '../../set/files.ts';
+import type { Manifest } from '../../set/manifest.ts';
+import { UNLIMITED_ROOM } from '../../set/room.ts';
+import { folderFiles, sizesIn, type SetFiles } from '../../set/set-files.ts';
+import { notAsWritten, openPartial, partialFolder, removeOwner, removePartial } from '../../set/set-folder.ts';
+import { copyFiles, filesToCopy } from '../copy-files.ts';
 import type { Bucket } from './s3-bucket.ts';
 import { unlessRefused } from './s3-errors.ts';
 import { bucketFiles } from './s3-files.ts';
@@ -17,7 +17,7 @@ import { MIN_PART_BYTES } from './s3-multipart.ts';
 import { abortUploads } from './s3-objects.ts';
 import { missingRights, RETENTION_RIGHTS } from './s3-probe.ts';
 import { completeSet, firstMissing, lockFiles, withoutLock } from './s3-set.ts';
-import type { DraftOptions, SetDraft } from './set-store.ts';
+import type { DraftOptions, SetDraft } from '../set-store.ts';
 
 export interface DraftsOptions {
   readonly bucket: Bucket;

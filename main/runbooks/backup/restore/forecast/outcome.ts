@@ -1,14 +1,14 @@
 // What a restore comes to, in one sentence and a few figures, and what TTLs will make of it.
 
-import { AppError } from '../../../../shared/errors.ts';
-import type { PlanOutcome } from '../../../../shared/model/run.ts';
-import { inBoth, say, someOf, text, type Text } from '../../../../shared/text.ts';
-import { planRedis } from '../../../backup/recovery/planner.ts';
-import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
-import { openChosen } from '../stored-set.ts';
-import { collectionsOf, type RestoreData } from './choice.ts';
+import { AppError } from '../../../../../shared/errors.ts';
+import type { PlanOutcome } from '../../../../../shared/model/run.ts';
+import { inBoth, say, someOf, text, type Text } from '../../../../../shared/text.ts';
+import { planRedis } from '../../../../backup/recovery/planner.ts';
+import type { PlanDraft, RunbookContext } from '../../../../runbook/runbook.ts';
+import { openChosen } from '../../stored-set.ts';
+import { collectionsOf, type RestoreData } from '../choice.ts';
 import { countKeys, surveyTtl, type TtlSurvey } from './expiring.ts';
-import { Parameters, type Asked } from './parameters.ts';
+import { Parameters, type Asked } from '../parameters.ts';
 
 type Figures = PlanOutcome['figures'];
 

@@ -2,14 +2,14 @@
 
 import { HeadObjectCommand, PutObjectRetentionCommand, type ObjectLockRetention } from '@aws-sdk/client-s3';
 import { z } from 'zod';
-import type { AppError } from '../../../shared/errors.ts';
-import { appError } from '../../kit/app-error.ts';
-import { atOnce } from '../../kit/at-once.ts';
-import { damaged } from '../set/errors.ts';
-import { firstIncomplete } from '../set/files.ts';
-import { MANIFEST_FILE, StoredFile } from '../set/manifest.ts';
-import { SMALL_FILES_AT_ONCE } from '../set/set-files.ts';
-import { NOTHING_LEARNT, VERIFICATION_FILE, verificationText, type Verification } from '../set/verification.ts';
+import type { AppError } from '../../../../shared/errors.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { atOnce } from '../../../kit/at-once.ts';
+import { damaged } from '../../set/errors.ts';
+import { firstIncomplete } from '../../set/files.ts';
+import { MANIFEST_FILE, StoredFile } from '../../set/manifest.ts';
+import { SMALL_FILES_AT_ONCE } from '../../set/set-files.ts';
+import { NOTHING_LEARNT, VERIFICATION_FILE, verificationText, type Verification } from '../../set/verification.ts';
 import type { Bucket } from './s3-bucket.ts';
 import { asStored, listObjects, readText, writeObject } from './s3-objects.ts';
 

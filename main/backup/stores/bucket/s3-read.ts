@@ -2,8 +2,8 @@
 
 import { GetObjectCommand } from '@aws-sdk/client-s3';
 import type { Readable } from 'node:stream';
-import { appError } from '../../kit/app-error.ts';
-import { damaged } from '../set/errors.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { damaged } from '../../set/errors.ts';
 import type { Bucket } from './s3-bucket.ts';
 import { MAX_ATTEMPTS } from './s3-client.ts';
 

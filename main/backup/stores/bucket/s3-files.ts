@@ -2,18 +2,18 @@
 
 import { HeadObjectCommand } from '@aws-sdk/client-s3';
 import { setMaxListeners } from 'node:events';
-import { appError } from '../../kit/app-error.ts';
-import { atOnce } from '../../kit/at-once.ts';
-import { MANIFEST_FILE, type StoredFile } from '../set/manifest.ts';
-import { SMALL_FILES_AT_ONCE, type SetFiles, readsBack } from '../set/set-files.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { atOnce } from '../../../kit/at-once.ts';
+import { MANIFEST_FILE, type StoredFile } from '../../set/manifest.ts';
+import { SMALL_FILES_AT_ONCE, type SetFiles, readsBack } from '../../set/set-files.ts';
 import type { Bucket } from './s3-bucket.ts';
 import { listObjects, readText, removeObjects } from './s3-objects.ts';
 import { readRanges } from './s3-ranges.ts';
 import { notThere, OBJECTS_FILE } from './s3-set.ts';
 import { ObjectSink } from './s3-sink.ts';
-import type { FileSink } from './object-store.ts';
+import type { FileSink } from '../object-store.ts';
 import { statusOf } from './s3-errors.ts';
-import { isArchiveClass } from '../../../shared/model/profile.ts';
+import { isArchiveClass } from '../../../../shared/model/profile.ts';
 
 /**
  * A request that is cut off may still create its object a moment later, after the clean-up has looked. So writes that are under way get

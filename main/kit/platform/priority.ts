@@ -1,0 +1,13 @@
+// Lets a process that already runs give way to others.
+
+import { readdir } from 'node:fs/promises';
+import { constants, setPriority } from 'node:os';
+
+/** On Linux each thread has a priority of its own. */
+export async function lowerPriority(pid: number): Promise<void> {
+  const threads = await readdir(`/proc/${pid}/task`).catch(() => [pid]);
+  // A thread may have ended since.
+  await Promise.allSettled(
+    threads.map(async (id) => setPriority(Number(id), constants.priority.PRIORITY_BELOW_NORMAL)),
+  );
+}
