@@ -31,7 +31,11 @@ export interface BackupSummary {
   /** A set being written now. */
   readonly running: boolean;
   /** The databases that have continuous backup on, as the store says. `rpoMs` is null until something is saved. */
-  readonly continuous?: readonly { readonly side: Side; readonly rpoMs: number | null }[];
+  readonly continuous?: readonly {
+    readonly side: Side;
+    readonly rpoMs: number | null;
+    readonly isUnrestorable?: boolean;
+  }[];
 }
 
 /** Changes on every tick, so it stays small. */

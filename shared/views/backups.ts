@@ -165,12 +165,12 @@ export function countTrust(sets: readonly BackupSet[]) {
 
 /** The RPO of each database that has continuous backup on. */
 export function rpoFacts(summary: BackupSummary | null): readonly Fact[] {
-  return (summary?.continuous ?? []).map(({ side, rpoMs }) => ({
+  return (summary?.continuous ?? []).map(({ side, rpoMs, isUnrestorable }) => ({
     title: viewText('backup.rpo', { database: databaseName(side) }),
     value: rpoMs === null ? null : Math.ceil(rpoMs / 1000) * 1000,
     as: 'ms',
     missing: viewText('backup.rpo.none'),
-    tone: rpoMs !== null && isRpoLate(rpoMs) ? 'attention' : undefined,
+    tone: isUnrestorable || isRpoLate(rpoMs ?? 0) ? 'attention' : undefined,
   }));
 }
 

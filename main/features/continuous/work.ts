@@ -52,7 +52,13 @@ export function startWork(engine: Engine, profileId: string): Work {
     const states: SideStates = Object.fromEntries(
       Object.entries(before).map(([side, told]) => [
         side,
-        { phase: 'starting', savedUpToMs: told?.savedUpToMs ?? null, error: null, gap: told?.gap },
+        {
+          phase: 'starting',
+          savedUpToMs: told?.savedUpToMs ?? null,
+          error: null,
+          gap: told?.gap,
+          forks: told?.forks ?? [],
+        },
       ]),
     );
     work.sides = states;

@@ -38,7 +38,7 @@ before(async () => {
   await shop.collection('users').updateMany({ index: { $lt: 7 } }, { $set: { seenAt: [1, new Date()] } });
   await shop.createCollection('recent', { viewOn: 'orders', pipeline: [] });
   await Promise.all(Array.from({ length: 700 }, (_, index) => redis.set(`user:${index}`, 'then')));
-  await Promise.all(Array.from({ length: 300 }, (_, index) => redis.set(`session:${index}`, 'then')));
+  await Promise.all(Array.from({ length: 300 }, (_, index) => redis.set(`session:${index}`, 'then', 'EX', 86_400)));
   await redis.set('short:1', 'then', 'PX', 3000);
   bench = await backupBench({
     dataFolder: await servers.newFolder('data'),

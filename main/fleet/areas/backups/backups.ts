@@ -55,7 +55,9 @@ function summaryOf(backups: BackupsState, state: Deployment): BackupSummary {
 function continuousOf(pulse: Pulse | null | undefined, nowMs: number): NonNullable<BackupSummary['continuous']> {
   return SIDES.flatMap((side) => {
     const told = pulse?.on ? pulse.sides[side] : undefined;
-    return told ? [{ side, rpoMs: rpoOf(told.savedUpToMs, nowMs) }] : [];
+    return told
+      ? [{ side, rpoMs: rpoOf(told.savedUpToMs, nowMs), ...(told.unrestorable && { isUnrestorable: true }) }]
+      : [];
   });
 }
 
