@@ -16,6 +16,7 @@ test('continuous backup is turned on, and two clicks undo a flush and a drop', a
   /** Only the owner of the key's slot takes it. */
   const redis = (...command: [string, ...string[]]) =>
     Promise.any(primaries.map((port) => demo.redis(port, ...command)));
+  await redis('SET', 'session:42', 'open', 'EX', '3600'); // the plan speaks of TTLs only where there are some
   await expect(panel.getByRole('checkbox')).toBeEnabled();
   await toggle.click();
   try {
@@ -42,7 +43,7 @@ test('continuous backup is turned on, and two clicks undo a flush and a drop', a
     await page.getByRole('button', { name: 'Options' }).click();
     await expect(page.getByRole('checkbox', { name: 'orders', exact: true })).toBeChecked();
     await expect(page.getByText(/UTC\S*, as an oplog timestamp/)).toBeVisible();
-    await expect(page.getByText('“Redis keys created after the point in time: Delete them”')).toBeVisible();
+    await expect(page.getByText('“Redis key expiry (TTL): Restore the remaining TTL”')).toBeVisible();
     await startPlan(page);
     await expect(page.getByText(/^Done in /)).toBeVisible();
     expect(await redis('GET', 'cart:42')).toBe('three books');
