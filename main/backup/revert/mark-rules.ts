@@ -1,6 +1,8 @@
 // From a mark of the timeline to the writes that it stands for. A header has only its times, so the stream around a burst is read for
 // the shapes that came much faster than before it.
 
+import { joinMarks, SAME_EVENT_MS, type Activity } from '../../../shared/timeline/activity.ts';
+import { readRedisSlices } from '../redis/stream/read-stream.ts';
 import { compareMoments, momentOfMs, msOfMoment, type Moment } from '../../../shared/backups/moment.ts';
 import type { Mark } from '../../../shared/model/timeline.ts';
 import { isBurst, markId, type MarkName } from '../../../shared/timeline/marks.ts';
@@ -89,20 +91,29 @@ function windowOf({ kind, atMs, toMs }: MarkName): WriteRule {
   };
 }
 
+/** A burst may have been named while only its beginning was saved. */
+function grown(mark: MarkName, slices: readonly { readonly activity?: Activity | undefined }[]): MarkName {
+  const parts = slices.flatMap(({ activity }) => activity?.marks ?? []).filter(({ kind }) => kind === mark.kind);
+  const whole = joinMarks(parts, SAME_EVENT_MS).find(({ atMs }) => atMs === mark.atMs);
+  return whole && isBurst(mark) ? { ...mark, toMs: Math.max(mark.toMs, whole.toMs) } : mark;
+}
+
 const distinct = (names: readonly string[]): readonly string[] =>
   [...new Set(names)].filter((name) => name !== '').sort();
 
 export async function mongoMarkRule(
   { backups: { oplog }, profileId, signal }: MarkSource,
-  mark: MarkName,
+  named: MarkName,
 ): Promise<MarkRule<MongoRule>> {
+  const saved = await readSlices(oplog, profileId);
+  const mark = grown(named, saved);
   const after = mark.before!;
   // A cluster time may be ahead of the clock, so both are counted from the mark's beginning.
   const [from, upTo] = [-USUAL_MS, mark.toMs - mark.atMs + TAIL_MS + 2000].map((ms) =>
     momentOfMs(msOfMoment(after) + ms),
   ) as [Moment, Moment];
   if (!isBurst(mark)) return { rule: { ...windowOf(mark), after, upTo }, names: {} };
-  const near = (await readSlices(oplog, profileId))
+  const near = saved
     .filter((slice) => compareMoments(slice.upTo, from) >= 0 && compareMoments(slice.after, upTo) < 0)
     .sort((a, b) => compareMoments(a.after, b.after));
   const slices = await Promise.all(near.map((slice) => openSlice({ oplog, profileId, signal }, slice)));
@@ -138,8 +149,9 @@ export async function mongoMarkRule(
 
 export async function redisMarkRule(
   { backups, profileId, signal }: MarkSource,
-  mark: MarkName,
+  named: MarkName,
 ): Promise<MarkRule<WriteRule>> {
+  const mark = grown(named, await readRedisSlices(backups.stream, profileId));
   if (!isBurst(mark)) return { rule: windowOf(mark), names: {} };
   const answer = await redisAnswerAt(backups, profileId, { atMs: mark.atMs });
   const tally = new ShapeTally(mark);

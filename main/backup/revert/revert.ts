@@ -1,6 +1,7 @@
 // Reverts a mistake batch by batch: read the live values, read the stream up to now, merge, save what will be replaced, and write on the
 // condition that nothing has changed meanwhile. It knows neither database.
 
+import { crc32 } from 'node:zlib';
 import { NO_COUNTS, type RevertCounts, type RevertOutcome } from '../../../shared/model/revert.ts';
 import {
   conflictKind,
@@ -26,11 +27,13 @@ export interface LiveValues<Value> {
 export interface Checkpoint {
   /** Subjects up to this number are finished. */
   readonly done: number;
+  /** Of the id with that number. */
+  readonly checksum: number;
   readonly counts: RevertCounts;
   readonly conflictPages: number;
 }
 
-export const FIRST_CHECKPOINT: Checkpoint = { done: 0, counts: NO_COUNTS, conflictPages: 0 };
+export const FIRST_CHECKPOINT: Checkpoint = { done: 0, checksum: 0, counts: NO_COUNTS, conflictPages: 0 };
 
 export interface RevertOptions {
   readonly log: UndoLog;
@@ -61,8 +64,11 @@ export async function revertMistake<Value>(
   mistake: Mistake<Value>,
   live: LiveValues<Value>,
   options: RevertOptions,
-): Promise<Checkpoint> {
-  const { log, from, batchSize } = options;
+): Promise<RevertCounts> {
+  const { log, batchSize } = options;
+  // The numbers are others if retention has removed the backup since. Going over everything again is harmless.
+  const [reached] = options.from.done === 0 ? [] : await mistake.batchAfter(options.from.done - 1, 1);
+  const from = reached && crc32(reached.id) === options.from.checksum ? options.from : FIRST_CHECKPOINT;
   const startedAt = await mistake.catchUp();
   const write = (subjects: readonly Subject<Value>[]) =>
     writeBatch(subjects, { mistake, live, log, forcedUpTo: options.oldWins ? startedAt : undefined });
@@ -102,20 +108,21 @@ export async function revertMistake<Value>(
     await settle(batch.subjects);
     done = batch.done;
     if (done === mistake.size || postponed.length > MAX_POSTPONED) await retryPostponed();
-    if (postponed.length === 0) await options.onCheckpoint({ done, counts: { ...counts }, conflictPages });
+    if (postponed.length === 0)
+      await options.onCheckpoint({ done, checksum: crc32(batch.lastId), counts: { ...counts }, conflictPages });
   }
-  return { done, counts, conflictPages };
+  return counts;
 }
 
 export async function* batchesOf<Value>(
   mistake: Mistake<Value>,
   after: number,
   size: number,
-): AsyncGenerator<{ readonly subjects: readonly Subject<Value>[]; readonly done: number }> {
+): AsyncGenerator<{ readonly subjects: readonly Subject<Value>[]; readonly done: number; readonly lastId: Buffer }> {
   for (let done = after; done < mistake.size;) {
     const batch = await mistake.batchAfter(done, size);
     done = batch.at(-1)!.number;
-    yield { subjects: batch.filter(({ changes }) => changes.length > 0), done };
+    yield { subjects: batch.filter(({ changes }) => changes.length > 0), done, lastId: batch.at(-1)!.id };
   }
 }
 

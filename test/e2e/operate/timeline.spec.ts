@@ -80,6 +80,7 @@ test('two clicks revert the accident, and keep what was written since @full', as
     await products.updateOne({ _id: product._id }, { $set: { price: 77 } });
 
     await page.goto(page.url().replace(/#.*/, '#/fleet'));
+    await expect(panel).toHaveCount(0);
     for (const event of [/Bulk update of \W?almashooq.products \(price\)/, /Collection dropped/, /FLUSHALL on Redis/])
       await expect(page.getByText(event)).toBeVisible();
     await page.getByRole('link', { name: 'Revert all…' }).click();

@@ -73,7 +73,8 @@ test('a bulk update is marked, and its revert keeps later writes, lists them, an
     [marks[0]?.kind, marks[0]?.collections, marks[0]?.fields],
     ['updates', ['shop.products'], ['price']],
   );
-  const run = await bench.run('backup.revert', revertOf(marks));
+  // As if it had been chosen while the update was still running.
+  const run = await bench.run('backup.revert', revertOf(marks.map((mark) => ({ ...mark, toMs: mark.atMs }))));
   assert.equal(run.run.status, 'incomplete', run.run.error?.message);
   assert.deepEqual(
     await all('products'),

@@ -117,7 +117,7 @@ async function apply<Value>(
 
   context.note(text('writing'));
   const pace = createPace({ bytesPerSecond: rate ?? null, untilContinued: context.untilContinued });
-  const { counts } = await revertMistake(mistake, live, {
+  const counts = await revertMistake(mistake, live, {
     log,
     oldWins: conflict === 'old',
     from: (context.recorded(database) as Checkpoint | undefined) ?? FIRST_CHECKPOINT,
