@@ -85,7 +85,7 @@ test('two clicks revert the accident, and keep what was written since @full', as
       await expect(page.getByText(event)).toBeVisible();
     await page.getByRole('link', { name: 'Revert all…' }).click();
     await expect(page.getByRole('region', { name: 'What will change in MongoDB' })).toContainText(
-      /1\s*have a newer value/,
+      /1\s*with a newer value/,
     );
     expect(await violations(page)).toEqual([]);
     await startPlan(page);

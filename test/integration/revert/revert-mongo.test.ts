@@ -5,7 +5,8 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { zstdDecompressSync } from 'node:zlib';
-import { Decimal128, Long, Timestamp, type Document } from 'mongodb';
+import { BSON, Decimal128, Long, Timestamp, type Document } from 'mongodb';
+import { liveDocuments } from '../../../main/backup/revert/mongo/live-documents.ts';
 import { timelineReader } from '../../../main/features/timeline/read-timeline.ts';
 import { previewOfRevert, readConflicts } from '../../../main/features/timeline/revert.ts';
 import { valueHistory } from '../../../main/features/timeline/value-history.ts';
@@ -153,6 +154,40 @@ test('a dropped database comes back into the new collections, without what would
       ['2', 'DuplicateKey'],
     ],
   );
+});
+
+test('a client that writes between the read and the write of a batch loses nothing', async () => {
+  const [races, about] = [named('races'), 'long enough to share a statement'.repeat(3)];
+  const stored = (_id: number, price: unknown): Document & { _id: number } => ({
+    _id,
+    ...(price !== undefined && { price }),
+    about,
+  });
+  const bytes = (_id: number, price: unknown) =>
+    price === null ? null : Buffer.from(BSON.serialize(stored(_id, price)));
+  // What was read, what the revert wants, and what a client has made of it. Null: no document.
+  const cases = [
+    [0, 5, 7],
+    [0, 6, Long.ZERO],
+    [0, 5, [0]],
+    [0, 5, null],
+    [0, undefined, 7],
+    [undefined, 5, 7],
+    [0, null, 7],
+    [null, 5, 7],
+  ];
+  await races.insertMany(cases.flatMap(([, , price], _id) => (price === null ? [] : stored(_id, price))));
+  const written = await all('races');
+  const edits = cases.map(([now, result], _id) => ({
+    subject: { number: _id, container: 'shop.races', id: Buffer.of(0x10, _id, 0, 0, 0), changes: [] },
+    now: bytes(_id, now),
+    result: bytes(_id, result),
+    isChanged: true,
+    conflicts: [],
+  }));
+  for (const tries of [0, 1, 9])
+    assert.ok(!(await liveDocuments(client, bench.context.signal).write(edits, tries)).includes('written'));
+  assert.deepEqual(await all('races'), written);
 });
 
 test('what cannot be reverted is refused with the way that works', async () => {

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Redis } from 'ioredis';
+import { liveKeys } from '../../../main/backup/revert/redis/live-keys.ts';
 import { timelineReader } from '../../../main/features/timeline/read-timeline.ts';
 import { readConflicts } from '../../../main/features/timeline/revert.ts';
 import { valueHistory } from '../../../main/features/timeline/value-history.ts';
@@ -92,6 +93,39 @@ test('members are merged, and an expiry comes back unless it would take later wr
 
   assertDone(await bench.run('backup.revert', { undo: run.id }));
   assert.deepEqual(await state(), spoilt);
+});
+
+test('a client that writes between the read and the write of a batch loses nothing', async () => {
+  const { redis: access, clock, signal } = bench.context;
+  const live = await liveKeys(
+    access!.forRun({ lifetime, connectionName: null, permit: () => undefined, confirm: async () => undefined }),
+    clock,
+    signal,
+  );
+  const subject = { number: 1, container: 'db0', id: Buffer.from('race'), changes: [] };
+  const after = async (commands: string) => {
+    for (const [name, ...words] of commands.split(', ').map((each) => each.split(' ')))
+      await redis.call(name!, 'race', ...words);
+    return (await live.read([subject]))[0]!;
+  };
+  for (const [good, bad, client] of [
+    ['set 1', 'set 0', 'set 7'],
+    ['set 1', 'set 0', 'expire 9000'],
+    ['set 1', 'del', 'set 7'],
+    ['del', 'sadd a', 'sadd b'],
+    ['hset a 1', 'hset a 0', 'hset a 7'],
+    ['hset a 1 b 1', 'hdel a', 'del'],
+    ['zadd 1 a', 'zadd 0 a', 'zadd 7 a'],
+    ['sadd a, expire 9000', 'persist', 'sadd b'],
+  ] as const) {
+    const [result, now, written] = [await after(`del, ${good}`), await after(bad), await after(client)];
+    assert.deepEqual(
+      await live.write([{ subject, now, result, isChanged: true, conflicts: [] }], 0),
+      ['unsure'],
+      client,
+    );
+    assert.ok(live.model.isSame(await after('type'), written), client);
+  }
 });
 
 test('a flush of one database is reverted, and the old value can win @full', async () => {

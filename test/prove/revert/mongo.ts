@@ -96,7 +96,9 @@ function trialOf(seed: number, liveClient: MongoClient, twinClient: MongoClient)
 
   /** The twin gets the result of the write: it may have been computed from a bad value, or have created a parent that the mistake removed. */
   async function update(_id: ObjectId, field: string, change: Document): Promise<void> {
-    const before = await live.findOneAndUpdate({ _id }, change, EXACT);
+    // With `promoteValues: false` the driver does not recognize the error code of a stepdown.
+    const bytes = (await live.findOneAndUpdate({ _id }, change, { raw: true })) as Buffer | null;
+    const before = bytes && BSON.deserialize(bytes, EXACT);
     const names = field.split('.');
     const at = (depth: number): unknown =>
       names.slice(0, depth).reduce((parent, name) => parent?.[name], before as Document);
@@ -190,7 +192,7 @@ async function contentsOf(collection: Collection): Promise<ReadonlyMap<string, s
       : value;
   // oxlint-disable-next-line no-restricted-properties -- the oracle shares no printer with Marsad
   const print = (value: unknown): string => JSON.stringify(BSON.EJSON.serialize(value, { relaxed: false }), sorted);
-  const documents = await collection.find({}, EXACT).toArray();
+  const documents = await waitFor(() => collection.find({}, EXACT).toArray());
   return new Map([
     ['indexes', print(await collection.indexes().catch(() => []))],
     ...documents.map((each) => [print(each._id), print(each)] as const),

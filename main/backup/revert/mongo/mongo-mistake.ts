@@ -176,6 +176,7 @@ export class MongoMistake implements Mistake<Buffer> {
   async #findSelected(isHistory: boolean): Promise<void> {
     const { set, after } = this.#history;
     const collections = new CollectionTracker(set.manifest.mongo!.collections);
+    let needsServer = false;
     const affect = ({ number }: TrackedCollection, position: number, drop = 0): void => {
       const { first = position, last = position } = this.#affected.get(number) ?? {};
       this.#affected.set(number, {
@@ -192,6 +193,7 @@ export class MongoMistake implements Mistake<Buffer> {
       if (!this.#isWanted(id)) return;
       this.#index.add(collection.number, packId(id));
       affect(collection, operation.position);
+      needsServer ||= operation.op === 'u';
     };
     await new OplogReader(this.#history, after).read(
       onOperation,
@@ -214,6 +216,8 @@ export class MongoMistake implements Mistake<Buffer> {
       if (!isHistory) requireMergeable(definition);
       affected.options = definition.options;
     }
+    // It starts while the backup is read. Whoever uses it hears of a failure.
+    if (needsServer) this.#server().catch(() => undefined);
   }
 
   #requireInPlace(): void {

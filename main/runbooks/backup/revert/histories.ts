@@ -130,8 +130,10 @@ export async function planRedisHistory(
   const { backups, profile, clock, signal } = context;
   const coverageNow = (): Promise<RedisCoverage> => readRedisCoverage(backups, profile.id);
   await untilSaved(context, seenUpToMs, SAVED_WITHIN_MS, async () => (await coverageNow()).spans.at(-1)?.toMs);
-  const { spans, reaches } = await coverageNow();
-  const time: RedisTime = { atMs: fromMs, ...(isFlush && { stop: 'flush' }) };
+  const { spans: all, reaches } = await coverageNow();
+  const branch = reaches.at(-1)?.branch;
+  const spans = all.filter((span) => (span.branch ?? branch) === branch);
+  const time: RedisTime = { atMs: fromMs, ...(branch && { branch }), ...(isFlush && { stop: 'flush' }) };
   const answer = await redisAnswerAt(backups, profile.id, time);
   const refusal = (field: 'from' | 'to'): AppError =>
     notCovered(
@@ -141,7 +143,7 @@ export async function planRedisHistory(
     );
   if (!answer.possible) throw refusal('from');
   const { point } = answer;
-  const isOwn = ({ base }: RedisReach): boolean => base.id === point.setId;
+  const isOwn = (reach: RedisReach): boolean => reach.base.id === point.setId && reach.branch === branch;
   const reach = reaches.findLast(isOwn);
   if (reach === undefined || reach.toMs < toMs || !(isFlush || covers(spans, toMs))) throw refusal('to');
   return {

@@ -67,12 +67,18 @@ export async function planRevert(context: RunbookContext, asked: AskedRevert): P
     title: titleOf(asked, marks, values.where),
     outcome: {
       sentence: text(
-        asked.conflict === 'old' ? 'outcome.old' : fields && marks.length < 2 ? 'outcome.fields' : 'outcome.all',
+        asked.conflict === 'old'
+          ? 'outcome.old'
+          : fields && marks.length < 2
+            ? 'outcome.fields'
+            : asked.mark
+              ? 'outcome.marks'
+              : 'outcome.all',
         values,
       ),
       figures: [],
     },
-    changes: parts.map((part) => ({ where: where(part), now: text('change.now'), after: text('change.after') })),
+    changes: [],
     warnings: [
       ...(isEverything ? [text('warning.everything')] : []),
       ...parts

@@ -1,0 +1,132 @@
+// The conditional writes of a revert. Each matches only while the document has the values that were read. Pure.
+
+import type { Document } from 'mongodb';
+import { BSONType, encodeDocument, rawDocument, rawValue } from '../../../mongo/values/documents.ts';
+import { hasEmptyTimestamp } from '../../mongo/bson/insert-raw.ts';
+import { documentFrom, type RawField } from '../../mongo/bson/bson.ts';
+import type { Merged } from '../merge.ts';
+import { namesIn, type Path } from '../paths.ts';
+import { fieldDifferences, unpackId, type FieldDifference } from './document-model.ts';
+
+export type Edit = Merged<Buffer>;
+
+export interface Statement {
+  readonly command: 'delete' | 'update' | 'insert';
+  readonly edits: readonly Edit[];
+  readonly bytes: Buffer;
+}
+
+interface Compared {
+  readonly edit: Edit;
+  readonly changed: readonly FieldDifference[];
+}
+
+export const MAX_STATEMENT_BYTES = 16 * 1024 * 1024;
+/** After so many tries a busy document gets its missing fields at its end, which needs no condition on the others. */
+const TRIES_IN_ORDER = 5;
+/** Of one document in a shared statement, so that a whole batch fits. */
+const MAX_SHARED_BYTES = 2048;
+const DIFF_OVERHEAD_BYTES = 40;
+
+const dotted = (path: Path): string => namesIn(path).join('.');
+const canBeNamed = ({ path, to }: FieldDifference): boolean =>
+  /^(?:"[^$."][^."]*",)+$/.test(path) && to?.type !== BSONType.timestamp;
+const sizeOf = (changed: readonly FieldDifference[]): number =>
+  changed.reduce(
+    (sum, { path, from, to }) => sum + 2 * path.length + (from?.bytes.length ?? 0) + (to?.bytes.length ?? 0),
+    0,
+  );
+
+/** For edits of one collection. An edit whose condition and new value are too large together gets none. */
+export function statementsFor(edits: readonly Edit[], isCollated: boolean, tries: number): readonly Statement[] {
+  const compared = edits.map((edit) => ({ edit, changed: fieldDifferences(edit.now, edit.result) }));
+  // A shared statement stops at the first document that is refused, so only the first try uses one.
+  const groups = Map.groupBy(compared, (each) =>
+    tries === 0 && !isCollated && canShare(each) ? each.changed.map(({ path }) => path).join(' ') : each,
+  );
+  return [...groups.values()].flatMap((group) =>
+    group.length > 1 ? sharedUpdate(group) : (singleStatement(group[0]!, isCollated, tries) ?? []),
+  );
+}
+
+/** The server logs a pipeline update of a tiny document as a replacement, which a later revert would take for a write to every field. */
+function canShare({ edit: { subject, result }, changed }: Compared): boolean {
+  const bytes = sizeOf(changed);
+  return (
+    changed.every((each) => each.from && each.to && canBeNamed(each)) &&
+    bytes + 3 * changed.length * subject.id.length <= MAX_SHARED_BYTES &&
+    bytes + DIFF_OVERHEAD_BYTES <= result!.length
+  );
+}
+
+/** Each document looks its own values up by its `_id`. The server then plans one query for a batch, and not one for each document. */
+function sharedUpdate(group: readonly Compared[]): Statement {
+  const listOf = (value: (each: Compared) => RawField): unknown =>
+    rawValue({ type: BSONType.array, bytes: documentFrom(group.map((each, index) => [String(index), value(each)])) });
+  const ids = listOf(({ edit }) => unpackId(edit.subject.id));
+  const own = (field: number, side: 'from' | 'to'): Document => ({
+    $arrayElemAt: [
+      { $literal: listOf(({ changed }) => changed[field]![side]!) },
+      { $indexOfArray: [{ $literal: ids }, '$_id'] },
+    ],
+  });
+  const fields = group[0]!.changed.map(({ path }) => dotted(path));
+  const q = {
+    _id: { $in: ids },
+    $expr: { $and: fields.map((name, index) => isStill(`$${name}`, own(index, 'from'), false)) },
+  };
+  const u = [{ $set: new Map(fields.map((name, index) => [name, own(index, 'to')])) }];
+  return { command: 'update', edits: group.map(({ edit }) => edit), bytes: encodeDocument({ q, u, multi: true }) };
+}
+
+function singleStatement({ edit, changed }: Compared, isCollated: boolean, tries: number): Statement | null {
+  const { subject, now, result } = edit;
+  if (now === null && !hasEmptyTimestamp(result!)) return { command: 'insert', edits: [edit], bytes: result! };
+  const made = (statement: Document): Statement => ({
+    command: result ? 'update' : 'delete',
+    edits: [edit],
+    bytes: encodeDocument(statement),
+  });
+  const _id = { $eq: rawValue(unpackId(subject.id)) };
+  const replacement = result && [{ $replaceWith: { $literal: rawDocument(result) } }];
+  // An insert would replace an empty timestamp by the current time. This upsert matches nothing, so it fails where an insert would.
+  if (now === null) return made({ q: { _id, $nor: [{ _id: { $exists: true } }] }, u: replacement, upsert: true });
+
+  const fitsWhole = now.length + (result?.length ?? 0) <= MAX_STATEMENT_BYTES;
+  if (
+    !changed.every(canBeNamed) ||
+    (fitsWhole && tries < TRIES_IN_ORDER && changed.some(({ from }) => from === undefined))
+  ) {
+    const q = { _id, $expr: isStill('$$ROOT', { $literal: rawDocument(now) }, isCollated) };
+    return fitsWhole ? made(replacement ? { q, u: replacement } : { q, limit: 1 }) : null;
+  }
+  if (sizeOf(changed) > MAX_STATEMENT_BYTES) return null;
+  const conditions = changed.flatMap(({ path, from }) => {
+    if (from) return isStill(`$${dotted(path)}`, { $literal: rawValue(from) }, isCollated);
+    // `$set` would create the parent again if a client has just removed it.
+    const parent = ['$$ROOT', ...namesIn(path).slice(0, -1)].join('.');
+    return {
+      $eq: [
+        [{ $type: `$${dotted(path)}` }, { $type: parent }],
+        ['missing', 'object'],
+      ],
+    };
+  });
+  const $set = new Map(changed.flatMap(({ path, to }) => (to ? [[dotted(path), rawValue(to)]] : [])));
+  const $unset = new Map(changed.flatMap(({ path, to }) => (to ? [] : [[dotted(path), 1]])));
+  return made({
+    q: { _id, $expr: { $and: conditions } },
+    u: { ...($set.size > 0 && { $set }), ...($unset.size > 0 && { $unset }) },
+  });
+}
+
+/** `$eq` alone takes 1 for 1.0, and under a collation 'a' for 'A'. A hash ignores the collation. */
+function isStill(field: string, seen: Document, isCollated: boolean): Document {
+  const traits = (of: string): unknown[] => [
+    of,
+    { $type: of },
+    { $bsonSize: { value: of } },
+    ...(isCollated ? [{ $toHashedIndexKey: of }] : []),
+  ];
+  return { $let: { vars: { seen }, in: { $eq: [traits(field), traits('$$seen')] } } };
+}
