@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { getPriority } from 'node:os';
 import { test } from 'node:test';
-import { Redis } from 'ioredis';
+import { Redis, Cluster } from 'ioredis';
 import { readRedisCoverage } from '../../../main/backup/redis/stream/read-stream.ts';
 import { requireRestorable } from '../../../main/features/continuous/restorable.ts';
 import { firstState } from '../../../main/kit/within-time.ts';
@@ -68,6 +68,43 @@ test('a primary that goes back begins a branch, and the one that it left is rest
   await assert.rejects(plan(coverage.forks[0]!.name), { details: { field: 'until' } });
   assertDone(await bench.run('backup.restore', { until: iso(left!.toMs), branch: 'main' }));
   assert.equal(await client.get('lost'), '1');
+});
+
+test('a cluster begins one branch, whether one shard goes back or all are replaced @full', async () => {
+  const options = { replicasPerPrimary: 0, nodeTimeoutMs: 60_000, settings: { appendonly: 'no' } };
+  const [first, second] = await Promise.all([servers.redisCluster(options), servers.redisCluster(options)]);
+  const storeFolder = await servers.newFolder('store');
+  const follow = async ({ seeds, nodes }: typeof first) => {
+    const bench = await backupBench({
+      dataFolder: await servers.newFolder('data'),
+      lifetime,
+      storeFolder,
+      redisSeeds: seeds,
+    });
+    const client = new Cluster([{ host: '127.0.0.1', port: nodes[0]!.port }]).on('error', () => undefined);
+    lifetime.add(() => client.disconnect());
+    return { bench, client, ...(await followBench(bench, lifetime)) };
+  };
+  const keys = ['a', 'b', 'c']; // one in each shard
+  const notes: (readonly [until: string, values: number[]])[] = [];
+  const note = async ({ client, settledMs }: Awaited<ReturnType<typeof follow>>): Promise<void> => {
+    const values = await Promise.all(keys.map((key) => client.incrby(key, 10 ** notes.length)));
+    notes.push([iso(await settledMs()), values]);
+  };
+  const before = await follow(first);
+  await note(before);
+  await before.stop();
+  await first.nodes[2]!.restart();
+  await waitFor(() => before.client.exists('a').then(() => true));
+  const after = await follow(first);
+  await note(after).then(after.stop);
+  const other = await follow(second);
+  await note(other).then(other.stop);
+  assert.equal((await readRedisCoverage(other.bench.catalogue, 'bench')).forks.length, 2);
+  for (const [until, values] of notes) {
+    assertDone(await other.bench.run('backup.restore', { until, redisConflict: 'replace' }));
+    assert.deepEqual(await Promise.all(keys.map(async (key) => Number(await other.client.get(key)))), values);
+  }
 });
 
 test('a clone with the same replication id, and an upgrade, are restored as they were @full', async (context) => {
