@@ -314,6 +314,7 @@ const IN_ENGLISH: Readonly<Record<string, string>> = {
   'main/mongo/reading/member-figures.ts': 'the names that WiredTiger gives its figures',
   'main/redis/wire/': 'the words of a driver, which are looked for',
   'main/runbook-files/format.ts': 'the JSON Schema of runbook files, which has one language',
+  'main/runbooks/redis/edit-key/compare-and-write.ts': 'a Lua script',
   'main/runbooks/redis/rename-keys/delete-unchanged.ts': 'a Lua script',
   'main/school/course/examples/mongosh-thread.ts': 'what mongosh prints',
   'main/school/exercises/format.ts': 'the JSON Schema of exercise files, which has one language',

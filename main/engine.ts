@@ -27,6 +27,7 @@ import { createFleet } from './fleet/fleet.ts';
 import type { Recall } from './fleet/history.ts';
 import { joinLabs } from './fleet/profiles/lab-profile.ts';
 import { useOf } from './fleet/profiles/profile-rules.ts';
+import { ImportFiles } from './kit/files/import-files.ts';
 import { createPasswordFiles } from './kit/files/password-files.ts';
 import { createRunEvents, writesBackup } from './fleet/run-events.ts';
 import { operatorName, type Host } from './kit/host.ts';
@@ -180,6 +181,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
       signal,
       otherConnections,
       passwords: createPasswordFiles(join(paths.data, 'passwords', profileId)),
+      imports: new ImportFiles(host),
       cloudflareToken: () => fleet.cloudflareToken(profileId),
       operator: operator(),
       proofDays: settings.get().proofDays,

@@ -32,6 +32,7 @@ import type { Intent } from './harm/intents.ts';
 import type { OtherConnections } from './other-connections.ts';
 import type { ReportedProgress } from './progress.ts';
 import { errorPart, appError } from '../kit/app-error.ts';
+import type { ImportFiles } from '../kit/files/import-files.ts';
 import type { PasswordFiles } from '../kit/files/password-files.ts';
 
 /** What only the class lab can do in place of a person: change how servers and applications are set up, and start new ones. */
@@ -72,6 +73,8 @@ export interface RunbookContext {
   readonly otherConnections?: OtherConnections;
   /** Of this profile. */
   readonly passwords: PasswordFiles;
+  /** Absent in an engine without a data folder. */
+  readonly imports?: ImportFiles;
   /** A secret of the profile: it belongs in no plan, record or text. */
   readonly cloudflareToken?: () => Promise<string | undefined>;
   readonly clock: Clock;

@@ -34,6 +34,11 @@ import { mongoCompact } from './mongo/compact/compact.ts';
 import { mongoCreateIndex } from './mongo/create-index/create-index.ts';
 import { mongoCreateUsers } from './mongo/create-users/create-users.ts';
 import { mongoDropIndex } from './mongo/drop-index/drop-index.ts';
+import { mongoAggregate } from './mongo/aggregate/aggregate.ts';
+import { mongoDeleteDocuments } from './mongo/delete-documents/delete-documents.ts';
+import { mongoImport } from './mongo/import/import.ts';
+import { mongoInsertDocument } from './mongo/insert-document/insert-document.ts';
+import { mongoUpdateDocuments } from './mongo/update-documents/update-documents.ts';
 import { mongoEditDocument } from './mongo/edit-document/edit-document.ts';
 import { mongoForceReconfigure } from './mongo/force-reconfigure/force-reconfigure.ts';
 import { mongoInitiate } from './mongo/initiate/initiate.ts';
@@ -60,6 +65,7 @@ import { redisConfigure } from './redis/configure/configure.ts';
 import { redisCreateCluster } from './redis/create-cluster/create-cluster.ts';
 import { redisDeleteKeys } from './redis/delete-keys/delete-keys.ts';
 import { redisDisconnectClient } from './redis/disconnect-client/disconnect-client.ts';
+import { redisEditKey } from './redis/edit-key/edit-key.ts';
 import { redisExpireKeys } from './redis/expire-keys/expire-keys.ts';
 import { redisFailover } from './redis/failover/failover.ts';
 import { redisFollow } from './redis/follow/follow.ts';
@@ -109,6 +115,7 @@ export const library: readonly Runbook[] = [
   redisSentinelReset,
   redisAclUser,
   redisNodePassword,
+  redisEditKey,
   redisExpireKeys,
   redisInvalidateKeys,
   redisRenameKeys,
@@ -156,6 +163,11 @@ export const library: readonly Runbook[] = [
   mongoValidate,
   mongoSetValidator,
   mongoEditDocument,
+  mongoInsertDocument,
+  mongoUpdateDocuments,
+  mongoDeleteDocuments,
+  mongoAggregate,
+  mongoImport,
   mongoCreateUsers,
   mongoChangeUser,
   mongoRotatePassword,

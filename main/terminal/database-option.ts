@@ -22,3 +22,10 @@ export function chosenDatabase({ database }: DatabaseOption): number | undefined
   if (number !== undefined) return number;
   throw appError('bad_request', 'redis.database-not-a-number', { database });
 }
+
+export interface ReadFromOption {
+  readonly readFrom: 'primary' | 'replica';
+}
+
+export const readFromOption = (initial: ReadFromOption['readFrom']): Option =>
+  new Option('--read-from <role>', t('help.readFrom')).choices(['primary', 'replica']).default(initial);

@@ -42,3 +42,7 @@ export function stream<State extends object>() {
 export const Nothing = z.strictObject({});
 /** Calls and streams about one connected profile carry its id; effects are authorised against its mode. */
 export const OnProfile = z.strictObject({ profileId: z.string() });
+
+/** `replica`: a replica or secondary if one can be read, and the primary otherwise. */
+export const ReadFrom = z.enum(['primary', 'replica']);
+export type ReadFrom = z.infer<typeof ReadFrom>;

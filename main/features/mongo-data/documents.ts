@@ -1,75 +1,70 @@
 // A page of documents, as the server has them: their types, their order and their large numbers stay what they are.
 
-import type { Collection, Document, Sort } from 'mongodb';
+import type { Collection } from 'mongodb';
 import type { z } from 'zod';
-import type { DocumentPage, DocumentQuery, FoundDocument } from '../../../shared/contract/mongo/data.ts';
-import { AppError } from '../../../shared/errors.ts';
+import type { DocumentPage, DocumentQuery, FieldNode, FoundDocument } from '../../../shared/contract/mongo/data.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { Session } from '../../fleet/session.ts';
+import { shortened } from '../../runbooks/data-edits/parts.ts';
+import { inTime } from '../../runbooks/mongo/indexes.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
-import { parseNamespace } from '../../runbooks/mongo/reindex/plan.ts';
-import { knownMongo, LOOK } from '../ask-members.ts';
+import { LOOK } from '../ask-members.ts';
 import { sortsInMemory, winningStages } from '../../mongo/queries/plan-stages.ts';
-import { elementsOf, entriesOf, rawDocument, rawValue } from '../../mongo/values/documents.ts';
+import { elementsOf, entriesOf, rawDocument, rawValue, typeName } from '../../mongo/values/documents.ts';
+import { isContainer, versionOf } from '../../mongo/values/edits.ts';
 import { countOtherTypes } from '../../mongo/values/other-types.ts';
-import { parseDocument } from '../../mongo/values/parse.ts';
 import { jsonLines, jsonText, shellLines, shellText } from '../../mongo/values/print.ts';
+import { explain, openCursor, parseQuery, type Query } from './query.ts';
 
-/** The newest there is, and one page from the same member as the next. */
-const FROM = { readPreference: 'primaryPreferred' } as const;
-const ANSWER_MS = 20_000;
 const COUNT_MS = 3_000;
 const OTHER_TYPES_MS = 1_000;
 /** A page ends where it weighs so much, however few documents it has. */
 const PAGE_BYTES = 4 * 1024 * 1024;
 const MAX_SHOWN_BYTES = 256 * 1024;
-
-type Query = z.output<typeof DocumentQuery>;
+/** A tree is many times the size of its document. */
+const PAGE_BYTES_WITH_TREES = 512 * 1024;
 
 export async function readDocuments(
   session: Session,
-  { namespace, skip, limit, ...typed }: Query,
+  { skip, limit, count: counting, withTrees, timeLimitMs, ...typed }: z.output<typeof DocumentQuery>,
   atMs: number,
   signal: AbortSignal,
 ): Promise<DocumentPage> {
-  const { collection, filter, options } = await parseQuery(session, { namespace, ...typed });
-  return withMongoErrors(namespace, async () => {
+  const query = await parseQuery(session, typed);
+  const { collection, filter } = query;
+  return withMongoErrors(typed.namespace, async () => {
     const beganMs = performance.now();
-    const found = collection.find(filter, { ...options, maxTimeMS: ANSWER_MS, raw: true, signal, skip });
     const documents: FoundDocument[] = [];
     let bytes = 0;
     let hasMore = false;
-    for await (const raw of found.limit(limit + 1)) {
-      hasMore = documents.length === limit || bytes > PAGE_BYTES;
+    for await (const raw of openCursor(query, {
+      skip,
+      limit: limit + 1,
+      batchSize: limit + 2,
+      maxTimeMS: timeLimitMs,
+      signal,
+    })) {
+      hasMore = documents.length === limit || bytes > (withTrees ? PAGE_BYTES_WITH_TREES : PAGE_BYTES);
       if (hasMore) break;
-      const document = Buffer.from(raw as unknown as Uint8Array);
+      const document = Buffer.from(raw as Uint8Array);
       bytes += document.length;
-      documents.push(foundDocument(document));
+      documents.push({
+        ...foundDocument(document),
+        ...(withTrees && document.length <= MAX_SHOWN_BYTES && { tree: treeOf(document) }),
+      });
     }
     const tookMs = performance.now() - beganMs;
     if (documents.length === 0) await requireThere(collection);
-    const [count, plan] = await Promise.all([countOf(collection, filter), planOf(collection, filter, options.sort)]);
+    const isLastPage = !hasMore && (documents.length > 0 || skip === 0);
+    const [count, plan] = await Promise.all([
+      isLastPage ? skip + documents.length : countOf(query, counting, signal),
+      planOf(query, signal),
+    ]);
     // It only explains an empty result, so the page does without it when the server is slow or refuses.
     const limited = { ...LOOK, maxTimeMS: OTHER_TYPES_MS, signal };
     const otherTypes = count === 0 ? await countOtherTypes(collection, filter, limited).catch(() => null) : null;
     return { atMs, documents, hasMore, count, plan, tookMs, otherTypes };
   });
-}
-
-export async function parseQuery(session: Session, typed: Omit<Query, 'skip' | 'limit'>) {
-  const { mongo } = await knownMongo(session);
-  const { database, collection } = parseNamespace(typed.namespace);
-  return {
-    collection: mongo.client().db(database).collection(collection),
-    filter: parseDocument(typed.filter, 'filter'),
-    options: { ...FROM, sort: sortOf(typed.sort), projection: parseDocument(typed.fields, 'fields') },
-  };
-}
-
-/** The driver takes a direction only as a plain number or a word, and keeps the order of integer-like names only in a map. */
-function sortOf(typed: string): Sort {
-  const fields = entriesOf(parseDocument(typed, 'sort'));
-  return new Map(fields.map(([name, way]) => [name, /^-?1$/.test(`${way}`) ? Number(`${way}`) : way])) as Sort;
 }
 
 /** Throws `not_found` for a name that was mistyped: a server answers as if such a collection were empty. */
@@ -89,26 +84,34 @@ export function foundDocument(bytes: Buffer): FoundDocument {
     text: isShown ? jsonLines(rawDocument(bytes)) : null,
     shellId: id === undefined ? '' : shellText(id),
     shellText: isShown ? shellLines(rawDocument(bytes)) : null,
+    version: versionOf(bytes),
     bytes: bytes.length,
   };
 }
 
-async function countOf(collection: Collection, filter: Document): Promise<number | null> {
-  try {
-    return await collection.countDocuments(filter, { ...LOOK, maxTimeMS: COUNT_MS });
-  } catch (error) {
-    const told = await withMongoErrors(collection.namespace, () => Promise.reject(error)).catch(
-      (each: unknown) => each,
-    );
-    if (told instanceof AppError && told.code === 'timeout') return null;
-    throw told;
-  }
+function treeOf(document: Buffer): readonly FieldNode[] {
+  return elementsOf(document).map(([name, element]) => {
+    const node = { name, type: typeName(element), text: shellText(rawValue(element)) };
+    return isContainer(element) ? { ...node, text: shortened(node.text, 120), children: treeOf(element.bytes) } : node;
+  });
+}
+
+async function countOf(
+  { collection, filter, stages }: Query,
+  counting: 'exact' | 'quick',
+  signal: AbortSignal,
+): Promise<number | null> {
+  if (stages !== null || (counting === 'quick' && entriesOf(filter).length > 0)) return null;
+  const options = { ...LOOK, maxTimeMS: COUNT_MS, signal };
+  return inTime({ database: collection.dbName, collection: collection.collectionName }, () =>
+    counting === 'quick' ? collection.estimatedDocumentCount(options) : collection.countDocuments(filter, options),
+  );
 }
 
 /** Null where the user may not ask, or the server has its own words for it. */
-async function planOf(collection: Collection, filter: Document, sort: Sort): Promise<DocumentPage['plan']> {
+async function planOf(query: Query, signal: AbortSignal): Promise<DocumentPage['plan']> {
   try {
-    const told = await collection.find(filter, { sort, ...LOOK }).explain('queryPlanner');
+    const told = await explain(query, signal);
     const stages = winningStages(told);
     const names = stages.map((stage) => String(stage['stage']));
     const isById = names.some((stage) => /^(IDHACK|EXPRESS_IXSCAN|(EXPRESS_)?CLUSTERED_IXSCAN)$/.test(stage));

@@ -1,7 +1,7 @@
 // The documents of a query as the text of a CSV or JSON lines file, chunk by chunk. It reads one batch of the cursor ahead of the
 // text that was taken, and never more.
 
-import type { Document, FindCursor } from 'mongodb';
+import type { AbstractCursor, Document } from 'mongodb';
 import type { z } from 'zod';
 import type { ExportChunk, ExportQuery } from '../../../shared/contract/mongo/data.ts';
 import { csvRow } from '../../../shared/writers/csv.ts';
@@ -11,7 +11,8 @@ import { passedThrough } from '../../kit/garbage.ts';
 import { entriesOf } from '../../mongo/values/documents.ts';
 import { ExportText } from '../../mongo/values/export-text.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
-import { parseQuery, requireThere } from './documents.ts';
+import { requireThere } from './documents.ts';
+import { openCursor, parseQuery } from './query.ts';
 
 /** In characters. Escaped for the wire, a chunk may grow sixfold and must still fit into a frame. */
 const CHUNK_LENGTH = 60_000;
@@ -28,26 +29,19 @@ export async function* exportDocuments(
   { format, skip, limit, ...typed }: z.output<typeof ExportQuery>,
   signal: AbortSignal,
 ): AsyncGenerator<ExportChunk, void> {
-  const { collection, filter, options } = await parseQuery(session, typed);
-  await withMongoErrors(typed.namespace, () => requireThere(collection));
+  const query = await parseQuery(session, typed);
+  await withMongoErrors(typed.namespace, () => requireThere(query.collection));
   const progress = { documents: 0, hasMore: false };
   const read = (): Batches => {
-    const cursor = collection.find(filter, {
-      ...options,
-      skip,
-      // The extra document tells whether more would follow. With a limit of 0, the driver would ignore the batch size.
-      ...(limit !== null && { limit: limit + 1 }),
-      batchSize: BATCH_DOCUMENTS,
-      raw: true,
-      signal,
-    });
+    // The extra document tells whether more would follow.
+    const cursor = openCursor(query, { skip, limit: limit && limit + 1, batchSize: BATCH_DOCUMENTS, signal });
     return batchesOf(cursor, limit ?? Infinity, () => (progress.hasMore = true));
   };
   const writer = new ExportText();
   const omitted = new Set<string>();
   const { head, batches, lineOf } =
     format === 'csv'
-      ? await csvLayout(writer, read, includedFields(options.projection), omitted)
+      ? await csvLayout(writer, read, includedFields(query.projection), omitted)
       : { head: '', batches: read(), lineOf: (document: Buffer) => `${writer.json(document)}\n` };
   const chunkOf = (text: string): ExportChunk => ({
     ...progress,
@@ -75,7 +69,11 @@ function chunkEnd(text: string): number {
   return /[\r\uD800-\uDBFF]/.test(text.charAt(CHUNK_LENGTH - 1)) ? CHUNK_LENGTH - 1 : CHUNK_LENGTH;
 }
 
-async function* batchesOf(cursor: FindCursor, limit: number, onMore: () => void): AsyncGenerator<readonly Buffer[]> {
+async function* batchesOf(
+  cursor: AbstractCursor,
+  limit: number,
+  onMore: () => void,
+): AsyncGenerator<readonly Buffer[]> {
   const fetch = (): Promise<boolean> => withMongoErrors(String(cursor.namespace), () => cursor.hasNext());
   try {
     for (let left = limit, next = fetch(); await next;) {

@@ -1,14 +1,26 @@
 import type { mongoDataContract } from '../../../shared/contract/mongo/data.ts';
+import { ImportFiles } from '../../kit/files/import-files.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import type { Engine } from '../feature.ts';
 import { readCollections } from './collections.ts';
 import { readDocuments } from './documents.ts';
 import { exportDocuments } from './export-documents.ts';
 import { OpenExports } from './open-exports.ts';
-import { sampleCollection } from './sample.ts';
+import { parseQuery } from './query.ts';
+import { fieldNames, sampleCollection } from './sample.ts';
+import { SavedQueries } from './saved-queries.ts';
+import { explainQuery, previewStages } from './stages.ts';
 
-export function mongoDataHandlers({ fleet, clock, lifetime }: Engine): Handlers<typeof mongoDataContract> {
+export function mongoDataHandlers({
+  fleet,
+  clock,
+  lifetime,
+  host,
+  reportFile,
+}: Engine): Handlers<typeof mongoDataContract> {
   const exports = new OpenExports(lifetime);
+  const queries = new SavedQueries(host.paths.data, reportFile);
+  const imports = new ImportFiles(host);
   return {
     'mongo.collections': ({ profileId }) => readCollections(fleet.session(profileId), clock.now()),
     'mongo.documents': ({ profileId, ...query }, { signal }) =>
@@ -19,6 +31,18 @@ export function mongoDataHandlers({ fleet, clock, lifetime }: Engine): Handlers<
     },
     'mongo.exportNext': ({ exportId }, { signal }) => exports.next(exportId, signal),
     'mongo.exportClose': ({ exportId }) => exports.close(exportId).then(() => null),
+    'mongo.fieldNames': ({ profileId, namespace }, { signal }) =>
+      fieldNames(fleet.session(profileId), namespace, signal),
+    'mongo.stages': async (query, { signal }) =>
+      previewStages(await parseQuery(fleet.session(query.profileId), query), signal),
+    'mongo.queryPlan': async (query, { signal }) =>
+      explainQuery(await parseQuery(fleet.session(query.profileId), query), signal),
+    'mongo.savedQueries': ({ profileId }) => queries.list(profileId),
+    'mongo.saveQuery': (query) => queries.save(query),
+    'mongo.removeQuery': ({ profileId, namespace, name }) => queries.remove(profileId, namespace, name),
+    'mongo.upload': ({ file, base64 }) => imports.upload(file, Buffer.from(base64, 'base64')),
+    'mongo.removeUpload': ({ file }) => imports.removeUpload(file).then(() => null),
+    'mongo.rejectedRows': async ({ runId, offset }) => (await imports.readRejected(runId, offset)).toString('base64'),
     'mongo.sample': ({ profileId, namespace }, { signal }) =>
       sampleCollection(fleet.session(profileId), namespace, clock.now(), signal),
   };

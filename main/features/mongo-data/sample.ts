@@ -1,15 +1,15 @@
 // What a collection holds, by a sample of its documents: reading all of them would be felt by everybody else.
 
 import { ObjectId, type Collection, type Document } from 'mongodb';
-import type { CollectionSample } from '../../../shared/contract/mongo/data.ts';
+import type { CollectionSample, FieldNode } from '../../../shared/contract/mongo/data.ts';
 import { eachField } from '../../backup/mongo/bson/bson.ts';
 import type { Session } from '../../fleet/session.ts';
 import { describeFields, type Sampled } from '../../mongo/queries/describe-fields.ts';
 import { decodeDocument } from '../../mongo/values/documents.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
-import { parseNamespace } from '../../runbooks/mongo/reindex/plan.ts';
-import { knownMongo, LOOK } from '../ask-members.ts';
+import { LOOK } from '../ask-members.ts';
 import { foundDocument, requireThere } from './documents.ts';
+import { openCollection } from './query.ts';
 
 const SAMPLE = 1_000;
 const ANSWER_MS = 20_000;
@@ -24,9 +24,7 @@ export async function sampleCollection(
   atMs: number,
   signal: AbortSignal,
 ): Promise<CollectionSample> {
-  const { mongo } = await knownMongo(session);
-  const { database, collection: name } = parseNamespace(namespace);
-  const collection = mongo.client().db(database).collection(name);
+  const collection = await openCollection(session, namespace);
   return withMongoErrors(namespace, async () => {
     const sampled = await takeSample(collection, signal);
     if (sampled.length === 0) await requireThere(collection);
@@ -46,8 +44,27 @@ export async function sampleCollection(
   });
 }
 
-export async function takeSample(collection: Collection, signal: AbortSignal): Promise<readonly Buffer[]> {
-  const stages = [{ $sample: { size: SAMPLE } }];
+const COMPLETION_SAMPLE = 50;
+
+export async function fieldNames(
+  session: Session,
+  namespace: string,
+  signal: AbortSignal,
+): Promise<readonly Pick<FieldNode, 'name' | 'type'>[]> {
+  const collection = await openCollection(session, namespace);
+  const sampled = await withMongoErrors(namespace, () => takeSample(collection, signal, COMPLETION_SAMPLE));
+  const { fields } = describeFields(sampled.map(sampledOf));
+  return fields
+    .filter(({ path }) => !path.endsWith('[]'))
+    .map(({ path, types }) => ({ name: path.replaceAll('[]', ''), type: types[0]?.name ?? '' }));
+}
+
+export async function takeSample(
+  collection: Collection,
+  signal: AbortSignal,
+  size = SAMPLE,
+): Promise<readonly Buffer[]> {
+  const stages = [{ $sample: { size } }];
   const found = collection.aggregate(stages, { ...LOOK, maxTimeMS: ANSWER_MS, raw: true, batchSize: 100, signal });
   const sampled: Buffer[] = [];
   let bytes = 0;

@@ -7,6 +7,10 @@ import { appError } from '../../kit/app-error.ts';
 import { mapError, type Handlers } from '../../kit/handlers.ts';
 import type { Engine } from '../feature.ts';
 import { askTyped, helpFor } from './ask.ts';
+import { readConsumerGroups } from './browse/consumer-groups.ts';
+import { keyspaceOf } from './browse/key-nodes.ts';
+import { listKeys } from './browse/list-keys.ts';
+import { readStoredValue } from './browse/stored-value.ts';
 import { readClients } from './clients.ts';
 import { readCommands } from './commands.ts';
 import { readDatabases } from './databases.ts';
@@ -40,8 +44,20 @@ export function redisInsightHandlers({ fleet, clock, log }: Engine): Handlers<ty
       await scannerOf(profileId, database).stop();
       return null;
     },
-    'redis.key': ({ profileId, database, key, from }, { signal }) =>
-      readKey(fleet.session(profileId), { database, key: Buffer.from(key, 'base64'), from }, signal),
+    'redis.keys': async (search, { signal }) =>
+      listKeys(await keyspaceOf(fleet.session(search.profileId), search, signal), search),
+    'redis.key': async ({ profileId, key, ...wanted }, { signal }) =>
+      readKey(await keyspaceOf(fleet.session(profileId), wanted, signal), {
+        ...wanted,
+        key: Buffer.from(key, 'base64'),
+      }),
+    'redis.value': async ({ profileId, key, ...wanted }, { signal }) =>
+      readStoredValue(await keyspaceOf(fleet.session(profileId), wanted, signal), Buffer.from(key, 'base64'), wanted),
+    'redis.consumerGroups': async ({ profileId, database, key }, { signal }) =>
+      readConsumerGroups(
+        await keyspaceOf(fleet.session(profileId), { database, readFrom: 'primary' }, signal),
+        Buffer.from(key, 'base64'),
+      ),
     'redis.sentinels': ({ profileId }, { signal }) => {
       const { redis } = fleet.session(profileId);
       if (redis === null) throw appError('not_found', 'fleet.profile-no-redis');

@@ -2,16 +2,22 @@
 
 import { formatAddress } from '../../../shared/address.ts';
 import type { KeyDetails, KeyElement } from '../../../shared/contract/redis/insight.ts';
-import { databaseOf } from '../../../shared/model/profile.ts';
-import { holdsKeys, type RedisNode } from '../../../shared/model/redis.ts';
-import { hasSlot, slotOfKey } from '../../../shared/slots.ts';
-import { knownRedis, type Session } from '../../fleet/session.ts';
+import { JSON_TYPE } from '../../../shared/model/key-types.ts';
+import { slotOfKey } from '../../../shared/slots.ts';
 import { appError } from '../../kit/app-error.ts';
-import { keyName, printableBytes, wholeCharacters } from '../../redis/keys/key-name.ts';
-import { patternOfKey } from '../../redis/keys/key-pattern.ts';
+import { keyName, LONGEST_NAME, nameOfBytes, printableBytes, wholeCharacters } from '../../redis/keys/key-name.ts';
+import { keyOfPattern, patternBytes, patternOfKey } from '../../redis/keys/key-pattern.ts';
 import { askAll } from '../../redis/keys/scan-node.ts';
 import type { RedisBufferReply, RedisCommand, RedisAccess } from '../../redis/redis-access.ts';
-import type { FleetState } from '../../../shared/model/fleet.ts';
+import {
+  LAST_ARRAY_INDEX,
+  LENGTH_OF,
+  observeKey,
+  observeValue,
+  withKey,
+  type AskKey,
+} from '../../redis/values/versions.ts';
+import { readFromOwner, type Ask, type Keyspace } from './browse/key-nodes.ts';
 
 const PAGE_ELEMENTS = 100;
 const PAGE_BYTES = 1_000_000;
@@ -22,34 +28,56 @@ const LARGE_KEY_BYTES = 10_000_000;
 const PAGE_ELEMENTS_OF_LARGE = 10;
 const SHOWN_BYTES = 2000;
 const STRING_PAGE_BYTES = 20_000;
-const LAST_ARRAY_INDEX = String(2n ** 64n - 2n);
+/** A search among the elements returns after this time with what it has found. */
+const SEARCH_MS = 500;
+const SEARCH_COUNT = 500;
 
-/** `from`: the `next` of the page before. Null where the key is not there. */
-export async function readKey(
-  session: Session,
-  wanted: { readonly database: number | undefined; readonly key: Buffer; readonly from: string },
-  signal: AbortSignal,
-): Promise<KeyDetails | null> {
-  const { key, from } = wanted;
-  const database = databaseOf(session.profile, wanted.database);
-  const { redis: access, fleet } = await knownRedis(session);
-  const redis = access.inDatabase(database);
-  const slot = slotOfKey(key);
-  const node = ownerOf(fleet, slot);
-  const value = await readValue(redis, node.id, { key, from }, signal);
-  return (
-    value && { key: keyName(key), database, pattern: patternOfKey(key), slot, server: formatAddress(node), ...value }
-  );
+interface PageRequest {
+  readonly key: Buffer;
+  /** The `next` of the page before. */
+  readonly from: string;
+  readonly match?: string;
+}
+
+type Value = Omit<KeyDetails, 'key' | 'name' | 'version' | 'database' | 'pattern' | 'slot' | 'server'>;
+
+const about =
+  (ask: Ask, key: Buffer): AskKey =>
+  async (command) =>
+    (await ask([withKey(key, command)]))[0]!;
+
+/** Null where the key is not there. */
+export function readKey(keyspace: Keyspace, request: PageRequest): Promise<KeyDetails | null> {
+  const { key } = request;
+  return readFromOwner(keyspace, key, async (ask, node) => {
+    // The version comes first: a write in between then refuses an edit, instead of being overwritten unseen.
+    const { version } = await observeKey(about(ask, key), String((await ask([['TYPE', key]]))[0]));
+    const value = await valueOf(ask, request);
+    const names = { key: keyName(key), name: nameOfBytes(key), pattern: patternOfKey(key) };
+    return (
+      value && {
+        ...names,
+        version,
+        database: keyspace.database,
+        slot: slotOfKey(key),
+        server: formatAddress(node),
+        ...value,
+      }
+    );
+  });
 }
 
 /** Of any server, also one that is not the connection's. Null where the key is not there. */
-export async function readValue(
+export function readValue(
   redis: RedisAccess,
   nodeId: string,
-  { key, from }: { readonly key: Buffer; readonly from: string },
+  request: PageRequest,
   signal: AbortSignal,
-): Promise<Omit<KeyDetails, 'key' | 'database' | 'pattern' | 'slot' | 'server'> | null> {
-  const ask = (commands: readonly RedisCommand[]) => askAll(redis, nodeId, commands, signal);
+): Promise<Value | null> {
+  return valueOf((commands) => askAll(redis, nodeId, commands, signal), request);
+}
+
+async function valueOf(ask: Ask, { key, from, match = '' }: PageRequest): Promise<Value | null> {
   const [type, ttl, bytes, encoding] = await ask([
     ['TYPE', key],
     ['PTTL', key],
@@ -61,10 +89,10 @@ export async function readValue(
   const lengthOf = LENGTH_OF[typeName];
   const length = lengthOf === undefined ? null : Number((await ask([[lengthOf, key]]))[0]);
   // Of a collection the server looks at the first elements only, unless it is asked for all.
-  const exact = await exactSize(redis, nodeId, { key, type: typeName }, signal);
+  const exact = await exactSize(ask, { key, type: typeName });
   const size = exact ?? (typeof bytes === 'number' ? bytes : null);
   const isLarge = exact === null || exact > LARGE_KEY_BYTES;
-  const page = await pageOf(ask, { key, type: typeName, length, bytes: size, isLarge, from });
+  const page = await pageOf(ask, { key, type: typeName, length, bytes: size, isLarge, from, match });
   return {
     type: typeName,
     encoding: encoding === null ? null : String(encoding),
@@ -75,16 +103,7 @@ export async function readValue(
   };
 }
 
-function ownerOf(state: FleetState, slot: number): RedisNode {
-  const primaries = Object.values(state.redisNodes).filter(holdsKeys);
-  const owner =
-    state.redis?.mode === 'standalone' ? primaries[0] : primaries.find(({ ranges }) => hasSlot(ranges, slot));
-  if (owner === undefined) throw appError('not_found', 'fleet.no-node-owns-slot-now', { slot });
-  return owner;
-}
-
 type Page = Pick<KeyDetails, 'elements' | 'next' | 'hidden'>;
-type AskFor = (commands: readonly RedisCommand[]) => ReturnType<typeof askAll>;
 
 interface Wanted {
   readonly key: Buffer;
@@ -92,10 +111,15 @@ interface Wanted {
   readonly length: number | null;
   readonly bytes: number | null;
   readonly isLarge: boolean;
+  readonly match: string;
   readonly from: string;
 }
 
-async function pageOf(ask: AskFor, { key, type, length, bytes, isLarge, from }: Wanted): Promise<Page> {
+async function pageOf(ask: Ask, { key, type, length, bytes, isLarge, from, match }: Wanted): Promise<Page> {
+  if (type === JSON_TYPE) {
+    if ((bytes ?? 0) > PAGE_BYTES) return { elements: [], next: null, hidden: 'too-large' };
+    return { elements: [element(null, (await ask([['JSON.GET', key]]))[0])], next: null, hidden: null };
+  }
   if (length === null) return { elements: [], next: null, hidden: 'unknown-type' };
   const each = (bytes ?? 0) / Math.max(1, length);
   if (type !== 'string' && each > LARGEST_ELEMENT_BYTES) return { elements: [], next: null, hidden: 'too-large' };
@@ -109,6 +133,7 @@ async function pageOf(ask: AskFor, { key, type, length, bytes, isLarge, from }: 
   const following = start + count < length ? String(start + count) : null;
   const read = async (...command: RedisCommand): Promise<RedisBufferReply> => (await ask([command]))[0] ?? null;
   const shown = (elements: readonly KeyElement[], next: string | null): Page => ({ elements, next, hidden: null });
+  if (match !== '') return scanElements(about(ask, key), { type, cursor, count, match });
   switch (type) {
     case 'string': {
       const part = bytesOf(await read('GETRANGE', key, String(start), String(start + STRING_PAGE_BYTES - 1)));
@@ -116,7 +141,7 @@ async function pageOf(ask: AskFor, { key, type, length, bytes, isLarge, from }: 
       const kept = start + part.length < length ? wholeCharacters(part) : part;
       const end = start + kept.length;
       const value = printableBytes(kept);
-      return shown([{ name: null, value, isCut: end < length }], end < length ? String(end) : null);
+      return shown([{ name: null, element: null, value, isCut: end < length }], end < length ? String(end) : null);
     }
     case 'list': {
       const values = listOf(await read('LRANGE', key, String(start), String(start + count - 1)));
@@ -128,7 +153,7 @@ async function pageOf(ask: AskFor, { key, type, length, bytes, isLarge, from }: 
     case 'zset': {
       const parts = listOf(await read('ZRANGE', key, String(start), String(start + count - 1), 'WITHSCORES'));
       return shown(
-        pairsOf(parts).map(([member, score]) => element(String(score), member)),
+        pairsOf(parts).map(([member, score]) => namedElement(type, member, score)),
         following,
       );
     }
@@ -148,24 +173,57 @@ async function pageOf(ask: AskFor, { key, type, length, bytes, isLarge, from }: 
       return shown(elements.slice(0, count), elements[count]?.name ?? null);
     }
     case 'hash':
-    case 'set': {
-      const command = type === 'hash' ? 'HSCAN' : 'SSCAN';
-      const [after, found] = listOf(await read(command, key, cursor, 'COUNT', String(count)));
-      const parts = listOf(found);
-      const elements =
-        type === 'set'
-          ? parts.map((member) => element(null, member))
-          : pairsOf(parts).map(([field, value]) => element(printableBytes(bytesOf(field), SHOWN_BYTES), value));
-      return shown(elements, String(after) === '0' ? null : String(after));
-    }
+    case 'set':
+      return scanElements(about(ask, key), { type, cursor, count, match });
     default:
       return { elements: [], next: null, hidden: 'unknown-type' };
   }
 }
 
+const SCANS: Readonly<Record<string, string>> = { hash: 'HSCAN', set: 'SSCAN', zset: 'ZSCAN' };
+
+async function scanElements(
+  ask: AskKey,
+  {
+    type,
+    cursor: from,
+    count,
+    match,
+  }: Pick<Wanted, 'type' | 'match'> & { readonly cursor: string; readonly count: number },
+): Promise<Page> {
+  const scan = SCANS[type];
+  if (scan === undefined) throw appError('bad_request', 'redis.not-for-type', { what: 'match', type });
+  const exact = match === '' ? null : keyOfPattern(match);
+  if (exact !== null) {
+    const { bytes } = await observeValue(ask, type, exact);
+    return { elements: bytes === null ? [] : [namedElement(type, exact, bytes)], next: null, hidden: null };
+  }
+  const elements: KeyElement[] = [];
+  const endMs = performance.now() + SEARCH_MS;
+  let [cursor, step] = [from, count];
+  do {
+    const [next, found] = listOf(await ask([scan, cursor, 'MATCH', patternBytes(match || '*'), 'COUNT', String(step)]));
+    const pairs = type === 'set' ? listOf(found).map((member) => [member, member] as const) : pairsOf(listOf(found));
+    elements.push(...pairs.map(([name, value]) => namedElement(type, name, value)));
+    cursor = String(next);
+    if (pairs.length === 0) step = Math.min(2 * step, SEARCH_COUNT);
+  } while (cursor !== '0' && elements.length < count && performance.now() < endMs);
+  return { elements, next: cursor === '0' ? null : cursor, hidden: null };
+}
+
+/** A field with its value, or a member with its score. */
+function namedElement(type: string, name: RedisBufferReply, value: RedisBufferReply): KeyElement {
+  const bytes = bytesOf(name);
+  const shown =
+    type === 'hash'
+      ? element(printableBytes(bytes, SHOWN_BYTES), value)
+      : element(type === 'zset' ? String(value) : null, name);
+  return { ...shown, element: bytes.length > LONGEST_NAME ? null : nameOfBytes(bytes) };
+}
+
 function element(name: string | null, value: RedisBufferReply | undefined): KeyElement {
   const bytes = bytesOf(value);
-  return { name, value: printableBytes(bytes, SHOWN_BYTES), isCut: bytes.length > SHOWN_BYTES };
+  return { name, element: name, value: printableBytes(bytes, SHOWN_BYTES), isCut: bytes.length > SHOWN_BYTES };
 }
 
 /** The fields of a stream's entry in one line. */
@@ -196,28 +254,15 @@ function bytesOf(reply: RedisBufferReply | undefined): Buffer {
 
 const MAX_ELEMENTS = 100_000;
 
-/** How many elements a key has: the command that says it. */
-const LENGTH_OF: Readonly<Record<string, string>> = {
-  string: 'STRLEN',
-  list: 'LLEN',
-  set: 'SCARD',
-  zset: 'ZCARD',
-  hash: 'HLEN',
-  stream: 'XLEN',
-  array: 'ARCOUNT',
-};
-
 /** Null: it has too many elements, or it is of a type that cannot be counted. */
 export async function exactSize(
-  redis: RedisAccess,
-  nodeId: string,
+  ask: Ask,
   { key, type }: { readonly key: Buffer; readonly type: string },
-  signal: AbortSignal,
 ): Promise<number | null> {
   const length = LENGTH_OF[type];
   if (length === undefined) return null;
-  const [elements] = await askAll(redis, nodeId, [[length, key]], signal);
+  const [elements] = await ask([[length, key]]);
   if (type !== 'string' && Number(elements) > MAX_ELEMENTS) return null;
-  const [bytes] = await askAll(redis, nodeId, [['MEMORY', 'USAGE', key, 'SAMPLES', '0']], signal);
+  const [bytes] = await ask([['MEMORY', 'USAGE', key, 'SAMPLES', '0']]);
   return typeof bytes === 'number' ? bytes : null;
 }

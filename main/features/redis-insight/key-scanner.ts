@@ -11,7 +11,7 @@ import {
   type ScannedShard,
 } from '../../../shared/contract/redis/insight.ts';
 import type { AppError } from '../../../shared/errors.ts';
-import { isInTouch, shardsInUse, type RedisNode, type Shard } from '../../../shared/model/redis.ts';
+import { shardsInUse, type RedisNode, type Shard } from '../../../shared/model/redis.ts';
 import { knownRedis, type Session } from '../../fleet/session.ts';
 import { appError, errorWording } from '../../kit/app-error.ts';
 import { live, type Live } from '../../kit/live.ts';
@@ -20,6 +20,7 @@ import { hasTableForEachSlot, scanNode, type NodeScan } from '../../redis/keys/s
 import { SlotSizes } from '../../redis/keys/slot-sizes.ts';
 import { estimate, largestFamilies } from '../../redis/keys/summarise.ts';
 import type { RedisAccess } from '../../redis/redis-access.ts';
+import { nodesToAsk } from './browse/key-nodes.ts';
 import { readDatabases } from './databases.ts';
 import { askAgain, hottestKeys, largestKeys, type AskedAgain, type FoundKey } from './largest-keys.ts';
 import { keepScannedSlots } from '../../fleet/scanned-slots.ts';
@@ -180,12 +181,6 @@ async function scanShards(work: Work): Promise<void> {
     askAgain(foundKeys(scans, 'largest'), redis, { signal: limit, sizes: end === 'done' }),
   ]);
   state.update(() => stateOf(scans, work, end, new Map([...hottest, ...largest])));
-}
-
-/** Replicas that have caught up first: whoever looks shall not slow down those who write. */
-function nodesToAsk({ primary, replicas }: Shard): readonly RedisNode[] {
-  const ready = replicas.filter(isInTouch);
-  return [...ready, ...(primary.presence === 'live' || ready.length === 0 ? [primary] : [])];
 }
 
 /** One policy is enough for all: two ways to tell what is used cannot stand in one list. */

@@ -19,7 +19,13 @@ import { SPAN_NAMES } from '../../../shared/readings/expiry-outlook.ts';
 import { viewText } from '../../../shared/views/view.ts';
 import { appError } from '../../kit/app-error.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
-import { chosenDatabase, databaseOption, type DatabaseOption } from '../../terminal/database-option.ts';
+import {
+  chosenDatabase,
+  databaseOption,
+  readFromOption,
+  type DatabaseOption,
+  type ReadFromOption,
+} from '../../terminal/database-option.ts';
 import { fields } from '../../terminal/json-shape.ts';
 import { addView, type ViewOptions } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
@@ -104,7 +110,8 @@ function shareOf(percent: string): number {
   throw appError('bad_request', 'redis.share-of-keys', { percent });
 }
 
-interface KeyOptions extends ViewOptions, DatabaseOption {
+interface KeyOptions extends ViewOptions, DatabaseOption, ReadFromOption {
+  readonly match?: string;
   readonly base64?: true;
   readonly from?: string;
 }
@@ -116,18 +123,20 @@ export function registerKey(program: Command): void {
     json: {
       key: keyShape(),
       ...fields('database', 'pattern', 'slot', 'server', 'type', 'encoding', 'ttlMs', 'bytes', 'length'),
-      elements: [fields('name', 'value', 'isCut')],
+      name: '',
+      version: t('json.version'),
+      elements: [fields('name', 'element', 'value', 'isCut')],
       next: 'for --from',
       hidden: t('json.hidden'),
     },
-    async read(session, { base64, from = '', ...options }, [name = '']) {
+    async read(session, { base64, from = '', match, readFrom, ...options }, [name = '']) {
       const wanted = chosenDatabase(options);
       const { profile } = await connectProfile(session);
       const key = base64 ? name : Buffer.from(name).toString('base64');
       const { app, signal } = session;
       const profileId = profile.id;
       const database = wanted ?? profile.redis?.database ?? 0;
-      const details = await app.call('redis.key', { profileId, database, key, from }, { signal });
+      const details = await app.call('redis.key', { profileId, database, key, from, match, readFrom }, { signal });
       if (details !== null) return details;
       const databases = await app.call('redis.databases', { profileId }, { signal });
       const others = otherDatabases({ database, databases }).map((each) => each.database);
@@ -149,6 +158,8 @@ export function registerKey(program: Command): void {
   })
     .option('--base64', t('help.key.base64'))
     .option('--from <position>', t('help.key.from'))
+    .option('--match <pattern>', t('help.key.match'))
+    .addOption(readFromOption('primary'))
     .addOption(databaseOption());
 }
 

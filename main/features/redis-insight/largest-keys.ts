@@ -55,7 +55,10 @@ export async function askAgain(
       const type = String(replies[index * 2]);
       const ttl = Number(replies[index * 2 + 1]);
       if (type === 'none') continue;
-      const exact = sizes && first.has(each) ? await exactSize(redis, nodeId, { key, type }, signal) : null;
+      const exact =
+        sizes && first.has(each)
+          ? await exactSize((commands) => askAll(redis, nodeId, commands, signal), { key, type })
+          : null;
       asked.set(key.toString('latin1'), {
         type,
         ttlMs: ttl < 0 ? null : ttl,

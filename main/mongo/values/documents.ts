@@ -32,6 +32,14 @@ export function fieldOf(document: Document, name: string): unknown {
   return Object.hasOwn(document, name) ? document[name] : undefined;
 }
 
+/** `items.0.price`, as the server reads paths. Undefined: there is no such field. */
+export function valueAt(document: unknown, path: string): unknown {
+  return path.split('.').reduce<unknown>((at, name) => {
+    if (Array.isArray(at)) return at[Number(name)];
+    return isDocument(at) ? fieldOf(at, name) : undefined;
+  }, document);
+}
+
 export function isDocument(value: unknown): value is Document {
   if (typeof value !== 'object' || value === null) return false;
   return value instanceof Map || [Object.prototype, null].includes(Object.getPrototypeOf(value));
@@ -73,6 +81,11 @@ export function elementOf(value: unknown): Element {
   if (value instanceof RawValue) return value.element;
   return elementsOf(encodeDocument({ v: value ?? null }))[0]![1];
 }
+
+const TYPE_NAMES = new Map(Object.entries(BSONType).map(([name, type]) => [type & 0xff, name]));
+
+/** As `$type` names it. */
+export const typeName = ({ type }: Element): string => TYPE_NAMES.get(type)!;
 
 export function isSameElement(one: Element, other: Element): boolean {
   return one.type === other.type && one.bytes.equals(other.bytes);

@@ -51,11 +51,22 @@ export function parseValue(typed: string, field: string): unknown {
   return reading(typed, field, () => valueOf(outlineOf(typed), true));
 }
 
+/** The items of an array, each also as a plan shows it. The brackets may be left out. */
+export function parseList(typed: string, field: string): { readonly value: unknown; readonly text: string }[] {
+  return reading(typed, field, () => {
+    const { items } = outlineOf(`[${typed}\n]`) as Node & { kind: 'array' };
+    return (items.length === 1 && items[0]!.kind === 'array' ? items[0]!.items : items).map((item) => {
+      const value = valueOf(item, false);
+      return { value, text: volatileText(item, value) ?? shellText(value) };
+    });
+  });
+}
+
 const QUOTED = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'/g;
 const VOLATILE = /\b(?:Date\.now|Date|ISODate|ObjectId|UUID)\s*\(\s*\)/;
 const MAX_QUOTED = 200;
 
-function volatileText(node: Node, value: unknown): string | null {
+export function volatileText(node: Node, value: unknown): string | null {
   if (node.kind === 'document' && isDocument(value)) {
     const fields = entriesOf(value).map(([name, each], index) => ({
       name,
@@ -74,7 +85,7 @@ function volatileText(node: Node, value: unknown): string | null {
   return !isFixedText && VOLATILE.test(node.source.replaceAll(QUOTED, "''")) ? node.source : null;
 }
 
-function reading<Result>(typed: string, field: string, read: () => Result): Result {
+export function reading<Result>(typed: string, field: string, read: () => Result): Result {
   try {
     return read();
   } catch (error) {
@@ -103,13 +114,13 @@ function fieldsOf({ fields }: Node & { kind: 'document' }, isData: boolean): Ent
   });
 }
 
-function nameOf(node: Node): string {
+export function nameOf(node: Node): string {
   const name = node.kind === 'string' ? stringOf(node.source) : node.source;
   if (name.includes('\0')) throw new UnreadableText('invalid-value', node.source);
   return name;
 }
 
-function valueOf(node: Node, isData: boolean): unknown {
+export function valueOf(node: Node, isData: boolean): unknown {
   switch (node.kind) {
     case 'document': {
       const value = unwrap(documentOf(fieldsOf(node, isData)));

@@ -1,5 +1,6 @@
 // Names of keys are bytes that anybody may have written. They travel as text that is safe to show, beside the bytes themselves.
 
+import { isUtf8 } from 'node:buffer';
 import type { KeyName } from '../../../shared/contract/redis/insight.ts';
 
 /** Longer names are shown cut off, and cannot be opened. */
@@ -58,4 +59,23 @@ function escaped(character: string): string {
   const code = character.charCodeAt(0);
   const hex = code.toString(16);
   return SHORT[character] ?? (code < 256 ? `\\x${hex.padStart(2, '0')}` : `\\u${hex.padStart(4, '0')}`);
+}
+
+/** Forms drop a parameter that is empty. */
+const EMPTY_NAME = '""';
+
+/** A name as a parameter, from which `bytesOfName` gets the same bytes. What a form or a terminal could lose is written as `\xff`. */
+export function nameOfBytes(bytes: Buffer): string {
+  if (bytes.length === 0) return EMPTY_NAME;
+  const encoding = isUtf8(bytes) ? 'utf8' : 'latin1';
+  const inHex = (part: string): string => Buffer.from(part, encoding).toString('hex').replaceAll(/../g, '\\x$&');
+  return bytes
+    .toString(encoding)
+    .replace(encoding === 'utf8' ? UNSAFE : /[^\x20-\x5B\x5D-\x7E]/g, inHex)
+    .replaceAll(/^\s|\s$|^""$/g, inHex);
+}
+
+export function bytesOfName(name: string): Buffer {
+  const parts = name === EMPTY_NAME ? [] : name.split(/\\x([\da-fA-F]{2})/);
+  return Buffer.concat(parts.map((part, index) => Buffer.from(part, index % 2 === 0 ? 'utf8' : 'hex')));
 }

@@ -1,6 +1,6 @@
 // A command that a member may work on for hours. The server goes on when its client leaves, so a cancelled run has to end it there.
 
-import type { Document } from 'mongodb';
+import type { Document, MongoClient } from 'mongodb';
 import type { MemberName } from '../../mongo/member-name.ts';
 import { memberCommand } from '../../readings/mongo-command.ts';
 import { mongoOf } from '../../readings/shared-reading.ts';
@@ -13,12 +13,29 @@ export async function longCommand(
   command: Document,
   database: string,
 ): Promise<Document> {
-  const { signal } = context;
+  const [name, collection] = Object.entries(command)[0]!;
+  const match = { [`command.${name}`]: collection, 'command.$db': database };
+  const operation = { client: mongoOf(context).member(member.key), allUsers: true, match };
+  return killedOnCancel(context.signal, operation, () => memberCommand(context, member, command, { database }));
+}
+
+/** How `$currentOp` finds it. A user needs no privilege to see and kill their own operations. */
+interface Operation {
+  readonly client: MongoClient;
+  readonly allUsers: boolean;
+  readonly match: Document;
+}
+
+export async function killedOnCancel(
+  signal: AbortSignal,
+  operation: Operation,
+  send: () => Promise<Document>,
+): Promise<Document> {
   signal.throwIfAborted();
-  const end = (): void => void endOnServer(context, member, command, database).catch(() => undefined);
+  const end = (): void => void endOnServer(operation).catch(() => undefined);
   signal.addEventListener('abort', end, { once: true });
   try {
-    return await memberCommand(context, member, command, { database });
+    return await send();
   } catch (error) {
     signal.throwIfAborted(); // it failed because it was ended
     throw error;
@@ -27,15 +44,8 @@ export async function longCommand(
   }
 }
 
-async function endOnServer(
-  context: StepContext,
-  { key }: MemberName,
-  command: Document,
-  database: string,
-): Promise<void> {
-  const [name, collection] = Object.entries(command)[0]!;
-  const admin = mongoOf(context).member(key).db('admin');
-  const match = { [`command.${name}`]: collection, 'command.$db': database };
-  const found = await admin.aggregate([{ $currentOp: { allUsers: true } }, { $match: match }]).toArray();
+async function endOnServer({ client, allUsers, match }: Operation): Promise<void> {
+  const admin = client.db('admin');
+  const found = await admin.aggregate([{ $currentOp: { allUsers } }, { $match: match }]).toArray();
   for (const { opid } of found) await admin.command({ killOp: 1, op: opid as number });
 }

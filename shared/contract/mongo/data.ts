@@ -1,7 +1,8 @@
 // What the collections of MongoDB hold: documents, page by page, and the fields of a collection, as a sample tells.
 
 import { z } from 'zod';
-import { call, OnProfile } from '../define.ts';
+import type { ErrorData } from '../../errors.ts';
+import { call, OnProfile, ReadFrom } from '../define.ts';
 import type { ListOf } from '../redis/insight.ts';
 
 export interface CollectionRow {
@@ -25,6 +26,15 @@ export interface CollectionList extends ListOf<CollectionRow> {
   readonly grownSinceMs: number | null;
 }
 
+export interface FieldNode {
+  readonly name: string;
+  /** As `$type` names it. */
+  readonly type: string;
+  /** In mongosh notation. The text of a document or array is shortened. */
+  readonly text: string;
+  readonly children?: readonly FieldNode[];
+}
+
 export interface FoundDocument {
   /** Extended JSON, as the runbook `mongo.edit-document` takes it. */
   readonly id: string;
@@ -33,6 +43,9 @@ export interface FoundDocument {
   /** The same two in mongosh notation, which also keeps the type of each number. */
   readonly shellId: string;
   readonly shellText: string | null;
+  /** For the parameter `expected` of the runbooks. It fits only a document that was read with all of its fields. */
+  readonly version: string;
+  readonly tree?: readonly FieldNode[];
   readonly bytes: number;
 }
 
@@ -58,7 +71,7 @@ export interface DocumentPage {
   readonly documents: readonly FoundDocument[];
   /** Others follow behind these. */
   readonly hasMore: boolean;
-  /** So many match in all. Null: counting them takes too long. */
+  /** So many match in all. Null: they were not counted, or that takes too long. */
   readonly count: number | null;
   /** The server finds them like this. `index` null: it reads the whole collection. Null: it does not tell. */
   readonly plan: { readonly index: string | null; readonly sortsInMemory: boolean } | null;
@@ -100,19 +113,51 @@ export interface CollectionSample {
 const Typed = z.string().max(100_000).default('');
 const OnCollection = OnProfile.extend({ namespace: z.string().min(3).max(400) });
 
-export const DocumentQuery = OnCollection.extend({
-  /** As it is typed in mongosh: `{status: open}`. */
-  filter: Typed,
-  sort: Typed,
-  fields: Typed,
-  skip: z.number().int().min(0).max(10_000_000).default(0),
+/** As it is typed in mongosh: `{status: open}`. A pipeline stands in place of the other three. */
+const QUERY_TEXTS = { filter: Typed, sort: Typed, fields: Typed, pipeline: Typed };
+
+export const TypedQuery = OnCollection.extend({ ...QUERY_TEXTS, readFrom: ReadFrom.default('primary') });
+
+const Skip = z.number().int().min(0).max(10_000_000).default(0);
+
+export const DocumentQuery = TypedQuery.extend({
+  skip: Skip,
   limit: z.number().int().min(1).max(1_000).default(20),
+  /** `quick`: only where that reads no more documents. Without a filter it is the count in the collection's metadata. */
+  count: z.enum(['exact', 'quick']).default('exact'),
+  withTrees: z.boolean().default(false),
+  timeLimitMs: z.number().int().min(1).max(3_600_000).default(20_000),
 });
+
+export interface StageOutput {
+  readonly name: string;
+  readonly text: string;
+  /** `$out` or `$merge`, which a preview never runs. */
+  readonly writes: boolean;
+  /** The first few, in mongosh notation. */
+  readonly documents: readonly string[];
+  readonly error: ErrorData | null;
+}
+
+export interface Explanation {
+  /** In the order in which documents pass them: `IXSCAN at_1`, `FETCH`, `$group`. */
+  readonly steps: readonly string[];
+  readonly text: string;
+}
+
+/** One without a name is a recent query. */
+export const SavedQuery = z.object({
+  name: z.string().trim().max(100),
+  namespace: z.string().max(400),
+  ...QUERY_TEXTS,
+});
+export type SavedQuery = z.infer<typeof SavedQuery>;
 
 export const ExportFormat = z.enum(['csv', 'jsonl']);
 export type ExportFormat = z.infer<typeof ExportFormat>;
 
-export const ExportQuery = DocumentQuery.extend({
+export const ExportQuery = TypedQuery.extend({
+  skip: Skip,
   format: ExportFormat,
   /** Null: all documents. */
   limit: z.number().int().min(1).nullable().default(null),
@@ -143,4 +188,23 @@ export const mongoDataContract = {
   'mongo.exportNext': call<ExportChunk | null>()('read', OnExport),
   'mongo.exportClose': call<null>()('read', OnExport),
   'mongo.sample': call<CollectionSample>()('read', OnCollection),
+  /** Dotted paths from a small sample, for completion. */
+  'mongo.fieldNames': call<readonly Pick<FieldNode, 'name' | 'type'>[]>()('read', OnCollection),
+  'mongo.stages': call<readonly StageOutput[]>()('read', TypedQuery),
+  'mongo.queryPlan': call<Explanation>()('read', TypedQuery),
+  // These change only files of the console, so they work on a read-only connection.
+  'mongo.savedQueries': call<readonly SavedQuery[]>()('read', OnProfile),
+  'mongo.saveQuery': call<null>()('read', OnProfile.extend(SavedQuery.shape)),
+  'mongo.removeQuery': call<null>()('read', OnCollection.extend({ name: SavedQuery.shape.name })),
+  /** Appends to an uploaded file, or begins one. The result is the parameter `file` of the runbook `mongo.import`. */
+  'mongo.upload': call<string>()(
+    'read',
+    z.strictObject({ file: z.string().max(100).nullable(), base64: z.string().max(2_000_000) }),
+  ),
+  'mongo.removeUpload': call<null>()('read', z.strictObject({ file: z.string().max(100) })),
+  /** The rejected rows of an import from that byte on, in base64. Empty at the end. */
+  'mongo.rejectedRows': call<string>()(
+    'read',
+    z.strictObject({ runId: z.string().regex(/^[\w-]{1,100}$/), offset: z.number().int().min(0) }),
+  ),
 };

@@ -5,7 +5,8 @@ import type { ErrorData } from '../../errors.ts';
 import { RedisDatabase } from '../../model/profile.ts';
 import type { Wording } from '../../text.ts';
 import type { SentinelGroup } from '../../sentinel.ts';
-import { call, OnProfile, stream } from '../define.ts';
+import { call, OnProfile, ReadFrom, stream } from '../define.ts';
+import type { ConsumerGroup, StoredValue } from './browse.ts';
 
 /** A name is bytes that anybody may have written. */
 export interface KeyName {
@@ -197,10 +198,28 @@ export interface CommandList extends ListOf<CommandUse> {
 }
 
 /** A part of a key's value. */
+export interface ListedKey {
+  readonly key: KeyName;
+  readonly type: string;
+}
+
+export interface KeyList {
+  /** As with SCAN, a page may be empty although more follow, and a key may come twice. */
+  readonly keys: readonly ListedKey[];
+  /** Where the next page begins. Null: every shard that answers was scanned to its end. */
+  readonly next: string | null;
+  /** About how many keys the servers looked at for this page. */
+  readonly scanned: number;
+  /** Shards of which no node could be read. Later pages leave them out. */
+  readonly unread: readonly { readonly server: string; readonly error: ErrorData }[];
+}
+
 export interface KeyElement {
   /** Field, index, score or id; null for a member of a set, and a string. */
   readonly name: string | null;
   readonly value: string;
+  /** Its field, member, index or id, as `redis.value` and `redis.edit-key` take it. Null for a string, and for a very long name. */
+  readonly element: string | null;
   /** The value is longer than what is shown. */
   readonly isCut: boolean;
 }
@@ -208,6 +227,9 @@ export interface KeyElement {
 export interface KeyDetails {
   readonly key: KeyName;
   readonly database: number;
+  /** The key and the version of its whole value, as `redis.edit-key` takes them. */
+  readonly name: string;
+  readonly version: string;
   /** Matches it and no other, for runbooks about keys. */
   readonly pattern: string;
   readonly slot: number;
@@ -246,6 +268,9 @@ export interface TypedAnswer {
 /** Without `database`: the connection's. */
 export const OnDatabase = OnProfile.extend({ database: RedisDatabase.optional() });
 
+/** The name is in base64. */
+const OnKey = OnDatabase.extend({ key: z.base64().max(6000) });
+
 export const redisInsightContract = {
   /** The databases that hold keys, on the primaries that answer. */
   'redis.databases': call<readonly DatabaseKeys[]>()('read', OnProfile),
@@ -258,12 +283,35 @@ export const redisInsightContract = {
   /** Null: there is no such key. */
   'redis.key': call<KeyDetails | null>()(
     'read',
-    OnDatabase.extend({
-      /** The name in base64. */
-      key: z.base64().max(6000),
+    OnKey.extend({
       from: z.string().max(100).default(''),
+      /** A pattern for the fields of a hash, or the members of a set or sorted set. */
+      match: z.string().max(1000).default(''),
+      readFrom: ReadFrom.default('primary'),
     }),
   ),
+  /** A pattern without wildcards is looked up, and needs no scan. */
+  'redis.keys': call<KeyList>()(
+    'read',
+    OnDatabase.extend({
+      pattern: z.string().min(1).max(20_000).default('*'),
+      type: z.string().max(40).default(''),
+      slot: z.number().int().min(0).max(16_383).nullable().default(null),
+      from: z.string().max(100_000).default(''),
+      count: z.number().int().min(1).max(1000).default(500),
+      readFrom: ReadFrom.default('replica'),
+    }),
+  ),
+  /** Null: there is no such key or element. */
+  'redis.value': call<StoredValue | null>()(
+    'read',
+    OnKey.extend({
+      element: z.string().max(20_000).default(''),
+      hex: z.boolean().default(false),
+      readFrom: ReadFrom.default('replica'),
+    }),
+  ),
+  'redis.consumerGroups': call<readonly ConsumerGroup[]>()('read', OnKey),
   /** What each Sentinel thinks now, also while no server can be read. */
   'redis.sentinels': call<SentinelGroup>()('read', OnProfile),
   'redis.slowLog': call<ListOf<SlowCommand>>()('read', OnProfile),

@@ -7,6 +7,7 @@ import type {
   DocumentPage,
   FieldRow,
   OtherTypes,
+  SavedQuery,
   ShardKeyVerdict,
 } from '../../contract/mongo/data.ts';
 import type { Text } from '../../text.ts';
@@ -83,9 +84,11 @@ export function sampleSummary({ sampled, leftOut }: CollectionSample): readonly 
 }
 
 /** Says how many documents match, and how the server finds them. */
-export function pageSummary({ count, plan, tookMs, otherTypes }: DocumentPage): readonly Text[] {
+export function pageSummary({ count, plan, tookMs, otherTypes }: DocumentPage, wasCounted = true): readonly Text[] {
   return [
-    count === null ? viewText('mongo.uncounted') : viewText('mongo.matching', { count }),
+    count === null
+      ? viewText(wasCounted ? 'mongo.uncounted' : 'mongo.morePages')
+      : viewText('mongo.matching', { count }),
     ...(otherTypes?.passedOver
       ? [viewText('mongo.otherTypes', { count: otherTypes.passedOver, fields: otherTypesText(otherTypes, false) })]
       : []),
@@ -103,4 +106,10 @@ export function otherTypesText({ fields }: OtherTypes, ofExceptions: boolean): s
     .filter(({ isException }) => isException === ofExceptions)
     .map(({ path, found, expected, count }) => `${path}: ${found} ≠ ${expected} (${count})`)
     .join(', ');
+}
+
+/** On one line, as in mongosh. */
+export function queryText({ filter, sort, fields, pipeline }: Omit<SavedQuery, 'name' | 'namespace'>): string {
+  const find = `find(${filter || '{}'}${fields && `, ${fields}`})${sort && `.sort(${sort})`}`;
+  return (pipeline === '' ? find : `aggregate(${pipeline})`).replaceAll(/\s*\n\s*/g, ' ');
 }

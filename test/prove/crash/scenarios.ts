@@ -43,6 +43,7 @@ import {
   withIndex,
   writeOld,
 } from './old-documents.ts';
+import { editScenarios } from './data-edits.ts';
 import { asRestored, leaveBeside, leavePlaced, removeRestored, RESTORED_ID } from './restored-beside.ts';
 import { SPARE_SCENARIOS } from './spare-member.ts';
 import { CHANGED, CREATED, createUsers, EDITED, removeUsers, ROTATED, writeNote } from './users.ts';
@@ -162,6 +163,7 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
     victim: mongoPrimary,
     prepare: writeNote,
   },
+  ...editScenarios(redisPrimary, mongoPrimary),
   'mongo.create-users': {
     parameters: async () => CREATED,
     victim: mongoPrimary,

@@ -38,7 +38,7 @@ export function differingIndexes(ready: ReadonlyMap<string, IndexSpec>, { indexe
   return indexes.filter(({ name, spec }) => !isSameSpec(ready.get(name), spec)).map(({ name }) => name);
 }
 
-function namespaceText({ database, collection }: Namespace): string {
+export function namespaceText({ database, collection }: Namespace): string {
   return `${database}.${collection}`;
 }
 

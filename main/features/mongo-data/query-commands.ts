@@ -1,0 +1,214 @@
+// `marsad documents`, `aggregate` and `saved-queries`.
+
+import { Option, type Command } from 'commander';
+import type { RequestOf } from '../../../shared/contract/index.ts';
+import type { DocumentPage, SavedQuery } from '../../../shared/contract/mongo/data.ts';
+import { AppError } from '../../../shared/errors.ts';
+import { isolate } from '../../../shared/text.ts';
+import { pageSummary, queryText } from '../../../shared/views/mongo/data.ts';
+import { tokensOf, type TokenKind } from '../../../shared/views/mongo/notation.ts';
+import { appError } from '../../kit/app-error.ts';
+import { connectProfile } from '../../terminal/choose-profile.ts';
+import { readFromOption, type ReadFromOption } from '../../terminal/database-option.ts';
+import { fields } from '../../terminal/json-shape.ts';
+import { typedCount } from '../../terminal/parameters.ts';
+import { printable } from '../../terminal/printable.ts';
+import { style, type Style } from '../../terminal/printer.ts';
+import type { AppSession } from '../../terminal/session.ts';
+import { addView, type ViewOptions } from '../../terminal/view-command.ts';
+import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
+import { formatOf, writeExport, type ExportOptions } from './export-command.ts';
+import ar from './ar.json' with { type: 'json' };
+import en from './en.json' with { type: 'json' };
+
+const t = terminalWords(en, ar);
+
+const MAX_SKIP = 10_000_000;
+const MAX_LIMIT = 1e12;
+
+interface QueryOptions extends ViewOptions, ExportOptions, ReadFromOption {
+  readonly filter?: string;
+  readonly sort?: string;
+  readonly fields?: string;
+  readonly skip: string;
+  readonly limit: string;
+  readonly timeLimit: string;
+  readonly all?: true;
+  readonly explain?: true;
+  readonly stages?: true;
+  readonly save?: string;
+  readonly saved?: string;
+}
+
+type Query = RequestOf<'mongo.queryPlan'>;
+
+const EXPORT_FLAGS = ['csv', 'jsonl', 'out', 'all'];
+
+export function registerDocuments(program: Command): void {
+  addQuery(program, 'documents', [
+    new Option('--filter <document>', t('help.documents.filter')).default(''),
+    new Option('--sort <document>', t('help.documents.sort')).default(''),
+    new Option('--fields <document>', t('help.documents.fields')).default(''),
+    readFromOption('primary'),
+  ]);
+}
+
+export function registerAggregate(program: Command): void {
+  addQuery(program, 'aggregate', [
+    new Option('--stages', t('help.aggregate.stages')).conflicts([...EXPORT_FLAGS, 'explain']),
+    readFromOption('replica'),
+  ]);
+}
+
+function addQuery(program: Command, kind: 'documents' | 'aggregate', own: readonly Option[]): void {
+  const command: Command = addView<DocumentPage, QueryOptions>(program, {
+    name: kind === 'documents' ? 'documents <collection>' : 'aggregate <collection> [pipeline]',
+    description: t(`help.${kind}`),
+    help: t(`help.${kind}.more`),
+    servers: ['mongo'],
+    json: {
+      atMs: '',
+      count: t('json.count'),
+      plan: { index: t('json.index'), sortsInMemory: '' },
+      tookMs: '',
+      hasMore: t('json.more'),
+      documents: [
+        { id: '', text: t('json.document'), shellId: '', shellText: t('json.shell'), version: '', bytes: '' },
+      ],
+      otherTypes: {
+        passedOver: t('json.passedOver'),
+        fields: [fields('path', 'expected', 'found', 'count', 'isException')],
+        isLowerBound: '',
+      },
+    },
+    async read(session, options, [namespace = '', pipeline = '']) {
+      const { csv, jsonl, out, all, json, save } = options;
+      const skip = typedCount('--skip', options.skip, [0, MAX_SKIP]);
+      const timeLimitMs = 1000 * typedCount('--time-limit', options.timeLimit, [1, 3600]);
+      // Without a file, stdout belongs to the one document of --json.
+      const isPage = out === undefined && (json || !(csv || jsonl));
+      if (isPage && (all || jsonl)) throw appError('bad_request', 'mongo.export-format');
+      const isAll = all || (out !== undefined && command.getOptionValueSource('limit') === 'default');
+      const limit = isAll ? 0 : typedCount('--limit', options.limit, isPage ? [1, 1_000] : [0, MAX_LIMIT]);
+      const format = isPage ? null : formatOf(options);
+      const texts = await textsOf(session, kind, { ...options, namespace, pipeline });
+      const query = { ...texts, readFrom: options.readFrom };
+      let page: DocumentPage | undefined;
+      if (options.explain) await printExplanation(session, query);
+      else if (options.stages) await printStages(session, query);
+      else if (format !== null) await writeExport(session, { ...query, skip, format, limit: limit || null }, out);
+      else
+        page = await session.app.call(
+          'mongo.documents',
+          { ...query, skip, limit, timeLimitMs },
+          { signal: session.signal },
+        );
+      if (save !== undefined) await session.app.call('mongo.saveQuery', { ...texts, name: save });
+      return page;
+    },
+    lines: (page, draw) => [
+      ...pageSummary(page, kind === 'documents').map(draw.say),
+      ...page.documents.flatMap(({ shellId, shellText }) => [
+        '',
+        ...codeLines(shellText ?? shellId),
+        ...(shellText === null ? [t('tooLarge', { id: shellId })] : []),
+      ]),
+    ],
+  });
+  for (const option of own) command.addOption(option);
+  command
+    .addOption(new Option('--skip <count>', t('help.documents.skip')).default('0'))
+    .addOption(new Option('--limit <count>', t('help.documents.limit')).default('20'))
+    .addOption(new Option('--all', t('help.documents.all')).conflicts('limit'))
+    .option('--csv', t('help.documents.csv'))
+    .addOption(new Option('--jsonl', t('help.documents.jsonl')).conflicts('csv'))
+    .option('--out <file>', t('help.documents.out'))
+    .addOption(
+      new Option('--time-limit <seconds>', t('help.documents.timeLimit')).default('20').conflicts(EXPORT_FLAGS),
+    )
+    .addOption(new Option('--explain', t('help.documents.explain')).conflicts(EXPORT_FLAGS))
+    .option('--save <name>', t('help.documents.save'))
+    .option('--saved <name>', t('help.documents.saved'));
+}
+
+/** What is typed replaces that part of a saved query. */
+async function textsOf(
+  session: AppSession,
+  kind: 'documents' | 'aggregate',
+  typed: QueryOptions & Pick<SavedQuery, 'namespace' | 'pipeline'>,
+): Promise<Omit<Query, 'readFrom'>> {
+  const { namespace, saved: name } = typed;
+  if (kind === 'aggregate' && typed.pipeline.trim() === '' && !name)
+    throw appError('bad_request', 'mongo.no-stage', { position: 1 });
+  const profileId = (await connectProfile(session)).profile.id;
+  const all = name ? await session.app.call('mongo.savedQueries', { profileId }) : [];
+  const saved = all.find(
+    (each) => each.name === name && each.namespace === namespace && (each.pipeline === '') === (kind === 'documents'),
+  );
+  if (name !== undefined && !saved) throw appError('not_found', 'mongo.no-saved-query', { name, namespace });
+  const parts = (['filter', 'sort', 'fields', 'pipeline'] as const).map((part) => [
+    part,
+    typed[part] || saved?.[part] || '',
+  ]);
+  return { profileId, namespace, ...Object.fromEntries(parts) };
+}
+
+async function printExplanation({ app, printer, signal }: AppSession, query: Query): Promise<void> {
+  const explanation = await app.call('mongo.queryPlan', query, { signal });
+  printer.result(explanation, () => codeLines(`${explanation.steps.join(' → ')}\n\n${explanation.text}`));
+}
+
+async function printStages({ app, printer, signal }: AppSession, query: Query): Promise<void> {
+  const stages = await app.call('mongo.stages', query, { signal });
+  const error = stages.at(-1)?.error;
+  if (!(error && printer.isJson))
+    printer.result({ stages }, () =>
+      stages.flatMap(({ text, documents }, index) => [
+        style('bold', `${index + 1}. ${printable(text)}`),
+        ...documents.flatMap(codeLines),
+        '',
+      ]),
+    );
+  if (error) throw AppError.from(error);
+}
+
+export function registerSavedQueries(program: Command): void {
+  addView<{ readonly queries: readonly SavedQuery[] }, ViewOptions & { readonly remove?: string }>(program, {
+    name: 'saved-queries [collection]',
+    description: t('help.savedQueries'),
+    servers: ['mongo'],
+    json: { queries: [{ name: t('json.queryName'), ...fields('namespace', 'filter', 'sort', 'fields', 'pipeline') }] },
+    async read(session, { remove }, [namespace]) {
+      if (remove !== undefined && namespace === undefined)
+        throw appError('bad_request', 'runbook.needs-value', { id: '--remove', name: 'collection' });
+      const profileId = (await connectProfile(session)).profile.id;
+      if (remove !== undefined)
+        await session.app.call('mongo.removeQuery', { profileId, namespace: namespace!, name: remove });
+      const queries = await session.app.call('mongo.savedQueries', { profileId });
+      return { queries: queries.filter((query) => namespace === undefined || query.namespace === namespace) };
+    },
+    lines: ({ queries }) =>
+      queries.length === 0
+        ? [t('noQueries')]
+        : queries.flatMap((query) => [
+            style('bold', printable(`${query.namespace}  ${query.name || t('recent')}`)),
+            ...codeLines(`  ${queryText(query)}`),
+          ]),
+  }).option('--remove <name>', t('help.savedQueries.remove'));
+}
+
+const codeLines = (text: string): string[] => text.split('\n').map((line) => isolate(coloured(line), spokenLanguage()));
+
+const STYLES: Readonly<Record<TokenKind, Style>> = {
+  string: 'green',
+  number: 'yellow',
+  keyword: 'bold',
+  regex: 'red',
+  type: 'cyan',
+};
+
+function coloured(line: string): string {
+  return tokensOf(line)
+    .map(({ kind, text }) => (kind === null ? printable(text) : style(STYLES[kind], printable(text))))
+    .join('');
+}

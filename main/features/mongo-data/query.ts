@@ -1,0 +1,86 @@
+// A typed find or aggregation, ready to be read page by page, exported or explained.
+
+import type { AbstractCursor, Collection, Document, Sort } from 'mongodb';
+import type { z } from 'zod';
+import type { TypedQuery } from '../../../shared/contract/mongo/data.ts';
+import type { Session } from '../../fleet/session.ts';
+import { appError } from '../../kit/app-error.ts';
+import { isWriting, parsePipeline, type Stage } from '../../mongo/queries/pipeline.ts';
+import { entriesOf } from '../../mongo/values/documents.ts';
+import { parseDocument } from '../../mongo/values/parse.ts';
+import { parseNamespace } from '../../runbooks/mongo/reindex/plan.ts';
+import { knownMongo, LOOK } from '../ask-members.ts';
+
+export interface Query {
+  readonly collection: Collection;
+  readonly readPreference: 'primaryPreferred' | 'secondaryPreferred';
+  readonly filter: Document;
+  readonly sort: Sort;
+  readonly projection: Document;
+  /** Null for a find. */
+  readonly stages: readonly Stage[] | null;
+}
+
+export async function openCollection(session: Session, namespace: string): Promise<Collection> {
+  const { mongo } = await knownMongo(session);
+  const { database, collection } = parseNamespace(namespace);
+  return mongo.client().db(database).collection(collection);
+}
+
+export async function parseQuery(session: Session, typed: z.output<typeof TypedQuery>): Promise<Query> {
+  const collection = await openCollection(session, typed.namespace);
+  const isFind = typed.pipeline.trim() === '';
+  const other = (['filter', 'sort', 'fields'] as const).find((name) => typed[name] !== '');
+  if (!isFind && other) throw appError('bad_request', 'data.not-together', { one: 'pipeline', other });
+  return {
+    collection,
+    readPreference: typed.readFrom === 'replica' ? 'secondaryPreferred' : 'primaryPreferred',
+    filter: parseDocument(typed.filter, 'filter'),
+    sort: sortOf(typed.sort),
+    projection: parseDocument(typed.fields, 'fields'),
+    stages: isFind ? null : parsePipeline(typed.pipeline, collection.collectionName),
+  };
+}
+
+/** The driver takes a direction only as a plain number or a word, and keeps the order of integer-like names only in a map. */
+function sortOf(typed: string): Sort {
+  const fields = entriesOf(parseDocument(typed, 'sort'));
+  return new Map(fields.map(([name, way]) => [name, /^-?1$/.test(`${way}`) ? Number(`${way}`) : way])) as Sort;
+}
+
+interface CursorOptions {
+  readonly skip: number;
+  readonly limit: number | null;
+  readonly batchSize: number;
+  readonly maxTimeMS?: number;
+  /** Aborting closes the connection and the cursor, at which the server stops working on it. */
+  readonly signal: AbortSignal;
+}
+
+/** Its documents are the server's bytes. */
+export function openCursor(
+  { collection, filter, stages, readPreference, sort, projection }: Query,
+  { skip, limit, ...options }: CursorOptions,
+): AbstractCursor {
+  const common = { ...options, readPreference, raw: true };
+  // With a limit of 0, the driver would ignore the batch size.
+  if (stages === null)
+    return collection.find(filter, { ...common, sort, projection, skip, ...(limit !== null && { limit }) });
+  // Only for a clear message. It is the guard of the connection that stops a write, wherever it hides.
+  const writing = stages.find(isWriting);
+  if (writing)
+    throw appError('denied', 'mongo.pipeline-writes', { name: writing.name }, { details: { stage: writing.name } });
+  const paging = [...(skip === 0 ? [] : [{ $skip: skip }]), ...(limit === null ? [] : [{ $limit: limit }])];
+  return collection.aggregate([...stages.map(({ document }) => document), ...paging], common);
+}
+
+/** The plan only: the query is not run. */
+export function explain(
+  { collection, filter, stages, readPreference, sort, projection }: Query,
+  signal: AbortSignal,
+): Promise<Document> {
+  const options = { ...LOOK, readPreference, signal };
+  if (stages === null) return collection.find(filter, { ...options, sort, projection }).explain('queryPlanner');
+  const reading = stages.filter((stage) => !isWriting(stage)).map(({ document }) => document);
+  return collection.aggregate(reading, options).explain('queryPlanner');
+}

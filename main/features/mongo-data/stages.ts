@@ -1,0 +1,64 @@
+// What each stage of a pipeline gives on a sample, and how the server would run a query.
+
+import type { Explanation, StageOutput } from '../../../shared/contract/mongo/data.ts';
+import { AppError } from '../../../shared/errors.ts';
+import { isWriting, onSample } from '../../mongo/queries/pipeline.ts';
+import { explainedQuery, winningStages } from '../../mongo/queries/plan-stages.ts';
+import { rawDocument } from '../../mongo/values/documents.ts';
+import { shellLines } from '../../mongo/values/print.ts';
+import { shortened } from '../../runbooks/data-edits/parts.ts';
+import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
+import { requireThere } from './documents.ts';
+import { explain, type Query } from './query.ts';
+
+const SHOWN_DOCUMENTS = 3;
+/** For all stages together. */
+const PREVIEW_MS = 10_000;
+
+/** Ends at the first stage that fails or writes. */
+export async function previewStages(
+  { collection, stages: typed, readPreference }: Query,
+  signal: AbortSignal,
+): Promise<readonly StageOutput[]> {
+  await withMongoErrors(collection.namespace, () => requireThere(collection));
+  const stages = typed ?? [];
+  const endMs = performance.now() + PREVIEW_MS;
+  const outputs: StageOutput[] = [];
+  for (const [index, stage] of stages.entries()) {
+    const output = { name: stage.name, text: stage.text, writes: isWriting(stage), documents: [], error: null };
+    if (output.writes) return [...outputs, output];
+    const pipeline = [...onSample(stages.slice(0, index + 1)), { $limit: SHOWN_DOCUMENTS }];
+    const options = {
+      readPreference,
+      signal,
+      raw: true,
+      maxTimeMS: Math.max(1, Math.round(endMs - performance.now())),
+    };
+    try {
+      const found = await withMongoErrors(collection.namespace, () =>
+        collection.aggregate<Buffer>(pipeline, options).toArray(),
+      );
+      outputs.push({ ...output, documents: found.map((bytes) => shortened(shellLines(rawDocument(bytes)))) });
+    } catch (error) {
+      if (!(error instanceof AppError) || signal.aborted) throw error;
+      return [...outputs, { ...output, error: error.toData() }];
+    }
+  }
+  return outputs;
+}
+
+export function explainQuery(query: Query, signal: AbortSignal): Promise<Explanation> {
+  return withMongoErrors(query.collection.namespace, async () => {
+    await requireThere(query.collection);
+    const reply = await explain(query, signal);
+    const planned = winningStages(reply).filter(({ stage }) => stage !== undefined);
+    const later = ((reply['stages'] ?? []) as readonly object[]).map((stage) => Object.keys(stage)[0]!);
+    return {
+      steps: [
+        ...planned.toReversed().map(({ stage, indexName }) => (indexName ? `${stage} ${indexName}` : String(stage))),
+        ...later.filter((name) => name !== '$cursor'),
+      ],
+      text: shortened(shellLines(reply['stages'] ?? explainedQuery(reply)['queryPlanner'] ?? reply), 200_000),
+    };
+  });
+}

@@ -1,0 +1,159 @@
+// `marsad scan`, `value` and `consumers`: the key browser on the command line.
+
+import { Option, type Command } from 'commander';
+import type { ConsumerGroup, StoredValue } from '../../../../shared/contract/redis/browse.ts';
+import type { KeyList } from '../../../../shared/contract/redis/insight.ts';
+import { KEY_TYPES } from '../../../../shared/model/key-types.ts';
+import {
+  CONSUMER_COLUMNS,
+  GROUP_COLUMNS,
+  LISTED_KEY_COLUMNS,
+  PENDING_COLUMNS,
+  rowsOfGroups,
+} from '../../../../shared/views/redis/browse.ts';
+import { viewText } from '../../../../shared/views/view.ts';
+import { appError, errorWording } from '../../../kit/app-error.ts';
+import { connectProfile } from '../../../terminal/choose-profile.ts';
+import {
+  chosenDatabase,
+  databaseOption,
+  readFromOption,
+  type DatabaseOption,
+  type ReadFromOption,
+} from '../../../terminal/database-option.ts';
+import { EXIT } from '../../../terminal/exit-codes.ts';
+import { fields } from '../../../terminal/json-shape.ts';
+import { typedCount } from '../../../terminal/parameters.ts';
+import { printable } from '../../../terminal/printable.ts';
+import type { AppSession } from '../../../terminal/session.ts';
+import { addView, type ViewOptions } from '../../../terminal/view-command.ts';
+import { terminalWords } from '../../../terminal/words.ts';
+import ar from '../ar.json' with { type: 'json' };
+import en from '../en.json' with { type: 'json' };
+
+const t = terminalWords(en, ar);
+
+interface ScanOptions extends ViewOptions, DatabaseOption, ReadFromOption {
+  readonly type?: string;
+  readonly slot?: string;
+  readonly limit: string;
+  readonly from?: string;
+}
+
+export function registerScan(program: Command): void {
+  addView<KeyList, ScanOptions>(program, {
+    name: 'scan [pattern]',
+    description: t('help.scan'),
+    servers: ['redis'],
+    json: {
+      keys: [{ key: { text: t('json.printable'), base64: t('json.name') }, type: '' }],
+      next: 'for --from',
+      scanned: '',
+      unread: [{ server: '', error: fields('code', 'message', 'hint') }],
+    },
+    async read(session, { type, readFrom, ...options }, [pattern]) {
+      const limit = typedCount('--limit', options.limit, [1, 1_000_000]);
+      const slot = options.slot === undefined ? null : typedCount('--slot', options.slot, [0, 16_383]);
+      const search = { ...(await databaseOf(session, options)), pattern, type, slot, readFrom };
+      const pages: KeyList[] = [];
+      let next: string | null = options.from ?? '';
+      for (let left = limit; next !== null && left > 0;) {
+        const page: KeyList = await session.app.call(
+          'redis.keys',
+          { ...search, from: next, count: Math.min(left, 1000) },
+          { signal: session.signal },
+        );
+        pages.push(page);
+        left -= page.keys.length;
+        next = page.next;
+      }
+      const scanned = pages.reduce((sum, page) => sum + page.scanned, 0);
+      return { keys: pages.flatMap(({ keys }) => keys), next, scanned, unread: pages.flatMap(({ unread }) => unread) };
+    },
+    lines: ({ keys, next, unread }, draw) => [
+      ...(keys.length === 0 ? [t('scan.none')] : draw.table(LISTED_KEY_COLUMNS, keys)),
+      ...unread.map(({ server, error }) => t('scan.unread', { server, reason: errorWording(error) })),
+      ...(next === null ? [] : [draw.command(`scan … --from ${next}`)]),
+    ],
+    exitCode: ({ unread }) => (unread.length === 0 ? EXIT.done : EXIT.incomplete),
+  })
+    .addOption(new Option('--type <type>', t('help.scan.type')).choices(KEY_TYPES))
+    .option('--slot <slot>', t('help.scan.slot'))
+    .addOption(new Option('--limit <count>', t('help.scan.limit')).default('100'))
+    .option('--from <position>', t('help.scan.from'))
+    .addOption(readFromOption('replica'))
+    .addOption(databaseOption());
+}
+
+interface KeyOptions extends ViewOptions, DatabaseOption {
+  readonly base64?: true;
+}
+
+async function databaseOf(
+  session: AppSession,
+  options: DatabaseOption,
+): Promise<{ profileId: string; database: number | undefined }> {
+  const database = chosenDatabase(options);
+  return { profileId: (await connectProfile(session)).profile.id, database };
+}
+
+const keyOf = (name: string, { base64 }: KeyOptions): string => (base64 ? name : Buffer.from(name).toString('base64'));
+
+export function registerValue(program: Command): void {
+  addView<StoredValue, KeyOptions & ReadFromOption & { readonly hex?: true }>(program, {
+    name: 'value <name> [element]',
+    description: t('help.value'),
+    servers: ['redis'],
+    json: {
+      format: 'text, json, json-verbatim, msgpack, hex',
+      compression: 'none, gzip, zstd',
+      ...fields('text', 'isEditable', 'isOverLimit'),
+      version: t('json.version'),
+    },
+    async read(session, { hex, readFrom, ...options }, [name = '', element]) {
+      const request = { ...(await databaseOf(session, options)), key: keyOf(name, options), element, hex, readFrom };
+      const value = await session.app.call('redis.value', request, { signal: session.signal });
+      if (value !== null) return value;
+      throw appError('not_found', element === undefined ? 'redis.no-such-key' : 'redis.no-such-element', {
+        name,
+        element,
+      });
+    },
+    lines: ({ text }) => text.split('\n').map((line) => printable(line)),
+  })
+    .option('--hex', t('help.value.hex'))
+    .option('--base64', t('help.key.base64'))
+    .addOption(readFromOption('replica'))
+    .addOption(databaseOption());
+}
+
+export function registerConsumers(program: Command): void {
+  addView<{ readonly groups: readonly ConsumerGroup[] }, KeyOptions>(program, {
+    name: 'consumers <stream>',
+    description: t('help.consumers'),
+    servers: ['redis'],
+    json: {
+      groups: [
+        {
+          ...fields('name', 'lastDeliveredId', 'pending', 'lag', 'consumerCount'),
+          consumers: [fields('name', 'pending', 'idleMs')],
+          oldestPending: [fields('id', 'consumer', 'idleMs', 'deliveries')],
+        },
+      ],
+    },
+    async read(session, options, [name = '']) {
+      const request = { ...(await databaseOf(session, options)), key: keyOf(name, options) };
+      return { groups: await session.app.call('redis.consumerGroups', request, { signal: session.signal }) };
+    },
+    lines: ({ groups }, draw) =>
+      groups.length === 0
+        ? [draw.say(viewText('stream.noGroups'))]
+        : [
+            ...draw.section('stream.groups', draw.table(GROUP_COLUMNS, groups)),
+            ...draw.section('stream.busiest', draw.table(CONSUMER_COLUMNS, rowsOfGroups(groups, 'consumers'))),
+            ...draw.section('stream.oldest', draw.table(PENDING_COLUMNS, rowsOfGroups(groups, 'oldestPending'))),
+          ],
+  })
+    .option('--base64', t('help.key.base64'))
+    .addOption(databaseOption());
+}

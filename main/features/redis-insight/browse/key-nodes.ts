@@ -1,0 +1,90 @@
+// Which nodes the key browser reads from.
+
+import type { ReadFrom } from '../../../../shared/contract/define.ts';
+import { AppError } from '../../../../shared/errors.ts';
+import { databaseOf } from '../../../../shared/model/profile.ts';
+import { isInTouch, shardsInUse, type RedisNode, type Shard } from '../../../../shared/model/redis.ts';
+import { hasSlot, slotOfKey } from '../../../../shared/slots.ts';
+import { knownRedis, type Session } from '../../../fleet/session.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { askAll } from '../../../redis/keys/scan-node.ts';
+import type { RedisAccess, RedisBufferReply, RedisCommand } from '../../../redis/redis-access.ts';
+import { askNode, isElsewhere } from '../../../runbooks/redis/matching-keys/where-keys-are.ts';
+
+export type Ask = (commands: readonly RedisCommand[]) => Promise<readonly RedisBufferReply[]>;
+
+export interface Keyspace {
+  readonly redis: RedisAccess;
+  readonly database: number;
+  readonly shards: readonly Shard[];
+  readonly nodes: readonly RedisNode[];
+  readonly isCluster: boolean;
+  readonly readFrom: ReadFrom;
+  readonly signal: AbortSignal;
+}
+
+export async function keyspaceOf(
+  session: Session,
+  wanted: { readonly database?: number | undefined; readonly readFrom: ReadFrom },
+  signal: AbortSignal,
+): Promise<Keyspace> {
+  const database = databaseOf(session.profile, wanted.database);
+  const { redis, fleet } = await knownRedis(session);
+  const shards = fleet.redis === null ? [] : shardsInUse({ summary: fleet.redis, nodes: fleet.redisNodes });
+  if (shards.length === 0) throw appError('unreachable', 'redis.no-redis-node-profile-could');
+  const isCluster = fleet.redis?.mode !== 'standalone';
+  const nodes = Object.values(fleet.redisNodes);
+  return { redis: redis.inDatabase(database), database, shards, nodes, isCluster, readFrom: wanted.readFrom, signal };
+}
+
+/** Replicas that have caught up first: whoever looks shall not slow down those who write. */
+export function nodesToAsk({ primary, replicas }: Shard, readFrom: ReadFrom = 'replica'): readonly RedisNode[] {
+  const ready = readFrom === 'replica' ? replicas.filter(isInTouch) : [];
+  return [...ready, ...(primary.presence === 'live' || ready.length === 0 ? [primary] : [])];
+}
+
+export function shardOfSlot({ shards, isCluster }: Keyspace, slot: number): Shard {
+  const shard = isCluster ? shards.find(({ primary }) => hasSlot(primary.ranges, slot)) : shards[0];
+  if (shard === undefined) throw appError('not_found', 'fleet.no-node-owns-slot-now', { slot });
+  return shard;
+}
+
+/** The first result that is not null. If the last node fails, its error is thrown. */
+export async function firstAnswer<Result>(
+  { redis, signal }: Keyspace,
+  nodes: readonly RedisNode[],
+  read: (ask: Ask, node: RedisNode) => Promise<Result | null>,
+): Promise<Result | null> {
+  for (const node of nodes) {
+    try {
+      const result = await read((commands) => askAll(redis, node.id, commands, signal), node);
+      if (result !== null) return result;
+    } catch (error) {
+      if (!(error instanceof AppError) || signal.aborted || node === nodes.at(-1)) throw error;
+    }
+  }
+  return null;
+}
+
+/** A key that a replica lacks may be new, so the primary is asked, too. While its slot migrates, it may be on the importing node. */
+export async function readFromOwner<Result>(
+  keyspace: Keyspace,
+  key: Buffer,
+  read: (ask: Ask, node: RedisNode) => Promise<Result | null>,
+): Promise<Result | null> {
+  const { redis, nodes, readFrom, signal } = keyspace;
+  const slot = slotOfKey(key);
+  try {
+    return await firstAnswer(keyspace, nodesToAsk(shardOfSlot(keyspace, slot), readFrom), read);
+  } catch (error) {
+    const importing = nodes.find(({ open }) => open.some((each) => each.kind === 'importing' && each.slot === slot));
+    if (importing === undefined || !isElsewhere(error as Error, ['ASK'])) throw error;
+    const ask = askNode(redis, importing, { signal });
+    return read(async (commands) => (await ask(commands)).map(unlessError), importing);
+  }
+}
+
+function unlessError(reply: RedisBufferReply | Error): RedisBufferReply {
+  if (reply instanceof Error) throw reply;
+  return reply;
+}

@@ -1,0 +1,148 @@
+// One page of key names from all shards. The position travels with the caller, so a scan goes only as far as pages are asked for.
+
+import { setTimeout as delay } from 'node:timers/promises';
+import { formatAddress } from '../../../../shared/address.ts';
+import type { KeyList, ListedKey } from '../../../../shared/contract/redis/insight.ts';
+import { AppError } from '../../../../shared/errors.ts';
+import type { RedisNode, Shard } from '../../../../shared/model/redis.ts';
+import { slotOfKey } from '../../../../shared/slots.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { keyName } from '../../../redis/keys/key-name.ts';
+import { compilePattern, keyOfPattern, patternBytes } from '../../../redis/keys/key-pattern.ts';
+import { firstAnswer, nodesToAsk, readFromOwner, shardOfSlot, type Ask, type Keyspace } from './key-nodes.ts';
+
+interface KeySearch {
+  readonly pattern: string;
+  /** Empty: any. */
+  readonly type: string;
+  readonly slot: number | null;
+  readonly from: string;
+  readonly count: number;
+}
+
+/** A SCAN cursor means something only on the node that gave it. */
+interface Position {
+  readonly shard: Shard;
+  readonly nodeId?: string;
+  readonly cursor: string;
+}
+
+/** A page ends after this time, however few keys it has. */
+const PAGE_MS = 150;
+/** Other clients wait while one SCAN runs, so a primary gets smaller ones. */
+const SCAN_COUNT = { replica: 1000, primary: 200 } as const;
+/** GETKEYSINSLOT has no cursor, so a larger slot is found by a scan of its shard. */
+const MAX_SLOT_KEYS = 2000;
+
+export async function listKeys(keyspace: Keyspace, search: KeySearch): Promise<KeyList> {
+  const exact = search.slot === null ? keyOfPattern(search.pattern) : null;
+  if (exact !== null) {
+    const found = await readFromOwner(keyspace, exact, async (ask) => {
+      const type = String((await ask([['TYPE', exact]]))[0]);
+      return type === 'none' ? null : { key: keyName(exact), type };
+    });
+    return { keys: found && hasType(found, search) ? [found] : [], next: null, scanned: 1, unread: [] };
+  }
+  const positions = positionsOf(keyspace, search);
+  const ofShard = { ...search, count: Math.ceil(search.count / positions.length) };
+  const pages = await Promise.all(positions.map((position) => scanShard(keyspace, position, ofShard)));
+  return {
+    keys: pages.flatMap(({ keys }) => keys),
+    next: pages.flatMap(({ next }) => next ?? []).join(',') || null,
+    scanned: pages.reduce((sum, { scanned }) => sum + scanned, 0),
+    unread: pages.flatMap(({ unread }) => unread),
+  };
+}
+
+const hasType = (key: ListedKey, { type }: KeySearch): boolean => type === '' || key.type === type;
+
+function positionsOf(keyspace: Keyspace, { from, slot }: KeySearch): readonly Position[] {
+  const shards = slot === null ? keyspace.shards : [shardOfSlot(keyspace, slot)];
+  if (from === '') return shards.map((shard) => ({ shard, cursor: '0' }));
+  return from.split(',').map((part) => {
+    const [, cursor = '', nodeId = ''] = /^(\d+)@(.+)$/.exec(part) ?? [];
+    const shard = shards.find(({ primary, replicas }) => [primary, ...replicas].some(({ id }) => id === nodeId));
+    if (shard === undefined) throw appError('conflict', 'redis.scan-position');
+    return { shard, nodeId, cursor };
+  });
+}
+
+/** If the node of the last page is gone, another one starts over: keys come twice rather than not at all. */
+async function scanShard(keyspace: Keyspace, { shard, nodeId, cursor }: Position, search: KeySearch): Promise<KeyList> {
+  const nodes = nodesToAsk(shard, keyspace.readFrom).toSorted(
+    (a, b) => Number(b.id === nodeId) - Number(a.id === nodeId),
+  );
+  try {
+    return (await firstAnswer(keyspace, nodes, async (ask, node) => {
+      const ofSlot = keyspace.isCluster ? await smallSlot(ask, search) : null;
+      const page = ofSlot ?? (await scanNames(ask, node, node.id === nodeId ? cursor : '0', search));
+      const keys = (await withTypes(keyspace, node, page.names)).filter((key) => hasType(key, search));
+      return {
+        keys,
+        next: page.cursor === '0' ? null : `${page.cursor}@${node.id}`,
+        scanned: page.scanned,
+        unread: [],
+      };
+    }))!;
+  } catch (error) {
+    if (!(error instanceof AppError) || keyspace.signal.aborted || keyspace.shards.length === 1) throw error;
+    return {
+      keys: [],
+      next: null,
+      scanned: 0,
+      unread: [{ server: formatAddress(shard.primary), error: error.toData() }],
+    };
+  }
+}
+
+interface Names {
+  readonly names: readonly Buffer[];
+  readonly cursor: string;
+  readonly scanned: number;
+}
+
+async function smallSlot(ask: Ask, { slot, pattern }: KeySearch): Promise<Names | null> {
+  if (slot === null) return null;
+  const [names] = (await ask([['CLUSTER', 'GETKEYSINSLOT', String(slot), String(MAX_SLOT_KEYS + 1)]])) as [Buffer[]];
+  if (names.length > MAX_SLOT_KEYS) return null;
+  return { names: names.filter(compilePattern(pattern)), cursor: '0', scanned: names.length };
+}
+
+async function scanNames(
+  ask: Ask,
+  node: RedisNode,
+  from: string,
+  { pattern, type, slot, count }: KeySearch,
+): Promise<Names> {
+  const filter = ['MATCH', patternBytes(pattern), ...(type === '' ? [] : ['TYPE', type])];
+  const endMs = performance.now() + PAGE_MS;
+  const names: Buffer[] = [];
+  let cursor = from;
+  for (let scanned = 0; ;) {
+    const startMs = performance.now();
+    const step = Math.min(count + scanned, SCAN_COUNT[node.role]);
+    const [[next, found]] = (await ask([['SCAN', cursor, ...filter, 'COUNT', String(step)]])) as [[Buffer, Buffer[]]];
+    names.push(...found.filter((name) => slot === null || slotOfKey(name) === slot));
+    cursor = String(next);
+    scanned += step;
+    if (cursor === '0' || names.length >= count || performance.now() > endMs) return { names, cursor, scanned };
+    // The node is left alone for at least half of the time, and longer when it answers slowly.
+    await delay(performance.now() - startMs);
+  }
+}
+
+/** SCAN also names keys that the user's ACL does not cover. Their type is unknown. */
+async function withTypes(
+  { redis, signal }: Keyspace,
+  node: RedisNode,
+  names: readonly Buffer[],
+): Promise<readonly ListedKey[]> {
+  const [, ...types] = await redis.pipeline(node.id, [['READONLY'], ...names.map((name) => ['TYPE', name])], {
+    signal,
+  });
+  const refusal = types.find((type) => type instanceof AppError && type.details?.['reply'] === 'MOVED');
+  if (refusal && node.role === 'replica') throw refusal;
+  return names
+    .map((name, index) => ({ key: keyName(name), type: types[index] instanceof Error ? '?' : String(types[index]) }))
+    .filter(({ type }) => type !== 'none');
+}

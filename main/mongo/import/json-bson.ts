@@ -1,0 +1,209 @@
+// Turns JSON into BSON byte by byte. JSON.parse would round 64-bit integers, make an integer of 1.0, reorder integer-like names and drop
+// repeated ones. The common values of extended JSON are read here, and all others by the parser of typed text.
+
+import { BSON } from 'mongodb';
+import { BSONType, elementOf, elementsOf, type Element } from '../values/documents.ts';
+import { isWrapperKey } from '../values/extended-json.ts';
+import { parseValue } from '../values/parse.ts';
+import type { BsonWriter } from './bson-writer.ts';
+import { rejection } from './rows.ts';
+
+export const [QUOTE, COMMA, BACKSLASH, OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT] = [
+  0x22, 0x2c, 0x5c, 0x5b, 0x5d, 0x7b, 0x7d,
+];
+const [SPACE, DOLLAR, COLON] = [0x20, 0x24, 0x3a];
+
+/** MongoDB's limit. A much deeper document would make the server refuse its whole batch. */
+const MAX_DEPTH = 100;
+
+const NUMBER = /-?(?:0|[1-9]\d*)(\.\d+)?([eE][-+]?\d+)?/y;
+const KEYWORD = /true|false|null/y;
+const COMMON_WRAPPER = /\{\s*"\$(\w+)"\s*:\s*(?:"([\w:.+-]*)"|\{\s*"\$numberLong"\s*:\s*"(-?\d{1,15})"\s*\})\s*\}/y;
+/** As the old mongo shell and Python print them. */
+const SHELL_VALUE = /(?:new )?[A-Z]\w*\([ -'*-~]+\)|NaN|-?Infinity/y;
+const COMMENT = /\/\/[^\n]*|\/\*[^]*?\*\//y;
+
+/** Returns the BSON type of the value. The bytes must be UTF-8. Throws if they are not one JSON value. */
+export function writeJson(json: Buffer, out: BsonWriter): number {
+  return new Transcoder(json, out).whole();
+}
+
+class Transcoder {
+  readonly #bytes: Buffer;
+  /** One character for each byte, for regular expressions. */
+  readonly #text: string;
+  readonly #out: BsonWriter;
+  #at = 0;
+
+  constructor(bytes: Buffer, out: BsonWriter) {
+    this.#bytes = bytes;
+    this.#text = bytes.toString('latin1');
+    this.#out = out;
+  }
+
+  whole(): number {
+    const type = this.#value(0);
+    if (this.#next() === COMMA) this.#at += 1;
+    if (this.#next() !== undefined) throw this.#unexpected();
+    return type;
+  }
+
+  #value(depth: number): number {
+    const out = this.#out;
+    const first = this.#next();
+    if (first === OPEN_OBJECT) return this.#commonWrapper() ?? this.#container(CLOSE_OBJECT, depth);
+    if (first === OPEN_ARRAY) return this.#container(CLOSE_ARRAY, depth);
+    if (first === QUOTE) {
+      const start = out.reserve(4);
+      this.#string(false);
+      return out.end(start, BSONType.string);
+    }
+    const number = this.#take(NUMBER);
+    if (number) {
+      const digits = number[0];
+      const type = (number[1] ?? number[2]) === undefined ? out.integer(digits) : finiteDouble(digits, out);
+      if (type === null) throw rejection('import.number-range', { value: digits.slice(0, 60) });
+      return type;
+    }
+    const keyword = this.#take(KEYWORD)?.[0];
+    if (keyword) return keyword === 'null' ? BSONType.null : out.bool(keyword === 'true');
+    const from = this.#at;
+    if (!this.#take(SHELL_VALUE)) throw this.#unexpected();
+    return this.#parsed(from);
+  }
+
+  #container(close: number, depth: number): number {
+    if (depth >= MAX_DEPTH) throw rejection('import.too-deep', { max: MAX_DEPTH });
+    const out = this.#out;
+    const from = this.#at++;
+    const start = out.reserve(4);
+    let isWrapper = false;
+    for (let index = 0; this.#next() !== close; index += 1) {
+      const typeAt = close === CLOSE_ARRAY ? out.field(String(index)) : this.#name();
+      if (out.bytes[typeAt + 1] === DOLLAR) {
+        const name = out.bytes.toString('latin1', typeAt + 1, out.length - 1);
+        isWrapper ||= isWrapperKey(name) || name === '$options';
+      }
+      out.setByte(typeAt, this.#value(depth + 1));
+      if (this.#next() === COMMA) this.#at += 1;
+      else if (this.#next() !== close) throw this.#unexpected();
+    }
+    this.#at += 1;
+    const type = out.end(start, close === CLOSE_ARRAY ? BSONType.array : BSONType.object);
+    if (!isWrapper) return type;
+    const code = codeWithScope(out.bytes.subarray(start, out.length));
+    out.length = start;
+    return code ? out.element(code) : this.#parsed(from);
+  }
+
+  #name(): number {
+    if (this.#bytes[this.#at] !== QUOTE) throw this.#unexpected();
+    const typeAt = this.#out.reserve(1);
+    this.#string(true);
+    this.#out.byte(0);
+    if (this.#next() !== COLON) throw this.#unexpected();
+    this.#at += 1;
+    return typeAt;
+  }
+
+  #string(isName: boolean): void {
+    const bytes = this.#bytes;
+    const from = this.#at;
+    let at = from + 1;
+    let isPlain = true;
+    for (; at < bytes.length; at += 1) {
+      const byte = bytes[at]!;
+      if (byte === QUOTE) break;
+      if (byte === BACKSLASH) at += 1;
+      if (byte === BACKSLASH || byte < SPACE) isPlain = false;
+    }
+    if (at >= bytes.length) throw this.#unexpected();
+    if (isPlain) this.#out.copy(bytes, from + 1, at);
+    else {
+      const text = unescaped(bytes.toString('utf8', from, at + 1));
+      if (!text?.isWellFormed() || (isName && text.includes('\0'))) throw this.#unexpected();
+      this.#out.text(text);
+    }
+    this.#at = at + 1;
+  }
+
+  #commonWrapper(): number | null {
+    const from = this.#at;
+    const found = this.#take(COMMON_WRAPPER);
+    if (found === null) return null;
+    const { 1: name = '', 2: text = '', 3: milliseconds } = found;
+    const type =
+      name === 'date' && milliseconds ? this.#out.date(Number(milliseconds)) : writeWrapped(name, text, this.#out);
+    if (type === null) this.#at = from;
+    return type;
+  }
+
+  #parsed(from: number): number {
+    return this.#out.element(elementOf(parseValue(this.#bytes.toString('utf8', from, this.#at), 'file')));
+  }
+
+  /** Skips whitespace and comments. */
+  #next(): number | undefined {
+    const bytes = this.#bytes;
+    while (this.#at < bytes.length) {
+      const byte = bytes[this.#at]!;
+      if (byte <= SPACE) this.#at += 1;
+      else if (byte !== 0x2f || !this.#take(COMMENT)) return byte;
+    }
+    return undefined;
+  }
+
+  #take(pattern: RegExp): RegExpExecArray | null {
+    pattern.lastIndex = this.#at;
+    const found = pattern.exec(this.#text);
+    if (found) this.#at = pattern.lastIndex;
+    return found;
+  }
+
+  #unexpected(): Error {
+    if (this.#at >= this.#bytes.length) return rejection('import.json-ends');
+    return rejection('import.no-json', { part: this.#bytes.toString('utf8', this.#at, this.#at + 30) });
+  }
+}
+
+/** The one wrapper that holds a document, which is already written. Null for any other. */
+function codeWithScope(wrapper: Buffer): Element | null {
+  const fields = new Map(elementsOf(wrapper));
+  const [code, scope] = [fields.get('$code'), fields.get('$scope')];
+  if (fields.size !== 2 || code?.type !== BSONType.string || scope?.type !== BSONType.object) return null;
+  const bytes = Buffer.concat([Buffer.alloc(4), code.bytes, scope.bytes]);
+  bytes.writeInt32LE(bytes.length);
+  return { type: BSONType.javascriptWithScope, bytes };
+}
+
+/** Null leaves the value to the general parser, which also says what is wrong with it. */
+function writeWrapped(name: string, text: string, out: BsonWriter): number | null {
+  if (name === 'oid') return out.objectId(text);
+  if (name === 'date') return out.isoDate(text);
+  if (name === 'numberInt') return /^-?\d{1,9}$/.test(text) ? out.int(Number(text)) : null;
+  if (name === 'numberLong') return /^-?\d{1,19}$/.test(text) ? out.long(BigInt(text)) : null;
+  if (!/^-?\d+(?:\.\d+)?$/.test(text)) return null;
+  if (name === 'numberDouble') return finiteDouble(text, out);
+  return name === 'numberDecimal' ? exactDecimal(text, out) : null;
+}
+
+export function finiteDouble(digits: string, out: BsonWriter): number | null {
+  const value = Number(digits);
+  return Number.isFinite(value) ? out.double(value) : null;
+}
+
+export function exactDecimal(digits: string, out: BsonWriter): number | null {
+  try {
+    return out.element({ type: BSONType.decimal, bytes: BSON.Decimal128.fromString(digits).bytes as Buffer });
+  } catch {
+    return null;
+  }
+}
+
+function unescaped(quoted: string): string | null {
+  try {
+    return JSON.parse(quoted) as string;
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,123 @@
+// Reads one value together with its version: a hash of the reply that is the same on a replica and on its primary. An edit names the
+// version that was shown, and the server compares it and writes in one step.
+
+import { hash } from 'node:crypto';
+import { isSingleValue, JSON_TYPE, MAX_VALUE_BYTES } from '../../../shared/model/key-types.ts';
+import { appError } from '../../kit/app-error.ts';
+import { printableBytes } from '../keys/key-name.ts';
+import type { RedisBufferReply, RedisCommand } from '../redis-access.ts';
+
+/** Sends a command about one key. The key is left out: `['HGET', field]`. */
+export type AskKey = (command: RedisCommand) => Promise<RedisBufferReply>;
+
+/** A reading command, and the version of its reply. */
+export interface Observed {
+  readonly command: RedisCommand;
+  readonly version: string;
+}
+
+/** How many elements a key has: the command that says it. */
+export const LENGTH_OF: Readonly<Record<string, string>> = {
+  string: 'STRLEN',
+  list: 'LLEN',
+  set: 'SCARD',
+  zset: 'ZCARD',
+  hash: 'HLEN',
+  stream: 'XLEN',
+  array: 'ARCOUNT',
+};
+
+export const LAST_ARRAY_INDEX = String(2n ** 64n - 2n);
+
+const READ_ALL: Readonly<Record<string, RedisCommand>> = {
+  string: ['GET'],
+  [JSON_TYPE]: ['JSON.GET'],
+  hash: ['HGETALL'],
+  list: ['LRANGE', '0', '-1'],
+  set: ['SMEMBERS'],
+  zset: ['ZRANGE', '0', '-1', 'WITHSCORES'],
+  stream: ['XRANGE', '-', '+'],
+  array: ['ARSCAN', '0', LAST_ARRAY_INDEX],
+};
+
+const READ_ONE: Readonly<Record<string, string>> = {
+  hash: 'HGET',
+  list: 'LINDEX',
+  set: 'SISMEMBER',
+  zset: 'ZSCORE',
+  stream: 'XRANGE',
+  array: 'ARGET',
+};
+
+const MAX_COMPARED_ELEMENTS = 1000;
+
+export function withKey(key: Buffer, [name = '', ...rest]: RedisCommand): RedisCommand {
+  const subcommands = name === 'MEMORY' || name === 'XINFO' ? 1 : 0;
+  return [name, ...rest.slice(0, subcommands), key, ...rest.slice(subcommands)];
+}
+
+/** The script of `redis.edit-key` computes the same. Hashes and sets have no order, so their elements are sorted. */
+export function versionOf(reply: RedisBufferReply, command = ''): string {
+  if (reply === null) return 'none';
+  if (!Array.isArray(reply)) return hash('sha1', typeof reply === 'number' ? String(reply) : reply);
+  const parts = reply.map((part) => versionOf(part));
+  const elements = command === 'HGETALL' ? parts.flatMap((part, at) => (at % 2 ? [] : part + parts[at + 1]!)) : parts;
+  return hash('sha1', (command === 'HGETALL' || command === 'SMEMBERS' ? elements.toSorted() : elements).join(''));
+}
+
+/** Of a large key only the length is compared, because reading all of it would block the server. */
+export async function observeKey(ask: AskKey, type: string): Promise<Observed> {
+  const length = LENGTH_OF[type];
+  const isShort = isSingleValue(type) || (length !== undefined && Number(await ask([length])) <= MAX_COMPARED_ELEMENTS);
+  const isSmall = isShort && (await sizeOf(ask, type)) <= MAX_VALUE_BYTES;
+  const command = isSmall ? READ_ALL[type]! : [length ?? 'EXISTS'];
+  return { command, version: versionOf(await ask(command), String(command[0])) };
+}
+
+const sizeOf = async (ask: AskKey, type: string): Promise<number> =>
+  Number(await ask(type === 'string' ? ['STRLEN'] : ['MEMORY', 'USAGE', 'SAMPLES', '0']));
+
+/** `element`: a field, member, index or entry id. `bytes` is null if there is none, and the score for a member of a sorted set. */
+export async function observeValue(
+  ask: AskKey,
+  type: string,
+  element: Buffer,
+): Promise<Observed & { readonly bytes: Buffer | null }> {
+  const command = readCommand(type, element);
+  if (isSingleValue(type)) requireSmall(await sizeOf(ask, type));
+  if (type === 'hash') requireSmall(Number(await ask(['HSTRLEN', element])));
+  const reply = await ask(command);
+  const bytes =
+    type === 'set'
+      ? reply === 1
+        ? element
+        : null
+      : Array.isArray(reply)
+        ? entryJson(reply)
+        : (reply as Buffer | null);
+  requireSmall(bytes?.length ?? 0);
+  return { command, version: versionOf(reply), bytes };
+}
+
+const ELEMENT_FORMS: Readonly<Record<string, RegExp>> = { list: /^-?\d+$/, array: /^\d+$/, stream: /^\d+-\d+$/ };
+
+function readCommand(type: string, element: Buffer): RedisCommand {
+  if (isSingleValue(type)) return READ_ALL[type]!;
+  const name = READ_ONE[type];
+  if (name === undefined) throw appError('unsupported', 'redis.type-unknown', { type });
+  if (ELEMENT_FORMS[type]?.test(element.toString()) === false)
+    throw appError('not_found', 'redis.no-such-element', { element: printableBytes(element, 100) });
+  return type === 'stream' ? [name, element, element] : [name, element];
+}
+
+export function requireSmall(sizeBytes: number): void {
+  if (sizeBytes > MAX_VALUE_BYTES)
+    throw appError('limited', 'redis.value-too-large', { sizeBytes, maxBytes: MAX_VALUE_BYTES });
+}
+
+/** Written by hand, because an entry may repeat a field. */
+function entryJson([entry]: readonly RedisBufferReply[]): Buffer | null {
+  if (!Array.isArray(entry)) return null;
+  const parts = (entry[1] as Buffer[]).map((part) => JSON.stringify(printableBytes(part)));
+  return Buffer.from(`{${parts.flatMap((part, at) => (at % 2 ? [] : `${part}:${parts[at + 1]}`)).join(',')}}`);
+}

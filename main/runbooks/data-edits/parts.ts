@@ -1,0 +1,46 @@
+// What the runbooks that edit keys and documents share.
+
+import type { AppError } from '../../../shared/errors.ts';
+import type { ParameterField, PlannedChange } from '../../../shared/model/run.ts';
+import { text } from '../../../shared/text.ts';
+import { appError } from '../../kit/app-error.ts';
+import type { ActStep } from '../../runbook/runbook.ts';
+import { field } from '../parts.ts';
+
+export const expectedField: ParameterField = { ...field('expected', 'text'), rare: true };
+
+export const changedSinceShown = (): AppError => appError('conflict', 'data.changed', {}, { retryable: false });
+
+export function requireSeen(expected: string | undefined, version: string): void {
+  if (expected !== undefined && expected !== version) throw changedSinceShown();
+}
+
+export const shortened = (value: string, maxLength = 2000): string =>
+  (value.length > maxLength ? `${value.slice(0, maxLength)}…` : value).toWellFormed();
+
+/** Undefined: there is no such value. */
+export function valueChange(where: string, before: string | undefined, after: string | undefined): PlannedChange {
+  return {
+    where,
+    now: before === undefined ? text('now.absent') : text('value', { value: shortened(before) }),
+    after: after === undefined ? text('after.gone') : text('value', { value: shortened(after) }),
+  };
+}
+
+/** An act that would do harm if it ran twice, as `$inc` or RPUSH would. After a crash in its middle, it is never started again. */
+export function unrepeatableAct(step: Omit<ActStep, 'kind' | 'observe'>): ActStep {
+  return {
+    ...step,
+    kind: 'act',
+    async observe(context) {
+      const state = context.recorded(step.id);
+      return state === 'done' ? 'done' : state === 'begun' ? 'unknown' : 'not-done';
+    },
+    async act(context) {
+      await context.record(step.id, 'begun');
+      const reading = await step.act(context);
+      await context.record(step.id, 'done');
+      return reading;
+    },
+  };
+}

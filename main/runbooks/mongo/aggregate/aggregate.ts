@@ -1,0 +1,118 @@
+// Runs a pipeline that ends in `$out` or `$merge`. One that only reads needs no run.
+
+import { z } from 'zod';
+import { text } from '../../../../shared/text.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { isWriting, onSample, parsePipeline, type Stage } from '../../../mongo/queries/pipeline.ts';
+import { fieldOf, fromBase64, isDocument, rawDocument, toBase64 } from '../../../mongo/values/documents.ts';
+import { shellText } from '../../../mongo/values/print.ts';
+import { mongoOf } from '../../../readings/shared-reading.ts';
+import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
+import { exists, namespaceField, ON_COLLECTION, shellCommand, write } from '../../data-edits/documents.ts';
+import { shortened, unrepeatableAct } from '../../data-edits/parts.ts';
+import { field, wordsIn } from '../../parts.ts';
+import { collectionOf, lookAtPresent, mongoCall, type Namespace } from '../indexes.ts';
+import { killedOnCancel } from '../long-command.ts';
+import { majorityCheck } from '../primary.ts';
+import { parseNamespace } from '../reindex/plan.ts';
+
+/** Its namespace is the collection that is written. */
+interface AggregateData extends Namespace {
+  readonly source: Namespace;
+  readonly replaces: boolean;
+  /** `{pipeline}` as BSON. */
+  readonly pipeline: string;
+  readonly shown: string;
+}
+
+export const mongoAggregate = defineRunbook({
+  ...ON_COLLECTION,
+  id: 'mongo.aggregate',
+  effect: 'destroy',
+  mayOnlyAdd: true,
+  intends: ({ replaces }: AggregateData) =>
+    replaces ? ['changes-collections', 'removes-documents'] : ['changes-collections'],
+  texts: wordsIn(import.meta.dirname, '..', '../../data-edits'),
+  fields: [namespaceField, { ...field('pipeline', 'text'), required: true }],
+  parameters: z.strictObject({ namespace: z.string(), pipeline: z.string().max(100_000) }),
+  async plan(context, { namespace: name, pipeline }) {
+    const source = parseNamespace(name);
+    const stages = parsePipeline(pipeline, source.collection);
+    const last = stages.at(-1);
+    if (last === undefined || stages.find(isWriting) !== last)
+      throw appError('bad_request', 'mongo.needs-output', {}, { details: { field: 'pipeline' } });
+    const targetName = targetOf(last, source);
+    const target = parseNamespace(targetName);
+    // A mistyped source reads as empty, and `$out` would empty the target.
+    if (!(await exists(context, source))) throw appError('not_found', 'mongo.no-collection', { name });
+    const isThere = await exists(context, target);
+    const documents = await mongoCall(target, () => collectionOf(context, target).estimatedDocumentCount());
+    const sample = await lookAtPresent(context, source, (options) =>
+      collectionOf(context, source)
+        .aggregate<Buffer>([...onSample(stages.slice(0, -1)), { $limit: 1 }], {
+          ...options,
+          raw: true,
+          signal: context.signal,
+        })
+        .toArray(),
+    );
+    const replaces = isThere && last.name === '$out';
+    const sentence = sample?.[0]
+      ? text('output.example', { document: shortened(shellText(rawDocument(sample[0])), 400) })
+      : text(sample ? 'output.none' : 'output.unknown');
+    return {
+      title: text('plan.title', { source: name, target: targetName }),
+      outcome: { sentence, figures: [] },
+      changes: [
+        {
+          where: targetName,
+          now: text(isThere ? 'target.there' : 'target.absent'),
+          after: text(replaces ? 'target.replaced' : isThere ? 'target.merged' : 'target.created'),
+          ...(isThere && { seen: text('target.documents', { documents }) }),
+        },
+      ],
+      warnings: replaces ? [text('warning.replaces', { target: targetName })] : [],
+      wayBack: text(isThere ? 'wayBack' : 'wayBack.new'),
+      onlyAdds: !isThere,
+      data: {
+        ...target,
+        source,
+        replaces,
+        pipeline: toBase64({ pipeline: stages.map(({ document }) => document) }),
+        shown: `[${stages.map((stage) => stage.text).join(', ')}]`,
+      } satisfies AggregateData,
+    };
+  },
+  steps: ({ source, pipeline, shown }: AggregateData): readonly Step[] => [
+    majorityCheck(),
+    unrepeatableAct({
+      id: 'aggregate',
+      title: text('act.aggregate'),
+      commands: [shellCommand(source, 'aggregate', shown)],
+      cancellable: true,
+      async act(context) {
+        const comment = `marsad ${context.runId}`;
+        const command = {
+          aggregate: source.collection,
+          ...fromBase64(pipeline),
+          cursor: {},
+          allowDiskUse: true,
+          comment,
+        };
+        const operation = { client: mongoOf(context).client(), allUsers: false, match: { 'command.comment': comment } };
+        await killedOnCancel(context.signal, operation, () => write(context, source, command));
+        return undefined;
+      },
+    }),
+  ],
+});
+
+function targetOf({ name, document }: Stage, source: Namespace): string {
+  const argument = fieldOf(document, name);
+  const into = name === '$merge' && isDocument(argument) ? fieldOf(argument, 'into') : argument;
+  const [database = source.database, collection] = isDocument(into)
+    ? [fieldOf(into, 'db'), fieldOf(into, 'coll')]
+    : [undefined, into];
+  if (typeof database === 'string' && typeof collection === 'string') return `${database}.${collection}`;
+  throw appError('bad_request', 'mongo.needs-output', {}, { details: { field: 'pipeline' } });
+}

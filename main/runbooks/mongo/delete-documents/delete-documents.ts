@@ -1,0 +1,113 @@
+// Deletes one document if it is still what was shown, or all documents that a filter selects.
+
+import { z } from 'zod';
+import { text } from '../../../../shared/text.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { fromBase64, rawDocument, toBase64 } from '../../../mongo/values/documents.ts';
+import { versionOf } from '../../../mongo/values/edits.ts';
+import { shellLines, shellText } from '../../../mongo/values/print.ts';
+import { defineRunbook, type ActStep, type PlanDraft, type Step } from '../../../runbook/runbook.ts';
+import {
+  findById,
+  idOf,
+  namespaceField,
+  ON_COLLECTION,
+  shellCommand,
+  shownDocument,
+  write,
+  writeUnchanged,
+} from '../../data-edits/documents.ts';
+import { changeInBatches, sampleChange, selectDocuments, type Selection } from '../../data-edits/matching-documents.ts';
+import { expectedField, valueChange } from '../../data-edits/parts.ts';
+import { field, journalledAct, verdictOf, wordsIn } from '../../parts.ts';
+import type { Namespace } from '../indexes.ts';
+import { majorityCheck } from '../primary.ts';
+import { parseNamespace, requireCollection } from '../reindex/plan.ts';
+
+interface OneDocument extends Namespace {
+  /** `{_id}` as BSON. */
+  readonly id: string;
+  readonly version: string;
+}
+
+export const mongoDeleteDocuments = defineRunbook({
+  ...ON_COLLECTION,
+  id: 'mongo.delete-documents',
+  effect: 'destroy',
+  intends: () => ['changes-collections', 'removes-documents'],
+  texts: wordsIn(import.meta.dirname, '..', '../../data-edits'),
+  fields: [namespaceField, field('filter', 'text'), field('id', 'text'), expectedField],
+  parameters: z.strictObject({
+    namespace: z.string(),
+    filter: z.string().max(100_000).default(''),
+    id: z.string().max(10_000).optional(),
+    expected: z.string().max(100).optional(),
+  }),
+  async plan(context, { namespace: name, filter, id, expected }): Promise<PlanDraft<Selection | OneDocument>> {
+    const namespace = parseNamespace(name);
+    if (filter !== '' && (id ?? expected) !== undefined)
+      throw appError('bad_request', 'data.not-together', {
+        one: 'filter',
+        other: id === undefined ? 'expected' : 'id',
+      });
+    await requireCollection(context, namespace);
+    if (id === undefined) {
+      const { selection, sample, ...summary } = await selectDocuments(context, namespace, filter);
+      const changes = sample.map((document, index) => sampleChange(index, document, shellText(rawDocument(document))));
+      return {
+        ...summary,
+        title: text('plan.many', { namespace: name }),
+        changes,
+        wayBack: text('wayBack'),
+        data: selection,
+      };
+    }
+    const document = await shownDocument(context, namespace, id, expected);
+    const shownId = shellText(idOf(document));
+    return {
+      title: text('plan.one', { id: shownId, namespace: name }),
+      changes: [valueChange(shownId, shellLines(rawDocument(document)), undefined)],
+      warnings: [],
+      wayBack: text('wayBack'),
+      data: { ...namespace, id: toBase64({ _id: idOf(document) }), version: versionOf(document) },
+    };
+  },
+  steps: (data: Selection | OneDocument): readonly Step[] => [
+    majorityCheck(),
+    'id' in data ? deleteOne(data) : deleteMany(data),
+  ],
+});
+
+function deleteOne(data: OneDocument): ActStep {
+  const id: unknown = fromBase64(data.id)['_id'];
+  return {
+    kind: 'act',
+    id: 'delete',
+    title: text('act.one'),
+    commands: [shellCommand(data, 'deleteOne', shellText({ _id: id }))],
+    cancellable: false,
+    observe: (context) => verdictOf(async () => (await findById(context, data, id)) === null),
+    async act(context) {
+      await writeUnchanged(context, data, { id, version: data.version }, (q) => ({
+        delete: data.collection,
+        deletes: [{ q, limit: 1 }],
+      }));
+      return undefined;
+    },
+  };
+}
+
+function deleteMany(data: Selection): ActStep {
+  return journalledAct('deleted', {
+    id: 'delete',
+    title: text('act.many'),
+    commands: [shellCommand(data, 'deleteMany', data.shownFilter)],
+    cancellable: true,
+    async act(context) {
+      const documents = await changeInBatches(context, data, async (q) =>
+        Number((await write(context, data, { delete: data.collection, deletes: [{ q, limit: 0 }] }))['n']),
+      );
+      return text('act.done', { documents });
+    },
+  });
+}

@@ -1,0 +1,143 @@
+// Imports a JSON or CSV file into a collection. It only inserts: a document that is there already stays as it is.
+
+import { z } from 'zod';
+import { AppError } from '../../../../shared/errors.ts';
+import { parseWhole } from '../../../../shared/input/numbers.ts';
+import { COLUMN_TYPES, IMPORT_ENCODINGS, type ColumnType } from '../../../../shared/model/column-types.ts';
+import { text } from '../../../../shared/text.ts';
+import { appError } from '../../../kit/app-error.ts';
+import type { ImportFiles } from '../../../kit/files/import-files.ts';
+import { openPlain } from '../../../kit/files/plain-file.ts';
+import { DELIMITERS } from '../../../mongo/import/csv-layout.ts';
+import { inspectFile, type ImportFile } from '../../../mongo/import/import-file.ts';
+import { parseFields } from '../../../mongo/values/parse.ts';
+import { defineRunbook, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
+import { exists, namespaceField, ON_COLLECTION, shellCommand } from '../../data-edits/documents.ts';
+import { unrepeatableAct } from '../../data-edits/parts.ts';
+import { choice, field, wordsIn } from '../../parts.ts';
+import type { Namespace } from '../indexes.ts';
+import { majorityCheck } from '../primary.ts';
+import { parseNamespace } from '../reindex/plan.ts';
+import { insertRows } from './insert-rows.ts';
+import { previewFile } from './preview.ts';
+
+interface FileState {
+  readonly sizeBytes: number;
+  readonly modified: string;
+}
+
+interface ImportData extends Namespace, ImportFile, FileState {
+  /** The parameter: a path, or the name of an upload. */
+  readonly file: string;
+}
+
+const DELIMITER_NAMES = ['auto', 'comma', 'semicolon', 'tab', 'pipe'] as const;
+
+export const mongoImport = defineRunbook({
+  ...ON_COLLECTION,
+  id: 'mongo.import',
+  effect: 'write',
+  texts: wordsIn(import.meta.dirname, '..', '../../data-edits'),
+  fields: [
+    { ...namespaceField, kind: 'text' }, // it may be a new one
+    { ...field('file', 'text'), required: true },
+    field('types', 'text'),
+    { ...choice('encoding', 'auto', IMPORT_ENCODINGS, { hasHelp: false }), rare: true },
+    { ...choice('delimiter', 'auto', DELIMITER_NAMES, { hasHelp: false }), rare: true },
+    { ...field('header', 'number', false), rare: true },
+    { ...field('columns', 'list'), rare: true },
+  ],
+  parameters: z.strictObject({
+    namespace: z.string().regex(/^[^.\s$/\\"]+\.[^$\p{Cc}]+$/u, 'write database.collection'),
+    file: z.string().max(4096),
+    types: z.string().max(100_000).default(''),
+    encoding: z.enum(IMPORT_ENCODINGS).default('auto'),
+    delimiter: z.enum(DELIMITER_NAMES).default('auto'),
+    header: z
+      .string()
+      .transform((typed) => parseWhole(typed) ?? 0)
+      .pipe(z.number().min(1))
+      .optional(),
+    columns: z
+      .string()
+      .max(100_000)
+      .regex(/^\P{Cc}*$/u)
+      .optional(),
+  }),
+  async plan(context, { namespace: name, file, encoding, delimiter, ...csv }) {
+    const namespace = parseNamespace(name);
+    if (csv.header && csv.columns)
+      throw appError('bad_request', 'data.not-together', { one: 'header', other: 'columns' });
+    const path = filesOf(context).pathOf(file);
+    const state = await stateOf(path);
+    const inspected = await inspectFile(path, state.sizeBytes, encoding, {
+      delimiter: delimiter === 'auto' ? undefined : DELIMITERS[delimiter],
+      headerLine: csv.header,
+      names: csv.columns?.split(/[,،]/),
+      types: typesOf(csv.types),
+    });
+    const format = typeof inspected.layout === 'string' ? 'JSON' : 'CSV';
+    const [forCsv] = Object.entries(csv).find(([, value]) => value) ?? [];
+    if (format === 'JSON' && forCsv) throw appError('bad_request', 'data.not-together', { one: forCsv, other: format });
+    const values = { format, sizeBytes: state.sizeBytes, namespace: name };
+    return {
+      ...(await previewFile(inspected, context.signal)),
+      title: text('plan.title', { namespace: name }),
+      outcome: {
+        sentence: text((await exists(context, namespace)) ? 'outcome.adds' : 'outcome.creates', values),
+        figures: [],
+      },
+      wayBack: text('wayBack'),
+      data: { ...namespace, ...inspected, ...state, file } satisfies ImportData,
+    };
+  },
+  steps: (data: ImportData): readonly Step[] => [
+    majorityCheck(),
+    unrepeatableAct({
+      id: 'import',
+      title: text('act.import'),
+      commands: [
+        shellCommand(data, 'insertMany', `<${data.file}, ${data.sizeBytes} B, ${data.modified}>`, '{ ordered: false }'),
+      ],
+      cancellable: true,
+      async act(context) {
+        const { sizeBytes, modified } = await stateOf(data.path);
+        if (sizeBytes !== data.sizeBytes || modified !== data.modified)
+          throw appError('conflict', 'import.file-changed', {}, { retryable: false });
+        const files = filesOf(context);
+        return insertRows(context, files, data).finally(() => files.removeUpload(data.file));
+      },
+    }),
+  ],
+});
+
+function filesOf({ imports }: RunbookContext): ImportFiles {
+  if (imports === undefined) throw appError('unsupported', 'import.upload-only');
+  return imports;
+}
+
+async function stateOf(path: string): Promise<FileState> {
+  const handle = await openPlain(path, { mayBeLink: true }).catch((error: NodeJS.ErrnoException) => {
+    throw error instanceof AppError
+      ? error
+      : appError('not_found', 'import.cannot-open', { path, code: error.code }, { details: { field: 'file' } });
+  });
+  const { size, mtime } = await handle.stat().finally(() => handle.close());
+  return { sizeBytes: size, modified: mtime.toISOString() };
+}
+
+function typesOf(typed: string): ReadonlyMap<string, ColumnType> {
+  return new Map(
+    parseFields(typed, 'types').map(({ name, value }) => {
+      const type = COLUMN_TYPES.find((each) => each === value);
+      if (type === undefined)
+        throw appError(
+          'bad_request',
+          'import.no-type',
+          { name, types: COLUMN_TYPES.join(', ') },
+          { details: { field: 'types' } },
+        );
+      return [name, type];
+    }),
+  );
+}

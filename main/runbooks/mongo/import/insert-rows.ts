@@ -1,0 +1,69 @@
+// Inserts the rows of a file. The next batch is read while the server writes one, and a row that fails goes to a file with its reason.
+
+import type { Document } from 'mongodb';
+import { text, type Text } from '../../../../shared/text.ts';
+import { CSV_BOM, csvRow } from '../../../../shared/writers/csv.ts';
+import type { ImportFiles } from '../../../kit/files/import-files.ts';
+import { batchesOf, type Batch, type ImportFile } from '../../../mongo/import/import-file.ts';
+import { BSONType, rawValue } from '../../../mongo/values/documents.ts';
+import type { StepContext } from '../../../runbook/runbook.ts';
+import { refusalText } from '../../data-edits/documents.ts';
+import { runCommand, type Namespace } from '../indexes.ts';
+import { MAJORITY } from '../primary.ts';
+
+/** The server explains the errors of one batch only up to a megabyte of text. */
+const BATCH_ROWS = 5000;
+
+export async function insertRows(
+  context: StepContext,
+  files: ImportFiles,
+  data: Namespace & ImportFile & { readonly sizeBytes: number },
+): Promise<Text> {
+  const total = { documents: 0, rejected: 0 };
+
+  async function insert({ array, rows, rejected, readBytes }: Batch): Promise<void> {
+    const documents = rawValue({ type: BSONType.array, bytes: array });
+    const reply: Document =
+      rows.length === 0
+        ? { n: 0 }
+        : await runCommand(context, data, { insert: data.collection, documents, ordered: false, ...MAJORITY });
+    const failed = [
+      ...rejected.map((row) => ({ ...row, reason: row.error.message })),
+      ...((reply['writeErrors'] ?? []) as readonly Document[]).map((fault) => ({
+        ...rows[Number(fault['index'])]!,
+        reason: refusalText(fault),
+      })),
+    ].toSorted((a, b) => a.line - b.line);
+    total.documents += Number(reply['n']);
+    if (failed.length > 0) {
+      const header = total.rejected === 0 ? CSV_BOM + csvRow(['line', 'reason', 'row']) : '';
+      const lines = failed.map(({ line, reason, source }) =>
+        csvRow([line, reason, source.toString().replace(/\r?\n?$/, '')]),
+      );
+      await files.addRejected(context.runId, header + lines.join(''));
+      total.rejected += failed.length;
+    }
+    context.progress({ done: readBytes, total: data.sizeBytes, unit: 'bytes', detail: text('act.done', total) });
+  }
+
+  let sending = Promise.resolve();
+  try {
+    for await (const batch of batchesOf(data, BATCH_ROWS, context.signal)) {
+      await sending;
+      await context.untilContinued();
+      sending = insert(batch);
+      sending.catch(() => undefined); // it is awaited before the next batch
+    }
+    await sending;
+    return text('act.done', total);
+  } finally {
+    // Also after a cancel or a failure, the run says what was written.
+    await sending.catch(() => undefined);
+    context.measure('documents', { label: text('measure.inserted'), value: total.documents, unit: 'count' });
+    if (total.rejected > 0) {
+      const file = files.rejectedPath(context.runId);
+      await context.output('rejected', file);
+      await context.missing('rows', text('missing.rows', { rejected: total.rejected, file }));
+    }
+  }
+}

@@ -1,0 +1,88 @@
+// Inserts one document. Its `_id` is fixed by the plan, so a resumed run can tell whether it is there.
+
+import { ObjectId } from 'mongodb';
+import { z } from 'zod';
+import { text } from '../../../../shared/text.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { documentOf, fieldOf, fromBase64, toBase64 } from '../../../mongo/values/documents.ts';
+import { parseFields } from '../../../mongo/values/parse.ts';
+import { plannedText, shellText } from '../../../mongo/values/print.ts';
+import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
+import {
+  findById,
+  MAX_DOCUMENT_TEXT,
+  namespaceField,
+  ON_COLLECTION,
+  shellCommand,
+  write,
+} from '../../data-edits/documents.ts';
+import { valueChange } from '../../data-edits/parts.ts';
+import { field, verdictOf, wordsIn } from '../../parts.ts';
+import type { Namespace } from '../indexes.ts';
+import { majorityCheck } from '../primary.ts';
+import { parseNamespace, requireCollection } from '../reindex/plan.ts';
+
+interface InsertData extends Namespace {
+  /** As BSON. */
+  readonly document: string;
+  readonly shown: string;
+}
+
+export const mongoInsertDocument = defineRunbook({
+  ...ON_COLLECTION,
+  id: 'mongo.insert-document',
+  effect: 'write',
+  texts: wordsIn(import.meta.dirname, '..', '../../data-edits'),
+  fields: [namespaceField, { ...field('document', 'text'), required: true }],
+  parameters: z.strictObject({ namespace: z.string(), document: z.string().max(MAX_DOCUMENT_TEXT) }),
+  async plan(context, { namespace: name, document }) {
+    const namespace = parseNamespace(name);
+    await requireCollection(context, namespace);
+    const fields = parseFields(document, 'document', { isData: true });
+    const id = fields.find((each) => each.name === '_id') ?? {
+      name: '_id',
+      value: new ObjectId(),
+      volatile: 'ObjectId()',
+    };
+    if (await findById(context, namespace, id.value))
+      throw appError('bad_request', 'mongo.id-taken', { id: shellText(id.value) });
+    const all = [id, ...fields.filter((each) => each !== id)];
+    return {
+      title: text('plan.title', { namespace: name }),
+      changes: all.map((each) => valueChange(each.name, undefined, each.volatile ?? shellText(each.value))),
+      warnings: [],
+      wayBack: text('wayBack'),
+      data: {
+        ...namespace,
+        document: toBase64(documentOf(all.map((each) => [each.name, each.value]))),
+        shown: plannedText(all),
+      } satisfies InsertData,
+    };
+  },
+  steps(data: InsertData): readonly Step[] {
+    const document = fromBase64(data.document);
+    const id = fieldOf(document, '_id');
+    return [
+      majorityCheck(),
+      {
+        kind: 'act',
+        id: 'insert',
+        title: text('title'),
+        commands: [shellCommand(data, 'insertOne', data.shown)],
+        cancellable: false,
+        observe: (context) =>
+          verdictOf(
+            async () =>
+              context.recorded('inserted') === true ||
+              (await findById(context, data, id))?.toString('base64') === data.document,
+          ),
+        async act(context) {
+          await write(context, data, { insert: data.collection, documents: [document] });
+          // An application may change or take the document at once.
+          await Promise.all([context.record('inserted', true), context.output('id', shellText(id))]);
+          return text('act.done', { id: shellText(id) });
+        },
+      },
+    ];
+  },
+});

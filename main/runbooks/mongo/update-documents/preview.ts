@@ -1,0 +1,121 @@
+// What an update would make of one document. A plan may not write, not even in a transaction that is aborted, so each operator becomes
+// an aggregation expression that the server computes.
+
+import type { Document } from 'mongodb';
+import { appError } from '../../../kit/app-error.ts';
+import { decodeDocument, entriesOf, fieldOf, isDocument, rawValue, valueAt } from '../../../mongo/values/documents.ts';
+import { differencesOf } from '../../../mongo/values/edits.ts';
+import { shellText } from '../../../mongo/values/print.ts';
+
+/** Runs stages on the document. */
+export type Compute = (stages: readonly Document[]) => Promise<Buffer>;
+
+export interface Preview {
+  readonly before: string;
+  readonly after: string;
+}
+
+interface Operation {
+  readonly operator: string;
+  readonly path: string;
+  readonly argument: unknown;
+}
+
+const literal = (value: unknown): Document => ({ $literal: value });
+const ABSENT = '$$REMOVE';
+
+const itemsOf = (argument: unknown): Document =>
+  literal((isDocument(argument) && fieldOf(argument, '$each')) || [argument]);
+const without = (now: unknown, items: unknown): unknown =>
+  now === undefined
+    ? ABSENT
+    : { $filter: { input: literal(now), cond: { $not: { $in: ['$$this', literal(items)] } } } };
+const extreme = (comparison: string) => (now: unknown, argument: unknown) =>
+  now === undefined
+    ? literal(argument)
+    : { $cond: [{ [comparison]: [literal(argument), literal(now)] }, literal(argument), literal(now)] };
+
+/** The expression for the new value. `now` is undefined if the field is missing. */
+const EXPRESSIONS: Readonly<Record<string, (now: unknown, argument: unknown) => unknown>> = {
+  $set: (_now, argument) => literal(argument),
+  $unset: () => ABSENT,
+  $rename: () => ABSENT,
+  $inc: (now = 0, argument) => ({ $add: [literal(now), literal(argument)] }),
+  $mul: (now = 0, argument) => ({ $multiply: [literal(now), literal(argument)] }),
+  $min: extreme('$lt'),
+  $max: extreme('$gt'),
+  $currentDate: () => '$$NOW',
+  $push: (now = [], argument) => ({ $concatArrays: [literal(now), itemsOf(argument)] }),
+  $addToSet: (now = [], argument) => ({
+    $reduce: {
+      input: itemsOf(argument),
+      initialValue: literal(now),
+      in: { $cond: [{ $in: ['$$this', '$$value'] }, '$$value', { $concatArrays: ['$$value', ['$$this']] }] },
+    },
+  }),
+  $pop: (now, end) =>
+    Array.isArray(now) ? literal(Number(end) < 0 ? now.slice(1) : now.slice(0, -1)) : without(now, []),
+  $pull: (now, item) => without(now, [item]),
+  $pullAll: without,
+};
+
+/** Throws unless the document consists of update operators: without them, it would replace every document. */
+export function operationsOf(update: Document): readonly Operation[] {
+  const refuse = () => appError('bad_request', 'mongo.needs-operators', {}, { details: { field: 'update' } });
+  const operations = entriesOf(update).flatMap(([operator, fields]) => {
+    if (!isDocument(fields) || !(Object.hasOwn(EXPRESSIONS, operator) || operator === '$bit')) throw refuse();
+    return entriesOf(fields).map(([path, argument]) => ({ operator, path, argument }));
+  });
+  if (operations.length === 0) throw refuse();
+  return operations;
+}
+
+/** False for positional paths, conditions and modifiers, which have no expression that is sure to give the same. */
+export function canPreview({ operator, path, argument }: Operation): boolean {
+  if (operator === '$bit' || path.includes('$')) return false;
+  if (operator === '$pull') return !/^(?:[{/]|new Map|BSONRegExp)/.test(shellText(argument));
+  if (operator === '$currentDate') return !isDocument(argument);
+  return !(
+    operator === '$push' &&
+    isDocument(argument) &&
+    fieldOf(argument, '$each') &&
+    entriesOf(argument).length > 1
+  );
+}
+
+export async function previewOperators(bytes: Buffer, typed: readonly Operation[], compute: Compute): Promise<Preview> {
+  const document = decodeDocument(bytes);
+  const operations = typed.flatMap((operation): readonly Operation[] => {
+    const { operator, path, argument } = operation;
+    const now = valueAt(document, path);
+    if (now === undefined) return [operation];
+    if (operator === '$rename') return [operation, { operator: '$set', path: String(argument), argument: now }];
+    const isInArray = Array.isArray(valueAt(document, path.split('.').slice(0, -1).join('.')));
+    return [operator === '$unset' && isInArray ? { operator: '$set', path, argument: null } : operation];
+  });
+  const expressions = operations.map((each, index) => [
+    `v${index}`,
+    canPreview(each) ? EXPRESSIONS[each.operator]!(valueAt(document, each.path), each.argument) : ABSENT,
+  ]);
+  const computed = decodeDocument(await compute([{ $project: Object.fromEntries(expressions) }]));
+  return {
+    before: operations
+      .map(({ path }) => (path.includes('$') ? `${path}: ?` : fieldText(path, valueAt(document, path))))
+      .join(', '),
+    after: operations
+      .map((each, index) => (canPreview(each) ? fieldText(each.path, computed[`v${index}`]) : `${each.path}: ?`))
+      .join(', '),
+  };
+}
+
+export async function previewPipeline(bytes: Buffer, stages: readonly Document[], compute: Compute): Promise<Preview> {
+  // An update keeps the `_id` that a stage leaves out.
+  const differences = differencesOf(bytes, await compute(stages)).differences.filter(
+    ({ path, after }) => path !== '_id' || after,
+  );
+  const fields = (when: keyof Preview): string =>
+    differences.map(({ path, [when]: element }) => fieldText(path, element && rawValue(element))).join(', ') || '=';
+  return { before: fields('before'), after: fields('after') };
+}
+
+const fieldText = (path: string, value: unknown): string => `${path}: ${value === undefined ? '–' : shellText(value)}`;

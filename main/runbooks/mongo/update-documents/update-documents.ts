@@ -1,0 +1,115 @@
+// Updates all documents that a filter selects, with update operators or with a pipeline.
+
+import type { Document } from 'mongodb';
+import { z } from 'zod';
+import { text } from '../../../../shared/text.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { parsePipeline } from '../../../mongo/queries/pipeline.ts';
+import { documentOf, fromBase64, rawDocument, toBase64 } from '../../../mongo/values/documents.ts';
+import { parseFields } from '../../../mongo/values/parse.ts';
+import { plannedText } from '../../../mongo/values/print.ts';
+import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
+import { namespaceField, ON_COLLECTION, shellCommand, write } from '../../data-edits/documents.ts';
+import { changeInBatches, sampleChange, selectDocuments, type Selection } from '../../data-edits/matching-documents.ts';
+import { unrepeatableAct } from '../../data-edits/parts.ts';
+import { field, wordsIn } from '../../parts.ts';
+import { collectionOf, LOOK, mongoCall } from '../indexes.ts';
+import { majorityCheck } from '../primary.ts';
+import { parseNamespace, requireCollection } from '../reindex/plan.ts';
+import { canPreview, operationsOf, previewOperators, previewPipeline, type Compute, type Preview } from './preview.ts';
+
+interface UpdateData extends Selection {
+  /** `{u}` as BSON. */
+  readonly update: string;
+  readonly shownUpdate: string;
+}
+
+export const mongoUpdateDocuments = defineRunbook({
+  ...ON_COLLECTION,
+  id: 'mongo.update-documents',
+  effect: 'destroy',
+  texts: wordsIn(import.meta.dirname, '..', '../../data-edits'),
+  fields: [
+    namespaceField,
+    { ...field('filter', 'text'), required: true },
+    { ...field('update', 'text'), required: true },
+  ],
+  parameters: z.strictObject({
+    namespace: z.string(),
+    filter: z.string().max(100_000),
+    update: z.string().max(100_000),
+  }),
+  async plan(context, { namespace: name, filter, update: typed }) {
+    const namespace = parseNamespace(name);
+    const update = parseUpdate(typed, namespace.collection);
+    await requireCollection(context, namespace);
+    const { selection, sample, outcome, warnings } = await selectDocuments(context, namespace, filter);
+    const changes = sample.map(async (document, index) => {
+      const { before, after } = await update.preview(document, async (stages) => {
+        const pipeline = [{ $limit: 1 }, { $replaceWith: { $literal: rawDocument(document) } }, ...stages];
+        const options = { ...LOOK, readPreference: 'primaryPreferred', raw: true } as const;
+        const [result] = await mongoCall(namespace, () =>
+          collectionOf(context, namespace).aggregate<Buffer>(pipeline, options).toArray(),
+        );
+        if (result === undefined) throw appError('not_found', 'mongo.none-match', { namespace: name });
+        return result;
+      });
+      return sampleChange(index, document, before, after);
+    });
+    return {
+      title: text('plan.title', { namespace: name }),
+      outcome,
+      changes: await Promise.all(changes),
+      warnings: [...warnings, ...update.unpreviewed.map((path) => text('warning.unpreviewed', { path }))],
+      wayBack: text('wayBack'),
+      data: { ...selection, update: toBase64({ u: update.value }), shownUpdate: update.shown } satisfies UpdateData,
+    };
+  },
+  steps: (data: UpdateData): readonly Step[] => [
+    majorityCheck(),
+    unrepeatableAct({
+      id: 'update',
+      title: text('act.update'),
+      commands: [shellCommand(data, 'updateMany', data.shownFilter, data.shownUpdate)],
+      cancellable: true,
+      async act(context) {
+        const { u } = fromBase64(data.update);
+        const documents = await changeInBatches(context, data, async (q) =>
+          Number(
+            (await write(context, data, { update: data.collection, updates: [{ q, u, multi: true }] }))['nModified'],
+          ),
+        );
+        return text('act.done', { documents });
+      },
+    }),
+  ],
+});
+
+interface Update {
+  readonly value: Document;
+  readonly shown: string;
+  readonly unpreviewed: readonly string[];
+  preview(document: Buffer, compute: Compute): Promise<Preview>;
+}
+
+const UPDATE_STAGES = /^\$(?:addFields|set|project|unset|replaceRoot|replaceWith)$/;
+
+function parseUpdate(typed: string, collection: string): Update {
+  if (typed.trim().startsWith('[')) {
+    const stages = parsePipeline(typed, collection, 'update');
+    if (stages.length === 0 || !stages.every(({ name }) => UPDATE_STAGES.test(name)))
+      throw appError('bad_request', 'mongo.needs-operators', {}, { details: { field: 'update' } });
+    const value = stages.map(({ document }) => document);
+    const shown = `[${stages.map((stage) => stage.text).join(', ')}]`;
+    return { value, shown, unpreviewed: [], preview: (document, compute) => previewPipeline(document, value, compute) };
+  }
+  const fields = parseFields(typed, 'update');
+  const value = documentOf(fields.map((each) => [each.name, each.value]));
+  const operations = operationsOf(value);
+  return {
+    value,
+    shown: plannedText(fields),
+    unpreviewed: operations.filter((each) => !canPreview(each)).map(({ path }) => path),
+    preview: (document, compute) => previewOperators(document, operations, compute),
+  };
+}

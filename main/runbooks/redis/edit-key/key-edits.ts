@@ -1,0 +1,157 @@
+// What each edit reads and writes, for each type of key. Nothing is written here.
+
+import { isSingleValue, JSON_TYPE } from '../../../../shared/model/key-types.ts';
+import { AppError } from '../../../../shared/errors.ts';
+import { plainTyped } from '../../../../shared/input/typed-text.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { bytesOfName, keyName } from '../../../redis/keys/key-name.ts';
+import type { RedisCommand } from '../../../redis/redis-access.ts';
+import { splitCommand } from '../../../redis/typed/typed-command.ts';
+import { observeValue, versionOf, type AskKey, type Observed } from '../../../redis/values/versions.ts';
+
+export interface ValueEdit {
+  /** The first one is the value that the user saw. */
+  readonly observed: readonly Observed[];
+  readonly writes: readonly RedisCommand[];
+  /** Null: there is none. */
+  readonly before: Buffer | null;
+  readonly after: Buffer | null;
+}
+
+export interface Target {
+  readonly ask: AskKey;
+  readonly type: string;
+  /** As typed. Empty if there is none. */
+  readonly element: string;
+  /** Throws if the user has seen another version. */
+  requireSeen(observed: Observed): void;
+}
+
+export async function setValue(target: Target, valueFor: (before: Buffer) => Buffer): Promise<ValueEdit> {
+  const { type } = target;
+  if (type === 'stream') throw notForType('set', type);
+  const { name, present, before } = await presentValue(target);
+  const after = valueFor(before);
+  if (after.equals(before)) throw appError('bad_request', 'data.unchanged');
+  if (type === 'set') return renameElement(target, after);
+  const expiry = await fieldExpiry(target, name, name);
+  return {
+    observed: [present, ...expiry.observed],
+    writes: [writeCommand(type, name, after), ...expiry.writes],
+    before,
+    after,
+  };
+}
+
+export async function addValue(target: Target, after: Buffer): Promise<ValueEdit> {
+  const { type, element } = target;
+  if (['list', 'stream', 'set'].includes(type) && element !== '') throw notForType('element', type);
+  if (type === 'list') return { observed: [], writes: [['RPUSH', after]], before: null, after };
+  if (type === 'stream') {
+    const words = after.toString().trim() === '' ? [] : splitCommand(after.toString());
+    if (words.length === 0 || words.length % 2 === 1) throw appError('bad_request', 'redis.stream-entry');
+    return { observed: [], writes: [['XADD', '*', ...words]], before: null, after };
+  }
+  const name = type === 'set' ? after : elementOf(target);
+  return { observed: [await absent(target, name)], writes: [writeCommand(type, name, after)], before: null, after };
+}
+
+/** The new name is written first: a key that loses its last element also loses its TTL. */
+export async function renameElement(target: Target, newName: Buffer): Promise<ValueEdit> {
+  const { type } = target;
+  if (!['hash', 'set', 'zset'].includes(type)) throw notForType('rename', type);
+  const { name, present, before } = await presentValue(target);
+  if (name.equals(newName)) throw appError('bad_request', 'data.unchanged');
+  const expiry = await fieldExpiry(target, name, newName);
+  return {
+    observed: [present, await absent(target, newName), ...expiry.observed],
+    writes: [writeCommand(type, newName, before), ...expiry.writes, [REMOVE[type]!, name]],
+    before: name,
+    after: newName,
+  };
+}
+
+const REMOVE: Readonly<Record<string, string>> = {
+  hash: 'HDEL',
+  set: 'SREM',
+  zset: 'ZREM',
+  stream: 'XDEL',
+  array: 'ARDEL',
+};
+
+export async function removeElement(target: Target): Promise<ValueEdit> {
+  if (isSingleValue(target.type)) throw notForType('remove', target.type);
+  const { name, present, before } = await presentValue(target);
+  // Redis cannot remove by index, and LREM of the value itself could take an equal element elsewhere.
+  const marker = `marsad:removed:${present.version}`;
+  const writes =
+    target.type === 'list'
+      ? [
+          ['LSET', name, marker],
+          ['LREM', target.element.startsWith('-') ? '-1' : '1', marker],
+        ]
+      : [[REMOVE[target.type]!, name]];
+  return { observed: [present], writes, before, after: null };
+}
+
+const SCORE = /^[-+]?(?:inf|(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?)$/i;
+
+function writeCommand(type: string, name: Buffer, value: Buffer): RedisCommand {
+  if (type === 'string') return ['SET', value, 'KEEPTTL'];
+  if (type === JSON_TYPE) return ['JSON.SET', '.', value];
+  if (type === 'set') return ['SADD', name];
+  if (type !== 'zset') return [type === 'hash' ? 'HSET' : type === 'list' ? 'LSET' : 'ARSET', name, value];
+  const score = plainTyped(value.toString());
+  if (!SCORE.test(score)) throw appError('bad_request', 'redis.score', {}, { details: { field: 'value' } });
+  return ['ZADD', score, name];
+}
+
+function elementOf({ type, element }: Target): Buffer {
+  if (isSingleValue(type) && element !== '') throw notForType('element', type);
+  if (!isSingleValue(type) && element === '')
+    throw appError('bad_request', 'redis.needs-element', { type }, { details: { field: 'element' } });
+  return bytesOfName(element);
+}
+
+async function presentValue(target: Target): Promise<{ name: Buffer; present: Observed; before: Buffer }> {
+  const name = elementOf(target);
+  const { bytes, ...present } = await observeValue(target.ask, target.type, name);
+  target.requireSeen(present);
+  if (bytes === null) throw appError('not_found', 'redis.no-such-element', { element: target.element });
+  return { name, present, before: bytes };
+}
+
+async function absent({ ask, type }: Target, name: Buffer): Promise<Observed> {
+  const { bytes, ...observed } = await observeValue(ask, type, name);
+  if (bytes === null) return observed;
+  const key = isSingleValue(type) ? 'redis.key-exists' : 'redis.element-exists';
+  throw appError('bad_request', key, { element: keyName(name).text });
+}
+
+/** Since Redis 7.4 a field can have a TTL of its own, which HSET clears. */
+async function fieldExpiry(
+  { ask, type }: Target,
+  from: Buffer,
+  to: Buffer,
+): Promise<Pick<ValueEdit, 'observed' | 'writes'>> {
+  const command = ['HPEXPIRETIME', 'FIELDS', '1', from];
+  const reply = type === 'hash' ? await ask(command).catch(unlessUnknown) : null;
+  if (!Array.isArray(reply)) return { observed: [], writes: [] };
+  return {
+    observed: [{ command, version: versionOf(reply) }],
+    writes: Number(reply[0]) > 0 ? [['HPEXPIREAT', String(reply[0]), 'FIELDS', '1', to]] : [],
+  };
+}
+
+/** The guard refuses a command that the server does not know. A refusal by the server itself has a reply. */
+function unlessUnknown(error: unknown): null {
+  if (
+    error instanceof AppError &&
+    (error.code === 'unsupported' || (error.code === 'denied' && !error.details?.['reply']))
+  )
+    return null;
+  throw error;
+}
+
+const notForType = (what: string, type: string): AppError =>
+  appError('bad_request', 'redis.not-for-type', { what, type });

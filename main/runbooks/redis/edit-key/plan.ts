@@ -1,0 +1,146 @@
+// Plans one edit of one key: what it compares, what it writes, and the difference to show.
+
+import { z } from 'zod';
+import { isSingleValue, JSON_TYPE, KEY_TYPES } from '../../../../shared/model/key-types.ts';
+import type { PlannedChange } from '../../../../shared/model/run.ts';
+import { text } from '../../../../shared/text.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { bytesOfName } from '../../../redis/keys/key-name.ts';
+import { asHex, decodeValue, encodeValue, MAX_TEXT_LENGTH } from '../../../redis/values/formats.ts';
+import { LENGTH_OF, observeKey, observeValue, requireSmall, type AskKey } from '../../../redis/values/versions.ts';
+import { requireSeen, valueChange } from '../../data-edits/parts.ts';
+import { Duration } from '../../parts.ts';
+import { Database } from '../matching-keys/database.ts';
+import { changedLines } from './changed-lines.ts';
+import { addValue, removeElement, renameElement, setValue, type Target, type ValueEdit } from './key-edits.ts';
+
+export const ACTIONS = ['set', 'add', 'rename', 'remove', 'create', 'expire', 'persist', 'delete'] as const;
+export const FORMATS = ['auto', 'text', 'json', 'json-verbatim', 'msgpack', 'hex'] as const;
+export const COMPRESSIONS = ['auto', 'none', 'gzip', 'zstd'] as const;
+
+export const EditParameters = z.strictObject({
+  key: z.string().min(1).max(20_000),
+  action: z.enum(ACTIONS).default('set'),
+  type: z.enum(KEY_TYPES).default('string'),
+  element: z.string().max(20_000).default(''),
+  value: z.string().max(MAX_TEXT_LENGTH).default(''),
+  format: z.enum(FORMATS).default('auto'),
+  compression: z.enum(COMPRESSIONS).default('auto'),
+  ttl: Duration.optional(),
+  expected: z.string().max(100).optional(),
+  database: Database,
+});
+type Edit = z.output<typeof EditParameters>;
+
+export interface PlannedEdit extends Pick<ValueEdit, 'observed' | 'writes'> {
+  readonly changes: readonly PlannedChange[];
+}
+
+/** `type`: what TYPE says now. */
+export async function planEdit(ask: AskKey, type: string, edit: Edit): Promise<PlannedEdit> {
+  const { action, element, ttl, expected } = edit;
+  requireApplicable(edit);
+  if (action === 'create' && type !== 'none') throw appError('bad_request', 'redis.key-exists');
+  if (action !== 'create' && type === 'none') throw appError('not_found', 'redis.no-such-key', { name: edit.key });
+  if (action === 'expire' || action === 'persist') return planExpiry(ask, ttl);
+  const target: Target = {
+    ask,
+    type: action === 'create' ? edit.type : type,
+    element,
+    requireSeen: ({ version }) => requireSeen(expected, version),
+  };
+  if (action === 'delete') return planDeletion(target, edit.key);
+  const { observed, writes, before, after } = await editValue(target, edit);
+  const expiry = ttl === undefined ? { writes: [], changes: [] } : await planExpiry(ask, ttl);
+  const changes = differences(element || edit.key, before, after, edit.format === 'hex' && edit.compression === 'none');
+  if (changes.length === 0) throw appError('bad_request', 'data.unchanged');
+  return { observed, writes: [...writes, ...expiry.writes], changes: [...changes, ...expiry.changes] };
+}
+
+export const APPLIES_TO = {
+  element: ['set', 'add', 'rename', 'remove', 'create'],
+  value: ['set', 'add', 'rename', 'create'],
+  ttl: ['create', 'expire'],
+  expected: ['set', 'rename', 'remove', 'delete'],
+} as const;
+
+/** `action=delete element=name` must not delete the whole key. */
+function requireApplicable(edit: Edit): void {
+  for (const [name, actions] of Object.entries<readonly string[]>(APPLIES_TO))
+    if (edit[name as keyof typeof APPLIES_TO] && !actions.includes(edit.action))
+      throw appError('bad_request', 'data.not-together', { one: name, other: `action=${edit.action}` });
+  if (edit.action === 'expire' && edit.ttl === undefined)
+    throw appError(
+      'bad_request',
+      'runbook.needs-value',
+      { id: 'redis.edit-key', name: 'ttl' },
+      { details: { field: 'ttl' } },
+    );
+}
+
+function editValue(target: Target, { action, value, format, compression }: Edit): Promise<ValueEdit> {
+  /** A new value is stored like the one that it replaces, which is what the application expects. */
+  const encode = (before: Buffer): Buffer => {
+    const stored = decodeValue(before);
+    const usual = target.type === JSON_TYPE ? 'json' : stored.format;
+    const bytes = encodeValue(
+      value,
+      format === 'auto' ? usual : format,
+      compression === 'auto' ? stored.compression : compression,
+    );
+    requireSmall(bytes.length);
+    return bytes;
+  };
+  if (action === 'set') return setValue(target, encode);
+  if (action === 'rename') return renameElement(target, bytesOfName(value));
+  return action === 'remove' ? removeElement(target) : addValue(target, encode(Buffer.alloc(0)));
+}
+
+function differences(
+  where: string,
+  before: Buffer | null,
+  after: Buffer | null,
+  isHex: boolean,
+): readonly PlannedChange[] {
+  const [old, fresh] = [before, after].map((bytes) => bytes && (isHex ? asHex(bytes) : decodeValue(bytes)));
+  if (!old || !fresh) return [valueChange(where, old?.text, fresh?.text)];
+  return [
+    ...changedLines(old.text, fresh.text).map((each) =>
+      valueChange(each.line === null ? where : `${where} #${each.line}`, each.before, each.after),
+    ),
+    ...(['format', 'compression'] as const).flatMap((name) =>
+      old[name] === fresh[name] ? [] : valueChange(name, old[name], fresh[name]),
+    ),
+  ];
+}
+
+async function planExpiry(ask: AskKey, ttlMs: number | undefined): Promise<PlannedEdit> {
+  const leftMs = Number(await ask(['PTTL']));
+  if (leftMs < 0 && ttlMs === undefined) throw appError('bad_request', 'data.unchanged');
+  const change = {
+    where: 'TTL',
+    now: text(leftMs < 0 ? 'ttl.none' : 'ttl.some'),
+    after: ttlMs === undefined ? text('ttl.none') : text('ttl.in', { ttlMs }),
+    ...(leftMs >= 0 && { seen: text('ttl.in', { ttlMs: leftMs }) }),
+  };
+  return {
+    observed: [],
+    writes: [ttlMs === undefined ? ['PERSIST'] : ['PEXPIRE', String(Math.round(ttlMs))]],
+    changes: [change],
+  };
+}
+
+async function planDeletion(target: Target, key: string): Promise<PlannedEdit> {
+  const { ask, type } = target;
+  const observed = await observeKey(ask, type);
+  target.requireSeen(observed);
+  const isShown = isSingleValue(type) && String(observed.command[0]).endsWith('GET');
+  const bytes = isShown ? (await observeValue(ask, type, Buffer.alloc(0))).bytes : null;
+  const length = LENGTH_OF[type];
+  const summary = length === undefined ? type : `${type}, ${length} ${String(await ask([length]))}`;
+  return {
+    observed: [observed],
+    writes: [['UNLINK']],
+    changes: [valueChange(key, bytes ? decodeValue(bytes).text : summary, undefined)],
+  };
+}

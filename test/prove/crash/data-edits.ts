@@ -1,0 +1,52 @@
+// The runbooks that edit keys and documents. Each one adds something, so an act that ran twice shows in a count.
+
+import assert from 'node:assert/strict';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Scenario, World } from './world.ts';
+
+const namespace = 'desk.tally';
+const LIST = 'lasting:list';
+
+const tallyOf = ({ client }: World) => client.db('desk').collection('tally', { writeConcern: { w: 'majority' } });
+
+export function editScenarios(
+  redisPrimary: Scenario['victim'],
+  mongoPrimary: Scenario['victim'],
+): Readonly<Record<string, Scenario>> {
+  const onTally = (parameters: (world: World) => Promise<Record<string, string>>): Scenario => ({
+    async parameters(world) {
+      await tallyOf(world).deleteMany({});
+      await tallyOf(world).insertOne({ n: 0 });
+      return { namespace, ...(await parameters(world)) };
+    },
+    victim: mongoPrimary,
+    async tidy(world) {
+      const documents = await tallyOf(world).find().toArray();
+      assert.ok(documents.reduce((sum, { n }) => sum + n, 0) <= 1, 'the change was applied twice');
+    },
+  });
+  return {
+    'redis.edit-key': {
+      async parameters({ redis }) {
+        await redis.del(LIST);
+        await redis.rpush(LIST, 'first');
+        return { key: LIST, action: 'add', value: 'second' };
+      },
+      victim: redisPrimary,
+      async tidy({ redis }) {
+        assert.ok((await redis.llen(LIST)) <= 2, 'the element was added twice');
+        await redis.del(LIST);
+      },
+    },
+    'mongo.insert-document': onTally(async () => ({ document: '{n: 1}' })),
+    'mongo.update-documents': onTally(async () => ({ filter: '{}', update: '{$inc: {n: 1}}' })),
+    'mongo.delete-documents': onTally(async () => ({ filter: '{n: 0}' })),
+    'mongo.aggregate': onTally(async () => ({ pipeline: "{$set: {n: {$add: ['$n', 1]}}}, {$merge: tally}" })),
+    'mongo.import': onTally(async ({ servers }) => {
+      const file = join(await servers.newFolder(), 'tally.csv');
+      await writeFile(file, 'n\n1\n');
+      return { file };
+    }),
+  };
+}
