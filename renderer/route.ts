@@ -49,6 +49,15 @@ export function goTo(screen: Screen, id?: string, parameters?: Readonly<Record<s
   window.location.hash = href(screen, id, parameters);
 }
 
+/** Sets parameters of the current address, and removes those that are undefined. `isReplacing`: the back button skips this step. */
+export function changeRoute(changes: Readonly<Record<string, string | undefined>>, isReplacing = false): void {
+  const { screen, id, parameters } = parseRoute(window.location.hash);
+  const kept = Object.entries({ ...parameters, ...changes }).flatMap(([name, value]) =>
+    value === undefined ? [] : [[name, value]],
+  );
+  window.location[isReplacing ? 'replace' : 'assign'](href(screen, id, Object.fromEntries(kept)));
+}
+
 export function parseRoute(hash: string): Route {
   const [path = '', query = ''] = hash.replace(/^#\/?/, '').split('?', 2);
   const [name, id] = path.split('/', 2);

@@ -23,6 +23,8 @@ export interface DialogProps {
   readonly size?: keyof typeof WIDTHS;
   /** Something typed would be lost, or something runs: neither Escape nor a click outside closes it. */
   readonly keepOpen?: boolean;
+  /** Its height changes while one types, so it must not be centred. */
+  readonly atTop?: boolean;
   readonly role?: 'dialog' | 'alertdialog';
 }
 
@@ -34,6 +36,7 @@ export function Dialog({
   footer,
   size = 'medium',
   keepOpen = false,
+  atTop = false,
   role = 'dialog',
 }: DialogProps) {
   const t = useWords(commonEn);
@@ -46,7 +49,7 @@ export function Dialog({
       isKeyboardDismissDisabled={keepOpen}
     >
       <Modal
-        className={`flex w-full max-h-full ${WIDTHS[size]} border border-line-strong rounded-panel bg-panel shadow-raised`}
+        className={`flex w-full max-h-full ${WIDTHS[size]} ${atTop ? 'self-start' : ''} border border-line-strong rounded-panel bg-panel shadow-raised`}
       >
         {/* It is focused as a whole only where nothing in it asks for the focus: no control, so no ring. */}
         <AriaDialog className="stack flex-1 min-w-0 focus-visible:outline-none" role={role}>

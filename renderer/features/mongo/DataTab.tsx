@@ -8,12 +8,12 @@ import {
   LARGEST_COLUMNS,
   sampleSummary,
 } from '../../../shared/views/mongo/data.ts';
-import { ButtonLink } from '../../components/Button.tsx';
+import { Button, ButtonLink } from '../../components/Button.tsx';
 import { Code } from '../../components/Code.tsx';
 import { Segmented } from '../../components/Field.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { EmptyState, ErrorState, Skeleton } from '../../components/States.tsx';
-import { href, useRoute } from '../../route.ts';
+import { changeRoute, href, useRoute } from '../../route.ts';
 import { call } from '../../rpc/connection.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
@@ -21,13 +21,20 @@ import { ListPanel } from '../../views/ListPanel.tsx';
 import { ViewTable } from '../../views/ViewTable.tsx';
 import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
-import { DocumentFinder } from './DocumentFinder.tsx';
+import { Aggregation } from '../data/documents/Aggregation.tsx';
+import { DocumentFinder } from '../data/documents/DocumentFinder.tsx';
+import { ImportDialog } from '../data/documents/ImportDialog.tsx';
 import en from './en.json';
 import { Namespace } from './Namespace.tsx';
 
 export function DataTab() {
   const { collection } = useRoute().parameters;
-  return collection === undefined ? <Collections /> : <InsideCollection key={collection} namespace={collection} />;
+  const profileId = useShownProfileId();
+  return collection === undefined ? (
+    <Collections />
+  ) : (
+    <InsideCollection key={`${profileId} ${collection}`} profileId={profileId} namespace={collection} />
+  );
 }
 
 function Collections() {
@@ -35,11 +42,24 @@ function Collections() {
   const say = useViewWords();
   const profileId = useShownProfileId();
   const answer = useAnswer(profileId, (signal) => call('mongo.collections', { profileId }, { signal }));
+  const [isImporting, setIsImporting] = useState(false);
   // Growth is counted from a backup.
   const hasGrowth = (answer.data?.grownSinceMs ?? null) !== null;
   return (
     <>
-      {answer.data && hasGrowth && <p className="small">{collectionsSummary(answer.data).map(say).join(' ')}</p>}
+      <div className="row justify-between gap-12">
+        <p className="small">{answer.data && hasGrowth && collectionsSummary(answer.data).map(say).join(' ')}</p>
+        <Button onPress={() => setIsImporting(true)}>{t('import')}</Button>
+      </div>
+      {isImporting && (
+        <ImportDialog
+          namespace=""
+          onClose={(hasRun) => {
+            setIsImporting(false);
+            if (hasRun) answer.ask();
+          }}
+        />
+      )}
       <ListPanel
         answer={answer}
         title="mongo.collections"
@@ -71,11 +91,14 @@ function Collections() {
   );
 }
 
-const PARTS = ['documents', 'fields'] as const;
+const PARTS = ['documents', 'aggregation', 'fields'] as const;
 
-function InsideCollection({ namespace }: { readonly namespace: string }) {
+function InsideCollection(address: { readonly profileId: string; readonly namespace: string }) {
+  const { namespace } = address;
   const t = useWords(en);
-  const [part, setPart] = useState<(typeof PARTS)[number]>('documents');
+  const { parameters } = useRoute();
+  const part = PARTS.find((each) => each === parameters['part']) ?? 'documents';
+  const { data: fields = [] } = useAnswer(namespace, (signal) => call('mongo.fieldNames', address, { signal }));
   const collections = namespace;
   return (
     <>
@@ -83,6 +106,14 @@ function InsideCollection({ namespace }: { readonly namespace: string }) {
         <h2 className="text-[15px] font-semibold">
           <Code>{namespace}</Code>
         </h2>
+        <div className="me-auto">
+          <Segmented
+            label={t('inside')}
+            value={part}
+            onChange={(next) => changeRoute({ part: next }, true)}
+            choices={PARTS.map((value) => ({ value, label: t(`inside.${value}`) }))}
+          />
+        </div>
         <div className="row flex-wrap gap-8">
           <ButtonLink kind="quiet" href={href('mongo', undefined, { tab: 'data' })}>
             {t('allCollections')}
@@ -92,17 +123,12 @@ function InsideCollection({ namespace }: { readonly namespace: string }) {
           <ButtonLink href={href('runbooks', 'mongo.validate', { collections })}>{t('validate')}</ButtonLink>
         </div>
       </div>
-      <div>
-        <Segmented
-          label={t('inside')}
-          value={part}
-          onChange={setPart}
-          choices={PARTS.map((value) => ({ value, label: t(`inside.${value}`) }))}
-        />
-      </div>
-      {/* It stays, so that a look at the fields loses nothing that was typed. */}
+      {/* They stay, so that a look at the fields loses nothing that was typed. */}
       <div hidden={part !== 'documents'}>
-        <DocumentFinder namespace={namespace} />
+        <DocumentFinder address={address} fields={fields} />
+      </div>
+      <div hidden={part !== 'aggregation'}>
+        <Aggregation address={address} fields={fields} />
       </div>
       {part === 'fields' && <Fields namespace={namespace} />}
     </>
@@ -147,7 +173,16 @@ function Fields({ namespace }: { readonly namespace: string }) {
             columns={LARGEST_COLUMNS}
             rows={data.largest}
             rowKey={({ id }) => id}
-            around={{ id: ({ id }) => <Code>{id}</Code> }}
+            around={{
+              id: ({ shellId: id }) => (
+                <a
+                  className="hover:underline"
+                  href={href('mongo', undefined, { tab: 'data', collection: namespace, id })}
+                >
+                  <Code>{id}</Code>
+                </a>
+              ),
+            }}
           />
         </Panel>
       )}

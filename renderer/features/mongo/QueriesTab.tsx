@@ -61,6 +61,15 @@ export function QueriesTab() {
         columns={SLOW_QUERY_COLUMNS}
         rowKey={({ id }) => id}
         around={{
+          namespace: ({ namespace: collection, shape }, cell) => (
+            <a
+              className="underline decoration-line-strong"
+              title={t('openQuery')}
+              href={href('mongo', undefined, { tab: 'data', collection, ...(shape.startsWith('{') && { shape }) })}
+            >
+              {cell}
+            </a>
+          ),
           shape: ({ shape }) => (
             <div className="min-w-180">
               <Code>{shape}</Code>

@@ -1,9 +1,12 @@
 // Which numbered database the tabs about keys show. They share one choice for each connection, which starts as the connection's own.
 
+import { useEffect } from 'react';
 import { create } from 'zustand';
+import { parseWhole } from '../../../shared/input/numbers.ts';
 import { databaseOf } from '../../../shared/model/profile.ts';
 import { someOf } from '../../../shared/text.ts';
 import { SelectField } from '../../components/Field.tsx';
+import { changeRoute, useRoute } from '../../route.ts';
 import { call } from '../../rpc/connection.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
 import { useProfileRow, useShownProfileId } from '../../stores/profile-store.ts';
@@ -14,12 +17,17 @@ const useChoices = create<Readonly<Record<string, number>>>()(() => ({}));
 
 export function chooseDatabase(profileId: string, database: number): void {
   useChoices.setState({ [profileId]: database });
+  changeRoute({ database: String(database), key: undefined }, true);
 }
 
 export function useDatabase(): number {
   const profileId = useShownProfileId();
   const chosen = useChoices((choices) => choices[profileId]);
-  return databaseOf(useProfileRow()?.profile ?? {}, chosen);
+  const linked = parseWhole(useRoute().parameters['database'] ?? '');
+  useEffect(() => {
+    if (linked !== undefined) useChoices.setState({ [profileId]: linked });
+  }, [profileId, linked]);
+  return databaseOf(useProfileRow()?.profile ?? {}, linked ?? chosen);
 }
 
 /** Offers the databases that hold keys. Shows nothing where database 0 is the only one in use. */

@@ -1,7 +1,7 @@
-// A scan of the keys as it goes on: families first, for millions of small keys weigh more than one large one; then the largest keys.
+// The key browser, and beside it a scan as it goes on: families first, for millions of small keys weigh more than one large one; then the largest keys.
 
-import { useState } from 'react';
-import type { KeyFamily, KeyName, KeyScanState, LargeKey } from '../../../shared/contract/redis/insight.ts';
+import { lazy, Suspense, useState } from 'react';
+import type { KeyFamily, KeyScanState, LargeKey } from '../../../shared/contract/redis/insight.ts';
 import {
   FAMILY_COLUMNS,
   keysFacts,
@@ -17,12 +17,11 @@ import { viewText, type NamedColumn, type ViewKey } from '../../../shared/views/
 import { Age } from '../../components/Age.tsx';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { Code } from '../../components/Code.tsx';
-import { TextField } from '../../components/Field.tsx';
 import { ProgressBar } from '../../components/Progress.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { EmptyState, ErrorNote, ErrorState, Notice, StreamGate } from '../../components/States.tsx';
 import type { AppError } from '../../../shared/errors.ts';
-import { href } from '../../route.ts';
+import { changeRoute, href } from '../../route.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
@@ -31,7 +30,8 @@ import { ViewFigure, ViewTable } from '../../views/ViewTable.tsx';
 import { useWords } from '../../words/words.ts';
 import { DatabaseChoice, useDatabase } from './DatabaseChoice.tsx';
 import en from './en.json';
-import { KeyDialog } from './KeyDialog.tsx';
+
+const KeyBrowser = lazy(async () => ({ default: (await import('../data/keys/KeyBrowser.tsx')).KeyBrowser }));
 
 /** Enough to know the families of nearly every Redis, in a tenth of the time. */
 const SAMPLE = 0.1;
@@ -39,20 +39,28 @@ const SAMPLE = 0.1;
 export function KeysTab() {
   const profileId = useShownProfileId();
   const database = useDatabase();
-  const stream = useStream('redis.keyScan', { profileId, database });
   return (
     <>
       <DatabaseChoice />
-      <StreamGate stream={stream}>
-        {(state) => <Keys key={`${profileId} ${database}`} state={state} profileId={profileId} />}
-      </StreamGate>
+      <Suspense>
+        <KeyBrowser
+          key={`${profileId} ${database}`}
+          profileId={profileId}
+          database={database}
+          analysis={<Analysis profileId={profileId} database={database} />}
+        />
+      </Suspense>
     </>
   );
 }
 
+function Analysis({ profileId, database }: { readonly profileId: string; readonly database: number }) {
+  const stream = useStream('redis.keyScan', { profileId, database });
+  return <StreamGate stream={stream}>{(state) => <Keys state={state} profileId={profileId} />}</StreamGate>;
+}
+
 function Keys({ state, profileId }: { readonly state: KeyScanState; readonly profileId: string }) {
   const t = useWords(en);
-  const [opened, setOpened] = useState<KeyName | null>(null);
   const [refusal, setRefusal] = useState<AppError>();
   const view = keysView(state);
   const { database } = view;
@@ -62,9 +70,7 @@ function Keys({ state, profileId }: { readonly state: KeyScanState; readonly pro
   };
   const start = (
     <>
-      <Button kind="primary" onPress={() => begin(1)}>
-        {t('scanAll')}
-      </Button>
+      <Button onPress={() => begin(1)}>{t('scanAll')}</Button>
       <Button onPress={() => begin(SAMPLE)}>{t('scanPart', { share: SAMPLE })}</Button>
     </>
   );
@@ -80,10 +86,8 @@ function Keys({ state, profileId }: { readonly state: KeyScanState; readonly pro
           <ErrorState error={view.error} action={start} />
         </Panel>
       ) : (
-        <Found view={view} start={start} profileId={profileId} onOpen={setOpened} />
+        <Found view={view} start={start} profileId={profileId} />
       )}
-      <KeyFinder onOpen={setOpened} />
-      {opened && <KeyDialog profileId={profileId} database={database} name={opened} onClose={() => setOpened(null)} />}
     </>
   );
 }
@@ -92,10 +96,9 @@ interface FoundProps {
   readonly view: KeysView;
   readonly start: React.ReactNode;
   readonly profileId: string;
-  readonly onOpen: (key: KeyName) => void;
 }
 
-function Found({ view, start, profileId, onOpen }: FoundProps) {
+function Found({ view, start, profileId }: FoundProps) {
   const t = useWords(en);
   const say = useViewWords();
   const [summary, ...more] = keysSummary(view).map(say);
@@ -157,6 +160,13 @@ function Found({ view, start, profileId, onOpen }: FoundProps) {
             columns={FAMILY_COLUMNS}
             rows={view.families}
             rowKey={({ pattern }) => pattern}
+            around={{
+              pattern: ({ pattern }, cell) => (
+                <a className="hover:underline" href={href('redis', undefined, { tab: 'keys', pattern })}>
+                  {cell}
+                </a>
+              ),
+            }}
             actions={{
               title: t('actions'),
               of: (family) => <FamilyActions family={family} database={String(database)} />,
@@ -167,8 +177,8 @@ function Found({ view, start, profileId, onOpen }: FoundProps) {
           <p className="small mt-8">{say(viewText('keys.moreFamilies', { count: view.moreFamilies }))}</p>
         )}
       </Panel>
-      <KeyTable {...usedKeys(view)} onOpen={onOpen} />
-      <KeyTable title="keys.largest" columns={LARGE_KEY_COLUMNS} rows={view.largest} onOpen={onOpen} />
+      <KeyTable {...usedKeys(view)} />
+      <KeyTable title="keys.largest" columns={LARGE_KEY_COLUMNS} rows={view.largest} />
     </>
   );
 }
@@ -178,11 +188,10 @@ interface KeyTableProps<Row> {
   readonly columns: readonly NamedColumn<Row>[];
   readonly rows: readonly Row[];
   readonly note?: Text | null;
-  readonly onOpen: (key: KeyName) => void;
 }
 
 /** Single keys, each of which can be opened. Nothing where there are none. */
-function KeyTable<Row extends LargeKey>({ title, columns, rows, note = null, onOpen }: KeyTableProps<Row>) {
+function KeyTable<Row extends LargeKey>({ title, columns, rows, note = null }: KeyTableProps<Row>) {
   const say = useViewWords();
   if (rows.length === 0) return note && <p className="small text-muted">{say(note)}</p>;
   return (
@@ -198,7 +207,7 @@ function KeyTable<Row extends LargeKey>({ title, columns, rows, note = null, onO
             key.base64 === null ? (
               cell
             ) : (
-              <Button kind="quiet" onPress={() => onOpen(key)}>
+              <Button kind="quiet" onPress={() => changeRoute({ key: key.base64! })}>
                 <Code>{key.text}</Code>
               </Button>
             ),
@@ -228,30 +237,5 @@ function FamilyActions({ family, database }: { readonly family: KeyFamily; reado
         {t('delete')}
       </ButtonLink>
     </span>
-  );
-}
-
-function KeyFinder({ onOpen }: { readonly onOpen: (key: KeyName) => void }) {
-  const t = useWords(en);
-  const [typed, setTyped] = useState('');
-  const open = (): void => {
-    const bytes = new TextEncoder().encode(typed);
-    onOpen({ text: typed, base64: btoa(String.fromCharCode(...bytes)) });
-  };
-  return (
-    <Panel title={t('findKey')}>
-      <form
-        className="flex flex-wrap items-end gap-10"
-        onSubmit={(event) => {
-          event.preventDefault();
-          if (typed !== '') open();
-        }}
-      >
-        <div className="flex-1 max-w-440">
-          <TextField label={t('keyName')} value={typed} onChange={setTyped} code placeholder="cart:118" />
-        </div>
-        <Button type="submit">{t('openKey')}</Button>
-      </form>
-    </Panel>
   );
 }

@@ -20,6 +20,10 @@ import en from './en.json';
 import { useAnswer } from '../../rpc/use-answer.ts';
 import { ListPanel } from '../../views/ListPanel.tsx';
 
+/** The commands that a large key makes slow, with that key. */
+const FIRST_KEY =
+  /^(?:M?[GS]ET|DEL|DUMP|SORT|H(?!ELLO)\w+|L(?:RANGE|REM|INDEX|INSERT|POS|TRIM)|S(?:MEMBERS|SCAN|UNION|INTER|DIFF)|[XZ](?:RE[MV])?RANGE\w*|JSON\.[GS]ET) (\S+)/i;
+
 export function SlowLogTab() {
   const t = useWords(en);
   const profileId = useShownProfileId();
@@ -30,6 +34,19 @@ export function SlowLogTab() {
       title="load.slowLog"
       columns={SLOW_COLUMNS}
       rowKey={({ id }) => id}
+      actions={{
+        title: t('actions'),
+        of({ command }) {
+          const pattern = FIRST_KEY.exec(command)?.[1];
+          return (
+            pattern && (
+              <ButtonLink kind="quiet" href={href('redis', undefined, { tab: 'keys', pattern })}>
+                {t('openKey')}
+              </ButtonLink>
+            )
+          );
+        },
+      }}
       none={<EmptyState title={t('noSlowTitle')} text={t('noSlowText')} />}
     />
   );

@@ -30,7 +30,7 @@ import { openHelp, uiStore, useUi } from '../../stores/ui-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
 import { useTasks } from '../../stores/use-tasks.ts';
-import { paletteItems, slotItems, type PaletteWords } from './palette-items.ts';
+import { dataItems, paletteItems, slotItems, type PaletteWords } from './palette-items.ts';
 import { searchItems, type PaletteItem } from './palette-search.ts';
 import { chooseTheme, switchLanguage, THEMES } from './use-settings.ts';
 import { SCREEN_DOORS } from '../../screens.ts';
@@ -117,6 +117,7 @@ function Finder({ items }: { readonly items: readonly PaletteItem[] }) {
     ...searchItems([...screens, language, ...themes, ...items], query),
     ...(query.trim() === '' ? [] : searchItems(tasks, query).slice(0, SHOWN_TASKS)),
     ...slotItems(query, words),
+    ...dataItems(query, words),
   ];
   const groups = [...groupBy(found, ({ group }) => group)].map(([name, members]) => ({ id: name, name, members }));
   const choose = (id: string): void => {
@@ -190,6 +191,8 @@ function usePaletteWords(): PaletteWords {
       role: (role) => t(`palette.role.${role}`),
       shard: (shard) => t('palette.shard', { shard: String(shard) }),
       slot: (slot) => t('palette.slot', { slot: String(slot) }),
+      findKeys: (pattern) => t('palette.findKeys', { pattern }),
+      findIn: (collection, wanted) => t('palette.findIn', { collection, wanted }),
       slotOf: (key) => t('palette.slotOf', { key }),
       when: formatWhen,
     }),

@@ -21,12 +21,16 @@ export interface PaletteSources {
 }
 
 export interface PaletteWords {
-  readonly group: (group: 'runbooks' | 'nodes' | 'members' | 'collections' | 'sets' | 'runs' | 'slots') => string;
+  readonly group: (
+    group: 'runbooks' | 'nodes' | 'members' | 'collections' | 'sets' | 'runs' | 'slots' | 'data',
+  ) => string;
   readonly say: (text: Text, runbook?: RunbookInfo) => string;
   readonly role: (role: 'primary' | 'replica') => string;
   readonly shard: (shard: number) => string;
   readonly slot: (slot: number) => string;
   readonly slotOf: (key: string) => string;
+  readonly findKeys: (pattern: string) => string;
+  readonly findIn: (collection: string, wanted: string) => string;
   readonly when: (ms: number) => string;
 }
 
@@ -58,7 +62,7 @@ export function paletteItems({ fleet, backups, runs, runbooks }: PaletteSources,
       group: words.group('collections'),
       label: namespace,
       isCode: true,
-      href: href('runbooks', 'mongo.reindex', { namespace }),
+      href: href('mongo', undefined, { tab: 'data', collection: namespace }),
     })),
     ...newest(Object.values(backups?.sets ?? {})).map((set) => ({
       id: `set ${set.id}`,
@@ -102,6 +106,24 @@ export function slotItems(query: string, words: PaletteWords): PaletteItem[] {
   return [
     { id: 'slot', group: words.group('slots'), label: words.slotOf(typed), detail: words.slot(keySlot), href: link },
   ];
+}
+
+/** Whatever is typed may be a key or a pattern, and `shop.orders 118` is a document by its `_id`. */
+export function dataItems(query: string, words: PaletteWords): PaletteItem[] {
+  const pattern = query.trim();
+  if (pattern === '') return [];
+  const group = words.group('data');
+  const keys = {
+    id: 'keys',
+    group,
+    label: words.findKeys(pattern),
+    href: href('redis', undefined, { tab: 'keys', pattern }),
+  };
+  const [, collection, typed] = /^([^\s.]+\.\S+)\s+(.+)$/.exec(pattern) ?? [];
+  if (collection === undefined || typed === undefined) return [keys];
+  const id = /^[\da-f]{24}$/i.test(typed) ? `ObjectId('${typed}')` : typed;
+  const link = href('mongo', undefined, { tab: 'data', collection, [id.startsWith('{') ? 'filter' : 'id']: id });
+  return [{ id: 'document', group, label: words.findIn(collection, id), href: link }, keys];
 }
 
 /** “failover 7005” finds the very plan. */

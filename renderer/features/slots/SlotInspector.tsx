@@ -36,8 +36,11 @@ export function SlotInspector({ shards, slot }: { readonly shards: readonly Shar
   return (
     <dl className={styles.facts}>
       <dt>{t('inspector')}</dt>
-      <dd>
+      <dd className="row flex-wrap gap-8">
         <Code>{slot}</Code>
+        <ButtonLink kind="quiet" href={href('redis', undefined, { tab: 'keys', slot: String(slot) })}>
+          {t('browseKeys')}
+        </ButtonLink>
       </dd>
       <dt>{say('slots.owner')}</dt>
       <dd>

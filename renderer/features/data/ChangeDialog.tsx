@@ -1,0 +1,236 @@
+// A change of data in one dialog: its form, the difference as one types, the confirmation and the run. It is an ordinary run, so
+// read-only mode, approvals, the audit log and the harm check apply.
+
+import { useEffect, useEffectEvent, useState, type ReactNode } from 'react';
+import type { AppError } from '../../../shared/errors.ts';
+import type { Plan, RunState } from '../../../shared/model/run.ts';
+import { findRunbook } from '../../../shared/runbook-id.ts';
+import { Button } from '../../components/Button.tsx';
+import { CodeBlock } from '../../components/Code.tsx';
+import { Dialog } from '../../components/Dialog.tsx';
+import { TextField } from '../../components/Field.tsx';
+import { Disclosure } from '../../components/Screen.tsx';
+import { ErrorNote, Notice } from '../../components/States.tsx';
+import { call, toAppError } from '../../rpc/connection.ts';
+import { useProfileRow } from '../../stores/profile-store.ts';
+import { useRunbooks } from '../../stores/runbooks-store.ts';
+import { sayText, useWords } from '../../words/words.ts';
+import { ApprovalPanel } from '../approval/ApprovalPanel.tsx';
+import { sayProfile } from '../profiles/profile-name.ts';
+import { PlanBlocks, PlanChanged, PlanWarnings, WayBack } from '../runbooks/PlanNotes.tsx';
+import { needsConfirmation, startObstacle } from '../runbooks/start-conditions.ts';
+import { StartRefused } from '../runbooks/StartRefused.tsx';
+import { usePlan } from '../runbooks/use-plan.ts';
+import { AllowDialog } from '../shell/ReadOnlyControl.tsx';
+import { ChangeRun } from './ChangeRun.tsx';
+import { Differences } from './Differences.tsx';
+import en from './en.json';
+import planEn from '../runbooks/en.json';
+
+export interface Closing {
+  /** `hasRun`: the data may have changed. */
+  readonly onClose: (hasRun: boolean) => void;
+}
+
+export interface ChangeDialogProps extends Closing {
+  readonly title: string;
+  readonly runbookId: string;
+  /** Null while there is nothing to plan. */
+  readonly parameters: Readonly<Record<string, string>> | null;
+  readonly action: string;
+  readonly isDeletion?: boolean;
+  /** Something was typed, so Escape does not close the dialog. */
+  readonly hasDraft?: boolean;
+  /** Reads the value again, after somebody else has changed it. */
+  readonly onReload?: () => void;
+  /** In place of the differences. */
+  readonly preview?: (plan: Plan) => ReactNode;
+  readonly afterRun?: (state: RunState) => ReactNode;
+  readonly children?: ReactNode;
+}
+
+export function ChangeDialog({
+  title,
+  runbookId,
+  parameters,
+  action,
+  isDeletion = false,
+  hasDraft = parameters !== null && !isDeletion,
+  onClose,
+  onReload,
+  preview,
+  afterRun,
+  children,
+}: ChangeDialogProps) {
+  const t = useWords(en);
+  const planWords = useWords(planEn);
+  const row = useProfileRow()!;
+  const { id: profileId, environment } = row.profile;
+  const { texts = { en: {} }, fields = [] } = findRunbook(useRunbooks().runbooks, runbookId) ?? {};
+  const [run, setRun] = useState<{ readonly isStarting?: true; readonly id?: string; readonly refusal?: AppError }>({});
+  const [hasRun, setHasRun] = useState(false);
+  const [reason, setReason] = useState('');
+  const [confirmation, setConfirmation] = useState('');
+  const [approved, setApproved] = useState<{ readonly hash: string; readonly text: string | null }>();
+  const [isAllowing, setIsAllowing] = useState(false);
+  const live = usePlan(profileId, runbookId, run.id === undefined ? parameters : null, null, null);
+  const error = parameters && live.error;
+  const plan = parameters && !error && live.plan?.runbookId === runbookId ? live.plan : null;
+  const approval = approved && approved.hash === plan?.hash ? approved.text : null;
+  const obstacle = startObstacle({
+    plan,
+    planIsCurrent: live.isCurrent,
+    hasNewer: live.newer !== null,
+    readOnly: row.readOnly,
+    environment,
+    reason,
+    confirmation,
+    isApproved: approval !== null,
+  });
+  const isProduction = needsConfirmation({ plan, environment });
+
+  const start = (takeOver: { readonly reason: string } | null = null): void => {
+    if (plan === null || obstacle !== null || run.isStarting || run.id) return;
+    setRun({ isStarting: true });
+    const typed = { reason: reason.trim(), confirmation: confirmation.trim() };
+    call('runbooks.start', {
+      ...typed,
+      profileId,
+      runbookId,
+      parameters: plan.parameters,
+      planHash: plan.hash,
+      approval,
+      takeOver,
+    }).then(
+      ({ runId }) => {
+        setRun({ id: runId });
+        setHasRun(true);
+      },
+      (failure: unknown) => {
+        const refusal = toAppError(failure);
+        setRun(isStale(refusal) ? {} : { refusal }); // the next plan says so itself
+        live.readAgain();
+      },
+    );
+  };
+  useControlEnter(start);
+
+  const close = (): void => onClose(hasRun || isStale(error));
+  const footer = (
+    <div className="flex flex-1 flex-wrap items-end justify-end gap-10">
+      {plan && !row.readOnly && (
+        <div className="flex-[2_1_200px]">
+          <TextField
+            label={planWords('confirm.reason')}
+            placeholder={planWords('confirm.reasonHelp')}
+            value={reason}
+            onChange={setReason}
+            isRequired={isProduction}
+          />
+        </div>
+      )}
+      {isProduction && !row.readOnly && (
+        <div className="flex-[1_1_160px]">
+          <TextField
+            label={planWords('confirm.typeName', { name: plan!.target })}
+            value={confirmation}
+            onChange={setConfirmation}
+          />
+        </div>
+      )}
+      <Button kind="quiet" onPress={close}>
+        {t(parameters ? 'cancel' : 'close')}
+      </Button>
+      <Button
+        kind={isDeletion ? 'danger' : 'primary'}
+        isDisabled={obstacle !== null}
+        isPending={run.isStarting === true}
+        onPress={() => start()}
+      >
+        {action}
+      </Button>
+    </div>
+  );
+  return (
+    <Dialog
+      title={title}
+      isOpen
+      atTop
+      onClose={close}
+      size="large"
+      keepOpen={hasDraft}
+      footer={run.id === undefined ? footer : undefined}
+    >
+      {run.id !== undefined ? (
+        <ChangeRun runId={run.id} texts={texts} extra={afterRun} onDone={close} onBack={() => setRun({})} />
+      ) : (
+        <div className="stack gap-14">
+          {children}
+          {error && <ErrorNote error={error} />}
+          {isStale(error) && onReload && (
+            <div>
+              <Button onPress={onReload}>{t('reload')}</Button>
+            </div>
+          )}
+          {parameters && !plan && !error && <p className="text-muted">{planWords('confirm.planning')}</p>}
+          {plan && (
+            <div
+              className="stack gap-12 transition-opacity data-old:opacity-50"
+              data-old={!live.isCurrent || undefined}
+            >
+              {live.newer && <PlanChanged before={plan} now={live.newer} texts={texts} onTake={live.takeNewer} />}
+              {plan.outcome && <p className="font-semibold wrap-anywhere">{sayText(plan.outcome.sentence, texts)}</p>}
+              <PlanBlocks plan={plan} fields={fields} texts={texts} />
+              <PlanWarnings plan={plan} fields={fields} texts={texts} />
+              {preview ? preview(plan) : <Differences plan={plan} texts={texts} />}
+              <Disclosure summary={t('commands')}>
+                <div className="stack gap-10 wrap-anywhere">
+                  <CodeBlock>
+                    {plan.steps.flatMap(({ commands }) => commands.map(({ command }) => command)).join('\n')}
+                  </CodeBlock>
+                  <WayBack plan={plan} texts={texts} />
+                </div>
+              </Disclosure>
+              {row.readOnly && (
+                <Notice
+                  title={planWords('confirm.readOnly', { name: sayProfile(row.profile) })}
+                  action={<Button onPress={() => setIsAllowing(true)}>{planWords('confirm.allow')}</Button>}
+                />
+              )}
+              {plan.needsApproval && (
+                <ApprovalPanel
+                  key={plan.hash}
+                  plan={plan}
+                  on={null}
+                  reason={reason}
+                  onApproval={(text) => setApproved({ hash: plan.hash, text })}
+                />
+              )}
+              {run.refusal && (
+                <StartRefused
+                  error={run.refusal}
+                  onRetry={() => start()}
+                  onTakeOver={(why) => start({ reason: why })}
+                />
+              )}
+            </div>
+          )}
+        </div>
+      )}
+      {isAllowing && <AllowDialog row={row} onClose={() => setIsAllowing(false)} onAllowed={setReason} />}
+    </Dialog>
+  );
+}
+
+const isStale = (error: AppError | null): boolean => error?.text?.key === 'data.changed';
+
+function useControlEnter(act: () => void): void {
+  const onAct = useEffectEvent(act);
+  useEffect(() => {
+    const listen = ({ key, ctrlKey, metaKey, repeat }: KeyboardEvent): void => {
+      if (key === 'Enter' && (ctrlKey || metaKey) && !repeat) onAct();
+    };
+    document.addEventListener('keydown', listen, true);
+    return () => document.removeEventListener('keydown', listen, true);
+  }, []);
+}

@@ -1,0 +1,42 @@
+// An editor for filters, pipelines and values.
+
+import type { EditorView } from '@codemirror/view';
+import { useEffect, useEffectEvent, useLayoutEffect, useRef } from 'react';
+import { FIELD } from '../../components/Field.tsx';
+import { showErrorToast } from '../../components/toasts.ts';
+import type { EditorOptions } from './code-mirror.ts';
+
+export function Editor({ minLines = 1, ...options }: EditorOptions & { readonly minLines?: number }) {
+  const frame = useRef<HTMLDivElement>(null);
+  const view = useRef<EditorView>(null);
+  const current = useEffectEvent(() => options);
+  const { label, value } = options;
+  useEffect(() => {
+    let isMounted = true;
+    import('./code-mirror.ts').then(({ createEditor }) => {
+      if (isMounted) view.current = createEditor(frame.current!, () => ({ ...current(), label }));
+    }, showErrorToast);
+    return () => {
+      isMounted = false;
+      view.current?.destroy();
+    };
+  }, [label]);
+  useLayoutEffect(() => {
+    const text = view.current?.state.doc;
+    if (text && text.toString() !== value)
+      view.current!.dispatch({ changes: { from: 0, to: text.length, insert: value } });
+  }, [value]);
+  return (
+    <div className={FIELD.whole}>
+      <span className={FIELD.label} aria-hidden>
+        {label}
+      </span>
+      <div
+        ref={frame}
+        dir="ltr"
+        className="flex border border-line-strong rounded-small bg-background focus-within:outline-2 focus-within:outline-focus"
+        style={{ minHeight: 20 * minLines + 12 }}
+      />
+    </div>
+  );
+}

@@ -1,0 +1,148 @@
+// Sets up CodeMirror. It is a chunk of its own, loaded when the first editor is shown.
+
+import {
+  acceptCompletion,
+  autocompletion,
+  closeBrackets,
+  closeBracketsKeymap,
+  type CompletionContext,
+  type CompletionResult,
+} from '@codemirror/autocomplete';
+import { history, historyKeymap, standardKeymap } from '@codemirror/commands';
+import { javascriptLanguage } from '@codemirror/lang-javascript';
+import { bracketMatching, HighlightStyle, syntaxHighlighting } from '@codemirror/language';
+import { EditorState } from '@codemirror/state';
+import {
+  Decoration,
+  Direction,
+  EditorView,
+  highlightSpecialChars,
+  keymap,
+  MatchDecorator,
+  placeholder,
+  ViewPlugin,
+  type ViewUpdate,
+} from '@codemirror/view';
+import { tags } from '@lezer/highlight';
+import { completionsFor, type FieldName } from './completions.ts';
+
+export interface EditorOptions {
+  readonly label: string;
+  readonly value: string;
+  /** Without it, the text is read-only. */
+  readonly onChange?: ((value: string) => void) | undefined;
+  /** On Ctrl-Enter, and in an editor of one line on Enter. */
+  readonly onSubmit?: (() => void) | undefined;
+  readonly isOneLine?: boolean;
+  /** Neither JSON nor mongosh notation. */
+  readonly isPlain?: boolean;
+  readonly placeholder?: string;
+  readonly autoFocus?: boolean;
+  /** With them, MongoDB's operators are completed, too. */
+  readonly fields?: readonly FieldName[] | undefined;
+}
+
+/** The page's CSP forbids `<style>`. In a root without a head, CodeMirror adopts a constructed style sheet instead. */
+const HEADLESS_DOCUMENT = new Proxy(document, {
+  get(target, name) {
+    const value: unknown = name === 'head' ? undefined : Reflect.get(target, name);
+    return typeof value === 'function' ? value.bind(target) : value;
+  },
+  set: (target, name, value) => Reflect.set(target, name, value),
+});
+
+const THEME = EditorView.theme({
+  '&': { flex: 1, minWidth: 0, maxHeight: '44vh', fontSize: '12.5px' },
+  '&.cm-focused, .cm-content:focus-visible': { outline: 'none' },
+  '.cm-scroller': { fontFamily: 'var(--font-code)', lineHeight: '20px' },
+  '.cm-content': { padding: '5px 4px', caretColor: 'var(--text)' },
+  '.cm-placeholder': { color: 'var(--muted)' },
+  '.cm-tooltip': {
+    border: '1px solid var(--line-strong)',
+    borderRadius: '7px',
+    background: 'var(--raised)',
+    overflow: 'hidden',
+  },
+  '.cm-tooltip.cm-tooltip-autocomplete > ul > li': { padding: '4px 10px', fontFamily: 'var(--font-code)' },
+  '.cm-tooltip.cm-tooltip-autocomplete > ul > li[aria-selected]': {
+    background: 'var(--selection)',
+    color: 'var(--text)',
+  },
+  '.cm-completionDetail': { color: 'var(--muted)', fontStyle: 'normal' },
+});
+
+const NOTATION = [
+  javascriptLanguage.configure({ top: 'SingleExpression' }),
+  bracketMatching(),
+  closeBrackets(),
+  syntaxHighlighting(
+    HighlightStyle.define([
+      { tag: tags.string, color: 'color-mix(in srgb, var(--healthy) 85%, var(--text))' },
+      { tag: tags.number, color: 'color-mix(in srgb, var(--attention) 85%, var(--text))' },
+      { tag: tags.regexp, color: 'var(--critical)' },
+      { tag: tags.function(tags.variableName), color: 'var(--information)' },
+      { tag: tags.comment, color: 'var(--muted)' },
+    ]),
+  ),
+];
+
+/** Otherwise two Arabic strings on one line would be shown in each other's place. */
+const STRINGS = new MatchDecorator({
+  regexp: /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'/g,
+  decoration: Decoration.mark({ attributes: { dir: 'ltr' }, bidiIsolate: Direction.LTR }),
+});
+const ISOLATED_STRINGS = ViewPlugin.define(
+  (view) => ({
+    marks: STRINGS.createDeco(view),
+    update(update: ViewUpdate) {
+      this.marks = STRINGS.updateDeco(update, this.marks);
+    },
+  }),
+  {
+    provide: (plugin) =>
+      [EditorView.outerDecorations, EditorView.bidiIsolatedRanges].map((facet) =>
+        facet.of((view) => view.plugin(plugin)?.marks ?? Decoration.none),
+      ),
+  },
+);
+
+/** `current`: the newest options. Only the callbacks and the fields may change. */
+export function createEditor(parent: HTMLElement, current: () => EditorOptions): EditorView {
+  const options = current();
+  const submit = (): boolean => (current().onSubmit?.(), true);
+  const complete = (context: CompletionContext): CompletionResult | null => {
+    const { fields } = current();
+    const word = context.matchBefore(/[\p{L}\p{N}_$.]*/u)!;
+    if (fields === undefined || (word.text === '' && !context.explicit)) return null;
+    return { from: word.from, options: completionsFor(context.state.sliceDoc(0, word.from), word.text, fields) };
+  };
+  const view = new EditorView({
+    parent,
+    root: HEADLESS_DOCUMENT,
+    doc: options.value,
+    extensions: [
+      THEME,
+      // By default a stored CR would be turned into LF.
+      EditorState.lineSeparator.of('\n'),
+      EditorView.clipboardInputFilter.of((text) => text.replaceAll('\r\n', '\n')),
+      EditorState.readOnly.of(options.onChange === undefined),
+      EditorView.lineWrapping,
+      EditorView.contentAttributes.of({ 'aria-label': options.label, tabindex: '0' }),
+      EditorView.updateListener.of(({ docChanged, state }) => docChanged && current().onChange?.(state.doc.toString())),
+      highlightSpecialChars(),
+      history(),
+      options.placeholder ? placeholder(options.placeholder) : [],
+      options.isPlain ? [] : [NOTATION, ISOLATED_STRINGS, autocompletion({ override: [complete], icons: false })],
+      keymap.of([
+        { key: 'Mod-Enter', run: submit },
+        { key: 'Enter', run: () => options.isOneLine === true && submit() },
+        { key: 'Tab', run: acceptCompletion },
+        ...(options.isPlain ? [] : closeBracketsKeymap),
+        ...standardKeymap,
+        ...historyKeymap,
+      ]),
+    ],
+  });
+  if (options.autoFocus) view.focus();
+  return view;
+}

@@ -1,0 +1,166 @@
+// A pipeline with its plan beside it, its result, and what each stage gives on a sample.
+
+import { useState } from 'react';
+import type { StageOutput } from '../../../../shared/contract/mongo/data.ts';
+import { Button } from '../../../components/Button.tsx';
+import { CodeBlock } from '../../../components/Code.tsx';
+import { Disclosure, Panel, Scrollable } from '../../../components/Screen.tsx';
+import { ErrorNote, Notice, Skeleton } from '../../../components/States.tsx';
+import { changeRoute, useRoute } from '../../../route.ts';
+import { call } from '../../../rpc/connection.ts';
+import { useAnswer } from '../../../rpc/use-answer.ts';
+import { useWords } from '../../../words/words.ts';
+import { ChangeDialog } from '../ChangeDialog.tsx';
+import type { FieldName } from '../completions.ts';
+import { Editor } from '../Editor.tsx';
+import { Notation } from '../Notation.tsx';
+import { Results, RunButton } from './Results.tsx';
+import { SavedQueries } from './SavedQueries.tsx';
+import { NO_TEXTS, useDocuments, type CollectionAddress } from './use-documents.ts';
+import en from './en.json';
+
+const EXAMPLE = "[{$match: {status: 'open'}}, {$group: {_id: '$city', total: {$sum: '$total'}}}]";
+
+export function Aggregation({
+  address,
+  fields,
+}: {
+  readonly address: CollectionAddress;
+  readonly fields: readonly FieldName[];
+}) {
+  const t = useWords(en);
+  const [typed, setTyped] = useState(useRoute().parameters['pipeline'] ?? '');
+  const [sampled, setSampled] = useState('');
+  const [isWriting, setIsWriting] = useState(false);
+  const documents = useDocuments(address, null);
+  const query = { ...address, pipeline: sampled, readFrom: 'replica' } as const;
+  const round = String(documents.sent.round);
+  const stages = useAnswer(round, async (signal) => (sampled ? call('mongo.stages', query, { signal }) : null));
+  const plan = useAnswer(round, async (signal) => (sampled ? call('mongo.queryPlan', query, { signal }) : null));
+  const send = (pipeline: string, isWhole: boolean): void => {
+    setSampled(pipeline.trim());
+    documents.run(isWhole && pipeline.trim() ? { ...NO_TEXTS, pipeline } : null);
+    if (pipeline) changeRoute({ pipeline }, true);
+  };
+  const writer = documents.answer.error?.details?.['stage'] ?? stages.data?.find(({ writes }) => writes)?.name;
+  return (
+    <div className="stack gap-14">
+      <div className="grid gap-14 grid-cols-[minmax(0,1fr)] @min-[720px]/screen:grid-cols-[minmax(0,2.4fr)_minmax(0,1fr)]">
+        <Panel className="gap-10">
+          <Editor
+            label={t('pipeline')}
+            value={typed}
+            onChange={setTyped}
+            onSubmit={() => send(typed, true)}
+            fields={fields}
+            placeholder={EXAMPLE}
+            minLines={6}
+          />
+          <div className="row flex-wrap gap-10">
+            <RunButton
+              label={t('run')}
+              isRunning={sampled !== '' && (documents.answer.isAsking || stages.isAsking)}
+              onRun={() => send(typed, true)}
+              onStop={() => send('', false)}
+            />
+            <Button onPress={() => send(typed, false)}>{t('runOnSample')}</Button>
+            <SavedQueries
+              address={address}
+              typed={{ ...NO_TEXTS, pipeline: typed }}
+              isPipeline
+              onChoose={({ pipeline }) => {
+                setTyped(pipeline);
+                send(pipeline, true);
+              }}
+            />
+          </div>
+        </Panel>
+        <Panel title={t('explain')}>
+          {plan.data ? (
+            <div className="stack gap-10">
+              <code dir="ltr" className="wrap-anywhere">
+                {plan.data.steps.join(' → ')}
+              </code>
+              {plan.data.steps.includes('COLLSCAN') && <p className="small">{t('explain.scan')}</p>}
+              <Disclosure summary={t('explain.whole')}>
+                <Editor label="queryPlanner" value={plan.data.text} />
+              </Disclosure>
+            </div>
+          ) : plan.error && stages.data?.every(({ error }) => !error) ? (
+            <ErrorNote error={plan.error} />
+          ) : (
+            <p className="text-muted">{t('explain.none')}</p>
+          )}
+        </Panel>
+      </div>
+      {writer ? (
+        <Notice
+          health="attention"
+          title={t('writes', { stage: String(writer) })}
+          action={<Button onPress={() => setIsWriting(true)}>{t('writes.plan')}</Button>}
+        />
+      ) : (
+        documents.sent.texts && (
+          <Panel title={t('result')} className="gap-12 [&>header]:mb-0">
+            <Results documents={documents} idle="" />
+          </Panel>
+        )
+      )}
+      {sampled && !(stages.error && documents.answer.error) && (
+        <Panel title={t('stages')} aside={t('stages.sample')}>
+          {stages.error ? (
+            <ErrorNote error={stages.error} />
+          ) : stages.data ? (
+            <ol className="stack gap-14 m-0 p-0 list-none">
+              {stages.data.map((stage, index) => (
+                <Stage key={index} stage={stage} position={index + 1} />
+              ))}
+            </ol>
+          ) : (
+            <Skeleton lines={4} height={18} />
+          )}
+        </Panel>
+      )}
+      {isWriting && (
+        <ChangeDialog
+          title={t('title.aggregate')}
+          runbookId="mongo.aggregate"
+          parameters={{ namespace: address.namespace, pipeline: typed }}
+          action={t('write')}
+          hasDraft={false}
+          onClose={() => setIsWriting(false)}
+        />
+      )}
+    </div>
+  );
+}
+
+function Stage({
+  stage: { name, text, writes, documents, error },
+  position,
+}: {
+  readonly stage: StageOutput;
+  readonly position: number;
+}) {
+  const t = useWords(en);
+  return (
+    <li className="stack gap-6">
+      <code dir="ltr" className="truncate font-semibold">
+        {position}. <Notation text={text} />
+      </code>
+      {error ? (
+        <ErrorNote error={error} />
+      ) : documents.length === 0 ? (
+        <p className="text-muted">{t(writes ? 'stages.writes' : 'stages.none')}</p>
+      ) : (
+        <Scrollable label={`${position}. ${name}`} dir="ltr" className="grid grid-cols-3 gap-8 max-h-180 overflow-auto">
+          {documents.map((document, index) => (
+            <CodeBlock key={index}>
+              <Notation text={document} />
+            </CodeBlock>
+          ))}
+        </Scrollable>
+      )}
+    </li>
+  );
+}

@@ -1,0 +1,163 @@
+// The forms that insert, edit, update and delete documents.
+
+import { useState } from 'react';
+import { Button, ButtonLink } from '../../../components/Button.tsx';
+import { Segmented } from '../../../components/Field.tsx';
+import { ErrorNote, Notice, Skeleton } from '../../../components/States.tsx';
+import { href } from '../../../route.ts';
+import { call } from '../../../rpc/connection.ts';
+import { useAnswer } from '../../../rpc/use-answer.ts';
+import { useWords } from '../../../words/words.ts';
+import { ValueHistory } from '../../backups/history/ValueHistory.tsx';
+import { ChangeDialog, type Closing } from '../ChangeDialog.tsx';
+import type { FieldName } from '../completions.ts';
+import { Editor } from '../Editor.tsx';
+import type { CollectionAddress } from './use-documents.ts';
+import en from './en.json';
+
+interface OfCollection extends Closing {
+  readonly address: CollectionAddress;
+  readonly fields: readonly FieldName[];
+}
+
+const TABS = ['document', 'history', 'delete'] as const;
+
+/** It reads the document anew from the primary: the list may show only some fields, or come from a lagging secondary. */
+export function DocumentDialog({ address, fields, id, onClose }: OfCollection & { readonly id: string }) {
+  const t = useWords(en);
+  const { namespace } = address;
+  const [tab, setTab] = useState<(typeof TABS)[number]>('document');
+  const [text, setText] = useState<string>();
+  const {
+    data: page,
+    error,
+    ask,
+  } = useAnswer(id, (signal) =>
+    call('mongo.documents', { ...address, filter: `{_id: {$eq: ${id}}}`, limit: 1 }, { signal }),
+  );
+  const document = page?.documents[0];
+  const isDeletion = tab === 'delete';
+  const change = isDeletion ? {} : tab === 'document' && text !== undefined && { document: text };
+  return (
+    <ChangeDialog
+      title={t('title.document', { id, namespace })}
+      runbookId={isDeletion ? 'mongo.delete-documents' : 'mongo.edit-document'}
+      parameters={document && change ? { namespace, id, expected: document.version, ...change } : null}
+      action={t(isDeletion ? 'delete' : 'save')}
+      isDeletion={isDeletion}
+      hasDraft={text !== undefined}
+      onClose={onClose}
+      onReload={() => {
+        setText(undefined);
+        ask();
+      }}
+    >
+      <div>
+        <Segmented
+          label={t('view')}
+          value={tab}
+          onChange={setTab}
+          choices={TABS.map((value) => ({ value, label: t(`tab.${value}`) }))}
+        />
+      </div>
+      {tab === 'history' ? (
+        <ValueHistory of={{ collection: namespace, id }} />
+      ) : error ? (
+        <ErrorNote error={error} />
+      ) : page === undefined ? (
+        <Skeleton lines={8} height={18} />
+      ) : document === undefined ? (
+        <p className="text-muted">{t('gone')}</p>
+      ) : isDeletion ? null : document.shellText === null ? (
+        <Notice
+          title={t('tooLarge', { id })}
+          action={
+            <ButtonLink href={href('runbooks', 'mongo.edit-document', { namespace, id })}>{t('editFields')}</ButtonLink>
+          }
+        />
+      ) : (
+        <Editor
+          key={document.version}
+          label={t('tab.document')}
+          value={text ?? document.shellText}
+          onChange={(typed) => setText(typed === document.shellText ? undefined : typed)}
+          fields={fields}
+          autoFocus
+        />
+      )}
+    </ChangeDialog>
+  );
+}
+
+export function InsertDialog({ address: { namespace }, fields, onClose }: OfCollection) {
+  const t = useWords(en);
+  const [document, setDocument] = useState('');
+  return (
+    <ChangeDialog
+      title={t('title.insert', { namespace })}
+      runbookId="mongo.insert-document"
+      parameters={document.trim() ? { namespace, document } : null}
+      action={t('insert')}
+      onClose={onClose}
+    >
+      <Editor
+        label={t('tab.document')}
+        value={document}
+        onChange={setDocument}
+        fields={fields}
+        placeholder="{status: 'open', at: new Date()}"
+        minLines={8}
+        autoFocus
+      />
+    </ChangeDialog>
+  );
+}
+
+/** Its plan counts documents, so it is made on request and not while typing. */
+export function BulkDialog({
+  address: { namespace },
+  fields,
+  kind,
+  filter,
+  onClose,
+}: OfCollection & { readonly kind: 'update' | 'delete'; readonly filter: string }) {
+  const t = useWords(en);
+  const isDeletion = kind === 'delete';
+  const [typed, setTyped] = useState({ filter, update: '', isSent: isDeletion && filter.trim() !== '' });
+  const send = (): void => setTyped({ ...typed, isSent: true });
+  const bound = (name: 'filter' | 'update') => ({
+    value: typed[name],
+    onChange: (value: string) => setTyped({ ...typed, [name]: value, isSent: false }),
+    onSubmit: send,
+    fields,
+  });
+  return (
+    <ChangeDialog
+      title={t(`title.${kind}`, { namespace })}
+      runbookId={`mongo.${kind}-documents`}
+      parameters={
+        typed.isSent ? { namespace, filter: typed.filter || ' ', ...(!isDeletion && { update: typed.update }) } : null
+      }
+      action={t(kind)}
+      isDeletion={isDeletion}
+      hasDraft={typed.update !== '' || typed.filter !== filter}
+      onClose={onClose}
+    >
+      <Editor label={t('find.filter')} {...bound('filter')} placeholder="{status: 'open'}" isOneLine />
+      {!isDeletion && (
+        <Editor
+          label={t('updateText')}
+          {...bound('update')}
+          placeholder="{$set: {status: 'closed'}}"
+          minLines={3}
+          autoFocus
+        />
+      )}
+      {!typed.isSent && (
+        <div>
+          <Button onPress={send}>{t('preview')}</Button>
+        </div>
+      )}
+    </ChangeDialog>
+  );
+}

@@ -1,0 +1,99 @@
+// Finds documents as in mongosh, and changes them. What is typed is looked for when it is sent, not while it is typed: a search may read a
+// whole collection.
+
+import { useState } from 'react';
+import { MenuButton } from '../../../components/Menu.tsx';
+import { Panel } from '../../../components/Screen.tsx';
+import { changeRoute, useRoute } from '../../../route.ts';
+import { useWords } from '../../../words/words.ts';
+import type { FieldName } from '../completions.ts';
+import { Editor } from '../Editor.tsx';
+import { BulkDialog, DocumentDialog, InsertDialog } from './DocumentDialogs.tsx';
+import { ImportDialog } from './ImportDialog.tsx';
+import { Results, RunButton } from './Results.tsx';
+import { SavedQueries } from './SavedQueries.tsx';
+import { NO_TEXTS, useDocuments, type CollectionAddress, type QueryTexts } from './use-documents.ts';
+import en from './en.json';
+
+const CHANGES = ['insert', 'import', 'update', 'delete'] as const;
+const SHAPE = /^(\{.*?\})(?: sort (\{.*?\}))?(?: collation .*| [^{}]*)?$/;
+const EXAMPLES = { filter: "{status: 'open'}", sort: '{at: -1}', fields: '{status: 1}' };
+
+export function DocumentFinder({
+  address,
+  fields,
+}: {
+  readonly address: CollectionAddress;
+  readonly fields: readonly FieldName[];
+}) {
+  const t = useWords(en);
+  const { filter = '', sort = '', fields: projection = '', shape, id } = useRoute().parameters;
+  const linked = { ...NO_TEXTS, filter, sort, fields: projection };
+  // The shape of a slow query has `?` for its values, and is not sent until they are filled in.
+  const [, shapeFilter = filter, shapeSort = sort] = SHAPE.exec(shape ?? '') ?? [];
+  const [typed, setTyped] = useState({ ...linked, filter: shapeFilter, sort: shapeSort });
+  const documents = useDocuments(address, shape === undefined ? linked : null);
+  const [shown, setShown] = useState(JSON.stringify(linked));
+  if (shown !== JSON.stringify(linked)) {
+    setShown(JSON.stringify(linked));
+    setTyped(linked);
+    documents.run(linked);
+  }
+  const [dialog, setDialog] = useState<(typeof CHANGES)[number]>();
+  const run = (texts: QueryTexts): void => {
+    setTyped(texts);
+    if (texts.filter === filter && texts.sort === sort && texts.fields === projection) documents.run(texts);
+    changeRoute({
+      filter: texts.filter || undefined,
+      sort: texts.sort || undefined,
+      fields: texts.fields || undefined,
+      shape: undefined,
+    });
+  };
+  const close = (hasRun: boolean): void => {
+    setDialog(undefined);
+    changeRoute({ id: undefined }, true);
+    // A secondary may not have the change yet.
+    if (hasRun) documents.change({ readFrom: 'primary', round: documents.sent.round + 1 });
+  };
+  const common = { address, fields, onClose: close };
+  return (
+    <Panel className="gap-12">
+      <div className="flex flex-wrap items-end gap-10">
+        {(['filter', 'sort', 'fields'] as const).map((name) => (
+          <div key={name} className={name === 'filter' ? 'flex-[3_1_260px] min-w-0' : 'flex-[1_1_130px] min-w-0'}>
+            <Editor
+              label={t(`find.${name}`)}
+              value={typed[name]}
+              onChange={(value) => setTyped((before) => ({ ...before, [name]: value }))}
+              onSubmit={() => run(typed)}
+              placeholder={EXAMPLES[name]}
+              fields={fields}
+              isOneLine
+            />
+          </div>
+        ))}
+        <RunButton
+          label={t('find')}
+          isRunning={documents.answer.isAsking}
+          onRun={() => run(typed)}
+          onStop={() => documents.run(null)}
+        />
+        <SavedQueries address={address} typed={typed} isPipeline={false} onChoose={run} />
+        <MenuButton
+          label={t('change')}
+          actions={CHANGES.map((name) => ({ id: name, label: t(`change.${name}`), onAction: () => setDialog(name) }))}
+        />
+      </div>
+      <Results
+        documents={documents}
+        idle={t(shape === undefined ? 'stopped' : 'find.shape')}
+        onOpen={(opened) => changeRoute({ id: opened }, true)}
+      />
+      {id !== undefined && <DocumentDialog key={id} {...common} id={id} />}
+      {dialog === 'insert' && <InsertDialog {...common} />}
+      {dialog === 'import' && <ImportDialog namespace={address.namespace} onClose={close} />}
+      {(dialog === 'update' || dialog === 'delete') && <BulkDialog {...common} kind={dialog} filter={typed.filter} />}
+    </Panel>
+  );
+}

@@ -1,0 +1,65 @@
+// Saves the whole result of a query, not only the page that is shown.
+
+import { useEffect, useState } from 'react';
+import type { RequestOf } from '../../../../shared/contract/index.ts';
+import type { ExportFormat, ExportSummary } from '../../../../shared/contract/mongo/data.ts';
+import { chunksOf, exportWarnings } from '../../../../shared/views/mongo/export.ts';
+import { CSV_BOM } from '../../../../shared/writers/csv.ts';
+import { Button } from '../../../components/Button.tsx';
+import { MenuButton } from '../../../components/Menu.tsx';
+import { showErrorToast, showToast } from '../../../components/toasts.ts';
+import { call } from '../../../rpc/connection.ts';
+import { useViewWords } from '../../../views/view-words.ts';
+import { useWords } from '../../../words/words.ts';
+import { saveBlob } from '../../run/save-document.ts';
+import en from './en.json';
+
+/** A download is put together before it is saved. The command line has no limit. */
+const MAX_SAVED = 100_000;
+
+export function ExportButton({ query }: { readonly query: RequestOf<'mongo.queryPlan'> }) {
+  const t = useWords(en);
+  const say = useViewWords();
+  const [running, setRunning] = useState<AbortController>();
+  useEffect(() => () => running?.abort(), [running]);
+  const save = async (format: ExportFormat): Promise<void> => {
+    const abort = new AbortController();
+    setRunning(abort);
+    try {
+      const id = await call('mongo.export', { ...query, format, limit: MAX_SAVED });
+      const opened = {
+        next: () => call('mongo.exportNext', id, { signal: abort.signal }),
+        close: () => call('mongo.exportClose', id),
+      };
+      // A browser may keep a blob on disk, which it does not do for a string.
+      const parts = format === 'csv' ? [new Blob([CSV_BOM])] : [];
+      let warnings: readonly string[] = [];
+      const onChunk = (summary: ExportSummary): void => {
+        warnings = [
+          ...exportWarnings(summary).map(say),
+          ...(summary.hasMore ? [t('export.part', { max: MAX_SAVED })] : []),
+        ];
+      };
+      for await (const text of chunksOf(opened, onChunk)) parts.push(new Blob([text]));
+      for (const text of warnings) showToast({ health: 'attention', text });
+      saveBlob(
+        new Blob(parts, { type: format === 'csv' ? 'text/csv' : 'application/jsonl' }),
+        `${query.namespace}.${format}`,
+      );
+    } catch (error) {
+      if (!abort.signal.aborted) showErrorToast(error);
+    }
+    setRunning(undefined);
+  };
+  if (running) return <Button onPress={() => running.abort()}>{t('export.stop')}</Button>;
+  return (
+    <MenuButton
+      label={t('export')}
+      actions={(['jsonl', 'csv'] as const).map((id) => ({
+        id,
+        label: t(`export.${id}`),
+        onAction: () => void save(id),
+      }))}
+    />
+  );
+}

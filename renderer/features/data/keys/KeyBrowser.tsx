@@ -1,0 +1,209 @@
+// The keys as a tree, and beside it the open key or the analysis of memory. The address knows the search and the key.
+
+import { useMemo, useState, type ReactNode } from 'react';
+import { Search, X } from 'lucide-react';
+import type { RequestOf } from '../../../../shared/contract/index.ts';
+import type { ListedKey } from '../../../../shared/contract/redis/insight.ts';
+import { KEY_TYPES, typeLabel } from '../../../../shared/model/key-types.ts';
+import { someOf } from '../../../../shared/text.ts';
+import { Button } from '../../../components/Button.tsx';
+import { SelectField, TextField } from '../../../components/Field.tsx';
+import { Panel } from '../../../components/Screen.tsx';
+import { ErrorNote, Notice } from '../../../components/States.tsx';
+import { showToast } from '../../../components/toasts.ts';
+import { changeRoute, useRoute } from '../../../route.ts';
+import { formatNumber } from '../../../words/format.ts';
+import { sayError, useWords } from '../../../words/words.ts';
+import { VirtualTree } from '../VirtualTree.tsx';
+import { AddDialog } from './KeyDialogs.tsx';
+import { foldersToOpen, keyTree, literalPattern } from './key-tree.ts';
+import { KeyPanel } from './KeyPanel.tsx';
+import { MAX_KEYS, useKeyList } from './use-key-list.ts';
+import en from './en.json';
+
+const ANY = 'any';
+const FEW_KEYS = 30;
+
+interface KeyBrowserProps {
+  readonly profileId: string;
+  readonly database: number;
+  readonly analysis: ReactNode;
+}
+
+export function KeyBrowser({ profileId, database, analysis }: KeyBrowserProps) {
+  const t = useWords(en);
+  const { pattern = '', type = '', slot, key } = useRoute().parameters;
+  const [draft, setDraft] = useState({ pattern, text: pattern });
+  if (draft.pattern !== pattern) setDraft({ pattern, text: pattern });
+  const [separator, setSeparator] = useState(':');
+  const [isCreating, setIsCreating] = useState(false);
+  const [round, setRound] = useState(0);
+  const [deleted, setDeleted] = useState<readonly string[]>([]);
+  const search = { profileId, database, type, slot: slot === undefined ? null : Number(slot) };
+  const searchFor = (parameters: Parameters<typeof changeRoute>[0]): void => {
+    changeRoute(parameters);
+    setRound(round + 1);
+    setDeleted([]);
+  };
+  return (
+    <>
+      <form
+        className="flex flex-wrap items-end gap-10"
+        onSubmit={(event) => {
+          event.preventDefault();
+          searchFor({ pattern: draft.text || undefined });
+        }}
+      >
+        <div className="flex-[1_1_240px]">
+          <TextField
+            label={t('search.pattern')}
+            value={draft.text}
+            onChange={(text) => setDraft({ pattern, text })}
+            placeholder="cart:*"
+            code
+          />
+        </div>
+        <div className="w-130">
+          <SelectField
+            label={t('type')}
+            value={type || ANY}
+            onChange={(next) => searchFor({ pattern: draft.text || undefined, type: next === ANY ? undefined : next })}
+            choices={[
+              { value: ANY, label: t('search.anyType') },
+              ...KEY_TYPES.map((value) => ({ value, label: typeLabel(value) })),
+            ]}
+          />
+        </div>
+        <div className="w-70">
+          <TextField label={t('search.separator')} value={separator} onChange={setSeparator} code />
+        </div>
+        {slot !== undefined && (
+          <Button onPress={() => changeRoute({ slot: undefined })}>
+            {t('search.slot', { slot })} <X size={13} aria-hidden />
+          </Button>
+        )}
+        <Button type="submit" kind="primary">
+          {t('search')}
+        </Button>
+        <Button onPress={() => setIsCreating(true)}>{t('create')}</Button>
+      </form>
+      <div className="grid items-start gap-14 grid-cols-[minmax(0,1fr)] @min-[720px]/screen:grid-cols-[minmax(270px,1fr)_minmax(0,2.3fr)]">
+        <FoundKeys
+          key={JSON.stringify([pattern, search, round])}
+          typed={pattern}
+          search={search}
+          separator={separator}
+          current={key}
+          deleted={deleted}
+        />
+        <div className="stack gap-14 min-w-0">
+          {key === undefined ? (
+            analysis
+          ) : (
+            <KeyPanel
+              key={`${key} ${round}`}
+              address={{ profileId, database, key }}
+              onDeleted={() => setDeleted([...deleted, key])}
+            />
+          )}
+        </div>
+      </div>
+      {isCreating && (
+        <AddDialog
+          database={database}
+          onClose={(hasRun, name) => {
+            setIsCreating(false);
+            if (hasRun) searchFor({ pattern: name, type: undefined, slot: undefined, key: undefined });
+          }}
+        />
+      )}
+    </>
+  );
+}
+
+interface FoundKeysProps {
+  readonly typed: string;
+  readonly search: RequestOf<'redis.keys'>;
+  readonly separator: string;
+  /** Names in base64. */
+  readonly current: string | undefined;
+  readonly deleted: readonly string[];
+}
+
+function FoundKeys({ typed, search, separator, current, deleted }: FoundKeysProps) {
+  const t = useWords(en);
+  const open = ({ key }: ListedKey, isReplacing = false): void =>
+    key.base64 === null
+      ? showToast({ health: 'attention', text: t('list.longName') })
+      : changeRoute({ key: key.base64 }, isReplacing);
+  const {
+    keys: found,
+    next,
+    scanned,
+    unread,
+    error,
+    isScanning,
+    setScanning,
+  } = useKeyList(typed, search, (exact) => open(exact, true));
+  const keys = useMemo(() => found.filter(({ key }) => !deleted.includes(key.base64!)), [found, deleted]);
+  const nodes = useMemo(() => keyTree(keys, separator), [keys, separator]);
+  const isFull = next !== null && keys.length >= MAX_KEYS;
+  const state = isFull
+    ? 'full'
+    : next === null && unread.length === 0
+      ? 'all'
+      : next === '' && keys.length > 0
+        ? 'exact'
+        : 'part';
+  return (
+    <Panel className="gap-8 p-10! @min-[720px]/screen:sticky top-14 h-[max(340px,calc(100vh-290px))]">
+      <div className="row justify-between gap-8 min-h-34 ps-6">
+        <p className="small" aria-live={isScanning ? 'off' : 'polite'}>
+          {t(`list.${state}`, { keys: keys.length, scanned: Math.max(scanned, keys.length) })}
+        </p>
+        {next !== null && !isFull && (
+          <Button onPress={() => setScanning(!isScanning)}>{t(isScanning ? 'list.stop' : 'list.more')}</Button>
+        )}
+      </div>
+      {error && !isScanning && <ErrorNote error={error} />}
+      {unread[0] && (
+        <Notice health="critical" title={t('list.unread', { servers: someOf(unread.map(({ server }) => server)) })}>
+          {sayError(unread[0].error).message}
+        </Notice>
+      )}
+      {keys.length > 0 && (
+        <VirtualTree
+          label={t('list')}
+          nodes={nodes}
+          initiallyOpen={foldersToOpen(nodes, keys.length <= FEW_KEYS)}
+          currentId={`key ${current}`}
+          className="flex-1 min-h-0"
+          onOpenLeaf={(node) => open(node.keys[0]!)}
+        >
+          {({ label, prefix, keys: inside, children }) => (
+            <>
+              <code dir="ltr" className="truncate me-auto rtl:me-0 rtl:ms-auto" title={label}>
+                {label}
+              </code>
+              {children && (
+                <span className="opacity-0 group-hover:opacity-100 group-focus-within:opacity-100">
+                  <Button
+                    kind="quiet"
+                    icon
+                    aria-label={t('list.within', { prefix })}
+                    onPress={() => changeRoute({ pattern: `${literalPattern(prefix)}*` })}
+                  >
+                    <Search size={13} aria-hidden />
+                  </Button>
+                </span>
+              )}
+              <bdi className="small flex-none">
+                {children ? `${formatNumber(inside.length)}${state === 'all' ? '' : '+'}` : typeLabel(inside[0]!.type)}
+              </bdi>
+            </>
+          )}
+        </VirtualTree>
+      )}
+    </Panel>
+  );
+}

@@ -1,0 +1,178 @@
+// What a key holds: one decoded value, a page of elements, or the consumer groups of a stream.
+
+import { useState } from 'react';
+import { Eye, Pencil, Trash2 } from 'lucide-react';
+import type { ReadFrom } from '../../../../shared/contract/define.ts';
+import type { DecodedValue } from '../../../../shared/contract/redis/browse.ts';
+import type { KeyDetails, KeyElement } from '../../../../shared/contract/redis/insight.ts';
+import { MAX_VALUE_BYTES } from '../../../../shared/model/key-types.ts';
+import {
+  CONSUMER_COLUMNS,
+  GROUP_COLUMNS,
+  PENDING_COLUMNS,
+  rowsOfGroups,
+} from '../../../../shared/views/redis/browse.ts';
+import type { NamedColumn, ViewKey } from '../../../../shared/views/view.ts';
+import { Button, CopyButton } from '../../../components/Button.tsx';
+import { DataTable, type Column } from '../../../components/DataTable.tsx';
+import { CheckField } from '../../../components/Field.tsx';
+import { ErrorNote, Skeleton } from '../../../components/States.tsx';
+import { call } from '../../../rpc/connection.ts';
+import { useAnswer } from '../../../rpc/use-answer.ts';
+import { useViewWords } from '../../../views/view-words.ts';
+import { ViewTable } from '../../../views/ViewTable.tsx';
+import { useWords } from '../../../words/words.ts';
+import { Editor } from '../Editor.tsx';
+import en from './en.json';
+
+export interface KeyAddress {
+  readonly profileId: string;
+  readonly database: number;
+  /** In base64. */
+  readonly key: string;
+}
+
+type Word = keyof typeof en;
+
+/** What the two columns of each type are called. */
+export const ELEMENT_WORDS: Readonly<Record<string, { readonly name?: Word; readonly value: Word }>> = {
+  hash: { name: 'field', value: 'value' },
+  list: { name: 'index', value: 'value' },
+  array: { name: 'index', value: 'value' },
+  set: { value: 'member' },
+  zset: { name: 'score', value: 'member' },
+  stream: { name: 'id', value: 'entry' },
+};
+
+const FORMAT_NAMES = { text: '', json: 'JSON', 'json-verbatim': 'JSON', msgpack: 'MessagePack', hex: 'hex' };
+
+interface ValueEditorProps {
+  readonly label: string;
+  readonly value: DecodedValue;
+  readonly onChange?: ((text: string) => void) | undefined;
+}
+
+export function ValueEditor({ label, value: { format, compression, text, isOverLimit }, onChange }: ValueEditorProps) {
+  const t = useWords(en);
+  const names = [label, FORMAT_NAMES[format], compression === 'none' ? '' : compression];
+  return (
+    <>
+      <Editor
+        label={names.filter(Boolean).join(' · ')}
+        value={text}
+        onChange={onChange}
+        isPlain={format === 'text' || format === 'hex'}
+        autoFocus={onChange !== undefined}
+      />
+      {isOverLimit && <p className="small">{t('value.overLimit', { maxBytes: MAX_VALUE_BYTES })}</p>}
+    </>
+  );
+}
+
+interface SingleValueProps {
+  readonly address: KeyAddress;
+  readonly readFrom: ReadFrom;
+  /** The value is read again when it changes. */
+  readonly round: number;
+  readonly onEdit: () => void;
+}
+
+export function SingleValue({ address, readFrom, round, onEdit }: SingleValueProps) {
+  const t = useWords(en);
+  const [hex, setHex] = useState(false);
+  const { data, error } = useAnswer(
+    address.key,
+    (signal) => call('redis.value', { ...address, hex, readFrom }, { signal }),
+    `${hex} ${round}`,
+  );
+  if (error) return <ErrorNote error={error} />;
+  if (data === undefined) return <Skeleton lines={4} height={18} />;
+  if (data === null) return <p className="text-muted">{t('key.goneText')}</p>;
+  return (
+    <>
+      <ValueEditor label={t('value')} value={data} />
+      <div className="row gap-10">
+        <Button onPress={onEdit}>{t('value.edit')}</Button>
+        <CopyButton text={data.text} kind="quiet" />
+        <CheckField label={t('value.hex')} isSelected={hex} onChange={setHex} />
+      </div>
+    </>
+  );
+}
+
+interface ElementsProps {
+  readonly details: KeyDetails;
+  readonly onEdit: (action: 'set' | 'remove', element: string) => void;
+}
+
+export function Elements({ details: { type, elements, next }, onEdit }: ElementsProps) {
+  const t = useWords(en);
+  if (elements.length === 0) return <p className="text-muted">{t(next === null ? 'page.none' : 'page.noneYet')}</p>;
+  const columns = (['name', 'value'] as const).flatMap((id): Column<KeyElement>[] => {
+    const word = ELEMENT_WORDS[type]?.[id];
+    const cell = (row: KeyElement) => (
+      <code
+        dir="ltr"
+        className={`line-clamp-3 whitespace-pre-wrap wrap-anywhere rtl:text-end ${id === 'name' ? 'w-max max-w-260' : ''}`}
+      >
+        {row[id]}
+      </code>
+    );
+    return word ? [{ id, header: t(word), cell }] : [];
+  });
+  const Icon = type === 'stream' ? Eye : Pencil;
+  const actions = ({ element }: KeyElement) =>
+    element !== null && (
+      <span className="row justify-end -my-4">
+        <Button
+          kind="quiet"
+          icon
+          aria-label={t(type === 'stream' ? 'element.view' : 'element.edit', { element })}
+          onPress={() => onEdit('set', element)}
+        >
+          <Icon size={14} aria-hidden />
+        </Button>
+        <Button
+          kind="quiet"
+          icon
+          aria-label={t('element.remove', { element })}
+          onPress={() => onEdit('remove', element)}
+        >
+          <Trash2 size={14} aria-hidden />
+        </Button>
+      </span>
+    );
+  return (
+    <DataTable
+      caption={t('tab.value')}
+      columns={[
+        ...columns,
+        { id: 'actions', header: <span className="sr-only">{t('actions')}</span>, cell: actions, width: '80px' },
+      ]}
+      rows={elements}
+      rowKey={(row) => String(elements.indexOf(row))}
+    />
+  );
+}
+
+export function ConsumerGroups({ address }: { readonly address: KeyAddress }) {
+  const say = useViewWords();
+  const { data: groups, error } = useAnswer(address.key, (signal) => call('redis.consumerGroups', address, { signal }));
+  if (error) return <ErrorNote error={error} />;
+  if (groups === undefined) return <Skeleton lines={4} height={18} />;
+  if (groups.length === 0) return <p className="text-muted">{say('stream.noGroups')}</p>;
+  const table = <Row extends object>(title: ViewKey, columns: readonly NamedColumn<Row>[], rows: readonly Row[]) =>
+    rows.length > 0 && (
+      <div className="stack gap-6">
+        <h3 className="text-body font-semibold">{say(title)}</h3>
+        <ViewTable title={title} columns={columns} rows={rows} rowKey={(row) => String(rows.indexOf(row))} />
+      </div>
+    );
+  return (
+    <>
+      {table('stream.groups', GROUP_COLUMNS, groups)}
+      {table('stream.busiest', CONSUMER_COLUMNS, rowsOfGroups(groups, 'consumers'))}
+      {table('stream.oldest', PENDING_COLUMNS, rowsOfGroups(groups, 'oldestPending'))}
+    </>
+  );
+}

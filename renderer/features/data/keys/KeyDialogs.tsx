@@ -1,0 +1,229 @@
+// The forms of the runbook `redis.edit-key`.
+
+import { useState } from 'react';
+import type { KeyDetails } from '../../../../shared/contract/redis/insight.ts';
+import { JSON_TYPE, KEY_TYPES, typeLabel } from '../../../../shared/model/key-types.ts';
+import { CheckField, Segmented, SelectField, TextField } from '../../../components/Field.tsx';
+import { ErrorNote, Skeleton } from '../../../components/States.tsx';
+import { call } from '../../../rpc/connection.ts';
+import { useAnswer } from '../../../rpc/use-answer.ts';
+import { useWords } from '../../../words/words.ts';
+import { ChangeDialog, type Closing } from '../ChangeDialog.tsx';
+import { Editor } from '../Editor.tsx';
+import { ELEMENT_WORDS, ValueEditor, type KeyAddress } from './KeyContent.tsx';
+import en from './en.json';
+
+const RUNBOOK = 'redis.edit-key';
+
+interface ElementEdit {
+  readonly action: 'set' | 'remove';
+  /** Empty for a key that is one value. */
+  readonly element: string;
+}
+
+export type KeyEdit = ElementEdit | { readonly action: 'add' | 'expire' | 'delete' };
+
+interface OfKey extends Closing {
+  readonly address: KeyAddress;
+  readonly details: KeyDetails;
+}
+
+const parametersOf = ({ name, database }: KeyDetails) => ({ key: name, database: String(database) });
+
+export function KeyEditDialog({ edit, ...props }: OfKey & { readonly edit: KeyEdit }) {
+  const t = useWords(en);
+  const { details, onClose } = props;
+  if ('element' in edit) return <ValueDialog {...props} {...edit} />;
+  if (edit.action === 'add') return <AddDialog database={details.database} details={details} onClose={onClose} />;
+  if (edit.action === 'expire') return <ExpiryDialog {...props} />;
+  const parameters = { ...parametersOf(details), action: 'delete', expected: details.version };
+  return (
+    <ChangeDialog
+      title={t('element.remove', { element: details.key.text })}
+      runbookId={RUNBOOK}
+      parameters={parameters}
+      action={t('delete')}
+      isDeletion
+      onClose={onClose}
+    />
+  );
+}
+
+/** It reads the value from the primary, so that a lagging replica cannot make the edit fail. */
+function ValueDialog({ address, details, action, element, onClose }: OfKey & ElementEdit) {
+  const t = useWords(en);
+  const { type } = details;
+  const [hex, setHex] = useState(false);
+  const [part, setPart] = useState<'set' | 'rename'>('set');
+  const [text, setText] = useState<string>();
+  const [name, setName] = useState(element);
+  const { data, error, ask } = useAnswer(String(hex), (signal) =>
+    call('redis.value', { ...address, element, hex, readFrom: 'primary' }, { signal }),
+  );
+  const isEdited = text !== undefined && text !== data?.text;
+  const change =
+    action === 'remove'
+      ? { action }
+      : part === 'rename'
+        ? name !== element && name !== '' && { action: part, value: name }
+        : data && isEdited && { action, value: text, format: data.format, compression: data.compression };
+  const label = t(type === 'zset' ? 'score' : (ELEMENT_WORDS[type]?.value ?? 'value'));
+  const nameLabel = t(type === 'hash' ? 'fieldName' : 'member');
+  return (
+    <ChangeDialog
+      title={
+        element === ''
+          ? t('element.edit', { element: details.key.text })
+          : t(`title.${action}`, { element: element.slice(0, 60), key: details.key.text })
+      }
+      runbookId={RUNBOOK}
+      parameters={data && change ? { ...parametersOf(details), element, expected: data.version, ...change } : null}
+      action={t(action === 'remove' ? 'delete' : 'save')}
+      isDeletion={action === 'remove'}
+      onClose={(hasRun) => onClose(hasRun || data === null)}
+      onReload={() => {
+        setText(undefined);
+        ask();
+      }}
+    >
+      {action === 'set' && (type === 'hash' || type === 'zset') ? (
+        <div>
+          <Segmented
+            label={t('value.part')}
+            value={part}
+            onChange={setPart}
+            choices={[
+              { value: 'set', label },
+              { value: 'rename', label: nameLabel },
+            ]}
+          />
+        </div>
+      ) : null}
+      {error ? (
+        <ErrorNote error={error} />
+      ) : data === undefined ? (
+        <Skeleton lines={2} height={24} />
+      ) : data === null ? (
+        <p className="text-muted">{t('key.goneText')}</p>
+      ) : action === 'remove' ? null : part === 'rename' ? (
+        <TextField label={nameLabel} value={name} onChange={setName} code />
+      ) : (
+        <>
+          <ValueEditor
+            key={data.version}
+            label={label}
+            value={{ ...data, text: text ?? data.text }}
+            onChange={data.isEditable ? (typed) => setText(typed === data.text ? undefined : typed) : undefined}
+          />
+          {!data.isEditable && <p className="small">{t(type === 'stream' ? 'value.immutable' : 'value.onlyHex')}</p>}
+          {!['stream', 'zset', JSON_TYPE].includes(type) && (
+            <CheckField label={t('value.hex')} isSelected={hex} isDisabled={isEdited} onChange={setHex} />
+          )}
+        </>
+      )}
+    </ChangeDialog>
+  );
+}
+
+function ExpiryDialog({ details, onClose }: OfKey) {
+  const t = useWords(en);
+  const [ttl, setTtl] = useState('');
+  const [isPersistent, setPersistent] = useState(false);
+  const change = isPersistent ? { action: 'persist' } : ttl !== '' && { action: 'expire', ttl };
+  return (
+    <ChangeDialog
+      title={t('title.expire', { key: details.key.text })}
+      runbookId={RUNBOOK}
+      parameters={change ? { ...parametersOf(details), ...change } : null}
+      action={t('save')}
+      onClose={onClose}
+    >
+      <TextField
+        label={t('ttl')}
+        value={ttl}
+        onChange={setTtl}
+        placeholder="30 min"
+        isDisabled={isPersistent}
+        autoFocus
+        code
+      />
+      {details.ttlMs !== null && (
+        <CheckField label={t('ttl.never')} isSelected={isPersistent} onChange={setPersistent} />
+      )}
+    </ChangeDialog>
+  );
+}
+
+interface AddDialogProps {
+  readonly database: number;
+  /** Without it, a key is created with this first element. */
+  readonly details?: KeyDetails;
+  readonly onClose: (hasRun: boolean, name: string) => void;
+}
+
+export function AddDialog({ database, details, onClose }: AddDialogProps) {
+  const t = useWords(en);
+  const [typed, setTyped] = useState({
+    key: details?.name ?? '',
+    type: details?.type ?? 'string',
+    element: '',
+    value: '',
+    ttl: '',
+    format: 'auto',
+  });
+  const bound = (name: keyof typeof typed) => ({
+    value: typed[name],
+    onChange: (value: string) => setTyped((before) => ({ ...before, [name]: value })),
+  });
+  const { key, type, element, value } = typed;
+  const elementWord =
+    type === 'zset' ? 'member' : type === 'hash' || type === 'array' ? ELEMENT_WORDS[type]!.name : undefined;
+  const takesBytes = !['stream', 'zset', JSON_TYPE].includes(type);
+  const isReady =
+    key !== '' && (elementWord ? element !== '' && (takesBytes || value !== '') : value !== '' || type === 'string');
+  const parameters = {
+    ...typed,
+    element: elementWord ? element : '',
+    format: takesBytes ? typed.format : 'auto',
+    action: details ? 'add' : 'create',
+    database: String(database),
+  };
+  return (
+    <ChangeDialog
+      title={details ? t('title.add', { key: details.key.text }) : t('title.create')}
+      runbookId={RUNBOOK}
+      parameters={isReady ? parameters : null}
+      action={t('save')}
+      onClose={(hasRun) => onClose(hasRun, key)}
+    >
+      {!details && (
+        <div className="grid grid-cols-[3fr_1fr_1fr] gap-10">
+          <TextField label={t('name')} {...bound('key')} autoFocus code />
+          <SelectField
+            label={t('type')}
+            {...bound('type')}
+            choices={KEY_TYPES.map((each) => ({ value: each, label: typeLabel(each) }))}
+          />
+          <TextField label={t('ttl')} {...bound('ttl')} placeholder="30 min" code />
+        </div>
+      )}
+      {elementWord && <TextField label={t(elementWord)} {...bound('element')} autoFocus={details !== undefined} code />}
+      <Editor
+        key={type}
+        label={t(type === 'zset' ? 'score' : (ELEMENT_WORDS[type]?.value ?? 'value'))}
+        {...bound('value')}
+        isPlain={type !== JSON_TYPE}
+        minLines={type === 'zset' ? 1 : 3}
+        autoFocus={details !== undefined && !elementWord}
+        placeholder={type === 'stream' ? 'status "paid" total 120' : ''}
+      />
+      {takesBytes && (
+        <CheckField
+          label={t('value.hex')}
+          isSelected={typed.format === 'hex'}
+          onChange={(isHex) => bound('format').onChange(isHex ? 'hex' : 'auto')}
+        />
+      )}
+    </ChangeDialog>
+  );
+}

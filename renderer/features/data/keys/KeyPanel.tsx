@@ -1,0 +1,208 @@
+// One key: what it is, its value page by page, and its history.
+
+import { useEffect, useEffectEvent, useState } from 'react';
+import { RefreshCw, X } from 'lucide-react';
+import type { ReadFrom } from '../../../../shared/contract/define.ts';
+import { isSingleValue, MAX_VALUE_BYTES } from '../../../../shared/model/key-types.ts';
+import { keyFacts } from '../../../../shared/views/redis/keys.ts';
+import { viewText } from '../../../../shared/views/view.ts';
+import { Button, ButtonLink, CopyButton } from '../../../components/Button.tsx';
+import { CodeBlock } from '../../../components/Code.tsx';
+import { SearchBox, Segmented } from '../../../components/Field.tsx';
+import { Panel } from '../../../components/Screen.tsx';
+import { EmptyState, ErrorNote, Skeleton } from '../../../components/States.tsx';
+import { changeRoute, href } from '../../../route.ts';
+import { call } from '../../../rpc/connection.ts';
+import { useAnswer } from '../../../rpc/use-answer.ts';
+import { useViewWords } from '../../../views/view-words.ts';
+import { ViewCell } from '../../../views/ViewTable.tsx';
+import { useWords } from '../../../words/words.ts';
+import { ValueHistory } from '../../backups/history/ValueHistory.tsx';
+import { bytesOf } from '../../run/save-document.ts';
+import { ConsumerGroups, Elements, SingleValue, type KeyAddress } from './KeyContent.tsx';
+import { KeyEditDialog, type KeyEdit } from './KeyDialogs.tsx';
+import { patternsOf } from './key-tree.ts';
+import en from './en.json';
+
+const SEARCHABLE = ['hash', 'set', 'zset'];
+
+export function KeyPanel({ address, onDeleted }: { readonly address: KeyAddress; readonly onDeleted: () => void }) {
+  const t = useWords(en);
+  const say = useViewWords();
+  const [tab, setTab] = useState<'value' | 'groups' | 'history'>('value');
+  const [match, setMatch] = useState('');
+  /** Where each page after the first begins. */
+  const [pages, setPages] = useState<readonly string[]>([]);
+  const [edit, setEdit] = useState<KeyEdit>();
+  const [{ readFrom, round }, setReading] = useState({ readFrom: 'replica' as ReadFrom, round: 0 });
+  const from = pages.at(-1) ?? '';
+  const answer = useAnswer(
+    address.key,
+    async (signal) => {
+      const read = (pattern: string) => call('redis.key', { ...address, from, match: pattern, readFrom }, { signal });
+      const { exact, scan } = patternsOf(match);
+      const found = await read(match && (from === '' ? (exact ?? scan) : scan));
+      // A large key is searched only when no element has exactly that name.
+      return exact && from === '' && found && (found.elements.length === 0 || found.length! < 1000)
+        ? read(scan)
+        : found;
+    },
+    JSON.stringify([from, match, round]),
+  );
+  // After a failed search, the field in which it is corrected must stay.
+  const [details, setDetails] = useState(answer.data);
+  if (answer.data !== undefined && answer.data !== details) setDetails(answer.data);
+  const reportGone = useEffectEvent(onDeleted);
+  useEffect(() => {
+    if (details === null) reportGone();
+  }, [details]);
+  const name = details?.key.text ?? nameOf(address.key);
+  const tabs = ['value', ...(details?.type === 'stream' ? (['groups'] as const) : []), 'history'] as const;
+  const isWhole = details && isSingleValue(details.type) && (details.length ?? 0) <= MAX_VALUE_BYTES;
+  return (
+    <Panel
+      className="gap-12 [&>header]:mb-0"
+      title={
+        <code dir="ltr" className="text-[14px] wrap-anywhere">
+          {name}
+        </code>
+      }
+      aside={
+        <span className="row gap-2">
+          <CopyButton text={details?.name ?? name} kind="quiet" iconOnly />
+          <Button
+            kind="quiet"
+            icon
+            aria-label={t('key.refresh')}
+            onPress={() => setReading({ readFrom, round: round + 1 })}
+          >
+            <RefreshCw size={14} aria-hidden />
+          </Button>
+          <Button kind="quiet" icon aria-label={t('key.close')} onPress={() => changeRoute({ key: undefined })}>
+            <X size={15} aria-hidden />
+          </Button>
+        </span>
+      }
+    >
+      {details && (
+        <dl className="flex flex-wrap gap-x-24 gap-y-8">
+          {keyFacts(details).map((fact) => (
+            <div key={fact.title.key}>
+              <dt className="small">{say(fact.title)}</dt>
+              <dd>
+                <ViewCell cell={fact} />
+              </dd>
+            </div>
+          ))}
+        </dl>
+      )}
+      <div className="row flex-wrap justify-between gap-10 pt-12 border-t border-line">
+        <Segmented
+          label={t('key.tabs')}
+          value={tab}
+          onChange={setTab}
+          choices={tabs.map((value) => ({ value, label: t(`tab.${value}`) }))}
+        />
+        {details && (
+          <span className="row flex-wrap gap-4">
+            <Button kind="quiet" onPress={() => setEdit({ action: 'expire' })}>
+              {t('key.expire')}
+            </Button>
+            <ButtonLink
+              kind="quiet"
+              href={href('runbooks', 'redis.rename-keys', {
+                from: details.pattern,
+                database: String(address.database),
+              })}
+            >
+              {t('key.rename')}
+            </ButtonLink>
+            <Button kind="quiet" onPress={() => setEdit({ action: 'delete' })}>
+              {t('key.delete')}
+            </Button>
+          </span>
+        )}
+      </div>
+      {answer.error && <ErrorNote error={answer.error} />}
+      {tab === 'history' ? (
+        <ValueHistory of={{ key: address.key, redisDatabase: address.database }} />
+      ) : details === undefined ? (
+        !answer.error && <Skeleton lines={8} height={18} />
+      ) : details === null ? (
+        <EmptyState title={t('key.goneTitle')} text={t('key.goneText')} />
+      ) : tab === 'groups' ? (
+        <ConsumerGroups key={round} address={address} />
+      ) : details.hidden !== null ? (
+        <p className="text-muted">{say(viewText(`keys.hidden.${details.hidden}`))}</p>
+      ) : isWhole ? (
+        <SingleValue
+          address={address}
+          readFrom={readFrom}
+          round={round}
+          onEdit={() => setEdit({ action: 'set', element: '' })}
+        />
+      ) : (
+        <>
+          <div className="row flex-wrap gap-8">
+            {SEARCHABLE.includes(details.type) && (
+              <SearchBox
+                label={t(details.type === 'hash' ? 'key.findField' : 'key.findMember')}
+                value={match}
+                onChange={(text) => {
+                  setMatch(text);
+                  setPages([]);
+                }}
+              />
+            )}
+            {details.type === 'string' ? (
+              <p className="small">{t('key.large', { maxBytes: MAX_VALUE_BYTES })}</p>
+            ) : (
+              <Button onPress={() => setEdit({ action: 'add' })}>{t('key.add')}</Button>
+            )}
+            {(pages.length > 0 || details.next !== null) && (
+              <span className="row gap-8 ms-auto">
+                <Button isDisabled={pages.length === 0} onPress={() => setPages(pages.slice(0, -1))}>
+                  {t('page.previous')}
+                </Button>
+                {/* It is never disabled, so that it keeps the focus. */}
+                <Button
+                  isPending={answer.isAsking}
+                  onPress={() => setPages(details.next === null ? [] : [...pages, details.next])}
+                >
+                  {t(details.next === null ? 'page.first' : 'page.next')}
+                </Button>
+              </span>
+            )}
+          </div>
+          {answer.error ? null : details.type === 'string' ? (
+            <CodeBlock>{details.elements[0]?.value}</CodeBlock>
+          ) : (
+            <Elements details={details} onEdit={(action, element) => setEdit({ action, element })} />
+          )}
+        </>
+      )}
+      {edit && details && (
+        <KeyEditDialog
+          edit={edit}
+          address={address}
+          details={details}
+          onClose={(hasRun) => {
+            setEdit(undefined);
+            if (!hasRun) return;
+            // A replica may not have the change yet, and its cursors mean nothing on the primary.
+            if (readFrom === 'replica' && SEARCHABLE.includes(details.type)) setPages([]);
+            setReading({ readFrom: 'primary', round: round + 1 });
+          }}
+        />
+      )}
+    </Panel>
+  );
+}
+
+function nameOf(base64: string): string {
+  try {
+    return new TextDecoder().decode(bytesOf(base64));
+  } catch {
+    return base64; // an address that was typed by hand
+  }
+}

@@ -1,0 +1,74 @@
+// Asks for pages of keys until there are enough to look at, and for more only when the user does.
+
+import { useEffect, useEffectEvent, useState } from 'react';
+import type { RequestOf } from '../../../../shared/contract/index.ts';
+import type { KeyList, ListedKey } from '../../../../shared/contract/redis/insight.ts';
+import type { AppError } from '../../../../shared/errors.ts';
+import { call, toAppError } from '../../../rpc/connection.ts';
+import { idOfKey, patternsOf } from './key-tree.ts';
+
+const STEP_KEYS = 500;
+/** A search that finds little pauses after so many keys, so that a forgotten tab does not scan a whole cluster. */
+const STEP_SCANNED = 1_000_000;
+export const MAX_KEYS = 10_000;
+
+export interface KeyScan extends KeyList {
+  readonly isScanning: boolean;
+  readonly error: AppError | undefined;
+  readonly setScanning: (isScanning: boolean) => void;
+}
+
+/** The search must not change: give its component a `key`. */
+export function useKeyList(typed: string, search: RequestOf<'redis.keys'>, onExact: (key: ListedKey) => void): KeyScan {
+  const [list, setList] = useState<KeyList>({ keys: [], next: '', scanned: 0, unread: [] });
+  const [isScanning, setScanning] = useState(true);
+  const [error, setError] = useState<AppError>();
+  const scan = useEffectEvent(async (signal: AbortSignal): Promise<void> => {
+    const patterns = patternsOf(typed);
+    let now = list;
+    if (patterns.exact !== null && now.next === '' && now.keys.length === 0 && search.slot === null) {
+      // The scan names a shard that cannot be read.
+      const { keys } = await call('redis.keys', { ...search, pattern: patterns.exact }, { signal }).catch(() => now);
+      if (keys[0]) {
+        setList({ ...now, keys });
+        return onExact(keys[0]);
+      }
+    }
+    while (
+      now.next !== null &&
+      now.keys.length < list.keys.length + STEP_KEYS / 2 &&
+      now.scanned < list.scanned + STEP_SCANNED
+    ) {
+      const page = await call(
+        'redis.keys',
+        { ...search, pattern: patterns.scan, from: now.next, count: STEP_KEYS },
+        { signal },
+      );
+      now = {
+        keys:
+          page.keys.length === 0
+            ? now.keys
+            : [...new Map([...now.keys, ...page.keys].map((each) => [idOfKey(each), each])).values()],
+        next: page.next,
+        scanned: now.scanned + page.scanned,
+        unread: [...now.unread, ...page.unread],
+      };
+      setList(now);
+    }
+  });
+  useEffect(() => {
+    if (!isScanning) return undefined;
+    const abort = new AbortController();
+    const end = (failure?: AppError): void => {
+      if (abort.signal.aborted) return;
+      setError(failure);
+      setScanning(false);
+    };
+    scan(abort.signal).then(
+      () => end(),
+      (failure: unknown) => end(toAppError(failure)),
+    );
+    return () => abort.abort();
+  }, [isScanning]);
+  return { ...list, isScanning, error, setScanning };
+}
