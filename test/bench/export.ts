@@ -11,35 +11,38 @@ import type { BenchRow } from './bench.ts';
 import { measureInTurn, memoryRow, runTool, speedRow } from './measured.ts';
 
 const RUNS = 2;
-const DOCUMENTS = 200_000 * Number(process.env['MARSAD_BENCH_SCALE'] ?? '1');
+export const DOCUMENTS = 200_000 * Number(process.env['MARSAD_BENCH_SCALE'] ?? '1');
 const FIELDS = '_id,status,customer,total,at,items,note';
 const MAIN = join(import.meta.dirname, '../../main/cli/main.ts');
+
+/** A server with `bench.orders_0`, and the command line on it. */
+export async function startOrders(lifetime: Lifetime) {
+  const servers = await serversIn(lifetime);
+  const { folder } = servers;
+  const set = await servers.mongoSet({ members: [{}] });
+  const client = await set.connect();
+  lifetime.add(() => client.close());
+  await fillOrders(client, 1, DOCUMENTS);
+  const mongo = { seeds: [...set.seeds], replicaSet: set.name };
+  await storeProfiles(folder, [
+    { id: 'bench', name: 'Bench', environment: 'staging', colour: '#000000', mongo, stores: [] },
+  ]);
+  const env = {
+    ...ENGINE_MEMORY,
+    ...environmentOf(folder, join(folder, 'lab')),
+    NODE_COMPILE_CACHE: join(folder, 'compiled'),
+  };
+  const marsad = (...words: string[]) =>
+    runTool(process.execPath, [...ENGINE_FLAGS, MAIN, ...words, '--profile', 'bench'], env);
+  return { folder, set, client, marsad };
+}
 
 export async function bench(): Promise<readonly BenchRow[]> {
   const lifetime = new Lifetime('export');
   try {
-    const servers = await serversIn(lifetime);
-    const { folder } = servers;
-    const set = await servers.mongoSet({ members: [{}] });
-    const client = await set.connect();
-    lifetime.add(() => client.close());
-    await fillOrders(client, 1, DOCUMENTS);
+    const { folder, set, client, marsad } = await startOrders(lifetime);
     const bytes = Number((await client.db('bench').stats())['dataSize']);
-    const mongo = { seeds: [...set.seeds], replicaSet: set.name };
-    await storeProfiles(folder, [
-      { id: 'bench', name: 'Bench', environment: 'staging', colour: '#000000', mongo, stores: [] },
-    ]);
-    const env = {
-      ...ENGINE_MEMORY,
-      ...environmentOf(folder, join(folder, 'lab')),
-      NODE_COMPILE_CACHE: join(folder, 'compiled'),
-    };
-    const ours = (file: string) => () =>
-      runTool(
-        process.execPath,
-        [...ENGINE_FLAGS, MAIN, 'documents', 'bench.orders_0', '--profile', 'bench', '--out', join(folder, file)],
-        env,
-      );
+    const ours = (file: string) => () => marsad('documents', 'bench.orders_0', '--out', join(folder, file));
     const tool = await toolBesideMongodump('mongoexport');
     const source = [
       '--quiet',

@@ -12,12 +12,12 @@ test('families of keys with their memory, and one key with its value', async ({ 
   await page.getByRole('button', { name: 'Scan all keys' }).click();
   await expect(page.getByText(/All keys were seen/)).toBeVisible();
   await expect(page.getByRole('rowheader', { name: 'story:*' })).toBeVisible();
-  await page.getByLabel('Name of the key').fill('story:17');
-  await page.getByRole('button', { name: 'Open', exact: true }).click();
-  const dialog = page.getByRole('dialog', { name: 'story:17' });
-  await expect(dialog.getByRole('cell', { name: 'second' })).toBeVisible();
+  await page.getByLabel('Name, part of a name, or pattern').fill('story:17');
+  await page.getByRole('button', { name: 'Search', exact: true }).click();
+  const panel = page.getByRole('region', { name: 'story:17' });
+  await expect(panel.getByRole('cell', { name: 'second' })).toBeVisible();
   expect(await violations(page)).toEqual([]);
-  await dialog.getByRole('button', { name: 'Close' }).last().click();
+  await panel.getByRole('button', { name: 'Close the key' }).click();
 
   await page
     .getByRole('row', { name: /story:\*/ })
@@ -33,14 +33,14 @@ test('the pages of a value are gone through with the keyboard alone', async ({ d
   const writes = nodes.map(({ port }) => demo.redis(port, 'RPUSH', 'story:pages', ...elements));
   const owner = nodes[(await Promise.allSettled(writes)).findIndex(({ status }) => status === 'fulfilled')]!;
   const page = await open('#/redis?tab=keys');
-  await page.getByLabel('Name of the key').fill('story:pages');
-  await page.getByRole('button', { name: 'Open', exact: true }).click();
-  const dialog = page.getByRole('dialog', { name: 'story:pages' });
-  await dialog.getByRole('button', { name: 'Next page', exact: true }).focus();
+  await page.getByLabel('Name, part of a name, or pattern').fill('story:pages');
+  await page.getByRole('button', { name: 'Search', exact: true }).click();
+  const panel = page.getByRole('region', { name: 'story:pages' });
+  await panel.getByRole('button', { name: 'Next page', exact: true }).focus();
   for (const first of ['element-100', 'element-200', 'element-0']) {
     await page.keyboard.press('Enter');
-    await expect(dialog.getByRole('cell', { name: first, exact: true })).toBeVisible();
-    await expect(dialog.getByRole('button', { name: /page$/ })).toBeFocused();
+    await expect(panel.getByRole('cell', { name: first, exact: true })).toBeVisible();
+    await expect(panel.getByRole('button', { name: /page$/ })).toBeFocused();
   }
   await demo.redis(owner.port, 'DEL', 'story:pages');
 });

@@ -65,7 +65,9 @@ export const redisEditKey = defineRunbook({
     const type = await ask(['TYPE']);
     const { observed, writes, changes } = await planEdit(ask, String(type), edit);
     return {
-      title: text(`plan.${action === 'create' || action === 'delete' ? action : 'edit'}`, { key: keyName(key).text }),
+      title: text(action === 'create' || action === 'delete' ? `plan.${action}` : 'plan.edit', {
+        key: keyName(key).text,
+      }),
       changes,
       warnings: [],
       wayBack: text('wayBack'),

@@ -33,7 +33,7 @@ function OpenButton({ id, onOpen }: Pick<DocumentsProps, 'onOpen'> & { readonly 
 function OneLine({ text, className = '' }: { readonly text: string; readonly className?: string }) {
   const start = text.length > MAX_LINE_LENGTH ? `${text.slice(0, MAX_LINE_LENGTH)}…` : text;
   return (
-    <code dir="ltr" className={`block truncate rtl:text-end ${className}`} title={start}>
+    <code dir="ltr" className={`rtl:text-end block truncate ${className}`} title={start}>
       <Notation text={start} />
     </code>
   );

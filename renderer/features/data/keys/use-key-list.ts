@@ -64,6 +64,7 @@ export function useKeyList(typed: string, search: RequestOf<'redis.keys'>, onExa
       setError(failure);
       setScanning(false);
     };
+    // oxlint-disable-next-line react/set-state-in-effect -- it sets state only after an answer
     scan(abort.signal).then(
       () => end(),
       (failure: unknown) => end(toAppError(failure)),

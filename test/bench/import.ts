@@ -1,0 +1,60 @@
+// `marsad run mongo.import` beside mongoimport with its defaults, in turn on the same files. Both are timed as whole processes, so Marsad's
+// time includes its plan, its lease and its harm check.
+
+import assert from 'node:assert/strict';
+import { stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { Lifetime } from '../../shared/lifetime.ts';
+import { toolBesideMongodump } from '../fixtures/backup/vendor-tool.ts';
+import type { BenchRow } from './bench.ts';
+import { measureInTurn, memoryRow, runTool, speedRow, type Measured } from './measured.ts';
+import { DOCUMENTS, startOrders } from './export.ts';
+
+const RUNS = 2;
+
+export async function bench(): Promise<readonly BenchRow[]> {
+  const lifetime = new Lifetime('import');
+  try {
+    const { folder, set, client, marsad } = await startOrders(lifetime);
+    const tool = await toolBesideMongodump('mongoimport');
+    const target = client.db('bench').collection('imported');
+    const counted = (work: () => Promise<Measured>) => async (): Promise<Measured> => {
+      const measured = await work();
+      assert.equal(await target.countDocuments(), DOCUMENTS);
+      await target.drop();
+      return measured;
+    };
+    const rows: BenchRow[] = [];
+    const all: Measured[] = [];
+    for (const [name, ending, flags] of [
+      ['JSON lines', 'jsonl', []],
+      ['CSV', 'csv', ['--type', 'csv', '--headerline']],
+    ] as const) {
+      const file = join(folder, `orders.${ending}`);
+      await marsad('documents', 'bench.orders_0', '--out', file);
+      const { ours, peer } = await measureInTurn(RUNS, {
+        ours: counted(() => marsad('run', 'mongo.import', 'namespace=bench.imported', `file=${file}`, '--yes')),
+        ...(tool !== null && {
+          peer: counted(() =>
+            runTool(tool, ['--quiet', '--uri', set.uri, '-d', 'bench', '-c', 'imported', '--file', file, ...flags]),
+          ),
+        }),
+      });
+      all.push(...ours!);
+      // From CSV, Marsad also reads the dates and the embedded JSON, which mongoimport stores as text.
+      rows.push(
+        speedRow({
+          name: `Import of ${name}`,
+          tool: 'mongoimport',
+          bytes: (await stat(file)).size,
+          ours: ours!,
+          peer,
+          least: 1,
+        }),
+      );
+    }
+    return [...rows, memoryRow('Import, peak memory', all)];
+  } finally {
+    await lifetime.dispose();
+  }
+}
