@@ -9,6 +9,7 @@ import { Cluster } from 'ioredis';
 import type { Page } from 'playwright';
 import { Lifetime } from '../../shared/lifetime.ts';
 import { startConsole } from '../fixtures/console.ts';
+import { openConsolePage } from '../fixtures/page/console-page.ts';
 import { serversIn, type TestServers } from '../fixtures/servers.ts';
 import { median, quantile, type BenchRow } from './bench.ts';
 
@@ -26,13 +27,14 @@ export async function bench(): Promise<readonly BenchRow[]> {
     const servers = await serversIn(lifetime);
     const [cluster, set] = [await filledCluster(servers), await filledSet(servers)];
     const mongo = { seeds: set.seeds, name: set.name };
-    const { app, profileId } = await startConsole({
+    const console = await startConsole({
       lifetime,
       folder: await servers.newFolder(),
       redisSeeds: cluster.seeds,
       mongo,
       face: 'browser',
     });
+    const { app, profileId } = console;
     let [from, skip] = ['', 0];
     const scan = async (pattern: string): Promise<void> => {
       from = (await app.call('redis.keys', { profileId, from, pattern })).next ?? '';
@@ -42,6 +44,7 @@ export async function bench(): Promise<readonly BenchRow[]> {
       namespace: 'bench.orders',
       limit: 25,
       count: 'quick',
+      orderById: true,
       withTrees: true,
       readFrom: 'replica',
     } as const;
@@ -53,7 +56,7 @@ export async function bench(): Promise<readonly BenchRow[]> {
         Promise.all([app.call('mongo.documents', { ...query, skip: (skip += 25) }), delay(CLICK_MS)]),
       ),
     ];
-    const page = await openPage(lifetime, app);
+    const { page } = await openConsolePage(lifetime, console);
     return [
       await firstPageRow(page, 'keys', ['#/redis?tab=ask', '#/redis?tab=keys', '[role=treegrid] [role=row]']),
       await firstPageRow(page, 'documents', [

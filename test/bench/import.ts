@@ -2,6 +2,7 @@
 // time includes its plan, its lease and its harm check.
 
 import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Lifetime } from '../../shared/lifetime.ts';
@@ -11,6 +12,13 @@ import { measureInTurn, memoryRow, runTool, speedRow, type Measured } from './me
 import { DOCUMENTS, startOrders } from './export.ts';
 
 const RUNS = 2;
+const CSV = { ending: 'csv', flags: ['--type', 'csv', '--headerline'] };
+/** By default Marsad also converts the dates and the embedded JSON of a CSV file, which mongoimport stores as text. */
+const CASES = [
+  { name: 'JSON lines', ending: 'jsonl', flags: [], types: '' },
+  { ...CSV, name: 'CSV', types: '' },
+  { ...CSV, name: 'CSV, with dates and JSON as text', types: 'at: string, items: string' },
+];
 
 export async function bench(): Promise<readonly BenchRow[]> {
   const lifetime = new Lifetime('import');
@@ -26,14 +34,13 @@ export async function bench(): Promise<readonly BenchRow[]> {
     };
     const rows: BenchRow[] = [];
     const all: Measured[] = [];
-    for (const [name, ending, flags] of [
-      ['JSON lines', 'jsonl', []],
-      ['CSV', 'csv', ['--type', 'csv', '--headerline']],
-    ] as const) {
+    for (const { name, ending, flags, types } of CASES) {
       const file = join(folder, `orders.${ending}`);
-      await marsad('documents', 'bench.orders_0', '--out', file);
+      if (!existsSync(file)) await marsad('documents', 'bench.orders_0', '--out', file);
       const { ours, peer } = await measureInTurn(RUNS, {
-        ours: counted(() => marsad('run', 'mongo.import', 'namespace=bench.imported', `file=${file}`, '--yes')),
+        ours: counted(() =>
+          marsad('run', 'mongo.import', 'namespace=bench.imported', `file=${file}`, `types=${types}`, '--yes'),
+        ),
         ...(tool !== null && {
           peer: counted(() =>
             runTool(tool, ['--quiet', '--uri', set.uri, '-d', 'bench', '-c', 'imported', '--file', file, ...flags]),
@@ -41,7 +48,6 @@ export async function bench(): Promise<readonly BenchRow[]> {
         }),
       });
       all.push(...ours!);
-      // From CSV, Marsad also reads the dates and the embedded JSON, which mongoimport stores as text.
       rows.push(
         speedRow({
           name: `Import of ${name}`,

@@ -26,13 +26,17 @@ const PAGE_BYTES_WITH_TREES = 512 * 1024;
 
 export async function readDocuments(
   session: Session,
-  { skip, limit, count: counting, withTrees, timeLimitMs, ...typed }: z.output<typeof DocumentQuery>,
+  { skip, limit, count: counting, orderById, withTrees, timeLimitMs, ...typed }: z.output<typeof DocumentQuery>,
   atMs: number,
   signal: AbortSignal,
 ): Promise<DocumentPage> {
-  const query = await parseQuery(session, typed);
-  const { collection, filter } = query;
+  const parsed = await parseQuery(session, typed);
+  const { collection, filter } = parsed;
   return withMongoErrors(typed.namespace, async () => {
+    // Views and time series have no index on `_id`.
+    const isUnordered = orderById && typed.sort === '' && entriesOf(filter).length === 0;
+    const query: Query =
+      isUnordered && (await requireThere(collection)) === 'collection' ? { ...parsed, sort: { _id: 1 } } : parsed;
     const beganMs = performance.now();
     const documents: FoundDocument[] = [];
     let bytes = 0;
@@ -67,12 +71,16 @@ export async function readDocuments(
   });
 }
 
-/** Throws `not_found` for a name that was mistyped: a server answers as if such a collection were empty. */
-export async function requireThere({ db, collectionName: name, namespace }: Collection): Promise<void> {
+/** Returns its type. Throws `not_found` for a name that was mistyped: a server answers as if such a collection were empty. */
+export async function requireThere({ db, collectionName: name, namespace }: Collection): Promise<string | undefined> {
   const [found] = await db
-    .listCollections({ name }, { ...LOOK, nameOnly: true, authorizedCollections: true })
+    .listCollections(
+      { name },
+      { ...LOOK, readPreference: 'primaryPreferred', nameOnly: true, authorizedCollections: true },
+    )
     .toArray();
   if (!found) throw appError('not_found', 'mongo.no-collection', { name: namespace });
+  return found.type;
 }
 
 export function foundDocument(bytes: Buffer): FoundDocument {

@@ -84,3 +84,12 @@ test('a file that would be misread is refused with its cause', async () => {
   await assert.rejects(read('PK\x03\x04'), /Excel/);
   await assert.rejects(read(''), /no rows/);
 });
+
+test('numbers are read as JSON.parse reads them, and malformed ones are rejected', async () => {
+  const lines = Array.from({ length: 3000 }, (_, n) => `{"n":${((n * 7919) / 10 ** (n % 7)).toFixed(n % 9)}}`);
+  const malformed = ['01', '1.', '.5', '1.2.3', '1e', '1e999', '9223372036854775808'].map((n) => `{"n":${n}}`);
+  assert.deepEqual(await read([...malformed, ...lines].join('\n')), {
+    documents: lines.map((line) => JSON.parse(line)),
+    rejected: [1, 2, 3, 4, 5, 6, 7],
+  });
+});

@@ -11,7 +11,7 @@ import { rejection } from './rows.ts';
 export const [QUOTE, COMMA, BACKSLASH, OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT] = [
   0x22, 0x2c, 0x5c, 0x5b, 0x5d, 0x7b, 0x7d,
 ];
-const [SPACE, DOLLAR, COLON] = [0x20, 0x24, 0x3a];
+const [SPACE, DOLLAR, POINT, ZERO, COLON] = [0x20, 0x24, 0x2e, 0x30, 0x3a];
 
 /** MongoDB's limit. A much deeper document would make the server refuse its whole batch. */
 const MAX_DEPTH = 100;
@@ -31,13 +31,12 @@ export function writeJson(json: Buffer, out: BsonWriter): number {
 class Transcoder {
   readonly #bytes: Buffer;
   /** One character for each byte, for regular expressions. */
-  readonly #text: string;
+  #text: string | undefined;
   readonly #out: BsonWriter;
   #at = 0;
 
   constructor(bytes: Buffer, out: BsonWriter) {
     this.#bytes = bytes;
-    this.#text = bytes.toString('latin1');
     this.#out = out;
   }
 
@@ -58,6 +57,33 @@ class Transcoder {
       this.#string(false);
       return out.end(start, BSONType.string);
     }
+    return this.#shortNumber() ?? this.#word();
+  }
+
+  /** Up to nine digits are exact in a double, and so one division gives the correctly rounded value. Null for any other number. */
+  #shortNumber(): number | null {
+    const bytes = this.#bytes;
+    const from = this.#at;
+    let value = 0;
+    let divisor = 0;
+    let at = from;
+    for (; at < bytes.length; at += 1) {
+      const byte = bytes[at]!;
+      if (byte >= ZERO && byte <= ZERO + 9) {
+        value = value * 10 + byte - ZERO;
+        divisor *= 10;
+      } else if (byte === POINT && divisor === 0 && at > from) divisor = 1;
+      else break;
+    }
+    const hasExponent = (bytes[at]! | 0x20) === 0x65;
+    const hasLeadingZero = bytes[from] === ZERO && at > from + 1 && bytes[from + 1] !== POINT;
+    if (at === from || at > from + 9 || divisor === 1 || hasExponent || hasLeadingZero) return null;
+    this.#at = at;
+    return divisor === 0 ? this.#out.int(value) : this.#out.double(value / divisor);
+  }
+
+  #word(): number {
+    const out = this.#out;
     const number = this.#take(NUMBER);
     if (number) {
       const digits = number[0];
@@ -129,6 +155,7 @@ class Transcoder {
 
   #commonWrapper(): number | null {
     const from = this.#at;
+    if (this.#bytes[from + 1] === QUOTE && this.#bytes[from + 2] !== DOLLAR) return null;
     const found = this.#take(COMMON_WRAPPER);
     if (found === null) return null;
     const { 1: name = '', 2: text = '', 3: milliseconds } = found;
@@ -155,7 +182,7 @@ class Transcoder {
 
   #take(pattern: RegExp): RegExpExecArray | null {
     pattern.lastIndex = this.#at;
-    const found = pattern.exec(this.#text);
+    const found = pattern.exec((this.#text ??= this.#bytes.toString('latin1')));
     if (found) this.#at = pattern.lastIndex;
     return found;
   }

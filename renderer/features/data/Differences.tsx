@@ -30,12 +30,12 @@ export function Differences({ plan, texts }: { readonly plan: Plan; readonly tex
             </p>
             {now.key !== 'now.absent' && (
               <del className={`${LINE} bg-critical/10`}>
-                <span className="flex-none w-44">{t('before')}</span>
+                <span className="flex-none w-56">{t('before')}</span>
                 {shown(seen ?? now, sample['before'])}
               </del>
             )}
             <ins className={`${LINE} ${after.key === 'after.gone' ? '' : 'bg-healthy/10'}`}>
-              <span className="flex-none w-44">{t('after')}</span>
+              <span className="flex-none w-56">{t('after')}</span>
               {shown(after, sample['after'])}
             </ins>
           </li>

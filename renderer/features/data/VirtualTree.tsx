@@ -49,7 +49,7 @@ export function VirtualTree<Node extends Branch<Node>>({
       id={node.id}
       textValue={node.label || ' '}
       hasChildItems={Boolean(node.children?.length)}
-      className={`group h-30 rounded-small cursor-default -outline-offset-2 hover:bg-raised ${node.id === currentId ? 'bg-selection' : ''}`}
+      className={`group h-30 rounded-small cursor-default -outline-offset-2 ${node.id === currentId ? 'bg-selection **:text-text' : 'hover:bg-raised'}`}
       onAction={() =>
         node.children
           ? setOpen(new Set(open.has(node.id) ? [...open].filter((id) => id !== node.id) : [...open, node.id]))

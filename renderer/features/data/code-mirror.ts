@@ -120,6 +120,11 @@ export function createEditor(parent: HTMLElement, current: () => EditorOptions):
     parent,
     root: HEADLESS_DOCUMENT,
     doc: options.value,
+    // Typing replaces a single word or number.
+    selection: {
+      anchor: 0,
+      head: options.autoFocus && /^[\w.-]{1,30}$/.test(options.value) ? options.value.length : 0,
+    },
     extensions: [
       THEME,
       // By default a stored CR would be turned into LF.

@@ -125,6 +125,8 @@ export const DocumentQuery = TypedQuery.extend({
   limit: z.number().int().min(1).max(1_000).default(20),
   /** `quick`: only where that reads no more documents. Without a filter it is the count in the collection's metadata. */
   count: z.enum(['exact', 'quick']).default('exact'),
+  /** Orders a query without filter and sort by `_id`. The natural order differs from member to member. */
+  orderById: z.boolean().default(false),
   withTrees: z.boolean().default(false),
   timeLimitMs: z.number().int().min(1).max(3_600_000).default(20_000),
 });

@@ -125,7 +125,7 @@ async function scanNames(
     names.push(...found.filter((name) => slot === null || slotOfKey(name) === slot));
     cursor = String(next);
     scanned += step;
-    if (cursor === '0' || names.length >= count || performance.now() > endMs) return { names, cursor, scanned };
+    if (cursor === '0' || names.length >= count / 2 || performance.now() > endMs) return { names, cursor, scanned };
     // The node is left alone for at least half of the time, and longer when it answers slowly.
     await delay(performance.now() - startMs);
   }

@@ -47,7 +47,7 @@ export function useDocuments(address: CollectionAddress, initial: QueryTexts | n
       if (texts === null) return null;
       const page = await call(
         'mongo.documents',
-        { ...query, skip: skips.at(-1), limit: PAGE, count, withTrees: true },
+        { ...query, skip: skips.at(-1), limit: PAGE, count, orderById: true, withTrees: true },
         { signal },
       );
       // A file of queries that cannot be written shows when one is saved by name.
