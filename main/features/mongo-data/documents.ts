@@ -14,7 +14,7 @@ import { elementsOf, entriesOf, rawDocument, rawValue, typeName } from '../../mo
 import { isContainer, versionOf } from '../../mongo/values/edits.ts';
 import { countOtherTypes } from '../../mongo/values/other-types.ts';
 import { jsonLines, jsonText, shellLines, shellText } from '../../mongo/values/print.ts';
-import { explain, openCursor, parseQuery, type Query } from './query.ts';
+import { explain, FROM_CHOSEN, openCursor, parseQuery, type Query } from './query.ts';
 
 const COUNT_MS = 3_000;
 const OTHER_TYPES_MS = 1_000;
@@ -74,10 +74,7 @@ export async function readDocuments(
 /** Returns its type. Throws `not_found` for a name that was mistyped: a server answers as if such a collection were empty. */
 export async function requireThere({ db, collectionName: name, namespace }: Collection): Promise<string | undefined> {
   const [found] = await db
-    .listCollections(
-      { name },
-      { ...LOOK, readPreference: 'primaryPreferred', nameOnly: true, authorizedCollections: true },
-    )
+    .listCollections({ name }, { ...LOOK, ...FROM_CHOSEN, nameOnly: true, authorizedCollections: true })
     .toArray();
   if (!found) throw appError('not_found', 'mongo.no-collection', { name: namespace });
   return found.type;

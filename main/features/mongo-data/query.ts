@@ -2,7 +2,9 @@
 
 import type { AbstractCursor, Collection, Document, Sort } from 'mongodb';
 import type { z } from 'zod';
+import type { ReadFrom } from '../../../shared/contract/define.ts';
 import type { TypedQuery } from '../../../shared/contract/mongo/data.ts';
+import type { MongoMember } from '../../../shared/model/mongo.ts';
 import type { Session } from '../../fleet/session.ts';
 import { appError } from '../../kit/app-error.ts';
 import { isWriting, parsePipeline, type Stage } from '../../mongo/queries/pipeline.ts';
@@ -13,7 +15,6 @@ import { knownMongo, LOOK } from '../ask-members.ts';
 
 export interface Query {
   readonly collection: Collection;
-  readonly readPreference: 'primaryPreferred' | 'secondaryPreferred';
   readonly filter: Document;
   readonly sort: Sort;
   readonly projection: Document;
@@ -21,20 +22,34 @@ export interface Query {
   readonly stages: readonly Stage[] | null;
 }
 
-export async function openCollection(session: Session, namespace: string): Promise<Collection> {
-  const { mongo } = await knownMongo(session);
+/** The driver would choose another secondary for each page, and each has its documents in another order. So one is chosen here. */
+export async function openCollection(
+  session: Session,
+  namespace: string,
+  readFrom: ReadFrom = 'replica',
+): Promise<Collection> {
+  const { mongo, fleet } = await knownMongo(session);
   const { database, collection } = parseNamespace(namespace);
-  return mongo.client().db(database).collection(collection);
+  const [secondary] = Object.values(readFrom === 'replica' ? fleet.mongoMembers : {})
+    .filter(isReadable)
+    .toSorted((a, b) => a.memberId - b.memberId);
+  return (secondary ? mongo.member(secondary.key) : mongo.client()).db(database).collection(collection);
 }
 
+/** A member that lags is not healthy. */
+const isReadable = ({ state, presence, health, hidden, delaySeconds }: MongoMember): boolean =>
+  state === 'SECONDARY' && presence === 'live' && health === 'healthy' && !hidden && delaySeconds === 0;
+
+/** On a connection to one member, this reads from that member. */
+export const FROM_CHOSEN = { readPreference: 'primaryPreferred' } as const;
+
 export async function parseQuery(session: Session, typed: z.output<typeof TypedQuery>): Promise<Query> {
-  const collection = await openCollection(session, typed.namespace);
+  const collection = await openCollection(session, typed.namespace, typed.readFrom);
   const isFind = typed.pipeline.trim() === '';
   const other = (['filter', 'sort', 'fields'] as const).find((name) => typed[name] !== '');
   if (!isFind && other) throw appError('bad_request', 'data.not-together', { one: 'pipeline', other });
   return {
     collection,
-    readPreference: typed.readFrom === 'replica' ? 'secondaryPreferred' : 'primaryPreferred',
     filter: parseDocument(typed.filter, 'filter'),
     sort: sortOf(typed.sort),
     projection: parseDocument(typed.fields, 'fields'),
@@ -59,10 +74,10 @@ interface CursorOptions {
 
 /** Its documents are the server's bytes. */
 export function openCursor(
-  { collection, filter, stages, readPreference, sort, projection }: Query,
+  { collection, filter, stages, sort, projection }: Query,
   { skip, limit, ...options }: CursorOptions,
 ): AbstractCursor {
-  const common = { ...options, readPreference, raw: true };
+  const common = { ...options, ...FROM_CHOSEN, raw: true };
   // With a limit of 0, the driver would ignore the batch size.
   if (stages === null)
     return collection.find(filter, { ...common, sort, projection, skip, ...(limit !== null && { limit }) });
@@ -76,10 +91,10 @@ export function openCursor(
 
 /** The plan only: the query is not run. */
 export function explain(
-  { collection, filter, stages, readPreference, sort, projection }: Query,
+  { collection, filter, stages, sort, projection }: Query,
   signal: AbortSignal,
 ): Promise<Document> {
-  const options = { ...LOOK, readPreference, signal };
+  const options = { ...LOOK, ...FROM_CHOSEN, signal };
   if (stages === null) return collection.find(filter, { ...options, sort, projection }).explain('queryPlanner');
   const reading = stages.filter((stage) => !isWriting(stage)).map(({ document }) => document);
   return collection.aggregate(reading, options).explain('queryPlanner');

@@ -9,7 +9,7 @@ import { shellLines } from '../../mongo/values/print.ts';
 import { shortened } from '../../runbooks/data-edits/parts.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
 import { requireThere } from './documents.ts';
-import { explain, type Query } from './query.ts';
+import { explain, FROM_CHOSEN, type Query } from './query.ts';
 
 const SHOWN_DOCUMENTS = 3;
 /** For all stages together. */
@@ -17,7 +17,7 @@ const PREVIEW_MS = 10_000;
 
 /** Ends at the first stage that fails or writes. */
 export async function previewStages(
-  { collection, stages: typed, readPreference }: Query,
+  { collection, stages: typed }: Query,
   signal: AbortSignal,
 ): Promise<readonly StageOutput[]> {
   await withMongoErrors(collection.namespace, () => requireThere(collection));
@@ -29,7 +29,7 @@ export async function previewStages(
     if (output.writes) return [...outputs, output];
     const pipeline = [...onSample(stages.slice(0, index + 1)), { $limit: SHOWN_DOCUMENTS }];
     const options = {
-      readPreference,
+      ...FROM_CHOSEN,
       signal,
       raw: true,
       maxTimeMS: Math.max(1, Math.round(endMs - performance.now())),

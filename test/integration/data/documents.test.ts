@@ -215,6 +215,26 @@ test('a pipeline is run, previewed by stage and explained, and writes only as a 
   });
 });
 
+test('all pages of a query come from the same secondary', async () => {
+  await collection('paged').insertMany(orders.slice(0, 50));
+  const query = { profileId, namespace: 'shop.paged', readFrom: 'replica' } as const;
+  const pipeline = '{$collStats: {}}, {$project: {host: 1}}';
+  const { port } = await set.primary();
+  // While the secondaries are late, the primary is read.
+  await waitFor(async () => {
+    const pages = await Promise.all(
+      Array.from({ length: 30 }, () => app.call('mongo.documents', { ...query, pipeline })),
+    );
+    const hosts = [...new Set(pages.map(({ documents }) => documents[0]!.shellText!))];
+    return hosts.length === 1 && !hosts[0]!.includes(`:${port}'`);
+  });
+  const { documents } = await app.call('mongo.documents', { ...query, orderById: true, skip: 20, limit: 3 });
+  assert.deepEqual(
+    documents.map(({ id }) => id),
+    ['20', '21', '22'],
+  );
+});
+
 test('a slow query ends on the server at its time limit, and when it is cancelled', async () => {
   await collection('slow').insertMany(orders);
   const pipeline =
