@@ -2,7 +2,7 @@
 
 import { formatAddress } from '../../../shared/address.ts';
 import type { KeyDetails, KeyElement } from '../../../shared/contract/redis/insight.ts';
-import { JSON_TYPE } from '../../../shared/model/key-types.ts';
+import { JSON_TYPE } from '../../../shared/model/data/key-types.ts';
 import { slotOfKey } from '../../../shared/slots.ts';
 import { appError } from '../../kit/app-error.ts';
 import { keyName, LONGEST_NAME, nameOfBytes, printableBytes, wholeCharacters } from '../../redis/keys/key-name.ts';

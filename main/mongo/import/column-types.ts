@@ -3,7 +3,7 @@
 import { AppError } from '../../../shared/errors.ts';
 import { parseDateTime } from '../../../shared/input/date-time.ts';
 import { plainTyped } from '../../../shared/input/typed-text.ts';
-import type { ColumnType } from '../../../shared/model/column-types.ts';
+import type { ColumnType } from '../../../shared/model/data/column-types.ts';
 import { BSONType } from '../values/documents.ts';
 import { BsonWriter } from './bson-writer.ts';
 import { exactDecimal, finiteDouble, writeJson } from './json-bson.ts';

@@ -1,6 +1,6 @@
 // Finds out from the beginning of a CSV file how it was saved: its delimiter, its header, and the type of each column.
 
-import type { ColumnType } from '../../../shared/model/column-types.ts';
+import type { ColumnType } from '../../../shared/model/data/column-types.ts';
 import { appError } from '../../kit/app-error.ts';
 import { inferType, type Inference } from './column-types.ts';
 import { isFilled, recordsOf, type CsvRecord, type Dialect } from './csv-records.ts';

@@ -4,7 +4,7 @@
 import { isUtf8 } from 'node:buffer';
 import { gunzipSync, gzipSync, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import type { Compression, DecodedValue, ValueFormat } from '../../../shared/contract/redis/browse.ts';
-import { MAX_VALUE_BYTES } from '../../../shared/model/key-types.ts';
+import { MAX_VALUE_BYTES } from '../../../shared/model/data/key-types.ts';
 import { appError } from '../../kit/app-error.ts';
 import { MAX_DEPTH, messagePackOf, messagePackText } from './message-pack.ts';
 

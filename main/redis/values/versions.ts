@@ -2,7 +2,7 @@
 // version that was shown, and the server compares it and writes in one step.
 
 import { hash } from 'node:crypto';
-import { isSingleValue, JSON_TYPE, MAX_VALUE_BYTES } from '../../../shared/model/key-types.ts';
+import { isSingleValue, JSON_TYPE, MAX_VALUE_BYTES } from '../../../shared/model/data/key-types.ts';
 import { appError } from '../../kit/app-error.ts';
 import { printableBytes } from '../keys/key-name.ts';
 import type { RedisBufferReply, RedisCommand } from '../redis-access.ts';

@@ -215,20 +215,27 @@ test('a pipeline is run, previewed by stage and explained, and writes only as a 
   });
 });
 
-test('all pages of a query come from the same secondary', async () => {
-  await collection('paged').insertMany(orders.slice(0, 50));
+test('all pages of a query come from the same secondary @full', async () => {
+  const three = await servers.sharedSet(3);
+  const writer = await three.connect();
+  lifetime.add(() => writer.close());
+  await writer
+    .db('shop')
+    .collection<{ _id: number }>('paged')
+    .insertMany(orders.slice(0, 50), { writeConcern: { w: 3 } });
+  const { app: reader } = await startConsole({ lifetime, folder: await servers.newFolder(), mongo: three });
   const query = { profileId, namespace: 'shop.paged', readFrom: 'replica' } as const;
   const pipeline = '{$collStats: {}}, {$project: {host: 1}}';
-  const { port } = await set.primary();
+  const { port } = await three.primary();
   // While the secondaries are late, the primary is read.
   await waitFor(async () => {
     const pages = await Promise.all(
-      Array.from({ length: 30 }, () => app.call('mongo.documents', { ...query, pipeline })),
+      Array.from({ length: 30 }, () => reader.call('mongo.documents', { ...query, pipeline })),
     );
     const hosts = [...new Set(pages.map(({ documents }) => documents[0]!.shellText!))];
     return hosts.length === 1 && !hosts[0]!.includes(`:${port}'`);
   });
-  const { documents } = await app.call('mongo.documents', { ...query, orderById: true, skip: 20, limit: 3 });
+  const { documents } = await reader.call('mongo.documents', { ...query, orderById: true, skip: 20, limit: 3 });
   assert.deepEqual(
     documents.map(({ id }) => id),
     ['20', '21', '22'],

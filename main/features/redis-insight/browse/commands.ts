@@ -3,7 +3,7 @@
 import { Option, type Command } from 'commander';
 import type { ConsumerGroup, StoredValue } from '../../../../shared/contract/redis/browse.ts';
 import type { KeyList } from '../../../../shared/contract/redis/insight.ts';
-import { KEY_TYPES } from '../../../../shared/model/key-types.ts';
+import { KEY_TYPES } from '../../../../shared/model/data/key-types.ts';
 import {
   CONSUMER_COLUMNS,
   GROUP_COLUMNS,

@@ -1,7 +1,7 @@
 // One value of a key, whole and decoded.
 
 import type { StoredValue } from '../../../../shared/contract/redis/browse.ts';
-import { isSingleValue } from '../../../../shared/model/key-types.ts';
+import { isSingleValue } from '../../../../shared/model/data/key-types.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { bytesOfName } from '../../../redis/keys/key-name.ts';
 import { asHex, decodeValue } from '../../../redis/values/formats.ts';

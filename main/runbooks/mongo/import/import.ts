@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { AppError } from '../../../../shared/errors.ts';
 import { parseWhole } from '../../../../shared/input/numbers.ts';
-import { COLUMN_TYPES, IMPORT_ENCODINGS, type ColumnType } from '../../../../shared/model/column-types.ts';
+import { COLUMN_TYPES, IMPORT_ENCODINGS, type ColumnType } from '../../../../shared/model/data/column-types.ts';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { ImportFiles } from '../../../kit/files/import-files.ts';

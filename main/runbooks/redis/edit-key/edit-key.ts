@@ -2,7 +2,7 @@
 // was shown.
 
 import { formatAddress } from '../../../../shared/address.ts';
-import { KEY_TYPES } from '../../../../shared/model/key-types.ts';
+import { KEY_TYPES } from '../../../../shared/model/data/key-types.ts';
 import { databaseOf } from '../../../../shared/model/profile.ts';
 import type { ParameterField } from '../../../../shared/model/run.ts';
 import { text } from '../../../../shared/text.ts';

@@ -1,6 +1,6 @@
 // What each edit reads and writes, for each type of key. Nothing is written here.
 
-import { isSingleValue, JSON_TYPE } from '../../../../shared/model/key-types.ts';
+import { isSingleValue, JSON_TYPE } from '../../../../shared/model/data/key-types.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { plainTyped } from '../../../../shared/input/typed-text.ts';
 import { appError } from '../../../kit/app-error.ts';

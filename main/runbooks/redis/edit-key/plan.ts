@@ -1,7 +1,7 @@
 // Plans one edit of one key: what it compares, what it writes, and the difference to show.
 
 import { z } from 'zod';
-import { isSingleValue, JSON_TYPE, KEY_TYPES } from '../../../../shared/model/key-types.ts';
+import { isSingleValue, JSON_TYPE, KEY_TYPES } from '../../../../shared/model/data/key-types.ts';
 import type { PlannedChange } from '../../../../shared/model/run.ts';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';

@@ -3,7 +3,7 @@
 import { useEffect, useState } from 'react';
 import { FileTrigger } from 'react-aria-components';
 import type { AppError } from '../../../../shared/errors.ts';
-import { COLUMN_TYPES } from '../../../../shared/model/column-types.ts';
+import { COLUMN_TYPES } from '../../../../shared/model/data/column-types.ts';
 import type { PlannedChange } from '../../../../shared/model/run.ts';
 import { findRunbook } from '../../../../shared/runbook-id.ts';
 import { Button } from '../../../components/Button.tsx';

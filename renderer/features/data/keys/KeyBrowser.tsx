@@ -4,7 +4,7 @@ import { useMemo, useState, type ReactNode } from 'react';
 import { Search, X } from 'lucide-react';
 import type { RequestOf } from '../../../../shared/contract/index.ts';
 import type { ListedKey } from '../../../../shared/contract/redis/insight.ts';
-import { KEY_TYPES, typeLabel } from '../../../../shared/model/key-types.ts';
+import { KEY_TYPES, typeLabel } from '../../../../shared/model/data/key-types.ts';
 import { someOf } from '../../../../shared/text.ts';
 import { Button } from '../../../components/Button.tsx';
 import { SelectField, TextField } from '../../../components/Field.tsx';

@@ -5,7 +5,7 @@ import { Eye, Pencil, Trash2 } from 'lucide-react';
 import type { ReadFrom } from '../../../../shared/contract/define.ts';
 import type { DecodedValue } from '../../../../shared/contract/redis/browse.ts';
 import type { KeyDetails, KeyElement } from '../../../../shared/contract/redis/insight.ts';
-import { MAX_VALUE_BYTES } from '../../../../shared/model/key-types.ts';
+import { MAX_VALUE_BYTES } from '../../../../shared/model/data/key-types.ts';
 import {
   CONSUMER_COLUMNS,
   GROUP_COLUMNS,

@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import type { KeyDetails } from '../../../../shared/contract/redis/insight.ts';
-import { JSON_TYPE, KEY_TYPES, typeLabel } from '../../../../shared/model/key-types.ts';
+import { JSON_TYPE, KEY_TYPES, typeLabel } from '../../../../shared/model/data/key-types.ts';
 import { CheckField, Segmented, SelectField, TextField } from '../../../components/Field.tsx';
 import { ErrorNote, Skeleton } from '../../../components/States.tsx';
 import { call } from '../../../rpc/connection.ts';

@@ -3,7 +3,7 @@
 import { useEffect, useEffectEvent, useState } from 'react';
 import { RefreshCw, X } from 'lucide-react';
 import type { ReadFrom } from '../../../../shared/contract/define.ts';
-import { isSingleValue, MAX_VALUE_BYTES } from '../../../../shared/model/key-types.ts';
+import { isSingleValue, MAX_VALUE_BYTES } from '../../../../shared/model/data/key-types.ts';
 import { keyFacts } from '../../../../shared/views/redis/keys.ts';
 import { viewText } from '../../../../shared/views/view.ts';
 import { Button, ButtonLink, CopyButton } from '../../../components/Button.tsx';
