@@ -54,7 +54,7 @@ const HEADLESS_DOCUMENT = new Proxy(document, {
 const THEME = EditorView.theme({
   '&': { flex: 1, minWidth: 0, maxHeight: '44vh', fontSize: '12.5px' },
   '&.cm-focused, .cm-content:focus-visible': { outline: 'none' },
-  '.cm-scroller': { fontFamily: 'var(--font-code)', lineHeight: '20px' },
+  '.cm-scroller': { fontFamily: 'var(--font-code)', fontVariantLigatures: 'none', lineHeight: '20px' },
   '.cm-content': { padding: '5px 4px', caretColor: 'var(--text)' },
   '.cm-placeholder': { color: 'var(--muted)' },
   '.cm-tooltip': {
@@ -68,7 +68,7 @@ const THEME = EditorView.theme({
     background: 'var(--selection)',
     color: 'var(--text)',
   },
-  '.cm-completionDetail': { color: 'var(--muted)', fontStyle: 'normal' },
+  '.cm-completionDetail': { fontSize: '11px' },
 });
 
 const NOTATION = [

@@ -1,12 +1,12 @@
 // MongoDB in one place, one tab for each question. The address knows the tab, so that it can be linked to.
 
-import { lazy, Suspense } from 'react';
 import { PlaceTabs, Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { StreamGate } from '../../components/States.tsx';
 import { href, useRoute } from '../../route.ts';
 import { useFleet } from '../../stores/profile-store.ts';
 import { useWords } from '../../words/words.ts';
 import { WithoutServers } from '../../views/ListPanel.tsx';
+import { onDemand } from '../data/on-demand.tsx';
 import en from './en.json';
 import { UsersTab } from './UsersTab.tsx';
 import { IndexesTab } from './IndexesTab.tsx';
@@ -18,7 +18,7 @@ const ROOMS = {
   members: MembersTab,
   queries: QueriesTab,
   indexes: IndexesTab,
-  data: lazy(async () => ({ default: (await import('./DataTab.tsx')).DataTab })),
+  data: onDemand(async () => (await import('./DataTab.tsx')).DataTab),
   users: UsersTab,
   operations: OperationsTab,
 } as const;
@@ -48,9 +48,7 @@ export function MongoScreen() {
       <StreamGate stream={stream}>
         {({ isThere, trouble }) =>
           isThere ? (
-            <Suspense>
-              <Shown />
-            </Suspense>
+            <Shown />
           ) : (
             <Panel fill>
               <WithoutServers of="mongo" trouble={trouble} text={t('noneText')} />

@@ -1,6 +1,6 @@
 // The key browser, and beside it a scan as it goes on: families first, for millions of small keys weigh more than one large one; then the largest keys.
 
-import { lazy, Suspense, useState } from 'react';
+import { useState } from 'react';
 import type { KeyFamily, KeyScanState, LargeKey } from '../../../shared/contract/redis/insight.ts';
 import {
   FAMILY_COLUMNS,
@@ -28,10 +28,11 @@ import { useStream } from '../../stores/use-stream.ts';
 import { useViewWords } from '../../views/view-words.ts';
 import { ViewFigure, ViewTable } from '../../views/ViewTable.tsx';
 import { useWords } from '../../words/words.ts';
+import { onDemand } from '../data/on-demand.tsx';
 import { DatabaseChoice, useDatabase } from './DatabaseChoice.tsx';
 import en from './en.json';
 
-const KeyBrowser = lazy(async () => ({ default: (await import('../data/keys/KeyBrowser.tsx')).KeyBrowser }));
+const KeyBrowser = onDemand(async () => (await import('../data/keys/KeyBrowser.tsx')).KeyBrowser);
 
 /** Enough to know the families of nearly every Redis, in a tenth of the time. */
 const SAMPLE = 0.1;
@@ -42,14 +43,13 @@ export function KeysTab() {
   return (
     <>
       <DatabaseChoice />
-      <Suspense>
-        <KeyBrowser
-          key={`${profileId} ${database}`}
-          profileId={profileId}
-          database={database}
-          analysis={<Analysis profileId={profileId} database={database} />}
-        />
-      </Suspense>
+
+      <KeyBrowser
+        key={`${profileId} ${database}`}
+        profileId={profileId}
+        database={database}
+        analysis={<Analysis profileId={profileId} database={database} />}
+      />
     </>
   );
 }

@@ -1,7 +1,7 @@
 // The keys as a tree, and beside it the open key or the analysis of memory. The address knows the search and the key.
 
 import { useMemo, useState, type ReactNode } from 'react';
-import { Search, X } from 'lucide-react';
+import { PanelLeft, Search, X } from 'lucide-react';
 import type { RequestOf } from '../../../../shared/contract/index.ts';
 import type { ListedKey } from '../../../../shared/contract/redis/insight.ts';
 import { KEY_TYPES, typeLabel } from '../../../../shared/model/data/key-types.ts';
@@ -36,6 +36,7 @@ export function KeyBrowser({ profileId, database, analysis }: KeyBrowserProps) {
   const [draft, setDraft] = useState({ pattern, text: pattern });
   if (draft.pattern !== pattern) setDraft({ pattern, text: pattern });
   const [separator, setSeparator] = useState(':');
+  const [isListHidden, setListHidden] = useState(false);
   const [isCreating, setIsCreating] = useState(false);
   const [round, setRound] = useState(0);
   const [deleted, setDeleted] = useState<readonly string[]>([]);
@@ -44,6 +45,7 @@ export function KeyBrowser({ profileId, database, analysis }: KeyBrowserProps) {
     changeRoute(parameters);
     setRound(round + 1);
     setDeleted([]);
+    setListHidden(false);
   };
   return (
     <>
@@ -86,8 +88,19 @@ export function KeyBrowser({ profileId, database, analysis }: KeyBrowserProps) {
           {t('search')}
         </Button>
         <Button onPress={() => setIsCreating(true)}>{t('create')}</Button>
+        <Button
+          icon
+          aria-label={t('list.hide')}
+          aria-pressed={isListHidden}
+          onPress={() => setListHidden(!isListHidden)}
+        >
+          <PanelLeft size={15} className="rtl:rotate-180" aria-hidden />
+        </Button>
       </form>
-      <div className="grid items-start gap-14 grid-cols-[minmax(0,1fr)] @min-[720px]/screen:grid-cols-[minmax(270px,1fr)_minmax(0,2.3fr)]">
+      <div
+        className="grid items-start gap-14 grid-cols-[minmax(0,1fr)] @min-[720px]/screen:grid-cols-[minmax(270px,1fr)_minmax(0,2.3fr)] data-wide:block data-wide:[&>:first-child]:hidden"
+        data-wide={isListHidden || undefined}
+      >
         <FoundKeys
           key={JSON.stringify([pattern, search, round])}
           typed={pattern}
@@ -159,7 +172,10 @@ function FoundKeys({ typed, search, separator, current, deleted }: FoundKeysProp
     <Panel className="gap-8 p-10! @min-[720px]/screen:sticky top-14 h-[max(340px,calc(100vh-290px))]">
       <div className="row justify-between gap-8 min-h-34 ps-6">
         <p className="small" aria-live={isScanning ? 'off' : 'polite'}>
-          {t(`list.${state}`, { keys: keys.length, scanned: Math.max(scanned, keys.length) })}
+          {t(state === 'part' && scanned > 2 * found.length ? 'list.sparse' : `list.${state}`, {
+            keys: keys.length,
+            scanned,
+          })}
         </p>
         {next !== null && !isFull && (
           <Button onPress={() => setScanning(!isScanning)}>{t(isScanning ? 'list.stop' : 'list.more')}</Button>

@@ -159,7 +159,9 @@ export function KeyPanel({ address, onDeleted }: { readonly address: KeyAddress;
             ) : (
               <Button onPress={() => setEdit({ action: 'add' })}>{t('key.add')}</Button>
             )}
-            {(pages.length > 0 || details.next !== null) && (
+            {(pages.length > 0 ||
+              details.next !== null ||
+              (match === '' && details.elements.length < details.length!)) && (
               <span className="row gap-8 ms-auto">
                 <Button isDisabled={pages.length === 0} onPress={() => setPages(pages.slice(0, -1))}>
                   {t('page.previous')}
