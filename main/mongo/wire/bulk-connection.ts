@@ -5,7 +5,7 @@
 
 import { createRequire } from 'node:module';
 import type { Writable } from 'node:stream';
-import type { Binary, Document, MongoClient } from 'mongodb';
+import { BSON, MongoServerError, type Binary, type Document, type MongoClient } from 'mongodb';
 
 export interface Namespace {
   readonly db: string;
@@ -88,6 +88,17 @@ export class BulkConnection extends Connection {
     this.on('clusterTimeReceived', ({ signature }) => {
       if (signature?.hash) signature.hash.buffer = Buffer.from(signature.hash.buffer);
     });
+  }
+
+  /** The driver leaves the error of a raw command undecoded too, and then fails on its `topologyVersion` when a primary steps down. */
+  override async command(namespace: Namespace, command: Document, ...rest: unknown[]): Promise<Document> {
+    try {
+      return await super.command(namespace, command, ...rest);
+    } catch (error) {
+      if (error instanceof MongoServerError && error.topologyVersion instanceof Uint8Array)
+        Object.assign(error, { topologyVersion: BSON.deserialize(error.topologyVersion) });
+      throw error;
+    }
   }
 
   override async writeCommand(message: Message, options: WriteOptions): Promise<void> {

@@ -71,3 +71,14 @@ test('the server stops a command at its time limit', async () => {
   const endless = { find: 'plain', filter: { $where: 'sleep(100) || false' } };
   await assert.rejects(open().command(endless, { maxTimeMS: 50 }), { codeName: 'MaxTimeMSExpired' });
 });
+
+test('raw commands that a former primary refuses all fail with "not primary" @full', async () => {
+  const [client, admin] = [open({ directConnection: true }), open({ directConnection: true }).client.db('admin')];
+  await Promise.all([1, 2, 3].map(() => client.command({ ping: 1 })));
+  await admin.command({ replSetStepDown: 600, force: true });
+  const refused = () =>
+    assert.rejects(client.command({ insert: 'late', documents: [{}] }, { raw: true }), { code: 10_107 });
+  await Promise.all([1, 2, 3].map(refused));
+  await admin.command({ replSetFreeze: 0 });
+  await set.primary();
+});
