@@ -1,5 +1,6 @@
 // The proof's MongoDB: a replica set of three, and a standalone twin.
 
+import { isDeepStrictEqual } from 'node:util';
 import {
   Binary,
   BSON,
@@ -96,21 +97,26 @@ function trialOf(seed: number, liveClient: MongoClient, twinClient: MongoClient)
 
   /** The twin gets the result of the write: it may have been computed from a bad value, or have created a parent that the mistake removed. */
   async function update(_id: ObjectId, field: string, change: Document): Promise<void> {
-    // With `promoteValues: false` the driver does not recognize the error code of a stepdown.
-    const bytes = (await live.findOneAndUpdate({ _id }, change, { raw: true })) as Buffer | null;
-    const before = bytes && BSON.deserialize(bytes, EXACT);
+    // A write that asks for exact types is not retried after a stepdown, so they are read apart.
+    const exact = await waitFor(() => live.find({ _id }, EXACT).toArray()).then(([found]) => found ?? ({} as Document));
+    const before = await live.findOneAndUpdate({ _id }, change);
     const names = field.split('.');
     const at = (depth: number): unknown =>
       names.slice(0, depth).reduce((parent, name) => parent?.[name], before as Document);
     const old = at(names.length);
     if (before === null || (change['$unset'] && old === undefined)) return;
     // A document that the mistake inserted stays once a client has written to it.
-    if ((await twin.countDocuments({ _id })) === 0) await twin.insertOne(before);
+    if ((await twin.countDocuments({ _id })) === 0) await twin.insertOne(exact);
     const missing = names.findIndex((_, index) => at(index + 1) === undefined);
-    await twin.updateOne(
-      { _id },
-      missing < 0 ? { $set: { [field]: old } } : { $unset: { [names.slice(0, missing + 1).join('.')]: 1 } },
-    );
+    const isRevertedMeanwhile =
+      names.length === 1 && missing < 0 && !isDeepStrictEqual(BSON.deserialize(BSON.serialize(exact))[field], old);
+    if (!isRevertedMeanwhile)
+      await twin.updateOne(
+        { _id },
+        missing < 0
+          ? { $set: { [field]: exact[field] ?? old } }
+          : { $unset: { [names.slice(0, missing + 1).join('.')]: 1 } },
+      );
     await twin.updateOne({ _id }, change);
   }
 
@@ -152,7 +158,7 @@ function trialOf(seed: number, liveClient: MongoClient, twinClient: MongoClient)
     async mistake() {
       const mistakes: (() => Promise<unknown>)[] = [
         () => live.updateMany(some(), { $set: { [pick(FIELDS)]: 0 } }),
-        () => live.updateMany(some(), { $set: { [pick(FIELDS)]: value() }, $mul: { stock: new Double(1) } }),
+        () => live.updateMany(some(), { $set: { [pick(FIELDS)]: value() }, $mul: { stock: 2.5 } }),
         () => live.updateMany(some(), { $unset: { [pick([...FIELDS, 'size', 'tags'])]: 1 } }),
         () => live.updateMany(some(), { $rename: { name: 'title' }, $pop: { tags: 1 } }),
         () => live.updateMany(some(), [{ $set: { price: '$stock', size: { height: 0 } } }]),

@@ -10,8 +10,8 @@ import { withoutIcuVersion } from '../../mongo/collections/metadata.ts';
 import { PendingWrites } from '../../mongo/restore/pending-writes.ts';
 import type { IndexedWrite } from '../write-index.ts';
 
-/** Starts the server when it is first needed. */
-export type TemporaryMongo = () => Promise<MongoClient>;
+/** Starts the server when it is first needed. Work that stores nothing may be given the live one instead. */
+export type TemporaryMongo = (work?: { readonly stores: true }) => Promise<MongoClient>;
 
 export interface ReplayJob {
   readonly container: string;
@@ -51,7 +51,9 @@ export async function replayDocuments(
         (bytes += updates.slice(0, MAX_STAGES).reduce((sum, { length }) => sum + length, document!.length)) <=
         MAX_COMMAND_BYTES,
     );
-    await (fitting.length > 0 ? applyTogether(await server(), fitting) : applyAlone(await server(), open[0]!));
+    await (fitting.length > 0
+      ? applyTogether(await server(), fitting)
+      : applyAlone(await server({ stores: true }), open[0]!));
   }
   return all.map(({ document }) => document);
 }

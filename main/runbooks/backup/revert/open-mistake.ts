@@ -2,6 +2,7 @@
 
 import type { RevertPreview, SkippedDefinition } from '../../../../shared/model/revert.ts';
 import type { Database } from '../../../../shared/model/timeline.ts';
+import { AppError } from '../../../../shared/errors.ts';
 import { wordsOf } from '../../../../shared/name-patterns.ts';
 import { namespaceOf } from '../../../backup/mongo/collections/names.ts';
 import { planDefinition, type DefinitionPlan } from '../../../backup/revert/mongo/definitions.ts';
@@ -19,7 +20,7 @@ import { WriteIndex } from '../../../backup/revert/write-index.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 import { atOnce } from '../../../kit/at-once.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
-import type { ScratchTarget } from '../../../scratch/scratch-targets.ts';
+import type { ScratchTarget, ScratchTargets } from '../../../scratch/scratch-targets.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
 import { mongoWindow, planMongoHistory, planRedisHistory, redisWindow } from './histories.ts';
 import type { AskedRevert } from './parameters.ts';
@@ -98,14 +99,28 @@ export async function withMistake<Result>(
   });
 }
 
+/** Null if this machine has none. */
+export async function installedMongo(scratch: ScratchTargets): Promise<string | null> {
+  try {
+    return (await scratch.versions({ mongo: true, redis: false })).mongo;
+  } catch (error) {
+    if (error instanceof AppError && error.code === 'not_found') return null;
+    throw error;
+  }
+}
+
+/** Nobody should have to install a server in the middle of an incident, so without one the primary evaluates the queries. */
 export async function withTemporaryMongo<Result>(
-  { scratch, signal }: RunbookContext,
+  { scratch, mongo, signal }: RunbookContext,
   onWaiting: () => void,
   use: (server: TemporaryMongo) => Promise<Result>,
 ): Promise<Result> {
   let opening: Promise<ScratchTarget> | undefined;
-  const server: TemporaryMongo = async () =>
-    (await (opening ??= scratch.open({ mongo: true, redis: false, signal, onWaiting }))).mongo!.client();
+  const isInstalled = (await installedMongo(scratch)) !== null;
+  const server: TemporaryMongo = async (work) =>
+    !isInstalled && !work?.stores
+      ? mongo!.client()
+      : (await (opening ??= scratch.open({ mongo: true, redis: false, signal, onWaiting }))).mongo!.client();
   try {
     return await withMongoErrors(errorPart('server.primary'), () => use(server));
   } finally {

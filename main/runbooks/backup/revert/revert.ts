@@ -18,7 +18,7 @@ import { createPace } from '../../../backup/workers/pace.ts';
 import type { Intent } from '../../../runbook/harm/intents.ts';
 import { defineRunbook, type ActStep, type CheckStep, type StepContext } from '../../../runbook/runbook.ts';
 import { redisTargetCheck } from '../restore/checks.ts';
-import { previewRevert, withMistake, type OpenMistake } from './open-mistake.ts';
+import { installedMongo, previewRevert, withMistake, type OpenMistake } from './open-mistake.ts';
 import { REVERT_FIELDS, RevertParameters, type AskedRevert } from './parameters.ts';
 import { planRevert, type RevertData } from './plan.ts';
 
@@ -57,7 +57,11 @@ function checksOf({ asked, databases, mongoDatabases }: RevertData): readonly Ch
     role: 'readWrite',
   }));
   const programs = check('programs', async ({ scratch }) => {
-    const versions = await scratch.versions(kinds);
+    const versions = {
+      ...(await scratch.versions({ ...kinds, mongo: false })),
+      mongo: kinds.mongo && (await installedMongo(scratch)),
+    };
+    if (versions.mongo === null) return { ok: true, text: text('programs.onPrimary') };
     return {
       ok: true,
       text: text('programs.ok', {
