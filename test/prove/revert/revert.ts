@@ -57,6 +57,7 @@ async function proveIn(name: keyof typeof SITES, first: number, count: number): 
         ...faults.map((fault) => [fault]),
       );
       failed += faults.length;
+      if (count > SEEDS_PER_ROUND) console.error(`${name}: ${failed} failed up to seed ${seeds.at(-1)}`);
     }
     return {
       rows,

@@ -66,7 +66,7 @@ export class RedisMistake implements Mistake<KeyValue> {
     readonly container: string | null;
     readonly ranges: readonly SlotRange[];
   }[] = [];
-  #lookedMs = 0;
+  #nextLookMs = 0;
 
   /** `index` must have the tables `KEY_TABLES`. */
   constructor(history: RedisHistory, selection: RedisSelection, index: WriteIndex) {
@@ -110,7 +110,11 @@ export class RedisMistake implements Mistake<KeyValue> {
 
   async catchUp(): Promise<number> {
     const { backups, clock, signal } = this.#history;
-    const shards = clock.now() - this.#lookedMs < LOOK_EVERY_MS ? [] : await this.#history.shardsNow();
+    const startedMs = clock.now();
+    const isDue = startedMs >= this.#nextLookMs;
+    const shards = isDue ? await this.#history.shardsNow() : [];
+    // Listing a slow store must not take most of the time.
+    if (isDue) this.#nextLookMs = clock.now() + Math.max(LOOK_EVERY_MS, 2 * (clock.now() - startedMs));
     for (const followed of this.#followed) {
       const { shard, database, reader } = followed;
       const pieces = shards.find(
@@ -129,7 +133,6 @@ export class RedisMistake implements Mistake<KeyValue> {
           if (!isFlush(command)) for (const write of keyWrites(command)) this.#touch(command, write);
         }
       }
-      this.#lookedMs = clock.now();
     }
     return Math.max(0, ...this.#followed.map(({ reader }) => reader.position));
   }
