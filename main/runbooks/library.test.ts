@@ -12,7 +12,7 @@ import { blocks } from './parts.ts';
 /** Keys written as `text('…')` in the files of a runbook: all of its folder. */
 function literalKeys(runbookId: string): Set<string> {
   const own = new URL(`./${runbookId.replace('.', '/')}/`, import.meta.url);
-  const files = readdirSync(own).filter((name) => !name.endsWith('.test.ts'));
+  const files = readdirSync(own, { recursive: true, encoding: 'utf8' }).filter((name) => /(?<!\.test)\.ts$/.test(name));
   return keysIn(files.map((name) => readFileSync(new URL(name, own), 'utf8')).join('\n'));
 }
 
