@@ -2,6 +2,7 @@
 // condition that nothing has changed meanwhile. It knows neither database.
 
 import { crc32 } from 'node:zlib';
+import { collectNow } from '../../kit/garbage.ts';
 import { NO_COUNTS, type RevertCounts, type RevertOutcome } from '../../../shared/model/revert.ts';
 import {
   conflictKind,
@@ -45,7 +46,8 @@ export interface RevertOptions {
   onCheckpoint(checkpoint: Checkpoint): Promise<void>;
 }
 
-export const BATCH_SUBJECTS = 2000;
+export const BATCH_SUBJECTS = 1000;
+const COLLECT_EVERY_SUBJECTS = 10_000;
 const MAX_TRIES = 30;
 /** They wait in memory. */
 const MAX_POSTPONED = 20_000;
@@ -119,9 +121,14 @@ export async function* batchesOf<Value>(
   after: number,
   size: number,
 ): AsyncGenerator<{ readonly subjects: readonly Subject<Value>[]; readonly done: number; readonly lastId: Buffer }> {
-  for (let done = after; done < mistake.size;) {
+  for (let done = after, sinceCollected = 0; done < mistake.size;) {
     const batch = await mistake.batchAfter(done, size);
     done = batch.at(-1)!.number;
+    // The buffers of a batch outlive the nursery, and V8 hardly counts their bytes.
+    if ((sinceCollected += batch.length) >= COLLECT_EVERY_SUBJECTS) {
+      collectNow();
+      sinceCollected = 0;
+    }
     yield { subjects: batch.filter(({ changes }) => changes.length > 0), done, lastId: batch.at(-1)!.id };
   }
 }

@@ -160,7 +160,8 @@ test('a flushed cluster and a collection dropped later both come back, and a dri
   await primaries[0]!.flushdb();
   await settledMs();
   assertDone(await bench.run('backup.oplog-slice'));
-  const later = (await timelineOf(bench)).marks.filter(({ atMs }) => atMs > marks[0]!.toMs);
+  // Writing the keys is a bulk write, whose mark may come a slice later.
+  const later = (await timelineOf(bench)).marks.filter(({ kind, atMs }) => kind !== 'updates' && atMs > marks[0]!.toMs);
   const told = later.map((mark) => `${mark.database} ${mark.kind} ${mark.collections ?? mark.count}`);
   assert.deepEqual([...new Set(told)].sort(), [
     'mongo deletes shop.logs',

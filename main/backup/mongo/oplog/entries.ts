@@ -41,9 +41,11 @@ export async function* entriesOf(slices: readonly OpenSlice[], upTo: Moment): As
     if (oplog && compareMoments(oplog.upTo, last) <= 0) continue; // it was in a merged one
     try {
       for await (const chunk of readFile(slice, (oplog ?? mongo!.dump!.oplog!).file)) {
-        const entries: Entry[] = [];
-        splitter.push(chunk, (bytes, from, to) => entries.push(entryOf(bytes.subarray(from, to))));
-        for (const entry of entries) {
+        const documents: Buffer[] = [];
+        splitter.push(chunk, (bytes, from, to) => documents.push(bytes.subarray(from, to)));
+        for (const document of documents) {
+          // One at a time: the parsed entries of a chunk take many times its size.
+          const entry = entryOf(document);
           if (compareMoments(entry.at, upTo) > 0) return;
           if (compareMoments(entry.at, last) <= 0) continue;
           last = entry.at;
