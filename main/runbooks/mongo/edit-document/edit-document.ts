@@ -9,6 +9,7 @@ import {
   decodeDocument,
   documentOf,
   elementOf,
+  elementsOf,
   entriesOf,
   fromBase64,
   isSameElement,
@@ -154,9 +155,9 @@ function updateTo(state: 'before' | 'after', differences: Edit['differences']): 
 }
 
 function operatorsOf({ set, unset }: Update): Document {
-  const fields = fromBase64(set);
+  const fields = Buffer.from(set, 'base64');
   return {
-    ...(entriesOf(fields).length === 0 ? {} : { $set: fields }),
+    ...(elementsOf(fields).length === 0 ? {} : { $set: rawDocument(fields) }),
     ...(unset.length === 0 ? {} : { $unset: documentOf(unset.map((path) => [path, ''])) }),
   };
 }
