@@ -51,7 +51,8 @@ export class Ledger {
   }
 
   add(sample: Sample): void {
-    for (const server of sample.servers) {
+    for (const read of sample.servers) {
+      const server = withoutBulkInserts(this.#seen.get(read.id), read);
       if (!this.#first.has(server.name)) this.#first.set(server.name, server);
       for (const [counter, count] of growthBetween(this.#seen.get(server.id), server)) {
         const byServer = this.#growth.get(counter) ?? new Map<string, number>();
@@ -121,6 +122,18 @@ function withHighest(before: ServerSample | undefined, after: ServerSample): Ser
     Math.max(count, before?.counters[name] ?? count),
   ]);
   return { ...after, counters: Object.fromEntries(highest) };
+}
+
+/**
+ * The documents of a bulk insert count as attempts one by one, and as successes only when it ends. So a rise that far outruns the user
+ * assertions is such an insert under way, and the count stays as it was until a later sample.
+ */
+function withoutBulkInserts(before: ServerSample | undefined, after: ServerSample): ServerSample {
+  const [then, now] = [before?.counters['rejectedInserts'], after.counters['rejectedInserts']];
+  if (then === undefined || now === undefined) return after;
+  const { userAssertions = 0 } = before!;
+  if (now - then <= 2 * ((after.userAssertions ?? 0) - userAssertions)) return after;
+  return { ...after, userAssertions, counters: { ...after.counters, rejectedInserts: then } };
 }
 
 function countOf({ counters, isPrimary }: ServerSample, counter: string): number {

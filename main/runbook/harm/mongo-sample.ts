@@ -64,7 +64,7 @@ function serverSample(
   status: Document,
   { isPrimary, watchesWrites }: { readonly isPrimary: boolean; readonly watchesWrites: boolean },
 ): ServerSample {
-  const { metrics, opcounters, pid, uptimeMillis } = status;
+  const { asserts, metrics, opcounters, pid, uptimeMillis } = status;
   const { tried, done } = signInCounts(status);
   return {
     id: `${formatAddress(member)}/${String(pid)}`,
@@ -73,6 +73,7 @@ function serverSample(
     isPrimary,
     isFull: false,
     keys: 0,
+    userAssertions: Number(asserts?.user ?? 0),
     counters: {
       expired: Number(metrics?.ttl?.deletedDocuments ?? 0),
       deleted: Number(metrics?.document?.deleted ?? 0),

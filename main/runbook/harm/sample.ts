@@ -45,6 +45,8 @@ export interface ServerSample {
   /** `evicted`, `expired`, `deleted` (requests that can remove something), and the codes of refusals, all since the server started. */
   readonly counters: Readonly<Record<string, number>>;
   readonly redis?: RedisCounts;
+  /** Of a MongoDB member: `asserts.user`, which every rejected insert raises. */
+  readonly userAssertions?: number;
 }
 
 /** What tells the work of a Redis node's clients from that of a run. */

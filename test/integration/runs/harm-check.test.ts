@@ -182,7 +182,7 @@ test('MongoDB: what a client has been deleting is no loss, however long the serv
 async function runBeside(
   target: Partial<BenchTarget>,
   meanwhile: () => Promise<unknown>,
-  declared: Pick<Runbook, 'collections'> = {},
+  declared: Pick<Runbook, 'collections' | 'intends'> = {},
 ) {
   const title = { key: 'title' };
   const act = () => meanwhile().then(() => title);
@@ -260,6 +260,29 @@ test('MongoDB: a capped log that turns over is no loss, even beside a local comm
   const { status, harm } = await run(MONGO, onMongo(turn));
   assert.ok((await log.countDocuments()) < 100);
   assert.deepEqual({ status, harm }, { status: 'done', harm: '' });
+});
+
+test('MongoDB: a long bulk insert is no rejection, and hides none @full', async () => {
+  const database = mongo.db('imports');
+  const slowly = { $expr: { $size: { $map: { input: { $range: [0, '$cost'] }, in: 1 } } } };
+  const rows = await database.createCollection('rows', { validator: slowly });
+  const bulk = Array.from({ length: 90_000 }, () => ({ cost: 100_000 }));
+  const inserting = rows.insertMany(bulk).catch(() => undefined);
+  await waitFor(() => rows.findOne(), { what: 'the first document' });
+  const declared = { intends: () => ['changes-settings'] as const };
+  const beside = await runBeside(MONGO, () => delay(2500), declared);
+  const { inprog } = await mongo.db('admin').command({ currentOp: 1, ns: 'imports.rows', op: 'insert' });
+  await mongo.db('admin').command({ killOp: 1, op: inprog[0].opid });
+  await inserting;
+  assert.deepEqual([beside.status, beside.harm], ['done', '']);
+
+  let timer: NodeJS.Timeout | undefined;
+  const reject = async () => {
+    await rows.insertMany(Array.from({ length: 1000 }, () => ({ cost: 10_000 })));
+    timer = setInterval(() => rows.insertOne({ cost: 0 }).catch(() => undefined), 10);
+  };
+  const harmful = await runBeside(MONGO, reject, declared).finally(() => clearInterval(timer));
+  assert.match(harmful.harm, /Inserts were rejected/);
 });
 
 test('MongoDB: a default write concern that cannot be met is harm', async () => {
