@@ -61,6 +61,18 @@ async function clientsOf(server: typeof open): Promise<number> {
   }
 }
 
+test('a seed that is a replica without its link is on the board', async (context) => {
+  const [primary, replica] = await Promise.all([servers.redisNode(), servers.redisNode()]);
+  const client = replica.connect();
+  await client.config('SET', 'masterauth', 'wrong');
+  await client.replicaof('127.0.0.1', primary.port).finally(() => client.disconnect());
+  const made = await fleetFor(context);
+  const seeds = [primary, replica].map(({ port }) => `127.0.0.1:${port}`);
+  await made.fleet.saveProfile({ ...plain, redis: { seeds } }, {}, false);
+  const { redisNodes } = await (await made.fleet.connect('plain', {})).reading();
+  assert.deepEqual(new Set(Object.values(redisNodes).map(({ port }) => port)), new Set([primary.port, replica.port]));
+});
+
 test('a password that is not known is asked for; one that is typed works and is kept nowhere', async (context) => {
   const made = await fleetFor(context);
   await made.fleet.saveProfile(guarded, {}, false);
