@@ -19,9 +19,10 @@ import {
   missingSecretsError,
   OPENS_SETS,
   withoutEmpty,
-  withoutForeign,
+  withoutServers,
   withPasswordNeed,
 } from './profiles/profile-secrets.ts';
+import { membersIn, type Members } from './profiles/profile-scopes.ts';
 import { createRenewals, type Renewals } from './profiles/renewals.ts';
 import { createSession, type Session } from './session.ts';
 import { createStoresAlone, type StoresReader } from './profiles/stores-alone.ts';
@@ -108,12 +109,13 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
   }
 
   const storesAlone = createStoresAlone(lifetime, async (one, own) =>
-    createSession({ ...basicsOf(one, await secrets.of(one.id), own), redis: null, mongo: null, onTick: () => {} }),
+    createSession({ ...basicsOf(one, await secrets.of(one), own), redis: null, mongo: null, onTick: () => {} }),
   );
 
   /** Connects nothing yet: whether the servers answer is what its readings tell. */
   function open(one: Profile, known: Secrets, servers: Known, openAccesses: OpenAccesses): Session {
     const own = lifetime.child(`session ${one.id}`);
+    let members: Members | undefined;
     try {
       const session = createSession({
         ...basicsOf(one, known, own),
@@ -122,6 +124,8 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
         onTick(state) {
           showStatus(one.id, state);
           knownServers.note(one, state);
+          const now = Object.keys(known).length > 0 ? membersIn(state) : undefined;
+          if (!isSame(members, now)) secrets.extend(one, one, (members = now)).catch(report);
         },
       });
       storesAlone.close(one.id).catch(report);
@@ -147,13 +151,13 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     if (find(profileId) === undefined) await store.reload();
     const one = profile(profileId);
     const typed = withoutEmpty(given);
-    const known = mergeSecrets(await secrets.of(profileId), typed);
+    const known = mergeSecrets(await secrets.of(one), typed);
     const existing = connections.get(profileId);
     if (existing !== undefined) {
       if (hasSecrets(existing.secrets, typed)) return existing.session;
       await disconnect(profileId);
     }
-    secrets.hold(profileId, known);
+    await secrets.hold(one, known);
     // Without what opens encrypted sets, everything else can be seen and done.
     const missing = (await secrets.missing(one)).filter((name) => !OPENS_SETS.includes(name));
     if (missing.length > 0) throw missingSecretsError(one, missing);
@@ -167,9 +171,9 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
 
   async function disconnect(profileId: string): Promise<void> {
     const connection = connections.get(profileId);
-    secrets.forget(profileId);
+    const forgotten = secrets.forget(profileId);
     setConnection(profileId, undefined);
-    await connection?.lifetime.dispose();
+    await Promise.all([forgotten, connection?.lifetime.dispose()]);
     await rows.idle();
   }
 
@@ -193,7 +197,7 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
       throw appError('conflict', 'fleet.running-labs-own-profile-cannot', {}, { retryable: false });
     }
     await secrets.removeForeign(store.get(changed.id), changed);
-    if (keepSecrets) await secrets.keep(changed.id, given);
+    if (keepSecrets) await secrets.keep(changed, given);
     await store.save(changed, before);
     const current = connections.get(changed.id);
     if (current !== undefined) {
@@ -203,7 +207,7 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     }
     await storesAlone.close(changed.id);
     await knownServers.forget(changed.id, changed);
-    if (!keepSecrets) secrets.hold(changed.id, given);
+    if (!keepSecrets) await secrets.hold(changed, given);
     await rows.refresh();
     return changed;
   }
@@ -235,12 +239,13 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     const [old, now] = [connections.get(profileId), find(profileId)];
     if (old === undefined || now === undefined || lifetime.ended) return;
     const [servers, accesses] = await Promise.all([knownServers.of(now), loadAccesses(factories, now)]);
+    const known = ofLab(profileId) ? old.secrets : await secrets.of(now);
     if (connections.get(profileId) !== old) return;
-    const renewed = open(now, old.secrets, servers, accesses);
+    const renewed = open(now, known, servers, accesses);
     setReadOnly(profileId, old.session.isReadOnly(), now.name);
     await Promise.all([renewed.mongo?.ready, old.lifetime.dispose()]);
   }
-  const renewals = createRenewals({ store, renew, report });
+  const renewals = createRenewals({ store, secrets, renew, report });
 
   async function followLab(): Promise<void> {
     const before = knownLab;
@@ -268,6 +273,8 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
   lifetime.add(store.state.subscribe(followStore));
   lifetime.add(lab.onChange(() => void followLab().catch(report)));
   lifetime.add(settings.state.subscribe(() => connections.forEach((connection) => connection.session.wake())));
+  // Secrets of earlier releases get their scopes, also those of a profile that a lab hides.
+  for (const one of Object.values(store.state.get().state.profiles)) if (ofLab(one.id)) await secrets.of(one);
   await rows.refresh();
 
   return {
@@ -282,9 +289,9 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     disconnect,
     session,
     sessionOf,
-    cloudflareToken: async (profileId) => (await secrets.of(profileId)).cloudflareToken,
-    sshPassword: async (profileId) => (await secrets.of(profileId)).sshPassword,
-    secretsOf: secrets.of,
+    cloudflareToken: async (profileId) => (await secrets.of(profile(profileId))).cloudflareToken,
+    sshPassword: async (profileId) => (await secrets.of(profile(profileId))).sshPassword,
+    secretsOf: (profileId) => secrets.of(profile(profileId)),
     storesOf: async (profileId) => sessionOf(profileId) ?? storesAlone.of(profile(profileId)),
     isReadOnly: (profileId) => sessionOf(profileId)?.isReadOnly() ?? startsReadOnly(profile(profileId)),
     setReadOnly,
@@ -292,8 +299,8 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     renewals,
     removeProfile,
     async testProfile(one, given) {
-      const own = withoutForeign(await secrets.of(one.id), find(one.id), one);
-      return testProfile(factories, one, mergeSecrets(own, given), clock);
+      await secrets.of(find(one.id) ?? withoutServers(one)); // a secret without a scope must not take that of a draft
+      return testProfile(factories, one, mergeSecrets(await secrets.of(one), given), clock);
     },
   };
 }

@@ -10,6 +10,7 @@ import {
 } from '../../../shared/model/alerting/notification.ts';
 import type { SecretStore } from '../../kit/host.ts';
 import { parseInput } from '../../kit/issue-wording.ts';
+import { createSecretScopes, memoryKeystore, type Scope } from '../../settings/secret-scopes.ts';
 import type { StoreOptions } from '../../settings/settings-store.ts';
 import { storedFile } from '../../settings/stored-file.ts';
 import { errorPart } from '../../kit/app-error.ts';
@@ -42,9 +43,10 @@ export function createNotificationStore({ folder, lifetime, report }: StoreOptio
 type Name = keyof NotificationSecrets;
 
 export interface KnownNotificationSecrets {
-  of(name: Name): Promise<string | undefined>;
+  /** One that was typed comes out only for the receiver that it was typed for. */
+  of(name: Name, settings: NotificationSettings): Promise<string | undefined>;
   /** Empty takes it away. Kept in the keystore where there is one, else until the console ends. */
-  set(name: Name, secret: string): Promise<void>;
+  set(name: Name, secret: string, settings: NotificationSettings): Promise<void>;
 }
 
 const VARIABLES: Readonly<Record<Name, string>> = {
@@ -57,20 +59,35 @@ export function createNotificationSecrets(
   store: SecretStore,
   environment: NodeJS.ProcessEnv = process.env,
 ): KnownNotificationSecrets {
-  const held = new Map<Name, string>();
+  const fromEnvironment = new Map<Name, string>();
   for (const [name, variable] of Object.entries(VARIABLES) as [Name, string][]) {
     const value = environment[variable];
-    if (value) held.set(name, value);
+    if (value) fromEnvironment.set(name, value);
     delete environment[variable];
   }
   const place = (name: Name): string => `notifications/${name}`;
+  const writable = store.available ? store : memoryKeystore();
+  const scopes = createSecretScopes(store);
   return {
-    of: async (name) => held.get(name) ?? store.get(place(name)),
-    async set(name, secret) {
-      held.delete(name);
-      if (secret === '') await store.remove(place(name));
-      else if (store.available) await store.set(place(name), secret);
-      else held.set(name, secret);
+    async of(name, settings) {
+      if (fromEnvironment.has(name)) return fromEnvironment.get(name);
+      const secret = (await writable.get(place(name))) ?? (await store.get(place(name)));
+      return secret !== undefined && (await scopes.allows(place(name), scopeOf(name, settings))) ? secret : undefined;
     },
+    async set(name, secret, settings) {
+      fromEnvironment.delete(name);
+      await writable.remove(place(name));
+      if (secret === '') return store.remove(place(name)).then(() => scopes.remove(place(name)));
+      await scopes.set(place(name), scopeOf(name, settings));
+      await writable.set(place(name), secret);
+    },
+  };
+}
+
+function scopeOf(name: Name, { email, webhook }: NotificationSettings): Scope {
+  if (name === 'webhookSecret') return { addresses: webhook ? [webhook.url] : [], settings: null };
+  return {
+    addresses: email ? [`${email.host}:${email.port}`] : [],
+    settings: email && [email.username, email.security, email.caFile],
   };
 }

@@ -92,7 +92,8 @@ export async function createNotifier(options: NotifierOptions): Promise<Notifier
   });
 
   async function channelState(id: Channel, settings: NotificationSettings): Promise<ChannelState> {
-    const secret = id === 'desktop' ? undefined : await secrets.of(id === 'email' ? 'smtpPassword' : 'webhookSecret');
+    const secret =
+      id === 'desktop' ? undefined : await secrets.of(id === 'email' ? 'smtpPassword' : 'webhookSecret', settings);
     const needsPassword = id === 'email' && settings.email?.username !== undefined;
     const isSetUp = id === 'desktop' ? settings.desktop && host.face !== 'command-line' : settings[id] !== null;
     const told = last.get(id);
@@ -153,7 +154,7 @@ export async function createNotifier(options: NotifierOptions): Promise<Notifier
       }
       case 'webhook': {
         if (settings.webhook === null) throw notSetUp;
-        const secret = await secrets.of('webhookSecret');
+        const secret = await secrets.of('webhookSecret', settings);
         return postWebhook(document, {
           settings: settings.webhook,
           secret,
@@ -165,7 +166,7 @@ export async function createNotifier(options: NotifierOptions): Promise<Notifier
       }
       case 'email': {
         if (settings.email === null) throw notSetUp;
-        const options = { settings: settings.email, password: await secrets.of('smtpPassword') };
+        const options = { settings: settings.email, password: await secrets.of('smtpPassword', settings) };
         const tries = { pausesMs: pauses.email ?? [], clock, signal: ending.signal };
         return sendEmail({ ...message, ...mail }, { ...options, tries, ...(onAccepted && { onAccepted }) });
       }
@@ -227,7 +228,7 @@ export async function createNotifier(options: NotifierOptions): Promise<Notifier
     async save(settings, given) {
       await store.save(settings);
       for (const [name, secret] of Object.entries(given) as [keyof NotificationSecrets, string | undefined][])
-        if (secret !== undefined) await secrets.set(name, secret);
+        if (secret !== undefined) await secrets.set(name, secret, settings);
       await showChannels();
     },
     test: (channel, result) => sendAndTell(channel, letterOf(result)),

@@ -32,7 +32,10 @@ export function createProfileRows(
 
   function refresh(): Promise<void> {
     const next = refreshing.then(async () => {
-      for (const [id, known] of Object.entries(lab.secrets?.() ?? {})) secrets.hold(id, known);
+      for (const one of lab.profiles()) {
+        const known = lab.secrets?.()[one.id];
+        if (known) await secrets.hold(one, known);
+      }
       const stored = Object.values(store.state.get().state.profiles);
       const all = [...stored.filter(({ id }) => !isOfLab(id)), ...lab.profiles()];
       const awaited = lab.awaited?.();

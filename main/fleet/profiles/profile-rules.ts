@@ -4,6 +4,7 @@ import type { Profile } from '../../../shared/model/profile.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { isRested, type AbortSignalLike, type Clock } from '../../../shared/clock.ts';
 import { isGoingOn, type RunSummary } from '../../../shared/model/run.ts';
+import { appError } from '../../kit/app-error.ts';
 
 /** A production profile is looked at until somebody says otherwise, in every session anew. */
 export function startsReadOnly({ environment }: Profile): boolean {
@@ -33,6 +34,13 @@ export function isSameServers(a: Profile, b: Profile): boolean {
     isSame(a.stores, b.stores) &&
     isSame(a.backup ?? null, b.backup ?? null)
   );
+}
+
+/** MinIO's client takes `https://KEY:SECRET@host`. That would be stored in the clear. */
+export function refuseLoginInEndpoints({ stores }: Profile, before: Profile | null): void {
+  const added = stores.filter((store) => !before?.stores.some((old) => isSame(old, store)));
+  const found = added.find((store) => store.kind === 's3' && store.endpoint?.includes('@'));
+  if (found) throw appError('bad_request', 'fleet.login-in-endpoint', { store: found.id });
 }
 
 /** Other credentials or stores lead to the same servers still. */

@@ -2,63 +2,41 @@
 // keystore, and nowhere else: never in a file of ours, a message or a log.
 
 import { AppError } from '../../../shared/errors.ts';
-import { z } from 'zod';
-import {
-  SECRET_NAMES,
-  StoreKeys,
-  type PasswordName,
-  type Profile,
-  type Secrets,
-  type StoreTarget,
-} from '../../../shared/model/profile.ts';
+import { SECRET_NAMES, type PasswordName, type Profile, type Secrets } from '../../../shared/model/profile.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { keyPlace } from '../../backup/keys/key-ring.ts';
 import type { Host } from '../../kit/host.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import { keystoreWording } from '../../../shared/texts/say-server.ts';
 import { joinedWords } from '../../../shared/text.ts';
-
-/** The keys of all S3 stores of a profile are one entry of the keystore. */
-const STORES = 'stores';
-const KeptStores = z.record(z.string(), StoreKeys);
+import { memoryKeystore } from '../../settings/secret-scopes.ts';
+import type { Members } from './profile-scopes.ts';
+import { scopedSecrets } from './scoped-secrets.ts';
 
 export interface ProfileSecrets {
-  /** What is known now: typed before keystore. */
-  of(profileId: string): Promise<Secrets>;
+  /** What is known for the servers that the profile names now: typed before keystore. */
+  of(profile: Profile): Promise<Secrets>;
   /** The passwords the profile needs (it names a user, or says that a password is asked for) that are neither in the keystore nor typed. */
   missing(profile: Profile): Promise<readonly PasswordName[]>;
   /** Remembers typed ones until `forget`. */
-  hold(profileId: string, secrets: Secrets): void;
-  forget(profileId: string): void;
+  hold(profile: Profile, secrets: Secrets): Promise<void>;
+  forget(profileId: string): Promise<void>;
   /** Throws `unsupported` where there is no keystore. */
-  keep(profileId: string, secrets: Secrets): Promise<void>;
+  keep(profile: Profile, secrets: Secrets): Promise<void>;
   /** Takes everything out of the keystore and out of memory. */
   remove(profileId: string): Promise<void>;
-  /**
-   * Takes away what is known for `before` and must not be sent to the servers of `after`: a password belongs to the servers it
-   * was typed for, and does not follow a profile that is pointed elsewhere.
-   */
+  /** Takes away what was given for other servers than those of `after`. Without `before` it is new, and inherits no server's password. */
   removeForeign(before: Profile | undefined, after: Profile): Promise<void>;
+  /** Marsad has signed in at `after` and its members with the secrets of `before`, so they may go there again. */
+  extend(before: Profile, after: Profile, members?: Members): Promise<void>;
 }
 
 export function createProfileSecrets(host: Host): ProfileSecrets {
-  const held = new Map<string, Secrets>();
-  const place = (profileId: string, name: PasswordName | typeof STORES): string => `${profileId}/${name}`;
-
-  async function stored(profileId: string): Promise<Secrets> {
-    const secrets: Secrets = {};
-    for (const name of SECRET_NAMES) {
-      const secret = await host.secrets.get(place(profileId, name));
-      if (secret !== undefined) secrets[name] = secret;
-    }
-    const stores = await host.secrets.get(place(profileId, STORES));
-    if (stores !== undefined) secrets.stores = KeptStores.parse(JSON.parse(stores));
-    return secrets;
-  }
-
-  async function of(profileId: string): Promise<Secrets> {
-    return mergeSecrets(await stored(profileId), held.get(profileId) ?? {});
-  }
+  const [stored, typed] = [scopedSecrets(host.secrets), scopedSecrets(memoryKeystore())];
+  const inBoth = async (work: (secrets: typeof stored) => Promise<unknown>): Promise<void> =>
+    void (await Promise.all([stored, typed].map(work)));
+  const of = async (profile: Profile): Promise<Secrets> =>
+    mergeSecrets(await stored.of(profile), await typed.of(profile));
 
   /** A named key is kept once for all profiles. */
   async function hasBackupKey({ backup }: Profile): Promise<boolean> {
@@ -66,26 +44,16 @@ export function createProfileSecrets(host: Host): ProfileSecrets {
     return (await host.secrets.get(keyPlace(backup.keyId))) !== undefined;
   }
 
-  async function write(profileId: string, secrets: Secrets): Promise<void> {
-    for (const name of SECRET_NAMES) {
-      const secret = secrets[name];
-      if (secret !== undefined) await host.secrets.set(place(profileId, name), secret);
-    }
-    if (secrets.stores) await host.secrets.set(place(profileId, STORES), JSON.stringify(secrets.stores));
-  }
-
   return {
     of,
     async missing(profile) {
-      const known = await of(profile.id);
+      const known = await of(profile);
       const isInRing = await hasBackupKey(profile);
       return neededSecrets(profile).filter((name) => known[name] === undefined && !(name === 'backupKey' && isInRing));
     },
-    hold(profileId, secrets) {
-      held.set(profileId, mergeSecrets(held.get(profileId) ?? {}, secrets));
-    },
-    forget: (profileId) => void held.delete(profileId),
-    async keep(profileId, secrets) {
+    hold: (profile, secrets) => typed.add(profile, withoutEmpty(secrets)),
+    forget: typed.remove,
+    async keep(profile, secrets) {
       const given = withoutEmpty(secrets);
       if (Object.keys(given).length === 0) return;
       if (!host.secrets.available) {
@@ -93,22 +61,20 @@ export function createProfileSecrets(host: Host): ProfileSecrets {
           reason: keystoreWording(host.secrets.reason),
         });
       }
-      const stores = given.stores && { ...(await stored(profileId)).stores, ...given.stores };
-      await write(profileId, { ...given, ...(stores ? { stores } : {}) });
+      await stored.add(profile, given);
     },
-    async remove(profileId) {
-      held.delete(profileId);
-      for (const name of [...SECRET_NAMES, STORES] as const) await host.secrets.remove(place(profileId, name));
-    },
-    async removeForeign(before, after) {
-      held.set(after.id, withoutForeign(held.get(after.id) ?? {}, before, after));
-      const kept = await stored(after.id);
-      const own = withoutForeign(kept, before, after);
-      for (const name of [...SECRET_NAMES, STORES] as const)
-        if (!isSame(kept[name], own[name])) await host.secrets.remove(place(after.id, name));
-      if (own.stores && host.secrets.available) await write(after.id, { stores: own.stores });
-    },
+    remove: (profileId) => inBoth((secrets) => secrets.remove(profileId)),
+    removeForeign: (before, after) =>
+      inBoth(async (secrets) => {
+        await secrets.of(before ?? withoutServers(after)); // gives a scope to what has none yet
+        await secrets.add(after, {});
+      }),
+    extend: (before, after, members) => inBoth((secrets) => secrets.extend(before, after, members)),
   };
+}
+
+export function withoutServers({ id, name, environment, colour }: Profile): Profile {
+  return { id, name, environment, colour, stores: [] };
 }
 
 /** Sent to no server; what they open can wait until they are typed. */
@@ -153,44 +119,6 @@ export function withPasswordNeed(
 export function neededSecrets(profile: Profile): PasswordName[] {
   const inKubernetes = profile.kubernetes?.passwords ?? {};
   return SECRET_NAMES.filter((name) => NEEDED[name](profile) && !(name in inKubernetes));
-}
-
-/** `secrets` of `before` without those that are not for the servers of `after`; the backup passphrase is sent to no server. */
-export function withoutForeign(secrets: Secrets, before: Profile | undefined, after: Profile): Secrets {
-  const { redisPassword, sentinelPassword, mongoPassword, sshPassword, stores = {}, ...others } = secrets;
-  const isSameWay = isSame(wayOf(before, after), wayOf(after, after));
-  const isKept = (part: 'redis' | 'mongo'): boolean =>
-    isSameWay && isSame(serversOf(before, part), serversOf(after, part));
-  const kept = Object.entries(stores).filter(([id]) => isSame(addressOf(before, id), addressOf(after, id)));
-  return {
-    ...others,
-    ...(redisPassword !== undefined && isKept('redis') ? { redisPassword } : {}),
-    ...(sentinelPassword !== undefined && isKept('redis') ? { sentinelPassword } : {}),
-    ...(mongoPassword !== undefined && isKept('mongo') ? { mongoPassword } : {}),
-    ...(sshPassword !== undefined && isSameWay ? { sshPassword } : {}),
-    ...(kept.length > 0 ? { stores: Object.fromEntries(kept) } : {}),
-  };
-}
-
-/** Another database of the same Redis takes the same password. */
-function serversOf(profile: Profile | undefined, part: 'redis' | 'mongo'): unknown {
-  return profile?.[part] === undefined ? null : { ...profile[part], database: null };
-}
-
-/** The namespace or SSH host that passwords go through. A host whose key is confirmed now was sent nothing before. */
-function wayOf(profile: Profile | undefined, after: Profile): unknown {
-  if (profile?.kubernetes !== undefined) return profile.kubernetes;
-  if (profile?.ssh === undefined) return null;
-  const { asksPassword: _asked, ...way } = profile.ssh;
-  return { ...way, hostKey: way.hostKey ?? after.ssh?.hostKey ?? null };
-}
-
-/** What the keys of a store are good for; null where it has none. */
-function addressOf(profile: Profile | undefined, storeId: string): unknown {
-  const store: StoreTarget | undefined = profile?.stores.find(({ id }) => id === storeId);
-  return store?.kind === 's3'
-    ? { endpoint: store.endpoint ?? null, bucket: store.bucket, caFile: store.caFile ?? null }
-    : null;
 }
 
 /** What is `given` counts before what is known. */

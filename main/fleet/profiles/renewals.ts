@@ -5,6 +5,7 @@ import type { Profile } from '../../../shared/model/profile.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { ProfileStore } from '../../settings/profile-store.ts';
+import type { ProfileSecrets } from './profile-secrets.ts';
 
 export interface Renewals {
   /** A run begins. It calls the result when it has ended. */
@@ -17,11 +18,12 @@ export interface Renewals {
 
 interface RenewalsOptions {
   readonly store: ProfileStore;
+  readonly secrets: Pick<ProfileSecrets, 'extend'>;
   renew(profileId: string): Promise<void>;
   report(error: unknown): void;
 }
 
-export function createRenewals({ store, renew, report }: RenewalsOptions): Renewals {
+export function createRenewals({ store, secrets, renew, report }: RenewalsOptions): Renewals {
   const kept = new Set<{ readonly profileId: string }>();
   const due = new Set<string>();
   const isKept = (profileId: string): boolean => [...kept].some((one) => one.profileId === profileId);
@@ -43,7 +45,9 @@ export function createRenewals({ store, renew, report }: RenewalsOptions): Renew
       const before = store.get(profileId);
       if (before === undefined) throw appError('not_found', 'fleet.no-profile', { profileId });
       const after = change(before);
-      if (!isSame(before, after)) await store.save(after, before);
+      if (isSame(before, after)) return;
+      await secrets.extend(before, after);
+      await store.save(after, before);
     },
   };
 }

@@ -164,7 +164,7 @@ export class NodePoller {
       this.#mode = found.mode;
       this.#endpointOf = endpointFinder(target, found.prefers);
       if (found.mode === 'cluster') this.#adopt(found.lines, found.seed);
-      else if (!this.#watches.values().some(({ connection }) => isSameEndpoint(connection.endpoint, found.seed))) {
+      else if (![...this.#watches.values()].some(({ connection }) => isSameEndpoint(connection.endpoint, found.seed))) {
         this.#group = new ReplicationGroup();
         this.#adopt([firstLine(found.seed)], found.seed);
       }

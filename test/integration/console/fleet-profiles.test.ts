@@ -135,7 +135,7 @@ test('the backup passphrase is asked for, and everything else works without it',
 test('a kept password is in the keystore, is used, and goes with the profile', async (context) => {
   const made = await fleetFor(context);
   await made.fleet.saveProfile(guarded, { redisPassword: PASSWORD }, true);
-  assert.deepEqual([...made.keystore], [['guarded/redisPassword', PASSWORD]]);
+  assert.equal(made.keystore.get('guarded/redisPassword'), PASSWORD);
   assert.deepEqual(rowOf(made, 'guarded')?.missingSecrets, []);
   const session = await made.fleet.connect('guarded', {});
   assert.equal((await session.reading()).trouble.redis, null);

@@ -92,7 +92,7 @@ test('without a keyring they can still be used, exported and removed', async () 
   const secrets: SecretStore = { ...keystore, get: async (name) => (await keystore.get(name)) ?? undefined };
   const profiles = createProfileSecrets({ ...createNodeHost('desktop'), secrets });
   const ring = createKeyRing({ settingsFolder: base, secrets, clock: systemClock, report: assert.ifError });
-  assert.deepEqual(await profiles.of('shop'), { redisPassword: 'hush' });
+  assert.deepEqual(await profiles.of({ id: 'shop', stores: [] }), { redisPassword: 'hush' });
   assert.equal(await ring.export(keyIdOf(key)), recoveryTextOf(key));
   await profiles.remove('shop');
   await ring.remove(keyIdOf(key));

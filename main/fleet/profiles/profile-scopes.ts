@@ -1,0 +1,58 @@
+// Where a profile sends each of its secrets: the addresses, the user and the TLS settings. Pure.
+
+import { formatAddress } from '../../../shared/address.ts';
+import type { FleetState } from '../../../shared/model/fleet.ts';
+import type { PasswordName, Profile } from '../../../shared/model/profile.ts';
+import type { Scope } from '../../settings/secret-scopes.ts';
+
+export type SecretName = PasswordName | `stores/${string}`;
+
+/** The addresses at which a session has signed in, among them those that the deployment announced. */
+export type Members = Readonly<Record<'redis' | 'sentinel' | 'mongo', readonly string[]>>;
+
+const NO_MEMBERS: Members = { redis: [], sentinel: [], mongo: [] };
+
+export function scopeOf(profile: Profile, name: SecretName, members = NO_MEMBERS): Scope {
+  const { redis, mongo, ssh, kubernetes } = profile;
+  const tunnel = {
+    ssh: ssh && [ssh.host, ssh.port ?? 22, ssh.username, ssh.keyFile],
+    kubernetes: kubernetes && [kubernetes.kubeconfig, kubernetes.context, kubernetes.namespace],
+  };
+  const at = (target: typeof redis | typeof mongo, login: object, announced: readonly string[]): Scope => ({
+    addresses: [...(target?.seeds ?? []), ...announced],
+    settings: target ? { ...tunnel, ...login, tls: target.tls, addressMap: target.addressMap ?? {} } : null,
+    hostKey: ssh?.hostKey,
+  });
+  switch (name) {
+    case 'redisPassword':
+      return at(redis, { user: redis?.username, group: redis?.sentinel?.master }, [
+        ...members.redis,
+        ...members.sentinel,
+      ]);
+    case 'sentinelPassword':
+      return at(redis?.sentinel && redis, { user: redis?.sentinel?.username }, members.sentinel);
+    case 'mongoPassword':
+      return at(mongo, { user: mongo?.username, authSource: mongo?.authSource }, members.mongo);
+    case 'sshPassword':
+      return { addresses: [], settings: tunnel, hostKey: ssh?.hostKey };
+    // The first two open backups, which must stay readable whatever is edited. Cloudflare's address is no setting.
+    case 'backupPassphrase':
+    case 'backupKey':
+    case 'cloudflareToken':
+      return { addresses: [], settings: null };
+    default: {
+      const store = profile.stores.find(({ id }) => name === `stores/${id}`);
+      return { addresses: [], settings: store?.kind === 's3' ? [store.endpoint, store.bucket, store.caFile] : null };
+    }
+  }
+}
+
+export function membersIn({ redis, redisNodes, mongoMembers }: FleetState): Members {
+  const live = (rows: readonly { readonly host: string; readonly port: number; readonly presence: string }[]) =>
+    rows.filter(({ presence }) => presence === 'live').map((row) => formatAddress(row));
+  return {
+    redis: live(Object.values(redisNodes)),
+    sentinel: live(redis?.sentinel?.sentinels ?? []),
+    mongo: live(Object.values(mongoMembers)),
+  };
+}
