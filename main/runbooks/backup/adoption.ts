@@ -1,15 +1,30 @@
 // What importing a mongodump and importing RDB or AOF files have in common: the form, and the steps around reading the files.
 
+import { rm } from 'node:fs/promises';
+import { basename, join } from 'node:path';
 import { z } from 'zod';
 import { parseDateTime } from '../../../shared/input/date-time.ts';
 import { refuse } from '../../../shared/input/fault.ts';
+import { encryptsSets } from '../../../shared/model/profile.ts';
 import type { ParameterField } from '../../../shared/model/run.ts';
+import { text } from '../../../shared/text.ts';
+import { isSame } from '../../../shared/wire/same.ts';
+import { extractTar, findTar, type Tar } from '../../backup/dumps/tar.ts';
 import { COMPRESSIONS } from '../../backup/set/compression.ts';
 import { appError } from '../../kit/app-error.ts';
-import type { ActStep, CheckStep, Step } from '../../runbook/runbook.ts';
-import { choice, field } from '../parts.ts';
-import { copyTaken, keyCheck, othersCheck, roomCheck, storeCheck, verifyListed, type UnderWayData } from './new-set.ts';
-import { copyCheck } from './stored-set.ts';
+import type { ActStep, CheckStep, RunbookContext, Step, StepContext } from '../../runbook/runbook.ts';
+import { blocked, check, choice, field, timeText } from '../parts.ts';
+import {
+  chooseStores,
+  copyTaken,
+  keyCheck,
+  othersCheck,
+  roomCheck,
+  storeCheck,
+  verifyListed,
+  type UnderWayData,
+} from './new-set.ts';
+import { copyCheck, countBytes } from './stored-set.ts';
 import { finishSet } from './take/unfinished.ts';
 
 export interface AdoptionData extends UnderWayData {
@@ -34,6 +49,97 @@ const Parameters = z.strictObject({
 });
 
 export const ADOPTION_FORM = { fields, parameters: Parameters };
+
+/** How much a compressed dump may grow where the backup is not compressed. */
+export const COMPRESSION_RATIO = 10;
+
+type Given = z.infer<typeof Parameters> & { readonly database?: string | undefined };
+
+/** Where the backup goes. */
+export async function planAdoption(context: RunbookContext, { path, store, compression, taken, database }: Given) {
+  const { made, copies } = await chooseStores(context, store);
+  const stores = [...new Set([made, ...copies])];
+  const parameters = {
+    path,
+    store: stores.map(({ id }) => id).join(','),
+    compression,
+    ...(taken && { taken }),
+    ...(database && { database }),
+  };
+  const common = {
+    store: made.id,
+    copies: copies.map(({ id }) => id),
+    compression,
+    encrypts: encryptsSets(context.profile),
+    parameters,
+  };
+  return { stores, common };
+}
+
+export interface TarData extends AdoptionData {
+  readonly tar: Tar;
+  readonly dated: NonNullable<AdoptionData['dated']>;
+}
+
+/** A tar has no index, so only the run finds out what is in it. */
+export async function planTar(context: RunbookContext, tar: Tar, given: Given) {
+  const { path, sizeBytes: bytes } = tar;
+  const { stores, common } = await planAdoption(context, { ...given, path });
+  const nowMs = context.clock.now();
+  const atMs = Math.min(tar.takenMs, nowMs);
+  const dated = given.taken === undefined ? { startedMs: atMs, finishedMs: atMs } : typedDate(given.taken, nowMs);
+  const data: TarData = {
+    ...common,
+    tar,
+    dated,
+    needsBytes: bytes * (given.compression === 'none' ? COMPRESSION_RATIO : 1),
+  };
+  return {
+    title: text('plan.title', { path }),
+    changes: stores.map(({ place }) => ({
+      where: place,
+      now: text('change.now'),
+      after: text('tar.after', { bytes }),
+    })),
+    warnings: [
+      text('warning.dated', { taken: timeText(dated.startedMs) }),
+      text('tar.warning'),
+      ...(data.encrypts ? [text('warning.encrypted')] : []),
+    ],
+    wayBack: text('wayBack'),
+    data,
+  };
+}
+
+export const tarCheck = ({ tar }: TarData): CheckStep =>
+  check('source', async () =>
+    isSame(await findTar(tar.path), tar)
+      ? { ok: true, text: text('tar.ok', { bytes: tar.sizeBytes }) }
+      : blocked('backup.dump-changed-since', { path: tar.path }),
+  );
+
+/** The folder has the archive's name, which is that of the database where the files lie at its top. */
+export async function withExtracted<Result>(
+  context: StepContext,
+  tar: Tar,
+  use: (folder: string) => Promise<Result>,
+): Promise<Result> {
+  const work = context.scratch.workFolder(`tar-${context.runId}`);
+  const folder = join(work, basename(tar.path).split('.')[0]!);
+  const read = countBytes(context, tar.sizeBytes);
+  const remove = () => rm(work, { recursive: true, force: true });
+  const onRead = (bytes: number): Promise<void> => {
+    read.add(bytes, text('tar.extracting'));
+    return context.untilContinued();
+  };
+  try {
+    await remove(); // what an interrupted run has left
+    await extractTar(tar.path, folder, { signal: context.signal, onRead });
+    return await use(folder);
+  } finally {
+    await remove();
+  }
+}
 
 export function adoptionSteps(data: AdoptionData, source: CheckStep, adopt: ActStep): readonly Step[] {
   return [

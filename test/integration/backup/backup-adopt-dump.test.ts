@@ -3,11 +3,11 @@
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { mkdir, symlink, utimes, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, symlink, utimes, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { before, test } from 'node:test';
 import { promisify } from 'node:util';
-import { gzipSync } from 'node:zlib';
+import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { BSON, type MongoClient } from 'mongodb';
 import { readText } from '../../../main/backup/set/read-file.ts';
 import { verifySet } from '../../../main/backup/verify-set.ts';
@@ -98,6 +98,52 @@ for (const [form, options] of Object.entries(FORMS)) {
     }
   });
 }
+
+test('a dump is taken as people keep it @full', async (t) => {
+  const mongodump = await toolOrReason('mongodump');
+  if ('unavailable' in mongodump) return t.skip(mongodump.unavailable);
+  const cwd = await servers.newFolder('kept');
+  const orders = client.db('kept').collection('orders');
+  await orders.insertMany(Array.from({ length: 500 }, (_, number) => ({ number })));
+  await orders.createIndex({ number: 1 });
+  t.after(() => client.db('kept').dropDatabase());
+  for (const to of ['--out=night/dump', '--archive=archive.bson'])
+    await run(mongodump.path, ['--quiet', '--uri', source.uri, '--db=kept', to], { cwd });
+  const script = `tar cf all.tar night; tar czf all.tgz --format=pax -C night/dump .; tar czf kept.tar.gz -C night/dump/kept .
+    tar czf archive.tgz archive.bson; cp -r night/dump/kept 'my files'; gzip 'my files'/*; head -c 4096 all.tar > cut.tar
+    ln -s archive.bson link; tar cf link.tar night link; (cd night; tar cPf ../up.tar dump ../archive.bson)`;
+  await run('sh', ['-ec', script], { cwd });
+  for (const name of ['all.tar', 'archive.bson'])
+    await writeFile(join(cwd, `${name}.zst`), zstdCompressSync(await readFile(join(cwd, name))));
+  const names =
+    'night night/dump/kept night/dump/kept/orders.bson archive.bson.zst all.tar.zst all.tgz kept.tar.gz archive.tgz'.split(
+      ' ',
+    );
+  for (const [name, more] of [...names.map((each) => [each, {}]), ['my files/orders.bson.gz', { database: 'kept' }]]) {
+    const own = await bench();
+    const set = await adopt(own, { path: join(cwd, name), ...more });
+    assertDone(await own.run('backup.restore', { set: set.id, mode: 'beside' }));
+    const side = await sideOf('kept');
+    assert.deepEqual(await hashesOf(client, side), await hashesOf(client, 'kept'), name);
+    assert.deepEqual(await describeDatabase(client, side), await describeDatabase(client, 'kept'), name);
+    await client.db(side).dropDatabase();
+  }
+  const own = await bench();
+  const refusals = {
+    'cut.tar': 'tar-damaged',
+    'link.tar': 'tar-entry',
+    'up.tar': 'tar-entry',
+    'my files': 'dump-needs-database',
+  };
+  for (const [name, key] of Object.entries(refusals)) {
+    const error = await own.run('backup.adopt-dump', { path: join(cwd, name) }).then(
+      (state) => state.run.error,
+      (thrown) => thrown,
+    );
+    assert.equal(error?.text.key, `backup.${key}`, name);
+  }
+  assert.deepEqual(await own.catalogue.list(), []);
+});
 
 test('users and roles in the dump of one database come back', async (t) => {
   const mongodump = await toolOrReason('mongodump');

@@ -1,10 +1,11 @@
 // Turns a dump of mongodump into files of a set. Reads every byte of the dump once, checks it, and packs it like any set. Nothing counts
 // before the whole dump was read.
 
+import type { DumpReading } from '../../dumps/decompress.ts';
 import { damaged } from '../../set/errors.ts';
 import type { SetFormat } from '../../set/file-writer.ts';
 import type { DumpInSet, MongoCollectionInSet, SetFile } from '../../set/manifest.ts';
-import { inDumpFile, readDumpFile, runsOf, type DumpStreamOptions } from './dump-stream.ts';
+import { inDumpFile, readDumpFile, runsOf } from './dump-stream.ts';
 import { collectionsIn, type Dump, type DumpArchive, type DumpFolder, isOplog } from './find-dump.ts';
 import { type Announced, type ArchivePrelude, nameOf, readArchive } from './read-archive.ts';
 import { collectionWriter, oplogWriter, type SetWriter, type Written } from './set-writers.ts';
@@ -49,18 +50,22 @@ async function adoptFolder(dump: DumpFolder, options: AdoptOptions): Promise<rea
   for (const [index, collection] of collections.entries()) {
     const path = files[index] ?? null;
     const onRead = reading(options, () => `${collection.database}.${collection.name}`);
-    const runs = path === null ? null : { path, isPacked: path.endsWith('.gz'), onRead };
+    const runs = path === null ? null : { path, onRead };
     written.push(await fill(await collectionWriter(options.format, collection), runs));
   }
   if (oplogFile !== null) {
     // mongodump packs it like the others, but without the ending.
-    const runs = { path: oplogFile, isPacked: dump.isPacked, onRead: reading(options, () => OPLOG) };
+    const runs = {
+      path: oplogFile,
+      ...(dump.isPacked && { mayBeCompressed: true }),
+      onRead: reading(options, () => OPLOG),
+    };
     written.push(await fill(await oplogWriter(options.format), runs));
   }
   return written;
 }
 
-async function fill(writer: SetWriter, file: (DumpStreamOptions & { path: string }) | null): Promise<Written> {
+async function fill(writer: SetWriter, file: (DumpReading & { path: string }) | null): Promise<Written> {
   try {
     if (file !== null) {
       await inDumpFile(file.path, async () => {
@@ -78,7 +83,7 @@ async function fill(writer: SetWriter, file: (DumpStreamOptions & { path: string
 }
 
 /** Collections are interleaved, so each has its writer from its first block to its end. */
-async function adoptArchive({ path, isPacked }: DumpArchive, options: AdoptOptions): Promise<readonly Written[]> {
+async function adoptArchive({ path }: DumpArchive, options: AdoptOptions): Promise<readonly Written[]> {
   const written: Written[] = [];
   const open = new Map<Announced, SetWriter>();
   /** Collections that still have to be written. */
@@ -97,7 +102,7 @@ async function adoptArchive({ path, isPacked }: DumpArchive, options: AdoptOptio
   };
   const onRead = reading(options, () => namespace);
   try {
-    for await (const part of readArchive(readDumpFile(path, { isPacked, onRead }))) {
+    for await (const part of readArchive(readDumpFile(path, { mayBeCompressed: true, onRead }))) {
       if (part.kind === 'prelude') {
         waiting = writersFor(part.prelude, options.format);
         continue;

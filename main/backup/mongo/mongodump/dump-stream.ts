@@ -1,69 +1,20 @@
 // Reads the bytes of a file of a dump as they are needed, unpacks them, and cuts them into documents.
 
 import { stat } from 'node:fs/promises';
-import { Readable } from 'node:stream';
-import { createGunzip } from 'node:zlib';
 import { AppError } from '../../../../shared/errors.ts';
-import { openPlain, streamPlain } from '../../../kit/files/plain-file.ts';
+import { COMPRESSED_NAME, decompressed, type DumpReading } from '../../dumps/decompress.ts';
 import { damaged, damagedBy, storeError } from '../../set/errors.ts';
 import { documentLength } from '../bson/bson.ts';
 import { appError, errorWording } from '../../../kit/app-error.ts';
 
-const STREAM_BYTES = 256 * 1024;
-const GZIP_MAGIC = Buffer.from('1f8b', 'hex');
-
-export interface DumpStreamOptions {
-  readonly isPacked: boolean;
-  /** Called with every portion that was read of the file. The portion is used when it resolves. */
-  readonly onRead?: (bytes: number) => Promise<void>;
-}
-
-/** Throws `damaged` if the file does not unpack to its very end. */
-export async function* readDumpFile(path: string, { isPacked, onRead }: DumpStreamOptions): AsyncGenerator<Buffer> {
-  const source = Readable.from(streamPlain(path, { mayBeLink: true }));
+/** Throws `damaged` if the file does not decompress to its very end. By default its name says whether it may be compressed. */
+export async function* readDumpFile(path: string, reading: DumpReading = {}): AsyncGenerator<Buffer> {
   try {
-    if (!isPacked) {
-      for await (const part of source as AsyncIterable<Buffer>) {
-        await onRead?.(part.length);
-        yield part;
-      }
-      return;
-    }
-    yield* unpacked(path, source, onRead);
+    // mongodump writes a header even for an empty collection, so this is no empty one.
+    if (COMPRESSED_NAME.test(path) && (await stat(path)).size === 0) throw damaged('damage.archive-ends-before-whole');
+    yield* decompressed(path, { mayBeCompressed: COMPRESSED_NAME.test(path), ...reading });
   } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    if (code?.startsWith('Z_') === true) throw damaged('damage.does-not-unpack', { message });
     throw error instanceof AppError ? error : storeError(error, path);
-  } finally {
-    source.destroy();
-  }
-}
-
-async function* unpacked(path: string, source: Readable, onRead: DumpStreamOptions['onRead']): AsyncGenerator<Buffer> {
-  const gunzip = createGunzip({ chunkSize: STREAM_BYTES });
-  source.on('error', (error) => gunzip.destroy(error));
-  let readBytes = 0;
-  for await (const part of source.pipe(gunzip) as AsyncIterable<Buffer>) {
-    await onRead?.(gunzip.bytesWritten - readBytes);
-    readBytes = gunzip.bytesWritten;
-    yield part;
-  }
-  await onRead?.(gunzip.bytesWritten - readBytes);
-  // Zlib accepts anything behind the last packed byte.
-  const { size } = await stat(path);
-  if (gunzip.bytesWritten !== size)
-    throw damaged('damage.something-else-stands-behind-what', { offset: gunzip.bytesWritten });
-}
-
-/** No archive and no JSON begins with these bytes. */
-export async function looksPacked(path: string): Promise<boolean> {
-  const handle = await openPlain(path, { mayBeLink: true });
-  try {
-    const head = Buffer.alloc(GZIP_MAGIC.length);
-    await handle.read(head, 0, head.length, 0);
-    return head.equals(GZIP_MAGIC);
-  } finally {
-    await handle.close();
   }
 }
 

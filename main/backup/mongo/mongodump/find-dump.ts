@@ -2,17 +2,17 @@
 // prelude, but no documents.
 
 import { stat } from 'node:fs/promises';
-import { join } from 'node:path';
 import { OWN_DATABASE } from '../../../mongo/mongo-access.ts';
 import { RESTORES } from '../../../mongo/own-names.ts';
+import { COMPRESSED_NAME, isCompressed } from '../../dumps/decompress.ts';
 import { damaged, storeError } from '../../set/errors.ts';
-import { requireOnlyFiles } from '../../set/files.ts';
 import { SmallText } from '../../set/read-file.ts';
 import { escapeCollection, namespaceOf } from '../collections/names.ts';
-import { inDumpFile, looksPacked, readDumpFile } from './dump-stream.ts';
+import { isBsonName, layoutOfFile, layoutOfFolder, type DumpLayout, type FoundFile } from './dump-layout.ts';
+import { inDumpFile, readDumpFile } from './dump-stream.ts';
 import { dumpedCollection, type DumpedCollection, nameInMetadata } from './dumped-collection.ts';
 import { isOwnInDump, restoresIn } from './own-in-dump.ts';
-import { type ArchivePrelude, BUCKETS, readArchive } from './read-archive.ts';
+import { type ArchivePrelude, ARCHIVE_MAGIC, BUCKETS, readArchive } from './read-archive.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 
 export interface DumpContent {
@@ -47,14 +47,28 @@ export type Dump = DumpFolder | DumpArchive;
 const OPLOG = 'oplog';
 
 /** Throws `not_found`; `bad_request` if it is no dump; `damaged`, `unsupported`, `limited` for what is in it. */
-export async function findDump(path: string): Promise<Dump> {
+export async function findDump(path: string, database?: string): Promise<Dump> {
   const found = await stat(path).catch((error: unknown) => {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw storeError(error, path);
     throw appError('not_found', 'backup.nothing-at', { path });
   });
-  const dump = found.isDirectory() ? await readFolder(path) : await readPrelude(path);
+  const layoutOf = found.isDirectory()
+    ? layoutOfFolder
+    : isBsonName(path) && !(await isArchive(path))
+      ? layoutOfFile
+      : null;
+  if (layoutOf === null && database !== undefined) throw appError('bad_request', 'backup.dump-names-databases');
+  const dump = layoutOf ? await readFolder(path, await layoutOf(path, database)) : await readPrelude(path);
   if (dump.collections.length === 0) throw appError('bad_request', 'backup.no-collection-found', { path });
   return dump;
+}
+
+/** Whatever it is called: `--archive=dump.bson` is common. */
+export async function isArchive(path: string): Promise<boolean> {
+  const parts = readDumpFile(path, { mayBeCompressed: true });
+  const first = await parts.next().catch(() => null);
+  await parts.return(undefined);
+  return first?.done === false && first.value.subarray(0, ARCHIVE_MAGIC.length).equals(ARCHIVE_MAGIC);
 }
 
 /** Null for those that a set does not hold. */
@@ -70,9 +84,9 @@ export function isOplog(database: string, collection: string): boolean {
 }
 
 async function readPrelude(path: string): Promise<DumpArchive> {
-  const packed = await looksPacked(path);
+  const packed = await isCompressed(path);
   return inDumpFile(path, async () => {
-    for await (const part of readArchive(readDumpFile(path, { isPacked: packed }))) {
+    for await (const part of readArchive(readDumpFile(path, { mayBeCompressed: true }))) {
       if (part.kind !== 'prelude') break;
       const { serverVersion, toolVersion, announced } = part.prelude;
       const taken = collectionsIn(part.prelude);
@@ -95,41 +109,19 @@ async function readPrelude(path: string): Promise<DumpArchive> {
   });
 }
 
-interface FoundFile {
-  readonly path: string;
-  readonly database: string;
-  /** The file's name without endings. */
-  readonly stem: string;
-}
-
-async function readFolder(path: string): Promise<DumpFolder> {
-  const data: FoundFile[] = [];
-  const metadata: FoundFile[] = [];
-  const leftOut: string[] = [];
-  const preludes: string[] = [];
-  let oplogFile: string | null = null;
-  // mongodump makes two levels. Files that belong to no database come first.
-  const parts = (await requireOnlyFiles(path)).map((each) => each.split('/')).filter(({ length }) => length <= 2);
-  parts.sort((a, b) => a.length - b.length || (a.join('/') < b.join('/') ? -1 : 1));
-  for (const each of parts) {
-    const [file, name, database] = [join(path, ...each), each.at(-1)!, each.length === 2 ? each[0]! : null];
-    const [, stem = '', kind] = /^(.*)\.(bson|metadata\.json)(?:\.gz)?$/s.exec(name) ?? [];
-    if (/^prelude\.json(\.gz)?$/.test(name)) preludes.push(file);
-    else if (database === null && /^oplog\.bson(\.gz)?$/.test(name)) oplogFile = file;
-    else if (database === null || kind === undefined) leftOut.push(each.join('/'));
-    else (kind === 'bson' ? data : metadata).push({ path: file, database, stem });
-  }
+async function readFolder(path: string, layout: DumpLayout): Promise<DumpFolder> {
+  const { data, metadata, leftOut, prelude, oplogFile = null } = layout;
   const paired = await pair(data, metadata);
   const files = [...data, ...metadata].map((each) => each.path);
   return {
     kind: 'folder',
     path,
-    ...(await versionsIn(preludes[0])),
+    ...(await versionsIn(prelude)),
     collections: paired.taken.map(({ collection }) => collection),
     files: paired.taken.map(({ file }) => file),
     leftOut: [...leftOut, ...paired.leftOut],
     oplogFile,
-    isPacked: files.some((each) => each.endsWith('.gz')),
+    isPacked: files.some((each) => COMPRESSED_NAME.test(each)),
     ...(await figuresOf([...files, ...(oplogFile === null ? [] : [oplogFile])])),
   };
 }
@@ -205,7 +197,7 @@ async function versionsIn(prelude: string | undefined): Promise<{ serverVersion:
 }
 
 function readSmall(path: string): Promise<string> {
-  return SmallText.of(readDumpFile(path, { isPacked: path.endsWith('.gz') }), errorPart('damage.metadata'));
+  return SmallText.of(readDumpFile(path), errorPart('damage.metadata'));
 }
 
 /** A file was made before its last byte was written, unless it is a copy that kept the later time. */

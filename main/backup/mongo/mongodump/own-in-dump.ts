@@ -13,7 +13,7 @@ export async function restoresIn(path: string | undefined): Promise<Restores> {
   if (path === undefined) return null;
   const ids = new Set<string>();
   try {
-    for await (const run of runsOf(readDumpFile(path, { isPacked: path.endsWith('.gz') }))) {
+    for await (const run of runsOf(readDumpFile(path))) {
       eachDocument(run, (document) => {
         checkDocument(document, 0, document.length);
         ids.add(stringOf(fieldsOf(document), '_id'));

@@ -9,7 +9,7 @@ import { checkDocument, fieldsOf, isTrue, type RawFields, stringOf } from '../bs
 import { eachDocument, type Run, runsOf, tellingPlace } from './dump-stream.ts';
 import { appError } from '../../../kit/app-error.ts';
 
-const ARCHIVE_MAGIC = Buffer.from('6de29981', 'hex');
+export const ARCHIVE_MAGIC = Buffer.from('6de29981', 'hex');
 const FORMAT_VERSION = '0.1';
 /** Enough for some hundred thousand collections. */
 const LARGEST_PRELUDE_BYTES = 64 * 1024 * 1024;

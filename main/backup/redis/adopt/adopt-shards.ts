@@ -17,7 +17,8 @@ import type { RdbSummary } from '../rdb/rdb-summary.ts';
 import { valueDigest } from '../rdb/value-digest.ts';
 import type { FoundShard } from './find-shards.ts';
 import { loadAof } from './load-aof.ts';
-import { naming, type PartContent, plainBytesOf, readPart } from './read-part.ts';
+import { decompressed } from '../../dumps/decompress.ts';
+import { naming, type PartContent, readPart } from './read-part.ts';
 import { type KeySurvey, type SurveyedShard, surveyKeys } from './survey-keys.ts';
 
 export interface DatedShard extends FoundShard {
@@ -94,7 +95,7 @@ async function checkValues(path: string, signal: AbortSignal): Promise<void> {
       if ('value' in entry && entry.type !== MODULE_TYPE) valueDigest(entry.type, entry.value, reader.version);
     },
   });
-  for await (const bytes of plainBytesOf(path, signal)) reader.push(bytes);
+  for await (const bytes of decompressed(path, { signal })) reader.push(bytes);
   reader.end();
 }
 
@@ -110,7 +111,7 @@ async function copyRdb(
   try {
     const rdb = await naming(path, async () => {
       const reader = new RdbReader({ totalBytes: checked.bytes });
-      for await (const bytes of plainBytesOf(path, signal)) {
+      for await (const bytes of decompressed(path, { signal })) {
         const own = bytes.subarray(0, checked.bytes - file.plainBytes);
         reader.push(own);
         await file.write(own);

@@ -25,10 +25,10 @@ export interface FoundShards {
   readonly unused: readonly string[];
 }
 
-const RDB = /\.rdb(\.gz)?$/i;
-const AOF = /\.aof(\.gz)?$/i;
+const RDB = /\.rdb(\.gz|\.zstd?)?$/i;
+const AOF = /\.aof(\.gz|\.zstd?)?$/i;
 const MANIFEST = /\.manifest$/i;
-const PART = /\.\d+\.(base\.(rdb|aof)|incr\.aof)(\.gz)?$/i;
+const PART = /\.\d+\.(base\.(rdb|aof)|incr\.aof)(\.gz|\.zstd?)?$/i;
 /** What a server is still writing, or left when it was killed. */
 const TEMPORARY = /^temp-/;
 /** Enough for `backups/shard-1/data/appendonlydir`. */
@@ -122,7 +122,7 @@ async function multiPart(path: string): Promise<FoundShard> {
   if (loaded.length === 0) throw appError('damaged', 'backup.aof-manifest-invalid', { path, line: 1 });
   const present = await namesIn(dirname(path));
   const parts = loaded.map((name) => {
-    const found = [name, `${name}.gz`].find((each) => present.includes(each));
+    const found = [name, `${name}.gz`, `${name}.zst`].find((each) => present.includes(each));
     if (found === undefined) throw appError('damaged', 'backup.aof-part-missing', { path, name });
     return join(dirname(path), found);
   });

@@ -1,11 +1,9 @@
-// Reads one file of a user: an RDB, the commands of an AOF, or an RDB followed by commands. It may be packed with gzip. The content
+// Reads one file of a user: an RDB, the commands of an AOF, or an RDB followed by commands. It may be compressed. The content
 // decides what it is, not the name.
 
-import { Readable } from 'node:stream';
-import { createGunzip } from 'node:zlib';
 import { AppError } from '../../../../shared/errors.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { streamPlain } from '../../../kit/files/plain-file.ts';
+import { decompressed } from '../../dumps/decompress.ts';
 import { reasonOf } from '../../set/errors.ts';
 import { RdbReader } from '../rdb/rdb-reader.ts';
 import type { RdbSummary } from '../rdb/rdb-summary.ts';
@@ -19,26 +17,9 @@ export interface PartContent {
   readonly plainBytes: number;
 }
 
-const GZIP_MAGIC = Buffer.of(0x1f, 0x8b);
-const UNPACKED_BYTES = 256 * 1024;
 /** `redis-cli --rdb -` cannot remove the mark that ends a transfer from its output. */
 const TRANSFER_MARK = /^[0-9a-f]{40}$/;
 const MARK_BYTES = 40;
-
-export async function* plainBytesOf(path: string, signal: AbortSignal): AsyncGenerator<Buffer> {
-  const stored = (): AsyncGenerator<Buffer> => streamPlain(path, { signal, mayBeLink: true });
-  let isPacked = false;
-  for await (const first of stored()) {
-    isPacked = first.subarray(0, GZIP_MAGIC.length).equals(GZIP_MAGIC);
-    break;
-  }
-  if (!isPacked) return yield* stored();
-  const source = Readable.from(stored(), { objectMode: false });
-  const gunzip = createGunzip({ chunkSize: UNPACKED_BYTES });
-  source.on('error', (error) => gunzip.destroy(error));
-  gunzip.on('close', () => source.destroy());
-  yield* source.pipe(gunzip) as AsyncIterable<Buffer>;
-}
 
 /** Names the file in what goes wrong while it is read. */
 export async function naming<Result>(path: string, read: () => Promise<Result>): Promise<Result> {
@@ -46,7 +27,7 @@ export async function naming<Result>(path: string, read: () => Promise<Result>):
     return await read();
   } catch (error) {
     const code = String((error as NodeJS.ErrnoException).code);
-    if (code === 'damaged' || code.startsWith('Z_'))
+    if (code === 'damaged')
       throw appError('damaged', 'backup.redis-file-damaged', { path, what: reasonOf(error) }, { cause: error });
     if (error instanceof AppError || !code.startsWith('E')) throw error;
     return failOn(path)(error);
@@ -64,7 +45,7 @@ export function readPart(
     const rest = new BehindRdb(commands);
     let reader: RdbReader | null = null;
     let plainBytes = 0;
-    for await (const bytes of plainBytesOf(path, signal)) {
+    for await (const bytes of decompressed(path, { signal })) {
       if (plainBytes === 0 && isRdb(path, bytes)) reader = new RdbReader({ onRest: (more) => rest.push(more) });
       plainBytes += bytes.length;
       (reader ?? commands).push(bytes);
@@ -103,7 +84,7 @@ class BehindRdb {
 export function readAbout(path: string, signal: AbortSignal): Promise<RdbSummary['about']> {
   return naming(path, async () => {
     const reader = new RdbReader({ onRest: () => undefined });
-    for await (const bytes of plainBytesOf(path, signal)) {
+    for await (const bytes of decompressed(path, { signal })) {
       if (isRdb(path, bytes)) reader.push(bytes);
       break;
     }

@@ -1,50 +1,58 @@
 // Makes a set of a dump of mongodump, a folder or an archive: from then on it is verified, restored, drilled, copied and kept like any
 // other. Reads every byte of the dump, changes nothing of it, and touches no server.
 
-import { resolve } from 'node:path';
-import { encryptsSets } from '../../../../shared/model/profile.ts';
+import { join, resolve } from 'node:path';
+import { z } from 'zod';
 import { momentText } from '../../../../shared/backups/moment.ts';
-import { someOf, text } from '../../../../shared/text.ts';
+import { someOf, text, type Text } from '../../../../shared/text.ts';
+import { findTar } from '../../../backup/dumps/tar.ts';
 import { isAccounts, MONGO_FOLDER } from '../../../backup/mongo/collections/names.ts';
 import { adoptDump } from '../../../backup/mongo/mongodump/adopt-dump.ts';
-import { findDump, type Dump } from '../../../backup/mongo/mongodump/find-dump.ts';
-import { sumOf } from '../../../backup/set/files.ts';
+import { findDump, isArchive, type Dump } from '../../../backup/mongo/mongodump/find-dump.ts';
+import { requireOnlyFiles, sumOf } from '../../../backup/set/files.ts';
 import type { MongoInSet } from '../../../backup/set/manifest.ts';
 import { WorkerPool } from '../../../backup/workers/worker-pool.ts';
 import { idOfSideDatabase } from '../../../mongo/own-names.ts';
-import { defineRunbook, type ActStep, type CheckStep } from '../../../runbook/runbook.ts';
-import { blocked, check, timeText, wordsIn } from '../../parts.ts';
-import { ADOPTION_FORM, adoptionSteps, typedDate, type AdoptionData } from '../adoption.ts';
-import { chooseStores, observePiece, openPart, removeUnfinished } from '../new-set.ts';
+import { defineRunbook, type ActStep, type CheckStep, type StepContext } from '../../../runbook/runbook.ts';
+import { blocked, check, field, timeText, wordsIn } from '../../parts.ts';
+import {
+  ADOPTION_FORM,
+  adoptionSteps,
+  COMPRESSION_RATIO,
+  planAdoption,
+  planTar,
+  tarCheck,
+  typedDate,
+  withExtracted,
+  type AdoptionData,
+  type TarData,
+} from '../adoption.ts';
+import { observePiece, openPart, removeUnfinished } from '../new-set.ts';
 import { countBytes } from '../stored-set.ts';
 import { type MongoPiece } from '../take/unfinished.ts';
-
-/** What gzip makes of documents, at most: how much a packed dump may grow where the set is not packed. */
-const PACKED_TIMES = 10;
 
 export const backupAdoptDump = defineRunbook({
   id: 'backup.adopt-dump',
   area: 'backup',
   effect: 'read',
   texts: wordsIn(import.meta.dirname, '../take', '..'),
-  ...ADOPTION_FORM,
-  async plan(context, { path: typed, taken, store, compression }) {
-    const dump = await findDump(resolve(typed));
+  fields: [...ADOPTION_FORM.fields, { ...field('database', 'text'), rare: true }],
+  parameters: ADOPTION_FORM.parameters.extend({ database: z.string().min(1).max(63).optional() }),
+  async plan(context, given) {
+    const { path: typed, taken, compression, database } = given;
+    const tar = await findTar(resolve(typed));
+    if (tar !== null) return planTar(context, tar, given);
+    const dump = await findDump(resolve(typed), database);
     const { path, sizeBytes, collections } = dump;
     const ofUsers = collections.filter((each) => !isAccounts(each));
     const dated = taken === undefined ? datesOf(dump, context.clock.now()) : typedDate(taken, context.clock.now());
-    const { made, copies } = await chooseStores(context, store);
-    const stores = [...new Set([made, ...copies])];
+    const { stores, common } = await planAdoption(context, { ...given, path });
     const data: AdoptData = {
+      ...common,
       path,
       seen: { sizeBytes, collections: collections.length, endedMs: dump.endedMs },
-      needsBytes: sizeBytes * (dump.isPacked && compression === 'none' ? PACKED_TIMES : 1),
+      needsBytes: sizeBytes * (dump.isPacked && compression === 'none' ? COMPRESSION_RATIO : 1),
       dated,
-      store: made.id,
-      copies: copies.map(({ id }) => id),
-      compression,
-      encrypts: encryptsSets(context.profile),
-      parameters: { path, store: stores.map(({ id }) => id).join(','), compression, ...(taken && { taken }) },
     };
     const hasOplog = dump.kind === 'folder' ? dump.oplogFile !== null : dump.hasOplog;
     const alike = [...new Set(ofUsers.map(({ database }) => database))].filter(
@@ -58,6 +66,7 @@ export const backupAdoptDump = defineRunbook({
         after: text('change.after', {
           collections: ofUsers.length,
           databases: new Set(ofUsers.map(({ database }) => database)).size,
+          names: someOf([...new Set(ofUsers.map((each) => each.database))], 5),
           bytes: sizeBytes,
         }),
       })),
@@ -75,7 +84,8 @@ export const backupAdoptDump = defineRunbook({
       data,
     };
   },
-  steps: (data: AdoptData) => adoptionSteps(data, sourceCheck(data), adopt(data)),
+  steps: (data: AdoptData | TarData) =>
+    adoptionSteps(data, 'tar' in data ? tarCheck(data) : sourceCheck(data), adopt(data)),
 });
 
 /** No file tells more; a clock that was wrong must not date a set into the future. */
@@ -90,16 +100,16 @@ interface AdoptData extends AdoptionData {
   readonly dated: NonNullable<AdoptionData['dated']>;
 }
 
-const sourceCheck = ({ path, seen }: AdoptData): CheckStep =>
+const sourceCheck = ({ path, seen, parameters }: AdoptData): CheckStep =>
   check('source', async () => {
-    const { sizeBytes, collections, endedMs } = await findDump(path);
+    const { sizeBytes, collections, endedMs } = await findDump(path, parameters['database']);
     const isSame = sizeBytes === seen.sizeBytes && collections.length === seen.collections && endedMs === seen.endedMs;
     return isSame
       ? { ok: true, text: text('source.ok', { collections: seen.collections, bytes: sizeBytes }) }
       : blocked('backup.dump-changed-since', { path });
   });
 
-export const adopt = (data: AdoptData): ActStep => ({
+export const adopt = (data: AdoptData | TarData): ActStep => ({
   kind: 'act',
   id: 'adopt',
   title: text('act.adopt'),
@@ -107,40 +117,57 @@ export const adopt = (data: AdoptData): ActStep => ({
   observe: (context) => observePiece(context, context.backups, data.store, 'mongo'),
   cleanUp: (context) => removeUnfinished(context, context.backups, data.store),
   async act(context) {
-    const dump = await findDump(data.path);
-    const pool = new WorkerPool();
-    const read = countBytes(context, dump.sizeBytes);
-    try {
-      const format = await openPart(context, context.backups, data, MONGO_FOLDER, pool, data.needsBytes, {
-        defersWrites: true,
-      });
-      const { collections, files, oplog } = await adoptDump(dump, {
-        format,
-        signal: context.signal,
-        pace: () => context.untilContinued(),
-        onRead: (bytes, namespace) => read.add(bytes, text('reading', { namespace })),
-      });
-      await format.files.flush();
-      const ofUsers = collections.filter((each) => !isAccounts(each));
-      const mongo: MongoInSet = {
-        version: dump.serverVersion,
-        replicaSet: '',
-        members: [],
-        consistency: 'each-collection',
-        clusterTime: null,
-        apart: [],
-        ...data.dated,
-        databases: [...new Set(ofUsers.map(({ database }) => database))].sort(),
-        collections: [...collections],
-        dump: { toolVersion: dump.toolVersion, oplog },
-      };
-      await context.record('mongo', { mongo, files } satisfies MongoPiece);
-      const documents = ofUsers.reduce((sum, collection) => sum + collection.documents, 0);
-      const figures = { documents, collections: ofUsers.length, bytes: sumOf(files) };
-      if (oplog === null) return text('adopt.done', figures);
-      return text('adopt.done.oplog', { ...figures, entries: oplog.entries, moment: momentText(oplog.upTo) });
-    } finally {
-      await pool.close();
-    }
+    const { database } = data.parameters;
+    if (!('tar' in data)) return write(context, data, await findDump(data.path, database));
+    return withExtracted(context, data.tar, async (folder) => write(context, data, await dumpIn(folder, database)));
   },
 });
+
+/** A tar may also hold one archive of mongodump, beside its checksum or a log. */
+async function dumpIn(folder: string, database: string | undefined): Promise<Dump> {
+  const names = await requireOnlyFiles(folder);
+  const archives: string[] = [];
+  for (const name of names) if (await isArchive(join(folder, name))) archives.push(name);
+  if (archives.length !== 1) return findDump(folder, database);
+  const dump = await findDump(join(folder, archives[0]!), database);
+  return { ...dump, leftOut: [...dump.leftOut, ...names.filter((name) => name !== archives[0])] };
+}
+
+async function write(context: StepContext, data: AdoptData | TarData, dump: Dump): Promise<Text> {
+  const pool = new WorkerPool();
+  const read = countBytes(context, dump.sizeBytes);
+  try {
+    const format = await openPart(context, context.backups, data, MONGO_FOLDER, pool, data.needsBytes, {
+      defersWrites: true,
+    });
+    const { collections, files, oplog } = await adoptDump(dump, {
+      format,
+      signal: context.signal,
+      pace: () => context.untilContinued(),
+      onRead: (bytes, namespace) => read.add(bytes, text('reading', { namespace })),
+    });
+    await format.files.flush();
+    const ofUsers = collections.filter((each) => !isAccounts(each));
+    const mongo: MongoInSet = {
+      version: dump.serverVersion,
+      replicaSet: '',
+      members: [],
+      consistency: 'each-collection',
+      clusterTime: null,
+      apart: [],
+      ...data.dated,
+      databases: [...new Set(ofUsers.map(({ database }) => database))].sort(),
+      collections: [...collections],
+      dump: { toolVersion: dump.toolVersion, oplog },
+    };
+    await context.record('mongo', { mongo, files } satisfies MongoPiece);
+    const documents = ofUsers.reduce((sum, collection) => sum + collection.documents, 0);
+    const figures = { documents, collections: ofUsers.length, bytes: sumOf(files) };
+    if ('tar' in data && dump.leftOut.length > 0)
+      return text('adopt.done.leftOut', { ...figures, names: someOf(dump.leftOut, 5), count: dump.leftOut.length });
+    if (oplog === null) return text('adopt.done', figures);
+    return text('adopt.done.oplog', { ...figures, entries: oplog.entries, moment: momentText(oplog.upTo) });
+  } finally {
+    await pool.close();
+  }
+}

@@ -1,9 +1,11 @@
 // Makes a set of RDB files or AOFs, one for each shard. From then on it is verified, restored, drilled, copied and kept like any other.
 // It changes none of the files, and touches no server of the profile.
 
-import { encryptsSets } from '../../../../shared/model/profile.ts';
+import { resolve } from 'node:path';
 import { formatRanges } from '../../../../shared/slots.ts';
-import { joinedWords, someOf, text } from '../../../../shared/text.ts';
+import { joinedWords, someOf, text, type Text } from '../../../../shared/text.ts';
+import { COMPRESSED_NAME } from '../../../backup/dumps/decompress.ts';
+import { findTar } from '../../../backup/dumps/tar.ts';
 import { adoptShards, type DatedShard } from '../../../backup/redis/adopt/adopt-shards.ts';
 import { findShards, type FoundShard, modifiedMsOf } from '../../../backup/redis/adopt/find-shards.ts';
 import { readAbout } from '../../../backup/redis/adopt/read-part.ts';
@@ -15,8 +17,19 @@ import type { RedisAccess } from '../../../redis/redis-access.ts';
 import { defineRunbook } from '../../../runbook/runbook.ts';
 import type { ActStep, CheckStep, RunbookContext, StepContext } from '../../../runbook/runbook.ts';
 import { blocked, check, timeText, wordsIn } from '../../parts.ts';
-import { ADOPTION_FORM, adoptionSteps, typedDate, type AdoptionData } from '../adoption.ts';
-import { chooseStores, observePiece, openPart, removeUnfinished } from '../new-set.ts';
+import {
+  ADOPTION_FORM,
+  adoptionSteps,
+  COMPRESSION_RATIO,
+  planAdoption,
+  planTar,
+  tarCheck,
+  typedDate,
+  withExtracted,
+  type AdoptionData,
+  type TarData,
+} from '../adoption.ts';
+import { observePiece, openPart, removeUnfinished } from '../new-set.ts';
 import { countBytes } from '../stored-set.ts';
 
 interface AdoptRdbData extends AdoptionData {
@@ -24,8 +37,6 @@ interface AdoptRdbData extends AdoptionData {
   readonly shards: readonly DatedShard[];
 }
 
-/** How much a file that is packed with gzip may grow. */
-const PACKED_TIMES = 10;
 const NAMES_SHOWN = 5;
 
 export const backupAdoptRdb = defineRunbook({
@@ -34,33 +45,23 @@ export const backupAdoptRdb = defineRunbook({
   effect: 'read',
   texts: wordsIn(import.meta.dirname, '../take', '..'),
   ...ADOPTION_FORM,
-  async plan(context, { path: typed, taken, store, compression }) {
+  async plan(context, given) {
+    const { path: typed, taken, compression } = given;
+    const tar = await findTar(resolve(typed));
+    if (tar !== null) return planTar(context, tar, given);
     const found = await findShards(typed);
     const typedMs = taken === undefined ? undefined : typedDate(taken, context.clock.now()).startedMs;
     const looks = await Promise.all(found.shards.map((shard) => lookAt(shard, context)));
     const shards = found.shards.map((shard, index) => ({ ...shard, takenMs: typedMs ?? looks[index]!.takenMs }));
     const times = shards.map(({ takenMs }) => takenMs);
     const dated = { startedMs: Math.min(...times), finishedMs: Math.max(...times) };
-    const { made, copies } = await chooseStores(context, store);
-    const stores = [...new Set([made, ...copies])];
     const parts = shards.flatMap((shard) => shard.parts);
-    const grows = (path: string): boolean => compression !== 'zstd' && path.endsWith('.gz');
+    const ratioOf = (path: string): number =>
+      compression !== 'zstd' && COMPRESSED_NAME.test(path) ? COMPRESSION_RATIO : 1;
     const paths = shards.map(({ path }) => path);
-    const data: AdoptRdbData = {
-      shards,
-      needsBytes: parts.reduce((sum, { path, sizeBytes }) => sum + sizeBytes * (grows(path) ? PACKED_TIMES : 1), 0),
-      dated,
-      store: made.id,
-      copies: copies.map(({ id }) => id),
-      compression,
-      encrypts: encryptsSets(context.profile),
-      parameters: {
-        path: paths.join(','),
-        store: stores.map(({ id }) => id).join(','),
-        compression,
-        ...(taken && { taken }),
-      },
-    };
+    const { stores, common } = await planAdoption(context, { ...given, path: paths.join(',') });
+    const needsBytes = parts.reduce((sum, { path, sizeBytes }) => sum + sizeBytes * ratioOf(path), 0);
+    const data: AdoptRdbData = { ...common, shards, needsBytes, dated };
     const [from, to] = [timeText(dated.startedMs), timeText(dated.finishedMs)];
     return {
       title: text('plan.title', { path: someOf(paths, NAMES_SHOWN) }),
@@ -81,7 +82,8 @@ export const backupAdoptRdb = defineRunbook({
       data,
     };
   },
-  steps: (data: AdoptRdbData) => adoptionSteps(data, sourceCheck(data), adopt(data)),
+  steps: (data: AdoptRdbData | TarData) =>
+    adoptionSteps(data, 'tar' in data ? tarCheck(data) : sourceCheck(data), adopt(data)),
 });
 
 /** An RDB says when it was made. An AOF is as new as its last write. A wrong clock must not date a set into the future. */
@@ -104,7 +106,7 @@ const sourceCheck = ({ shards }: AdoptRdbData): CheckStep =>
     return { ok: true, text: text('source.ok', { shards: shards.length, bytes }) };
   });
 
-const adopt = (data: AdoptRdbData): ActStep => ({
+const adopt = (data: AdoptRdbData | TarData): ActStep => ({
   kind: 'act',
   id: 'adopt',
   title: text('act.adopt'),
@@ -112,37 +114,50 @@ const adopt = (data: AdoptRdbData): ActStep => ({
   observe: (context) => observePiece(context, context.backups, data.store, 'redis'),
   cleanUp: (context) => removeUnfinished(context, context.backups, data.store),
   async act(context) {
-    const { clock, signal } = context;
-    const pool = new WorkerPool();
-    const read = countBytes(context, 2 * sumOf(data.shards.flatMap(({ parts }) => parts)));
-    try {
-      const { redis, files, survey, unsealed } = await adoptShards(data.shards, {
-        openFormat: () => openPart(context, context.backups, data, 'redis', pool, data.needsBytes),
-        withServer: (use) => withServer(context, use),
-        clock,
-        signal,
-        onBytes(bytes, file) {
-          read.add(bytes, text('reading', { file }));
-          return context.untilContinued();
-        },
-      });
-      await context.record('redis', { redis, files } satisfies DumpedRedis);
-      const keys = redis.shards.reduce((sum, shard) => sum + shard.keys, 0);
-      const remarks = [
-        ...(survey.expired > 0 ? [errorPart('backup.adopted-expired', { expired: survey.expired })] : []),
-        ...(survey.gap ? [errorPart('backup.adopted-gap', { slots: formatRanges([survey.gap]) })] : []),
-        ...(unsealed.length > 0
-          ? [errorPart('backup.adopted-unsealed', { names: someOf(unsealed, NAMES_SHOWN) })]
-          : []),
-      ];
-      const figures = { keys, shards: redis.shards.length, bytes: sumOf(files) };
-      if (remarks.length === 0) return text('adopt.done', figures);
-      return text('adopt.done.remarks', { ...figures, remarks: joinedWords(remarks) });
-    } finally {
-      await pool.close();
-    }
+    if (!('tar' in data)) return write(context, data, []);
+    return withExtracted(context, data.tar, async (folder) => {
+      const { shards, unused } = await findShards(folder);
+      const dated = shards.map((shard) => ({ ...shard, takenMs: data.dated.startedMs }));
+      return write(
+        context,
+        { ...data, shards: dated },
+        unused.map((path) => path.slice(folder.length + 1)),
+      );
+    });
   },
 });
+
+/** `unused`: files that the plan could not name. */
+async function write(context: StepContext, data: AdoptRdbData, unused: readonly string[]): Promise<Text> {
+  const { clock, signal } = context;
+  const pool = new WorkerPool();
+  const read = countBytes(context, 2 * sumOf(data.shards.flatMap(({ parts }) => parts)));
+  try {
+    const { redis, files, survey, unsealed } = await adoptShards(data.shards, {
+      openFormat: () => openPart(context, context.backups, data, 'redis', pool, data.needsBytes),
+      withServer: (use) => withServer(context, use),
+      clock,
+      signal,
+      onBytes(bytes, file) {
+        read.add(bytes, text('reading', { file }));
+        return context.untilContinued();
+      },
+    });
+    await context.record('redis', { redis, files } satisfies DumpedRedis);
+    const keys = redis.shards.reduce((sum, shard) => sum + shard.keys, 0);
+    const remarks = [
+      ...(unused.length > 0 ? [errorPart('backup.adopted-unused', { names: someOf(unused, NAMES_SHOWN) })] : []),
+      ...(survey.expired > 0 ? [errorPart('backup.adopted-expired', { expired: survey.expired })] : []),
+      ...(survey.gap ? [errorPart('backup.adopted-gap', { slots: formatRanges([survey.gap]) })] : []),
+      ...(unsealed.length > 0 ? [errorPart('backup.adopted-unsealed', { names: someOf(unsealed, NAMES_SHOWN) })] : []),
+    ];
+    const figures = { keys, shards: redis.shards.length, bytes: sumOf(files) };
+    if (remarks.length === 0) return text('adopt.done', figures);
+    return text('adopt.done.remarks', { ...figures, remarks: joinedWords(remarks) });
+  } finally {
+    await pool.close();
+  }
+}
 
 async function withServer<Result>(context: StepContext, use: (redis: RedisAccess) => Promise<Result>): Promise<Result> {
   const onWaiting = (): void => context.note(text('adopt.waiting'));

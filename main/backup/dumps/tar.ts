@@ -1,0 +1,90 @@
+// A dump in a tar archive, compressed or not. Only its regular files are written, and only inside the folder that is given.
+
+import { createWriteStream } from 'node:fs';
+import { mkdir, stat, utimes } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { PassThrough, Readable } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import { AppError } from '../../../shared/errors.ts';
+import { appError } from '../../kit/app-error.ts';
+import { reasonOf, storeError } from '../set/errors.ts';
+import { decompressed, type DumpReading } from './decompress.ts';
+
+export interface Tar {
+  readonly path: string;
+  readonly sizeBytes: number;
+  readonly modifiedMs: number;
+  /** Of its first file. Unlike the archive's own time, it survives a download. */
+  readonly takenMs: number;
+}
+
+const BLOCK_BYTES = 512;
+const MAGIC_AT = 257;
+
+/** Null for anything else, also for what cannot be read: the reader of dumps says why. It reads only the beginning. */
+export async function findTar(path: string): Promise<Tar | null> {
+  if (!(await hasMagic(path).catch(() => false))) return null;
+  const { size: sizeBytes, mtimeMs } = await stat(path);
+  let takenMs = Math.floor(mtimeMs);
+  await eachFile(path, {}, async ({ mtime }) => {
+    takenMs = mtime.getTime() || takenMs;
+    return 'stop';
+  });
+  return { path, sizeBytes, modifiedMs: Math.floor(mtimeMs), takenMs };
+}
+
+async function hasMagic(path: string): Promise<boolean> {
+  let head = Buffer.alloc(0);
+  for await (const part of decompressed(path)) if ((head = Buffer.concat([head, part])).length >= BLOCK_BYTES) break;
+  return /^ustar[\0 ]/.test(head.toString('latin1', MAGIC_AT, MAGIC_AT + 6));
+}
+
+export function extractTar(path: string, folder: string, reading: DumpReading): Promise<void> {
+  return eachFile(path, reading, async ({ name, mtime }, content) => {
+    const file = join(folder, name);
+    try {
+      await mkdir(dirname(file), { recursive: true, mode: 0o700 });
+      // Not over another: on macOS and Windows, `Orders` and `orders` are one file.
+      await pipeline(content, createWriteStream(file, { mode: 0o600, flags: 'wx' }));
+      await utimes(file, mtime, mtime);
+    } catch (error) {
+      throw (error as NodeJS.ErrnoException).syscall === undefined ? error : storeError(error, file);
+    }
+  });
+}
+
+type OnFile = (file: { readonly name: string; readonly mtime: Date }, content: Readable) => Promise<'stop' | void>;
+
+async function eachFile(path: string, reading: DumpReading, onFile: OnFile): Promise<void> {
+  const entries = (await import('tar-stream')).default.extract();
+  const source = Readable.from(decompressed(path, reading), { objectMode: false });
+  let tail = Buffer.alloc(0);
+  source.on(
+    'data',
+    (part: Buffer) => (tail = Buffer.concat([tail, part.subarray(-2 * BLOCK_BYTES)]).subarray(-2 * BLOCK_BYTES)),
+  );
+  source.on('error', (error) => entries.destroy(error)).pipe(entries as unknown as NodeJS.WritableStream);
+  // A file that is read only after the archive has failed would never end.
+  let content: Readable | undefined;
+  entries.on('error', (error) => content?.destroy(error));
+  try {
+    for await (const entry of entries) {
+      const { name, type, mtime = new Date(0) } = entry.header;
+      if (name.split(/[/\\]/).includes('..') || (type !== 'file' && type !== 'directory'))
+        throw appError('bad_request', 'backup.tar-entry', { path, name });
+      if (entries.destroying) continue; // the next step throws why
+      content = new PassThrough().on('error', () => undefined); // its reader hears of it
+      entry.pipe(content as never, () => undefined);
+      if (type === 'directory') content.resume();
+      else if ((await onFile({ name, mtime }, content)) === 'stop') return;
+    }
+    // An archive that was cut between two files differs from a whole one only by the two empty blocks at its end.
+    if (tail.some((byte) => byte !== 0)) throw new Error('Unexpected end of data');
+  } catch (error) {
+    reading.signal?.throwIfAborted();
+    if (error instanceof AppError && error.code !== 'damaged') throw error;
+    throw appError('damaged', 'backup.tar-damaged', { path, reason: reasonOf(error) }, { cause: error });
+  } finally {
+    source.destroy();
+  }
+}
