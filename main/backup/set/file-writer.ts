@@ -135,6 +135,10 @@ export class FileWriter {
     return this.#file.sink.abandon();
   }
 
+  get path(): string {
+    return this.#file.path;
+  }
+
   #newChunk(): Filling {
     return { slab: this.#format.pool.slabs.take(), bytes: 0, documents: { from: 0, to: 0 } };
   }

@@ -1,10 +1,11 @@
 // Generated keys of every type go into a set by SCAN, as an RDB and as an AOF. The servers say whether they come back as they were.
 
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { cp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { gzipSync } from 'node:zlib';
+import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { Cluster, type Redis } from 'ioredis';
 import { encodeCommands } from '../../../main/redis/wire/resp.ts';
 import type { AppError } from '../../../shared/errors.ts';
@@ -111,6 +112,63 @@ test('a scan of a cluster holds every lasting key once while its tables shrink, 
   await restoreNewest(single.bench, single.client);
   assert.equal(await single.client.dbsize(), set!.redis!.keys);
   assert.deepEqual(await single.client.mget(lasting), lasting);
+});
+
+test('a scan holds every key once while slots move back and forth, and a tar of its files is adopted @full', async () => {
+  const { seeds, byId } = await servers.redisCluster({ replicasPerPrimary: 0 });
+  const bench = await benchOn(seeds);
+  const nodes = [...byId].map(([id, node]) => ({ id, port: node.port, client: node.connect() }));
+  const cluster = new Cluster(nodes.map(({ port }) => ({ host: '127.0.0.1', port })));
+  servers.lifetime.add(() => [cluster, ...nodes.map(({ client }) => client)].forEach((client) => client.disconnect()));
+  const keys = Array.from({ length: 6000 }, (_, index) => `{${index % 30}}${index}`);
+  const values = keys.map((key, index) => key.padEnd(index === 0 ? 5e6 : 1000));
+  await Promise.all(keys.map((key, index) => cluster.set(key, values[index], 'EX', 9000)));
+  await waitFor(async () => !(await bench.engine.plan('bench', 'backup.take', {})).blocked);
+
+  /** As the manual of CLUSTER SETSLOT has it. */
+  async function move(tag: number, isLeftOpen = false): Promise<void> {
+    const slot = await cluster.cluster('KEYSLOT', String(tag));
+    const counts = await Promise.all(nodes.map(({ client }) => client.cluster('COUNTKEYSINSLOT', slot)));
+    const at = counts.findIndex(Boolean);
+    const [from, to] = [nodes[at], nodes[(at + 1 + Math.floor(random() * 2)) % 3]];
+    await to.client.cluster('SETSLOT', slot, 'IMPORTING', from.id);
+    await from.client.cluster('SETSLOT', slot, 'MIGRATING', to.id);
+    for (let some; (some = await from.client.cluster('GETKEYSINSLOT', slot, 20)).length > 0;) {
+      await from.client.call('MIGRATE', '127.0.0.1', to.port, '', 0, 60_000, 'KEYS', ...some);
+      if (isLeftOpen) return;
+    }
+    for (const { client } of new Set([to, from, ...nodes])) await client.cluster('SETSLOT', slot, 'NODE', to.id);
+    await waitFor(async () => {
+      const views = await Promise.all(nodes.map(({ client }) => client.cluster('NODES')));
+      const epochsIn = (view) =>
+        view
+          .trim()
+          .split('\n')
+          .sort()
+          .map((line) => line.split(' ').slice(6).join().replace(/,\[.*/, ''))
+          .join();
+      return new Set(views.map(epochsIn)).size === 1;
+    });
+  }
+  await move(29, true);
+  const taking = bench.take({ redisBy: 'scan', rate: '2' });
+  let moves = 0;
+  for (; (await Promise.race([taking, null])) === null; moves += 1) await move(moves % 8);
+  const set = await taking;
+  assert.ok(moves > 1);
+  assert.equal(set.redis!.keys, keys.length);
+
+  const folder = join(await servers.newFolder('unpacked'), 'set');
+  assertDone(await bench.run('backup.unpack', { set: set.id, folder }));
+  await writeFile(
+    `${folder}.tar.zst`,
+    zstdCompressSync(execFileSync('tar', ['cf', '-', '-C', folder, '.'], { maxBuffer: 1e8 })),
+  );
+  const single = await start();
+  assertDone(await single.bench.run('backup.adopt-rdb', { path: `${folder}.tar.zst` }));
+  await restoreNewest(single.bench, single.client);
+  assert.ok((await single.client.mget(keys)).every((value, index) => value === values[index]));
+  assert.match(await single.client.info('keyspace'), /keys=6000,expires=6000/);
 });
 
 test('an AOF is adopted in each of its forms @full', async () => {

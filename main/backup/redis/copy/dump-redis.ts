@@ -1,8 +1,7 @@
-// Copies every shard of a Redis Cluster into a set, all at once. Refuses the copies if slots moved meanwhile. Changes nothing on the
+// Copies every shard of a Redis Cluster into a set, all at once. Refuses snapshots if slots moved meanwhile. Changes nothing on the
 // servers.
 
 import type { Clock } from '../../../../shared/clock.ts';
-import { AppError } from '../../../../shared/errors.ts';
 import { atOnce } from '../../../kit/at-once.ts';
 import type { RedisAccess, RedisReading } from '../../../redis/redis-access.ts';
 import type { SetFormat } from '../../set/file-writer.ts';
@@ -11,7 +10,7 @@ import type { Pace } from '../../workers/pace.ts';
 import { scanShard } from '../scan/scan-shard.ts';
 import { dumpShard, figuresOfCopy } from './dump-shard.ts';
 import { readServerSettings, writeServerSettings } from './server-settings.ts';
-import { readSlotLayout, requireSameLayout, type ShardSource, type SlotLayout } from './shard-sources.ts';
+import { readSlotLayout, requireSameLayout, type ShardSource } from './shard-sources.ts';
 import { untilInStep } from './trusted-sources.ts';
 
 /** `psync`: as a replica gets it, each shard of one point in time. `scan`: key by key, for servers that refuse that. */
@@ -20,7 +19,6 @@ export type RedisMethod = (typeof REDIS_METHODS)[number];
 
 /** A scan has no point in time to keep, and each shard takes about 20 MB of memory. */
 const SCANS_AT_ONCE = 4;
-const LAYOUT_CHECK_MS = 5000;
 
 export interface DumpRedisOptions {
   readonly method: RedisMethod;
@@ -44,13 +42,11 @@ export interface DumpedRedis {
 
 export async function dumpRedis(options: DumpRedisOptions): Promise<DumpedRedis> {
   const { redis, reading, sources, signal } = options;
-  const layout = await readSlotLayout(redis, reading);
   const isScan = options.method === 'scan';
-  const onPage = layoutWatch(options, layout);
-  const dump = (source: ShardSource, stopped: AbortSignal) =>
-    dumpSource(source, { ...options, signal: stopped }, onPage);
+  const layout = isScan ? null : await readSlotLayout(redis, reading);
+  const dump = (source: ShardSource, stopped: AbortSignal) => dumpSource(source, { ...options, signal: stopped });
   const done = await atOnce(sources, isScan ? SCANS_AT_ONCE : sources.length, dump, signal);
-  await requireSameLayout(redis, layout);
+  if (layout !== null) await requireSameLayout(redis, layout);
   return {
     redis: {
       version: reading.summary.version,
@@ -69,19 +65,7 @@ export async function dumpRedis(options: DumpRedisOptions): Promise<DumpedRedis>
   };
 }
 
-/** Ends a long scan as soon as slots move. A node that is slow to answer does not end it: the check at the end decides. */
-function layoutWatch({ redis, clock }: DumpRedisOptions, layout: SlotLayout): () => Promise<void> {
-  let nextMs = clock.now() + LAYOUT_CHECK_MS;
-  return async () => {
-    if (layout === '' || clock.now() < nextMs) return;
-    nextMs = clock.now() + LAYOUT_CHECK_MS;
-    await requireSameLayout(redis, layout).catch((error: unknown) => {
-      if (!(error instanceof AppError) || error.code === 'conflict') throw error;
-    });
-  };
-}
-
-async function dumpSource(source: ShardSource, options: DumpRedisOptions, onPage: () => Promise<void>) {
+async function dumpSource(source: ShardSource, options: DumpRedisOptions) {
   const { redis, format, clock, signal, pace, onBegin, onBytes, onEnd } = options;
   const { shard, node, file: path } = source;
   const startedMs = clock.now();
@@ -95,9 +79,15 @@ async function dumpSource(source: ShardSource, options: DumpRedisOptions, onPage
   const socket = redis.socketOptions(node.id);
   const ranges = options.reading.summary.mode === 'cluster' ? shard.primary.ranges : null;
   const isScan = options.method === 'scan';
-  const copy = await (isScan ? scanShard({ ...work, socket, ranges, clock, onPage }) : dumpShard({ ...work, socket }));
+  const nodes = [shard.primary, ...shard.replicas].map(({ id }) => id);
+  const readSettings = () => readServerSettings(redis, node.id, format.seal !== null);
+  // A node whose slots migrate during a scan may have left by its end.
+  const early = isScan ? await readSettings() : null;
+  const copy = await (isScan
+    ? scanShard({ ...work, socket, ranges, clock, redis, nodes })
+    : dumpShard({ ...work, socket }));
   if (isScan) begunMs = clock.now(); // its keys are of any time until now
-  const settings = await readServerSettings(redis, node.id, format.seal !== null);
+  const settings = early ?? (await readSettings());
   const settingsFile = await writeServerSettings(format, path.replace(/\.rdb$/, '.metadata.json'), settings);
   onEnd(source);
   const inSet: RedisShardInSet = {

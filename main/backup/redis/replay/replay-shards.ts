@@ -56,7 +56,7 @@ export function replayShards(histories: readonly ShardHistory[], options: Replay
       const socket = redis.socketOptions(node);
       const from = { socket, format, path, signal, pace: FREE_PACE, onBytes: () => undefined };
       const copy = await (options.isSpare
-        ? scanShard({ ...from, clock, ranges: null, earlierMs: POSTPONED_MS, onPage: async () => undefined })
+        ? scanShard({ ...from, clock, ranges: null, earlierMs: POSTPONED_MS, redis, nodes: [node] })
         : dumpShard(from));
       const readFrom = { nodeId: '', role: 'primary', host: '', port: 0 } as const;
       shards.push({

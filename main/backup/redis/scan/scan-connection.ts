@@ -18,6 +18,8 @@ import { type LongReply, withLongReply } from '../../../redis/wire/stream-reply.
 export interface ScanConnectionOptions {
   readonly socket: RedisSocketOptions;
   readonly isCluster: boolean;
+  /** It reads the keys of slots that the node is importing. */
+  readonly isAsking?: boolean;
   readonly lifetime: Lifetime;
   readonly clock: Clock;
   readonly signal: AbortSignal;
@@ -28,7 +30,6 @@ const SILENCE_MS = 60_000;
 const PATIENCE_MS = 30_000;
 const RETRY_MS = 500;
 const TRANSIENT = /^(LOADING|BUSY|CLUSTERDOWN|MASTERDOWN)$/;
-const MOVING = /^(MOVED|ASK|TRYAGAIN)$/;
 /** From Redis 7.2 on it keeps DUMP from counting as a use of the key for eviction. */
 const NO_TOUCH = ['CLIENT', 'NO-TOUCH', 'ON'];
 
@@ -49,20 +50,18 @@ export class ScanConnection {
     this.#database = database;
   }
 
-  /** Refusals come back in place. Throws `conflict` if a key has moved to another shard. */
+  /** Refusals and redirections come back in place. */
   async ask(commands: readonly RedisCommand[]): Promise<readonly KeyReply[]> {
-    const { clock, signal } = this.#options;
+    const { clock, signal, isAsking } = this.#options;
+    const sent = commands.flatMap((command) => this.#asking(command));
     for (let untilMs: number | undefined; ; await clock.sleep(RETRY_MS, signal)) {
       signal.throwIfAborted();
       try {
         const pipe = this.#pipe ?? (await this.#open());
-        const replies = await pipe.exchange(encodeCommands(commands), commands.length);
-        for (const reply of replies) {
-          if (!(reply instanceof ErrorReply)) continue;
-          if (MOVING.test(reply.word)) throw appError('conflict', 'backup.slots-moved-between-shards-while');
-          if (TRANSIENT.test(reply.word)) this.accepted(reply);
-        }
-        return replies;
+        const replies = await pipe.exchange(encodeCommands(sent), sent.length);
+        for (const reply of replies)
+          if (reply instanceof ErrorReply && TRANSIENT.test(reply.word)) this.accepted(reply);
+        return isAsking ? replies.filter((_, index) => index % 2 === 1) : replies;
       } catch (error) {
         signal.throwIfAborted();
         this.#close();
@@ -81,7 +80,11 @@ export class ScanConnection {
 
   /** DUMP on a socket of its own. `use` gets null if the key is gone. */
   dumpLarge(key: Buffer, use: (reply: LongReply | null) => Promise<number>): Promise<number> {
-    return withLongReply(this.#place(), [...this.#modes, ['DUMP', key]], this.#options.signal, use);
+    return withLongReply(this.#place(), [...this.#modes, ...this.#asking(['DUMP', key])], this.#options.signal, use);
+  }
+
+  #asking(command: RedisCommand): readonly RedisCommand[] {
+    return this.#options.isAsking ? [['ASKING'], command] : [command];
   }
 
   #place(): RedisSocketOptions {

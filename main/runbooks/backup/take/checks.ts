@@ -51,7 +51,7 @@ export const coverageCheck = ({ redisFrom, redisBy, parameters }: TakeData): Che
   check('redis', async ({ redis, signal }) => {
     const reading = await readRedisPatiently(redis!, signal);
     const nodes = shardSources(reading, redisFrom).map(({ node }) => node);
-    await readSlotLayout(redis!, reading);
+    if (redisBy !== 'scan') await readSlotLayout(redis!, reading);
     const slots = reading.summary.mode === 'cluster' ? reading.summary.slotsCovered : SLOT_COUNT;
     const figures = { shards: nodes.length, slots };
     if (redisBy === 'scan') {
