@@ -5,8 +5,10 @@ import { z } from 'zod';
 import type { ComposePlace } from '../../shared/model/profile.ts';
 import type { Argv } from '../connect/programs.ts';
 import { appError } from '../kit/app-error.ts';
+import { parseCheckedJson } from '../kit/files/checked-json.ts';
 import { checkDataFolder, isInside, setAsideCommands } from './data-folder.ts';
 import { START_TOLERANCE_MS, type Ask, type ServerFacts, type ServiceManager } from './machine-control.ts';
+import { requireSudo } from './sudo.ts';
 
 const LABEL = 'com.docker.compose';
 /** Docker's own ten seconds would kill a server that still writes its files. */
@@ -16,7 +18,7 @@ const ENTRY_POINT_MS = 120_000;
 
 const Name = z.string().regex(/^\w[\w.-]*$/);
 
-/** Of `docker container inspect`. The environment, which holds passwords, is dropped here. */
+/** Of `docker container inspect`. The environment holds passwords: it is compared, and never shown. */
 const Container = z.object({
   Name: z
     .string()
@@ -25,12 +27,25 @@ const Container = z.object({
   Image: z.string().regex(/^sha256:[0-9a-f]+$/),
   Args: z.array(z.string()),
   State: z.object({ Status: z.string(), StartedAt: z.string() }),
-  Config: z.object({ Hostname: z.string(), Labels: z.record(z.string(), z.string()) }),
+  Config: z.object({
+    Hostname: z.string(),
+    Env: z.array(z.string()).nullish(),
+    Labels: z.record(z.string(), z.string()),
+  }),
   HostConfig: z.object({ NetworkMode: z.string() }),
   Mounts: z.array(z.object({ Type: z.string(), Destination: z.string() })),
   NetworkSettings: z.object({ Networks: z.record(z.string(), z.object({ IPAddress: z.string() })) }),
 });
 type Container = z.infer<typeof Container>;
+
+/** Of `docker compose config`. A variable that is passed through and not set is null. */
+const Service = z.object({
+  environment: z.record(z.string(), z.string().nullable()).nullish(),
+  command: z.array(z.string()).nullish(),
+});
+const Project = z.object({ services: z.record(z.string(), Service) });
+
+const CREDENTIAL = /pass|secret|auth|key$|token/i;
 
 export function compose({ project, sudo, ssh }: ComposePlace, ask: Ask, where: string): ServiceManager {
   const docker = (...args: readonly string[]): Argv => (sudo ? ['sudo', '-n', 'docker', ...args] : ['docker', ...args]);
@@ -52,7 +67,11 @@ export function compose({ project, sudo, ssh }: ComposePlace, ask: Ask, where: s
   }
 
   /** A restart keeps the image, so an upgrade creates the container again from the project's files. */
-  async function recreation({ Name: name, Config: { Labels } }: Container): Promise<Argv> {
+  async function recreation(container: Container): Promise<Argv> {
+    const {
+      Name: name,
+      Config: { Labels },
+    } = container;
     const service = Name.safeParse(Labels[`${LABEL}.service`]).data;
     const listed = (label: string): readonly string[] => Labels[`${LABEL}.project.${label}`]?.match(/[^,]+/g) ?? [];
     const [folder, files] = [Labels[`${LABEL}.project.working_dir`], listed('config_files')];
@@ -70,11 +89,42 @@ export function compose({ project, sudo, ssh }: ComposePlace, ask: Ask, where: s
       ...listed('environment_file').map((file) => `--env-file=${file}`),
     ];
     // Compose only warns of a variable that is not set, and would start a server with an empty password.
-    const { stderr } = await ask(docker(...ofProject, 'config', '--quiet'));
+    const { stdout, stderr } = await ask(docker(...ofProject, 'config', '--format=json', service));
     const variable = /(\w+)\W* variable is not set/.exec(stderr)?.[1];
     if (variable !== undefined) throw appError('blocked', 'machines.variable-not-set', { variable, project });
+    const planned = parseCheckedJson(stdout, Project).value?.services[service];
+    if (planned === undefined)
+      throw appError('blocked', 'machines.not-understood', { program: 'docker compose', where });
+    const lost = lostSetting(container, planned);
+    if (lost !== undefined) throw appError('blocked', 'machines.variable-differs', { variable: lost, name });
     return docker(...ofProject, 'up', '--detach', '--no-deps', '--force-recreate', '--timeout', STOP_SECONDS, service);
   }
+
+  const commandsOf: ServiceManager['commandsFor'] = async (name, server, job) => {
+    if (job.kind === 'restart') return [{ argv: docker('restart', '-t', STOP_SECONDS, name) }];
+    const container = (await inspect(name))[0]!;
+    const { folder } = job;
+    const volumes = container.Mounts.filter(({ Type }) => Type !== 'tmpfs');
+    if (folder === null || !volumes.some(({ Destination }) => isInside(folder, Destination)))
+      throw appError('blocked', 'machines.data-on-no-volume', { name, folder: folder ?? undefined });
+    if (job.kind !== 'resync') return [{ argv: await recreation(container) }];
+    await checkDataFolder(job, server, (argv) => ask(docker('exec', name, ...argv)));
+    const beside = ([program, ...args]: Argv): Argv =>
+      docker(
+        'run',
+        '--rm',
+        '--network=none',
+        `--volumes-from=${name}`,
+        `--entrypoint=${program}`,
+        container.Image,
+        ...args,
+      );
+    return [
+      { argv: docker('stop', '-t', STOP_SECONDS, name) },
+      ...setAsideCommands(job, beside),
+      { argv: docker('start', name) },
+    ];
+  };
 
   return {
     async list() {
@@ -89,29 +139,14 @@ export function compose({ project, sudo, ssh }: ComposePlace, ask: Ask, where: s
       }));
     },
     async commandsFor(name, server, job) {
-      if (job.kind === 'restart') return [{ argv: docker('restart', '-t', STOP_SECONDS, name) }];
-      const container = (await inspect(name))[0]!;
-      const { folder } = job;
-      const volumes = container.Mounts.filter(({ Type }) => Type !== 'tmpfs');
-      if (folder === null || !volumes.some(({ Destination }) => isInside(folder, Destination)))
-        throw appError('blocked', 'machines.data-on-no-volume', { name, folder: folder ?? undefined });
-      if (job.kind !== 'resync') return [{ argv: await recreation(container) }];
-      await checkDataFolder(job, server, (argv) => ask(docker('exec', name, ...argv)));
-      const beside = ([program, ...args]: Argv): Argv =>
-        docker(
-          'run',
-          '--rm',
-          '--network=none',
-          `--volumes-from=${name}`,
-          `--entrypoint=${program}`,
-          container.Image,
-          ...args,
+      const commands = await commandsOf(name, server, job);
+      if (sudo)
+        await requireSudo(
+          commands.map(({ argv }) => argv.slice(2)),
+          ask,
+          where,
         );
-      return [
-        { argv: docker('stop', '-t', STOP_SECONDS, name) },
-        ...setAsideCommands(job, beside),
-        { argv: docker('start', name) },
-      ];
+      return commands;
     },
     async stateOf(name) {
       const { Status, StartedAt } = (await inspect(name))[0]!.State;
@@ -119,6 +154,26 @@ export function compose({ project, sudo, ssh }: ComposePlace, ask: Ask, where: s
       return { status, instance: StartedAt };
     },
   };
+}
+
+/** Compose does not even warn of `environment: [VAR]` or `${VAR:-default}`. So a value that goes, or a credential that changes, is looked for. */
+function lostSetting(
+  { Args, Config }: Container,
+  { environment, command }: z.infer<typeof Service>,
+): string | undefined {
+  const flagsIn = (words: readonly string[]) =>
+    [...words.join(' ').matchAll(/(--(?:requirepass|masterauth|primaryauth)) ?(\S*)/g)].map(
+      ([, flag, value]) => [flag!, value] as const,
+    );
+  const variables = (Config.Env ?? []).map((pair) => pair.split(/=(.*)/s) as [string, string?]);
+  const now = new Map<string, string | undefined>([
+    ...variables.map(([name, value]) => [name, value] as const),
+    ...flagsIn(Args),
+  ]);
+  return [...Object.entries(environment ?? {}), ...flagsIn(command ?? [])].find(
+    ([name, value]) =>
+      now.get(name) && (!value || (CREDENTIAL.test(name) && value.replaceAll('$$', '$') !== now.get(name))),
+  )?.[0];
 }
 
 /** On the host's network all containers have the same name and address, and only `--port` tells them apart. */

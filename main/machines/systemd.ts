@@ -5,6 +5,7 @@ import type { Argv } from '../connect/programs.ts';
 import { appError } from '../kit/app-error.ts';
 import { checkDataFolder, setAsideCommands } from './data-folder.ts';
 import { START_TOLERANCE_MS, type Ask, type Candidate, type ServiceManager } from './machine-control.ts';
+import { requireSudo } from './sudo.ts';
 
 /** systemd stops and restarts these together with a unit. */
 const DEPENDENTS = ['RequiredBy', 'BoundBy', 'ConsistsOf'];
@@ -52,7 +53,12 @@ export function systemd({ units, sudo }: SystemdPlace, ask: Ask, where: string):
           ? [systemctl('stop'), ...setAsideCommands(job, asRoot), systemctl('start')]
           : [systemctl('restart')];
       // A rule that is missing in sudoers must show now, and not when the server is stopped.
-      if (sudo) for (const { argv } of commands) await ask(['sudo', '-n', '-l', ...argv.slice(2)]);
+      if (sudo)
+        await requireSudo(
+          commands.map(({ argv }) => argv.slice(2)),
+          ask,
+          where,
+        );
       if (job.kind === 'resync') await checkDataFolder(job, server, (argv) => ask(asRoot(argv)));
       return commands;
     },
