@@ -41,6 +41,8 @@ jobs:
           hdiutil attach -nobrowse -mountpoint "$RUNNER_TEMP/dmg" out/*.dmg
           ditto "$RUNNER_TEMP/dmg/Marsad.app" /Applications/Marsad.app
           codesign --verify --deep --strict /Applications/Marsad.app
+          brew tap mongodb/brew
+          brew trust mongodb/brew
           brew install mongodb/brew/mongodb-community
           node test/packaged/first-backup.ts /Applications/Marsad.app/Contents/MacOS/Marsad --keystore
       # The image has mongod in its PATH.

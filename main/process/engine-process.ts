@@ -3,6 +3,7 @@
 
 import { createApp, type App } from '../app.ts';
 import { exitInAnyCase, keepOthersOut } from '../kit/process/exit-guard.ts';
+import { loginShellVariables } from '../kit/process/login-shell.ts';
 import type { FromEngine, ToEngine } from './engine-messages.ts';
 import type { Host } from '../kit/host.ts';
 import { createLog } from '../kit/log.ts';
@@ -20,6 +21,7 @@ const send = (message: FromEngine): void => {
 };
 
 type PageMessage = Extract<ToEngine, { kind: 'open' | 'frame' | 'taken' | 'close' }>;
+const ofShell = loginShellVariables(process.env);
 const pages = createPageWires(send);
 const secrets = createRemoteSecrets(send);
 const notifications = createRemoteNotifications(send);
@@ -67,6 +69,7 @@ function carry(engine: App, message: PageMessage): void {
 }
 
 async function start(secretStorage: Extract<ToEngine, { kind: 'start' }>['secretStorage']): Promise<void> {
+  Object.assign(process.env, await ofShell);
   const plain = createNodeHost('desktop');
   const host: Host = {
     ...plain,

@@ -42,7 +42,7 @@ const MONGO_TOOL = {
   minimumMajor: 0,
   install: {
     linux: errorPart('lab.install.page-or-go', { page: 'https://www.mongodb.com/docs/database-tools/installation/' }),
-    darwin: 'brew tap mongodb/brew && brew install mongodb-database-tools',
+    darwin: 'brew tap mongodb/brew && brew trust mongodb/brew && brew install mongodb-database-tools',
     win32: 'winget install MongoDB.DatabaseTools',
   },
 };
@@ -58,7 +58,7 @@ const PROGRAMS: Readonly<Record<ProgramName, ProgramFacts>> = {
         name: 'mongodb-org-server',
         page: 'https://www.mongodb.com/docs/manual/installation/',
       }),
-      darwin: 'brew tap mongodb/brew && brew install mongodb-community',
+      darwin: 'brew tap mongodb/brew && brew trust mongodb/brew && brew install mongodb-community',
       win32: WSL,
     },
   },
