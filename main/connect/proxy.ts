@@ -16,16 +16,34 @@ type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Null if the request goes directly. Throws `bad_request` if the variable that applies names no HTTP or HTTPS proxy. */
 export function proxyFor(url: URL, environment: Environment = process.env): Proxy | null {
-  const name = url.protocol === 'https:' ? 'https_proxy' : 'http_proxy';
-  const variable = [name, name.toUpperCase()].find((each) => environment[each]?.trim());
+  const named = proxyAddressFor(url, environment, 'curl');
+  if (named === null) return null;
+  const proxy = URL.parse(named.address);
+  if (proxy === null || !['http:', 'https:'].includes(proxy.protocol))
+    throw appError('bad_request', 'connect.proxy-invalid', { variable: named.variable });
+  return { address: proxy.host, proxyEnv: { HTTP_PROXY: proxy.href, HTTPS_PROXY: proxy.href } };
+}
+
+/** Programs in Go, such as kubectl, prefer the names in capitals, and to them `.example.com` means only the subdomains. */
+export function proxyAddressFor(
+  url: URL,
+  environment: Environment,
+  rules: 'curl' | 'go',
+): { readonly variable: string; readonly address: string } | null {
+  const spelt = (name: string): string | undefined =>
+    (rules === 'go' ? [name.toUpperCase(), name] : [name, name.toUpperCase()]).find((each) =>
+      environment[each]?.trim(),
+    );
+  const variable = spelt(url.protocol === 'https:' ? 'https_proxy' : 'http_proxy');
   if (variable === undefined || isLoopback(url.hostname)) return null;
-  const exceptions = (environment['no_proxy'] || environment['NO_PROXY'] || '').toLowerCase().split(/[\s,]+/);
+  const exceptions = (environment[spelt('no_proxy') ?? ''] ?? '')
+    .toLowerCase()
+    .split(rules === 'go' ? ',' : /[\s,]+/)
+    .map((entry) => entry.trim())
+    .filter((entry) => rules === 'curl' || /^\*?\.([^:]*)/.exec(entry)?.[1] !== url.hostname);
   if (exceptions.some((exception) => matches(exception, url))) return null;
   const value = environment[variable]!.trim();
-  const proxy = URL.parse(value.includes('://') ? value : `http://${value}`);
-  if (proxy === null || !['http:', 'https:'].includes(proxy.protocol))
-    throw appError('bad_request', 'connect.proxy-invalid', { variable });
-  return { address: proxy.host, proxyEnv: { HTTP_PROXY: proxy.href, HTTPS_PROXY: proxy.href } };
+  return { variable, address: value.includes('://') ? value : `http://${value}` };
 }
 
 /** An entry of NO_PROXY is `*`, a domain with its subdomains, an address or a CIDR range. A domain or an address may have a port. */

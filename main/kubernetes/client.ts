@@ -148,7 +148,7 @@ export class KubeClient {
         const request = url.protocol === 'http:' ? requestPlain : requestTls;
         request(url, { ...options, method: METHODS[verb], headers, signal }, resolve)
           .on('error', reject)
-          .end(body);
+          .end(Buffer.from(body)); // with a string, Node would encode the headers as it does the body
       });
       if (answer.statusCode! >= 300) throw await this.#refusal(answer, this.#rightFor([verb], resource, call));
       return await text(answer);
@@ -191,7 +191,7 @@ export class KubeClient {
     // URL would resolve these, and the request would be about something else.
     if (steps.some((step) => /^\.{0,2}$/.test(step)))
       throw appError('not_found', 'kubernetes.not-found', { what: plural, namespace: this.place.namespace });
-    const root = `${server.replace(/\/$/, '')}/${apiVersion.includes('/') ? 'apis' : 'api'}/${apiVersion}`;
+    const root = `${server}/${apiVersion.includes('/') ? 'apis' : 'api'}/${apiVersion}`;
     return new URL(`${root}/${steps.map(encodeURIComponent).join('/')}?${new URLSearchParams(query)}`);
   }
 

@@ -1,8 +1,11 @@
-// Finds the Redis and MongoDB deployments of a namespace, and describes each as a connection would name it. It reads no password.
+// Finds the Redis and MongoDB deployments of a namespace, and describes each as a connection would name it. Specifications say where servers
+// and their Secrets are. For everything else the servers are asked, and a chart's conventions count only where they do not answer.
 
 import type { V1Pod, V1Service } from '@kubernetes/client-node';
 import type { FoundServers } from '../../shared/model/places/found-servers.ts';
 import type { KubernetesPlace, SecretKey } from '../../shared/model/places/kubernetes.ts';
+import { atOnce } from '../kit/at-once.ts';
+import { askServer, type ServerAnswer } from './ask-servers.ts';
 import { KubeClient, PODS, SERVICES } from './client.ts';
 import type { LoginOptions } from './login.ts';
 import { isReady } from './pod-addresses.ts';
@@ -10,6 +13,8 @@ import { serversIn, type ServerContainer } from './server-containers.ts';
 
 /** The others are learnt from these. */
 const MAX_SEEDS = 6;
+const ASKED_AT_ONCE = 8;
+const REACH_MS = 4000;
 
 export async function findServers(
   place: KubernetesPlace,
@@ -20,27 +25,71 @@ export async function findServers(
   const pods = (await client.list(PODS)).filter((pod) => serversIn(pod).length > 0);
   // Only pods without a lasting name need a Service, and the right to list them.
   const services = pods.every(hasLastingName) ? [] : await client.list(SERVICES);
-  return describeServers(pods, services, async (key) =>
-    readsSecrets ? (await client.secretValue(key)).trim() : undefined,
-  );
+  const read = async (key: SecretKey) => (readsSecrets ? (await client.secretValue(key)).trim() : undefined);
+  return describeServers(pods, services, read, async (server) => {
+    const reach = () => client.forward(server.pod.metadata!.name!, server.port, REACH_MS);
+    const answer = await askServer(server, reach, undefined);
+    // The Secret of a deployment that the user does not choose may be closed to them.
+    const password =
+      server.kind === 'sentinel' &&
+      answer.asksPassword &&
+      server.password &&
+      (await read(server.password).catch(() => undefined));
+    return password ? askServer(server, reach, password) : answer;
+  });
 }
+
+type Server = ServerContainer & ServerAnswer;
 
 export async function describeServers(
   pods: readonly V1Pod[],
   services: readonly V1Service[],
   readUsername: (key: SecretKey) => Promise<string | undefined>,
+  ask: (server: ServerContainer) => Promise<ServerAnswer> = async () => ({}),
 ): Promise<readonly FoundServers[]> {
-  const servers = pods
+  const specified = pods
     .filter(({ status }) => status?.phase !== 'Succeeded' && status?.phase !== 'Failed')
     .toSorted((a, b) => a.metadata!.name!.localeCompare(b.metadata!.name!, 'en', { numeric: true }))
     .flatMap(serversIn);
+  const alike = [...Map.groupBy(specified, (server) => `${deploymentOf(server)} ${server.kind}`).values()];
+  const asked = await atOnce(alike, ASKED_AT_ONCE, async (group): Promise<Server[]> => {
+    const answer = await ask(group.find(({ pod }) => isReady(pod)) ?? group[0]!);
+    return group.map((server) => ({ ...server, ...answer }));
+  });
   const found: FoundServers[] = [];
-  for (const [name, group] of Map.groupBy(servers, deploymentOf)) {
+  for (const [name, entries] of Map.groupBy(withDeployments(asked.flat()), ([deployment]) => deployment)) {
+    const group = entries.map(([, server]) => server);
     const all = [...new Set(group.map(({ pod }) => pod))];
     const parts = group[0]!.kind === 'mongo' ? await mongoOf(group, services, readUsername) : redisOf(group, services);
-    found.push({ name, ...parts, pods: all.length, readyPods: all.filter(isReady).length });
+    const aliases = [...new Set(group.map(deploymentOf))].filter((other) => other !== name);
+    found.push({
+      name,
+      ...parts,
+      pods: all.length,
+      readyPods: all.filter(isReady).length,
+      ...(aliases.length > 0 && { aliases }),
+    });
   }
   return found;
+}
+
+/** A Sentinel belongs to every deployment whose primary it monitors, whatever the two are called. */
+function withDeployments(servers: readonly Server[]): (readonly [string, Server])[] {
+  return servers.flatMap((server) => {
+    const { groups = [] } = server;
+    const own = deploymentOf(server);
+    if (groups.length === 0) return [[own, server] as const];
+    return groups.map(({ name, host }) => {
+      const primary = servers.find(
+        ({ kind, pod }) =>
+          kind === 'redis' && (pod.status?.podIP === host || pod.metadata!.name === host.split('.')[0]),
+      );
+      return [
+        primary ? deploymentOf(primary) : groups.length > 1 ? `${own}/${name}` : own,
+        { ...server, setName: name },
+      ] as const;
+    });
+  });
 }
 
 function redisOf(
@@ -62,8 +111,8 @@ function redisOf(
       ...((node ?? sentinel)!.hasTls && { tls: { serverName: seeds[0]!.replace(/:\d+$/, '') } }),
     },
     passwords: {
-      ...(node?.password && { redisPassword: node.password }),
-      ...(sentinel?.password && { sentinelPassword: sentinel.password }),
+      ...(node?.asksPassword && node.password && { redisPassword: node.password }),
+      ...(sentinel?.asksPassword && sentinel.password && { sentinelPassword: sentinel.password }),
     },
   };
 }
@@ -99,7 +148,8 @@ function deploymentOf({ pod: { metadata }, kind }: ServerContainer): string {
           /-(?:master|primary|replicas?|slave|node|leader|follower|sentinel|arb(?:iter)?|hidden|nv)$/,
           '',
         );
-  return `${kind === 'mongo' ? 'mongo' : 'redis'}/${name}`;
+  // OpsTree's operator gives the Sentinels of a RedisReplication its name and `-s`.
+  return `${kind === 'mongo' ? 'mongo' : 'redis'}/${kind === 'sentinel' ? name?.replace(/-s$/, '') : name}`;
 }
 
 function seedsOf(servers: readonly ServerContainer[], services: readonly V1Service[]): string[] {

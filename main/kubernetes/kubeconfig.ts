@@ -3,12 +3,28 @@
 import { createHash } from 'node:crypto';
 import { homedir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
-import { parse, YAMLError } from 'yaml';
+import { parseAllDocuments, YAMLError, type ScalarTag } from 'yaml';
 import { z } from 'zod';
 import type { KubernetesContext } from '../../shared/model/places/found-servers.ts';
 import type { CredentialPlugin } from '../../shared/model/places/kubernetes.ts';
 import { appError } from '../kit/app-error.ts';
 import { readUserFile, valueOf } from '../kit/files/user-file.ts';
+
+/** kubectl reads YAML 1.1, with its merge keys and its many words for true and false, but takes dates and times of day as text. */
+const OLD_BOOLEANS: ScalarTag = {
+  tag: 'tag:yaml.org,2002:bool',
+  default: true,
+  test: /^(?:[yYnN]|[Yy]es|YES|[Nn]o|NO|[Oo]n|ON|[Oo]ff|OFF)$/,
+  resolve: (word) => /^(?:y|on)/i.test(word),
+};
+const AS_KUBECTL = {
+  logLevel: 'error' as const,
+  schema: 'core',
+  uniqueKeys: false,
+  merge: true,
+  customTags: [OLD_BOOLEANS],
+};
+const PLUGIN_EXTENSION = 'client.authentication.k8s.io/exec';
 
 /** Paths count from the folder of the file that names them. */
 function schemaIn(folder: string) {
@@ -20,20 +36,28 @@ function schemaIn(folder: string) {
       .nullish()
       .transform((items) => items ?? []);
   const name = z.string();
-  const cluster = z.object({
-    server: text,
-    'certificate-authority': path,
-    'certificate-authority-data': text,
-    'insecure-skip-tls-verify': z.boolean().nullish(),
-    'tls-server-name': text,
-    'proxy-url': text,
-  });
+  const cluster = z
+    .object({
+      server: text,
+      'certificate-authority': path,
+      'certificate-authority-data': text,
+      'insecure-skip-tls-verify': z.boolean().nullish(),
+      'tls-server-name': text,
+      'proxy-url': text,
+      extensions: listOf(z.object({ name: text, extension: z.unknown().optional() })),
+    })
+    .transform(({ extensions, ...settings }) => ({
+      ...settings,
+      config: extensions.find((each) => each.name === PLUGIN_EXTENSION)?.extension,
+    }));
+  const word = text.transform((given) => given ?? '');
   const exec = z.object({
     apiVersion: text,
     // Without a folder it is looked up on PATH.
     command: z.string().transform((given) => (/[\\/]/.test(given) ? resolve(folder, given) : given)),
-    args: listOf(z.coerce.string()),
-    env: listOf(z.object({ name, value: z.coerce.string() })),
+    args: listOf(word),
+    env: listOf(z.object({ name, value: word })),
+    interactiveMode: z.enum(['', 'Never', 'IfAvailable', 'Always']).nullish(),
     provideClusterInfo: z.boolean().nullish(),
   });
   const user = z.object({
@@ -43,21 +67,27 @@ function schemaIn(folder: string) {
     'client-certificate-data': text,
     'client-key': path,
     'client-key-data': text,
+    username: text,
+    password: text,
     as: text,
+    'as-uid': text,
+    'as-user-extra': z.record(z.string(), listOf(word)).nullish(),
     'as-groups': listOf(z.string()),
     exec: exec.nullish(),
     'auth-provider': z.object({ name }).nullish(),
   });
   return z.object({
+    apiVersion: z.enum(['', 'v1']).nullish(),
+    kind: z.enum(['', 'Config']).nullish(),
     'current-context': text,
-    clusters: listOf(z.object({ name, cluster })),
+    clusters: listOf(z.object({ name, cluster: cluster.nullish() })),
     users: listOf(z.object({ name, user: user.nullish() })),
-    contexts: listOf(z.object({ name, context: z.object({ cluster: text, user: text, namespace: text }) })),
+    contexts: listOf(z.object({ name, context: z.object({ cluster: text, user: text, namespace: text }).nullish() })),
   });
 }
 
 type File = z.infer<ReturnType<typeof schemaIn>>;
-export type Cluster = File['clusters'][number]['cluster'];
+export type Cluster = NonNullable<File['clusters'][number]['cluster']>;
 export type User = NonNullable<File['users'][number]['user']>;
 export type Exec = NonNullable<User['exec']>;
 
@@ -88,10 +118,10 @@ export async function readContexts(file: string | undefined): Promise<readonly C
     .map(({ name, context }) => ({
       name,
       isCurrent: name === current,
-      namespace: context.namespace || 'default',
-      cluster: clusters.find((each) => each.name === context.cluster)?.cluster,
-      user: users.find((each) => each.name === context.user)?.user ?? {},
-      missing: missingIn(clusters, context.cluster) ?? missingIn(users, context.user),
+      namespace: context?.namespace || 'default',
+      cluster: clusters.find((each) => each.name === context?.cluster)?.cluster ?? undefined,
+      user: users.find((each) => each.name === context?.user)?.user ?? {},
+      missing: missingIn(clusters, context?.cluster) ?? missingIn(users, context?.user),
     }));
 }
 
@@ -127,9 +157,19 @@ async function readKubeconfig(path: string): Promise<File | undefined> {
     if (code !== 'ENOENT') throw appError('bad_request', 'kubernetes.unreadable', { path, reason: code });
   });
   if (read === undefined) return undefined;
-  const text = valueOf(read, path);
+  const file = parseKubeconfig(valueOf(read, path), path);
+  for (const list of ['clusters', 'users', 'contexts'] as const) {
+    const name = file[list].map((entry) => entry.name).find((each, index, all) => all.indexOf(each) < index);
+    if (name !== undefined) throw appError('bad_request', 'kubernetes.name-twice', { path, list, name });
+  }
+  return file;
+}
+
+function parseKubeconfig(text: string, path: string): File {
   try {
-    return schemaIn(dirname(resolve(path))).parse(parse(text, { logLevel: 'error', uniqueKeys: false }) ?? {});
+    const [first] = parseAllDocuments(text, AS_KUBECTL); // kubectl ignores the others
+    if (first?.errors[0]) throw first.errors[0];
+    return schemaIn(dirname(resolve(path))).parse(first?.toJS({ maxAliasCount: 10_000 }) ?? {});
   } catch (error) {
     const line = error instanceof YAMLError ? error.linePos?.[0].line : undefined;
     const field = error instanceof z.ZodError ? error.issues[0]!.path.join('.') : '';

@@ -1,14 +1,14 @@
-// From a context of a kubeconfig to the options of a request. A credential plugin is a program: it runs without a shell, only after the
-// user has confirmed its command, and what it prints reaches no error and no log.
+// From a context of a kubeconfig to the options of a request. The server, the identity, the trust and the proxy are those that kubectl
+// takes, and what kubectl refuses as contradictory is refused here. A credential plugin runs only after the user has confirmed its command.
 
-import { execFile } from 'node:child_process';
-import { Agent } from 'node:https';
-import { promisify } from 'node:util';
-import { z } from 'zod';
+import type { Agent } from 'node:http';
 import type { KubernetesPlace } from '../../shared/model/places/kubernetes.ts';
+import { trustSystemAuthorities } from '../connect/tls-files.ts';
 import { appError } from '../kit/app-error.ts';
 import { readUserFile, valueOf } from '../kit/files/user-file.ts';
-import { pluginOf, readContexts, type Cluster, type Exec } from './kubeconfig.ts';
+import { agentFor } from './agent.ts';
+import { runPlugin } from './credential-plugin.ts';
+import { pluginOf, readContexts, type Cluster, type User } from './kubeconfig.ts';
 import { requireConfirmed } from './trusted-plugins.ts';
 
 export interface Login {
@@ -24,93 +24,106 @@ export interface LoginOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-const ExecCredential = z.object({
-  status: z.object({
-    token: z.string().optional(),
-    clientCertificateData: z.string().optional(),
-    clientKeyData: z.string().optional(),
-    expirationTimestamp: z.iso.datetime({ offset: true }).nullish(),
-  }),
-});
-
-/** A plugin may wait for its user to sign in with a browser. */
-const PLUGIN_MS = 60_000;
 /** Other programs renew the tokens in files. */
 const REREAD_MS = 60_000;
 const BEFORE_EXPIRY_MS = 10_000;
-/** Well before a load balancer drops an unused connection. */
-const IDLE_MS = 10_000;
 
 export async function logIn(place: KubernetesPlace, { dataFolder, signal }: LoginOptions): Promise<Login> {
   const { context } = place;
   const contexts = await readContexts(place.kubeconfig);
   const { cluster, user, missing } = contexts.find(({ name }) => name === context) ?? {};
   if (missing !== undefined) throw appError('not_found', 'kubernetes.no-entry', { context, missing });
-  if (!user || !cluster?.server || !/^https?:$/.test(URL.parse(cluster.server)?.protocol ?? ''))
+  if (!user)
     throw appError('not_found', 'kubernetes.no-context', {
       context,
       known: contexts.map(({ name }) => name).join(', '),
     });
-  const { server, 'proxy-url': proxy } = cluster;
+  const url = URL.parse(cluster?.server?.includes('://') ? cluster.server : `http://${cluster?.server ?? ''}`);
+  if (!cluster || !url || !/^https?:$/.test(url.protocol) || url.username || url.password)
+    throw appError('bad_request', 'kubernetes.no-server', { context });
+  const server = url.origin + url.pathname.replace(/\/$/, '');
+  const isTls = url.protocol === 'https:';
+  refuseContradictions(context, cluster, user, isTls);
+  // Like kubectl, send no credential without TLS: such a server is `kubectl proxy`, which signs in itself.
+  if (!isTls) {
+    const agent = await agentFor(url, cluster['proxy-url'], {}, context);
+    return { server, options: { agent, headers: impersonationOf(user) }, renewAtMs: Infinity };
+  }
   const provider = user['auth-provider']?.name;
   if (provider) throw appError('unsupported', 'kubernetes.auth-provider', { context, provider });
-  if (proxy && !/^https?:/.test(proxy)) throw appError('unsupported', 'kubernetes.proxy', { context });
-  // Like kubectl, send no credential without TLS: such a server is `kubectl proxy`, which signs in itself.
-  if (server.startsWith('http:')) return { server, options: {}, renewAtMs: Infinity };
-  if (user.exec) await requireConfirmed(dataFolder, place, pluginOf(user.exec, cluster));
 
   const ca = await contentOf(cluster['certificate-authority-data'], cluster['certificate-authority']);
-  const given = user.exec ? await runPlugin(user.exec, cluster, ca, signal) : undefined;
-  const token = (given?.token ?? (await contentOf(null, user.tokenFile)) ?? user.token)?.trim();
-  const agent = new Agent({
-    // Each socket to a pod begins with a look-up, whose TLS connection then carries the port-forward.
-    keepAlive: true,
-    timeout: IDLE_MS,
+  const cert = await contentOf(user['client-certificate-data'], user['client-certificate']);
+  const key = cert && (await contentOf(user['client-key-data'], user['client-key']));
+  const written = await authorizationOf(user);
+  // A credential in the file goes before the plugin's.
+  const exec = written || cert ? undefined : user.exec;
+  if (exec) await requireConfirmed(dataFolder, place, pluginOf(exec, cluster));
+  const given = exec ? await runPlugin(exec, cluster, ca, signal) : undefined;
+  const authorization = given?.token ? `Bearer ${given.token.trim()}` : written;
+  const rejectUnauthorized = cluster['insecure-skip-tls-verify'] !== true;
+  if (ca === undefined && rejectUnauthorized) trustSystemAuthorities();
+  const tls = {
     ca,
-    cert:
-      given?.clientCertificateData ?? (await contentOf(user['client-certificate-data'], user['client-certificate'])),
-    key: given?.clientKeyData ?? (await contentOf(user['client-key-data'], user['client-key'])),
-    rejectUnauthorized: cluster['insecure-skip-tls-verify'] !== true,
+    allowPartialTrustChain: true,
+    cert: given?.clientCertificateData || cert,
+    key: given?.clientKeyData || key,
+    rejectUnauthorized,
     ...(cluster['tls-server-name'] && { servername: cluster['tls-server-name'] }),
-    ...(proxy && { proxyEnv: { HTTPS_PROXY: proxy } }),
-  });
-  const headers = {
-    ...(token && { authorization: `Bearer ${token}` }),
-    ...(user.as && { 'impersonate-user': user.as, 'impersonate-group': user['as-groups'] }),
   };
   const expiresAtMs = given?.expirationTimestamp ? Date.parse(given.expirationTimestamp) : Infinity;
   return {
     server,
-    options: { agent, headers },
+    options: {
+      agent: await agentFor(url, cluster['proxy-url'], tls, context),
+      headers: { ...(authorization && { authorization }), ...impersonationOf(user) },
+    },
     renewAtMs: given ? expiresAtMs - BEFORE_EXPIRY_MS : Date.now() + REREAD_MS,
   };
 }
 
-async function runPlugin(
-  exec: Exec,
-  cluster: Cluster,
-  ca: string | undefined,
-  signal: AbortSignal | undefined,
-): Promise<z.infer<typeof ExecCredential>['status']> {
-  const about = { server: cluster.server, 'certificate-authority-data': ca && Buffer.from(ca).toString('base64') };
-  const spec = { interactive: false, ...(exec.provideClusterInfo && { cluster: about }) };
-  const env = {
-    ...process.env,
-    ...Object.fromEntries(exec.env.map(({ name, value }) => [name, value])),
-    KUBERNETES_EXEC_INFO: JSON.stringify({ apiVersion: exec.apiVersion, kind: 'ExecCredential', spec }),
+function refuseContradictions(context: string, cluster: Cluster, user: Partial<User>, isTls: boolean): void {
+  const fields: Readonly<Record<string, unknown>> = { ...cluster, ...user };
+  const given = (...names: string[]): string | undefined =>
+    names.find((name) => fields[name] === true || Object.keys(fields[name] ?? '').length > 0);
+  const certificate = given('client-certificate', 'client-certificate-data');
+  const exclusive = [
+    [given('certificate-authority'), given('certificate-authority-data')],
+    [given('client-certificate'), given('client-certificate-data')],
+    [certificate && given('client-key'), given('client-key-data')],
+    [given('token', ...(isTls ? ['tokenFile'] : [])), given('username', 'password')],
+    [isTls && given('insecure-skip-tls-verify'), given('certificate-authority', 'certificate-authority-data')],
+  ];
+  for (const [field, other] of exclusive)
+    if (field && other) throw appError('bad_request', 'kubernetes.fields-exclude', { context, field, other });
+  const needs = [
+    [certificate, 'client-key'],
+    [given('as-uid', 'as-groups', 'as-user-extra'), 'as'],
+  ] as const;
+  for (const [field, other] of needs)
+    if (field && !given(other, `${other}-data`))
+      throw appError('bad_request', 'kubernetes.field-needs', { context, field, other });
+}
+
+async function authorizationOf({ token, tokenFile, username, password }: Partial<User>): Promise<string | undefined> {
+  if (username) return `Basic ${Buffer.from(`${username}:${password ?? ''}`).toString('base64')}`;
+  const bearer = (await contentOf(null, tokenFile).catch((error: unknown) => token || Promise.reject(error))) ?? token;
+  return bearer ? `Bearer ${bearer.trim()}` : undefined;
+}
+
+function impersonationOf(user: Partial<User>): Readonly<Record<string, string | string[]>> {
+  if (!user.as) return {};
+  // Node writes headers as Latin-1, and the API server reads them as UTF-8.
+  const utf8 = (text: string): string => Buffer.from(text).toString('latin1');
+  const extras = Object.entries(user['as-user-extra'] ?? {});
+  return {
+    'impersonate-user': utf8(user.as),
+    'impersonate-group': (user['as-groups'] ?? []).map(utf8),
+    ...(user['as-uid'] && { 'impersonate-uid': utf8(user['as-uid']) }),
+    ...Object.fromEntries(
+      extras.map(([name, values]) => [`impersonate-extra-${encodeURIComponent(name)}`, values.map(utf8)]),
+    ),
   };
-  try {
-    const limits = { timeout: PLUGIN_MS, killSignal: 'SIGKILL', signal } as const;
-    const running = promisify(execFile)(exec.command, exec.args, { env, windowsHide: true, ...limits });
-    running.child.stdin?.end();
-    return ExecCredential.parse(JSON.parse((await running).stdout)).status;
-  } catch (error) {
-    const { code, killed } = error as { readonly code?: string | number; readonly killed?: boolean };
-    const { command } = exec; // its arguments may hold a client secret, and this error goes into alerts
-    if (signal?.aborted) throw appError('cancelled', 'kit.call-cancelled');
-    if (code === 'ENOENT') throw appError('denied', 'kubernetes.no-plugin', { command });
-    throw appError('denied', killed ? 'kubernetes.plugin-late' : 'kubernetes.plugin-failed', { command });
-  }
 }
 
 async function contentOf(base64: string | null | undefined, path: string | undefined): Promise<string | undefined> {
@@ -119,5 +132,8 @@ async function contentOf(base64: string | null | undefined, path: string | undef
   const read = await readUserFile(path, 'kubeconfig').catch(({ code }: NodeJS.ErrnoException) => {
     throw appError('denied', 'kubernetes.unreadable', { path, reason: code });
   });
-  return valueOf(read, path);
+  const content = valueOf(read, path);
+  // Taken as absent, it would mean an anonymous request, or trust in other authorities.
+  if (content.trim() === '') throw appError('denied', 'kubernetes.empty-file', { path });
+  return content;
 }

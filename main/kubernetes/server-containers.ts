@@ -71,19 +71,28 @@ function serverIn(pod: V1Pod, container: V1Container): ServerContainer | undefin
 
   if (kind !== 'mongo') {
     const secret = flag('requirepass') ?? REDIS_PASSWORDS.map(setting).find(Boolean);
-    // The Sentinels of the operators know the servers' password, and ask for none themselves.
-    const isOwn = kind === 'redis' || flag('requirepass') !== undefined || plain('BITNAMI_DEBUG') !== undefined;
+    // Bitnami's and OpsTree's Sentinels require the password that they are given. Others only use it to reach their servers.
+    const isOwn =
+      kind === 'redis' || (flag('requirepass') ?? plain('BITNAMI_DEBUG') ?? plain('SERVER_MODE')) !== undefined;
+    const named =
+      plain('MASTER_GROUP_NAME') ?? plain('REDIS_MASTER_SET') ?? /sentinel monitor ([\w.-]+)/.exec(line)?.[1];
     return {
       pod,
       kind,
       port,
       hasTls:
         flag('tls-port') !== undefined ||
-        ['REDIS_TLS_ENABLED', 'REDIS_SENTINEL_TLS_ENABLED', 'VALKEY_TLS_ENABLED', 'TLS_MODE'].some(saysYes),
+        [
+          'REDIS_TLS_ENABLED',
+          'REDIS_SENTINEL_TLS_ENABLED',
+          'VALKEY_TLS_ENABLED',
+          'VALKEY_SENTINEL_TLS_ENABLED',
+          'TLS_MODE',
+        ].some(saysYes),
       asksPassword: isOwn && secret !== undefined,
-      password: isOwn && typeof secret === 'object' ? secret : undefined,
+      password: typeof secret === 'object' ? secret : undefined,
       username: undefined,
-      setName: plain('MASTER_GROUP_NAME') ?? plain('REDIS_MASTER_SET') ?? /sentinel monitor ([\w.-]+)/.exec(line)?.[1],
+      setName: named ?? (plain('VALKEY_SENTINEL_TLS_ENABLED') === undefined ? undefined : 'myprimary'),
     };
   }
   const [user, password] = MONGO_USERS.find(([, name]) => setting(name) !== undefined) ?? [];

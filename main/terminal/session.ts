@@ -9,9 +9,11 @@ import type { Host } from '../kit/host.ts';
 import { createLog, type Log } from '../kit/log.ts';
 import { mapError } from '../kit/handlers.ts';
 import { createNodeHost } from '../kit/node-host.ts';
+import { followPrompts } from '../kit/sign-in-prompts.ts';
 import { systemClock } from '../kit/system-clock.ts';
 import { loseReader } from './terminal.ts';
 import { EXIT, exitCodeOfError, type ExitCode } from './exit-codes.ts';
+import { printableFile } from './printable.ts';
 import { createPrinter, type Printer } from './printer.ts';
 import { appError } from '../kit/app-error.ts';
 import { languageIn, speak, terminalWords } from './words.ts';
@@ -61,6 +63,7 @@ export async function runSession(
   const host = createNodeHost(face);
   const log = createLog(host.paths);
   const interruption = listenForInterrupts(face);
+  const stopPrompts = followPrompts((text) => process.stderr.write(printableFile(text)));
   speak(printer.isJson ? 'en' : await languageIn(host.paths.settings));
   try {
     process.exitCode = (await command({ printer, log, host, options, signal: interruption.signal })) ?? EXIT.done;
@@ -69,6 +72,7 @@ export async function runSession(
     if (!isCancelled(error) || !interruption.signal.aborted) printer.error(error);
     process.exitCode = exitCodeOfError(error);
   } finally {
+    stopPrompts();
     interruption.stop();
   }
 }

@@ -3,7 +3,7 @@ import { call, Nothing, OnProfile, stream } from './define.ts';
 import { FLEET_TABLES, HISTORY_TABLES, type FleetState, type HistoryState } from '../model/fleet.ts';
 import { Profile, Secrets, type MongoTarget, type PasswordName, type RedisTarget } from '../model/profile.ts';
 import type { FoundServers, KubernetesContext } from '../model/places/found-servers.ts';
-import { KubernetesPlace } from '../model/places/kubernetes.ts';
+import { KubernetesPlace, type SignInPrompts } from '../model/places/kubernetes.ts';
 import type { ExportedDocument } from '../model/run.ts';
 import type { Text } from '../text.ts';
 import type { ErrorData } from '../errors.ts';
@@ -59,6 +59,8 @@ export interface ReadAddress {
   readonly mongo?: MongoTarget;
   readonly password: string | null;
   readonly sentinelPassword?: string;
+  /** The address is `redis://word@host`, so what stands in `redis.username` may be the password. */
+  readonly hasBareLogin?: true;
   /** Names of the options that the console does not use. */
   readonly unused: readonly string[];
 }
@@ -107,6 +109,7 @@ const Consent = LooseningConsent.default({ confirmation: '', reason: '', approva
 
 export const fleetContract = {
   'profiles.watch': stream<ProfilesState>()(Nothing, ['profiles']),
+  'profiles.signInPrompts': stream<SignInPrompts>()(Nothing, ['prompts']),
   'profiles.save': call<Profile>()(
     'write',
     z.strictObject({

@@ -1,7 +1,7 @@
 // AWS IAM, through AWS's own libraries. Only a connection that authenticates this way loads them.
 
 import { createHash, createHmac } from 'node:crypto';
-import { fromNodeProviderChain } from '@aws-sdk/credential-providers';
+import { fromIni, fromNodeProviderChain } from '@aws-sdk/credential-providers';
 import { SignatureV4 } from '@smithy/signature-v4';
 import type { Clock } from '../../../shared/clock.ts';
 import type { ByElastiCache } from '../../../shared/model/access/sign-in.ts';
@@ -14,13 +14,17 @@ export type AwsKeys = Awaited<ReturnType<ReturnType<typeof fromNodeProviderChain
 /** The longest that ElastiCache accepts. */
 const TOKEN_SECONDS = 900;
 
-/** The library caches and renews the keys. Its errors may quote what a `credential_process` printed, so they are not passed on. */
+/** The library's errors may quote what a `credential_process` printed, so they are not passed on. */
 export function awsIdentity(profile: string | undefined, clock: Clock): (signal?: AbortSignal) => Promise<AwsKeys> {
-  const provider = fromNodeProviderChain(profile === undefined ? {} : { profile });
+  const named = profile ?? process.env['AWS_PROFILE'];
+  // The chain would go on to the machine's own role where that profile does not exist.
+  const provider = named ? fromIni({ profile: named, ignoreCache: true }) : fromNodeProviderChain();
   const late = (): Error => appError('denied', 'sign-in.aws-late', { timeoutMs: FETCH_MS });
   return async (signal) => {
     const found = provider().catch(() => {
-      throw appError('denied', 'sign-in.no-aws-credentials');
+      throw named
+        ? appError('denied', 'sign-in.no-aws-profile', { profile: named })
+        : appError('denied', 'sign-in.no-aws-credentials');
     });
     const keys = await withinTime(found, { clock, timeoutMs: FETCH_MS, signal, late });
     return { ...keys, expiresAtMs: keys.expiration?.getTime() ?? null };

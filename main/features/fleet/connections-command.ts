@@ -23,6 +23,7 @@ import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import { addSignInOptions, confirmSignIns, trust, withSignIns, type SignInOptions } from './sign-in-options.ts';
 import { addRestartsCommand } from './restarts-command.ts';
 import { addKubernetesOptions, registerFind, serversAndPlaceOf, type KubernetesOptions } from './kubernetes-command.ts';
+import { settleBareLogin } from './bare-login.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -126,7 +127,7 @@ async function add(
   const { app, printer, signal } = session;
   const taken = Object.keys((await stateOf(session, 'profiles.watch', {})).profiles);
   const { freeId } = await import('../../../shared/model/profile.ts');
-  const { servers, passwords, unused } = await serversAndPlaceOf(session, addresses, options);
+  const { servers, passwords, unused, bareLogin } = await serversAndPlaceOf(session, addresses, options);
   if (unused.length > 0) printer.note(t('connections.unused', { options: printable(unused.join(', ')) }));
   const named: Profile = {
     id: freeId(name, taken),
@@ -136,7 +137,8 @@ async function add(
     ...servers,
     stores: backups === undefined ? [] : [{ kind: 'local', id: 'local', folder: resolve(backups) }],
   };
-  const { profile, secrets } = await withSecrets(await withSignIns(named, options), passwords, file, signal);
+  const typed = await withSecrets(await withSignIns(named, options), passwords, file, signal);
+  const { profile, secrets } = bareLogin ? await settleBareLogin(session, typed, bareLogin) : typed;
   await confirmSignIns(session, profile); // the user has just typed them
   const isNopass = profile.redis?.asksPassword === false;
   const test = untested ? null : await app.call('profiles.test', { profile, secrets }, { signal });

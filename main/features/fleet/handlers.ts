@@ -1,5 +1,6 @@
 // Answers the calls and streams about profiles and what their servers say.
 
+import { signInPrompts } from '../../kit/sign-in-prompts.ts';
 import { fleetContract } from '../../../shared/contract/fleet.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import { changedFields, audited } from '../../audit/audited.ts';
@@ -8,7 +9,7 @@ import { profileChange } from '../../approvals/profile-change.ts';
 import { requireUnchanged } from '../../settings/profile-store.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import { requireConsent } from './loosening.ts';
-import { hasSameSeeds } from '../../fleet/profiles/profile-rules.ts';
+import { hasSameSeeds, refuseLoginInEndpoints } from '../../fleet/profiles/profile-rules.ts';
 
 export function fleetHandlers({
   fleet,
@@ -23,9 +24,11 @@ export function fleetHandlers({
   const stored = (): Profile[] => Object.values(fleet.profiles.get().state.profiles).map(({ profile }) => profile);
   return {
     'profiles.watch': () => ({ live: fleet.profiles }),
+    'profiles.signInPrompts': () => ({ live: signInPrompts }),
     'profiles.save': async ({ profile, secrets, keepSecrets, consent, madeFrom }) => {
       const before = await fleet.newestProfile(profile.id);
       requireUnchanged(before, madeFrom);
+      refuseLoginInEndpoints(profile, before);
       const { approvedBy, use } = await requireConsent(approvals, { before, after: profile }, stored(), consent);
       // Its environment decides what is asked before a change: that is what the log must tell.
       const saved = await audited(

@@ -5,7 +5,7 @@ import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { secretKeysIn, type FoundServers } from '../../../shared/model/places/found-servers.ts';
 import type { KubernetesPlace } from '../../../shared/model/places/kubernetes.ts';
-import type { Profile, Secrets, Tls } from '../../../shared/model/profile.ts';
+import type { Profile, Tls } from '../../../shared/model/profile.ts';
 import { appError } from '../../kit/app-error.ts';
 import { printable } from '../../terminal/printable.ts';
 import { addCommonOptions, runWithApp, type AppSession, type CommonOptions } from '../../terminal/session.ts';
@@ -78,7 +78,7 @@ export async function serversAndPlaceOf(
   session: AppSession,
   words: readonly string[],
   options: KubernetesOptions,
-): Promise<{ servers: Pick<Profile, 'redis' | 'mongo' | 'kubernetes'>; passwords: Secrets; unused: string[] }> {
+): Promise<Awaited<ReturnType<typeof serversOf>> & { servers: Pick<Profile, 'kubernetes'> }> {
   const { kubeconfig, context, namespace, trustPlugin, useSecrets = false, podCa } = options;
   const names = words.filter((word) => FOUND_NAME.test(word));
   if (names.length === 0 && (useSecrets || podCa !== undefined))
@@ -99,7 +99,8 @@ export async function serversAndPlaceOf(
       ? target
       : { ...target, tls: { ...target.tls, caFile: resolve(podCa) } };
   for (const name of names) {
-    const found = all.find((each) => each.name === name);
+    const aliased = all.filter(({ aliases }) => aliases?.includes(name));
+    const found = all.find((each) => each.name === name) ?? (aliased.length === 1 ? aliased[0] : undefined);
     if (found === undefined)
       throw appError('not_found', 'kubernetes.no-deployment', { name, namespace: place.namespace });
     const { redis, mongo, passwords } = found;

@@ -20,6 +20,7 @@ export async function serversOf({ app, signal }: AppSession, words: readonly str
   const unused: string[] = [];
   const servers: { redis?: Profile['redis']; mongo?: Profile['mongo'] } = {};
   const passwords: Secrets = {};
+  let bareLogin: 'argument' | 'hidden' | undefined;
   // Behind `--`, a command line needs no quotes.
   for (const word of /^((redis|valkey)-cli|mongosh)$/.test(words[0] ?? '') ? [shellLine(words)] : words)
     for (const address of word === '-' ? await hiddenAddresses(signal) : [word]) {
@@ -31,9 +32,10 @@ export async function serversOf({ app, signal }: AppSession, words: readonly str
       if (mongo) servers.mongo = withAbsolutePaths(mongo);
       if (password !== null) passwords[redis ? 'redisPassword' : 'mongoPassword'] = password;
       if (sentinelPassword !== undefined) passwords.sentinelPassword = sentinelPassword;
+      if (rest.hasBareLogin) bareLogin = word === '-' ? 'hidden' : 'argument';
       unused.push(...rest.unused);
     }
-  return { servers, passwords, unused };
+  return { servers, passwords, unused, bareLogin };
 }
 
 /** A terminal asks for one. A pipe gives one a line. */

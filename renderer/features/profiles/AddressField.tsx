@@ -15,24 +15,27 @@ import en from './en.json';
 export interface AddressReader {
   readonly answer: ReadAddress | AppError | undefined;
   read(address: string): void;
+  take(found: ReadAddress): void;
   /** For the whole form: takes what is an address, leaves everything else to the field it was meant for. */
   onPaste(event: ClipboardEvent): void;
 }
 
 export function useAddress(onRead: (found: ReadAddress) => void): AddressReader {
   const [answer, setAnswer] = useState<ReadAddress | AppError>();
+  const take = (found: ReadAddress): void => {
+    setAnswer({ ...found, password: null, sentinelPassword: '' });
+    onRead(found);
+  };
   const read = (address: string): void => {
     call('profiles.readAddress', { address }).then(
-      (found) => {
-        setAnswer({ ...found, password: null, sentinelPassword: '' });
-        onRead(found);
-      },
+      (found) => (found.hasBareLogin ? setAnswer(found) : take(found)),
       (failure: unknown) => setAnswer(toAppError(failure)),
     );
   };
   return {
     answer,
     read,
+    take,
     onPaste(event) {
       const pasted = event.clipboardData.getData('text');
       // A host or a path alone is meant for the field into which it is pasted.
@@ -43,7 +46,7 @@ export function useAddress(onRead: (found: ReadAddress) => void): AddressReader 
   };
 }
 
-export function AddressField({ answer, read }: AddressReader) {
+export function AddressField({ answer, read, take }: AddressReader) {
   const t = useWords(en);
   const [typed, setTyped] = useState('');
   return (
@@ -67,10 +70,30 @@ export function AddressField({ answer, read }: AddressReader) {
       </Button>
       {answer !== undefined && (
         <output className="col-span-full">
-          {'unused' in answer ? <Filled found={answer} /> : <ErrorNote error={answer} />}
+          {!('unused' in answer) ? (
+            <ErrorNote error={answer} />
+          ) : answer.hasBareLogin ? (
+            <BareLogin found={answer} take={take} />
+          ) : (
+            <Filled found={answer} />
+          )}
         </output>
       )}
     </div>
+  );
+}
+
+/** A user name is shown and stored in the clear, so the form is filled only after the answer. */
+function BareLogin({ found, take }: { readonly found: ReadAddress } & Pick<AddressReader, 'take'>) {
+  const t = useWords(en);
+  const { hasBareLogin: _bare, ...asUser } = found;
+  const { username = '', ...redis } = found.redis!;
+  return (
+    <span className="flex flex-wrap items-center gap-8">
+      {t('editor.bareLogin')}
+      <Button onPress={() => take({ ...asUser, redis, password: username })}>{t('editor.bareLoginPassword')}</Button>
+      <Button onPress={() => take(asUser)}>{t('editor.bareLoginUser')}</Button>
+    </span>
   );
 }
 

@@ -14,6 +14,7 @@ import { Banners } from './Banners.tsx';
 import { KeysDialog } from './KeysDialog.tsx';
 import { Navigation, TabsOfPlace } from './Navigation.tsx';
 import { Palette } from './Palette.tsx';
+import { SignInPrompts } from './SignInPrompts.tsx';
 import { TopBar } from './TopBar.tsx';
 import { useKeys } from './use-keys.ts';
 import { useSettingsApplied } from './use-settings.ts';
@@ -63,6 +64,7 @@ export function Shell({ children }: { readonly children: ReactNode }) {
       <KeysDialog />
       <ProfileEditorHost />
       <NoticeAnnouncer />
+      <SignInPrompts />
       <Toasts />
     </div>
   );

@@ -10,10 +10,12 @@ export interface KubernetesContext {
   readonly plugin: CredentialPlugin | null;
 }
 
-/** One Redis or MongoDB deployment, as the specifications of its pods describe it. */
+/** One Redis or MongoDB deployment, as its pods and its servers describe it. */
 export interface FoundServers {
   /** `redis/cache`, `mongo/shop-rs0` */
   readonly name: string;
+  /** The names of its Sentinels' workloads, where those differ. */
+  readonly aliases?: readonly string[];
   readonly redis?: RedisTarget;
   readonly mongo?: MongoTarget;
   readonly pods: number;

@@ -32,3 +32,8 @@ export interface CredentialPlugin {
   /** Changes with the program, its arguments and variables, and the way to that server. */
   readonly fingerprint: string;
 }
+
+/** What the credential plugins that are running have written to their standard error. */
+export interface SignInPrompts {
+  readonly prompts: Readonly<Record<string, { readonly program: string; readonly text: string }>>;
+}

@@ -223,6 +223,7 @@ test('whatever is typed, the error never tells the password', async () => {
 });
 
 test('a login without a colon that looks like a password is not stored as the user name', async () => {
+  assert.equal((await readAddress('redis://hunter@h')).hasBareLogin, true);
   await assert.rejects(readAddress('redis://p%40ss%2Fw%2Brd%3D@h'), ({ text }) => text.key === 'fleet.address-login');
   assert.equal((await readAddress('redis://p%2Fw:@h')).redis?.username, 'p/w');
 });

@@ -39,7 +39,7 @@ export function readRedisUrl(address: string, more: readonly AddressOption[]): R
   const segments = isSocket ? [] : path.split('/').filter((segment) => segment !== '');
   const named = isSentinel && !/^\d*$/.test(segments[0] ?? '') ? decoded(segments.shift()!) : '';
   const [user = '', ...secret] = login.split(':').map(decoded);
-  // redis-cli takes a login without a colon for the password, and other clients for the user, which is stored in the clear.
+  // redis-cli takes a login without a colon for the password, and other clients for the user. This one is hardly a user.
   if (secret.length === 0 && /[^\p{L}\d_.@-]|.{40}/u.test(user)) throw appError('bad_request', 'fleet.address-login');
   const inUrl = { username: user, password: secret.join(':') };
   // go-redis, which names the primary in a plain URL, means the Sentinels by the login in front of the host.
@@ -59,6 +59,8 @@ export function readRedisUrl(address: string, more: readonly AddressOption[]): R
   const typedPassword = options.take(['password', 'pass', 'auth'], ofServers.password);
   const password = passwordIn(typedPassword);
   const asksPassword = password === null && typedPassword !== undefined && username === undefined;
+  const hasBareLogin =
+    secret.length === 0 && !['', 'default'].includes(ofServers.username) && typedPassword === undefined;
   const tls = options.takeTls(/^(rediss|valkeys)|ssl|tls/i.test(scheme) ? 'tls' : 'plain');
   return {
     redis: {
@@ -70,6 +72,7 @@ export function readRedisUrl(address: string, more: readonly AddressOption[]): R
       ...(tls && { tls }),
     },
     password,
+    ...(hasBareLogin && { hasBareLogin }),
     ...(sentinelPassword && { sentinelPassword }),
     unused: [...(segments.length > 0 ? ['/…'] : []), ...options.unused, ...(fragment && !isSentinel ? ['#…'] : [])],
   };
