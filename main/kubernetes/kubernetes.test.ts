@@ -120,3 +120,35 @@ test('the StatefulSets of one deployment are found together, and exporters and c
     ],
   );
 });
+
+test("each of Bitnami's charts is one deployment with its Secret, also while its servers cannot be asked", async () => {
+  const lines = await readFile(new URL('../../test/fixtures/kubernetes/chart-pods.jsonl', import.meta.url), 'utf8');
+  const releases = await Promise.all(
+    lines
+      .trim()
+      .split('\n')
+      .map((line) => describeServers(JSON.parse(line).pods, [], async () => undefined)),
+  );
+  const described = releases
+    .flat()
+    .map(({ name, redis, mongo, passwords }) =>
+      [
+        name,
+        redis?.sentinel?.master,
+        mongo?.replicaSet,
+        redis?.tls && 'TLS',
+        ...Object.values(passwords).map(({ key }) => key),
+      ]
+        .filter(Boolean)
+        .join(' '),
+    );
+  assert.deepEqual(described, [
+    'redis/r-redis redis-password',
+    'redis/r-redis mymaster redis-password redis-password',
+    'redis/r-redis-cluster redis-password',
+    'redis/r-valkey TLS valkey-password',
+    'redis/r-valkey myprimary valkey-password valkey-password',
+    'redis/r-valkey-cluster valkey-password',
+    'mongo/r-mongodb rs0 mongodb-root-password',
+  ]);
+});
