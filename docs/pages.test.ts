@@ -60,8 +60,8 @@ test('every link of a page leads to a file of the repository, and to a heading o
   assert.deepEqual(dead, []);
 });
 
-test('every page of docs/ is in the table of the README', () => {
-  const { links } = parse('README.md');
+test('every page of docs/ is in the index', () => {
+  const links = ['README.md', ...parse('docs/README.md').links].map((link) => `docs/${link}`);
   assert.deepEqual(
     pages.filter(
       (page) => /^docs[\\/](?!manual[\\/](?!README))/.test(page) && !links.includes(page.replaceAll('\\', '/')),
