@@ -30,13 +30,12 @@ export function proxyAddressFor(
   environment: Environment,
   rules: 'curl' | 'go',
 ): { readonly variable: string; readonly address: string } | null {
-  const spelt = (name: string): string | undefined =>
-    (rules === 'go' ? [name.toUpperCase(), name] : [name, name.toUpperCase()]).find((each) =>
-      environment[each]?.trim(),
-    );
-  const variable = spelt(url.protocol === 'https:' ? 'https_proxy' : 'http_proxy');
+  const inOrder = <Item>(small: Item, capitals: Item): Item[] =>
+    rules === 'go' ? [capitals, small] : [small, capitals];
+  const name = url.protocol === 'https:' ? 'https_proxy' : 'http_proxy';
+  const variable = inOrder(name, name.toUpperCase()).find((each) => environment[each]?.trim());
   if (variable === undefined || isLoopback(url.hostname)) return null;
-  const exceptions = (environment[spelt('no_proxy') ?? ''] ?? '')
+  const exceptions = (inOrder(environment['no_proxy'], environment['NO_PROXY']).find(Boolean) ?? '')
     .toLowerCase()
     .split(rules === 'go' ? ',' : /[\s,]+/)
     .map((entry) => entry.trim())

@@ -55,18 +55,17 @@ export const backupAdoptDump = defineRunbook({
       dated,
     };
     const hasOplog = dump.kind === 'folder' ? dump.oplogFile !== null : dump.hasOplog;
-    const alike = [...new Set(ofUsers.map(({ database }) => database))].filter(
-      (name) => idOfSideDatabase(name) !== null,
-    );
+    const databases = [...new Set(ofUsers.map((each) => each.database))];
+    const alike = databases.filter((name) => idOfSideDatabase(name) !== null);
     return {
       title: text('plan.title', { path }),
       changes: stores.map(({ place }) => ({
         where: place,
         now: text('change.now'),
-        after: text('change.after', {
+        after: text(databases.length === 1 ? 'change.afterNamed' : 'change.after', {
           collections: ofUsers.length,
-          databases: new Set(ofUsers.map(({ database }) => database)).size,
-          names: someOf([...new Set(ofUsers.map((each) => each.database))], 5),
+          databases: databases.length,
+          name: databases[0] ?? '',
           bytes: sizeBytes,
         }),
       })),
