@@ -18,6 +18,8 @@ export interface Discovery {
   /** The seed's own view; empty for a standalone server. */
   readonly lines: readonly ClusterNodeLine[];
   readonly prefers: PreferredEndpoint;
+  /** Outside a cluster: the seeds that have answered. Slower ones are added later, so that a silent one holds nobody up. */
+  readonly answering?: RedisEndpoint[];
 }
 
 export interface DiscoverOptions {
@@ -49,18 +51,23 @@ export async function discoverFrom(
 /** Throws the most telling AppError when no seed gives a good answer. */
 async function discover({ seeds, settings, lifetime, timeoutMs, nodeIds }: DiscoverOptions): Promise<Discovery> {
   const asking = lifetime.child('discovery');
+  const answering: RedisEndpoint[] = [];
   const ask = async (seed: RedisEndpoint): Promise<Discovery> => {
     const found = await askSeed(seed, settings, asking, timeoutMs);
     const met = nodeIds?.filter((nodeId) => found.lines.some(({ id }) => id === nodeId));
     if (nodeIds && met!.length * 2 <= nodeIds.length) throw NOTHING_READ;
-    return found;
+    if (found.mode === 'cluster') return found;
+    answering.push(seed);
+    return { ...found, answering };
   };
+  const answers = seeds.map(ask);
   try {
-    return await Promise.any(seeds.map(ask));
+    return await Promise.any(answers);
   } catch (error) {
     throw mostSpecificError(error instanceof AggregateError ? (error.errors as unknown[]) : [error], NOTHING_READ);
   } finally {
-    await asking.dispose();
+    if (answering.length === 0 || answering.length === seeds.length) await asking.dispose();
+    else void Promise.allSettled(answers).then(() => asking.dispose());
   }
 }
 

@@ -165,7 +165,7 @@ export class NodePoller {
       this.#endpointOf = endpointFinder(target, found.prefers);
       if (found.mode === 'cluster') this.#adopt(found.lines, found.seed);
       else if (![...this.#watches.values()].some(({ connection }) => isSameEndpoint(connection.endpoint, found.seed))) {
-        this.#group = new ReplicationGroup();
+        this.#group = new ReplicationGroup(found.answering);
         this.#adopt([firstLine(found.seed)], found.seed);
       }
       return found.seed;
@@ -326,14 +326,14 @@ export class NodePoller {
   /** Outside a cluster each server names those it replicates from and to. Who is named for the first time is asked now. */
   async #refreshGroup(startMs: number, leftMs: () => number): Promise<void> {
     const wasRead = (id: string): boolean => this.#watches.get(id)?.answer != null;
-    const seeds = this.#options.target.seeds.map((seed) => parseAddress(seed));
+    const askedAt = parseAddress(this.#options.target.seeds[0]!);
     const told = this.sentinels?.told() ?? null;
     let isComplete = false;
     for (let step = 0; step < MAX_STEPS && !isComplete; step += 1) {
       const lines = this.#group.next(this.#lines, this.#answers(startMs), wasRead, told);
-      isComplete = this.#adopt(lines, seeds[0]!).length === 0;
-      if (isComplete && this.sentinels === null && step < MAX_STEPS - 1)
-        isComplete = this.#adopt(this.#group.withSeeds(lines, seeds), seeds[0]!).length === 0;
+      isComplete = this.#adopt(lines, askedAt).length === 0;
+      if (isComplete && step < MAX_STEPS - 1)
+        isComplete = this.#adopt(this.#group.withSeeds(lines), askedAt).length === 0;
       // All again: a replica has to be asked after its primary, or its lag is not known.
       if (!isComplete) await this.#askAll(this.#lines, 'all', Math.min(leftMs(), MEETING_MS));
     }

@@ -38,14 +38,16 @@ function lineOf(id: string, { host, port }: RedisEndpoint, primary: string | nul
 export class ReplicationGroup {
   /** Other addresses of servers that are known already: one server may be reached by a name and announced by an address. */
   readonly #aliases = new Map<string, string>();
-  #hasOfferedSeeds = false;
+  readonly #newSeeds: RedisEndpoint[];
+
+  constructor(newSeeds: RedisEndpoint[] = []) {
+    this.#newSeeds = newSeeds;
+  }
 
   /** No primary lists a replica whose link is down, so the other seeds are asked once. `next` drops those that do not belong to the group. */
-  withSeeds(lines: readonly ClusterNodeLine[], seeds: readonly RedisEndpoint[]): readonly ClusterNodeLine[] {
-    if (this.#hasOfferedSeeds) return lines;
-    this.#hasOfferedSeeds = true;
+  withSeeds(lines: readonly ClusterNodeLine[]): readonly ClusterNodeLine[] {
     const known = new Map(lines.map((line) => [line.id, line]));
-    const unlisted = seeds.filter((seed) => !known.has(this.#idAt(seed, known)));
+    const unlisted = this.#newSeeds.splice(0).filter((seed) => !known.has(this.#idAt(seed, known)));
     return [...lines, ...unlisted.map((seed) => lineOf(formatAddress(seed), seed, null))];
   }
 

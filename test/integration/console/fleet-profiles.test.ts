@@ -69,8 +69,8 @@ test('a seed that is a replica without its link is on the board', async (context
   const made = await fleetFor(context);
   const seeds = [primary, replica].map(({ port }) => `127.0.0.1:${port}`);
   await made.fleet.saveProfile({ ...plain, redis: { seeds } }, {}, false);
-  const { redisNodes } = await (await made.fleet.connect('plain', {})).reading();
-  assert.deepEqual(new Set(Object.values(redisNodes).map(({ port }) => port)), new Set([primary.port, replica.port]));
+  const { redis } = await made.fleet.connect('plain', {});
+  await waitFor(async () => Object.keys((await redis.read()).nodes).length === 2, { what: 'both servers' });
 });
 
 test('a password that is not known is asked for; one that is typed works and is kept nowhere', async (context) => {
