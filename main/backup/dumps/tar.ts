@@ -7,6 +7,7 @@ import { PassThrough, Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { AppError } from '../../../shared/errors.ts';
 import { appError } from '../../kit/app-error.ts';
+import { RdbReader } from '../redis/rdb/rdb-reader.ts';
 import { reasonOf, storeError } from '../set/errors.ts';
 import { decompressed, type DumpReading } from './decompress.ts';
 
@@ -14,23 +15,35 @@ export interface Tar {
   readonly path: string;
   readonly sizeBytes: number;
   readonly modifiedMs: number;
-  /** Of its first file. Unlike the archive's own time, it survives a download. */
+  /** Of its first file with data. Unlike the archive's own time, it survives a download. */
   readonly takenMs: number;
 }
 
 const BLOCK_BYTES = 512;
 const MAGIC_AT = 257;
+const NO_DATA = /(?:^|\/)(?:\.|README)[^/]*$|\.(?:conf|acl|log|txt|sh|md5|sha\d*)$/i;
 
 /** Null for anything else, also for what cannot be read: the reader of dumps says why. It reads only the beginning. */
 export async function findTar(path: string): Promise<Tar | null> {
   if (!(await hasMagic(path).catch(() => false))) return null;
   const { size: sizeBytes, mtimeMs } = await stat(path);
   let takenMs = Math.floor(mtimeMs);
-  await eachFile(path, {}, async ({ mtime }) => {
-    takenMs = mtime.getTime() || takenMs;
+  await eachFile(path, {}, async ({ name, mtime }, content) => {
+    if (NO_DATA.test(name)) return void content.resume();
+    takenMs = (/(?<!\.base)\.rdb$/.test(name) && (await savedMsOf(content))) || mtime.getTime() || takenMs;
     return 'stop';
   });
   return { path, sizeBytes, modifiedMs: Math.floor(mtimeMs), takenMs };
+}
+
+/** An RDB says when it was saved, whenever it was copied. */
+async function savedMsOf(content: Readable): Promise<number> {
+  const reader = new RdbReader({ onRest: () => undefined });
+  for await (const head of content) {
+    reader.push(head);
+    break;
+  }
+  return Number(reader.about['ctime']) * 1000;
 }
 
 async function hasMagic(path: string): Promise<boolean> {

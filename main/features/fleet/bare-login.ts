@@ -21,7 +21,7 @@ export async function settleBareLogin(
 ): Promise<Connection> {
   const { username: word = '', asksPassword: _asks, ...redis } = asUser.profile.redis!;
   const { redisPassword: given, ...others } = asUser.secrets;
-  if (redis.signIn !== undefined || (given && given !== word)) return asUser;
+  if (redis.signIn !== undefined || (from === 'argument' && given && given !== word)) return asUser;
   const opens = async ({ profile: { mongo: _mongo, ...profile }, secrets }: Connection): Promise<boolean> =>
     (await app.call('profiles.test', { profile: { ...profile, stores: [] }, secrets }, { signal })).redis?.ok === true;
   const profile = { ...asUser.profile, redis };

@@ -3,11 +3,12 @@
 import { rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { z } from 'zod';
+import type { AppError } from '../../../shared/errors.ts';
 import { parseDateTime } from '../../../shared/input/date-time.ts';
 import { refuse } from '../../../shared/input/fault.ts';
 import { encryptsSets } from '../../../shared/model/profile.ts';
 import type { ParameterField } from '../../../shared/model/run.ts';
-import { text } from '../../../shared/text.ts';
+import { text, type Text } from '../../../shared/text.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { extractTar, findTar, type Tar } from '../../backup/dumps/tar.ts';
 import { COMPRESSIONS } from '../../backup/set/compression.ts';
@@ -82,7 +83,7 @@ export interface TarData extends AdoptionData {
 }
 
 /** A tar has no index, so only the run finds out what is in it. */
-export async function planTar(context: RunbookContext, tar: Tar, given: Given) {
+export async function planTar(context: RunbookContext, tar: Tar, given: Given, warnings: readonly Text[]) {
   const { path, sizeBytes: bytes } = tar;
   const { stores, common } = await planAdoption(context, { ...given, path });
   const nowMs = context.clock.now();
@@ -104,6 +105,7 @@ export async function planTar(context: RunbookContext, tar: Tar, given: Given) {
     warnings: [
       text('warning.dated', { taken: timeText(dated.startedMs) }),
       text('tar.warning'),
+      ...warnings,
       ...(data.encrypts ? [text('warning.encrypted')] : []),
     ],
     wayBack: text('wayBack'),
@@ -118,14 +120,13 @@ export const tarCheck = ({ tar }: TarData): CheckStep =>
       : blocked('backup.dump-changed-since', { path: tar.path }),
   );
 
-/** The folder has the archive's name, which is that of the database where the files lie at its top. */
 export async function withExtracted<Result>(
   context: StepContext,
   tar: Tar,
   use: (folder: string) => Promise<Result>,
 ): Promise<Result> {
   const work = context.scratch.workFolder(`tar-${context.runId}`);
-  const folder = join(work, basename(tar.path).split('.')[0]!);
+  const folder = join(work, basename(tar.path));
   const read = countBytes(context, tar.sizeBytes);
   const remove = () => rm(work, { recursive: true, force: true });
   const onRead = (bytes: number): Promise<void> => {
@@ -136,6 +137,12 @@ export async function withExtracted<Result>(
     await remove(); // what an interrupted run has left
     await extractTar(tar.path, folder, { signal: context.signal, onRead });
     return await use(folder);
+  } catch (error) {
+    // These name the folder, which is gone when the user reads them.
+    const key = (['backup.no-redis-files', 'backup.no-collection-found'] as const).find(
+      (each) => each === (error as AppError).text?.key,
+    );
+    throw key === undefined ? error : appError((error as AppError).code, key, { path: tar.path });
   } finally {
     await remove();
   }

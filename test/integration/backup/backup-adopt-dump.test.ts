@@ -116,10 +116,11 @@ test('a dump is taken as people keep it @full', async (t) => {
   for (const name of ['all.tar', 'archive.bson'])
     await writeFile(join(cwd, `${name}.zst`), zstdCompressSync(await readFile(join(cwd, name))));
   const names =
-    'night night/dump/kept night/dump/kept/orders.bson archive.bson.zst all.tar.zst all.tgz kept.tar.gz archive.tgz'.split(
-      ' ',
-    );
-  for (const [name, more] of [...names.map((each) => [each, {}]), ['my files/orders.bson.gz', { database: 'kept' }]]) {
+    'night night/dump/kept night/dump/kept/orders.bson archive.bson.zst all.tar.zst all.tgz archive.tgz'.split(' ');
+  for (const [name, more] of [
+    ...names.map((each) => [each, {}]),
+    ...['my files/orders.bson.gz', 'kept.tar.gz'].map((each) => [each, { database: 'kept' }]),
+  ]) {
     const own = await bench();
     const set = await adopt(own, { path: join(cwd, name), ...more });
     assertDone(await own.run('backup.restore', { set: set.id, mode: 'beside' }));
@@ -130,6 +131,7 @@ test('a dump is taken as people keep it @full', async (t) => {
   }
   const own = await bench();
   const refusals = {
+    'kept.tar.gz': 'tar-needs-database',
     'cut.tar': 'tar-damaged',
     'link.tar': 'tar-entry',
     'up.tar': 'tar-entry',

@@ -193,6 +193,19 @@ test('an AOF is adopted in each of its forms @full', async () => {
   }
 });
 
+test('an RDB in a tar is dated by the time inside it', async () => {
+  const { node, client, bench } = await start();
+  await client.set('a', 'b');
+  const beforeMs = Date.now() - 1000;
+  await client.save();
+  execFileSync('sh', ['-ec', 'touch -t 200101010000 ._dump.rdb dump.rdb; tar czf a.tgz ._dump.rdb dump.rdb'], {
+    cwd: node.folder,
+  });
+  assertDone(await bench.run('backup.adopt-rdb', { path: join(node.folder, 'a.tgz') }));
+  const [{ startedMs }] = await bench.catalogue.list();
+  assert.ok(startedMs >= beforeMs && startedMs <= (await client.lastsave()) * 1000);
+});
+
 test('files that are damaged, incomplete or overlapping are refused, and nothing is stored', async () => {
   const { node, client, bench } = await start();
   await client.multi().set('a', 'some text').hset('b', 'field', 'value').exec();

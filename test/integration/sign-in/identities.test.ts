@@ -76,7 +76,8 @@ test('the server says whether the word before the @ is a user or a password', as
   assert.equal(await storedUser('huntre', 'hidden'), 'fleet.address-login');
   assert.equal(await storedUser('9f86d081', 'argument'), 'fleet.address-login');
   assert.equal(await storedUser('Open7', 'hidden'), 'Open7');
-  assert.equal(await storedUser('App7', 'hidden', { redisPassword: 'other' }), 'App7');
+  assert.equal(await storedUser('hunter', 'hidden', { redisPassword: 'other' }), undefined);
+  assert.equal(await storedUser('App7', 'argument', { redisPassword: 'other' }), 'App7');
   assert.equal(await storedUser('marsad-reader', 'argument'), 'marsad-reader');
 });
 

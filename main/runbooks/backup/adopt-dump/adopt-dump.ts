@@ -8,10 +8,12 @@ import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { findTar } from '../../../backup/dumps/tar.ts';
 import { isAccounts, MONGO_FOLDER } from '../../../backup/mongo/collections/names.ts';
 import { adoptDump } from '../../../backup/mongo/mongodump/adopt-dump.ts';
+import { isBsonName } from '../../../backup/mongo/mongodump/dump-layout.ts';
 import { findDump, isArchive, type Dump } from '../../../backup/mongo/mongodump/find-dump.ts';
 import { requireOnlyFiles, sumOf } from '../../../backup/set/files.ts';
 import type { MongoInSet } from '../../../backup/set/manifest.ts';
 import { WorkerPool } from '../../../backup/workers/worker-pool.ts';
+import { appError } from '../../../kit/app-error.ts';
 import { idOfSideDatabase } from '../../../mongo/own-names.ts';
 import { defineRunbook, type ActStep, type CheckStep, type StepContext } from '../../../runbook/runbook.ts';
 import { blocked, check, field, timeText, wordsIn } from '../../parts.ts';
@@ -41,7 +43,7 @@ export const backupAdoptDump = defineRunbook({
   async plan(context, given) {
     const { path: typed, taken, compression, database } = given;
     const tar = await findTar(resolve(typed));
-    if (tar !== null) return planTar(context, tar, given);
+    if (tar !== null) return planTar(context, tar, given, [text('warning.moments'), text('warning.folder')]);
     const dump = await findDump(resolve(typed), database);
     const { path, sizeBytes, collections } = dump;
     const ofUsers = collections.filter((each) => !isAccounts(each));
@@ -127,6 +129,8 @@ async function dumpIn(folder: string, database: string | undefined): Promise<Dum
   const names = await requireOnlyFiles(folder);
   const archives: string[] = [];
   for (const name of names) if (await isArchive(join(folder, name))) archives.push(name);
+  const isFlat = archives.length === 0 && names.some(isBsonName) && !names.some((name) => name.includes('/'));
+  if (isFlat && database === undefined) throw appError('bad_request', 'backup.tar-needs-database');
   if (archives.length !== 1) return findDump(folder, database);
   const dump = await findDump(join(folder, archives[0]!), database);
   return { ...dump, leftOut: [...dump.leftOut, ...names.filter((name) => name !== archives[0])] };

@@ -48,7 +48,7 @@ export const backupAdoptRdb = defineRunbook({
   async plan(context, given) {
     const { path: typed, taken, compression } = given;
     const tar = await findTar(resolve(typed));
-    if (tar !== null) return planTar(context, tar, given);
+    if (tar !== null) return planTar(context, tar, given, []);
     const found = await findShards(typed);
     const typedMs = taken === undefined ? undefined : typedDate(taken, context.clock.now()).startedMs;
     const looks = await Promise.all(found.shards.map((shard) => lookAt(shard, context)));
