@@ -23,7 +23,12 @@ export function awsIdentity(profile: string | undefined, clock: Clock): (signal?
   return async (signal) => {
     const found = provider().catch(() => {
       throw named
-        ? appError('denied', 'sign-in.no-aws-profile', { profile: named })
+        ? appError(
+            'denied',
+            'sign-in.no-aws-credentials',
+            { profile: named },
+            { advice: 'sign-in.no-aws-profile.hint' },
+          )
         : appError('denied', 'sign-in.no-aws-credentials');
     });
     const keys = await withinTime(found, { clock, timeoutMs: FETCH_MS, signal, late });

@@ -7,6 +7,7 @@ import { createServer } from 'node:http';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { openClient } from '../../../main/backup/stores/bucket/s3-client.ts';
 import { awsIdentity } from '../../../main/connect/sign-in/aws.ts';
 import { settleBareLogin } from '../../../main/features/fleet/bare-login.ts';
 import { followPrompts, signInPrompts } from '../../../main/kit/sign-in-prompts.ts';
@@ -41,9 +42,18 @@ test("a mistyped AWS profile does not sign in with the container's role", async 
   });
   const keyOf = async (profile) => (await awsIdentity(profile, systemClock)()).accessKeyId;
   assert.deepEqual([await keyOf('shop'), await keyOf(undefined)], ['shop', 'role']);
-  await assert.rejects(keyOf('shpo'), /profile shpo/);
+  await assert.rejects(keyOf('shpo'), { hint: /profile shpo/ });
   process.env['AWS_PROFILE'] = 'shpo';
-  await assert.rejects(keyOf(undefined), /profile shpo/);
+  await assert.rejects(keyOf(undefined), { hint: /profile shpo/ });
+  const target = {
+    credentials: 'environment',
+    region: 'us-east-1',
+    bucket: 'sets',
+    endpoint: 'http://127.0.0.1:9',
+    pathStyle: true,
+  };
+  const ofBucket = await openClient({ target, place: 'sets', silenceMs: 1000 });
+  await assert.rejects(ofBucket.config.credentials(), /shpo/);
 });
 
 test("a plugin's device code is shown while it waits for it", async (t) => {
