@@ -25,7 +25,7 @@ const IN_SOME_PACKAGES = [
  */
 export function isUnused(name, path) {
   // The README of sharp's binaries is the notice of the libraries inside them.
-  if (LICENCE.test(path) || name.startsWith('@img/sharp-')) return false;
+  if (path === '' || LICENCE.test(path) || name.startsWith('@img/sharp-')) return false;
   return IN_EVERY_PACKAGE.test(path) || IN_SOME_PACKAGES.some(([names, paths]) => names.test(name) && paths.test(path));
 }
 

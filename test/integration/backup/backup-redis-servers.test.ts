@@ -82,6 +82,9 @@ test('values of a module are carried as they are: restored where it is loaded, n
   restored.isOver = true;
   await flushing;
   assert.equal(emptied.run.error?.code, 'damaged', 'two keys that are left do not excuse fifty that are gone');
+
+  const alone = await without.bench.run('backup.restore', { set: set.id, redisKeys: 'words:one' });
+  assert.equal(alone.run.error?.text?.key, 'backup.key-needs-module');
 });
 
 test('a cache that is nearly full is not emptied to make room, and whoever accepts it is told what was evicted', async () => {
