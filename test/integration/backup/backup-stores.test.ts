@@ -267,6 +267,10 @@ const LOOKALIKES: Readonly<Record<string, GatewayRule>> = {
         refuseAsS3(response, 400, 'ExcessHeaderValues', 'no'),
   'Backblaze B2': (request, response) =>
     hasChecksum(request) && refuseAsS3(response, 400, 'InvalidArgument', 'Unsupported header'),
+  // Its table of checksum types has SHA-256 as COMPOSITE only.
+  'Cloudflare R2, as documented': (request, response) =>
+    ((hasChecksum(request) && !/[?&]upload/.test(request.url!)) || /[?&](versions|retention)/.test(request.url!)) &&
+    refuseAsS3(response, 501, 'NotImplemented', 'no'),
   'Cloudflare R2': (request, response) =>
     ((hasChecksum(request) && request.url!.includes('partNumber=')) || /[?&](versions|retention)/.test(request.url!)) &&
     refuseAsS3(response, 501, 'NotImplemented', 'no'),
