@@ -7,18 +7,16 @@ import { test } from 'node:test';
 import type { Command } from 'commander';
 import { createProgram } from '../main/cli/program.ts';
 import { allTasks } from '../main/features/manual/tasks.ts';
-import { createFileLibrary } from '../main/runbook-files/file-library.ts';
-import { library as code } from '../main/runbooks/index.ts';
 import { placeOf } from '../renderer/places.ts';
 import { groupRunbooks } from '../renderer/features/runbooks/runbook-list.ts';
 import { paletteItems, type PaletteWords } from '../renderer/features/shell/palette-items.ts';
 import { searchItems } from '../renderer/features/shell/palette-search.ts';
 import { SCREENS } from '../renderer/route.ts';
-import { Lifetime } from '../shared/lifetime.ts';
 import keywords from '../shared/manual/keywords.json' with { type: 'json' };
 import { releasesOf } from '../shared/manual/releases.ts';
 import { findTasks, partsOf, tasksOfScreen, textsOf, type Task } from '../shared/manual/tasks.ts';
 import type { RunbookInfo } from '../shared/model/run.ts';
+import { referencePage, shippedRunbooks } from './reference-page.ts';
 import { MANUAL, manualPages } from './write-manual.ts';
 
 const root = join(import.meta.dirname, '..');
@@ -28,15 +26,7 @@ const bare = (words: string): string => words.replaceAll(/[\u2066-\u2069]/g, '')
 
 const tasks = allTasks();
 const program = await createProgram();
-const lifetime = new Lifetime('manual');
-const files = await createFileLibrary({
-  code,
-  ownFolder: join(root, 'no-such-folder'),
-  lifetime,
-  report: () => undefined,
-});
-const runbooks = new Map(files.runbooks().map((runbook) => [runbook.id, runbook]));
-await lifetime.dispose();
+const runbooks = new Map((await shippedRunbooks()).map((runbook) => [runbook.id, runbook]));
 
 function labelsIn(language: 'en' | 'ar'): ReadonlySet<string> {
   const catalogues = [
@@ -49,7 +39,7 @@ const LABELS = { en: labelsIn('en'), ar: labelsIn('ar') };
 
 /** `name=value`, where a value in angle brackets stands for any. */
 function runbookFaults(id: string, given: readonly (readonly [string, string])[]): string[] {
-  const runbook = runbooks.get(id);
+  const runbook = runbooks.get(id.replace(/@shipped$/, ''));
   if (runbook === undefined) return id.startsWith('<') ? [] : [`no runbook ${id}`];
   return given.flatMap(([name, value]) => {
     const field = runbook.fields.find((each) => each.name === name);
@@ -74,7 +64,8 @@ function commandFaults(line: string): string[] {
   const faults: string[] = [];
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
     const option = path.flatMap(({ options }) => options).find(({ long }) => long === word);
-    if (option?.required || (option?.optional && !rest[0]?.startsWith('--'))) rest.shift();
+    if (option?.variadic) while (rest[0]?.startsWith('--') === false) rest.shift();
+    else if (option?.required || (option?.optional && !rest[0]?.startsWith('--'))) rest.shift();
     else if (!word.startsWith('--')) plain.push(word);
     else if (option === undefined && word !== '--help') faults.push(`no flag ${word}`);
   }
@@ -230,6 +221,25 @@ test('docs/manual is what the tasks make: `npm run manual` writes it', () => {
   assert.deepEqual(written.toSorted(), [...pages.keys()].toSorted());
   assert.deepEqual(
     written.filter((path) => read(`docs/manual/${path}`) !== pages.get(path)),
+    [],
+  );
+});
+
+test('docs/reference.md is what the code makes', async () => {
+  assert.equal(read('docs/reference.md'), await referencePage(), 'it is out of date: run `npm run manual`');
+});
+
+test('every command, flag, runbook and parameter in the examples of the docs is there', () => {
+  const examples = filesLike('docs/{,ready/,school/}*.md').flatMap((page) =>
+    [
+      ...read(page)
+        .replaceAll(/ \\\n +/g, ' ')
+        .matchAll(/^ *(marsad .*?)(?: {2}| [#>]|$)/gm),
+    ].map(([, line]) => line!),
+  );
+  assert.ok(examples.length > 100);
+  assert.deepEqual(
+    examples.flatMap((line) => commandFaults(line).map((fault) => `${line}: ${fault}`)),
     [],
   );
 });

@@ -5,7 +5,6 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, extname, join, relative } from 'node:path';
 import { test } from 'node:test';
 import { Marked } from 'marked';
-import { createProgram } from '../main/cli/program.ts';
 
 const root = join(import.meta.dirname, '..');
 const FOLDERS = ['docs', 'main', 'renderer', 'shared', 'electron', 'assets', '.github'];
@@ -79,16 +78,13 @@ test('no text starts Marsad by npx, which runs a package of that name from the r
   );
 });
 
-test('every command is on the page about the command line', async () => {
-  const typed = [...read('docs/command-line.md').matchAll(/^ {4}marsad (.*?)(?: {2,}|$)/gm)].map(([, words]) => words!);
-  const named = new Set(typed.flatMap((words) => words.split(' | ')).flatMap((words) => words.split(' ', 1)));
-  const program = await createProgram();
-  const commands = program
-    .createHelp()
-    .visibleCommands(program)
-    .map((command) => command.name());
+test('every page of docs/ that the product or its code names is there', () => {
+  const dead = texts
+    .filter((name) => !name.endsWith('.md'))
+    .flatMap((name) => [...read(name).matchAll(/(?<![\w/])(docs\/[\w/.-]+\.md)(?:#([\w-]+))?/g)])
+    .filter(([, page, heading]) => !existsSync(join(root, page!)) || (heading && !parse(page!).headings.has(heading)));
   assert.deepEqual(
-    commands.filter((name) => name !== 'help' && !named.has(name)),
+    dead.map(([link]) => link),
     [],
   );
 });

@@ -1,4 +1,5 @@
-// Makes docs/manual from the tasks in assets/help: `npm run manual`. One page for each task and language, and their contents.
+// `npm run manual`: makes docs/manual from the tasks in assets/help, and docs/reference.md from the code. In English a task links to the
+// page of its subject, so that no subject has two. Those pages are not translated, so in Arabic each task has a page of its own.
 
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -7,28 +8,25 @@ import { allTasks } from '../main/features/manual/tasks.ts';
 import { CHAPTERS, type Task } from '../shared/manual/tasks.ts';
 import { MANUAL_WORDS } from '../shared/manual/words.ts';
 import type { Language } from '../shared/text.ts';
+import { referencePage } from './reference-page.ts';
 
 export const MANUAL = join(import.meta.dirname, 'manual');
-const FOLDERS = { en: '', ar: 'ar/' } as const;
-const OTHER = { en: '[العربية](ar/{page})', ar: '[English](../{page})' } as const;
 
 /** Path below docs/manual → its text. */
 export function manualPages(tasks: readonly Task[]): ReadonlyMap<string, string> {
-  return new Map(
-    (['en', 'ar'] as const).flatMap((language) => [
-      page('README.md', language, contentsOf(tasks, language)),
-      ...tasks.map((task) => page(`${task.id}.md`, language, blocksOf(task, tasks, language))),
-    ]),
-  );
+  return new Map([
+    ['README.md', page([...contentsOf(tasks, 'en'), '[العربية](ar/README.md)'])],
+    ['ar/README.md', arabicPage([...contentsOf(tasks, 'ar'), '[English](../README.md)'])],
+    ...tasks.map((task) => [`ar/${task.id}.md`, arabicPage(arabicBlocks(task, tasks))] as const),
+  ]);
 }
 
-function page(name: string, language: Language, blocks: readonly string[]): readonly [string, string] {
-  const body = [...blocks, OTHER[language].replace('{page}', name)];
-  const whole = language === 'ar' ? ['<div dir="rtl">', ...body, '</div>'] : body;
-  return [
-    FOLDERS[language] + name,
-    `${['<!-- Made from assets/help by `npm run manual`. -->', ...whole].join('\n\n')}\n`,
-  ];
+function page(blocks: readonly string[]): string {
+  return `${['<!-- Made from assets/help by `npm run manual`. -->', ...blocks].join('\n\n')}\n`;
+}
+
+function arabicPage(blocks: readonly string[]): string {
+  return page(['<div dir="rtl">', ...blocks, '</div>']);
 }
 
 function contentsOf(tasks: readonly Task[], language: Language): readonly string[] {
@@ -44,30 +42,28 @@ function contentsOf(tasks: readonly Task[], language: Language): readonly string
   ];
 }
 
-function blocksOf(task: Task, tasks: readonly Task[], language: Language): readonly string[] {
-  const say = (key: 'title' | 'steps' | 'commands' | 'trouble' | 'next' | 'more'): string =>
-    MANUAL_WORDS(key)[language];
-  const block = (run: string): string => (language === 'ar' ? `<div dir="ltr">\n\n    ${run}\n\n</div>` : `    ${run}`);
-  const commands = task.commands.flatMap((command) => [block(command.run), command[language]]);
+function arabicBlocks(task: Task, tasks: readonly Task[]): readonly string[] {
+  const say = (key: 'title' | 'steps' | 'commands' | 'trouble' | 'next' | 'more'): string => MANUAL_WORDS(key).ar;
+  const commands = task.commands.flatMap(({ run, ar }) => [`<div dir="ltr">\n\n    ${run}\n\n</div>`, ar]);
   return [
-    `# ${task.title[language]}`,
-    task.when[language],
+    `# ${task.title.ar}`,
+    task.when.ar,
     ...section(
       say('steps'),
-      task.steps.map((step, index) => `${index + 1}. ${step[language]}`),
+      task.steps.map(({ ar }, index) => `${index + 1}. ${ar}`),
     ),
     ...(commands.length === 0 ? [] : [`## ${say('commands')}`, ...commands]),
     ...section(
       say('trouble'),
-      task.trouble.map((words) => `- ${words[language]}`),
+      task.trouble.map(({ ar }) => `- ${ar}`),
     ),
     ...section(
       say('next'),
-      tasks.filter(({ id }) => task.next.includes(id)).map((next) => linkTo(next, language)),
+      tasks.filter(({ id }) => task.next.includes(id)).map((next) => linkTo(next, 'ar')),
     ),
     ...section(
       say('more'),
-      task.more.map((path) => `- [${path}](${relative(`docs/manual/${FOLDERS[language]}`, path)})`),
+      task.more.map((path) => `- [${path}](${relative('docs/manual/ar', path)})`),
     ),
     `[${say('title')}](README.md)`,
   ];
@@ -77,8 +73,9 @@ function section(title: string, lines: readonly string[]): readonly string[] {
   return lines.length === 0 ? [] : [`## ${title}`, lines.join('\n')];
 }
 
-function linkTo({ id, title }: Task, language: Language): string {
-  return `- [${title[language]}](${id}.md)`;
+function linkTo({ id, title, more: [subject] }: Task, language: Language): string {
+  if (subject === undefined) throw new Error(`assets/help/${id}.yaml names no page under "more"`);
+  return `- [${title[language]}](${language === 'ar' ? `${id}.md` : relative('docs/manual', subject)})`;
 }
 
 if (import.meta.main) {
@@ -88,4 +85,5 @@ if (import.meta.main) {
     mkdirSync(dirname(join(MANUAL, path)), { recursive: true });
     writeFileSync(join(MANUAL, path), text);
   }
+  writeFileSync(join(import.meta.dirname, 'reference.md'), await referencePage());
 }

@@ -30,3 +30,4 @@ trouble:
     ar: لا تتعارف العقد. تحتاج أيضًا إلى منفذ cluster bus، وهو عادةً منفذها مضافًا إليه 10000.
 next: [rebalance]
 keywords: [scale out]
+more: [docs/redis.md#adding-and-removing-nodes]

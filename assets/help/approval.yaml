@@ -30,5 +30,5 @@ commands:
 trouble:
   - en: The approval is rejected. It has expired, it was already used, or the plan has changed. Request a new one.
     ar: رُفضت الموافقة. انتهت مدتها أو استُخدمت أو تغيّرت الخطة. اطلبها مرة أخرى.
-more: [docs/runbooks.md#what-a-run-can-rely-on]
 keywords: [four-eyes, two-person rule]
+more: [docs/runbooks.md#approvals]

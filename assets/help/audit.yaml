@@ -28,3 +28,4 @@ trouble:
   - en: A change is missing. The log records only what was done through Marsad on this machine.
     ar: ينقص تغيير. لا يحوي السجل إلا ما جرى عبر مرصد على هذا الجهاز.
 keywords: [audit trail]
+more: [docs/runbooks.md#what-a-run-can-rely-on]

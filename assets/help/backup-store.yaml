@@ -28,5 +28,5 @@ trouble:
   - en: Expired backups are not deleted automatically. Run or schedule **Apply retention**.
     ar: لا تُحذف النسخ القديمة تلقائيًا. نفّذ **تطبيق سياسة الاحتفاظ** أو جدوله.
 next: [first-backup, encrypt-backups]
-more: [docs/backups.md]
 keywords: [S3, bucket, object lock]
+more: [docs/stores.md]

@@ -21,5 +21,5 @@ trouble:
   - en: Little space comes back. `compact` releases only unused space, so archive or delete old documents first.
     ar: لم تعد إلا مساحة قليلة. لا يعيد `compact` إلا المساحة غير المستخدمة، فأرشف المستندات القديمة أو احذفها أولًا.
 next: [archive]
-more: [docs/mongodb.md]
 keywords: [compaction, fragmentation, reclaim disk space]
+more: [docs/mongodb.md#weekly-maintenance]

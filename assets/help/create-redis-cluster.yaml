@@ -23,3 +23,4 @@ trouble:
   - en: A server holds keys or already knows other nodes. The plan rejects it.
     ar: في أحد الخوادم مفاتيح، أو يعرف عقدًا أخرى. ترفضه الخطة.
 next: [add-redis-node]
+more: [docs/redis.md#adding-and-removing-nodes]

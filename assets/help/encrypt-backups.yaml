@@ -25,5 +25,5 @@ trouble:
   - en: You have lost this machine. On another one, press **Import a key…** and type the recovery text. Without it, nobody can restore.
     ar: فُقد هذا الجهاز. على جهاز آخر اضغط **استرداد مفتاح…** واكتب نص الاسترداد. من دونه لا يستطيع أحد الاستعادة.
 next: [prove-backup]
-more: [docs/backup-format.md]
 keywords: [encryption, key rotation]
+more: [docs/backups.md#encrypting-backups, docs/backup-format.md#encryption]

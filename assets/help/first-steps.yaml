@@ -32,3 +32,4 @@ trouble:
   - en: A step says **not read**. The servers or the store have not responded yet, and Marsad does not guess.
     ar: تظهر عند خطوة عبارة **لم تُقرأ**. لم يصل رد من الخوادم أو المخزن بعد، ومرصد لا يخمّن.
 next: [connect, backup-store, first-backup, prove-backup, schedule]
+more: [docs/connecting.md, docs/backups.md]

@@ -23,8 +23,8 @@ commands:
     en: Uses the empty servers of the connection `spare`, and removes its data afterwards. Users and roles are not restored there.
     ar: يستخدم الخوادم الفارغة لملف الاتصال `spare`، ثم يحذف بياناته منها. لا يُستعاد المستخدمون والأدوار هناك.
 trouble:
-  - en: This machine has no space for the data. Save a connection to empty non-production servers, and choose it under **Restore into**. Its Redis must not be a cluster.
-    ar: لا مساحة للبيانات على هذا الجهاز. احفظ ملف اتصال لخوادم فارغة ليست للإنتاج، واختره في **الاستعادة إلى**. يجب ألا يكون Redis فيه cluster.
+  - en: This machine has no space for the data. Save a connection to empty non-production servers, and choose it under **Restore into**.
+    ar: لا مساحة للبيانات على هذا الجهاز. احفظ ملف اتصال لخوادم فارغة ليست للإنتاج، واختره في **الاستعادة إلى**.
   - en: This machine has no `mongod` or `redis-server` as new as your servers. Install one, or set `MARSAD_MONGOD` or `MARSAD_REDIS_SERVER` to its path.
     ar: ليس على هذا الجهاز `mongod` أو `redis-server` بحداثة خوادمك. ثبّته، أو حدّده في `MARSAD_MONGOD` أو `MARSAD_REDIS_SERVER`.
   - en: 'The drill finds differences. Do not rely on that backup: take a new one, and prove it.'
@@ -32,5 +32,5 @@ trouble:
   - en: The last drill is too old. **A restore drill is valid for** sets the number of days after which the board asks for a new one.
     ar: يتقادم الاختبار. يحدد الحقل **يبقى الاختبار صالحًا لمدة** بعد كم يوم تطلب اللوحة اختبارًا جديدًا.
 next: [schedule, restore]
-more: [docs/backups.md#a-drill-on-servers-that-you-name, docs/connecting.md#supported-servers]
 keywords: [RTO, recovery time objective, restore drill, disaster recovery]
+more: [docs/backups.md#restore-drills]

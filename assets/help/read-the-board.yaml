@@ -35,3 +35,4 @@ trouble:
   - en: The metrics are dimmed. They are stale, and their age is shown beside them.
     ar: الأرقام باهتة. هي قديمة، وعمرها مكتوب بجانبها.
 next: [what-happened, incident]
+more: [docs/recorder.md#the-overview]

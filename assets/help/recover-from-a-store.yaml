@@ -30,5 +30,5 @@ trouble:
   - en: Keys that exist in the new servers are kept. To overwrite them, add `redisConflict=replace`.
     ar: تبقى المفاتيح الموجودة في الخوادم الجديدة كما هي. لاستبدالها أضف `redisConflict=replace`.
 next: [continuous-backup, restore-to-a-moment]
-more: [docs/backups.md]
 keywords: [new machine, lost console, bare metal, refresh staging]
+more: [docs/restore.md#recover-from-a-store]

@@ -31,5 +31,5 @@ trouble:
   - en: Most primaries are down. Only `takeover` works then, and it can leave a slot with two owners.
     ar: فُقدت أغلب عقد primary. لا يعمل حينها إلا `takeover`، وقد يترك slot واحدًا بمالكَين.
 next: [replica-behind]
-more: [docs/redis.md#who-takes-over, docs/redis.md#redis-under-sentinel]
 keywords: [switchover, promote replica]
+more: [docs/redis.md#failing-over, docs/redis.md#redis-under-sentinel]

@@ -30,3 +30,4 @@ trouble:
     ar: يعود العميل الذي تقطع اتصاله فورًا في العادة.
 next: [redis-memory]
 keywords: [SLOWLOG, latency]
+more: [docs/redis.md#slow-commands]

@@ -27,5 +27,5 @@ trouble:
   - en: The other primaries lack the memory for its keys. The plan says so before anything moves.
     ar: لا تتسع بقية عقد primary لمفاتيحها. تخبرك الخطة بذلك قبل نقل أي شيء.
 next: [rebalance]
-more: [docs/redis.md#moving-slots]
 keywords: [scale in, decommission]
+more: [docs/redis.md#adding-and-removing-nodes]

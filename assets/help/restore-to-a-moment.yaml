@@ -35,5 +35,5 @@ trouble:
   - en: Replaying an oplog requires the MongoDB roles `restore` and `readWriteAnyDatabase`.
     ar: تتطلب إعادة تطبيق الـ oplog الدورين `restore` و `readWriteAnyDatabase` في MongoDB.
 next: [continuous-backup, restore, recover-from-a-store]
-more: [docs/backups.md, docs/continuous-backup.md]
 keywords: [PITR, point-in-time restore, point-in-time recovery, oplog replay, undo FLUSHALL, dropDatabase, timeline]
+more: [docs/restore.md#point-in-time-restore, docs/continuous-backup.md]

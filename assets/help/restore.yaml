@@ -37,4 +37,4 @@ trouble:
   - en: 'Redis keys cannot be restored side by side: they are written among the live keys. Choose carefully what happens to **If a Redis key already exists**.'
     ar: لا توضع مفاتيح Redis جانبًا، بل بين المفاتيح الحالية. اختر بعناية ما يحدث في **مفاتيح Redis الموجودة**.
 next: [restore-to-a-moment]
-more: [docs/backups.md]
+more: [docs/restore.md]

@@ -21,5 +21,5 @@ trouble:
   - en: 'The member becomes stale again. The oplog window is too short: use **Resize the oplog**.'
     ar: 'يتأخر العضو من جديد. المدة التي يغطيها الـ oplog قصيرة: استخدم **تغيير حجم الـ oplog**.'
 next: [replica-behind, restart-servers]
-more: [docs/mongodb.md]
 keywords: [resync, initial sync, stale member]
+more: [docs/mongodb.md#members, docs/restarts.md]

@@ -30,5 +30,5 @@ trouble:
   - en: The lab’s connection cannot be edited. Add a connection of your own to its servers.
     ar: لا يمكن تعديل ملف اتصال المختبر. أضف ملف اتصال خاصًا بك إلى خوادمه.
 next: [schedule]
-more: [docs/backups.md]
 keywords: [retention policy, prune, expired backups]
+more: [docs/stores.md#retention]

@@ -30,5 +30,5 @@ trouble:
   - en: A runbook is not offered. One that has manual steps or needs an approval cannot run unattended.
     ar: لا يظهر أحد الـ runbooks. ما فيه خطوات يدوية أو يحتاج إلى موافقة لا يعمل وحده.
 next: [alerts]
-more: [docs/on-a-server.md#schedules-without-a-console]
 keywords: [cron, systemd timer]
+more: [docs/runbooks.md#schedules-and-incidents, docs/on-a-server.md#schedules-without-a-console]

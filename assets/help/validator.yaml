@@ -23,5 +23,5 @@ trouble:
   - en: The application's writes fail. Run it again with `mode=warn`; the validator stays.
     ar: تفشل كتابات التطبيق. نفّذه من جديد مع `mode=warn`، وتبقى القاعدة.
 next: [readiness-score]
-more: [docs/ready/points.md]
 keywords: [schema validation]
+more: [docs/mongodb.md#validators]

@@ -1,5 +1,5 @@
 // Requests to the API server, inside one namespace. Each has a time limit, and fails with an AppError that holds no credential.
-// Only the types of @kubernetes/client-node are used; docs/kubernetes.md says why.
+// Only the types of @kubernetes/client-node are used; CONTRIBUTING.md says why.
 
 import type { IncomingMessage } from 'node:http';
 import { request as requestPlain } from 'node:http';

@@ -26,7 +26,7 @@ export interface Task {
   readonly next: readonly string[];
   /** Searched and not shown: `PITR`, `initial sync`. */
   readonly keywords: readonly string[];
-  /** Reference pages: `docs/backups.md#stores`. */
+  /** Reference pages: `docs/stores.md#retention`. */
   readonly more: readonly string[];
 }
 

@@ -1,4 +1,4 @@
-// Prints the record of a checkout's interface: `node test/interface/read-interface.ts [checkout]`. docs/upgrading.md says where the
+// Prints the record of a checkout's interface: `node test/interface/read-interface.ts [checkout]`. docs/releasing.md says where the
 // record of a release goes.
 
 import { execFile } from 'node:child_process';
