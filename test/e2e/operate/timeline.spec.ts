@@ -1,11 +1,14 @@
 // The README's tour: flush Redis, drop a collection, look at what was there, and get both back.
 
-import { rm } from 'node:fs/promises';
+import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Timeline } from '../../../shared/model/timeline.ts';
 import { expect, test, type Demo } from '../demo.ts';
 import { violations } from '../page-checks.ts';
 import { startButton, startPlan } from '../runbook-page.ts';
+
+const readme = await readFile(new URL('../../../README.md', import.meta.url), 'utf8');
+const ACCIDENT = /npm run marsad -- (.+?) {2}/.exec(readme)![1]!.split(' ');
 
 test('continuous backup is turned on, and two clicks undo a flush and a drop', async ({ demo, open }) => {
   const page = await open('#/backups');
@@ -24,7 +27,7 @@ test('continuous backup is turned on, and two clicks undo a flush and a drop', a
     // No full backup has these.
     await orders.insertOne({ _id: 42, total: 99 });
     await redis('SET', 'cart:42', 'three books');
-    expect((await demo.marsad('lab', 'accident')).code).toBe(0);
+    expect((await demo.marsad(...ACCIDENT)).code).toBe(0);
     await expect(redis('GET', 'cart:42')).resolves.toBeNull();
 
     const marks = panel.getByRole('list', { name: 'Events that deleted or overwrote data' }).getByRole('listitem');
@@ -75,7 +78,7 @@ test('two clicks revert the accident, and keep what was written since @full', as
   await panel.getByText('Continuous backup', { exact: true }).click();
   try {
     await expect(panel.getByText(/^(?:Redis|MongoDB): RPO/)).toHaveCount(2);
-    expect((await demo.marsad('lab', 'accident')).code).toBe(0);
+    expect((await demo.marsad(...ACCIDENT)).code).toBe(0);
     await orders.insertOne({ _id: 43 });
     await products.updateOne({ _id: product._id }, { $set: { price: 77 } });
 
