@@ -19,6 +19,7 @@ import { createOpenEpisodes } from './alerting/alerts/open-episodes.ts';
 import { createApprovals } from './approvals/approvals.ts';
 import type { Engine, ManagedLab } from './features/feature.ts';
 import { openDeliveries } from './alerting/notifications/deliveries.ts';
+import { createUrlLogins } from './alerting/notifications/url-logins.ts';
 import { createNotificationSecrets, createNotificationStore } from './alerting/notifications/notification-store.ts';
 import { createNotifier } from './alerting/notifications/notifier.ts';
 import { scannedSlots } from './fleet/scanned-slots.ts';
@@ -239,7 +240,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
   });
   started = runbooks;
   const notifier = await createNotifier({
-    store: createNotificationStore(inSettings),
+    store: createNotificationStore(inSettings, createUrlLogins(secrets)),
     secrets: createNotificationSecrets(secrets),
     deliveries: openDeliveries(paths.data, reportFile),
     host,

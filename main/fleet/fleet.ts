@@ -14,6 +14,7 @@ import { createKnownServers, type Known } from './profiles/known-servers.ts';
 import { isSameServers, startsReadOnly, withServersOf } from './profiles/profile-rules.ts';
 import {
   createProfileSecrets,
+  refuseEndpointLogins,
   hasSecrets,
   mergeSecrets,
   missingSecretsError,
@@ -151,6 +152,7 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     if (find(profileId) === undefined) await store.reload();
     const one = profile(profileId);
     const typed = withoutEmpty(given);
+    await secrets.confirmForWorker(one, typed);
     const known = mergeSecrets(await secrets.of(one), typed);
     const existing = connections.get(profileId);
     if (existing !== undefined) {
@@ -196,8 +198,10 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     if (ofLab(changed.id)) {
       throw appError('conflict', 'fleet.running-labs-own-profile-cannot', {}, { retryable: false });
     }
+    refuseEndpointLogins(changed, store.get(changed.id));
     await secrets.removeForeign(store.get(changed.id), changed);
     if (keepSecrets) await secrets.keep(changed, given);
+    await secrets.confirmForWorker(changed, given);
     await store.save(changed, before);
     const current = connections.get(changed.id);
     if (current !== undefined) {
@@ -291,7 +295,7 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     sessionOf,
     cloudflareToken: async (profileId) => (await secrets.of(profile(profileId))).cloudflareToken,
     sshPassword: async (profileId) => (await secrets.of(profile(profileId))).sshPassword,
-    secretsOf: (profileId) => secrets.of(profile(profileId)),
+    secretsOf: (profileId) => secrets.forWorker(profile(profileId)),
     storesOf: async (profileId) => sessionOf(profileId) ?? storesAlone.of(profile(profileId)),
     isReadOnly: (profileId) => sessionOf(profileId)?.isReadOnly() ?? startsReadOnly(profile(profileId)),
     setReadOnly,

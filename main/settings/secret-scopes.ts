@@ -13,6 +13,8 @@ const Scope = z.object({
   settings: z.unknown(),
   /** Of the SSH host. Nothing is sent before it is confirmed, so the first one is accepted. */
   hostKey: z.string().optional(),
+  /** The API server behind a kubeconfig's context. Absent while the kubeconfig cannot be read, when nothing can be sent either. */
+  cluster: z.string().optional(),
 });
 export type Scope = z.infer<typeof Scope>;
 
@@ -66,9 +68,10 @@ export function createSecretScopes(keystore: Keystore): SecretScopes {
     },
     async extend(name, scope) {
       const given = await read(name);
-      if (given && covers(given, scope) && given.hostKey === scope.hostKey) return;
+      const cluster = scope.cluster ?? given?.cluster;
+      if (given && covers(given, scope) && given.hostKey === scope.hostKey && given.cluster === cluster) return;
       const addresses = [...new Set([...scope.addresses, ...(given?.addresses ?? [])])].slice(0, MAX_ADDRESSES);
-      await set(name, { ...scope, addresses });
+      await set(name, { ...scope, addresses, cluster });
     },
     async remove(name) {
       inMemory.delete(name);
@@ -81,6 +84,7 @@ function covers(given: Scope, wanted: Scope): boolean {
   return (
     isSame(given.settings, JSON.parse(JSON.stringify(wanted.settings))) &&
     (given.hostKey === undefined || given.hostKey === wanted.hostKey) &&
+    (!given.cluster || !wanted.cluster || given.cluster === wanted.cluster) &&
     new Set([...given.addresses, ...wanted.addresses]).size === new Set(given.addresses).size
   );
 }

@@ -267,7 +267,7 @@ async function beat(
       lastMs = nowMs;
       const options = { settings: { url: heartbeat.url, secretHeader: 'Authorization' }, secret: undefined, clock };
       const document = { event: 'heartbeat', connections: watched(), at: new Date(nowMs).toISOString() };
-      await postWebhook(document, { ...options, signal: over.signal }).catch((error: unknown) =>
+      await postWebhook(document, { ...options, use: 'heartbeat', signal: over.signal }).catch((error: unknown) =>
         log.warn('alerts.heartbeat-failed', { error }),
       );
     }

@@ -14,6 +14,7 @@ import { createSecretScopes, memoryKeystore, type Scope } from '../../settings/s
 import type { StoreOptions } from '../../settings/settings-store.ts';
 import { storedFile } from '../../settings/stored-file.ts';
 import { errorPart } from '../../kit/app-error.ts';
+import type { UrlLogins } from './url-logins.ts';
 
 export interface NotificationStore {
   read(): Promise<NotificationSettings>;
@@ -23,7 +24,10 @@ export interface NotificationStore {
 const NotificationsFile = z.strictObject({ version: z.literal(1), settings: NotificationSettings });
 type NotificationsFile = z.infer<typeof NotificationsFile>;
 
-export function createNotificationStore({ folder, lifetime, report }: StoreOptions): NotificationStore {
+export function createNotificationStore(
+  { folder, lifetime, report }: StoreOptions,
+  logins: UrlLogins,
+): NotificationStore {
   const file = storedFile<NotificationsFile>({
     path: join(folder, 'notifications.json'),
     schema: NotificationsFile,
@@ -32,9 +36,10 @@ export function createNotificationStore({ folder, lifetime, report }: StoreOptio
   });
   lifetime.add(file.idle);
   return {
-    read: async () => (await file.read()).settings,
+    read: async () => logins.unmask((await file.read()).settings),
     async save(input) {
-      const settings = parseInput(NotificationSettings, input, errorPart('thing.notifications'));
+      const typed = parseInput(NotificationSettings, input, errorPart('thing.notifications'));
+      const settings = await logins.mask(typed, (await file.read()).settings);
       await file.change(() => ({ version: 1, settings }));
     },
   };
@@ -85,7 +90,8 @@ export function createNotificationSecrets(
 }
 
 function scopeOf(name: Name, { email, webhook }: NotificationSettings): Scope {
-  if (name === 'webhookSecret') return { addresses: webhook ? [webhook.url] : [], settings: null };
+  if (name === 'webhookSecret')
+    return { addresses: webhook ? [webhook.url.replace(/(?<=^\w+:\/\/)[^/?#]*@/, '')] : [], settings: null };
   return {
     addresses: email ? [`${email.host}:${email.port}`] : [],
     settings: email && [email.username, email.security, email.caFile],

@@ -228,7 +228,7 @@ export async function createNotifier(options: NotifierOptions): Promise<Notifier
     async save(settings, given) {
       await store.save(settings);
       for (const [name, secret] of Object.entries(given) as [keyof NotificationSecrets, string | undefined][])
-        if (secret !== undefined) await secrets.set(name, secret, settings);
+        if (secret !== undefined) await secrets.set(name, secret, await store.read());
       await showChannels();
     },
     test: (channel, result) => sendAndTell(channel, letterOf(result)),

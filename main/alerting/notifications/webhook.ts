@@ -11,10 +11,12 @@ import type { Wording } from '../../../shared/text.ts';
 import { requestFor, type WebhookRequest } from './chats.ts';
 import { oneLine, type Message } from './message.ts';
 import { tryAgain } from './tries.ts';
+import { loginOf, MASKED_LOGIN, unknownLoginError } from './url-logins.ts';
 
 export interface WebhookOptions {
   readonly settings: WebhookSettings;
   readonly secret: string | undefined;
+  readonly use?: 'heartbeat';
   /** What a chat shows. */
   readonly message?: Message;
   readonly clock: Clock;
@@ -34,6 +36,8 @@ const MIN_TOKEN_LENGTH = 12;
 /** Throws what the last try failed with. */
 export async function postWebhook(document: object, options: WebhookOptions): Promise<void> {
   refuseOpenSecret(options);
+  if (loginOf(options.settings.url) === MASKED_LOGIN)
+    throw unknownLoginError(options.use ?? 'webhook', options.settings.url);
   const request = requestFor(options.settings, document, options.message);
   async function postOnce(): Promise<void> {
     const answer = await post(request, options);

@@ -9,6 +9,7 @@ import { AppError } from '../../../shared/errors.ts';
 import { appError } from '../../kit/app-error.ts';
 import { RdbReader } from '../redis/rdb/rdb-reader.ts';
 import { reasonOf, storeError } from '../set/errors.ts';
+import { requireRoom } from '../set/room.ts';
 import { decompressed, type DumpReading } from './decompress.ts';
 
 export interface Tar {
@@ -53,10 +54,11 @@ async function hasMagic(path: string): Promise<boolean> {
 }
 
 export function extractTar(path: string, folder: string, reading: DumpReading): Promise<void> {
-  return eachFile(path, reading, async ({ name, mtime }, content) => {
+  return eachFile(path, reading, async ({ name, mtime, size }, content) => {
     const file = join(folder, name);
     try {
       await mkdir(dirname(file), { recursive: true, mode: 0o700 });
+      await requireRoom(folder, size);
       // Not over another: on macOS and Windows, `Orders` and `orders` are one file.
       await pipeline(content, createWriteStream(file, { mode: 0o600, flags: 'wx' }));
       await utimes(file, mtime, mtime);
@@ -66,7 +68,10 @@ export function extractTar(path: string, folder: string, reading: DumpReading): 
   });
 }
 
-type OnFile = (file: { readonly name: string; readonly mtime: Date }, content: Readable) => Promise<'stop' | void>;
+type OnFile = (
+  file: { readonly name: string; readonly mtime: Date; readonly size: number },
+  content: Readable,
+) => Promise<'stop' | void>;
 
 async function eachFile(path: string, reading: DumpReading, onFile: OnFile): Promise<void> {
   const entries = (await import('tar-stream')).default.extract();
@@ -82,14 +87,14 @@ async function eachFile(path: string, reading: DumpReading, onFile: OnFile): Pro
   entries.on('error', (error) => content?.destroy(error));
   try {
     for await (const entry of entries) {
-      const { name, type, mtime = new Date(0) } = entry.header;
+      const { name, type, size = 0, mtime = new Date(0) } = entry.header;
       if (name.split(/[/\\]/).includes('..') || (type !== 'file' && type !== 'directory'))
         throw appError('bad_request', 'backup.tar-entry', { path, name });
       if (entries.destroying) continue; // the next step throws why
       content = new PassThrough().on('error', () => undefined); // its reader hears of it
       entry.pipe(content as never, () => undefined);
       if (type === 'directory') content.resume();
-      else if ((await onFile({ name, mtime }, content)) === 'stop') return;
+      else if ((await onFile({ name, mtime, size }, content)) === 'stop') return;
     }
     // An archive that was cut between two files differs from a whole one only by the two empty blocks at its end.
     if (tail.some((byte) => byte !== 0)) throw new Error('Unexpected end of data');

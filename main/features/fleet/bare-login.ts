@@ -10,14 +10,15 @@ interface Connection {
   readonly secrets: Secrets;
 }
 
-/** Such as `marsad-reader` or `app_2`. */
-const PLAIN_NAME = /^[a-z]{1,14}(?:[._-](?:[a-z]{1,14}|\d{1,2})){0,3}$/;
-
-/** `from`: an argument is visible to every user of the machine, and may hold no password anyway. */
+/**
+ * `from`: an argument is visible to every user of the machine, and may hold no password anyway. `isTested`: the caller stores nothing unless
+ * the server accepts the login.
+ */
 export async function settleBareLogin(
   { app, signal }: AppSession,
   asUser: Connection,
   from: 'argument' | 'hidden',
+  isTested: boolean,
 ): Promise<Connection> {
   const { username: word = '', asksPassword: _asks, ...redis } = asUser.profile.redis!;
   const { redisPassword: given, ...others } = asUser.secrets;
@@ -31,6 +32,6 @@ export async function settleBareLogin(
     if (from === 'argument') throw appError('bad_request', 'fleet.password-in-argument');
     return asPassword;
   }
-  if ((from === 'argument' && !given && PLAIN_NAME.test(word)) || (await opens(asUser))) return asUser;
+  if ((from === 'argument' && isTested) || (await opens(asUser))) return asUser;
   throw appError('bad_request', 'fleet.address-login');
 }

@@ -138,7 +138,7 @@ async function add(
     stores: backups === undefined ? [] : [{ kind: 'local', id: 'local', folder: resolve(backups) }],
   };
   const typed = await withSecrets(await withSignIns(named, options), passwords, file, signal);
-  const { profile, secrets } = bareLogin ? await settleBareLogin(session, typed, bareLogin) : typed;
+  const { profile, secrets } = bareLogin ? await settleBareLogin(session, typed, bareLogin, !untested) : typed;
   await confirmSignIns(session, profile); // the user has just typed them
   const isNopass = profile.redis?.asksPassword === false;
   const test = untested ? null : await app.call('profiles.test', { profile, secrets }, { signal });

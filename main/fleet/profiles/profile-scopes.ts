@@ -1,4 +1,4 @@
-// Where a profile sends each of its secrets: the addresses, the user and the TLS settings. Pure.
+// Where a profile sends each of its secrets: the addresses, the user and the TLS settings.
 
 import { formatAddress } from '../../../shared/address.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
@@ -12,16 +12,28 @@ export type Members = Readonly<Record<'redis' | 'sentinel' | 'mongo', readonly s
 
 const NO_MEMBERS: Members = { redis: [], sentinel: [], mongo: [] };
 
-export function scopeOf(profile: Profile, name: SecretName, members = NO_MEMBERS): Scope {
-  const { redis, mongo, ssh, kubernetes } = profile;
-  const tunnel = {
+/** The jump host or the Kubernetes cluster through which the servers are reached, and on which a worker runs. */
+export async function tunnelScopeOf({ ssh, kubernetes }: Profile): Promise<Scope & { readonly settings: object }> {
+  const settings = {
     ssh: ssh && [ssh.host, ssh.port ?? 22, ssh.username, ssh.keyFile],
     kubernetes: kubernetes && [kubernetes.kubeconfig, kubernetes.context, kubernetes.namespace],
   };
+  return { addresses: [], settings, hostKey: ssh?.hostKey, cluster: kubernetes && (await apiServerOf(kubernetes)) };
+}
+
+async function apiServerOf({ kubeconfig, context }: NonNullable<Profile['kubernetes']>): Promise<string | undefined> {
+  const { readContexts } = await import('../../kubernetes/kubeconfig.ts');
+  const contexts = await readContexts(kubeconfig).catch(() => []); // connecting reports it
+  return contexts.find(({ name }) => name === context)?.cluster?.server ?? undefined;
+}
+
+export async function scopeOf(profile: Profile, name: SecretName, members = NO_MEMBERS): Promise<Scope> {
+  const { redis, mongo } = profile;
+  const tunnel = await tunnelScopeOf(profile);
   const at = (target: typeof redis | typeof mongo, login: object, announced: readonly string[]): Scope => ({
+    ...tunnel,
     addresses: [...(target?.seeds ?? []), ...announced],
-    settings: target ? { ...tunnel, ...login, tls: target.tls, addressMap: target.addressMap ?? {} } : null,
-    hostKey: ssh?.hostKey,
+    settings: target ? { ...tunnel.settings, ...login, tls: target.tls, addressMap: target.addressMap ?? {} } : null,
   });
   switch (name) {
     case 'redisPassword':
@@ -34,8 +46,8 @@ export function scopeOf(profile: Profile, name: SecretName, members = NO_MEMBERS
     case 'mongoPassword':
       return at(mongo, { user: mongo?.username, authSource: mongo?.authSource }, members.mongo);
     case 'sshPassword':
-      return { addresses: [], settings: tunnel, hostKey: ssh?.hostKey };
-    // The first two open backups, which must stay readable whatever is edited. Cloudflare's address is no setting.
+      return tunnel;
+    // The first two open backups, which must stay readable whatever is edited; see `worker-keys.ts`. Cloudflare's address is no setting.
     case 'backupPassphrase':
     case 'backupKey':
     case 'cloudflareToken':

@@ -1,9 +1,13 @@
 // A connection is edited behind the keystore's back, one setting at a time.
 
 import assert from 'node:assert/strict';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
+import { recoveryTextOf } from '../../backup/keys/recovery-text.ts';
 import { memoryKeystore } from '../../settings/secret-scopes.ts';
-import { createProfileSecrets } from './profile-secrets.ts';
+import { createProfileSecrets, refuseEndpointLogins } from './profile-secrets.ts';
 
 const shop = {
   id: 'shop',
@@ -78,3 +82,49 @@ for (const [way, give] of Object.entries(WAYS))
     await secrets.keep(elsewhere, { redisPassword: 'new' });
     assert.equal((await secrets.of(elsewhere)).mongoPassword, undefined);
   });
+
+test('a worker on another jump host gets a backup key or passphrase only after it was typed again', async () => {
+  const [key, other] = [1, 2].map((byte) => recoveryTextOf(Buffer.alloc(32, byte)));
+  for (const [name, backup, entry] of [
+    ['backupKey', { encryption: 'key', keyId: 'k' }, 'backup-key/k'],
+    ['backupPassphrase', { encryption: 'passphrase' }, 'shop/backupPassphrase'],
+  ]) {
+    const host = { secrets: memoryKeystore() };
+    await host.secrets.set(entry, key);
+    const secrets = createProfileSecrets(host);
+    assert.equal((await secrets.forWorker({ ...shop, backup }))[name], key);
+    assert.ok(!(await secrets.missing({ ...shop, ssh: undefined, backup })).includes(name));
+    const moved = { ...edited('ssh.host', 'x'), backup };
+    await secrets.hold(moved, await secrets.of(moved)); // as connecting does
+    await secrets.confirmForWorker(moved, { [name]: other });
+    assert.deepEqual(await secrets.forWorker(moved), {});
+    assert.ok((await secrets.missing(moved)).includes(name));
+    await secrets.confirmForWorker(moved, { [name]: key });
+    assert.equal((await secrets.forWorker(moved))[name], key);
+  }
+});
+
+test('a password does not follow a context to another cluster, and outlasts a missing kubeconfig', async (t) => {
+  const folder = await mkdtemp(join(tmpdir(), 'marsad-'));
+  t.after(() => rm(folder, { recursive: true }));
+  const kubeconfig = join(folder, 'config');
+  const contexts = [{ name: 'c', context: { cluster: 'k' } }];
+  const pointAt = (server) =>
+    writeFile(kubeconfig, JSON.stringify({ contexts, clusters: [{ name: 'k', cluster: { server } }] }));
+  const profile = { ...shop, ssh: undefined, kubernetes: { kubeconfig, context: 'c', namespace: 'n' } };
+  const secrets = createProfileSecrets({ secrets: memoryKeystore() });
+  await pointAt('https://a.test');
+  await secrets.keep(profile, { redisPassword: '1' });
+  await rm(kubeconfig);
+  await secrets.removeForeign(profile, profile);
+  await pointAt('https://b.test');
+  assert.deepEqual(await secrets.of(profile), {});
+  await pointAt('https://a.test');
+  assert.deepEqual(await secrets.of(profile), { redisPassword: '1' });
+});
+
+test('a new S3 endpoint may hold no login', () => {
+  const profile = edited('stores.0.endpoint', 'https://id:canary@s3.test');
+  assert.throws(() => refuseEndpointLogins(profile, shop), /endpoint s3\.test has a login/);
+  refuseEndpointLogins(profile, profile);
+});

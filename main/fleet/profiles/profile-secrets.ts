@@ -4,7 +4,6 @@
 import { AppError } from '../../../shared/errors.ts';
 import { SECRET_NAMES, type PasswordName, type Profile, type Secrets } from '../../../shared/model/profile.ts';
 import { isSame } from '../../../shared/wire/same.ts';
-import { keyPlace } from '../../backup/keys/key-ring.ts';
 import type { Host } from '../../kit/host.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import { keystoreWording } from '../../../shared/texts/say-server.ts';
@@ -12,10 +11,15 @@ import { joinedWords } from '../../../shared/text.ts';
 import { memoryKeystore } from '../../settings/secret-scopes.ts';
 import type { Members } from './profile-scopes.ts';
 import { scopedSecrets } from './scoped-secrets.ts';
+import { createWorkerKeys } from './worker-keys.ts';
 
 export interface ProfileSecrets {
   /** What is known for the servers that the profile names now: typed before keystore. */
   of(profile: Profile): Promise<Secrets>;
+  /** The same with the named backup key, and without a key or passphrase that was given for another worker. */
+  forWorker(profile: Profile): Promise<Secrets>;
+  /** Takes what the user has typed just now. */
+  confirmForWorker(profile: Profile, typed: Secrets): Promise<void>;
   /** The passwords the profile needs (it names a user, or says that a password is asked for) that are neither in the keystore nor typed. */
   missing(profile: Profile): Promise<readonly PasswordName[]>;
   /** Remembers typed ones until `forget`. */
@@ -38,18 +42,22 @@ export function createProfileSecrets(host: Host): ProfileSecrets {
   const of = async (profile: Profile): Promise<Secrets> =>
     mergeSecrets(await stored.of(profile), await typed.of(profile));
 
-  /** A named key is kept once for all profiles. */
-  async function hasBackupKey({ backup }: Profile): Promise<boolean> {
-    if (backup?.keyId === undefined) return false;
-    return (await host.secrets.get(keyPlace(backup.keyId))) !== undefined;
+  const workerKeys = createWorkerKeys(host.secrets);
+
+  async function forWorker(profile: Profile): Promise<Secrets> {
+    const known = mergeSecrets({ backupKey: await workerKeys.namedKeyOf(profile) }, await of(profile));
+    const withheld: Secrets = await workerKeys.withheld(profile);
+    for (const name of OPENS_SETS) if (known[name] === withheld[name]) delete known[name];
+    return known;
   }
 
   return {
     of,
+    forWorker,
+    confirmForWorker: workerKeys.confirm,
     async missing(profile) {
-      const known = await of(profile);
-      const isInRing = await hasBackupKey(profile);
-      return neededSecrets(profile).filter((name) => known[name] === undefined && !(name === 'backupKey' && isInRing));
+      const known = await forWorker(profile);
+      return neededSecrets(profile).filter((name) => known[name] === undefined);
     },
     hold: (profile, secrets) => typed.add(profile, withoutEmpty(secrets)),
     forget: typed.remove,
@@ -63,7 +71,7 @@ export function createProfileSecrets(host: Host): ProfileSecrets {
       }
       await stored.add(profile, given);
     },
-    remove: (profileId) => inBoth((secrets) => secrets.remove(profileId)),
+    remove: (profileId) => inBoth((secrets) => secrets.remove(profileId)).then(() => workerKeys.remove(profileId)),
     removeForeign: (before, after) =>
       inBoth(async (secrets) => {
         await secrets.of(before ?? withoutServers(after)); // gives a scope to what has none yet
@@ -141,6 +149,15 @@ export function withoutEmpty(secrets: Secrets): Secrets {
     ...Object.fromEntries(typed),
     ...(stores && Object.keys(stores).length > 0 ? { stores } : {}),
   };
+}
+
+/** A login in an S3 endpoint would be stored in the clear. One that is stored already does not block other edits. */
+export function refuseEndpointLogins({ stores }: Profile, before: Profile | undefined): void {
+  for (const store of stores) {
+    const url = store.kind === 's3' ? URL.parse(store.endpoint ?? '') : null;
+    if ((url?.username || url?.password) && !before?.stores.some((old) => isSame(old, store)))
+      throw appError('bad_request', 'fleet.endpoint-login', { host: url.host });
+  }
 }
 
 export function missingSecretsError(profile: Profile, missing: readonly PasswordName[]): AppError {

@@ -44,7 +44,7 @@ export function scopedSecrets(keystore: Keystore): ScopedSecrets {
   async function allowed(profile: Profile, all: Entries): Promise<Entries> {
     const own = new Map(all);
     for (const name of all.keys())
-      if (!(await scopes.allows(`${profile.id}/${name}`, scopeOf(profile, name)))) own.delete(name);
+      if (!(await scopes.allows(`${profile.id}/${name}`, await scopeOf(profile, name)))) own.delete(name);
     return own;
   }
 
@@ -65,13 +65,13 @@ export function scopedSecrets(keystore: Keystore): ScopedSecrets {
         await write(profile.id, all, own);
         const next = new Map([...own, ...entriesOf(given)]);
         for (const name of next.keys())
-          await scopes[own.has(name) ? 'extend' : 'set'](`${profile.id}/${name}`, scopeOf(profile, name));
+          await scopes[own.has(name) ? 'extend' : 'set'](`${profile.id}/${name}`, await scopeOf(profile, name));
         await write(profile.id, own, next);
       }),
     extend: (before, after, members) =>
       inTurn(before.id, async (all) => {
         for (const name of (await allowed(before, all)).keys())
-          await scopes.extend(`${before.id}/${name}`, scopeOf(after, name, members));
+          await scopes.extend(`${before.id}/${name}`, await scopeOf(after, name, members));
       }),
     remove: (profileId) => inTurn(profileId, (all) => write(profileId, all, new Map())),
   };

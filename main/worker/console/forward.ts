@@ -5,7 +5,6 @@ import type { WorkerPlace } from '../../../shared/model/places/worker.ts';
 import type { Secrets } from '../../../shared/model/profile.ts';
 import { RUN_TABLES, type RunState } from '../../../shared/model/run.ts';
 import type { RpcClient } from '../../../shared/wire/rpc-client.ts';
-import type { KeyRing } from '../../backup/keys/key-ring.ts';
 import type { Fleet } from '../../fleet/fleet.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { OpenedStream } from '../../kit/handlers.ts';
@@ -21,7 +20,6 @@ import type { Workers } from './workers.ts';
 export interface Forwarder {
   readonly host: Host;
   readonly fleet: Fleet;
-  readonly keyRing: KeyRing;
   readonly library: RunbookSource;
   workers(): Promise<Workers>;
 }
@@ -83,11 +81,9 @@ async function connectAll(
 }
 
 /** A worker has no keystore, and reads no Secret through the API. */
-async function secretsOf({ host, fleet, keyRing }: Forwarder, profileId: string): Promise<Secrets> {
+async function secretsOf({ host, fleet }: Forwarder, profileId: string): Promise<Secrets> {
   const profile = fleet.profile(profileId);
   const secrets = await fleet.secretsOf(profileId);
-  const keyId = profile.backup?.keyId;
-  if (keyId !== undefined && (await keyRing.find(keyId))) secrets.backupKey ??= await keyRing.export(keyId);
   return profile.kubernetes ? (await loadPodAccess(profile, host.paths.data)).withPasswords(secrets) : secrets;
 }
 

@@ -21,6 +21,8 @@ import {
   createNotificationStore,
 } from '../../../main/alerting/notifications/notification-store.ts';
 import { createNotifier, type Notifier } from '../../../main/alerting/notifications/notifier.ts';
+import { createUrlLogins } from '../../../main/alerting/notifications/url-logins.ts';
+import { memoryKeystore } from '../../../main/settings/secret-scopes.ts';
 import { postWebhook } from '../../../main/alerting/notifications/webhook.ts';
 import { openHistoryFile } from '../../../main/features/recorder/history-file.ts';
 import { createRecording } from '../../../main/features/recorder/recording.ts';
@@ -266,7 +268,10 @@ async function notifierWith(
 ): Promise<Notifier> {
   const own = lifetime.child('notifier');
   const settingsFolder = await mkdtemp(join(folder, 'settings-'));
-  const store = createNotificationStore({ folder: settingsFolder, lifetime: own, report: assert.ifError });
+  const store = createNotificationStore(
+    { folder: settingsFolder, lifetime: own, report: assert.ifError },
+    createUrlLogins(memoryKeystore(), {}),
+  );
   await store.save({ ...DEFAULT_NOTIFICATIONS, ...settings });
   return createNotifier({
     store,

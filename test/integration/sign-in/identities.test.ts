@@ -88,7 +88,7 @@ test('the server says whether the word before the @ is a user or a password', as
   assert.equal(await storedUser('Open7', 'hidden'), 'Open7');
   assert.equal(await storedUser('hunter', 'hidden', { redisPassword: 'other' }), undefined);
   assert.equal(await storedUser('App7', 'argument', { redisPassword: 'other' }), 'App7');
-  assert.equal(await storedUser('marsad-reader', 'argument'), 'marsad-reader');
+  assert.equal(await storedUser('open-sesame', 'argument'), 'fleet.address-login');
 });
 
 test('pods that say little are found by what their servers answer @full', async () => {
