@@ -11,7 +11,6 @@ import { endpointFinder, isSameEndpoint, whySilent } from './addresses.ts';
 import {
   asSeenByPeers,
   inOrderOf,
-  isOutvoted,
   nextInTurn,
   peerWordOn,
   withOwnRole,
@@ -29,6 +28,7 @@ import { NodeWatch, type NodeQuestion } from './node-watch.ts';
 import type { ExportedServers } from '../exporter/exported-servers.ts';
 import type { ClusterNodeLine } from './parse-cluster-nodes.ts';
 import type { RedisEndpoint, RedisReading } from '../redis-access.ts';
+import { chooseMap } from './choose-map.ts';
 import { Sentinels, type SentinelsOptions } from '../sentinel/sentinels.ts';
 import { UserComparison } from '../health/user-comparison.ts';
 import { firstLine, groupWordOn, ReplicationGroup, type GroupAnswers } from './replication-group.ts';
@@ -306,21 +306,14 @@ export class NodePoller {
     return [...this.#watches.values()].some((watch) => watch.presence(sinceMs) === 'live');
   }
 
-  /** Takes the asked node's map over. Where it did not answer, or a majority contradicts it, another one is asked now. */
   async #refreshMap(asked: string | undefined, startMs: number, leftMs: () => number): Promise<void> {
-    const live = [...this.#watches.values()].filter((watch) => watch.presence(startMs) === 'live');
-    const knowledge = live.map((watch) => watch.answer!.word.knowledge).filter((one) => one !== null);
-    const first = live.indexOf(this.#watches.get(asked ?? '')!);
-    if (first > 0) live.unshift(...live.splice(first, 1));
-    for (const watch of live) {
-      if (isOutvoted(watch.answer!.word.knowledge, knowledge)) continue;
-      const map = watch.answer?.map ?? (await watch.readMap(leftMs()));
-      if (![...map.values()].some((line) => line.isMyself)) continue;
-      if (this.#moved.isStale(map, this.#watches, (one) => this.#endpointOf(one, watch.connection.endpoint))) continue;
-      const met = this.#adopt(inOrderOf(this.#lines, map), watch.connection.endpoint);
-      if (met.length > 0) await this.#askAll(met, 'all', leftMs());
-      return;
-    }
+    const live = new Map([...this.#watches].filter(([, watch]) => watch.presence(startMs) === 'live'));
+    const isStale = (map: ClusterMap, { connection }: NodeWatch): boolean =>
+      this.#moved.isStale(map, this.#watches, (one) => this.#endpointOf(one, connection.endpoint));
+    const chosen = await chooseMap({ live, asked, lastAsked: this.#asked, lastLines: this.#lines, isStale, leftMs });
+    if (chosen === undefined) return;
+    const met = this.#adopt(inOrderOf(this.#lines, chosen.map), chosen.watch.connection.endpoint);
+    if (met.length > 0) await this.#askAll(met, 'all', leftMs());
   }
 
   /** Outside a cluster each server names those it replicates from and to. Who is named for the first time is asked now. */

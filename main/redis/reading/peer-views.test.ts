@@ -1,4 +1,5 @@
 import { test } from 'node:test';
+import { chooseMap } from './choose-map.ts';
 import { parseClusterNodes } from './parse-cluster-nodes.ts';
 import {
   asSeenByPeers,
@@ -99,4 +100,32 @@ test('every node is asked in its turn', () => {
     ['a', 'b', 'c', 'a', 'c'],
   );
   assert.equal(nextInTurn([], 'a'), undefined);
+});
+
+test('a reading does not go back to a node that gossip has not reached, and lets a forgotten node go', async () => {
+  const linesOf = (epochs, by) =>
+    Object.entries(epochs).map(([id, configEpoch]) => ({
+      id,
+      configEpoch,
+      isMyself: id === by,
+      flags: [],
+      ranges: [{}],
+    }));
+  const chosen = async (last, views) => {
+    const watchOf = (by) => {
+      const map = new Map(linesOf(views[by], by).map((line) => [line.id, line]));
+      return [by, { by, answer: { word: { knowledge: null }, map } }];
+    };
+    const live = new Map(Object.keys(views).map(watchOf));
+    return (await chooseMap({ live, asked: 'a', lastAsked: 'c', lastLines: linesOf(last), isStale: () => false })).watch
+      .by;
+  };
+  const [two, three, moved] = [
+    { a: 1, b: 2 },
+    { a: 1, b: 2, c: 3 },
+    { a: 1, b: 2, c: 4 },
+  ];
+  assert.equal(await chosen(three, { a: two, b: three, c: three }), 'b');
+  assert.equal(await chosen(moved, { a: three, b: three, c: moved }), 'c');
+  assert.equal(await chosen(three, { a: two, b: two, c: three }), 'a');
 });
