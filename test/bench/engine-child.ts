@@ -18,6 +18,7 @@ export type EngineAnswer =
       readonly ms: number;
       readonly cpuSeconds: number;
       readonly outputs: Readonly<Record<string, string>>;
+      readonly stepMs: Readonly<Record<string, number>>;
     }
   | { readonly kind: 'failed'; readonly reason: string };
 
@@ -40,10 +41,13 @@ async function follow(order: EngineOrder): Promise<EngineAnswer> {
   if (order.kind === 'continuous') return saving(console!);
   const cpu = process.cpuUsage();
   const startMs = performance.now();
-  const { outputs } = await runRunbook(console!, order.runbookId, order.parameters);
+  const { outputs, steps } = await runRunbook(console!, order.runbookId, order.parameters);
   const ms = performance.now() - startMs;
   const { user, system } = process.cpuUsage(cpu);
-  return { kind: 'ran', ms, cpuSeconds: (user + system) / 1e6, outputs };
+  const stepMs = Object.fromEntries(
+    Object.values(steps).map(({ id, startedMs, endedMs }) => [id, endedMs! - startedMs!]),
+  );
+  return { kind: 'ran', ms, cpuSeconds: (user + system) / 1e6, outputs, stepMs };
 }
 
 /** Turns continuous backup on, if it is off. */

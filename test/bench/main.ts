@@ -17,6 +17,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly bench: Bench }>>
   'redis-backup': () => import('./backup/redis-backup.ts'),
   'redis-restore': () => import('./backup/redis-restore.ts'),
   'mongo-backup': () => import('./backup/mongo-backup.ts'),
+  'oplog-replay': () => import('./backup/oplog-replay.ts'),
   continuous: () => import('./backup/continuous.ts'),
   revert: () => import('./backup/revert.ts'),
   'revert-tenfold': async () => ({ bench: (await import('./backup/revert.ts')).tenfold }),

@@ -28,7 +28,7 @@ export interface BenchEngine {
   run(
     runbookId: string,
     parameters?: Readonly<Record<string, string>>,
-  ): Promise<Measured & { readonly outputs: Readonly<Record<string, string>> }>;
+  ): Promise<Measured & Extract<EngineAnswer, { kind: 'ran' }>>;
 }
 
 export async function openEngine(

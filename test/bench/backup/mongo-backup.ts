@@ -5,7 +5,7 @@
 import { spawnSync } from 'node:child_process';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { MongoClient } from 'mongodb';
+import type { Collection, Document, MongoClient } from 'mongodb';
 import type { ProgramName } from '../../../main/lab/programs/program-sources.ts';
 import { findProgram } from '../../../main/lab/programs/programs.ts';
 import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
@@ -172,7 +172,7 @@ async function measureBucket(servers: TestServers, set: MongoSetHandle, mongodum
   });
 }
 
-async function toolPath(name: ProgramName): Promise<string | null> {
+export async function toolPath(name: ProgramName): Promise<string | null> {
   try {
     return (await findProgram(name)).path;
   } catch {
@@ -181,29 +181,35 @@ async function toolPath(name: ProgramName): Promise<string | null> {
 }
 
 export async function fillOrders(client: MongoClient, collections: number, documents: number): Promise<void> {
-  const words = ['pending', 'paid', 'shipped', 'delivered', 'cancelled', 'returned'];
   for (let collection = 0; collection < collections; collection += 1) {
     const target = client.db('bench').collection<{ _id: number }>(`orders_${collection}`);
-    for (let from = 0; from < documents; from += 2_000) {
-      const batch = Array.from({ length: 2_000 }, (_, offset) => {
-        const number = from + offset;
-        return {
-          _id: number,
-          status: words[number % words.length],
-          customer: `customer-${(number * 7919) % 5000}`,
-          total: ((number * 104_729) % 100_000) / 100,
-          at: new Date(1_700_000_000_000 + number * 60_000),
-          items: Array.from({ length: 6 }, (_item, item) => ({
-            sku: `sku-${(number * 31 + item * 17) % 9000}`,
-            quantity: (number + item) % 5,
-            price: ((number * 13 + item) % 10_000) / 100,
-          })),
-          note: `order ${number} ${'lorem ipsum dolor sit amet '.repeat(1 + (number % 4))}`,
-        };
-      });
-      await target.insertMany(batch, { ordered: false });
-    }
+    await insertOrders(target, 0, documents);
     await target.createIndex({ status: 1, at: -1 });
     await target.createIndex({ customer: 1 });
   }
+}
+
+export async function insertOrders(target: Collection<{ _id: number }>, from: number, to: number): Promise<void> {
+  for (let first = from; first < to; first += 2_000) {
+    const batch = Array.from({ length: 2_000 }, (_, offset) => orderOf(first + offset));
+    await target.insertMany(batch, { ordered: false });
+  }
+}
+
+const STATUSES = ['pending', 'paid', 'shipped', 'delivered', 'cancelled', 'returned'];
+
+export function orderOf(number: number): { _id: number } & Document {
+  return {
+    _id: number,
+    status: STATUSES[number % STATUSES.length],
+    customer: `customer-${(number * 7919) % 5000}`,
+    total: ((number * 104_729) % 100_000) / 100,
+    at: new Date(1_700_000_000_000 + number * 60_000),
+    items: Array.from({ length: 6 }, (_item, item) => ({
+      sku: `sku-${(number * 31 + item * 17) % 9000}`,
+      quantity: (number + item) % 5,
+      price: ((number * 13 + item) % 10_000) / 100,
+    })),
+    note: `order ${number} ${'lorem ipsum dolor sit amet '.repeat(1 + (number % 4))}`,
+  };
 }

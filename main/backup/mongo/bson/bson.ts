@@ -165,6 +165,67 @@ export function* eachField(document: Buffer): Generator<readonly [name: string, 
   }
 }
 
+/** Steps through the fields of a document without making an object of each, and does not look into nested documents. */
+export class FieldCursor {
+  readonly #document: Buffer;
+  #at = 0;
+  #valueAt = 0;
+  #end = 4;
+
+  constructor(document: Buffer) {
+    this.#document = document;
+  }
+
+  /** False behind the last field. Throws `damaged`. */
+  next(): boolean {
+    const bytes = this.#document;
+    const last = bytes.length - 1;
+    if (this.#end >= last) return false;
+    this.#at = this.#end;
+    const at = (this.#valueAt = endOfName(bytes, this.#at + 1, last));
+    const isNested = this.type === DOCUMENT || this.type === ARRAY;
+    this.#end = isNested
+      ? at + lengthAt(bytes, at, last, SMALLEST_DOCUMENT_BYTES)
+      : endOfValue(bytes, this.type, at, last);
+    return true;
+  }
+
+  /** `name` is ASCII. */
+  isNamed(name: string): boolean {
+    if (name.length !== this.#valueAt - this.#at - 2) return false;
+    for (let index = 0; index < name.length; index += 1)
+      if (this.#document[this.#at + 1 + index] !== name.charCodeAt(index)) return false;
+    return true;
+  }
+
+  get name(): string {
+    return this.#document.toString('utf8', this.#at + 1, this.#valueAt - 1);
+  }
+
+  get type(): number {
+    return this.#document[this.#at]!;
+  }
+
+  get value(): Buffer {
+    return this.#document.subarray(this.#valueAt, this.#end);
+  }
+
+  /** Empty if it is no string. */
+  get text(): string {
+    return this.type === 0x02 ? this.#document.toString('utf8', this.#valueAt + 4, this.#end - 1) : '';
+  }
+
+  get document(): Buffer | undefined {
+    return this.type === DOCUMENT ? this.value : undefined;
+  }
+
+  get moment(): string | null {
+    return this.type === TIMESTAMP ? momentAt(this.#document, this.#valueAt) : null;
+  }
+}
+
+const momentAt = (bytes: Buffer, at: number): string => `${int32At(bytes, at + 4) >>> 0}.${int32At(bytes, at) >>> 0}`;
+
 /** Makes a document of fields. */
 export function documentFrom(fields: Iterable<readonly [name: string, field: RawField]>): Buffer {
   const parts: Buffer[] = [Buffer.alloc(4)];
@@ -198,7 +259,7 @@ export function documentsOf(fields: RawFields, name: string): readonly Buffer[] 
 /** `seconds.increment`; null if there is no such time. */
 export function momentOf(fields: RawFields, name: string): string | null {
   const field = fields.get(name);
-  return field?.type === TIMESTAMP ? `${field.bytes.readUInt32LE(4)}.${field.bytes.readUInt32LE(0)}` : null;
+  return field?.type === TIMESTAMP ? momentAt(field.bytes, 0) : null;
 }
 
 /** A number of any type; 0 if there is none. */

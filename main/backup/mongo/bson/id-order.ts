@@ -1,9 +1,10 @@
 // The _id of a document, and the order of _ids as a server has it in an index without collation. A replay finds by it in which segment a
 // document was read.
 
+import { crc32 } from 'node:zlib';
 import { BSON, Decimal128 } from 'mongodb';
 import { damaged } from '../../set/errors.ts';
-import { documentFrom, eachField, type RawField } from './bson.ts';
+import { documentFrom, eachField, FieldCursor, type RawField } from './bson.ts';
 
 const { BSONType: TYPE } = BSON;
 /** The driver has it as -1. */
@@ -32,8 +33,14 @@ const GROUPS: readonly (readonly number[])[] = [
 const RANKS = new Map(GROUPS.flatMap((types, rank) => types.map((type) => [type, rank])));
 
 export function findId(document: Buffer): RawField | undefined {
-  for (const [name, field] of eachField(document)) if (name === '_id') return field;
+  for (const field = new FieldCursor(document); field.next();)
+    if (field.isNamed('_id')) return { type: field.type, bytes: field.value };
   return undefined;
+}
+
+export function beginsWithId(document: Buffer): boolean {
+  const field = new FieldCursor(document);
+  return field.next() && field.isNamed('_id');
 }
 
 /** Throws `damaged` if it has none. */
@@ -55,6 +62,29 @@ export const isMaxKey = ({ type }: RawField): boolean => type === TYPE.maxKey;
 /** True if a collation can change how other values compare with this one. */
 export function dependsOnCollation({ type }: RawField): boolean {
   return type === TYPE.string || type === TYPE.symbol || type === TYPE.object;
+}
+
+/** The same for all values that an index may take for the same, such as 1 and 1.0. `isCollated`: any two strings may be the same. */
+export function hashOfId(id: RawField, isCollated: boolean): number {
+  switch (id.type) {
+    case TYPE.double:
+    case TYPE.int:
+    case TYPE.long:
+      return Number(numberIn(id));
+    case TYPE.decimal:
+      return Number(new Decimal128(id.bytes).toString());
+    case TYPE.string:
+    case TYPE.symbol:
+      return isCollated ? 0 : crc32(id.bytes);
+    case TYPE.objectId:
+    case TYPE.binData:
+    case TYPE.date:
+      return crc32(id.bytes);
+    case TYPE.object:
+      return crc32(Array.from(eachField(id.bytes), ([, field]) => hashOfId(field, isCollated)).join());
+    default:
+      return 0;
+  }
 }
 
 /** Below 0 if `a` comes first, and 0 if an index takes them for the same. */

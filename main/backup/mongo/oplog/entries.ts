@@ -2,16 +2,7 @@
 
 import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
 import { readFile } from '../../set/read-file.ts';
-import {
-  documentOf,
-  documentsOf,
-  fieldsOf,
-  isTrue,
-  momentOf,
-  numberOf,
-  type RawFields,
-  stringOf,
-} from '../bson/bson.ts';
+import { documentOf, documentsOf, FieldCursor, fieldsOf, isTrue, numberOf, type RawFields } from '../bson/bson.ts';
 import { DocumentSplitter } from '../bson/split-documents.ts';
 import type { OpenSlice } from './open-slice.ts';
 
@@ -62,27 +53,46 @@ export async function* entriesOf(slices: readonly OpenSlice[], upTo: Moment): As
 }
 
 export function entryOf(bytes: Buffer): Entry {
-  const fields = fieldsOf(bytes);
-  return { ...operationOf(fields), fields, bytes, at: momentOf(fields, 'ts') ?? '0.0' };
+  return new ReadEntry(bytes);
 }
 
-function operationOf(fields: RawFields): Operation {
-  return {
-    op: stringOf(fields, 'op'),
-    namespace: stringOf(fields, 'ns'),
-    o: documentOf(fields, 'o') ?? Buffer.from([5, 0, 0, 0, 0]),
-    o2: documentOf(fields, 'o2'),
-  };
+const EMPTY_DOCUMENT: Buffer = Buffer.from([5, 0, 0, 0, 0]);
+
+/** A map of all fields takes longer than the server needs for an insert, so it is made only for whoever asks. */
+class ReadEntry implements Entry {
+  readonly bytes: Buffer;
+  readonly at: Moment = '0.0';
+  readonly op: string = '';
+  readonly namespace: string = '';
+  readonly o = EMPTY_DOCUMENT;
+  readonly o2: Buffer | undefined;
+  #fields: RawFields | undefined;
+
+  constructor(bytes: Buffer) {
+    this.bytes = bytes;
+    for (const field = new FieldCursor(bytes); field.next();) {
+      if (field.isNamed('op')) this.op = field.text;
+      else if (field.isNamed('ns')) this.namespace = field.text;
+      else if (field.isNamed('o')) this.o = field.document ?? EMPTY_DOCUMENT;
+      else if (field.isNamed('o2')) this.o2 = field.document;
+      else if (field.isNamed('ts')) this.at = field.moment ?? '0.0';
+    }
+  }
+
+  get fields(): RawFields {
+    return (this.#fields ??= fieldsOf(this.bytes));
+  }
 }
 
 /** The name of a command is the first field of its document. */
 export function commandOf({ o }: Operation): string {
-  return [...fieldsOf(o).keys()][0] ?? '';
+  const field = new FieldCursor(o);
+  return field.next() ? field.name : '';
 }
 
 /** Operations inside `applyOps`; none for another command. */
 export function innerOperations({ o }: Operation): readonly Operation[] {
-  return documentsOf(fieldsOf(o), 'applyOps').map((bytes) => operationOf(fieldsOf(bytes)));
+  return documentsOf(fieldsOf(o), 'applyOps').map(entryOf);
 }
 
 const OF_TRANSACTIONS = new Set(['applyOps', 'commitTransaction', 'abortTransaction']);
@@ -98,8 +108,8 @@ export interface PartOfTransaction {
 }
 
 export function partOfTransaction(entry: Entry): PartOfTransaction | null {
-  const { fields, o } = entry;
   if (entry.op !== 'c' || !OF_TRANSACTIONS.has(commandOf(entry))) return null;
+  const { fields, o } = entry;
   const session = documentOf(fields, 'lsid');
   if (session === undefined || !fields.has('txnNumber')) return null;
   const own = fieldsOf(o);

@@ -31,7 +31,8 @@ export function isRepeatable({ type, options }: ModelledCollection): boolean {
   return type !== 'timeseries' && options['capped'] === undefined;
 }
 
-const OPERATIONS_BETWEEN_POINTS = 2000;
+/** The server idles at a point, so they grow further apart. Every attempt must come to the same points: only counts decide, never time. */
+const OPERATIONS_BETWEEN_POINTS = { least: 2000, most: 32_000 } as const;
 /** Collections are noted with a point if they changed. This many may be noted at first, and one more for every ten operations. */
 const COLLECTIONS_TO_NOTE = 20_000;
 const OPERATIONS_FOR_ONE = 10;
@@ -85,7 +86,9 @@ export class ReplayPoints {
   /** The whole entry was taken. */
   async taken(at: Moment): Promise<void> {
     this.#at = at;
-    if (this.#isWanted || this.#sincePoint >= OPERATIONS_BETWEEN_POINTS) await this.note();
+    const { least, most } = OPERATIONS_BETWEEN_POINTS;
+    const due = Math.min(most, Math.max(least, 4 * (this.#operations - this.#sincePoint)));
+    if (this.#isWanted || this.#sincePoint >= due) await this.note();
   }
 
   /** Notes that an attempt can continue here. Does nothing if no entry was taken since: what follows may still have been applied before. */

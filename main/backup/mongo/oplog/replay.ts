@@ -1,4 +1,4 @@
-// Replays entries of the oplog on collections that were restored beside: in order, each once, with the server's own `applyOps`. Writes to
+// Replays entries of the oplog on collections that were restored beside: each once, and those of one document in order. Writes to
 // side databases only. Returns the collections and indexes that result; indexes are built later. A collection that the server refuses is
 // left out, and the rest goes on. On the way it notes points where another attempt can continue.
 
@@ -6,7 +6,7 @@ import type { Document, MongoClient } from 'mongodb';
 import { AppError } from '../../../../shared/errors.ts';
 import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
 import type { OwnNames } from '../../../mongo/own-names.ts';
-import { decodeDocument, rawDocument } from '../../../mongo/values/documents.ts';
+import { decodeDocument } from '../../../mongo/values/documents.ts';
 import { hasEmptyTimestamp, restoreEmptyTimestamps } from '../bson/insert-raw.ts';
 import { findStored, storedName } from '../collections/list-collections.ts';
 import { namedPlaceOf, namespaceOf, placeOf, seriesName, type Place } from '../collections/names.ts';
@@ -22,7 +22,8 @@ import {
   type Scratch,
 } from './catalogue-model.ts';
 import { commandOf, innerOperations, partOfTransaction, type Entry, type Operation } from './entries.ts';
-import { OperationBatch } from './operation-batch.ts';
+import type { WriteTarget } from './apply/lanes.ts';
+import { OperationBatch } from './apply/operation-batch.ts';
 import { CannotGoOn, isRepeatable, ReplayPoints, type NewPoint, type ReplayPoint } from './replay-point.ts';
 import { databaseOf, type Survey } from './survey.ts';
 import { errorPart, type ErrorKey, appError } from '../../../kit/app-error.ts';
@@ -62,18 +63,22 @@ const MUST_STAND_ALONE = new Set(['drop', 'dropDatabase', 'renameCollection']);
 /** Some of what it returns may be left out. Throws `unsupported` for an unknown entry, and `CannotGoOn`. */
 export async function replay(options: ReplayOptions): Promise<readonly ModelledCollection[]> {
   const replaying = new Replaying(options);
-  await replaying.begin();
-  for await (const entry of options.entries) {
-    options.signal.throwIfAborted();
-    await replaying.take(entry);
+  try {
+    await replaying.begin();
+    for await (const entry of options.entries) {
+      options.signal.throwIfAborted();
+      await replaying.take(entry);
+    }
+    return await replaying.end();
+  } finally {
+    await replaying.idle();
   }
-  return replaying.end();
 }
 
 class Replaying {
   readonly #options: ReplayOptions;
   readonly #collections: Map<string, ModelledCollection>;
-  readonly #stored = new WeakMap<ModelledCollection, Place>();
+  readonly #targets = new WeakMap<ModelledCollection, WriteTarget>();
   readonly #batch: OperationBatch;
   readonly #points: ReplayPoints;
 
@@ -82,11 +87,9 @@ class Replaying {
     this.#options = options;
     const collections = from?.collections ?? options.collections;
     this.#collections = new Map(collections.map((each) => [namespaceOf(each), each]));
-    const isRepeated = (): boolean => this.#points.isRepeated;
     this.#batch = new OperationBatch({
       client,
-      mayLack: (name) => apart.has(name),
-      isRepeated,
+      mayLack: (name) => apart.has(name) || this.#points.isRepeated,
       onRefused: (to, error) => this.#leaveOut(to, error),
       onOperations,
     });
@@ -133,6 +136,10 @@ class Replaying {
     return [...this.#collections.values()];
   }
 
+  idle(): Promise<void> {
+    return this.#batch.idle();
+  }
+
   async #apply(operation: Operation, isInside = false): Promise<void> {
     if (operation.op === 'n') return;
     if (operation.op === 'c') return this.#command(operation, isInside);
@@ -151,18 +158,22 @@ class Replaying {
     if (!isRepeatable(collection)) await this.#points.lose();
     this.#points.count();
     const { op, o, o2 } = operation;
-    const side = this.#options.placeOf(collection);
-    const place = this.#stored.get(collection) ?? (await findStored(this.#options.client, side, collection.type));
-    this.#stored.set(collection, place);
-    const of = { op, ns: namespaceOf(place), o: rawDocument(o), ...(op === 'u' && o2 && { o2: rawDocument(o2) }) };
-    await this.#batch.add({ operation: of, to: named, bytes: o.length });
+    const to = this.#targets.get(collection) ?? (await this.#findTarget(collection));
+    await this.#batch.add({ op, o, o2, to });
     // A change keeps empty timestamps, because its values are nested.
     if (op === 'd' || !hasEmptyTimestamp(o)) return;
     await this.#batch.flush();
     if (this.#find(named)?.leftOut !== undefined) return;
-    await restoreEmptyTimestamps(this.#options.client, place.database, place.name, [o]).catch((error: unknown) =>
+    await restoreEmptyTimestamps(this.#options.client, to.place.database, to.place.name, [o]).catch((error: unknown) =>
       this.#leaveOut(named, error),
     );
+  }
+
+  async #findTarget(collection: ModelledCollection): Promise<WriteTarget> {
+    const place = await findStored(this.#options.client, this.#options.placeOf(collection), collection.type);
+    const target = { collection, place };
+    this.#targets.set(collection, target);
+    return target;
   }
 
   /**

@@ -1,0 +1,93 @@
+// Sends writes of the oplog in their order with the server's own `applyOps`, and finds out which collection it is that the server refuses.
+
+import { MongoServerError, type MongoClient } from 'mongodb';
+import { appError } from '../../../../kit/app-error.ts';
+import { rawDocument } from '../../../../mongo/values/documents.ts';
+import { namespaceOf } from '../../collections/names.ts';
+import { isRefusal } from '../../server-errors.ts';
+import type { BatchedOperation, WriteTarget } from './lanes.ts';
+
+export interface Applying {
+  readonly client: MongoClient;
+  /** In this collection, as the oplog calls it, a document may already be gone when it is changed. */
+  readonly mayLack: (namespace: string) => boolean;
+  /** Gets the collections that the server refuses a write to, with the reason. Nothing more is sent to them. */
+  readonly refused: Map<WriteTarget, unknown>;
+}
+
+/** Far below what one entry of the target's own oplog may hold. */
+const MAX_OPERATIONS = 1000;
+const UPDATE_FAILED = 218;
+/** Newer servers say of an update that finds no document only that something went wrong. */
+const UNKNOWN_ERROR = 8;
+
+/** Resolves once a majority has them. */
+export async function applyOps(applying: Applying, all: readonly BatchedOperation[]): Promise<void> {
+  for (let from = 0; from < all.length; from += MAX_OPERATIONS) {
+    const operations = all.slice(from, from + MAX_OPERATIONS).filter(({ to }) => !applying.refused.has(to));
+    try {
+      if (operations.length > 0) await send(applying, operations, 'majority');
+    } catch (error) {
+      if (!isRefusal(error)) throw error;
+      await sendOneByOne(applying, notApplied(operations, error));
+    }
+  }
+}
+
+/**
+ * Of each collection, the writes from its first one that failed. From MongoDB 7 on the others have taken effect, and an update that is
+ * repeated after a later delete would pass for damage.
+ */
+function notApplied(operations: readonly BatchedOperation[], error: unknown): readonly BatchedOperation[] {
+  const results: readonly unknown[] = (error instanceof MongoServerError && error.errorResponse['results']) || [];
+  const failed = new Set<WriteTarget>();
+  const left = operations.filter(({ to }, index) => (results[index] === true ? failed : failed.add(to)).has(to));
+  return left.length > 0 ? left : operations;
+}
+
+/** Waits for a majority only once, by repeating the last operation that changed something. */
+async function sendOneByOne(applying: Applying, operations: readonly BatchedOperation[]): Promise<void> {
+  let last: BatchedOperation | undefined;
+  for (const each of operations) {
+    if (applying.refused.has(each.to)) continue;
+    try {
+      if (await sendAlone(applying, each)) last = each;
+    } catch (error) {
+      if (!isRefusal(error)) throw error;
+      applying.refused.set(each.to, error);
+    }
+  }
+  if (last) await send(applying, [last], 'majority');
+}
+
+/** False if there is nothing to change, and need not be. Throws `damaged` if a document that is changed is not there. */
+async function sendAlone(applying: Applying, each: BatchedOperation): Promise<boolean> {
+  try {
+    await send(applying, [each], 1);
+    return true;
+  } catch (error) {
+    if (!(await lacksDocument(applying, each, error))) throw error;
+    const ns = namespaceOf(each.to.collection);
+    if (applying.mayLack(ns)) return false;
+    throw appError('damaged', 'backup.lacks-document-changed', { ns }, { cause: error });
+  }
+}
+
+async function lacksDocument({ client }: Applying, { op, o2, to }: BatchedOperation, error: unknown): Promise<boolean> {
+  if (!(error instanceof MongoServerError)) return false;
+  if (error.code !== UNKNOWN_ERROR || op !== 'u' || !o2) return error.code === UPDATE_FAILED;
+  const there = client.db(to.place.database).collection(to.place.name);
+  return (await there.countDocuments(rawDocument(o2), { limit: 1 })) === 0;
+}
+
+async function send({ client }: Applying, operations: readonly BatchedOperation[], w: 1 | 'majority'): Promise<void> {
+  await client.db('admin').command({
+    applyOps: operations.map(({ op, to, o, o2 }) => {
+      const ns = namespaceOf(to.place);
+      return op === 'u' && o2 ? { op, ns, o: rawDocument(o), o2: rawDocument(o2) } : { op, ns, o: rawDocument(o) };
+    }),
+    alwaysUpsert: false,
+    bypassDocumentValidation: true,
+    writeConcern: { w },
+  });
+}

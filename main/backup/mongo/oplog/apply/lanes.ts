@@ -1,0 +1,84 @@
+// Splits writes of the oplog into lanes that can be applied at the same time. During a replay a collection has no index but the one on _id,
+// and validators are bypassed, so a write depends only on earlier writes to the same document. Those stay in one lane, in their order.
+
+import { BSON } from 'mongodb';
+import type { RawField } from '../../bson/bson.ts';
+import { beginsWithId, findId, hashOfId } from '../../bson/id-order.ts';
+import type { Place } from '../../collections/names.ts';
+import type { ModelledCollection } from '../catalogue-model.ts';
+import type { Operation } from '../entries.ts';
+import { isRepeatable } from '../replay-point.ts';
+
+/** One object for each collection, for as long as writes to it are pending. */
+export interface WriteTarget {
+  /** As the oplog calls it. */
+  readonly collection: ModelledCollection;
+  /** Where its documents are on the server. */
+  readonly place: Place;
+}
+
+export interface BatchedOperation extends Omit<Operation, 'namespace'> {
+  readonly to: WriteTarget;
+}
+
+/** Applied in this order. */
+export interface Lane {
+  /** Each is the first write to its document. */
+  readonly inserts: BatchedOperation[];
+  readonly ordered: BatchedOperation[];
+  /** Each is the last write to its document. */
+  readonly deletes: BatchedOperation[];
+}
+
+/** The client has ten connections. */
+const MAX_LANES = 4;
+/** Fewer writes are not worth another command. */
+const LEAST_IN_LANE = 250;
+
+const { BSONType: TYPE } = BSON;
+/** A query reads no operator into these. */
+const LITERAL_TYPES: ReadonlySet<number> = new Set([TYPE.objectId, TYPE.string, TYPE.int, TYPE.long, TYPE.binData]);
+
+export function lanesOf(operations: readonly BatchedOperation[]): readonly Lane[] {
+  const length = Math.min(MAX_LANES, Math.ceil(operations.length / LEAST_IN_LANE));
+  const lanes = Array.from({ length }, (): Lane => ({ inserts: [], ordered: [], deletes: [] }));
+  let turn = 0;
+  for (const [{ collection }, writes] of Map.groupBy(operations, ({ to }) => to)) {
+    const ids = writes.map(({ op, o, o2 }) => findId(op === 'u' && o2 ? o2 : o));
+    if (!hasIndependentDocuments(collection) || !ids.every((id) => id !== undefined)) {
+      lanes[turn++ % length]!.ordered.push(...writes);
+      continue;
+    }
+    const isCollated = collection.options['collation'] !== undefined;
+    // Two documents with the same hash count as one, which only keeps more in order.
+    const documents = Map.groupBy(writes, (_, index) => hashOfId(ids[index]!, isCollated));
+    const share = Math.max(LEAST_IN_LANE, Math.ceil(writes.length / length));
+    let taken = 0;
+    for (const history of documents.values()) {
+      addHistory(lanes[(turn + Math.floor(taken / share)) % length]!, history);
+      taken += history.length;
+    }
+    turn += Math.ceil(taken / share);
+  }
+  return lanes;
+}
+
+/** Order is part of a capped collection. The server treats ordinary writes to buckets and stored functions in ways of their own. */
+function hasIndependentDocuments(collection: ModelledCollection): boolean {
+  return isRepeatable(collection) && !collection.name.startsWith('system.');
+}
+
+function addHistory({ inserts, ordered, deletes }: Lane, history: readonly BatchedOperation[]): void {
+  for (const write of history) {
+    // An ordinary insert would move _id to the front.
+    if (write.op === 'i' && write === history[0] && beginsWithId(write.o)) inserts.push(write);
+    else if (write.op === 'd' && write === history.at(-1) && isFoundByIndex(write.to, findId(write.o)!))
+      deletes.push(write);
+    else ordered.push(write);
+  }
+}
+
+/** In a clustered collection, `$in` scans all that lies between its values. */
+function isFoundByIndex({ collection }: WriteTarget, id: RawField): boolean {
+  return LITERAL_TYPES.has(id.type) && collection.options['clusteredIndex'] === undefined;
+}

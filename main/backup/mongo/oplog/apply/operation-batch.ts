@@ -1,0 +1,70 @@
+// Gathers writes of the oplog while the server applies the batch before them. A batch begins only when a majority has the one before it.
+
+import { setImmediate } from 'node:timers/promises';
+import { atOnce } from '../../../../kit/at-once.ts';
+import type { Place } from '../../collections/names.ts';
+import { applyOps, type Applying } from './apply-ops.ts';
+import { lanesOf, type BatchedOperation, type Lane } from './lanes.ts';
+import { sendPlainly } from './plain-writes.ts';
+
+export interface OperationBatchOptions extends Omit<Applying, 'refused'> {
+  /** The server refuses a write to this collection. Called by `flush`, while nothing is being sent. Throws if the rest cannot go on. */
+  readonly onRefused: (to: Place, error: unknown) => Promise<void>;
+  readonly onOperations: (count: number) => void;
+}
+
+const MAX_OPERATIONS = 4000;
+const MAX_BYTES = 4 * 1024 * 1024;
+
+export class OperationBatch {
+  readonly #options: OperationBatchOptions & Applying;
+  #operations: BatchedOperation[] = [];
+  #bytes = 0;
+  #sending: Promise<void> = Promise.resolve();
+
+  constructor(options: OperationBatchOptions) {
+    this.#options = { ...options, refused: new Map() };
+  }
+
+  async add(operation: BatchedOperation): Promise<void> {
+    const bytes = operation.o.length + (operation.o2?.length ?? 0);
+    // A command takes one document of the largest size, and little beside it.
+    if (this.#bytes + bytes > MAX_BYTES || this.#operations.length === MAX_OPERATIONS) await this.#begin();
+    this.#operations.push(operation);
+    this.#bytes += bytes;
+  }
+
+  /** Resolves once a majority has all that was added. */
+  async flush(): Promise<void> {
+    await this.#begin();
+    await this.#sending;
+    const { refused, onRefused } = this.#options;
+    for (const [to, error] of refused) {
+      refused.delete(to);
+      await onRefused(to.collection, error);
+    }
+  }
+
+  /** Resolves when nothing is being sent any more, so that no write arrives after a clean-up or during the next attempt. */
+  async idle(): Promise<void> {
+    await Promise.allSettled([this.#sending]);
+  }
+
+  async #begin(): Promise<void> {
+    const { length } = this.#operations;
+    if (length === 0) return;
+    const lanes = lanesOf(this.#operations);
+    [this.#operations, this.#bytes] = [[], 0];
+    await this.#sending;
+    const sent = atOnce(lanes, lanes.length, (lane) => this.#send(lane));
+    this.#sending = sent.then(() => this.#options.onOperations(length));
+    this.#sending.catch(() => undefined); // awaited before the next batch
+    await setImmediate(); // the commands reach their sockets before this thread reads on
+  }
+
+  async #send({ inserts, ordered, deletes }: Lane): Promise<void> {
+    const { client } = this.#options;
+    await applyOps(this.#options, [...(await sendPlainly(client, inserts)), ...ordered]);
+    await applyOps(this.#options, await sendPlainly(client, deletes));
+  }
+}

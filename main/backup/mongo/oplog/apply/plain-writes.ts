@@ -1,0 +1,59 @@
+// Sends inserts and deletes of the oplog as ordinary commands, which cost the server a fifth of `applyOps`. Nothing is decided here: what the
+// server does not take in this way is handed back, for `applyOps`.
+
+import type { Document, MongoClient } from 'mongodb';
+import { rawValue } from '../../../../mongo/values/documents.ts';
+import { rawSequence } from '../../../../mongo/wire/bulk-connection.ts';
+import { idOf } from '../../bson/id-order.ts';
+import { isRefusal } from '../../server-errors.ts';
+import type { BatchedOperation, WriteTarget } from './lanes.ts';
+
+const LEAST_IN_COMMAND = 3;
+
+/** All are inserts or all are deletes, each of another document. Resolves once a majority has them, with those that are left to do. */
+export async function sendPlainly(
+  client: MongoClient,
+  operations: readonly BatchedOperation[],
+): Promise<readonly BatchedOperation[]> {
+  const left: BatchedOperation[] = [];
+  for (const [to, writes] of Map.groupBy(operations, (each) => each.to))
+    if (writes.length < LEAST_IN_COMMAND || !(await isTaken(client, to, writes))) left.push(...writes);
+  return left;
+}
+
+/** False also if only some were taken. `applyOps` can repeat those: its insert replaces a document that is there. */
+async function isTaken(client: MongoClient, to: WriteTarget, writes: readonly BatchedOperation[]): Promise<boolean> {
+  const { database, name } = to.place;
+  try {
+    const collectionUUID = await uuidOf(client, to);
+    if (collectionUUID === undefined) return false;
+    const command = (writes[0]!.op === 'i' ? insertCommand : deleteCommand)(name, writes);
+    const reply = await client.db(database).command({ ...command, collectionUUID, writeConcern: { w: 'majority' } });
+    return reply['writeErrors'] === undefined && reply['writeConcernError'] === undefined;
+  } catch (error) {
+    if (isRefusal(error)) return false;
+    throw error;
+  }
+}
+
+function insertCommand(collection: string, writes: readonly BatchedOperation[]): Document {
+  const documents = rawSequence('documents', [Buffer.concat(writes.map(({ o }) => o))]);
+  return { insert: collection, documents, bypassDocumentValidation: true };
+}
+
+function deleteCommand(collection: string, writes: readonly BatchedOperation[]): Document {
+  const ids = writes.map(({ o }) => rawValue(idOf(o)));
+  return { delete: collection, deletes: [{ q: { _id: { $in: ids } }, limit: 0 }] };
+}
+
+const uuids = new WeakMap<WriteTarget, unknown>();
+
+/** Without it, an insert would silently create a collection again that somebody has dropped. */
+async function uuidOf(client: MongoClient, to: WriteTarget): Promise<unknown> {
+  if (!uuids.has(to)) {
+    const { database, name } = to.place;
+    const [found] = await client.db(database).listCollections({ name }, { nameOnly: false }).toArray();
+    uuids.set(to, found?.info?.uuid);
+  }
+  return uuids.get(to);
+}
