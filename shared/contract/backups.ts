@@ -1,7 +1,8 @@
 import { z } from 'zod';
 import { call, Nothing, OnProfile, stream } from './define.ts';
 import type { CollectionInSet, RedisSettingsInSet, RestoreLeft } from '../model/backup.ts';
-import type { ContinuousStatus } from '../model/continuous.ts';
+import { RTO_LIMITS } from '../backups/rto/rto.ts';
+import type { ContinuousStatus, RtoStatus } from '../model/continuous.ts';
 import type { Coverage } from '../model/coverage.ts';
 import type { LaneCoverage, SavedDeployment } from '../model/timeline.ts';
 
@@ -31,6 +32,13 @@ export const continuousContract = {
   'continuous.status': call<ContinuousStatus>()('read', OnProfile),
   /** Turns continuous backup on or off. What was saved stays. */
   'continuous.set': call<ContinuousStatus>()('write', OnProfile.extend({ enabled: z.boolean() })),
+  /** How long a restore to the newest second would take, beside the RTO. */
+  'continuous.rto': call<RtoStatus>()('read', OnProfile),
+  /** Sets the RTO for every console that uses the connection's first store. Null removes it. */
+  'continuous.setRto': call<RtoStatus>()(
+    'write',
+    OnProfile.extend({ objectiveMs: z.int().min(RTO_LIMITS.leastMs).max(RTO_LIMITS.mostMs).nullable() }),
+  ),
   /** The connections that have it on. */
   'continuous.watch': stream<{ readonly profileIds: readonly string[] }>()(Nothing, []),
   /** Makes this console save for the connections that have it on, until it ends. Only the command line needs to be told. */

@@ -25,3 +25,16 @@ export interface ContinuousStatus {
   /** The others: a MongoDB without an oplog, or a Redis without PSYNC. */
   readonly leftOut: readonly ContinuousSide[];
 }
+
+/** `exceeded`: until the next full backup. `unreachable`: however often full backups are taken. */
+export type RtoState = 'unknown' | 'not-set' | 'met' | 'exceeded' | 'unreachable';
+
+export interface RtoStatus {
+  /** The RTO that a user has set. */
+  readonly objectiveMs: number | null;
+  /** How long a restore of all databases to the newest second would take. Null until restores of a comparable size were timed. */
+  readonly estimateMs: number | null;
+  /** The shortest RTO that full backups could keep at the recent rate of writes. */
+  readonly leastMs: number | null;
+  readonly state: RtoState;
+}

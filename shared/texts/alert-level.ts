@@ -124,6 +124,7 @@ const ROWS: Readonly<Record<ProblemKind, Row>> = {
   'backup.oplog-adrift': { usual: notify(5) },
   'backup.rpo': { usual: notify(1) },
   'backup.stream-gap': { usual: notify(5) },
+  'backup.rto': { usual: notify(5) },
   'backup.housekeeping': { usual: notify(5) },
   'backup.oplog-late': { usual: notify(5) },
   'schedule.refused': { usual: notify(5) },

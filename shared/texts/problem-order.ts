@@ -114,6 +114,7 @@ const HARM: Readonly<Record<ProblemKind, number>> = {
   'backup.old': 4.5,
   'backup.rpo': 4.4,
   'backup.stream-gap': 4.4,
+  'backup.rto': 4.5,
   'backup.housekeeping': 4.5,
   'backup.unrestorable': 4.4,
   'backup.replay-unproven': 4.5,

@@ -1,6 +1,8 @@
 // Backups: what may be promised of the newest, which there are, how far each is trusted, and where they lie.
 // Also what restores have left on the servers.
 
+import { roundedEstimate } from '../backups/rto/restore-time.ts';
+import type { RtoStatus } from '../model/continuous.ts';
 import { databaseName, isRpoLate } from '../backups/rpo.ts';
 import {
   newestFirst,
@@ -172,6 +174,23 @@ export function rpoFacts(summary: BackupSummary | null): readonly Fact[] {
     missing: viewText('backup.rpo.none'),
     tone: isUnrestorable || isRpoLate(rpoMs ?? 0) ? 'attention' : undefined,
   }));
+}
+
+/** Without an RTO an estimate is neither good nor bad, and has no health. */
+export function rtoView({ state, objectiveMs, estimateMs, leastMs }: RtoStatus) {
+  const health = {
+    unknown: 'unknown',
+    'not-set': null,
+    met: 'healthy',
+    exceeded: 'attention',
+    unreachable: 'attention',
+  } as const;
+  const words = viewText(`backup.rto.${state === 'unknown' && objectiveMs !== null ? 'unchecked' : state}`, {
+    objectiveMs: objectiveMs ?? 0,
+    estimateMs: roundedEstimate(estimateMs ?? 0),
+    leastMs: roundedEstimate(leastMs ?? 0),
+  });
+  return { health: health[state], words };
 }
 
 /** All of them in a few figures. */

@@ -36,6 +36,7 @@ import type { Lifetime } from '../../shared/lifetime.ts';
 import type { Profile, Retention, StoreKeys, StoreTarget } from '../../shared/model/profile.ts';
 import type { RunState } from '../../shared/model/run.ts';
 import { backupProveReplay } from '../../main/runbooks/backup/prove-replay/prove-replay.ts';
+import { RTO_FILE_PREFIX } from '../../main/backup/recovery/rto-files.ts';
 import { GUIDE_FILE } from '../../main/backup/recovery/restore-guide.ts';
 
 export type Parameters = Readonly<Record<string, string>>;
@@ -189,5 +190,7 @@ export function assertDone(state: RunState): void {
 
 /** What is in the store, hidden files too, beside its guide and the place of the oplog's slices. */
 export async function inStore({ storeFolder }: BackupBench): Promise<string[]> {
-  return (await readdir(storeFolder)).filter((name) => name !== OPLOG_PART && name !== GUIDE_FILE).sort();
+  return (await readdir(storeFolder))
+    .filter((name) => name !== OPLOG_PART && name !== GUIDE_FILE && !name.startsWith(RTO_FILE_PREFIX))
+    .sort();
 }

@@ -14,6 +14,8 @@ const Side = z.object({
   problem: z.object({ en: z.string(), ar: z.string() }).nullable(),
   /** Why the console that saves could not restore. Absent: it could, or has not looked yet. */
   unrestorable: z.object({ en: z.string(), ar: z.string() }).optional(),
+  /** No full backup can keep the connection's RTO. Every side says the same. */
+  unreachableRto: z.object({ objectiveMs: z.number(), leastMs: z.number() }).optional(),
   /** Redis' newest. MongoDB's gaps are read from its slices, which a schedule may save too. */
   gap: z.object({ fromMs: z.number(), toMs: z.number(), reason: z.enum(GAP_REASONS) }).optional(),
   forks: z

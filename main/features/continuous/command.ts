@@ -1,9 +1,12 @@
-// `marsad backups continuous`: the switch, the RPO, and the work itself in the foreground.
+// `marsad backups continuous`: the switch, the RPO, the RTO, and the work itself in the foreground.
 
 import type { Command } from 'commander';
 import { databaseName, isRpoLate } from '../../../shared/backups/rpo.ts';
-import type { ContinuousStatus, SideStatus } from '../../../shared/model/continuous.ts';
-import { errorWords } from '../../kit/app-error.ts';
+import { RTO_LIMITS } from '../../../shared/backups/rto/rto.ts';
+import { parseDuration } from '../../../shared/input/numbers.ts';
+import type { ContinuousStatus, RtoStatus, SideStatus } from '../../../shared/model/continuous.ts';
+import { rtoView } from '../../../shared/views/backups.ts';
+import { appError, errorWords } from '../../kit/app-error.ts';
 import { connectProfile, findProfile } from '../../terminal/choose-profile.ts';
 import { confirmTarget } from '../../terminal/confirm-target.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
@@ -31,6 +34,11 @@ const STATUS: Shape<ContinuousStatus> = {
   leftOut: 'mongo, redis',
 };
 
+const RTO: Shape<RtoStatus> = {
+  ...fields('objectiveMs', 'estimateMs', 'leastMs'),
+  state: 'unknown, not-set, met, exceeded, unreachable',
+};
+
 interface SwitchOptions extends ViewOptions {
   readonly confirm?: string;
   readonly reason?: string;
@@ -46,14 +54,28 @@ export function registerContinuous(backups: Command): void {
       .option('--reason <text>', t('help.reason'));
   }
   addView(continuous, {
-    ...shown,
+    name: 'rto [duration]',
+    description: t('help.rto'),
+    help: t('help.rto.more'),
+    servers: [],
+    json: RTO,
+    read: readOrSetRto,
+    lines: (rto, { say }) => [say(rtoView(rto).words)],
+  })
+    .option('--confirm <name>', t('help.confirm'))
+    .option('--reason <text>', t('help.reason'));
+  addView<ContinuousStatus & { readonly rto: RtoStatus }>(continuous, {
+    servers: [],
+    json: { ...STATUS, rto: RTO },
+    lines: (status, { say }) => [...statusLines(status), say(rtoView(status.rto).words)],
     name: 'status',
     description: t('help.status'),
     help: t('help.status.more'),
     async read(session) {
       const { profile } = await findProfile(session);
       await requireReadable(session, 'continuous.json');
-      return session.app.call('continuous.status', { profileId: profile.id });
+      const status = await session.app.call('continuous.status', { profileId: profile.id });
+      return { ...status, rto: await session.app.call('continuous.rto', { profileId: profile.id }) };
     },
     exitCode: ({ sides }) => (sides.length > 0 && sides.every(isWell) ? EXIT.done : EXIT.blocked),
   });
@@ -77,11 +99,28 @@ export function registerContinuous(backups: Command): void {
   });
 }
 
-async function turn(session: AppSession, enabled: boolean, options: SwitchOptions): Promise<ContinuousStatus> {
+/** Resolves with the id of the connection. */
+async function confirmed(session: AppSession, { confirm, reason = '' }: SwitchOptions): Promise<string> {
   const row = await findProfile(session);
-  const { confirm, reason = '' } = options;
   await confirmTarget(session, row.readOnly ? await connectProfile(session) : row, 'write', { confirm, reason });
-  const status = await session.app.call('continuous.set', { profileId: row.profile.id, enabled });
+  return row.profile.id;
+}
+
+async function readOrSetRto(
+  session: AppSession,
+  options: SwitchOptions,
+  [typed]: readonly string[],
+): Promise<RtoStatus> {
+  if (typed === undefined)
+    return session.app.call('continuous.rto', { profileId: (await findProfile(session)).profile.id });
+  const objectiveMs = typed === 'off' ? null : Math.round(parseDuration(typed) ?? 0);
+  if (objectiveMs !== null && (objectiveMs < RTO_LIMITS.leastMs || objectiveMs > RTO_LIMITS.mostMs))
+    throw appError('bad_request', 'continuous.bad-rto', { typed });
+  return session.app.call('continuous.setRto', { profileId: await confirmed(session, options), objectiveMs });
+}
+
+async function turn(session: AppSession, enabled: boolean, options: SwitchOptions): Promise<ContinuousStatus> {
+  const status = await session.app.call('continuous.set', { profileId: await confirmed(session, options), enabled });
   if (enabled) session.printer.note(t('needsConsole'));
   return status;
 }

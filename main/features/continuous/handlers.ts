@@ -3,9 +3,11 @@
 
 import type { continuousContract } from '../../../shared/contract/backups.ts';
 import { rpoOf, sidesOf } from '../../../shared/backups/rpo.ts';
-import type { ContinuousStatus } from '../../../shared/model/continuous.ts';
+import { rtoStatus } from '../../../shared/backups/rto/rto.ts';
+import type { ContinuousStatus, RtoStatus } from '../../../shared/model/continuous.ts';
 import { audited } from '../../audit/audited.ts';
 import { readPulse, turnedOn, writePulse, type Pulse } from '../../backup/continuous/pulse.ts';
+import { writeObjective } from '../../backup/recovery/rto-files.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import type { Engine } from '../feature.ts';
@@ -31,7 +33,24 @@ export function continuousHandlers(engine: Engine): Handlers<typeof continuousCo
   const status = async (profileId: string) =>
     statusOf(engine, service, profileId, (await switches.read()).includes(profileId));
 
+  async function rto(profileId: string): Promise<RtoStatus> {
+    const profile = fleet.profile(profileId);
+    if (profile.stores.length === 0) return rtoStatus({ objectiveMs: null, sides: null });
+    const { readRtoForecast } = await import('../../backup/recovery/rto-forecast.ts');
+    return rtoStatus(await readRtoForecast((await fleet.storesOf(profileId)).backups, profile));
+  }
+
   return {
+    'continuous.rto': ({ profileId }) => rto(profileId),
+    async 'continuous.setRto'({ profileId, objectiveMs }) {
+      const { name, stores } = fleet.profile(profileId);
+      if (stores.length === 0) throw appError('bad_request', 'continuous.needs-store', { name });
+      const subject = `${name}: ${objectiveMs === null ? 'off' : `${objectiveMs / 1000} s`}`;
+      await audited(engine, { action: 'continuous.rto', profileId, subject }, async () =>
+        writeObjective((await fleet.storesOf(profileId)).backups, profileId, objectiveMs),
+      );
+      return rto(profileId);
+    },
     'continuous.status': ({ profileId }) => status(profileId),
     'continuous.watch': async () => {
       await service.look();

@@ -1,10 +1,13 @@
 // What the console whose turn it is does: it keeps a follower running for each database, and tidies the stores once a minute.
 
+import { isDueForRto, RTO_CHECK_MS, rtoStatus } from '../../../shared/backups/rto/rto.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import type { ContinuousSide } from '../../../shared/model/continuous.ts';
 import type { RedisGap, RedisFork } from '../../../shared/model/redis-coverage.ts';
 import { SLICE_EVERY_MS, type Following } from '../../backup/continuous/follower.ts';
 import { keepHouse } from '../../backup/continuous/housekeeping.ts';
+import { readObjective } from '../../backup/recovery/rto-files.ts';
+import { readRtoForecast } from '../../backup/recovery/rto-forecast.ts';
 import { WorkerPool } from '../../backup/workers/worker-pool.ts';
 import type { Session } from '../../fleet/session.ts';
 import { mapError } from '../../kit/handlers.ts';
@@ -31,6 +34,7 @@ export interface SideState {
   forks?: readonly RedisFork[];
   /** What a restore on this machine would fail of, though the writes are saved. */
   unrestorable?: AppError | null;
+  unreachableRto?: { readonly objectiveMs: number; readonly leastMs: number } | undefined;
 }
 
 export type SideStates = Partial<Record<ContinuousSide, SideState>>;
@@ -116,10 +120,24 @@ async function keepTidy(saving: Saving, side: ContinuousSide, bases: Bases): Pro
     if (state.phase !== 'saving') return;
     if (await isBaseDue(session, side, await DATABASES[side].slices(), clock.now())) await bases.take(side, 'low');
   }
+  async function keepRto(): Promise<void> {
+    const { backups, profile } = session;
+    const isSet = (await readObjective(backups, profile.id)) !== null;
+    const forecast = isSet ? await readRtoForecast(backups, profile) : { objectiveMs: null, sides: null };
+    const { state: verdict, objectiveMs, leastMs } = rtoStatus(forecast);
+    state.unreachableRto = verdict === 'unreachable' ? { objectiveMs: objectiveMs!, leastMs: leastMs! } : undefined;
+    if (state.phase === 'saving' && isDueForRto(forecast, side, clock.now())) await bases.take(side, 'low');
+  }
   const prove = (): Promise<void> => proveNewest(saving, side, bases);
   const errors: (AppError | null)[] = [];
-  const chores = [tidy, renewBase, prove].map((chore, index) =>
-    every(chore === prove ? PROVE_EVERY_MS : TIDY_EVERY_MS, saving, async () => {
+  const periods = [
+    [tidy, TIDY_EVERY_MS],
+    [renewBase, TIDY_EVERY_MS],
+    [keepRto, RTO_CHECK_MS],
+    [prove, PROVE_EVERY_MS],
+  ] as const;
+  const chores = periods.map(([chore, everyMs], index) =>
+    every(everyMs, saving, async () => {
       errors[index] = await chore().then(
         () => null,
         (thrown: unknown) => (signal.aborted ? null : mapError(thrown, 'continuous', log)),

@@ -121,13 +121,14 @@ async function followedSides({ profile, mongo, redis }: Session): Promise<readon
 /** The status file is not encrypted, so beside encrypted backups it gets no error text, which may name data. */
 function toldOf(states: SideStates, { profile }: Session): PulseSides {
   return Object.fromEntries(
-    Object.entries(states).map(([side, { phase, savedUpToMs, error, gap, forks, unrestorable }]) => [
+    Object.entries(states).map(([side, { phase, savedUpToMs, error, gap, forks, unrestorable, unreachableRto }]) => [
       side,
       {
         phase,
         savedUpToMs,
         gap,
         forks,
+        unreachableRto,
         problem: error && !encryptsSets(profile) ? errorAdvice(error) : null,
         // It is about programs, room and keys, and names no data.
         ...(unrestorable && { unrestorable: errorAdvice(unrestorable) }),

@@ -1,4 +1,4 @@
-// Continuous backup under redis-benchmark at full speed, beside an ordinary replica of a server under the same load. Then the replay.
+// Continuous backup under redis-benchmark at full speed, beside an ordinary replica of a server under the same load.
 
 import type { Redis } from 'ioredis';
 import { Lifetime } from '../../../shared/lifetime.ts';
@@ -6,7 +6,6 @@ import { serversIn, type TestServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { median, type Bench, type BenchRow } from '../bench.ts';
 import { MAX_MEMORY_MB, openEngine, runTool, toolOfRedis } from '../measured.ts';
-import { replayRows } from './redis-replay.ts';
 
 const RUNS = 3;
 const WRITES = 5_000_000;
@@ -15,8 +14,7 @@ const MOST_RPO_MS = 10_000;
 
 export const bench: Bench = async () => {
   const lifetime = new Lifetime('continuous');
-  const saving = await savingRows(await serversIn(lifetime)).finally(() => lifetime.dispose());
-  return [...saving, ...(await replayRows())];
+  return savingRows(await serversIn(lifetime)).finally(() => lifetime.dispose());
 };
 
 async function savingRows(servers: TestServers): Promise<readonly BenchRow[]> {

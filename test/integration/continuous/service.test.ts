@@ -39,6 +39,12 @@ test('it takes its own first backup, saves the last write on SIGTERM, and tells 
   assert.equal((await continuous('on', ...consent)).code, 0);
   assert.notEqual((await continuous('status')).code, 0, 'nothing is saved yet');
 
+  assert.match((await continuous('rto', '15', ...consent)).stderr, /not a duration/);
+  assert.notEqual((await continuous('rto', '15m')).code, 0, 'production asks for its name');
+  assert.match((await continuous('rto', '15m', ...consent)).stdout, /RTO of 15.min takes effect once a drill/);
+  assert.equal((await json('backups', 'continuous', 'rto')).state, 'unknown');
+  assert.equal((await json('backups', 'continuous', 'status')).rto.objectiveMs, 900_000);
+
   let end: ((signal: NodeJS.Signals) => void) | undefined;
   after(() => end?.('SIGKILL'));
   const service = runMarsad(['backups', 'continuous', 'run'], { env, onStderr: (_said, kill) => (end = kill) });
@@ -58,6 +64,6 @@ test('it takes its own first backup, saves the last write on SIGTERM, and tells 
   await continuous('off', ...consent);
   assert.deepEqual([(await status()).enabled, (await status()).sides[0]?.phase], [false, 'off']);
   const { stdout: audit } = await marsad(['audit', '--json']);
-  for (const action of ['continuous.enable', 'backup.take', 'continuous.disable'])
+  for (const action of ['continuous.enable', 'continuous.rto', 'backup.take', 'continuous.disable'])
     assert.ok(audit.includes(action), action);
 });

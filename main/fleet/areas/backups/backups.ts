@@ -12,7 +12,7 @@ import { oplogProblems } from './oplog-problems.ts';
 import { type Deployment, setsOfDeployment } from '../../../../shared/backups/own-sets.ts';
 import { rpoOf } from '../../../../shared/backups/rpo.ts';
 import type { Pulse } from '../../../backup/continuous/pulse.ts';
-import { replayProblems, rpoProblems, streamGapProblems } from './rpo-problems.ts';
+import { replayProblems, rpoProblems, rtoProblems, streamGapProblems } from './rpo-problems.ts';
 import { setProblems } from './set-problems.ts';
 
 export const BACKUPS: FleetArea = {
@@ -28,7 +28,7 @@ export const BACKUPS: FleetArea = {
     if (before === null) return {};
     return { backups: { ...before, running, continuous, ...(backups.kind === 'failed' && { health: 'unknown' }) } };
   },
-  problems: [setProblems, markProblems, oplogProblems, rpoProblems, streamGapProblems, replayProblems],
+  problems: [setProblems, markProblems, oplogProblems, rpoProblems, rtoProblems, streamGapProblems, replayProblems],
   events: backupEvents,
   charts: {},
 };

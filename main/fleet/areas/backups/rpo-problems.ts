@@ -1,6 +1,7 @@
 // Says when continuous backup is on and falls behind or has left a gap, whichever console is to do it.
 
 import { databaseName, isRpoLate, RPO_CRITICAL_MS, RPO_LATE_MS } from '../../../../shared/backups/rpo.ts';
+import { roundedEstimate } from '../../../../shared/backups/rto/restore-time.ts';
 import { SIDES } from '../../../../shared/backups/marks.ts';
 import { finding, inStepsBelow, type Finding, type ProblemRule } from '../finding.ts';
 import { GAP_TOLD_MS } from './oplog-problems.ts';
@@ -28,6 +29,13 @@ export const rpoProblems: ProblemRule = ({ pulse, nowMs }) => {
     const values = { database, rpoMs, ...(cause === 'error' && { problem: problem! }) };
     return [finding(behindMs > RPO_CRITICAL_MS ? 'critical' : 'attention', 'backup.rpo', { subject, cause, values })];
   });
+};
+
+export const rtoProblems: ProblemRule = ({ pulse }) => {
+  const told = pulse?.on && (pulse.sides.mongo?.unreachableRto ?? pulse.sides.redis?.unreachableRto);
+  return told
+    ? [finding('attention', 'backup.rto', { values: { ...told, leastMs: roundedEstimate(told.leastMs) } })]
+    : [];
 };
 
 export const streamGapProblems: ProblemRule = ({ pulse, nowMs }) => {

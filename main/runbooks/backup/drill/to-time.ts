@@ -4,6 +4,7 @@
 import { randomInt } from 'node:crypto';
 import { msOfMoment, parseMoment, momentOfMs } from '../../../../shared/backups/moment.ts';
 import { text } from '../../../../shared/text.ts';
+import { readPulse } from '../../../backup/continuous/pulse.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { ActStep, RunbookContext, StepContext } from '../../../runbook/runbook.ts';
 import type { ScratchKinds } from '../../../scratch/scratch-targets.ts';
@@ -22,8 +23,7 @@ export async function planDrillTime(
   context: RunbookContext,
   { until, into }: { readonly until?: string | undefined; readonly into?: string | undefined },
 ): Promise<Pick<DrillData, 'until'>> {
-  if (until === undefined)
-    return into === undefined && (await covered(context)).kinds.redis ? { until: 'if-covered' } : {};
+  if (until === undefined) return into === undefined && (await isContinuous(context)) ? { until: 'if-covered' } : {};
   if (until === 'off') return {};
   const details = { details: { field: 'until' } };
   if (into !== undefined) throw appError('bad_request', 'drill.time-not-into', {}, details);
@@ -33,6 +33,12 @@ export async function planDrillTime(
   if ((await covered(context)).seconds.length === 0)
     throw appError('bad_request', 'drill.no-covered-second', {}, details);
   return { until };
+}
+
+/** Slices of the oplog alone may also come from a schedule. */
+async function isContinuous(context: RunbookContext): Promise<boolean> {
+  const { redis, mongo } = (await covered(context)).kinds;
+  return redis || (mongo && (await readPulse(context.backups, context.profile.id).catch(() => null))?.on === true);
 }
 
 function covered({ backups, profile, mongo, redis }: RunbookContext): Promise<CoveredSeconds> {
@@ -75,7 +81,7 @@ export const drillToTime = (until: string): ActStep =>
 /** Resolves with the number of keys that were compared. Throws `damaged`, and what backup.restore throws. */
 async function restoreTo(context: StepContext, atMs: number, kinds: ScratchKinds): Promise<number> {
   // The replay comes first, because only one set of scratch servers runs at a time. The restore then finds its result.
-  const replayed = kinds.redis ? await replayedSet(context, { atMs }, context.runId) : null;
+  const replayed = kinds.redis ? await replayedSet(context, { atMs }, context.runId, { timedUpToMs: atMs }) : null;
   const stop = new AbortController();
   const servers = await startScratch(context, kinds, stop);
   try {

@@ -43,7 +43,8 @@ export async function compareRedisReplay(
     bytes: (shard.pieces.at(-1)?.to ?? shard.offset) - shard.offset,
   }));
   try {
-    const replayed = await replayedWhole(context, await historiesOf(backups, from, sized, { signal }), runId, replayOn);
+    const histories = await historiesOf(backups, from, sized, { signal });
+    const replayed = await replayedWhole(context, histories, runId, replayOn, { timedUpToMs: set.manifest.startedMs });
     const { keys, different } = await compareRdbs(set, replayed, signal);
     return { count: keys, differences: different.map((name) => inBoth((language) => isolate(name, language))) };
   } finally {

@@ -3,6 +3,7 @@
 
 import type { MongoClient } from 'mongodb';
 import { msOfMoment } from '../../../../shared/backups/moment.ts';
+import { sum } from '../../../../shared/backups/rto/restore-time.ts';
 import { someOf, text } from '../../../../shared/text.ts';
 import { expiryOf, startExpiry, withoutExpiry } from '../../../backup/mongo/collections/expiry.ts';
 import { namespaceOf, placeOf } from '../../../backup/mongo/collections/names.ts';
@@ -51,6 +52,7 @@ import {
   type MadeCollection,
   type RestoreData,
 } from './choice.ts';
+import { REPLAYED_DOCUMENTS } from './forecast/duration.ts';
 import { foreseeMongo } from './forecast/foresee.ts';
 import {
   incompleteOf,
@@ -130,7 +132,7 @@ async function eachStored(
   stored: readonly MongoCollectionInSet[],
   work: (collection: MongoCollectionInSet, onDocuments: (count: number, bytes: number) => void) => Promise<void>,
 ): Promise<Loaded> {
-  const total = stored.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  const total = sum(stored.map(({ sizeBytes }) => sizeBytes));
   const progress = createPartsProgress({ report: context.progress, unit: 'bytes', total, items: 'documents' });
   let documents = 0;
   await atOnce(stored, COLLECTIONS_AT_ONCE, async (collection) => {
@@ -275,6 +277,8 @@ export const indexMongo = (data: RestoreData): ActStep =>
         await makeView(work, view).catch((error: unknown) => leaveOut(context, data, view, error));
       const record = await recordOf(context, data, work);
       await rememberRestored(context, record);
+      if (data.mongo!.replay)
+        await context.record(REPLAYED_DOCUMENTS, sum(record.collections.map(({ documents }) => documents ?? 0)));
       await context.output('restored', record.id);
       const suspended = suspendedOf(context);
       if (suspended.length > 0) return text('index.done.suspended', { indexes, names: suspended.join(', ') });

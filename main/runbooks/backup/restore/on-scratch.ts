@@ -4,6 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { appError } from '../../../kit/app-error.ts';
 import type { RunbookContext, StepContext } from '../../../runbook/runbook.ts';
 import type { RestoreData } from './choice.ts';
+import { UNTIMED } from './forecast/duration.ts';
 
 /** No index is built: a TTL index would delete what was there at that time. */
 const STEPS: ReadonlySet<string> = new Set(['verify-oplog', 'mongo-load', 'mongo-oplog', 'mongo-replay']);
@@ -35,7 +36,7 @@ export async function withMongoRestored<Result>(
 
 /** What the steps record stays in memory. A collection that they leave out would make the answer wrong, so that is an error. */
 function stepContext(context: RunbookContext, progress: StepContext['progress']): StepContext {
-  const records = new Map<string, unknown>();
+  const records = new Map<string, unknown>([[UNTIMED, true]]);
   return {
     ...context,
     runId: randomUUID(),

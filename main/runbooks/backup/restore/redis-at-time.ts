@@ -12,6 +12,7 @@ import type { ActStep, CheckStep, Foresight, StepContext, RunbookContext } from 
 import { check, journalledAct } from '../../parts.ts';
 import { keysChecks, redisTargetCheck, roomCheck } from './checks.ts';
 import type { RestoreData } from './choice.ts';
+import { redisSizeOf, REPLAYED_KEYS } from './forecast/duration.ts';
 import { foreseeRedis } from './forecast/foresee.ts';
 import { functionsIn } from './plan.ts';
 import { forgetReplayed, prepareReplay, replayedSet, withRedisAt, MEMORY_PER_BYTE } from './redis-state.ts';
@@ -101,12 +102,14 @@ const replayRedis = (data: RestoreData, time: RedisTime): ActStep =>
     cleanUp: (context) => forgetReplayed(context, context.runId),
     async act(context) {
       const set = await replayedSet(context, time, context.runId, {
+        timedUpToMs: time.atMs,
         onWaiting: () => context.note(text('redisReplay.waiting')),
         onShards: (done, total) => context.progress({ done, total, unit: 'files', detail: null }),
       });
       const inside = reading(context, set);
       await requireFitting(inside, data);
       await context.record(LIBRARIES, functionsIn(set.manifest));
+      await context.record(REPLAYED_KEYS, redisSizeOf(set.manifest));
       let [keys, expired] = [0, 0];
       await eachKey(await keysOptions(inside, data), (key) => {
         if (isOver(key, context.clock)) expired += 1;

@@ -17,6 +17,7 @@ import type { RedisProgram } from '../../../scratch/redis-programs.ts';
 import type { OpenScratchOptions } from '../../../scratch/scratch-targets.ts';
 import { compilePattern } from '../../../redis/keys/key-pattern.ts';
 import { planRedis } from '../../../backup/recovery/planner.ts';
+import { noteRedisReplay } from './forecast/duration.ts';
 import { onSpare, requireSpare, usualSpare, type SpareContext } from './spare-server.ts';
 import { requireSendable } from '../../../backup/redis/replay/send-shard.ts';
 
@@ -75,6 +76,8 @@ async function replayerFor(
 
 interface Watching extends Pick<ReplayOptions, 'onShards'> {
   readonly onWaiting?: () => void;
+  /** The replay ends at about this time, and how long it takes is noted in the store. Plans and previews note nothing. */
+  readonly timedUpToMs?: number;
 }
 
 /** Keeps the result under `name` until `forgetReplayed`, and replays only if it is not there. */
@@ -102,26 +105,40 @@ export async function replayedWhole(
   histories: readonly ShardHistory[],
   name: string,
   replayOn?: string,
+  watching: Watching = {},
 ): Promise<OpenSet> {
   const replayer = await replayerFor(context, histories, replayOn);
-  return replay(context, replayer, { time: { atMs: END_OF_TIME_MS }, folder: context.scratch.workFolder(name) });
+  return replay(context, replayer, {
+    ...watching,
+    time: { atMs: END_OF_TIME_MS },
+    folder: context.scratch.workFolder(name),
+  });
 }
 
-function replay(
+async function replay(
   context: ReplayContext,
   replayer: Replayer,
-  { onWaiting, ...options }: Watching & Pick<ReplayOptions, 'time' | 'folder'>,
+  { onWaiting: tellWaiting, timedUpToMs, ...options }: Watching & Pick<ReplayOptions, 'time' | 'folder'>,
 ): Promise<OpenSet> {
   const { clock, signal } = context;
+  const startedMs = performance.now();
+  let hasWaited = false;
+  const onWaiting = (): void => {
+    hasWaited = true;
+    tellWaiting?.();
+  };
   const withServer: ReplayOptions['withServer'] = (use, onFolder) =>
-    onReplayer(context, replayer, use, { onFolder, ...(onWaiting && { onWaiting }) });
-  return replayShards(replayer.histories, {
+    onReplayer(context, replayer, use, { onFolder, onWaiting });
+  const set = await replayShards(replayer.histories, {
     ...options,
     withServer,
     isSpare: replayer.spare !== undefined,
     clock,
     signal,
   });
+  if (timedUpToMs !== undefined && !hasWaited)
+    await noteRedisReplay(context, replayer.histories[0]!.set.manifest, timedUpToMs, performance.now() - startedMs);
+  return set;
 }
 
 export function forgetReplayed({ scratch }: Pick<ReplayContext, 'scratch'>, name: string): Promise<void> {

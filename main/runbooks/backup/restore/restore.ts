@@ -20,6 +20,7 @@ import { plan } from './plan-time.ts';
 import { redisAtTime, type RedisSteps } from './redis-at-time.ts';
 import { compareRedis, lookAtRedis, restoreFunctions, restoreRedis, saveRedis } from './redis.ts';
 import { replayMongo, verifySlices } from './replay.ts';
+import { timed } from './forecast/duration.ts';
 import { ttlCheck } from './forecast/ttl-check.ts';
 
 export const backupRestore = defineRunbook({
@@ -82,7 +83,7 @@ export const backupRestore = defineRunbook({
       ...(readsSet ? [markProven(data)] : []),
       ...(data.fetchFrom ? [forgetFetched(data.set, data.fetchFrom)] : []),
       ...(inPlace && !mongo.keepOld ? [dropKept(data)] : []),
-    ];
+    ].map((step) => timed(step, data));
   },
 });
 

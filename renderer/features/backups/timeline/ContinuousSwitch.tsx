@@ -12,6 +12,7 @@ import { useShownProfileId } from '../../../stores/profile-store.ts';
 import { useAskedAgain } from '../../../stores/use-asked-again.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
+import { RtoSetting } from './Rto.tsx';
 import { TIMELINE_PERIOD_MS } from './use-timeline.ts';
 import en from './en.json';
 
@@ -42,6 +43,7 @@ export function ContinuousSwitch() {
           ))}
         {status?.enabled === false && <HelpLink task="continuous-backup">{t('continuous.off')}</HelpLink>}
       </div>
+      {status?.enabled && <RtoSetting />}
       {refusal && <ErrorNote error={refusal} />}
       {sides.map(({ side, error }) => error && <ErrorNote key={side} error={error} />)}
     </div>

@@ -1,4 +1,4 @@
-// What can be restored: the timeline of both databases, the RPO, and whether the newest backup is proven.
+// What can be restored: the timeline of both databases, the RPO, the restore time, and whether the newest backup is proven.
 
 import { memo, useState } from 'react';
 import { newestFirst, type BackupsState } from '../../../../shared/model/backup.ts';
@@ -14,6 +14,7 @@ import { ViewCell, ViewFigure } from '../../../views/ViewTable.tsx';
 import { formatExactTime } from '../../../words/format.ts';
 import { useWords } from '../../../words/words.ts';
 import { PromiseLine, useOwnSets } from '../../backups/PromisePanel.tsx';
+import { RtoLine } from '../../backups/timeline/Rto.tsx';
 import { TimelineChart } from '../../backups/timeline/TimelineChart.tsx';
 import { useTimeline } from '../../backups/timeline/use-timeline.ts';
 import { AreaPanel } from './AreaPanel.tsx';
@@ -72,7 +73,7 @@ const Recovery = memo(function Recovery({ state }: { readonly state: BackupsStat
       )}
       <div className="row gap-12 mt-auto pt-8 border-t border-line">
         <p className="flex-1 min-w-0">
-          <PromiseLine state={state} />
+          <PromiseLine state={state} /> {sets.length > 0 && <RtoLine />}
         </p>
         {chosenMs !== undefined && (
           <ButtonLink

@@ -1,5 +1,6 @@
 // What a restore comes to, in one sentence and a few figures, and what TTLs will make of it.
 
+import { roundedEstimate } from '../../../../../shared/backups/rto/restore-time.ts';
 import { AppError } from '../../../../../shared/errors.ts';
 import type { PlanOutcome } from '../../../../../shared/model/run.ts';
 import { inBoth, say, someOf, text, type Text } from '../../../../../shared/text.ts';
@@ -7,6 +8,7 @@ import { planRedis } from '../../../../backup/recovery/planner.ts';
 import type { PlanDraft, RunbookContext } from '../../../../runbook/runbook.ts';
 import { openChosen } from '../../stored-set.ts';
 import { collectionsOf, type RestoreData } from '../choice.ts';
+import { estimateRestore } from './duration.ts';
 import { countKeys, surveyTtl, type TtlSurvey } from './expiring.ts';
 import { Parameters, type Asked } from '../parameters.ts';
 
@@ -21,13 +23,17 @@ export async function withOutcome(
   const { mongo, redis } = data;
   const ttl = mongo?.mode === 'in-place' ? await surveyTtl(context, data).catch(unlessUnreadable) : null;
   const checksTtl = ttl?.mayHaveCausedLoss && mongo?.replay && mongo.ttl === undefined;
-  const figures = [
+  const durationMs = await estimateRestore(context, data);
+  const figures: Figures = [
     ...(mongo ? await mongoFigures(context, data, ttl) : []),
     ...((redis && (await redisFigures(context, data).catch(unlessUnreadable))) ?? []),
+    ...(durationMs === null
+      ? []
+      : [{ label: text('outcome.duration'), value: roundedEstimate(durationMs), unit: 'ms' as const }]),
   ];
   return {
     ...draft,
-    outcome: { sentence: sentenceOf(context, data), figures },
+    outcome: { sentence: sentenceOf(context, data, durationMs !== null), figures },
     warnings: [...draft.warnings, ...(ttl ? ttlWarnings(data, ttl) : [])],
     data: checksTtl ? { ...data, mongo: { ...mongo, checksTtl: { ...typedIn(asked), mongoTtl: 'suspend' } } } : data,
   };
@@ -46,14 +52,17 @@ function typedIn(asked: Asked): Readonly<Record<string, string>> {
   );
 }
 
-function sentenceOf({ runbook }: RunbookContext, { mongo, redis }: RestoreData): Text {
+function sentenceOf({ runbook }: RunbookContext, { mongo, redis }: RestoreData, isTimed: boolean): Text {
   const collections = mongo?.mode === 'beside' ? 'beside' : mongo?.keepOld ? 'kept' : 'dropped';
   const keys = (redis?.conflict === 'replace' ? 'replace' : 'missing') + (redis?.removesNewer ? '.removes' : '');
   const [ofMongo, ofRedis] = [mongo && text(`outcome.mongo.${collections}`), redis && text(`outcome.redis.${keys}`)];
-  if (!ofMongo || !ofRedis) return (ofMongo ?? ofRedis)!;
   const { texts } = runbook('backup.restore');
   const inWords = (part: Text) => inBoth((language) => say(texts[language] ?? texts.en, part, language));
-  return text('outcome.both', { mongo: inWords(ofMongo), redis: inWords(ofRedis) });
+  const outcome =
+    ofMongo && ofRedis
+      ? text('outcome.both', { mongo: inWords(ofMongo), redis: inWords(ofRedis) })
+      : (ofMongo ?? ofRedis)!;
+  return isTimed ? outcome : text('outcome.untimed', { outcome: inWords(outcome) });
 }
 
 const count = (name: string, value: number): Figures[number] => ({

@@ -1,0 +1,113 @@
+// Works out what a restore to the newest second would have to do, and how long that would take. It reads only headers, and needs no key.
+
+import { pointsFor } from '../../../shared/backups/coverage.ts';
+import type { Side } from '../../../shared/backups/marks.ts';
+import { msOfMoment } from '../../../shared/backups/moment.ts';
+import {
+  estimateMs,
+  mongoWork,
+  redisWork,
+  verifyWork,
+  writesBetween,
+  type ReplaySize,
+  type Timing,
+  type Work,
+} from '../../../shared/backups/rto/restore-time.ts';
+import { sidesOf } from '../../../shared/backups/rpo.ts';
+import type { RtoForecast, SideForecast } from '../../../shared/backups/rto/rto.ts';
+import type { BackupSet } from '../../../shared/model/backup.ts';
+import type { Slice } from '../../../shared/model/coverage.ts';
+import type { Profile } from '../../../shared/model/profile.ts';
+import type { Activity } from '../../../shared/timeline/activity.ts';
+import type { BackupCatalogue } from '../catalogue.ts';
+import { readCoverage } from '../read-coverage.ts';
+import { readRedisCoverage, readRedisSlices } from '../redis/stream/read-stream.ts';
+import { readObjective, readTimings } from './rto-files.ts';
+
+/** The rate of writes is that of this period. */
+const RECENT_MS = 5 * 60_000;
+
+/** The saved writes of one database, without slices that a merged one has replaced. */
+interface History {
+  readonly activities: readonly Activity[];
+  /** The full backup that the newest second is restored from, and that second. */
+  readonly newest: { readonly setId: string; readonly toMs: number } | undefined;
+}
+
+export async function readHistory(backups: BackupCatalogue, profileId: string, side: Side): Promise<History> {
+  if (side === 'mongo') {
+    const coverage = await readCoverage(backups, profileId);
+    const span = coverage.spans.at(-1);
+    const [point] = span ? pointsFor(coverage, span.to, { branch: span.branch }) : [];
+    return {
+      activities: [...new Set(coverage.spans.flatMap(({ slices }) => slices))].map(activityOf),
+      newest: point && span!.slices.length > 0 ? { setId: point.set.id, toMs: msOfMoment(point.moment) } : undefined,
+    };
+  }
+  const { reaches } = await readRedisCoverage(backups, profileId);
+  const pieces = reaches.flatMap(({ shards }) => shards.flatMap((shard) => shard.pieces));
+  const used = new Set(pieces.map(({ sliceId }) => sliceId));
+  const slices = await readRedisSlices(backups.stream, profileId);
+  const reach = reaches.at(-1);
+  return {
+    activities: slices.filter(({ id }) => used.has(id)).map(({ activity }) => activity),
+    newest: reach && { setId: reach.base.id, toMs: reach.toMs },
+  };
+}
+
+/** Older slices tell only their number of entries. */
+function activityOf({ activity, after, upTo, entries }: Slice): Activity {
+  const fromMs = msOfMoment(after);
+  return activity ?? { stepMs: msOfMoment(upTo) + 1000 - fromMs, counts: [[fromMs, entries, 0]], marks: [] };
+}
+
+export function replayBetween({ activities }: History, fromMs: number, toMs: number): ReplaySize {
+  const slices = activities.filter((activity) => writesBetween([activity], fromMs, toMs) > 0);
+  return { writes: writesBetween(slices, fromMs, toMs), slices: slices.length };
+}
+
+export async function readRtoForecast(backups: BackupCatalogue, profile: Profile): Promise<RtoForecast> {
+  const [objectiveMs, timings] = await Promise.all([
+    readObjective(backups, profile.id),
+    readTimings(backups, profile.id),
+  ]);
+  if (timings.length === 0) return { objectiveMs, sides: null };
+  const sets = (await backups.list()).filter((set) => set.profileId === profile.id && set.verified?.ok !== false);
+  const saved = sidesOf(profile).filter((side) => sets.some((set) => set[side] !== null));
+  const sides = await Promise.all(
+    saved.map(async (side) => forecastOf(side, sets, await readHistory(backups, profile.id, side), timings)),
+  );
+  return { objectiveMs, sides: sides.length > 0 && sides.every((each) => each !== null) ? sides : null };
+}
+
+function forecastOf(
+  side: Side,
+  sets: readonly BackupSet[],
+  history: History,
+  timings: readonly Timing[],
+): SideForecast | null {
+  const last = sets.find((set) => set[side] !== null)!;
+  // Where saving stopped long before the last backup, that backup is the newest second.
+  const newest = history.newest && history.newest.toMs > last.startedMs - RECENT_MS ? history.newest : undefined;
+  const set = sets.find(({ id }) => id === newest?.setId) ?? last;
+  if (set.sizes === undefined) return null;
+  const since = (fromMs: number): number | null =>
+    estimateMs(timings, workOf(set, side, newest ? replayBetween(history, fromMs, Infinity) : null));
+  const [baseMs, wholeMs] = [since(Infinity), since(set.startedMs)];
+  if (baseMs === null || wholeMs === null) return null;
+  const recentMs = since((newest?.toMs ?? 0) - RECENT_MS) ?? wholeMs;
+  return {
+    side,
+    baseMs,
+    replayMs: wholeMs - baseMs,
+    growth: (recentMs - baseMs) / RECENT_MS,
+    backupMs: last.finishedMs - last.startedMs,
+    finishedMs: last.finishedMs,
+  };
+}
+
+function workOf({ mongo, redis, sizes }: BackupSet, side: Side, replay: ReplaySize | null): Work {
+  const bytes = sizes!.bytes[side];
+  if (side === 'mongo') return { ...verifyWork(bytes), ...mongoWork({ ...mongo!, bytes }, replay) };
+  return { ...(replay === null && verifyWork(bytes)), ...redisWork({ ...redis!, bytes }, replay) };
+}

@@ -1,0 +1,144 @@
+// Times the steps of restores, and so of drills and proofs, and tells a plan from those timings how long it would take.
+
+import { msOfMoment } from '../../../../../shared/backups/moment.ts';
+import {
+  estimateMs,
+  mongoWork,
+  redisWork,
+  sum,
+  TIMED_STEPS,
+  verifyWork,
+  type RedisSize,
+  type TimedStep,
+  type Work,
+} from '../../../../../shared/backups/rto/restore-time.ts';
+import { isAccounts } from '../../../../backup/mongo/collections/names.ts';
+import { planRedis } from '../../../../backup/recovery/planner.ts';
+import { addTiming, ifAtHand, readTimings } from '../../../../backup/recovery/rto-files.ts';
+import { readHistory, replayBetween } from '../../../../backup/recovery/rto-forecast.ts';
+import { aboutOf } from '../../../../backup/set/manifest-figures.ts';
+import type { Manifest } from '../../../../backup/set/manifest.ts';
+import type { RunbookContext, Step, StepContext } from '../../../../runbook/runbook.ts';
+import { collectionsOf, type RestoreData } from '../choice.ts';
+import { isSomethingMissing } from '../journalled.ts';
+
+/** Records of a run: that it is a preview, which writes to no store; and the sizes that its replays have led to. */
+export const UNTIMED = 'untimed';
+export const REPLAYED_DOCUMENTS = 'replayed-documents';
+export const REPLAYED_KEYS = 'replayed-keys';
+
+/** A longer wait for `untilContinued` was a pause. */
+const PAUSE_MS = 1000;
+
+type Stores = Pick<RunbookContext, 'backups' | 'clock'>;
+type Recorded = StepContext['recorded'];
+
+/** Null if it is unknown. A replay or Redis counts whole even if only a part of it is chosen. */
+export function estimateRestore(context: RunbookContext, data: RestoreData): Promise<number | null> {
+  const estimate = async (): Promise<number | null> => {
+    const manifest = await manifestOf(context, data);
+    const timings = await readTimings(context.backups, manifest.profileId);
+    if (timings.length === 0) return null;
+    const { work, bytes } = await workOf(context, data, manifest, () => undefined);
+    const ms = estimateMs(timings, work);
+    // The limit holds for the loading, and again for the comparison.
+    return ms && Math.max(ms, (2 * bytes * 1000) / (data.bytesPerSecond ?? Infinity));
+  };
+  return ifAtHand(estimate(), context.clock);
+}
+
+export function timed(step: Step, data: RestoreData): Step {
+  const id = TIMED_STEPS.find((each) => each === step.id);
+  // Drills and proofs replay Redis outside that step, so the replay times itself.
+  if (step.kind !== 'act' || id === undefined || id === 'redis-replay' || data.bytesPerSecond) return step;
+  return {
+    ...step,
+    async act(context) {
+      const { clock, recorded } = context;
+      let isTypical = !recorded(UNTIMED) && !(id === 'mongo-replay' && recorded('replay-begun'));
+      const untilContinued = async (): Promise<void> => {
+        const askedMs = performance.now();
+        await context.untilContinued();
+        if (performance.now() - askedMs > PAUSE_MS) isTypical = false;
+      };
+      const startedMs = performance.now();
+      const reading = await step.act({ ...context, untilContinued });
+      if (isTypical && !isSomethingMissing(context))
+        await ifAtHand(noteStep(context, data, id, performance.now() - startedMs), clock);
+      return reading;
+    },
+  };
+}
+
+async function noteStep(context: StepContext, data: RestoreData, step: TimedStep, tookMs: number): Promise<void> {
+  const manifest = await manifestOf(context, data);
+  if (passesOverSome(data, manifest, step)) return;
+  const { work } = await workOf(context, data, manifest, context.recorded);
+  await note(context, manifest, step, work, tookMs);
+}
+
+/** How much of its work such a step did is not known. */
+function passesOverSome({ mongo, redis }: RestoreData, manifest: Manifest, step: TimedStep): boolean {
+  if (step.startsWith('redis-')) return (redis!.keys ?? redis!.database) !== undefined;
+  if (step === 'mongo-compare') return mongo!.hasOplog === true;
+  if (step !== 'mongo-replay') return false;
+  const all = manifest.mongo!.collections.filter((each) => !isAccounts(each));
+  return mongo!.replay!.isOfDump === true || collectionsOf(manifest, mongo!).length < all.length;
+}
+
+export async function noteRedisReplay(context: Stores, base: Manifest, toMs: number, tookMs: number): Promise<void> {
+  const noting = redisWorkAt(context, base, toMs).then((work) => note(context, base, 'redis-replay', work, tookMs));
+  await ifAtHand(noting, context.clock);
+}
+
+function note({ backups, clock }: Stores, { profileId }: Manifest, step: TimedStep, work: Work, tookMs: number) {
+  return addTiming(backups, profileId, {
+    step,
+    work: Math.round(work[step]!),
+    tookMs: Math.ceil(tookMs),
+    atMs: clock.now(),
+  });
+}
+
+function manifestOf({ backups }: Stores, { set, fetchFrom }: RestoreData): Promise<Manifest> {
+  return backups.manifestOf(set, fetchFrom ?? undefined);
+}
+
+async function workOf(context: RunbookContext, { mongo, redis }: RestoreData, manifest: Manifest, recorded: Recorded) {
+  const { backups, profile, signal } = context;
+  const work: Work = {};
+  let bytes = 0;
+  if (mongo) {
+    const chosen = collectionsOf(manifest, mongo);
+    const all = (figure: 'sizeBytes' | 'documents' | 'indexes'): number => sum(chosen.map((each) => each[figure]));
+    const documents = Number(recorded(REPLAYED_DOCUMENTS) ?? all('documents'));
+    const history = mongo.replay && (await readHistory(backups, manifest.profileId, 'mongo'));
+    const replay = history ? replayBetween(history, manifest.startedMs, endOf(mongo.replay!.upTo)) : null;
+    bytes = all('sizeBytes');
+    const size = { bytes, documents, collections: chosen.length, indexes: all('indexes') };
+    Object.assign(work, verifyWork(bytes), mongoWork(size, replay));
+  }
+  if (redis?.time) {
+    const base = (await planRedis(backups, profile.id, redis.time, signal)).histories[0]!.set.manifest;
+    const replayed = recorded(REPLAYED_KEYS) as RedisSize | undefined;
+    bytes += redisSizeOf(base).bytes;
+    Object.assign(work, replayed ? redisWork(replayed, null) : await redisWorkAt(context, base, redis.time.atMs));
+  } else if (redis) {
+    bytes += redisSizeOf(manifest).bytes;
+    Object.assign(work, verifyWork(bytes), redisWork(redisSizeOf(manifest), null));
+  }
+  return { work, bytes };
+}
+
+/** Writes are counted by the second, so a moment within one counts all of it. */
+const endOf = (moment: string): number => msOfMoment(moment) + (moment.endsWith('.0') ? 0 : 1000);
+
+async function redisWorkAt({ backups }: Stores, base: Manifest, toMs: number): Promise<Work> {
+  const history = await readHistory(backups, base.profileId, 'redis');
+  return redisWork(redisSizeOf(base), replayBetween(history, base.startedMs, toMs));
+}
+
+export function redisSizeOf(manifest: Manifest): RedisSize {
+  const { redis, sizes } = aboutOf(manifest);
+  return { keys: redis!.keys, bytes: sizes!.bytes.redis };
+}

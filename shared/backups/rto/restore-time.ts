@@ -1,0 +1,122 @@
+// Estimates how long a restore takes, from the time that each of its steps took before on this deployment. Pure.
+//
+// The work of a step is counted in a unit of its own. The constants express its fixed costs in that unit, so that a small restore does not
+// pass for a slow one. No speed is assumed: that comes from the timings alone.
+
+import type { Activity } from '../../timeline/activity.ts';
+
+/** The steps of `backup.restore` that grow with the data. */
+export const TIMED_STEPS = [
+  'verify-set',
+  'verify-oplog',
+  'mongo-load',
+  'mongo-compare',
+  'mongo-replay',
+  'mongo-index',
+  'redis-replay',
+  'redis-restore',
+  'redis-compare',
+] as const;
+export type TimedStep = (typeof TIMED_STEPS)[number];
+
+export type Work = Readonly<Partial<Record<TimedStep, number>>>;
+
+export interface Timing {
+  readonly step: string;
+  readonly work: number;
+  readonly tookMs: number;
+  readonly atMs: number;
+}
+
+export interface MongoSize {
+  readonly bytes: number;
+  readonly documents: number;
+  readonly collections: number;
+  readonly indexes: number;
+}
+
+export interface RedisSize {
+  readonly bytes: number;
+  readonly keys: number;
+}
+
+export interface ReplaySize {
+  readonly writes: number;
+  readonly slices: number;
+}
+
+export const verifyWork = (bytes: number): Work => ({ 'verify-set': 20e6 + bytes });
+
+export function mongoWork({ bytes, documents, collections, indexes }: MongoSize, replay: ReplaySize | null): Work {
+  const loaded = 1e6 * (1 + collections) + 300 * documents + bytes;
+  const replayed = replay && 500 + 20 * replay.slices + replay.writes;
+  return {
+    'mongo-load': loaded,
+    'mongo-compare': loaded,
+    'mongo-index': 5000 * (1 + indexes) + documents,
+    ...(replayed && { 'verify-oplog': replayed, 'mongo-replay': replayed }),
+  };
+}
+
+export function redisWork({ bytes, keys }: RedisSize, replay: ReplaySize | null): Work {
+  const loaded = 5000 + keys + bytes / 1000;
+  return {
+    'redis-restore': loaded,
+    'redis-compare': loaded,
+    ...(replay && { 'redis-replay': 400_000 + 3 * loaded + 2000 * replay.slices + replay.writes }),
+  };
+}
+
+/** A step of the activity that lies partly in the period counts by its share. */
+export function writesBetween(activities: readonly Activity[], fromMs: number, toMs: number): number {
+  let writes = 0;
+  for (const { stepMs, counts } of activities)
+    for (const [atMs, count] of counts)
+      writes += (count * Math.max(0, Math.min(toMs, atMs + stepMs) - Math.max(fromMs, atMs))) / stepMs;
+  return writes;
+}
+
+/** Timings say nothing of a restore that is larger by more than this. */
+const MOST_EXTRAPOLATION = 100;
+
+/** A drill compares in its own way. Until a restore has timed them, the comparisons count as this share of the loading. */
+const STAND_INS: Readonly<Partial<Record<TimedStep, readonly [TimedStep, number]>>> = {
+  'mongo-compare': ['mongo-load', 0.2],
+  'redis-compare': ['redis-restore', 0.7],
+};
+
+/** Null if one of the steps was never timed at a comparable size. */
+export function estimateMs(timings: readonly Timing[], work: Work): number | null {
+  const steps = TIMED_STEPS.map((step) => (work[step] === undefined ? 0 : stepMs(timings, step, work[step])));
+  return steps.every((ms) => ms !== null) ? sum(steps) : null;
+}
+
+function stepMs(timings: readonly Timing[], step: TimedStep, work: number): number | null {
+  const own = timings.filter((timing) => timing.step === step);
+  if (own.some((timing) => timing.work * MOST_EXTRAPOLATION >= work))
+    return (work * sum(own.map(({ tookMs }) => tookMs))) / sum(own.map((timing) => timing.work));
+  const [other, share = 0] = STAND_INS[step] ?? [];
+  const otherMs = other ? stepMs(timings, other, work) : null;
+  return otherMs === null ? null : otherMs * share;
+}
+
+const KEPT_TIMINGS = 5;
+const LARGEST_LASTS_MS = 90 * 24 * 3_600_000;
+
+/** Keeps the newest of each step, and the largest: a few restores of one small collection must not displace a whole drill. */
+export function withTiming(timings: readonly Timing[], added: Timing): readonly Timing[] {
+  const own = [...timings.filter(({ step }) => step === added.step), added];
+  const newest = own.slice(-KEPT_TIMINGS);
+  const larger = own.filter(
+    ({ work, atMs }) => added.atMs - atMs < LARGEST_LASTS_MS && newest.every((each) => 2 * each.work < work),
+  );
+  return [...timings.filter(({ step }) => step !== added.step), ...larger.slice(0, 1), ...newest];
+}
+
+export const sum = (values: readonly number[]): number => values.reduce((all, value) => all + value, 0);
+
+/** Rounds up to the second, or from ten minutes on to the minute. */
+export function roundedEstimate(ms: number): number {
+  const unitMs = ms < 600_000 ? 1000 : 60_000;
+  return Math.max(1, Math.ceil(ms / unitMs)) * unitMs;
+}

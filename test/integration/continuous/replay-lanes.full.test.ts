@@ -1,0 +1,142 @@
+// Writes that are replayed in parallel, or as ordinary commands, give what the server has after the same writes in their order.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Decimal128, Double, Long, ObjectId, Timestamp, type Db, type Document, type MongoClient } from 'mongodb';
+import { entryOf, type Entry } from '../../../main/backup/mongo/oplog/entries.ts';
+import { replay, type ReplayOptions } from '../../../main/backup/mongo/oplog/replay.ts';
+import { survey } from '../../../main/backup/mongo/oplog/survey.ts';
+import { findProgram } from '../../../main/lab/programs/programs.ts';
+import { ownNames } from '../../../main/mongo/own-names.ts';
+import { testServers } from '../../fixtures/servers.ts';
+import { oneOf, seededRandom } from '../../prove/proof.ts';
+
+const servers = await testServers();
+// The lab's version, on which `applyOps` is not atomic.
+const set = await servers.mongoSet({ members: [{}], program: (await findProgram('mongod')).path });
+const client: MongoClient = await set.connect();
+servers.lifetime.add(() => client.close());
+
+const numbers = (length: number): number[] => Array.from({ length }, (_, index) => index);
+const copyOf = (db: Db): Db => client.db(`${db.databaseName}_copy`);
+const hashesOf = async (db: Db): Promise<Document> => (await db.command({ dbHash: 1 }))['collections'];
+const insert = (db: Db, name: string, ids: readonly unknown[], rest: Document = {}) =>
+  db.command({
+    insert: name,
+    documents: ids.map((_id) => ({ _id, ...rest })),
+    ordered: false,
+    bypassDocumentValidation: true,
+  });
+const update = (db: Db, name: string, ids: readonly unknown[], u: Document) =>
+  db.command({ update: name, updates: ids.map((_id) => ({ q: { _id }, u })), bypassDocumentValidation: true });
+const remove = (db: Db, name: string, ids: readonly unknown[]) =>
+  db.command({ delete: name, deletes: ids.map((_id) => ({ q: { _id }, limit: 1 })) });
+
+/** Replays what `write` does on the copy of the database. Resolves with the collections that were left out. */
+async function replayed(db: Db, write: () => Promise<unknown>, options: Partial<ReplayOptions> = {}) {
+  const before = await db.listCollections({}, { nameOnly: false }).toArray();
+  const { operationTime } = await db.command({ ping: 1 });
+  await write();
+  const oplog = client.db('local').collection('oplog.rs');
+  const written = await oplog.find<Buffer>({ ts: { $gt: operationTime } }, { raw: true }).toArray();
+  async function* entries(): AsyncGenerator<Entry> {
+    for (const bytes of written) yield entryOf(Buffer.from(bytes));
+  }
+  const database = db.databaseName;
+  const collections = await replay({
+    client,
+    entries: entries(),
+    survey: await survey(entries(), '0.0'),
+    after: '0.0',
+    collections: before.map((each) => ({
+      database,
+      name: each.name,
+      type: 'collection',
+      options: each.options!,
+      indexes: [],
+    })),
+    apart: new Set(),
+    isWanted: (name) => name === database,
+    own: ownNames([]),
+    only: null,
+    placeOf: ({ name }) => ({ database: copyOf(db).databaseName, name }),
+    scratchName: 'scratch',
+    from: null,
+    onPoint: async () => undefined,
+    signal: new AbortController().signal,
+    onOperations: () => undefined,
+    ...options,
+  });
+  return collections.filter(({ leftOut }) => leftOut !== undefined).map(({ name }) => name);
+}
+
+test('an _id in several spellings is one document, in every kind of collection', async () => {
+  const [db, random] = [client.db('spellings'), seededRandom(1)];
+  const kinds = {
+    plain: {},
+    collated: { collation: { locale: 'en', strength: 1 } },
+    clustered: { clusteredIndex: { key: { _id: 1 }, unique: true } },
+    validated: { validator: { never: { $exists: true } } },
+  };
+  const anyId = (): unknown => {
+    const n = Math.floor(random() * 25);
+    const number = oneOf<unknown>(random, [n, new Double(n || -0), Long.fromInt(n), new Decimal128(`${n}.00`)]);
+    const word = oneOf(random, ['e', 'E', 'é']) + n;
+    return oneOf(random, [number, word, { number }, { word }, ObjectId.createFromTime(n)]);
+  };
+  const some = (): unknown[] => numbers(70).map(anyId);
+  const leftOut = await replayed(db, async () => {
+    for (const [name, options] of Object.entries(kinds)) await db.createCollection(name, options);
+    await db.createCollection('capped', { capped: true, size: 100_000, max: 30 });
+    for (const round of numbers(10)) {
+      for (const name of Object.keys(kinds)) {
+        await insert(db, name, some(), { round, a: 1 });
+        await update(db, name, some(), { $push: { rounds: round }, $rename: { a: `a${round}` } });
+        await remove(db, name, some());
+      }
+      await insert(db, 'capped', some());
+    }
+    await insert(db, 'plain', [100, 101, 102]);
+    await db.command({
+      update: 'plain',
+      updates: [{ q: { _id: 103 }, u: { $set: { at: new Timestamp(0n) } }, upsert: true }],
+    });
+  });
+  assert.deepEqual(leftOut, []);
+  assert.deepEqual(await hashesOf(copyOf(db)), await hashesOf(db));
+  const inOrder = (of: Db) => of.collection('capped').find().toArray();
+  assert.deepEqual(await inOrder(copyOf(db)), await inOrder(db));
+});
+
+test('an insert replaces a document that the copy already holds', async () => {
+  const db = client.db('ahead');
+  await db.createCollection('orders');
+  await insert(copyOf(db), 'orders', [3, 7], { isLater: true });
+  assert.deepEqual(await replayed(db, () => insert(db, 'orders', numbers(10))), []);
+  assert.deepEqual(await hashesOf(copyOf(db)), await hashesOf(db));
+});
+
+test('a collection that lacks a document does not take the others of its batch with it', async () => {
+  const db = client.db('lacking');
+  for (const each of [db, copyOf(db)]) for (const name of ['whole', 'harmed']) await insert(each, name, [0.5, 1]);
+  await remove(copyOf(db), 'harmed', [1]);
+  const leftOut = await replayed(db, async () => {
+    await update(db, 'whole', [0.5], { $set: { n: 1 } });
+    await remove(db, 'whole', [0.5]);
+    await update(db, 'harmed', [1], { $set: { n: 1 } });
+  });
+  assert.deepEqual(leftOut, ['harmed']);
+  assert.deepEqual(await hashesOf(copyOf(db)), { whole: (await hashesOf(db))['whole'] });
+});
+
+test('inserts do not create a collection again that was dropped during the replay', async () => {
+  const db = client.db('dropped');
+  const write = async (): Promise<void> => {
+    await insert(db, 'orders', numbers(2000));
+    await insert(db, 'orders', ['a', 'b', 'c', 'd']);
+  };
+  const onPoint: ReplayOptions['onPoint'] = async (point) => {
+    if (point?.operations) await copyOf(db).dropCollection('orders');
+  };
+  assert.deepEqual(await replayed(db, write, { onPoint }), ['orders']);
+});
