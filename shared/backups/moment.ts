@@ -15,7 +15,8 @@ export function isMoment(text: string): boolean {
 
 /** Below 0: `a` is earlier. */
 export function compareMoments(a: Moment, b: Moment): number {
-  const [first, second] = [partsOf(a), partsOf(b)];
+  const first = partsOf(a);
+  const second = partsOf(b);
   return first[0] - second[0] || first[1] - second[1];
 }
 
@@ -63,7 +64,8 @@ export function parseMoment(typed: string): Parsed<Moment> {
   return fault ? { fault } : { value: momentOfMs(value) };
 }
 
+/** A replay compares each entry several times, and `split` would take a fifth of its time. */
 function partsOf(moment: Moment): readonly [number, number] {
-  const [seconds, increment] = moment.split('.');
-  return [Number(seconds), Number(increment)];
+  const point = moment.indexOf('.');
+  return [Number(moment.slice(0, point)), Number(moment.slice(point + 1))];
 }

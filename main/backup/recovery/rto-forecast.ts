@@ -103,6 +103,7 @@ function forecastOf(
     growth: (recentMs - baseMs) / RECENT_MS,
     backupMs: last.finishedMs - last.startedMs,
     finishedMs: last.finishedMs,
+    isPassedOver: set !== last,
   };
 }
 

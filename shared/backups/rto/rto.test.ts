@@ -63,3 +63,10 @@ test('an RTO below the time to load a backup causes no backups', () => {
   const { backups, states } = liveThroughDay(9 * MINUTE_MS, 0.01);
   assert.deepEqual([backups, states], [0, ['unreachable']]);
 });
+
+test('backups that no restore would use do not follow one another', () => {
+  const side: SideForecast = { side: 'mongo', baseMs: 1000, replayMs: 1e6, growth: 0, backupMs: 1000, finishedMs: 0 };
+  const isDue = (isPassedOver: boolean) =>
+    isDueForRto({ objectiveMs: MINUTE_MS, sides: [{ ...side, isPassedOver }] }, 'mongo', MINUTE_MS);
+  assert.deepEqual([isDue(false), isDue(true)], [true, false]);
+});

@@ -8,6 +8,7 @@ export const RTO_LIMITS = { leastMs: 1000, mostMs: 30 * 24 * 3_600_000 } as cons
 export const RTO_CHECK_MS = 60_000;
 /** A replay may take this many times as long as estimated. */
 const MARGIN = 1.5;
+const USELESS_BACKUP_REST_MS = 30 * 60_000;
 
 export interface SideForecast {
   readonly side: ContinuousSide;
@@ -17,9 +18,11 @@ export interface SideForecast {
   readonly replayMs: number;
   /** How fast that grows at the recent rate of writes, in milliseconds per millisecond. */
   readonly growth: number;
-  /** How long the full backup took, and when it ended. */
+  /** How long the last full backup took, and when it ended. */
   readonly backupMs: number;
   readonly finishedMs: number;
+  /** A restore would begin at an older backup, for example because the last one lacks a collection. */
+  readonly isPassedOver?: boolean;
 }
 
 export interface RtoForecast {
@@ -43,7 +46,8 @@ export function isDueForRto({ objectiveMs, sides }: RtoForecast, side: Continuou
   const own = sides?.find((each) => each.side === side);
   if (objectiveMs === null || !sides || !own || own.replayMs === 0) return false;
   const roomMs = objectiveMs - sum(sides.map(({ baseMs }) => baseMs));
-  if (roomMs <= 0 || nowMs - own.finishedMs < own.backupMs) return false;
+  const restMs = Math.max(own.backupMs, own.isPassedOver ? USELESS_BACKUP_REST_MS : 0);
+  if (roomMs <= 0 || nowMs - own.finishedMs < restMs) return false;
   // Until a backup has ended that begins at the next check and, at low priority, takes twice as long as the last.
   const leadMs = RTO_CHECK_MS + 2 * own.backupMs;
   const replayThen = ({ replayMs, growth }: SideForecast): number => replayMs + growth * leadMs;

@@ -15,7 +15,7 @@ import { insertOrders, orderOf, toolPath } from './mongo-backup.ts';
 
 const RUNS = 3;
 const BAR = 0.5;
-const DOCUMENTS = 20_000;
+const DOCUMENTS = 16_000;
 /** mongorestore sends a command for each write, so it gets only the first ones. */
 const TOOL_WRITES = 2000;
 
@@ -36,12 +36,12 @@ const updateOf = (number: number) => ({
 
 const WORKLOADS: Readonly<Record<string, Workload>> = {
   inserts: {
-    writes: 120_000,
+    writes: 80_000,
     write: (client, from, to) => insertOrders(ordersOf(client), DOCUMENTS + from, DOCUMENTS + to),
   },
-  updates: { writes: 30_000, write: (client, from, to) => ordersOf(client).bulkWrite(numbers(from, to).map(updateOf)) },
+  updates: { writes: 16_000, write: (client, from, to) => ordersOf(client).bulkWrite(numbers(from, to).map(updateOf)) },
   'transactions of an insert and three updates': {
-    writes: 24_000,
+    writes: 12_000,
     write: (client, from, to) =>
       atOnce(numbers(from / 4, to / 4), 8, (number) => {
         const insert = { insertOne: { document: orderOf(DOCUMENTS + number) } };

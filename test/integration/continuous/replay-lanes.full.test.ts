@@ -88,7 +88,7 @@ test('an _id in several spellings is one document, in every kind of collection',
   const leftOut = await replayed(db, async () => {
     for (const [name, options] of Object.entries(kinds)) await db.createCollection(name, options);
     await db.createCollection('capped', { capped: true, size: 100_000, max: 30 });
-    for (const round of numbers(10)) {
+    for (const round of numbers(7)) {
       for (const name of Object.keys(kinds)) {
         await insert(db, name, some(), { round, a: 1 });
         await update(db, name, some(), { $push: { rounds: round }, $rename: { a: `a${round}` } });

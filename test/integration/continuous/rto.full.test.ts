@@ -62,7 +62,7 @@ test('a restore gives the estimate, and continuous backup keeps the RTO or says 
       'fleet.watch',
       { profileId },
       {
-        onState: (state) => (problems = Object.values(state.problems).map(({ kind }) => kind)),
+        onState: (state) => (problems = Object.keys(state.problems)),
         onEnd: () => undefined,
       },
     ),
