@@ -188,7 +188,8 @@ test('a plan counts what comes back, and what has expired by now', async () => {
     const context = { ...bench.context, clock: { ...bench.context.clock, now } };
     const restore = context.runbook('backup.restore');
     const { outcome } = await restore.plan(context, restore.parameters.parse({ set: set.id, ...parameters }));
-    return Object.fromEntries(outcome!.figures.map(({ label, value }) => [label.key.replace('outcome.', ''), value]));
+    const counts = outcome!.figures.filter(({ unit }) => unit === 'count');
+    return Object.fromEntries(counts.map(({ label, value }) => [label.key.replace('outcome.', ''), value]));
   };
   // On a slow machine the short-lived key is gone before the backup.
   const expired = set.redis!.keys > 1000 && { expired: 1 };
