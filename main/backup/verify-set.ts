@@ -7,7 +7,7 @@ import { dataFilesOf } from './mongo/collections/data-files.ts';
 import { hashKindOf } from './mongo/bson/content-hash.ts';
 import { MANIFEST_FILE, type DocumentsInFile, type Manifest, type SetFile } from './set/manifest.ts';
 import { VERIFICATION_FILE } from './set/verification.ts';
-import type { CheckedFile, Content } from './workers/tasks.ts';
+import type { CheckedFile, Content, FileCheck } from './workers/tasks.ts';
 import { checkFile } from './workers/check-file.ts';
 import { WorkerPool } from './workers/worker-pool.ts';
 import { countOf, type Noun, type Wording } from '../../shared/text.ts';
@@ -18,7 +18,7 @@ import { sumOf } from './set/files.ts';
 import { isBucketFailure } from './set/errors.ts';
 import { forEachFile, type SetFiles } from './set/set-files.ts';
 
-export interface VerifyOptions {
+export interface VerifyOptions extends Pick<FileCheck, 'isJustWritten'> {
   readonly files: SetFiles;
   readonly keys: BackupKeys;
   /** Checks only these files and does not look for extra ones. Default: all. */
@@ -45,7 +45,7 @@ export interface Verified {
 }
 
 export async function verifySet(options: VerifyOptions): Promise<Verified> {
-  const { files: source, keys, only, onlyBytesOf, signal, onProgress } = options;
+  const { files: source, keys, only, onlyBytesOf, isJustWritten = false, signal, onProgress } = options;
   let set: OpenSet;
   try {
     set = await openSet(source, keys);
@@ -75,6 +75,7 @@ export async function verifySet(options: VerifyOptions): Promise<Verified> {
         foundBytes: sizes.get(path) ?? 0,
         seal,
         content,
+        isJustWritten,
         hash: hashKindOf((contents.get(path) ?? oplogIn(file, manifest))?.contentHash ?? ''),
       } as const;
       const onBytes = (bytes: number): void => {

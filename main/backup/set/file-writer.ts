@@ -40,7 +40,7 @@ interface Filling {
   readonly slab: Buffer<ArrayBuffer>;
   bytes: number;
   /** Where its whole documents lie. */
-  documents: { readonly from: number; readonly to: number };
+  readonly documents: { from: number; to: number };
 }
 
 export class FileWriter {
@@ -112,8 +112,8 @@ export class FileWriter {
     if (end > CHUNK_BYTES) return false;
     bytes.copy(chunk.slab, chunk.bytes, from, to);
     const { documents } = chunk;
-    chunk.documents = { from: documents.to === chunk.bytes ? documents.from : chunk.bytes, to: end };
-    chunk.bytes = end;
+    if (documents.to !== chunk.bytes) documents.from = chunk.bytes;
+    documents.to = chunk.bytes = end;
     this.#plainBytes += to - from;
     return true;
   }

@@ -52,7 +52,8 @@ export class DocumentsCheck {
     let [first, end] = [-1, -1];
     const broken = faultOf(() =>
       this.#splitter.push(plain, (bytes, from, to) => {
-        if (bytes === plain) [first, end] = [first < 0 ? from : first, to];
+        if (bytes === plain && first < 0) first = from;
+        if (bytes === plain) end = to;
         else this.#inspecting.push(inspectDocuments(bytes, from, to, this.#hash)); // it began in an earlier chunk
       }),
     );

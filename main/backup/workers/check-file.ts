@@ -65,7 +65,7 @@ export async function checkChunks(
   const faults: Wording[] = [];
   const size = compareSize(task);
   if (size !== null) faults.push(size);
-  const sum = createHash('sha256');
+  const sum = task.isJustWritten ? null : createHash('sha256');
   let damagedChunks = 0;
   const open = reader === null ? async (chunk: StoredChunk) => chunk : chunkOpener(file, chunks, seal);
   const ahead = (): number => pool?.share ?? 1;
@@ -74,7 +74,7 @@ export async function checkChunks(
     open,
     ahead,
   )) {
-    sum.update(chunk.stored);
+    sum?.update(chunk.stored);
     if ('fault' in chunk) {
       damagedChunks += 1;
       if (damagedChunks <= FAULTS_IN_WORDS) faults.push(chunk.fault);
@@ -89,7 +89,7 @@ export async function checkChunks(
     freeChunk(chunk.stored);
     if ('plain' in chunk) freeChunk(chunk.plain);
   }
-  if (faults.length === 0 && sum.digest('hex') !== task.file.sha256) faults.push(errorPart('damage.other-hash'));
+  if (faults.length === 0 && sum && sum.digest('hex') !== task.file.sha256) faults.push(errorPart('damage.other-hash'));
   if (damagedChunks > FAULTS_IN_WORDS)
     faults.push(errorPart('damage.more-chunks', { chunks: damagedChunks - FAULTS_IN_WORDS }));
   return endOf(reader, faults);

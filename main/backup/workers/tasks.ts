@@ -44,6 +44,11 @@ export interface FileCheck {
   readonly content: Content | null;
   /** Documents are hashed in this way. Other content ignores it. */
   readonly hash: HashKind;
+  /**
+   * This run wrote the file, so the hashes of its chunks prove the hash of the whole: that was taken from each chunk after the chunk's own
+   * hash and before it was stored.
+   */
+  readonly isJustWritten?: boolean;
 }
 
 export type Content = 'bson' | 'rdb' | 'metadata';

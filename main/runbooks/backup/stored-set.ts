@@ -102,7 +102,7 @@ export function countBytes({ progress }: StepContext, expected: number) {
 export function readBytes(
   context: StepContext,
   files: SetFiles,
-  options: Pick<VerifyOptions, 'only' | 'onlyBytesOf'> = {},
+  options: Pick<VerifyOptions, 'only' | 'onlyBytesOf' | 'isJustWritten'> = {},
 ): ReturnType<typeof verifySet> {
   return verifySet({
     files,
@@ -119,9 +119,9 @@ export async function readSet(
   context: StepContext,
   set: string,
   source: SetFiles,
-  by = 'backup.verify',
+  by: 'backup.verify' | 'backup.take' = 'backup.verify',
 ): Promise<{ readonly verified: NonNullable<Verification['verified']>; readonly reading: Text }> {
-  const { faults, files, bytes } = await readBytes(context, source);
+  const { faults, files, bytes } = await readBytes(context, source, { isJustWritten: by === 'backup.take' });
   context.measure('faults', { label: text('measure.faults'), value: faults.length, unit: 'count' });
   const { unconfirmed } = (await context.backups.list()).find(({ id }) => id === set)?.mongo ?? {};
   return {

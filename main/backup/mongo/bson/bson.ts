@@ -10,7 +10,7 @@ const MAX_DEPTH = 250;
 
 /** The length that the document at `from` claims. Throws `damaged` if no document has it. */
 export function documentLength(bytes: Buffer, from: number): number {
-  const length = bytes.readInt32LE(from);
+  const length = from + 4 <= bytes.length ? int32At(bytes, from) : 0;
   if (length < SMALLEST_DOCUMENT_BYTES || length > MAX_DOCUMENT_BYTES)
     throw damaged('damage.document-says-bytes-long', { length });
   return length;

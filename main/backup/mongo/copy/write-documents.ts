@@ -46,7 +46,8 @@ export class DocumentsFile {
   async writeEach(bytes: Buffer, ends: readonly number[]): Promise<{ documents: number; bytes: number }> {
     const before = this.#file.plainBytes;
     for (let index = 0; index < ends.length; index += 2) {
-      const [from, to] = [ends[index]!, ends[index + 1]!];
+      const from = ends[index]!;
+      const to = ends[index + 1]!;
       if (this.#file.addDocument(bytes, from, to)) continue;
       this.#hash.add(bytes, from, to); // reaches into the next chunk
       await this.#file.write(bytes, from, to);
