@@ -56,6 +56,8 @@ export async function readTimings(backups: SetCatalogue, profileId: string): Pro
 
 export async function addTiming(backups: SetCatalogue, profileId: string, timing: Timing): Promise<void> {
   const timings = withTiming(await readTimings(backups, profileId), timing);
+  // Writing would create the folder of a store whose disk is not mounted.
+  if (timings.length === 1 && (await (await backups.find()).objects.folders()).length === 0) return;
   await write(backups, nameOf('timings', profileId), { timings });
 }
 
