@@ -11,6 +11,8 @@ RUN npm ci --omit=dev --no-audit --no-fund && npm cache clean --force
 COPY main ./main
 COPY shared ./shared
 COPY assets ./assets
+# The bundler goes into a temporary folder. Without the lock file this is a package, which never looks for changed sources.
+RUN node main/cli/package/build.mjs engine && rm -r package-lock.json dist/engine-* && npm cache clean --force
 # The Helm chart and `kubectl exec` call it by name.
 RUN chmod +x main/cli/marsad.mjs && ln -s /opt/marsad/main/cli/marsad.mjs /usr/local/bin/marsad
 

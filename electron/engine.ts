@@ -1,9 +1,10 @@
-// Starts the engine's process and carries messages: the sources on the Node that comes with them, from a clone and in a package
+// Starts the engine's process and carries messages: its bundle on the Node that comes with it, from a clone and in a package
 // alike. When it ends unasked, the shell is told.
 
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import envPaths from 'env-paths';
+import { findEngine } from '../main/cli/package/find-engine.mjs';
 import { ENGINE_FLAGS, ENGINE_MEMORY } from '../main/kit/engine-memory.mjs';
 import type { FromEngine, ToEngine } from '../main/process/engine-messages.ts';
 
@@ -34,12 +35,12 @@ const OUTPUT_LIMIT_MS = 500;
 /** `folder`: of the engine, which has its sources, its packages and its Node; the clone itself, or the one in a package. */
 export function startEngine(folder: string): Engine {
   const node = join(folder, 'node_modules', 'node', 'bin', process.platform === 'win32' ? 'node.exe' : 'node');
-  const script = join(folder, 'main', 'process', 'engine-process.ts');
+  const { file, compileCache } = findEngine(folder, 'desktop', node);
   // Electron refuses `fork` while the `runAsNode` fuse is off, whatever program it would start.
-  const child = spawn(node, ['--no-warnings', ...ENGINE_FLAGS, script], {
+  const child = spawn(node, ['--no-warnings', ...ENGINE_FLAGS, file], {
     env: {
       ...ENGINE_MEMORY,
-      NODE_COMPILE_CACHE: join(envPaths('marsad', { suffix: '' }).cache, 'compiled'),
+      NODE_COMPILE_CACHE: compileCache ?? join(envPaths('marsad', { suffix: '' }).cache, 'compiled'),
       ...process.env,
     },
     // On Windows a child that inherits a stream gets a console window, in spite of `windowsHide`.

@@ -1,5 +1,5 @@
-// The engine of a package: the files the tests run, in the same folders, with the packages they use and a Node of its own. Only the
-// shop is bundled, so there is one copy of every package, and files that find others by their place find them. It needs nothing outside of it.
+// The engine of a package: the bundle that the tests run, the sources with the texts beside them, the packages they use and a Node of its
+// own. It needs nothing outside of it.
 
 import { execFile } from 'node:child_process';
 import { chmod, cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
@@ -32,6 +32,11 @@ export async function makeEngineFolder(folder: string): Promise<void> {
     throw new Error(`sharp has no binary for ${SYSTEM} here. Run npm ci on this system, with optional packages.`);
   await promisify(execFile)(process.execPath, [join(root, 'main/cli/package/build.mjs'), 'shop']);
   await rm(folder, { recursive: true, force: true });
+  await promisify(execFile)(process.execPath, [
+    join(root, 'main/cli/package/bundle.ts'),
+    root,
+    join(folder, 'dist', 'engine'),
+  ]);
   for (const source of [...SOURCES, join('dist', 'renderer'), join('dist', 'shop'), NODE])
     await copy(source, folder, (path) => /\.test\.ts$|^screenshot/.test(path));
   for (const path of packages) {

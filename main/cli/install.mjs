@@ -2,19 +2,10 @@
 // without development packages stays one.
 // Plain JavaScript for Node 20, because it runs before anything is installed. It must never change the lock file.
 
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmdirSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { hostname } from 'node:os';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runNpm } from './package/npm.mjs';
+import { releaseLock, tryLock } from './package/owners.mjs';
 
 /** Beside node_modules, which npm empties. */
 const LOCK = '.marsad-install';
@@ -22,7 +13,6 @@ const LOCK = '.marsad-install';
 export const PRUNED_MARK = '.marsad-pruned';
 const LONGEST_WAIT_MS = 15 * 60_000;
 const LOOK_EVERY_MS = 250;
-const OWNER = `${process.pid}@${hostname()}`;
 /** The oldest Node that runs TypeScript and takes the system's certificate authorities. */
 const OLDEST_NODE = [24, 5];
 
@@ -44,7 +34,7 @@ export function ensureInstalled(root, { forDevelopment = false, forProduction = 
     takeLock(lock);
     const found = look();
     const status = isComplete(found) ? 0 : install(root, found.isWithoutTools ? ['--omit=dev'] : []);
-    releaseLock(lock, OWNER);
+    releaseLock(lock);
     if (status !== 0) process.exit(status);
   }
 }
@@ -64,11 +54,9 @@ function install(root, choice) {
   return 4;
 }
 
-/** The lock is a folder with one file, which is named after its owner. It comes into place whole, so a lock always has an owner. */
 function takeLock(lock) {
-  const own = `${lock}-${process.pid}`;
   const untilMs = Date.now() + LONGEST_WAIT_MS;
-  for (let hasSaidSo = false; !tryLock(lock, own); hasSaidSo = true) {
+  for (let hasSaidSo = false; !tryInstallLock(lock); hasSaidSo = true) {
     if (!hasSaidSo) console.error('Another command is installing the packages. Waiting for it …');
     if (Date.now() > untilMs) {
       console.error(
@@ -80,58 +68,12 @@ function takeLock(lock) {
   }
 }
 
-function tryLock(lock, own) {
-  if (isHeld(lock)) return false;
+function tryInstallLock(lock) {
   try {
-    mkdirSync(own, { recursive: true });
-    writeFileSync(join(own, OWNER), '');
+    return tryLock(lock);
   } catch (error) {
     console.error(`The packages could not be installed: ${error.message}`);
     process.exit(4);
-  }
-  try {
-    renameSync(own, lock);
-    return true;
-  } catch {
-    rmSync(own, { recursive: true, force: true });
-    return false; // somebody else was faster
-  }
-}
-
-function isHeld(lock) {
-  const owners = ownersOf(lock);
-  if (owners.some(isAlive)) return true;
-  for (const owner of owners) releaseLock(lock, owner);
-  return false;
-}
-
-function ownersOf(lock) {
-  try {
-    return readdirSync(lock);
-  } catch {
-    return []; // there is none
-  }
-}
-
-/** Only an empty folder is removed, so never the lock of whoever came next. */
-function releaseLock(lock, owner) {
-  rmSync(join(lock, owner), { force: true });
-  try {
-    rmdirSync(lock);
-  } catch {
-    // Somebody has taken it over, or removed it.
-  }
-}
-
-/** Of another machine that shares this folder nothing is known. */
-function isAlive(owner) {
-  const [pid, ...host] = owner.split('@');
-  if (host.join('@') !== hostname()) return true;
-  try {
-    process.kill(Number(pid), 0);
-    return true;
-  } catch (error) {
-    return error.code === 'EPERM';
   }
 }
 
@@ -170,9 +112,14 @@ function packagesIn(lock) {
 export function nodeOf(root) {
   const packaged = join(root, 'node_modules', 'node', 'bin', process.platform === 'win32' ? 'node.exe' : 'node');
   if (existsSync(packaged)) return packaged;
+  return isNewEnough() ? process.execPath : null;
+}
+
+/** Whether the running Node can run the engine. */
+export function isNewEnough() {
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
   const [oldestMajor, oldestMinor] = OLDEST_NODE;
-  return major > oldestMajor || (major === oldestMajor && minor >= oldestMinor) ? process.execPath : null;
+  return major > oldestMajor || (major === oldestMajor && minor >= oldestMinor);
 }
 
 /**

@@ -28,7 +28,8 @@ before(async () => {
     }),
   );
   await run('npm', ['install', '--package-lock-only', '--offline', '--ignore-scripts'], { cwd: root });
-  for (const file of ['install.mjs', 'package/npm.mjs']) await cp(new URL(file, import.meta.url), join(root, file));
+  for (const file of ['install.mjs', 'package/npm.mjs', 'package/owners.mjs'])
+    await cp(new URL(file, import.meta.url), join(root, file));
 });
 
 after(() => rm(root, { recursive: true, force: true }));

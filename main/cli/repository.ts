@@ -29,7 +29,15 @@ export async function ensureRendererBuilt(printer: Printer): Promise<void> {
 }
 
 export async function ensureShellBuilt(printer: Printer): Promise<void> {
-  if (isNewer(join(REPOSITORY, 'dist', 'electron', 'preload.cjs'), ['electron', 'shared', 'main/kit', 'main/serve']))
+  if (
+    isNewer(join(REPOSITORY, 'dist', 'electron', 'preload.cjs'), [
+      'electron',
+      'shared',
+      'main/cli/package',
+      'main/kit',
+      'main/serve',
+    ])
+  )
     return;
   printer.note(t('shell'));
   await runNode(['electron/build.ts'], 'cli.build-failed.shell');

@@ -20,3 +20,22 @@ export const ENGINE_MEMORY = {
   MALLOC_MMAP_THRESHOLD_: '5000000',
   MALLOC_TRIM_THRESHOLD_: '12000000',
 };
+
+/** Commands that print a little and end. */
+const BRIEF = new Set(
+  `-V --version help complete completion about paths manual runbooks connections fleet lag slots cache key scan consumers slowlog
+  clients commandstats sentinels config-diff operations indexes elections pools collections users`.split(/\s+/),
+);
+
+/**
+ * Whether a command line can do without the settings above. They cost it a second start of Node, whose own compiled code does not fit
+ * other flags.
+ */
+export function isBrief(words) {
+  const [command = 'help', ...rest] = words;
+  if (words.includes('--help') || words.includes('-h')) return true;
+  // Its subcommands read and write backups.
+  if (command === 'backups')
+    return rest.every((word, index) => word.startsWith('-') || rest[index - 1] === '--profile');
+  return BRIEF.has(command) && !rest.includes('--watch');
+}

@@ -1,7 +1,7 @@
 // The lab as consoles see it: start or join it, ask how it is, switch its load, stop it. The servers belong to the
 // supervisor (lab-process.ts), never to a console.
 
-import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import type { LabState } from '../../shared/contract/app.ts';
 import type { Profile, Secrets } from '../../shared/model/profile.ts';
 import type { HostPaths } from '../kit/host.ts';
@@ -25,7 +25,11 @@ const MAX_TRIES = 3;
 const REDIS_PORTS = [7000, 7001, 7002, 7003, 7004, 7005];
 const MONGO_PORTS = [27_017, 27_018, 27_019];
 /** Making the sample data leaves much garbage; small generations keep the supervisor small. */
-const PROCESS = ['--max-semi-space-size=4', '--max-old-space-size=256', join(import.meta.dirname, 'lab-process.ts')];
+const PROCESS = [
+  '--max-semi-space-size=4',
+  '--max-old-space-size=256',
+  fileURLToPath(new URL('lab-process.ts', import.meta.url)),
+];
 
 export type LabStatus = LabState['lab'];
 type LabPaths = Pick<HostPaths, 'cache'>;

@@ -9,11 +9,11 @@ import { serversIn } from '../fixtures/servers.ts';
 import { fillOrders } from './backup/mongo-backup.ts';
 import type { BenchRow } from './bench.ts';
 import { measureInTurn, memoryRow, runTool, speedRow } from './measured.ts';
+import { MAIN } from '../fixtures/processes/engine-file.ts';
 
 const RUNS = 2;
 export const DOCUMENTS = 200_000 * Number(process.env['MARSAD_BENCH_SCALE'] ?? '1');
 const FIELDS = '_id,status,customer,total,at,items,note';
-const MAIN = join(import.meta.dirname, '../../main/cli/main.ts');
 
 /** A server with `bench.orders_0`, and the command line on it. */
 export async function startOrders(lifetime: Lifetime) {

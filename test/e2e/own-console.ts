@@ -9,6 +9,7 @@ import { fileURLToPath } from 'node:url';
 import type { Page } from 'playwright/test';
 import type { Profile } from '../../shared/model/profile.ts';
 import { runMarsad, STILL, type CommandResult, type Demo } from './demo.ts';
+import { MAIN } from '../fixtures/processes/engine-file.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -55,7 +56,7 @@ export async function withOwnConsole(
     const page = await context.newPage();
     const start = async (): Promise<void> => {
       // The engine itself, not what starts it: that one would be killed alone.
-      const command = [process.execPath, join('main', 'cli', 'main.ts'), 'serve', '--json'];
+      const command = [process.execPath, MAIN, 'serve', '--json'];
       const asUser = userId === undefined ? [] : ['unshare', '--user', `--map-user=${userId}`];
       const [program, ...args] = [...asUser, ...command];
       child = spawn(program!, args, {

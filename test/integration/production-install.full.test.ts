@@ -1,13 +1,14 @@
-// Marsad without its development packages, as `npm ci --omit=dev` and the container image have it: a copy of the clone that holds nothing
-// else, on the Node that calls it. Its server shows a certificate whose authority only the system knows.
+// Marsad without its development packages, on the Node that calls it: first as a clone after `npm ci --omit=dev`, which runs its sources,
+// then as npm's package and the container image have it. Its server shows a certificate whose authority only the system knows.
 
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';
-import { join, relative } from 'node:path';
+import { cp, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { dirname, join, relative } from 'node:path';
 import { createInterface } from 'node:readline';
 import { before, test } from 'node:test';
+import { promisify } from 'node:util';
 import { isUnused } from '../../main/cli/package/unused-files.mjs';
 import { createPrinter } from '../../main/terminal/printer.ts';
 import { ensureRendererBuilt, RENDERER_FOLDER, REPOSITORY } from '../../main/cli/repository.ts';
@@ -26,7 +27,8 @@ const servers = await testServers();
 const tls = await makeCertificates(await servers.newFolder('certificates'));
 const redis = await servers.redisNode({ password: PASSWORD, tls });
 /** Where `npm install --global` puts it, and where Node by itself runs no TypeScript. */
-const root = join(await servers.newFolder('installed'), 'node_modules', 'marsad');
+const installedRoot = join(await servers.newFolder('installed'), 'node_modules', 'marsad');
+let root = await servers.newFolder('clone');
 const own = await servers.newFolder('own');
 const environment: NodeJS.ProcessEnv = {
   ...process.env,
@@ -70,6 +72,15 @@ before(async () => {
   const address = `rediss://default@127.0.0.1:${redis.port}`;
   const added = await marsad('connections', 'add', 'Shop', address, '--backups', join(own, 'sets')).ended;
   assert.equal(added.code, 0, added.stderr);
+  await mkdir(dirname(installedRoot));
+  await rename(root, installedRoot);
+  root = installedRoot;
+  await promisify(execFile)(process.execPath, [
+    join(REPOSITORY, 'main/cli/package/bundle.ts'),
+    root,
+    join(root, 'dist/engine'),
+  ]);
+  await rm(join(root, 'package-lock.json'));
   await settings('schedules.json', {
     schedules: [
       {

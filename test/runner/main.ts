@@ -6,6 +6,7 @@ import { rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { stderr, stdout } from 'node:process';
+import { findEngine } from '../../main/cli/package/find-engine.mjs';
 import { ensureRendererBuilt } from '../../main/cli/repository.ts';
 import { createPrinter } from '../../main/terminal/printer.ts';
 import { readChoice } from './choice.ts';
@@ -102,6 +103,10 @@ const unit = has('unit') || has('check') ? files.filter((file) => !isIntegration
 const integration = has('integration') ? files.filter(isIntegration) : [];
 const checks = suite === 'quick' && has('check') && paths.length === 0;
 report.expect(unit.length + integration.length + (checks ? Object.keys(CHECKS).length : 0));
+
+// Without the bundle, commands would run from the sources, and nothing would test what users get.
+if (findEngine(process.cwd(), 'command', process.execPath).file.endsWith('.ts'))
+  fail('the run', 'the engine was not bundled', 'See above, or run `node main/cli/package/bundle.ts`.');
 
 // Downloads leave the processors idle, so what needs none runs beside them. A unit test that needs a server waits for its own.
 const needsServers = integration.length > 0 || has('e2e');

@@ -1,9 +1,11 @@
 // The one temporary folder in which a run starts and writes everything. Only downloaded programs and compiled code outlive it.
 
-import { existsSync, mkdtempSync, readdirSync, readFileSync, statfsSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { programsFolder } from '../../main/lab/programs/programs.ts';
+
+const MAX_CACHED_FILES = 50_000;
 
 /** Makes the folder, and points this process and its children at it. */
 export function enterScratch(): string {
@@ -18,10 +20,17 @@ export function enterScratch(): string {
     // Without credentials, the AWS SDK would ask the cloud's metadata address for some.
     AWS_EC2_METADATA_DISABLED: 'true',
     // Hundreds of processes load the same sources; only the first compiles them.
-    NODE_COMPILE_CACHE: resolve('node_modules/.cache/marsad-test'),
+    NODE_COMPILE_CACHE: boundedCache(resolve('node_modules/.cache/marsad-test')),
     FORCE_COLOR: '0',
   });
   return scratch;
+}
+
+/** Each build of the engine adds its files to the cache, and Node removes none. */
+function boundedCache(folder: string): string {
+  if (existsSync(folder) && readdirSync(folder, { recursive: true }).length > MAX_CACHED_FILES)
+    rmSync(folder, { recursive: true, force: true });
+  return folder;
 }
 
 /** Hundreds of servers start and sync their files: in memory that takes an eighth less. Null where there is no such room. */

@@ -2,9 +2,9 @@
 // edit. What is learnt later (verified, proven) is in verification.json beside it.
 
 import { z } from 'zod';
+import packageInfo from '../../../package.json' with { type: 'json' };
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { createRequire } from 'node:module';
 import { isMoment } from '../../../shared/backups/moment.ts';
 import { readPlain } from '../../kit/files/plain-file.ts';
 import { ActivityInSet } from '../activity/activity-schema.ts';
@@ -392,4 +392,4 @@ export function checksumOf(manifest: object): string {
 }
 
 /** Every manifest names it. */
-export const TOOL_VERSION = (createRequire(import.meta.url)('../../../package.json') as { version: string }).version;
+export const TOOL_VERSION = packageInfo.version;

@@ -13,11 +13,11 @@ const root = fileURLToPath(new URL('../../..', import.meta.url));
 const VITE = join('node_modules', 'vite', 'bin', 'vite.js');
 const vite = (config) => [VITE, 'build', '--config', config, '--logLevel', 'warn'];
 
-/** Each part's folder in dist/, and the arguments of the Node that builds it. */
+/** Each part's folder in dist/, and the arguments of the Node that builds it. The engine is built in place, wherever the tools are. */
 const PARTS = {
   screens: { folder: 'renderer', args: vite('renderer/vite.config.ts') },
   shop: { folder: 'shop', args: vite('main/school/shop/vite.config.mjs') },
-  engine: { folder: 'engine', args: ['--disable-warning=ExperimentalWarning', 'main/cli/package/write-stripped.mjs'] },
+  engine: { args: ['main/cli/package/bundle.ts', root, join(root, 'dist', 'engine')] },
 };
 export const PARTS_OF_PACKAGE = Object.keys(PARTS);
 
@@ -45,7 +45,7 @@ export function build(parts) {
   try {
     installBuildTools(copy);
     buildIn(copy, parts);
-    for (const { folder } of parts.map((part) => PARTS[part])) {
+    for (const folder of parts.flatMap((part) => PARTS[part].folder ?? [])) {
       rmSync(join(root, 'dist', folder), { recursive: true, force: true });
       cpSync(join(copy, 'dist', folder), join(root, 'dist', folder), { recursive: true });
     }

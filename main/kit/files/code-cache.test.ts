@@ -16,7 +16,8 @@ test('a value is computed again after a change of the code or its inputs, and wh
   });
   for (const folder of ['main/kit', 'shared', 'assets/runbooks']) mkdirSync(join(root, folder), { recursive: true });
   const module = join(root, 'main/kit/files/code-cache.ts');
-  cpSync(join(import.meta.dirname, 'code-cache.ts'), module);
+  for (const file of ['code-cache.ts', 'source-stamp.mjs'])
+    cpSync(join(import.meta.dirname, file), join(module, '..', file));
   symlinkSync(join(import.meta.dirname, '../platform'), join(root, 'main/kit/platform'), 'junction');
   for (const file of ['package.json', 'package-lock.json']) writeFileSync(join(root, file), '{"type":"module"}');
   process.env['NODE_COMPILE_CACHE'] = join(root, 'cache');

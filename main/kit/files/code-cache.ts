@@ -3,15 +3,17 @@
 // there is none, or it cannot be written, the value is computed every time.
 
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { mkdir, readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import packageInfo from '../../../package.json' with { type: 'json' };
+import { stampOfFiles, stampOfSources } from './source-stamp.mjs';
 
 const ROOT = join(import.meta.dirname, '..', '..', '..');
-const SOURCE_FOLDERS = ['main', 'shared', 'assets/runbooks'];
 /** Several installations and several settings folders may share one cache. */
 const MAX_ENTRIES = 24;
+
+/** The running file of the bundle, which is replaced as a whole. main/cli/package/bundle.ts defines it. */
+declare const BUNDLE_FILE: string | undefined;
 
 let codeStamp: string | undefined;
 
@@ -23,7 +25,7 @@ export async function cachedForCode<Value>(
 ): Promise<Value> {
   const compileCache = process.env['NODE_COMPILE_CACHE'];
   if (!compileCache) return compute();
-  codeStamp ??= stampOfCode();
+  codeStamp ??= typeof BUNDLE_FILE === 'string' ? stampOfFiles([BUNDLE_FILE]) : stampOfSources(ROOT);
   const folder = join(compileCache, 'marsad');
   const key = createHash('sha256').update(JSON.stringify([codeStamp, inputs]));
   const path = join(folder, `${name}-${key.digest('hex').slice(0, 32)}.json`);
@@ -34,24 +36,6 @@ export async function cachedForCode<Value>(
     await store(folder, path, JSON.stringify(value)).catch(() => undefined); // a full or read-only disk only costs time
     return value;
   }
-}
-
-/** In a clone any source file may change. A package is replaced as a whole, so one of its files stands for all. */
-function stampOfCode(): string {
-  const isClone = existsSync(join(ROOT, 'package-lock.json'));
-  const files = isClone ? SOURCE_FOLDERS.flatMap((folder) => filesIn(join(ROOT, folder))) : [];
-  const stamps = [import.meta.filename, ...files].map((file) => {
-    const { size, mtimeMs, ctimeMs } = statSync(file, { throwIfNoEntry: false }) ?? {};
-    return `${size} ${mtimeMs} ${ctimeMs}`;
-  });
-  return createHash('sha256').update(`${packageInfo.version} ${stamps.join()}`).digest('hex');
-}
-
-function filesIn(folder: string): readonly string[] {
-  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
-    if (entry.isDirectory()) return filesIn(`${folder}/${entry.name}`);
-    return entry.name.endsWith('.test.ts') ? [] : `${folder}/${entry.name}`;
-  });
 }
 
 /** Writes the entry whole, and removes the oldest ones. */

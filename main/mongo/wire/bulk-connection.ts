@@ -38,11 +38,11 @@ interface DriverSequence {
   push(document: Document, bytes: Uint8Array): number;
 }
 
-const load = createRequire(import.meta.url);
-const { Connection } = load('mongodb/lib/cmap/connection.js') as {
+const require = createRequire(import.meta.url);
+const { Connection } = require('mongodb/lib/cmap/connection.js') as {
   Connection: new (...parameters: unknown[]) => DriverConnection;
 };
-const { DocumentSequence } = load('mongodb/lib/cmap/commands.js') as {
+const { DocumentSequence } = require('mongodb/lib/cmap/commands.js') as {
   DocumentSequence: new (field: string) => DriverSequence;
 };
 

@@ -1,7 +1,7 @@
 // The class lab as a console sees it. The servers belong to the supervisor. While none runs, this only looks for one once a second: it loads no
 // driver and starts nothing by itself.
 
-import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { Secrets } from '../../../shared/model/profile.ts';
 import { NO_CLASS_LAB } from '../../../shared/model/school/class-lab.ts';
@@ -22,7 +22,7 @@ import { classLabFolder, runningFolder } from './class-folder.ts';
 import type { Parts } from './parts.ts';
 import { listSnapshots, removeSnapshot, requireSnapshot } from './snapshots/snapshot-store.ts';
 
-const PROCESS = join(import.meta.dirname, 'class-process.ts');
+const PROCESS = fileURLToPath(new URL('class-process.ts', import.meta.url));
 const LOOK_EVERY_MS = 1000;
 const LOOK_MS = 10_000;
 

@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { findEngine } from '../../../main/cli/package/find-engine.mjs';
 import { ENGINE_FLAGS, ENGINE_MEMORY } from '../../../main/kit/engine-memory.mjs';
 import type { FromEngine, ToEngine } from '../../../main/process/engine-messages.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
@@ -72,7 +73,7 @@ async function withBoard<Result>(
   { folder, environment, profile: { id: profileId } }: Scene,
   work: (engine: ChildProcess) => Promise<Result>,
 ): Promise<Result> {
-  const engine = fork(join(CLONE, 'main', 'process', 'engine-process.ts'), {
+  const engine = fork(findEngine(CLONE, 'desktop', process.execPath).file, {
     execArgv: ['--no-warnings', ...ENGINE_FLAGS],
     env: { ...ENGINE_MEMORY, ...environment, NODE_COMPILE_CACHE: join(folder, 'cache', 'marsad', 'compiled') },
   });

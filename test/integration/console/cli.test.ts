@@ -10,6 +10,7 @@ import { promisify } from 'node:util';
 import { commandLine, environmentOf } from '../../fixtures/processes/command-line.ts';
 import { commandRunner } from '../../fixtures/processes/command-runner.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
+import { MAIN } from '../../fixtures/processes/engine-file.ts';
 
 const { folder, marsad, json } = await commandLine();
 const keysOf = (value: object): string => Object.keys(value).join(' ');
@@ -83,8 +84,7 @@ describe('wrong input ends with 2, says what and writes nothing to stdout', () =
     const lines = ['--help | true', 'runbooks | true', 'fleet --profile nope | true', 'run own.pauses | head -n 1'].map(
       (line) => `"$0" "$1" ${line.replace('|', '2>&1 |')} >&2; echo \${PIPESTATUS[0]}`,
     );
-    const main = join(import.meta.dirname, '../../../main/cli/main.ts');
-    const { stdout } = await promisify(execFile)('bash', ['-c', lines.join('\n'), process.execPath, main], {
+    const { stdout } = await promisify(execFile)('bash', ['-c', lines.join('\n'), process.execPath, MAIN], {
       env: environmentOf(folder, join(folder, 'lab')),
     });
     assert.equal(stdout, '0\n0\n2\n0\n');
@@ -134,9 +134,8 @@ describe('reading', () => {
   });
 
   it('fleet --watch writes a line for each reading, and ends with its reader', async () => {
-    const main = join(import.meta.dirname, '../../../main/cli/main.ts');
     const line = '"$0" "$1" fleet --watch --json | head -n 2; exit ${PIPESTATUS[0]}';
-    const { stdout } = await promisify(execFile)('bash', ['-c', line, process.execPath, main], {
+    const { stdout } = await promisify(execFile)('bash', ['-c', line, process.execPath, MAIN], {
       env: environmentOf(folder, join(folder, 'lab')),
     });
     const [first, second] = stdout
@@ -269,7 +268,7 @@ describe('what goes on until it is interrupted', () => {
   it('logs --follow: it ends when nobody reads any more, or the terminal is gone', async () => {
     const env = environmentOf(folder, join(folder, 'lab'));
     const follow = async (leave: (child: ChildProcess) => void): Promise<void> => {
-      const args = [join(import.meta.dirname, '../../../main/cli/main.ts'), 'logs', '--follow', '--all'];
+      const args = [MAIN, 'logs', '--follow', '--all'];
       const child = spawn(process.execPath, args, { env, stdio: ['ignore', 'pipe', 'ignore'] });
       const ended = once(child, 'exit');
       await once(child.stdout, 'data');
@@ -280,7 +279,7 @@ describe('what goes on until it is interrupted', () => {
   });
 
   it('logs --file -: what another program writes is told as it comes', async () => {
-    const args = [join(import.meta.dirname, '../../../main/cli/main.ts'), 'logs', '--file', '-'];
+    const args = [MAIN, 'logs', '--file', '-'];
     const child = spawn(process.execPath, args, { env: environmentOf(folder, folder), stdio: 'pipe' });
     const ended = once(child, 'exit');
     child.stdin.write('12:M 20 Dec 2026 03:12:01.500 # Cluster state changed: fail\n');

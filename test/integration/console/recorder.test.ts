@@ -15,6 +15,7 @@ import { startConsole, type TestConsole } from '../../fixtures/console.ts';
 import { clockAhead } from '../../fixtures/clocks/clock-ahead.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
+import { MAIN } from '../../fixtures/processes/engine-file.ts';
 
 const servers = await testServers();
 const HOUR_MS = 3_600_000;
@@ -119,7 +120,7 @@ test('a recorder that is killed with -9 loses no more than its last batch @full'
     join(folder, 'marsad', 'profiles.json'),
     JSON.stringify({ version: 1, profiles: [{ ...profile, redis: { seeds: cluster.seeds } }] }),
   );
-  const child = spawn(process.execPath, [join(import.meta.dirname, '../../../main/cli/main.ts'), 'serve', '--json'], {
+  const child = spawn(process.execPath, [MAIN, 'serve', '--json'], {
     env: { ...process.env, XDG_CONFIG_HOME: folder, XDG_DATA_HOME: folder, XDG_CACHE_HOME: folder },
     stdio: 'ignore',
   });

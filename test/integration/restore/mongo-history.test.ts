@@ -26,6 +26,7 @@ import {
 } from '../backup-bench.ts';
 import { compareMoments } from '../../../shared/backups/moment.ts';
 import { tidy } from '../../prove/histories/drawn-events.ts';
+import { MAIN } from '../../fixtures/processes/engine-file.ts';
 
 const servers = await testServers();
 const { lifetime } = servers;
@@ -194,11 +195,10 @@ test('with nothing but the store, its own guide leads to the last saved write @f
   await slice(lost);
 
   const home = await servers.newFolder('home');
-  const main = join(import.meta.dirname, '../../../main/cli/main.ts');
   const follow = async (line: string): Promise<string> => {
     const words = line.match(/(?:[^\s']+|'[^']*')+/g)!.map((word) => word.replaceAll("'", ''));
     const env = environmentOf(home, join(home, 'lab'));
-    return (await promisify(execFile)(process.execPath, [main, ...words], { env })).stdout;
+    return (await promisify(execFile)(process.execPath, [MAIN, ...words], { env })).stdout;
   };
   const commandsIn = (text: string): string[] => [...text.matchAll(/\bmarsad (.+)/g)].map(([, line]) => line!);
   const [add, list] = commandsIn(await readFile(join(lost.storeFolder, GUIDE_FILE), 'utf8'));

@@ -17,8 +17,8 @@ import type { Schedule, ScheduleOutcome } from '../../../shared/model/schedule.t
 import { clockAhead } from '../../fixtures/clocks/clock-ahead.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
+import { MAIN } from '../../fixtures/processes/engine-file.ts';
 
-const MAIN = join(import.meta.dirname, '../../../main/cli/main.ts');
 const MINUTE_MS = 60_000;
 const servers = await testServers();
 const redis = await servers.redisNode();

@@ -16,6 +16,7 @@ import { findTestServer, type ServerVersion } from '../../fixtures/test-servers.
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { openStore, type StoreKind } from './stores.ts';
 import type { RedisClient } from './writes.ts';
+import { MAIN } from '../../fixtures/processes/engine-file.ts';
 
 export interface Setup {
   readonly shape: 'cluster' | 'sentinel' | 'single';
@@ -34,7 +35,6 @@ export interface Node {
 
 export type Site = Awaited<ReturnType<typeof openSite>>;
 
-const MAIN = join(import.meta.dirname, '../../../main/cli/main.ts');
 const NODE_TIMEOUT_MS = 5000;
 /** No write is sent twice, so that each has one time. */
 const ONCE = { autoResendUnfulfilledCommands: false, commandTimeout: 5000 };

@@ -17,10 +17,9 @@ import { environmentOf } from '../../fixtures/processes/command-line.ts';
 import { serversIn } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import type { Prove } from '../proof.ts';
+import { MAIN } from '../../fixtures/processes/engine-file.ts';
 
 type Row = readonly [what: string, seen: string, holds: boolean];
-
-const MAIN = join(import.meta.dirname, '../../../main/cli/main.ts');
 
 async function vitals(lifetime: Lifetime): Promise<readonly Row[]> {
   const { url, asked } = await startOrigin(lifetime);

@@ -24,8 +24,8 @@ import { environmentOf } from '../../fixtures/processes/command-line.ts';
 import { runMarsad } from '../../fixtures/processes/command-runner.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import type { Prove } from '../proof.ts';
+import { MAIN } from '../../fixtures/processes/engine-file.ts';
 
-const MAIN = join(import.meta.dirname, '../../../main/cli/main.ts');
 const PACKAGE = 'lomiri-wallpapers-16.04';
 const INSIDE = 'usr/share/backgrounds';
 const KILLS = 3;

@@ -11,8 +11,7 @@ import { keyIdOf } from '../../../main/backup/keys/recovery-text.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import type { Canaries } from './canaries.ts';
 import type { SecretsWorld } from './world.ts';
-
-const MAIN = join(import.meta.dirname, '../../../main/cli/main.ts');
+import { MAIN } from '../../fixtures/processes/engine-file.ts';
 
 export interface Heard {
   /** Lines the command line wrote. */

@@ -8,7 +8,8 @@ import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Lifetime } from '../../../shared/lifetime.ts';
-import { REPOSITORY, underRules, type Imitated } from '../../fixtures/systems/under-rules.ts';
+import { underRules, type Imitated } from '../../fixtures/systems/under-rules.ts';
+import { MAIN } from '../../fixtures/processes/engine-file.ts';
 
 /** The user's folder. Its first letter is one that macOS decomposes. */
 export const HOME_NAME = 'أمينة قواعد البيانات';
@@ -97,7 +98,7 @@ export async function deskUnderRules(lifetime: Lifetime, system: Imitated): Prom
     toDesk: (path) => path,
     fromDesk: (path) => path,
     marsad: (args) =>
-      start(lifetime, [process.execPath, join(REPOSITORY, 'main', 'cli', 'main.ts'), ...args], {
+      start(lifetime, [process.execPath, MAIN, ...args], {
         cwd: home,
         env: { ...env, ...places[started++ % places.length] },
         outputFolder: root,

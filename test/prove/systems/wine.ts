@@ -68,6 +68,11 @@ async function requireWine(env: NodeJS.ProcessEnv): Promise<void> {
 async function install(program: string): Promise<string> {
   for (const part of ['main', 'shared', 'assets', 'dist/renderer', 'package.json'])
     await cp(join(REPOSITORY, part), join(program, part), { recursive: true });
+  await run(process.execPath, [
+    join(REPOSITORY, 'main/cli/package/bundle.ts'),
+    REPOSITORY,
+    join(program, 'dist/engine'),
+  ]);
   const node = join(program, 'node_modules', 'node', 'bin', 'node.exe');
   await cp(await windowsNode(), node);
   for (const name of await readdir(join(REPOSITORY, 'node_modules'))) {

@@ -11,10 +11,10 @@ import { shellLine } from '../../../main/kit/process/shell-words.ts';
 import { fetchCondaPackage, findCondaClient } from '../../../main/lab/programs/conda-forge.ts';
 import { programsFolder } from '../../../main/lab/programs/programs.ts';
 import { NAMESPACE, type Manifest, type Rig } from '../kubernetes/rig.ts';
+import { MAIN } from '../../fixtures/processes/engine-file.ts';
 
 const HELM = { name: 'kubernetes-helm', version: '4.2.0' };
 const CHART = fileURLToPath(new URL('../../../helm/marsad', import.meta.url));
-const MAIN = fileURLToPath(new URL('../../../main/cli/main.ts', import.meta.url));
 
 export const RELEASE = 'marsad';
 export const CORE = `/api/v1/namespaces/${NAMESPACE}`;

@@ -1,0 +1,99 @@
+// Bundles the engine: `node bundle.ts CLONE [COPY]` makes the clone's current build, and a copy of it for a package. Each `import()` stays
+// a file that is loaded on demand. A build appears in one step and never changes, because running engines load from it.
+
+import { cpSync, existsSync, mkdirSync, readdirSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { build } from 'rolldown';
+import packageInfo from '../../../package.json' with { type: 'json' };
+import { keepOthersOut } from '../../kit/process/exit-guard.ts';
+import { groupByStages } from './bundle-groups.ts';
+import { holdBuild, ownPlaces } from './bundle-plugins.ts';
+import { buildFolderOf, HOLDERS, PROGRAMS } from './find-engine.mjs';
+import { isHeld } from './owners.mjs';
+
+/**
+ * The dependencies that daily commands load, and those that share classes with them. The others stay in node_modules: they are rarely
+ * loaded, and several read files beside their own.
+ */
+const BUNDLED = new Set([
+  '@mongodb-js/shell-bson-parser',
+  'commander',
+  'croner',
+  'cronstrue',
+  'env-paths',
+  'ioredis',
+  'mongodb',
+  'mongodb-connection-string-url',
+  'proper-lockfile',
+  'write-file-atomic',
+  'yaml',
+  'zod',
+]);
+/** The drivers load these where somebody has installed them. */
+const OPTIONAL = [
+  '@mongodb-js/zstd',
+  'gcp-metadata',
+  'kerberos',
+  'mongodb-client-encryption',
+  'snappy',
+  'supports-color',
+];
+const EXTERNAL = [...Object.keys(packageInfo.dependencies).filter((name) => !BUNDLED.has(name)), ...OPTIONAL];
+/** The build before the current one stays, too: a command may have just chosen it. */
+const KEPT_BUILDS = 2;
+
+async function bundle(root: string, folder: string): Promise<void> {
+  const work = `${folder}.${process.pid}`;
+  try {
+    await build({
+      cwd: root,
+      input: Object.values(PROGRAMS),
+      platform: 'node',
+      tsconfig: false,
+      external: EXTERNAL.map((name) => new RegExp(`^${name}(?:/|$)`)),
+      plugins: [ownPlaces(root), holdBuild(root)],
+      transform: { define: { BUNDLE_FILE: 'import.meta.filename' } },
+      checks: { pluginTimings: false, ineffectiveDynamicImport: false },
+      preserveEntrySignatures: false,
+      output: {
+        dir: work,
+        // V8 keeps the text of every loaded file, with two bytes a character if a single one needs them.
+        charset: 'ascii',
+        comments: false,
+        codeSplitting: { includeDependenciesRecursively: false, groups: [{ name: groupByStages(root) }] },
+      },
+    });
+    mkdirSync(join(work, HOLDERS));
+    renameSync(work, folder);
+  } catch (error) {
+    if (!existsSync(folder)) throw error; // else somebody was faster
+  } finally {
+    rmSync(work, { recursive: true, force: true });
+  }
+}
+
+function removeOldBuilds(current: string): void {
+  const madeMs = (folder: string): number => statSync(folder, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  const others = readdirSync(dirname(current))
+    .filter((name) => name.startsWith('engine-') && !name.startsWith(basename(current)))
+    .map((name) => join(dirname(current), name))
+    .sort((a, b) => madeMs(b) - madeMs(a));
+  for (const folder of others.slice(KEPT_BUILDS - 1))
+    if (!isHeld(join(folder, HOLDERS))) rmSync(folder, { recursive: true, force: true });
+}
+
+const [clone = '.', copy] = process.argv.slice(2);
+try {
+  keepOthersOut();
+  const root = realpathSync(clone);
+  const folder = buildFolderOf(root);
+  if (!existsSync(folder)) await bundle(root, folder);
+  if (copy !== undefined) {
+    rmSync(copy, { recursive: true, force: true });
+    cpSync(folder, copy, { recursive: true, filter: (path) => path === folder || path.endsWith('.js') });
+  }
+  removeOldBuilds(folder);
+} catch (error) {
+  console.error(error instanceof Error ? error.message : error);
+  process.exitCode = 4;
+}
