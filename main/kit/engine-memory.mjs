@@ -22,10 +22,12 @@ export const ENGINE_MEMORY = {
 };
 
 /** Commands that print a little and end. */
-const BRIEF = new Set(
-  `-V --version help complete completion about paths manual runbooks connections fleet lag slots cache key scan consumers slowlog
-  clients commandstats sentinels config-diff operations indexes elections pools collections users`.split(/\s+/),
-);
+// prettier-ignore
+const BRIEF = new Set([
+  '-V', '--version', 'help', 'complete', 'completion', 'about', 'paths', 'manual', 'runbooks', 'connections',
+  'fleet', 'lag', 'slots', 'cache', 'key', 'scan', 'consumers', 'slowlog', 'clients', 'commandstats', 'sentinels', 'config-diff',
+  'operations', 'indexes', 'elections', 'pools', 'collections', 'users',
+]);
 
 /**
  * Whether a command line can do without the settings above. They cost it a second start of Node, whose own compiled code does not fit

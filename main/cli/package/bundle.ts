@@ -47,14 +47,22 @@ async function bundle(root: string, folder: string): Promise<void> {
   try {
     await build({
       cwd: root,
-      input: Object.values(PROGRAMS),
+      // Through program.ts, tests run many commands in one process.
+      input: [...Object.values(PROGRAMS), 'main/cli/program.ts'],
       platform: 'node',
       tsconfig: false,
       external: EXTERNAL.map((name) => new RegExp(`^${name}(?:/|$)`)),
       plugins: [ownPlaces(root), holdBuild(root)],
-      transform: { define: { BUNDLE_FILE: 'import.meta.filename' } },
+      // The bundled CommonJS packages use their place only to name temporary files and to shorten stacks.
+      transform: {
+        define: {
+          BUNDLE_FILE: 'import.meta.filename',
+          __filename: 'import.meta.filename',
+          __dirname: 'import.meta.dirname',
+        },
+      },
       checks: { pluginTimings: false, ineffectiveDynamicImport: false },
-      preserveEntrySignatures: false,
+      preserveEntrySignatures: 'allow-extension',
       output: {
         dir: work,
         // V8 keeps the text of every loaded file, with two bytes a character if a single one needs them.
