@@ -37,10 +37,8 @@ export function ownPlaces(root: string): Plugin {
 
 /** Each process holds the build that it runs from, because it may outlive the command that started it, as a lab does. */
 export function holdBuild(root: string): Plugin {
-  const prelude = `import { existsSync as hasHolders } from 'node:fs';
-    import { hold as holdBuild } from ${JSON.stringify(join(root, 'main/cli/package/owners.mjs'))};
-    const holders = import.meta.dirname + '/${HOLDERS}';
-    if (hasHolders(holders)) holdBuild(holders);`;
+  const prelude = `import { hold as holdBuild } from ${JSON.stringify(join(root, 'main/cli/package/owners.mjs'))};
+    holdBuild(import.meta.dirname + '/${HOLDERS}');`;
   return {
     name: 'hold-build',
     transform: {

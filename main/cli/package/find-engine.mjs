@@ -32,10 +32,10 @@ function heldBuild(root, node) {
   try {
     const folder = buildFolderOf(root);
     if (!existsSync(folder)) build(root, node);
-    hold(join(folder, HOLDERS));
-    return folder;
+    // A build that cannot be held might be removed under this process by the clone's owner.
+    return hold(join(folder, HOLDERS)) ? folder : null;
   } catch {
-    return null; // There is no build, or the clone is read-only, so that its owner might remove the build under this process.
+    return null; // the clone is read-only
   }
 }
 

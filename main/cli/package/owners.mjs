@@ -8,12 +8,17 @@ import { join } from 'node:path';
 const OWNER = `${process.pid}@${hostname()}`;
 
 /**
- * Makes this process one of the holders, until it ends. Throws where the folder is missing or cannot be written.
+ * Makes this process one of the holders, until it ends. False where the folder is missing or cannot be written.
  * @param {string} folder
  */
 export function hold(folder) {
-  writeFileSync(join(folder, OWNER), '');
+  try {
+    writeFileSync(join(folder, OWNER), '');
+  } catch {
+    return false;
+  }
   process.once('exit', () => rmSync(join(folder, OWNER), { force: true }));
+  return true;
 }
 
 /** @param {string} folder */
