@@ -61,7 +61,6 @@ export async function bench(): Promise<readonly BenchRow[]> {
         peer: { name: 'copy-and-delete loop', value: DOCUMENTS / median(peer) },
         unit: 'documents/ms',
         bar: '≥ 1×',
-        holds: median(ours) <= median(peer),
         note: `${DOCUMENTS} documents of 400 bytes, each read back and compared; ${RUNS} runs each`,
       },
       {
@@ -70,7 +69,6 @@ export async function bench(): Promise<readonly BenchRow[]> {
         peer: null,
         unit: 'ms',
         bar: `≤ ${MAX_LAG_MS} ms`,
-        holds: Math.max(...worst) <= MAX_LAG_MS,
       },
     ];
   } finally {

@@ -1,5 +1,7 @@
 // What a benchmark is: measured in one run, peer and product in turn, so that a noisy machine is noisy for both.
 
+import assert from 'node:assert/strict';
+
 export interface BenchRow {
   readonly name: string;
   /** The product's figure, median of `runs`. */
@@ -7,10 +9,13 @@ export interface BenchRow {
   /** The peer's, measured in the same run; null where the bar is absolute. */
   readonly peer: { readonly name: string; readonly value: number } | null;
   readonly unit: string;
-  /** How the figure compares with its bar, in words: `≤ 2 ms`, `≥ 0.9×`. */
+  /** The verdict is read from it: `≤ 2 ms` in the row's unit, `≥ 0.9×` of the peer, or `≤ 100 ms more` than the peer. */
   readonly bar: string;
-  /** Null: it was not measured, and the note says why. */
-  readonly holds: boolean | null;
+  /**
+   * The verdict on what the bar asks in other words, such as `no gap`. It cannot make a missed figure hold. Null: it was not measured, and the
+   * note says why.
+   */
+  readonly holds?: boolean | null;
   /** What else is worth knowing: spread, sizes, versions. */
   readonly note?: string;
 }
@@ -48,7 +53,20 @@ export async function timed(action: () => Promise<unknown>): Promise<number> {
   return performance.now() - startMs;
 }
 
-export function formatRow({ name, ours, peer, unit, bar, holds, note }: BenchRow): string[] {
+/** Null: it was not measured. */
+function verdictOf({ name, ours, peer, unit, bar, holds }: BenchRow): boolean | null {
+  const [, sign, digits, measure = ''] = /^([<≤≥]) ([\d.]+) ?([^,]*)/.exec(bar) ?? [];
+  const theirs = peer?.value ?? Number.NaN;
+  const figure = { [unit]: ours, '×': ours / theirs, [`${unit} more`]: ours - theirs }[measure];
+  if (holds === null || Number.isNaN(figure)) return null;
+  if (figure === undefined) return holds ?? assert.fail(`The bar of "${name}" cannot be read: ${bar}`);
+  const limit = Number(digits);
+  return holds !== false && (sign === '<' ? figure < limit : sign === '≤' ? figure <= limit : figure >= limit);
+}
+
+export function formatRow(row: BenchRow): string[] {
+  const { name, ours, peer, unit, bar, note } = row;
+  const holds = verdictOf(row);
   const number = (value: number): string =>
     Number.isNaN(value) ? '–' : Math.abs(value) >= 100 ? value.toFixed(0) : value.toPrecision(3);
   return [

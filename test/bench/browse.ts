@@ -127,7 +127,6 @@ async function bystanderRow(what: string, uri: string, browse: () => Promise<unk
     peer: { name: 'idle', value },
     unit: 'ms',
     bar: `< ${MAX_RISE}×`,
-    holds: ours < MAX_RISE * value,
     note: conditions(),
   };
 }
@@ -159,7 +158,6 @@ async function firstPageRow(
     peer: null,
     unit: 'ms',
     bar: `≤ ${FIRST_PAGE_MS} ms`,
-    holds: ours <= FIRST_PAGE_MS,
     note,
   };
 }

@@ -66,8 +66,7 @@ export async function bench(): Promise<readonly BenchRow[]> {
         ours: median(ours),
         peer: { name: 'CLUSTER FAILOVER, until a client writes', value: median(bare) },
         unit: 'ms',
-        bar: '≤ 100 ms more',
-        holds: added <= MAY_ADD_MS,
+        bar: `≤ ${MAY_ADD_MS} ms more`,
         note: `adds ${added.toFixed(0)} ms; write gap seen by the probe ${gaps.length > 0 ? `${median(gaps).toFixed(0)} ms` : 'not measured'}`,
       },
     ];

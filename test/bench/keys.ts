@@ -64,7 +64,6 @@ export async function bench(): Promise<readonly BenchRow[]> {
         peer: { name: tool, value: theirs! },
         unit: 'keys/s',
         bar: `≥ ${least}×`,
-        holds: ours! >= least * theirs!,
         note: `${KEYS} keys on 3 nodes, ${TURNS} runs each; ours also tells families, memory and expiry`,
       };
     };

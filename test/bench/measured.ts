@@ -153,14 +153,12 @@ export function speedRow({
   readonly least: number;
 }): BenchRow {
   const speed = (all: readonly Measured[]): number => bytes / 1e6 / (median(all.map(({ ms }) => ms)) / 1000);
-  const ratio = peer === undefined ? null : speed(ours) / speed(peer);
   return {
     name,
     ours: speed(ours),
     peer: peer === undefined ? null : { name: tool, value: speed(peer) },
     unit: 'MB/s',
     bar: `≥ ${least}×`,
-    holds: ratio === null ? null : ratio >= least,
     note: [
       `${(bytes / 1e6).toFixed(0)} MB, ${ours.length} runs each`,
       `processor ${cost(ours)}${peer === undefined ? '' : ` against ${cost(peer)}`}`,
@@ -176,7 +174,7 @@ export const MAX_MEMORY_MB = 300;
 export function memoryRow(name: string, runs: readonly Measured[]): BenchRow {
   const most = Math.max(...runs.map(({ peakBytes }) => peakBytes ?? Number.NaN)) / 1e6;
   const bar = `≤ ${MAX_MEMORY_MB} MB`;
-  return { name, ours: most, peer: null, unit: 'MB', bar, holds: most <= MAX_MEMORY_MB, note: 'the whole engine' };
+  return { name, ours: most, peer: null, unit: 'MB', bar, note: 'the whole engine' };
 }
 
 function cost(all: readonly Measured[]): string {

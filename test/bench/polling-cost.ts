@@ -72,8 +72,8 @@ function row(server: string, micros: readonly number[], seconds: number): BenchR
     ours: highest,
     peer: null,
     unit: '% of a core',
-    bar: '≤ 0.1 %',
-    holds: isMeasured ? highest <= LIMIT_PERCENT : null,
+    bar: `≤ ${LIMIT_PERCENT} % of a core`,
+    ...(!isMeasured && { holds: null }),
     note: isMeasured
       ? `${seconds} s recorded; all: ${percents.map((each) => each.toFixed(3)).join(' ')}`
       : 'needs Linux',

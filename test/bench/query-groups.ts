@@ -46,7 +46,6 @@ export async function bench(): Promise<readonly BenchRow[]> {
       peer: null,
       unit: 'MB',
       bar: `≤ ${MAX_BYTES / 1024 / 1024} MB`,
-      holds: most <= MAX_BYTES,
       note: `${SHAPES} shapes, ${(ENTRIES / tookMs).toFixed(0)} queries/ms, ${found.groups.length} shapes kept`,
     },
   ];

@@ -71,8 +71,7 @@ export async function bench(): Promise<readonly BenchRow[]> {
         ours: mostBytes / 1e6,
         peer: null,
         unit: 'MB',
-        bar: '≤ 1,074 MB',
-        holds: mostBytes <= MAX_BYTES,
+        bar: `≤ ${(MAX_BYTES / 1e6).toFixed(1)} MB`,
         note: `${grown.toFixed(0)} MB of memory more after twenty charts`,
       },
       {
@@ -81,7 +80,6 @@ export async function bench(): Promise<readonly BenchRow[]> {
         peer: { name: 'the first ten', value: early },
         unit: 'MB',
         bar: '≤ 1.2×',
-        holds: late <= early * 1.2,
       },
       ...charts.map(({ days, ms }) => ({
         name: `A chart of ${days < 1 ? 'the last hour' : `${days} days`} of it`,
@@ -89,7 +87,6 @@ export async function bench(): Promise<readonly BenchRow[]> {
         peer: null,
         unit: 'ms' as const,
         bar: '≤ 100 ms',
-        holds: ms <= 100,
       })),
     ];
   } finally {

@@ -31,8 +31,7 @@ export async function bench(): Promise<readonly BenchRow[]> {
         ours: ours.writeMs,
         peer: { name: 'a row for each reading', value: peer.writeMs },
         unit: 'ms',
-        bar: '≤ 1 % of a core',
-        holds: ours.writeMs <= SECONDS * 10,
+        bar: `≤ ${SECONDS * 10} ms, 1 % of a core`,
         note: `${((ours.writeMs / SECONDS / 1000) * 100).toFixed(2)} % of a core`,
       },
       {
@@ -41,7 +40,6 @@ export async function bench(): Promise<readonly BenchRow[]> {
         peer: { name: 'a row for each reading', value: peer.bytes / 1e6 },
         unit: 'MB',
         bar: '≤ 0.5×',
-        holds: ours.bytes <= peer.bytes / 2,
         note: 'figures that change all the time',
       },
       {
@@ -50,7 +48,6 @@ export async function bench(): Promise<readonly BenchRow[]> {
         peer: { name: 'a row for each reading', value: peer.readMs },
         unit: 'ms',
         bar: '≤ 100 ms',
-        holds: ours.readMs <= 100,
       },
     ];
   } finally {

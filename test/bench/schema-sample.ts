@@ -63,7 +63,6 @@ async function measure(what: string, collection: Collection): Promise<BenchRow> 
     peer: null,
     unit: 'MB',
     bar: `≤ ${MAX_BYTES / 1024 / 1024} MB`,
-    holds: most <= MAX_BYTES,
     note: `${sample.length} of ${await collection.estimatedDocumentCount()} documents, ${fields.length} fields kept`,
   };
 }

@@ -87,8 +87,7 @@ function rowOf(name: string, percent: number): BenchRow {
     ours: percent,
     peer: null,
     unit: '% of a core',
-    bar: `≤ ${LIMIT_PERCENT} %`,
-    holds: percent <= LIMIT_PERCENT,
+    bar: `≤ ${LIMIT_PERCENT} % of a core`,
   };
 }
 

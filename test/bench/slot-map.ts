@@ -31,7 +31,6 @@ export async function bench(): Promise<readonly BenchRow[]> {
         peer: { name: 'fillRect per cell', value: quantile(cells, 0.95) },
         unit: 'ms',
         bar: '≤ 2 ms',
-        holds: p95 <= 2,
         note: `median ${quantile(ours, 0.5).toFixed(2)} ms, ${RUNS} updates, Chromium, software raster`,
       },
     ];

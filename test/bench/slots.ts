@@ -17,8 +17,6 @@ const VALUE = 'x'.repeat(200);
 /** Slots that the second primary gets from the first before each turn: what is to be undone. */
 const SKEW = 3000;
 const LEAST = 1.5;
-/** A read may take this much longer than beside the peer before it counts as worse: the noise of two equal runs. */
-const READ_NOISE = 1.1;
 
 interface Turn {
   readonly keysPerSecond: number;
@@ -78,7 +76,6 @@ function rowsOf(ours: readonly Turn[], peer: readonly Turn[]): BenchRow[] {
       peer: { name: tool, value: peerSpeed! },
       unit: 'keys/s',
       bar: `≥ ${LEAST}×`,
-      holds: speed! >= LEAST * peerSpeed!,
       note: `${KEYS} keys of ${VALUE.length} bytes, ${ours.length} runs each; from plan to report`,
     },
     {
@@ -87,7 +84,6 @@ function rowsOf(ours: readonly Turn[], peer: readonly Turn[]): BenchRow[] {
       peer: { name: tool, value: peerRead! },
       unit: 'ms',
       bar: '≤ 1×',
-      holds: read! <= READ_NOISE * peerRead!,
     },
   ];
 }

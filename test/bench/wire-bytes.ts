@@ -42,8 +42,7 @@ export async function bench(): Promise<readonly BenchRow[]> {
         ours: idle,
         peer: null,
         unit: 'B',
-        bar: '≤ 2 kB',
-        holds: idle <= IDLE_LIMIT,
+        bar: `≤ ${IDLE_LIMIT} B`,
         note: `p95 ${quantile(patches, 0.95)} B over ${patches.length} ticks`,
       },
       {
@@ -51,8 +50,7 @@ export async function bench(): Promise<readonly BenchRow[]> {
         ours: snapshot,
         peer: null,
         unit: 'B',
-        bar: '≤ 64 kB',
-        holds: snapshot <= FULL_LIMIT,
+        bar: `≤ ${FULL_LIMIT} B`,
       },
     ];
   } finally {

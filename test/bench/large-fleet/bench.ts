@@ -134,7 +134,6 @@ function pixelRow(screen: string, all: readonly Delay[], slowed: number): BenchR
     peer: null,
     unit: 'ms',
     bar: `≤ ${PIXEL_LIMIT_MS} ms`,
-    holds: p95 <= PIXEL_LIMIT_MS,
     note: `median ${median(delays).toFixed(0)} ms of ${delays.length}; p95 from the finished reading ${sinceRead.toFixed(0)} ms; machine at ${slowed.toFixed(1)}× its best time`,
   };
 }
@@ -149,7 +148,6 @@ function lateRow(screen: string, shown: WatchedScreen, still: WatchedScreen): Be
     peer: { name: 'a still page', value: lateOf(still) },
     unit: '%',
     bar: `≤ ${LATE_LIMIT_PERCENT} %`,
-    holds: late <= LATE_LIMIT_PERCENT,
     note: `longest ${Math.max(...shown.frameMs).toFixed(0)} ms of ${shown.frameMs.length} frames; no GPU`,
   };
 }
@@ -161,8 +159,7 @@ function byteRow({ changes, whole }: SocketBytes): BenchRow {
     ours: most / 1000,
     peer: null,
     unit: 'kB',
-    bar: '≤ 64 kB',
-    holds: most <= CHANGE_LIMIT_BYTES,
+    bar: `≤ ${CHANGE_LIMIT_BYTES / 1000} kB`,
     note: `the most of ${changes.length} ticks; the whole state, which is sent once, has ${(whole / 1000).toFixed(0)} kB`,
   };
 }

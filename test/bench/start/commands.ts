@@ -49,7 +49,6 @@ export async function commandRows({ environment, profile }: Scene, from: string,
         peer: { name: peer.name, value: peerMs },
         unit: 'ms',
         bar: `≤ ${maxRatio}×`,
-        holds: ours <= maxRatio * peerMs,
       })),
     );
   }

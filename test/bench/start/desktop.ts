@@ -49,7 +49,7 @@ export async function desktopRow({ folder, environment }: Scene, lifetime: Lifet
   const { a, b } = await inTurn(ROUNDS + 1, timeUntil(CLONE, '16 384 / 16 384'), timeUntil(empty, 'empty'));
   const [ours, peerMs] = [median(a.slice(1)), median(b.slice(1))]; // the first round fills the caches
   const peer = { name: 'empty window', value: peerMs };
-  return { ...row, ours, peer, holds: ours <= MAX_RATIO * peerMs, note: runtime.source };
+  return { ...row, ours, peer, note: runtime.source };
 }
 
 /** Looks at every frame: Playwright's own waiting backs off to half a second. */

@@ -53,7 +53,6 @@ export async function idleRows(scene: Scene): Promise<readonly BenchRow[]> {
       peer: null,
       unit: 'MB',
       bar: `< ${MAX_MB} MB`,
-      holds: last < MAX_MB,
       note: samples.map((sample) => sample.toFixed(0)).join(' '),
     },
     {
@@ -62,7 +61,6 @@ export async function idleRows(scene: Scene): Promise<readonly BenchRow[]> {
       peer: null,
       unit: 'MB',
       bar: `≤ ${MAX_GROWTH_MB} MB`,
-      holds: isLong ? last - third <= MAX_GROWTH_MB : null,
       note: isLong ? '' : 'set MARSAD_BENCH_MINUTES=60',
     },
   ];
