@@ -44,13 +44,20 @@ export function runDesktop(options: DesktopOptions): void {
     mkdirSync(stateFolder, { recursive: true, mode: 0o700 });
     app.setPath('userData', stateFolder);
     if (!app.requestSingleInstanceLock()) return leaveToFirstInstance(stateFolder, platform, failures);
+    // The engine loads while Chromium starts.
+    const engine = options.startEngine(engineFolderOf(options.root));
+    app
+      .whenReady()
+      .then(() => start(options, { engine, stateFolder, log, failures }))
+      .catch(failures.report);
   } catch (error) {
-    return failures.report(error);
+    failures.report(error);
   }
-  app
-    .whenReady()
-    .then(() => start(options, { stateFolder, log, failures }))
-    .catch(failures.report);
+}
+
+/** In a package the engine lies beside the archive (packaging/engine-folder.ts). */
+function engineFolderOf(root: string): string {
+  return root.endsWith('.asar') ? join(dirname(root), 'engine') : root;
 }
 
 /** Electron refuses the lock also where it could not make one. Then no other window opens in place of this one. */
@@ -62,14 +69,11 @@ function leaveToFirstInstance(stateFolder: string, platform: NodeJS.Platform, fa
 }
 
 async function start(
-  { root, platform, startEngine, ownProcess }: DesktopOptions,
-  { stateFolder, log, failures }: { stateFolder: string; log: Log; failures: Failures },
+  { root, platform, ownProcess }: DesktopOptions,
+  { engine, stateFolder, log, failures }: { engine: Engine; stateFolder: string; log: Log; failures: Failures },
 ): Promise<void> {
   speak(app.getLocale().startsWith('ar') ? 'ar' : 'en'); // until the page names its language
-  // In a package the engine lies beside the archive (packaging/engine-folder.ts).
-  const engineFolder = root.endsWith('.asar') ? join(dirname(root), 'engine') : root;
-  const engine = startEngine(engineFolder);
-  serveConsole(join(engineFolder, 'dist', 'renderer'), (file) => {
+  serveConsole(join(engineFolderOf(root), 'dist', 'renderer'), (file) => {
     if (!failures.hasStarted()) failures.report(t('fileMissing', { file }));
   });
 

@@ -20,7 +20,7 @@ export interface EngineEnd {
 export interface Engine {
   send(message: ToEngine): void;
   onMessage(listener: (message: FromEngine) => void): void;
-  /** Called once, when the process has ended. */
+  /** Called once, when the process has ended, also if that was before. */
   onEnd(listener: (end: EngineEnd) => void): void;
   /** Asks it to finish safely; `onEnd` tells when it has. */
   stop(): void;
@@ -54,13 +54,10 @@ export function startEngine(folder: string): Engine {
     output = (output + text).slice(-MAX_OUTPUT_LENGTH);
     console.error(text.trimEnd());
   });
-  let ended = false;
-  const endings: ((end: EngineEnd) => void)[] = [];
-  const end = (code: number | null, signal: NodeJS.Signals | null, reason = code ? reasonIn(output) : undefined) => {
-    if (ended) return;
-    ended = true;
-    for (const listener of endings) listener({ code, signal, output, reason });
-  };
+  let resolveEnd: (end: EngineEnd) => void;
+  const ended = new Promise<EngineEnd>((resolve) => (resolveEnd = resolve));
+  const end = (code: number | null, signal: NodeJS.Signals | null, reason = code ? reasonIn(output) : undefined) =>
+    resolveEnd({ code, signal, output, reason });
   child.once('exit', (code, signal) => setTimeout(end, OUTPUT_LIMIT_MS, code, signal).unref());
   child.once('close', end);
   // Without a pid it never started. Any other error is of a message to a process that has just ended.
@@ -69,7 +66,7 @@ export function startEngine(folder: string): Engine {
   return {
     send,
     onMessage: (listener) => void child.on('message', (message) => listener(message as FromEngine)),
-    onEnd: (listener) => void endings.push(listener),
+    onEnd: (listener) => void ended.then(listener),
     stop: () => send({ kind: 'stop' }),
     kill: () => void child.kill('SIGKILL'),
   };
