@@ -3,11 +3,9 @@
 import type { backupKeysContract } from '../../../shared/contract/backup-keys.ts';
 import type { backupsContract } from '../../../shared/contract/backups.ts';
 import { audited } from '../../audit/audited.ts';
-import { readRestoresLeft } from '../../backup/mongo/in-place/find-restored.ts';
 import { readCoverage, withOutrun } from '../../backup/read-coverage.ts';
 import { readRedisSettings } from '../../backup/redis/copy/server-settings.ts';
 import type { Handlers } from '../../kit/handlers.ts';
-import { toMongoError } from '../../mongo/errors.ts';
 import type { Engine } from '../feature.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import { redisLane } from '../../../shared/timeline/lanes.ts';
@@ -36,6 +34,9 @@ export function backupsHandlers(engine: Engine): Handlers<typeof backupsContract
     'backups.restoresLeft': async ({ profileId }) => {
       const { mongo } = fleet.session(profileId);
       if (mongo === null) return [];
+      // They load the driver, which a list of backups does not need.
+      const { readRestoresLeft } = await import('../../backup/mongo/in-place/find-restored.ts');
+      const { toMongoError } = await import('../../mongo/errors.ts');
       return readRestoresLeft(mongo.client()).catch((error: unknown) => {
         throw toMongoError(error, errorPart('server.primary'));
       });

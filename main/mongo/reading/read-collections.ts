@@ -88,13 +88,18 @@ export class CollectionReader {
   }
 }
 
+/** The whole reply has hundreds of counters for each index. */
+const READ_STATS = { count: 1, size: 1, storageSize: 1, indexSizes: 1, wiredTiger: { 'block-manager': 1 } };
+
 /** Null for a collection that was dropped meanwhile. */
 async function readCollection(collection: Collection, refused: Set<string>): Promise<MongoCollection | null> {
-  const ask = (stage: Document): Promise<Document[]> => collection.aggregate([stage], OPTIONS).toArray();
+  const ask = (...stages: Document[]): Promise<Document[]> => collection.aggregate(stages, OPTIONS).toArray();
   try {
     const [specs, stats, uses] = await Promise.all([
       allowed('listIndexes', refused, () => collection.listIndexes(OPTIONS).toArray()),
-      allowed('collStats', refused, () => ask({ $collStats: { storageStats: {} } })),
+      allowed('collStats', refused, () =>
+        ask({ $collStats: { storageStats: {} } }, { $project: { storageStats: READ_STATS } }),
+      ),
       allowed('indexStats', refused, () => ask({ $indexStats: {} })),
     ]);
     const storage = sectionOf(stats?.[0] ?? {}, 'storageStats');
