@@ -81,13 +81,23 @@ const t = terminalWords(en, ar);
 /** True if a reading that was taken in a hurry, with all servers answering, holds what a command shows. */
 export type IsEnough = (state: FleetState) => boolean;
 
+/** Gets the first reading, where somebody is looking at a terminal. */
+type OnFirst = (state: FleetState) => void | Promise<void>;
+
 /**
  * One good snapshot of the chosen profile for the commands that only read. Rates need two readings, one poll interval apart. With
  * `isEnough`, the second follows the first at once, and the interval is waited for only where those two leave a doubt.
  */
-export async function readFleet(session: AppSession, isEnough?: IsEnough): Promise<FleetState> {
+export async function readFleet(session: AppSession, isEnough?: IsEnough, onFirst?: OnFirst): Promise<FleetState> {
   const { profile } = await connectProfile(session);
-  return readConnected(session, profile.id, isEnough);
+  const input = { profileId: profile.id };
+  const [state] = await Promise.all([
+    readConnected(session, profile.id, isEnough),
+    onFirst &&
+      process.stdout.isTTY &&
+      stateOf(session, 'fleet.watch', input, ({ clock }) => clock.tick >= 1).then(onFirst),
+  ]);
+  return state;
 }
 
 export function readConnected(session: AppSession, profileId: string, isEnough?: IsEnough): Promise<FleetState> {
@@ -132,8 +142,9 @@ export async function readAreas(
   session: AppSession,
   areas: readonly ('redis' | 'mongo')[],
   isEnough?: IsEnough,
+  onFirst?: OnFirst,
 ): Promise<FleetState> {
-  const state = await readFleet(session, isEnough);
+  const state = await readFleet(session, isEnough, onFirst);
   const troubles = areas.flatMap((area) => state.trouble[area] ?? []);
   const isAnyRead = areas.some((area) => state[area] !== null && state.trouble[area] === null);
   const [first] = troubles;

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { PassThrough } from 'node:stream';
 import { test, type TestContext } from 'node:test';
+import { stripVTControlCharacters } from 'node:util';
 import { AppError } from '../../shared/errors.ts';
 import { wordsText } from '../../shared/text.ts';
 import { notConnected } from '../../shared/wire/wire.ts';
@@ -12,8 +13,8 @@ import { table } from './table.ts';
 import { errorLines, speak } from './words.ts';
 
 /** What reaches the terminal, whichever way it is printed. */
-function printed(print: (printer: Printer) => void, isJson = false): string {
-  const stream = Object.assign(new PassThrough({ encoding: 'utf8' }), { isTTY: true, columns: 200 });
+function printed(print: (printer: Printer) => void, isJson = false, rows = 0): string {
+  const stream = Object.assign(new PassThrough({ encoding: 'utf8' }), { isTTY: true, columns: 200, rows });
   const terminal = stream as unknown as NodeJS.WriteStream;
   print(createPrinter({ isJson, stdout: terminal, stderr: terminal }));
   return String(stream.read());
@@ -100,4 +101,15 @@ test('an error of the page’s way to the engine brings its Arabic along', () =>
 test('a finished Arabic sentence keeps its isolates unseen, and still moves no cursor', () => {
   const said = drawIn('ar').say(wordsText({ en: '', ar: 'الدرجة \u20684.5\u2069\u001B[2J' }));
   assert.equal(said, 'الدرجة \u20684.5\u2069\\u001b[2J');
+});
+
+test('a preview fits the screen, is erased by the result, and is in no JSON', (t) => {
+  t.mock.property(process, 'env', { ...process.env, TERM: 'xterm' });
+  const print = (printer: Printer): void => {
+    printer.preview(() => ['one', 'two', 'three', 'four']);
+    printer.result(1, () => ['final']);
+  };
+  const [preview = '', result] = printed(print, false, 4).split('\r\u001B[3A\u001B[J');
+  assert.deepEqual([stripVTControlCharacters(preview), result], ['one\ntwo\n…\n', 'final\n']);
+  assert.equal(printed(print, true, 4), '1\n');
 });

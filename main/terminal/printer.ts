@@ -19,6 +19,8 @@ export interface Printer {
   result(value: unknown, human: () => readonly string[] | string): void;
   /** A result that replaces the last one: in place on a terminal, elsewhere below it; with --json one line each. */
   frame(value: unknown, human: () => readonly string[]): void;
+  /** What is known so far, only on a terminal. Whatever is printed next replaces it. */
+  preview(human: () => readonly string[]): void;
   /** One of several documents, each a line of its own. */
   line(value: unknown): void;
   /** A line for people, on stderr: what is being done. Never a result. */
@@ -38,6 +40,7 @@ const PROGRESS_LINE_EVERY_MS = 5000;
 
 export function createPrinter({ isJson, stdout, stderr }: PrinterOptions): Printer {
   let hasProgress = false;
+  let previewLines = 0;
   let toldMs = performance.now();
   // Where Marsad itself writes no colours, a colour can only come from somebody's text.
   const hasColours = [stdout, stderr].some((stream) => style('bold', '-', stream) !== '-');
@@ -51,9 +54,19 @@ export function createPrinter({ isJson, stdout, stderr }: PrinterOptions): Print
   }
 
   function clearProgress(): void {
+    if (previewLines > 0) stdout.write(`\r\u001B[${previewLines}A\u001B[J`);
+    previewLines = 0;
     if (!hasProgress) return;
     hasProgress = false;
     stderr.write('\r\u001B[2K');
+  }
+
+  /** Draws what fits the screen, without wrapping, so that the top stays in sight. Returns the number of lines. */
+  function drawFitting(lines: readonly string[], before = ''): number {
+    const room = Math.max(1, (stdout.rows || lines.length + 1) - 1);
+    const shown = lines.length > room ? [...lines.slice(0, room - 1), '…'] : lines;
+    stdout.write(`${before}\u001B[?7l${shown.map((line) => `\u001B[2K${line}\n`).join('')}\u001B[?7h\u001B[J`);
+    return shown.length;
   }
 
   return {
@@ -69,10 +82,13 @@ export function createPrinter({ isJson, stdout, stderr }: PrinterOptions): Print
       if (isJson) return void stdout.write(`${jsonText(value, 0)}\n`);
       const lines = human().flatMap((line) => harmless(line).split('\n'));
       if (!stdout.isTTY) return void stdout.write(`${lines.join('\n')}\n\n`);
-      // Drawn over the last frame, which does not flicker, and without wrapping, so that the top stays in sight.
-      const room = Math.max(1, (stdout.rows || lines.length + 1) - 1);
-      const shown = lines.length > room ? [...lines.slice(0, room - 1), '…'] : lines;
-      stdout.write(`\u001B[H\u001B[?7l${shown.map((line) => `\u001B[2K${line}\n`).join('')}\u001B[?7h\u001B[J`);
+      drawFitting(lines, '\u001B[H'); // over the last frame, which does not flicker
+    },
+    preview(human) {
+      // A terminal without a size, as `ssh -tt` gives a script, is probably being recorded.
+      if (isJson || !stdout.isTTY || !stdout.rows || process.env['TERM'] === 'dumb') return;
+      clearProgress();
+      previewLines = drawFitting(human().flatMap((line) => harmless(line).split('\n')));
     },
     line(value) {
       clearProgress();

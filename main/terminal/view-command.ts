@@ -30,8 +30,13 @@ export interface ViewCommand<View, Options> {
   readonly json: Shape<View>;
   /** Takes over for options that ask for something else than the one view. Undefined where they do not. */
   instead?(session: AppSession, options: Options): Promise<ExitCode> | undefined;
-  /** Undefined: it has streamed its result itself. */
-  read(session: AppSession, options: Options, words: readonly string[]): Promise<View | undefined>;
+  /** Undefined: it has streamed its result itself. `preview` shows a terminal what is known while it reads on. */
+  read(
+    session: AppSession,
+    options: Options,
+    words: readonly string[],
+    preview: (view: View) => void,
+  ): Promise<View | undefined>;
   /** A string is the content of a text file. */
   lines(view: View, draw: Draw): readonly string[] | string;
   /** 0 without it. */
@@ -70,7 +75,9 @@ export function addView<View, Options extends ViewOptions = ViewOptions>(
       const show = async (session: AppSession): Promise<ExitCode | void> => {
         const other = instead?.(session, options);
         if (other !== undefined) return other;
-        const view = await read(session, options, command.args);
+        const preview = (first: View): void =>
+          session.printer.preview(() => [t('firstReading'), lines(first, drawIn(spokenLanguage()))].flat());
+        const view = await read(session, options, command.args, preview);
         if (view === undefined) return;
         session.printer.result(shaped(view, json as AnyShape), () => lines(view, drawIn(spokenLanguage())));
         return exitCode?.(view);

@@ -25,7 +25,7 @@ const FIGURES = {
 };
 
 export function registerCache(program: Command): void {
-  addView(program, {
+  addView<ReturnType<typeof cacheView>>(program, {
     name: 'cache',
     description: t('help.cache'),
     json: {
@@ -33,7 +33,8 @@ export function registerCache(program: Command): void {
       cluster: { read: t('json.read'), all: t('json.all'), ...FIGURES, ...fields('isHitRatioTelling', 'leftOutMs') },
       nodes: [{ ...fields('nodeId', 'host', 'port', 'maxMemoryPolicy', 'fragmentationRatio', 'clients'), ...FIGURES }],
     },
-    read: async (session) => cacheView(await readAreas(session, ['redis'])),
+    read: async (session, _options, _words, preview) =>
+      cacheView(await readAreas(session, ['redis'], undefined, (first) => preview(cacheView(first)))),
     lines: ({ cluster, servers }, draw) => [
       ...cacheSummary(cluster).map(draw.say),
       '',

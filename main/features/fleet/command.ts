@@ -97,7 +97,8 @@ export function registerFleet(program: Command): void {
       if (all) return showAllConnections(session, watch);
       return watch ? watchBoard(session) : undefined;
     },
-    read: async (session) => boardOf(session, await readFleet(session, hasProblems)),
+    read: async (session, _options, _words, preview) =>
+      boardOf(session, await readFleet(session, hasProblems, (first) => boardOf(session, first).then(preview))),
     exitCode: ({ fleet }) => (isCriticalOrUnread(fleet) ? EXIT.critical : EXIT.done),
     lines: boardLines,
   })

@@ -17,7 +17,7 @@ const t = terminalWords(en, ar);
 const whyNoLag = (): string => `${t('json.noLag')}: ${NO_LAG.join(', ')}`;
 
 export function registerLag(program: Command): void {
-  addView(program, {
+  addView<ReturnType<typeof lagView>>(program, {
     name: 'lag',
     description: t('help.lag'),
     json: {
@@ -44,10 +44,12 @@ export function registerLag(program: Command): void {
       ],
       mongo: [{ ...fields('key', 'host', 'port', 'state', 'lagMs', 'syncSource'), noFigure: t('json.asAbove') }],
     },
-    read: async (session) => {
-      const fleet = await readAreas(session, ['redis', 'mongo'], hasLags);
-      const { runs } = await stateOf(session, 'runs.watch', {});
-      return lagView(fleet, Object.values(runs));
+    read: async (session, _options, _words, preview) => {
+      const runs = Object.values((await stateOf(session, 'runs.watch', {})).runs);
+      return lagView(
+        await readAreas(session, ['redis', 'mongo'], hasLags, (first) => preview(lagView(first, runs))),
+        runs,
+      );
     },
     lines: (view, draw) => [
       draw.say(lagSummary(view)),
