@@ -50,7 +50,7 @@ export function registerExam(program: Command): void {
       name,
       description,
       json: STATE,
-      read: async (...given) => viewOf(await act(...given)),
+      read: async (session, options, words) => viewOf(await act(session, options, words)),
       lines: (state) => lines(state),
     });
 
