@@ -29,6 +29,8 @@ export interface Mistake<Value> {
   readonly fields?: readonly Path[] | undefined;
   readonly laterWrites: number;
   readonly isStreamComplete: boolean;
+  /** `batchAfter` may run while an earlier batch is merged and written. */
+  readonly readsAhead?: boolean;
   /** At least one while `after` is below `size`. Some may have no changes. */
   batchAfter(after: number, most: number): Promise<readonly Subject<Value>[]>;
   /** Reads the writes that came since the last call, and returns the position of the last one. */

@@ -1,6 +1,7 @@
 // Reverts a mistake batch by batch: read the live values, read the stream up to now, merge, save what will be replaced, and write on the
 // condition that nothing has changed meanwhile. It knows neither database.
 
+import { setImmediate } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
 import { collectNow } from '../../kit/garbage.ts';
 import { NO_COUNTS, type RevertCounts, type RevertOutcome } from '../../../shared/model/revert.ts';
@@ -121,15 +122,26 @@ export async function* batchesOf<Value>(
   after: number,
   size: number,
 ): AsyncGenerator<{ readonly subjects: readonly Subject<Value>[]; readonly done: number; readonly lastId: Buffer }> {
-  for (let done = after, sinceCollected = 0; done < mistake.size;) {
-    const batch = await mistake.batchAfter(done, size);
-    done = batch.at(-1)!.number;
-    // The buffers of a batch outlive the nursery, and V8 hardly counts their bytes.
-    if ((sinceCollected += batch.length) >= COLLECT_EVERY_SUBJECTS) {
-      collectNow();
-      sinceCollected = 0;
+  let next: Promise<readonly Subject<Value>[]> | undefined;
+  try {
+    for (let done = after, sinceCollected = 0; done < mistake.size;) {
+      const batch = await (next ?? mistake.batchAfter(done, size));
+      done = batch.at(-1)!.number;
+      // After a turn of the event loop, so that the live server has this batch to work on meanwhile.
+      next =
+        mistake.readsAhead && done < mistake.size
+          ? setImmediate().then(() => mistake.batchAfter(done, size))
+          : undefined;
+      next?.catch(() => undefined); // the next round throws it
+      // The buffers of a batch outlive the nursery, and V8 hardly counts their bytes.
+      if ((sinceCollected += batch.length) >= COLLECT_EVERY_SUBJECTS) {
+        collectNow();
+        sinceCollected = 0;
+      }
+      yield { subjects: batch.filter(({ changes }) => changes.length > 0), done, lastId: batch.at(-1)!.id };
     }
-    yield { subjects: batch.filter(({ changes }) => changes.length > 0), done, lastId: batch.at(-1)!.id };
+  } finally {
+    await next?.catch(() => undefined);
   }
 }
 

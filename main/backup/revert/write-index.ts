@@ -2,7 +2,6 @@
 // the mistake. SQLite unlinks that file as it opens it, so nothing stays behind after a kill.
 
 import { DatabaseSync, type StatementSync } from 'node:sqlite';
-import { crc32 } from 'node:zlib';
 import type { Path } from './paths.ts';
 
 export interface IndexedWrite {
@@ -25,7 +24,7 @@ export interface IndexedSubject {
 
 const SCHEMA = `
   PRAGMA journal_mode = OFF;
-  PRAGMA cache_size = -16000;
+  PRAGMA cache_size = -8000;
   CREATE TABLE subjects (number INTEGER PRIMARY KEY, container INTEGER, id BLOB, UNIQUE (container, id));
   CREATE TABLE writes (subject INTEGER, position INTEGER, atMs INTEGER, moment TEXT, operation TEXT, isSelected INTEGER, body BLOB);
   CREATE INDEX writes_in_order ON writes (subject, position);
@@ -37,6 +36,13 @@ const BATCH_BYTES = 4 * 1024 * 1024;
 type WriteRow = [number, number, Uint8Array, number | null, number, string, string, number, Uint8Array | null];
 
 export const asBuffer = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+
+/** FNV-1a. It is taken of every `_id` in a backup, and a call into zlib costs more than these few bytes. */
+function hashOf(id: Buffer): number {
+  let hash = 0x811c9dc5;
+  for (let at = 0; at < id.length; at += 1) hash = Math.imul(hash ^ id[at]!, 0x01000193);
+  return hash >>> 0;
+}
 
 export class WriteIndex implements Disposable {
   /** Subjects are numbered from 1, in the order in which they were added. */
@@ -64,7 +70,7 @@ export class WriteIndex implements Disposable {
   }
 
   find(container: number, id: Buffer): number | undefined {
-    const hash = crc32(id);
+    const hash = hashOf(id);
     if ((this.#filter[(hash >>> 3) % FILTER_BYTES]! & (1 << (hash & 7))) === 0) return undefined;
     return this.sql('SELECT number FROM subjects WHERE container = ? AND id = ?').get(container, id)?.[0] as
       | number
@@ -75,7 +81,7 @@ export class WriteIndex implements Disposable {
   add(container: number, id: Buffer): number {
     const known = this.find(container, id);
     if (known !== undefined) return known;
-    const hash = crc32(id);
+    const hash = hashOf(id);
     this.#filter[(hash >>> 3) % FILTER_BYTES]! |= 1 << (hash & 7);
     this.sql('INSERT INTO subjects VALUES (?, ?, ?)').run((this.size += 1), container, id);
     return this.size;

@@ -51,6 +51,7 @@ const OF_BACKUP = { position: 0, atMs: 0, moment: '', isSelected: false };
 const idOfWrite = ({ op, o, o2 }: Operation): RawField | undefined => findId(op === 'u' ? o2! : o);
 
 export class MongoMistake implements Mistake<Buffer> {
+  readonly readsAhead = true;
   laterWrites = 0;
   /** Dropped collections and views, as they were defined then. */
   readonly dropped: ModelledCollection[] = [];
@@ -282,6 +283,7 @@ export class MongoMistake implements Mistake<Buffer> {
   }
 
   #withDrops(subject: IndexedSubject): IndexedSubject {
+    if (this.#collections.all[subject.container]!.drops.length === 0) return subject;
     const drops = this.#collections.all[subject.container]!.drops.map((drop): IndexedWrite => ({
       position: drop.position,
       atMs: drop.atMs,

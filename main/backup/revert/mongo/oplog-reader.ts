@@ -3,8 +3,9 @@
 import type { MongoClient } from 'mongodb';
 import { compareMoments, later, msOfMoment, type Moment } from '../../../../shared/backups/moment.ts';
 import { appError } from '../../../kit/app-error.ts';
+import { passedThrough } from '../../../kit/garbage.ts';
 import { mongoShape, updatedPaths } from '../../activity/write-shapes.ts';
-import { eachDocument } from '../../mongo/bson/bson.ts';
+import { eachDocument, FieldCursor } from '../../mongo/bson/bson.ts';
 import { readRawBatches } from '../../mongo/bson/raw-batches.ts';
 import {
   commandOf,
@@ -78,7 +79,7 @@ export class OplogReader {
 
   #take(entry: Entry, onOperation: (operation: CommittedOperation) => void): void {
     this.#source.signal.throwIfAborted();
-    const { at, fields } = entry;
+    const { at } = entry;
     this.#last = at;
     const part = partOfTransaction(entry);
     const parts = [...((part && this.#open.get(part.id)) ?? []), entry];
@@ -88,8 +89,12 @@ export class OplogReader {
       return;
     if (part && part.count > 0 && parts.length === 1 && innerOperations(entry).length < part.count)
       throw appError('unsupported', 'backup.transaction-committed-after-set-began');
-    const atMs = Number(fields.get('wall')?.bytes.readBigInt64LE(0) ?? msOfMoment(at));
-    const hasSession = fields.has('lsid');
+    let [atMs, hasSession] = [msOfMoment(at), false];
+    for (const field = new FieldCursor(entry.bytes); field.next();) {
+      if (field.isNamed('wall')) atMs = Number(field.value.readBigInt64LE(0));
+      else hasSession ||= field.isNamed('lsid');
+    }
+    passedThrough(entry.bytes.length);
     const emit = (operation: Operation): void => {
       const { op, namespace, o, o2 } = operation;
       if (op === 'c' && commandOf(operation) === 'applyOps') innerOperations(operation).forEach(emit);
