@@ -14,7 +14,6 @@ import { createKnownServers, type Known } from './profiles/known-servers.ts';
 import { isSameServers, startsReadOnly, withServersOf } from './profiles/profile-rules.ts';
 import {
   createProfileSecrets,
-  refuseEndpointLogins,
   hasSecrets,
   mergeSecrets,
   missingSecretsError,
@@ -198,7 +197,6 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     if (ofLab(changed.id)) {
       throw appError('conflict', 'fleet.running-labs-own-profile-cannot', {}, { retryable: false });
     }
-    refuseEndpointLogins(changed, store.get(changed.id));
     await secrets.removeForeign(store.get(changed.id), changed);
     if (keepSecrets) await secrets.keep(changed, given);
     await secrets.confirmForWorker(changed, given);

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { recoveryTextOf } from '../../backup/keys/recovery-text.ts';
 import { memoryKeystore } from '../../settings/secret-scopes.ts';
-import { createProfileSecrets, refuseEndpointLogins } from './profile-secrets.ts';
+import { createProfileSecrets } from './profile-secrets.ts';
 
 const shop = {
   id: 'shop',
@@ -121,10 +121,4 @@ test('a password does not follow a context to another cluster, and outlasts a mi
   assert.deepEqual(await secrets.of(profile), {});
   await pointAt('https://a.test');
   assert.deepEqual(await secrets.of(profile), { redisPassword: '1' });
-});
-
-test('a new S3 endpoint may hold no login', () => {
-  const profile = edited('stores.0.endpoint', 'https://id:canary@s3.test');
-  assert.throws(() => refuseEndpointLogins(profile, shop), /endpoint s3\.test has a login/);
-  refuseEndpointLogins(profile, profile);
 });

@@ -151,15 +151,6 @@ export function withoutEmpty(secrets: Secrets): Secrets {
   };
 }
 
-/** A login in an S3 endpoint would be stored in the clear. One that is stored already does not block other edits. */
-export function refuseEndpointLogins({ stores }: Profile, before: Profile | undefined): void {
-  for (const store of stores) {
-    const url = store.kind === 's3' ? URL.parse(store.endpoint ?? '') : null;
-    if ((url?.username || url?.password) && !before?.stores.some((old) => isSame(old, store)))
-      throw appError('bad_request', 'fleet.endpoint-login', { host: url.host });
-  }
-}
-
 export function missingSecretsError(profile: Profile, missing: readonly PasswordName[]): AppError {
   const names = joinedWords(missing.map((name) => errorPart(`secret.${name}`)));
   return appError(
