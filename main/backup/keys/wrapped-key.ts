@@ -84,3 +84,10 @@ export function derivePassphraseKey(passphrase: string, how: Derivation): Promis
     );
   });
 }
+
+/** A wrapped data key in a store. `id`: what it was wrapped for. */
+export interface StoredKey {
+  readonly id: string;
+  readonly key: WrappedKey;
+  replace(key: WrappedKey): Promise<unknown>;
+}

@@ -8,7 +8,7 @@ import type { RevertRow } from '../../../shared/model/revert.ts';
 import type { Database } from '../../../shared/model/timeline.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
-import { WrappedKey } from '../keys/wrapped-key.ts';
+import { WrappedKey, type StoredKey } from '../keys/wrapped-key.ts';
 import { SALT_BYTES, openChunk, sealChunk, sealOfFile, type SetSeal } from '../set/seal.ts';
 import type { Change, Merged, ValueModel, Mistake } from './merge.ts';
 import { WriteIndex, type IndexedWrite } from './write-index.ts';
@@ -33,8 +33,7 @@ export async function findUndoLog(
 ): Promise<UndoLog | null> {
   const { objects } = await backups.find();
   const folder = `${FOLDER}/${runId}/${database}`;
-  const stored = await objects.get(`${folder}/${HEADER}`, MAX_PAGE_BYTES);
-  const header = stored && unlessDamaged(folder, () => Header.parse(JSON.parse(stored.toString())));
+  const header = await readHeader(objects, folder);
   if (header?.profileId !== profileId) return null;
   return new UndoLog(
     objects,
@@ -51,6 +50,30 @@ export async function beginUndoLog(backups: BackupCatalogue, name: UndoLogName):
   const header: z.infer<typeof Header> = { version: 1, profileId, key: await backups.keys.create(runId) };
   await (await backups.find()).objects.put(`${FOLDER}/${runId}/${database}/${HEADER}`, JSON.stringify(header));
   return (await findUndoLog(backups, name))!;
+}
+
+/** The folders of a profile's logs in a store. */
+export async function listUndoLogs(objects: ObjectStore, profileId: string): Promise<readonly string[]> {
+  const own: string[] = [];
+  for (const runId of await objects.folders(FOLDER))
+    for (const database of await objects.folders(`${FOLDER}/${runId}`)) {
+      const folder = `${FOLDER}/${runId}/${database}`;
+      if ((await readHeader(objects, folder))?.profileId === profileId) own.push(folder);
+    }
+  return own;
+}
+
+/** Null unless the log is encrypted. */
+export async function keyOfUndoLog(objects: ObjectStore, folder: string): Promise<StoredKey | null> {
+  const header = await readHeader(objects, folder);
+  if (!header?.key) return null;
+  const replace = (key: WrappedKey) => objects.put(`${folder}/${HEADER}`, JSON.stringify({ ...header, key }));
+  return { id: folder.split('/')[1]!, key: header.key, replace };
+}
+
+async function readHeader(objects: ObjectStore, folder: string): Promise<z.infer<typeof Header> | null> {
+  const stored = await objects.get(`${folder}/${HEADER}`, MAX_PAGE_BYTES);
+  return stored && unlessDamaged(folder, () => Header.parse(JSON.parse(stored.toString())));
 }
 
 function unlessDamaged<Result>(name: string, read: () => Result): Result {

@@ -7,6 +7,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Redis } from 'ioredis';
+import { beginUndoLog, findUndoLog } from '../../../main/backup/revert/undo-log.ts';
 import { keyIdOf, recoveryTextOf } from '../../../main/backup/keys/recovery-text.ts';
 import { s3Server } from '../../fixtures/backup/s3-server.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -74,16 +75,18 @@ test('one encrypted backup goes to a folder and a bucket; either copy verifies, 
   assertDone(await bench.run('backup.verify', { set: set.id, store: 'here' }));
   assert.deepEqual(await inStore(bench), [set.id]);
 
-  // A console that encrypts by a key gives it to the set in the bucket.
+  // A console that encrypts by a key gives it to the set in the bucket, and to the undo log of a revert.
   const key = randomBytes(32);
   const keyId = keyIdOf(key);
-  const rotating = await redisBench({
-    stores: [target],
-    storeKeys: { offsite: server.keys },
-    passphrase: PASSPHRASE,
-    key: { keyId, recoveryText: recoveryTextOf(key) },
-  });
+  const inBucket = { withoutLocal: true, stores: [target], storeKeys: { offsite: server.keys } };
+  const byKey = { ...inBucket, key: { keyId, recoveryText: recoveryTextOf(key) } };
+  const revert = { profileId: 'bench', runId: 'run-1', database: 'redis' };
+  const reverting = await redisBench({ ...inBucket, passphrase: PASSPHRASE });
+  await (await beginUndoLog(reverting.bench.catalogue, revert)).saveConflicts(1, [{ id: 'cart' }]);
+  const rotating = await redisBench({ ...byKey, passphrase: PASSPHRASE });
   assertDone(await rotating.bench.run('backup.rotate-key'));
   assert.equal((await rotating.bench.catalogue.list())[0]?.keyId, keyId);
   assertDone(await rotating.bench.run('backup.verify', { set: set.id, store: 'offsite' }));
+  const log = await findUndoLog((await redisBench(byKey)).bench.catalogue, revert);
+  assert.deepEqual(await log.conflicts(1), [{ id: 'cart' }]);
 });

@@ -6,7 +6,9 @@ import { AppError } from '../../../../shared/errors.ts';
 import { encryptsSets } from '../../../../shared/model/profile.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import type { BackupCatalogue, SetCatalogue } from '../../../backup/catalogue.ts';
-import { sealedDocumentOf, withKey, type SealedManifest } from '../../../backup/set/sealed-manifest.ts';
+import type { StoredKey } from '../../../backup/keys/wrapped-key.ts';
+import { keyOfUndoLog, listUndoLogs } from '../../../backup/revert/undo-log.ts';
+import { sealedDocumentOf, withKey } from '../../../backup/set/sealed-manifest.ts';
 import {
   defineRunbook,
   type ActStep,
@@ -18,9 +20,9 @@ import {
 import { check, wordsIn } from '../../parts.ts';
 import { appError } from '../../../kit/app-error.ts';
 
-/** One copy of a set, or of a slice of the oplog or of Redis' replication stream. */
+/** One copy of a set, of a slice of the oplog or of Redis' replication stream, or of a revert's undo log. */
 interface Copy {
-  readonly kind: 'set' | 'slice' | 'stream';
+  readonly kind: 'set' | 'slice' | 'stream' | 'undo';
   readonly store: string;
   readonly id: string;
 }
@@ -38,7 +40,7 @@ export const backupRotateKey = defineRunbook({
   parameters: z.strictObject({}),
   async plan({ backups, profile }) {
     if (!encryptsSets(profile)) throw notEncrypting();
-    const copies = await copiesToRotate(backups);
+    const copies = await copiesToRotate(backups, profile);
     const key = await backups.keys.keyName();
     const after = key === null ? text('change.passphrase') : text('change.key', { key });
     return {
@@ -64,30 +66,35 @@ function hasBucket(stores: RunbookContext['profile']['stores']): boolean {
   return stores.some(({ kind }) => kind === 's3');
 }
 
-async function copiesToRotate(backups: BackupCatalogue): Promise<readonly Copy[]> {
+async function copiesToRotate(backups: BackupCatalogue, profile: RunbookContext['profile']): Promise<readonly Copy[]> {
+  const all: Copy[] = [];
+  for (const kind of ['set', 'slice', 'stream'] as const)
+    for (const { id, copies, isEncrypted } of await catalogueOf(backups, kind).list())
+      if (isEncrypted) all.push(...copies.map(({ store }) => ({ kind, store, id })));
+  // A revert writes its log to the first store, and an undo looks only there.
+  const first = await backups.find();
+  for (const id of await listUndoLogs(first.objects, profile.id)) all.push({ kind: 'undo', store: first.id, id });
   const copies: Copy[] = [];
-  for (const kind of ['set', 'slice', 'stream'] as const) {
-    const catalogue = catalogueOf(backups, kind);
-    for (const set of (await catalogue.list()).filter(({ isEncrypted }) => isEncrypted)) {
-      for (const { store } of set.copies) {
-        const copy = { kind, store, id: set.id };
-        const sealed = await sealedOf(backups, copy);
-        if (sealed && !backups.keys.isCurrent(sealed.key)) copies.push(copy);
-      }
-    }
+  for (const copy of all) {
+    const sealed = await sealedOf(backups, copy);
+    if (sealed && !backups.keys.isCurrent(sealed.key)) copies.push(copy);
   }
   return copies;
 }
 
 function catalogueOf(backups: BackupCatalogue, kind: Copy['kind']): SetCatalogue {
-  return { set: backups, slice: backups.oplog, stream: backups.stream }[kind];
+  return { set: backups, undo: backups, slice: backups.oplog, stream: backups.stream }[kind];
 }
 
 /** Null for a slice that was merged into another meanwhile. */
-async function sealedOf(backups: BackupCatalogue, { kind, store: storeId, id }: Copy): Promise<SealedManifest | null> {
+async function sealedOf(backups: BackupCatalogue, { kind, store: storeId, id }: Copy): Promise<StoredKey | null> {
   const store = await catalogueOf(backups, kind).find(storeId);
+  if (kind === 'undo') return keyOfUndoLog(store.objects, id);
   if (kind !== 'set' && !(await store.has(id))) return null;
-  return sealedDocumentOf(await store.document(id));
+  const sealed = sealedDocumentOf(await store.document(id));
+  return (
+    sealed && { id: sealed.id, key: sealed.key, replace: (key) => store.replaceManifest(id, withKey(sealed, key)) }
+  );
 }
 
 /** A key that is missing is said before the first set gets another. */
@@ -114,8 +121,7 @@ const rewrap = ({ copies }: RotateData): ActStep => ({
       progress({ done: index, total: copies.length, unit: 'files', detail: textOf(copy) });
       const sealed = await sealedOf(backups, copy);
       if (sealed === null || backups.keys.isCurrent(sealed.key)) continue;
-      const store = await catalogueOf(backups, copy.kind).find(copy.store);
-      await store.replaceManifest(copy.id, withKey(sealed, await backups.keys.rewrap(copy.id, sealed.key)));
+      await sealed.replace(await backups.keys.rewrap(sealed.id, sealed.key));
     }
     backups.expire();
     backups.oplog.expire();
