@@ -64,7 +64,8 @@ const SETPRIV = '/usr/bin/setpriv';
 /** A write beyond the limit of a file's size then fails as on a full disk, and does not end the process. The class lab uses that. */
 const OUTLIVES_FILE_LIMIT = ['/bin/sh', '-c', 'trap "" XFSZ; exec "$@"', 'sh'];
 const LOG_TAIL_CHARACTERS = 600;
-const READY_TIMEOUT_MS = 30_000;
+/** A server that ends is noticed at once. One that starts beside many others on a small machine may need over half a minute. */
+const READY_TIMEOUT_MS = 120_000;
 
 /** Starts the server and resolves when it answers; rejects with the end of its log when it ends first. */
 export async function startServer<Kind extends string>(command: ServerCommand<Kind>): Promise<ServerHandle<Kind>> {
