@@ -18,7 +18,7 @@ export interface Measured {
   readonly peakBytes: number | null;
 }
 
-const COMPILE_CACHE = fileURLToPath(new URL('../../node_modules/.cache/marsad', import.meta.url));
+export const COMPILE_CACHE = fileURLToPath(new URL('../../node_modules/.cache/marsad', import.meta.url));
 const LOOK_EVERY_MS = 10;
 const TICKS_PER_SECOND = 100;
 

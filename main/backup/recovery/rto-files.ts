@@ -16,7 +16,13 @@ const WAIT_MS = 2000;
 const Objective = z.object({ objectiveMs: z.number().positive().nullable() });
 const Timings = z.object({
   timings: z.array(
-    z.object({ step: z.string(), work: z.number().positive(), tookMs: z.number().min(0), atMs: z.number() }),
+    z.object({
+      step: z.string(),
+      work: z.number().positive(),
+      tookMs: z.number().min(0),
+      atMs: z.number(),
+      isStandalone: z.boolean().optional(),
+    }),
   ),
 });
 

@@ -26,6 +26,8 @@ export interface Timing {
   readonly work: number;
   readonly tookMs: number;
   readonly atMs: number;
+  /** The data of a replica set went to a standalone server, as in a drill. */
+  readonly isStandalone?: boolean | undefined;
 }
 
 export interface MongoSize {
@@ -82,8 +84,11 @@ const MOST_EXTRAPOLATION = 100;
 /** A drill compares in its own way. Until a restore has timed them, the comparisons count as this share of the loading. */
 const STAND_INS: Readonly<Partial<Record<TimedStep, readonly [TimedStep, number]>>> = {
   'mongo-compare': ['mongo-load', 0.2],
-  'redis-compare': ['redis-restore', 0.7],
+  'redis-compare': ['redis-restore', 0.5],
 };
+
+/** A primary also writes its oplog. On MongoDB 8.0 an insert costs it 1.4 times what it costs a standalone server, and an update twice. */
+export const OPLOG_COSTS: Work = { 'mongo-load': 1.4, 'mongo-replay': 1.7 };
 
 /** Null if one of the steps was never timed at a comparable size. */
 export function estimateMs(timings: readonly Timing[], work: Work): number | null {
@@ -92,9 +97,12 @@ export function estimateMs(timings: readonly Timing[], work: Work): number | nul
 }
 
 function stepMs(timings: readonly Timing[], step: TimedStep, work: number): number | null {
-  const own = timings.filter((timing) => timing.step === step);
+  const all = timings.filter((timing) => timing.step === step);
+  const onReplicaSet = all.filter(({ isStandalone }) => !isStandalone);
+  const own = onReplicaSet.some((timing) => 4 * timing.work >= work) ? onReplicaSet : all;
+  const times = own.map(({ tookMs, isStandalone }) => tookMs * (isStandalone ? (OPLOG_COSTS[step] ?? 1) : 1));
   if (own.some((timing) => timing.work * MOST_EXTRAPOLATION >= work))
-    return (work * sum(own.map(({ tookMs }) => tookMs))) / sum(own.map((timing) => timing.work));
+    return (work * sum(times)) / sum(own.map((timing) => timing.work));
   const [other, share = 0] = STAND_INS[step] ?? [];
   const otherMs = other ? stepMs(timings, other, work) : null;
   return otherMs === null ? null : otherMs * share;
@@ -105,12 +113,14 @@ const LARGEST_LASTS_MS = 90 * 24 * 3_600_000;
 
 /** Keeps the newest of each step, and the largest: a few restores of one small collection must not displace a whole drill. */
 export function withTiming(timings: readonly Timing[], added: Timing): readonly Timing[] {
-  const own = [...timings.filter(({ step }) => step === added.step), added];
+  const isAlike = ({ step, isStandalone }: Timing): boolean =>
+    step === added.step && isStandalone === added.isStandalone;
+  const own = [...timings.filter(isAlike), added];
   const newest = own.slice(-KEPT_TIMINGS);
   const larger = own.filter(
     ({ work, atMs }) => added.atMs - atMs < LARGEST_LASTS_MS && newest.every((each) => 2 * each.work < work),
   );
-  return [...timings.filter(({ step }) => step !== added.step), ...larger.slice(0, 1), ...newest];
+  return [...timings.filter((each) => !isAlike(each)), ...larger.slice(0, 1), ...newest];
 }
 
 export const sum = (values: readonly number[]): number => values.reduce((all, value) => all + value, 0);

@@ -21,6 +21,12 @@ test('small restores do not displace a drill until it is old', () => {
   assert.equal(estimateMs(withTiming(timings, loading(10, 5, 1e10)), { 'mongo-load': 1e6 }), null);
 });
 
+test('a standalone server stands in only until a restore to a replica set was timed', () => {
+  const drills = Array.from({ length: 9 }, () => ({ ...loading(1000, 100), isStandalone: true }));
+  assert.ok(estimateMs(drills, { 'mongo-load': 1000 })! > 100);
+  assert.equal(estimateMs(drills.reduce(withTiming, [loading(1000, 900)]), { 'mongo-load': 1000 }), 900);
+});
+
 test('of a merged slice only the writes in the period count', () => {
   const activity = { stepMs: 4000, counts: [[0, 400, 0] as const, [8000, 40, 0] as const], marks: [] };
   assert.equal(writesBetween([activity], 3000, Infinity), 140);

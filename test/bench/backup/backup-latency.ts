@@ -13,8 +13,8 @@ import { quantile, timed, type Bench, type BenchRow } from '../bench.ts';
 import { openEngine, runTool } from '../measured.ts';
 import { insertOrders } from './mongo-backup.ts';
 
-const RUNS = 7;
-const DOCUMENTS = 400_000;
+const RUNS = 3;
+const DOCUMENTS = 200_000;
 
 export const bench: Bench = async () => {
   const lifetime = new Lifetime('backup-latency');

@@ -191,7 +191,7 @@ export async function fillOrders(client: MongoClient, collections: number, docum
 
 export async function insertOrders(target: Collection<{ _id: number }>, from: number, to: number): Promise<void> {
   for (let first = from; first < to; first += 2_000) {
-    const batch = Array.from({ length: 2_000 }, (_, offset) => orderOf(first + offset));
+    const batch = Array.from({ length: Math.min(2_000, to - first) }, (_, offset) => orderOf(first + offset));
     await target.insertMany(batch, { ordered: false });
   }
 }

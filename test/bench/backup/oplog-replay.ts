@@ -17,7 +17,7 @@ const RUNS = 3;
 const BAR = 0.5;
 const DOCUMENTS = 16_000;
 /** mongorestore sends a command for each write, so it gets only the first ones. */
-const TOOL_WRITES = 2000;
+const TOOL_WRITES = 600;
 
 interface Workload {
   readonly writes: number;

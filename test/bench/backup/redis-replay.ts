@@ -10,7 +10,7 @@ import { followBench } from '../../fixtures/backup/follow-bench.ts';
 import { serversIn } from '../../fixtures/servers.ts';
 import { backupBench } from '../../integration/backup-bench.ts';
 import { inTurn, median, timed, type BenchRow } from '../bench.ts';
-import { runTool, toolOfRedis } from '../measured.ts';
+import { COMPILE_CACHE, runTool, toolOfRedis } from '../measured.ts';
 
 const RUNS = 3;
 const COMMANDS = 5_000_000;
@@ -19,6 +19,7 @@ const AT_ONCE = 5000;
 const VALUE = 'x'.repeat(64);
 
 export async function replayRows(): Promise<readonly BenchRow[]> {
+  process.env['NODE_COMPILE_CACHE'] ??= COMPILE_CACHE; // the scratch server's supervisor has one under every launcher
   const lifetime = new Lifetime('redis-replay');
   try {
     const servers = await serversIn(lifetime);

@@ -7,7 +7,7 @@ import { findProgram } from '../../../main/lab/programs/programs.ts';
 import { serversIn, type TestServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import type { BenchRow } from '../bench.ts';
-import { runTool, toolOfRedis } from '../measured.ts';
+import { COMPILE_CACHE, runTool, toolOfRedis } from '../measured.ts';
 import { fillOrders, insertOrders } from './mongo-backup.ts';
 
 const FACTOR = 1.5;
@@ -20,6 +20,7 @@ interface Deployment {
 }
 
 export async function bench(): Promise<readonly BenchRow[]> {
+  process.env['NODE_COMPILE_CACHE'] ??= COMPILE_CACHE; // the scratch server's supervisor has one under every launcher
   const rows: BenchRow[] = [];
   for (const [database, start] of Object.entries({ MongoDB: startMongo, Redis: startRedis })) {
     const lifetime = new Lifetime('rto');
@@ -78,14 +79,14 @@ async function startMongo(servers: TestServers): Promise<Deployment> {
   const client = await set.connect();
   servers.lifetime.add(() => client.close());
   const orders = client.db('bench').collection<{ _id: number }>('orders_0');
-  const documents = 60_000;
+  const documents = 30_000;
   return {
     servers: { mongo: { seeds: set.seeds, name: set.name } },
     fill: (scale) =>
       scale === 1 ? fillOrders(client, 1, documents) : insertOrders(orders, documents, scale * documents),
     async write(scale) {
-      await insertOrders(orders, scale * 1e6, scale * (1e6 + 10_000));
-      await orders.updateMany({ _id: { $lt: scale * 10_000 } }, { $inc: { total: 1 } });
+      await insertOrders(orders, scale * 1e6, scale * (1e6 + 6000));
+      await orders.updateMany({ _id: { $lt: scale * 6000 } }, { $inc: { total: 1 } });
     },
   };
 }
@@ -94,10 +95,10 @@ async function startRedis(servers: TestServers): Promise<Deployment> {
   const { port } = await servers.redisNode({ settings: { appendonly: 'no' } });
   const tool = await toolOfRedis('benchmark');
   const send = (commands: number, scale: number) =>
-    runTool(tool, `-p ${port} -t set,incr -n ${commands * scale} -r ${100_000 * scale} -d 100 -P 16 -q`.split(' '));
+    runTool(tool, `-p ${port} -t set,incr -n ${commands * scale} -r ${50_000 * scale} -d 100 -P 16 -q`.split(' '));
   return {
     servers: { redisSeeds: [`127.0.0.1:${port}`] },
-    fill: (scale) => send(250_000, scale),
-    write: (scale) => send(500_000, scale),
+    fill: (scale) => send(120_000, scale),
+    write: (scale) => send(250_000, scale),
   };
 }

@@ -4,12 +4,14 @@ import { msOfMoment } from '../../../../../shared/backups/moment.ts';
 import {
   estimateMs,
   mongoWork,
+  OPLOG_COSTS,
   redisWork,
   sum,
   TIMED_STEPS,
   verifyWork,
   type RedisSize,
   type TimedStep,
+  type Timing,
   type Work,
 } from '../../../../../shared/backups/rto/restore-time.ts';
 import { isAccounts } from '../../../../backup/mongo/collections/names.ts';
@@ -74,7 +76,9 @@ async function noteStep(context: StepContext, data: RestoreData, step: TimedStep
   const manifest = await manifestOf(context, data);
   if (passesOverSome(data, manifest, step)) return;
   const { work } = await workOf(context, data, manifest, context.recorded);
-  await note(context, manifest, step, work, tookMs);
+  const hello = step in OPLOG_COSTS && (await context.mongo!.client().db('admin').command({ hello: 1 }));
+  const isStandalone = hello && hello['setName'] === undefined && manifest.mongo!.clusterTime !== null;
+  await note(context, manifest, { step, work: work[step]!, tookMs, ...(isStandalone && { isStandalone }) });
 }
 
 /** How much of its work such a step did is not known. */
@@ -87,17 +91,15 @@ function passesOverSome({ mongo, redis }: RestoreData, manifest: Manifest, step:
 }
 
 export async function noteRedisReplay(context: Stores, base: Manifest, toMs: number, tookMs: number): Promise<void> {
-  const noting = redisWorkAt(context, base, toMs).then((work) => note(context, base, 'redis-replay', work, tookMs));
+  const step = 'redis-replay';
+  const noting = redisWorkAt(context, base, toMs).then((work) =>
+    note(context, base, { step, work: work[step]!, tookMs }),
+  );
   await ifAtHand(noting, context.clock);
 }
 
-function note({ backups, clock }: Stores, { profileId }: Manifest, step: TimedStep, work: Work, tookMs: number) {
-  return addTiming(backups, profileId, {
-    step,
-    work: Math.round(work[step]!),
-    tookMs: Math.ceil(tookMs),
-    atMs: clock.now(),
-  });
+function note({ backups, clock }: Stores, { profileId }: Manifest, timing: Omit<Timing, 'atMs'>): Promise<void> {
+  return addTiming(backups, profileId, { ...timing, atMs: clock.now() });
 }
 
 function manifestOf({ backups }: Stores, { set, fetchFrom }: RestoreData): Promise<Manifest> {
