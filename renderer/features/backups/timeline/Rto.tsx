@@ -51,7 +51,7 @@ export function RtoSetting() {
     .map((ms) => ({ value: String(ms), label: ms === 0 ? t('rto.none') : t('rto.choice', { ms }) }));
   return (
     <>
-      <div className="row flex-wrap gap-x-20 gap-y-6">
+      <div className="row gap-x-20">
         <div className={styles.days}>
           <SelectField label={t('rto')} value={String(chosenMs)} choices={choices} onChange={set} />
         </div>
