@@ -13,7 +13,6 @@ const IN_SOME_PACKAGES = [
   // tar-stream uses these only on the runtime Bare.
   [/^bare-/, /^prebuilds$/],
   [/^fontkit$/, /^(?:src|dist\/browser.*)$/],
-  [/^papaparse$/, /^(?!papaparse\.js$|package\.json$)/],
   [/^pdfkit$/, /^js\/pdfkit\.(?:standalone|browser)\./],
   [/^playwright-core$/, /^lib\/vite$/],
   [/^yaml$/, /^browser$/],

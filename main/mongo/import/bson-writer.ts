@@ -5,17 +5,25 @@ import { BSONType, type Element } from '../values/documents.ts';
 /** `Buffer.copy` and `Buffer.write` cost more than a loop over so few bytes. */
 const SHORT_BYTES = 40;
 
+const viewOf = (bytes: Buffer): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+
 /** A method that writes a value returns its BSON type, which belongs in front of the field's name. */
 export class BsonWriter {
   bytes: Buffer = Buffer.allocUnsafe(64 * 1024);
   length = 0;
+  #view = viewOf(this.bytes);
 
   /** Returns where the bytes begin. `bytes` may be another buffer afterwards. */
   reserve(count: number): number {
     const at = this.length;
     this.length += count;
-    if (this.length > this.bytes.length) this.bytes = Buffer.concat([this.bytes.subarray(0, at)], 2 * this.length);
+    if (this.length > this.bytes.length) this.#grow(at);
     return at;
+  }
+
+  #grow(used: number): void {
+    this.bytes = Buffer.concat([this.bytes.subarray(0, used)], 2 * this.length);
+    this.#view = viewOf(this.bytes);
   }
 
   byte(value: number): void {
@@ -54,7 +62,7 @@ export class BsonWriter {
   /** Of a document, array or string that began with `reserve(4)`. */
   end(start: number, type: number): number {
     this.byte(0);
-    this.bytes.writeInt32LE(this.length - start - (type === BSONType.string ? 4 : 0), start);
+    this.#view.setInt32(start, this.length - start - (type === BSONType.string ? 4 : 0), true);
     return type;
   }
 
@@ -66,13 +74,13 @@ export class BsonWriter {
 
   int(value: number): number {
     const at = this.reserve(4);
-    this.bytes.writeInt32LE(value, at);
+    this.#view.setInt32(at, value, true);
     return BSONType.int;
   }
 
   double(value: number): number {
     const at = this.reserve(8);
-    this.bytes.writeDoubleLE(value, at);
+    this.#view.setFloat64(at, value, true);
     return BSONType.double;
   }
 

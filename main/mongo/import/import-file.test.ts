@@ -3,8 +3,11 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import fc from 'fast-check';
 import { BSON } from 'mongodb';
+import Papa from 'papaparse';
 import type { CsvOptions } from './csv-layout.ts';
+import { recordsOf } from './csv-records.ts';
 import { batchesOf, inspectFile } from './import-file.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'marsad-import-'));
@@ -92,4 +95,22 @@ test('numbers are read as JSON.parse reads them, and malformed ones are rejected
     documents: lines.map((line) => JSON.parse(line)),
     rejected: [1, 2, 3, 4, 5, 6, 7],
   });
+});
+
+test('CSV is split as Papa Parse splits it, also where its quotes are wrong', () => {
+  const parts = fc.array(fc.constantFrom('"', '""', ',', ', ', '\t', '\n', ' ', 'a', 'ع😀'), { maxLength: 20 });
+  fc.assert(
+    fc.property(parts, fc.constantFrom(',', ', ', '\t'), (pieces, delimiter) => {
+      const [text, dialect] = [`${pieces.join('')}\n`, { delimiter, newline: '\n' }] as const;
+      const expected: unknown[] = [];
+      Papa.parse(text, { ...dialect, step: ({ data, errors }) => expected.push(errors.length > 0 ? null : data) });
+      const records = recordsOf(text, dialect);
+      assert.deepEqual(
+        records.map(({ cells, hasOpenQuote }) => (hasOpenQuote ? null : cells)),
+        expected,
+      );
+      assert.equal(records.map(({ source }) => source).join(''), text);
+    }),
+    { numRuns: 5000, seed: 4180 },
+  );
 });

@@ -135,20 +135,24 @@ class Transcoder {
   #string(isName: boolean): void {
     const bytes = this.#bytes;
     const from = this.#at;
+    const out = this.#out;
+    // Most strings have no escape, and are copied while their end is looked for.
+    const start = out.reserve(bytes.length - from);
+    const target = out.bytes;
     let at = from + 1;
-    let isPlain = true;
+    let to = start;
     for (; at < bytes.length; at += 1) {
       const byte = bytes[at]!;
-      if (byte === QUOTE) break;
-      if (byte === BACKSLASH) at += 1;
-      if (byte === BACKSLASH || byte < SPACE) isPlain = false;
+      if (byte === QUOTE || byte === BACKSLASH || byte < SPACE) break;
+      target[to++] = byte;
     }
-    if (at >= bytes.length) throw this.#unexpected();
-    if (isPlain) this.#out.copy(bytes, from + 1, at);
-    else {
+    out.length = to;
+    if (bytes[at] !== QUOTE) {
+      while (at < bytes.length && bytes[at] !== QUOTE) at += bytes[at] === BACKSLASH ? 2 : 1;
       const text = unescaped(bytes.toString('utf8', from, at + 1));
       if (!text?.isWellFormed() || (isName && text.includes('\0'))) throw this.#unexpected();
-      this.#out.text(text);
+      out.length = start;
+      out.text(text);
     }
     this.#at = at + 1;
   }
