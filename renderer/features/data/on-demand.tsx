@@ -4,10 +4,16 @@ import type { ComponentType } from 'react';
 import { ErrorState } from '../../components/States.tsx';
 import { useAnswer } from '../../rpc/use-answer.ts';
 
-export function onDemand<Props extends object>(load: () => Promise<ComponentType<Props>>): ComponentType<Props> {
-  return function OnDemand(props: Props) {
-    const { data: Loaded, error, ask } = useAnswer('', load);
+/** `preload` fetches the code beforehand. If that fails, it is tried again when the component is shown. */
+export function onDemand<Props extends object>(
+  load: () => Promise<ComponentType<Props>>,
+): ComponentType<Props> & { readonly preload: () => void } {
+  let known: ComponentType<Props> | undefined;
+  const loadOnce = async (): Promise<ComponentType<Props>> => (known ??= await load());
+  function OnDemand(props: Props) {
+    const { data: Loaded = known, error, ask } = useAnswer('', loadOnce);
     if (error) return <ErrorState error={error} onRetry={ask} />;
     return Loaded && <Loaded {...props} />;
-  };
+  }
+  return Object.assign(OnDemand, { preload: () => void loadOnce().catch(() => undefined) });
 }

@@ -32,7 +32,7 @@ import { onDemand } from '../data/on-demand.tsx';
 import { DatabaseChoice, useDatabase } from './DatabaseChoice.tsx';
 import en from './en.json';
 
-const KeyBrowser = onDemand(async () => (await import('../data/keys/KeyBrowser.tsx')).KeyBrowser);
+export const KeyBrowser = onDemand(async () => (await import('../data/keys/KeyBrowser.tsx')).KeyBrowser);
 
 /** Enough to know the families of nearly every Redis, in a tenth of the time. */
 const SAMPLE = 0.1;

@@ -1,5 +1,6 @@
 // What Redis is filled and busy with, one tab for each question. The address knows the tab, so that it can be linked to.
 
+import { useEffect } from 'react';
 import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { StreamGate } from '../../components/States.tsx';
 import { useRoute } from '../../route.ts';
@@ -7,7 +8,7 @@ import { useFleet } from '../../stores/profile-store.ts';
 import { WithoutServers } from '../../views/ListPanel.tsx';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
-import { KeysTab } from './KeysTab.tsx';
+import { KeyBrowser, KeysTab } from './KeysTab.tsx';
 import { CommandTab } from './CommandTab.tsx';
 import { RedisTabs, useRedisTabs } from './RedisTabs.tsx';
 import { SlotsScreen } from '../slots/SlotsScreen.tsx';
@@ -34,6 +35,7 @@ export function RedisScreen() {
     ...state,
     data: data && (data.redis === null ? (data.trouble.redis === null ? 'none' : 'unreadable') : 'there'),
   }));
+  useEffect(() => KeyBrowser.preload(), []);
   if (tab === 'slots') return <SlotsScreen />;
   const Shown = ROOMS[tab];
   return (

@@ -31,6 +31,11 @@ interface Position {
 const PAGE_MS = 150;
 /** Other clients wait while one SCAN runs, so a primary gets smaller ones. */
 const SCAN_COUNT = { replica: 1000, primary: 200 } as const;
+/** A node nearby gets small steps with pauses. A distant one gets larger steps, since the round trip is its pause. */
+const KEYS_PER_MS = 100;
+const MIN_PAUSE_MS = 2;
+/** Shards begin one after the other, because several nodes often share the processors of one machine. */
+const STAGGER = { ms: 4, shards: 8 } as const;
 /** GETKEYSINSLOT has no cursor, so a larger slot is found by a scan of its shard. */
 const MAX_SLOT_KEYS = 2000;
 
@@ -45,7 +50,12 @@ export async function listKeys(keyspace: Keyspace, search: KeySearch): Promise<K
   }
   const positions = positionsOf(keyspace, search);
   const ofShard = { ...search, count: Math.ceil(search.count / positions.length) };
-  const pages = await Promise.all(positions.map((position) => scanShard(keyspace, position, ofShard)));
+  const pages = await Promise.all(
+    positions.map(async (position, index) => {
+      await delay((index % STAGGER.shards) * STAGGER.ms);
+      return scanShard(keyspace, position, ofShard);
+    }),
+  );
   return {
     keys: pages.flatMap(({ keys }) => keys),
     next: pages.flatMap(({ next }) => next ?? []).join(',') || null,
@@ -118,16 +128,20 @@ async function scanNames(
   const endMs = performance.now() + PAGE_MS;
   const names: Buffer[] = [];
   let cursor = from;
+  let fastestMs: number | undefined;
   for (let scanned = 0; ;) {
     const startMs = performance.now();
-    const step = Math.min(count + scanned, SCAN_COUNT[node.role]);
+    const paced = Math.round(KEYS_PER_MS * Math.max(MIN_PAUSE_MS, 2 * (fastestMs ?? 0)));
+    const step = Math.min(count + scanned, paced, SCAN_COUNT[node.role]);
     const [[next, found]] = (await ask([['SCAN', cursor, ...filter, 'COUNT', String(step)]])) as [[Buffer, Buffer[]]];
     names.push(...found.filter((name) => slot === null || slotOfKey(name) === slot));
     cursor = String(next);
     scanned += step;
     if (cursor === '0' || names.length >= count / 2 || performance.now() > endMs) return { names, cursor, scanned };
     // The node is left alone for at least half of the time, and longer when it answers slowly.
-    await delay(performance.now() - startMs);
+    const tookMs = performance.now() - startMs;
+    fastestMs = Math.min(fastestMs ?? tookMs, tookMs);
+    await delay(Math.max(MIN_PAUSE_MS, tookMs));
   }
 }
 
@@ -137,6 +151,7 @@ async function withTypes(
   node: RedisNode,
   names: readonly Buffer[],
 ): Promise<readonly ListedKey[]> {
+  if (names.length === 0) return [];
   const [, ...types] = await redis.pipeline(node.id, [['READONLY'], ...names.map((name) => ['TYPE', name])], {
     signal,
   });

@@ -8,6 +8,8 @@ import { call, toAppError } from '../../../rpc/connection.ts';
 import { idOfKey, patternsOf } from './key-tree.ts';
 
 const STEP_KEYS = 500;
+/** Enough to fill the screen, and drawn sooner. */
+const FIRST_KEYS = 100;
 /** A search that finds little pauses after so many keys, so that a forgotten tab does not scan a whole cluster. */
 const STEP_SCANNED = 1_000_000;
 export const MAX_KEYS = 10_000;
@@ -41,7 +43,7 @@ export function useKeyList(typed: string, search: RequestOf<'redis.keys'>, onExa
     ) {
       const page = await call(
         'redis.keys',
-        { ...search, pattern: patterns.scan, from: now.next, count: STEP_KEYS },
+        { ...search, pattern: patterns.scan, from: now.next, count: now.next === '' ? FIRST_KEYS : STEP_KEYS },
         { signal },
       );
       now = {
