@@ -9,6 +9,8 @@ import { listOf } from '../server-lists.ts';
 const MAX_PER_NODE = 500;
 const MAX_ROWS = 500;
 const SHOWN_BYTES = 500;
+/** How the server ends an argument of more than 128 bytes. */
+const CUT_OFF = /\.\.\. \(\d+ more bytes\)$/;
 
 export async function readSlowLog(session: Session, atMs: number, signal: AbortSignal): Promise<ListOf<SlowCommand>> {
   const asked = await askEachNode(session, [['SLOWLOG', 'GET', String(MAX_PER_NODE)]], signal);
@@ -21,6 +23,7 @@ export async function readSlowLog(session: Session, atMs: number, signal: AbortS
         atMs: Number(at) * 1000,
         tookMs: Number(micros) / 1000,
         command: wordsOf(command),
+        firstArgument: Array.isArray(command) ? textOf(command[1]).replace(CUT_OFF, '') : '',
         client: textOf(client),
         clientName: textOf(clientName),
       };

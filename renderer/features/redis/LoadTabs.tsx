@@ -20,9 +20,9 @@ import en from './en.json';
 import { useAnswer } from '../../rpc/use-answer.ts';
 import { ListPanel } from '../../views/ListPanel.tsx';
 
-/** The commands that a large key makes slow, with that key. */
+/** The commands that a large key makes slow. Their first argument is that key. */
 const FIRST_KEY =
-  /^(?:M?[GS]ET|DEL|DUMP|SORT|H(?!ELLO)\w+|L(?:RANGE|REM|INDEX|INSERT|POS|TRIM)|S(?:MEMBERS|SCAN|UNION|INTER|DIFF)|[XZ](?:RE[MV])?RANGE\w*|JSON\.[GS]ET) (\S+)/i;
+  /^(?:M?[GS]ET|DEL|DUMP|SORT|H(?!ELLO)\w+|L(?:RANGE|REM|INDEX|INSERT|POS|TRIM)|S(?:MEMBERS|SCAN|UNION|INTER|DIFF)|[XZ](?:RE[MV])?RANGE\w*|JSON\.[GS]ET) /i;
 
 export function SlowLogTab() {
   const t = useWords(en);
@@ -36,8 +36,8 @@ export function SlowLogTab() {
       rowKey={({ id }) => id}
       actions={{
         title: t('actions'),
-        of({ command }) {
-          const pattern = FIRST_KEY.exec(command)?.[1];
+        of({ command, firstArgument }) {
+          const pattern = FIRST_KEY.test(command) && firstArgument;
           return (
             pattern && (
               <ButtonLink kind="quiet" href={href('redis', undefined, { tab: 'keys', pattern })}>

@@ -137,6 +137,8 @@ export interface SlowCommand {
   readonly tookMs: number;
   /** Safe to show; the server itself has cut off long ones. */
   readonly command: string;
+  /** Usually the key. It may have spaces, so `command` does not tell where it ends. */
+  readonly firstArgument: string;
   readonly client: string;
   readonly clientName: string;
 }

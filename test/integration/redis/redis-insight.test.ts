@@ -271,8 +271,10 @@ test('slow commands, clients and errors of all nodes, the worst first', async ()
   await client.eval("for i = 1, 3e6 do end return redis.call('LLEN', KEYS[1])", 1, '{slow}:list');
   await client.get('{slow}:list').catch(() => undefined);
   await one!.call('ECHO', Buffer.from('\u0000\u202E\n'));
+  await one!.echo('my cart:7');
   const { rows } = await app.call('redis.slowLog', { profileId });
   assert.ok(rows.length > 2);
+  assert.ok(rows.some(({ firstArgument }) => firstArgument === 'my cart:7'));
   for (const [index, row] of rows.entries()) assert.ok(row.tookMs <= (rows[index - 1]?.tookMs ?? Infinity));
   assert.ok(rows.some(({ command }) => /^ECHO \\x00\\u202e\\n$/i.test(command)));
 
