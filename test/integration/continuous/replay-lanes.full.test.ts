@@ -40,7 +40,11 @@ async function replayed(db: Db, write: () => Promise<unknown>, options: Partial<
   const oplog = client.db('local').collection('oplog.rs');
   const written = await oplog.find<Buffer>({ ts: { $gt: operationTime } }, { raw: true }).toArray();
   async function* entries(): AsyncGenerator<Entry> {
-    for (const bytes of written) yield entryOf(Buffer.from(bytes));
+    for (const bytes of written) {
+      const lent = Buffer.from(bytes);
+      yield entryOf(lent);
+      lent.fill(0);
+    }
   }
   const database = db.databaseName;
   const collections = await replay({

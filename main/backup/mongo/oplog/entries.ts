@@ -1,8 +1,10 @@
 // Reads several slices as one oplog: in order, each entry once, up to a moment.
 
 import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
+import { freeChunk } from '../../set/compression.ts';
+import { damaged } from '../../set/errors.ts';
 import { readFile } from '../../set/read-file.ts';
-import { documentOf, documentsOf, FieldCursor, fieldsOf, isTrue, numberOf, type RawFields } from '../bson/bson.ts';
+import { documentOf, FieldCursor, fieldsOf, isTrue, numberOf, type RawFields } from '../bson/bson.ts';
 import { DocumentSplitter } from '../bson/split-documents.ts';
 import type { OpenSlice } from './open-slice.ts';
 
@@ -22,8 +24,15 @@ export interface Entry extends Operation {
   readonly bytes: Buffer;
 }
 
-/** Each slice begins with the last entry of the one before it. A set alone, made of a dump with its oplog, works too. */
-export async function* entriesOf(slices: readonly OpenSlice[], upTo: Moment): AsyncGenerator<Entry> {
+/**
+ * Each slice begins with the last entry of the one before it. A set alone, made of a dump with its oplog, works too. `isLent`: the bytes of an
+ * entry last only until the next one is asked for, which frees their memory long before the garbage collector would.
+ */
+export async function* entriesOf(
+  slices: readonly OpenSlice[],
+  upTo: Moment,
+  { isLent = false } = {},
+): AsyncGenerator<Entry> {
   let last: Moment = '0.0';
   const toRead = slices.toReversed();
   for (let slice = toRead.pop(); slice; slice = toRead.pop()) {
@@ -42,6 +51,7 @@ export async function* entriesOf(slices: readonly OpenSlice[], upTo: Moment): As
           last = entry.at;
           yield entry;
         }
+        if (isLent && slice.manifest.formatVersion > 1) freeChunk(chunk); // format 1 has no chunks of their own
       }
       splitter.end();
     } catch (error) {
@@ -92,7 +102,21 @@ export function commandOf({ o }: Operation): string {
 
 /** Operations inside `applyOps`; none for another command. */
 export function innerOperations({ o }: Operation): readonly Operation[] {
-  return documentsOf(fieldsOf(o), 'applyOps').map(entryOf);
+  const command = new FieldCursor(o);
+  if (!command.next() || !command.isNamed('applyOps')) return [];
+  const operations: Operation[] = [];
+  for (const item = new FieldCursor(command.value); item.next();) {
+    const { document } = item;
+    if (document === undefined) throw damaged('damage.holds-something-no-document', { name: 'applyOps' });
+    operations.push(entryOf(document));
+  }
+  return operations;
+}
+
+/** Most transactions: `applyOps` without a mark of further entries. */
+function isInOneEntry({ o }: Entry): boolean {
+  const field = new FieldCursor(o);
+  return field.next() && field.isNamed('applyOps') && !field.next();
 }
 
 const OF_TRANSACTIONS = new Set(['applyOps', 'commitTransaction', 'abortTransaction']);
@@ -108,7 +132,7 @@ export interface PartOfTransaction {
 }
 
 export function partOfTransaction(entry: Entry): PartOfTransaction | null {
-  if (entry.op !== 'c' || !OF_TRANSACTIONS.has(commandOf(entry))) return null;
+  if (entry.op !== 'c' || isInOneEntry(entry) || !OF_TRANSACTIONS.has(commandOf(entry))) return null;
   const { fields, o } = entry;
   const session = documentOf(fields, 'lsid');
   if (session === undefined || !fields.has('txnNumber')) return null;

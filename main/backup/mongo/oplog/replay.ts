@@ -159,7 +159,7 @@ class Replaying {
     this.#points.count();
     const { op, o, o2 } = operation;
     const to = this.#targets.get(collection) ?? (await this.#findTarget(collection));
-    await this.#batch.add({ op, o, o2, to });
+    await this.#batch.add({ op, o, o2: op === 'u' ? o2 : undefined, to });
     // A change keeps empty timestamps, because its values are nested.
     if (op === 'd' || !hasEmptyTimestamp(o)) return;
     await this.#batch.flush();
@@ -209,14 +209,14 @@ class Replaying {
     if (MUST_STAND_ALONE.has(command)) await this.#points.alone(isInside);
     else await this.#batch.flush();
     this.#points.collectionsChanged();
-    const o = decodeDocument(operation.o);
+    const o = decodeCopy(operation.o);
     const named = String(o[command]);
     const place = { database, name: seriesName(named) ?? named };
     const isOfOne = command !== 'renameCollection' && command !== 'dropDatabase';
     if (isOfOne && !this.#isNeeded(place)) return;
     try {
       // MongoDB 8.0 keeps options of `collMod` that older members do not know outside of the command.
-      const later = operation.o2 && decodeDocument(operation.o2)['backwardsIncompatibleCollModParameters'];
+      const later = operation.o2 && decodeCopy(operation.o2)['backwardsIncompatibleCollModParameters'];
       await this.#define(command, place, later ? { ...o, ...later } : o);
     } catch (error) {
       if (command !== 'create' && this.#find(place) === undefined) throw error;
@@ -336,7 +336,7 @@ class Replaying {
     this.#points.collectionsChanged();
     if (op === 'd') return void this.#collections.delete(namespaceOf(place));
     try {
-      const { _id: _same, ...options } = decodeDocument(o);
+      const { _id: _same, ...options } = decodeCopy(o);
       if (Object.hasOwn(options, '$v')) throw unsupported('backup.cannot-replayed.view', { view: String(_id) });
       this.#put({ ...place, type: 'view', options, indexes: [] });
     } catch (error) {
@@ -374,6 +374,9 @@ class Replaying {
     return this.#options.only?.needed.has(namespaceOf(place)) ?? true;
   }
 }
+
+/** Some decoded values share the memory of their bytes, which are only lent. */
+const decodeCopy = (bytes: Buffer): Document => decodeDocument(Buffer.from(bytes));
 
 function unsupported(what: ErrorKey, values: Readonly<Record<string, string>>): AppError {
   return appError('unsupported', 'backup.cannot-replayed', { what: errorPart(what, values) });

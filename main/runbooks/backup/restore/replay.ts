@@ -161,7 +161,7 @@ export const verifySlices = (data: RestoreData, replayOf: Replay): ActStep =>
       const { only } = data.mongo!;
       if (only !== undefined) {
         const opened = await Promise.all(slices.map((slice) => openPlanned(context, replayOf, slice)));
-        const { renames } = await survey(entriesOf(opened, upTo), after);
+        const { renames } = await survey(entriesOf(opened, upTo, { isLent: true }), after);
         await recordNeeded(context, [...namesBehind(only, renames)]);
       }
       return text('verifyOplog.done', { slices: slices.length, bytes });
@@ -244,7 +244,7 @@ async function replayFrom(context: StepContext, data: RestoreData, replayOf: Rep
   const { client, id, set, loaded, sideOf } = await restoreWork(context, data);
   const opened = isOfDump ? [set] : await Promise.all(slices.map((slice) => openPlanned(context, replayOf, slice)));
   const paced = opened.map((slice) => ({ ...slice, ...(set.pace && { pace: set.pace }) }));
-  const found = await survey(entriesOf(opened, upTo), after);
+  const found = await survey(entriesOf(opened, upTo, { isLent: true }), after);
   const own = await readOwnNames(client, found.restores);
   const isWanted = (database: string): boolean =>
     data.mongo!.databases.includes(database) || (everyDatabase && !own.hasDatabase(database));
@@ -252,7 +252,7 @@ async function replayFrom(context: StepContext, data: RestoreData, replayOf: Rep
   let operations = from?.operations ?? 0;
   const collections = await replay({
     client,
-    entries: entriesOf(paced, upTo),
+    entries: entriesOf(paced, upTo, { isLent: true }),
     survey: found,
     after,
     collections: [

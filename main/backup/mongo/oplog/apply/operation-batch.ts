@@ -20,18 +20,20 @@ export class OperationBatch {
   readonly #options: OperationBatchOptions & Applying;
   #operations: BatchedOperation[] = [];
   #bytes = 0;
+  /** One for the batch that is gathered, and one for the batch that is being sent. */
+  readonly #slabs = [Buffer.allocUnsafe(MAX_BYTES), Buffer.allocUnsafe(MAX_BYTES)];
   #sending: Promise<void> = Promise.resolve();
 
   constructor(options: OperationBatchOptions) {
     this.#options = { ...options, refused: new Map() };
   }
 
-  async add(operation: BatchedOperation): Promise<void> {
-    const bytes = operation.o.length + (operation.o2?.length ?? 0);
+  /** Copies its bytes: a few writes from each chunk of the oplog would keep all those chunks in memory. */
+  async add({ op, to, o, o2 }: BatchedOperation): Promise<void> {
+    const bytes = o.length + (o2?.length ?? 0);
     // A command takes one document of the largest size, and little beside it.
     if (this.#bytes + bytes > MAX_BYTES || this.#operations.length === MAX_OPERATIONS) await this.#begin();
-    this.#operations.push(operation);
-    this.#bytes += bytes;
+    this.#operations.push({ op, to, o: this.#copy(o), o2: o2 && this.#copy(o2) });
   }
 
   /** Resolves once a majority has all that was added. */
@@ -50,12 +52,21 @@ export class OperationBatch {
     await Promise.allSettled([this.#sending]);
   }
 
+  #copy(bytes: Buffer): Buffer {
+    const from = this.#bytes;
+    this.#bytes += bytes.length;
+    if (this.#bytes > MAX_BYTES) return Buffer.from(bytes);
+    this.#slabs[0]!.set(bytes, from);
+    return this.#slabs[0]!.subarray(from, this.#bytes);
+  }
+
   async #begin(): Promise<void> {
     const { length } = this.#operations;
     if (length === 0) return;
     const lanes = lanesOf(this.#operations);
     [this.#operations, this.#bytes] = [[], 0];
     await this.#sending;
+    this.#slabs.reverse();
     const sent = atOnce(lanes, lanes.length, (lane) => this.#send(lane));
     this.#sending = sent.then(() => this.#options.onOperations(length));
     this.#sending.catch(() => undefined); // awaited before the next batch

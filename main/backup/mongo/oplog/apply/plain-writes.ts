@@ -37,8 +37,19 @@ async function isTaken(client: MongoClient, to: WriteTarget, writes: readonly Ba
 }
 
 function insertCommand(collection: string, writes: readonly BatchedOperation[]): Document {
-  const documents = rawSequence('documents', [Buffer.concat(writes.map(({ o }) => o))]);
+  const documents = rawSequence('documents', joined(writes.map(({ o }) => o)));
   return { insert: collection, documents, bypassDocumentValidation: true };
+}
+
+/** Documents that lie side by side become one part, without a copy. */
+function joined(documents: readonly Buffer[]): readonly Buffer[] {
+  const runs: { readonly buffer: ArrayBufferLike; readonly byteOffset: number; length: number }[] = [];
+  for (const { buffer, byteOffset, length } of documents) {
+    const last = runs.at(-1);
+    if (last?.buffer === buffer && last.byteOffset + last.length === byteOffset) last.length += length;
+    else runs.push({ buffer, byteOffset, length });
+  }
+  return runs.map(({ buffer, byteOffset, length }) => Buffer.from(buffer, byteOffset, length));
 }
 
 function deleteCommand(collection: string, writes: readonly BatchedOperation[]): Document {
