@@ -3,8 +3,11 @@
 
 import { Redis } from 'ioredis';
 import { MongoClient } from 'mongodb';
+import { parseAddress } from '../../shared/address.ts';
 import { appError } from '../kit/app-error.ts';
 import type { HostPaths } from '../kit/host.ts';
+import { toMongoError } from '../mongo/errors.ts';
+import { toRedisError } from '../redis/errors.ts';
 import { labProfilesOf, labStatus } from './lab.ts';
 import { SAMPLE_DATABASE } from './sample/sample-shape.ts';
 
@@ -23,11 +26,13 @@ export async function causeAccident(paths: Pick<HostPaths, 'cache'>): Promise<vo
   await Promise.all(nodes!.map(flushIfPrimary));
   if (members!.length === 0) return;
   await using client = new MongoClient(`mongodb://${members!.join(',')}/`, { socketTimeoutMS: TIMEOUT_MS });
-  await client
-    .db(SAMPLE_DATABASE)
-    .collection('products')
-    .updateMany({}, { $set: { price: 0 } });
-  await client.db(SAMPLE_DATABASE).dropCollection('orders');
+  const shop = client.db(SAMPLE_DATABASE);
+  try {
+    await shop.collection('products').updateMany({}, { $set: { price: 0 } });
+    await shop.dropCollection('orders');
+  } catch (error) {
+    throw toMongoError(error, members!.join(', '));
+  }
 }
 
 async function flushIfPrimary(address: string): Promise<void> {
@@ -35,6 +40,8 @@ async function flushIfPrimary(address: string): Promise<void> {
   client.on('error', () => undefined); // the command rejects with it
   try {
     if ((await client.role())[0] === 'master') await client.flushall();
+  } catch (error) {
+    throw toRedisError(error, parseAddress(address));
   } finally {
     client.disconnect();
   }

@@ -3,6 +3,7 @@
 import { memo, useState } from 'react';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Area, FleetEvent } from '../../../shared/model/health.ts';
+import { isSame } from '../../../shared/wire/same.ts';
 import { HealthMark } from '../../components/Health.tsx';
 import { Panel, Scrollable } from '../../components/Screen.tsx';
 import { Segmented } from '../../components/Field.tsx';
@@ -13,6 +14,7 @@ import { href } from '../../route.ts';
 import { useNamedRunbook, useRunbooks, withNamedRunbook } from '../../stores/runbooks-store.ts';
 import { LongList } from '../../views/LongList.tsx';
 import { around, recorderHref } from '../recorder/range.ts';
+import { eventLines } from './event-lines.ts';
 import en from './en.json';
 import styles from './EventList.module.css';
 
@@ -24,9 +26,7 @@ export const EventList = memo(function EventList({ events }: { readonly events: 
   const today = useToday();
   const { runbooks } = useRunbooks();
   const [filter, setFilter] = useState<Filter>('all');
-  const shown = Object.values(events)
-    .filter(({ area }) => filter === 'all' || area === filter)
-    .sort((a, b) => b.atMs - a.atMs || (a.id < b.id ? 1 : -1));
+  const shown = eventLines(Object.values(events)).filter(({ area }) => filter === 'all' || area === filter);
   const choices = FILTERS.map((value) => ({ value, label: t(`events.${value}`) }));
   return (
     <Panel
@@ -57,7 +57,7 @@ export const EventList = memo(function EventList({ events }: { readonly events: 
   );
 });
 
-/** An event never changes, so its line is drawn once. */
+/** Only the line of a migration under way is drawn again. */
 const Line = memo(function Line({ event }: { readonly event: FleetEvent }) {
   const t = useWords(en);
   const { atMs, health, runId } = event;
@@ -78,4 +78,4 @@ const Line = memo(function Line({ event }: { readonly event: FleetEvent }) {
       )}
     </li>
   );
-});
+}, isSame);

@@ -2,6 +2,8 @@
 
 import { memo } from 'react';
 import { formatAddress } from '../../../shared/address.ts';
+import { setsOfConnection } from '../../../shared/backups/own-sets.ts';
+import { newestFirst } from '../../../shared/model/backup.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { presentIn } from '../../../shared/model/health.ts';
 import { isElectable, type MongoCollection } from '../../../shared/model/mongo.ts';
@@ -10,6 +12,8 @@ import { isSame } from '../../../shared/wire/same.ts';
 import { ButtonLink } from '../../components/Button.tsx';
 import { MenuButton } from '../../components/Menu.tsx';
 import { href } from '../../route.ts';
+import { useProfileRow, useShownProfileId } from '../../stores/profile-store.ts';
+import { useStream } from '../../stores/use-stream.ts';
 import { useWords, type Say } from '../../words/words.ts';
 import { exceptionsOf } from './panels/shard-picture.ts';
 import en from './en.json';
@@ -28,7 +32,7 @@ export function Operations({ fleet }: { readonly fleet: FleetState }) {
     <div className="flex flex-wrap gap-8" role="group" aria-label={t('operations')}>
       <Operation label={t('failOver')} choices={[...redisFailovers(fleet, t), ...mongoFailovers(fleet, t)]} />
       <ButtonLink href={href('runbooks', 'backup.take')}>{t('backUp')}</ButtonLink>
-      <Operation label={t('restore')} choices={restores(fleet, t)} />
+      <Restore />
       <Operation label={t('reindex')} choices={reindexes(fleet, t)} />
     </div>
   );
@@ -79,10 +83,21 @@ function mongoFailovers({ mongo, mongoMembers }: FleetState, t: Say<typeof en>):
   return [{ label: t('failOver.mongo', { name: mongo.name }), href: href('runbooks', 'mongo.failover') }];
 }
 
-function restores({ backups }: FleetState, t: Say<typeof en>): readonly Choice[] {
-  const newest = { label: t('restore.newest'), href: href('runbooks', 'backup.restore', { set: 'newest' }) };
-  return [...(backups?.sets ? [newest] : []), { label: t('restore.other'), href: href('runbooks', 'backup.restore') }];
-}
+/** One choice for each database, because the newest backup may hold only the other. */
+const Restore = memo(function Restore() {
+  const t = useWords(en);
+  const profile = useProfileRow()?.profile;
+  const state = useStream('backups.watch', { profileId: useShownProfileId() }, ({ data }) => data);
+  const sets = state && profile ? newestFirst(setsOfConnection(state, profile)) : [];
+  const newest = (['mongo', 'redis'] as const).flatMap((what) => {
+    const set = profile?.[what] && sets.find((each) => each[what] !== null);
+    return set
+      ? [{ label: t(`restore.${what}`), href: href('runbooks', 'backup.restore', { set: set.id, what }) }]
+      : [];
+  });
+  const other = { label: t('restore.other'), href: href('runbooks', 'backup.restore') };
+  return <Operation label={t('restore')} choices={[...newest, other]} />;
+});
 
 /** Those with the largest indexes first. The index on `_id` cannot be rebuilt. */
 function reindexes({ mongo, mongoCollections }: FleetState, t: Say<typeof en>): readonly Choice[] {

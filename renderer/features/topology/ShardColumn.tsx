@@ -1,6 +1,6 @@
 // One shard from top to bottom: its slots, its primary, its replicas.
 
-import { memo } from 'react';
+import { memo, useEffect, useState } from 'react';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { serviceOf, type RedisNode, type Shard } from '../../../shared/model/redis.ts';
 import { oncePer } from '../../../shared/once-per.ts';
@@ -16,6 +16,7 @@ import styles from './ShardColumn.module.css';
 
 /** More ranges than this are counted, not listed. */
 const LISTED_RANGES = 2;
+const FLOW_MS = 4000;
 
 export interface ShardColumnProps {
   readonly fleet: FleetState;
@@ -45,6 +46,7 @@ export function ShardColumn({ fleet, shard, shards, selected, isPortEnough, comp
     <>
       {fleet.redis?.mode !== 'standalone' && (
         <ShardSlots
+          key={shard.primary.id}
           index={shard.index}
           primary={shard.primary}
           mostSlots={mostSlotsOf(shards)}
@@ -85,6 +87,7 @@ const ShardSlots = memo(function ShardSlots({ index, primary, mostSlots, movesTo
   const count = countSlots(ranges);
   const migrating = open.filter(({ kind }) => kind === 'migrating').length;
   const flow = open.length === 0 ? undefined : migrating > 0 ? 'out' : 'in';
+  const recentFlow = useRecentFlow(count);
   const service = serviceOf(primary);
   const words = () => {
     if (count > 0 && service === 'unserved')
@@ -99,7 +102,7 @@ const ShardSlots = memo(function ShardSlots({ index, primary, mostSlots, movesTo
   };
   return (
     <>
-      <h3 className="row small justify-between gap-8 mb-4 font-medium whitespace-nowrap">
+      <h3 className="row small gap-8 mb-4 font-medium whitespace-nowrap">
         <span className="text-text">{t('shard', { shard: String(index + 1) })}</span>
         <span className="truncate">{words()}</span>
       </h3>
@@ -107,7 +110,7 @@ const ShardSlots = memo(function ShardSlots({ index, primary, mostSlots, movesTo
         <div
           className={styles.slots}
           data-service={service}
-          data-flow={flow}
+          data-flow={flow ?? recentFlow}
           style={{ inlineSize: `${(count / mostSlots) * 100}%`, color: shardColour(index) }}
         >
           {traffic?.map((share, part) => (
@@ -118,3 +121,15 @@ const ShardSlots = memo(function ShardSlots({ index, primary, mostSlots, movesTo
     </>
   );
 });
+
+/** Most readings of a resharding find no open slot, and those of an atomic migration never do. The number of slots shows both. */
+function useRecentFlow(count: number): 'in' | 'out' | undefined {
+  const [last, setLast] = useState<{ readonly count: number; readonly flow?: 'in' | 'out' }>({ count });
+  if (last.count !== count) setLast({ count, flow: count > last.count ? 'in' : 'out' });
+  useEffect(() => {
+    if (last.flow === undefined) return undefined;
+    const timer = setTimeout(() => setLast({ count: last.count }), FLOW_MS);
+    return () => clearTimeout(timer);
+  }, [last]);
+  return last.flow;
+}

@@ -44,7 +44,8 @@ test('each of the four operations is ready to start after two clicks at most', a
     ['Fail over…', 'redis.failover', /^Redis shard 1/],
     ['Fail over…', 'mongo.failover', /^MongoDB/],
     ['Back up…', 'backup.take', null],
-    ['Restore…', 'backup.restore', /^The newest backup/],
+    ['Restore…', 'backup.restore', /^MongoDB/],
+    ['Restore…', 'backup.restore', /^Redis/],
     ['Reindex…', 'mongo.reindex', /^almashooq\.orders/],
   ] as const) {
     await operations.getByRole(choice ? 'button' : 'link', { name }).click();

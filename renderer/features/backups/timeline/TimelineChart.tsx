@@ -59,7 +59,7 @@ export function TimelineChart({ timeline, isOfPast, chosenMs, onChoose }: Timeli
           </span>
         ))}
       </div>
-      <figcaption className="row flex-wrap gap-x-16 gap-y-4 small">
+      <figcaption className="row flex-wrap gap-x-12 gap-y-4 small">
         <Swatch colour={SAVED}>{t('legend.covered')}</Swatch>
         <Swatch colour="var(--healthy)">{t('legend.proven')}</Swatch>
         {timeline.lanes.some(({ proofs }) => proofs?.some(({ outcome }) => outcome === 'failed')) && (
@@ -74,7 +74,9 @@ export function TimelineChart({ timeline, isOfPast, chosenMs, onChoose }: Timeli
             {t('legend.abandoned')}
           </span>
         )}
-        <Swatch colour="var(--attention)">{t('legend.gap')}</Swatch>
+        {timeline.lanes.some(({ gaps }) => gaps.length > 0) && (
+          <Swatch colour="var(--attention)">{t('legend.gap')}</Swatch>
+        )}
         <span className={styles.key}>
           <span className={styles.backup} />
           {t('legend.backup')}

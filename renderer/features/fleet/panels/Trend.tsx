@@ -14,7 +14,7 @@ import { seriesOf } from '../history-series.ts';
 import en from '../en.json';
 
 export const TRENDS =
-  'grid flex-1 grid-flow-col auto-cols-fr gap-14 max-h-[max(112px,calc(30vh-130px))] mt-auto pt-4 [--size-figure:24px]';
+  'grid flex-1 grid-flow-col auto-cols-fr gap-14 max-h-[clamp(112px,calc(30vh-130px),260px)] mt-auto pt-4 [--size-figure:24px]';
 
 /** A lag below this is drawn as the little that it is. */
 export const LAG_SCALE_MS = 200;
@@ -39,7 +39,7 @@ export function Trend({ fact, screen, colour, line }: TrendProps) {
   const shown = fact.tone === 'attention' || fact.tone === 'critical' ? `var(--${fact.tone})` : colour;
   const share = fact.as === 'percent' && typeof fact.value === 'number' ? fact.value : null;
   return (
-    <a className="stack gap-4 min-w-0 rounded-small hover:[&_.small]:text-text" href={href(screen)}>
+    <a className="stack gap-4 min-w-0 text-balance rounded-small hover:[&_.small]:text-text" href={href(screen)}>
       <ViewFigure fact={fact} />
       <div className="relative flex-1 min-h-26">
         {line && <Line {...line} fact={fact} colour={shown} />}
