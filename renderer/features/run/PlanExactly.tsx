@@ -40,7 +40,7 @@ export function PlanChanges({ plan, texts }: PlanExactlyProps) {
     <>
       <SlotChange changes={plan.changes} />
       {plan.changes.length === 0 ? (
-        <p className="text-muted">{t('plan.noChanges')}</p>
+        plan.effect === 'read' && <p className="text-muted">{t('plan.noChanges')}</p>
       ) : (
         <ChangeTable caption={t('plan.title')} changes={plan.changes} texts={texts} />
       )}
