@@ -29,13 +29,15 @@ test('the Overview in both languages, and the timeline after an accident', async
   const marsad = async (...words: string[]) => expect(await demo.marsad(...words)).toMatchObject({ code: 0 });
   const page = await open('#/fleet');
   await marsad('backups', 'continuous', 'on');
+  const filledMs = Date.now() + FILL_CHARTS_MS;
   await expect.poll(async () => (await demo.marsad('backups', 'continuous', 'status')).code).toBe(0);
+  await marsad('run', 'backup.take');
   await marsad('run', 'backup.drill', 'set=newest');
   await page.getByRole('button', { name: 'Fail over…' }).click();
   await page.getByRole('menuitem', { name: /Redis shard \W?2/ }).click();
   await startAndFinish(page);
   await page.goto(`${demo.origin}/#/fleet`);
-  await page.waitForTimeout(FILL_CHARTS_MS);
+  await page.waitForTimeout(Math.max(0, filledMs - Date.now()));
   await saveOverview(page, 'screenshot');
   await page.getByRole('button', { name: 'العربية' }).click();
   await expect(page.locator('html')).toHaveAttribute('lang', 'ar');
