@@ -30,9 +30,9 @@ const LATE_MS = 25;
 const SCREENS = [
   {
     screen: 'fleet',
-    marker: 'lagMs',
+    marker: 'largestLag',
     selector: '[aria-label="Redis Cluster"]',
-    pattern: '(\\d{3})\\s*ms\\s*largest lag',
+    pattern: '([\\d.]+)\\s*m?s\\s*largest lag',
   },
   { screen: 'topology', marker: 'opsPerSecond', selector: '[data-card]', pattern: '(\\d{3}) ops' },
   { screen: 'slots', marker: 'keys', selector: 'tbody tr:has(button)', pattern: '500\\D(\\d{3})' },

@@ -6,6 +6,7 @@ import { subscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { createRedisAccess } from '../../../main/redis/create-redis-access.ts';
+import { formatDuration } from '../../../shared/text.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { redisFigure } from '../../../shared/model/redis.ts';
 import type { RedisFigure } from '../../../shared/readings/redis.ts';
@@ -24,11 +25,11 @@ export interface TickTimes {
   readonly repliedMs: number;
   /** When all replies were put together. */
   readonly readMs: number;
-  /** The three last digits of what was read of the first shard: by them a screen tells which tick it shows. */
+  /** The three last digits of what was read of the first shard, and the largest lag as printed: by them a screen tells which tick it shows. */
   readonly markers: Readonly<Record<Marker, number>>;
 }
 
-export type Marker = 'opsPerSecond' | 'keys' | 'lagMs';
+export type Marker = 'opsPerSecond' | 'keys' | 'lagMs' | 'largestLag';
 
 export type EngineWord = { readonly address: string } | TickTimes;
 
@@ -72,7 +73,12 @@ const { app } = await startConsole({
           keys: digits(primary, 'keys'),
           lagMs: digits(replica, 'lagMs'),
         };
-        setTimeout(tell, TOLD_AFTER_MS, { repliedMs, readMs, markers });
+        setTimeout(() => {
+          const live = Object.values(reading.nodes).filter(({ presence }) => presence === 'live');
+          const lagMs = Math.max(...live.map(({ id }) => redisFigure(reading.figures[id], 'lagMs') ?? 0));
+          const largestLag = Number.parseFloat(formatDuration(Math.round(lagMs)));
+          tell({ repliedMs, readMs, markers: { ...markers, largestLag } });
+        }, TOLD_AFTER_MS);
         return reading;
       },
     };

@@ -128,7 +128,7 @@ const ShardCells = memo(function ShardCells({ shards, exceptions, shown }: Shard
   const t = useWords(en);
   return (
     <div className="stack gap-6">
-      <div className="flex flex-wrap gap-2" aria-hidden>
+      <div className="flex flex-wrap gap-2 [contain:layout]" aria-hidden>
         {shards.map((shard) => (
           <Cell
             key={shard.index}
