@@ -1,6 +1,6 @@
 // The Overview: what is wrong first, then the servers as they stand, what can be restored, and what happened.
 
-import { useRef } from 'react';
+import { useDeferredValue, useRef } from 'react';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { roundedAge } from '../../../shared/text.ts';
 import { problemsInOrder } from '../../../shared/texts/problem-order.ts';
@@ -81,6 +81,7 @@ function Summary({ fleet, staleSinceMs }: SummaryProps) {
 function Board({ fleet, isStale }: { readonly fleet: FleetState; readonly isStale: boolean }) {
   const board = useRef<HTMLDivElement>(null);
   useMoves(board);
+  const events = useDeferredValue(fleet.events); // the servers are drawn first
   const { node, member } = useChosenServer(fleet);
   const servers = { fleet, selected: node?.id ?? member?.key, isPortEnough: isOneHost(fleet) };
   const hasRedis = fleet.redis !== null || fleet.trouble.redis !== null;
@@ -103,7 +104,7 @@ function Board({ fleet, isStale }: { readonly fleet: FleetState; readonly isStal
       </div>
       <div className={styles.past}>
         <RecoveryPanel fleet={fleet} />
-        <EventList events={fleet.events} />
+        <EventList events={events} />
       </div>
     </div>
   );

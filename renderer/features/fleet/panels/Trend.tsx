@@ -41,7 +41,7 @@ export function Trend({ fact, screen, colour, line }: TrendProps) {
   return (
     <a className="stack gap-4 min-w-0 text-balance rounded-small hover:[&_.small]:text-text" href={href(screen)}>
       <ViewFigure fact={fact} />
-      <div className="relative flex-1 min-h-26">
+      <div className="relative flex-1 min-h-26 [contain:size_layout]">
         {line && <Line {...line} fact={fact} colour={shown} />}
         {!line && share !== null && (
           <div className="absolute inset-x-0 top-4 h-6 overflow-hidden rounded-[3px] bg-line">
