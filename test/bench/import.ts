@@ -35,6 +35,7 @@ export async function bench(): Promise<readonly BenchRow[]> {
     const rows: BenchRow[] = [];
     const all: Measured[] = [];
     for (const { name, ending, flags, types } of CASES) {
+      console.error(`  ${name} …`);
       const file = join(folder, `orders.${ending}`);
       if (!existsSync(file)) await marsad('documents', 'bench.orders_0', '--out', file);
       const { ours, peer } = await measureInTurn(RUNS, {
