@@ -18,7 +18,7 @@ import { countSlots } from '../../../shared/slots.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { tableOf } from '../../../shared/wire/table.ts';
 import { NodeMeter, silentRow } from './node-figures.ts';
-import { nodeHealth, summaryHealth } from './node-health.ts';
+import { nodeHealth, summaryHealth } from '../health/node-health.ts';
 import type { NodeAnswer, NodeWatch } from './node-watch.ts';
 import { isHeardByMost } from './peer-views.ts';
 import type { ClusterNodeLine } from './parse-cluster-nodes.ts';
