@@ -10,7 +10,7 @@ import type { FleetEvent } from '../../shared/model/health.ts';
 import type { Profile } from '../../shared/model/profile.ts';
 import type { ScheduleTrouble } from '../../shared/model/schedule.ts';
 import type { BackupCatalogue } from '../backup/catalogue.ts';
-import { pulseReader, type Pulse } from '../backup/continuous/pulse.ts';
+import { heartbeatReader, type BackupHeartbeat } from '../backup/continuous/heartbeat.ts';
 import { readOplog, type OplogReading } from '../backup/read-coverage.ts';
 import { collectBetweenRounds } from '../kit/garbage.ts';
 import { live, whileWatched, type Live } from '../kit/live.ts';
@@ -34,7 +34,7 @@ const COLLECTIONS_PERIOD_MS = 30_000;
 /** Asked every second, day and night, a MongoDB primary would spend more than a thousandth of a core on it. */
 const UNATTENDED_MS = 2000;
 const BACKUPS_PERIOD_MS = 5_000;
-const PULSE_PERIOD_MS = 2000;
+const HEARTBEAT_PERIOD_MS = 2000;
 /** There may be thousands of slices. */
 const OPLOG_PERIOD_MS = 60_000;
 /** An area that takes longer than this is shown late; the others are not held up. Each access gives up on single servers sooner. */
@@ -142,9 +142,9 @@ export function createSession(options: SessionOptions): Session {
   const reader = <Reading>(ask: (() => Promise<Reading>) | null, periodMs = 0) => areaReader({ clock, periodMs, ask });
   const hasStore = profile.stores.length > 0;
   const { apps } = profile;
-  const pulses = pulseReader(backups, profile.id, clock);
+  const heartbeats = heartbeatReader(backups, profile.id, clock);
   const readers = {
-    pulse: reader(hasStore ? pulses.read : null, PULSE_PERIOD_MS),
+    heartbeat: reader(hasStore ? heartbeats.read : null, HEARTBEAT_PERIOD_MS),
     apps: reader(apps === undefined ? null : () => readApps(apps, ended.signal)),
     redis: reader(redis && (() => redis.read())),
     mongo: reader(mongo && (() => mongo.read())),
@@ -157,7 +157,7 @@ export function createSession(options: SessionOptions): Session {
   };
   let sets: BackupsState | null = null;
   let oplog: OplogReading | null = null;
-  let pulse: Pulse | null = null;
+  let heartbeat: BackupHeartbeat | null = null;
 
   const addEvent: Session['addEvent'] = (event) => {
     eventCount += 1;
@@ -175,7 +175,7 @@ export function createSession(options: SessionOptions): Session {
     const before = fleet.get().state;
     const isFirst = before.clock.tick === 0;
     const deadlineMs = isFirst ? FIRST_DEADLINE_MS : DEADLINE_MS;
-    const [ofRedis, ofMongo, ofBackups, ofOplog, ofCollections, ofApps, ofPulse] = await Promise.all([
+    const [ofRedis, ofMongo, ofBackups, ofOplog, ofCollections, ofApps, ofHeartbeat] = await Promise.all([
       readers.redis.read(deadlineMs, signal),
       readers.mongo.read(deadlineMs, signal),
       readers.backups.read(deadlineMs, signal),
@@ -183,12 +183,12 @@ export function createSession(options: SessionOptions): Session {
       readers.oplog.read(isFirst ? deadlineMs : 0, signal),
       readers.collections.read(0, signal),
       readers.apps.read(isFirst ? deadlineMs : APPS_DEADLINE_MS, signal),
-      readers.pulse.read(isFirst ? deadlineMs : APPS_DEADLINE_MS, signal),
+      readers.heartbeat.read(isFirst ? deadlineMs : APPS_DEADLINE_MS, signal),
     ]);
     if (signal.aborted) return;
     if (ofBackups.kind === 'read') backupSets.update(() => (sets = ofBackups.reading));
     if (ofOplog.kind === 'read') oplog = ofOplog.reading;
-    if (ofPulse.kind === 'read') pulse = ofPulse.reading;
+    if (ofHeartbeat.kind === 'read') heartbeat = ofHeartbeat.reading;
     const work = options.work?.() ?? NO_WORK;
     const read = join(before, {
       startedMs,
@@ -201,7 +201,7 @@ export function createSession(options: SessionOptions): Session {
       shards: options.shards ?? {},
       removed: work.removed,
       backupRunning: isBackupRunning(),
-      pulse,
+      heartbeat,
     });
     const isLarge = isLargeFleet(read);
     // The figures are most of the change. The page takes them in while the problems are found.
@@ -209,7 +209,7 @@ export function createSession(options: SessionOptions): Session {
     const known = {
       backups: sets,
       oplog,
-      pulse,
+      heartbeat,
       hasStore,
       proofDays: proofDays(),
       mayLackBackups: options.mayLackBackups ?? false,
@@ -290,7 +290,7 @@ export function createSession(options: SessionOptions): Session {
       backups.oplog.expire();
       backups.stream.expire();
       readers.oplog.expire();
-      pulses.expire();
+      heartbeats.expire();
     },
     isReadOnly: () => fleet.get().state.profile.readOnly,
     setReadOnly: (readOnly) => fleet.update((state) => ({ ...state, profile: profileRow(profile, readOnly) })),

@@ -2,7 +2,7 @@
 
 import { problemsInOrder } from '../../shared/texts/problem-order.ts';
 import type { Problem } from '../../shared/model/health.ts';
-import { readPulse } from '../backup/continuous/pulse.ts';
+import { readHeartbeat } from '../backup/continuous/heartbeat.ts';
 import { readOplog } from '../backup/read-coverage.ts';
 import { toRunError } from '../runbook/step-context.ts';
 import { initialState, join, withProblems } from '../fleet/state.ts';
@@ -23,13 +23,13 @@ async function findNow(context: RunbookContext): Promise<readonly Problem[]> {
   };
   const startedMs = clock.now();
   const hasStore = profile.stores.length > 0;
-  const [redis, mongo, backups, oplog, apps, pulse] = await Promise.all([
+  const [redis, mongo, backups, oplog, apps, heartbeat] = await Promise.all([
     outcome(context.redis === null ? null : () => redisReading(context)),
     outcome(context.mongo === null ? null : () => mongoReading(context)),
     outcome(hasStore ? () => context.backups.read() : null),
     outcome(hasStore && context.mongo !== null ? () => readOplog(context.backups, profile.id) : null),
     outcome(profile.apps === undefined ? null : () => appsReading(context)),
-    outcome(hasStore ? () => readPulse(context.backups, profile.id) : null),
+    outcome(hasStore ? () => readHeartbeat(context.backups, profile.id) : null),
   ]);
   const state = join(initialState(profile, true, 1000), {
     startedMs,
@@ -45,7 +45,7 @@ async function findNow(context: RunbookContext): Promise<readonly Problem[]> {
   const found = withProblems(state, {
     backups: backups.kind === 'read' ? backups.reading : null,
     oplog: oplog.kind === 'read' ? oplog.reading : null,
-    pulse: pulse.kind === 'read' ? pulse.reading : null,
+    heartbeat: heartbeat.kind === 'read' ? heartbeat.reading : null,
     hasStore: context.profile.stores.length > 0,
     proofDays: context.proofDays,
   }).problems;

@@ -39,11 +39,11 @@ export function keepConnected(openWire: () => Promise<Wire>): void {
     openWire().then((wire) => {
       const stopListening = wire.onClose(() => {
         stopListening(); // the desktop's wire is one for the life of the page
-        stopFeeling();
+        stopWatching();
         lose();
       });
       client = createRpcClient(wire);
-      const stopFeeling = feelPulse(wire, client);
+      const stopWatching = watchHeartbeat(wire, client);
       pauseMs = FIRST_PAUSE_MS;
       connectionStore.setState({ status: 'open', sinceMs: Date.now() });
     }, lose);
@@ -55,7 +55,7 @@ export function keepConnected(openWire: () => Promise<Wire>): void {
  * After a laptop slept, or through a tunnel that hangs, a connection can be dead without a word. Counted by the timer, so that a
  * page that was busy hears first what came meanwhile.
  */
-function feelPulse(wire: Wire, opened: RpcClient): () => void {
+function watchHeartbeat(wire: Wire, opened: RpcClient): () => void {
   let isQuiet = false;
   let unanswered = 0;
   const stopHearing = wire.onFrame(() => {

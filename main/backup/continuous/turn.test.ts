@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { SetCatalogue } from '../catalogue.ts';
-import { readPulse } from './pulse.ts';
+import { readHeartbeat } from './heartbeat.ts';
 import { Turn } from './turn.ts';
 
 const { signal } = new AbortController();
@@ -33,8 +33,8 @@ test('a frozen console is no longer certain before it is replaced, and learns of
   for (; (await b.tryToTake(signal)) === null && looks < 20; looks += 1) store.nowMs += 2000;
   assert.deepEqual([looks, a.isHeld, b.isHeld, await a.beat({})], [7, false, true, false]);
   await a.giveBack({}, false);
-  const pulse = await readPulse(backups, 'shop');
-  assert.deepEqual([pulse?.on, pulse?.sides.mongo?.savedUpToMs, await b.beat({})], [true, 7, true]);
+  const heartbeat = await readHeartbeat(backups, 'shop');
+  assert.deepEqual([heartbeat?.on, heartbeat?.sides.mongo?.savedUpToMs, await b.beat({})], [true, 7, true]);
 });
 
 test('a turn that was given back, or whose file is damaged, is taken at once', async () => {

@@ -8,7 +8,13 @@ import type { ContinuousSide } from '../../../shared/model/continuous.ts';
 import { machineName } from '../../kit/platform/process-table.ts';
 import { mayBeAlive, ownIdentity } from '../../kit/process/process-identity.ts';
 import type { SetCatalogue } from '../catalogue.ts';
-import { readPulse, turnedOn, writePulse, type Pulse, type PulseSides } from './pulse.ts';
+import {
+  readHeartbeat,
+  enabledHeartbeat,
+  writeHeartbeat,
+  type BackupHeartbeat,
+  type HeartbeatByDatabase,
+} from './heartbeat.ts';
 
 export const BEAT_MS = 2000;
 /** Another console takes over after it has seen the beat stand still this many times. */
@@ -26,7 +32,7 @@ export interface TurnOptions {
 export class Turn {
   readonly #options: TurnOptions;
   readonly #holder = { token: randomUUID(), host: machineName(), ...ownIdentity() };
-  #written: Pulse | null = null;
+  #written: BackupHeartbeat | null = null;
   #seen = { beat: '', times: 0 };
   #confirmedMs = Number.NEGATIVE_INFINITY;
 
@@ -40,9 +46,9 @@ export class Turn {
   }
 
   /** Call it once a beat. Resolves with the status file if the turn is this console's now. */
-  async tryToTake(signal: AbortSignal): Promise<Pulse | null> {
+  async tryToTake(signal: AbortSignal): Promise<BackupHeartbeat | null> {
     const { backups, profileId, clock, beatMs } = this.#options;
-    const found = await readPulse(backups, profileId);
+    const found = await readHeartbeat(backups, profileId);
     if (!this.#isFree(found)) return null;
     await this.#write(found, { holder: this.#holder });
     await clock.sleep(beatMs / 2, signal); // of two that wrote together, both now read the later one
@@ -50,7 +56,7 @@ export class Turn {
   }
 
   /** False if another console has taken over. */
-  async beat(sides: PulseSides): Promise<boolean> {
+  async beat(sides: HeartbeatByDatabase): Promise<boolean> {
     const askedMs = this.#options.clock.now();
     const isOwn = await this.#writeIfOwn(sides, { holder: this.#holder });
     this.#confirmedMs = isOwn ? askedMs : Number.NEGATIVE_INFINITY;
@@ -58,26 +64,26 @@ export class Turn {
   }
 
   /** Lets the next console take over at once. `on`: false if it was turned off. */
-  async giveBack(sides: PulseSides, on: boolean): Promise<void> {
+  async giveBack(sides: HeartbeatByDatabase, on: boolean): Promise<void> {
     this.#confirmedMs = Number.NEGATIVE_INFINITY;
     await this.#writeIfOwn(sides, { holder: null, on });
   }
 
-  async #writeIfOwn(sides: PulseSides, change: Partial<Pulse>): Promise<boolean> {
-    const found = await readPulse(this.#options.backups, this.#options.profileId);
+  async #writeIfOwn(sides: HeartbeatByDatabase, change: Partial<BackupHeartbeat>): Promise<boolean> {
+    const found = await readHeartbeat(this.#options.backups, this.#options.profileId);
     if (found?.holder && found.holder.token !== this.#holder.token) return false;
     const own = this.#written;
     await this.#write(own && { ...own, sides: { ...own.sides, ...sides } }, change);
     return true;
   }
 
-  async #write(before: Pulse | null, change: Partial<Pulse>): Promise<void> {
+  async #write(before: BackupHeartbeat | null, change: Partial<BackupHeartbeat>): Promise<void> {
     const { backups, profileId, sides, clock } = this.#options;
-    this.#written = { ...turnedOn(before, sides, clock.now()), ...change };
-    await writePulse(backups, profileId, this.#written);
+    this.#written = { ...enabledHeartbeat(before, sides, clock.now()), ...change };
+    await writeHeartbeat(backups, profileId, this.#written);
   }
 
-  #isFree(found: Pulse | null): boolean {
+  #isFree(found: BackupHeartbeat | null): boolean {
     const holder = found?.holder;
     if (!holder || holder.token === this.#holder.token) return true;
     if (holder.host === machineName() && !mayBeAlive(holder) && this.#seen.times >= 1) return true;

@@ -6,7 +6,12 @@ import { rpoOf, sidesOf } from '../../../shared/backups/rpo.ts';
 import { rtoStatus } from '../../../shared/backups/rto/rto.ts';
 import type { ContinuousStatus, RtoStatus } from '../../../shared/model/continuous.ts';
 import { audited } from '../../audit/audited.ts';
-import { readPulse, turnedOn, writePulse, type Pulse } from '../../backup/continuous/pulse.ts';
+import {
+  readHeartbeat,
+  enabledHeartbeat,
+  writeHeartbeat,
+  type BackupHeartbeat,
+} from '../../backup/continuous/heartbeat.ts';
 import { writeObjective } from '../../backup/recovery/rto-files.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { Handlers } from '../../kit/handlers.ts';
@@ -23,10 +28,10 @@ export function continuousHandlers(engine: Engine): Handlers<typeof continuousCo
   /** The board of every console warns from now on, also while none saves; or no longer. */
   async function announce(profileId: string, enabled: boolean): Promise<void> {
     const { backups } = await fleet.storesOf(profileId);
-    const pulse = await readPulse(backups, profileId);
-    if ((pulse?.on ?? false) === enabled) return;
-    const next = turnedOn(pulse, sidesOf(fleet.profile(profileId)), clock.now());
-    await writePulse(backups, profileId, { ...next, on: enabled });
+    const heartbeat = await readHeartbeat(backups, profileId);
+    if ((heartbeat?.on ?? false) === enabled) return;
+    const next = enabledHeartbeat(heartbeat, sidesOf(fleet.profile(profileId)), clock.now());
+    await writeHeartbeat(backups, profileId, { ...next, on: enabled });
     fleet.sessionOf(profileId)?.backupsChanged();
   }
 
@@ -84,12 +89,12 @@ async function statusOf(
 ): Promise<ContinuousStatus> {
   const profile = fleet.profile(profileId);
   const work = service.workOf(profileId);
-  const read = async (): Promise<Pulse | null> =>
-    profile.stores.length === 0 ? null : readPulse((await fleet.storesOf(profileId)).backups, profileId);
+  const read = async (): Promise<BackupHeartbeat | null> =>
+    profile.stores.length === 0 ? null : readHeartbeat((await fleet.storesOf(profileId)).backups, profileId);
   // While the store is away, the console that works knows why.
-  const pulse = await (work === undefined ? read() : read().catch(() => null));
-  const told = pulse?.on ? pulse.sides : {};
-  const sides = sidesOf(profile).filter((side) => !pulse?.on || told[side] !== undefined);
+  const heartbeat = await (work === undefined ? read() : read().catch(() => null));
+  const told = heartbeat?.on ? heartbeat.sides : {};
+  const sides = sidesOf(profile).filter((side) => !heartbeat?.on || told[side] !== undefined);
   return {
     enabled,
     leftOut: sidesOf(profile).filter((side) => !sides.includes(side)),
@@ -102,7 +107,7 @@ async function statusOf(
         : problem && appError('unreachable', 'continuous.reported', { problem });
       return {
         side,
-        phase: own?.phase ?? (work?.error ? 'retrying' : enabled || pulse?.on ? 'standby' : 'off'),
+        phase: own?.phase ?? (work?.error ? 'retrying' : enabled || heartbeat?.on ? 'standby' : 'off'),
         savedUpToMs,
         rpoMs: rpoOf(savedUpToMs, clock.now()),
         error: (error ?? work?.error)?.toData() ?? null,

@@ -4,7 +4,7 @@ import { sidesOf } from '../../../shared/backups/rpo.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import type { ContinuousSide } from '../../../shared/model/continuous.ts';
 import { encryptsSets } from '../../../shared/model/profile.ts';
-import type { PulseSides } from '../../backup/continuous/pulse.ts';
+import type { HeartbeatByDatabase } from '../../backup/continuous/heartbeat.ts';
 import { BEAT_MS, Turn } from '../../backup/continuous/turn.ts';
 import type { Session } from '../../fleet/session.ts';
 import { appError, errorAdvice } from '../../kit/app-error.ts';
@@ -39,14 +39,14 @@ export function startWork(engine: Engine, profileId: string): Work {
     const sides = await unlessAborted(signal, followedSides(session));
     const turn = new Turn({ backups: session.backups, profileId, sides, clock, beatMs: BEAT_MS });
     while (!signal.aborted) {
-      const pulse = await unlessAborted(signal, turn.tryToTake(signal));
+      const heartbeat = await unlessAborted(signal, turn.tryToTake(signal));
       work.error = null;
-      if (pulse !== null) await hold(session, turn, pulse.sides, signal);
+      if (heartbeat !== null) await hold(session, turn, heartbeat.sides, signal);
       await rest(BEAT_MS, signal);
     }
   }
 
-  async function hold(session: Session, turn: Turn, before: PulseSides, outer: AbortSignal): Promise<void> {
+  async function hold(session: Session, turn: Turn, before: HeartbeatByDatabase, outer: AbortSignal): Promise<void> {
     const deposed = new AbortController();
     const signal = AbortSignal.any([outer, deposed.signal]);
     const states: SideStates = Object.fromEntries(
@@ -119,7 +119,7 @@ async function followedSides({ profile, mongo, redis }: Session): Promise<readon
 }
 
 /** The status file is not encrypted, so beside encrypted backups it gets no error text, which may name data. */
-function toldOf(states: SideStates, { profile }: Session): PulseSides {
+function toldOf(states: SideStates, { profile }: Session): HeartbeatByDatabase {
   return Object.fromEntries(
     Object.entries(states).map(([side, { phase, savedUpToMs, error, gap, forks, unrestorable, unreachableRto }]) => [
       side,

@@ -1,7 +1,7 @@
 // What the fleet has to know of one kind of server, or of backups. All else is the same for every area. Another kind of server is a folder
 // beside this file, its line in ../state.ts, and its rows in shared/model/fleet.ts.
 
-import type { Pulse } from '../../backup/continuous/pulse.ts';
+import type { BackupHeartbeat } from '../../backup/continuous/heartbeat.ts';
 import type { AppServer } from '../../../shared/model/app-tier.ts';
 import type { BackupsState } from '../../../shared/model/backup.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
@@ -30,7 +30,7 @@ export interface Tick {
   readonly apps?: Outcome<readonly AppServer[]>;
   readonly backupRunning: boolean;
   /** The status of continuous backup, as last read. */
-  readonly pulse?: Pulse | null;
+  readonly heartbeat?: BackupHeartbeat | null;
 }
 
 /** A subject without a figure has null: its chart then shows a gap. */

@@ -1,7 +1,7 @@
 // What a problem rule is: a pure function from the present state to what is wrong in it. It never reads a server, a clock or what it said
 // before (only `wasProblem`, to keep figures near a limit from flickering).
 
-import type { Pulse } from '../../backup/continuous/pulse.ts';
+import type { BackupHeartbeat } from '../../backup/continuous/heartbeat.ts';
 import type { OplogReading } from '../../backup/read-coverage.ts';
 import type { AlertRule, Outlook } from '../../../shared/model/alerting/alert.ts';
 import type { BackupsState } from '../../../shared/model/backup.ts';
@@ -23,7 +23,7 @@ export interface BackupsView {
   /** Null: not read yet, or there is no MongoDB or no store. */
   readonly oplog: OplogReading | null;
   /** Of continuous backup. Null or absent: it was never on, or nobody asked. */
-  readonly pulse?: Pulse | null;
+  readonly heartbeat?: BackupHeartbeat | null;
   /** False: the connection names nowhere for backups to go. */
   readonly hasStore: boolean;
   /** After how many days the proof of a restore is stale. */

@@ -11,15 +11,15 @@ import { markProblems } from './mark-problems.ts';
 import { oplogProblems } from './oplog-problems.ts';
 import { type Deployment, setsOfDeployment } from '../../../../shared/backups/own-sets.ts';
 import { rpoOf } from '../../../../shared/backups/rpo.ts';
-import type { Pulse } from '../../../backup/continuous/pulse.ts';
+import type { BackupHeartbeat } from '../../../backup/continuous/heartbeat.ts';
 import { replayProblems, rpoProblems, rtoProblems, streamGapProblems } from './rpo-problems.ts';
 import { setProblems } from './set-problems.ts';
 
 export const BACKUPS: FleetArea = {
   name: 'backup',
   part: 'backups',
-  join(state, { backups, mongo, redis, backupRunning: running, pulse, endedMs }) {
-    const continuous = continuousOf(pulse, endedMs);
+  join(state, { backups, mongo, redis, backupRunning: running, heartbeat, endedMs }) {
+    const continuous = continuousOf(heartbeat, endedMs);
     const { backups: before, profile } = state;
     const mongoMembers = mongo.kind === 'read' ? mongo.reading.members : state.mongoMembers;
     const redisNodes = redis.kind === 'read' ? redis.reading.nodes : state.redisNodes;
@@ -52,9 +52,12 @@ function summaryOf(backups: BackupsState, state: Deployment): BackupSummary {
   };
 }
 
-function continuousOf(pulse: Pulse | null | undefined, nowMs: number): NonNullable<BackupSummary['continuous']> {
+function continuousOf(
+  heartbeat: BackupHeartbeat | null | undefined,
+  nowMs: number,
+): NonNullable<BackupSummary['continuous']> {
   return SIDES.flatMap((side) => {
-    const told = pulse?.on ? pulse.sides[side] : undefined;
+    const told = heartbeat?.on ? heartbeat.sides[side] : undefined;
     return told
       ? [{ side, rpoMs: rpoOf(told.savedUpToMs, nowMs), ...(told.unrestorable && { isUnrestorable: true }) }]
       : [];

@@ -37,10 +37,10 @@ function troubleProblems({ backups }: ProblemView, { troubled }: OplogReading): 
 
 /** Not saved any more: writes are lost to it for good once the server has forgotten them. */
 function savingProblems(view: ProblemView, { saved, coverage }: OplogReading): Finding[] {
-  const { state, nowMs, pulse } = view;
+  const { state, nowMs, heartbeat } = view;
   const { mongo } = state;
   // Continuous backup has its own problem while it is on, and promises nothing once it is turned off.
-  if (pulse && (pulse.on || saved.at(-1)!.finishedMs <= pulse.atMs + CLOCK_TOLERANCE_MS)) return [];
+  if (heartbeat && (heartbeat.on || saved.at(-1)!.finishedMs <= heartbeat.atMs + CLOCK_TOLERANCE_MS)) return [];
   const end = lastMoment(saved);
   const at = momentText(end);
   const windowMs = mongo?.primary ? mongo.oplogWindowMs : null;

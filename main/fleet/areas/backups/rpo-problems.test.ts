@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Pulse } from '../../../backup/continuous/pulse.ts';
+import type { BackupHeartbeat } from '../../../backup/continuous/heartbeat.ts';
 import type { ProblemView } from '../finding.ts';
 import { replayProblems, rpoProblems, streamGapProblems } from './rpo-problems.ts';
 
 const NOW_MS = 1_800_000_000_000;
 const problem = { en: 'The disk is full.', ar: 'القرص ممتلئ.' };
 
-function told(behindMs: number | null, side: object = {}, more: Partial<Pulse> = {}): string[] {
+function told(behindMs: number | null, side: object = {}, more: Partial<BackupHeartbeat> = {}): string[] {
   const mongo = { phase: 'saving', savedUpToMs: behindMs && NOW_MS - behindMs, problem: null, ...side } as const;
   const holder = { token: 't', host: 'h', pid: 1, started: '' };
-  const pulse: Pulse = {
+  const heartbeat: BackupHeartbeat = {
     on: true,
     sinceMs: NOW_MS - 3_600_000,
     atMs: NOW_MS,
@@ -19,7 +19,7 @@ function told(behindMs: number | null, side: object = {}, more: Partial<Pulse> =
     sides: { mongo },
     ...more,
   };
-  return rpoProblems({ pulse, nowMs: NOW_MS } as ProblemView).map(
+  return rpoProblems({ heartbeat, nowMs: NOW_MS } as ProblemView).map(
     ({ health, cause }) => `${health} ${cause.key.replace('problem.backup.', '')}`,
   );
 }
@@ -43,7 +43,7 @@ test('the first full backup may take its time, but only while somebody takes it'
 test('a gap in the stream of Redis is a problem for a day', () => {
   const causes = (agoMs: number): string[] => {
     const gap = { fromMs: NOW_MS - agoMs - 9000, toMs: NOW_MS - agoMs, reason: 'outrun' };
-    const view = { pulse: { on: true, sides: { redis: { gap } } }, nowMs: NOW_MS } as ProblemView;
+    const view = { heartbeat: { on: true, sides: { redis: { gap } } }, nowMs: NOW_MS } as ProblemView;
     return streamGapProblems(view).map(({ cause }) => cause.key);
   };
   assert.deepEqual(causes(23 * 3_600_000), ['problem.backup.stream-gap.cause.outrun']);
@@ -68,7 +68,7 @@ test('a proof that failed is critical for a day, or for as long as it is the new
 test('a fork of Redis takes the place of its gap, and offers the branch that was left', () => {
   const gap = { fromMs: NOW_MS - 9000, toMs: NOW_MS, reason: 'restarted' };
   const forks = [{ name: 'a1b2c3', parent: 'main', atMs: NOW_MS, sharedMs: 1, lostMs: gap.fromMs }];
-  const view = { pulse: { on: true, sides: { redis: { gap, forks } } }, nowMs: NOW_MS } as unknown as ProblemView;
+  const view = { heartbeat: { on: true, sides: { redis: { gap, forks } } }, nowMs: NOW_MS } as unknown as ProblemView;
   assert.deepEqual(
     streamGapProblems(view).map(({ cause, runbook }) => [cause.key, runbook?.parameters]),
     [['problem.backup.stream-fork.cause.back', { what: 'redis', until: '2027-01-15T07:59:51.000Z', branch: 'main' }]],

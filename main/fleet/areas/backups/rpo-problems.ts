@@ -8,15 +8,15 @@ import { GAP_TOLD_MS } from './oplog-problems.ts';
 import { newestFirst } from '../../../../shared/model/backup.ts';
 import type { RedisFork } from '../../../../shared/model/redis-coverage.ts';
 
-export const rpoProblems: ProblemRule = ({ pulse, nowMs }) => {
-  if (!pulse?.on) return [];
-  const isAttended = pulse.holder !== null && !isRpoLate(nowMs - pulse.atMs);
+export const rpoProblems: ProblemRule = ({ heartbeat, nowMs }) => {
+  if (!heartbeat?.on) return [];
+  const isAttended = heartbeat.holder !== null && !isRpoLate(nowMs - heartbeat.atMs);
   return SIDES.flatMap((subject): Finding[] => {
-    const side = pulse.sides[subject];
+    const side = heartbeat.sides[subject];
     if (side === undefined) return [];
     const { phase, savedUpToMs, problem, unrestorable } = side;
     const database = databaseName(subject);
-    const behindMs = nowMs - (savedUpToMs ?? pulse.sinceMs);
+    const behindMs = nowMs - (savedUpToMs ?? heartbeat.sinceMs);
     if (!isRpoLate(behindMs)) {
       if (unrestorable)
         return [finding('attention', 'backup.unrestorable', { subject, values: { database, problem: unrestorable } })];
@@ -31,15 +31,15 @@ export const rpoProblems: ProblemRule = ({ pulse, nowMs }) => {
   });
 };
 
-export const rtoProblems: ProblemRule = ({ pulse }) => {
-  const told = pulse?.on && (pulse.sides.mongo?.unreachableRto ?? pulse.sides.redis?.unreachableRto);
+export const rtoProblems: ProblemRule = ({ heartbeat }) => {
+  const told = heartbeat?.on && (heartbeat.sides.mongo?.unreachableRto ?? heartbeat.sides.redis?.unreachableRto);
   return told
     ? [finding('attention', 'backup.rto', { values: { ...told, leastMs: roundedEstimate(told.leastMs) } })]
     : [];
 };
 
-export const streamGapProblems: ProblemRule = ({ pulse, nowMs }) => {
-  const { gap, forks = [] } = (pulse?.on && pulse.sides.redis) || {};
+export const streamGapProblems: ProblemRule = ({ heartbeat, nowMs }) => {
+  const { gap, forks = [] } = (heartbeat?.on && heartbeat.sides.redis) || {};
   const isOfFork = forks.some(({ lostMs }) => lostMs === gap?.fromMs);
   const ofForks = forks.filter(({ atMs }) => nowMs - atMs < GAP_TOLD_MS).map(forkProblem);
   if (gap === undefined || isOfFork || nowMs - gap.toMs > GAP_TOLD_MS) return ofForks;

@@ -4,7 +4,7 @@
 import { randomInt } from 'node:crypto';
 import { msOfMoment, parseMoment, momentOfMs } from '../../../../shared/backups/moment.ts';
 import { text } from '../../../../shared/text.ts';
-import { readPulse } from '../../../backup/continuous/pulse.ts';
+import { readHeartbeat } from '../../../backup/continuous/heartbeat.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { ActStep, RunbookContext, StepContext } from '../../../runbook/runbook.ts';
 import type { ScratchKinds } from '../../../scratch/scratch-targets.ts';
@@ -38,7 +38,7 @@ export async function planDrillTime(
 /** Slices of the oplog alone may also come from a schedule. */
 async function isContinuous(context: RunbookContext): Promise<boolean> {
   const { redis, mongo } = (await covered(context)).kinds;
-  return redis || (mongo && (await readPulse(context.backups, context.profile.id).catch(() => null))?.on === true);
+  return redis || (mongo && (await readHeartbeat(context.backups, context.profile.id).catch(() => null))?.on === true);
 }
 
 function covered({ backups, profile, mongo, redis }: RunbookContext): Promise<CoveredSeconds> {

@@ -8,7 +8,7 @@ import { nameOfKey } from '../../../backup/redis/restore/keys.ts';
 import { readRedisSlices, readShardStream } from '../../../backup/redis/stream/read-stream.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import { SAVED_WITHIN_MS, untilSaved } from './until-saved.ts';
-import { readPulse } from '../../../backup/continuous/pulse.ts';
+import { readHeartbeat } from '../../../backup/continuous/heartbeat.ts';
 
 /** Any of their arguments may be a key that they change. Every other command changes its first. */
 const SEVERAL_KEYS = /^(DEL|UNLINK|MSET.*|RENAME.*|COPY|[LS]MOVE|RPOPLPUSH|BITOP|SORT|GEORADIUS.*|XGROUP)$/;
@@ -49,7 +49,7 @@ async function readWritten(
   const { backups, profile, clock, signal } = context;
   const slices = () => readRedisSlices(backups.stream, profile.id);
   backups.stream.expire();
-  const isOn = (await readPulse(backups, profile.id))?.on;
+  const isOn = (await readHeartbeat(backups, profile.id))?.on;
   // The restore's own writes may keep the saving busy.
   await untilSaved(context, clock.now(), 5 * SAVED_WITHIN_MS, async () => {
     const savedMs = (await slices()).reduce((latest, { upToMs }) => Math.max(latest, upToMs), 0);

@@ -11,7 +11,7 @@ import {
 } from '../../../../shared/backups/moment.ts';
 import { parseDateTime } from '../../../../shared/input/date-time.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
-import { readPulse } from '../../../backup/continuous/pulse.ts';
+import { readHeartbeat } from '../../../backup/continuous/heartbeat.ts';
 import { readCoverage } from '../../../backup/read-coverage.ts';
 import type { RedisTime } from '../../../backup/redis/replay/history.ts';
 import { persistenceOf } from '../../../backup/redis/restore/target.ts';
@@ -153,8 +153,8 @@ function momentOf(until: string, field: string): Moment {
 
 async function untilOplogSaved(context: RunbookContext, source: string, moment: Moment): Promise<void> {
   const { backups } = context;
-  const pulse = await readPulse(backups, source).catch(() => null); // the plan says it if the store cannot be read
-  if (!pulse?.on) return;
+  const heartbeat = await readHeartbeat(backups, source).catch(() => null); // the plan says it if the store cannot be read
+  if (!heartbeat?.on) return;
   await untilSaved(context, msOfMoment(moment), IDLE_OPLOG_MS + SAVED_WITHIN_MS, async () => {
     const last = (await readCoverage(backups, source)).spans.at(-1);
     return last && compareMoments(last.to, moment) < 0 ? msOfMoment(last.to) - 1 : undefined;

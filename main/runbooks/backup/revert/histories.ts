@@ -15,7 +15,7 @@ import { AppError } from '../../../../shared/errors.ts';
 import type { Period, RedisCoverage, RedisReach } from '../../../../shared/model/redis-coverage.ts';
 import type { Database } from '../../../../shared/model/timeline.ts';
 import { covers } from '../../../../shared/timeline/marks.ts';
-import { readPulse } from '../../../backup/continuous/pulse.ts';
+import { readHeartbeat } from '../../../backup/continuous/heartbeat.ts';
 import { canReadOplog, oldestEntry } from '../../../backup/mongo/oplog/find-entry.ts';
 import { openSlice } from '../../../backup/mongo/oplog/open-slice.ts';
 import { readCoverage, withOutrun } from '../../../backup/read-coverage.ts';
@@ -84,7 +84,7 @@ export async function planMongoHistory(context: RunbookContext, after: Moment, u
       isComplete &&
       span === spans.at(-1) &&
       msOfMoment(upTo) <= clock.now() &&
-      (await readPulse(backups, profile.id))?.on;
+      (await readHeartbeat(backups, profile.id))?.on;
     if (!isBeingSaved) throw refusal('to');
   }
   const { set } = await planMongo(backups, profile.id, { moment: earlier(after, span.to), branch });

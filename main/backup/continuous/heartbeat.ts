@@ -24,7 +24,7 @@ const Side = z.object({
     .optional(),
 });
 
-const Pulse = z.object({
+const BackupHeartbeat = z.object({
   /** False once somebody turned it off: then nothing is promised any more. */
   on: z.boolean(),
   sinceMs: z.number(),
@@ -34,36 +34,44 @@ const Pulse = z.object({
   beat: z.number(),
   sides: z.object({ mongo: Side.optional(), redis: Side.optional() }),
 });
-export type Pulse = z.infer<typeof Pulse>;
-export type PulseSides = Pulse['sides'];
+export type BackupHeartbeat = z.infer<typeof BackupHeartbeat>;
+export type HeartbeatByDatabase = BackupHeartbeat['sides'];
 
 const LARGEST_STATUS_BYTES = 64 * 1024;
 
 const nameOf = (profileId: string): string => `continuous-${encodeURIComponent(profileId)}.json`;
 
 /** Null if there is none. A damaged one counts as none, because the next beat replaces it. */
-export async function readPulse(backups: SetCatalogue, profileId: string): Promise<Pulse | null> {
+export async function readHeartbeat(backups: SetCatalogue, profileId: string): Promise<BackupHeartbeat | null> {
   const content = await (await backups.find()).objects.get(nameOf(profileId), LARGEST_STATUS_BYTES);
   try {
-    return content === null ? null : Pulse.parse(JSON.parse(content.toString()));
+    return content === null ? null : BackupHeartbeat.parse(JSON.parse(content.toString()));
   } catch {
     return null;
   }
 }
 
-export async function writePulse(backups: SetCatalogue, profileId: string, pulse: Pulse): Promise<void> {
-  await (await backups.find()).objects.put(nameOf(profileId), `${JSON.stringify(pulse)}\n`);
+export async function writeHeartbeat(
+  backups: SetCatalogue,
+  profileId: string,
+  heartbeat: BackupHeartbeat,
+): Promise<void> {
+  await (await backups.find()).objects.put(nameOf(profileId), `${JSON.stringify(heartbeat)}\n`);
 }
 
 /** The same, turned on. What was saved before it was turned off says nothing of the RPO. */
-export function turnedOn(pulse: Pulse | null, sides: readonly ContinuousSide[], nowMs: number): Pulse {
-  const before = pulse?.on ? pulse : { sinceMs: nowMs, holder: null, sides: {} as PulseSides };
+export function enabledHeartbeat(
+  heartbeat: BackupHeartbeat | null,
+  sides: readonly ContinuousSide[],
+  nowMs: number,
+): BackupHeartbeat {
+  const before = heartbeat?.on ? heartbeat : { sinceMs: nowMs, holder: null, sides: {} as HeartbeatByDatabase };
   const fresh = { phase: 'starting', savedUpToMs: null, problem: null };
   return {
     ...before,
     on: true,
     atMs: nowMs,
-    beat: (pulse?.beat ?? 0) + 1,
+    beat: (heartbeat?.beat ?? 0) + 1,
     sides: Object.fromEntries(sides.map((side) => [side, before.sides[side] ?? fresh])),
   };
 }
@@ -71,14 +79,14 @@ export function turnedOn(pulse: Pulse | null, sides: readonly ContinuousSide[], 
 const OFF_LASTS_MS = 60_000;
 
 /** For the board. Requests cost money, so a bucket is asked only once a minute while continuous backup is off. */
-export function pulseReader(backups: SetCatalogue, profileId: string, clock: Clock) {
-  let last: Pulse | null = null;
+export function heartbeatReader(backups: SetCatalogue, profileId: string, clock: Clock) {
+  let last: BackupHeartbeat | null = null;
   let dueMs = Number.NEGATIVE_INFINITY;
   return {
-    async read(): Promise<Pulse | null> {
+    async read(): Promise<BackupHeartbeat | null> {
       if (!isRested(dueMs, OFF_LASTS_MS, clock.now())) return last;
       if (!last?.on && (await backups.find()).objects.isRemote) dueMs = clock.now() + OFF_LASTS_MS;
-      last = await readPulse(backups, profileId);
+      last = await readHeartbeat(backups, profileId);
       if (last?.on) dueMs = Number.NEGATIVE_INFINITY;
       return last;
     },
