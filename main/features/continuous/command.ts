@@ -48,7 +48,7 @@ export function registerContinuous(backups: Command): void {
   const continuous = backups.command('continuous').description(t('help.continuous'));
   const shown = { json: STATUS, servers: [], lines: statusLines } as const;
   for (const name of ['on', 'off'] as const) {
-    const read = (session: AppSession, options: SwitchOptions) => turn(session, name === 'on', options);
+    const read = (session: AppSession, options: SwitchOptions) => setEnabled(session, name === 'on', options);
     addView(continuous, { ...shown, name, description: t(`help.${name}`), read })
       .option('--confirm <name>', t('help.confirm'))
       .option('--reason <text>', t('help.reason'));
@@ -119,7 +119,7 @@ async function readOrSetRto(
   return session.app.call('continuous.setRto', { profileId: await confirmed(session, options), objectiveMs });
 }
 
-async function turn(session: AppSession, enabled: boolean, options: SwitchOptions): Promise<ContinuousStatus> {
+async function setEnabled(session: AppSession, enabled: boolean, options: SwitchOptions): Promise<ContinuousStatus> {
   const status = await session.app.call('continuous.set', { profileId: await confirmed(session, options), enabled });
   if (enabled) session.printer.note(t('needsConsole'));
   return status;

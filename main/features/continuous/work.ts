@@ -1,11 +1,11 @@
-// What a console does for one connection: it waits for its turn, saves while it has it, and waits again. No failure ends it.
+// What a console does for one connection: it waits for its lease, saves while it has it, and waits again. No failure ends it.
 
 import { sidesOf } from '../../../shared/backups/rpo.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import type { ContinuousSide } from '../../../shared/model/continuous.ts';
 import { encryptsSets } from '../../../shared/model/profile.ts';
 import type { HeartbeatByDatabase } from '../../backup/continuous/heartbeat.ts';
-import { BEAT_MS, Turn } from '../../backup/continuous/turn.ts';
+import { BEAT_MS, StoreLease } from '../../backup/continuous/store-lease.ts';
 import type { Session } from '../../fleet/session.ts';
 import { appError, errorAdvice } from '../../kit/app-error.ts';
 import { mapError } from '../../kit/handlers.ts';
@@ -13,7 +13,7 @@ import { unlessAborted, withinTime } from '../../kit/within-time.ts';
 import type { Engine } from '../feature.ts';
 import { saveAll, type SideStates } from './saving.ts';
 
-/** The longest wait for the last slices, and again for giving the turn back. */
+/** The longest wait for the last slices, and again for giving the lease back. */
 const LEAVING_MS = 15_000;
 const RECONNECT_MS = 10_000;
 
@@ -37,16 +37,21 @@ export function startWork(engine: Engine, profileId: string): Work {
   async function inSession(session: Session): Promise<void> {
     const signal = AbortSignal.any([stopping.signal, session.ended]);
     const sides = await unlessAborted(signal, followedSides(session));
-    const turn = new Turn({ backups: session.backups, profileId, sides, clock, beatMs: BEAT_MS });
+    const lease = new StoreLease({ backups: session.backups, profileId, sides, clock, beatMs: BEAT_MS });
     while (!signal.aborted) {
-      const heartbeat = await unlessAborted(signal, turn.tryToTake(signal));
+      const heartbeat = await unlessAborted(signal, lease.tryToTake(signal));
       work.error = null;
-      if (heartbeat !== null) await hold(session, turn, heartbeat.sides, signal);
+      if (heartbeat !== null) await hold(session, lease, heartbeat.sides, signal);
       await rest(BEAT_MS, signal);
     }
   }
 
-  async function hold(session: Session, turn: Turn, before: HeartbeatByDatabase, outer: AbortSignal): Promise<void> {
+  async function hold(
+    session: Session,
+    lease: StoreLease,
+    before: HeartbeatByDatabase,
+    outer: AbortSignal,
+  ): Promise<void> {
     const deposed = new AbortController();
     const signal = AbortSignal.any([outer, deposed.signal]);
     const states: SideStates = Object.fromEntries(
@@ -63,11 +68,11 @@ export function startWork(engine: Engine, profileId: string): Work {
     );
     work.sides = states;
     log.info('continuous.turn-taken', { profileId });
-    const saving = saveAll({ engine, session, states, signal, isHeld: () => turn.isHeld });
+    const saving = saveAll({ engine, session, states, signal, isHeld: () => lease.isHeld });
     let beating = Promise.resolve();
     while (!signal.aborted) {
       // A store that does not answer deposes nobody: no other console can write there either.
-      beating = turn.beat(toldOf(states, session)).then((isOwn) => {
+      beating = lease.beat(toldOf(states, session)).then((isOwn) => {
         work.error = null;
         if (!isOwn) deposed.abort(appError('cancelled', 'kit.call-cancelled'));
       }, noteError);
@@ -77,7 +82,7 @@ export function startWork(engine: Engine, profileId: string): Work {
     await inTime(Promise.all([saving, beating])).catch(noteError);
     work.sides = {};
     log.info('continuous.turn-ended', { profileId });
-    if (!deposed.signal.aborted) await inTime(turn.giveBack(toldOf(states, session), !isOff));
+    if (!deposed.signal.aborted) await inTime(lease.giveBack(toldOf(states, session), !isOff));
   }
 
   async function always(): Promise<void> {

@@ -11,7 +11,7 @@ import { endpointFinder, isSameEndpoint, whySilent } from './addresses.ts';
 import {
   asSeenByPeers,
   inOrderOf,
-  nextInTurn,
+  nextRoundRobin,
   peerWordOn,
   withOwnRole,
   type ClusterMap,
@@ -232,7 +232,7 @@ export class NodePoller {
   #nextAsked(): string | undefined {
     if (this.#mode === 'standalone') return undefined;
     const answering = [...this.#watches].filter(([, watch]) => watch.error === null).map(([id]) => id);
-    return nextInTurn(answering, this.#asked);
+    return nextRoundRobin(answering, this.#asked);
   }
 
   /** Who is asked for its map in this tick: all at first, so that a single reading has everything. */
@@ -243,7 +243,7 @@ export class NodePoller {
     if (isFirst || ids.length ** 2 <= mapLines) return 'all';
     const chosen = new Set(asked === undefined ? [] : [asked]);
     while (chosen.size * ids.length < mapLines) {
-      this.#lastInTurn = nextInTurn(ids, this.#lastInTurn) ?? null;
+      this.#lastInTurn = nextRoundRobin(ids, this.#lastInTurn) ?? null;
       chosen.add(this.#lastInTurn!);
     }
     return chosen;

@@ -5,7 +5,7 @@ import {
   asSeenByPeers,
   isHeardByMost,
   isOutvoted,
-  nextInTurn,
+  nextRoundRobin,
   peerWordOn,
   withOwnRole,
   type ClusterMaps,
@@ -96,10 +96,10 @@ test('alone, a node is believed', () => {
 
 test('every node is asked in its turn', () => {
   assert.deepEqual(
-    [null, 'a', 'b', 'c', 'bb'].map((previous) => nextInTurn(['c', 'a', 'b'], previous)),
+    [null, 'a', 'b', 'c', 'bb'].map((previous) => nextRoundRobin(['c', 'a', 'b'], previous)),
     ['a', 'b', 'c', 'a', 'c'],
   );
-  assert.equal(nextInTurn([], 'a'), undefined);
+  assert.equal(nextRoundRobin([], 'a'), undefined);
 });
 
 test('a reading does not go back to a node that gossip has not reached, and lets a forgotten node go', async () => {

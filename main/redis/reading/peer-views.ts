@@ -126,7 +126,7 @@ export function inOrderOf(before: readonly ClusterNodeLine[], map: ClusterMap): 
 }
 
 /** The next id after `previous`, in order and round again: the load of being asked is spread over all nodes. */
-export function nextInTurn(ids: readonly string[], previous: string | null): string | undefined {
+export function nextRoundRobin(ids: readonly string[], previous: string | null): string | undefined {
   const sorted = ids.toSorted();
   return sorted.find((id) => previous !== null && id > previous) ?? sorted[0];
 }

@@ -9,7 +9,7 @@ import { defineRunbook, type CheckStep, type Step, type VerifyStep } from '../..
 import { check, field, wordsIn } from '../../parts.ts';
 import { isDrained, nginxLocks, tierOf, upstreamOf } from '../nginx.ts';
 import { nginxCheck, othersCheck, UpToFiveMinutes, WAIT_FIELD } from '../traffic.ts';
-import { runs, stepsOfTurn, type DeployData } from './one-server.ts';
+import { runs, deploymentSteps, type DeployData } from './one-server.ts';
 
 export const appsDeploy = defineRunbook({
   id: 'apps.deploy',
@@ -69,7 +69,7 @@ export const appsDeploy = defineRunbook({
     nginxCheck(data.tier, data.turns),
     othersCheck(data.tier, data.turns[0]!),
     versionsCheck(data),
-    ...data.turns.flatMap((turn) => stepsOfTurn(data, turn)),
+    ...data.turns.flatMap((turn) => deploymentSteps(data, turn)),
     allVerified(data),
   ],
 });

@@ -11,14 +11,14 @@ import { journalledAct } from '../../parts.ts';
 import { isDrained, type Tier, type Upstream } from '../nginx.ts';
 import { drain, LOOK_MS, quietAct, trafficAct, untilQuiet } from '../traffic.ts';
 
-export interface Turn extends Upstream {
+export interface ServerDeployment extends Upstream {
   /** The version that it told when the plan was made. */
   readonly former: string | null;
 }
 
 export interface DeployData {
   readonly tier: Tier;
-  readonly turns: readonly Turn[];
+  readonly turns: readonly ServerDeployment[];
   readonly version: string;
   readonly waitMs: number;
   readonly withinMs: number;
@@ -29,7 +29,7 @@ const DEPLOY_MS = 300_000;
 /** Little patience with a new version is no reason to give up on the former one. */
 const BACK_MS = 60_000;
 
-export function stepsOfTurn(data: DeployData, turn: Turn): readonly Step[] {
+export function deploymentSteps(data: DeployData, turn: ServerDeployment): readonly Step[] {
   const { tier, version, waitMs, withinMs } = data;
   const { name, deploy: url } = turn;
   const steps: readonly Step[] = [
@@ -51,14 +51,14 @@ export function stepsOfTurn(data: DeployData, turn: Turn): readonly Step[] {
 }
 
 /** Of a server that never told a version and is deployed by hand, health is all that can be known. */
-export async function runs({ signal }: RunbookContext, turn: Turn, wanted: string): Promise<Reading> {
+export async function runs({ signal }: RunbookContext, turn: ServerDeployment, wanted: string): Promise<Reading> {
   const { why, version } = await readHealth(turn, signal);
   if (why !== null) return { ok: false, text: text('is.unhealthy', { why }) };
   if (version === null) return { ok: turn.former === null && turn.deploy === undefined, text: text('new.untold') };
   return { ok: version === wanted, text: text(version === wanted ? 'new.ok' : 'new.other', { version }) };
 }
 
-const byHand = ({ version }: DeployData, { name }: Turn): ManualStep => ({
+const byHand = ({ version }: DeployData, { name }: ServerDeployment): ManualStep => ({
   kind: 'manual',
   id: `deploy-${name}`,
   title: text('act.deploy', { name, version }),
@@ -69,10 +69,10 @@ const byHand = ({ version }: DeployData, { name }: Turn): ManualStep => ({
   ],
 });
 
-const bodyOf = ({ name: instance }: Turn, version: string): string => JSON.stringify({ instance, version });
+const bodyOf = ({ name: instance }: ServerDeployment, version: string): string => JSON.stringify({ instance, version });
 
 /** After a crash the same version may be sent twice, to a server that is drained. */
-function deployAct(data: DeployData, turn: Turn, url: string): ActStep {
+function deployAct(data: DeployData, turn: ServerDeployment, url: string): ActStep {
   const { tier, version } = data;
   const { name, former } = turn;
   return journalledAct(`deploy-${name}`, {
@@ -93,7 +93,7 @@ function deployAct(data: DeployData, turn: Turn, url: string): ActStep {
   });
 }
 
-async function send(context: RunbookContext, turn: Turn, url: string, version: string): Promise<void> {
+async function send(context: RunbookContext, turn: ServerDeployment, url: string, version: string): Promise<void> {
   context.assertMayChange();
   const about = { name: turn.name, version };
   const request = { url, method: 'POST', body: bodyOf(turn, version), timeoutMs: DEPLOY_MS } as const;
@@ -109,7 +109,7 @@ async function send(context: RunbookContext, turn: Turn, url: string, version: s
 async function goBack(
   context: StepContext,
   { tier, waitMs, withinMs }: DeployData,
-  turn: Turn,
+  turn: ServerDeployment,
   { url, former }: { readonly url: string; readonly former: string },
 ): Promise<void> {
   const { clock } = context;

@@ -20,7 +20,7 @@ import { plan as planStepDown, type StepDownData } from '../failover/plan.ts';
 import { harmOfStopping, stopsMajorityWrites } from './write-concern.ts';
 
 /** A member as it is before somebody restarts it. */
-export interface Handled {
+export interface MemberBeforeRestart {
   readonly member: MemberName;
   /** Of the process that is to end: every start of a mongod has its own. Null: it did not tell. */
   readonly process: string | null;
@@ -32,7 +32,7 @@ const SERVING: readonly string[] = ['PRIMARY', 'SECONDARY', 'ARBITER'];
 /** Copying everything anew takes days on a large set. */
 const BACK_MS = 14 * 86_400_000;
 
-export async function handled(context: RunbookContext, member: MemberName): Promise<Handled> {
+export async function handled(context: RunbookContext, member: MemberName): Promise<MemberBeforeRestart> {
   return { member, process: await askMember(context, member).then(processIn, () => null) };
 }
 
@@ -67,7 +67,7 @@ export function sparedStep(member: MemberName, number: number): VerifyStep {
 }
 
 export function byHandSteps(
-  { member, process, own }: Handled,
+  { member, process, own }: MemberBeforeRestart,
   { number, title, how, worked }: ByHand,
 ): readonly Step[] {
   const question = `restart-${number}`;
@@ -192,13 +192,16 @@ export function stepDownSteps(data: StepDownData): readonly Step[] {
 
 // Several members, one after the other.
 
-export interface Turn extends Handled {
+export interface MemberRestart extends MemberBeforeRestart {
   /** Only the primary has one. */
   readonly stepDown: StepDownData | null;
 }
 
 /** Secondaries first, the primary last. */
-export async function inTurn(context: RunbookContext, members: readonly MongoMember[]): Promise<readonly Turn[]> {
+export async function restartOrder(
+  context: RunbookContext,
+  members: readonly MongoMember[],
+): Promise<readonly MemberRestart[]> {
   const { primary } = (await mongoReading(context)).summary;
   return Promise.all(
     members
@@ -211,7 +214,7 @@ export async function inTurn(context: RunbookContext, members: readonly MongoMem
 }
 
 /** A phase for each member. `number` counts from 1. */
-export function turnSteps<One extends Turn>(
+export function restartStepsOf<One extends MemberRestart>(
   turns: readonly One[],
   stepsOf: (turn: One, number: number) => readonly Step[],
 ): Step[] {

@@ -23,7 +23,7 @@ import {
   undoAccount,
   type Account,
 } from '../accounts/accounts.ts';
-import { byHandSteps, inTurn, turnSteps, type Turn } from '../members/by-hand.ts';
+import { byHandSteps, restartOrder, restartStepsOf, type MemberRestart } from '../members/by-hand.ts';
 import { majorityCheck } from '../primary.ts';
 import { changesFor, linesFor, listensAtOwn, nameToCheck, type Change, type Found, type Wish } from './change.ts';
 import { entranceOf, isOpen } from './doors.ts';
@@ -39,7 +39,7 @@ interface LoginData {
   readonly members: readonly MemberName[];
   /** Keys of the arbiters that require a login. */
   readonly silent: readonly string[];
-  readonly restarts: readonly (Turn & { readonly change: Change })[];
+  readonly restarts: readonly (MemberRestart & { readonly change: Change })[];
 }
 
 /** Who looks after the users from then on. */
@@ -82,8 +82,8 @@ export const mongoRequireLogin = defineRunbook({
     const keyed = members.filter((_, index) => ['both', 'closed'].includes(found[index]!.door));
     if (step === 'prepare' && login && keyed.length > 0 && (await context.passwords.read(keyName(set))) === null)
       throw appError('blocked', 'mongo.key-elsewhere', { nodes: keyed.map(formatAddress).join(', ') });
-    const indexOf = ({ member }: Turn): number => members.findIndex(({ key }) => key === member.key);
-    const restarts = (await inTurn(context, left)).map((turn) => ({ ...turn, change: changes[indexOf(turn)]! }));
+    const indexOf = ({ member }: MemberRestart): number => members.findIndex(({ key }) => key === member.key);
+    const restarts = (await restartOrder(context, left)).map((turn) => ({ ...turn, change: changes[indexOf(turn)]! }));
     const about = login ? 'login' : tls ? 'tls' : 'listen';
     return {
       title: text(about === 'listen' ? 'plan.listen' : `plan.${about}.${step}`, { set }),
@@ -114,7 +114,7 @@ export const mongoRequireLogin = defineRunbook({
       majorityCheck(),
       ...(login && !isEnforcing ? prepareSteps(data) : []),
       ...(isEnforcing ? enforceSteps(data) : []),
-      ...turnSteps(data.restarts, (turn, number) => [
+      ...restartStepsOf(data.restarts, (turn, number) => [
         ...byHandSteps(turn, {
           number,
           title: text('manual.restart', { node: turn.member.label }),

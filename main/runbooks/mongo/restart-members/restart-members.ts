@@ -11,7 +11,7 @@ import { field, wordsIn } from '../../parts.ts';
 import { By, BY_FIELD, planOwnRestarts } from '../../restarts/own-restart.ts';
 import { mongoFacts } from '../../restarts/server-facts.ts';
 import { dataFolderOf } from '../members/data-folder.ts';
-import { byHandSteps, inTurn, turnSteps, type Turn } from '../members/by-hand.ts';
+import { byHandSteps, restartOrder, restartStepsOf, type MemberRestart } from '../members/by-hand.ts';
 import { stopWarnings } from '../members/write-concern.ts';
 import { majorityCheck } from '../primary.ts';
 import { upgradeCheck, versionStep } from './upgrade.ts';
@@ -20,7 +20,7 @@ import { plainTyped } from '../../../../shared/input/typed-text.ts';
 interface RestartData {
   /** Which they shall run then. Null: it stays. */
   readonly version: string | null;
-  readonly restarts: readonly Turn[];
+  readonly restarts: readonly MemberRestart[];
   /** None of them runs: starting them takes nothing from the set, and may be what gives it its majority back. */
   readonly areDown?: boolean;
 }
@@ -47,7 +47,7 @@ export const mongoRestartMembers = defineRunbook({
     if (reading.summary.mode !== 'replica-set') throw appError('unsupported', 'mongo.server-not-part-replica-set');
     const named = typed.split(/[\s,]+/).filter((name) => name !== '');
     const wanted = named.length === 0 ? Object.values(reading.members) : named.map((name) => findMember(reading, name));
-    const turns = await inTurn(context, [...new Set(wanted)]);
+    const turns = await restartOrder(context, [...new Set(wanted)]);
     const { own, warnings } = await planOwnRestarts(context, {
       by,
       labels: turns.map(({ member }) => member.label),
@@ -80,7 +80,7 @@ export const mongoRestartMembers = defineRunbook({
   steps: ({ version, restarts, areDown }: RestartData): readonly Step[] => [
     ...(areDown ? [] : [majorityCheck()]),
     ...(version === null ? [] : [upgradeCheck(version)]),
-    ...turnSteps(restarts, (turn, number) => [
+    ...restartStepsOf(restarts, (turn, number) => [
       ...byHandSteps(turn, {
         number,
         title: text('manual.restart', { node: turn.member.label }),

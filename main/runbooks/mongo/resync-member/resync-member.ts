@@ -13,11 +13,11 @@ import { check, field, wordsIn } from '../../parts.ts';
 import { By, BY_FIELD, planOwnRestarts } from '../../restarts/own-restart.ts';
 import { mongoFacts } from '../../restarts/server-facts.ts';
 import { dataFolderOf } from '../members/data-folder.ts';
-import { byHandSteps, handled, type Handled } from '../members/by-hand.ts';
+import { byHandSteps, handled, type MemberBeforeRestart } from '../members/by-hand.ts';
 import { longStopCheck, stopWarnings } from '../members/write-concern.ts';
 
 interface ResyncData {
-  readonly restart: Handled;
+  readonly restart: MemberBeforeRestart;
   /** Where its files are. Null: it does not tell. */
   readonly folder: string | null;
   readonly isPod?: true;

@@ -12,7 +12,7 @@ import { defineRunbook, type RunbookContext, type Step, type VerifyStep } from '
 import { check, field, wordsIn } from '../../parts.ts';
 import { specOf } from '../create-index/definition.ts';
 import { pastedCommand, readyIndexes, specFromText, specText } from '../indexes.ts';
-import { byHandSteps, inTurn, turnSteps, type Turn } from '../members/by-hand.ts';
+import { byHandSteps, restartOrder, restartStepsOf, type MemberRestart } from '../members/by-hand.ts';
 import { longStopCheck, stopWarnings } from '../members/write-concern.ts';
 import { majorityCheck, withMongoErrors } from '../primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
@@ -24,7 +24,7 @@ interface Wanted {
 }
 
 interface RollData extends Wanted {
-  readonly turns: readonly Turn[];
+  readonly turns: readonly MemberRestart[];
 }
 
 export const mongoRollIndex = defineRunbook({
@@ -59,7 +59,7 @@ export const mongoRollIndex = defineRunbook({
     const lacking = holders.filter((_, index) => found[index] === 'none');
     if (lacking.length === 0 || found.includes('other'))
       throw appError('conflict', 'mongo.index-there', { name: spec.name }, { retryable: false });
-    const turns = await inTurn(context, lacking);
+    const turns = await restartOrder(context, lacking);
     return {
       title: text('plan.title', { keys: keyText(liveIndex(spec).key), namespace }),
       changes: turns.map(({ member }) => ({
@@ -76,7 +76,7 @@ export const mongoRollIndex = defineRunbook({
     majorityCheck(),
     longStopCheck(data.turns.map(({ member }) => member)),
     windowCheck,
-    ...turnSteps(data.turns, (turn, number) => [
+    ...restartStepsOf(data.turns, (turn, number) => [
       ...byHandSteps(turn, {
         number,
         title: text('manual.build', { node: turn.member.label }),

@@ -1,4 +1,4 @@
-// Lets one console at a time save for a connection. The turn is kept in the store, not in the servers: it works on read-only connections,
+// Lets one console at a time save for a connection. The lease is kept in the store, not in the servers: it works on read-only connections,
 // and no run ever waits for it. A store cannot compare and swap, so two consoles may overlap for a beat. That only writes a slice twice;
 // whoever removes something asks `isHeld` first. No two clocks are compared.
 
@@ -21,7 +21,7 @@ export const BEAT_MS = 2000;
 const SILENT_BEATS = 7;
 const CERTAIN_BEATS = 4;
 
-export interface TurnOptions {
+export interface StoreLeaseOptions {
   readonly backups: SetCatalogue;
   readonly profileId: string;
   readonly sides: readonly ContinuousSide[];
@@ -29,14 +29,14 @@ export interface TurnOptions {
   readonly beatMs: number;
 }
 
-export class Turn {
-  readonly #options: TurnOptions;
+export class StoreLease {
+  readonly #options: StoreLeaseOptions;
   readonly #holder = { token: randomUUID(), host: machineName(), ...ownIdentity() };
   #written: BackupHeartbeat | null = null;
   #seen = { beat: '', times: 0 };
   #confirmedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(options: TurnOptions) {
+  constructor(options: StoreLeaseOptions) {
     this.#options = options;
   }
 
@@ -45,7 +45,7 @@ export class Turn {
     return Math.abs(this.#options.clock.now() - this.#confirmedMs) < CERTAIN_BEATS * this.#options.beatMs;
   }
 
-  /** Call it once a beat. Resolves with the status file if the turn is this console's now. */
+  /** Call it once a beat. Resolves with the status file if the lease is this console's now. */
   async tryToTake(signal: AbortSignal): Promise<BackupHeartbeat | null> {
     const { backups, profileId, clock, beatMs } = this.#options;
     const found = await readHeartbeat(backups, profileId);

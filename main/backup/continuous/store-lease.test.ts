@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { SetCatalogue } from '../catalogue.ts';
 import { readHeartbeat } from './heartbeat.ts';
-import { Turn } from './turn.ts';
+import { StoreLease } from './store-lease.ts';
 
 const { signal } = new AbortController();
 
@@ -13,11 +13,11 @@ function consoles() {
   };
   const backups = { find: async () => notes } as unknown as SetCatalogue;
   const clock = { now: () => store.nowMs, sleep: () => new Promise<void>((resolve) => setImmediate(resolve)) };
-  const open = () => new Turn({ backups, profileId: 'shop', sides: ['mongo'], clock, beatMs: 2000 });
+  const open = () => new StoreLease({ backups, profileId: 'shop', sides: ['mongo'], clock, beatMs: 2000 });
   return { store, backups, a: open(), b: open() };
 }
 
-test('of two that begin together one gets the turn, and keeps it while it beats', async () => {
+test('of two that begin together one gets the lease, and keeps it while it beats', async () => {
   const { a, b } = consoles();
   const taken = await Promise.all([a.tryToTake(signal), b.tryToTake(signal)]);
   assert.deepEqual(taken.map(Boolean), [false, true]);
