@@ -15,10 +15,10 @@ export function setMenu(window: BrowserWindow): void {
   ipcMain.on('marsad:menu', (event, text: unknown) => {
     if (window.isDestroyed()) return;
     if (!isOwnPage(event.senderFrame, window.webContents.mainFrame) || typeof text !== 'string') return;
-    const told = FromPage.safeParse(JSON.parse(text));
-    if (!told.success) return;
-    speak(told.data.language);
-    show(window, told.data.screens);
+    const reported = FromPage.safeParse(JSON.parse(text));
+    if (!reported.success) return;
+    speak(reported.data.language);
+    show(window, reported.data.screens);
   });
 }
 

@@ -151,11 +151,11 @@ function openCatalogue(options: PartOptions, keys: BackupKeys): SetCatalogue {
 
     async function withWayOn({ state, unfinished }: StoreRead): Promise<BackupStoreState> {
       const store = await open(findTarget(state.id));
-      const told = unfinished.map(async ({ isNoted, ...each }): Promise<UnfinishedSet> => {
+      const reported = unfinished.map(async ({ isNoted, ...each }): Promise<UnfinishedSet> => {
         const isWhole = sets[each.setId] !== undefined || (await store.folderOf(each.setId).catch(() => null)) !== null;
         return { ...each, goesOnBy: isWhole ? 'backup.copy' : isNoted ? 'backup.resume' : null };
       });
-      return { ...state, unfinished: await Promise.all(told) };
+      return { ...state, unfinished: await Promise.all(reported) };
     }
   };
 

@@ -55,10 +55,10 @@ export async function runBrowserMode(
       ends.push(stack.close);
       printer.note(t('monitoring', { prometheus: stack.prometheus, alertmanager: stack.alertmanager }));
     }
-    const told = metrics && { port: metrics.port, tokenFile: metrics.tokenFile };
-    printer.result({ address, port: server.port, metrics: told }, () => [
+    const reported = metrics && { port: metrics.port, tokenFile: metrics.tokenFile };
+    printer.result({ address, port: server.port, metrics: reported }, () => [
       t('open', { address }),
-      ...(told === null ? [] : [t('metrics', told)]),
+      ...(reported === null ? [] : [t('metrics', reported)]),
     ]);
     const close = open ? await openBrowser(server.newAddress()).catch(() => undefined) : undefined; // the printed one is enough
     const stopReading = process.stdin.isTTY

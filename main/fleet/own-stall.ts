@@ -20,11 +20,11 @@ const LATE = { kind: 'late' } as const;
 /** Returns what is called with the readings of each tick. */
 export function stallFilter(clock: Clock, tell: (event: Omit<FleetEvent, 'id' | 'atMs'>) => void) {
   let doubted = 0;
-  let isTold = false;
+  let isReported = false;
   return (before: FleetState, startedMs: number, { redis, mongo }: Readings): Readings => {
     const stalledMs = clock.stalledMs?.(clock.now() - startedMs + DOWN_AFTER_MS) ?? 0;
     if (stalledMs === 0 || before.clock.tick === 0) {
-      [doubted, isTold] = [0, false];
+      [doubted, isReported] = [0, false];
       return { redis, mongo };
     }
     const isRedisWorse =
@@ -36,8 +36,8 @@ export function stallFilter(clock: Clock, tell: (event: Omit<FleetEvent, 'id' | 
         ? hasFallenSilent(before.mongoMembers, mongo.reading.members)
         : mongo.kind === 'failed' && !before.trouble.mongo;
     const isWorse = isRedisWorse || isMongoWorse;
-    if (!isTold && (isWorse || stalledMs >= LONG_STALL_MS)) {
-      isTold = true;
+    if (!isReported && (isWorse || stalledMs >= LONG_STALL_MS)) {
+      isReported = true;
       tell({ area: 'operations', health: 'unknown', title: text('event.console.stalled', { stalledMs }) });
     }
     doubted = isWorse ? doubted + 1 : 0;

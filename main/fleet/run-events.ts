@@ -15,11 +15,11 @@ export interface RunEventsOptions {
  * runs changed nothing.
  */
 export function createRunEvents({ sessionOf, areaOf }: RunEventsOptions): (run: RunSummary) => void {
-  const told = new Map<string, RunSummary['status']>();
+  const reported = new Map<string, RunSummary['status']>();
 
   return (run) => {
-    const before = told.get(run.id);
-    told.set(run.id, run.status);
+    const before = reported.get(run.id);
+    reported.set(run.id, run.status);
     if (before === run.status || (before === undefined && run.endedMs !== null)) return;
     if (run.dryRun || (run.status === 'running' && (before === 'waiting' || before === 'paused'))) return;
     const session = sessionOf(run.profileId);

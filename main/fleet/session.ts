@@ -224,11 +224,11 @@ export function createSession(options: SessionOptions): Session {
       profile: now.profile,
       events: withEvents(now.events, eventsBetween(before, after)),
     }));
-    const told = fleet.get().state;
+    const reported = fleet.get().state;
     if (isLarge) await clock.sleep(DRAWING_MS, signal).catch(() => undefined);
-    history.add(told);
-    onTick(told);
-    for (const hear of recorders) hear(told);
+    history.add(reported);
+    onTick(reported);
+    for (const hear of recorders) hear(reported);
     if (isLarge && onlookers > 0) collectBetweenRounds();
   }
 

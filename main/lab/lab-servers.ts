@@ -229,13 +229,13 @@ async function fillMongo(mongo: LabMongo, { options, report, nowMs }: StartConte
   const [{ MongoClient }, { seedMongo }] = await Promise.all([import('mongodb'), import('./sample/seed-mongo.ts')]);
   const client = await new MongoClient(mongo.uri, { serverSelectionTimeoutMS: 15_000 }).connect();
   try {
-    let told = 0;
+    let reported = 0;
     const documents = await seedMongo(client, {
       documents: options.size.documents,
       nowMs,
       onProgress: (done, total) => {
-        if (done - told < STEP) return;
-        told = done;
+        if (done - reported < STEP) return;
+        reported = done;
         report('seed-mongo', 'step', labWords('documentsWritten', { done, count: total }));
       },
     });

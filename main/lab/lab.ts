@@ -188,9 +188,9 @@ async function connectTo(
   const record = await readSupervisorRecord(folder);
   if (record && !record.socket && isAlive(record.keeper)) throw appError('unsupported', 'lab.earlier-release');
   let shown = 0;
-  return connectToSupervisor<{ readonly state: readonly LabProgress[] }>(folder, (told) => {
-    for (const line of told?.state.slice(shown) ?? []) onProgress?.(line);
-    shown = told?.state.length ?? shown;
+  return connectToSupervisor<{ readonly state: readonly LabProgress[] }>(folder, (reported) => {
+    for (const line of reported?.state.slice(shown) ?? []) onProgress?.(line);
+    shown = reported?.state.length ?? shown;
   });
 }
 

@@ -72,8 +72,8 @@ function faultOf(serverCode: number | undefined, said: string): Fault | undefine
   if (meaning !== undefined) return meant(meaning);
   if (/replica ?set name|setName|primary marked stale/i.test(said)) return meant(['mongo.otherSet', 'bad_request']);
   const fault = connectionFault(said);
-  const isTold = fault !== undefined && !VAGUE.has(fault.key);
-  return !isTold && /auth.*fail/i.test(said) ? meant(WRONG_PASSWORD) : fault;
+  const isReported = fault !== undefined && !VAGUE.has(fault.key);
+  return !isReported && /auth.*fail/i.test(said) ? meant(WRONG_PASSWORD) : fault;
 }
 
 /** Left to say when a connection ends for a reason that was told before, if at all. */

@@ -52,7 +52,7 @@ async function findNow(context: RunbookContext): Promise<readonly Problem[]> {
   return problemsInOrder(found);
 }
 
-function told(problems: readonly Problem[]): ReadingValue {
+function reported(problems: readonly Problem[]): ReadingValue {
   const lines = problems.map(({ health, title }) => ({
     en: words(health, { problem: sayServer(title) }).en,
     ar: words(health, { problem: sayServer(title, 'ar') }).ar,
@@ -65,12 +65,12 @@ export const problemReadings: readonly ReadingDefinition[] = [
     name: 'problems.count',
     as: 'number',
     of: 'none',
-    read: async (context) => told(await findNow(context)),
+    read: async (context) => reported(await findNow(context)),
   },
   {
     name: 'problems.critical',
     as: 'number',
     of: 'none',
-    read: async (context) => told((await findNow(context)).filter(({ health }) => health === 'critical')),
+    read: async (context) => reported((await findNow(context)).filter(({ health }) => health === 'critical')),
   },
 ];

@@ -57,10 +57,10 @@ export function resolveFiles(code: readonly Runbook[], sources: readonly SourceF
   const resolved = sources.map((source, index): ResolvedFile => {
     const { hash, id, problems: shape, lint } = alone[index]!;
     const file = renamed[index] ?? null;
-    const told = file === null ? shape : lint(known[source.origin]);
+    const reported = file === null ? shape : lint(known[source.origin]);
     const whole =
-      file === null || told.length > 0 ? null : (takenProblem(taken.get(index)) ?? callProblem(file, files));
-    const problems = whole === null ? told : [whole];
+      file === null || reported.length > 0 ? null : (takenProblem(taken.get(index)) ?? callProblem(file, files));
+    const problems = whole === null ? reported : [whole];
     return {
       ...source,
       hash,

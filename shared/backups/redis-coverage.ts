@@ -180,9 +180,9 @@ function reasonOf(gap: Period, reaches: readonly RedisReach[], runs: readonly St
   if (reaches.some(({ base, toMs }) => base.atMs <= gap.fromMs && gap.toMs <= toMs)) return 'late';
   if (runs.some(({ pieces }) => migrationsIn(pieces).some(({ atMs }) => isWithin(atMs, gap)))) return 'migration';
   const begun = runs.filter((run) => isWithin(run.fromMs, gap));
-  const told = begun.map(({ pieces }) => pieces[0]!.gap).find((reason) => reason !== null);
+  const reported = begun.map(({ pieces }) => pieces[0]!.gap).find((reason) => reason !== null);
   const isResumed = begun.some((run) => runs.some((other) => other.to < run.from && isSameShard(run, other)));
-  return told ?? (isResumed ? 'missing' : 'not-saved');
+  return reported ?? (isResumed ? 'missing' : 'not-saved');
 }
 
 function isWithin(atMs: number, { fromMs, toMs }: Period): boolean {

@@ -166,7 +166,7 @@ export function levelOf({ id, tell, grave }: Pick<Problem, 'id' | 'tell' | 'grav
 }
 
 /** For a list of all that is told: what, from which limit, and when. */
-export const TOLD_KINDS = Object.entries(ROWS).flatMap(([kind, { usual, grave }]) => [
+export const NOTIFIED_KINDS = Object.entries(ROWS).flatMap(([kind, { usual, grave }]) => [
   ...(usual === null ? [] : [{ kind: kind as ProblemKind, isGrave: false, ...usual }]),
   ...(grave === undefined ? [] : [{ kind: kind as ProblemKind, isGrave: true, ...grave }]),
 ]);

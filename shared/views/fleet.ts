@@ -17,12 +17,12 @@ import { pick, viewText, type Fact } from './view.ts';
 /** The state of everything in a few sentences. */
 export function fleetSummary(fleet: FleetState): readonly Text[] {
   const all = Object.values(fleet.problems);
-  const told = (['critical', 'attention', 'unknown'] as const).flatMap((health) => {
+  const reported = (['critical', 'attention', 'unknown'] as const).flatMap((health) => {
     const count = all.filter((problem) => problem.health === health).length;
     return count === 0 ? [] : [viewText(`fleet.${health}`, { count })];
   });
-  if (told.length === 0) return [viewText('fleet.allWell')];
-  return isAnyServerRead(fleet) ? [...told, viewText('fleet.restWell')] : told;
+  if (reported.length === 0) return [viewText('fleet.allWell')];
+  return isAnyServerRead(fleet) ? [...reported, viewText('fleet.restWell')] : reported;
 }
 
 export interface AreaView {

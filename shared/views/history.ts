@@ -42,7 +42,7 @@ export function historyView(
   figure: RecordedFigure | null = null,
   lines: RecordedLines | null = null,
 ): HistoryView {
-  const told = events.map(({ atMs, health, title }): EventRow => ({
+  const reported = events.map(({ atMs, health, title }): EventRow => ({
     atMs,
     health,
     event: serverWording(title),
@@ -62,7 +62,7 @@ export function historyView(
       atMs: mean.map((_, step) => lines!.fromMs + step * lines!.stepMs),
       values: mean,
     })),
-    events: [...told, ...gaps.map(gapRow)].sort((a, b) => a.atMs - b.atMs),
+    events: [...reported, ...gaps.map(gapRow)].sort((a, b) => a.atMs - b.atMs),
   };
 }
 
@@ -83,8 +83,8 @@ const most = (values: readonly (number | null)[]): number | null =>
   known(values).reduce<number | null>((high, value) => (high === null || value > high ? value : high), null);
 
 function meanOf(values: readonly (number | null)[]): number | null {
-  const told = known(values);
-  return told.length === 0 ? null : told.reduce((sum, value) => sum + value, 0) / told.length;
+  const reported = known(values);
+  return reported.length === 0 ? null : reported.reduce((sum, value) => sum + value, 0) / reported.length;
 }
 
 export const EVENT_COLUMNS: readonly NamedColumn<EventRow>[] = [

@@ -61,9 +61,9 @@ function figureColumns(old: readonly List[], now: readonly List[]): Columns {
     const { changed, unit } = changesIn(old, now, field, room);
     if (changed.length === 0) continue;
     // To name most of the rows takes longer than to say the rest of the column.
-    const told = changed.length > now.length / 2 ? all : changed;
-    const values = valuesOf(old, now, field, told, unit);
-    columns[field] = { ...stepsTo(told, now.length), values, ...(unit > 0 && { unit }) };
+    const reported = changed.length > now.length / 2 ? all : changed;
+    const values = valuesOf(old, now, field, reported, unit);
+    columns[field] = { ...stepsTo(reported, now.length), values, ...(unit > 0 && { unit }) };
   }
   return columns;
 }
@@ -94,11 +94,11 @@ function commonDivisor(a: number, b: number): number {
   return b === 0 ? a : commonDivisor(b, a % b);
 }
 
-function valuesOf(old: readonly List[], now: readonly List[], field: number, told: Int32Array, unit: number): List {
-  const values: unknown[] = now.slice(0, told.length); // the list need not grow then
-  for (let index = 0; index < told.length; index += 1) {
-    const was = old[told[index]!]![field];
-    const is = now[told[index]!]![field];
+function valuesOf(old: readonly List[], now: readonly List[], field: number, reported: Int32Array, unit: number): List {
+  const values: unknown[] = now.slice(0, reported.length); // the list need not grow then
+  for (let index = 0; index < reported.length; index += 1) {
+    const was = old[reported[index]!]![field];
+    const is = now[reported[index]!]![field];
     values[index] = unit > 0 && typeof was === 'number' && typeof is === 'number' ? (is - was) / unit : is;
   }
   return values;
@@ -145,8 +145,9 @@ function putFigures(
     const place = at[index]!;
     const row = rows[place]!;
     const was = row[field];
-    const told = values[index];
-    const value = unit !== undefined && typeof was === 'number' && typeof told === 'number' ? was + told * unit : told;
+    const reported = values[index];
+    const value =
+      unit !== undefined && typeof was === 'number' && typeof reported === 'number' ? was + reported * unit : reported;
     if (was === value) continue;
     if (changed[place] === row) changed[place] = row.slice();
     changed[place]![field] = value;

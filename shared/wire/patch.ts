@@ -33,8 +33,8 @@ export function diff<S extends object>(before: S, after: S, tables: readonly (ke
       for (const [kind, change] of Object.entries(changes)) patch[kind as keyof typeof changes][field] = change;
     }
   }
-  const told = Object.entries(patch).filter(([, fields]) => Object.keys(fields).length > 0);
-  return told.length > 0 ? Object.fromEntries(told) : undefined;
+  const reported = Object.entries(patch).filter(([, fields]) => Object.keys(fields).length > 0);
+  return reported.length > 0 ? Object.fromEntries(reported) : undefined;
 }
 
 interface TableChange {

@@ -122,8 +122,8 @@ export function createAlerts(options: AlertsOptions): Alerts {
       if (before !== undefined) state.update((now) => ({ ...now, open: without(now.open, profileId) }));
       return;
     }
-    const { level, sinceMs, toldMs, answeredBy, told } = episode;
-    const standing = standingIn(told);
+    const { level, sinceMs, toldMs, answeredBy, told: notified } = episode;
+    const standing = standingIn(notified);
     const open: OpenAlert = {
       profileId,
       connection: nameOf(profileId),

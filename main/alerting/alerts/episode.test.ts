@@ -40,12 +40,12 @@ function watched(
   return { news, episode: watch.episode };
 }
 
-const told = (at: Readonly<Record<number, readonly Problem[]>>, minutes: number, seen: Partial<Seen> = {}) =>
+const notified = (at: Readonly<Record<number, readonly Problem[]>>, minutes: number, seen: Partial<Seen> = {}) =>
   watched(at, minutes, { seen }).news;
 
 test('a node that takes its shard with it is one message, named after the cause, and one when it is over', () => {
   const symptoms = [problem('redis.cluster-fail', MINUTE_MS), problem('redis.link-down', MINUTE_MS)];
-  const news = told({ 1: [...symptoms, problem('redis.primary-down', MINUTE_MS)], 9: [] }, 20);
+  const news = notified({ 1: [...symptoms, problem('redis.primary-down', MINUTE_MS)], 9: [] }, 20);
   assert.deepEqual(news, [
     [1.25, 'began', 'redis.primary-down'],
     [10.5, 'over', 'redis.primary-down'],
@@ -54,16 +54,16 @@ test('a node that takes its shard with it is one message, named after the cause,
 
 test('a failover, a short peak, and advice are no message', () => {
   const minute = (kind: ProblemKind, from: number): Problem => problem(kind, from * MINUTE_MS, 'attention');
-  assert.deepEqual(told({ 1: [problem('redis.primary-down', MINUTE_MS)], 1.25: [] }, 10), []);
-  assert.deepEqual(told({ 1: [minute('redis.evictions', 1)], 4: [] }, 10), []);
-  assert.deepEqual(told({ 1: [minute('redis.no-max-memory', 1)] }, 60), []);
+  assert.deepEqual(notified({ 1: [problem('redis.primary-down', MINUTE_MS)], 1.25: [] }, 10), []);
+  assert.deepEqual(notified({ 1: [minute('redis.evictions', 1)], 4: [] }, 10), []);
+  assert.deepEqual(notified({ 1: [minute('redis.no-max-memory', 1)] }, 60), []);
 });
 
 test('what stood when Marsad began to watch is told once, together; what cannot wait is told at once', () => {
   const old = (kind: ProblemKind): Problem => problem(kind, 0, 'attention');
   const stood = [old('backup.none'), old('mongo.disk'), old('redis.shard-on-one-host')];
-  assert.deepEqual(told({ 0: stood }, 600), [[5, 'began', 'backup.none']]);
-  assert.deepEqual(told({ 0: [...stood, problem('redis.unreachable')] }, 1), [[0.5, 'began', 'redis.unreachable']]);
+  assert.deepEqual(notified({ 0: stood }, 600), [[5, 'began', 'backup.none']]);
+  assert.deepEqual(notified({ 0: [...stood, problem('redis.unreachable')] }, 1), [[0.5, 'began', 'redis.unreachable']]);
 });
 
 test('a console that starts again tells nothing twice, and tells what ended meanwhile', () => {
@@ -89,7 +89,7 @@ test('a console that starts again tells nothing twice, and tells what ended mean
 test('an outage ends, and is told again when it comes again, though something small goes on', () => {
   const full = problem('mongo.disk', MINUTE_MS, 'attention');
   const lost = (minute: number): Problem => problem('redis.primary-down', minute * MINUTE_MS);
-  const news = told({ 1: [full], 10: [full, lost(10)], 20: [full], 60: [full, lost(60)], 70: [full], 80: [] }, 100);
+  const news = notified({ 1: [full], 10: [full, lost(10)], 20: [full], 60: [full, lost(60)], 70: [full], 80: [] }, 100);
   assert.deepEqual(news, [
     [6, 'began', 'mongo.disk'],
     [10.5, 'worse', 'redis.primary-down'],
@@ -106,10 +106,10 @@ test('one that comes and goes is told once; one that gets worse is told again; o
     Array.from({ length: 20 }, (_, minute) => [minute + 1, minute % 2 === 0 ? down : []]),
   );
   assert.deepEqual(
-    told(flapping, 20).map(([, what]) => what),
+    notified(flapping, 20).map(([, what]) => what),
     ['began'],
   );
-  const worse = told({ 1: down, 5: [...down, problem('redis.cluster-fail', 5 * MINUTE_MS)] }, 10);
+  const worse = notified({ 1: down, 5: [...down, problem('redis.cluster-fail', 5 * MINUTE_MS)] }, 10);
   assert.deepEqual(
     worse.map(([minute, what]) => [minute, what]),
     [
@@ -118,12 +118,12 @@ test('one that comes and goes is told once; one that gets worse is told again; o
     ],
   );
   const everyHour = ([minute, what]: readonly [number, News, string]): unknown => [Math.round(minute / 60), what];
-  assert.deepEqual(told({ 1: [problem('redis.save-failed', MINUTE_MS)] }, 500).map(everyHour), [
+  assert.deepEqual(notified({ 1: [problem('redis.save-failed', MINUTE_MS)] }, 500).map(everyHour), [
     [0, 'began'],
     [4, 'still'],
     [8, 'still'],
   ]);
-  assert.deepEqual(told({ 1: down }, 1500).map(everyHour), [
+  assert.deepEqual(notified({ 1: down }, 1500).map(everyHour), [
     [0, 'began'],
     [24, 'still'],
   ]);
@@ -132,7 +132,7 @@ test('one that comes and goes is told once; one that gets worse is told again; o
 test('what follows from a trouble and outlasts it is no trouble of its own', () => {
   const lost = problem('redis.primary-down', MINUTE_MS);
   const copies = problem('redis.full-copies', 3 * MINUTE_MS, 'attention');
-  assert.deepEqual(told({ 1: [lost], 3: [lost, copies], 4: [copies], 12: [] }, 30), [
+  assert.deepEqual(notified({ 1: [lost], 3: [lost, copies], 4: [copies], 12: [] }, 30), [
     [1.5, 'began', 'redis.primary-down'],
     [5.5, 'ended', 'redis.primary-down'],
     [13.5, 'over', 'redis.full-copies'],
@@ -141,18 +141,18 @@ test('what follows from a trouble and outlasts it is no trouble of its own', () 
 
 test('what a run of Marsad causes is expected; in quiet hours only what cannot wait is told', () => {
   const down = [problem('redis.node-down', MINUTE_MS)];
-  assert.deepEqual(told({ 1: down }, 60, { isExpected: () => true }), []);
+  assert.deepEqual(notified({ 1: down }, 60, { isExpected: () => true }), []);
   const lost: Problem = { ...problem('mongo.no-primary', MINUTE_MS), area: 'mongo' };
   const isExpected = ({ area }: Problem): boolean => area === 'redis';
-  assert.deepEqual(told({ 1: [...down, lost] }, 60, { isExpected }), [[1.5, 'began', 'mongo.no-primary']]);
+  assert.deepEqual(notified({ 1: [...down, lost] }, 60, { isExpected }), [[1.5, 'began', 'mongo.no-primary']]);
   const isQuiet = { mayTell: (level: string) => level === 'page' };
-  assert.deepEqual(told({ 1: down, 20: [] }, 60, isQuiet), []);
-  assert.equal(told({ 1: [problem('mongo.no-primary', MINUTE_MS)] }, 5, isQuiet).length, 1);
+  assert.deepEqual(notified({ 1: down, 20: [] }, 60, isQuiet), []);
+  assert.equal(notified({ 1: [problem('mongo.no-primary', MINUTE_MS)] }, 5, isQuiet).length, 1);
 });
 
 test('what cannot wait and nobody answers is told to everybody, once', () => {
   const lost = [problem('mongo.no-primary', MINUTE_MS)];
-  const news = told({ 1: lost }, 60, { answerMs: 10 * MINUTE_MS });
+  const news = notified({ 1: lost }, 60, { answerMs: 10 * MINUTE_MS });
   assert.deepEqual(
     news.map(([minute, what]) => [minute, what]),
     [
@@ -160,14 +160,14 @@ test('what cannot wait and nobody answers is told to everybody, once', () => {
       [11.5, 'unanswered'],
     ],
   );
-  assert.equal(told({ 1: [problem('redis.node-down', MINUTE_MS)] }, 60, { answerMs: MINUTE_MS }).length, 1);
+  assert.equal(notified({ 1: [problem('redis.node-down', MINUTE_MS)] }, 60, { answerMs: MINUTE_MS }).length, 1);
 });
 
 test('a small lasting trouble does not hide an outage, nor does its answer', () => {
   const save = problem('redis.save-failed', MINUTE_MS);
   const lost: Problem = { ...problem('mongo.no-primary', 10 * MINUTE_MS), area: 'mongo' };
   const down = problem('redis.primary-down', 20 * MINUTE_MS);
-  const news = told({ 1: [save], 10: [save, lost], 20: [save, lost, down] }, 40);
+  const news = notified({ 1: [save], 10: [save, lost], 20: [save, lost, down] }, 40);
   assert.deepEqual(
     news.map(([minute, what, cause]) => [minute, what, cause]),
     [
@@ -180,7 +180,7 @@ test('a small lasting trouble does not hide an outage, nor does its answer', () 
 
 test('what comes due while a failover has just begun is told as what it is', () => {
   const full = problem('redis.evictions', MINUTE_MS, 'attention');
-  const news = told({ 1: [full], 5.9: [full, problem('redis.primary-down', 5.9 * MINUTE_MS)], 6.1: [full] }, 10);
+  const news = notified({ 1: [full], 5.9: [full, problem('redis.primary-down', 5.9 * MINUTE_MS)], 6.1: [full] }, 10);
   assert.deepEqual(news, [[6, 'began', 'redis.evictions']]);
 });
 
@@ -191,7 +191,7 @@ test('another server that goes down is told, and needs an answer of its own; wha
   });
   const bare = problem('redis.no-healthy-replica', 2 * MINUTE_MS, 'attention');
   const first = node('a', MINUTE_MS);
-  const news = told({ 1: [first], 2: [first, bare], 10: [first, bare, node('b', 10 * MINUTE_MS)] }, 30);
+  const news = notified({ 1: [first], 2: [first, bare], 10: [first, bare, node('b', 10 * MINUTE_MS)] }, 30);
   assert.deepEqual(news, [
     [2, 'began', 'redis.node-down/a'],
     [11, 'also', 'redis.node-down/b'],
@@ -200,5 +200,5 @@ test('another server that goes down is told, and needs an answer of its own; wha
 
 test('a problem that began by a clock that was ahead is told in time', () => {
   const later = problem('redis.primary-down', 60 * MINUTE_MS);
-  assert.deepEqual(told({ 1: [later] }, 3), [[1.5, 'began', 'redis.primary-down']]);
+  assert.deepEqual(notified({ 1: [later] }, 3), [[1.5, 'began', 'redis.primary-down']]);
 });

@@ -6,7 +6,7 @@ import { levelOf, type Level } from '../../../shared/texts/alert-level.ts';
 import { harmOf, isSymptom, problemsInOrder } from '../../../shared/texts/problem-order.ts';
 
 /** A problem that people know of. */
-export interface Told {
+export interface NotifiedProblem {
   readonly problem: Problem;
   readonly atMs: number;
   /** It had a message of its own; others came along with one. */
@@ -26,7 +26,7 @@ export interface Episode {
   readonly askedMs: number | null;
   /** Who said that they see to it. */
   readonly answeredBy: string | null;
-  readonly told: readonly Told[];
+  readonly told: readonly NotifiedProblem[];
 }
 
 /** Since when a problem is as bad as it is, as far as that counts. */
@@ -119,16 +119,16 @@ function standingOf(problem: Problem, { beganMs, standing }: Watch, { nowMs, isE
   return { level, sinceMs: isWorse ? nowMs : before.sinceMs };
 }
 
-const isOver = ({ goneMs }: Told, nowMs: number): boolean => goneMs !== null && nowMs - goneMs >= WELL_MS;
+const isOver = ({ goneMs }: NotifiedProblem, nowMs: number): boolean => goneMs !== null && nowMs - goneMs >= WELL_MS;
 
 /** While an area cannot be read nothing is found in it, and what stood there is not over. */
 function withGone(episode: Episode, { beganMs }: Watch, { problems, nowMs }: Seen): Episode {
-  const told = episode.told.map((each) => {
+  const notified = episode.told.map((each) => {
     const { id } = each.problem;
     const isGone = !(id in problems) && !(`${id.split('.', 1)[0]}.unreachable` in problems);
     return { ...each, goneMs: isGone ? (each.goneMs ?? Math.max(nowMs, beganMs + SETTLES_MS)) : null };
   });
-  return { ...episode, told: told.filter((each) => each.named || !isOver(each, nowMs)) };
+  return { ...episode, told: notified.filter((each) => each.named || !isOver(each, nowMs)) };
 }
 
 type Next = [Episode | null, Message | null];
@@ -152,15 +152,24 @@ function begin(serious: readonly Problem[], due: readonly Problem[], nowMs: numb
   return [episode, { news: 'began', cause, episode }];
 }
 
-function withNews(told: readonly Told[], cause: Problem, others: readonly Problem[], atMs: number): readonly Told[] {
-  const known = told.filter(({ problem }) => problem.id !== cause.id);
+function withNews(
+  notified: readonly NotifiedProblem[],
+  cause: Problem,
+  others: readonly Problem[],
+  atMs: number,
+): readonly NotifiedProblem[] {
+  const known = notified.filter(({ problem }) => problem.id !== cause.id);
   return withOthers([...known, { problem: cause, atMs, named: true, goneMs: null }], others, atMs);
 }
 
-function withOthers(told: readonly Told[], others: readonly Problem[], atMs: number): readonly Told[] {
-  const isKnown = ({ id }: Problem): boolean => told.some(({ problem }) => problem.id === id);
+function withOthers(
+  notified: readonly NotifiedProblem[],
+  others: readonly Problem[],
+  atMs: number,
+): readonly NotifiedProblem[] {
+  const isKnown = ({ id }: Problem): boolean => notified.some(({ problem }) => problem.id === id);
   const fresh = others.filter((problem) => !isKnown(problem));
-  return [...told, ...fresh.map((problem) => ({ problem, atMs, named: false, goneMs: null }))];
+  return [...notified, ...fresh.map((problem) => ({ problem, atMs, named: false, goneMs: null }))];
 }
 
 function goOn(before: Episode, serious: readonly Problem[], due: readonly Problem[], seen: Seen): Next {
@@ -187,34 +196,34 @@ function goOn(before: Episode, serious: readonly Problem[], due: readonly Proble
  * People hear of a problem that they were not told of when it has a cause of its own, and of what follows from another one when it harms more
  * than anything they know of. They hear again of one that cannot wait any more.
  */
-function isNews(problem: Problem, { told }: Episode, nowMs: number): boolean {
-  const known = told.find((each) => each.problem.id === problem.id);
+function isNews(problem: Problem, { told: notified }: Episode, nowMs: number): boolean {
+  const known = notified.find((each) => each.problem.id === problem.id);
   if (known !== undefined) return isPage(problem) && !isPage(known.problem);
   if (!isSymptom(problem)) return true;
-  return told
+  return notified
     .filter(({ problem: { area }, atMs, goneMs }) => area === problem.area && (goneMs ?? nowMs) - atMs < EXPLAINS_MS)
     .every((each) => (isPage(problem) || !isPage(each.problem)) && harmOf(problem) < harmOf(each.problem));
 }
 
 /** What people know of and still stands: the last that had a message of its own, else the first. */
-export function standingIn(told: readonly Told[]): Problem | undefined {
-  const here = told.filter(({ goneMs }) => goneMs === null);
+export function standingIn(notified: readonly NotifiedProblem[]): Problem | undefined {
+  const here = notified.filter(({ goneMs }) => goneMs === null);
   return (here.findLast(({ named }) => named) ?? here[0])?.problem;
 }
 
 /** Null: nothing that had a message of its own is over while something else stands. */
 function end(before: Episode, serious: readonly Problem[], { nowMs, mayTell }: Seen): Next | null {
-  const { told } = before;
-  const here = told.filter(({ goneMs }) => goneMs === null);
+  const { told: notified } = before;
+  const here = notified.filter(({ goneMs }) => goneMs === null);
   if (here.length === 0) {
-    if (!told.every((each) => isOver(each, nowMs)) || !mayTell(before.level)) return [before, null];
+    if (!notified.every((each) => isOver(each, nowMs)) || !mayTell(before.level)) return [before, null];
     return [null, { news: serious.length === 0 ? 'over' : 'ended', cause: before.cause, episode: before }];
   }
-  const ended = told.find((each) => isOver(each, nowMs))?.problem;
+  const ended = notified.find((each) => isOver(each, nowMs))?.problem;
   if (ended === undefined || !mayTell(levelOf(ended)?.level ?? 'notify')) return null;
-  const cause = standingIn(told)!;
+  const cause = standingIn(notified)!;
   const level = here.some(({ problem }) => isPage(problem)) ? 'page' : 'notify';
-  const left = told.filter(({ problem }) => problem !== ended);
+  const left = notified.filter(({ problem }) => problem !== ended);
   const named = left.map((each) => (each.problem === cause ? { ...each, named: true } : each));
   const episode: Episode = { ...before, cause, level, told: named };
   return [episode, { news: 'ended', cause: ended, episode }];

@@ -65,7 +65,7 @@ export function noticeOf(about: About, library: RunbookSource): Notice {
 }
 
 function documentOf({ news, cause, episode, problems, profile }: About, { title, text }: AlertNotice): object {
-  const told = ({ id, health, title: words, sinceMs }: Problem) => ({
+  const notified = ({ id, health, title: words, sinceMs }: Problem) => ({
     id,
     health,
     title: serverWording(words).en,
@@ -77,8 +77,8 @@ function documentOf({ news, cause, episode, problems, profile }: About, { title,
     more: text.en,
     profile,
     alert: { id: episode.id, level: episode.level, since: new Date(episode.sinceMs).toISOString() },
-    cause: { ...told(cause), runbook: cause.runbook?.id ?? null },
-    problems: problems.map(told),
+    cause: { ...notified(cause), runbook: cause.runbook?.id ?? null },
+    problems: problems.map(notified),
   };
 }
 

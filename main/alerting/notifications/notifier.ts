@@ -96,13 +96,13 @@ export async function createNotifier(options: NotifierOptions): Promise<Notifier
       id === 'desktop' ? undefined : await secrets.of(id === 'email' ? 'smtpPassword' : 'webhookSecret', settings);
     const needsPassword = id === 'email' && settings.email?.username !== undefined;
     const isSetUp = id === 'desktop' ? settings.desktop && host.face !== 'command-line' : settings[id] !== null;
-    const told = last.get(id);
+    const notified = last.get(id);
     return {
       id,
       ready: isSetUp && (!needsPassword || secret !== undefined),
       hasSecret: secret !== undefined,
-      lastMs: told?.atMs ?? null,
-      error: told?.error?.toData() ?? null,
+      lastMs: notified?.atMs ?? null,
+      error: notified?.error?.toData() ?? null,
     };
   }
 

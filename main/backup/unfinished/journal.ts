@@ -244,8 +244,8 @@ function placeOf({ id, profileId, startedMs }: Begin, index: number, shown: obje
 export async function describeUnfinished(name: string, folder: string): Promise<Unfinished> {
   const setId = setIdIn(name);
   const [{ sizeBytes, lastWriteMs }, read] = await Promise.all([sizeAndAge(folder), readUnfinished(folder)]);
-  const told = { name, setId, startedMs: startedMsOf(setId), sizeBytes, lastWriteMs };
-  if (read === null) return { ...told, profileId: null, holds: null, stopped: null, isNoted: false };
+  const reported = { name, setId, startedMs: startedMsOf(setId), sizeBytes, lastWriteMs };
+  if (read === null) return { ...reported, profileId: null, holds: null, stopped: null, isNoted: false };
   const { begin, lines } = read;
   const last = <Each extends Kind>(kind: Each) => lines.findLast((line): line is Of<Each> => line.kind === kind);
   const redis = last('redis');
@@ -259,7 +259,7 @@ export async function describeUnfinished(name: string, folder: string): Promise<
   const message = begin.key === null ? messageOf(end?.content) : null;
   const isStopped = end?.kind === 'stopped' && asked !== undefined;
   return {
-    ...told,
+    ...reported,
     profileId: begin.profileId,
     holds: {
       redis: redis ? { shards: redis.shards, keys: redis.keys } : null,

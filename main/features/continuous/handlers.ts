@@ -93,15 +93,15 @@ async function statusOf(
     profile.stores.length === 0 ? null : readHeartbeat((await fleet.storesOf(profileId)).backups, profileId);
   // While the store is away, the console that works knows why.
   const heartbeat = await (work === undefined ? read() : read().catch(() => null));
-  const told = heartbeat?.on ? heartbeat.sides : {};
-  const sides = sidesOf(profile).filter((side) => !heartbeat?.on || told[side] !== undefined);
+  const reported = heartbeat?.on ? heartbeat.sides : {};
+  const sides = sidesOf(profile).filter((side) => !heartbeat?.on || reported[side] !== undefined);
   return {
     enabled,
     leftOut: sidesOf(profile).filter((side) => !sides.includes(side)),
     sides: sides.map((side) => {
       const own = work?.sides[side];
-      const problem = told[side]?.problem ?? told[side]?.unrestorable ?? null;
-      const savedUpToMs = own?.savedUpToMs ?? told[side]?.savedUpToMs ?? null;
+      const problem = reported[side]?.problem ?? reported[side]?.unrestorable ?? null;
+      const savedUpToMs = own?.savedUpToMs ?? reported[side]?.savedUpToMs ?? null;
       const error = own
         ? (own.error ?? own.unrestorable)
         : problem && appError('unreachable', 'continuous.reported', { problem });

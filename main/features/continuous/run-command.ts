@@ -31,7 +31,7 @@ async function runUntilEnded(session: AppSession, passwords: TimerPasswords, lin
   const first = await wanted();
   await requireReadable(session, 'profiles.json', 'continuous.json');
   if (first.length === 0) throw appError('blocked', 'continuous.none-is-on');
-  const [connected, told] = [new Set<string>(), new Map<string, string>()];
+  const [connected, reported] = [new Set<string>(), new Map<string, string>()];
 
   async function look(): Promise<void> {
     const ids = await wanted();
@@ -46,8 +46,8 @@ async function runUntilEnded(session: AppSession, passwords: TimerPasswords, lin
       const { sides = [] } = (await app.call('continuous.status', { profileId }, { signal }).catch(() => null)) ?? {};
       for (const status of sides) {
         const [key, now] = [`${profileId} ${status.side}`, `${status.phase} ${status.error?.text?.key}`];
-        if (told.get(key) === now) continue;
-        told.set(key, now);
+        if (reported.get(key) === now) continue;
+        reported.set(key, now);
         if (printer.isJson) printer.line({ profileId, ...status });
         else printer.note(`${printable(profileId)}  ${lineOf(status)}`);
       }

@@ -55,14 +55,14 @@ export function startWork(engine: Engine, profileId: string): Work {
     const deposed = new AbortController();
     const signal = AbortSignal.any([outer, deposed.signal]);
     const states: SideStates = Object.fromEntries(
-      Object.entries(before).map(([side, told]) => [
+      Object.entries(before).map(([side, reported]) => [
         side,
         {
           phase: 'starting',
-          savedUpToMs: told?.savedUpToMs ?? null,
+          savedUpToMs: reported?.savedUpToMs ?? null,
           error: null,
-          gap: told?.gap,
-          forks: told?.forks ?? [],
+          gap: reported?.gap,
+          forks: reported?.forks ?? [],
         },
       ]),
     );
@@ -72,7 +72,7 @@ export function startWork(engine: Engine, profileId: string): Work {
     let beating = Promise.resolve();
     while (!signal.aborted) {
       // A store that does not answer deposes nobody: no other console can write there either.
-      beating = lease.beat(toldOf(states, session)).then((isOwn) => {
+      beating = lease.beat(reportOf(states, session)).then((isOwn) => {
         work.error = null;
         if (!isOwn) deposed.abort(appError('cancelled', 'kit.call-cancelled'));
       }, noteError);
@@ -82,7 +82,7 @@ export function startWork(engine: Engine, profileId: string): Work {
     await inTime(Promise.all([saving, beating])).catch(noteError);
     work.sides = {};
     log.info('continuous.turn-ended', { profileId });
-    if (!deposed.signal.aborted) await inTime(lease.giveBack(toldOf(states, session), !isOff));
+    if (!deposed.signal.aborted) await inTime(lease.giveBack(reportOf(states, session), !isOff));
   }
 
   async function always(): Promise<void> {
@@ -124,7 +124,7 @@ async function followedSides({ profile, mongo, redis }: Session): Promise<readon
 }
 
 /** The status file is not encrypted, so beside encrypted backups it gets no error text, which may name data. */
-function toldOf(states: SideStates, { profile }: Session): HeartbeatByDatabase {
+function reportOf(states: SideStates, { profile }: Session): HeartbeatByDatabase {
   return Object.fromEntries(
     Object.entries(states).map(([side, { phase, savedUpToMs, error, gap, forks, unrestorable, unreachableRto }]) => [
       side,

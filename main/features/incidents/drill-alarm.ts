@@ -15,13 +15,13 @@ const DRILL = 'backup.drill';
 
 export function watchDrills(incidents: Incidents, engine: Engine): void {
   const { runbooks, lifetime, report } = engine;
-  const told = new Set<string>();
+  const reported = new Set<string>();
   const telling = new Set<Promise<void>>();
   const look = (): void => {
     for (const run of Object.values(runbooks.runs.get().state.runs)) {
-      if (run.runbookId !== DRILL || run.status !== 'failed' || run.dryRun || told.has(run.id)) continue;
+      if (run.runbookId !== DRILL || run.status !== 'failed' || run.dryRun || reported.has(run.id)) continue;
       if (!runbooks.isOwn(run.id)) continue; // of several consoles that see the run, the one that runs it speaks
-      told.add(run.id);
+      reported.add(run.id);
       // A schedule has a rule of its own for who is told.
       if (run.scheduleId === null) notify(run, engine);
       const usesNamedServers = Boolean(runbooks.run(run.id).get().state.plan.parameters['into']);

@@ -100,9 +100,9 @@ function apply(record: IncidentRecord, entry: IncidentEntry): IncidentRecord {
       if (!task) return record; // of another version
       const done = entry.done ? { atMs: entry.atMs, by: entry.by } : null;
       const key = entry.done ? 'incident.taskDone' : 'incident.taskUndone';
-      const told = line(entry, 'task', sharedText(key, { task: `incident.task.${task.id}` }), entry.by);
+      const reported = line(entry, 'task', sharedText(key, { task: `incident.task.${task.id}` }), entry.by);
       const tasks = { ...state.tasks, [task.id]: { ...task, done } };
-      return withLines({ ...record, state: { ...state, tasks } }, [told]);
+      return withLines({ ...record, state: { ...state, tasks } }, [reported]);
     }
     case 'note':
       return withLines(record, [line(entry, 'note', sharedText('incident.note'), entry.by, { detail: entry.text })]);
@@ -113,12 +113,12 @@ function apply(record: IncidentRecord, entry: IncidentEntry): IncidentRecord {
         line(entry, 'incident', sharedText('incident.closed'), entry.by, { health: 'healthy' }),
       ]);
     case 'reopened': {
-      const told = line(entry, 'incident', sharedText('incident.reopened'), entry.by, {
+      const reported = line(entry, 'incident', sharedText('incident.reopened'), entry.by, {
         health: SEVERITY_HEALTH[incident.severity],
         detail: entry.reason,
       });
       const stillResolved = incident.phase === 'post-mortem' ? incident.resolvedMs : null;
-      return withLines(withIncident(record, { closedMs: null, resolvedMs: stillResolved }), [told]);
+      return withLines(withIncident(record, { closedMs: null, resolvedMs: stillResolved }), [reported]);
     }
   }
 }

@@ -119,8 +119,8 @@ function auditNews(record: IncidentRecord, entries: readonly AuditEntry[]): SawE
     const { number, at, action, target, result } = entry;
     const atMs = Date.parse(at);
     const hands = action === 'run.handOver' ? Hands.safeParse(entry.after).data : undefined;
-    const isTold = hands === undefined && /^(run|incident)\./.test(action);
-    const isOther = target !== profileId || isTold || result === 'started';
+    const isReported = hands === undefined && /^(run|incident)\./.test(action);
+    const isOther = target !== profileId || isReported || result === 'started';
     // What was refused before changed nothing, and says nothing of the trouble.
     const isNoise = result !== 'done' && atMs < record.state.incident.declaredMs;
     if (isOther || isNoise || atMs < sinceOf(record) || record.seen.has(`audit:${number}`)) return [];

@@ -116,15 +116,15 @@ async function countOf(
 /** Null where the user may not ask, or the server has its own words for it. */
 async function planOf(query: Query, signal: AbortSignal): Promise<DocumentPage['plan']> {
   try {
-    const told = await explain(query, signal);
-    const stages = winningStages(told);
+    const reported = await explain(query, signal);
+    const stages = winningStages(reported);
     const names = stages.map((stage) => String(stage['stage']));
     const isById = names.some((stage) => /^(IDHACK|EXPRESS_IXSCAN|(EXPRESS_)?CLUSTERED_IXSCAN)$/.test(stage));
     const index = stages.find((stage) => stage['indexName'] !== undefined)?.['indexName'];
     if (index === undefined && !isById && !names.includes('COLLSCAN')) return null;
     return {
       index: index === undefined ? (isById ? '_id_' : null) : String(index),
-      sortsInMemory: sortsInMemory(told),
+      sortsInMemory: sortsInMemory(reported),
     };
   } catch {
     return null;

@@ -27,18 +27,18 @@ export async function explainQuery(
     const [lender] = await collection.aggregate([{ $sample: { size: 1 } }], { ...LOOK, raw: true }).toArray();
     if (lender === undefined) throw appError('not_found', 'mongo.nothing-to-try', { namespace });
     const { filter, ...options } = filledQuery(shape, decodeDocument(Buffer.from(lender as Uint8Array)));
-    const told: Document = await collection.find(filter, { ...LOOK, ...options }).explain('executionStats');
-    const stats = explainedQuery(told)['executionStats'] as Document;
-    const stages = winningStages(told);
+    const reported: Document = await collection.find(filter, { ...LOOK, ...options }).explain('executionStats');
+    const stats = explainedQuery(reported)['executionStats'] as Document;
+    const stages = winningStages(reported);
     const reading = stages.filter(({ stage }) => /SCAN|IDHACK/.test(String(stage)));
     return {
       atMs,
       plan: reading.map(planOf).join(', '),
-      sortsInMemory: sortsInMemory(told),
+      sortsInMemory: sortsInMemory(reported),
       untried: laterStages(query),
       keysRead: Number(stats['totalKeysExamined']),
       documentsRead: Number(stats['totalDocsExamined']),
-      returned: Number((told['stages']?.at(-1) ?? stats)['nReturned']),
+      returned: Number((reported['stages']?.at(-1) ?? stats)['nReturned']),
       tookMs: Number(stats['executionTimeMillis']),
     };
   });

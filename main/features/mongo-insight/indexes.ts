@@ -210,7 +210,7 @@ function rowsOf(namespace: string, live: readonly LiveIndex[], known: Known): re
     ...live.map((index): IndexRow => {
       const [wanted, match] = [...found].find(([, each]) => each.index === index) ?? [];
       const uses = known.uses.map((each) => each?.get(index.name) ?? null);
-      const isTold = uses.every((use) => use !== null);
+      const isReported = uses.every((use) => use !== null);
       const difference = wanted && differencesText(wanted, match!);
       return {
         id: `${namespace} ${index.name}`,
@@ -220,8 +220,8 @@ function rowsOf(namespace: string, live: readonly LiveIndex[], known: Known): re
         kinds: kindsOf(index, wanted !== undefined),
         ttlSeconds: index.ttlSeconds,
         sizeBytes: numberOf(sizes[index.name]),
-        uses: isTold ? uses.reduce((sum, use) => sum + use!.count, 0) : null,
-        sinceMs: isTold && uses.length > 0 ? Math.max(...uses.map((use) => use!.sinceMs)) : null,
+        uses: isReported ? uses.reduce((sum, use) => sum + use!.count, 0) : null,
+        sinceMs: isReported && uses.length > 0 ? Math.max(...uses.map((use) => use!.sinceMs)) : null,
         ...(difference
           ? { finding: 'differs', because: difference }
           : findingOf(index, wanted !== undefined, uses, known)),

@@ -26,7 +26,7 @@ const KINDS: Readonly<Record<number, SetEvent['kind']>> = {
 const SLOW_QUERY = 51_803;
 
 /** True for a line that is an event of its own, or a slow query. */
-export function isToldApart(id: number): boolean {
+export function isReportedSeparately(id: number): boolean {
   return id in KINDS || id === SLOW_QUERY;
 }
 
@@ -108,8 +108,8 @@ function parsed(line: string): Document | null {
 /** Says of a rollback how much was undone, and where the server kept it. */
 function detailOf(attributes: unknown): string {
   const summary = (attributes as Document | undefined)?.['summary'] as Document | undefined;
-  const told = summary ?? (attributes as Document | undefined) ?? {};
+  const reported = summary ?? (attributes as Document | undefined) ?? {};
   return ['term', 'commonPoint', 'totalEntriesRolledBackIncludingNoops', 'rollbackDataFileDirectory']
-    .flatMap((name) => (told[name] === undefined ? [] : [`${name}: ${jsonText(told[name])}`]))
+    .flatMap((name) => (reported[name] === undefined ? [] : [`${name}: ${jsonText(reported[name])}`]))
     .join(', ');
 }

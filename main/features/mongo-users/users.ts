@@ -40,8 +40,8 @@ export async function readUsers(session: Session, atMs: number, signal: AbortSig
       some,
       AT_ONCE,
       async ({ user, db }) => {
-        const told = await admin.command({ usersInfo: { user, db }, showPrivileges: true }, LOOK);
-        return (told['users'] as readonly Document[])[0] ?? null; // it may have gone meanwhile
+        const reported = await admin.command({ usersInfo: { user, db }, showPrivileges: true }, LOOK);
+        return (reported['users'] as readonly Document[])[0] ?? null; // it may have gone meanwhile
       },
       signal,
     );

@@ -12,31 +12,31 @@ export const ALL_LINES = 1000;
 /** So many steps are a gap: the newest one or two are not written yet. */
 const SHORTEST_GAP = 3;
 
-/** `told`: of all servers. The answer has the highest, as many as were asked for. */
+/** `reported`: of all servers. The answer has the highest, as many as were asked for. */
 export async function fillGaps(
-  told: RecordedLines,
+  reported: RecordedLines,
   { figure, fromMs, toMs, most }: LinesRequest,
   session: Session,
   there: FiguresThere,
 ): Promise<RecordedLines> {
-  const steps = told.lines[0]?.mean.length ?? Math.ceil((toMs - fromMs) / told.stepMs);
-  const isEmpty = Array.from({ length: steps }, (_, step) => told.lines.every(({ mean }) => mean[step] === null));
-  if (isEmpty.filter(Boolean).length < SHORTEST_GAP) return withMost(told, most);
-  const lastMs = told.fromMs + (steps - 1) * told.stepMs;
-  const found = await there.read(session, figure, { fromMs: told.fromMs, toMs: lastMs, stepMs: told.stepMs });
-  if (found.size === 0) return withMost(told, most);
-  const lines = new Map(told.lines.map((line) => [line.subject, line]));
+  const steps = reported.lines[0]?.mean.length ?? Math.ceil((toMs - fromMs) / reported.stepMs);
+  const isEmpty = Array.from({ length: steps }, (_, step) => reported.lines.every(({ mean }) => mean[step] === null));
+  if (isEmpty.filter(Boolean).length < SHORTEST_GAP) return withMost(reported, most);
+  const lastMs = reported.fromMs + (steps - 1) * reported.stepMs;
+  const found = await there.read(session, figure, { fromMs: reported.fromMs, toMs: lastMs, stepMs: reported.stepMs });
+  if (found.size === 0) return withMost(reported, most);
+  const lines = new Map(reported.lines.map((line) => [line.subject, line]));
   for (const [subject, points] of found) {
     const mean: (number | null)[] = Array.from({ length: steps }, () => null);
-    for (const { atMs, value } of points) mean[Math.round((atMs - told.fromMs) / told.stepMs)] = value;
+    for (const { atMs, value } of points) mean[Math.round((atMs - reported.fromMs) / reported.stepMs)] = value;
     lines.set(subject, completed(lines.get(subject) ?? emptyLine(subject, session, steps), mean));
   }
-  return withMost({ ...told, lines: [...lines.values()], prometheus: 'filled' }, most);
+  return withMost({ ...reported, lines: [...lines.values()], prometheus: 'filled' }, most);
 }
 
-function withMost(told: RecordedLines, most: number): RecordedLines {
-  const lines = highest(told.lines, most);
-  return { ...told, lines, left: told.left + told.lines.length - lines.length };
+function withMost(reported: RecordedLines, most: number): RecordedLines {
+  const lines = highest(reported.lines, most);
+  return { ...reported, lines, left: reported.left + reported.lines.length - lines.length };
 }
 
 function completed({ mean, low, high, ...about }: RecordedLine, there: readonly (number | null)[]): RecordedLine {

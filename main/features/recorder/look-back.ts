@@ -46,11 +46,11 @@ export async function lookBack(
     }
     await setImmediate();
   }
-  const told = runs.filter((run) => run.toMs - run.fromMs >= minutes * stepMs);
+  const reported = runs.filter((run) => run.toMs - run.fromMs >= minutes * stepMs);
   return {
-    times: told.length,
-    lastMs: told.at(-1)?.fromMs ?? null,
-    longestMs: Math.max(0, ...told.map((run) => run.toMs - run.fromMs)),
+    times: reported.length,
+    lastMs: reported.at(-1)?.fromMs ?? null,
+    longestMs: Math.max(0, ...reported.map((run) => run.toMs - run.fromMs)),
     fromMs: firstMs,
   };
 }

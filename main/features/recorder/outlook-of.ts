@@ -19,10 +19,10 @@ export function outlookOf(file: HistoryFile, profileId: string, state: FleetStat
     endOf: (subject: string) => number | null,
   ): Outlook[] => {
     const asked = { profileId, figure, fromMs: nowMs - LOOKED_MS, toMs: nowMs, points: POINTS, most: 1000 };
-    const told = readLines(file, asked);
-    return told.lines.flatMap((line) => {
+    const reported = readLines(file, asked);
+    return reported.lines.flatMap((line) => {
       const end = endOf(line.subject);
-      const fullAtMs = end === null ? null : reachesMs(pointsOf(line, told), end);
+      const fullAtMs = end === null ? null : reachesMs(pointsOf(line, reported), end);
       return fullAtMs === null ? [] : [{ kind, subject: line.subject, fullAtMs }];
     });
   };

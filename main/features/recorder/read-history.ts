@@ -48,9 +48,9 @@ export function readLines(
     lines: chosen.map(({ subject, mean, low, high }) => ({
       subject,
       name: names.get(subject) ?? subject,
-      mean: told(mean),
-      low: told(low),
-      high: told(high),
+      mean: reported(mean),
+      low: reported(low),
+      high: reported(high),
     })),
     left: span.lines.size - chosen.length,
     prometheus: null,
@@ -73,7 +73,7 @@ export function highest<Line extends { readonly high: Float32Array | readonly (n
 }
 
 /** Six digits are more than a chart can show. */
-function told(values: Float32Array): readonly (number | null)[] {
+function reported(values: Float32Array): readonly (number | null)[] {
   return Array.from(values, (value) => (Number.isNaN(value) ? null : Number(value.toPrecision(6))));
 }
 

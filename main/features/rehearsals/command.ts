@@ -64,7 +64,7 @@ function exitCodeOf({ rehearsal, labPlan, differences }: RehearsalState): ExitCo
 /** Tells each phase as it ends. Ctrl-C cancels; the lab is taken away before this resolves. */
 function followRehearsal({ app, printer, signal }: AppSession, rehearsalId: string): Promise<RehearsalState> {
   return new Promise((resolve, reject) => {
-    const told = new Set<string>();
+    const reported = new Set<string>();
     const onCancel = (): void => {
       printer.note(t('cancelling'));
       app.call('rehearsals.cancel', { rehearsalId }).catch(reject);
@@ -76,8 +76,8 @@ function followRehearsal({ app, printer, signal }: AppSession, rehearsalId: stri
         onState(state) {
           for (const { id, status, startedMs, endedMs, detail } of Object.values(state.phases)) {
             if (status === 'running') printer.progress(`${id.padEnd(8)}  ${detail?.[spokenLanguage()] ?? ''}`);
-            if (endedMs === null || startedMs === null || told.has(id)) continue;
-            told.add(id);
+            if (endedMs === null || startedMs === null || reported.has(id)) continue;
+            reported.add(id);
             printer.note(
               `${id.padEnd(8)}  ${t(`phase.${status}`)}  ${style('dim', duration(endedMs - startedMs), process.stderr)}`,
             );

@@ -179,8 +179,8 @@ function linesOf(
   fromMs: number,
   toMs: number,
 ): readonly Line[] {
-  const told = readLines(file, { profileId, figure, fromMs, toMs, points: POINTS, most: 1000 });
-  return told.lines.map((line) => ({ name: line.name, points: pointsOf(line, told) }));
+  const reported = readLines(file, { profileId, figure, fromMs, toMs, points: POINTS, most: 1000 });
+  return reported.lines.map((line) => ({ name: line.name, points: pointsOf(line, reported) }));
 }
 
 /** Collections that grew most. */

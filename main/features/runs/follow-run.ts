@@ -119,7 +119,7 @@ function createStepTeller(
   { texts }: RunbookInfo,
   onStep: NonNullable<FollowOptions['onStep']>,
 ): (state: RunState) => void {
-  const told = new Map<string, RunStep['status']>();
+  const reported = new Map<string, RunStep['status']>();
   const say = runbookWords(texts);
 
   return (state) => {
@@ -128,8 +128,8 @@ function createStepTeller(
     for (const step of Object.values(steps).sort((a, b) => a.index - b.index)) {
       const title = titles.get(step.id) ?? step.id;
       const colour = STATUS_STYLES[step.status];
-      if (colour && told.get(step.id) !== step.status) {
-        told.set(step.id, step.status);
+      if (colour && reported.get(step.id) !== step.status) {
+        reported.set(step.id, step.status);
         onStep(state, step.id);
         const took =
           step.startedMs !== null && step.endedMs !== null

@@ -25,7 +25,7 @@ export function tlsProbes(endpoint: Endpoint, fixes: TlsFixes, { signal, now }: 
   const usual = lazily(() => shakeHands(endpoint, { minVersion: 'TLSv1', ciphers: ANY_CIPHER }, signal));
   const afterUsual = (probe: (first: Handshake) => Promise<Outcome> | Outcome) => async (): Promise<Outcome> => {
     const first = await usual();
-    return first.how === 'answered' ? probe(first.answer) : unknown(w('tls.silent'), [told('TLS', first)]);
+    return first.how === 'answered' ? probe(first.answer) : unknown(w('tls.silent'), [reported('TLS', first)]);
   };
 
   async function offer(offers: Readonly<Record<string, ConnectionOptions>>, what: 'protocols' | 'ciphers') {
@@ -34,7 +34,7 @@ export function tlsProbes(endpoint: Endpoint, fixes: TlsFixes, { signal, now }: 
       tries.push([name, await shakeHands(endpoint, options, signal)]);
     const names = (...hows: readonly ProbeResult<Handshake>['how'][]): string =>
       tries.flatMap(([name, { how }]) => (hows.includes(how) ? [name] : [])).join(', ');
-    const evidence = tries.map(([name, probed]) => told(name, probed));
+    const evidence = tries.map(([name, probed]) => reported(name, probed));
     const [accepted, open] = [names('answered'), names('silent', 'unoffered')];
     if (accepted !== '') return failed(w(`tls.${what}.accepted`, { names: accepted }), evidence, fixes[what]);
     if (open !== '' || tries.length === 0) return unknown(w('tls.untried', { names: open }), evidence);
@@ -64,7 +64,7 @@ function canOffer(options: ConnectionOptions): boolean {
   }
 }
 
-function told(offer: string, probed: ProbeResult<Handshake>): Exchange {
+function reported(offer: string, probed: ProbeResult<Handshake>): Exchange {
   const got = probed.how === 'answered' ? `${probed.answer.protocol} ${probed.answer.cipher}` : probed.code;
   return { sent: `ClientHello ${offer}`, got };
 }

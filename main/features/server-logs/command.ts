@@ -78,19 +78,19 @@ async function showLogs(session: AppSession, options: LogsOptions): Promise<void
   tellSilent(first.unread);
   const isShown = ({ health }: LogLine): boolean => options.all === true || health !== 'unknown';
   /** Lines that were printed, by when they were written. */
-  const told = new Map<string, number>();
+  const reported = new Map<string, number>();
   let { seen } = first;
   let lines = first.lines;
   while (true) {
     for (const line of lines) {
-      if (!told.has(line.id) && isShown(line)) print(printer, line);
-      told.set(line.id, line.atMs);
+      if (!reported.has(line.id) && isShown(line)) print(printer, line);
+      reported.set(line.id, line.atMs);
     }
     if (options.follow !== true) return;
     await systemClock.sleep(FOLLOW_EVERY_MS, signal).catch(() => undefined);
     if (signal.aborted) return;
     const sinceMs = Date.now() - lengthOf(options.last);
-    for (const [id, atMs] of told) if (atMs < sinceMs) told.delete(id); // nobody tells them again
+    for (const [id, atMs] of reported) if (atMs < sinceMs) reported.delete(id); // nobody tells them again
     const next = await read(sinceMs, seen).catch(() => null); // the servers may be back at the next look
     if (next !== null) tellSilent(next.unread);
     lines = next?.lines ?? [];

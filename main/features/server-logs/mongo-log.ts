@@ -90,14 +90,14 @@ function parsed(text: string): Document | null {
 
 function wordsOf({ msg, attr }: Document): string {
   const about = (attr ?? {}) as Document;
-  const told = TOLD.flatMap((name) =>
+  const reported = TOLD.flatMap((name) =>
     about[name] === undefined
       ? []
       : [`${name}: ${typeof about[name] === 'string' ? about[name] : jsonText(about[name])}`],
   );
   // An error in full repeats the value of a duplicate key, for example.
   const { codeName } = (about['error'] ?? {}) as Document;
-  if (typeof codeName === 'string') told.push(`error: ${codeName}`);
-  const words = [String(msg), told.join(', ')].filter(Boolean).join(' · ');
+  if (typeof codeName === 'string') reported.push(`error: ${codeName}`);
+  const words = [String(msg), reported.join(', ')].filter(Boolean).join(' · ');
   return words.length > MAX_LETTERS ? `${words.slice(0, MAX_LETTERS)}…` : words;
 }

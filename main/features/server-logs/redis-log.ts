@@ -88,8 +88,8 @@ export function redisLines(
     }),
     ...rowsOf(refused).map((row): RawLine => {
       const about = new Map(pairs(row));
-      const told = Number(wordOf(about.get('timestamp-created')));
-      const atMs = told > 0 ? told : nowMs - Number(wordOf(about.get('age-seconds'))) * 1000;
+      const reported = Number(wordOf(about.get('timestamp-created')));
+      const atMs = reported > 0 ? reported : nowMs - Number(wordOf(about.get('age-seconds'))) * 1000;
       const words = ['reason', 'username', 'object', 'context'].map((name) => `${name}: ${wordOf(about.get(name))}`);
       // Before 7.0 they have no number, and their time is reckoned anew at every look.
       const place = wordOf(about.get('entry-id')) || `${words.join(' ')} ${wordOf(about.get('count'))}`;
@@ -122,8 +122,8 @@ export function errorLines(
   before: Readonly<Record<string, number>>,
   nowMs: number,
 ): { readonly lines: readonly RawLine[]; readonly seen: Readonly<Record<string, number>> } {
-  const told = Buffer.isBuffer(replies[3]) ? replies[3].toString('latin1') : '';
-  const counts = [...told.matchAll(/^errorstat_(\S+):count=(\d+)/gm)].map(
+  const reported = Buffer.isBuffer(replies[3]) ? replies[3].toString('latin1') : '';
+  const counts = [...reported.matchAll(/^errorstat_(\S+):count=(\d+)/gm)].map(
     ([, kind, count]) => [kind!, Number(count)] as const,
   );
   const news = before[server] === undefined ? [] : counts.filter(([kind]) => !(`${server} error ${kind}` in before));

@@ -48,13 +48,13 @@ export function presenceEvents<Row extends Seen & Address>(
 ): FleetEvent[] {
   return renewedIn(after, before).flatMap((id) => {
     const [was, row] = [before[id], after[id]!];
-    const told = (health: Health, what: 'new' | 'gone' | 'down' | 'back'): FleetEvent[] => [
+    const reported = (health: Health, what: 'new' | 'gone' | 'down' | 'back'): FleetEvent[] => [
       event(atMs, health, what === 'down' ? downKind(row) : `${server}-${what}`, id, { server: formatAddress(row) }),
     ];
-    if (was === undefined || was.presence === 'gone') return row.presence === 'gone' ? [] : told('healthy', 'new');
-    if (row.presence === 'gone') return told('attention', 'gone');
-    if (row.isMissed && !was.isMissed) return told(downHealth(row), 'down');
-    return was.isMissed && !row.isMissed ? told('healthy', 'back') : [];
+    if (was === undefined || was.presence === 'gone') return row.presence === 'gone' ? [] : reported('healthy', 'new');
+    if (row.presence === 'gone') return reported('attention', 'gone');
+    if (row.isMissed && !was.isMissed) return reported(downHealth(row), 'down');
+    return was.isMissed && !row.isMissed ? reported('healthy', 'back') : [];
   });
 }
 

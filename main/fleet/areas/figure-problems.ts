@@ -37,7 +37,7 @@ export function figureProblems<Server, Figures extends object>(
         ...(subject !== undefined && { subject }),
         ...(cause !== undefined && { cause }),
         grave,
-        values: { ...values, value: told(value, as, line, judged), limit: line.limit, goal: line.goal },
+        values: { ...values, value: reported(value, as, line, judged), limit: line.limit, goal: line.goal },
         runbook,
       }),
     );
@@ -46,7 +46,7 @@ export function figureProblems<Server, Figures extends object>(
 }
 
 /** Beside its limit, and never rounded up to it. */
-function told(
+function reported(
   value: number,
   as: Reading['as'],
   line: Line,

@@ -11,7 +11,7 @@ import { identityOf, isAlive, signal, type ProcessIdentity } from '../../kit/pro
 import { createLabFolder, withLabLock } from '../lab-folder.ts';
 import { labWords } from '../lab-words.ts';
 import { PATIENCE_MS, until } from '../servers/until.ts';
-import { receive, send, type SupervisorMessage, type Told } from './messages.ts';
+import { receive, send, type SupervisorMessage, type ReportedLabState } from './messages.ts';
 import { clearLab, readSupervisorRecord } from './record.ts';
 
 /** The first build may have to fetch the servers' programs. */
@@ -27,9 +27,9 @@ export interface SupervisorConnection {
 }
 
 /** Undefined where no supervisor answers. Resolves after the first state was told; `null` is told when the connection ends. */
-export async function connectToSupervisor<State extends Told>(
+export async function connectToSupervisor<State extends ReportedLabState>(
   folder: string,
-  tell: (told: State | null) => void,
+  tell: (reported: State | null) => void,
 ): Promise<SupervisorConnection | undefined> {
   const record = await readSupervisorRecord(folder);
   if (!record?.socket || !isAlive(record.keeper)) return undefined;
@@ -38,16 +38,16 @@ export async function connectToSupervisor<State extends Told>(
   const greeted = Promise.withResolvers<boolean>();
   const late = setTimeout(() => socket.destroy(), GREETING_MS);
   let lastId = 0;
-  let hasTold = false;
+  let hasReported = false;
   socket.on('error', () => socket.destroy());
   socket.on('close', () => {
     greeted.resolve(false);
-    if (hasTold) tell(null);
+    if (hasReported) tell(null);
     for (const { reject } of waiting.values()) reject(appError('unreachable', 'class-lab.ended'));
   });
   receive<SupervisorMessage>(socket, (message) => {
     if ('state' in message) {
-      hasTold = true;
+      hasReported = true;
       tell(message as State);
       greeted.resolve(true);
     } else if (message.error) waiting.get(message.id)?.reject(AppError.from(message.error));

@@ -14,11 +14,13 @@ export interface Request {
 }
 
 /** A lab's state. A lab may send more fields beside it. */
-export interface Told {
+export interface ReportedLabState {
   readonly state: unknown;
 }
 
-export type SupervisorMessage = Told | { readonly id: number; readonly result?: unknown; readonly error?: ErrorData };
+export type SupervisorMessage =
+  | ReportedLabState
+  | { readonly id: number; readonly result?: unknown; readonly error?: ErrorData };
 
 export function send(socket: Socket, message: Request | SupervisorMessage): void {
   if (socket.writable) socket.write(`${JSON.stringify(message)}\n`);

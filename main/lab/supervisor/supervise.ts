@@ -10,7 +10,7 @@ import { appError } from '../../kit/app-error.ts';
 import { localSocketPath } from '../../kit/platform/local-socket.ts';
 import { identityOf, isAlive, ownIdentity, type ProcessIdentity } from '../../kit/process/process-identity.ts';
 import { withLabLock } from '../lab-folder.ts';
-import { receive, send, type Request, type Told } from './messages.ts';
+import { receive, send, type Request, type ReportedLabState } from './messages.ts';
 import { clearLab, SOCKET_FOLDER_PREFIX, writeSupervisorRecord } from './record.ts';
 
 const TELL_EVERY_MS = 250;
@@ -32,7 +32,7 @@ export interface Supervision {
 /** What differs between the demo's lab and the class lab. */
 export interface SupervisedLab {
   /** What every console receives, whenever it has changed. */
-  told(): Told;
+  told(): ReportedLabState;
   /** The methods that consoles may call. */
   methodsOf(part: string): Promise<object | undefined>;
   /** True if the lab goes on when its last console is gone. */
@@ -58,13 +58,13 @@ export async function supervise(folder: string, createLab: (supervision: Supervi
   const lab = createLab({ onSpawn, onChange: tell, report });
 
   function tell(): void {
-    const told = lab.told();
-    const text = JSON.stringify(told);
+    const reported = lab.told();
+    const text = JSON.stringify(reported);
     if (text === lastTold) return;
     lastTold = text;
     for (const socket of consoles) {
       if (socket.writableLength > MAX_UNREAD_BYTES && !holders.has(socket)) socket.destroy();
-      else send(socket, told);
+      else send(socket, reported);
     }
   }
 

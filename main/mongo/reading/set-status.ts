@@ -272,11 +272,11 @@ function memberIdOf(host: string, index: number, config: SetConfig | null): numb
 
 function memberFromHello(host: string, memberId: number, own: Hello | undefined, informant: Hello): MemberStatus {
   const isArbiter = informant.arbiters.includes(host);
-  const told = informant.primary === host ? 'PRIMARY' : isArbiter ? 'ARBITER' : 'UNKNOWN';
+  const reported = informant.primary === host ? 'PRIMARY' : isArbiter ? 'ARBITER' : 'UNKNOWN';
   return {
     memberId,
     host,
-    state: own === undefined ? told : own.state === 'OTHER' ? 'UNKNOWN' : own.state,
+    state: own === undefined ? reported : own.state === 'OTHER' ? 'UNKNOWN' : own.state,
     isUp: own !== undefined,
     appliedAtMs: null,
     syncSourceHost: null,

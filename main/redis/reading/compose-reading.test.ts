@@ -69,8 +69,8 @@ function lossesOf(predecessor: ObservedNode['presence'], ...heirs: readonly Obse
 }
 
 function heirLacking(first: number, { left = 'stream', slots = ' 0-16383' } = {}): ObservedNode {
-  const told = { master_replid2: left, second_repl_offset: String(first) };
-  return sight(PROMOTED + slots, 3000, { role: 'master', master_replid: 'own', ...told });
+  const reported = { master_replid2: left, second_repl_offset: String(first) };
+  return sight(PROMOTED + slots, 3000, { role: 'master', master_replid: 'own', ...reported });
 }
 
 test('a replica that took over lacks what its primary was read to have beyond the place where it left the stream', () => {

@@ -363,9 +363,9 @@ function servedBy(rows: readonly RedisNode[]) {
 }
 
 /** As most nodes say it that tell it: one that was cut off, or has just started, speaks for itself alone. */
-function stateOf(told: readonly string[]): RedisSummary['state'] {
-  if (told.length === 0) return 'unknown';
-  return told.filter((word) => word === 'fail').length * 2 >= told.length ? 'fail' : 'ok';
+function stateOf(reported: readonly string[]): RedisSummary['state'] {
+  if (reported.length === 0) return 'unknown';
+  return reported.filter((word) => word === 'fail').length * 2 >= reported.length ? 'fail' : 'ok';
 }
 
 /** Outside a cluster it serves as long as one primary does. */

@@ -123,9 +123,9 @@ export class NodeMeter {
 
   /** Null before Redis 6.2, and while nobody asks anything. */
   #errorShare(info: Info, atMs: number, life: string): number | null {
-    const [told, done] = [numberOf(info, 'total_error_replies'), numberOf(info, 'total_commands_processed')];
+    const [reported, done] = [numberOf(info, 'total_error_replies'), numberOf(info, 'total_commands_processed')];
     this.#errors.take(atMs, life, {
-      errors: told === null ? null : told - ownErrors(info),
+      errors: reported === null ? null : reported - ownErrors(info),
       commands: done === null ? null : done - this.#traffic.keyWork,
     });
     const [errors, commands] = [this.#errors.change('errors'), this.#errors.change('commands')];

@@ -129,8 +129,8 @@ export class NodePoller {
     await this.#askAll(this.#lines, this.#mapsInTurn(asked), leftMs());
     await sentinels;
     // Where Sentinels answer, there is somebody to say that all servers are down.
-    const isTold = (this.sentinels?.told() ?? null) !== null;
-    if ((!this.#isAnyLive(startMs) && !isTold) || this.#changedMode()) await this.#startOver(startMs, timeoutMs);
+    const isReported = (this.sentinels?.reported() ?? null) !== null;
+    if ((!this.#isAnyLive(startMs) && !isReported) || this.#changedMode()) await this.#startOver(startMs, timeoutMs);
     if (this.#mode === 'cluster') await this.#refreshMap(asked, startMs, leftMs);
     else await this.#refreshGroup(startMs, leftMs);
     await this.#followMoved(startMs, Math.min(leftMs(), MEETING_MS));
@@ -177,11 +177,12 @@ export class NodePoller {
   }
 
   #followSentinels(sentinels: Sentinels): RedisEndpoint {
-    const told = sentinels.told();
-    if (told === null) throw sentinels.whyNone();
+    const reported = sentinels.reported();
+    if (reported === null) throw sentinels.whyNone();
     this.#mode = 'standalone';
-    if (this.#lines.length === 0) this.#adopt([firstLine(told.primary, formatAddress(told.primary))], told.primary);
-    return told.primary;
+    if (this.#lines.length === 0)
+      this.#adopt([firstLine(reported.primary, formatAddress(reported.primary))], reported.primary);
+    return reported.primary;
   }
 
   /**
@@ -320,10 +321,10 @@ export class NodePoller {
   async #refreshGroup(startMs: number, leftMs: () => number): Promise<void> {
     const wasRead = (id: string): boolean => this.#watches.get(id)?.answer != null;
     const askedAt = parseAddress(this.#options.target.seeds[0]!);
-    const told = this.sentinels?.told() ?? null;
+    const reported = this.sentinels?.reported() ?? null;
     let isComplete = false;
     for (let step = 0; step < MAX_STEPS && !isComplete; step += 1) {
-      const lines = this.#group.next(this.#lines, this.#answers(startMs), wasRead, told);
+      const lines = this.#group.next(this.#lines, this.#answers(startMs), wasRead, reported);
       isComplete = this.#adopt(lines, askedAt).length === 0;
       if (isComplete && step < MAX_STEPS - 1)
         isComplete = this.#adopt(this.#group.withSeeds(lines), askedAt).length === 0;
@@ -338,14 +339,14 @@ export class NodePoller {
   }
 
   /** Opens and closes sockets as the map says. Returns the lines of those that are new. */
-  #adopt(told: readonly ClusterNodeLine[], askedAt: RedisEndpoint): ClusterNodeLine[] {
+  #adopt(reported: readonly ClusterNodeLine[], askedAt: RedisEndpoint): ClusterNodeLine[] {
     const { settings, lifetime, clock } = this.#options;
-    this.#asked = told.find((line) => line.isMyself)?.id ?? this.#asked;
+    this.#asked = reported.find((line) => line.isMyself)?.id ?? this.#asked;
     const placeOf = (line: ClusterNodeLine) => this.#moved.endpointOf(line.id) ?? this.#endpointOf(line, askedAt);
     const isAsBefore = (line: ClusterNodeLine, index: number): boolean =>
       line.id === this.#lines[index]!.id && isSame(this.#places[index], placeOf(line));
-    const hasNoNews = told.length === this.#lines.length && told.every(isAsBefore);
-    const lines = hasNoNews ? told : [...new Map(told.map((line) => [line.id, line])).values()];
+    const hasNoNews = reported.length === this.#lines.length && reported.every(isAsBefore);
+    const lines = hasNoNews ? reported : [...new Map(reported.map((line) => [line.id, line])).values()];
     this.#lines = lines;
     if (hasNoNews) return [];
     this.#places = lines.map(placeOf);
@@ -369,9 +370,9 @@ export class NodePoller {
     const answers: GroupAnswers = isCluster ? new Map() : this.#answers(startMs);
     const wordOfGroup = (line: ClusterNodeLine): PeerWord | null =>
       this.sentinels?.wordOn(formatAddress(line)) ?? groupWordOn(line, this.#lines, answers);
-    return this.#lines.map((told) => {
-      const watch = this.#watches.get(told.id);
-      const line = isCluster ? asSeenByPeers(withOwnRole(told, maps), maps, watch?.ownLine?.open) : told;
+    return this.#lines.map((reported) => {
+      const watch = this.#watches.get(reported.id);
+      const line = isCluster ? asSeenByPeers(withOwnRole(reported, maps), maps, watch?.ownLine?.open) : reported;
       const own = watch?.presence(startMs) ?? 'down';
       const peers = own === 'live' ? null : isCluster ? peerWordOn(line.id, maps) : wordOfGroup(line);
       const node = observe(line, watch, own, peers, watch?.lastSeenMs ?? this.#lastSeen.get(line.id) ?? startMs);

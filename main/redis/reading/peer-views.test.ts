@@ -17,9 +17,9 @@ const [a, , , d] = IDS as [string, string, string, string];
 
 /** Maps of the first three nodes; `about` says how each of them sees the fourth. */
 function viewsWith(about: readonly string[]): ClusterMaps {
-  const maps = about.map((told, asked) => {
+  const maps = about.map((reported, asked) => {
     const lines = IDS.map((id, index) => {
-      if (id === d) return `${id} 10.0.0.4:7000@17000 ${told}`;
+      if (id === d) return `${id} 10.0.0.4:7000@17000 ${reported}`;
       return `${id} 10.0.0.${index + 1}:7000@17000 ${index === asked ? 'myself,' : ''}master - 0 1 1 connected`;
     });
     return [IDS[asked]!, new Map(parseClusterNodes(lines.join('\n')).map((line) => [line.id, line]))] as const;

@@ -15,16 +15,16 @@ export type ClusterMaps = ReadonlyMap<string, ClusterMap>;
 /** The line of a node as most of its peers see it. `open`: the slots that it last told itself. */
 export function asSeenByPeers(line: ClusterNodeLine, maps: ClusterMaps, open = line.open): ClusterNodeLine {
   if (isPlain(line) && line.open.length + open.length === 0 && !doubtedIn(maps).has(line.id)) return line;
-  const told = linesAbout(line.id, maps);
-  if (told.length === 0) return { ...line, open };
+  const reported = linesAbout(line.id, maps);
+  if (reported.length === 0) return { ...line, open };
   const others = line.flags.filter((flag) => flag !== 'fail' && flag !== 'fail?');
-  const isFailed = isMost(told, ({ flags }) => flags.includes('fail'));
-  const isSuspected = told.some(({ flags }) => flags.includes('fail') || flags.includes('fail?'));
+  const isFailed = isMost(reported, ({ flags }) => flags.includes('fail'));
+  const isSuspected = reported.some(({ flags }) => flags.includes('fail') || flags.includes('fail?'));
   return {
     ...line,
     open,
     flags: isFailed ? ['fail', ...others] : isSuspected ? ['fail?', ...others] : others,
-    linkState: isMost(told, ({ linkState }) => linkState === 'disconnected') ? 'disconnected' : 'connected',
+    linkState: isMost(reported, ({ linkState }) => linkState === 'disconnected') ? 'disconnected' : 'connected',
   };
 }
 
@@ -71,8 +71,8 @@ function isPlain({ flags, linkState }: ClusterNodeLine): boolean {
 
 /** Null where no other node gave its map. */
 export function peerWordOn(nodeId: string, maps: ClusterMaps): PeerWord | null {
-  const told = linesAbout(nodeId, maps);
-  return told.length === 0 ? null : { hearing: told.filter(isHeard).length, asked: told.length };
+  const reported = linesAbout(nodeId, maps);
+  return reported.length === 0 ? null : { hearing: reported.filter(isHeard).length, asked: reported.length };
 }
 
 export function isHeardByMost({ hearing, asked }: PeerWord): boolean {

@@ -6,7 +6,7 @@ import { STANDALONE_ID, type PeerWord } from '../../../shared/model/redis.ts';
 import type { ClusterNodeLine } from './parse-cluster-nodes.ts';
 import { primaryIn, attachedReplicas, numberOf, type AttachedReplica, type Info } from './parse-info.ts';
 import type { RedisEndpoint } from '../redis-access.ts';
-import type { ToldGroup } from '../sentinel/sentinels.ts';
+import type { ReportedGroup } from '../sentinel/sentinels.ts';
 
 /** INFO of every server that answered in this tick, by node id. */
 export type GroupAnswers = ReadonlyMap<string, Info>;
@@ -53,19 +53,19 @@ export class ReplicationGroup {
 
   /**
    * `before`: the lines of the last tick, the profile's server first. `wasRead`: whether a server has ever answered. One that did, and is
-   * silent now, stays; so does what it was last known to follow. `told`: what Sentinels say, who know best where clients write, and who
+   * silent now, stays; so does what it was last known to follow. `reported`: what Sentinels say, who know best where clients write, and who
    * belongs to it.
    */
   next(
     before: readonly ClusterNodeLine[],
     answers: GroupAnswers,
     wasRead: (id: string) => boolean,
-    told: ToldGroup | null = null,
+    reported: ReportedGroup | null = null,
   ): readonly ClusterNodeLine[] {
     const lines = new Map(before.map((line) => [line.id, line]));
     this.#forgetDoubles(lines, answers);
     for (const line of [...lines.values()]) this.#takeOwnWord(line, answers.get(line.id), lines);
-    const listed = new Set(told === null ? [] : this.#addTold(told, lines, answers));
+    const listed = new Set(reported === null ? [] : this.#addTold(reported, lines, answers));
     const toldIds = new Set(listed);
     for (const line of [...lines.values()]) {
       const attached = attachedReplicas(answers.get(line.id) ?? new Map());
@@ -84,13 +84,13 @@ export class ReplicationGroup {
     }
     const named = new Set([...lines.values()].map(({ primary }) => primary));
     const isKnown = ({ id, isMyself }: ClusterNodeLine): boolean =>
-      isMyself || answers.has(id) || (told === null && wasRead(id)) || listed.has(id) || named.has(id);
+      isMyself || answers.has(id) || (reported === null && wasRead(id)) || listed.has(id) || named.has(id);
     return connected([...lines.values()].filter(isKnown), toldIds);
   }
 
   /** Returns the ids of all that were told of. */
   #addTold(
-    { primary, replicas }: ToldGroup,
+    { primary, replicas }: ReportedGroup,
     lines: Map<string, ClusterNodeLine>,
     answers: GroupAnswers,
   ): readonly string[] {
@@ -184,8 +184,8 @@ function successorOf(
 }
 
 /** Those that replicate from or to the profile's server, however many steps away; and those that Sentinels tell of. */
-function connected(lines: readonly ClusterNodeLine[], told: ReadonlySet<string>): readonly ClusterNodeLine[] {
-  const reached = new Set(lines.filter(({ id, isMyself }) => isMyself || told.has(id)).map(({ id }) => id));
+function connected(lines: readonly ClusterNodeLine[], reported: ReadonlySet<string>): readonly ClusterNodeLine[] {
+  const reached = new Set(lines.filter(({ id, isMyself }) => isMyself || reported.has(id)).map(({ id }) => id));
   for (let size = 0; size < reached.size;) {
     size = reached.size;
     for (const { id, primary } of lines) {

@@ -25,7 +25,7 @@ export interface SentinelsOptions {
 }
 
 /** Whom the Sentinels lead clients to, and whom they have for its replicas. */
-export interface ToldGroup {
+export interface ReportedGroup {
   readonly primary: RedisEndpoint;
   readonly replicas: readonly RedisEndpoint[];
 }
@@ -90,7 +90,7 @@ export class Sentinels {
   }
 
   /** Null while none of them says. */
-  told(): ToldGroup | null {
+  reported(): ReportedGroup | null {
     const group = this.group();
     const primary = agreedPrimary(group);
     if (primary === null) return null;

@@ -176,8 +176,8 @@ export function applyEntry(record: RunRecord, entry: JournalEntry): RunRecord {
       return withStep(record, entry.step, { attempt: entry.attempt });
     case 'result': {
       const { step, status, reading, foreseen } = entry;
-      const told = { ...(reading !== null && { reading }), ...(foreseen !== undefined && { foreseen }) };
-      return withStep(record, step, { status, endedMs: atMs, ...told });
+      const reported = { ...(reading !== null && { reading }), ...(foreseen !== undefined && { foreseen }) };
+      return withStep(record, step, { status, endedMs: atMs, ...reported });
     }
     case 'waiting': {
       const begun = withStep(record, entry.step, nowRunning);
@@ -237,8 +237,8 @@ export function applyEntry(record: RunRecord, entry: JournalEntry): RunRecord {
       const ended = withSteps(record, (step) => (step.status === 'pending' ? { ...step, status: 'skipped' } : step));
       const auditHead = entry.auditHead ?? record.auditHead;
       const { aftermath } = entry;
-      const told = { ...ended.state, ...(aftermath && { aftermath }) };
-      return withStatus({ ...ended, state: told, auditHead }, entry.status, { endedMs: atMs, error: entry.error });
+      const reported = { ...ended.state, ...(aftermath && { aftermath }) };
+      return withStatus({ ...ended, state: reported, auditHead }, entry.status, { endedMs: atMs, error: entry.error });
     }
     default:
       throw appError('damaged', 'runbook.journal-run-entry-version-does');

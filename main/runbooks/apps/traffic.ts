@@ -90,10 +90,10 @@ export async function untilQuiet(context: StepContext, app: Upstream, waitMs: nu
   const untilMs = clock.now() + waitMs;
   let quiet: { readonly sinceMs: number; readonly served: number | null } | null = null;
   for (;;) {
-    const { state, open: told, served } = await readHealth(app, signal);
+    const { state, open: reported, served } = await readHealth(app, signal);
     signal.throwIfAborted();
     const nowMs = clock.now();
-    const open = state === 'down' ? 0 : told;
+    const open = state === 'down' ? 0 : reported;
     if (open !== 0) quiet = null;
     else if (quiet === null || quiet.served !== served) quiet = { sinceMs: nowMs, served };
     else if (nowMs - quiet.sinceMs >= QUIET_MS) return text(state === 'down' ? 'quiet.down' : 'quiet.ok');

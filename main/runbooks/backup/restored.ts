@@ -141,7 +141,7 @@ function identityOf(restored: Bearer, waiting: Entry | undefined): Bearer {
 }
 
 /** Returns whether there were any. The run then ends incomplete. */
-export async function tellIndexFaults(context: StepContext, place: Place, faults: IndexFaults): Promise<boolean> {
+export async function reportIndexFaults(context: StepContext, place: Place, faults: IndexFaults): Promise<boolean> {
   const where = namespaceOf(place);
   const { refused, different } = faults;
   if (refused.length > 0)

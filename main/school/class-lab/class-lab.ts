@@ -89,10 +89,10 @@ export async function openClassLab(options: ClassLabOptions): Promise<ClassLab> 
   let connection: SupervisorConnection | undefined;
   let looking: Promise<void> | undefined;
 
-  function tell(told: Told | null): void {
-    secrets = told?.secrets ?? {};
+  function tell(reported: Told | null): void {
+    secrets = reported?.secrets ?? {};
     try {
-      state.update(({ snapshots }) => told?.state ?? { ...NO_CLASS_LAB, snapshots });
+      state.update(({ snapshots }) => reported?.state ?? { ...NO_CLASS_LAB, snapshots });
     } catch (error) {
       report(error);
     }

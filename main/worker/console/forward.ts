@@ -123,8 +123,8 @@ export async function forwardRun(
     'run.watch',
     { runId },
     {
-      onState(told) {
-        const state: RunState = { ...told, run: { ...told.run, on } };
+      onState(reported) {
+        const state: RunState = { ...reported, run: { ...reported.run, on } };
         if (shown) shown.update(() => state);
         else first.resolve((shown = live(state, RUN_TABLES)));
       },

@@ -72,8 +72,8 @@ export async function createWorkers(options: WorkersOptions): Promise<Workers> {
     state.update((before) => ({ ...before, runs: Object.fromEntries(all.map((run) => [run.id, run])) }));
   }
 
-  function remember({ profileId, on }: WorkerRequest, told: RunsState): void {
-    const now = Object.values(told.runs).map((run): WorkerRun => ({ ...run, profileId, on }));
+  function remember({ profileId, on }: WorkerRequest, reported: RunsState): void {
+    const now = Object.values(reported.runs).map((run): WorkerRun => ({ ...run, profileId, on }));
     const before = state.get().state.runs;
     if (now.some(({ id, status }) => isOver(status) && before[id]?.status !== status))
       fleet.sessionOf(profileId)?.backupsChanged();
@@ -87,7 +87,7 @@ export async function createWorkers(options: WorkersOptions): Promise<Workers> {
       const stop = worker.watch(
         'runs.watch',
         {},
-        { onState: (told) => resolve(remember(request, told)), onEnd: (error) => (reject(error), onLost()) },
+        { onState: (reported) => resolve(remember(request, reported)), onEnd: (error) => (reject(error), onLost()) },
       );
       request.lifetime.add(() => (stop(), reject(appError('cancelled', 'kit.call-cancelled'))));
     });

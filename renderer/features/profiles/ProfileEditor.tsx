@@ -56,8 +56,8 @@ export function ProfileEditor({ profile }: { readonly profile: Profile | null })
   const answer = useRef<HTMLDivElement>(null);
   useEffect(() => {
     if (test === undefined && error === undefined && problems === NO_PROBLEMS) return;
-    const told = sections.current?.querySelector('[data-invalid]') ?? answer.current?.firstElementChild;
-    told?.scrollIntoView({ block: 'nearest' });
+    const reported = sections.current?.querySelector('[data-invalid]') ?? answer.current?.firstElementChild;
+    reported?.scrollIntoView({ block: 'nearest' });
   }, [test, error, problems]);
 
   const change = (part: Partial<typeof draft>): void => {

@@ -54,9 +54,9 @@ export function TestResult({ test, onTrust, onShard }: TestResultProps) {
 }
 
 /** `rs0/db-1:27018,db-2:27018 rs1/db-3:27018` */
-function shardsIn(told: unknown): readonly Shard[] {
-  if (typeof told !== 'string') return [];
-  return told.split(' ').flatMap((each) => {
+function shardsIn(reported: unknown): readonly Shard[] {
+  if (typeof reported !== 'string') return [];
+  return reported.split(' ').flatMap((each) => {
     const [name = '', hosts = ''] = each.split('/');
     return hosts === '' ? [] : [{ name, seeds: hosts.split(',') }];
   });

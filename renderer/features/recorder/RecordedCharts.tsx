@@ -23,9 +23,9 @@ export interface RecordedChartsProps extends Pick<
   readonly toolsOf?: (figure: RecordedFigure, place: number) => ReactNode;
 }
 
-export function RecordedCharts({ figures, told, toolsOf, ...props }: RecordedChartsProps) {
+export function RecordedCharts({ figures, told: reported, toolsOf, ...props }: RecordedChartsProps) {
   // What somebody did may be the cause of what the lines show.
-  const marked = (told?.events ?? []).filter(
+  const marked = (reported?.events ?? []).filter(
     ({ health, area, runId }) =>
       health === 'critical' || health === 'attention' || area === 'operations' || runId !== undefined,
   );
@@ -38,8 +38,8 @@ export function RecordedCharts({ figures, told, toolsOf, ...props }: RecordedCha
           figure={figure}
           tools={toolsOf?.(figure, place)}
           events={marked}
-          gaps={told?.gaps ?? []}
-          sinceMs={told?.sinceMs ?? null}
+          gaps={reported?.gaps ?? []}
+          sinceMs={reported?.sinceMs ?? null}
         />
       ))}
     </div>

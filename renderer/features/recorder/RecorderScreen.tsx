@@ -70,7 +70,7 @@ export function RecorderScreen() {
     />
   );
   const { colourOf, servers } = useServers();
-  const told = useAnswer(
+  const reported = useAnswer(
     profileId,
     (signal) => call('recorder.events', { profileId, fromMs, toMs }, { signal }),
     editionOf(span, nowMs),
@@ -78,7 +78,7 @@ export function RecorderScreen() {
   const go = (next: Range, figures: typeof choice): void =>
     goTo('recorder', undefined, { ...parametersOf(next), ...(figures !== 'usual' && { figures }) });
   const show = (next: Range): void => go(next, choice);
-  const charts = { profileId, span, colourOf, told: told.data, onZoom: show, compareMs: Number(compareMs) };
+  const charts = { profileId, span, colourOf, told: reported.data, onZoom: show, compareMs: Number(compareMs) };
   const language = useUi((ui) => ui.language);
   const takeReport = (): Promise<void> =>
     call('reports.make', { profileId, fromMs, toMs, format: 'pdf', language }).then(saveDocument, showErrorToast);
@@ -157,7 +157,7 @@ export function RecorderScreen() {
         />
       )}
       {list === 'events' ? (
-        <EventPanel profileId={profileId} span={span} told={told} choice={listChoice} onLook={show} />
+        <EventPanel profileId={profileId} span={span} told={reported} choice={listChoice} onLook={show} />
       ) : (
         <LogPanel profileId={profileId} span={span} choice={listChoice} onLook={show} />
       )}

@@ -13,7 +13,7 @@ import en from './en.json';
 
 /** What was told before this page was opened is history. */
 const openedMs = Date.now();
-const told = new Set<string>();
+const reported = new Set<string>();
 
 export function NoticeAnnouncer() {
   const t = useWords(en);
@@ -39,8 +39,8 @@ export function NoticeAnnouncer() {
 }
 
 function isNews({ id, atMs }: Pick<Notice, 'id' | 'atMs'>): boolean {
-  if (told.has(`${id} ${atMs}`) || atMs < openedMs) return false;
-  told.add(`${id} ${atMs}`);
+  if (reported.has(`${id} ${atMs}`) || atMs < openedMs) return false;
+  reported.add(`${id} ${atMs}`);
   return true;
 }
 

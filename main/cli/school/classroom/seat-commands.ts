@@ -54,14 +54,14 @@ export function registerSeat(group: Command): void {
 
 /** Until Ctrl-C, or until the trainee is in no class any more. Each line is told when it is new. */
 const stay: Read = async ({ app, printer, signal }) => {
-  let told: readonly string[] = [];
+  let reported: readonly string[] = [];
   for (;;) {
     const seat = await app.call('classroom.sync', {});
-    if (seat.status === 'none' && told.length === 0) throw appError('blocked', 'class.not-joined');
+    if (seat.status === 'none' && reported.length === 0) throw appError('blocked', 'class.not-joined');
     if (seat.status === 'none' || seat.status === 'removed') return seat;
     const lines = seatLines(seat);
-    for (const line of lines) if (!told.includes(line)) printer.note(line);
-    told = lines;
+    for (const line of lines) if (!reported.includes(line)) printer.note(line);
+    reported = lines;
     await sleep(STAY_EVERY_MS, undefined, { signal }).catch(() => undefined); // Ctrl-C is its usual end
     if (signal.aborted) return seat;
   }

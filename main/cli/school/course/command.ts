@@ -197,9 +197,9 @@ function addPapers(course: Command): void {
   const written = async (document: ExportedDocument, { output = document.fileName }: CourseOptions) => ({
     file: await writeDocument(output, document),
   });
-  const told = { json: fields('file'), lines: (view: { readonly file: string }) => [t('written', view)] };
+  const reported = { json: fields('file'), lines: (view: { readonly file: string }) => [t('written', view)] };
   addView<{ readonly file: string }, CourseOptions>(course, {
-    ...told,
+    ...reported,
     name: 'handout [session]',
     description: t('help.handout'),
     async read({ app }, options, [word]) {
@@ -211,7 +211,7 @@ function addPapers(course: Command): void {
     .option('--notes', t('help.notes'))
     .option('--output <file>', t('help.output'));
   addView<{ readonly file: string }, CourseOptions>(course, {
-    ...told,
+    ...reported,
     name: 'missed',
     description: t('help.missed'),
     read: async ({ app }, options) => written(await app.call('course.missed', { language: spokenLanguage() }), options),

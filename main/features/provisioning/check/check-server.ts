@@ -67,12 +67,12 @@ async function whyNotStarted(layout: Layout, server: Server): Promise<string> {
 async function askRedis(layout: Layout, server: Server): Promise<readonly ComparedLine[]> {
   const client = await redisClient(layout, server);
   try {
-    const [wanted, told] =
+    const [wanted, reported] =
       server.kind === 'sentinel'
         ? [sentinelOptions(layout), await client.call('SENTINEL', 'MASTER', layout.answers.master)]
         : [redisSettings(layout, server), await client.call('CONFIG', 'GET', '*')];
     // Newer protocols answer with a map.
-    const settings = pairsOf(Array.isArray(told) ? told : Object.entries(told as object).flat());
+    const settings = pairsOf(Array.isArray(reported) ? reported : Object.entries(reported as object).flat());
     return wanted.map((setting) => redisLine(setting, settings, NO_REMEDY));
   } finally {
     client.disconnect();

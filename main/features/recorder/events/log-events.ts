@@ -6,7 +6,13 @@ import type { SetEvent } from '../../../../shared/contract/mongo/insight.ts';
 import { sharedText } from '../../../../shared/texts/texts.ts';
 import type { Session } from '../../../fleet/session.ts';
 import { askEachMember } from '../../ask-members.ts';
-import { eventsIn, isToldApart, lostSince, newestLog, type NewestLog } from '../../mongo-insight/set-events.ts';
+import {
+  eventsIn,
+  isReportedSeparately,
+  lostSince,
+  newestLog,
+  type NewestLog,
+} from '../../mongo-insight/set-events.ts';
 import { folded } from '../../server-logs/lines.ts';
 import { isRated, mongoLines } from '../../server-logs/mongo-log.ts';
 import { askEachNode } from '../../redis-insight/each-node.ts';
@@ -62,10 +68,10 @@ export function logReader(): (session: Session, nowMs: number, signal: AbortSign
   function lostLines(server: string, log: NewestLog, nowMs: number): FleetEvent[] {
     const before = seen.get(server);
     const lost = (before?.lost ?? 0) + lostSince(before?.total, log);
-    const isTold = lost > 0 && nowMs - (before?.toldMs ?? 0) >= AGAIN_MS;
-    const toldMs = isTold ? nowMs : (before?.toldMs ?? 0);
-    seen.set(server, { total: log.total, atMs: nowMs, lost: isTold ? 0 : lost, toldMs });
-    if (!isTold) return [];
+    const isReported = lost > 0 && nowMs - (before?.toldMs ?? 0) >= AGAIN_MS;
+    const toldMs = isReported ? nowMs : (before?.toldMs ?? 0);
+    seen.set(server, { total: log.total, atMs: nowMs, lost: isReported ? 0 : lost, toldMs });
+    if (!isReported) return [];
     const title = sharedText('event.log.lost', { server, count: lost });
     return [{ id: `lost ${server}`, atMs: nowMs, area: 'mongo', health: 'unknown', title }];
   }
@@ -83,7 +89,7 @@ export function logReader(): (session: Session, nowMs: number, signal: AbortSign
     const [lines, from] = unread(server, log);
     return folded(mongoLines(lines, server, from)).flatMap(({ id, atMs, code, health, text, count }) => {
       const kind = `${server} ${code}`;
-      const isNews = isRated(Number(code)) && !isToldApart(Number(code)) && health !== 'healthy';
+      const isNews = isRated(Number(code)) && !isReportedSeparately(Number(code)) && health !== 'healthy';
       if (!isNews || nowMs - (toldMs.get(kind) ?? 0) < AGAIN_MS) return [];
       toldMs.set(kind, nowMs);
       const title = sharedText('event.log.line', {

@@ -30,10 +30,10 @@ export function ownEvents({ audit, alerts, clock }: Pick<Engine, 'audit' | 'aler
       const nowMs = clock.now();
       const before = open;
       open = alerts.state.get().state.open;
-      const told = alertEvents(before, open, nowMs);
+      const reported = alertEvents(before, open, nowMs);
       const { entries } = await audit.search({ fromMs }, { limit: MAX_ENTRIES, cursor: null });
       fromMs = nowMs - LATE_MS;
-      return [...told, ...entries.flatMap(auditEvent)];
+      return [...reported, ...entries.flatMap(auditEvent)];
     },
   };
 }
@@ -66,7 +66,7 @@ function healthOf({ action, subject }: AuditEntry): Health {
 export function alertEvents(before: AlertsState['open'], now: AlertsState['open'], nowMs: number): News {
   const event = (atMs: number, health: Health, key: TextKey, values: Readonly<Record<string, TextValue>>) =>
     ({ id: `${key} ${atMs}`, atMs, area: 'operations', health, title: sharedText(key, values) }) as const;
-  const told = Object.values(now).flatMap(({ profileId, cause, toldMs, answeredBy }): News => {
+  const reported = Object.values(now).flatMap(({ profileId, cause, toldMs, answeredBy }): News => {
     const was = before[profileId];
     const problem = serverWording(cause.title);
     const isNews = was === undefined || (was.toldMs !== toldMs && was.cause.id !== cause.id);
@@ -84,5 +84,5 @@ export function alertEvents(before: AlertsState['open'], now: AlertsState['open'
     const values = { problem: serverWording(cause.title), tookMs: nowMs - sinceMs };
     return [[profileId, event(nowMs, 'healthy', 'event.alert.over', values)]];
   });
-  return [...told, ...over];
+  return [...reported, ...over];
 }

@@ -132,15 +132,15 @@ export function createScheduler(options: SchedulerOptions): Scheduler {
     return decide(schedule, known, clock.now())?.does === 'run';
   }
 
-  /** One look at a time: takes what is due, and gives what became or will become of it. `isTold`: somebody wants it now. */
-  function lookOnce(profileId: string | null, isTold: boolean): Promise<Promise<Claim>[]> {
+  /** One look at a time: takes what is due, and gives what became or will become of it. `isReported`: somebody wants it now. */
+  function lookOnce(profileId: string | null, isReported: boolean): Promise<Promise<Claim>[]> {
     const next = looking.then(async () => {
       const found: Promise<Claim>[] = [];
       for (const schedule of await store.read()) {
         if (ending.signal.aborted) break;
         if (profileId !== null && schedule.profileId !== profileId) continue;
         try {
-          if (!isTold && (await isLeftToOthers(schedule, () => isDue(schedule)))) continue;
+          if (!isReported && (await isLeftToOthers(schedule, () => isDue(schedule)))) continue;
           found.push(...accept(schedule, await takeDue(schedule, take)));
         } catch (error) {
           report(error); // a disk that is full must not keep the others from running

@@ -53,13 +53,13 @@ const headroom: Point = {
   needs: 'servers',
   async read(context) {
     const { resources, gaps } = await resourcesOf(context);
-    const told = resources.flatMap(({ used, limit, ...rest }) =>
+    const reported = resources.flatMap(({ used, limit, ...rest }) =>
       used === null || !limit ? [] : [{ ...rest, used, limit, share: used / limit }],
     );
     const untold = resources
       .filter(({ used, limit }) => used === null || !limit)
       .map(({ server, kind }) => unknown(w('untold', { server, what: w(`resource.${kind}`) })));
-    const verdicts = told
+    const verdicts = reported
       .toSorted((a, b) => b.share - a.share)
       .filter(({ share }, place) => place === 0 || share > MAX_USED)
       .map(({ kind, ...figures }): Verdict => {

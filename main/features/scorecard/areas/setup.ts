@@ -271,10 +271,10 @@ async function differingSettings({ session, signal, fleet }: PointContext) {
     signal,
   );
   const settings = SHARED_SETTINGS.map((setting, place) => {
-    const told = answered.flatMap(({ replies: { [place]: reply } }) =>
+    const reported = answered.flatMap(({ replies: { [place]: reply } }) =>
       Array.isArray(reply) && reply.length > 1 ? [String(reply[1]) || '""'] : [],
     );
-    return { setting, values: [...new Set(told)].sort() };
+    return { setting, values: [...new Set(reported)].sort() };
   });
   // A managed server answers with nothing where it hides a setting. Outside a cluster, none may have the last.
   const hiding = answered

@@ -23,7 +23,7 @@ import en from './en.json' with { type: 'json' };
 
 const w = wordingsOf(en, ar);
 
-export interface Told<Server, Answer> {
+export interface ServerReply<Server, Answer> {
   readonly answered: readonly { readonly of: Server; readonly server: string; readonly answer: Answer }[];
   /** One for each server that did not tell. */
   readonly gaps: readonly Verdict[];
@@ -46,7 +46,7 @@ export const adminCommand = (client: MongoClient, command: Document): Promise<Do
 export async function askMembers<Answer>(
   { session, fleet, signal }: PointContext,
   ask: (client: MongoClient) => Promise<Answer>,
-): Promise<Told<MongoMember, Answer>> {
+): Promise<ServerReply<MongoMember, Answer>> {
   const { mongo } = session;
   if (mongo === null) return { answered: [], gaps: [] };
   const members = presentIn(fleet.mongoMembers).filter(({ arbiter }) => !arbiter);
@@ -59,13 +59,13 @@ export async function askMembers<Answer>(
 const silent = (server: MongoMember): Verdict => unknown(w('silent', { server: formatAddress(server) }));
 
 /** With `totals` of the command `top`, where the user may run it. */
-export const memberStatuses = (context: PointContext): Promise<Told<MongoMember, Document>> =>
+export const memberStatuses = (context: PointContext): Promise<ServerReply<MongoMember, Document>> =>
   askMembers(context, async (client) => {
     const { totals } = await adminCommand(client, { top: 1 }).catch((): Document => ({}));
     return { ...(await adminCommand(client, { serverStatus: 1, opLatencies: { histograms: true } })), totals };
   });
 
-export async function nodeInfos({ session, signal }: PointContext): Promise<Told<RedisNode, Info>> {
+export async function nodeInfos({ session, signal }: PointContext): Promise<ServerReply<RedisNode, Info>> {
   if (session.redis === null) return { answered: [], gaps: [] };
   const { answered, unread } = await askEachNode(session, [['INFO', 'all']], signal);
   return {
@@ -117,7 +117,7 @@ export function applicationReads(status: Document): number {
 const findsOf = (status: Document): number => Math.max(0, callsOf(status, 'find') - internalCalls(status, 'queries'));
 
 /** Marsad measures and copies collections by aggregations, so those are left out. */
-export function mongoTraffic({ answered }: Told<MongoMember, Document>): Traffic {
+export function mongoTraffic({ answered }: ServerReply<MongoMember, Document>): Traffic {
   const counts = answered.map(({ answer }) => {
     const writes = callsOf(answer, 'insert', 'update', 'delete', 'findAndModify');
     return findsOf(answer) + Math.max(0, writes - internalCalls(answer, 'insert', 'update', 'remove'));
@@ -135,7 +135,7 @@ function callsIn(info: Info, commands: (name: string) => boolean): number {
   return sum(lines.map(([, figures]) => Number(/^calls=(\d+)/.exec(figures)?.[1] ?? 0)));
 }
 
-export function redisTraffic({ answered }: Told<RedisNode, Info>): Traffic {
+export function redisTraffic({ answered }: ServerReply<RedisNode, Info>): Traffic {
   return {
     operations: sum(answered.map(({ answer }) => callsIn(answer, (name) => !WATCHING.test(name)))),
     spanMs: Math.min(...answered.map(({ answer }) => (figureIn(answer, 'uptime_in_seconds') ?? 0) * 1000)),

@@ -19,12 +19,12 @@ export interface Asking<Answer> extends Question<Answer> {
 }
 
 export const exchangeOf = <Answer>(
-  { sent, told }: Asking<Answer>,
+  { sent, told: reported }: Asking<Answer>,
   probed: ProbeResult<Answer>,
   how = '',
 ): Exchange => ({
   sent: `${sent}${how}`,
-  got: probed.how === 'answered' ? told(probed.answer) : probed.code,
+  got: probed.how === 'answered' ? reported(probed.answer) : probed.code,
 });
 
 /** Without a password, and without the profile's client certificate, which is a login too. */
@@ -66,10 +66,10 @@ export async function probePlainText<Answer>(
   return secure.how === 'answered' ? passed(w('encryption.only'), both) : unknown(w('silent'), both);
 }
 
-export function judgeBind(addresses: readonly string[], told: Exchange, fix: Fix): Outcome {
+export function judgeBind(addresses: readonly string[], reported: Exchange, fix: Fix): Outcome {
   const isAll = (address: string): boolean => /^(?:\*|0\.0\.0\.0|::|::\*|::0)$/.test(address);
-  if (addresses.length === 0 || addresses.some(isAll)) return failed(w('bind.all'), [told], fix);
+  if (addresses.length === 0 || addresses.some(isAll)) return failed(w('bind.all'), [reported], fix);
   const open = addresses.filter((address) => isIP(address) !== 0 && !isPrivate(address));
-  if (open.length > 0) return failed(w('bind.public', { addresses: open.join(', ') }), [told], fix, 'high');
-  return passed(w('bind.named', { addresses: addresses.join(', ') }), [told]);
+  if (open.length > 0) return failed(w('bind.public', { addresses: open.join(', ') }), [reported], fix, 'high');
+  return passed(w('bind.named', { addresses: addresses.join(', ') }), [reported]);
 }

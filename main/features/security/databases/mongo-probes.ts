@@ -80,8 +80,8 @@ export function memberProbes(mongo: MongoAccess, member: MongoMember, isInSet: b
   async function holds({ when }: Hole): Promise<boolean> {
     if (when === 'javascript') return runsScripts();
     if (when === 'zlib') return /zlib/.test((await started())['net']?.compression?.compressors ?? 'zlib');
-    const told = await send({ getParameter: 1, authenticationMechanisms: 1 });
-    return String(told['authenticationMechanisms']).includes('OIDC');
+    const reported = await send({ getParameter: 1, authenticationMechanisms: 1 });
+    return String(reported['authenticationMechanisms']).includes('OIDC');
   }
 
   const tls = (line: string): string => `net:\n  tls:\n    ${line}`;

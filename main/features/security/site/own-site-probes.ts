@@ -43,7 +43,7 @@ export async function probeCors(visitor: Visitor, pages: readonly Page[]): Promi
     }
   }
   const trusted = tries.filter(({ isTrusted }) => isTrusted);
-  const evidence = (trusted.length > 0 ? trusted : tries).map(({ told }) => told);
+  const evidence = (trusted.length > 0 ? trusted : tries).map(({ told: reported }) => reported);
   // A limit or a gateway answered in the place of the application. (Many applications refuse a foreign origin with 500.)
   const isUnasked =
     tries.some(({ status }) => status === 429 || status > 500) || tries.every(({ status }) => status === 404);
@@ -127,7 +127,7 @@ export async function probeLogins(
     those(wanted)
       .map(({ path }) => path)
       .join(', ');
-  const evidence = [...those('failed'), ...those('unknown'), ...those('passed')].map(({ told }) => told);
+  const evidence = [...those('failed'), ...those('unknown'), ...those('passed')].map(({ told: reported }) => reported);
   if (those('failed').length > 0) {
     const lines = those('failed').map(({ path }) => `location ^~ ${path} { deny all; }`);
     return failed(w('logins.open', { paths: paths('failed') }), evidence, {

@@ -90,15 +90,15 @@ export function probePolicy(all: readonly Page[]): Outcome | null {
   if (pages.length === 0) return null;
   const policy = "default-src 'self'; object-src 'none'; base-uri 'none'; frame-ancestors 'self'";
   const fix = { says: w('fix.policy'), lines: `add_header Content-Security-Policy "${policy}" always;` };
-  const told = (page: Page) =>
+  const reported = (page: Page) =>
     seen(page, `content-security-policy: ${withoutNonce(policiesOf(page).join(', ')) || '–'}`);
   const without = pages.filter((page) => policiesOf(page).length === 0);
-  if (without.length > 0) return failed(w('policy.none'), without.map(told), fix);
+  if (without.length > 0) return failed(w('policy.none'), without.map(reported), fix);
   // A browser obeys all policies of a page, so one strong one is enough.
   const weak = pages.filter((page) => policiesOf(page).every((each) => weaknessesOf(each).length > 0));
-  if (weak.length === 0) return passed(w('policy.good'), pages.map(told));
+  if (weak.length === 0) return passed(w('policy.good'), pages.map(reported));
   const parts = [...new Set(weak.flatMap(policiesOf).flatMap(weaknessesOf))].slice(0, 10).join(', ');
-  return failed(w('policy.weak', { parts }), weak.map(told), fix);
+  return failed(w('policy.weak', { parts }), weak.map(reported), fix);
 }
 
 /** `pages`: redirects too, which often set the first cookie. */
@@ -123,11 +123,11 @@ export function probeCookies(pages: readonly Page[]): Outcome {
   if (weak.length === 0)
     return passed(
       w('cookies.good'),
-      cookies.map(({ told }) => told),
+      cookies.map(({ told: reported }) => reported),
     );
   return failed(
     weak.map(({ name, lacks }) => w('cookies.weak', { name, flags: lacks.join(', ') })),
-    weak.map(({ told }) => told),
+    weak.map(({ told: reported }) => reported),
     { says: w('fix.cookies'), lines: 'proxy_cookie_flags ~ Secure HttpOnly SameSite=Lax;' },
     weak.some(({ name }) => /sess|sid|auth|token|jwt|login/i.test(name)) ? 'high' : 'low',
   );

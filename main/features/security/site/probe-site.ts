@@ -149,7 +149,7 @@ async function probeHttps(
     throw error;
   });
   if (way === null) return passed(w('https.alone'), evidence);
-  const told = way.map((page) => seen(page));
-  if (!endsPlain(way)) return passed(w('https.redirects'), told);
-  return way.at(-1)!.status >= 400 ? passed(w('https.alone'), told) : failed(w('https.plain'), told, TO_HTTPS);
+  const reported = way.map((page) => seen(page));
+  if (!endsPlain(way)) return passed(w('https.redirects'), reported);
+  return way.at(-1)!.status >= 400 ? passed(w('https.alone'), reported) : failed(w('https.plain'), reported, TO_HTTPS);
 }

@@ -29,12 +29,12 @@ export function versionProbes(source: VersionSource, nowMs: number): Probes {
   const date = LIST_DATE;
   return {
     async holes(): Promise<Outcome> {
-      const { product, version, told } = await source.running();
+      const { product, version, told: reported } = await source.running();
       const name = `${PRODUCT_NAMES[product]} ${version}`;
       const holes = await Promise.all(
         holesOf(product, version).map(async (hole) => ({ ...hole, applies: await applies(hole, source) })),
       );
-      const evidence = [told];
+      const evidence = [reported];
       const lines = (wanted: boolean | null) =>
         holes
           .filter((hole) => hole.applies === wanted)
@@ -56,10 +56,10 @@ export function versionProbes(source: VersionSource, nowMs: number): Probes {
       return passed([w('holes.none', { name, date }), ...lines(false)], evidence);
     },
     async support(): Promise<Outcome> {
-      const { product, version, told } = await source.running();
+      const { product, version, told: reported } = await source.running();
       const name = `${PRODUCT_NAMES[product]} ${version}`;
       const { state, lastDay: day, source: address } = supportOf(product, version, nowMs);
-      const evidence = [told];
+      const evidence = [reported];
       const from = w('source', { address });
       if (state === 'unlisted') return unknown(w('unlisted', { name, date }), evidence);
       if (state === 'supported')

@@ -52,17 +52,17 @@ function stateOf(status: number): AppHealth['state'] {
 const wordingOf = (reason: string | Wording): Wording => (typeof reason === 'string' ? inBoth(() => reason) : reason);
 
 function toldIn(body: string): Pick<AppHealth, 'version' | 'open' | 'served'> {
-  let told: Readonly<Record<string, unknown>>;
+  let reported: Readonly<Record<string, unknown>>;
   try {
-    told = Object(JSON.parse(body));
+    reported = Object(JSON.parse(body));
   } catch {
-    told = {}; // plain words are a good answer, too
+    reported = {}; // plain words are a good answer, too
   }
   const count = (value: unknown) => (typeof value === 'number' && Number.isInteger(value) && value >= 0 ? value : null);
-  const version = ['string', 'number'].includes(typeof told['version']) ? String(told['version']) : '';
+  const version = ['string', 'number'].includes(typeof reported['version']) ? String(reported['version']) : '';
   return {
     version: VERSION.test(version) ? version : null,
-    open: count(told['open']),
-    served: count(told['served']),
+    open: count(reported['open']),
+    served: count(reported['served']),
   };
 }

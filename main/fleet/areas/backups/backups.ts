@@ -57,9 +57,9 @@ function continuousOf(
   nowMs: number,
 ): NonNullable<BackupSummary['continuous']> {
   return SIDES.flatMap((side) => {
-    const told = heartbeat?.on ? heartbeat.sides[side] : undefined;
-    return told
-      ? [{ side, rpoMs: rpoOf(told.savedUpToMs, nowMs), ...(told.unrestorable && { isUnrestorable: true }) }]
+    const reported = heartbeat?.on ? heartbeat.sides[side] : undefined;
+    return reported
+      ? [{ side, rpoMs: rpoOf(reported.savedUpToMs, nowMs), ...(reported.unrestorable && { isUnrestorable: true }) }]
       : [];
   });
 }

@@ -14,7 +14,7 @@ const CLOCK_TOLERANCE_MS = 2 * 60_000;
 const SLICES_LATE_AFTER = 3;
 const SLICES_LATE_MIN_MS = 15 * 60_000;
 /** A gap cannot be closed any more: it is told for a day, so that whoever looks once a day sees it. */
-export const GAP_TOLD_MS = 24 * 3_600_000;
+export const GAP_REPORTED_MS = 24 * 3_600_000;
 
 export const oplogProblems: ProblemRule = (view) => {
   const { oplog } = view;
@@ -83,7 +83,7 @@ function gapProblems({ coverage: { gaps, forks = [] } }: OplogReading, nowMs: nu
   return gaps
     .filter(
       ({ to, reason }) =>
-        reason !== 'not-saved' && !forks.some(({ at }) => at === to) && nowMs - msOfMoment(to) < GAP_TOLD_MS,
+        reason !== 'not-saved' && !forks.some(({ at }) => at === to) && nowMs - msOfMoment(to) < GAP_REPORTED_MS,
     )
     .map(({ from, to, reason }) => {
       const values = { from: momentText(from), to: momentText(to) };
@@ -94,7 +94,7 @@ function gapProblems({ coverage: { gaps, forks = [] } }: OplogReading, nowMs: nu
 /** The branch that was left stays restorable. Somebody has to decide whether its writes are brought back. */
 function forkProblems({ coverage: { forks = [] } }: OplogReading, nowMs: number): Finding[] {
   return forks
-    .filter(({ at }) => nowMs - msOfMoment(at) < GAP_TOLD_MS)
+    .filter(({ at }) => nowMs - msOfMoment(at) < GAP_REPORTED_MS)
     .map(({ branch, parent, shared, lost }) => {
       const values = { parent, to: momentText(lost), ...(shared !== null && { from: momentText(shared) }) };
       const runbook = { id: 'backup.restore', parameters: { what: 'mongo', until: lost, branch: parent } };

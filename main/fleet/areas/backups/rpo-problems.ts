@@ -4,7 +4,7 @@ import { databaseName, isRpoLate, RPO_CRITICAL_MS, RPO_LATE_MS } from '../../../
 import { roundedEstimate } from '../../../../shared/backups/rto/restore-time.ts';
 import { SIDES } from '../../../../shared/backups/marks.ts';
 import { finding, inStepsBelow, type Finding, type ProblemRule } from '../finding.ts';
-import { GAP_TOLD_MS } from './oplog-problems.ts';
+import { GAP_REPORTED_MS } from './oplog-problems.ts';
 import { newestFirst } from '../../../../shared/model/backup.ts';
 import type { RedisFork } from '../../../../shared/model/redis-coverage.ts';
 
@@ -32,17 +32,17 @@ export const rpoProblems: ProblemRule = ({ heartbeat, nowMs }) => {
 };
 
 export const rtoProblems: ProblemRule = ({ heartbeat }) => {
-  const told = heartbeat?.on && (heartbeat.sides.mongo?.unreachableRto ?? heartbeat.sides.redis?.unreachableRto);
-  return told
-    ? [finding('attention', 'backup.rto', { values: { ...told, leastMs: roundedEstimate(told.leastMs) } })]
+  const reported = heartbeat?.on && (heartbeat.sides.mongo?.unreachableRto ?? heartbeat.sides.redis?.unreachableRto);
+  return reported
+    ? [finding('attention', 'backup.rto', { values: { ...reported, leastMs: roundedEstimate(reported.leastMs) } })]
     : [];
 };
 
 export const streamGapProblems: ProblemRule = ({ heartbeat, nowMs }) => {
   const { gap, forks = [] } = (heartbeat?.on && heartbeat.sides.redis) || {};
   const isOfFork = forks.some(({ lostMs }) => lostMs === gap?.fromMs);
-  const ofForks = forks.filter(({ atMs }) => nowMs - atMs < GAP_TOLD_MS).map(forkProblem);
-  if (gap === undefined || isOfFork || nowMs - gap.toMs > GAP_TOLD_MS) return ofForks;
+  const ofForks = forks.filter(({ atMs }) => nowMs - atMs < GAP_REPORTED_MS).map(forkProblem);
+  if (gap === undefined || isOfFork || nowMs - gap.toMs > GAP_REPORTED_MS) return ofForks;
   const { fromMs, toMs, reason: cause } = gap;
   return [
     ...ofForks,
@@ -68,7 +68,7 @@ export const replayProblems: ProblemRule = ({ backups, state, nowMs }) => {
       replayed?.[subject] ? [{ ...replayed[subject], set: id }] : [],
     );
     const verdict =
-      verdicts.find(({ outcome, atMs }) => outcome === 'failed' && nowMs - atMs < GAP_TOLD_MS) ?? verdicts[0];
+      verdicts.find(({ outcome, atMs }) => outcome === 'failed' && nowMs - atMs < GAP_REPORTED_MS) ?? verdicts[0];
     if (verdict === undefined || verdict.outcome === 'proven') return [];
     const { outcome, fromMs, toMs, set, runId, reason = '?' } = verdict;
     const values = { database: databaseName(subject), fromMs, toMs };

@@ -55,7 +55,7 @@ function partsOf({ mongo, redis, redisNodes, trouble }: FleetState, all: readonl
 }
 
 function leftOutProblem({ what, sets }: Part, view: ProblemView): Finding[] {
-  const told = (cause: string, values = {}): Finding[] => [
+  const reported = (cause: string, values = {}): Finding[] => [
     finding('attention', 'backup.left-out', {
       subject: what,
       cause,
@@ -63,8 +63,8 @@ function leftOutProblem({ what, sets }: Part, view: ProblemView): Finding[] {
       runbook: { id: TAKE.id, parameters: { what } },
     }),
   ];
-  if (sets.length === 0) return told('never');
-  return ageProblem(sets, view).flatMap(({ cause }) => told('old', cause.values));
+  if (sets.length === 0) return reported('never');
+  return ageProblem(sets, view).flatMap(({ cause }) => reported('old', cause.values));
 }
 
 function storeProblems(stores: readonly BackupStoreState[], isRunning: boolean): Finding[] {

@@ -95,11 +95,11 @@ function refusalEvents(before: Nodes, after: Nodes, atMs: number): FleetEvent[] 
     [];
   return renewed(after, before).flatMap((node) => {
     const [was, is] = [codesOf(before[node.id]), codesOf(node)];
-    const told = (health: Health, kind: 'redis.refuses' | 'redis.accepts') => (code: string) =>
+    const reported = (health: Health, kind: 'redis.refuses' | 'redis.accepts') => (code: string) =>
       event(atMs, health, kind, `${node.id}-${code}`, { server: formatAddress(node), code });
     return [
-      ...is.filter((code) => !was.includes(code)).map(told('critical', 'redis.refuses')),
-      ...was.filter((code) => node.presence === 'live' && !is.includes(code)).map(told('healthy', 'redis.accepts')),
+      ...is.filter((code) => !was.includes(code)).map(reported('critical', 'redis.refuses')),
+      ...was.filter((code) => node.presence === 'live' && !is.includes(code)).map(reported('healthy', 'redis.accepts')),
     ];
   });
 }

@@ -26,7 +26,7 @@ import { field, journalledAct, wordsIn } from '../../parts.ts';
 import {
   copyToName,
   isCopied,
-  tellIndexFaults,
+  reportIndexFaults,
   placeAll,
   placeBack,
   placementsOf,
@@ -286,7 +286,7 @@ const copyBeside = ({ copies = [] }: CutOverData): ActStep =>
       for (const entry of copies) {
         try {
           await throughElections(
-            () => copyToName(context, entry, (faults) => tellIndexFaults(context, entry, faults)),
+            () => copyToName(context, entry, (faults) => reportIndexFaults(context, entry, faults)),
             context.signal,
           );
           collections += 1;

@@ -12,7 +12,7 @@ import type { IndexFaults } from '../../../backup/mongo/restore/build-indexes.ts
 import type { MongoCollectionInSet } from '../../../backup/set/manifest.ts';
 import { fromBase64, toBase64 } from '../../../mongo/values/documents.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
-import { tellIndexFaults } from '../restored.ts';
+import { reportIndexFaults } from '../restored.ts';
 import type { MadeCollection, RestoreData } from './choice.ts';
 
 interface Place {
@@ -38,7 +38,7 @@ export function isLeftOut(context: StepContext, place: Place): boolean {
   return context.recorded(leftOut(namespaceOf(place))) === true;
 }
 
-export async function tellMissing(context: StepContext, place: Place, what: Text): Promise<void> {
+export async function reportMissing(context: StepContext, place: Place, what: Text): Promise<void> {
   await context.missing(namespaceOf(place), what);
   await noteLacking(context, place);
 }
@@ -61,7 +61,7 @@ export function incompleteOf(context: StepContext): readonly string[] {
 
 /** In place: its name is in use, and cannot be taken over. */
 export async function leaveOutTaken(context: StepContext, place: Place, target: Place): Promise<void> {
-  await tellMissing(context, target, text('missing.taken', { where: namespaceOf(target) }));
+  await reportMissing(context, target, text('missing.taken', { where: namespaceOf(target) }));
   await context.record(leftOut(namespaceOf(place)), true);
 }
 
@@ -77,12 +77,12 @@ export async function leaveOut(
   // What is replayed may drop it, or give its name to another one: whether it is missing is known after that.
   if (mongo?.replay && replayedCollections(context) === undefined)
     return context.record(notLoaded(namespaceOf(place)), reason);
-  await tellLeftOut(context, place, reason);
+  await reportLeftOut(context, place, reason);
   await context.record(leftOut(namespaceOf(place)), true);
 }
 
-export function tellLeftOut(context: StepContext, place: Place, reason: string | Wording): Promise<void> {
-  return tellMissing(context, place, text('missing.collection', { where: namespaceOf(place), reason }));
+export function reportLeftOut(context: StepContext, place: Place, reason: string | Wording): Promise<void> {
+  return reportMissing(context, place, text('missing.collection', { where: namespaceOf(place), reason }));
 }
 
 /** Why it could not be loaded before a replay. Undefined if it is there. */
@@ -102,7 +102,7 @@ export async function noteRefused(
   if (refused !== null || refusedOf(context, place) !== null) await context.record(refusedIn(where), refused);
   if (refused === null || mongo?.replay?.isOfDump || place.replay?.isExact === false) return;
   const { documents, reason } = refused;
-  await tellMissing(context, place, text('missing.documents', { where, documents, reason }));
+  await reportMissing(context, place, text('missing.documents', { where, documents, reason }));
 }
 
 export function refusedOf(context: StepContext, place: Place): Refused | null {
@@ -110,7 +110,7 @@ export function refusedOf(context: StepContext, place: Place): Refused | null {
 }
 
 export async function noteIndexes(context: StepContext, place: Place, faults: IndexFaults): Promise<void> {
-  if (await tellIndexFaults(context, place, faults)) await noteLacking(context, place);
+  if (await reportIndexFaults(context, place, faults)) await noteLacking(context, place);
 }
 
 const COLLECTIONS = 'replayed';

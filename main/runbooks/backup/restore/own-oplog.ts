@@ -10,7 +10,7 @@ import type { ActStep, StepContext } from '../../../runbook/runbook.ts';
 import { onPrimary } from '../../mongo/primary.ts';
 import { journalledAct } from '../../parts.ts';
 import type { RestoreData } from './choice.ts';
-import { incompleteOf, isLeftOut, tellMissing, whyNotLoaded } from './journalled.ts';
+import { incompleteOf, isLeftOut, reportMissing, whyNotLoaded } from './journalled.ts';
 import { compareStored, loadStored, restoreWork } from './mongo.ts';
 
 /** The number of the last write that a majority has. Absent or null before the first one is sent. */
@@ -61,7 +61,7 @@ async function applyOwnOplog(context: StepContext, data: RestoreData) {
     async onFault(collection) {
       const where = namespaceOf(collection);
       if (!incompleteOf(context).includes(where))
-        await tellMissing(context, collection, text('missing.writes', { where }));
+        await reportMissing(context, collection, text('missing.writes', { where }));
     },
   });
   return { operations, collections: loaded.length };

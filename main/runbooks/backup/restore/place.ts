@@ -24,7 +24,7 @@ import { MAJORITY, onPrimary } from '../../mongo/primary.ts';
 import { journalledAct } from '../../parts.ts';
 import { copyToName, placeAll, placeBack, placementsOf } from '../restored.ts';
 import { cannotBeRenamed, targetDatabases, type MadeCollection, type RestoreData } from './choice.ts';
-import { isSomethingMissing, leaveOut, noteIndexes, replayedCollections, tellMissing } from './journalled.ts';
+import { isSomethingMissing, leaveOut, noteIndexes, replayedCollections, reportMissing } from './journalled.ts';
 import { restoreWork, type RestoreWork } from './mongo.ts';
 import { appError } from '../../../kit/app-error.ts';
 
@@ -147,7 +147,7 @@ async function makeOne(
   const there = (await readNames(client, to.database, to.name)).get(to.name);
   const isOurs = context.recorded(begun) === true && there?.type === collection.type;
   if (there && !isOurs) {
-    await tellMissing(context, to, text('missing.taken', { where }));
+    await reportMissing(context, to, text('missing.taken', { where }));
     return false;
   }
   await context.record(begun, true);

@@ -149,12 +149,12 @@ async function onReplayer<Result>(
   context: ReplayContext,
   { program: redisProgram, spare }: Replayer,
   use: (redis: RedisAccess) => Promise<Result>,
-  told: Partial<Pick<OpenScratchOptions, 'onWaiting' | 'onFolder'>> = {},
+  reported: Partial<Pick<OpenScratchOptions, 'onWaiting' | 'onFolder'>> = {},
 ): Promise<Result> {
-  if (spare !== undefined) return onSpare(context, spare, redisProgram, use, told.onFolder);
+  if (spare !== undefined) return onSpare(context, spare, redisProgram, use, reported.onFolder);
   const { scratch, signal } = context;
   const kinds = { redis: true, mongo: false, allowsDebug: true };
-  const target = await scratch.open({ ...kinds, redisProgram, signal, onWaiting: () => undefined, ...told });
+  const target = await scratch.open({ ...kinds, redisProgram, signal, onWaiting: () => undefined, ...reported });
   try {
     return await use(target.redis!);
   } finally {

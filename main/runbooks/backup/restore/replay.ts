@@ -33,7 +33,7 @@ import {
   recordReplayed,
   refusedOf,
   replayedCollections,
-  tellLeftOut,
+  reportLeftOut,
   whyNotLoaded,
 } from './journalled.ts';
 import { compareBeside, loadBeside, restoreWork } from './mongo.ts';
@@ -220,7 +220,8 @@ export const replayMongo = (data: RestoreData, replayOf: Replay): ActStep => ({
     });
     if (replayed === null) await forgetPoints(context);
     const { operations, accountChanges, ...all } = replayed ?? (await replayFrom(context, data, replayOf));
-    for (const each of all.collections) if (each.leftOut !== undefined) await tellLeftOut(context, each, each.leftOut);
+    for (const each of all.collections)
+      if (each.leftOut !== undefined) await reportLeftOut(context, each, each.leftOut);
     const collections = all.collections.filter(({ leftOut }) => leftOut === undefined);
     await recordReplayed(context, collections);
     const moment = momentText(replayOf.upTo);

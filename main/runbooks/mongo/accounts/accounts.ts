@@ -59,8 +59,8 @@ export async function findAccount(
   if (found.length === 1) {
     // Of all users at once the server does not tell from where each may sign in.
     const which = { user: found[0]!['user'], db: found[0]!['db'] };
-    const told = await ask(context, 'admin', { usersInfo: which, showAuthenticationRestrictions: true });
-    const { user, db, roles, ...raw } = (told['users'] as readonly Document[])[0] ?? found[0]!;
+    const reported = await ask(context, 'admin', { usersInfo: which, showAuthenticationRestrictions: true });
+    const { user, db, roles, ...raw } = (reported['users'] as readonly Document[])[0] ?? found[0]!;
     return { name: String(user), database: String(db), roles: roles as readonly Role[], raw };
   }
   throw appError('not_found', 'mongo.no-such-user', {
@@ -173,8 +173,8 @@ export async function ownAccount(context: RunbookContext): Promise<string | null
 /** True if nobody could manage users any more without this one. */
 export async function isLastAdministrator(context: RunbookContext, account: Account): Promise<boolean> {
   const managesUsers = async (user: unknown, db: unknown): Promise<boolean> => {
-    const told = await ask(context, 'admin', { usersInfo: { user, db }, showPrivileges: true });
-    const [found] = told['users'] as readonly Document[];
+    const reported = await ask(context, 'admin', { usersInfo: { user, db }, showPrivileges: true });
+    const [found] = reported['users'] as readonly Document[];
     return found !== undefined && isAdministrator(powersOf(found['inheritedPrivileges'] ?? [], found['roles']));
   };
   if (!(await managesUsers(account.name, account.database))) return false;

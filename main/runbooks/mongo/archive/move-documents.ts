@@ -210,13 +210,13 @@ async function write(
     writeErrors = [],
     writeConcernError,
   } = await client.db(database).command({ ...command, ordered: false, writeConcern: { w: 'majority' } });
-  const faultOf = (told: Document) => toMongoError(new MongoServerError(told), `${database}.${collection}`);
+  const faultOf = (reported: Document) => toMongoError(new MongoServerError(reported), `${database}.${collection}`);
   if (writeConcernError) throw faultOf(writeConcernError);
   const refused = new Set<number>();
-  for (const told of writeErrors as readonly Document[]) {
-    const fault = faultOf(told);
-    if (told['code'] !== DUPLICATE_KEY && fault.code !== 'bad_request') throw fault;
-    refused.add(Number(told['index']));
+  for (const reported of writeErrors as readonly Document[]) {
+    const fault = faultOf(reported);
+    if (reported['code'] !== DUPLICATE_KEY && fault.code !== 'bad_request') throw fault;
+    refused.add(Number(reported['index']));
   }
   return { refused, count: Number(n) };
 }

@@ -44,7 +44,7 @@ export async function isOpen(context: RunbookContext, { label }: MemberName): Pr
     await admin.command({ hostInfo: 1 }, { maxTimeMS: 5_000 });
     return true;
   } catch (error) {
-    const told = toMongoError(error, label);
-    return !(told instanceof AppError && told.code === 'denied');
+    const reported = toMongoError(error, label);
+    return !(reported instanceof AppError && reported.code === 'denied');
   }
 }

@@ -35,8 +35,8 @@ export const upgradeCheck = (wanted: string): CheckStep =>
     const { members } = await mongoReading(context);
     const versions = Object.values(members).flatMap(({ version }) => (version === '' ? [] : [version]));
     const asked = { getParameter: 1, featureCompatibilityVersion: 1 };
-    const told = await memberCommand(context, await primaryOf(context), asked, { timeoutMs: 5_000 });
-    const compatible = String(told['featureCompatibilityVersion']?.['version']);
+    const reported = await memberCommand(context, await primaryOf(context), asked, { timeoutMs: 5_000 });
+    const compatible = String(reported['featureCompatibilityVersion']?.['version']);
     return mayUpgrade(wanted, {
       oldest: versions.toSorted((a, b) => majorOf(a) - majorOf(b) || minorOf(a) - minorOf(b))[0]!,
       compatible,

@@ -91,9 +91,9 @@ export const mongoValidate = defineRunbook({
           // Somebody may have made it the primary meanwhile, whose clients would wait.
           if (isSet && (await mongoOf(context).read()).summary.primary === member.key)
             throw appError('blocked', 'mongo.became-primary', { label: member.label });
-          const told = await longCommand(context, member, { validate: collection, full }, database);
-          if (told['valid'] !== true) {
-            const errors = (told['errors'] ?? []) as readonly unknown[];
+          const reported = await longCommand(context, member, { validate: collection, full }, database);
+          if (reported['valid'] !== true) {
+            const errors = (reported['errors'] ?? []) as readonly unknown[];
             await context.missing(
               name,
               text('validate.damaged', { name, errors: errors.slice(0, 3).map(String).join('; ') }),

@@ -142,11 +142,11 @@ async function forgottenPrimaries(
   signal?: AbortSignal,
 ): Promise<readonly RedisNodeView[]> {
   const options = { timeoutMs: VIEW_TIMEOUT_MS, ...(signal && { signal }) };
-  const told = await Promise.all(seeds.map((seed) => redis.viewOf(serverAt(seed), options).catch(() => [])));
+  const reported = await Promise.all(seeds.map((seed) => redis.viewOf(serverAt(seed), options).catch(() => [])));
   signal?.throwIfAborted();
   // A server may have gone to another cluster since. That one knows none of these nodes.
   // One that was taken out long ago may name owners that are gone: it counts only for itself.
-  const own = told
+  const own = reported
     .filter((map) => map.some(({ id }) => maps.has(id)))
     .map((map) => map.filter(({ isMyself }) => isMyself));
   const owners = [...maps.values(), ...own]

@@ -96,12 +96,12 @@ async function haveCaughtUp(context: StepContext, { primary, replicas }: Sentine
     const offset = numberOf(info, 'master_repl_offset') ?? 0;
     const online = attachedReplicas(info).filter(({ state }) => state === 'online');
     const asked = await Promise.all(replicas.map(({ id }) => replicationOf(context, id).catch(() => null)));
-    const told = asked.filter((own) => own !== null);
+    const reported = asked.filter((own) => own !== null);
     // One whose link just broke may be chosen all the same.
-    const haveAll = told.every(
+    const haveAll = reported.every(
       (own) => own.get('master_link_status') === 'up' && (numberOf(own, 'slave_repl_offset') ?? 0) >= offset,
     );
-    const isRestToo = told.length >= online.length || online.every((replica) => replica.offset >= offset);
+    const isRestToo = reported.length >= online.length || online.every((replica) => replica.offset >= offset);
     if (online.length > 0 && haveAll && isRestToo) return;
     if (performance.now() > deadlineMs) throw appError('timeout', 'redis.replicas-do-not-catch-up');
     await context.clock.sleep(POLL_MS, context.signal);

@@ -99,10 +99,10 @@ async function watchArrivals(
   };
   const before = await count();
   let countedMs = clock.now();
-  let told = 0;
+  let reported = 0;
   return {
     get told() {
-      return told;
+      return reported;
     },
     async look() {
       if (before === null || clock.now() - countedMs < COUNT_EVERY_MS) return;
@@ -112,9 +112,9 @@ async function watchArrivals(
       ]);
       countedMs = clock.now();
       const come = [...inSlots.values()].reduce((sum, keys) => sum + keys, 0);
-      const more = Math.min(expected, Math.max(come, (all ?? before) - before)) - told;
+      const more = Math.min(expected, Math.max(come, (all ?? before) - before)) - reported;
       if (more <= 0) return;
-      told += more;
+      reported += more;
       onMoved(more, null);
     },
   };
