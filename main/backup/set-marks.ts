@@ -3,7 +3,7 @@
 
 import type { Inconsistency, Omission, SetSizes } from '../../shared/backups/marks.ts';
 import type { BackupSet } from '../../shared/model/backup.ts';
-import { placeOf } from './mongo/collections/names.ts';
+import { parseNamespace } from './mongo/collections/names.ts';
 import type { Manifest, MongoInSet } from './set/manifest.ts';
 
 export type SetMarks = Pick<BackupSet, 'inconsistent' | 'leftOut' | 'sizes' | 'isAdopted'>;
@@ -69,7 +69,7 @@ export function omissionsOf(manifest: Manifest): readonly Omission[] {
 function sizesOf({ mongo, redis, files }: Manifest): SetSizes {
   const byDatabase = Map.groupBy(mongo?.collections ?? [], ({ database }) => database);
   const partial = new Set(
-    mongo?.missing?.map(({ namespace }) => (namespace.includes('.') ? placeOf(namespace).database : namespace)),
+    mongo?.missing?.map(({ namespace }) => (namespace.includes('.') ? parseNamespace(namespace).database : namespace)),
   );
   const databases = mongo?.databases ?? [];
   const shards = redis?.shards ?? [];

@@ -8,7 +8,7 @@ import type { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import type * as k8s from '@kubernetes/client-node';
 import { AppError } from '../../shared/errors.ts';
-import type { KubernetesPlace, SecretKey } from '../../shared/model/places/kubernetes.ts';
+import type { KubernetesTarget, SecretKey } from '../../shared/model/places/kubernetes.ts';
 import { appError } from '../kit/app-error.ts';
 import { refusalOf, type Right } from './api-errors.ts';
 import { logIn, type Login, type LoginOptions } from './login.ts';
@@ -48,12 +48,12 @@ const PAGE_ITEMS = '500';
 
 /** Nothing is read or run before the first request. Times in answers are strings, although the library's types say Date. */
 export class KubeClient {
-  readonly place: KubernetesPlace;
+  readonly place: KubernetesTarget;
   readonly #options: LoginOptions;
   #login: Login | undefined;
   #signingIn: Promise<Login> | undefined;
 
-  constructor(place: KubernetesPlace, options: LoginOptions = {}) {
+  constructor(place: KubernetesTarget, options: LoginOptions = {}) {
     this.place = place;
     this.#options = options;
   }

@@ -3,7 +3,7 @@
 
 import type { V1Pod, V1Service } from '@kubernetes/client-node';
 import type { FoundServers } from '../../shared/model/places/found-servers.ts';
-import type { KubernetesPlace, SecretKey } from '../../shared/model/places/kubernetes.ts';
+import type { KubernetesTarget, SecretKey } from '../../shared/model/places/kubernetes.ts';
 import { atOnce } from '../kit/at-once.ts';
 import { askServer, type ServerAnswer } from './ask-servers.ts';
 import { KubeClient, PODS, SERVICES } from './client.ts';
@@ -17,7 +17,7 @@ const ASKED_AT_ONCE = 8;
 const REACH_MS = 4000;
 
 export async function findServers(
-  place: KubernetesPlace,
+  place: KubernetesTarget,
   readsSecrets: boolean,
   options: LoginOptions,
 ): Promise<readonly FoundServers[]> {

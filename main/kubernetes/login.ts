@@ -2,7 +2,7 @@
 // takes, and what kubectl refuses as contradictory is refused here. A credential plugin runs only after the user has confirmed its command.
 
 import type { Agent } from 'node:http';
-import type { KubernetesPlace } from '../../shared/model/places/kubernetes.ts';
+import type { KubernetesTarget } from '../../shared/model/places/kubernetes.ts';
 import { trustSystemAuthorities } from '../connect/tls-files.ts';
 import { appError } from '../kit/app-error.ts';
 import { readUserFile, valueOf } from '../kit/files/user-file.ts';
@@ -28,7 +28,7 @@ export interface LoginOptions {
 const REREAD_MS = 60_000;
 const BEFORE_EXPIRY_MS = 10_000;
 
-export async function logIn(place: KubernetesPlace, { dataFolder, signal }: LoginOptions): Promise<Login> {
+export async function logIn(place: KubernetesTarget, { dataFolder, signal }: LoginOptions): Promise<Login> {
   const { context } = place;
   const contexts = await readContexts(place.kubeconfig);
   const { cluster, user, missing } = contexts.find(({ name }) => name === context) ?? {};

@@ -3,7 +3,7 @@
 
 import { mkdir, readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { CredentialPlugin, KubernetesPlace } from '../../shared/model/places/kubernetes.ts';
+import type { CredentialPlugin, KubernetesTarget } from '../../shared/model/places/kubernetes.ts';
 import { appError } from '../kit/app-error.ts';
 import { writeAtomically } from '../kit/platform/files.ts';
 import { shellLine } from '../kit/process/shell-words.ts';
@@ -20,7 +20,7 @@ export async function confirmPlugin(dataFolder: string, plugin: CredentialPlugin
 
 export async function requireConfirmed(
   dataFolder: string | undefined,
-  { kubeconfig, context, namespace }: KubernetesPlace,
+  { kubeconfig, context, namespace }: KubernetesTarget,
   plugin: CredentialPlugin,
 ): Promise<void> {
   const stored = dataFolder && (await readFile(fileOf(dataFolder, plugin), 'utf8').catch(() => null));

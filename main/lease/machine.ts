@@ -5,20 +5,20 @@ import { uptime } from 'node:os';
 import { mayBeAlive, ownIdentity, type ProcessIdentity } from '../kit/process/process-identity.ts';
 import { bootId } from '../kit/platform/process-table.ts';
 
-export interface ProcessPlace {
+export interface ProcessLocation {
   readonly process: ProcessIdentity;
   /** Identifies this boot of the machine and the namespace of its process ids; null if the system does not tell. */
   readonly machine: string | null;
 }
 
-let place: ProcessPlace | undefined;
+let place: ProcessLocation | undefined;
 
-export function ownPlace(): ProcessPlace {
+export function ownProcessLocation(): ProcessLocation {
   return (place ??= { process: ownIdentity(), machine: bootId() });
 }
 
-export function isCertainlyDead({ process, machine }: ProcessPlace): boolean {
-  return machine !== null && machine === ownPlace().machine && process.started !== '' && !mayBeAlive(process);
+export function isCertainlyDead({ process, machine }: ProcessLocation): boolean {
+  return machine !== null && machine === ownProcessLocation().machine && process.started !== '' && !mayBeAlive(process);
 }
 
 export interface Moment {

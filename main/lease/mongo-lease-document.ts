@@ -6,12 +6,12 @@ import { AppError } from '../../shared/errors.ts';
 import { isUnauthorized, toMongoError } from '../mongo/errors.ts';
 import { OWN_DATABASE } from '../mongo/mongo-access.ts';
 import type { LeaseHolder, LeaseView } from './lease.ts';
-import type { ProcessPlace } from './machine.ts';
+import type { ProcessLocation } from './machine.ts';
 import { appError, hintOf } from '../kit/app-error.ts';
 
 export type Scope = LeaseView['scope'];
 
-export interface StoredHolder extends LeaseHolder, ProcessPlace {
+export interface StoredHolder extends LeaseHolder, ProcessLocation {
   /** Unique to this holding: the same run gets another one next time. */
   readonly token: string;
 }

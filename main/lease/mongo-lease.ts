@@ -8,7 +8,7 @@ import type { MongoAccess } from '../mongo/mongo-access.ts';
 import { Heartbeat } from './heartbeat.ts';
 import { heldError } from './lease-errors.ts';
 import { BEAT_EVERY_MS, EXPIRES_AFTER_MS, type LeaseView, type TakeOptions, type TargetLease } from './lease.ts';
-import { elapsedMs, isCertainlyDead, type Moment, ownPlace, thisMoment } from './machine.ts';
+import { elapsedMs, isCertainlyDead, type Moment, ownProcessLocation, thisMoment } from './machine.ts';
 import {
   type KeptBy,
   type LeaseState,
@@ -47,7 +47,7 @@ export async function takeMongoLease(mongo: MongoAccess, options: TakeOptions): 
 
 async function takeAll(mongo: MongoAccess, options: TakeOptions, keptBy: KeptBy): Promise<TargetLease> {
   const leases = new MongoLeases(mongo.leaseClient(), keptBy);
-  const holder: StoredHolder = { ...options.holder, ...ownPlace(), token: options.token };
+  const holder: StoredHolder = { ...options.holder, ...ownProcessLocation(), token: options.token };
   const taken: Taken[] = [];
   const takenAt = thisMoment();
   try {

@@ -2,7 +2,7 @@
 // the container, so a connection cannot make Marsad start a file of its own choice.
 
 import { z } from 'zod';
-import type { ComposePlace } from '../../shared/model/profile.ts';
+import type { ComposeTarget } from '../../shared/model/profile.ts';
 import type { Argv } from '../connect/programs.ts';
 import { appError } from '../kit/app-error.ts';
 import { parseCheckedJson } from '../kit/files/checked-json.ts';
@@ -47,7 +47,7 @@ const Project = z.object({ services: z.record(z.string(), Service) });
 
 const CREDENTIAL = /pass|secret|auth|key$|token/i;
 
-export function compose({ project, sudo, ssh }: ComposePlace, ask: Ask, where: string): ServiceManager {
+export function compose({ project, sudo, ssh }: ComposeTarget, ask: Ask, where: string): ServiceManager {
   const docker = (...args: readonly string[]): Argv => (sudo ? ['sudo', '-n', 'docker', ...args] : ['docker', ...args]);
 
   async function inspect(...names: readonly string[]): Promise<readonly Container[]> {

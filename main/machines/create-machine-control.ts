@@ -3,7 +3,7 @@
 
 import { parseAddress } from '../../shared/address.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
-import type { Profile, RestartPlace, SshHost } from '../../shared/model/profile.ts';
+import type { Profile, RestartTarget, SshHost } from '../../shared/model/profile.ts';
 import { someOf } from '../../shared/text.ts';
 import { isSame } from '../../shared/wire/same.ts';
 import { runProgram, thisMachine, type Argv, type ProgramHost } from '../connect/programs.ts';
@@ -28,33 +28,33 @@ export interface MachineOptions {
 }
 
 interface Found extends Candidate {
-  readonly place: RestartPlace;
+  readonly place: RestartTarget;
 }
 
 export function createMachineControl(options: MachineOptions): MachineControl {
   const { restarts: places = [], kubernetes } = options.profile;
   let client: KubeClient | undefined;
 
-  function whereOf(place: RestartPlace): string {
+  function whereOf(place: RestartTarget): string {
     if (place.manager === 'kubernetes') return `${kubernetes?.context}/${kubernetes?.namespace}`;
     const { ssh } = place;
     return ssh ? `${ssh.username}@${ssh.host}${ssh.port === undefined ? '' : `:${ssh.port}`}` : 'localhost';
   }
 
   /** A run that resumes must not follow a setting that was pointed elsewhere meanwhile. */
-  function placeName(place: RestartPlace): string {
+  function placeName(place: RestartTarget): string {
     const names = place.manager === 'systemd' ? place.units : place.manager === 'compose' ? [place.project] : [];
     return [place.manager, whereOf(place), ...names].join(' ');
   }
 
-  function placeOf({ place, where, name }: Service): RestartPlace {
+  function placeOf({ place, where, name }: Service): RestartTarget {
     const found = places.find((each) => placeName(each) === place);
     if (found === undefined) throw appError('blocked', 'machines.place-gone', { name, where });
     return found;
   }
 
   async function withManager<Result>(
-    place: RestartPlace,
+    place: RestartTarget,
     work: (manager: Required<ServiceManager>) => Promise<Result>,
   ): Promise<Result> {
     if (place.manager === 'kubernetes') {

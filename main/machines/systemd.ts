@@ -1,6 +1,6 @@
 // Servers that are services of systemd. A unit is a server if its main process has the server's pid and the server's age.
 
-import type { SystemdPlace } from '../../shared/model/profile.ts';
+import type { SystemdTarget } from '../../shared/model/profile.ts';
 import type { Argv } from '../connect/programs.ts';
 import { appError } from '../kit/app-error.ts';
 import { checkDataFolder, setAsideCommands } from './data-folder.ts';
@@ -11,7 +11,7 @@ import { requireSudo } from './sudo.ts';
 const DEPENDENTS = ['RequiredBy', 'BoundBy', 'ConsistsOf'];
 const PROPERTIES = ['Id', 'LoadState', 'ActiveState', 'MainPID', 'InvocationID', 'Job', ...DEPENDENTS];
 
-export function systemd({ units, sudo }: SystemdPlace, ask: Ask, where: string): ServiceManager {
+export function systemd({ units, sudo }: SystemdTarget, ask: Ask, where: string): ServiceManager {
   const asRoot = (argv: Argv): Argv => (sudo ? ['sudo', '-n', ...argv] : argv);
 
   async function show(unit: string): Promise<(property: string) => string> {

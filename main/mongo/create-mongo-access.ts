@@ -28,7 +28,7 @@ import { MemberAddresses } from './wire/member-addresses.ts';
 import {
   MONGO_PORT,
   OWN_DATABASE,
-  placeOf,
+  addressOfKey,
   type MongoAccess,
   type MongoLogin,
   type MongoReading,
@@ -168,7 +168,7 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
   }
 
   async function certificate(key: string): Promise<CertificateLife | null> {
-    const host = placeOf(key) ?? required(key, poller.host(key));
+    const host = addressOfKey(key) ?? required(key, poller.host(key));
     const { unsigned } = settings();
     if (unsigned.tls !== true) return null;
     let life: CertificateLife | null = null;
@@ -204,7 +204,7 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
       readRestored,
       client: () => following(poller.seeds, settings().follower),
       member(key) {
-        const place = placeOf(key);
+        const place = addressOfKey(key);
         if (place !== null) return unsigned([place], settings().unsigned);
         return direct([required(key, poller.host(key))], settings().direct);
       },
@@ -223,7 +223,7 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
     readRestored,
     client: follower,
     member(key) {
-      const place = placeOf(key);
+      const place = addressOfKey(key);
       return place === null ? required(key, poller.client(key)) : strangers([place], settings().unsigned);
     },
     signIn,

@@ -61,7 +61,7 @@ export function serverAt(address: string): string {
 }
 
 /** `host:port`; null for the key of a member. */
-export function placeOf(key: string): string | null {
+export function addressOfKey(key: string): string | null {
   return key.startsWith(PLACE) ? key.slice(PLACE.length) : null;
 }
 

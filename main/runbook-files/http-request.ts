@@ -6,7 +6,7 @@ import { reasonOf, sendHttp, type HttpResponse } from '../connect/http.ts';
 import { isLinkLocal, linkLocalError } from '../connect/link-local.ts';
 import type { Reading } from '../runbook/runbook.ts';
 import type { HttpData } from './plan-data.ts';
-import { fill, placesIn, type Values } from './wording.ts';
+import { fill, placeholdersIn, type Values } from './wording.ts';
 import { appError, errorPart } from '../kit/app-error.ts';
 import { joinedWords, type Wording, wordsText } from '../../shared/text.ts';
 
@@ -52,7 +52,7 @@ export function fillUrl(template: string, values: Values): string {
   if (url.username !== '' || url.password !== '') {
     throw appError('bad_request', 'runbook-files.address-holds-user-or-password', { host: url.host });
   }
-  const isWritten = host !== '' && placesIn(host).length === 0;
+  const isWritten = host !== '' && placeholdersIn(host).length === 0;
   if (!isWritten && isLinkLocal(url.hostname)) throw linkLocalError(url.hostname);
   return url.href;
 }

@@ -24,7 +24,7 @@ import type { KnownRunbooks } from './lint/lint-steps.ts';
 import { lintFile } from './lint/lint.ts';
 import type { Path } from './placed-steps.ts';
 import { plainLines } from '../../shared/input/decode-text.ts';
-import { placeAt, type Fault, type Place } from '../../shared/input/fault.ts';
+import { positionAt, type Fault, type TextPosition } from '../../shared/input/fault.ts';
 import { MAX_FILE_BYTES } from '../../shared/input/file-limits.ts';
 import { isDeep, refuseIndentation, refuseYaml } from '../kit/files/yaml-text.ts';
 import { readArabicNumbers } from '../kit/files/arabic-numbers.ts';
@@ -123,12 +123,17 @@ interface ParsedYaml {
   readonly data: unknown;
   readonly problems: readonly FileProblem[];
   /** Where the value at that path stands, or its key; the nearest thing around it where there is no such place. */
-  locate(path: Path, at: 'key' | 'value'): Place;
+  locate(path: Path, at: 'key' | 'value'): TextPosition;
 }
 
-const START: Place = { line: 1, column: 1 };
+const START: TextPosition = { line: 1, column: 1 };
 
-function problemAt(place: Place, message: Wording, hint: Wording | null, where: Wording | string = ''): FileProblem {
+function problemAt(
+  place: TextPosition,
+  message: Wording,
+  hint: Wording | null,
+  where: Wording | string = '',
+): FileProblem {
   const before = typeof where === 'string' ? where : where.en;
   return {
     ...place,
@@ -142,7 +147,7 @@ function problemAt(place: Place, message: Wording, hint: Wording | null, where: 
 type FaultWords = [key: Parameters<typeof finding>[1], values?: Parameters<typeof finding>[2]];
 
 /** A fault that is found before there is anything to point into. */
-export function fault(place: Place, ...why: FaultWords): FileProblem {
+export function fault(place: TextPosition, ...why: FaultWords): FileProblem {
   const { message, hint } = finding([], ...why);
   return problemAt(place, message, hint);
 }
@@ -167,7 +172,7 @@ function parseYaml(written: string): ParsedYaml {
 
 function parseChecked(source: string, lines: LineCounter): ParsedYaml {
   if (isDeep(source)) return failed([tooDeep(START)]);
-  const placeOf = (offset: number): Place => {
+  const placeOf = (offset: number): TextPosition => {
     const { line, col } = lines.linePos(offset);
     return { line: Math.max(1, line), column: Math.max(1, col) };
   };
@@ -196,12 +201,12 @@ function parseChecked(source: string, lines: LineCounter): ParsedYaml {
 }
 
 /** In the order of the text, and not too many. */
-function byPlace<Problem extends Place>(problems: readonly Problem[]): readonly Problem[] {
+function byPlace<Problem extends TextPosition>(problems: readonly Problem[]): readonly Problem[] {
   return problems.toSorted((a, b) => a.line - b.line || a.column - b.column).slice(0, MAX_PROBLEMS);
 }
 
 /** One at each place: what is said after that is mostly confusion about the first. */
-function onePerPlace<Problem extends Place>(problems: readonly Problem[]): readonly Problem[] {
+function onePerPlace<Problem extends TextPosition>(problems: readonly Problem[]): readonly Problem[] {
   const sorted = byPlace(problems);
   return sorted.filter(
     ({ line, column }, index) => sorted[index - 1]?.line !== line || sorted[index - 1]?.column !== column,
@@ -212,7 +217,7 @@ function failed(problems: readonly FileProblem[]): ParsedYaml {
   return { data: undefined, problems, locate: () => START };
 }
 
-function tooDeep(place: Place): FileProblem {
+function tooDeep(place: TextPosition): FileProblem {
   return fault(place, 'too-deep', { most: MAX_DEPTH });
 }
 
@@ -225,10 +230,10 @@ function refuseText(source: string): FileProblem | null {
   const strange = /[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f\u0080-\u009f\ufffe\uffff]/u.exec(source);
   if (strange === null) return null;
   const code = strange[0].codePointAt(0)!.toString(16).padStart(4, '0');
-  return fault(placeAt(source, strange.index), 'control-character', { code: `U+${code.toUpperCase()}` });
+  return fault(positionAt(source, strange.index), 'control-character', { code: `U+${code.toUpperCase()}` });
 }
 
-function refuseNodes(root: Node, placeOf: (offset: number) => Place): readonly FileProblem[] {
+function refuseNodes(root: Node, placeOf: (offset: number) => TextPosition): readonly FileProblem[] {
   const problems: FileProblem[] = [];
   let count = 0;
   const refuse = (node: Node, ...why: FaultWords): void => {

@@ -45,7 +45,7 @@ const PLACE = /\{\{|\}\}|\{([a-z][a-z0-9-]*(?:\.[a-z]+)?)\}/g;
 export type Values = Readonly<Record<string, string>>;
 
 /** Names of all places, in order. */
-export function placesIn(template: string): readonly string[] {
+export function placeholdersIn(template: string): readonly string[] {
   return [...template.matchAll(PLACE)].flatMap(([, name]) => (name === undefined ? [] : [name]));
 }
 

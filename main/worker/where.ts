@@ -1,7 +1,7 @@
 // `--on`: where the engine of a command runs. The default is in the command's own process.
 
 import { Option, type Command } from 'commander';
-import { WORKER_PLACES, type WorkerPlace } from '../../shared/model/places/worker.ts';
+import { WORKER_LOCATIONS, type WorkerLocation } from '../../shared/model/places/worker.ts';
 import type { ExitCode } from '../terminal/exit-codes.ts';
 import { addCommonOptions, runWithApp, type AppSession, type CommonOptions } from '../terminal/session.ts';
 import { terminalWords } from '../terminal/words.ts';
@@ -11,14 +11,14 @@ import en from './en.json' with { type: 'json' };
 const t = terminalWords(en, ar);
 
 export interface WhereOptions extends CommonOptions {
-  readonly on?: WorkerPlace;
+  readonly on?: WorkerLocation;
   readonly workerProgram?: string;
 }
 
 /** The common options, and those of a worker. */
 export function addWhereOptions(command: Command): Command {
   return addCommonOptions(command)
-    .addOption(new Option('--on <place>', t('help.on')).choices(WORKER_PLACES))
+    .addOption(new Option('--on <place>', t('help.on')).choices(WORKER_LOCATIONS))
     .addOption(new Option('--worker-program <path>', t('help.worker-program')).env('MARSAD_WORKER_PROGRAM'));
 }
 

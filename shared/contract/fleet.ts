@@ -3,7 +3,7 @@ import { call, Nothing, OnProfile, stream } from './define.ts';
 import { FLEET_TABLES, HISTORY_TABLES, type FleetState, type HistoryState } from '../model/fleet.ts';
 import { Profile, Secrets, type MongoTarget, type PasswordName, type RedisTarget } from '../model/profile.ts';
 import type { FoundServers, KubernetesContext } from '../model/places/found-servers.ts';
-import { KubernetesPlace, type SignInPrompts } from '../model/places/kubernetes.ts';
+import { KubernetesTarget, type SignInPrompts } from '../model/places/kubernetes.ts';
 import type { ExportedDocument } from '../model/run.ts';
 import type { Text } from '../text.ts';
 import type { ErrorData } from '../errors.ts';
@@ -133,12 +133,12 @@ export const fleetContract = {
   /** Runs no credential plugin, and asks no server. */
   'profiles.kubernetesContexts': call<readonly KubernetesContext[]>()(
     'read',
-    KubernetesPlace.pick({ kubeconfig: true }),
+    KubernetesTarget.pick({ kubeconfig: true }),
   ),
   /** `readsSecrets`: the user allows it, for user names that only a Secret holds. No password is read. */
   'profiles.findInKubernetes': call<readonly FoundServers[]>()(
     'read',
-    z.strictObject({ place: KubernetesPlace, readsSecrets: z.boolean() }),
+    z.strictObject({ place: KubernetesTarget, readsSecrets: z.boolean() }),
   ),
   /** Opens the connections (or joins open ones). Secrets given here live for the session. */
   'profiles.connect': call<null>()('read', z.strictObject({ profileId: z.string(), secrets: Secrets })),

@@ -3,7 +3,7 @@ import { call, Nothing, OnProfile, stream } from './define.ts';
 import type { ErrorData } from '../errors.ts';
 import { BACKUPS_TABLES, type BackupsState } from '../model/backup.ts';
 import { WORKERS_TABLES, type WorkersState } from '../model/places/worker-runs.ts';
-import { WORKER_PLACES } from '../model/places/worker.ts';
+import { WORKER_LOCATIONS } from '../model/places/worker.ts';
 import {
   RUN_TABLES,
   RUNS_TABLES,
@@ -29,7 +29,7 @@ const TakeOver = z
   .nullable()
   .default(null);
 /** Absent: in this console. Later calls about the run find its worker by themselves. */
-export const OnWorker = z.enum(WORKER_PLACES).nullish();
+export const OnWorker = z.enum(WORKER_LOCATIONS).nullish();
 const Parameters = z.record(z.string(), z.string());
 
 export const runsContract = {
@@ -131,7 +131,7 @@ export const workersContract = {
   /** The runs on workers, as last heard of. While it is watched, the workers of runs that were going on are reached. */
   'workers.watch': stream<WorkersState>()(Nothing, WORKERS_TABLES),
   /** Asks a connection's worker for its runs, also for those of other people. Starts the worker where none runs. */
-  'workers.ask': call<null>()('read', OnProfile.extend({ on: z.enum(WORKER_PLACES) })),
+  'workers.ask': call<null>()('read', OnProfile.extend({ on: z.enum(WORKER_LOCATIONS) })),
 };
 
 export const leasesContract = {

@@ -1,7 +1,7 @@
 // Turns the bytes of a file into text: UTF-8 or UTF-16, with or without a byte order mark (BOM). A legacy code page cannot be
 // recognised for certain, so such a file is refused with the likely one rather than read with the wrong letters.
 
-import { placeAt, refuse, type Parsed, type Refused } from './fault.ts';
+import { positionAt, refuse, type Parsed, type Refused } from './fault.ts';
 import type { FileKind } from './file-limits.ts';
 
 /** Node and the page both have it, but the types of this folder know neither. */
@@ -58,7 +58,7 @@ export function encodingOf(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be'
 function refuseBytes(bytes: Uint8Array, encoding: string, text: string): Refused | null {
   const placeOf = (character: string) => {
     const lines = plainLines(text);
-    return placeAt(lines, lines.indexOf(character));
+    return positionAt(lines, lines.indexOf(character));
   };
   if (text.includes('\0')) return refuse('binary', {}, placeOf('\0'));
   if (!text.includes('\ufffd') || isValid(bytes, encoding)) return null;

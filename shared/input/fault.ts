@@ -9,7 +9,7 @@ const words = wordingsOf(en, ar);
 export type FaultKind = KeyOf<typeof en>;
 
 /** Lines and columns count from 1. */
-export interface Place {
+export interface TextPosition {
   readonly line: number;
   readonly column: number;
 }
@@ -18,7 +18,7 @@ export interface Fault {
   readonly kind: FaultKind;
   /** Full sentences. They never quote a value from a file, because files hold passwords. */
   readonly cause: Wording;
-  readonly place?: Place;
+  readonly place?: TextPosition;
 }
 
 export type Parsed<Value> = { readonly value: Value; readonly fault?: undefined } | Refused;
@@ -28,11 +28,11 @@ export interface Refused {
   readonly fault: Fault;
 }
 
-export function refuse(kind: FaultKind, values?: Text['values'], place?: Place): Refused {
+export function refuse(kind: FaultKind, values?: Text['values'], place?: TextPosition): Refused {
   return { fault: { kind, cause: words(kind, values), ...(place && { place }) } };
 }
 
-export function placeAt(text: string, offset: number): Place {
+export function positionAt(text: string, offset: number): TextPosition {
   let line = 1;
   let lineStart = 0;
   for (let end = text.indexOf('\n'); end >= 0 && end < offset; end = text.indexOf('\n', lineStart)) {

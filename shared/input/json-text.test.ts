@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { parseJson, placeInJson } from './json-text.ts';
+import { parseJson, positionInJson } from './json-text.ts';
 
 const json = fc
   .tuple(fc.jsonValue({ maxDepth: 4 }), fc.nat(2))
@@ -48,6 +48,6 @@ test('a fault has its cause and place, and quotes nothing', () => {
 
 test('a field is found by its path, and a missing one by what surrounds it', () => {
   const text = '{"b": 1,\n "a": [{"b": 1},\n  {"c": 1,\n   "b": 2}]}';
-  assert.deepEqual(placeInJson(text, ['a', 1, 'b']), { line: 4, column: 4 });
-  assert.deepEqual(placeInJson(text, ['a', 1, 'missing']), { line: 3, column: 3 });
+  assert.deepEqual(positionInJson(text, ['a', 1, 'b']), { line: 4, column: 4 });
+  assert.deepEqual(positionInJson(text, ['a', 1, 'missing']), { line: 3, column: 3 });
 });

@@ -1,7 +1,7 @@
 // Reads JSON that people may have edited. `JSON.parse` quotes the text around an error, which may be a password, and keeps the last of
 // two equal names in silence. So the text is scanned first, for the place and the cause of its first fault.
 
-import { placeAt, refuse, type FaultKind, type Parsed, type Place } from './fault.ts';
+import { positionAt, refuse, type FaultKind, type Parsed, type TextPosition } from './fault.ts';
 
 const MAX_DEPTH = 100;
 
@@ -24,24 +24,24 @@ type Path = readonly PropertyKey[];
 
 export function parseJson(text: string): Parsed<unknown> {
   if (text.trim() === '') return refuse('empty');
-  if (text.startsWith('```')) return refuse('code-fence', {}, placeAt(text, 0));
+  if (text.startsWith('```')) return refuse('code-fence', {}, positionAt(text, 0));
   try {
     scan(text);
     return { value: JSON.parse(text) as unknown };
   } catch (error) {
     if (!(error instanceof JsonFault)) throw error;
     const code = `U+${(text.codePointAt(error.offset) ?? 0).toString(16).toUpperCase().padStart(4, '0')}`;
-    return refuse(error.kind, { code, maxDepth: MAX_DEPTH }, placeAt(text, error.offset));
+    return refuse(error.kind, { code, maxDepth: MAX_DEPTH }, positionAt(text, error.offset));
   }
 }
 
 /** Where the entry at `wanted` begins in valid JSON, or else the nearest entry around it. */
-export function placeInJson(text: string, wanted: Path): Place {
+export function positionInJson(text: string, wanted: Path): TextPosition {
   let found = 0;
   scan(text, (path, offset) => {
     if (path.every((part, index) => part === wanted[index])) found = offset;
   });
-  return placeAt(text, found);
+  return positionAt(text, found);
 }
 
 class JsonFault extends Error {

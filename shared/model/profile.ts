@@ -3,7 +3,7 @@
 
 import { z } from 'zod';
 import { AppsTarget } from './app-tier.ts';
-import { KubernetesPlace } from './places/kubernetes.ts';
+import { KubernetesTarget } from './places/kubernetes.ts';
 import { SiteTarget } from './ready/site.ts';
 import { MongoSignIn, RedisSignIn } from './access/sign-in.ts';
 
@@ -108,27 +108,27 @@ const Unit = z
     'schema.systemd-unit',
   );
 
-const SystemdPlace = z.strictObject({
+const SystemdTarget = z.strictObject({
   manager: z.literal('systemd'),
   units: z.array(Unit).min(1).max(100),
   ...RestartHost,
 });
-export type SystemdPlace = z.infer<typeof SystemdPlace>;
+export type SystemdTarget = z.infer<typeof SystemdTarget>;
 
-const ComposePlace = z.strictObject({
+const ComposeTarget = z.strictObject({
   manager: z.literal('compose'),
   project: z.string().regex(/^[a-z0-9][a-z0-9_-]{0,199}$/, 'schema.compose-project'),
   ...RestartHost,
 });
-export type ComposePlace = z.infer<typeof ComposePlace>;
+export type ComposeTarget = z.infer<typeof ComposeTarget>;
 
 /** What Marsad may restart: services on one host, or the pods of the connection's namespace. It holds names only: the programs that run are fixed. */
-export const RestartPlace = z.discriminatedUnion('manager', [
-  SystemdPlace,
-  ComposePlace,
+export const RestartTarget = z.discriminatedUnion('manager', [
+  SystemdTarget,
+  ComposeTarget,
   z.strictObject({ manager: z.literal('kubernetes') }),
 ]);
-export type RestartPlace = z.infer<typeof RestartPlace>;
+export type RestartTarget = z.infer<typeof RestartTarget>;
 
 /** What an S3 store's keys are: typed, or kept in the keystore, by the store's id. */
 export const StoreKeys = z.strictObject({
@@ -245,7 +245,7 @@ export const Profile = z.strictObject({
   /** All connections to Redis and MongoDB go through it; their names and addresses are those it knows. Stores are reached from here. */
   ssh: SshHost.optional(),
   /** Redis and MongoDB are pods there, and are reached by port-forwarding, under their names inside the cluster. Not together with `ssh`. */
-  kubernetes: KubernetesPlace.optional(),
+  kubernetes: KubernetesTarget.optional(),
   stores: z.array(StoreTarget),
   /** Absent: sets are not encrypted. */
   backup: BackupSettings.optional(),
@@ -254,7 +254,7 @@ export const Profile = z.strictObject({
   /** Absent or false: steps that run commands on this machine are refused: those of runbook files, and nginx. */
   localCommands: z.boolean().optional(),
   /** Absent: a person restarts the servers. */
-  restarts: z.array(RestartPlace).min(1).max(200).optional(),
+  restarts: z.array(RestartTarget).min(1).max(200).optional(),
 });
 export type Profile = z.infer<typeof Profile>;
 

@@ -1,6 +1,6 @@
 // A plan (what would happen) and a run (what is happening), as data. Texts are keys of the runbook's own catalogue.
 
-import type { WorkerPlace } from './places/worker.ts';
+import type { WorkerLocation } from './places/worker.ts';
 import type { SlotRange } from '../slots.ts';
 import type { ErrorData } from '../errors.ts';
 import type { Catalogue, Language, Text } from '../text.ts';
@@ -212,7 +212,7 @@ export interface RunSummary {
   /** It ran a runbook of the user's, which may have the id of a shipped one. */
   readonly ownRunbook?: true;
   /** Absent: it is in the journals of the engine that tells of it. */
-  readonly on?: WorkerPlace;
+  readonly on?: WorkerLocation;
   readonly profileId: string;
   readonly title: Text;
   readonly status: RunStatus;

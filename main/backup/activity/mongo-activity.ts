@@ -7,7 +7,7 @@ import { idOfSideDatabase, parseWorkingName } from '../../mongo/own-names.ts';
 import { documentOf, documentsOf, fieldsOf, isTrue, stringOf, type RawFields } from '../mongo/bson/bson.ts';
 import { ActivityRecorder } from './recorder.ts';
 import type { Swap } from '../../../shared/model/coverage.ts';
-import { placeOf } from '../mongo/collections/names.ts';
+import { parseNamespace } from '../mongo/collections/names.ts';
 import { hashOfBytes } from './bulk-detector.ts';
 import { mongoShape, updatedPaths } from './write-shapes.ts';
 
@@ -101,7 +101,7 @@ function swappedBy(fields: RawFields): string | null {
   if (stringOf(fields, 'op') !== 'c') return null;
   const command = fieldsOf(documentOf(fields, 'o')!);
   if (!command.has('renameCollection') || !isUsers(stringOf(command, 'to'))) return null;
-  return parseWorkingName(placeOf(stringOf(command, 'renameCollection')).name)?.id ?? null;
+  return parseWorkingName(parseNamespace(stringOf(command, 'renameCollection')).name)?.id ?? null;
 }
 
 /** `prefix`: the database and a dot. */

@@ -41,13 +41,13 @@ const KnownKeys = z.array(
 type KnownKey = z.infer<typeof KnownKeys>[number];
 
 /** The key's name in the keystore. */
-export const keyPlace = (keyId: string): string => `backup-key/${keyId}`;
+export const keystoreEntryOf = (keyId: string): string => `backup-key/${keyId}`;
 
 export function createKeyRing({ settingsFolder, secrets, clock, report }: KeyRingOptions): KeyRing {
   const file = storedFile({ path: join(settingsFolder, 'backup-keys.json'), schema: KnownKeys, initial: [], report });
 
   const find = async (keyId: string): Promise<Buffer | undefined> => {
-    const text = await secrets.get(keyPlace(keyId));
+    const text = await secrets.get(keystoreEntryOf(keyId));
     if (text === undefined) return undefined;
     const key = parseRecoveryText(text);
     if (keyIdOf(key) === keyId) return key;
@@ -56,7 +56,7 @@ export function createKeyRing({ settingsFolder, secrets, clock, report }: KeyRin
 
   const infoOf = async (known: KnownKey): Promise<BackupKeyInfo> => ({
     ...known,
-    isHere: (await secrets.get(keyPlace(known.keyId))) !== undefined,
+    isHere: (await secrets.get(keystoreEntryOf(known.keyId))) !== undefined,
   });
 
   const add = async (key: Buffer, name: string): Promise<BackupKeyInfo> => {
@@ -73,7 +73,7 @@ export function createKeyRing({ settingsFolder, secrets, clock, report }: KeyRin
     }
     const added = { keyId, name, createdMs: known.find((each) => each.keyId === keyId)?.createdMs ?? clock.now() };
     // The key first, then its name: a name without a key would look like a lost key.
-    if (secrets.available) await secrets.set(keyPlace(keyId), recoveryTextOf(key));
+    if (secrets.available) await secrets.set(keystoreEntryOf(keyId), recoveryTextOf(key));
     await file.change((all) => [...all.filter((each) => each.keyId !== keyId), added]);
     return infoOf(added);
   };
@@ -112,7 +112,7 @@ export function createKeyRing({ settingsFolder, secrets, clock, report }: KeyRin
       );
     },
     async remove(keyId) {
-      await secrets.remove(keyPlace(keyId));
+      await secrets.remove(keystoreEntryOf(keyId));
       await file.change((all) => all.filter((each) => each.keyId !== keyId));
     },
   };

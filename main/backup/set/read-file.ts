@@ -9,7 +9,7 @@ import type { Wording } from '../../../shared/text.ts';
 import { damaged, reasonOf } from './errors.ts';
 import type { FileChunks, SetFile } from './manifest.ts';
 import type { OpenSet } from './open-set.ts';
-import { type ChunkPlace, type FileSeal, openChunk, sealOfFile, type SetSeal } from './seal.ts';
+import { type ChunkPosition, type FileSeal, openChunk, sealOfFile, type SetSeal } from './seal.ts';
 import { readStored, type SetFiles } from './set-files.ts';
 
 const UNPACKED_BYTES = 256 * 1024;
@@ -104,7 +104,7 @@ export function readText(set: OpenSet, path: string): Promise<string> {
 export interface StoredChunk {
   readonly stored: Buffer;
   readonly fault?: Wording;
-  readonly place: ChunkPlace;
+  readonly place: ChunkPosition;
   readonly where: Wording;
 }
 

@@ -18,7 +18,7 @@ export interface FileSeal {
 }
 
 /** The last chunk says that it is the last, so a file that was cut off is recognized. */
-export interface ChunkPlace {
+export interface ChunkPosition {
   readonly index: number;
   readonly isLast: boolean;
 }
@@ -38,12 +38,12 @@ export function sealOfFile({ setId, dataKey }: SetSeal, path: string, salt: Uint
 }
 
 /** The encrypted bytes and their tag of 16 bytes. */
-export function sealChunk(plain: Uint8Array, seal: FileSeal, place: ChunkPlace): Buffer {
+export function sealChunk(plain: Uint8Array, seal: FileSeal, place: ChunkPosition): Buffer {
   return encrypt(plain, seal.key, chunkNonce(place), placeOf(seal, place));
 }
 
 /** Throws `damaged` for anything but what was sealed for this place. */
-export function openChunk(stored: Buffer, seal: FileSeal, place: ChunkPlace): Buffer {
+export function openChunk(stored: Buffer, seal: FileSeal, place: ChunkPosition): Buffer {
   return decrypt(stored, seal.key, chunkNonce(place), placeOf(seal, place));
 }
 
@@ -64,13 +64,13 @@ export function deriveKey(key: Uint8Array, salt: Uint8Array, use: string): Buffe
   return Buffer.from(hkdfSync('sha256', key, salt, use, KEY_BYTES));
 }
 
-function chunkNonce({ index }: ChunkPlace): Buffer {
+function chunkNonce({ index }: ChunkPosition): Buffer {
   const nonce = Buffer.alloc(NONCE_BYTES);
   nonce.writeUInt32BE(index, NONCE_BYTES - 4);
   return nonce;
 }
 
-function placeOf({ setId, path }: FileSeal, { index, isLast }: ChunkPlace): Buffer {
+function placeOf({ setId, path }: FileSeal, { index, isLast }: ChunkPosition): Buffer {
   return Buffer.from(JSON.stringify([setId, path, index, isLast]));
 }
 

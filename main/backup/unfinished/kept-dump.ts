@@ -10,7 +10,7 @@ import { namespaceOf } from '../mongo/collections/names.ts';
 import { keyOf } from '../mongo/copy/dump-collection.ts';
 import type { DumpNote, FoundMoment, KeptDump } from '../mongo/copy/dump-mongo.ts';
 import { timeText } from '../mongo/copy/moment.ts';
-import { ALL_IDS, placeToRead, type Segment } from '../mongo/copy/read-segments.ts';
+import { ALL_IDS, namespaceToRead, type Segment } from '../mongo/copy/read-segments.ts';
 import { type DumpSource, isGone, isSnapshotRefused } from '../mongo/copy/snapshots.ts';
 import type { OplogPart } from '../mongo/oplog/save-writes.ts';
 import { repeatWhenBrokenOff } from '../mongo/server-errors.ts';
@@ -115,7 +115,7 @@ async function isStartServed({ found, collections }: KeptDump, source: DumpSourc
   );
   if (next === undefined) return true;
   const reading = { level: 'snapshot', at: found.clusterTime, batchSize: 1, signal } as const;
-  const batches = readRawBatches({ client: source.client(), ...placeToRead(next), ...reading });
+  const batches = readRawBatches({ client: source.client(), ...namespaceToRead(next), ...reading });
   try {
     await batches.next();
     await batches.return(undefined);

@@ -7,7 +7,7 @@ import type { HashKind } from '../mongo/bson/content-hash.ts';
 import type { RdbSummary } from '../redis/rdb/rdb-summary.ts';
 import type { Compression } from '../set/compression.ts';
 import type { SetFile } from '../set/manifest.ts';
-import type { ChunkPlace, FileSeal, SetSeal } from '../set/seal.ts';
+import type { ChunkPosition, FileSeal, SetSeal } from '../set/seal.ts';
 
 export type Task =
   /** Hashes the documents in the first `bytes` of a slab, which lie one after another. */
@@ -28,7 +28,7 @@ export type Task =
       /** Where the whole documents to hash lie, one after another. */
       readonly documents: { readonly from: number; readonly to: number } | null;
       readonly compression: Compression;
-      readonly place: ChunkPlace;
+      readonly place: ChunkPosition;
       /** Null if the set is not encrypted. */
       readonly seal: FileSeal | null;
     }

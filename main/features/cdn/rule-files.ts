@@ -101,7 +101,7 @@ ${PRIVACY_MAPS}
 `;
 
 /** What stands behind `location`. */
-export function placeOf({ path }: CdnRule): string {
+export function nginxLocationOf({ path }: CdnRule): string {
   const [start, end = ''] = path.split('*');
   return end === '' ? `^~ ${start}` : `~ \\${end}$`;
 }
@@ -117,7 +117,7 @@ function location(rule: CdnRule, upstream: string): string {
     ...(name === 'pages' ? ['proxy_cache_bypass $site_own_page'] : []),
   ];
   const lines = [`proxy_pass http://${upstream}`, ...(seconds > 0 ? caching : []), `expires $site_${name}`];
-  return `location ${placeOf(rule)} {\n${lines.map((line) => `    ${line};\n`).join('')}}`;
+  return `location ${nginxLocationOf(rule)} {\n${lines.map((line) => `    ${line};\n`).join('')}}`;
 }
 
 const serverLines = (

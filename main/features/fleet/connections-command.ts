@@ -22,7 +22,12 @@ import { table } from '../../terminal/table.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import { addSignInOptions, confirmSignIns, trust, withSignIns, type SignInOptions } from './sign-in-options.ts';
 import { addRestartsCommand } from './restarts-command.ts';
-import { addKubernetesOptions, registerFind, serversAndPlaceOf, type KubernetesOptions } from './kubernetes-command.ts';
+import {
+  addKubernetesOptions,
+  registerFind,
+  serversAndClusterOf,
+  type KubernetesOptions,
+} from './kubernetes-command.ts';
 import { settleBareLogin } from './bare-login.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -127,7 +132,7 @@ async function add(
   const { app, printer, signal } = session;
   const taken = Object.keys((await stateOf(session, 'profiles.watch', {})).profiles);
   const { freeId } = await import('../../../shared/model/profile.ts');
-  const { servers, passwords, unused, bareLogin } = await serversAndPlaceOf(session, addresses, options);
+  const { servers, passwords, unused, bareLogin } = await serversAndClusterOf(session, addresses, options);
   if (unused.length > 0) printer.note(t('connections.unused', { options: printable(unused.join(', ')) }));
   const named: Profile = {
     id: freeId(name, taken),

@@ -4,7 +4,7 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { secretKeysIn, type FoundServers } from '../../../shared/model/places/found-servers.ts';
-import type { KubernetesPlace } from '../../../shared/model/places/kubernetes.ts';
+import type { KubernetesTarget } from '../../../shared/model/places/kubernetes.ts';
 import type { Profile, Tls } from '../../../shared/model/profile.ts';
 import { appError } from '../../kit/app-error.ts';
 import { printable } from '../../terminal/printable.ts';
@@ -74,7 +74,7 @@ async function find(session: AppSession, options: KubernetesOptions): Promise<vo
 }
 
 /** Each word is an address, or a name that `connections find` lists. Such a name, or any of the options, means Kubernetes. */
-export async function serversAndPlaceOf(
+export async function serversAndClusterOf(
   session: AppSession,
   words: readonly string[],
   options: KubernetesOptions,
@@ -118,7 +118,7 @@ export async function serversAndPlaceOf(
 }
 
 /** The current context and its namespace are defaults now, and are written down for later. */
-async function placeOf({ app, host }: AppSession, options: KubernetesOptions): Promise<KubernetesPlace> {
+async function placeOf({ app, host }: AppSession, options: KubernetesOptions): Promise<KubernetesTarget> {
   const file = options.kubeconfig === undefined ? {} : { kubeconfig: resolve(options.kubeconfig) };
   const contexts = await app.call('profiles.kubernetesContexts', file);
   const chosen = contexts.find(({ name, isCurrent }) =>

@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path';
 import { Option, type Command } from 'commander';
-import type { RestartPlace } from '../../../shared/model/profile.ts';
+import type { RestartTarget } from '../../../shared/model/profile.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { appError } from '../../kit/app-error.ts';
 import { findProfile } from '../../terminal/choose-profile.ts';
@@ -84,15 +84,15 @@ async function restarts(session: AppSession, options: RestartsOptions): Promise<
 }
 
 /** None, or the one that the flags describe. */
-async function placesIn(options: RestartsOptions): Promise<readonly RestartPlace[]> {
+async function placesIn(options: RestartsOptions): Promise<readonly RestartTarget[]> {
   if (options.pods) return [{ manager: 'kubernetes' }];
   const { systemd, compose, ssh, sshKey, hostKey, sudo } = options;
   if ([systemd, compose, ssh, sshKey, hostKey, sudo].every((flag) => flag === undefined)) return [];
   const isHostWhole = ssh === undefined ? (sshKey ?? hostKey) === undefined : hostKey !== undefined;
   if ((systemd ?? compose) === undefined || !isHostWhole) throw appError('bad_request', 'machines.flags-incomplete');
   const [, username, bracketed, plain, port] = /^(.+)@(?:\[([^\]]+)\]|([^:]+))(?::(\d+))?$/.exec(ssh ?? '') ?? [];
-  const { RestartPlace } = await import('../../../shared/model/profile.ts');
-  const { data, error } = RestartPlace.safeParse({
+  const { RestartTarget } = await import('../../../shared/model/profile.ts');
+  const { data, error } = RestartTarget.safeParse({
     ...(systemd === undefined
       ? { manager: 'compose', project: compose }
       : { manager: 'systemd', units: systemd.match(/[^\s,]+/g) }),

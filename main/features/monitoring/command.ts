@@ -43,7 +43,7 @@ export function registerMonitoring(program: Command): void {
         const hasSecret = channels['webhook']?.hasSecret === true;
         const { paths } = await session.app.call('app.info', {});
         const { writeFiles } = await import('./write-files.ts');
-        const { metricsPlace } = await import('./files.ts');
+        const { metricsTarget } = await import('./files.ts');
         const rows = Object.values((await stateOf(session, 'profiles.watch', {})).profiles);
         const profiles = rows.filter(({ fromLab }) => !fromLab).map(({ profile }) => profile);
         const about = { settings, hasSecret, dataFolder: paths.data, profiles };
@@ -64,7 +64,7 @@ export function registerMonitoring(program: Command): void {
             : []),
           ...(settings.email?.username === undefined ? [] : [t('secret.mail')]),
           t('readable', { token: join(paths.data, 'metrics-token') }),
-          t('next', { metrics: metricsPlace(options.metrics).port }),
+          t('next', { metrics: metricsTarget(options.metrics).port }),
         ]);
       }),
     );

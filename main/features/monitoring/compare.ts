@@ -5,7 +5,7 @@ import type { MonitoringCompared } from '../../../shared/contract/recorder.ts';
 import { formatAddress } from '../../../shared/address.ts';
 import { presentIn } from '../../../shared/model/health.ts';
 import type { Session } from '../../fleet/session.ts';
-import { findPlaces } from './figures-there.ts';
+import { findScrapeTargets } from './figures-there.ts';
 import { askPrometheus } from '../../connect/prometheus.ts';
 import { PROMETHEUS_RULES } from './rules.ts';
 
@@ -31,7 +31,7 @@ export async function compareWith(url: string, session: Session): Promise<Monito
       return { alert, state: isSame ? ('same' as const) : ('differs' as const) };
     }),
   );
-  const { redis, mongo } = await findPlaces(url, session);
+  const { redis, mongo } = await findScrapeTargets(url, session);
   const scraped = new Set([...redis.values(), ...mongo.values()]);
   const { redisNodes, mongoMembers } = session.fleet.get().state;
   const servers = [

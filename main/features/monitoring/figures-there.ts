@@ -86,7 +86,7 @@ export function figuresThere(url: string, now: () => number): FiguresThere {
       if (places.isWhole || now() - before.atMs < PARTLY_KNOWN_MS) return places;
       if (known.get(session) !== before) return placesOf(session); // another chart has asked again meanwhile
     }
-    const places = findPlaces(url, session);
+    const places = findScrapeTargets(url, session);
     known.set(session, { atMs: now(), places });
     places.catch(() => known.delete(session));
     return places;
@@ -121,7 +121,7 @@ interface Places {
   readonly isWhole: boolean;
 }
 
-export async function findPlaces(url: string, session: Session): Promise<Places> {
+export async function findScrapeTargets(url: string, session: Session): Promise<Places> {
   const { state } = session.fleet.get();
   const { redisNodes, mongoMembers } = state.clock.tick === 0 ? await session.reading() : state;
   const [redis, mongo, runs] = await Promise.all([

@@ -21,7 +21,7 @@ export interface KitOptions {
 const USUAL_PORT = '9713';
 
 /** `port`: where Marsad itself listens. */
-export function metricsPlace(metrics: string) {
+export function metricsTarget(metrics: string) {
   const isTls = metrics.startsWith('https://');
   const address = metrics.replace(/^https?:\/\//, '').replace(/\/$/, '');
   const port = (!isTls && /:(\d+)$/.exec(address)?.[1]) || USUAL_PORT;
@@ -29,7 +29,7 @@ export function metricsPlace(metrics: string) {
 }
 
 export function prometheusFile({ metrics, tokenFile, alertmanager, everySeconds = 15 }: KitOptions): string {
-  const { scheme, address } = metricsPlace(metrics);
+  const { scheme, address } = metricsTarget(metrics);
   const authorization = { type: 'Bearer', credentials_file: tokenFile }; // some versions forget the type when they ask for the list
   return yamlText({
     global: { scrape_interval: `${everySeconds}s`, evaluation_interval: `${everySeconds}s` },

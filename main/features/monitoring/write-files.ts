@@ -17,7 +17,7 @@ import {
   ruleTestsFile,
   serviceFile,
   type KitOptions,
-  metricsPlace,
+  metricsTarget,
 } from './files.ts';
 
 const run = promisify(execFile);
@@ -50,7 +50,7 @@ export function monitoringFiles({
   ...kit
 }: Omit<Wanted, 'replace'> & { readonly program?: Program }): Readonly<Record<string, string>> {
   const dashboards = DASHBOARDS.map((dashboard) => [`dashboards/${dashboard.name}.json`, dashboardFile(dashboard)]);
-  const { port } = metricsPlace(kit.metrics);
+  const { port } = metricsTarget(kit.metrics);
   return {
     'prometheus.yml': prometheusFile({ ...kit, tokenFile: join(dataFolder, 'metrics-token') }),
     'marsad.rules.yml': rulesFile(),

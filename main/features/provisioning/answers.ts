@@ -17,7 +17,7 @@ import { kitWords } from './words.ts';
 import { parseIn, parseNumber, parseWhole } from '../../../shared/input/numbers.ts';
 import { plainTyped } from '../../../shared/input/typed-text.ts';
 
-export interface Place {
+export interface HostAndPort {
   readonly host: string;
   readonly port: number;
 }
@@ -72,14 +72,14 @@ const cpus = answer((typed) => {
   return count >= 0.1 && count <= 512 && count === Number(count.toFixed(2)) ? count : undefined;
 }, kitWords('problem.cpus'));
 
-function placeIn(word: string): Place | undefined {
+function placeIn(word: string): HostAndPort | undefined {
   const [, inBrackets, plain, digits] = /^(?:\[([0-9a-fA-F:]+)\]|([^:]+)):([1-9]\d{0,4})$/.exec(word) ?? [];
   const isHost = inBrackets === undefined ? HOST.test(plain ?? '') : isIPv6(inBrackets);
   return isHost && Number(digits) <= 65_535 ? { host: parseAddress(word).host, port: Number(digits) } : undefined;
 }
 
 const places = answer(
-  (typed): readonly Place[] | undefined => {
+  (typed): readonly HostAndPort[] | undefined => {
     const words = typed.split(/[\s,]+/).filter((word) => word !== '');
     const found = words.flatMap((word) => placeIn(word) ?? []);
     return found.length === words.length && found.length <= MAX_SERVERS ? found : undefined;
@@ -172,7 +172,7 @@ export function requireAnswers(given: Readonly<Record<string, string>>): Answers
 }
 
 function completed(given: z.output<typeof Typed>): Omit<Answers, 'typed'> {
-  const list = (named: readonly Place[], count: number, host: string, port: number): readonly Place[] =>
+  const list = (named: readonly HostAndPort[], count: number, host: string, port: number): readonly HostAndPort[] =>
     count > 0 && named.length > 0
       ? named
       : Array.from({ length: count }, (_, index) => ({ host: `${host}-${index + 1}`, port }));

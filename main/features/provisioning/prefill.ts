@@ -25,7 +25,7 @@ type Found = Partial<TypedAnswers>;
 export const MEGABYTE = 1024 * 1024;
 
 /** As the other nodes reach it. */
-export const placeOfNode = (node: RedisNode) => ({ host: machineOf(node), port: node.port });
+export const announcedAddressOf = (node: RedisNode) => ({ host: machineOf(node), port: node.port });
 
 export async function answersOf(context: RunbookContext): Promise<KitAnswers> {
   const { profile } = context;
@@ -75,7 +75,7 @@ async function ofRedis(context: RunbookContext): Promise<Found> {
   const { summary, nodes: all, figures } = await redisReading(context);
   const nodes = presentIn(all)
     .filter(({ port }) => port > 0)
-    .map((node) => ({ node, address: formatAddress(placeOfNode(node)) }))
+    .map((node) => ({ node, address: formatAddress(announcedAddressOf(node)) }))
     .toSorted((a, b) => a.address.localeCompare(b.address))
     .map(({ node }) => node);
   const isCluster = summary.mode === 'cluster';
@@ -93,7 +93,7 @@ async function ofRedis(context: RunbookContext): Promise<Found> {
       .then(String, () => ''));
   return {
     redis: isCluster ? 'cluster' : summary.sentinel !== undefined || nodes.length > 1 ? 'sentinel' : 'standalone',
-    redisServers: addressesOf(ordered.map(placeOfNode), ', '),
+    redisServers: addressesOf(ordered.map(announcedAddressOf), ', '),
     ...(summary.sentinel && {
       master: summary.sentinel.master,
       sentinels: addressesOf(membersOf(summary.sentinel), ', '),

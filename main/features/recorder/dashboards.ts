@@ -52,7 +52,7 @@ function openDashboards({ host, lifetime, reportFile }: Engine): Dashboards {
 }
 
 /** `place`: how many charts stand before it. Null: it is taken off. */
-export function placed(figures: Figures, figure: RecordedFigure, place: number | null): Figures {
+export function withChartAt(figures: Figures, figure: RecordedFigure, place: number | null): Figures {
   const others = figures.filter((one) => one !== figure);
   return place === null ? others : others.toSpliced(place, 0, figure);
 }

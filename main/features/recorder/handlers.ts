@@ -6,7 +6,7 @@ import { isAsked } from '../../../shared/readings/recorded-figures.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import type { Engine } from '../feature.ts';
 import { figuresThere, type FiguresThere } from '../monitoring/figures-there.ts';
-import { dashboardsOf, placed } from './dashboards.ts';
+import { dashboardsOf, withChartAt } from './dashboards.ts';
 import { ALL_LINES, fillGaps } from './fill-gaps.ts';
 import { lookBack } from './look-back.ts';
 import { recallFrom } from './recall.ts';
@@ -52,7 +52,7 @@ export function recorderHandlers(engine: Engine): Handlers<typeof recorderContra
       readEvents(recorder.file(), profileId, fromMs, toMs, engine.clock.now(), search),
     'recorder.dashboard': ({ profileId }) => dashboardsOf(engine).of(profileId),
     'recorder.placeChart': async ({ chart: { profileId, figure }, place }) => {
-      await dashboardsOf(engine).change(profileId, (figures) => placed(figures, figure, place));
+      await dashboardsOf(engine).change(profileId, (figures) => withChartAt(figures, figure, place));
       return null;
     },
   };

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import type { Collection, Document, MongoClient } from 'mongodb';
 import type { PreviewRequest } from '../../../shared/contract/timeline.ts';
 import type { Changes, CollectionChanges, PreviewedValue, PreviewResult } from '../../../shared/model/timeline.ts';
-import { namespaceOf, placeOf, type Place } from '../../backup/mongo/collections/names.ts';
+import { namespaceOf, parseNamespace, type Namespace } from '../../backup/mongo/collections/names.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import { decodeDocument, decodeValue, elementsOf } from '../../mongo/values/documents.ts';
 import { parseValue } from '../../mongo/values/parse.ts';
@@ -41,7 +41,10 @@ export async function previewMongo(
         const restored = made.find((each) => namespaceOf(each) === asked.collections);
         const past = restored ? await readDocument(at(client, sideOf(restored)), filter, signal) : null;
         return {
-          value: { past, now: await readDocument(at(mongo.client(), placeOf(asked.collections!)), filter, signal) },
+          value: {
+            past,
+            now: await readDocument(at(mongo.client(), parseNamespace(asked.collections!)), filter, signal),
+          },
         };
       }
       const stored = made.filter(({ type }) => type === 'collection');
@@ -58,7 +61,7 @@ export async function previewMongo(
   });
 }
 
-const at = (client: MongoClient, { database, name }: Place): Collection => client.db(database).collection(name);
+const at = (client: MongoClient, { database, name }: Namespace): Collection => client.db(database).collection(name);
 
 function rawDocuments(collection: Collection, filter: Document, signal: AbortSignal): AsyncIterable<Buffer> {
   return collection.find(filter, { raw: true, signal }) as unknown as AsyncIterable<Buffer>;

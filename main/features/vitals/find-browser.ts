@@ -3,7 +3,7 @@
 import { constants } from 'node:fs';
 import { access } from 'node:fs/promises';
 import { appError } from '../../kit/app-error.ts';
-import { browserPlaces } from '../../kit/platform/browser-places.ts';
+import { browserPaths } from '../../kit/platform/browser-paths.ts';
 import { PLATFORM } from '../../kit/platform/system.ts';
 
 const SETTING = 'MARSAD_CHROMIUM';
@@ -11,7 +11,7 @@ const SETTING = 'MARSAD_CHROMIUM';
 /** Throws `not_found`. */
 export async function findBrowser(platform = PLATFORM, environment = process.env): Promise<string> {
   const named = environment[SETTING];
-  for (const path of named ? [named] : browserPlaces(platform, environment)) {
+  for (const path of named ? [named] : browserPaths(platform, environment)) {
     const runs = await access(path, constants.X_OK).then(
       () => true,
       () => false,

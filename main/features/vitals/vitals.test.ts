@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { spreadOf } from '../../../shared/model/ready/vitals.ts';
 import { adviceOf } from './advice.ts';
 import { findBrowser } from './find-browser.ts';
-import { browserPlaces } from '../../kit/platform/browser-places.ts';
+import { browserPaths } from '../../kit/platform/browser-paths.ts';
 
 test('one slow load moves the spread, and not the median', () => {
   assert.deepEqual(spreadOf('LCP', [9000, 900, 1100, 1000]), {
@@ -35,9 +35,9 @@ test('advice names the longest part of the load in the middle, and says where a 
 });
 
 test('the browser is looked for where each system has it, and its absence is said', async () => {
-  const windows = browserPlaces('win32', { 'PROGRAMFILES(X86)': 'C:\\Programs' });
+  const windows = browserPaths('win32', { 'PROGRAMFILES(X86)': 'C:\\Programs' });
   assert.ok(windows.includes('C:\\Programs\\Microsoft\\Edge\\Application\\msedge.exe'));
-  assert.ok(browserPlaces('darwin', {}).includes('/Applications/Google Chrome.app/Contents/MacOS/Google Chrome'));
+  assert.ok(browserPaths('darwin', {}).includes('/Applications/Google Chrome.app/Contents/MacOS/Google Chrome'));
   assert.equal(await findBrowser('linux', { MARSAD_CHROMIUM: process.execPath }), process.execPath);
   await assert.rejects(findBrowser('linux', { MARSAD_CHROMIUM: '/no/such' }), /MARSAD_CHROMIUM names \/no\/such/);
   await assert.rejects(findBrowser('win32', {}), /no Chrome, Chromium or Edge/);

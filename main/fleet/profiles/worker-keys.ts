@@ -2,7 +2,7 @@
 // cluster for which it was given.
 
 import type { Profile, Secrets } from '../../../shared/model/profile.ts';
-import { keyPlace } from '../../backup/keys/key-ring.ts';
+import { keystoreEntryOf } from '../../backup/keys/key-ring.ts';
 import { parseRecoveryText } from '../../backup/keys/recovery-text.ts';
 import { createSecretScopes, type Keystore } from '../../settings/secret-scopes.ts';
 import { tunnelScopeOf } from './profile-scopes.ts';
@@ -25,7 +25,7 @@ export function createWorkerKeys(keystore: Keystore): WorkerKeys {
   const scopes = createSecretScopes(keystore);
   const entryOf = (profileId: string, name: keyof BackupSecrets): string => `${profileId}/${name}/worker`;
   const namedKeyOf = async ({ backup }: Profile): Promise<string | undefined> =>
-    backup?.keyId === undefined ? undefined : keystore.get(keyPlace(backup.keyId));
+    backup?.keyId === undefined ? undefined : keystore.get(keystoreEntryOf(backup.keyId));
 
   async function withheld(profile: Profile): Promise<BackupSecrets> {
     const secrets: BackupSecrets = {};

@@ -2,7 +2,7 @@
 
 import type { z } from 'zod';
 import { refuse, type Parsed } from '../../../shared/input/fault.ts';
-import { parseJson, placeInJson } from '../../../shared/input/json-text.ts';
+import { parseJson, positionInJson } from '../../../shared/input/json-text.ts';
 import { errorPart } from '../app-error.ts';
 import { issueLine } from '../issue-wording.ts';
 
@@ -17,5 +17,5 @@ export function parseCheckedJson<Value>(text: string, schema: z.ZodType<Value>):
   const path = issue.code === 'unrecognized_keys' ? [...issue.path, issue.keys[0]!] : issue.path;
   const [first, others] = [issueLine(issue), issues.length - 1];
   const problem = others === 0 ? first : errorPart('settings.and-more', { fault: first, others });
-  return refuse('wrong-field', { problem }, placeInJson(text, path));
+  return refuse('wrong-field', { problem }, positionInJson(text, path));
 }

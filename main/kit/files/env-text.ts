@@ -2,7 +2,7 @@
 // show as a failed login, so each line is checked too.
 
 import { parseEnv } from 'node:util';
-import { placeAt, refuse, type Fault, type FaultKind } from '../../../shared/input/fault.ts';
+import { positionAt, refuse, type Fault, type FaultKind } from '../../../shared/input/fault.ts';
 
 export interface EnvFile {
   readonly variables: Readonly<Record<string, string | undefined>>;
@@ -20,7 +20,7 @@ export function parseEnvFile(text: string): EnvFile {
   for (const { 1: assignment = '', 2: quoted = '', 3: rest = '', index } of text.matchAll(ENTRY)) {
     const [kind, offset] = faultIn(assignment, quoted, rest) ?? [];
     if (kind === undefined) continue;
-    faults.push(refuse(kind, {}, placeAt(text, index + assignment.length + quoted.length + offset!)).fault);
+    faults.push(refuse(kind, {}, positionAt(text, index + assignment.length + quoted.length + offset!)).fault);
     if (faults.length === MAX_FAULTS) break;
   }
   return { variables: parseEnv(text), faults };

@@ -2,7 +2,7 @@
 
 import { isNode, parseDocument, type Document, type ErrorCode, type SchemaOptions, type YAMLError } from 'yaml';
 import { plainLines } from '../../../shared/input/decode-text.ts';
-import { placeAt, refuse, type FaultKind, type Parsed, type Refused } from '../../../shared/input/fault.ts';
+import { positionAt, refuse, type FaultKind, type Parsed, type Refused } from '../../../shared/input/fault.ts';
 import type { Wording } from '../../../shared/text.ts';
 
 const CAUSES: Partial<Record<ErrorCode, FaultKind>> = {
@@ -35,7 +35,7 @@ export function parseYamlText(
   const refuseAt: YamlText['refuseAt'] = (path, problem) => {
     const node = document.getIn(path, true);
     if (!isNode(node) && path.length > 0) return refuseAt(path.slice(0, -1), problem);
-    return refuse('wrong-field', { problem }, placeAt(text, (isNode(node) && node.range?.[0]) || 0));
+    return refuse('wrong-field', { problem }, positionAt(text, (isNode(node) && node.range?.[0]) || 0));
   };
   try {
     return { value: { document, data: document.toJS(), refuseAt } };
@@ -46,18 +46,18 @@ export function parseYamlText(
 
 /** The first of the parser's errors. Signs of pasting and tabs go first, because they make other lines look wrong too. */
 export function refuseYaml(text: string, errors: readonly YAMLError[]): Refused {
-  if (text.startsWith('```')) return refuse('code-fence', {}, placeAt(text, 0));
+  if (text.startsWith('```')) return refuse('code-fence', {}, positionAt(text, 0));
   const afterName = /(?<=\w:)\u00a0/.exec(text);
-  if (afterName) return refuse('yaml.no-break-space', {}, placeAt(text, afterName.index));
+  if (afterName) return refuse('yaml.no-break-space', {}, positionAt(text, afterName.index));
   const { code, message, pos } = errors.find((error) => error.code === 'TAB_AS_INDENT') ?? errors[0]!;
   const sentence = message.split('\n')[0]!.slice(0, 200).replace(/\.?$/, '.');
-  return refuse(CAUSES[code] ?? 'yaml.other', { sentence, maxDepth: MAX_DEPTH }, placeAt(text, pos[0]));
+  return refuse(CAUSES[code] ?? 'yaml.other', { sentence, maxDepth: MAX_DEPTH }, positionAt(text, pos[0]));
 }
 
 /** Web pages and word processors indent with no-break spaces, which YAML takes for a part of the name. */
 export function refuseIndentation(text: string): Refused | null {
   const found = /^[\u00a0\u2000-\u200a\u202f\u3000]/m.exec(text);
-  return found && refuse('yaml.no-break-space', {}, placeAt(text, found.index));
+  return found && refuse('yaml.no-break-space', {}, positionAt(text, found.index));
 }
 
 /** Upper bounds of nesting, cheap and before the parser recurses. Brackets in texts count as well; nobody opens so many. */

@@ -5,7 +5,7 @@ import { isSocketPath } from '../../../shared/address.ts';
 import type { MongoTarget } from '../../../shared/model/profile.ts';
 import type { AwsKeys } from '../../connect/sign-in/aws.ts';
 import type { Credentials } from '../../connect/sign-in/credentials.ts';
-import type { ProxyPlace } from './local-proxy.ts';
+import type { ProxyAddress } from './local-proxy.ts';
 import { lifeOf, loadTlsOptions, type CertificateLife, type ReadFile } from '../../connect/tls-files.ts';
 import { checkServerIdentity as checkName } from 'node:tls';
 
@@ -89,7 +89,7 @@ function loginOptions(target: MongoTarget, { password = '', credentials, awsKeys
 }
 
 /** The same by way of a proxy, which knows where each name leads. */
-export function throughProxy({ follower, direct, unsigned }: ClientSettings, place: ProxyPlace): ClientSettings {
+export function throughProxy({ follower, direct, unsigned }: ClientSettings, place: ProxyAddress): ClientSettings {
   const way: MongoClientOptions = {
     proxyHost: place.host,
     proxyPort: place.port,

@@ -12,7 +12,7 @@ import { appError } from '../../kit/app-error.ts';
 /** Opens a connection to what is called so; rejects with why there is none. */
 export type Reach = (host: string, port: number) => Promise<Duplex>;
 
-export interface ProxyPlace {
+export interface ProxyAddress {
   readonly host: string;
   readonly port: number;
   readonly username: string;
@@ -29,8 +29,8 @@ export class LocalProxy {
   readonly #reach: Reach;
   readonly #lifetime: Lifetime;
   readonly #password = randomBytes(32).toString('hex');
-  #listening: Promise<ProxyPlace> | undefined;
-  #place: ProxyPlace | undefined;
+  #listening: Promise<ProxyAddress> | undefined;
+  #place: ProxyAddress | undefined;
 
   constructor(reach: Reach, lifetime: Lifetime) {
     this.#reach = reach;
@@ -38,17 +38,17 @@ export class LocalProxy {
   }
 
   /** Opens its port, once. */
-  listen(): Promise<ProxyPlace> {
+  listen(): Promise<ProxyAddress> {
     return (this.#listening ??= this.#open());
   }
 
   /** Throws until it listens. */
-  get place(): ProxyPlace {
+  get place(): ProxyAddress {
     if (this.#place !== undefined) return this.#place;
     throw appError('unreachable', 'mongo.way-servers-still-being-opened');
   }
 
-  async #open(): Promise<ProxyPlace> {
+  async #open(): Promise<ProxyAddress> {
     const server = createServer((socket) => void this.#serve(socket));
     const sockets = new Set<Socket>();
     server.on('connection', (socket) => {

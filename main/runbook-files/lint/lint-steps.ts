@@ -21,7 +21,7 @@ import {
   type Value,
 } from '../format.ts';
 import type { Path } from '../placed-steps.ts';
-import { placesIn } from '../wording.ts';
+import { placeholdersIn } from '../wording.ts';
 
 /** What a call or an offer can name. Null: not known here (a file checked by itself). */
 export type KnownRunbooks = ReadonlyMap<string, Pick<RunbookInfo, 'fields'>> | null;
@@ -103,7 +103,7 @@ function lintHttp(http: Http, path: Path): readonly Finding[] {
   const isPost = method === 'POST';
   const isChange = changes === true;
   const at = (name: string): Path => [...path, name];
-  const noAddress = placesIn(url).length === 0 && !/^https?:\/\/[^\s@]+$/.test(url);
+  const noAddress = placeholdersIn(url).length === 0 && !/^https?:\/\/[^\s@]+$/.test(url);
   return [
     ...faultIf(isPost && !isChange, at('method'), 'post-changes'),
     ...faultIf(isChange && !isPost, at('changes'), 'only-post-changes', {}, { at: 'key' }),
@@ -129,7 +129,7 @@ function lintCommand(command: Command, path: Path): readonly Finding[] {
   const { argv, changes, cwd, 'done-when': doneWhen } = command;
   const program = argv[0]!;
   const at = [...path, 'argv', 0];
-  const isFixed = placesIn(program).length === 0;
+  const isFixed = placeholdersIn(program).length === 0;
   return [
     ...faultIf(!isFixed, at, 'fixed-program'),
     ...faultIf(hasArguments(program), at, 'arguments-apart'),
@@ -247,7 +247,8 @@ export function lintReading(
   const isNoWord = definition.as === 'text' && !comparesWords(operator);
   // Places are filled in when it is planned.
   const strangers = ((Array.isArray(value) ? value : [value]) as readonly Value[]).filter(
-    (one) => !(typeof one === 'string' && placesIn(one).length > 0) && convertValue(one, definition.as) === undefined,
+    (one) =>
+      !(typeof one === 'string' && placeholdersIn(one).length > 0) && convertValue(one, definition.as) === undefined,
   );
   const hint = inWords('write', { what: exampleOf(definition.as) });
   return [

@@ -4,7 +4,7 @@ import { didYouMean, faultIf, finding, inWords, type Finding } from './findings.
 import type { FileParameter, RunbookFile } from '../format.ts';
 import { lintConditions, lintStep, type KnownRunbooks } from './lint-steps.ts';
 import { blocksOf, placedSteps, type Path, type PlacedLoop, type PlacedStep } from '../placed-steps.ts';
-import { placesIn } from '../wording.ts';
+import { placeholdersIn } from '../wording.ts';
 import { parseNumber } from '../../../shared/input/numbers.ts';
 
 /** Their values are parted by commas. */
@@ -127,7 +127,7 @@ function placesAt(value: unknown, path: Path, known: readonly string[]): readonl
   if (typeof value === 'string') {
     const stranger = WITHOUT_PLACES.has(String(path.at(-1)))
       ? undefined
-      : placesIn(value).find((name) => !known.includes(name));
+      : placeholdersIn(value).find((name) => !known.includes(name));
     if (stranger === undefined) return [];
     const hint = known.length === 0 ? inWords('nothing-there') : didYouMean(stranger, known);
     const doubled = inWords('doubled', { advice: hint, example: `{{${stranger}}}` });

@@ -4,7 +4,7 @@
 import type { PlannedCommand } from '../../../shared/model/run.ts';
 import { text } from '../../../shared/text.ts';
 import type { Expiry } from '../../backup/mongo/collections/expiry.ts';
-import { namespaceOf, type Place } from '../../backup/mongo/collections/names.ts';
+import { namespaceOf, type Namespace } from '../../backup/mongo/collections/names.ts';
 import { copyCollection } from '../../backup/mongo/in-place/copy-collection.ts';
 import { findRestored, type FoundRestore } from '../../backup/mongo/in-place/find-restored.ts';
 import {
@@ -34,7 +34,7 @@ import { withMongoErrors } from '../mongo/primary.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 
 /** As an operator would type it. */
-export function renameCommand(from: Place, to: Place): PlannedCommand {
+export function renameCommand(from: Namespace, to: Namespace): PlannedCommand {
   const [old, name] = [from, to].map((place) => JSON.stringify(namespaceOf(place)));
   return { where: to.database, command: `db.adminCommand({renameCollection: ${old}, to: ${name}})` };
 }
@@ -77,7 +77,7 @@ interface Placed extends Exchanged {
 }
 
 /** `isChosen`: those that are put in place; the others stay beside. */
-export async function placeAll(
+export async function cutOverAll(
   context: StepContext,
   isChosen: (collection: RestoredCollection) => boolean = () => true,
 ): Promise<Placed> {
@@ -91,7 +91,7 @@ export async function placeAll(
 }
 
 /** Nothing to do before the first rename, and after the last one, which is wanted. */
-export async function placeBack(context: StepContext): Promise<void> {
+export async function rollBackCutOver(context: StepContext): Promise<void> {
   const placements = placementsOf(context);
   if (placements === undefined || context.recorded('mongo-placed') === true) return;
   const client = context.mongo!.client();
@@ -141,7 +141,7 @@ function identityOf(restored: Bearer, waiting: Entry | undefined): Bearer {
 }
 
 /** Returns whether there were any. The run then ends incomplete. */
-export async function reportIndexFaults(context: StepContext, place: Place, faults: IndexFaults): Promise<boolean> {
+export async function reportIndexFaults(context: StepContext, place: Namespace, faults: IndexFaults): Promise<boolean> {
   const where = namespaceOf(place);
   const { refused, different } = faults;
   if (refused.length > 0)
@@ -155,15 +155,15 @@ export async function reportIndexFaults(context: StepContext, place: Place, faul
 }
 
 /** What MongoDB cannot rename: it is copied to its own name, which is free. */
-export interface CopiedEntry extends Place {
-  readonly at: Place;
+export interface CopiedEntry extends Namespace {
+  readonly at: Namespace;
   readonly expiry?: Expiry;
 }
 
-const copied = (at: Place): string => `copied ${namespaceOf(at)}`;
+const copied = (at: Namespace): string => `copied ${namespaceOf(at)}`;
 
 /** Both were found equal. */
-export function isCopied(context: StepContext, at: Place): boolean {
+export function isCopied(context: StepContext, at: Namespace): boolean {
   return context.recorded(copied(at)) === true;
 }
 

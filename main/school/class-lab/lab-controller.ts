@@ -101,7 +101,7 @@ export class LabController {
       const started = (await this.#fromPristine(shape, programs)) ?? (await this.#fromNothing(shape, programs));
       await started.fillRedis().catch(async (error: unknown) => {
         // A stranger's client may have written into the untouched copy. Kept, it would fail every build for a week.
-        await rm(store.pristinePlace(this.#options.folder, shape.name), { recursive: true, force: true });
+        await rm(store.pristineSnapshotFolder(this.#options.folder, shape.name), { recursive: true, force: true });
         throw error;
       });
       return started.platform;
@@ -121,7 +121,7 @@ export class LabController {
 
   save(name: string, replace: boolean): Promise<Snapshot> {
     return this.#inTurn(async () => {
-      const place = store.namedPlace(this.#options.folder, name);
+      const place = store.namedSnapshotFolder(this.#options.folder, name);
       const { platform, parts, pool } = this.#ready();
       if (!replace && (await store.readSnapshot(place)))
         throw appError('conflict', 'class-lab.snapshot-exists', { name }, { retryable: false });
@@ -200,7 +200,7 @@ export class LabController {
 
   /** Undefined where there is none that fits and starts. */
   async #fromPristine(shape: Shape, programs: PlatformStart['programs']): Promise<StartedPlatform | undefined> {
-    const saved = await store.readSnapshot(store.pristinePlace(this.#options.folder, shape.name));
+    const saved = await store.readSnapshot(store.pristineSnapshotFolder(this.#options.folder, shape.name));
     if (saved?.madeWith !== this.#madeWith || Date.now() - saved.takenMs > PRISTINE_FOR_MS) return undefined;
     try {
       const started = await this.#raise(shape, programs, saved);
@@ -219,7 +219,7 @@ export class LabController {
     this.#tell(classWords('doing.saving'));
     const about = { name: shape.name, ports: this.#deployment!.pool!.ports, madeWith: this.#madeWith };
     // Without it the next build is only slower.
-    await takeSnapshot(started.platform, store.pristinePlace(folder, shape.name), about).catch(report);
+    await takeSnapshot(started.platform, store.pristineSnapshotFolder(folder, shape.name), about).catch(report);
     return started;
   }
 

@@ -11,7 +11,7 @@ import type { Network } from './network/impairment.ts';
 import type { Shape } from './shapes.ts';
 
 /** Where a server lives. All ports are on 127.0.0.1. */
-export interface Place {
+export interface ServerLocation {
   readonly name: string;
   readonly kind: ClassServerKind;
   /** `127.0.0.1:port`: the relay before it. Everybody is told this one, and faults of the network hit it. */
@@ -23,7 +23,7 @@ export interface Place {
 }
 
 /** Its fields are always those of this moment. */
-export interface LabServer extends Place, ClassServer {
+export interface LabServer extends ServerLocation, ClassServer {
   /** Resolves when the process is gone. Default SIGKILL: a crash. */
   kill(signal?: 'SIGKILL' | 'SIGTERM'): Promise<void>;
   pause(): void;
@@ -58,7 +58,7 @@ export interface Platform {
   /** Throws `not_found`. */
   server(name: string): LabServer;
   /** Also of `app-1` or `nginx` before they are launched. Throws `not_found`. */
-  place(name: string): Place;
+  place(name: string): ServerLocation;
   /** Starts `app-N` or `nginx` in its place; one that runs there is killed first. Resolves when it answers. */
   launch(name: string, launch: Launch): Promise<LabServer>;
   /** Direct and signed in, to a Redis or a Sentinel. It does not retry, and a command ends after 10 s. The caller disconnects it. */

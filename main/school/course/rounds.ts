@@ -2,7 +2,7 @@
 // earlier ones, and what was missed comes back on a later day. Pure: the same record gives the same questions.
 
 import { z } from 'zod';
-import { Place } from '../../../shared/contract/school/course.ts';
+import { CoursePositionInput } from '../../../shared/contract/school/course.ts';
 import {
   ROUNDS,
   type AskedQuestion,
@@ -28,8 +28,8 @@ type Asked = z.infer<typeof Asked>;
 /** What is kept of a trainee. */
 export const CourseRecord = z.object({
   version: z.literal(1),
-  place: Place.nullable(),
-  finished: z.array(Place.pick({ session: true, stage: true })),
+  place: CoursePositionInput.nullable(),
+  finished: z.array(CoursePositionInput.pick({ session: true, stage: true })),
   asked: z.array(Asked),
 });
 export type CourseRecord = z.infer<typeof CourseRecord>;

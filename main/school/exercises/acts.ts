@@ -15,7 +15,7 @@ import type { Action } from './format.ts';
 import type { Grounds } from './grounds.ts';
 import { lookAt, type Look } from './lab-readings.ts';
 import { labParameters } from './lab-runbooks.ts';
-import { pickServer, placesOf } from './places.ts';
+import { pickServer, placeholdersOf } from './placeholders.ts';
 
 interface Act {
   readonly takes: z.ZodType;
@@ -120,12 +120,12 @@ export async function perform(actions: readonly Action[], stage: Stage): Promise
       places = { ...places, [action.now]: dateTimeText(grounds.clock.now()) };
     } else if ('pick' in action) {
       for (const [name, what] of Object.entries(action.pick))
-        places = { ...places, ...placesOf(name, await pickServer(what, look, places, seed)) };
+        places = { ...places, ...placeholdersOf(name, await pickServer(what, look, places, seed)) };
     } else if ('fault' in action) {
       const { fault, on, as, hidden } = action;
       const { server } = await grounds.lab.inject({ fault, on: on && fill(on, places), seed, hidden });
       const hit = look.lab.servers.find(({ name }) => name === server);
-      if (as !== undefined && hit !== undefined) places = { ...places, ...placesOf(as, hit) };
+      if (as !== undefined && hit !== undefined) places = { ...places, ...placeholdersOf(as, hit) };
     } else if ('runbook' in action) {
       const given = Object.entries(action.with ?? {}).map(([name, value]) => [name, String(filled(value))]);
       await grounds.run(action.runbook, labParameters(action.runbook, Object.fromEntries(given), look.lab.servers));

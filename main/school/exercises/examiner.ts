@@ -7,7 +7,7 @@ import type { ExerciseStep } from './format.ts';
 import type { Grounds } from './grounds.ts';
 import { judge, mistakeSeen, type Verdict } from './judge.ts';
 import { lookAt, type Look } from './lab-readings.ts';
-import { isLabOf, said } from './places.ts';
+import { isLabOf, said } from './placeholders.ts';
 import { ended, stepOf, type Current } from './record.ts';
 import type { Seen } from './view.ts';
 import { words } from './words.ts';

@@ -7,7 +7,7 @@ import { exerciseJsonSchemaText } from './format.ts';
 import type { Grounds } from './grounds.ts';
 import { labParameters } from './lab-runbooks.ts';
 import { readExercise, shippedExercises } from './library.ts';
-import { BUILT } from './places.ts';
+import { BUILT } from './placeholders.ts';
 import { tidy } from './prepare.ts';
 import type { Current } from './record.ts';
 

@@ -9,7 +9,7 @@ import { fault, problemOf, readChecked, type FileProblem } from '../../runbook-f
 import { wordingOf } from '../../runbook-files/wording.ts';
 import { ExerciseFile } from './format.ts';
 import { lintExercise } from './lint.ts';
-import { said } from './places.ts';
+import { said } from './placeholders.ts';
 
 export interface ReadExercise {
   readonly fileName: string;

@@ -12,13 +12,13 @@ import {
 } from '../../runbook-files/lint/findings.ts';
 import { lintReading } from '../../runbook-files/lint/lint-steps.ts';
 import type { Path } from '../../runbook-files/placed-steps.ts';
-import { placesIn } from '../../runbook-files/wording.ts';
+import { placeholdersIn } from '../../runbook-files/wording.ts';
 import { casesOf } from '../coding/run-code.ts';
 import { ACTS, Switches } from './acts.ts';
 import { STEP_KINDS, type Action, type ExerciseFile, type ExerciseStep, type Solution } from './format.ts';
 import { EXERCISE_READINGS } from './lab-readings.ts';
 import { LAB_RUNBOOKS } from './lab-runbooks.ts';
-import { REPLICA_OF, SERVER_NAME } from './places.ts';
+import { REPLICA_OF, SERVER_NAME } from './placeholders.ts';
 
 type Findings = readonly Finding[];
 
@@ -158,7 +158,9 @@ function lintActions(
     if ('pick' in action)
       return Object.entries(action.pick).flatMap(([name, what]) => lintServer(what, [...at, 'pick', name]));
     if ('fault' in action)
-      return action.on === undefined || placesIn(action.on).length > 0 ? [] : lintServer(action.on, [...at, 'on']);
+      return action.on === undefined || placeholdersIn(action.on).length > 0
+        ? []
+        : lintServer(action.on, [...at, 'on']);
     if ('runbook' in action) {
       const takes = LAB_RUNBOOKS.get(action.runbook);
       if (takes === undefined) return oneOf(action.runbook, LAB_RUNBOOKS.keys(), [...at, 'runbook']);
@@ -179,7 +181,7 @@ function lintServer(what: string, path: Path): Findings {
 function lintPlaces(value: unknown, path: Path, made: readonly string[]): Findings {
   if (typeof value === 'string') {
     const isKnown = (name: string): boolean => made.includes(name) || SERVER_NAME.test(name);
-    const strangers = placesIn(value).filter((place) => !isKnown(place.replace(/\.address$/, '')));
+    const strangers = placeholdersIn(value).filter((place) => !isKnown(place.replace(/\.address$/, '')));
     return strangers.map((place) => finding(path, 'unknown-place', { place: `{${place}}` }));
   }
   if (typeof value !== 'object' || value === null || 'answer' in value) return [];

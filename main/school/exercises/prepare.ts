@@ -4,7 +4,7 @@ import { FIRST_SHOP_SETTINGS } from '../../../shared/model/school/shop.ts';
 import type { Values } from '../../runbook-files/wording.ts';
 import { perform, Switches } from './acts.ts';
 import type { Grounds } from './grounds.ts';
-import { BUILT, isLabOf, placesOf } from './places.ts';
+import { BUILT, isLabOf, placeholdersOf } from './placeholders.ts';
 import { variantOf, type Current } from './record.ts';
 
 /** Resolves with the places. The clients run before anything breaks, as they do in life. */
@@ -21,7 +21,7 @@ export async function prepare(current: Current, grounds: Grounds): Promise<Value
   const { servers, builtMs } = await grounds.lab.state();
   const places: Values = Object.assign(
     { [BUILT]: String(builtMs) },
-    ...servers.map((server) => placesOf(server.name, server)),
+    ...servers.map((server) => placeholdersOf(server.name, server)),
   );
   const actions = [...(file.faults ?? []), ...(variantOf(current)?.faults ?? []), ...(file.steps[0]?.first ?? [])];
   return perform(actions, { grounds, seed, sinceMs, places });

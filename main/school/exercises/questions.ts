@@ -14,7 +14,7 @@ import { appError } from '../../kit/app-error.ts';
 import type { Words } from '../../runbook-files/format.ts';
 import { runCode, starterOf } from '../coding/run-code.ts';
 import type { ExerciseStep } from './format.ts';
-import { said, shuffled } from './places.ts';
+import { said, shuffled } from './placeholders.ts';
 import { variantOf, type Current } from './record.ts';
 import { words } from './words.ts';
 

@@ -5,7 +5,7 @@ import type { Wording } from '../../../shared/text.ts';
 import { fill, wordingOf, type Values } from '../../runbook-files/wording.ts';
 import type { ExerciseStep } from './format.ts';
 import type { Verdict } from './judge.ts';
-import { said } from './places.ts';
+import { said } from './placeholders.ts';
 import { questionOf } from './questions.ts';
 import { allowedMs, attemptOf, nextHintCosts, type Current } from './record.ts';
 

@@ -5,10 +5,10 @@ import { oncePer } from '../../../shared/once-per.ts';
 import { createClassStore } from '../classroom/class-store.ts';
 import type { Work } from '../exam/candidate.ts';
 import type { SchoolEngine } from './school-engine.ts';
-import { placesOf } from './places.ts';
+import { schoolFoldersOf } from './folders.ts';
 
 export const classStoreOf = oncePer((engine: SchoolEngine) =>
-  createClassStore(placesOf(engine).classes, engine.reportFile),
+  createClassStore(schoolFoldersOf(engine).classes, engine.reportFile),
 );
 
 export async function traineesOf(engine: SchoolEngine): Promise<readonly Work[]> {

@@ -1,7 +1,7 @@
 // Passes a call of a screen on to a worker, after this console has authorised it. The worker authorises it again by its own rules.
 
 import type { CallName } from '../../../shared/contract/index.ts';
-import type { WorkerPlace } from '../../../shared/model/places/worker.ts';
+import type { WorkerLocation } from '../../../shared/model/places/worker.ts';
 import type { Secrets } from '../../../shared/model/profile.ts';
 import { RUN_TABLES, type RunState } from '../../../shared/model/run.ts';
 import type { RpcClient } from '../../../shared/wire/rpc-client.ts';
@@ -26,12 +26,12 @@ export interface Forwarder {
 
 export interface Destination {
   readonly profileId: string;
-  readonly on: WorkerPlace;
+  readonly on: WorkerLocation;
 }
 
 /** The fields of inputs that matter here. */
 export interface Forwarded {
-  readonly on?: WorkerPlace | null;
+  readonly on?: WorkerLocation | null;
   readonly profileId?: string;
   readonly runId?: string;
   readonly runbookId?: string;

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { WorkerRun } from '../../../shared/model/places/worker-runs.ts';
-import { WORKER_PLACES } from '../../../shared/model/places/worker.ts';
+import { WORKER_LOCATIONS } from '../../../shared/model/places/worker.ts';
 import { storedFile } from '../../settings/stored-file.ts';
 
 export type Runs = Readonly<Record<string, WorkerRun>>;
@@ -19,7 +19,7 @@ const Summary = z.looseObject({
   id: z.string(),
   profileId: z.string(),
   runbookId: z.string(),
-  on: z.enum(WORKER_PLACES),
+  on: z.enum(WORKER_LOCATIONS),
   title: z.looseObject({ key: z.string() }),
   status: z.string(),
   startedMs: z.number(),

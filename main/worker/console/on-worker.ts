@@ -1,7 +1,7 @@
 // Gives a command the engine of a worker in place of its own. The command plans, confirms and follows as always.
 
 import { Lifetime } from '../../../shared/lifetime.ts';
-import type { WorkerPlace } from '../../../shared/model/places/worker.ts';
+import type { WorkerLocation } from '../../../shared/model/places/worker.ts';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
 import { plainId } from '../../../shared/runbook-id.ts';
 import type { RpcClient } from '../../../shared/wire/rpc-client.ts';
@@ -13,7 +13,7 @@ import type { OpenWorker } from './open-worker.ts';
 
 export async function onWorker<Result>(
   session: AppSession,
-  { on, program }: { readonly on: WorkerPlace; readonly program: string | undefined },
+  { on, program }: { readonly on: WorkerLocation; readonly program: string | undefined },
   command: (session: AppSession) => Promise<Result>,
 ): Promise<Result> {
   const { options, signal } = session;

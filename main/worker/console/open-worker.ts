@@ -3,7 +3,7 @@
 
 import { z } from 'zod';
 import type { Lifetime } from '../../../shared/lifetime.ts';
-import { runsOnWorker, workerPlaceOf, type WorkerPlace } from '../../../shared/model/places/worker.ts';
+import { runsOnWorker, workerLocationOf, type WorkerLocation } from '../../../shared/model/places/worker.ts';
 import { Secrets, type Profile } from '../../../shared/model/profile.ts';
 import type { RpcClient } from '../../../shared/wire/rpc-client.ts';
 import type { AuditLog } from '../../audit/audit-log.ts';
@@ -24,7 +24,7 @@ export interface ConsoleParts {
 
 export interface WorkerRequest extends SshOptions {
   readonly profileId: string;
-  readonly on: WorkerPlace;
+  readonly on: WorkerLocation;
   /** Its end closes the wire, and leaves the worker's runs alone. */
   readonly lifetime: Lifetime;
   readonly signal: AbortSignal;
@@ -48,7 +48,7 @@ const Request = z.looseObject({
 export async function openWorker(parts: ConsoleParts, request: WorkerRequest): Promise<OpenWorker> {
   const { on, lifetime, signal } = request;
   const profile = parts.fleet.profile(request.profileId);
-  if (workerPlaceOf(profile) !== on) throw appError('bad_request', `worker.needs-${on}`, { name: profile.name });
+  if (workerLocationOf(profile) !== on) throw appError('bad_request', `worker.needs-${on}`, { name: profile.name });
   const setup = await describeSetup(parts.host, [profile, ...neighboursOf(profile, parts.fleet)]);
   const started = profile.kubernetes
     ? await (

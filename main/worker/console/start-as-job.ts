@@ -7,7 +7,7 @@ import type { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { V1CronJob, V1Job, V1Pod } from '@kubernetes/client-node';
 import { AppError } from '../../../shared/errors.ts';
-import type { KubernetesPlace } from '../../../shared/model/places/kubernetes.ts';
+import type { KubernetesTarget } from '../../../shared/model/places/kubernetes.ts';
 import { appError } from '../../kit/app-error.ts';
 import { JOBS, KubeClient, PODS, type Resource } from '../../kubernetes/client.ts';
 import type { LoginOptions } from '../../kubernetes/login.ts';
@@ -27,7 +27,7 @@ const HELLO_MS = 15_000;
 const HOPELESS = /^(?:ImagePullBackOff|InvalidImageName|ErrImageNeverPull|CreateContainer(?:Config)?Error)$/;
 
 export async function startAsJob(
-  place: KubernetesPlace,
+  place: KubernetesTarget,
   id: string,
   login: LoginOptions & { readonly signal: AbortSignal },
 ): Promise<StartedWorker> {
@@ -69,7 +69,7 @@ export async function startAsJob(
 }
 
 async function findTemplate(
-  place: KubernetesPlace,
+  place: KubernetesTarget,
   id: string,
   login: LoginOptions,
 ): Promise<{ readonly client: KubeClient; readonly template: V1CronJob }> {

@@ -9,7 +9,7 @@ import {
   type WorkerRun,
   type WorkersState,
 } from '../../../shared/model/places/worker-runs.ts';
-import { workerPlaceOf, type WorkerPlace } from '../../../shared/model/places/worker.ts';
+import { workerLocationOf, type WorkerLocation } from '../../../shared/model/places/worker.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import { isGoingOn, isOver, type RunsState } from '../../../shared/model/run.ts';
 import { isSame } from '../../../shared/wire/same.ts';
@@ -35,7 +35,7 @@ export interface Workers {
   /** A link of the caller's own. The runs that are seen on it are remembered. */
   open(request: WorkerRequest): Promise<OpenWorker>;
   /** The shared link, until `signal` aborts. */
-  borrow(profileId: string, on: WorkerPlace, signal: AbortSignal): Promise<OpenWorker>;
+  borrow(profileId: string, on: WorkerLocation, signal: AbortSignal): Promise<OpenWorker>;
   /** Reads what other consoles have remembered, and reaches the workers on which a run was going on. */
   catchUp(): Promise<void>;
 }
@@ -101,7 +101,7 @@ export async function createWorkers(options: WorkersOptions): Promise<Workers> {
     }));
   }
 
-  function openLink(profileId: string, on: WorkerPlace): Link {
+  function openLink(profileId: string, on: WorkerLocation): Link {
     const profile = fleet.profile(profileId);
     const own = lifetime.child(profileId);
     const ending = new AbortController();
@@ -140,10 +140,10 @@ export async function createWorkers(options: WorkersOptions): Promise<Workers> {
     return link;
   }
 
-  async function borrow(profileId: string, on: WorkerPlace, signal: AbortSignal): Promise<OpenWorker> {
+  async function borrow(profileId: string, on: WorkerLocation, signal: AbortSignal): Promise<OpenWorker> {
     signal.throwIfAborted();
     const profile = fleet.profile(profileId);
-    if (workerPlaceOf(profile) !== on) throw appError('bad_request', `worker.needs-${on}`, { name: profile.name });
+    if (workerLocationOf(profile) !== on) throw appError('bad_request', `worker.needs-${on}`, { name: profile.name });
     const old = links.get(profileId);
     const link = old && isSame(old.profile, profile) ? old : openLink(profileId, on);
     if (old !== link) old?.lifetime.dispose().catch(report);
@@ -164,7 +164,7 @@ export async function createWorkers(options: WorkersOptions): Promise<Workers> {
       await readKnown();
       // Only connections that are open: the passwords of the others may not be known.
       for (const { profileId, on, status } of runs()) {
-        const isReachable = fleet.sessionOf(profileId) && workerPlaceOf(fleet.profile(profileId)) === on;
+        const isReachable = fleet.sessionOf(profileId) && workerLocationOf(fleet.profile(profileId)) === on;
         if (isGoingOn(status) && isReachable && !links.has(profileId) && !lifetime.ended) openLink(profileId, on);
       }
     },

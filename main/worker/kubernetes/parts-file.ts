@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { z } from 'zod';
-import { KubernetesPlace } from '../../../shared/model/places/kubernetes.ts';
+import { KubernetesTarget } from '../../../shared/model/places/kubernetes.ts';
 import type { PartRunner } from '../../backup/parts/exchange.ts';
 import { parseCheckedJson } from '../../kit/files/checked-json.ts';
 import { valueOf } from '../../kit/files/user-file.ts';
@@ -10,7 +10,7 @@ import { textIfThere } from '../setup.ts';
 
 const PartsFile = z.strictObject({
   count: z.int().min(1).max(256),
-  place: KubernetesPlace,
+  place: KubernetesTarget,
   namePrefix: z.string().regex(/^[a-z0-9][a-z0-9-]{0,45}$/),
   /** The `spec` of the Job. Its one container runs `marsad worker part`, and is given the ticket as a further argument. */
   job: z.looseObject({

@@ -5,7 +5,7 @@ import { useState } from 'react';
 import { Send } from 'lucide-react';
 import type { ApprovalVerdict } from '../../../shared/contract/approvals.ts';
 import type { AppError } from '../../../shared/errors.ts';
-import type { WorkerPlace } from '../../../shared/model/places/worker.ts';
+import type { WorkerLocation } from '../../../shared/model/places/worker.ts';
 import type { Plan } from '../../../shared/model/run.ts';
 import { Button } from '../../components/Button.tsx';
 import { ErrorNote } from '../../components/States.tsx';
@@ -20,7 +20,7 @@ import en from './en.json';
 export interface ApprovalPanelProps {
   readonly plan: Plan;
   /** The worker that made the plan. */
-  readonly on?: WorkerPlace | null;
+  readonly on?: WorkerLocation | null;
   /** Stands in the request. */
   readonly reason?: string;
   /** The approval's text when it is good for this plan; null when there is none any more. */

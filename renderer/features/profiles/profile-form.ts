@@ -14,7 +14,7 @@ import { type SignInDraft, signInDraft, signInOf } from './sign-in/sign-in-form.
 import { placeDraft, restartsOf, type PlaceDraft, type PlaceProblems } from './restarts/restarts-form.ts';
 import { optional, type TlsDraft, tlsDraft, tlsOf } from './sign-in/tls-form.ts';
 import { type SiteDraft, siteDraft, siteOf, type SiteProblems } from './site-form.ts';
-import { KubernetesPlace } from '../../../shared/model/places/kubernetes.ts';
+import { KubernetesTarget } from '../../../shared/model/places/kubernetes.ts';
 import { type SshDraft, type SshProblems, sshDraft, sshOf } from './ssh-form.ts';
 import {
   HostPort,
@@ -63,7 +63,7 @@ export interface ProfileDraft extends SentinelDraft, RedisLoginDraft {
   readonly mongoIndexes: string;
   readonly ssh: SshDraft;
   /** As typed so far. */
-  readonly kubernetes: KubernetesPlace | undefined;
+  readonly kubernetes: KubernetesTarget | undefined;
   /** Id of the store in that folder. */
   readonly folderId: string;
   readonly folder: string;
@@ -241,7 +241,7 @@ export function profileOf(
     ...(s3.some((each) => 'problems' in each)
       ? { s3: s3.map((each) => ('problems' in each ? each.problems : {})) }
       : {}),
-    ...(KubernetesPlace.optional().safeParse(draft.kubernetes).success ? {} : { kubernetes: 'kubernetes' as const }),
+    ...(KubernetesTarget.optional().safeParse(draft.kubernetes).success ? {} : { kubernetes: 'kubernetes' as const }),
     ...('problems' in ssh ? ssh.problems : {}),
     ...('problems' in apps ? { apps: apps.problems } : {}),
     ...('problems' in site ? { site: site.problems } : {}),

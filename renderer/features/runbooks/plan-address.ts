@@ -3,7 +3,7 @@
 
 import { href } from '../../route.ts';
 import type { Parameters } from './form/form.ts';
-import { WORKER_PLACES, type WorkerPlace } from '../../../shared/model/places/worker.ts';
+import { WORKER_LOCATIONS, type WorkerLocation } from '../../../shared/model/places/worker.ts';
 import type { RunState } from '../../../shared/model/run.ts';
 import { ownId } from '../../../shared/runbook-id.ts';
 
@@ -15,7 +15,7 @@ export interface PlanAddress {
   readonly parentRunId: string | null;
   readonly incidentId: string | null;
   /** Absent: in this console. */
-  readonly on?: WorkerPlace | null;
+  readonly on?: WorkerLocation | null;
 }
 
 const RESERVED = { from: 'run.from', parentRunId: 'run.parent', incidentId: 'run.incident', on: 'run.on' } as const;
@@ -31,7 +31,7 @@ export function planHref(runbookId: string, address: Partial<PlanAddress> = {}):
 
 export function parsePlanAddress(query: Readonly<Record<string, string>>): PlanAddress {
   const names: readonly string[] = Object.values(RESERVED);
-  const on = WORKER_PLACES.find((place) => place === query[RESERVED.on]);
+  const on = WORKER_LOCATIONS.find((place) => place === query[RESERVED.on]);
   return {
     parameters: Object.fromEntries(Object.entries(query).filter(([name]) => !names.includes(name))),
     from: query[RESERVED.from] ?? null,

@@ -11,7 +11,7 @@ import {
   type RunSummary,
 } from '../../../shared/model/run.ts';
 import type { AppError } from '../../../shared/errors.ts';
-import { runsOnWorker, workerPlaceOf, type WorkerPlace } from '../../../shared/model/places/worker.ts';
+import { runsOnWorker, workerLocationOf, type WorkerLocation } from '../../../shared/model/places/worker.ts';
 import { findRunbook, runbookIdOfRun } from '../../../shared/runbook-id.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { goTo } from '../../route.ts';
@@ -29,9 +29,9 @@ export interface PlanDesk {
   readonly values: Parameters;
   readonly change: (name: string, value: string) => void;
   /** Where else this runbook can run on this connection, and where it will; null: in this console. */
-  readonly place: WorkerPlace | null;
-  readonly on: WorkerPlace | null;
-  readonly setOn: (on: WorkerPlace | null) => void;
+  readonly place: WorkerLocation | null;
+  readonly on: WorkerLocation | null;
+  readonly setOn: (on: WorkerLocation | null) => void;
   readonly missing: readonly ParameterField[];
   readonly live: LivePlan;
   /** The plan on screen; null while there is none for a whole form. */
@@ -54,7 +54,7 @@ export interface PlanDesk {
 export function usePlanDesk(runbook: RunbookInfo, profile: ProfileRow, asked: PlanAddress): PlanDesk {
   const { fields } = runbook;
   const profileId = profile.profile.id;
-  const place = runbook.origin !== 'own' && runsOnWorker(runbook.id) ? workerPlaceOf(profile.profile) : null;
+  const place = runbook.origin !== 'own' && runsOnWorker(runbook.id) ? workerLocationOf(profile.profile) : null;
   const [wanted, setOn] = useState(asked.on ?? null);
   const on = wanted === place ? place : null;
   const allOffers = useOffers(profileId);

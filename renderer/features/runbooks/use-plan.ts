@@ -3,7 +3,7 @@
 
 import { useCallback, useEffect, useRef, useState } from 'react';
 import { isCancelled } from '../../../shared/errors.ts';
-import type { WorkerPlace } from '../../../shared/model/places/worker.ts';
+import type { WorkerLocation } from '../../../shared/model/places/worker.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import type { Parameters } from './form/form.ts';
 import { newerTaken, NO_PLAN, planAsked, planFailed, planReceived, type PlanView } from './plan-view.ts';
@@ -24,7 +24,7 @@ export function usePlan(
   runbookId: string,
   parameters: Parameters | null,
   from: string | null,
-  on: WorkerPlace | null,
+  on: WorkerLocation | null,
 ): LivePlan {
   const [view, setView] = useState<PlanView>(NO_PLAN);
   const [asked, setAsked] = useState(0);

@@ -17,7 +17,11 @@ const session = z.int().min(1).max(SESSION_COUNT);
 const language = z.enum(['en', 'ar']);
 const OnRound = z.strictObject({ session, round: z.enum(ROUNDS) });
 
-export const Place = z.strictObject({ session, stage: z.enum(STAGES), section: z.int().min(1).max(20).default(1) });
+export const CoursePositionInput = z.strictObject({
+  session,
+  stage: z.enum(STAGES),
+  section: z.int().min(1).max(20).default(1),
+});
 
 export const courseContract = {
   'course.sessions': call<readonly CourseSession[]>()('read', Nothing),
@@ -25,7 +29,7 @@ export const courseContract = {
   'course.run': call<ExampleRun>()('write', z.strictObject({ session, example: z.string().min(1).max(60) })),
   'course.progress': call<CourseProgress>()('read', Nothing),
   /** Remembers where the trainee is. */
-  'course.visit': call<CourseProgress>()('read', Place),
+  'course.visit': call<CourseProgress>()('read', CoursePositionInput),
   'course.finish': call<CourseProgress>()('read', z.strictObject({ session, stage: z.enum(STAGES) })),
   /** Three at most. They stay the same once one of them is answered. */
   'course.questions': call<readonly AskedQuestion[]>()('read', OnRound),

@@ -12,7 +12,7 @@ export const POD_PASSWORDS = ['redisPassword', 'sentinelPassword', 'mongoPasswor
 export type PodPassword = (typeof POD_PASSWORDS)[number];
 export type PasswordKeys = Partial<Record<PodPassword, SecretKey>>;
 
-export const KubernetesPlace = z.strictObject({
+export const KubernetesTarget = z.strictObject({
   /** A file on this machine. Absent: the files of `KUBECONFIG`, or `~/.kube/config`. */
   kubeconfig: z.string().min(1).max(4096).optional(),
   /** Always named: `kubectl config use-context` must not move a connection to another cluster. */
@@ -21,7 +21,7 @@ export const KubernetesPlace = z.strictObject({
   /** Passwords that the user allowed to be read from Secrets, whenever the connection opens. */
   passwords: z.partialRecord(z.enum(POD_PASSWORDS), SecretKey).optional(),
 });
-export type KubernetesPlace = z.infer<typeof KubernetesPlace>;
+export type KubernetesTarget = z.infer<typeof KubernetesTarget>;
 
 /** The program that a context runs to sign in. */
 export interface CredentialPlugin {

@@ -2,11 +2,11 @@
 
 import type { ErrorData } from '../../errors.ts';
 import type { RunSummary } from '../run.ts';
-import type { WorkerPlace } from './worker.ts';
+import type { WorkerLocation } from './worker.ts';
 
 /** A run as its worker last told it. */
 export interface WorkerRun extends RunSummary {
-  readonly on: WorkerPlace;
+  readonly on: WorkerLocation;
 }
 
 export type WorkerContact =

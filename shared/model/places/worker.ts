@@ -2,11 +2,11 @@
 
 import type { Profile } from '../profile.ts';
 
-export const WORKER_PLACES = ['jump-host', 'kubernetes'] as const;
-export type WorkerPlace = (typeof WORKER_PLACES)[number];
+export const WORKER_LOCATIONS = ['jump-host', 'kubernetes'] as const;
+export type WorkerLocation = (typeof WORKER_LOCATIONS)[number];
 
 /** A connection has at most one. */
-export function workerPlaceOf({ ssh, kubernetes }: Pick<Profile, 'ssh' | 'kubernetes'>): WorkerPlace | null {
+export function workerLocationOf({ ssh, kubernetes }: Pick<Profile, 'ssh' | 'kubernetes'>): WorkerLocation | null {
   return kubernetes ? 'kubernetes' : ssh ? 'jump-host' : null;
 }
 

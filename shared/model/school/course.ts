@@ -102,7 +102,7 @@ export type Stage = (typeof STAGES)[number];
 export const ROUNDS = ['recall', 'review'] as const satisfies readonly Stage[];
 export type Round = (typeof ROUNDS)[number];
 
-export interface CoursePlace {
+export interface CoursePosition {
   readonly session: number;
   readonly stage: Stage;
   /** Of the text, from 1. */
@@ -111,9 +111,9 @@ export interface CoursePlace {
 
 export interface CourseProgress {
   /** Where the trainee was last; null before the first session. */
-  readonly place: CoursePlace | null;
+  readonly place: CoursePosition | null;
   /** What the trainee has gone through. Whether exercises are done, only their attempts say. */
-  readonly finished: readonly Pick<CoursePlace, 'session' | 'stage'>[];
+  readonly finished: readonly Pick<CoursePosition, 'session' | 'stage'>[];
   /** Questions whose last answer was wrong. */
   readonly missed: number;
 }

@@ -7,7 +7,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createProfileSecrets } from '../../../main/fleet/profiles/profile-secrets.ts';
-import { createKeyRing, keyPlace } from '../../../main/backup/keys/key-ring.ts';
+import { createKeyRing, keystoreEntryOf } from '../../../main/backup/keys/key-ring.ts';
 import { keyIdOf, recoveryTextOf } from '../../../main/backup/keys/recovery-text.ts';
 import type { SecretStore } from '../../../main/kit/host.ts';
 import { createNodeHost } from '../../../main/kit/node-host.ts';
@@ -86,7 +86,10 @@ test('secrets under the public key are encrypted again once a keyring answers, a
 
 test('without a keyring they can still be used, exported and removed', async () => {
   const key = Buffer.alloc(32, 7);
-  const folder = await exposedFolder({ 'shop/redisPassword': 'hush', [keyPlace(keyIdOf(key))]: recoveryTextOf(key) });
+  const folder = await exposedFolder({
+    'shop/redisPassword': 'hush',
+    [keystoreEntryOf(keyIdOf(key))]: recoveryTextOf(key),
+  });
   const keystore = await open(folder, { keyring: null });
   assert.deepEqual([keystore.available, keystore.publicKey], [false, { repaired: 0, left: 2 }]);
   const secrets: SecretStore = { ...keystore, get: async (name) => (await keystore.get(name)) ?? undefined };

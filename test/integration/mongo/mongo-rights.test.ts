@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { listCollections } from '../../../main/backup/mongo/collections/list-collections.ts';
 import { readRawBatches } from '../../../main/backup/mongo/bson/raw-batches.ts';
-import { placeToRead } from '../../../main/backup/mongo/copy/read-segments.ts';
+import { namespaceToRead } from '../../../main/backup/mongo/copy/read-segments.ts';
 import { majorityTime } from '../../../main/backup/mongo/copy/moment.ts';
 import { say } from '../../../shared/text.ts';
 import { testKeyFile } from '../../fixtures/faults.ts';
@@ -96,7 +96,7 @@ test('read by name, a collection that was dropped and made anew is not taken for
   const at = await majorityTime({ client, signal });
   const read = async (): Promise<number> => {
     let bytes = 0;
-    const options = { client, ...placeToRead(found!), level: 'snapshot', at, batchSize: 10, signal } as const;
+    const options = { client, ...namespaceToRead(found!), level: 'snapshot', at, batchSize: 10, signal } as const;
     for await (const { array } of readRawBatches(options)) bytes += array.length;
     return bytes;
   };

@@ -10,7 +10,7 @@ import { runProgram } from '../../../main/connect/programs.ts';
 import { SshTunnel } from '../../../main/connect/ssh-tunnel.ts';
 import { createMachineControl } from '../../../main/machines/create-machine-control.ts';
 import { mongoFacts } from '../../../main/runbooks/restarts/server-facts.ts';
-import { RestartPlace } from '../../../shared/model/profile.ts';
+import { RestartTarget } from '../../../shared/model/profile.ts';
 import { sshHostWithShell } from '../../fixtures/network/ssh-host.ts';
 import { PROJECT, serviceOf, standInsFor } from '../../fixtures/processes/service-managers.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -25,14 +25,14 @@ const ssh = await sshHostWithShell(folder, lifetime);
 const units = set.members.map(serviceOf);
 const secondary = set.members[2]!;
 const [member, unit, data] = [`127.0.0.1:${secondary.port}`, serviceOf(secondary), join(secondary.folder, 'data')];
-const SYSTEMD: RestartPlace = { manager: 'systemd', units, sudo: true };
-const COMPOSE: RestartPlace = { manager: 'compose', project: PROJECT };
+const SYSTEMD: RestartTarget = { manager: 'systemd', units, sudo: true };
+const COMPOSE: RestartTarget = { manager: 'compose', project: PROJECT };
 
-const targetOf = (...restarts: RestartPlace[]) => ({
+const targetOf = (...restarts: RestartTarget[]) => ({
   mongo: { seeds: set.seeds, replicaSet: set.name },
   profile: { restarts },
 });
-const benchOf = async (...restarts: RestartPlace[]) =>
+const benchOf = async (...restarts: RestartTarget[]) =>
   runbookBench({ ...targetOf(...restarts), dataFolder: await servers.newFolder('data'), lifetime });
 const [bySystemd, byCompose] = [await benchOf(SYSTEMD), await benchOf(COMPOSE)];
 const refuses = (planning: Promise<unknown>, key: string) =>
@@ -57,15 +57,15 @@ test('over SSH every argument arrives as it is, and a host with another key runs
 
 test('a setting holds no option, pattern or unit that is not a service', () => {
   for (const name of ['--force', 'redis*', 'a b', 'reboot.target', ''])
-    assert.ok(!RestartPlace.safeParse({ manager: 'systemd', units: [name] }).success, name);
-  assert.ok(!RestartPlace.safeParse({ manager: 'compose', project: '-f' }).success);
-  assert.ok(RestartPlace.safeParse({ manager: 'systemd', units: ['redis-server@7001.service'] }).success);
+    assert.ok(!RestartTarget.safeParse({ manager: 'systemd', units: [name] }).success, name);
+  assert.ok(!RestartTarget.safeParse({ manager: 'compose', project: '-f' }).success);
+  assert.ok(RestartTarget.safeParse({ manager: 'systemd', units: ['redis-server@7001.service'] }).success);
 });
 
 test('a server is only taken for the one service that has its process, or its address, and its age', async () => {
   const facts = await mongoFacts({ ...bySystemd.context });
   const server = facts.find(({ label }) => label === member)!;
-  const identify = (restarts: RestartPlace[], wanted = server, others = facts) =>
+  const identify = (restarts: RestartTarget[], wanted = server, others = facts) =>
     createMachineControl({ profile: { restarts, ssh }, sshPassword: async () => undefined }).identify([wanted], others);
   const behindJump = { ...ssh, host: 'localhost' };
   for (const place of [SYSTEMD, COMPOSE, { ...COMPOSE, ssh: behindJump }]) {

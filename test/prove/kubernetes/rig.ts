@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import type { V1Pod, V1PolicyRule } from '@kubernetes/client-node';
 import { findProgram } from '../../../main/lab/programs/programs.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
-import type { KubernetesPlace } from '../../../shared/model/places/kubernetes.ts';
+import type { KubernetesTarget } from '../../../shared/model/places/kubernetes.ts';
 import { serversIn } from '../../fixtures/servers.ts';
 import { defaultMongod } from '../../fixtures/test-servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -25,11 +25,11 @@ export interface Rig extends ControlPlane {
   readonly folder: string;
   readonly node: StandInNode;
   /** The namespace, as its administrator reaches it. */
-  readonly place: KubernetesPlace;
+  readonly place: KubernetesTarget;
   /** Creates them in the namespace. */
   apply(...manifests: readonly Manifest[]): Promise<void>;
   /** The namespace, as a new service account with only these rules reaches it. */
-  placeFor(name: string, rules: readonly V1PolicyRule[]): Promise<KubernetesPlace & { readonly kubeconfig: string }>;
+  placeFor(name: string, rules: readonly V1PolicyRule[]): Promise<KubernetesTarget & { readonly kubeconfig: string }>;
   /** Waits until it is ready. */
   readyPod(name: string): Promise<V1Pod>;
   /** Deletes a pod of a StatefulSet, and waits for its successor, which has another address. */

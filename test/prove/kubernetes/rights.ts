@@ -6,7 +6,7 @@ import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { shellLine } from '../../../main/kit/process/shell-words.ts';
 import { freePorts } from '../../../main/lab/servers/free-ports.ts';
-import type { KubernetesPlace } from '../../../shared/model/places/kubernetes.ts';
+import type { KubernetesTarget } from '../../../shared/model/places/kubernetes.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import type { Part } from './rig.ts';
 import { marsad } from './user.ts';
@@ -41,7 +41,7 @@ export const proveRights: Part = async (rig, held) => {
     (await rig.api<{ items: { metadata: { name: string } }[] }>('GET', `/api/v1/namespaces/${namespace}/pods`))
       .items[0];
   await rig.readyPod((await waitFor(firstPod)).metadata.name);
-  const add = (place: KubernetesPlace, ...more: string[]) =>
+  const add = (place: KubernetesTarget, ...more: string[]) =>
     marsad(
       rig,
       place,
@@ -57,7 +57,7 @@ export const proveRights: Part = async (rig, held) => {
     );
 
   const rules: { resources: string[]; verbs: string[] }[] = [];
-  let place: KubernetesPlace = rig.place;
+  let place: KubernetesTarget = rig.place;
   for (const resource of ['pods', 'services', 'secrets', 'pods/portforward', undefined]) {
     place = await rig.placeFor(`user-${rules.length}`, rules);
     const { code, stderr } = await add(place, '--use-secrets');

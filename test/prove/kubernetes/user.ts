@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import type { KubernetesPlace } from '../../../shared/model/places/kubernetes.ts';
+import type { KubernetesTarget } from '../../../shared/model/places/kubernetes.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import { startConsole, type TestConsole } from '../../fixtures/console.ts';
 import { environmentOf } from '../../fixtures/processes/command-line.ts';
@@ -25,7 +25,7 @@ export const RESTART_RULES = [
   { apiGroups: ['apps'], resources: ['statefulsets'], verbs: ['get'] },
 ];
 
-export function marsad({ folder }: Rig, { kubeconfig }: KubernetesPlace, ...args: string[]): Promise<Result> {
+export function marsad({ folder }: Rig, { kubeconfig }: KubernetesTarget, ...args: string[]): Promise<Result> {
   const home = join(folder, 'user');
   return runMarsad(args, { env: { ...environmentOf(home, join(home, 'lab')), KUBECONFIG: kubeconfig } });
 }
@@ -36,7 +36,7 @@ export interface OpenConsole extends TestConsole {
   shows(what: string, holds: (state: FleetState) => boolean): Promise<FleetState>;
 }
 
-export async function addAndOpen(rig: Rig, place: KubernetesPlace, ...words: string[]): Promise<OpenConsole> {
+export async function addAndOpen(rig: Rig, place: KubernetesTarget, ...words: string[]): Promise<OpenConsole> {
   const options = ['--namespace', place.namespace, '--use-secrets', '--environment', 'staging'];
   // The board is the test: that of `connections add` runs out of time on a busy machine.
   const { code, stderr } = await marsad(rig, place, 'connections', 'add', 'Shop', ...words, ...options, '--untested');

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { Cluster } from 'ioredis';
 import type { ServerHandle } from '../../../main/lab/servers/server-process.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
-import type { RestartPlace } from '../../../shared/model/profile.ts';
+import type { RestartTarget } from '../../../shared/model/profile.ts';
 import { sshHostWithShell } from '../../fixtures/network/ssh-host.ts';
 import { PROJECT, serviceOf, standInsFor } from '../../fixtures/processes/service-managers.ts';
 import { serversIn, type TestServers } from '../../fixtures/servers.ts';
@@ -59,7 +59,7 @@ async function mongo(servers: TestServers): Promise<Deployment> {
 interface Case {
   readonly start: typeof redis;
   readonly runbookId: string;
-  readonly manager: RestartPlace['manager'];
+  readonly manager: RestartTarget['manager'];
   readonly overSsh?: true;
   /** What the manager must be told: once for each server, or in a resync for the last one. */
   readonly verbs: readonly string[];
@@ -101,7 +101,7 @@ async function attempt(
   const servers = await serversIn(lifetime);
   const { all, target, version, count } = await start(servers);
   const { folder, changes, odd } = await standInsFor(all, lifetime);
-  const place: RestartPlace = {
+  const place: RestartTarget = {
     ...(manager === 'systemd' ? { manager, units: all.map(serviceOf) } : { manager, project: PROJECT }),
     ...(overSsh && { ssh: await sshHostWithShell(folder, lifetime) }),
   };

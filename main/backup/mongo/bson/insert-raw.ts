@@ -4,7 +4,7 @@
 import type { MongoClient } from 'mongodb';
 import { isUnauthorized } from '../../../mongo/errors.ts';
 import { rawSequence } from '../../../mongo/wire/bulk-connection.ts';
-import type { StoredPlace } from '../collections/list-collections.ts';
+import type { StorageNamespace } from '../collections/list-collections.ts';
 import { seriesName } from '../collections/names.ts';
 import { isOfServer } from '../server-errors.ts';
 import { documentFrom, eachField, hasFieldOfType, type RawField } from './bson.ts';
@@ -19,7 +19,7 @@ export interface RefusedDocument {
 /** Returns the documents that the server refuses; the others are there. Throws if the server cannot work now. */
 export async function insertRaw(
   client: MongoClient,
-  { database, name: collection, ...raw }: StoredPlace,
+  { database, name: collection, ...raw }: StorageNamespace,
   { documents, parts }: DocumentRun,
 ): Promise<readonly RefusedDocument[]> {
   const reply = await client.db(database).command({

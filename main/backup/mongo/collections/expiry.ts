@@ -4,7 +4,7 @@
 import { type Document, Int32, type MongoClient } from 'mongodb';
 import { z } from 'zod';
 import { isMadeWithCollection, type Metadata } from './metadata.ts';
-import type { Place } from './names.ts';
+import type { Namespace } from './names.ts';
 
 export const Expiry = z.object({
   /** The collection's own time, as time series and clustered collections have it. */
@@ -76,7 +76,12 @@ export function ttlRulesOf({ options, indexes }: Metadata): readonly TtlRule[] {
 }
 
 /** How many documents of the collection at `at` are past the TTL of `metadata` at that time. It reads all of them. */
-export async function countExpired(client: MongoClient, at: Place, metadata: Metadata, atMs: number): Promise<number> {
+export async function countExpired(
+  client: MongoClient,
+  at: Namespace,
+  metadata: Metadata,
+  atMs: number,
+): Promise<number> {
   const rules = ttlRulesOf(metadata).map(({ field, ms, only }) => ({
     $and: [{ [field]: { $lt: new Date(atMs - ms) } }, only],
   }));

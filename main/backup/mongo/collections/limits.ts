@@ -4,7 +4,7 @@
 import type { Document, MongoClient } from 'mongodb';
 import { listCollections } from './list-collections.ts';
 import type { Metadata } from './metadata.ts';
-import type { Place } from './names.ts';
+import type { Namespace } from './names.ts';
 
 /** Options of two `collMod` commands, as plain JSON for the journal. */
 export interface Limit {
@@ -29,7 +29,7 @@ export function exceededCaps({ options }: Pick<Metadata, 'options'>, { documents
 }
 
 /** An index with `prepareUnique` refuses new duplicates, and may hold old ones. */
-export async function limitsOf(client: MongoClient, at: Place, size: Size): Promise<readonly Limit[]> {
+export async function limitsOf(client: MongoClient, at: Namespace, size: Size): Promise<readonly Limit[]> {
   const [found] = await listCollections(client, at.database, ({ name }) => name === at.name);
   if (!found) return [];
   const prepared = found.indexes.filter(({ prepareUnique }) => prepareUnique === true);
@@ -44,7 +44,7 @@ export async function limitsOf(client: MongoClient, at: Place, size: Size): Prom
 
 export async function changeLimits(
   client: MongoClient,
-  { database, name }: Place,
+  { database, name }: Namespace,
   limits: readonly Limit[],
   change: keyof Limit,
 ): Promise<void> {

@@ -7,7 +7,7 @@ import { SYSTEM_DATABASES } from '../../../mongo/mongo-access.ts';
 import { type OwnNames, readOwnNames } from '../../../mongo/own-names.ts';
 import { decodeDocument } from '../../../mongo/values/documents.ts';
 import { rawDocumentsOf } from '../bson/raw-batches.ts';
-import type { Place } from './names.ts';
+import type { Namespace } from './names.ts';
 import { isBrokenOff } from '../server-errors.ts';
 
 export interface FoundCollection {
@@ -117,7 +117,7 @@ export async function listIndexes(client: MongoClient, database: string, name: s
 /** `listIndexes` also lists those that are being built. Such a build may be aborted; if it is committed, the oplog says so. */
 async function listFinishedIndexes(
   client: MongoClient,
-  at: Place & Pick<FoundCollection, 'type'>,
+  at: Namespace & Pick<FoundCollection, 'type'>,
 ): Promise<readonly Document[]> {
   const all = await listIndexes(client, at.database, at.name);
   if (all.every(({ name }) => name === '_id_')) return all;
@@ -141,7 +141,10 @@ export function withoutNamespace({ ns: _namespace, ...spec }: Document): Documen
 }
 
 /** The server's own counters: `count`, `size`, `avgObjSize`. */
-export async function storageStatsOf(client: MongoClient, { database, name, ...raw }: StoredPlace): Promise<Document> {
+export async function storageStatsOf(
+  client: MongoClient,
+  { database, name, ...raw }: StorageNamespace,
+): Promise<Document> {
   const pipeline = [{ $collStats: { storageStats: {} } }];
   // The driver passes `rawData` on, though its types do not list it.
   const [stats] = await client
@@ -153,22 +156,28 @@ export async function storageStatsOf(client: MongoClient, { database, name, ...r
 }
 
 /** Where commands find the stored documents. A time series without a view gives its buckets under its own name, to commands with `rawData`. */
-export interface StoredPlace extends Place {
+export interface StorageNamespace extends Namespace {
   readonly rawData?: true;
 }
 
 /** Only a time series without a view has a UUID of its own. */
-export function storedPlaceOf(found: Pick<FoundCollection, 'database' | 'name' | 'type' | 'uuid'>): StoredPlace {
+export function storageNamespaceOf(
+  found: Pick<FoundCollection, 'database' | 'name' | 'type' | 'uuid'>,
+): StorageNamespace {
   const { database, name, type, uuid } = found;
   if (type === 'timeseries' && uuid !== null) return { database, name, rawData: true };
   return { database, name: storedName(found) };
 }
 
 /** The same for what a restore has created: the target decides which form a time series has. */
-export async function findStored(client: MongoClient, at: Place, type: FoundCollection['type']): Promise<StoredPlace> {
+export async function findStored(
+  client: MongoClient,
+  at: Namespace,
+  type: FoundCollection['type'],
+): Promise<StorageNamespace> {
   const { database, name } = at;
   const [entry] = type === 'timeseries' ? await client.db(database).listCollections({ name }).toArray() : [];
-  return storedPlaceOf({ database, name, type, uuid: entry ? uuidOf(entry) : null });
+  return storageNamespaceOf({ database, name, type, uuid: entry ? uuidOf(entry) : null });
 }
 
 /** The collection that really holds the documents of a time series with a view. Files of a set are named after it in any case. */

@@ -8,18 +8,18 @@ export const USERS = 'system.users';
 export const ROLES = 'system.roles';
 
 /** Where a collection is, or will be. */
-export interface Place {
+export interface Namespace {
   readonly database: string;
   readonly name: string;
 }
 
 /** `database.collection`, as MongoDB names it. */
-export function namespaceOf({ database, name }: Place): string {
+export function namespaceOf({ database, name }: Namespace): string {
   return `${database}.${name}`;
 }
 
 /** The reverse of {@link namespaceOf}. */
-export function placeOf(namespace: string): Place {
+export function parseNamespace(namespace: string): Namespace {
   const end = namespace.indexOf('.');
   return { database: namespace.slice(0, end), name: namespace.slice(end + 1) };
 }
@@ -32,12 +32,12 @@ export function seriesName(collection: string): string | null {
 }
 
 /** As users call it: the buckets of a time series go by the name of the series. */
-export function namedPlaceOf(namespace: string): Place {
-  const { database, name } = placeOf(namespace);
+export function parseUserNamespace(namespace: string): Namespace {
+  const { database, name } = parseNamespace(namespace);
   return { database, name: seriesName(name) ?? name };
 }
 
-export function isAccounts({ database }: Pick<Place, 'database'>): boolean {
+export function isAccounts({ database }: Pick<Namespace, 'database'>): boolean {
   return database === ACCOUNT_DATABASE;
 }
 
@@ -46,7 +46,7 @@ export function isAccountNamespace(namespace: string): boolean {
 }
 
 /** The users and roles among the collections of a set. */
-export function accountCollections<InSet extends Place>(
+export function accountCollections<InSet extends Namespace>(
   collections: readonly InSet[],
 ): { readonly users: InSet | null; readonly roles: InSet | null } {
   const named = (wanted: string) => collections.find((each) => isAccounts(each) && each.name === wanted) ?? null;

@@ -4,7 +4,7 @@ import type { Document, MongoClient } from 'mongodb';
 import type { Moment } from '../../../../shared/backups/moment.ts';
 import { orAsked } from '../bson/raw-batches.ts';
 import type { FoundCollection } from '../collections/list-collections.ts';
-import { placeToRead } from './read-segments.ts';
+import { namespaceToRead } from './read-segments.ts';
 import { isGone, isSnapshotRefused } from './snapshots.ts';
 import { timestampOf } from '../oplog/find-entry.ts';
 
@@ -24,7 +24,7 @@ export async function countMeanwhile(
   { client, found, at, signal }: CountOptions,
   isByIndex: boolean,
 ): Promise<number | null> {
-  const { collection, orByName = collection, rawData } = placeToRead(found);
+  const { collection, orByName = collection, rawData } = namespaceToRead(found);
   const command = {
     aggregate: orByName,
     ...(rawData && { rawData }),
@@ -54,7 +54,7 @@ export async function hadDocuments(
 ): Promise<boolean | null> {
   const session = client.startSession({ causalConsistency: false });
   try {
-    const { collection, orByName, rawData } = placeToRead(found);
+    const { collection, orByName, rawData } = namespaceToRead(found);
     const command = {
       find: collection,
       ...(rawData && { rawData }),

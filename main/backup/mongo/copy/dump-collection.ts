@@ -8,7 +8,12 @@ import type { SetFormat } from '../../set/file-writer.ts';
 import type { ServerCount } from '../../set/manifest.ts';
 import type { Pace } from '../../workers/pace.ts';
 import { batchSizeOf } from '../bson/raw-batches.ts';
-import { type FoundCollection, storageStatsOf, storedName, storedPlaceOf } from '../collections/list-collections.ts';
+import {
+  type FoundCollection,
+  storageStatsOf,
+  storedName,
+  storageNamespaceOf,
+} from '../collections/list-collections.ts';
 import { dataFile, namespaceOf, segmentFile } from '../collections/names.ts';
 import { repeatWhenBrokenOff } from '../server-errors.ts';
 import { countMeanwhile, type CountOptions, hadDocuments } from './count-documents.ts';
@@ -169,7 +174,7 @@ export function statsOf(
   found: FoundCollection,
   { source, signal }: Pick<CopyOptions, 'source' | 'signal'>,
 ): Promise<Document> {
-  const ask = () => storageStatsOf(source.client(), storedPlaceOf(found));
+  const ask = () => storageStatsOf(source.client(), storageNamespaceOf(found));
   return repeatWhenBrokenOff(ask, source, signal).catch((error: unknown) => {
     if (isUnauthorized(error) || (error instanceof MongoServerError && NOT_THERE_CODES.has(error.code))) return {};
     throw error;

@@ -6,7 +6,7 @@ import { compareMoments } from '../../../../shared/backups/moment.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { readOwnNames } from '../../../mongo/own-names.ts';
 import { type FoundCollection, listCollections, listUserDatabases, ofUser } from '../collections/list-collections.ts';
-import { namespaceOf, placeOf } from '../collections/names.ts';
+import { namespaceOf, parseNamespace } from '../collections/names.ts';
 import type { SavedWrites } from '../oplog/save-writes.ts';
 import { askMoment, listAll, type Moment, type MomentOptions, timeText } from './moment.ts';
 import type { Snapshots } from './snapshots.ts';
@@ -41,7 +41,7 @@ async function listAgain(
   { client, only, without }: MomentOptions,
 ): Promise<Listed> {
   const databases = (only ?? (await listUserDatabases(client))).filter((name) => !without?.has(name));
-  const touched = new Set([...changed].map((namespace) => placeOf(namespace).database));
+  const touched = new Set([...changed].map((namespace) => parseNamespace(namespace).database));
   const known = Map.groupBy(before.collections, ({ database }) => database);
   const isOfUser = ofUser(await readOwnNames(client));
   const collections: (readonly FoundCollection[])[] = [];

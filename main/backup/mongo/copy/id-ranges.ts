@@ -3,7 +3,7 @@
 import { MongoServerError, type MongoClient } from 'mongodb';
 import { boundAt, idOf } from '../bson/id-order.ts';
 import type { IdRange } from '../bson/raw-batches.ts';
-import { storedPlaceOf, type FoundCollection } from '../collections/list-collections.ts';
+import { storageNamespaceOf, type FoundCollection } from '../collections/list-collections.ts';
 import type { Segment } from './read-segments.ts';
 
 const SAMPLES_PER_RANGE = 16;
@@ -20,7 +20,7 @@ export async function splitById(client: MongoClient, found: FoundCollection, wan
   ];
   // The name may belong to another collection by now, whose order must not count.
   const collation = found.options['collation'] ?? { locale: 'simple' };
-  const { database, name, ...ofSeries } = storedPlaceOf(found);
+  const { database, name, ...ofSeries } = storageNamespaceOf(found);
   const sampled = await client
     .db(database)
     .collection(name)

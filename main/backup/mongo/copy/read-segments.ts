@@ -9,7 +9,7 @@ import type { Pace } from '../../workers/pace.ts';
 import { eachDocument } from '../bson/bson.ts';
 import { boundAt, idOf, isMaxKey } from '../bson/id-order.ts';
 import { type IdRange, type RawBatch, readRawBatches, type ReadRawOptions } from '../bson/raw-batches.ts';
-import { storedPlaceOf, type FoundCollection } from '../collections/list-collections.ts';
+import { storageNamespaceOf, type FoundCollection } from '../collections/list-collections.ts';
 import { namespaceOf, segmentFile } from '../collections/names.ts';
 import type { DumpSource, Reading, Snapshots } from './snapshots.ts';
 import { DocumentsFile, NO_DOCUMENTS } from './write-documents.ts';
@@ -57,11 +57,11 @@ const CAPPED_POSITION_LOST = 136;
 const MAX_OVERRUNS = 10;
 
 /** By UUID where there is one: another collection may have the name by now. */
-export function placeToRead(
+export function namespaceToRead(
   found: FoundCollection,
 ): Pick<ReadRawOptions, 'database' | 'collection' | 'orByName' | 'rawData'> {
   const { storedUuid } = found;
-  const { name: orByName, ...place } = storedPlaceOf(found);
+  const { name: orByName, ...place } = storageNamespaceOf(found);
   if (storedUuid === null) return { ...place, collection: orByName };
   return { ...place, collection: new Binary(Buffer.from(storedUuid, 'hex'), Binary.SUBTYPE_UUID), orByName };
 }
@@ -72,7 +72,7 @@ function batchesOf(
   what: Pick<ReadRawOptions, 'range' | 'filter'>,
 ): AsyncGenerator<RawBatch> {
   const at = clusterTime === null ? null : timestampOf(clusterTime);
-  return readRawBatches({ client: source.client(), ...placeToRead(found), level, at, batchSize, signal, ...what });
+  return readRawBatches({ client: source.client(), ...namespaceToRead(found), level, at, batchSize, signal, ...what });
 }
 
 /** Null if it was given up. */

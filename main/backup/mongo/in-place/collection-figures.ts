@@ -2,7 +2,7 @@
 
 import { type MongoClient, MongoServerError, ObjectId } from 'mongodb';
 import { listCollections, storageStatsOf, type FoundCollection } from '../collections/list-collections.ts';
-import type { Place } from '../collections/names.ts';
+import type { Namespace } from '../collections/names.ts';
 
 export interface CollectionFigures {
   readonly documents: number;
@@ -10,7 +10,7 @@ export interface CollectionFigures {
 }
 
 /** The server's own counters; zero if the collection is gone. */
-export async function figuresOf(client: MongoClient, place: Place): Promise<CollectionFigures> {
+export async function figuresOf(client: MongoClient, place: Namespace): Promise<CollectionFigures> {
   try {
     const { count = 0, size = 0 } = await storageStatsOf(client, place);
     return { documents: Number(count), sizeBytes: Number(size) };
@@ -29,7 +29,7 @@ const CLOCKS_APART_MS = 86_400_000;
 /** Counts documents made between two moments, as far as their _id tells, up to {@link MAX_NEWER}. Null if that cannot be told. */
 export async function madeSince(
   client: MongoClient,
-  { database, name }: Place,
+  { database, name }: Namespace,
   fromMs: number,
   nowMs: number,
 ): Promise<number | null> {
@@ -48,7 +48,7 @@ export async function madeSince(
 /** Options and indexes by `database.collection`, without collections that are not there. */
 export async function shapesOf(
   client: MongoClient,
-  places: readonly Place[],
+  places: readonly Namespace[],
 ): Promise<ReadonlyMap<string, FoundCollection>> {
   const shapes = new Map<string, FoundCollection>();
   for (const [database, mine] of Map.groupBy(places, (place) => place.database)) {

@@ -8,16 +8,21 @@ import { eachDocument } from '../bson/bson.ts';
 import { insertRaw } from '../bson/insert-raw.ts';
 import { batchSizeOf, readRawBatches } from '../bson/raw-batches.ts';
 import { type Expiry, startExpiry, withExpiry } from '../collections/expiry.ts';
-import { listCollections, findStored, storedPlaceOf, type FoundCollection } from '../collections/list-collections.ts';
+import {
+  listCollections,
+  findStored,
+  storageNamespaceOf,
+  type FoundCollection,
+} from '../collections/list-collections.ts';
 import { buildIndexes, type IndexFaults } from '../restore/build-indexes.ts';
 import { createCollection, differenceOf, readContent } from '../restore/load-collection.ts';
-import { namespaceOf, type Place } from '../collections/names.ts';
+import { namespaceOf, type Namespace } from '../collections/names.ts';
 import { readNames } from './put-in-place.ts';
 
 export interface CopyCollectionOptions {
   readonly client: MongoClient;
-  readonly from: Place;
-  readonly to: Place;
+  readonly from: Namespace;
+  readonly to: Namespace;
   readonly expiry: Expiry | undefined;
   readonly signal: AbortSignal;
 }
@@ -34,7 +39,7 @@ export async function copyCollection({
   if (!found) throw damaged('damage.collection-gone', { database: from.database, name: from.name });
   if (!(await readNames(client, to.database, to.name)).has(to.name)) await createCollection(client, to, found);
   const target = await findStored(client, to, found.type);
-  const { name: collection, ...place } = storedPlaceOf(found);
+  const { name: collection, ...place } = storageNamespaceOf(found);
   const batches = readRawBatches({ client, ...place, collection, level: 'local', batchSize: batchSizeOf(0), signal });
   for await (const { array } of batches) {
     const parts: Buffer[] = [];
@@ -50,8 +55,8 @@ export async function copyCollection({
 async function requireSame(
   client: MongoClient,
   type: FoundCollection['type'],
-  from: Place,
-  to: Place,
+  from: Namespace,
+  to: Namespace,
   signal: AbortSignal,
 ) {
   const collection = { type, documents: 0, sizeBytes: 0 };

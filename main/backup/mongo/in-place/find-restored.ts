@@ -5,14 +5,14 @@ import type { MongoClient } from 'mongodb';
 import type { RestoreLeft } from '../../../../shared/model/backup.ts';
 import { idOfSideDatabase, parseWorkingName } from '../../../mongo/own-names.ts';
 import { listDatabases } from '../collections/list-collections.ts';
-import { namespaceOf, type Place } from '../collections/names.ts';
+import { namespaceOf, type Namespace } from '../collections/names.ts';
 import { figuresOf } from './collection-figures.ts';
 import { bearerOf, bears, type Entry, type Names, type Placement, readNames } from './put-in-place.ts';
-import { beforeCollection, besidePlace, sideCollection } from './restore-names.ts';
+import { beforeCollection, sideBySideNamespace, sideCollection } from './restore-names.ts';
 import { readRestoredRecords, type RestoredCollection, type RestoredRecord } from './restored-record.ts';
 
 /** A collection with a working name. The id tells it from another one that may get the name later. */
-export interface LeftCollection extends Place {
+export interface LeftCollection extends Namespace {
   readonly uuid: string | null;
 }
 
@@ -20,7 +20,7 @@ export interface LeftCollection extends Place {
 export interface LocatedCollection extends RestoredCollection {
   readonly state: 'beside' | 'waiting' | 'placed' | 'gone';
   /** Its name now. */
-  readonly at: Place;
+  readonly at: Namespace;
   /** Null if it has none, or is gone. */
   readonly uuid: string | null;
   /** The collection that has its final name now, if that is another one. */
@@ -73,7 +73,7 @@ export async function findRestored(client: MongoClient): Promise<readonly FoundR
 }
 
 /** Older versions wrote no record: the collection that has the name now is the restored one. */
-function fromNames(kept: readonly Place[], all: AllNames): readonly RestoredCollection[] {
+function fromNames(kept: readonly Namespace[], all: AllNames): readonly RestoredCollection[] {
   return kept.flatMap(({ database, name }) => {
     const working = parseWorkingName(name)!;
     const old = all.get(database)?.get(name);
@@ -86,13 +86,13 @@ function fromNames(kept: readonly Place[], all: AllNames): readonly RestoredColl
 
 function locate(id: string, collection: RestoredCollection, all: AllNames): LocatedCollection {
   const { database, name, restored, was } = collection;
-  const find = (place: Place): Entry | undefined => all.get(place.database)?.get(place.name);
+  const find = (place: Namespace): Entry | undefined => all.get(place.database)?.get(place.name);
   const at = { database, name };
   const live = find(at);
   const found = { ...collection, at, uuid: null, live: live ?? null, canGoBack: false };
   // A record is written once everything is there, so the name alone tells whose collection it is.
   const waiting = { database, name: sideCollection(id, at) };
-  const beside = besidePlace(id, { ...at, type: restored.type });
+  const beside = sideBySideNamespace(id, { ...at, type: restored.type });
   for (const place of [beside, waiting]) {
     const entry = find(place);
     const state = place === beside ? 'beside' : 'waiting';
@@ -109,14 +109,14 @@ function locate(id: string, collection: RestoredCollection, all: AllNames): Loca
 }
 
 /** Collections that can go back to what was there before: that is still kept, or there was nothing. */
-export function placementsBack(found: FoundRestore): readonly Placement[] {
+export function cutBackPlacements(found: FoundRestore): readonly Placement[] {
   return found.collections.flatMap(({ database, name, restored, was, canGoBack }) =>
     canGoBack && was !== undefined && restored.type !== 'timeseries' ? [{ database, name, restored, was }] : [],
   );
 }
 
 /** MongoDB renames neither time series nor its own collections. */
-export function canBePlaced({ restored, name }: Pick<LocatedCollection, 'restored' | 'name'>): boolean {
+export function isRenamable({ restored, name }: Pick<LocatedCollection, 'restored' | 'name'>): boolean {
   return restored.type !== 'timeseries' && name !== 'system.js';
 }
 
@@ -143,7 +143,7 @@ async function withFigures(client: MongoClient, found: FoundRestore): Promise<Re
     beside,
     kept: await sumOf(client, kept),
     toCutOver: record === null ? [] : collections.filter(canBeCutOver).map(namespaceOf),
-    canCutBack: placementsBack(found).length > 0,
+    canCutBack: cutBackPlacements(found).length > 0,
   };
 }
 
@@ -155,11 +155,11 @@ function databasesOf({ collections, side, kept, sideDatabases }: FoundRestore): 
 /** What cannot be renamed can be copied to its place if the name is free. */
 function canBeCutOver(each: LocatedCollection): boolean {
   return each.state === 'beside'
-    ? canBePlaced(each) || each.live === null
-    : each.state === 'waiting' && canBePlaced(each);
+    ? isRenamable(each) || each.live === null
+    : each.state === 'waiting' && isRenamable(each);
 }
 
-async function sumOf(client: MongoClient, places: readonly Place[]) {
+async function sumOf(client: MongoClient, places: readonly Namespace[]) {
   const sum = { collections: places.length, documents: 0, sizeBytes: 0 };
   for (const place of places) {
     const { documents, sizeBytes } = await figuresOf(client, place);

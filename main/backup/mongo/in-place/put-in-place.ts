@@ -5,7 +5,7 @@ import { type Document, type MongoClient, MongoServerError } from 'mongodb';
 import { decodeDocument, fromBase64, toBase64 } from '../../../mongo/values/documents.ts';
 import { rawDocumentsOf } from '../bson/raw-batches.ts';
 import { fromJsonText, withoutIcuVersion } from '../collections/metadata.ts';
-import { namespaceOf, type Place } from '../collections/names.ts';
+import { namespaceOf, type Namespace } from '../collections/names.ts';
 import { isElection, LONGEST_LOSS_MS, pauseBeforeNextTry } from '../server-errors.ts';
 import { beforeCollection, sideCollection } from './restore-names.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -48,7 +48,7 @@ export type Bearer =
   | { readonly type: 'view'; readonly definition: string };
 
 /** One name, with what was restored for it and what had it before. */
-export interface Placement extends Place {
+export interface Placement extends Namespace {
   readonly restored: Bearer;
   /** Null: nothing. */
   readonly was: Bearer | null;
@@ -108,7 +108,7 @@ export function bears(entry: Entry | undefined, bearer: Bearer): boolean {
   return bearer.uuid === null || entry.uuid === bearer.uuid;
 }
 
-interface Wanted extends Place {
+interface Wanted extends Namespace {
   readonly comes: Bearer | null;
   readonly goes: Bearer | null;
 }

@@ -2,7 +2,7 @@
 // name: renaming inside one database only changes the catalogue, but renaming across databases copies every document and locks both.
 
 import { createHash } from 'node:crypto';
-import type { Place } from '../collections/names.ts';
+import type { Namespace } from '../collections/names.ts';
 
 const MAX_NAMESPACE_BYTES = 255;
 const MAX_DATABASE_BYTES = 63;
@@ -18,24 +18,24 @@ export function shortIdOf(runId: string): string {
 }
 
 /** The buckets of a time series have a longer name than the series, and need room for it. */
-export interface TypedPlace extends Place {
+export interface TypedNamespace extends Namespace {
   readonly type?: string;
 }
 
 /** `number`, from 2 on: tells apart what clients made under the same name during a rename. */
-export function sideCollection(id: string, collection: TypedPlace, number = 1): string {
+export function sideCollection(id: string, collection: TypedNamespace, number = 1): string {
   // A server refuses every name with `.system.` in it.
   if (collection.name === 'system.js') return `${SIDE}${numbered(id, 0)}.js`;
   return fittingName({ ...collection, name: `${SIDE}${numbered(id, number)}.${collection.name}` });
 }
 
 /** The name under which the old collection is kept. */
-export function beforeCollection(id: string, collection: Place, number = 1): string {
+export function beforeCollection(id: string, collection: Namespace, number = 1): string {
   return fittingName({ database: collection.database, name: `${BEFORE}${numbered(id, number)}.${collection.name}` });
 }
 
 /** Where a restore beside puts a collection. */
-export function besidePlace(id: string, collection: TypedPlace): Place {
+export function sideBySideNamespace(id: string, collection: TypedNamespace): Namespace {
   const database = sideDatabase(id, collection.database);
   return { database, name: fittingName({ ...collection, database }) };
 }
@@ -59,7 +59,7 @@ export function sideDatabase(id: string, database: string): string {
   return shortened(database, MAX_DATABASE_BYTES - suffix.length) + suffix;
 }
 
-function fittingName({ database, name, type }: TypedPlace): string {
+function fittingName({ database, name, type }: TypedNamespace): string {
   const prefix = `${database}.${type === 'timeseries' ? 'system.buckets.' : ''}`;
   return shortened(name, MAX_NAMESPACE_BYTES - Buffer.byteLength(prefix));
 }

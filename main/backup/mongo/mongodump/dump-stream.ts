@@ -67,7 +67,7 @@ function wholeIn(bytes: Buffer, offset: number): { runs: Run[]; bytes: number; n
       at += LENGTH_BYTES;
       from = at;
     } else {
-      const length = tellingPlace(offset + at, () => documentLength(bytes, at));
+      const length = withOffsetInErrors(offset + at, () => documentLength(bytes, at));
       if (at + length > bytes.length) {
         neededBytes = length;
         break;
@@ -85,13 +85,13 @@ export function eachDocument({ documents, offset }: Run, take: (document: Buffer
   for (let from = 0; from < documents.length;) {
     const to = from + documents.readInt32LE(from);
     const begin = from;
-    tellingPlace(offset + from, () => take(documents.subarray(begin, to), begin));
+    withOffsetInErrors(offset + from, () => take(documents.subarray(begin, to), begin));
     from = to;
   }
 }
 
 /** Adds the place to an error that has none. */
-export function tellingPlace<Result>(offset: number, read: () => Result): Result {
+export function withOffsetInErrors<Result>(offset: number, read: () => Result): Result {
   try {
     return read();
   } catch (error) {

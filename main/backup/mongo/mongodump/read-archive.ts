@@ -6,7 +6,7 @@ import { crc64Loop } from '../../redis/rdb/crc64-loop.ts';
 import { Crc64 } from '../../redis/rdb/crc64.ts';
 import { damaged } from '../../set/errors.ts';
 import { checkDocument, fieldsOf, isTrue, type RawFields, stringOf } from '../bson/bson.ts';
-import { eachDocument, type Run, runsOf, tellingPlace } from './dump-stream.ts';
+import { eachDocument, type Run, runsOf, withOffsetInErrors } from './dump-stream.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 export const ARCHIVE_MAGIC = Buffer.from('6de29981', 'hex');
@@ -113,7 +113,7 @@ class Reading {
   }
 
   *#begin(header: Buffer, offset: number): Generator<ArchivePart> {
-    const fields = tellingPlace(offset, () => checkedFields(header));
+    const fields = withOffsetInErrors(offset, () => checkedFields(header));
     if (this.#place === 'beginning') {
       this.#place = 'prelude';
       const version = stringOf(fields, 'version');
@@ -124,7 +124,7 @@ class Reading {
       return;
     }
     this.#place = 'block';
-    const collection = tellingPlace(offset, () => this.#find(fields));
+    const collection = withOffsetInErrors(offset, () => this.#find(fields));
     if (!isTrue(fields, 'EOF')) {
       this.#current = collection;
       return;

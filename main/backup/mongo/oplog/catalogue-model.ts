@@ -6,7 +6,7 @@ import type { Document, MongoClient } from 'mongodb';
 import type { Wording } from '../../../../shared/text.ts';
 import { findStored, listIndexes } from '../collections/list-collections.ts';
 import { isMadeWithCollection, type Metadata } from '../collections/metadata.ts';
-import { type Place, seriesName } from '../collections/names.ts';
+import { type Namespace, seriesName } from '../collections/names.ts';
 import { dropDefaultIndex, indexBuilder, isAccepted } from '../restore/build-indexes.ts';
 import { createCollection, dropCollection } from '../restore/load-collection.ts';
 
@@ -22,7 +22,7 @@ export interface ModelledCollection extends Metadata {
 /** Where the empty collection is made, and dropped again. */
 export interface Scratch {
   readonly client: MongoClient;
-  readonly at: Place;
+  readonly at: Namespace;
   readonly signal: AbortSignal;
 }
 

@@ -2,7 +2,7 @@
 
 import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
 import { fieldsOf, stringOf } from '../bson/bson.ts';
-import { namedPlaceOf, namespaceOf, placeOf } from '../collections/names.ts';
+import { parseUserNamespace, namespaceOf, parseNamespace } from '../collections/names.ts';
 import { commandOf, innerOperations, type Entry, type Operation } from './entries.ts';
 
 /** Namespaces that were given after `after` and are still in use at the last entry. */
@@ -14,11 +14,11 @@ export async function newNames(entries: AsyncIterable<Entry>, after: Moment): Pr
 
 function follow(names: Set<string>, operation: Operation): void {
   const { op, namespace, o } = operation;
-  const isView = namespace.endsWith('.system.views') && placeOf(namespace).name === 'system.views';
+  const isView = namespace.endsWith('.system.views') && parseNamespace(namespace).name === 'system.views';
   if (op !== 'c' && !isView) return;
-  const { database } = placeOf(namespace);
+  const { database } = parseNamespace(namespace);
   const field = (name: string): string => stringOf(fieldsOf(o), name);
-  const named = (stored: string): string => namespaceOf(namedPlaceOf(stored));
+  const named = (stored: string): string => namespaceOf(parseUserNamespace(stored));
   switch (isView ? op : commandOf(operation)) {
     case 'i':
       return void names.add(field('_id'));

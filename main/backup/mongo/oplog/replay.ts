@@ -9,8 +9,8 @@ import type { OwnNames } from '../../../mongo/own-names.ts';
 import { decodeDocument } from '../../../mongo/values/documents.ts';
 import { hasEmptyTimestamp, restoreEmptyTimestamps } from '../bson/insert-raw.ts';
 import { findStored, storedName } from '../collections/list-collections.ts';
-import { namedPlaceOf, namespaceOf, placeOf, seriesName, type Place } from '../collections/names.ts';
-import type { TypedPlace } from '../in-place/restore-names.ts';
+import { parseUserNamespace, namespaceOf, parseNamespace, seriesName, type Namespace } from '../collections/names.ts';
+import type { TypedNamespace } from '../in-place/restore-names.ts';
 import { createCollection, dropCollection } from '../restore/load-collection.ts';
 import { isRefusal, reasonOf } from '../server-errors.ts';
 import {
@@ -43,7 +43,7 @@ export interface ReplayOptions {
   /** Only these collections, as `database.collection`. `needed`: followed on the way; `asked`: wanted in the end. Null for all. */
   readonly only: { readonly needed: ReadonlySet<string>; readonly asked: ReadonlySet<string> } | null;
   /** Where a collection of that name is made. */
-  readonly placeOf: (collection: TypedPlace) => Place;
+  readonly placeOf: (collection: TypedNamespace) => Namespace;
   /** A free name in the database that a collection is made in. */
   readonly scratchName: string;
   /** Where an interrupted attempt stopped. Its collections count, not those of the set. */
@@ -144,10 +144,10 @@ class Replaying {
     if (operation.op === 'n') return;
     if (operation.op === 'c') return this.#command(operation, isInside);
     const { namespace } = operation;
-    const { database, name } = placeOf(namespace);
+    const { database, name } = parseNamespace(namespace);
     if (!this.#isWanted(database)) return;
     if (name === 'system.views') return this.#changeView(database, operation);
-    const named = namedPlaceOf(namespace);
+    const named = parseUserNamespace(namespace);
     if (!this.#isNeeded(named)) return;
     const collection = this.#find(named);
     if (!collection) {
@@ -180,7 +180,7 @@ class Replaying {
    * The rest goes on without it. Later writes to it are passed over, whatever it is called by then, until it is dropped. Throws again what
    * is not about this collection alone.
    */
-  async #leaveOut(place: Place, error: unknown): Promise<void> {
+  async #leaveOut(place: Namespace, error: unknown): Promise<void> {
     if (!isRefusal(error)) throw error;
     // An interrupted attempt may be the reason.
     if (this.#points.isRepeated) throw new CannotGoOn(error);
@@ -224,7 +224,7 @@ class Replaying {
     }
   }
 
-  async #define(command: string, place: Place, o: Document): Promise<void> {
+  async #define(command: string, place: Namespace, o: Document): Promise<void> {
     const { database } = place;
     const known = this.#find(place);
     switch (command) {
@@ -282,7 +282,7 @@ class Replaying {
   }
 
   async #rename(from: string, to: string): Promise<void> {
-    const [source, target] = [namedPlaceOf(from), namedPlaceOf(to)];
+    const [source, target] = [parseUserNamespace(from), parseUserNamespace(to)];
     if (!this.#isNeeded(source)) return;
     const moved = this.#find(source);
     if (moved && !this.#isNeeded(target)) return this.#drop(moved);
@@ -295,9 +295,9 @@ class Replaying {
     this.#put({ ...renamed, ...target });
   }
 
-  async #renameThere(moved: ModelledCollection, target: Place): Promise<void> {
+  async #renameThere(moved: ModelledCollection, target: Namespace): Promise<void> {
     const [now, then] = [this.#options.placeOf(moved), this.#options.placeOf({ ...moved, ...target })];
-    const stored = ({ database, name }: Place): string =>
+    const stored = ({ database, name }: Namespace): string =>
       namespaceOf({ database, name: storedName({ name, type: moved.type }) });
     const renaming = { renameCollection: stored(now), to: stored(then), dropTarget: true };
     if (moved.type === 'timeseries') {
@@ -309,7 +309,7 @@ class Replaying {
     } else if (!(this.#points.isRepeated && (await this.#isGone(now)))) await this.#run('admin', renaming);
   }
 
-  async #isGone({ database, name }: Place): Promise<boolean> {
+  async #isGone({ database, name }: Namespace): Promise<boolean> {
     const found = this.#options.client.db(database).listCollections({ name }, { nameOnly: true });
     return !(await found.hasNext());
   }
@@ -362,7 +362,7 @@ class Replaying {
     this.#collections.set(namespaceOf(collection), collection);
   }
 
-  #find(place: Place): ModelledCollection | undefined {
+  #find(place: Namespace): ModelledCollection | undefined {
     return this.#collections.get(namespaceOf(place));
   }
 
@@ -370,7 +370,7 @@ class Replaying {
     return !this.#options.own.hasDatabase(database) && this.#options.isWanted(database);
   }
 
-  #isNeeded(place: Place): boolean {
+  #isNeeded(place: Namespace): boolean {
     return this.#options.only?.needed.has(namespaceOf(place)) ?? true;
   }
 }

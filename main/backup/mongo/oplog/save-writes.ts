@@ -9,7 +9,7 @@ import type { SetFormat } from '../../set/file-writer.ts';
 import type { SetFile } from '../../set/manifest.ts';
 import { documentFrom, eachDocument, fieldsOf, momentOf, type RawFields, stringOf } from '../bson/bson.ts';
 import { readRawBatches } from '../bson/raw-batches.ts';
-import { namedPlaceOf, namespaceOf, placeOf } from '../collections/names.ts';
+import { parseUserNamespace, namespaceOf, parseNamespace } from '../collections/names.ts';
 import type { DumpSource } from '../copy/snapshots.ts';
 import { DocumentsFile, NO_DOCUMENTS } from '../copy/write-documents.ts';
 import { isBrokenOff, LONGEST_LOSS_MS, pauseBeforeNextTry } from '../server-errors.ts';
@@ -184,7 +184,7 @@ export class SavedWrites {
 
   async #take({ operation, time }: Committed): Promise<void> {
     const { format, isWanted } = this.#options;
-    const { database, name } = placeOf(stringOf(operation, 'ns'));
+    const { database, name } = parseNamespace(stringOf(operation, 'ns'));
     const [command, uuid] = [commandIn(operation), uuidOf(operation)];
     if (command) return this.#takeCommand(database, command, uuid);
     if (!WRITES.has(stringOf(operation, 'op')) || !isWanted(database)) return;
@@ -210,7 +210,8 @@ export class SavedWrites {
     }
     const subject = stringOf(command, name);
     const stored = name === 'renameCollection' ? [subject, stringOf(command, 'to')] : [`${database}.${subject}`];
-    for (const place of stored.map(namedPlaceOf)) if (isWanted(place.database)) this.#changed.add(namespaceOf(place));
+    for (const place of stored.map(parseUserNamespace))
+      if (isWanted(place.database)) this.#changed.add(namespaceOf(place));
   }
 }
 

@@ -5,7 +5,7 @@ import { AppError } from '../../../../shared/errors.ts';
 import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
 import { OWN_DATABASE } from '../../../mongo/mongo-access.ts';
 import { RESTORES } from '../../../mongo/own-names.ts';
-import { isAccountNamespace, namedPlaceOf, namespaceOf, placeOf } from '../collections/names.ts';
+import { isAccountNamespace, parseUserNamespace, namespaceOf, parseNamespace } from '../collections/names.ts';
 import { fieldsOf, stringOf } from '../bson/bson.ts';
 import { commandOf, innerOperations, partOfTransaction, type Entry, type Operation } from './entries.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -69,7 +69,7 @@ export async function survey(entries: AsyncIterable<Entry>, after: Moment): Prom
 
 function renameOf({ o }: Operation): Rename {
   const fields = fieldsOf(o);
-  const named = (field: string): string => namespaceOf(namedPlaceOf(stringOf(fields, field)));
+  const named = (field: string): string => namespaceOf(parseUserNamespace(stringOf(fields, field)));
   return { from: named('renameCollection'), to: named('to') };
 }
 
@@ -85,7 +85,7 @@ export function namesBehind(wanted: readonly string[], renames: readonly Rename[
 
 /** Works for commands, too: `shop.$cmd`. */
 export function databaseOf(namespace: string): string {
-  return placeOf(namespace).database;
+  return parseNamespace(namespace).database;
 }
 
 function beginsEarlier(): AppError {

@@ -8,7 +8,7 @@ import type { OpenSet } from '../../set/open-set.ts';
 import { changeLimits, exceededCaps, type Limit } from '../collections/limits.ts';
 import { findStored } from '../collections/list-collections.ts';
 import type { Metadata } from '../collections/metadata.ts';
-import type { Place } from '../collections/names.ts';
+import type { Namespace } from '../collections/names.ts';
 import { isOlder } from '../collections/needed-version.ts';
 import { type ReplayedCollection, type SavedWrite, savedWrites } from '../oplog/saved-writes.ts';
 import { countStored, readMetadata } from './load-collection.ts';
@@ -16,7 +16,7 @@ import { PendingWrites } from './pending-writes.ts';
 
 export interface WritesTarget {
   readonly collection: ReplayedCollection;
-  readonly at: Place;
+  readonly at: Namespace;
   /** The writes up to this number were applied by an interrupted attempt, and perhaps later ones. Null if it is as it was loaded. */
   readonly appliedUpTo: number | null;
 }

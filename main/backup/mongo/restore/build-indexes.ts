@@ -3,9 +3,9 @@
 
 import type { Document, MongoClient } from 'mongodb';
 import { isUnauthorized } from '../../../mongo/errors.ts';
-import { listIndexes, type StoredPlace, withoutNamespace } from '../collections/list-collections.ts';
+import { listIndexes, type StorageNamespace, withoutNamespace } from '../collections/list-collections.ts';
 import { withoutIcuVersion, comparableIndexes, isMadeWithCollection, type Metadata } from '../collections/metadata.ts';
-import type { Place } from '../collections/names.ts';
+import type { Namespace } from '../collections/names.ts';
 import { isRefusal } from '../server-errors.ts';
 
 /** Names of indexes. */
@@ -17,7 +17,7 @@ export interface IndexFaults {
 
 export async function buildIndexes(
   client: MongoClient,
-  at: Place,
+  at: Namespace,
   { indexes, options }: Metadata,
   signal: AbortSignal,
 ): Promise<IndexFaults> {
@@ -57,7 +57,7 @@ export interface IndexBuilder {
 /** `options` are those of the collection. */
 export async function indexBuilder(
   client: MongoClient,
-  at: StoredPlace,
+  at: StorageNamespace,
   options: Document,
   signal: AbortSignal,
 ): Promise<IndexBuilder> {
@@ -90,7 +90,11 @@ export async function indexBuilder(
  * From MongoDB 6.3 a new time series gets an index by itself, which the saved one may lack, or have under another name. The role `restore`
  * may drop no index, and one index more is no reason to give up the series.
  */
-export async function dropDefaultIndex(client: MongoClient, at: Place, { indexes, options }: Metadata): Promise<void> {
+export async function dropDefaultIndex(
+  client: MongoClient,
+  at: Namespace,
+  { indexes, options }: Metadata,
+): Promise<void> {
   const { metaField, timeField } = (options['timeseries'] ?? {}) as Document;
   if (metaField === undefined) return;
   const index = `${metaField}_1_${timeField}_1`;

@@ -9,7 +9,7 @@ import { withPool, WorkerPool } from '../../workers/worker-pool.ts';
 import { expiryOf, startExpiry } from '../collections/expiry.ts';
 import { type FoundCollection, listCollections } from '../collections/list-collections.ts';
 import { type Metadata, differencesOf } from '../collections/metadata.ts';
-import { accountCollections, namespaceOf, type Place } from '../collections/names.ts';
+import { accountCollections, namespaceOf, type Namespace } from '../collections/names.ts';
 import { differenceOf, readContent, readMetadata } from './load-collection.ts';
 
 export interface MongoDifference {
@@ -23,7 +23,7 @@ export interface CompareDatabasesOptions {
   readonly set: OpenSet;
   readonly collections: readonly MongoCollectionInSet[];
   /** Where a collection of the set was restored to. */
-  readonly placeOf: (collection: MongoCollectionInSet) => Place;
+  readonly placeOf: (collection: MongoCollectionInSet) => Namespace;
   /** Namespaces in which the restore found a fault. It alone can compare the documents of a collection that the set's oplog changes. */
   readonly incomplete: ReadonlySet<string>;
   readonly pace: Pace;
@@ -65,7 +65,7 @@ async function compareOne(
 }
 
 /** Documents beside do not expire. They expire again for the comparison, as after a cut-over, so that this is compared, too. */
-async function expiringAgain(client: MongoClient, at: Place, found: FoundCollection, metadata: Metadata) {
+async function expiringAgain(client: MongoClient, at: Namespace, found: FoundCollection, metadata: Metadata) {
   const expiry = expiryOf(metadata);
   if (expiry === null) return found;
   await startExpiry(client, at, expiry);

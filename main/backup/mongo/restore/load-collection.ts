@@ -18,9 +18,9 @@ import { batchSizeOf, readRawBatches } from '../bson/raw-batches.ts';
 import { type DocumentRun, documentRuns } from '../bson/split-documents.ts';
 import { dataFilesOf } from '../collections/data-files.ts';
 import { changeLimits, exceededCaps } from '../collections/limits.ts';
-import { findStored, type StoredPlace } from '../collections/list-collections.ts';
+import { findStored, type StorageNamespace } from '../collections/list-collections.ts';
 import { withoutIcuVersion, parseMetadata, type Metadata } from '../collections/metadata.ts';
-import type { Place } from '../collections/names.ts';
+import type { Namespace } from '../collections/names.ts';
 import { isRefusal, type Refused } from '../server-errors.ts';
 
 const BATCHES_AT_ONCE = 2;
@@ -29,7 +29,7 @@ const NAMESPACE_NOT_FOUND = 26;
 const DUPLICATE_KEY = 11_000;
 
 /** Where a collection of a set goes. */
-export type Destination = Place;
+export type Destination = Namespace;
 
 export async function readMetadata(set: OpenSet, { metadataFile }: MongoCollectionInSet): Promise<Metadata> {
   return parseMetadata(await readText(set, metadataFile));
@@ -51,7 +51,7 @@ export async function createCollection(client: MongoClient, to: Destination, { o
 }
 
 /** Does nothing if there is no such collection. */
-export async function dropCollection(client: MongoClient, { database, name }: Place): Promise<void> {
+export async function dropCollection(client: MongoClient, { database, name }: Namespace): Promise<void> {
   const majority = { writeConcern: { w: 'majority' } };
   try {
     // A server refuses to drop stored functions, except as an entry of an oplog.
@@ -165,7 +165,7 @@ export async function compareDocuments(options: CompareOptions, refused: Refused
 }
 
 /** The server's tally if that is as expected. A crash of the server can spoil it, so otherwise a scan decides. */
-export async function countStored(client: MongoClient, at: StoredPlace, expected: number, signal: AbortSignal) {
+export async function countStored(client: MongoClient, at: StorageNamespace, expected: number, signal: AbortSignal) {
   const { database, name, ...raw } = at;
   const db = client.db(database);
   const tally = await db.command({ count: name, ...raw }, { signal }).catch(() => null);

@@ -8,7 +8,7 @@ import { rawSequence } from '../../../mongo/wire/bulk-connection.ts';
 import { documentFrom, fieldsOf, type RawField } from '../bson/bson.ts';
 import { findId } from '../bson/id-order.ts';
 import { insertRaw } from '../bson/insert-raw.ts';
-import type { StoredPlace } from '../collections/list-collections.ts';
+import type { StorageNamespace } from '../collections/list-collections.ts';
 import { seriesName } from '../collections/names.ts';
 import type { SavedWrite } from '../oplog/saved-writes.ts';
 import { isElection, isOfServer, isRefusal } from '../server-errors.ts';
@@ -50,7 +50,7 @@ export class PendingWrites {
   }
 
   /** Resolves once a majority has them. Returns how many did not have their effect. */
-  async send(client: MongoClient, to: StoredPlace): Promise<number> {
+  async send(client: MongoClient, to: StorageNamespace): Promise<number> {
     const written = [...this.#written.values()];
     const deletes = [...this.#deleted.values()].map((id) => documentFrom([['q', byId(id)], ...ONE_DOCUMENT]));
     const parts = written.flatMap(({ inserted }) => inserted ?? []);
@@ -91,7 +91,7 @@ function updateOf({ id, change }: Update): Buffer {
 }
 
 /** MongoDB 8.3 refuses a pipeline on a document with a top-level `$`-prefixed field or a duplicate field name. True if it was updated. */
-async function updateOddDocument(client: MongoClient, to: StoredPlace, { id, change }: Update, code: number) {
+async function updateOddDocument(client: MongoClient, to: StorageNamespace, { id, change }: Update, code: number) {
   if (code !== DOLLAR_PREFIXED_FIELD_NAME && code !== DUPLICATE_FIELD_NAME) return false;
   const diff = findId(change) ? undefined : fieldsOf(change).get('diff');
   if (code === DOLLAR_PREFIXED_FIELD_NAME && diff !== undefined) {
@@ -118,7 +118,7 @@ async function updateOddDocument(client: MongoClient, to: StoredPlace, { id, cha
 /** In their order. It goes on behind a statement that the server refuses, which `retry` may carry out in another way. */
 async function run(
   client: MongoClient,
-  { database, name, ...raw }: StoredPlace,
+  { database, name, ...raw }: StorageNamespace,
   command: 'delete' | 'update',
   all: readonly Buffer[],
   retry?: (index: number, code: number) => Promise<boolean>,

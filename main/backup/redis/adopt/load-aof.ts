@@ -52,7 +52,7 @@ const LONGEST_LOAD_MS = 24 * 3_600_000;
 export async function loadAof(shard: FoundShard, options: LoadAofOptions): Promise<void> {
   const contents = await joinParts(shard, await aofPathOf(options.redis, options.node), options);
   const names = new Set(contents.flatMap(({ commands }) => [...commands.names]));
-  await loadPlacedAof({ path: shard.path, rdbVersion: contents[0]!.rdb?.version ?? 0, names }, options);
+  await loadStagedAof({ path: shard.path, rdbVersion: contents[0]!.rdb?.version ?? 0, names }, options);
 }
 
 /** Where the server looks for an AOF. */
@@ -73,7 +73,7 @@ interface AofContent {
 type LoadOptions = Omit<LoadAofOptions, 'onBytes'>;
 
 /** Replaces the server's data with that of the file at `aofPathOf`, and removes the file. Throws as `loadAof` does. */
-export async function loadPlacedAof({ path, rdbVersion: version, names }: AofContent, options: LoadOptions) {
+export async function loadStagedAof({ path, rdbVersion: version, names }: AofContent, options: LoadOptions) {
   const { redis, node } = options;
   const copy = await aofPathOf(redis, node);
   const form = formOf(parseInfo(String(await redis.command(node, ['INFO', 'server']))))!;

@@ -4,12 +4,12 @@
 import { fingerprintOf } from '../restore/keys.ts';
 
 /** A range of bytes in a shard's AOF. */
-export interface Place {
+export interface AofRange {
   readonly from: number;
   readonly to: number;
 }
 
-interface Received extends Place {
+interface Received extends AofRange {
   readonly database: number;
   readonly key: Buffer;
 }

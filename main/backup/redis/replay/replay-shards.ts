@@ -14,7 +14,7 @@ import type { OpenSet } from '../../set/open-set.ts';
 import { folderFiles } from '../../set/set-files.ts';
 import { FREE_PACE } from '../../workers/pace.ts';
 import { withPool } from '../../workers/worker-pool.ts';
-import { aofPathOf, loadPlacedAof } from '../adopt/load-aof.ts';
+import { aofPathOf, loadStagedAof } from '../adopt/load-aof.ts';
 import { dumpShard, figuresOfCopy } from '../copy/dump-shard.ts';
 import type { RedisTime, ShardHistory } from './history.ts';
 import { settle } from './migrations.ts';
@@ -154,7 +154,7 @@ const loadShard: typeof sendShard = async ({ base }, { path, names }, index, rec
     rdbVersion: base?.rdbVersion ?? 0,
     names,
   };
-  await loadPlacedAof(content, receiver).catch(asReplayError);
+  await loadStagedAof(content, receiver).catch(asReplayError);
 };
 
 async function keepOnly(databases: ReadonlySet<number>, redis: RedisAccess, node: string): Promise<void> {

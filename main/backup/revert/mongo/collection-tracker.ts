@@ -4,7 +4,7 @@
 import type { Document } from 'mongodb';
 import { decodeDocument } from '../../../mongo/values/documents.ts';
 import { fieldsOf, stringOf } from '../../mongo/bson/bson.ts';
-import { namedPlaceOf, namespaceOf, placeOf, seriesName } from '../../mongo/collections/names.ts';
+import { parseUserNamespace, namespaceOf, parseNamespace, seriesName } from '../../mongo/collections/names.ts';
 import { created, withSpec, withoutIndex, type ModelledCollection } from '../../mongo/oplog/catalogue-model.ts';
 import { commandOf } from '../../mongo/oplog/entries.ts';
 import { readMetadata } from '../../mongo/restore/load-collection.ts';
@@ -68,7 +68,7 @@ export class CollectionTracker {
     const command = commandOf(operation);
     if (!DEFINING.has(command)) return;
     const fields = fieldsOf(operation.o);
-    const [prefix, name] = [`${placeOf(operation.namespace).database}.`, stringOf(fields, command)];
+    const [prefix, name] = [`${parseNamespace(operation.namespace).database}.`, stringOf(fields, command)];
     if (name === VIEWS) {
       for (const view of this.#views)
         if (command === 'drop' && view.namespace.startsWith(prefix)) this.#drop(view, operation);
@@ -79,7 +79,7 @@ export class CollectionTracker {
     collection.definitions.push(kept(operation, collection));
     if (command !== 'renameCollection') return;
     this.#byName.delete(collection.namespace);
-    collection.namespace = namespaceOf(namedPlaceOf(stringOf(fields, 'to')));
+    collection.namespace = namespaceOf(parseUserNamespace(stringOf(fields, 'to')));
     const replaced = this.#byName.get(collection.namespace);
     if (replaced) replaced.replacedBy = kept(operation, replaced);
     this.#byName.set(collection.namespace, collection);
@@ -91,7 +91,7 @@ export class CollectionTracker {
   }
 
   #named(stored: string, inBackup?: MongoCollectionInSet): TrackedCollection {
-    const namespace = this.#byName.has(stored) ? stored : namespaceOf(namedPlaceOf(stored));
+    const namespace = this.#byName.has(stored) ? stored : namespaceOf(parseUserNamespace(stored));
     if (!this.#byName.has(namespace)) {
       this.all.push({ number: this.all.length, inBackup, namespace, definitions: [], drops: [] });
       this.#byName.set(namespace, this.all.at(-1)!);
@@ -112,7 +112,7 @@ export async function definitionAt(
   position: number,
 ): Promise<ModelledCollection | null> {
   const { inBackup, definitions, namespace } = collection;
-  const place = placeOf(namespace);
+  const place = parseNamespace(namespace);
   let known: ModelledCollection | null = inBackup
     ? { ...place, type: inBackup.type, ...(await readMetadata(set, inBackup)) }
     : null;

@@ -11,7 +11,7 @@ import {
   withoutIcuVersion,
   type Metadata,
 } from '../../mongo/collections/metadata.ts';
-import { namespaceOf, type Place } from '../../mongo/collections/names.ts';
+import { namespaceOf, type Namespace } from '../../mongo/collections/names.ts';
 import type { ModelledCollection } from '../../mongo/oplog/catalogue-model.ts';
 import { buildIndexes, isAccepted } from '../../mongo/restore/build-indexes.ts';
 import { LONGEST_LOSS_MS } from '../../mongo/server-errors.ts';
@@ -120,7 +120,7 @@ async function hasAny(
   return (await found.toArray()).length > 0;
 }
 
-async function mayCollMod(client: MongoClient, { database, name }: Place): Promise<boolean> {
+async function mayCollMod(client: MongoClient, { database, name }: Namespace): Promise<boolean> {
   const { authInfo } = await client.db('admin').command({ connectionStatus: 1, showPrivileges: true });
   const grants = ({ resource, actions }: Document): boolean =>
     (resource.anyResource || (['', database].includes(resource.db) && ['', name].includes(resource.collection))) &&
@@ -149,7 +149,7 @@ export async function finishDefinition(
 
 async function runDefinition(
   client: MongoClient,
-  at: Place,
+  at: Namespace,
   command: string,
   options: Document,
 ): Promise<readonly SkippedDefinition[]> {
@@ -159,7 +159,7 @@ async function runDefinition(
   return (await isAccepted(running)) ? [] : Object.keys(options).map((name) => refusal(at, name));
 }
 
-const refusal = (at: Place, name: string): SkippedDefinition => ({
+const refusal = (at: Namespace, name: string): SkippedDefinition => ({
   namespace: namespaceOf(at),
   name,
   reason: 'refused',

@@ -7,7 +7,7 @@ import { rawSequence } from '../../../mongo/wire/bulk-connection.ts';
 import { idOf } from '../../mongo/bson/id-order.ts';
 import { rawDocumentsOf } from '../../mongo/bson/raw-batches.ts';
 import { listCollections, type FoundCollection } from '../../mongo/collections/list-collections.ts';
-import { placeOf, type Place } from '../../mongo/collections/names.ts';
+import { parseNamespace, type Namespace } from '../../mongo/collections/names.ts';
 import { LONGEST_LOSS_MS, isBrokenOff, isRefusal, pauseBeforeNextTry } from '../../mongo/server-errors.ts';
 import type { LiveValues, WriteResult } from '../revert.ts';
 import { documentModel, packId, unpackId } from './document-model.ts';
@@ -29,8 +29,9 @@ export function liveDocuments(client: MongoClient, signal: AbortSignal): LiveVal
     if (!collated.has(namespace))
       collated.set(
         namespace,
-        (await throughElections(() => liveDefinition(client, placeOf(namespace)), signal))?.options['collation'] !==
-          undefined,
+        (await throughElections(() => liveDefinition(client, parseNamespace(namespace)), signal))?.options[
+          'collation'
+        ] !== undefined,
       );
     return collated.get(namespace)!;
   };
@@ -40,7 +41,7 @@ export function liveDocuments(client: MongoClient, signal: AbortSignal): LiveVal
       const found = new Map<string, Buffer>();
       const keyOf = (namespace: string, id: Buffer): string => `${namespace}\0${id.toString('latin1')}`;
       for (const [namespace, group] of Map.groupBy(subjects, ({ container }) => container)) {
-        const { database, name } = placeOf(namespace);
+        const { database, name } = parseNamespace(namespace);
         const filter = { _id: { $in: group.map(({ id }) => rawValue(unpackId(id))) } };
         for (const document of await throughElections(
           () => rawDocumentsOf(client, database, { find: name, filter }),
@@ -61,7 +62,7 @@ export function liveDocuments(client: MongoClient, signal: AbortSignal): LiveVal
               0,
               pending.filter(({ bytes }) => (size += bytes.length) <= 2 * MAX_STATEMENT_BYTES).length,
             );
-            for (const [index, result] of (await send(client, placeOf(namespace), sent, signal)).entries())
+            for (const [index, result] of (await send(client, parseNamespace(namespace), sent, signal)).entries())
               for (const edit of sent[index]!.edits) results.set(edit, result);
           }
         }
@@ -73,14 +74,14 @@ export function liveDocuments(client: MongoClient, signal: AbortSignal): LiveVal
 
 export async function liveDefinition(
   client: MongoClient,
-  { database, name }: Place,
+  { database, name }: Namespace,
 ): Promise<FoundCollection | undefined> {
   return (await listCollections(client, database, (entry) => entry['name'] === name))[0];
 }
 
 async function send(
   client: MongoClient,
-  { database, name }: Place,
+  { database, name }: Namespace,
   statements: readonly Statement[],
   signal: AbortSignal,
 ): Promise<readonly WriteResult[]> {

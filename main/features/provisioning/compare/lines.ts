@@ -5,7 +5,7 @@ import { AppError } from '../../../../shared/errors.ts';
 import type { ComparedLine, GapRemedy } from '../../../../shared/model/ready/provisioning.ts';
 import type { Wording } from '../../../../shared/text.ts';
 import { errorAdvice } from '../../../kit/app-error.ts';
-import type { Place } from '../answers.ts';
+import type { HostAndPort } from '../answers.ts';
 import { configOf, serversOf, type Kind, type Layout, type Server, type Setting } from '../files/layout.ts';
 
 /** A value, or why there is none. */
@@ -68,7 +68,7 @@ export interface Match {
 }
 
 /** The file for a running server. One that the kit does not name is compared with the lines that all files of its kind share. */
-export function matchOf(layout: Layout, kind: Kind, place: Place | null): Match {
+export function matchOf(layout: Layout, kind: Kind, place: HostAndPort | null): Match {
   const all = serversOf(layout, kind);
   const own = all.find((server) => place !== null && formatAddress(server) === formatAddress(place));
   const server = own ?? all[0]!;
@@ -81,12 +81,16 @@ export function matchOf(layout: Layout, kind: Kind, place: Place | null): Match 
 }
 
 /** The kit's servers of that kind that are not among the running ones. */
-export function missingOf(layout: Layout, kind: Kind, running: readonly Place[]): readonly Server[] {
+export function missingOf(layout: Layout, kind: Kind, running: readonly HostAndPort[]): readonly Server[] {
   const addresses = new Set(running.map(({ host, port }) => formatAddress({ host, port })));
   return serversOf(layout, kind).filter((server) => !addresses.has(formatAddress(server)));
 }
 
 /** Of two platforms, the one whose addresses are in use. */
-export function layoutFor(layouts: readonly [Layout, ...Layout[]], kind: Kind, running: readonly Place[]): Layout {
+export function layoutFor(
+  layouts: readonly [Layout, ...Layout[]],
+  kind: Kind,
+  running: readonly HostAndPort[],
+): Layout {
   return layouts.toSorted((a, b) => missingOf(a, kind, running).length - missingOf(b, kind, running).length)[0]!;
 }

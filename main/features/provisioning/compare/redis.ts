@@ -12,7 +12,7 @@ import type { RunbookContext } from '../../../runbook/runbook.ts';
 import { comparable, kindOf } from '../../../runbooks/redis/configure/settings.ts';
 import { serversOf, type Layout, type Setting } from '../files/layout.ts';
 import { redisSettings, sentinelOptions } from '../files/redis-conf.ts';
-import { MEGABYTE, placeOfNode } from '../prefill.ts';
+import { MEGABYTE, announcedAddressOf } from '../prefill.ts';
 import { kitWords } from '../words.ts';
 import {
   byHand,
@@ -41,7 +41,7 @@ export async function compareRedis(
     ];
   }
   const nodes = presentIn(reading.nodes).toSorted((a, b) => formatAddress(a).localeCompare(formatAddress(b)));
-  const layout = layoutFor(layouts, 'redis', nodes.map(placeOfNode));
+  const layout = layoutFor(layouts, 'redis', nodes.map(announcedAddressOf));
   return [
     { kind: 'redis', server: '', file: 'answers.yaml', lines: shapeLines(layout, reading, nodes) },
     ...(await Promise.all(nodes.map((node) => compareNode(context, layout, node, nodes)))),
@@ -52,7 +52,7 @@ export async function compareRedis(
 function shapeLines(layout: Layout, { summary }: RedisReading, nodes: readonly RedisNode[]): readonly ComparedLine[] {
   const { redis, redisServers, sentinels } = layout.answers;
   const running = summary.mode === 'cluster' ? 'cluster' : summary.sentinel ? 'sentinel' : 'standalone';
-  const [next] = missingOf(layout, 'redis', nodes.map(placeOfNode));
+  const [next] = missingOf(layout, 'redis', nodes.map(announcedAddressOf));
   const grows = next !== undefined && redisServers.length > nodes.length && redis === 'cluster' && running === redis;
   const road = kitWords('hand.shape');
   const reshaped =
@@ -96,7 +96,7 @@ async function compareNode(
   node: RedisNode,
   nodes: readonly RedisNode[],
 ): Promise<ComparedServer> {
-  const { server, file, holds } = matchOf(layout, 'redis', placeOfNode(node));
+  const { server, file, holds } = matchOf(layout, 'redis', announcedAddressOf(node));
   const ask = (...command: string[]) => redisOf(context).command(node.id, command, { signal: context.signal });
   const [settings, users] = await Promise.all([
     ask('CONFIG', 'GET', '*').then(pairsOf, whyNot),

@@ -1,12 +1,12 @@
 // Which servers there are, and where each keeps what. Every file of the kit takes its addresses and paths from here, so they agree.
 
 import { formatAddress, isLoopback } from '../../../../shared/address.ts';
-import { BUS_OFFSET, MAX_SERVERS, type Answers, type Place } from '../answers.ts';
+import { BUS_OFFSET, MAX_SERVERS, type Answers, type HostAndPort } from '../answers.ts';
 
 export type Platform = 'machines' | 'compose';
 export type Kind = 'redis' | 'sentinel' | 'mongod' | 'app' | 'nginx';
 
-export interface Server extends Place {
+export interface Server extends HostAndPort {
   readonly kind: Kind;
   /** Of its file, its unit and its container: `redis-1`. */
   readonly name: string;
@@ -83,7 +83,7 @@ export function serversOf({ servers }: Layout, ...kinds: readonly Kind[]): reado
   return servers.filter(({ kind }) => kinds.includes(kind));
 }
 
-export function addressesOf(servers: readonly Place[], between = ','): string {
+export function addressesOf(servers: readonly HostAndPort[], between = ','): string {
   return servers.map(formatAddress).join(between);
 }
 

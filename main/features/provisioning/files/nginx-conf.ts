@@ -2,7 +2,7 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import { CDN_RULES, type CdnRule } from '../../../../shared/model/ready/cdn.ts';
-import { placeOf, PRIVACY_MAPS } from '../../cdn/rule-files.ts';
+import { nginxLocationOf, PRIVACY_MAPS } from '../../cdn/rule-files.ts';
 import { foldersOf, homeOf, MADE_BY, serversOf, userOf, type Layout, type Server } from './layout.ts';
 
 export const UPSTREAM_FILE = 'nginx/upstreams.conf';
@@ -150,7 +150,7 @@ ${limited}            proxy_pass http://application;
 
 /** A login passes the cache by. So does a cookie, for a page: it may be the visitor's own. */
 function cached(rule: CdnRule): string {
-  return `        location ${placeOf(rule)} {
+  return `        location ${nginxLocationOf(rule)} {
             proxy_pass http://application;
             proxy_cache edge;
             proxy_cache_valid 200 ${rule.seconds}s;

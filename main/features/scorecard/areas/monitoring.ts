@@ -6,7 +6,7 @@ import type { Remedy } from '../../../../shared/model/ready/scorecard.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import { problemsInOrder } from '../../../../shared/texts/problem-order.ts';
 import { serverWording } from '../../../../shared/texts/say-server.ts';
-import { findPlaces } from '../../monitoring/figures-there.ts';
+import { findScrapeTargets } from '../../monitoring/figures-there.ts';
 import { openDeliveries } from '../../../alerting/notifications/deliveries.ts';
 import { DAY_MS, earned, HOUR_MS, missing, notUsed, unknown, type Point } from '../point.ts';
 import ar from './monitoring.ar.json' with { type: 'json' };
@@ -88,7 +88,7 @@ const prometheus: Point = {
   async read({ engine, session, fleet }) {
     const url = engine.notifier.state.get().state.settings.monitoring.prometheus;
     if (url === null) return missing(w('prometheus.none'));
-    const { redis, mongo } = await findPlaces(url, session);
+    const { redis, mongo } = await findScrapeTargets(url, session);
     const scraped = new Set([...redis.values(), ...mongo.values()]);
     const servers = [
       ...presentIn(fleet.redisNodes),

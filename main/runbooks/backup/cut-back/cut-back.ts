@@ -6,7 +6,7 @@ import type { PlannedChange } from '../../../../shared/model/run.ts';
 import { text } from '../../../../shared/text.ts';
 import { namespaceOf } from '../../../backup/mongo/collections/names.ts';
 import { figuresOf } from '../../../backup/mongo/in-place/collection-figures.ts';
-import { findRestored, placementsBack } from '../../../backup/mongo/in-place/find-restored.ts';
+import { findRestored, cutBackPlacements } from '../../../backup/mongo/in-place/find-restored.ts';
 import {
   bears,
   cutBack,
@@ -44,7 +44,7 @@ export const backupCutBack = defineRunbook({
   parameters: z.strictObject({ restored: z.string().min(1).max(100) }),
   async plan(context, { restored }) {
     const found = await restoredNamed(context, restored);
-    const placements = placementsBack(found);
+    const placements = cutBackPlacements(found);
     if (placements.length === 0) throw appError('bad_request', 'backup.nothing-restore-can-go-back', { id: found.id });
     const data: CutBackData = { id: found.id, placements };
     return {
@@ -87,7 +87,7 @@ function changesOf(context: RunbookContext, { id, placements }: CutBackData): Pr
 const stillPlacedCheck = ({ id, placements }: CutBackData): CheckStep =>
   primaryCheck('still', async (_context, client) => {
     const found = (await findRestored(client)).find((each) => each.id === id);
-    const now = new Set((found === undefined ? [] : placementsBack(found)).map(namespaceOf));
+    const now = new Set((found === undefined ? [] : cutBackPlacements(found)).map(namespaceOf));
     const missing = placements.map(namespaceOf).filter((name) => !now.has(name));
     return missing.length === 0
       ? { ok: true, text: text('still.ok', { count: placements.length }) }

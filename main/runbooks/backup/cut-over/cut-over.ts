@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
 import { startExpiry } from '../../../backup/mongo/collections/expiry.ts';
 import { changeLimits, limitsOf, type Limit } from '../../../backup/mongo/collections/limits.ts';
-import { namespaceOf, type Place } from '../../../backup/mongo/collections/names.ts';
+import { namespaceOf, type Namespace } from '../../../backup/mongo/collections/names.ts';
 import { figuresOf } from '../../../backup/mongo/in-place/collection-figures.ts';
 import { areInPlace, readNames, throughElections } from '../../../backup/mongo/in-place/put-in-place.ts';
 import { beforeCollection, sideCollection } from '../../../backup/mongo/in-place/restore-names.ts';
@@ -27,8 +27,8 @@ import {
   copyToName,
   isCopied,
   reportIndexFaults,
-  placeAll,
-  placeBack,
+  cutOverAll,
+  rollBackCutOver,
   placementsOf,
   rememberRestored,
   renameCommand,
@@ -175,7 +175,7 @@ async function requireFree(context: StepContext, id: string, away: readonly CutO
 async function bringOne(context: StepContext, id: string, { database, name, at }: CutOverEntry): Promise<void> {
   const client = mongoOf(context).client();
   const side = { database, name: sideCollection(id, { database, name }) };
-  const exists = async (place: Place): Promise<boolean> =>
+  const exists = async (place: Namespace): Promise<boolean> =>
     (await readNames(client, place.database, place.name)).has(place.name);
   const lifted = `lifted ${namespaceOf(at)}`;
   let limits = context.recorded(lifted) as readonly Limit[] | undefined;
@@ -215,12 +215,12 @@ const placeBeside = (data: CutOverData): ActStep => {
       if (context.recorded('mongo-placed') !== true) return 'not-done';
       return (await areInPlace(mongoOf(context).client(), placementsOf(context) ?? [])) ? 'done' : 'not-done';
     },
-    cleanUp: onPrimary((context) => placeBack(context)),
+    cleanUp: onPrimary((context) => rollBackCutOver(context)),
     act: onPrimary(async (context) => {
       const wasBegun = placementsOf(context) !== undefined;
       if (!wasBegun) await throughElections(() => rememberFromServer(context, id));
       for (const where of data.incomplete ?? []) await context.missing(where, text('missing.restore', { where }));
-      const placed = await placeAll(context, (each) => chosen.has(namespaceOf(each)));
+      const placed = await cutOverAll(context, (each) => chosen.has(namespaceOf(each)));
       const { longestGapMs: gapMs, tookMs, latecomers } = placed;
       const key = wasBegun ? 'place.resumed' : latecomers > 0 ? 'place.late' : 'place.done';
       return text(key, { collections: placed.collections, gapMs, tookMs, latecomers });

@@ -6,10 +6,10 @@ import type { PlannedChange } from '../../../../shared/model/run.ts';
 import { matches, wordsOf } from '../../../../shared/name-patterns.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
 import type { Expiry } from '../../../backup/mongo/collections/expiry.ts';
-import { namespaceOf, type Place } from '../../../backup/mongo/collections/names.ts';
+import { namespaceOf, type Namespace } from '../../../backup/mongo/collections/names.ts';
 import { figuresOf, madeSince, MAX_NEWER, shapesOf } from '../../../backup/mongo/in-place/collection-figures.ts';
 import {
-  canBePlaced,
+  isRenamable,
   type FoundRestore,
   type LocatedCollection,
 } from '../../../backup/mongo/in-place/find-restored.ts';
@@ -19,10 +19,10 @@ import { timeText } from '../../parts.ts';
 import type { CopiedEntry } from '../restored.ts';
 import { appError } from '../../../kit/app-error.ts';
 
-export interface CutOverEntry extends Place {
+export interface CutOverEntry extends Namespace {
   readonly type: 'collection' | 'view';
   /** Where it is when the plan is made, and what bears its name. */
-  readonly at: Place;
+  readonly at: Namespace;
   readonly uuid: string | null;
   readonly live: Pick<Entry, 'type' | 'uuid'> | null;
   /** As they were compared; null for views. */
@@ -64,7 +64,7 @@ export function chooseWaiting(found: FoundRestore, patterns: string | undefined)
   const words = patterns === undefined ? null : wordsOf(patterns);
   const chosen = waiting.filter((each) => words === null || words.some((word) => matches(word, namespaceOf(each))));
   const wayOf = (each: LocatedCollection): keyof Waiting => {
-    if (!canBePlaced(each)) return each.live === null && each.state === 'beside' ? 'copied' : 'left';
+    if (!isRenamable(each)) return each.live === null && each.state === 'beside' ? 'copied' : 'left';
     return each.live?.type !== 'timeseries' ? 'placed' : 'left';
   };
   const { placed = [], copied = [], left = [] } = Object.groupBy(chosen, wayOf);

@@ -4,7 +4,7 @@
 import type { DrillVerdict } from '../../../../shared/model/backup.ts';
 import { inBoth, say, text, type Wording } from '../../../../shared/text.ts';
 import { accountCollections, isAccounts } from '../../../backup/mongo/collections/names.ts';
-import { shortIdOf, besidePlace } from '../../../backup/mongo/in-place/restore-names.ts';
+import { shortIdOf, sideBySideNamespace } from '../../../backup/mongo/in-place/restore-names.ts';
 import { compareAccounts, compareDatabases } from '../../../backup/mongo/restore/compare-databases.ts';
 import { compareFamilies } from '../../../backup/redis/restore/compare-families.ts';
 import type { Manifest } from '../../../backup/set/manifest.ts';
@@ -173,7 +173,7 @@ async function compareMongo(context: StepContext, set: OpenSet, accounts: boolea
       collections,
       pace,
       signal,
-      placeOf: (collection) => besidePlace(id, collection),
+      placeOf: (collection) => sideBySideNamespace(id, collection),
       incomplete: new Set(incompleteOf(context)),
       onDocuments: (_documents, bytes) => read.add(bytes),
     })),

@@ -5,7 +5,7 @@ import type { ShardReplay } from '../../../../shared/model/redis-coverage.ts';
 import { inBoth, isolate, type Wording } from '../../../../shared/text.ts';
 import { isAccounts, namespaceOf } from '../../../backup/mongo/collections/names.ts';
 import { canRead } from '../../../backup/mongo/collections/needed-version.ts';
-import { besidePlace, shortIdOf } from '../../../backup/mongo/in-place/restore-names.ts';
+import { sideBySideNamespace, shortIdOf } from '../../../backup/mongo/in-place/restore-names.ts';
 import { compareDatabases } from '../../../backup/mongo/restore/compare-databases.ts';
 import { readContent } from '../../../backup/mongo/restore/load-collection.ts';
 import { compareRdbs } from '../../../backup/recovery/compare-rdbs.ts';
@@ -81,7 +81,7 @@ export async function compareMongoReplay(context: StepContext, set: OpenSet, poi
         client: servers.mongo!.client(),
         set,
         collections,
-        placeOf: (collection) => besidePlace(shortIdOf(inside.runId), collection),
+        placeOf: (collection) => sideBySideNamespace(shortIdOf(inside.runId), collection),
         incomplete: new Set(incompleteOf(inside)),
         pace: FREE_PACE,
         signal,
@@ -121,7 +121,7 @@ async function withContents(
   return withPool(async (pool) => {
     const hashed: MongoCollectionInSet[] = [];
     for (const { replay, ...collection } of collections) {
-      const at = besidePlace(shortIdOf(inside.runId), collection);
+      const at = sideBySideNamespace(shortIdOf(inside.runId), collection);
       hashed.push({ ...collection, ...(replay && (await readContent({ ...reading, pool, collection, at }))) });
     }
     return hashed;

@@ -7,7 +7,7 @@ import type { Moment } from '../../../../shared/backups/moment.ts';
 import { matches, wordsOf } from '../../../../shared/name-patterns.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
 import type { Metadata } from '../../../backup/mongo/collections/metadata.ts';
-import { namespaceOf, placeOf } from '../../../backup/mongo/collections/names.ts';
+import { namespaceOf, parseNamespace } from '../../../backup/mongo/collections/names.ts';
 import { readNames, type Names } from '../../../backup/mongo/in-place/put-in-place.ts';
 import { isSideCollection } from '../../../backup/mongo/in-place/restore-names.ts';
 import type { Destination } from '../../../backup/mongo/restore/load-collection.ts';
@@ -158,7 +158,7 @@ export function mayNameYounger({ mongo }: Manifest, { databases = '', collection
 /** `created` are namespaces that were given after the set. Throws `bad_request` naming the word that fits nothing, or that is no name. */
 export function chooseCollections(manifest: Manifest, wanted: Wanted, created: readonly string[] = []): MongoChoice {
   const inSet = new Set(manifest.mongo?.collections.map(namespaceOf));
-  const known = [...new Set([...inSet, ...created])].map(placeOf);
+  const known = [...new Set([...inSet, ...created])].map(parseNamespace);
   const databases = chooseDatabases(manifest, wanted.databases, created);
   const inDatabases = known.filter(({ database }) => databases.includes(database));
   if (wanted.collections === undefined) return withNames({ databases }, inDatabases, wanted.rename);
@@ -168,7 +168,7 @@ export function chooseCollections(manifest: Manifest, wanted: Wanted, created: r
   if (unknown !== undefined) throw noSuch('collections', `no collection “${unknown}”`, manifest.id, all);
   const isAsked = (namespace: string): boolean => patterns.some((pattern) => matches(pattern, namespace));
   const chosen = all.filter(isAsked);
-  const collections = chosen.map(placeOf);
+  const collections = chosen.map(parseNamespace);
   const younger = chosen.filter((namespace) => !inSet.has(namespace));
   const missing = (manifest.mongo?.missing ?? []).map(({ namespace }) => namespace); // the plan names them
   return withNames(
@@ -198,7 +198,7 @@ function chooseDatabases(
   wanted: string | undefined,
   created: readonly string[],
 ): readonly string[] {
-  const inSet = [...new Set([...(mongo?.databases ?? []), ...created.map((each) => placeOf(each).database)])];
+  const inSet = [...new Set([...(mongo?.databases ?? []), ...created.map((each) => parseNamespace(each).database)])];
   if (wanted === undefined) return inSet;
   const names = wordsOf(wanted);
   const stranger = names.find((name) => !inSet.includes(name));
@@ -259,7 +259,7 @@ function destinationOf(namespace: string): Destination {
     : { database: namespace.slice(0, dot), name: namespace.slice(dot + 1) };
 }
 
-export interface Placing {
+export interface InPlacePlan {
   readonly choice: MongoChoice;
   readonly leftOut: readonly LeftOut[];
   readonly warnings: readonly Text[];
@@ -269,13 +269,13 @@ export interface Placing {
  * What of the choice can be put in place. With a replay nothing is left out yet, because the oplog may give a name to another kind of
  * collection. Throws `unsupported` where nothing would be left.
  */
-export async function planPlacing(
+export async function planInPlace(
   context: RunbookContext,
   collections: readonly MongoCollectionInSet[],
   choice: MongoChoice,
   isReplayed: boolean,
-): Promise<Placing> {
-  const younger = (choice.younger ?? []).map((each) => ({ ...placeOf(each), type: 'collection' as const }));
+): Promise<InPlacePlan> {
+  const younger = (choice.younger ?? []).map((each) => ({ ...parseNamespace(each), type: 'collection' as const }));
   const all = [...collections, ...younger].map((each) => ({
     from: namespaceOf(each),
     type: each.type,

@@ -6,15 +6,15 @@ import { msOfMoment } from '../../../../shared/backups/moment.ts';
 import { sum } from '../../../../shared/backups/rto/restore-time.ts';
 import { someOf, text } from '../../../../shared/text.ts';
 import { expiryOf, startExpiry, withoutExpiry } from '../../../backup/mongo/collections/expiry.ts';
-import { namespaceOf, placeOf } from '../../../backup/mongo/collections/names.ts';
+import { namespaceOf, parseNamespace } from '../../../backup/mongo/collections/names.ts';
 import { readNames, viewDefinition, type Names } from '../../../backup/mongo/in-place/put-in-place.ts';
 import {
-  besidePlace,
+  sideBySideNamespace,
   scratchCollection,
   shortIdOf,
   sideCollection,
   sideDatabase,
-  type TypedPlace,
+  type TypedNamespace,
 } from '../../../backup/mongo/in-place/restore-names.ts';
 import {
   noteRestore,
@@ -89,7 +89,7 @@ export interface RestoreWork {
   readonly made: readonly MadeCollection[];
   /** What it is called in the end. */
   targetOf(collection: Destination): Destination;
-  sideOf(collection: TypedPlace): Destination;
+  sideOf(collection: TypedNamespace): Destination;
 }
 
 export async function restoreWork(context: StepContext, data: RestoreData): Promise<RestoreWork> {
@@ -118,7 +118,9 @@ export async function restoreWork(context: StepContext, data: RestoreData): Prom
     targetOf: (collection) => targetOf(mongo, collection),
     sideOf(collection) {
       const target = { ...collection, ...targetOf(mongo, collection) };
-      return inPlace ? { database: target.database, name: sideCollection(id, target) } : besidePlace(id, target);
+      return inPlace
+        ? { database: target.database, name: sideCollection(id, target) }
+        : sideBySideNamespace(id, target);
     },
   };
 }
@@ -339,7 +341,7 @@ async function recordOf(context: StepContext, { set, mongo }: RestoreData, work:
       ...(expiry && { expiry }),
     });
   }
-  const lacking = incompleteOf(context).map((namespace) => namespaceOf(finallyAt(placeOf(namespace))));
+  const lacking = incompleteOf(context).map((namespace) => namespaceOf(finallyAt(parseNamespace(namespace))));
   const notInSet = missingOf(work.set.manifest, mongo!).map(({ namespace }) => namespace);
   const incomplete = [...new Set([...lacking, ...notInSet])];
   return {

@@ -4,7 +4,7 @@ import { AppError } from '../../../../shared/errors.ts';
 import type { Plan } from '../../../../shared/model/run.ts';
 import { momentText } from '../../../../shared/backups/moment.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
-import { accountCollections, placeOf } from '../../../backup/mongo/collections/names.ts';
+import { accountCollections, parseNamespace } from '../../../backup/mongo/collections/names.ts';
 import { readNames } from '../../../backup/mongo/in-place/put-in-place.ts';
 import { persistenceOf } from '../../../backup/redis/restore/target.ts';
 import type { Manifest, MongoCollectionInSet } from '../../../backup/set/manifest.ts';
@@ -18,7 +18,7 @@ import {
   chooseCollections,
   collectionsOf,
   mayNameYounger,
-  planPlacing,
+  planInPlace,
   targetDatabases,
   targetOf,
   type MongoChoice,
@@ -59,7 +59,7 @@ export async function planOfSet(
     leftOut,
     warnings: ofPlacing,
   } = mode === 'in-place'
-    ? await planPlacing(context, collectionsOf(manifest, chosen), chosen, replay !== undefined)
+    ? await planInPlace(context, collectionsOf(manifest, chosen), chosen, replay !== undefined)
     : { choice: chosen, leftOut: [], warnings: [] };
   const collections = collectionsOf(manifest, placed);
   if (mongo && accounts === 'true') requireAccounts(manifest, mode);
@@ -184,7 +184,7 @@ async function mongoChanges(
 ): Promise<Plan['changes']> {
   const client = mongo!.client();
   const own = await withMongoErrors(errorPart('server.primary'), () => readOwnNames(client));
-  const younger = (chosen.younger ?? []).map((namespace) => ({ ...placeOf(namespace), documents: 0 }));
+  const younger = (chosen.younger ?? []).map((namespace) => ({ ...parseNamespace(namespace), documents: 0 }));
   const placed = [...collections, ...younger].map((collection) => ({
     ...targetOf(chosen, collection),
     documents: collection.documents,

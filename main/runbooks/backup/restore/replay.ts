@@ -3,7 +3,7 @@
 
 import { momentText, msOfMoment, parseMoment, type Moment } from '../../../../shared/backups/moment.ts';
 import { text } from '../../../../shared/text.ts';
-import { namedPlaceOf, namespaceOf, placeOf } from '../../../backup/mongo/collections/names.ts';
+import { parseUserNamespace, namespaceOf, parseNamespace } from '../../../backup/mongo/collections/names.ts';
 import { scratchCollection } from '../../../backup/mongo/in-place/restore-names.ts';
 import type { ModelledCollection } from '../../../backup/mongo/oplog/catalogue-model.ts';
 import { entriesOf, type Entry } from '../../../backup/mongo/oplog/entries.ts';
@@ -133,7 +133,7 @@ export async function namesCreatedIn(
   }
   const own = await withMongoErrors(errorPart('server.primary'), () => readOwnNames(context.mongo!.client()));
   return [...(await newNames(entries(), after))].sort().filter((namespace) => {
-    const { database, name } = placeOf(namespace);
+    const { database, name } = parseNamespace(namespace);
     const isOfServer = name.startsWith('system.') && name !== 'system.js';
     return !isOfServer && !own.hasDatabase(database) && !own.hasCollection(name);
   });
@@ -275,7 +275,7 @@ async function replayFrom(context: StepContext, data: RestoreData, replayOf: Rep
     apart: new Set([
       ...(isOfDump
         ? loaded.map(namespaceOf)
-        : (set.manifest.mongo?.apart ?? []).map(({ namespace }) => namespaceOf(namedPlaceOf(namespace)))),
+        : (set.manifest.mongo?.apart ?? []).map(({ namespace }) => namespaceOf(parseUserNamespace(namespace)))),
       ...loaded.filter((each) => refusedOf(context, each) !== null).map(namespaceOf),
     ]),
     isWanted,
@@ -300,5 +300,5 @@ async function replayFrom(context: StepContext, data: RestoreData, replayOf: Rep
 /** Writes to it are passed over, until somebody drops it. Of a whole database nobody knows the collections. */
 function asLeftOut({ namespace, reason }: MongoMissing): readonly ModelledCollection[] {
   if (!namespace.includes('.')) return [];
-  return [{ ...placeOf(namespace), type: 'collection', options: {}, indexes: [], leftOut: reason }];
+  return [{ ...parseNamespace(namespace), type: 'collection', options: {}, indexes: [], leftOut: reason }];
 }

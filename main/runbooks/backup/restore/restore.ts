@@ -14,7 +14,7 @@ import { collectionsOf, targetDatabases, type RestoreData } from './choice.ts';
 import { isSomethingMissing } from './journalled.ts';
 import { compareMongo, indexMongo, loadMongo } from './mongo.ts';
 import { replayOwnOplog } from './own-oplog.ts';
-import { dropKept, makeDirect, placeMongo, restoreAccounts } from './place.ts';
+import { dropKept, makeDirect, cutOverMongo, restoreAccounts } from './in-place.ts';
 import { Parameters, RESTORE_FIELDS } from './parameters.ts';
 import { plan } from './plan-time.ts';
 import { redisAtTime, type RedisSteps } from './redis-at-time.ts';
@@ -75,7 +75,7 @@ export const backupRestore = defineRunbook({
       ...(mongo?.replay ? [replayMongo(data, mongo.replay)] : []),
       ...(mongo ? [indexMongo(data)] : []),
       ...(keys?.preparing ?? []),
-      ...(inPlace ? [placeMongo(data)] : []),
+      ...(inPlace ? [cutOverMongo(data)] : []),
       ...(mongo?.makesDirect ? [makeDirect(data)] : []),
       ...(mongo?.accounts ? [restoreAccounts(data)] : []),
       ...(keys?.writing ?? []),

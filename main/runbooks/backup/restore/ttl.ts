@@ -6,7 +6,7 @@ import { msOfMoment } from '../../../../shared/backups/moment.ts';
 import { someOf } from '../../../../shared/text.ts';
 import { BURST_DELETES } from '../../../backup/activity/recorder.ts';
 import { countExpired } from '../../../backup/mongo/collections/expiry.ts';
-import { namespaceOf, type Place } from '../../../backup/mongo/collections/names.ts';
+import { namespaceOf, type Namespace } from '../../../backup/mongo/collections/names.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 import type { MadeCollection, RestoreData } from './choice.ts';
@@ -20,7 +20,7 @@ const SUSPENDED = 'ttl-suspended';
 interface Loaded {
   readonly client: MongoClient;
   readonly made: readonly MadeCollection[];
-  sideOf(collection: MadeCollection): Place;
+  sideOf(collection: MadeCollection): Namespace;
 }
 
 /** Resolves with the number of documents that will expire. Throws `blocked` where that undoes the restore, and nobody has said what to do. */

@@ -8,7 +8,7 @@ import { wordsOf } from '../../../../shared/name-patterns.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { isBurst, type MarkName } from '../../../../shared/timeline/marks.ts';
 import { isUsers } from '../../../backup/activity/mongo-activity.ts';
-import { placeOf } from '../../../backup/mongo/collections/names.ts';
+import { parseNamespace } from '../../../backup/mongo/collections/names.ts';
 import { liveDefinition } from '../../../backup/revert/mongo/live-documents.ts';
 import { requireMergeable } from '../../../backup/revert/mongo/mongo-mistake.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
@@ -120,7 +120,7 @@ async function planDocuments(context: RunbookContext, asked: AskedRevert): Promi
   for (const name of targets.filter((each) => !each.includes('*'))) {
     if (!/^[^./\\ "$]+\../.test(name) || !isUsers(name))
       throw appError('bad_request', 'revert.no-such-collection', { name }, { details: { field: 'collections' } });
-    const live = await liveDefinition(context.mongo!.client(), placeOf(name));
+    const live = await liveDefinition(context.mongo!.client(), parseNamespace(name));
     if (live) requireMergeable(live);
   }
   return { database: 'mongo', targets, fields: names.flatMap(({ fields = [] }) => fields), isComplete };

@@ -28,7 +28,7 @@ import { majorityCheck } from '../primary.ts';
 import { builds, members } from '../reindex/checks.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 import { LEAVE_OUT_MS } from '../watch-build.ts';
-import { placeIndex } from './definition.ts';
+import { compareWithExistingIndexes } from './definition.ts';
 import { fewExpired, otherExpiry, planOtherExpiry, type Expiring } from './expiry.ts';
 import { typedNumber } from '../../typed-number.ts';
 
@@ -82,7 +82,7 @@ export const mongoCreateIndex = defineRunbook({
     await requireCollection(context, namespace);
     const there = await readyIndexes(context, namespace);
     const { spec, collation, matches, rival } = await mongoCall(namespace, () =>
-      placeIndex(collectionOf(context, namespace), parameters, there),
+      compareWithExistingIndexes(collectionOf(context, namespace), parameters, there),
     );
     const wanted = liveIndex({ ...spec, collation });
     const acceptDeletes = parameters.acceptDeletes === 'true';

@@ -67,7 +67,7 @@ function kindText(kind: unknown): string | null {
   return !Array.isArray(kind) && /^-?1$/.test(String(kind)) ? String(kind) : null;
 }
 
-export interface PlacedIndex {
+export interface ComparedIndex {
   /** With the collation that it gets, and a name that is free. */
   readonly spec: IndexSpec;
   /** The collation as the server spells it out. */
@@ -78,11 +78,11 @@ export interface PlacedIndex {
 }
 
 /** How the index would stand among those that the collection has. Throws where the server refuses its filter or its collation. */
-export async function placeIndex(
+export async function compareWithExistingIndexes(
   collection: Collection,
   typed: TypedIndex,
   live: readonly LiveIndex[],
-): Promise<PlacedIndex> {
+): Promise<ComparedIndex> {
   const wanted = withCollation(specOf(typed), live);
   const query = await normaliseQuery(collection, wanted['partialFilterExpression'] ?? {}, wanted['collation']);
   const matches = await matchesOf(collection, wanted, live);

@@ -13,7 +13,7 @@ import { decodeDocument } from '../../../mongo/values/documents.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Step, type StepContext } from '../../../runbook/runbook.ts';
 import { check, field, journalledAct, wordsIn } from '../../parts.ts';
-import { placeIndex, specOf } from '../create-index/definition.ts';
+import { compareWithExistingIndexes, specOf } from '../create-index/definition.ts';
 import { readyIndexes, type Namespace } from '../indexes.ts';
 import { withMongoErrors } from '../primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
@@ -96,7 +96,7 @@ async function tryOut(context: StepContext, data: TryData) {
       throw appError('not_found', 'mongo.nothing-to-try', { namespace: `${data.database}.${data.collection}` });
     const uncopied = await copyIndexes(live, copy);
     const { without, withIt } = await withMongoErrors(copy.namespace, async () => {
-      const { spec, rival } = await placeIndex(copy, data, await listLiveIndexes(copy, {}));
+      const { spec, rival } = await compareWithExistingIndexes(copy, data, await listLiveIndexes(copy, {}));
       const { name } = rival ?? spec;
       const before = await measure(copy, data, sample, name);
       if (rival === undefined) await copy.db.command({ createIndexes: copy.collectionName, indexes: [spec] });

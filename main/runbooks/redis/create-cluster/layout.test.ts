@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseAddress } from '../../../../shared/address.ts';
 import { countSlots, SLOT_COUNT } from '../../../../shared/slots.ts';
-import { layOut, type Place } from './layout.ts';
+import { layOut, type NodeLocation } from './layout.ts';
 
 const hostOf = (address: string): string => parseAddress(address).host;
-const beside = (places: readonly Place[]): readonly Place[] =>
+const beside = (places: readonly NodeLocation[]): readonly NodeLocation[] =>
   places.filter(({ server, follows }) => follows !== null && hostOf(server) === hostOf(follows));
 
 test('all slots have one owner, and every primary has its replicas', () => {

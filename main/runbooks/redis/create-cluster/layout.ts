@@ -3,7 +3,7 @@
 import { parseAddress } from '../../../../shared/address.ts';
 import { SLOT_COUNT, type SlotRange } from '../../../../shared/slots.ts';
 
-export interface Place {
+export interface NodeLocation {
   /** `host:port` */
   readonly server: string;
   /** Of a primary; null for a replica. */
@@ -16,7 +16,7 @@ export interface Place {
 export const MIN_PRIMARIES = 3;
 
 /** `replicas`: of each primary. Servers that are left over become further replicas of the first ones. */
-export function layOut(servers: readonly string[], replicas: number): readonly Place[] {
+export function layOut(servers: readonly string[], replicas: number): readonly NodeLocation[] {
   const mixed = hostByHost(servers);
   const primaries = mixed.slice(0, Math.floor(servers.length / (replicas + 1)));
   const others = mixed.slice(primaries.length);

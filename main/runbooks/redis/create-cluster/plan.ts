@@ -11,7 +11,7 @@ import { serverAt } from '../../../redis/redis-access.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { serverAddresses } from '../../server-address.ts';
-import { layOut, MIN_PRIMARIES, type Place } from './layout.ts';
+import { layOut, MIN_PRIMARIES, type NodeLocation } from './layout.ts';
 import { warningsIn } from '../parity/findings.ts';
 import { compareNodes, type NodePair } from '../parity/parity.ts';
 
@@ -24,7 +24,7 @@ export const Parameters = z.strictObject({
 
 export interface CreateData {
   /** Primaries first. */
-  readonly places: readonly Place[];
+  readonly places: readonly NodeLocation[];
 }
 
 export function nameOf(server: string): ServerName {
@@ -77,7 +77,7 @@ async function differencesAmong(context: RunbookContext, servers: readonly strin
   return warningsIn([...forth, ...back.filter(({ isHarmful }) => isHarmful)], { impact: 'accept' });
 }
 
-function warningsOf(places: readonly Place[]): readonly Text[] {
+function warningsOf(places: readonly NodeLocation[]): readonly Text[] {
   const hostOf = (server: string): string => parseAddress(server).host;
   if (places.every(({ follows }) => follows === null)) return [text('warning.noReplicas')];
   const beside = places.filter(({ server, follows }) => follows !== null && hostOf(server) === hostOf(follows));

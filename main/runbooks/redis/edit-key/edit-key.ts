@@ -15,7 +15,7 @@ import { changedSinceShown, expectedField, unrepeatableAct } from '../../data-ed
 import { choice, field, wordsIn } from '../../parts.ts';
 import { databaseField } from '../matching-keys/database.ts';
 import { keyOwners } from '../matching-keys/preview.ts';
-import { askNode, isElsewhere, placesOfKey } from '../matching-keys/where-keys-are.ts';
+import { askNode, isElsewhere, nodesOfKey } from '../matching-keys/where-keys-are.ts';
 import { compareAndWrite } from './compare-and-write.ts';
 import { ACTIONS, APPLIES_TO, COMPRESSIONS, EditParameters, FORMATS, planEdit } from './plan.ts';
 
@@ -126,7 +126,7 @@ async function connectionFor(
   database: number,
   key: Buffer,
 ): Promise<{ readonly server: string; readonly send: (command: RedisCommand) => Promise<RedisBufferReply> }> {
-  const [owner, importing] = placesOfKey(await keyOwners(context), key);
+  const [owner, importing] = nodesOfKey(await keyOwners(context), key);
   const redis = redisOf(context).inDatabase(database);
   return {
     server: formatAddress(owner!),

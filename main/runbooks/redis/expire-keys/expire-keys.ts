@@ -8,7 +8,7 @@ import { appError } from '../../../kit/app-error.ts';
 import type { RedisCommand } from '../../../redis/redis-access.ts';
 import { defineRunbook, type Step, type StepContext } from '../../../runbook/runbook.ts';
 import { choice, field, journalledAct, wordsIn, Duration } from '../../parts.ts';
-import { changeMatching, type Place } from '../matching-keys/change-matching.ts';
+import { changeMatching, type KeyLocation } from '../matching-keys/change-matching.ts';
 import { Database, databaseField, type InDatabase } from '../matching-keys/database.ts';
 import {
   commandsFor,
@@ -134,7 +134,7 @@ function nowText(change: Change, pattern: string): Text {
   return text(change === 'all' ? 'change.nowAll' : 'change.nowExpiring', { pattern });
 }
 
-type PageChange = (page: readonly Buffer[], place: Place) => Promise<number>;
+type PageChange = (page: readonly Buffer[], place: KeyLocation) => Promise<number>;
 
 /**
  * Keys may be looked at more than once, after a failover or while a slot moves. Within a round all keys of one name get the same moment, so a

@@ -7,7 +7,7 @@ import { text } from '../../../../shared/text.ts';
 import type { RedisCommand } from '../../../redis/redis-access.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
 import { check, field, journalledAct, wordsIn, Duration } from '../../parts.ts';
-import { changeMatching, type Place } from '../matching-keys/change-matching.ts';
+import { changeMatching, type KeyLocation } from '../matching-keys/change-matching.ts';
 import { Database, databaseField, type InDatabase } from '../matching-keys/database.ts';
 import {
   commandsFor,
@@ -87,7 +87,7 @@ export const redisInvalidateKeys = defineRunbook({
  */
 async function earlierExpiries(
   page: readonly Buffer[],
-  { ask, node }: Place,
+  { ask, node }: KeyLocation,
   withinMs: number,
 ): Promise<readonly RedisCommand[]> {
   const expiries = page.map((key) => ({ key, ms: 1 + Math.floor(shareOf(key) * withinMs) }));

@@ -15,17 +15,17 @@ import type { RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
 import { createPartsProgress } from '../../../runbook/progress.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 import { keyOwners, type KeySelection } from './preview.ts';
-import { askNode, isElsewhere, placesOfKey, type AskNode } from './where-keys-are.ts';
+import { askNode, isElsewhere, nodesOfKey, type AskNode } from './where-keys-are.ts';
 
 export interface MatchingChange extends KeySelection {
   /** As the plan saw it, for the progress. */
   readonly expected: number;
   /** Does it to the keys of one page, and says to how many. */
-  change(page: readonly Buffer[], place: Place): Promise<number>;
+  change(page: readonly Buffer[], place: KeyLocation): Promise<number>;
 }
 
 /** Where the keys of a page are. */
-export interface Place {
+export interface KeyLocation {
   /** Bound to the database of the keys. */
   readonly redis: RedisAccess;
   readonly node: RedisNode;
@@ -61,7 +61,7 @@ export async function changeMatching(context: StepContext, change: MatchingChang
     const now = { ...context };
     const owners = withoutFormer(await keyOwners(now));
     const { nodes } = await clusterReading(now);
-    return { owners, all: Object.values(nodes), nodes: only === null ? owners : placesOfKey(owners, only) };
+    return { owners, all: Object.values(nodes), nodes: only === null ? owners : nodesOfKey(owners, only) };
   };
   for (;;) {
     signal.throwIfAborted();
@@ -166,7 +166,7 @@ async function passOver(
     if (only !== null && isElsewhere(error, ['ASK'])) return;
     if (left.length < MAX_LEFT) left.push(Buffer.from(key));
   };
-  const place: Place = {
+  const place: KeyLocation = {
     redis,
     node,
     owners,
@@ -191,7 +191,7 @@ async function passOver(
 
 async function* matchingKeys(
   context: StepContext,
-  { redis, node }: Place,
+  { redis, node }: KeyLocation,
   pattern: string,
 ): AsyncGenerator<readonly Buffer[]> {
   const { signal } = context;

@@ -14,7 +14,7 @@ import { hasTableForEachSlot, scanNode } from '../../../redis/keys/scan-node.ts'
 import { estimate, largestFamilies } from '../../../redis/keys/summarise.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
-import { askNode, isElsewhere, placesOfKey } from './where-keys-are.ts';
+import { askNode, isElsewhere, nodesOfKey } from './where-keys-are.ts';
 import { KeyNames } from '../../../redis/keys/key-names.ts';
 
 /** The keys that a runbook is about. */
@@ -159,7 +159,7 @@ async function lookedUp(
   key: Buffer,
 ): Promise<readonly SeenShard[]> {
   return Promise.all(
-    placesOfKey(owners, key).map(async (node) => {
+    nodesOfKey(owners, key).map(async (node) => {
       const ask = askNode(redis, node, { signal: context.signal });
       const replies = await ask([
         ['TYPE', key],

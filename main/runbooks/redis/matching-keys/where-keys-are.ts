@@ -10,7 +10,7 @@ import type { CommandOptions, RedisAccess, RedisBufferReply, RedisCommand } from
 export type AskNode = (commands: readonly RedisCommand[]) => Promise<readonly (RedisBufferReply | Error)[]>;
 
 /** The owner of its slot first, then the node that is taking the slot: a key that left the one is found on the other. */
-export function placesOfKey(owners: readonly RedisNode[], key: Buffer): readonly RedisNode[] {
+export function nodesOfKey(owners: readonly RedisNode[], key: Buffer): readonly RedisNode[] {
   if (owners.every(({ id }) => isOutsideCluster(id))) return owners;
   const slot = slotOfKey(key);
   const owner = owners.find(({ ranges }) => hasSlot(ranges, slot));

@@ -6,12 +6,12 @@ import { redisOf } from '../../../readings/shared-reading.ts';
 import { serverAt, type RedisNodeView, type RedisReading } from '../../../redis/redis-access.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import type { ServerName } from '../nodes/meeting.ts';
-import { ipOf, type MeetingPlace } from '../nodes/outsider.ts';
+import { ipOf, type MeetAddress } from '../nodes/outsider.ts';
 
 /** `id` is the name by which Marsad reaches it. */
 export interface FoundNode extends ServerName {
   readonly nodeId: string;
-  readonly place: MeetingPlace;
+  readonly place: MeetAddress;
 }
 
 const TIMEOUT = { timeoutMs: 2000 } as const;
@@ -54,7 +54,7 @@ export async function movedNodes(
  * Another host alone may be a second way to the same node, so the peer must also have lost its link. It suspects the node only a node
  * timeout later.
  */
-function leadsElsewhere({ host, port, flags, linkState }: RedisNodeView, place: MeetingPlace): boolean {
+function leadsElsewhere({ host, port, flags, linkState }: RedisNodeView, place: MeetAddress): boolean {
   const isUnheard = linkState === 'disconnected' || flags.includes('fail?') || flags.includes('fail');
   if (isUnheard) return formatAddress({ host, port }) !== formatAddress(place);
   return port !== place.port;

@@ -8,7 +8,7 @@ import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import { addressIn, type RedisNodeView } from '../../../redis/redis-access.ts';
 import type { Reading, RunbookContext, StepContext } from '../../../runbook/runbook.ts';
-import { readOutsider, type MeetingPlace } from './outsider.ts';
+import { readOutsider, type MeetAddress } from './outsider.ts';
 import { someOf, text } from '../../../../shared/text.ts';
 
 /** A node id, or the name that `serverAt` gives; and `host:port`. */
@@ -70,7 +70,7 @@ function introductions(strangers: readonly Pair[], servers: readonly ServerName[
 
 /** Resolves when each of them lists all others. Members come first and newcomers last: those call, because a member's address is certain. */
 export async function acquaint(context: StepContext, servers: readonly ServerName[]): Promise<void> {
-  const places = new Map<ServerName, MeetingPlace>();
+  const places = new Map<ServerName, MeetAddress>();
   const deadlineMs = performance.now() + MEETING_MS;
   const [host] = servers;
   let meetAtMs = 0;
@@ -94,7 +94,7 @@ export async function acquaint(context: StepContext, servers: readonly ServerNam
   }
 }
 
-async function meet(context: StepContext, { from, to }: Pair, places: Map<ServerName, MeetingPlace>): Promise<void> {
+async function meet(context: StepContext, { from, to }: Pair, places: Map<ServerName, MeetAddress>): Promise<void> {
   const place = places.get(to) ?? (await placeOf(context, to));
   places.set(to, place);
   await redisOf(context).command(from.id, [
@@ -103,7 +103,7 @@ async function meet(context: StepContext, { from, to }: Pair, places: Map<Server
   ]);
 }
 
-async function placeOf(context: RunbookContext, server: ServerName): Promise<MeetingPlace> {
+async function placeOf(context: RunbookContext, server: ServerName): Promise<MeetAddress> {
   const address = addressIn(server.id);
   if (address !== undefined) return (await readOutsider(context, address)).place;
   const own = (await viewFrom(context, server)).find(({ isMyself }) => isMyself);

@@ -13,7 +13,7 @@ import { serverAt } from '../../../redis/redis-access.ts';
 import type { Reading, RunbookContext } from '../../../runbook/runbook.ts';
 
 /** Where other nodes meet it. */
-export interface MeetingPlace {
+export interface MeetAddress {
   readonly host: string;
   readonly port: number;
   readonly busPort: number;
@@ -28,7 +28,7 @@ export interface Outsider {
   readonly slots: number;
   /** The nodes it knows beside itself. */
   readonly others: readonly string[];
-  readonly place: MeetingPlace;
+  readonly place: MeetAddress;
 }
 
 /** Throws an AppError where it cannot be reached, or refuses the profile's password. */

@@ -8,8 +8,8 @@ import type { RedisNode } from '../../../../shared/model/redis.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisBufferReply, RedisCommand } from '../../../redis/redis-access.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
-import type { Place } from '../matching-keys/change-matching.ts';
-import { askNode, isElsewhere, placesOfKey, type AskNode } from '../matching-keys/where-keys-are.ts';
+import type { KeyLocation } from '../matching-keys/change-matching.ts';
+import { askNode, isElsewhere, nodesOfKey, type AskNode } from '../matching-keys/where-keys-are.ts';
 import { LARGE_BYTES } from '../slots/lane.ts';
 import { deleteUnchanged, LATE_MS, requireDeletion, valuesOf, type ReadValue } from './delete-unchanged.ts';
 import type { OwnCopies } from './own-copies.ts';
@@ -25,7 +25,7 @@ export type Kept = 'taken' | 'large' | 'busy' | 'again';
 
 export interface CopyWork {
   readonly context: StepContext;
-  readonly place: Place;
+  readonly place: KeyLocation;
   readonly copies: OwnCopies;
   onKept(key: Buffer, why: Kept): void;
 }
@@ -191,7 +191,7 @@ async function copyBatch(batch: readonly Renaming[], work: CopyWork): Promise<Ou
 }
 
 function targetOf({ name }: Renaming, { place }: CopyWork): RedisNode {
-  return placesOfKey(place.owners, name)[0]!;
+  return nodesOfKey(place.owners, name)[0]!;
 }
 
 /** Resolves when a replica has the copies, too: a failover in the next moment would lose them, and the originals are gone by then. */

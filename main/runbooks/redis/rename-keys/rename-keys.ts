@@ -9,7 +9,7 @@ import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { keyName } from '../../../redis/keys/key-name.ts';
 import { defineRunbook, type Step, type StepContext } from '../../../runbook/runbook.ts';
 import { check, field, journalledAct, wordsIn } from '../../parts.ts';
-import { changeMatching, type Place } from '../matching-keys/change-matching.ts';
+import { changeMatching, type KeyLocation } from '../matching-keys/change-matching.ts';
 import { Database, databaseField, type InDatabase } from '../matching-keys/database.ts';
 import { commandsFor, matchCheck, ownersCheck, Pattern } from '../matching-keys/parts.ts';
 import { previewOf, shardText } from '../matching-keys/preview.ts';
@@ -126,7 +126,7 @@ function namesOf({ from, to }: Pick<RenameData, 'from' | 'to'>): NewNames {
 
 interface PageWork {
   readonly context: StepContext;
-  readonly place: Place;
+  readonly place: KeyLocation;
   readonly names: NewNames;
   readonly copies: OwnCopies;
   readonly kept: KeptKeys;
@@ -180,7 +180,7 @@ function renamingsOf(page: readonly Buffer[], { names, kept }: PageWork): readon
 }
 
 /** The new name belongs to another slot, where RENAME cannot reach. */
-function isFar({ key, name }: Renaming, { node }: Place): boolean {
+function isFar({ key, name }: Renaming, { node }: KeyLocation): boolean {
   return node.ranges.length + node.open.length > 0 && slotOfKey(key) !== slotOfKey(name);
 }
 

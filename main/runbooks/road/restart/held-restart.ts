@@ -16,7 +16,7 @@ import { nginxLocks, tierOf, writeNginxFile } from '../../apps/nginx.ts';
 import { nginxCheck, UpToFiveMinutes } from '../../apps/traffic.ts';
 import { field, journalledAct, verdictOf } from '../../parts.ts';
 import { labIn, YES_OR_STOP } from '../road-parts.ts';
-import { holdFileOf, includeLine, placeGate, removeHoldFile, type FrontedTier } from './hold-requests.ts';
+import { holdFileOf, includeLine, installGate, removeHoldFile, type FrontedTier } from './hold-requests.ts';
 
 export const HOLD_FIELD = { ...field('hold', 'text'), initial: '30 s' };
 export const HoldLimit = UpToFiveMinutes.default(30_000);
@@ -171,7 +171,7 @@ function frontedSteps(data: FrontedData, restart: Restart): readonly Step[] {
       cancellable: false,
       async act(context) {
         await tidy(context); // a file that an earlier run left would start the restart too early
-        await (await placeGate(context, tier, holdMs)).remove();
+        await (await installGate(context, tier, holdMs)).remove();
         return text('try-hold.ok');
       },
       cleanUpTitle: text('cleanUp.hold'),
@@ -213,7 +213,7 @@ async function restartHeld(context: StepContext, data: FrontedData, restart: Res
   // Only after a crash: the restart has happened, and holding would take longer than finishing.
   if (old?.isChanged) return makeServe(context, data, restart).then(() => undefined);
   if (old === null) throw appError('unreachable', 'road.not-back', { server: data.server });
-  const gate = await placeGate(context, data.tier, data.holdMs);
+  const gate = await installGate(context, data.tier, data.holdMs);
   try {
     gate.close();
     await untilIdle(context, data);

@@ -43,7 +43,7 @@ export interface Gate {
 }
 
 /** Resolves when nginx asks the gate, which is still open. Throws `blocked` where it does not. */
-export async function placeGate(context: RunbookContext, tier: FrontedTier, limitMs: number): Promise<Gate> {
+export async function installGate(context: RunbookContext, tier: FrontedTier, limitMs: number): Promise<Gate> {
   const { clock } = context;
   requireCommands(context);
   context.assertMayChange();

@@ -3,7 +3,7 @@
 import type { ClassServer, ClassServerKind } from '../../../../shared/model/school/class-lab.ts';
 import type { ServerHandle } from '../../../lab/servers/server-process.ts';
 import type { Relays } from '../network/relays.ts';
-import type { LabServer, Place } from '../platform.ts';
+import type { LabServer, ServerLocation } from '../platform.ts';
 
 export type AnyHandle = ServerHandle<string>;
 
@@ -19,7 +19,7 @@ export class RelayedServer implements LabServer {
   #isPaused = false;
   #starting: Promise<void> | undefined;
 
-  constructor(place: Place, relays: Relays) {
+  constructor(place: ServerLocation, relays: Relays) {
     this.name = place.name;
     this.kind = place.kind;
     this.address = place.address;

@@ -3,7 +3,7 @@
 
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Place } from '../platform.ts';
+import type { ServerLocation } from '../platform.ts';
 import { SET_NAME } from '../shapes.ts';
 
 const SETTINGS = {
@@ -12,14 +12,14 @@ const SETTINGS = {
   member: { security: { keyFile: '../secure/set.key' }, replication: { replSetName: SET_NAME, oplogSizeMB: 256 } },
 } as const;
 
-export const mongodFileOf = ({ folder }: Place): string => join(folder, 'mongod.conf');
+export const mongodFileOf = ({ folder }: ServerLocation): string => join(folder, 'mongod.conf');
 
 /** JSON is YAML, too. */
-export async function configureMongod(place: Place, as: keyof typeof SETTINGS): Promise<void> {
+export async function configureMongod(place: ServerLocation, as: keyof typeof SETTINGS): Promise<void> {
   await mkdir(place.folder, { recursive: true });
   await writeFile(mongodFileOf(place), JSON.stringify(SETTINGS[as], null, 2));
 }
 
-export async function isConfiguredAsMember(place: Place): Promise<boolean> {
+export async function isConfiguredAsMember(place: ServerLocation): Promise<boolean> {
   return (await readFile(mongodFileOf(place), 'utf8')).includes('replSetName');
 }

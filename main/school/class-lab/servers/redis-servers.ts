@@ -9,7 +9,7 @@ import { makeCluster } from '../../../lab/servers/redis-cluster.ts';
 import { startRedisProcess, type RedisProcess } from '../../../lab/servers/redis-process.ts';
 import { areLinked, know } from '../../../lab/servers/redis-sentinel.ts';
 import { PATIENCE_MS, until } from '../../../lab/servers/until.ts';
-import type { Place } from '../platform.ts';
+import type { ServerLocation } from '../platform.ts';
 import { hasClusterBus, NODE_TIMEOUT_MS, SENTINEL_MASTER } from '../shapes.ts';
 import { allEnded, type ServerPool } from './server-pool.ts';
 import { busOf, directOf, movedPorts, type Ports } from './ports.ts';
@@ -28,7 +28,7 @@ export interface RedisStart {
   readonly savedPorts: Ports | null;
 }
 
-export const configFileOf = ({ folder, kind }: Place): string => join(folder, `${kind}.conf`);
+export const configFileOf = ({ folder, kind }: ServerLocation): string => join(folder, `${kind}.conf`);
 
 /** By name. New ones have made their cluster, or found their primary, when it resolves. */
 export async function startRedisServers(start: RedisStart): Promise<ReadonlyMap<string, RedisProcess>> {
@@ -59,7 +59,7 @@ export async function fillRedis({ shape }: ServerPool, first: RedisProcess | und
   await seedRedis(first.port, { size: shape.size, standalone, connection: first.options });
 }
 
-async function startOne(start: RedisStart, place: Place): Promise<RedisProcess> {
+async function startOne(start: RedisStart, place: ServerLocation): Promise<RedisProcess> {
   const { pool, program, security, savedPorts } = start;
   const { name, kind, folder, directPort } = place;
   const settings = await announcements(pool, place);
@@ -82,7 +82,7 @@ async function startOne(start: RedisStart, place: Place): Promise<RedisProcess> 
 }
 
 /** Also opens the relay of its cluster bus. */
-async function announcements(pool: ServerPool, { name, kind, port }: Place): Promise<Record<string, string>> {
+async function announcements(pool: ServerPool, { name, kind, port }: ServerLocation): Promise<Record<string, string>> {
   if (kind === 'sentinel') return { 'sentinel announce-ip': '127.0.0.1', 'sentinel announce-port': String(port) };
   const asReplica = { 'replica-announce-ip': '127.0.0.1', 'replica-announce-port': String(port) };
   if (!hasClusterBus(pool.shape)) return asReplica;
@@ -97,8 +97,8 @@ async function announcements(pool: ServerPool, { name, kind, port }: Place): Pro
   };
 }
 
-function newLines({ pool, security }: RedisStart, { name, kind }: Place): string[] {
-  const [first] = pool.places('redis') as [Place];
+function newLines({ pool, security }: RedisStart, { name, kind }: ServerLocation): string[] {
+  const [first] = pool.places('redis') as [ServerLocation];
   const password = security && redisWord(security.secrets.redisPassword);
   const isAlone = pool.shape.redis?.mode === 'single' && name === first.name;
   const ofSentinel = {
@@ -123,7 +123,7 @@ function newLines({ pool, security }: RedisStart, { name, kind }: Place): string
 }
 
 /** Its settings as they were saved. There, and in what it knows of its cluster, the others get the ports they have now. */
-async function savedLines(place: Place, moved: (port: string) => string): Promise<string[]> {
+async function savedLines(place: ServerLocation, moved: (port: string) => string): Promise<string[]> {
   const nodesFile = join(place.folder, 'nodes.conf');
   const nodes = await readFile(nodesFile, 'utf8').catch(() => null); // only nodes of a cluster have one
   if (nodes !== null) await writeFile(nodesFile, nodes.replaceAll(/(?<=127\.0\.0\.1:|@)\d+/g, moved));

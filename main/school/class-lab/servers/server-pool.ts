@@ -5,7 +5,7 @@ import type { Lifetime } from '../../../../shared/lifetime.ts';
 import type { ClassServerKind } from '../../../../shared/model/school/class-lab.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { startRelays, type Relays } from '../network/relays.ts';
-import type { LabServer, Place } from '../platform.ts';
+import type { LabServer, ServerLocation } from '../platform.ts';
 import { namesOf, type Shape } from '../shapes.ts';
 import { RelayedServer, type AnyHandle } from './lab-server.ts';
 import { directOf, KINDS, type Ports } from './ports.ts';
@@ -21,8 +21,8 @@ export interface ServerPoolOptions {
 
 export interface ServerPool extends ServerPoolOptions {
   readonly relays: Relays;
-  place(name: string): Place;
-  places(kind: ClassServerKind): readonly Place[];
+  place(name: string): ServerLocation;
+  places(kind: ClassServerKind): readonly ServerLocation[];
   servers(kind?: ClassServerKind): readonly LabServer[];
   server(name: string): LabServer;
   /** Runs a program in that place, instead of the one that is there. `start` has to hand `onSpawn` on. */
@@ -32,7 +32,7 @@ export interface ServerPool extends ServerPoolOptions {
 export function createServerPool(options: ServerPoolOptions): ServerPool {
   const { shape, folder, ports, lifetime } = options;
   const named = KINDS.flatMap((kind) => namesOf(shape, kind).map((name) => ({ name, kind })));
-  const places = named.map(({ name, kind }): Place => {
+  const places = named.map(({ name, kind }): ServerLocation => {
     const port = ports[name]!;
     const where = {
       address: `127.0.0.1:${port}`,
@@ -42,7 +42,7 @@ export function createServerPool(options: ServerPoolOptions): ServerPool {
     };
     return { name, kind, ...where };
   });
-  const place = (name: string): Place => byName(places, name);
+  const place = (name: string): ServerLocation => byName(places, name);
   const relays = startRelays(lifetime, place);
   const all = places.map((one) => new RelayedServer(one, relays));
   const started = (): LabServer[] => all.filter(({ pid }) => pid !== 0);
@@ -67,7 +67,7 @@ export function createServerPool(options: ServerPoolOptions): ServerPool {
   };
 }
 
-function byName<One extends Place>(all: readonly One[], name: string): One {
+function byName<One extends ServerLocation>(all: readonly One[], name: string): One {
   const found = all.find((one) => one.name === name);
   if (found) return found;
   throw appError('not_found', 'class-lab.no-server', { name, names: all.map((one) => one.name).join(', ') });

@@ -7,7 +7,7 @@ import type { Wording } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { startServer } from '../../../lab/servers/server-process.ts';
 import { classWords } from '../class-words.ts';
-import type { Place, Platform } from '../platform.ts';
+import type { ServerLocation, Platform } from '../platform.ts';
 import { isSingle, SENTINEL_MASTER, SET_NAME } from '../shapes.ts';
 import type { SnapshotNote } from '../snapshots/snapshot-store.ts';
 import { allEnded, type ServerPool } from './server-pool.ts';
@@ -84,7 +84,7 @@ function named<Handle>(handles: ReadonlyMap<string, Handle>, name: string): Hand
 }
 
 function profileOf({ shape, places }: ServerPool, security: Security | null, backupsFolder: string): Profile {
-  const seedsOf = (all: readonly Place[]): string[] => all.map(({ address }) => address);
+  const seedsOf = (all: readonly ServerLocation[]): string[] => all.map(({ address }) => address);
   const tls = security?.tls && { tls: { caFile: security.tls.caFile } };
   const redis =
     shape.redis?.mode === 'sentinel'

@@ -4,7 +4,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { copyFiles, listSnapshots, namedPlace, requireSnapshot, writeSnapshot } from './snapshot-store.ts';
+import { copyFiles, listSnapshots, namedSnapshotFolder, requireSnapshot, writeSnapshot } from './snapshot-store.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'marsad-snapshots-'));
 after(() => rm(folder, { recursive: true, force: true }));
@@ -26,9 +26,9 @@ test('a name that could be a path is refused, and Arabic is taken', () => {
     'a\u202eb',
     'x'.repeat(41),
   ];
-  for (const name of hostile) assert.throws(() => namedPlace(folder, name), { code: 'bad_request' }, name);
-  assert.equal(namedPlace(folder, 'اليوم 2'), join(folder, 'snapshots', 'named-اليوم 2'));
-  assert.equal(namedPlace(folder, 'Day-1'), namedPlace(folder, 'day-1'));
+  for (const name of hostile) assert.throws(() => namedSnapshotFolder(folder, name), { code: 'bad_request' }, name);
+  assert.equal(namedSnapshotFolder(folder, 'اليوم 2'), join(folder, 'snapshots', 'named-اليوم 2'));
+  assert.equal(namedSnapshotFolder(folder, 'Day-1'), namedSnapshotFolder(folder, 'day-1'));
 });
 
 test('a full disk leaves no half snapshot, and the older one whole', { skip: !existsSync('/dev/full') }, async () => {
@@ -36,7 +36,7 @@ test('a full disk leaves no half snapshot, and the older one whole', { skip: !ex
   await mkdir(source);
   const note = { name: 'a', shape: 'set', takenMs: 1, ports: {}, standing: {}, madeWith: '' } as const;
   const save = (fill: (target: string) => Promise<number>) =>
-    writeSnapshot(namedPlace(folder, 'a'), { ...note, size: { documents: 1, keys: 1 } }, fill);
+    writeSnapshot(namedSnapshotFolder(folder, 'a'), { ...note, size: { documents: 1, keys: 1 } }, fill);
   await writeFile(join(source, 'data'), 'old');
   await writeFile(join(source, 'server.log'), 'left out');
   await save((target) => copyFiles(source, target));

@@ -44,13 +44,14 @@ export interface StoredSnapshot extends SnapshotNote {
 const storeOf = (folder: string): string => join(folder, 'snapshots');
 
 /** Throws `bad_request` for a name that could be a path. Names that differ only in case are one, as on some disks. */
-export function namedPlace(folder: string, name: string): string {
+export function namedSnapshotFolder(folder: string, name: string): string {
   if (typeof name !== 'string' || !SNAPSHOT_NAME.test(name)) throw appError('bad_request', 'class-lab.snapshot-name');
   return join(storeOf(folder), `named-${name.normalize().toLowerCase()}`);
 }
 
 /** Of the shape as it is when nobody has touched it. */
-export const pristinePlace = (folder: string, shape: ShapeName): string => join(storeOf(folder), `pristine-${shape}`);
+export const pristineSnapshotFolder = (folder: string, shape: ShapeName): string =>
+  join(storeOf(folder), `pristine-${shape}`);
 
 export async function readSnapshot(place: string): Promise<StoredSnapshot | undefined> {
   const note = await readJson(join(place, NOTE), SnapshotNote);
@@ -58,7 +59,7 @@ export async function readSnapshot(place: string): Promise<StoredSnapshot | unde
 }
 
 export async function requireSnapshot(folder: string, name: string): Promise<StoredSnapshot> {
-  const snapshot = await readSnapshot(namedPlace(folder, name));
+  const snapshot = await readSnapshot(namedSnapshotFolder(folder, name));
   if (!snapshot) throw appError('not_found', 'class-lab.no-snapshot', { name });
   return snapshot;
 }
@@ -74,7 +75,7 @@ export const rowOf = ({ name, shape, takenMs, sizeBytes }: Snapshot): Snapshot =
 
 export async function removeSnapshot(folder: string, name: string): Promise<void> {
   await requireSnapshot(folder, name);
-  await discard(namedPlace(folder, name));
+  await discard(namedSnapshotFolder(folder, name));
 }
 
 /** `fill` copies the files into the folder it is given, and resolves with their size. An older one in that place stays until the new one is whole. */

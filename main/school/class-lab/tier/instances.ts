@@ -12,7 +12,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { writeAtomically } from '../../../kit/platform/files.ts';
 import { PATIENCE_MS } from '../../../lab/servers/until.ts';
 import type { ShopConfig } from '../../shop/context.ts';
-import type { Place, Platform } from '../platform.ts';
+import type { ServerLocation, Platform } from '../platform.ts';
 import { allEnded } from '../servers/server-pool.ts';
 import { isSingle, namesOf } from '../shapes.ts';
 import { addressesFor, usesOf } from './addresses.ts';
@@ -21,7 +21,7 @@ import { findShopServer } from './shop-server.ts';
 const LOOK_MS = 5000;
 
 interface Instance {
-  readonly place: Place;
+  readonly place: ServerLocation;
   version: ShopVersion;
   uses: ShopHealth['uses'];
   health: ShopInstance['health'];
@@ -177,16 +177,16 @@ export async function startInstances(platform: Platform) {
   };
 }
 
-const configFile = ({ folder }: Place): string => join(folder, 'shop.json');
+const configFile = ({ folder }: ServerLocation): string => join(folder, 'shop.json');
 
 /** Null: a new lab. */
-async function readConfig(place: Place): Promise<ShopConfig | null> {
+async function readConfig(place: ServerLocation): Promise<ShopConfig | null> {
   const text = await readFile(configFile(place), 'utf8').catch(() => null);
   return text === null ? null : (JSON.parse(text) as ShopConfig);
 }
 
-const urlOf = ({ directPort }: Place, path: string): string => `http://127.0.0.1:${directPort}${path}`;
+const urlOf = ({ directPort }: ServerLocation, path: string): string => `http://127.0.0.1:${directPort}${path}`;
 
-async function healthOf(place: Place): Promise<ShopHealth> {
+async function healthOf(place: ServerLocation): Promise<ShopHealth> {
   return JSON.parse((await sendHttp({ url: urlOf(place, '/health'), timeoutMs: LOOK_MS })).body) as ShopHealth;
 }

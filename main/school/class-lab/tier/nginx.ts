@@ -11,7 +11,7 @@ import type { NginxTarget } from '../../../../shared/model/app-tier.ts';
 import { sendHttp } from '../../../connect/http.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { PATIENCE_MS, until } from '../../../lab/servers/until.ts';
-import type { Place, Platform } from '../platform.ts';
+import type { ServerLocation, Platform } from '../platform.ts';
 import type { Program } from '../../../lab/programs/programs.ts';
 import { CACHE_RULES, refusalOf } from './cache-rules.ts';
 import { tierWords } from './tier-words.ts';
@@ -27,7 +27,11 @@ export interface Nginx {
   reload(rules?: string): Promise<void>;
 }
 
-export async function startNginx(platform: Platform, found: Program, instances: readonly Place[]): Promise<Nginx> {
+export async function startNginx(
+  platform: Platform,
+  found: Program,
+  instances: readonly ServerLocation[],
+): Promise<Nginx> {
   const program = found.path;
   const { folder, address, directPort } = platform.place('nginx');
   const [upstreamFile, rulesFile] = [join(folder, 'upstreams.conf'), join(folder, 'cache-rules.conf')];

@@ -10,7 +10,7 @@ import { createTrainer } from '../../classroom/trainer.ts';
 import { sittingsOf } from '../exam/sittings-of.ts';
 import type { SchoolEngine } from '../school-engine.ts';
 import { exercisesOf } from '../exercises/exercises-of.ts';
-import { placesOf } from '../places.ts';
+import { schoolFoldersOf } from '../folders.ts';
 import { classStoreOf } from '../trainees-of.ts';
 
 const LOOK_EVERY_MS = 1_000;
@@ -24,7 +24,7 @@ export const classroomOf = oncePer((engine: SchoolEngine) => {
   const staysOpen = engine.host.face !== 'command-line';
   const store = classStoreOf(engine);
   const trainer = createTrainer({ store, clock, staysOpen, report });
-  const path = placesOf(engine).seat;
+  const path = schoolFoldersOf(engine).seat;
   const client = createClassroomClient({
     path,
     clock,

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { classroomContract } from '../../../../shared/contract/school/classroom.ts';
 import type { SchoolFeature } from '../school-engine.ts';
 import { classroomHandlers } from './handlers.ts';
-import { placesOf } from '../places.ts';
+import { schoolFoldersOf } from '../folders.ts';
 
 const LOOK_EVERY_MS = 2_000;
 
@@ -14,7 +14,7 @@ export const feature: SchoolFeature<typeof classroomContract> = {
     // Most consoles never go to school: nothing of a class is loaded until there is one.
     const classroom = async () => (await import('./classroom-of.ts')).classroomOf(engine);
     if (engine.host.face !== 'command-line') {
-      const { classes, seat } = placesOf(engine);
+      const { classes, seat } = schoolFoldersOf(engine);
       const look = (): void => {
         if (!existsSync(classes) && !existsSync(seat)) return;
         clearInterval(timer);

@@ -7,13 +7,13 @@ import { candidateId, type SeatState } from '../../../../shared/model/school/cla
 import type { Handlers } from '../../../kit/handlers.ts';
 import type { SchoolEngine } from '../school-engine.ts';
 import type { Classroom } from './classroom-of.ts';
-import { placesOf } from '../places.ts';
+import { schoolFoldersOf } from '../folders.ts';
 
 export function classroomHandlers(
   engine: SchoolEngine,
   load: () => Promise<Classroom>,
 ): Handlers<typeof classroomContract> {
-  const { marks } = placesOf(engine);
+  const { marks } = schoolFoldersOf(engine);
   const register = async () => (await import('../../exam/register.ts')).registerAt(marks, engine.reportFile);
 
   /** Whoever watches has the new state before the call is answered. */

@@ -8,7 +8,7 @@ import {
   type FoundServers,
   type KubernetesContext,
 } from '../../../../shared/model/places/found-servers.ts';
-import type { KubernetesPlace } from '../../../../shared/model/places/kubernetes.ts';
+import type { KubernetesTarget } from '../../../../shared/model/places/kubernetes.ts';
 import { Button } from '../../../components/Button.tsx';
 import { CheckField, FormSection, SelectField, TextField } from '../../../components/Field.tsx';
 import { ErrorNote } from '../../../components/States.tsx';
@@ -17,7 +17,7 @@ import { useWords } from '../../../words/words.ts';
 import en from '../en.json';
 import { withAddress, type SectionProps } from '../profile-form.ts';
 
-const NOWHERE: KubernetesPlace = { context: '', namespace: '' };
+const NOWHERE: KubernetesTarget = { context: '', namespace: '' };
 
 export function KubernetesSection({ draft, change, problems }: SectionProps) {
   const t = useWords(en);
@@ -45,7 +45,7 @@ export function KubernetesSection({ draft, change, problems }: SectionProps) {
     );
   };
   /** What was found and allowed in one place does not hold in another. */
-  const moveTo = (kubernetes: KubernetesPlace | undefined): void => {
+  const moveTo = (kubernetes: KubernetesTarget | undefined): void => {
     latest.current += 1;
     setBusy(false);
     setError(undefined);
@@ -54,13 +54,13 @@ export function KubernetesSection({ draft, change, problems }: SectionProps) {
   };
   const choose = (kubeconfig: string | undefined, context: KubernetesContext | undefined): void =>
     moveTo({ kubeconfig, context: context?.name ?? '', namespace: context?.namespace ?? '' });
-  const readContexts = ({ kubeconfig, context }: KubernetesPlace): void =>
+  const readContexts = ({ kubeconfig, context }: KubernetesTarget): void =>
     ask(call('profiles.kubernetesContexts', kubeconfig ? { kubeconfig } : {}), (all) => {
       setContexts(all);
       if (!all.some(({ name }) => name === context))
         choose(kubeconfig, all.find(({ isCurrent }) => isCurrent) ?? all[0]);
     });
-  const take = (from: KubernetesPlace, { redis, mongo, passwords: keys }: FoundServers): void => {
+  const take = (from: KubernetesTarget, { redis, mongo, passwords: keys }: FoundServers): void => {
     const ofOthers = Object.entries(from.passwords ?? {}).filter(
       ([name]) => (name === 'mongoPassword') === (mongo === undefined),
     );

@@ -1,6 +1,6 @@
 // The places where Marsad restarts servers, as the fields of a form, and back.
 
-import { RestartPlace, type ComposePlace, type SystemdPlace } from '../../../../shared/model/profile.ts';
+import { RestartTarget, type ComposeTarget, type SystemdTarget } from '../../../../shared/model/profile.ts';
 import { sshDraft, sshOf, type SshDraft, type SshProblems } from '../ssh-form.ts';
 
 export const MANAGERS = ['compose', 'systemd'] as const;
@@ -18,7 +18,7 @@ export interface PlaceProblems extends SshProblems {
   readonly project?: 'project';
 }
 
-export function placeDraft(place?: SystemdPlace | ComposePlace): PlaceDraft {
+export function placeDraft(place?: SystemdTarget | ComposeTarget): PlaceDraft {
   return {
     manager: place?.manager ?? 'compose',
     units: place?.manager === 'systemd' ? place.units.join(', ') : '',
@@ -32,7 +32,7 @@ export function placeDraft(place?: SystemdPlace | ComposePlace): PlaceDraft {
 export function restartsOf(
   drafts: readonly PlaceDraft[],
   restartsPods: boolean,
-): { readonly restarts?: RestartPlace[] } | { readonly problems: readonly PlaceProblems[] } {
+): { readonly restarts?: RestartTarget[] } | { readonly problems: readonly PlaceProblems[] } {
   const read = drafts.map(placeOf);
   const restarts = read.flatMap(({ place }) => place ?? []);
   if (restarts.length < drafts.length) return { problems: read.map(({ problems }) => problems) };
@@ -41,11 +41,11 @@ export function restartsOf(
 }
 
 function placeOf({ manager, units, project, sudo, ssh }: PlaceDraft): {
-  readonly place?: RestartPlace;
+  readonly place?: RestartTarget;
   readonly problems: PlaceProblems;
 } {
   const names = manager === 'systemd' ? { units: units.match(/[^\s,،]+/g) } : { project: project.trim() };
-  const { data } = RestartPlace.safeParse({ manager, ...names, ...(sudo && { sudo }) });
+  const { data } = RestartTarget.safeParse({ manager, ...names, ...(sudo && { sudo }) });
   const host = sshOf(ssh);
   const problems: PlaceProblems = {
     ...(data === undefined && (manager === 'systemd' ? { units: 'units' } : { project: 'project' })),

@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import type { WorkerContact } from '../../../../shared/model/places/worker-runs.ts';
-import { workerPlaceOf, type WorkerPlace } from '../../../../shared/model/places/worker.ts';
+import { workerLocationOf, type WorkerLocation } from '../../../../shared/model/places/worker.ts';
 import type { Profile } from '../../../../shared/model/profile.ts';
 import type { RunSummary } from '../../../../shared/model/run.ts';
 import { Button } from '../../../components/Button.tsx';
@@ -16,10 +16,10 @@ import { sayError, useWords } from '../../../words/words.ts';
 import en from './en.json';
 
 export interface PlaceChoiceProps {
-  readonly place: WorkerPlace;
+  readonly place: WorkerLocation;
   /** Null: in this console. */
-  readonly on: WorkerPlace | null;
-  readonly onChange: (on: WorkerPlace | null) => void;
+  readonly on: WorkerLocation | null;
+  readonly onChange: (on: WorkerLocation | null) => void;
 }
 
 export function PlaceChoice({ place, on, onChange }: PlaceChoiceProps) {
@@ -27,7 +27,7 @@ export function PlaceChoice({ place, on, onChange }: PlaceChoiceProps) {
   return (
     <Panel title={t('choice.title')}>
       <div className="stack items-start gap-8">
-        <Segmented<WorkerPlace | 'console'>
+        <Segmented<WorkerLocation | 'console'>
           label={t('choice.title')}
           value={on ?? 'console'}
           onChange={(value) => onChange(value === 'console' ? null : value)}
@@ -48,7 +48,7 @@ export function PlaceTag({ run: { on } }: { readonly run: RunSummary }) {
 export function AskWorkerButton({ profile }: { readonly profile: Profile }) {
   const t = useWords(en);
   const [isAsking, setIsAsking] = useState(false);
-  const on = workerPlaceOf(profile);
+  const on = workerLocationOf(profile);
   if (on === null || !profile.stores.some(({ kind }) => kind === 's3')) return null;
   const ask = (): void => {
     setIsAsking(true);

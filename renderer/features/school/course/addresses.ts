@@ -1,6 +1,6 @@
 // The addresses inside the tab Course.
 
-import type { CoursePlace } from '../../../../shared/model/school/course.ts';
+import type { CoursePosition } from '../../../../shared/model/school/course.ts';
 import type { Attempt } from '../../../../shared/model/school/progress.ts';
 import { href } from '../../../route.ts';
 
@@ -9,7 +9,7 @@ export const COURSE_HREF = href('school', undefined, { tab: 'course' });
 /** `section` is its number or its id. */
 export function sessionHref(
   session: number,
-  stage: CoursePlace['stage'] = 'recall',
+  stage: CoursePosition['stage'] = 'recall',
   section: number | string = 1,
 ): string {
   return href('school', undefined, {

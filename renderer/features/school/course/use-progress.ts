@@ -2,12 +2,12 @@
 
 import { useStore } from 'zustand';
 import { createStore } from 'zustand/vanilla';
-import type { CoursePlace, CourseProgress } from '../../../../shared/model/school/course.ts';
+import type { CoursePosition, CourseProgress } from '../../../../shared/model/school/course.ts';
 import { showErrorToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
 import { useAnswer, type Answer } from '../../../rpc/use-answer.ts';
 
-const store = createStore<{ readonly progress?: CourseProgress; readonly unsaved: CoursePlace | null }>(() => ({
+const store = createStore<{ readonly progress?: CourseProgress; readonly unsaved: CoursePosition | null }>(() => ({
   unsaved: null,
 }));
 
@@ -20,7 +20,7 @@ export function useProgress(): Answer<CourseProgress> {
 }
 
 /** The place counts at once: on a slow disk, "Continue" would otherwise lead to the page before. */
-export function visit(place: CoursePlace): void {
+export function visit(place: CoursePosition): void {
   store.setState({ unsaved: place });
   keep(
     call('course.visit', place).finally(() => store.getState().unsaved === place && store.setState({ unsaved: null })),

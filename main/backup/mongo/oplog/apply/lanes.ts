@@ -4,7 +4,7 @@
 import { BSON } from 'mongodb';
 import type { RawField } from '../../bson/bson.ts';
 import { beginsWithId, findId, hashOfId } from '../../bson/id-order.ts';
-import type { Place } from '../../collections/names.ts';
+import type { Namespace } from '../../collections/names.ts';
 import type { ModelledCollection } from '../catalogue-model.ts';
 import type { Operation } from '../entries.ts';
 import { isRepeatable } from '../replay-point.ts';
@@ -14,7 +14,7 @@ export interface WriteTarget {
   /** As the oplog calls it. */
   readonly collection: ModelledCollection;
   /** Where its documents are on the server. */
-  readonly place: Place;
+  readonly place: Namespace;
 }
 
 export interface BatchedOperation extends Omit<Operation, 'namespace'> {

@@ -2,14 +2,14 @@
 
 import { setImmediate } from 'node:timers/promises';
 import { atOnce } from '../../../../kit/at-once.ts';
-import type { Place } from '../../collections/names.ts';
+import type { Namespace } from '../../collections/names.ts';
 import { applyOps, type Applying } from './apply-ops.ts';
 import { lanesOf, type BatchedOperation, type Lane } from './lanes.ts';
 import { sendPlainly } from './plain-writes.ts';
 
 export interface OperationBatchOptions extends Omit<Applying, 'refused'> {
   /** The server refuses a write to this collection. Called by `flush`, while nothing is being sent. Throws if the rest cannot go on. */
-  readonly onRefused: (to: Place, error: unknown) => Promise<void>;
+  readonly onRefused: (to: Namespace, error: unknown) => Promise<void>;
   readonly onOperations: (count: number) => void;
 }
 

@@ -6,7 +6,7 @@ import { eachField, fieldsOf, type RawField } from '../../../../backup/mongo/bso
 import { DocumentSplitter } from '../../../../backup/mongo/bson/split-documents.ts';
 import { dataFilesOf } from '../../../../backup/mongo/collections/data-files.ts';
 import { ttlRulesOf } from '../../../../backup/mongo/collections/expiry.ts';
-import { namespaceOf, placeOf } from '../../../../backup/mongo/collections/names.ts';
+import { namespaceOf, parseNamespace } from '../../../../backup/mongo/collections/names.ts';
 import { entriesOf } from '../../../../backup/mongo/oplog/entries.ts';
 import { readMetadata } from '../../../../backup/mongo/restore/load-collection.ts';
 import { RdbReader } from '../../../../backup/redis/rdb/rdb-reader.ts';
@@ -125,7 +125,7 @@ async function hasNewTtl(context: RunbookContext, { mongo }: RestoreData): Promi
     for await (const entry of entriesOf([await openPlanned(context, replay, slice)], replay.upTo)) {
       if (
         entry.op === 'c' &&
-        databases.includes(placeOf(entry.namespace).database) &&
+        databases.includes(parseNamespace(entry.namespace).database) &&
         entry.o.includes('expireAfterSeconds')
       )
         return true;

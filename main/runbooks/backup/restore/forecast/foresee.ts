@@ -6,7 +6,7 @@ import type { PlannedChange } from '../../../../../shared/model/run.ts';
 import { text, type Text } from '../../../../../shared/text.ts';
 import type { FoundCollection } from '../../../../backup/mongo/collections/list-collections.ts';
 import { differencesOf } from '../../../../backup/mongo/collections/metadata.ts';
-import { namespaceOf, placeOf } from '../../../../backup/mongo/collections/names.ts';
+import { namespaceOf, parseNamespace } from '../../../../backup/mongo/collections/names.ts';
 import { shapesOf } from '../../../../backup/mongo/in-place/collection-figures.ts';
 import { readNames, type Entry } from '../../../../backup/mongo/in-place/put-in-place.ts';
 import { readMetadata } from '../../../../backup/mongo/restore/load-collection.ts';
@@ -47,7 +47,7 @@ export async function foreseeMongo(context: StepContext, data: RestoreData): Pro
         after: afterOf(mongo, collection, live, { indexes: metadata.indexes.length, differences }),
       });
     });
-    const younger = (mongo.younger ?? []).map((namespace) => targetOf(mongo, placeOf(namespace)));
+    const younger = (mongo.younger ?? []).map((namespace) => targetOf(mongo, parseNamespace(namespace)));
     const liveYounger = await shapesOf(client, younger);
     const youngerRows = await atOnce(younger.slice(0, MAX_ROWS), READ_AT_ONCE, async (place) => ({
       where: namespaceOf(place),

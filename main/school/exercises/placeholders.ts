@@ -8,7 +8,7 @@ import { appError } from '../../kit/app-error.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
 import { mongoReading } from '../../readings/shared-reading.ts';
 import type { Words } from '../../runbook-files/format.ts';
-import { fillWording, placesIn, wordingOf, type Values } from '../../runbook-files/wording.ts';
+import { fillWording, placeholdersIn, wordingOf, type Values } from '../../runbook-files/wording.ts';
 import type { Look } from './lab-readings.ts';
 
 export const SERVER_NAME = /^(?:(?:redis|sentinel|mongo|app)-\d|nginx)$/;
@@ -22,7 +22,7 @@ export function isLabOf(places: Values, { status, builtMs }: ClassLabState): boo
   return status === 'ready' && places[BUILT] === String(builtMs);
 }
 
-export function placesOf(name: string, server: Pick<ClassServer, 'name' | 'address'>): Values {
+export function placeholdersOf(name: string, server: Pick<ClassServer, 'name' | 'address'>): Values {
   return { [name]: server.name, [`${name}.address`]: server.address };
 }
 
@@ -67,6 +67,6 @@ export function said(words: Words, places: Values): Wording {
     );
   const { en, ar } = wordingOf(words);
   const wording = { en: known(en), ar: known(ar) };
-  const open = placesIn(wording.en + wording.ar).map((name) => [name, '…']);
+  const open = placeholdersIn(wording.en + wording.ar).map((name) => [name, '…']);
   return fillWording(wording, { ...Object.fromEntries(open), ...places });
 }

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import type { SchoolEngine } from './school-engine.ts';
 
-export function placesOf({ host }: SchoolEngine) {
+export function schoolFoldersOf({ host }: SchoolEngine) {
   const school = join(host.paths.data, 'school');
   return {
     classes: join(school, 'classes'),

@@ -5,7 +5,7 @@ import type { MongoClient } from 'mongodb';
 import { text } from '../../../../shared/text.ts';
 import { mergeAccounts } from '../../../backup/mongo/collections/accounts.ts';
 import { expiryOf, startExpiry } from '../../../backup/mongo/collections/expiry.ts';
-import { ACCOUNT_DATABASE, accountCollections, type Place } from '../../../backup/mongo/collections/names.ts';
+import { ACCOUNT_DATABASE, accountCollections, type Namespace } from '../../../backup/mongo/collections/names.ts';
 import { areInPlace, readNames, throughElections } from '../../../backup/mongo/in-place/put-in-place.ts';
 import { forgetRestored } from '../../../backup/mongo/in-place/restored-record.ts';
 import { buildIndexes } from '../../../backup/mongo/restore/build-indexes.ts';
@@ -22,13 +22,13 @@ import { parseWorkingName } from '../../../mongo/own-names.ts';
 import type { ActStep, StepContext } from '../../../runbook/runbook.ts';
 import { MAJORITY, onPrimary } from '../../mongo/primary.ts';
 import { journalledAct } from '../../parts.ts';
-import { copyToName, placeAll, placeBack, placementsOf } from '../restored.ts';
+import { copyToName, cutOverAll, rollBackCutOver, placementsOf } from '../restored.ts';
 import { cannotBeRenamed, targetDatabases, type MadeCollection, type RestoreData } from './choice.ts';
 import { isSomethingMissing, leaveOut, noteIndexes, replayedCollections, reportMissing } from './journalled.ts';
 import { restoreWork, type RestoreWork } from './mongo.ts';
 import { appError } from '../../../kit/app-error.ts';
 
-export const placeMongo = (data: RestoreData): ActStep => ({
+export const cutOverMongo = (data: RestoreData): ActStep => ({
   kind: 'act',
   id: 'mongo-place',
   title: text('act.place'),
@@ -49,10 +49,10 @@ export const placeMongo = (data: RestoreData): ActStep => ({
     return (await areInPlace(context.mongo!.client(), placementsOf(context) ?? [])) ? 'done' : 'not-done';
   },
   /** All or nothing: what is in place already goes aside again. */
-  cleanUp: onPrimary((context) => placeBack(context)),
+  cleanUp: onPrimary((context) => rollBackCutOver(context)),
   act: onPrimary(async (context) => {
     const { client, id } = await restoreWork(context, data);
-    const { collections, longestGapMs } = await placeAll(context);
+    const { collections, longestGapMs } = await cutOverAll(context);
     const kept = await keptCollections(data, client, id);
     return text(kept.length > 0 && data.mongo!.keepOld ? 'place.kept' : 'place.done', {
       collections,
@@ -112,7 +112,7 @@ export const makeDirect = (data: RestoreData): ActStep => ({
     act: onPrimary(async (context) => {
       const work = await restoreWork(context, data);
       let collections = 0;
-      const make = async (collection: Place, making: Promise<boolean>): Promise<void> => {
+      const make = async (collection: Namespace, making: Promise<boolean>): Promise<void> => {
         if (await making.catch((error: unknown) => leaveOut(context, data, collection, error))) collections += 1;
       };
       for (const each of work.direct) await make(each, makeOne(context, data, work, each));

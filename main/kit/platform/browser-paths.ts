@@ -3,7 +3,7 @@
 import { posix, win32 } from 'node:path';
 
 /** The likeliest first. */
-export function browserPlaces(platform: NodeJS.Platform, environment: NodeJS.ProcessEnv): readonly string[] {
+export function browserPaths(platform: NodeJS.Platform, environment: NodeJS.ProcessEnv): readonly string[] {
   if (platform === 'win32') {
     const folders = ['PROGRAMFILES', 'PROGRAMFILES(X86)', 'LOCALAPPDATA'].flatMap((name) => environment[name] ?? []);
     return [
