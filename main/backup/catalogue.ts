@@ -46,9 +46,9 @@ export interface SetCatalogue {
   holderOf(setId: string): Promise<SetStore>;
   /** `storeId`: default is the store that holds the set. Throws `not_found`, `damaged`, `unsupported`, `denied` without its key. */
   manifestOf(setId: string, storeId?: string): Promise<Manifest>;
-  learntOf(setId: string): Promise<Verification>;
+  verificationOf(setId: string): Promise<Verification>;
   /** Notes what was learnt about the copy that is read. */
-  learn(setId: string, change: Partial<Verification>): Promise<void>;
+  recordVerification(setId: string, change: Partial<Verification>): Promise<void>;
   /** The folder of a set on this machine: in its store, or where an earlier version made it for a bucket. Throws `not_found`. */
   folderOf(setId: string): Promise<string>;
   /** Opens a set for reading. Throws `not_found`, `damaged`, `unsupported`, `denied` without its key. */
@@ -131,9 +131,9 @@ function openCatalogue(options: PartOptions, keys: BackupKeys): SetCatalogue {
     const readings = await Promise.all(targets.map(async (target) => readStore(await open(target))));
     const sets: Record<string, BackupSet> = {};
     for (const { state, sets: stored } of readings) {
-      for (const { header, learnt } of stored) {
-        const { accepted, replayed, ...checks } = learnt;
-        const set = sets[header.id] ?? { ...toBackupSet(header, state.id, learnt), copies: [] };
+      for (const { header, verification } of stored) {
+        const { accepted, replayed, ...checks } = verification;
+        const set = sets[header.id] ?? { ...toBackupSet(header, state.id, verification), copies: [] };
         const isLatest = accepted !== undefined && accepted.atMs > (set.accepted?.atMs ?? -1);
         const copies = [...set.copies, { store: state.id, ...checks }];
         sets[header.id] = {
@@ -197,8 +197,8 @@ function openCatalogue(options: PartOptions, keys: BackupKeys): SetCatalogue {
       const store = storeId === undefined ? await holderOf(setId) : await open(findTarget(storeId));
       return (await openDocument(await store.document(setId), keys)).manifest;
     },
-    learntOf: async (setId) => (await holderOf(setId)).learnt(setId),
-    learn: async (setId, change) => (await holderOf(setId)).learn(setId, change),
+    verificationOf: async (setId) => (await holderOf(setId)).verification(setId),
+    recordVerification: async (setId, change) => (await holderOf(setId)).recordVerification(setId, change),
     folderOf,
     store: async (storeId) => {
       const store = await open(findTarget(storeId));

@@ -45,12 +45,12 @@ const MONGO = {
 function setOf(made: Made): BackupSet {
   const { daysAgo, stores = ['here'], verified, proven = false, unconfirmed, profileId = 'orders' } = made;
   const startedMs = NOW_MS - daysAgo * DAY_MS;
-  const learnt = {
+  const verification = {
     verified: verified === undefined ? null : { ...VERIFIED, ok: verified },
     proven: proven ? { atMs: 1, by: 'tester', tookMs: 1 } : null,
     drill: null,
   };
-  const copies = stores.map((store): SetCopy => ({ store, ...learnt }));
+  const copies = stores.map((store): SetCopy => ({ store, ...verification }));
   return {
     id: `${daysAgo} days`,
     store: stores[0]!,
@@ -63,7 +63,7 @@ function setOf(made: Made): BackupSet {
     isEncrypted: false,
     keyId: null,
     redis: null,
-    ...learnt,
+    ...verification,
     mongo: unconfirmed ? { ...MONGO, unconfirmed } : null,
   };
 }

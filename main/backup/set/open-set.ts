@@ -78,7 +78,7 @@ function sourcesOf({ mongo, redis }: Manifest): readonly string[] {
   return [mongo?.members ?? [], redis?.members ?? []].flatMap((all) => all.slice(0, MAX_SOURCES).map(formatAddress));
 }
 
-export function toBackupSet({ files, ...header }: SetHeader, store: string, learnt: Verification) {
-  const { verified, proven, drill } = learnt;
+export function toBackupSet({ files, ...header }: SetHeader, store: string, verification: Verification) {
+  const { verified, proven, drill } = verification;
   return { ...header, store, sizeBytes: sizeOf({ files }), verified, proven, drill };
 }

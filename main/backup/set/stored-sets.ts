@@ -18,7 +18,7 @@ import { isSetId } from './set-folder.ts';
 import {
   changeableVerification,
   LARGEST_VERIFICATION_BYTES,
-  NOTHING_LEARNT,
+  NO_VERIFICATION,
   parseVerification,
   VERIFICATION_FILE,
   verificationText,
@@ -110,7 +110,7 @@ export function storedSets(options: StoredSetsOptions): StoredSets {
     const known = verifications.get(setId);
     if (known && clock.now() - known.atMs < VERIFICATION_LASTS_MS) return known.found;
     const content = await verificationContent(setId);
-    const found = content === '' ? NOTHING_LEARNT : parseVerification(content);
+    const found = content === '' ? NO_VERIFICATION : parseVerification(content);
     if (objects.isRemote) verifications.set(setId, { atMs: clock.now(), found });
     return found;
   }
@@ -119,7 +119,7 @@ export function storedSets(options: StoredSetsOptions): StoredSets {
     const troubled = (trouble: Wording): Listed => ({ trouble: errorPart('backup.trouble-with', { name, trouble }) });
     try {
       const header = await findHeader(name);
-      if (header) return { header, learnt: await verificationOf(name) };
+      if (header) return { header, verification: await verificationOf(name) };
       return (await isFinished?.(name)) ? troubled(errorPart('damage.file-missing', { file: MANIFEST_FILE })) : null;
     } catch (error) {
       if (error instanceof AppError && isArchived(error)) return troubled(errorAdvice(error));
@@ -163,8 +163,8 @@ export function storedSets(options: StoredSetsOptions): StoredSets {
       const sizes = await objects.folder(setId).sizes(files.map(({ path }) => path));
       return firstIncomplete(files, (path) => sizes.get(path) ?? -1);
     },
-    learnt: verificationOf,
-    async learn(setId, change) {
+    verification: verificationOf,
+    async recordVerification(setId, change) {
       await requireSet(setId);
       const name = verificationIn(setId);
       const before = changeableVerification(await verificationContent(setId), `${objects.location}/${name}`);

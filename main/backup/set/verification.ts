@@ -69,7 +69,7 @@ export type Verification = z.infer<typeof Verification>;
 
 const VERSION = 1;
 
-export const NOTHING_LEARNT: Verification = { verified: null, proven: null, drill: null };
+export const NO_VERIFICATION: Verification = { verified: null, proven: null, drill: null };
 
 /** Empty if the file is missing or cannot be read. */
 export async function readVerification(setFolder: string): Promise<Verification> {
@@ -90,9 +90,9 @@ export function changeableVerification(content: string, place: string): Verifica
 /** Empty if it cannot be read. */
 export function parseVerification(content: string): Verification {
   try {
-    return isTextNewerThan(VERSION, content) ? NOTHING_LEARNT : Verification.parse(JSON.parse(content));
+    return isTextNewerThan(VERSION, content) ? NO_VERIFICATION : Verification.parse(JSON.parse(content));
   } catch {
-    return NOTHING_LEARNT;
+    return NO_VERIFICATION;
   }
 }
 

@@ -92,7 +92,7 @@ test('a link inside a set leads nowhere: not when it is read, copied or written 
   const refused = { code: 'damaged', message: /not part of a backup|not a regular file/ };
 
   await symlink(join(home, 'secret'), join(set, 'verification.json'));
-  await assert.rejects(store.learn(GOOD, { proven: null }), refused);
+  await assert.rejects(store.recordVerification(GOOD, { proven: null }), refused);
   await assert.rejects(openSet(folderFiles(set), NO_KEYS), refused);
   await rm(join(set, 'verification.json'));
 

@@ -88,7 +88,7 @@ export function createLocalStore(options: LocalStoreOptions): SetStore {
       inFolder(options, setId, async () => {
         if ((await sizeOnDisk(join(folder, setId, MANIFEST_FILE))) >= 0) return;
         await copySet(setId, source, folder, clock, work);
-        if (proven) await sets.learn(setId, { proven });
+        if (proven) await sets.recordVerification(setId, { proven });
       }),
     test: () =>
       inFolder(options, folder, async () => {

@@ -13,7 +13,7 @@ import type { ObjectStore } from './object-store.ts';
 
 export interface StoredSet {
   readonly header: SetHeader;
-  readonly learnt: Verification;
+  readonly verification: Verification;
 }
 
 export interface StoreReading {
@@ -78,8 +78,8 @@ export interface SetStore extends SetTransfer {
   has(setId: string): Promise<boolean>;
   /** Says which file of the set is missing or too short; null if none is. */
   incompleteness(setId: string): Promise<Wording | null>;
-  learnt(setId: string): Promise<Verification>;
-  learn(setId: string, change: Partial<Verification>): Promise<void>;
+  verification(setId: string): Promise<Verification>;
+  recordVerification(setId: string, change: Partial<Verification>): Promise<void>;
   /** Replaces the manifest of a set by another one of the same files, in one step. */
   replaceManifest(setId: string, document: string): Promise<void>;
 }

@@ -35,7 +35,7 @@ export async function proveNewest(
     const reason = errorPart('backup.no-exact-position', { set: newest.id });
     const period = { from: set.id, fromMs: set.startedMs, toMs: newest.startedMs };
     const verdict = { outcome: 'unproven', reason, ...period, atMs: nowMs, runId: '' };
-    await backups.learn(newest.id, { replayed: { ...newest.replayed, [side]: verdict } });
+    await backups.recordVerification(newest.id, { replayed: { ...newest.replayed, [side]: verdict } });
   }
   const known = set?.replayed?.[side];
   if (set === undefined || (known && (known.outcome !== 'unproven' || nowMs - known.atMs < UNPROVEN_AGAIN_MS))) return;
@@ -49,7 +49,7 @@ export async function proveNewest(
     });
   } catch (error) {
     backups.expire();
-    const verdict = (await backups.learntOf(set.id)).replayed?.[side];
+    const verdict = (await backups.verificationOf(set.id)).replayed?.[side];
     if (verdict === undefined || verdict.atMs < nowMs) throw error;
     // Either of the two backups may be the wrong one. If the proof before failed too, a third would only repeat it.
     if (verdict.outcome === 'failed' && before?.replayed?.[side]?.outcome !== 'failed') await bases.take(side, 'low');

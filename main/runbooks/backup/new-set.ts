@@ -277,7 +277,7 @@ export const readBack = ({ store: storeId }: Pick<UnderWayData, 'store'>): ActSt
       return text('read.archived');
     }
     const { verified, reading } = read;
-    if (await store.has(id)) await store.learn(id, { verified });
+    if (await store.has(id)) await store.recordVerification(id, { verified });
     else await writeVerification(files.place, { verified }); // an earlier version made it here, and has not uploaded it yet
     if (!verified.ok) throw damagedSet(id, verified.faults);
     await context.record(VERIFIED, verified);
@@ -294,7 +294,7 @@ function unlessArchived(error: unknown): null {
 /** Of this very content, which was read before it was copied. */
 async function learnVerified(context: StepContext, store: SetStore, id: string): Promise<void> {
   const verified = context.recorded(VERIFIED) as Verification['verified'] | undefined;
-  if (verified) await store.learn(id, { verified });
+  if (verified) await store.recordVerification(id, { verified });
 }
 
 export const verifyListed = ({

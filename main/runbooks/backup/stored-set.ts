@@ -47,7 +47,7 @@ export const setCheck = ({ set, fetchFrom }: { readonly set: string; readonly fe
   check('set', async ({ backups }) => {
     const store = fetchFrom ? await backups.find(fetchFrom) : await backups.holderOf(set);
     const manifest = await backups.manifestOf(set, store.id);
-    const { verified } = await store.learnt(set);
+    const { verified } = await store.verification(set);
     if (verified?.ok === false)
       return blocked('backup.last-verification-found', {
         faults: verified.faults.length,

@@ -337,7 +337,7 @@ test('what a server refuses is named, and everything else comes back', async () 
       ['_id_', 'a_1'],
     );
   }
-  assert.equal((await own.catalogue.learntOf(set)).proven, null, 'the backup is not proven by it');
+  assert.equal((await own.catalogue.verificationOf(set)).proven, null, 'the backup is not proven by it');
   const cutOver = await own.run('backup.cut-over', { restored });
   assert.equal(cutOver.plan.warnings[0]?.key, 'warning.incomplete');
   assert.equal(cutOver.run.status, 'incomplete');

@@ -163,7 +163,7 @@ scene('an archived object spoils its own set only, and is no damage', 'plain', a
   );
   assert.deepEqual(new Set(archived.map(({ url = '' }) => url.includes('/redis/'))), new Set([true]));
   assert.equal((await bench.run('backup.verify', { set: old.id })).run.error?.code, 'blocked');
-  assert.equal((await bench.catalogue.learntOf(old.id)).verified, null);
+  assert.equal((await bench.catalogue.verificationOf(old.id)).verified, null);
 
   // A lifecycle rule archives the manifest too.
   archive(old.id);

@@ -120,13 +120,13 @@ async function everyStore(context: TestContext, newStore: () => Promise<SetStore
   await check('a complete set keeps what is learnt, notices a lost file, and goes only by `remove`', async (store) => {
     await store.put(SET, smallSet, work(), null);
     const verified = { atMs: 3, ok: true, by: 'tester', faults: [] };
-    await store.learn(SET, { verified });
+    await store.recordVerification(SET, { verified });
     const document = manifestText({ ...manifestOf(SET, SMALL), operator: 'another' });
     await store.replaceManifest(SET, document);
     await store.discard(SET);
     await assert.rejects(store.removeUnfinished(SET), { code: 'bad_request' });
     const files = await store.files(SET);
-    assert.deepEqual([(await store.learnt(SET)).verified, await files.manifestText()], [verified, document]);
+    assert.deepEqual([(await store.verification(SET)).verified, await files.manifestText()], [verified, document]);
     assert.deepEqual(await store.test(), { key: 'tested.store', values: { place: store.place, backups: 1 } });
     assert.equal(await store.lockedUntilMs(SET), null);
 

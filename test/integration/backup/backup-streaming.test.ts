@@ -100,7 +100,7 @@ test('a bucket with Object Lock as the only store', async (context) => {
       url.includes('large.') && refuseAsS3(response, 403, 'AccessDenied', 'no');
     assert.equal((await bench.run('backup.verify', { set })).run.error?.code, 'denied');
     gateway.rule = () => false;
-    assert.equal((await bench.catalogue.learntOf(set)).verified, null);
+    assert.equal((await bench.catalogue.verificationOf(set)).verified, null);
   });
 
   await context.test('a copy in another bucket restores, and a flipped bit in it is found', async () => {

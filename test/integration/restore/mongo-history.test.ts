@@ -148,7 +148,7 @@ test('a time after a cut-back comes from a backup that has the old collections, 
   manifest.mongo.collections.find(({ database }) => database === 'undone')!.documents += 1;
   await writeFile(path, manifestText(manifest));
   assert.match((await own.run('backup.prove-replay', { set: third.id })).run.error?.message ?? '', /undone\.orders/);
-  assert.equal((await own.catalogue.learntOf(third.id)).replayed?.mongo?.outcome, 'failed');
+  assert.equal((await own.catalogue.verificationOf(third.id)).replayed?.mongo?.outcome, 'failed');
 
   await rm(join(own.storeFolder, first.id), { recursive: true });
   const { gaps, spans } = await readCoverage(own.catalogue, 'bench');

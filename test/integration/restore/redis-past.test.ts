@@ -51,7 +51,7 @@ test('every write command is replayed, and the next full backup proves it @full'
   assertDone(await bench.run('backup.restore', { until }));
   assert.equal(await client.call('DEBUG', 'DIGEST'), then);
   assertDone(await bench.run('backup.prove-replay', { set: id }));
-  assert.equal((await bench.catalogue.learntOf(id)).replayed?.redis?.outcome, 'proven');
+  assert.equal((await bench.catalogue.verificationOf(id)).replayed?.redis?.outcome, 'proven');
 
   // DEBUG POPULATE is not replicated.
   await client.call('DEBUG', 'POPULATE', 1, 'unseen');

@@ -9,7 +9,7 @@ import { damaged } from '../../set/errors.ts';
 import { firstIncomplete } from '../../set/files.ts';
 import { MANIFEST_FILE, StoredFile } from '../../set/manifest.ts';
 import { SMALL_FILES_AT_ONCE } from '../../set/set-files.ts';
-import { NOTHING_LEARNT, VERIFICATION_FILE, verificationText, type Verification } from '../../set/verification.ts';
+import { NO_VERIFICATION, VERIFICATION_FILE, verificationText, type Verification } from '../../set/verification.ts';
 import type { Bucket } from './s3-bucket.ts';
 import { asStored, listObjects, readText, writeObject } from './s3-objects.ts';
 
@@ -33,7 +33,7 @@ export async function completeSet(bucket: Bucket, setId: string, completion: Com
     writeObject(bucket, `${setId}/${name}`, content, { signal, isLocked, inDefaultClass: true });
   await Promise.all([
     write(OBJECTS_FILE, `${JSON.stringify({ files } satisfies z.infer<typeof Objects>, null, 1)}\n`, true),
-    write(VERIFICATION_FILE, verificationText({ ...NOTHING_LEARNT, proven }), false),
+    write(VERIFICATION_FILE, verificationText({ ...NO_VERIFICATION, proven }), false),
   ]);
   await write(MANIFEST_FILE, document, true);
 }

@@ -100,7 +100,7 @@ const writeInto = (storeId: string, { set, sides, stores }: AcceptData): ActStep
   title: text('act.accept', { store: storeId }),
   cancellable: false,
   async observe({ backups, runId }) {
-    const { accepted } = await (await backups.find(storeId)).learnt(set);
+    const { accepted } = await (await backups.find(storeId)).verification(set);
     return accepted?.runId === runId ? 'done' : 'not-done';
   },
   async act(context) {
@@ -109,7 +109,7 @@ const writeInto = (storeId: string, { set, sides, stores }: AcceptData): ActStep
     const all = SIDES.filter((side) => sides.includes(side) || (earlier && isAcceptedFor(earlier, side)));
     try {
       const store = await backups.find(storeId);
-      await store.learn(set, { accepted: { atMs: clock.now(), by: operator, runId, sides: all } });
+      await store.recordVerification(set, { accepted: { atMs: clock.now(), by: operator, runId, sides: all } });
     } catch (error) {
       if (stores.length === 1 || !(error instanceof AppError)) throw error;
       await context.missing(storeId, text('missing.store', { store: storeId, reason: errorWording(error) }));

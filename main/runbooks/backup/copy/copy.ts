@@ -96,15 +96,15 @@ const copySet = ({ set, from, to }: CopyData): ActStep => ({
     const { backups } = context;
     const source = from === null ? null : await backups.find(from);
     const files = await (source?.files(set, context.signal) ?? backups.folderOf(set).then(folderFiles));
-    const learnt = source === null ? await readVerification(files.place) : await source.learnt(set);
-    const { verified, proven } = learnt;
+    const verification = source === null ? await readVerification(files.place) : await source.verification(set);
+    const { verified, proven } = verification;
     const isDamaged = verified?.ok === false;
     const copying = copyInto(context, to, files, { proven: isDamaged ? null : proven, isDamaged });
     const done = await copying.catch((error: unknown) => noteDamage(context, source, set, error));
     const target = await backups.find(to);
-    if (isDamaged) await target.learn(set, { verified }); // else it would take the place of a sound one
+    if (isDamaged) await target.recordVerification(set, { verified }); // else it would take the place of a sound one
     const { accepted } = (await backups.list()).find(({ id }) => id === set) ?? {};
-    if (accepted) await target.learn(set, { accepted });
+    if (accepted) await target.recordVerification(set, { accepted });
     return done;
   },
 });
@@ -115,7 +115,7 @@ async function noteDamage(context: StepContext, source: SetStore | null, set: st
   if (error instanceof AppError && typeof file === 'string') {
     const faults = [faultIn(file, errorWording(error))];
     const verified = { atMs: context.clock.now(), ok: false, by: `backup.copy · ${context.operator}`, faults };
-    await source?.learn(set, { verified }).catch(() => undefined); // a store that cannot be written must not hide the damage
+    await source?.recordVerification(set, { verified }).catch(() => undefined); // a store that cannot be written must not hide the damage
   }
   throw error;
 }

@@ -209,7 +209,7 @@ const drill = (data: DrillData): ActStep =>
       context.measure('restore', { label: text('drill.measure.restore'), value: restoredMs, unit: 'ms' });
       context.measure('differences', count);
       const proven = { atMs: verdict.endedMs, by: `backup.drill · ${context.operator}`, tookMs: restoredMs };
-      const written = store.learn(data.set, { drill: verdict, ...(verdict.ok && isWhole && { proven }) });
+      const written = store.recordVerification(data.set, { drill: verdict, ...(verdict.ok && isWhole && { proven }) });
       if (!verdict.ok) {
         await written.catch(() => undefined); // a store that cannot be written must not hide what was found
         throw notRestorable(data.set, differences);

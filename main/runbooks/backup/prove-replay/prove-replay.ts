@@ -112,7 +112,9 @@ const prove = ({ set, isGentle, replayOn }: ProofData, side: Side): ActStep =>
       const { from, fromMs, toMs } = proof.period;
       const note = async (verdict: Pick<ReplayVerdict, 'outcome' | 'reason'>): Promise<void> => {
         const own = { ...verdict, from, fromMs, toMs, atMs: clock.now(), runId };
-        await backups.learn(set, { replayed: { ...(await backups.learntOf(set)).replayed, [side]: own } });
+        await backups.recordVerification(set, {
+          replayed: { ...(await backups.verificationOf(set)).replayed, [side]: own },
+        });
       };
       const database = SIDE_NAMES[side];
       const compare = async (own: StepContext): Promise<Compared> =>

@@ -129,7 +129,7 @@ const verifyBeforeRestore = ({ set, fetchFrom, mongo, redis }: RestoreData): Act
         const by = `backup.restore · ${context.operator}`;
         await (
           await readFrom(context, set, fetchFrom)
-        ).learn(set, {
+        ).recordVerification(set, {
           verified: { atMs: context.clock.now(), ok: false, by, faults: [...faults] },
         });
         throw damagedSet(set, faults);
@@ -156,7 +156,7 @@ const markProven = ({ set, fetchFrom, isWhole, mongo, redis }: RestoreData): Act
       const atMs = context.clock.now();
       const startedMs = Number(context.recorded('started') ?? atMs);
       const proven = { atMs, by: `backup.restore · ${context.operator}`, tookMs: atMs - startedMs };
-      await (await readFrom(context, set, fetchFrom)).learn(set, { proven });
+      await (await readFrom(context, set, fetchFrom)).recordVerification(set, { proven });
     }
     await context.record('proof', isProof);
     if (isProof) return text(mongo?.lacksAdminAccounts ? 'prove.noAdminAccounts' : 'prove.done');

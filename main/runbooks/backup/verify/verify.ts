@@ -62,7 +62,7 @@ function readEverything({ set, store: storeId }: VerifyData): ActStep {
     async act(context) {
       const store = storeId === undefined ? await context.backups.holderOf(set) : await context.backups.find(storeId);
       const { verified, reading } = await readSet(context, set, await store.files(set, context.signal));
-      const written = store.learn(set, { verified });
+      const written = store.recordVerification(set, { verified });
       if (!verified.ok) {
         await written.catch(() => undefined); // a store that cannot be written must not hide the damage
         throw damagedSet(set, verified.faults);
