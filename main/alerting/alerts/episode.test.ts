@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Problem } from '../../../shared/model/health.ts';
 import { text } from '../../../shared/text.ts';
 import type { ProblemKind } from '../../../shared/texts/texts.ts';
-import { beginWatch, judge, type Episode, type News, type Seen } from './episode.ts';
+import { beginWatch, judge, type Episode, type News, type AlertObservation } from './episode.ts';
 
 const MINUTE_MS = 60_000;
 
@@ -12,12 +12,12 @@ function problem(kind: ProblemKind, sinceMs = 0, health: Problem['health'] = 'cr
   return { id: kind, area: 'redis', health, title, cause: title, sinceMs };
 }
 
-const table = (...problems: readonly Problem[]): Seen['problems'] =>
+const table = (...problems: readonly Problem[]): AlertObservation['problems'] =>
   Object.fromEntries(problems.map((each) => [each.id, each]));
 
 interface Begin {
   readonly episode?: Episode | null;
-  readonly seen?: Partial<Seen>;
+  readonly seen?: Partial<AlertObservation>;
 }
 
 /** `at`: minute → what is wrong from then on. */
@@ -40,8 +40,11 @@ function watched(
   return { news, episode: watch.episode };
 }
 
-const notified = (at: Readonly<Record<number, readonly Problem[]>>, minutes: number, seen: Partial<Seen> = {}) =>
-  watched(at, minutes, { seen }).news;
+const notified = (
+  at: Readonly<Record<number, readonly Problem[]>>,
+  minutes: number,
+  seen: Partial<AlertObservation> = {},
+) => watched(at, minutes, { seen }).news;
 
 test('a node that takes its shard with it is one message, named after the cause, and one when it is over', () => {
   const symptoms = [problem('redis.cluster-fail', MINUTE_MS), problem('redis.link-down', MINUTE_MS)];

@@ -42,7 +42,7 @@ export interface Watch {
   readonly standing: Readonly<Record<string, Standing>>;
 }
 
-export interface Seen {
+export interface AlertObservation {
   readonly problems: Readonly<Record<string, Problem>>;
   readonly nowMs: number;
   /** A run of Marsad works there: what it causes is expected until it has verified its work. */
@@ -86,7 +86,7 @@ export function beginWatch(nowMs: number, episode: Episode | null): Watch {
   return { beganMs: nowMs, episode, standing: {} };
 }
 
-export function judge(before: Watch, seen: Seen): [Watch, Message | null] {
+export function judge(before: Watch, seen: AlertObservation): [Watch, Message | null] {
   const { problems, nowMs, mayTell } = seen;
   const { beganMs } = before;
   const counted = problemsInOrder(problems).filter((problem) => levelOf(problem) !== null);
@@ -109,7 +109,7 @@ export function judge(before: Watch, seen: Seen): [Watch, Message | null] {
   return [{ beganMs, episode, standing }, message];
 }
 
-function standingOf(problem: Problem, { beganMs, standing }: Watch, { nowMs, isExpected }: Seen): Standing {
+function standingOf(problem: Problem, { beganMs, standing }: Watch, { nowMs, isExpected }: AlertObservation): Standing {
   const { level, lastsMs } = levelOf(problem) ?? { level: null, lastsMs: 0 };
   const before = standing[problem.id];
   // What is told at once was counted over the last minutes, so it stands on for a while after the run.
@@ -122,7 +122,7 @@ function standingOf(problem: Problem, { beganMs, standing }: Watch, { nowMs, isE
 const isOver = ({ goneMs }: NotifiedProblem, nowMs: number): boolean => goneMs !== null && nowMs - goneMs >= WELL_MS;
 
 /** While an area cannot be read nothing is found in it, and what stood there is not over. */
-function withGone(episode: Episode, { beganMs }: Watch, { problems, nowMs }: Seen): Episode {
+function withGone(episode: Episode, { beganMs }: Watch, { problems, nowMs }: AlertObservation): Episode {
   const notified = episode.told.map((each) => {
     const { id } = each.problem;
     const isGone = !(id in problems) && !(`${id.split('.', 1)[0]}.unreachable` in problems);
@@ -172,7 +172,7 @@ function withOthers(
   return [...notified, ...fresh.map((problem) => ({ problem, atMs, named: false, goneMs: null }))];
 }
 
-function goOn(before: Episode, serious: readonly Problem[], due: readonly Problem[], seen: Seen): Next {
+function goOn(before: Episode, serious: readonly Problem[], due: readonly Problem[], seen: AlertObservation): Next {
   const { nowMs } = seen;
   const cause = due.find((problem) => isNews(problem, before, nowMs));
   if (cause === undefined) {
@@ -212,7 +212,7 @@ export function standingIn(notified: readonly NotifiedProblem[]): Problem | unde
 }
 
 /** Null: nothing that had a message of its own is over while something else stands. */
-function end(before: Episode, serious: readonly Problem[], { nowMs, mayTell }: Seen): Next | null {
+function end(before: Episode, serious: readonly Problem[], { nowMs, mayTell }: AlertObservation): Next | null {
   const { told: notified } = before;
   const here = notified.filter(({ goneMs }) => goneMs === null);
   if (here.length === 0) {
@@ -230,7 +230,7 @@ function end(before: Episode, serious: readonly Problem[], { nowMs, mayTell }: S
 }
 
 /** While nothing else went wrong. */
-function remind(before: Episode, { nowMs, answerMs, mayTell }: Seen): Next {
+function remind(before: Episode, { nowMs, answerMs, mayTell }: AlertObservation): Next {
   const { toldMs, askedMs, answeredBy, level, cause } = before;
   if (answeredBy !== null || !mayTell(level)) return [before, null];
   const isUnanswered = level === 'page' && answerMs !== null && askedMs !== null && nowMs - askedMs >= answerMs;

@@ -10,7 +10,7 @@ import { appError } from '../../kit/app-error.ts';
 import type { AuditEntry } from '../../audit/audit-log.ts';
 import type { IncidentEntry, SawEvent } from './incident-journal.ts';
 import { applyEntry, beginRecord, type IncidentRecord } from './incident-record.ts';
-import { MAX_LINES, newsOf, type Seen } from './news.ts';
+import { MAX_LINES, newsOf, type IncidentObservation } from './news.ts';
 import { sayServer } from '../../../shared/texts/say-server.ts';
 
 const NO_BACKUPS = backupsView({ backups: null });
@@ -30,10 +30,16 @@ const declared = beginRecord({
   atMs: DECLARED_MS,
 });
 
-const nothing: Seen = { fleet: null, runs: [], audit: [], nowMs: DECLARED_MS + 10_000, changesServers: () => true };
+const nothing: IncidentObservation = {
+  fleet: null,
+  runs: [],
+  audit: [],
+  nowMs: DECLARED_MS + 10_000,
+  changesServers: () => true,
+};
 
 /** Writes the news down, and tells them. */
-function learn(record: IncidentRecord, seen: Partial<Seen>): readonly [IncidentRecord, string[]] {
+function learn(record: IncidentRecord, seen: Partial<IncidentObservation>): readonly [IncidentRecord, string[]] {
   const news = newsOf(record, { ...nothing, ...seen });
   const entries = news.map((one): IncidentEntry => ({ ...one, atMs: nothing.nowMs }));
   return [entries.reduce(applyEntry, record), news.map(({ entry }) => told(entry))];

@@ -13,7 +13,7 @@ import type { SawEvent, Subject } from './incident-journal.ts';
 import type { IncidentRecord } from './incident-record.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 
-export interface Seen {
+export interface IncidentObservation {
   /** Null while the profile is not connected or was not read yet. */
   readonly fleet: FleetState | null;
   readonly runs: readonly RunSummary[];
@@ -27,7 +27,7 @@ export interface Seen {
 export const MAX_LINES = 5_000;
 
 /** Oldest first. */
-export function newsOf(record: IncidentRecord, seen: Seen): SawEvent[] {
+export function newsOf(record: IncidentRecord, seen: IncidentObservation): SawEvent[] {
   if (record.isFull) return [];
   const news = [
     ...(seen.fleet === null ? [] : [...eventNews(record, seen.fleet), ...problemNews(record, seen.fleet, seen.nowMs)]),
@@ -87,7 +87,7 @@ function problemNews(record: IncidentRecord, fleet: FleetState, nowMs: number): 
   return [...appeared, ...cleared];
 }
 
-function runNews(record: IncidentRecord, run: RunSummary, seen: Seen): SawEvent[] {
+function runNews(record: IncidentRecord, run: RunSummary, seen: IncidentObservation): SawEvent[] {
   const { incident } = record.state;
   if (run.incidentId !== incident.id && (run.profileId !== incident.profileId || run.startedMs < sinceOf(record)))
     return [];

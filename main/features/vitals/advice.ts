@@ -2,7 +2,7 @@
 
 import { VITALS, type Measurement, type Vital } from '../../../shared/model/ready/vitals.ts';
 import { wordingsOf, type Wording } from '../../../shared/text.ts';
-import type { PageLoad, Seen } from './page-script.ts';
+import type { PageLoad, PageObservation } from './page-script.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -21,11 +21,11 @@ export function adviceOf(loads: readonly PageLoad[], figures: Measurement['figur
 }
 
 /** The part that took longest. */
-function longest({ parts }: Seen): readonly [part: string, tookMs: number] {
+function longest({ parts }: PageObservation): readonly [part: string, tookMs: number] {
   return Object.entries(parts).toSorted(([, a], [, b]) => b - a)[0] ?? ['', 0];
 }
 
-const elementOf = ({ element }: Seen): string | Wording => element ?? words('unnamed');
+const elementOf = ({ element }: PageObservation): string | Wording => element ?? words('unnamed');
 
 /** A file that was there long before the paint is not its cause. */
 function beforePaint(tookMs: number, { blocking, blockedMs = 0 }: PageLoad): Wording {
@@ -34,7 +34,7 @@ function beforePaint(tookMs: number, { blocking, blockedMs = 0 }: PageLoad): Wor
     : words('paint.blocked', { tookMs, blocking });
 }
 
-const ADVICE: Readonly<Record<Vital, (seen: Seen, load: PageLoad) => Wording>> = {
+const ADVICE: Readonly<Record<Vital, (seen: PageObservation, load: PageLoad) => Wording>> = {
   TTFB: ({ value }) => words('server', { tookMs: value }),
   FCP(seen, load) {
     const [part, tookMs] = longest(seen);

@@ -7,7 +7,7 @@ const Name = z.string().transform((name) => name.slice(0, 300));
 const Amount = z.number().min(0);
 
 /** What web-vitals attributes a figure to. */
-const Seen = z.object({
+const PageObservation = z.object({
   value: Amount,
   /** A selector. */
   element: Name.optional(),
@@ -16,10 +16,10 @@ const Seen = z.object({
   /** How the time is shared out, by the names of web-vitals. */
   parts: z.record(z.string(), Amount),
 });
-export type Seen = z.infer<typeof Seen>;
+export type PageObservation = z.infer<typeof PageObservation>;
 
 export const PageLoad = z.object({
-  seen: z.partialRecord(z.enum(['LCP', 'CLS', 'INP', 'FCP', 'TTFB']), Seen),
+  seen: z.partialRecord(z.enum(['LCP', 'CLS', 'INP', 'FCP', 'TTFB']), PageObservation),
   /** The slowest of the files that the first paint had to wait for. */
   blocking: Name.optional(),
   /** From the first byte of the page to the last of that file. */

@@ -5,7 +5,7 @@ import type { Area, FleetEvent, Health } from '../../../shared/model/health.ts';
 import { text, type TextValue } from '../../../shared/text.ts';
 import type { EventKind } from '../../../shared/texts/texts.ts';
 import { byId, copyOf, putRow, renewedIn, type Rows } from '../../../shared/wire/table.ts';
-import type { Seen } from './rows.ts';
+import type { ObservedServer } from './rows.ts';
 
 export const EVENTS_KEPT = 200;
 
@@ -38,7 +38,7 @@ export function withEvents(
 }
 
 /** Servers that came, went and came back. `downKind` words the loss of one that may still run. */
-export function presenceEvents<Row extends Seen & Address>(
+export function presenceEvents<Row extends ObservedServer & Address>(
   atMs: number,
   server: 'redis.node' | 'mongo.member',
   before: Rows<Row>,

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { GONE_KEPT_MS, rounded, withPresence, type Seen } from './rows.ts';
+import { GONE_KEPT_MS, rounded, withPresence, type ObservedServer } from './rows.ts';
 
-type Row = Seen & { readonly slots?: readonly number[]; readonly announcedHost?: string };
+type Row = ObservedServer & { readonly slots?: readonly number[]; readonly announcedHost?: string };
 
 const LIVE: Row = { presence: 'live', lastSeenMs: 9, health: 'healthy', trouble: null, role: 'primary' };
 const DOWN: Row = { ...LIVE, presence: 'down' };

@@ -9,7 +9,7 @@ import { isSame } from '../../../shared/wire/same.ts';
 import { changeEach, isInOrderOf, listed, rowsBeside, tableOf, type Rows } from '../../../shared/wire/table.ts';
 
 /** The part of a Redis node and of a MongoDB member this is about. */
-export interface Seen {
+export interface ObservedServer {
   readonly presence: 'live' | 'late' | 'unread' | 'down' | 'gone';
   /** While it is live, the moment it became so; else the last moment it was. */
   readonly lastSeenMs: number;
@@ -30,13 +30,13 @@ interface Times {
 }
 
 /** Remembers for a row of the state which row of the reading it was made of. */
-const madeOf = new WeakMap<Seen, Seen>();
+const madeOf = new WeakMap<ObservedServer, ObservedServer>();
 
 /**
  * Returns the rows after a tick. What is as before is the very same row, and the very same table: then nobody looks for changes in it.
  * `gone`: what else is true of a server that left. `isForgotten`: it left, and nobody has to be told.
  */
-export function withPresence<Row extends Seen>(
+export function withPresence<Row extends ObservedServer>(
   before: Rows<Row>,
   after: Rows<Row>,
   { beforeMs, nowMs }: Times,
@@ -76,11 +76,11 @@ function sameOr<Row>(was: Row | undefined, row: Row): Row {
 }
 
 /** A server that returns is often late for a moment before it is live: it has been missed until then. */
-function isMissed(before: Seen | undefined, { presence }: Seen): boolean {
+function isMissed(before: ObservedServer | undefined, { presence }: ObservedServer): boolean {
   return presence === 'down' || (presence !== 'live' && before?.isMissed === true);
 }
 
-function lastSeenMs(before: Seen | undefined, row: Seen, beforeMs: number, nowMs: number): number {
+function lastSeenMs(before: ObservedServer | undefined, row: ObservedServer, beforeMs: number, nowMs: number): number {
   if (row.presence === 'live') return before?.presence === 'live' ? before.lastSeenMs : nowMs;
   if (before === undefined) return row.lastSeenMs;
   return before.presence === 'live' ? beforeMs : before.lastSeenMs;
@@ -89,9 +89,9 @@ function lastSeenMs(before: Seen | undefined, row: Seen, beforeMs: number, nowMs
 export const LATE = { presence: 'late', trouble: null } as const;
 
 /** Every row of an area that did not answer. What was gone stays gone, and what was down is not late. */
-export function withoutAnswer<Row extends Seen>(
+export function withoutAnswer<Row extends ObservedServer>(
   rows: Rows<Row>,
-  change: Partial<Row> & Pick<Seen, 'presence' | 'trouble'>,
+  change: Partial<Row> & Pick<ObservedServer, 'presence' | 'trouble'>,
   beforeMs: number,
 ): Rows<Row> {
   return changeEach(rows, (row) => {

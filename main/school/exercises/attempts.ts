@@ -23,7 +23,7 @@ import {
   type Current,
   type Records,
 } from './record.ts';
-import { viewOf, type Seen } from './view.ts';
+import { viewOf, type ExerciseObservation } from './view.ts';
 import { words } from './words.ts';
 
 type Done = Promise<SchoolState>;
@@ -61,7 +61,7 @@ export function createAttempts({ grounds, records, lifetime, report }: AttemptsO
   const state = live<SchoolState>({ current: null, attempts: [], isFrozen: false }, []);
   const examine = createExaminer(grounds);
   const { changeIfStill, prepared } = attemptChanges({ grounds, records, report }, show);
-  let last = { startedMs: 0, seen: {} as Seen };
+  let last = { startedMs: 0, seen: {} as ExerciseObservation };
   let looking: Promise<unknown> = Promise.resolve();
   let followers = 0;
   let watching: Promise<void> | undefined;

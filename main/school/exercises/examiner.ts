@@ -9,7 +9,7 @@ import { judge, mistakeSeen, type Verdict } from './judge.ts';
 import { lookAt, type Look } from './lab-readings.ts';
 import { isLabOf, said } from './placeholders.ts';
 import { ended, stepOf, type Current } from './record.ts';
-import type { Seen } from './view.ts';
+import type { ExerciseObservation } from './view.ts';
 import { words } from './words.ts';
 
 const USUAL_WITHIN = '5 s';
@@ -20,7 +20,7 @@ export function settlesInMs(step: ExerciseStep | undefined): number {
 }
 
 export interface Examined {
-  readonly seen: Seen;
+  readonly seen: ExerciseObservation;
   /** Left out where nothing follows. */
   readonly change?: (current: Current) => Current;
 }

@@ -10,7 +10,7 @@ import { questionOf } from './questions.ts';
 import { allowedMs, attemptOf, nextHintCosts, type Current } from './record.ts';
 
 /** What this console saw at its last look. It is not kept. */
-export interface Seen {
+export interface ExerciseObservation {
   readonly step?: Verdict & { readonly id: string; readonly wrong: Wording | null };
   readonly always?: Readonly<Record<string, Verdict>>;
   /** What the lab is doing. */
@@ -19,7 +19,7 @@ export interface Seen {
   readonly noLab?: Wording;
 }
 
-export function viewOf(current: Current, seen: Seen, nowMs: number): AttemptView {
+export function viewOf(current: Current, seen: ExerciseObservation, nowMs: number): AttemptView {
   const { file, places, outcome, preparedBy, usedMs, runningSinceMs } = current;
   const noLab = current.trouble ?? seen.noLab;
   const phase = outcome !== 'working' ? 'ended' : noLab ? 'no-lab' : preparedBy === null ? 'working' : 'preparing';
@@ -46,7 +46,13 @@ export function viewOf(current: Current, seen: Seen, nowMs: number): AttemptView
   };
 }
 
-function stepView(step: ExerciseStep, index: number, current: Current, seen: Seen, nowMs: number): StepView {
+function stepView(
+  step: ExerciseStep,
+  index: number,
+  current: Current,
+  seen: ExerciseObservation,
+  nowMs: number,
+): StepView {
   const { held, places, level } = current;
   const now = index === held && seen.step?.id === step.id ? seen.step : undefined;
   const result = current.results[step.id];
