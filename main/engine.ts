@@ -303,7 +303,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     contextOf,
     watchSchedules: (given) => (troublesOf = given),
     recallWith: (given) => (recall = given),
-    foresee: (profileId, outlook) => void outlooks.set(profileId, outlook),
+    setOutlook: (profileId, outlook) => void outlooks.set(profileId, outlook),
     self: options.self,
     openConsole,
   };

@@ -73,7 +73,7 @@ export interface Engine {
   /** Charts of a session begin with what was recorded before it. */
   recallWith(recall: Recall): void;
   /** The board of a profile warns of what will be full soon. */
-  foresee(profileId: string, outlook: readonly Outlook[]): void;
+  setOutlook(profileId: string, outlook: readonly Outlook[]): void;
   /** This console, asked as a page asks it: for a feature that joins what others know. Not while a feature starts. */
   self(): RpcClient;
   /** Another console, composed like this one. */

@@ -7,7 +7,7 @@ import { inBoth, joinedWords, say, text, wordsText, type Language, type Wording 
 import { aftermathOf, harmCheckOf } from './harm/around-run.ts';
 import type { HarmCheck } from './harm/harm-check.ts';
 import type { Verdict } from './records/journal.ts';
-import type { ActStep, CheckStep, Foresight, Step } from './runbook.ts';
+import type { ActStep, CheckStep, ChangeEstimate, Step } from './runbook.ts';
 import {
   contextOfStep,
   NEVER_ABORTED,
@@ -193,7 +193,7 @@ export async function runDry(execution: Execution): Promise<Outcome> {
       if (step.kind === 'check' && !isSkipped) await runChecks(execution, [step]);
       else {
         await write({ type: 'begin', step: step.id });
-        const { text: reading, changes } = isSkipped ? tells('engine.skipped') : await foresee(looking, step);
+        const { text: reading, changes } = isSkipped ? tells('engine.skipped') : await estimate(looking, step);
         const foreseen = changes.length === 0 ? {} : { foreseen: changes };
         await write({ type: 'result', step: step.id, status: 'skipped', reading, ...foreseen });
       }
@@ -215,12 +215,12 @@ async function wouldSkip(looking: Execution, step: Step): Promise<boolean> {
   );
 }
 
-async function foresee(looking: Execution, step: Step): Promise<Foresight> {
+async function estimate(looking: Execution, step: Step): Promise<ChangeEstimate> {
   if (step.kind === 'manual') return tells('engine.dry.manual');
   if (step.kind !== 'act') return tells('engine.dry.verify');
-  if (!step.foresee) return tells(`engine.dry.${await observeOnce(looking, step)}`);
+  if (!step.estimate) return tells(`engine.dry.${await observeOnce(looking, step)}`);
   try {
-    return await step.foresee(contextOfStep(looking, step, looking.signal));
+    return await step.estimate(contextOfStep(looking, step, looking.signal));
   } catch (thrown) {
     // The reason is told, and the other steps are looked at all the same.
     if (looking.signal.aborted || !(thrown instanceof AppError) || thrown.code === 'internal') throw thrown;
@@ -237,6 +237,6 @@ async function observeOnce(looking: Execution, step: ActStep): Promise<Verdict> 
   }
 }
 
-function tells(key: string): Foresight {
+function tells(key: string): ChangeEstimate {
   return { text: text(key), changes: [] };
 }

@@ -156,7 +156,7 @@ interface StepBase {
 }
 
 /** What an act would change, for a dry run. */
-export interface Foresight {
+export interface ChangeEstimate {
   readonly text: Text;
   /** A bounded number of rows. The last one may stand for all the rest. */
   readonly changes: readonly PlannedChange[];
@@ -187,7 +187,7 @@ export interface ActStep extends StepBase {
   observe(context: StepContext): Promise<'done' | 'not-done' | 'unknown'>;
   act(context: StepContext): Promise<Text | undefined>;
   /** Tells a dry run what the act would change. Only reads, and records nothing. */
-  foresee?(context: StepContext): Promise<Foresight>;
+  estimate?(context: StepContext): Promise<ChangeEstimate>;
   /**
    * Removes what the act may have left: side databases, partial folders. When a run fails or is cancelled, this is called for
    * every act that began, the latest first. So it must keep what is finished and wanted, and be safe to repeat.

@@ -218,10 +218,10 @@ test('a dry run tells what an act would change, or why that cannot be told', () 
     const changes = [{ where: 'shop.orders', now: text('was', { value: 1 }), after: text('was', { value: 2 }) }];
     const engine = await open(
       stepsRunbook([
-        { ...tellingAct('told', []), foresee: async () => ({ text: text('fine'), changes }) },
+        { ...tellingAct('told', []), estimate: async () => ({ text: text('fine'), changes }) },
         {
           ...tellingAct('untold', []),
-          foresee: async (context) => {
+          estimate: async (context) => {
             await assert.rejects(context.record('looked', true), { code: 'internal' });
             throw new AppError('unsupported', 'It lies elsewhere.');
           },

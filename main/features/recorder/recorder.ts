@@ -93,7 +93,7 @@ export function createRecorder(engine: Engine): Recorder {
       if (reading.clock.tick === 0 || !isRested((aheadMs.get(profileId) ?? 0) + AHEAD_EVERY_MS, AHEAD_EVERY_MS, nowMs))
         continue;
       aheadMs.set(profileId, nowMs);
-      engine.foresee(profileId, outlookOf(file, profileId, reading, nowMs));
+      engine.setOutlook(profileId, outlookOf(file, profileId, reading, nowMs));
     }
   }
 

@@ -53,7 +53,7 @@ import {
   type RestoreData,
 } from './choice.ts';
 import { REPLAYED_DOCUMENTS } from './forecast/duration.ts';
-import { foreseeMongo } from './forecast/foresee.ts';
+import { estimateMongo } from './forecast/estimate.ts';
 import {
   incompleteOf,
   isLeftOut,
@@ -166,7 +166,7 @@ export const loadMongo = (data: RestoreData): ActStep =>
       command: likeMongorestore(data.mongo!, database),
     })),
     cancellable: true,
-    foresee: (context) => foreseeMongo(context, data),
+    estimate: (context) => estimateMongo(context, data),
     ...(data.mongo?.mode === 'in-place' && { cleanUpTitle: text('cleanUp.load.inPlace') }),
     cleanUp: onPrimary((context) => removeSide(context, data)),
     act: onPrimary(async (context) => {

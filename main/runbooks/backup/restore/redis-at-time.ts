@@ -8,12 +8,12 @@ import { isOver } from '../../../backup/redis/restore/keys.ts';
 import { eachNewerKey, removeNewerKeys } from '../../../backup/redis/restore/newer-keys.ts';
 import type { OpenSet } from '../../../backup/set/open-set.ts';
 import { appError } from '../../../kit/app-error.ts';
-import type { ActStep, CheckStep, Foresight, StepContext, RunbookContext } from '../../../runbook/runbook.ts';
+import type { ActStep, CheckStep, ChangeEstimate, StepContext, RunbookContext } from '../../../runbook/runbook.ts';
 import { check, journalledAct } from '../../parts.ts';
 import { keysChecks, redisTargetCheck, roomCheck } from './checks.ts';
 import type { RestoreData } from './choice.ts';
 import { redisSizeOf, REPLAYED_KEYS } from './forecast/duration.ts';
-import { foreseeRedis } from './forecast/foresee.ts';
+import { estimateRedis } from './forecast/estimate.ts';
 import { functionsIn } from './plan.ts';
 import { forgetReplayed, prepareReplay, replayedSet, withRedisAt, MEMORY_PER_BYTE } from './redis-state.ts';
 import { compareRedis, keysOptions, lookAtRedis, restoreFunctions, restoreRedis } from './redis.ts';
@@ -50,7 +50,7 @@ export function redisAtTime(asked: RestoreData, time: RedisTime): RedisSteps {
     preparing: [replayRedis(data, time), ...(conflict === 'fail' ? [onReplayed(lookAtRedis(data))] : [])],
     writing: [
       ...[
-        { ...keys, act: withFunctions, foresee: foresee(data, time) },
+        { ...keys, act: withFunctions, estimate: estimate(data, time) },
         compareRedis(data),
         ...(removesNewer ? [removeNewer(data)] : []),
       ].map(onReplayed),
@@ -120,12 +120,12 @@ const replayRedis = (data: RestoreData, time: RedisTime): ActStep =>
     },
   });
 
-const foresee =
+const estimate =
   (data: RestoreData, time: RedisTime) =>
-  (context: StepContext): Promise<Foresight> =>
+  (context: StepContext): Promise<ChangeEstimate> =>
     withRedisAt(context, time, async (set) => {
       const options = await keysOptions(reading(context, set), data, async ({ clock }) => clock.now());
-      const { changes, text: summary } = await foreseeRedis(options, data);
+      const { changes, text: summary } = await estimateRedis(options, data);
       const after = text(data.redis!.removesNewer ? 'after.newer.remove' : 'after.stays');
       const newer = { where: '*', now: text('now.newer', { keys: await eachNewerKey(options) }), after };
       return { text: summary, changes: [...changes, newer] };

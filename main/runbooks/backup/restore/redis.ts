@@ -20,7 +20,7 @@ import type { ActStep, StepContext } from '../../../runbook/runbook.ts';
 import { journalledAct } from '../../parts.ts';
 import { openChosen, openPaced } from '../stored-set.ts';
 import type { RedisRestore, RestoreData } from './choice.ts';
-import { foreseeRedis } from './forecast/foresee.ts';
+import { estimateRedis } from './forecast/estimate.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { compilePattern } from '../../../redis/keys/key-pattern.ts';
 import { withoutClientWrites } from './client-writes.ts';
@@ -93,7 +93,8 @@ export const restoreRedis = (data: RestoreData): ActStep => {
       { where: 'Redis', command: `RESTORE <key> <ms> <payload>${conflict === 'replace' ? ' REPLACE' : ''} ABSTTL` },
     ],
     cancellable: true,
-    foresee: async (context) => foreseeRedis(await keysOptions(context, data, async ({ clock }) => clock.now()), data),
+    estimate: async (context) =>
+      estimateRedis(await keysOptions(context, data, async ({ clock }) => clock.now()), data),
     async act(context) {
       const wasBegun = context.recorded('redis-begun') === true;
       await context.record('redis-begun', true);

@@ -85,7 +85,7 @@ function revertIn(database: Database, asked: AskedRevert): ActStep {
     commands: COMMANDS[database].map((command) => ({ where: SIDE_NAMES[database], command })),
     cancellable: true,
     goesOn: true,
-    async foresee(context) {
+    async estimate(context) {
       const { counts } = await previewRevert(context, request(context), () => undefined);
       return { text: text('foreseen', counts), changes: [] };
     },

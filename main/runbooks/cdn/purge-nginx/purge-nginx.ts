@@ -73,7 +73,7 @@ export const cdnPurgeNginx = defineRunbook({
       title: text('act.purge'),
       cancellable: true,
       outside: true,
-      foresee: async (context) => ({ text: text('seen', sumOf((await chosenOf(context, data)).chosen)), changes: [] }),
+      estimate: async (context) => ({ text: text('seen', sumOf((await chosenOf(context, data)).chosen)), changes: [] }),
       async act(context) {
         await context.record('beganMs', context.clock.now());
         const { chosen } = await chosenOf(context, data);

@@ -6,7 +6,7 @@ import { askIn, familyOf, isOver, largestFirst } from './keys.ts';
 import { SlotOwners } from './slot-owners.ts';
 import { appError } from '../../../kit/app-error.ts';
 
-export interface ForeseenKeys {
+export interface KeyEstimate {
   /** What stands before the first colon. */
   readonly family: string;
   /** Chosen keys of the set. `over`: those that have expired, which a restore leaves out. */
@@ -23,10 +23,10 @@ const MAX_FAMILIES = 100;
 const BATCH_KEYS = 1000;
 
 /** Largest first. */
-export async function foreseeKeys(options: KeysOptions, everyNth: number): Promise<readonly ForeseenKeys[]> {
+export async function estimateKeys(options: KeysOptions, everyNth: number): Promise<readonly KeyEstimate[]> {
   const owners = new SlotOwners(options.redis);
   await owners.refresh();
-  const families = new Map<string, Writable<ForeseenKeys>>();
+  const families = new Map<string, Writable<KeyEstimate>>();
   const batches = new Map<string, Batch>();
   let seen = 0;
   await eachKey(options, (chosen) => {
@@ -54,7 +54,7 @@ interface Batch {
   readonly name: string;
   readonly node: string;
   readonly database: number;
-  readonly keys: (readonly [Buffer, Writable<ForeseenKeys>])[];
+  readonly keys: (readonly [Buffer, Writable<KeyEstimate>])[];
 }
 
 function batchOf(batches: Map<string, Batch>, node: string, { database }: ChosenKey): Batch {

@@ -11,12 +11,12 @@ import { shapesOf } from '../../../../backup/mongo/in-place/collection-figures.t
 import { readNames, type Entry } from '../../../../backup/mongo/in-place/put-in-place.ts';
 import { readMetadata } from '../../../../backup/mongo/restore/load-collection.ts';
 import type { KeysOptions } from '../../../../backup/redis/restore/each-key.ts';
-import { ASKED_OF_ALL, foreseeKeys, type ForeseenKeys } from '../../../../backup/redis/restore/foresee-keys.ts';
+import { ASKED_OF_ALL, estimateKeys, type KeyEstimate } from '../../../../backup/redis/restore/estimate-keys.ts';
 import { REST } from '../../../../backup/redis/restore/keys.ts';
 import type { MongoCollectionInSet } from '../../../../backup/set/manifest.ts';
 import { atOnce } from '../../../../kit/at-once.ts';
 import { readOwnNames } from '../../../../mongo/own-names.ts';
-import type { Foresight, StepContext } from '../../../../runbook/runbook.ts';
+import type { ChangeEstimate, StepContext } from '../../../../runbook/runbook.ts';
 import { withMongoErrors } from '../../../mongo/primary.ts';
 import { openChosen } from '../../stored-set.ts';
 import { collectionsOf, targetDatabases, targetOf, type RedisRestore, type RestoreData } from '../choice.ts';
@@ -26,7 +26,7 @@ import { errorPart } from '../../../../kit/app-error.ts';
 const MAX_ROWS = 500;
 const READ_AT_ONCE = 8;
 
-export async function foreseeMongo(context: StepContext, data: RestoreData): Promise<Foresight> {
+export async function estimateMongo(context: StepContext, data: RestoreData): Promise<ChangeEstimate> {
   const mongo = data.mongo!;
   const set = await openChosen(context, data);
   const client = context.mongo!.client();
@@ -127,12 +127,12 @@ const rest = (more: number): PlannedChange => ({
 });
 
 /** Every key is counted; whether it exists is asked of all, or of every n-th where there are very many. */
-export async function foreseeRedis(options: KeysOptions, data: RestoreData): Promise<Foresight> {
+export async function estimateRedis(options: KeysOptions, data: RestoreData): Promise<ChangeEstimate> {
   const inSet = options.inSet.shards.reduce((sum, { keys }) => sum + keys, 0);
   const everyNth = Math.max(1, Math.ceil(inSet / ASKED_OF_ALL));
-  const families = await foreseeKeys(options, everyNth);
+  const families = await estimateKeys(options, everyNth);
   const { conflict } = data.redis!;
-  const sum = (figure: (family: ForeseenKeys) => number): number =>
+  const sum = (figure: (family: KeyEstimate) => number): number =>
     families.reduce((total, family) => total + figure(family), 0);
   return {
     text: text(everyNth === 1 ? `foresee.redis.${conflict}` : `foresee.redis.${conflict}.about`, {
@@ -143,16 +143,16 @@ export async function foreseeRedis(options: KeysOptions, data: RestoreData): Pro
       asked: sum(({ asked }) => asked),
       everyNth,
     }),
-    changes: families.map((family) => foreseenFamily(family, conflict, everyNth > 1)),
+    changes: families.map((family) => estimatedFamily(family, conflict, everyNth > 1)),
   };
 }
 
 /** Of all, as far as those that were asked tell. */
-function existingOf({ keys, over, asked, existing }: ForeseenKeys): number {
+function existingOf({ keys, over, asked, existing }: KeyEstimate): number {
   return asked === 0 ? 0 : Math.round((existing / asked) * (keys - over));
 }
 
-function foreseenFamily(family: ForeseenKeys, conflict: RedisRestore['conflict'], isEstimate: boolean): PlannedChange {
+function estimatedFamily(family: KeyEstimate, conflict: RedisRestore['conflict'], isEstimate: boolean): PlannedChange {
   const existing = existingOf(family);
   const about = isEstimate ? '.about' : '';
   return {
