@@ -29,7 +29,7 @@ export function parseWorkingName(name: string): WorkingName | null {
 }
 
 /** Whose a side database is. Null: it is none. */
-export function idOfSideDatabase(name: string): string | null {
+export function idOfSideBySideDatabase(name: string): string | null {
   return /__restore_([a-z0-9]+)$/.exec(name)?.[1] ?? null;
 }
 
@@ -42,7 +42,7 @@ export interface OwnNames {
 export function ownNames(restores: Iterable<string>): OwnNames {
   const ids = new Set(restores);
   return {
-    hasDatabase: (name) => SYSTEM_DATABASES.has(name) || ids.has(idOfSideDatabase(name) ?? ''),
+    hasDatabase: (name) => SYSTEM_DATABASES.has(name) || ids.has(idOfSideBySideDatabase(name) ?? ''),
     hasCollection: (name) => ids.has(parseWorkingName(name)?.id ?? ''),
   };
 }

@@ -26,10 +26,10 @@ export function leftOutWords({ leftOut }: Pick<BackupSet, 'leftOut'>): readonly 
   return leftOut === undefined ? [w('leftOut.unknown')] : leftOut.map(omissionWords);
 }
 
-export function shrinkWords({ side, of, name, before, now, comparedWith }: Shrink): Wording {
+export function shrinkWords({ side: database, of, name, before, now, comparedWith }: Shrink): Wording {
   const figures = { name, before, now, set: comparedWith };
   return of === 'total' || of === 'database' || of === 'bytes'
-    ? w(`shrink.${of}.${side}`, figures)
+    ? w(`shrink.${of}.${database}`, figures)
     : w(`shrink.${of}`, figures);
 }
 

@@ -2,11 +2,11 @@
 
 import type { SlotRange } from '../slots.ts';
 
-export const SIDES = ['mongo', 'redis'] as const;
+export const DATABASE_KINDS = ['mongo', 'redis'] as const;
 /** A set holds MongoDB, Redis or both, and each is judged by itself. */
-export type Side = (typeof SIDES)[number];
+export type DatabaseKind = (typeof DATABASE_KINDS)[number];
 
-export const SIDE_NAMES = { mongo: 'MongoDB', redis: 'Redis' } as const;
+export const DATABASE_NAMES = { mongo: 'MongoDB', redis: 'Redis' } as const;
 
 /**
  * Why a set is not of one point in time. `several-times` is an older set that does not say why, and `capped` an older one in which only
@@ -26,16 +26,16 @@ export const INCONSISTENCIES = [
 ] as const;
 export type Inconsistency = (typeof INCONSISTENCIES)[number];
 
-export function sideOf(reason: Inconsistency): Side {
+export function databaseKindOf(reason: Inconsistency): DatabaseKind {
   return reason === 'scan' ? 'redis' : 'mongo';
 }
 
 /** Undefined if that side of the set is consistent, or is not in it. */
 export function inconsistencyOf(
   set: { readonly inconsistent?: readonly Inconsistency[] | undefined },
-  side: Side,
+  database: DatabaseKind,
 ): Inconsistency | undefined {
-  return set.inconsistent?.find((reason) => sideOf(reason) === side);
+  return set.inconsistent?.find((reason) => databaseKindOf(reason) === database);
 }
 
 /** True if another backup of the same servers would be no better, so that an alarm could never be ended. */
@@ -65,7 +65,7 @@ export interface Omission {
 /** The figures that sets are compared by. An encrypted set has them in its clear header, without names. */
 export interface SetSizes {
   /** Uncompressed bytes of each side. */
-  readonly bytes: Readonly<Record<Side, number>>;
+  readonly bytes: Readonly<Record<DatabaseKind, number>>;
   /** `isPartial`: some of the database could not be read. */
   readonly databases: readonly {
     readonly name: string | null;
@@ -85,7 +85,7 @@ export interface ShardSize {
 
 /** One figure of a set that fell too far. */
 export interface Shrink {
-  readonly side: Side;
+  readonly side: DatabaseKind;
   /**
    * `empty`: the set holds nothing, and no earlier one is known to have held more. `total`: all documents or keys. `persistent`: keys without a TTL.
    * `some-database`: a database of an encrypted set, whose name is not known. `other-databases`: those of Redis other than 0.

@@ -5,7 +5,7 @@ import { baseOf, coverageOf, pointsFor } from './coverage.ts';
 import { holdsAll, newestFirst, type BackupSet, type SetCopy } from '../model/backup.ts';
 import type { Slice } from '../model/coverage.ts';
 import type { Profile, Retention } from '../model/profile.ts';
-import { inconsistencyOf, SIDES, type Side } from './marks.ts';
+import { inconsistencyOf, DATABASE_KINDS, type DatabaseKind } from './marks.ts';
 import { compareMoments, earlier, momentOfMs, nextMoment } from './moment.ts';
 import type { RedisSlice } from '../model/redis-coverage.ts';
 import { redisBasesOf, redisCoverageOf, unneededSlices } from './redis-coverage.ts';
@@ -44,7 +44,7 @@ const DAY_MS = 86_400_000;
 
 /** Of every store that has a rule; the others keep everything. `sets`, `slices`, and Redis' slices in `stream`: of all stores. */
 export function retentionOf(
-  profile: Pick<Profile, 'id' | 'stores' | Side>,
+  profile: Pick<Profile, 'id' | 'stores' | DatabaseKind>,
   sets: readonly BackupSet[],
   slices: readonly Slice[],
   nowMs: number,
@@ -54,11 +54,14 @@ export function retentionOf(
   const own = sets
     .filter((set) => set.profileId === profileId)
     .sort((a, b) => b.startedMs - a.startedMs || (a.id < b.id ? 1 : -1));
-  const sides = SIDES.filter((side) => profile[side] !== undefined);
+  const databases = DATABASE_KINDS.filter((database) => profile[database] !== undefined);
   const proofs = own.filter((set) => set.copies.some((copy) => copy.proven !== null && isSound(copy)));
-  const proven = [proofs[0], ...sides.map((side) => proofs.find((set) => set[side] !== null && !set.isAdopted))];
+  const proven = [
+    proofs[0],
+    ...databases.map((database) => proofs.find((set) => set[database] !== null && !set.isAdopted)),
+  ];
   const holds = holdsOn(own, profileId);
-  const known = { own, proven, holds, slices, stream, nowMs, sides };
+  const known = { own, proven, holds, slices, stream, nowMs, sides: databases };
   const keepers = new Map(stores.map(({ id, keep }) => [id, keep ? keepersOf(heldIn(id, own), keep, known) : null]));
   const stays = (storeId: string, setId: string): boolean => keepers.get(storeId)?.get(setId)?.length !== 0;
   return stores.flatMap(({ id, keep }) => {
@@ -179,13 +182,13 @@ interface Known {
   readonly stream: readonly RedisSlice[];
   readonly slices: readonly Slice[];
   /** The kinds of servers that the profile has now. */
-  readonly sides: readonly Side[];
+  readonly sides: readonly DatabaseKind[];
   readonly nowMs: number;
 }
 
 /** `held`: newest first. */
 function keepersOf(held: readonly Held[], rule: Retention, known: Known): ReadonlyMap<string, readonly Keeper[]> {
-  const { proven, holds, slices, stream, sides, nowMs } = known;
+  const { proven, holds, slices, stream, sides: databases, nowMs } = known;
   const kept = new Map<string, Keeper[]>(held.map(({ set }) => [set.id, []]));
   const keep = (by: Keeper, found: readonly (Held | undefined)[]): void => {
     for (const each of new Set(found)) if (each) kept.get(each.set.id)?.push(by);
@@ -194,9 +197,9 @@ function keepersOf(held: readonly Held[], rule: Retention, known: Known): Readon
   // What is known to be damaged takes nobody's place; only its days keep it, to be looked at.
   const sound = held.filter(({ copy }) => isSound(copy));
   // The rule also applies to each side by itself: neither a set of Redis alone nor an adopted dump takes the place of a backup of MongoDB.
-  const takenOf = (side: Side) => sound.filter(({ set }) => set[side] !== null && !set.isAdopted);
+  const takenOf = (database: DatabaseKind) => sound.filter(({ set }) => set[database] !== null && !set.isAdopted);
   const fromEach = (choose: (series: readonly Held[]) => readonly (Held | undefined)[]) =>
-    [sound, ...sides.map(takenOf)].flatMap(choose);
+    [sound, ...databases.map(takenOf)].flatMap(choose);
 
   const { days, count = 0 } = rule;
   if (days !== undefined)
@@ -234,11 +237,11 @@ function keepersOf(held: readonly Held[], rule: Retention, known: Known): Readon
   }
   keep(
     'consistent',
-    sides.map((side) => displacedConsistent(takenOf(side), side)),
+    databases.map((database) => displacedConsistent(takenOf(database), database)),
   );
   keep(
     'held',
-    held.filter(({ set }) => holds.some(({ side }) => set[side] !== null)),
+    held.filter(({ set }) => holds.some(({ side: database }) => set[database] !== null)),
   );
   const going = held.filter(({ set }) => kept.get(set.id)?.length === 0);
   keep('accepted', neededAcceptances(going, known));
@@ -251,15 +254,15 @@ function isWhole({ set }: Held): boolean {
 }
 
 /** The last consistent set of a side, unless it stays as the newest anyway. One that lacks nothing comes first. */
-function displacedConsistent(series: readonly Held[], side: Side): Held | undefined {
-  const consistent = series.filter(({ set }) => inconsistencyOf(set, side) === undefined);
+function displacedConsistent(series: readonly Held[], database: DatabaseKind): Held | undefined {
+  const consistent = series.filter(({ set }) => inconsistencyOf(set, database) === undefined);
   const last = consistent.find(isWhole) ?? consistent[0];
   return last === series[0] || last === series.find(isWhole) ? undefined : last;
 }
 
 /** Those of `going` that carry the last acceptance of a side, if the sets that remain would start a hold without them. */
 function neededAcceptances(going: readonly Held[], { own, holds }: Known): readonly Held[] {
-  const last = SIDES.map((side) => newestFirst(own).find((set) => isAcceptedFor(set, side)));
+  const last = DATABASE_KINDS.map((database) => newestFirst(own).find((set) => isAcceptedFor(set, database)));
   const carriers = going.filter(({ set }) => last.includes(set));
   if (carriers.length === 0) return [];
   // A copy in another store remains, but the acceptance must not depend on it: that store may be cleaned up next.

@@ -1,18 +1,18 @@
 // The RPO of continuous backup: how long ago the newest write that can be restored was made. Pure.
 
-import type { ContinuousSide } from '../model/continuous.ts';
+import type { ContinuousDatabase } from '../model/continuous.ts';
 import type { Profile } from '../model/profile.ts';
 
 /** Three times what is promised: an election or a takeover is no reason to warn. */
 export const RPO_LATE_MS = 30_000;
 export const RPO_CRITICAL_MS = 5 * 60_000;
 
-export function sidesOf(profile: Pick<Profile, ContinuousSide>): readonly ContinuousSide[] {
-  return (['mongo', 'redis'] as const).filter((side) => profile[side] !== undefined);
+export function databaseKindsOf(profile: Pick<Profile, ContinuousDatabase>): readonly ContinuousDatabase[] {
+  return (['mongo', 'redis'] as const).filter((database) => profile[database] !== undefined);
 }
 
-export function databaseName(side: ContinuousSide): string {
-  return side === 'mongo' ? 'MongoDB' : 'Redis';
+export function databaseName(database: ContinuousDatabase): string {
+  return database === 'mongo' ? 'MongoDB' : 'Redis';
 }
 
 export function rpoOf(savedUpToMs: number | null, nowMs: number): number | null {

@@ -6,7 +6,7 @@ import fc from 'fast-check';
 import { backupSet } from '../../test/fixtures/fleet-rows.ts';
 import type { BackupSet } from '../model/backup.ts';
 import type { Profile, Retention } from '../model/profile.ts';
-import { SIDES, type Side } from './marks.ts';
+import { DATABASE_KINDS, type DatabaseKind } from './marks.ts';
 import { goes, retentionOf, slicesOver } from './retention.ts';
 import { holdsOn, openShrinks, withShrinks } from './shrink.ts';
 
@@ -29,7 +29,9 @@ interface Night {
 }
 
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
-const accepted = (sides: readonly Side[] = SIDES) => ({ accepted: { atMs: 1, by: 'tester', runId: 'run', sides } });
+const accepted = (sides: readonly DatabaseKind[] = DATABASE_KINDS) => ({
+  accepted: { atMs: 1, by: 'tester', runId: 'run', sides },
+});
 
 function setOf(night: Night, day: number): BackupSet {
   const { mongo, redis, unreadable = [], withTtl = 0, elsewhere = 0, bytes = 0, encrypted = false, more } = night;

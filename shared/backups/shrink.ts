@@ -5,7 +5,7 @@
 
 import { newestFirst, type BackupSet } from '../model/backup.ts';
 import { countSlots, formatRanges, SLOT_COUNT } from '../slots.ts';
-import { SIDES, type SetSizes, type ShardSize, type Shrink, type Side } from './marks.ts';
+import { DATABASE_KINDS, type SetSizes, type ShardSize, type Shrink, type DatabaseKind } from './marks.ts';
 
 /** A figure may fall to this share of what it was. Keys with a TTL come and go by themselves, so they may fall further. */
 const MIN_SHARE = 0.5;
@@ -23,10 +23,12 @@ export function withShrinks(sets: readonly BackupSet[]): BackupSet[] {
   // An adopted dump may be of any server and of any part of it, so it says nothing about the size of this one.
   const taken = newestFirst(sets.filter(({ isAdopted }) => !isAdopted)).reverse();
   for (const profileId of new Set(taken.map((set) => set.profileId))) {
-    const own = taken.filter((set) => set.profileId === profileId && SIDES.some((side) => set[side] !== null));
-    for (const side of SIDES) {
-      const history = own.filter((set) => set[side] !== null);
-      for (const [id, shrinks] of shrinksIn(history, side)) found.set(id, [...(found.get(id) ?? []), ...shrinks]);
+    const own = taken.filter(
+      (set) => set.profileId === profileId && DATABASE_KINDS.some((database) => set[database] !== null),
+    );
+    for (const database of DATABASE_KINDS) {
+      const history = own.filter((set) => set[database] !== null);
+      for (const [id, shrinks] of shrinksIn(history, database)) found.set(id, [...(found.get(id) ?? []), ...shrinks]);
     }
     // Sets that were empty from the start may be of the wrong server. No data was lost, so the first set with data settles it.
     const empty = own.slice(own.map(holdsNothing).lastIndexOf(false) + 1);
@@ -40,13 +42,13 @@ export function withShrinks(sets: readonly BackupSet[]): BackupSet[] {
 }
 
 /** What shrank in the set and waits to be accepted. */
-export function openShrinks({ shrinks = [] }: Pick<BackupSet, 'shrinks'>, side?: Side): readonly Shrink[] {
-  return shrinks.filter((shrink) => !shrink.isAccepted && (side === undefined || shrink.side === side));
+export function openShrinks({ shrinks = [] }: Pick<BackupSet, 'shrinks'>, database?: DatabaseKind): readonly Shrink[] {
+  return shrinks.filter((shrink) => !shrink.isAccepted && (database === undefined || shrink.side === database));
 }
 
 /** A side whose sets retention must leave alone. */
 export interface Hold {
-  readonly side: Side;
+  readonly side: DatabaseKind;
   /** The newest set that shrank, with its most telling figure. Accepting it ends the hold. */
   readonly set: BackupSet;
   readonly shrink: Shrink;
@@ -57,15 +59,17 @@ export interface Hold {
 /** `sets` have been through `withShrinks`. */
 export function holdsOn(sets: readonly BackupSet[], profileId: string): readonly Hold[] {
   const own = newestFirst(sets.filter((set) => set.profileId === profileId && !set.isAdopted));
-  return SIDES.flatMap((side) => {
-    const history = own.filter((set) => set[side] !== null);
-    const set = history.find((each) => openShrinks(each, side).length > 0);
-    return set === undefined ? [] : [{ side, set, shrink: openShrinks(set, side)[0]!, isNewest: set === history[0] }];
+  return DATABASE_KINDS.flatMap((database) => {
+    const history = own.filter((set) => set[database] !== null);
+    const set = history.find((each) => openShrinks(each, database).length > 0);
+    return set === undefined
+      ? []
+      : [{ side: database, set, shrink: openShrinks(set, database)[0]!, isNewest: set === history[0] }];
   });
 }
 
-export function isAcceptedFor({ accepted }: Pick<BackupSet, 'accepted'>, side: Side): boolean {
-  return accepted?.sides.includes(side) ?? false;
+export function isAcceptedFor({ accepted }: Pick<BackupSet, 'accepted'>, database: DatabaseKind): boolean {
+  return accepted?.sides.includes(database) ?? false;
 }
 
 interface Figure {
@@ -83,20 +87,20 @@ interface Peak extends Figure {
 }
 
 /** `history` is oldest first. */
-function shrinksIn(history: readonly BackupSet[], side: Side): ReadonlyMap<string, readonly Shrink[]> {
+function shrinksIn(history: readonly BackupSet[], database: DatabaseKind): ReadonlyMap<string, readonly Shrink[]> {
   const found = new Map<string, readonly Shrink[]>();
-  const lastAccepted = history.map((set) => isAcceptedFor(set, side)).lastIndexOf(true);
+  const lastAccepted = history.map((set) => isAcceptedFor(set, database)).lastIndexOf(true);
   const peaks = new Map<string, Peak>();
   for (const [index, set] of history.entries()) {
-    const figures = figuresOf(set, side);
-    const fallen = compare(set, side, figures, peaks);
+    const figures = figuresOf(set, database);
+    const fallen = compare(set, database, figures, peaks);
     const isAccepted = index <= lastAccepted;
     if (fallen.length > 0)
       found.set(
         set.id,
-        fallen.slice(0, MAX_SHRINKS).map((each) => ({ side, ...each, isAccepted })),
+        fallen.slice(0, MAX_SHRINKS).map((each) => ({ side: database, ...each, isAccepted })),
       );
-    if (isAcceptedFor(set, side)) peaks.clear();
+    if (isAcceptedFor(set, database)) peaks.clear();
     for (const figure of figures) {
       const peak = peaks.get(figure.key);
       if (peak === undefined || floorOf(figure) >= floorOf(peak)) peaks.set(figure.key, { ...figure, setId: set.id });
@@ -111,18 +115,23 @@ function holdsNothing({ mongo, redis }: BackupSet): boolean {
 
 function emptinessOf(set: BackupSet): Shrink[] {
   const empty = { of: 'empty', name: '', before: 0, now: 0, comparedWith: set.id, isAccepted: false } as const;
-  return SIDES.filter((side) => set[side] !== null).map((side) => ({ side, ...empty }));
+  return DATABASE_KINDS.filter((database) => set[database] !== null).map((database) => ({ side: database, ...empty }));
 }
 
 type Fallen = Omit<Shrink, 'side' | 'isAccepted'>;
 
-function compare(set: BackupSet, side: Side, figures: readonly Figure[], peaks: ReadonlyMap<string, Peak>): Fallen[] {
+function compare(
+  set: BackupSet,
+  database: DatabaseKind,
+  figures: readonly Figure[],
+  peaks: ReadonlyMap<string, Peak>,
+): Fallen[] {
   const values = new Map(figures.map(({ key, value }) => [key, value]));
   const fallen = [...peaks.values()].flatMap((peak) => {
     const now = values.get(peak.key) ?? (isGone(peak, set) ? 0 : null);
     return now !== null && hasFallen(peak, now) ? [fallenFrom(peak, now)] : [];
   });
-  if (side === 'redis') fallen.push(...emptyNewShards(set, peaks));
+  if (database === 'redis') fallen.push(...emptyNewShards(set, peaks));
   // Several figures tell of the same loss: the first kind in this list that fell stands for the others.
   const kinds = ['total', 'shard', 'database', 'other-databases', 'some-database', 'persistent', 'bytes'] as const;
   const kind = kinds.find((each) => fallen.some(({ of }) => of === each));
@@ -176,13 +185,13 @@ function emptyNewShards({ sizes, redis }: BackupSet, peaks: ReadonlyMap<string, 
 }
 
 /** The total comes first. An encrypted set of an older version has no other. */
-function figuresOf({ mongo, redis, sizes }: BackupSet, side: Side): readonly Figure[] {
-  const scope = side === 'mongo' ? scopeOf(mongo) : 'redis/';
+function figuresOf({ mongo, redis, sizes }: BackupSet, database: DatabaseKind): readonly Figure[] {
+  const scope = database === 'mongo' ? scopeOf(mongo) : 'redis/';
   const figure = (of: Figure['of'], value: number, ttlShare = 0, name = ''): Figure => {
     return { key: `${scope}${of}/${name}`, of, name, value, ttlShare };
   };
-  if (sizes === undefined) return [figure('total', side === 'mongo' ? mongo!.documents : redis!.keys)];
-  if (side === 'mongo') {
+  if (sizes === undefined) return [figure('total', database === 'mongo' ? mongo!.documents : redis!.keys)];
+  if (database === 'mongo') {
     const whole = sizes.databases.filter(({ isPartial }) => !isPartial);
     return [
       figure('total', mongo!.documents),

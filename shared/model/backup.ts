@@ -1,7 +1,7 @@
 // A backup set as the console lists it. The manifest (the truth on disk) is in main/backup; this is what screens need of it.
 
 import type { ErrorCode } from '../errors.ts';
-import type { Inconsistency, Omission, SetSizes, Shrink, Side } from '../backups/marks.ts';
+import type { Inconsistency, Omission, SetSizes, Shrink, DatabaseKind } from '../backups/marks.ts';
 import type { Moment } from '../backups/moment.ts';
 import type { Wording } from '../text.ts';
 import type { SlotRange } from '../slots.ts';
@@ -100,7 +100,7 @@ export interface BackupSet {
   /** Last restore that was compared and found equal. */
   readonly proven: { readonly atMs: number; readonly by: string; readonly tookMs: number } | null;
   /** Whether the saved writes lead from the backup before it to exactly this one. Absent: nobody has tried. */
-  readonly replayed?: Readonly<Partial<Record<Side, ReplayVerdict | undefined>>> | undefined;
+  readonly replayed?: Readonly<Partial<Record<DatabaseKind, ReplayVerdict | undefined>>> | undefined;
   /** Last restore drill that came to a verdict. */
   readonly drill: DrillVerdict | null;
 }
@@ -124,7 +124,7 @@ export interface SizeAcceptance {
   /** Operator. */
   readonly by: string;
   readonly runId: string;
-  readonly sides: readonly Side[];
+  readonly sides: readonly DatabaseKind[];
 }
 
 /** What a restore drill found: the set restored into servers of its own, and compared. Bears no name of anything in the set. */

@@ -2,13 +2,13 @@
 
 import type { ErrorData } from '../errors.ts';
 
-export type ContinuousSide = 'mongo' | 'redis';
+export type ContinuousDatabase = 'mongo' | 'redis';
 
 /** `standby`: another console saves, or none does. `base`: a full backup is being taken. `retrying`: see `error`. */
 export type ContinuousPhase = 'off' | 'standby' | 'starting' | 'base' | 'saving' | 'retrying';
 
-export interface SideStatus {
-  readonly side: ContinuousSide;
+export interface DatabaseStatus {
+  readonly side: ContinuousDatabase;
   /** What this console does. */
   readonly phase: ContinuousPhase;
   /** The newest time that can be restored, as read from the stores. Null if there is none. */
@@ -21,9 +21,9 @@ export interface SideStatus {
 export interface ContinuousStatus {
   readonly enabled: boolean;
   /** One for each database of the connection that can be followed. */
-  readonly sides: readonly SideStatus[];
+  readonly sides: readonly DatabaseStatus[];
   /** The others: a MongoDB without an oplog, or a Redis without PSYNC. */
-  readonly leftOut: readonly ContinuousSide[];
+  readonly leftOut: readonly ContinuousDatabase[];
 }
 
 /** `exceeded`: until the next full backup. `unreachable`: however often full backups are taken. */

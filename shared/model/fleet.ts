@@ -1,6 +1,6 @@
 // The one snapshot everything is joined into, and its tables. It travels as `fleet.watch`.
 
-import type { Inconsistency, Side } from '../backups/marks.ts';
+import type { Inconsistency, DatabaseKind } from '../backups/marks.ts';
 import { AppError, type ErrorCode } from '../errors.ts';
 import type { Text } from '../text.ts';
 import type { AppServer } from './app-tier.ts';
@@ -25,14 +25,14 @@ export interface BackupSummary {
   readonly lastVerifiedMs: number | null;
   readonly totalBytes: number;
   /** The sides of which a set is empty or much smaller, and not accepted. */
-  readonly shrunk: readonly Side[];
+  readonly shrunk: readonly DatabaseKind[];
   /** Why the newest set of a side is not consistent. */
   readonly inconsistent: readonly Inconsistency[];
   /** A set being written now. */
   readonly running: boolean;
   /** The databases that have continuous backup on, as the store says. `rpoMs` is null until something is saved. */
   readonly continuous?: readonly {
-    readonly side: Side;
+    readonly side: DatabaseKind;
     readonly rpoMs: number | null;
     readonly isUnrestorable?: boolean;
   }[];

@@ -5,7 +5,7 @@ import type { Lane, Mark, Period } from '../model/timeline.ts';
 import { someOf, type Text } from '../text.ts';
 import { viewText } from '../views/view.ts';
 import { joinMarks, SAME_EVENT_MS, type ActivityMark } from './activity.ts';
-import { SIDE_NAMES } from '../backups/marks.ts';
+import { DATABASE_NAMES } from '../backups/marks.ts';
 import { MARK_KINDS } from './activity.ts';
 
 /** Long enough to type FLUSHALL at one shard after the other. */
@@ -156,7 +156,7 @@ export function markWords(mark: Mark): Text {
   if ((kind === 'flushall' || kind === 'flushdb') && isPartial(mark))
     return viewText('timeline.mark.partial', { command: kind.toUpperCase(), flushed: count, shards });
   if (kind === 'updates') {
-    const names = someOf(collections ?? mark.families ?? [SIDE_NAMES[database]], MOST_NAMES);
+    const names = someOf(collections ?? mark.families ?? [DATABASE_NAMES[database]], MOST_NAMES);
     const fields = mark.fields?.length ? ` (${someOf(mark.fields, MOST_NAMES)})` : '';
     return viewText(`timeline.mark.updates.${database}`, { updated: count, names: names + fields });
   }

@@ -17,7 +17,7 @@ import type { BackupSummary } from '../model/fleet.ts';
 import { worse, type Health } from '../model/health.ts';
 import { heldElsewhere, restorability, restorableFacts } from '../backups/restorable.ts';
 import { inconsistencyWords, leftOutWords, shrinksWords, shrinkWords } from '../backups/mark-words.ts';
-import { isInherent, SIDE_NAMES, sideOf } from '../backups/marks.ts';
+import { isInherent, DATABASE_NAMES, databaseKindOf } from '../backups/marks.ts';
 import { openShrinks } from '../backups/shrink.ts';
 import { goes, type StoreFates } from '../backups/retention.ts';
 import { roundedAge, type Text, wordsText } from '../text.ts';
@@ -121,7 +121,7 @@ export function markSections(set: BackupSet): readonly MarkSection[] {
 /** For the board, which has a problem only where another backup could be better. */
 export function boardNotices(summary: BackupSummary | null): readonly Text[] {
   return (summary?.inconsistent ?? []).map((reason) =>
-    viewText('backup.inconsistent', { kind: SIDE_NAMES[sideOf(reason)], why: inconsistencyWords(reason) }),
+    viewText('backup.inconsistent', { kind: DATABASE_NAMES[databaseKindOf(reason)], why: inconsistencyWords(reason) }),
   );
 }
 

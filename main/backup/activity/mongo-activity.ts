@@ -3,7 +3,7 @@
 import type { Moment } from '../../../shared/backups/moment.ts';
 import type { MarkKind } from '../../../shared/timeline/activity.ts';
 import { SYSTEM_DATABASES } from '../../mongo/mongo-access.ts';
-import { idOfSideDatabase, parseWorkingName } from '../../mongo/own-names.ts';
+import { idOfSideBySideDatabase, parseWorkingName } from '../../mongo/own-names.ts';
 import { documentOf, documentsOf, fieldsOf, isTrue, stringOf, type RawFields } from '../mongo/bson/bson.ts';
 import { ActivityRecorder } from './recorder.ts';
 import type { Swap } from '../../../shared/model/coverage.ts';
@@ -125,5 +125,5 @@ export function isUsers(namespace: string): boolean {
   const dot = namespace.indexOf('.');
   const [database, collection] = [namespace.slice(0, dot), namespace.slice(dot + 1)];
   if (SYSTEM_DATABASES.has(database) || /^tmp(?:\.agg_out|\w{5})\./.test(collection)) return false;
-  return idOfSideDatabase(database) === null && parseWorkingName(collection) === null;
+  return idOfSideBySideDatabase(database) === null && parseWorkingName(collection) === null;
 }

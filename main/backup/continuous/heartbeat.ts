@@ -3,7 +3,7 @@
 
 import { z } from 'zod';
 import { isRested, type Clock } from '../../../shared/clock.ts';
-import type { ContinuousSide } from '../../../shared/model/continuous.ts';
+import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
 import { GAP_REASONS } from '../../../shared/model/redis-coverage.ts';
 import type { SetCatalogue } from '../catalogue.ts';
 import { BranchInSlice } from '../redis/stream/slice-schema.ts';
@@ -62,7 +62,7 @@ export async function writeHeartbeat(
 /** The same, turned on. What was saved before it was turned off says nothing of the RPO. */
 export function enabledHeartbeat(
   heartbeat: BackupHeartbeat | null,
-  sides: readonly ContinuousSide[],
+  databases: readonly ContinuousDatabase[],
   nowMs: number,
 ): BackupHeartbeat {
   const before = heartbeat?.on ? heartbeat : { sinceMs: nowMs, holder: null, sides: {} as HeartbeatByDatabase };
@@ -72,7 +72,7 @@ export function enabledHeartbeat(
     on: true,
     atMs: nowMs,
     beat: (heartbeat?.beat ?? 0) + 1,
-    sides: Object.fromEntries(sides.map((side) => [side, before.sides[side] ?? fresh])),
+    sides: Object.fromEntries(databases.map((database) => [database, before.sides[database] ?? fresh])),
   };
 }
 

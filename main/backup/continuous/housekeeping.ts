@@ -5,7 +5,7 @@
 import { runsToMerge, settled, SETTLED_MS, type Piece } from '../../../shared/backups/merging.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
-import type { ContinuousSide } from '../../../shared/model/continuous.ts';
+import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
 import { startedMsOf } from '../set/set-folder.ts';
 import type { Replaced, SliceKind } from './slice-kind.ts';
@@ -18,7 +18,7 @@ const ABANDONED_MS = 3_600_000;
 
 export interface Housekeeping extends Omit<SliceTarget, 'catalogue'> {
   readonly backups: BackupCatalogue;
-  readonly side: ContinuousSide;
+  readonly side: ContinuousDatabase;
   readonly kind: SliceKind;
   /** The connection's other stores. */
   readonly copyTo: readonly string[];
@@ -117,9 +117,9 @@ async function* openEach({ kind, backups, signal }: Housekeeping, storeId: strin
  * back. Slices wait until they are merged, which saves most requests.
  */
 async function copyInto(work: Housekeeping, storeId: string): Promise<void> {
-  const { backups, kind, side, clock, signal } = work;
+  const { backups, kind, side: database, clock, signal } = work;
   const [from, to] = [await readStore(work, work.storeId), await readStore(work, storeId)];
-  const base = from.sets.find((set) => set[side] !== null && !set.isAdopted && set.verified?.ok !== false);
+  const base = from.sets.find((set) => set[database] !== null && !set.isAdopted && set.verified?.ok !== false);
   if (base === undefined) return;
   if (!isIn(base, storeId)) {
     const files = await (await backups.holderOf(base.id)).files(base.id, signal);

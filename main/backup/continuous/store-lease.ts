@@ -4,7 +4,7 @@
 
 import { randomUUID } from 'node:crypto';
 import type { Clock } from '../../../shared/clock.ts';
-import type { ContinuousSide } from '../../../shared/model/continuous.ts';
+import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
 import { machineName } from '../../kit/platform/process-table.ts';
 import { mayBeAlive, ownIdentity } from '../../kit/process/process-identity.ts';
 import type { SetCatalogue } from '../catalogue.ts';
@@ -24,7 +24,7 @@ const CERTAIN_BEATS = 4;
 export interface StoreLeaseOptions {
   readonly backups: SetCatalogue;
   readonly profileId: string;
-  readonly sides: readonly ContinuousSide[];
+  readonly sides: readonly ContinuousDatabase[];
   readonly clock: Clock;
   readonly beatMs: number;
 }
@@ -56,30 +56,30 @@ export class StoreLease {
   }
 
   /** False if another console has taken over. */
-  async beat(sides: HeartbeatByDatabase): Promise<boolean> {
+  async beat(databases: HeartbeatByDatabase): Promise<boolean> {
     const askedMs = this.#options.clock.now();
-    const isOwn = await this.#writeIfOwn(sides, { holder: this.#holder });
+    const isOwn = await this.#writeIfOwn(databases, { holder: this.#holder });
     this.#confirmedMs = isOwn ? askedMs : Number.NEGATIVE_INFINITY;
     return isOwn;
   }
 
   /** Lets the next console take over at once. `on`: false if it was turned off. */
-  async giveBack(sides: HeartbeatByDatabase, on: boolean): Promise<void> {
+  async giveBack(databases: HeartbeatByDatabase, on: boolean): Promise<void> {
     this.#confirmedMs = Number.NEGATIVE_INFINITY;
-    await this.#writeIfOwn(sides, { holder: null, on });
+    await this.#writeIfOwn(databases, { holder: null, on });
   }
 
-  async #writeIfOwn(sides: HeartbeatByDatabase, change: Partial<BackupHeartbeat>): Promise<boolean> {
+  async #writeIfOwn(databases: HeartbeatByDatabase, change: Partial<BackupHeartbeat>): Promise<boolean> {
     const found = await readHeartbeat(this.#options.backups, this.#options.profileId);
     if (found?.holder && found.holder.token !== this.#holder.token) return false;
     const own = this.#written;
-    await this.#write(own && { ...own, sides: { ...own.sides, ...sides } }, change);
+    await this.#write(own && { ...own, sides: { ...own.sides, ...databases } }, change);
     return true;
   }
 
   async #write(before: BackupHeartbeat | null, change: Partial<BackupHeartbeat>): Promise<void> {
-    const { backups, profileId, sides, clock } = this.#options;
-    this.#written = { ...enabledHeartbeat(before, sides, clock.now()), ...change };
+    const { backups, profileId, sides: databases, clock } = this.#options;
+    this.#written = { ...enabledHeartbeat(before, databases, clock.now()), ...change };
     await writeHeartbeat(backups, profileId, this.#written);
   }
 

@@ -1,6 +1,6 @@
 // Lists what the stores hold of each connection, for whoever has the stores and nothing else.
 
-import { SIDES, type Side } from '../../../shared/backups/marks.ts';
+import { DATABASE_KINDS, type DatabaseKind } from '../../../shared/backups/marks.ts';
 import { later } from '../../../shared/backups/moment.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { Coverage } from '../../../shared/model/coverage.ts';
@@ -14,7 +14,7 @@ import { readRedisCoverage } from '../redis/stream/read-stream.ts';
 /** `target`: the databases of the connection that they would be restored into. */
 export async function readDeployments(
   backups: BackupCatalogue,
-  target: readonly Side[],
+  target: readonly DatabaseKind[],
 ): Promise<readonly SavedDeployment[]> {
   const deployments: SavedDeployment[] = [];
   for (const [id, sets] of Map.groupBy(await backups.list(), ({ profileId }) => profileId)) {
@@ -22,7 +22,7 @@ export async function readDeployments(
     const { id: newest, finishedMs, isEncrypted, keyId } = sets[0]!;
     deployments.push({
       id,
-      servers: [...new Set(SIDES.flatMap((side) => sets.find((set) => set[side] !== null)?.sources ?? []))],
+      servers: [...new Set(DATABASE_KINDS.flatMap((side) => sets.find((set) => set[side] !== null)?.sources ?? []))],
       backups: sets.length,
       newest: { id: newest, finishedMs, isEncrypted, keyId },
       lanes: [mongoLane(mongo), redisLane(redis)].filter(({ spans }) => spans.length > 0),
@@ -35,11 +35,13 @@ export async function readDeployments(
 /** A database whose writes were not saved comes from its newest full backup. `sets`: newest first. */
 function lastState(
   sets: readonly BackupSet[],
-  target: readonly Side[],
+  target: readonly DatabaseKind[],
   mongo: Coverage,
   redis: RedisCoverage,
 ): Readonly<Record<string, string>> {
-  const [lastMongo, lastRedis] = SIDES.map((side) => sets.find((set) => set[side] !== null && target.includes(side)));
+  const [lastMongo, lastRedis] = DATABASE_KINDS.map((side) =>
+    sets.find((set) => set[side] !== null && target.includes(side)),
+  );
   const until = mongo.spans.length === 0 ? undefined : mongo.spans.map(({ to }) => to).reduce(later);
   const savedMs = redis.spans.at(-1)?.toMs ?? 0;
   const redisUntil = lastRedis && savedMs >= lastRedis.startedMs ? new Date(savedMs).toISOString() : undefined;

@@ -14,7 +14,7 @@ import type { BackupCatalogue, SetReading } from '../catalogue.ts';
 import { readCoverage } from '../read-coverage.ts';
 import { FLUSH_WITHIN_MS, type RedisTime, type ShardHistory } from '../redis/replay/history.ts';
 import { listIn, readRedisCoverage, readRedisSlices, readShardStream } from '../redis/stream/read-stream.ts';
-import { SIDE_NAMES, type Side } from '../../../shared/backups/marks.ts';
+import { DATABASE_NAMES, type DatabaseKind } from '../../../shared/backups/marks.ts';
 
 /** The form shows the error where the time is typed. */
 const OF_TIME = { details: { field: 'until' } } as const;
@@ -58,8 +58,8 @@ function requireBranch(branch: string | undefined, saved: readonly { readonly br
     throw appError('bad_request', 'backup.no-such-branch', { branch, branches: all.join(', ') }, OF_BRANCH);
 }
 
-function twoBranches(side: Side, moment: string, branches: readonly string[]): AppError {
-  const values = { database: SIDE_NAMES[side], moment, branches: branches.join(', ') };
+function twoBranches(side: DatabaseKind, moment: string, branches: readonly string[]): AppError {
+  const values = { database: DATABASE_NAMES[side], moment, branches: branches.join(', ') };
   return appError('bad_request', 'backup.moment-of-two-branches', values, OF_BRANCH);
 }
 
@@ -133,11 +133,11 @@ export async function historiesOf(
 async function notCovered(
   backups: BackupCatalogue,
   source: string,
-  side: Side,
+  side: DatabaseKind,
   moment: string,
   near: readonly string[],
 ): Promise<AppError> {
-  const values = { database: SIDE_NAMES[side], moment, near: near.join(', ') };
+  const values = { database: DATABASE_NAMES[side], moment, near: near.join(', ') };
   if (near.length > 0) return appError('bad_request', 'backup.time-not-covered', values, OF_TIME);
   const others = new Set((await backups.list()).flatMap((set) => (set[side] === null ? [] : [set.profileId])));
   others.delete(source);
@@ -151,7 +151,7 @@ export type Seconds = readonly (readonly [from: number, to: number])[];
 
 export interface CoveredSeconds {
   /** Those of the databases that were asked for whose writes are saved. */
-  readonly kinds: Readonly<Record<Side, boolean>>;
+  readonly kinds: Readonly<Record<DatabaseKind, boolean>>;
   readonly seconds: Seconds;
 }
 

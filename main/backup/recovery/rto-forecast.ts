@@ -1,7 +1,7 @@
 // Works out what a restore to the newest second would have to do, and how long that would take. It reads only headers, and needs no key.
 
 import { pointsFor } from '../../../shared/backups/coverage.ts';
-import type { Side } from '../../../shared/backups/marks.ts';
+import type { DatabaseKind } from '../../../shared/backups/marks.ts';
 import { msOfMoment } from '../../../shared/backups/moment.ts';
 import {
   estimateMs,
@@ -13,7 +13,7 @@ import {
   type Timing,
   type Work,
 } from '../../../shared/backups/rto/restore-time.ts';
-import { sidesOf } from '../../../shared/backups/rpo.ts';
+import { databaseKindsOf } from '../../../shared/backups/rpo.ts';
 import type { RtoForecast, SideForecast } from '../../../shared/backups/rto/rto.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { Slice } from '../../../shared/model/coverage.ts';
@@ -34,7 +34,7 @@ interface History {
   readonly newest: { readonly setId: string; readonly toMs: number } | undefined;
 }
 
-export async function readHistory(backups: BackupCatalogue, profileId: string, side: Side): Promise<History> {
+export async function readHistory(backups: BackupCatalogue, profileId: string, side: DatabaseKind): Promise<History> {
   if (side === 'mongo') {
     const coverage = await readCoverage(backups, profileId);
     const span = coverage.spans.at(-1);
@@ -73,7 +73,7 @@ export async function readRtoForecast(backups: BackupCatalogue, profile: Profile
   ]);
   if (timings.length === 0) return { objectiveMs, sides: null };
   const sets = (await backups.list()).filter((set) => set.profileId === profile.id && set.verified?.ok !== false);
-  const saved = sidesOf(profile).filter((side) => sets.some((set) => set[side] !== null));
+  const saved = databaseKindsOf(profile).filter((side) => sets.some((set) => set[side] !== null));
   const sides = await Promise.all(
     saved.map(async (side) => forecastOf(side, sets, await readHistory(backups, profile.id, side), timings)),
   );
@@ -81,7 +81,7 @@ export async function readRtoForecast(backups: BackupCatalogue, profile: Profile
 }
 
 function forecastOf(
-  side: Side,
+  side: DatabaseKind,
   sets: readonly BackupSet[],
   history: History,
   timings: readonly Timing[],
@@ -107,7 +107,7 @@ function forecastOf(
   };
 }
 
-function workOf({ mongo, redis, sizes }: BackupSet, side: Side, replay: ReplaySize | null): Work {
+function workOf({ mongo, redis, sizes }: BackupSet, side: DatabaseKind, replay: ReplaySize | null): Work {
   const bytes = sizes!.bytes[side];
   if (side === 'mongo') return { ...verifyWork(bytes), ...mongoWork({ ...mongo!, bytes }, replay) };
   return { ...(replay === null && verifyWork(bytes)), ...redisWork({ ...redis!, bytes }, replay) };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { escapeCollection } from '../mongo/collections/names.ts';
-import { shortIdOf, sideDatabase } from '../mongo/in-place/restore-names.ts';
+import { shortIdOf, sideBySideDatabase } from '../mongo/in-place/restore-names.ts';
 import { asManifest, Manifest, manifestText, NEW_MANIFEST, parseDocument } from './manifest.ts';
 import { isSetId, setIdOf } from './set-folder.ts';
 
@@ -90,8 +90,8 @@ test('collections are named as mongodump names their files', () => {
 
 test('side databases keep within what a server allows', () => {
   const id = shortIdOf('2026-11-20T02-00-00-abcdef12');
-  assert.equal(sideDatabase(id, 'shop'), `shop__restore_${id}`);
-  assert.equal(Buffer.byteLength(sideDatabase(id, 'd'.repeat(63))), 63);
+  assert.equal(sideBySideDatabase(id, 'shop'), `shop__restore_${id}`);
+  assert.equal(Buffer.byteLength(sideBySideDatabase(id, 'd'.repeat(63))), 63);
 });
 
 test('a manifest that is nested without measure is a damaged one', () => {

@@ -3,7 +3,7 @@
 
 import { join } from 'node:path';
 import { z } from 'zod';
-import { SIDES } from '../../../shared/backups/marks.ts';
+import { DATABASE_KINDS } from '../../../shared/backups/marks.ts';
 import { readPlain, replacePlain } from '../../kit/files/plain-file.ts';
 import { storeError } from './errors.ts';
 import { isTextNewerThan, newerVersionError } from '../../kit/files/stored-version.ts';
@@ -62,7 +62,7 @@ const Verification = z.object({
   replayed: z.object({ mongo: ReplayVerdict.optional(), redis: ReplayVerdict.optional() }).optional(),
   /** Without it a set that shrank holds retention. */
   accepted: z
-    .object({ atMs: z.number(), by: z.string(), runId: z.string(), sides: z.array(z.enum(SIDES)).readonly() })
+    .object({ atMs: z.number(), by: z.string(), runId: z.string(), sides: z.array(z.enum(DATABASE_KINDS)).readonly() })
     .optional(),
 });
 export type Verification = z.infer<typeof Verification>;

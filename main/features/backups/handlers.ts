@@ -12,7 +12,7 @@ import { redisLane } from '../../../shared/timeline/lanes.ts';
 import { readRedisCoverage } from '../../backup/redis/stream/read-stream.ts';
 import { redisAnswerAt } from '../../backup/recovery/planner.ts';
 import { readDeployments } from '../../backup/recovery/deployments.ts';
-import { sidesOf } from '../../../shared/backups/rpo.ts';
+import { databaseKindsOf } from '../../../shared/backups/rpo.ts';
 
 export function backupsHandlers(engine: Engine): Handlers<typeof backupsContract & typeof backupKeysContract> {
   const { fleet } = engine;
@@ -30,7 +30,7 @@ export function backupsHandlers(engine: Engine): Handlers<typeof backupsContract
       return { ...lane, set: answer.possible ? answer.point.setId : null };
     },
     'backups.deployments': async ({ profileId }) =>
-      readDeployments((await fleet.storesOf(profileId)).backups, sidesOf(fleet.profile(profileId))),
+      readDeployments((await fleet.storesOf(profileId)).backups, databaseKindsOf(fleet.profile(profileId))),
     'backups.restoresLeft': async ({ profileId }) => {
       const { mongo } = fleet.session(profileId);
       if (mongo === null) return [];

@@ -1,6 +1,6 @@
 // Continuous backup proves by itself that the saved writes lead from one full backup to the next.
 
-import type { ContinuousSide } from '../../../shared/model/continuous.ts';
+import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
 import { planMongoProof, planRedisProof } from '../../backup/recovery/plan-proof.ts';
 import type { Session } from '../../fleet/session.ts';
 import type { Engine } from '../feature.ts';
@@ -22,36 +22,37 @@ interface Assuring {
 /** Runs `backup.prove-replay` on the newest full backup, once. The board tells its verdict. */
 export async function proveNewest(
   { engine, session, signal }: Assuring,
-  side: ContinuousSide,
+  database: ContinuousDatabase,
   bases: Bases,
 ): Promise<void> {
   const { backups, profile } = session;
   const nowMs = engine.clock.now();
-  const own = (await backups.list()).filter((each) => each.profileId === profile.id && each[side] !== null);
+  const own = (await backups.list()).filter((each) => each.profileId === profile.id && each[database] !== null);
   const settled = own.filter(({ finishedMs }) => nowMs - finishedMs > PROOF_AFTER_MS);
-  const [set, before] = settled.filter((each) => (side === 'mongo' ? baseOf(each) : each.positions));
+  const [set, before] = settled.filter((each) => (database === 'mongo' ? baseOf(each) : each.positions));
   const [newest] = settled;
-  if (newest && set && newest !== set && newest.replayed?.[side] === undefined) {
+  if (newest && set && newest !== set && newest.replayed?.[database] === undefined) {
     const reason = errorPart('backup.no-exact-position', { set: newest.id });
     const period = { from: set.id, fromMs: set.startedMs, toMs: newest.startedMs };
     const verdict = { outcome: 'unproven', reason, ...period, atMs: nowMs, runId: '' };
-    await backups.recordVerification(newest.id, { replayed: { ...newest.replayed, [side]: verdict } });
+    await backups.recordVerification(newest.id, { replayed: { ...newest.replayed, [database]: verdict } });
   }
-  const known = set?.replayed?.[side];
+  const known = set?.replayed?.[database];
   if (set === undefined || (known && (known.outcome !== 'unproven' || nowMs - known.atMs < UNPROVEN_AGAIN_MS))) return;
-  if ((await (side === 'mongo' ? planMongoProof : planRedisProof)(backups, profile.id, set.id)) === null) return;
+  if ((await (database === 'mongo' ? planMongoProof : planRedisProof)(backups, profile.id, set.id)) === null) return;
   try {
     await runUnattended(engine, {
       profile,
       runbookId: 'backup.prove-replay',
-      parameters: { set: set.id, what: side, priority: 'low' },
+      parameters: { set: set.id, what: database, priority: 'low' },
       signal,
     });
   } catch (error) {
     backups.expire();
-    const verdict = (await backups.verificationOf(set.id)).replayed?.[side];
+    const verdict = (await backups.verificationOf(set.id)).replayed?.[database];
     if (verdict === undefined || verdict.atMs < nowMs) throw error;
     // Either of the two backups may be the wrong one. If the proof before failed too, a third would only repeat it.
-    if (verdict.outcome === 'failed' && before?.replayed?.[side]?.outcome !== 'failed') await bases.take(side, 'low');
+    if (verdict.outcome === 'failed' && before?.replayed?.[database]?.outcome !== 'failed')
+      await bases.take(database, 'low');
   }
 }

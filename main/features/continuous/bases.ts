@@ -1,7 +1,7 @@
 // Takes the full backups that slices are replayed on: one at a time, and ever more rarely if one after the other is needed or fails, so
 // that a fault never turns into a stream of full backups.
 
-import type { ContinuousSide } from '../../../shared/model/continuous.ts';
+import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
 import type { SliceKind } from '../../backup/continuous/slice-kind.ts';
 import type { Session } from '../../fleet/session.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -17,61 +17,61 @@ const OLDEST_BASE_MS = 25 * 3_600_000;
 const LEAST_REPLAY_BYTES = 64 * 1024 * 1024;
 
 type Priority = 'normal' | 'low';
-type Wanted = Map<ContinuousSide, Priority>;
+type Wanted = Map<ContinuousDatabase, Priority>;
 
 export interface Bases {
   /**
    * Resolves with the backup's id. `onBegin` is called unless the pause after the last one refuses it. At low priority a busy machine may
    * take many times as long, so that is only for a backup that no restore waits for.
    */
-  take(side: ContinuousSide, priority: Priority, onBegin?: () => void): Promise<string>;
+  take(database: ContinuousDatabase, priority: Priority, onBegin?: () => void): Promise<string>;
 }
 
 export function createBases(engine: Engine, session: Session, signal: AbortSignal): Bases {
   const { clock } = engine;
-  const last: Partial<Record<ContinuousSide, { endedMs: number; pauseMs: number; failure: unknown }>> = {};
-  const underWay = new Map<ContinuousSide, Promise<string>>();
+  const last: Partial<Record<ContinuousDatabase, { endedMs: number; pauseMs: number; failure: unknown }>> = {};
+  const underWay = new Map<ContinuousDatabase, Promise<string>>();
   let gathering: { readonly sides: Wanted; readonly taken: Promise<string> } | undefined;
   let queue: Promise<unknown> = Promise.resolve();
 
-  async function takeNow(sides: Wanted): Promise<string> {
+  async function takeNow(databases: Wanted): Promise<string> {
     await clock.sleep(GATHER_MS, signal);
     gathering = undefined;
     const { profile, backups } = session;
-    const priority = [...sides.values()].includes('normal') ? 'normal' : 'low';
-    const parameters = { what: sides.size > 1 ? 'all' : [...sides.keys()][0]!, priority };
+    const priority = [...databases.values()].includes('normal') ? 'normal' : 'low';
+    const parameters = { what: databases.size > 1 ? 'all' : [...databases.keys()][0]!, priority };
     const state = await runUnattended(engine, { profile, runbookId: 'backup.take', parameters, signal });
     backups.expire();
     return state!.outputs['set']!;
   }
 
-  function join(side: ContinuousSide, priority: Priority): Promise<string> {
+  function join(database: ContinuousDatabase, priority: Priority): Promise<string> {
     if (gathering === undefined) {
-      const sides: Wanted = new Map();
-      gathering = { sides, taken: queue.then(() => takeNow(sides)) };
+      const databases: Wanted = new Map();
+      gathering = { sides: databases, taken: queue.then(() => takeNow(databases)) };
       queue = gathering.taken.catch(() => undefined); // those who asked hear of it
     }
-    gathering.sides.set(side, priority);
+    gathering.sides.set(database, priority);
     return gathering.taken;
   }
 
   return {
-    async take(side, priority, onBegin) {
-      const before = last[side];
+    async take(database, priority, onBegin) {
+      const before = last[database];
       const sinceMs = Math.abs(clock.now() - (before?.endedMs ?? 0));
       if (before && sinceMs < before.pauseMs) throw before.failure ?? appError('limited', 'continuous.base-too-soon');
       onBegin?.();
-      const known = underWay.get(side);
+      const known = underWay.get(database);
       if (known) return known;
       const isAgain = before !== undefined && sinceMs < 2 * LONGEST_PAUSE_MS;
       const pauseMs = isAgain ? Math.min(LONGEST_PAUSE_MS, 2 * before.pauseMs) : FIRST_PAUSE_MS;
       const ended = (failure: unknown): void => {
         const isRoutine = priority === 'low' && failure === null;
-        last[side] = { endedMs: clock.now(), pauseMs: isRoutine ? FIRST_PAUSE_MS : pauseMs, failure };
-        underWay.delete(side);
+        last[database] = { endedMs: clock.now(), pauseMs: isRoutine ? FIRST_PAUSE_MS : pauseMs, failure };
+        underWay.delete(database);
       };
-      const taken = join(side, priority);
-      underWay.set(side, taken);
+      const taken = join(database, priority);
+      underWay.set(database, taken);
       taken.then(() => ended(null), ended);
       return taken;
     },
@@ -81,14 +81,14 @@ export function createBases(engine: Engine, session: Session, signal: AbortSigna
 /** True if the newest full backup is over a day old, or if replaying what was saved since would take longer than loading it. */
 export async function isBaseDue(
   { backups, profile }: Pick<Session, 'backups' | 'profile'>,
-  side: ContinuousSide,
+  database: ContinuousDatabase,
   kind: SliceKind,
   nowMs: number,
 ): Promise<boolean> {
   const [sets, slices] = (await Promise.all([backups.list(), kind.catalogueIn(backups).list()])).map((all) =>
     all.filter(({ profileId }) => profileId === profile.id),
   );
-  const base = sets!.find((set) => set[side] !== null && !set.isAdopted && set.verified?.ok !== false);
+  const base = sets!.find((set) => set[database] !== null && !set.isAdopted && set.verified?.ok !== false);
   if (base === undefined) return false; // the follower asks for it
   const since = kind.chainsOf(sets!, slices!).flatMap((chain) => chain.filter(({ toMs }) => toMs > base.startedMs));
   const bytes = since.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);

@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { databaseName, isRpoLate } from '../../../shared/backups/rpo.ts';
 import { RTO_LIMITS } from '../../../shared/backups/rto/rto.ts';
 import { parseDuration } from '../../../shared/input/numbers.ts';
-import type { ContinuousStatus, RtoStatus, SideStatus } from '../../../shared/model/continuous.ts';
+import type { ContinuousStatus, RtoStatus, DatabaseStatus } from '../../../shared/model/continuous.ts';
 import { rtoView } from '../../../shared/views/backups.ts';
 import { appError, errorWords } from '../../kit/app-error.ts';
 import { connectProfile, findProfile } from '../../terminal/choose-profile.ts';
@@ -77,7 +77,7 @@ export function registerContinuous(backups: Command): void {
       const status = await session.app.call('continuous.status', { profileId: profile.id });
       return { ...status, rto: await session.app.call('continuous.rto', { profileId: profile.id }) };
     },
-    exitCode: ({ sides }) => (sides.length > 0 && sides.every(isWell) ? EXIT.done : EXIT.blocked),
+    exitCode: ({ sides: databases }) => (databases.length > 0 && databases.every(isWell) ? EXIT.done : EXIT.blocked),
   });
   addCommonOptions(continuous.command('run'))
     .description(t('help.run'))
@@ -125,16 +125,16 @@ async function setEnabled(session: AppSession, enabled: boolean, options: Switch
   return status;
 }
 
-function isWell({ rpoMs, error }: SideStatus): boolean {
+function isWell({ rpoMs, error }: DatabaseStatus): boolean {
   return rpoMs !== null && !isRpoLate(rpoMs) && error === null;
 }
 
-function statusLines({ enabled, sides, leftOut }: ContinuousStatus): readonly string[] {
-  const followed = sides.filter(({ phase }) => phase !== 'off').map(sideLine);
+function statusLines({ enabled, sides: databases, leftOut }: ContinuousStatus): readonly string[] {
+  const followed = databases.filter(({ phase }) => phase !== 'off').map(sideLine);
   return [t(enabled ? 'isOn' : 'isOff'), ...followed, ...leftOut.map((side) => t(`leftOut.${side}`))];
 }
 
-function sideLine({ side, phase, rpoMs, error }: SideStatus): string {
+function sideLine({ side, phase, rpoMs, error }: DatabaseStatus): string {
   const database = databaseName(side);
   const rpo =
     rpoMs === null

@@ -1,6 +1,6 @@
 // The follower and the slices of each database. Each is loaded when it is needed, with its driver.
 
-import type { ContinuousSide } from '../../../shared/model/continuous.ts';
+import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
 import type { Following } from '../../backup/continuous/follower.ts';
 import type { SliceKind } from '../../backup/continuous/slice-kind.ts';
 import type { Session } from '../../fleet/session.ts';
@@ -10,7 +10,7 @@ interface Database {
   slices(): Promise<SliceKind>;
 }
 
-export const DATABASES: Readonly<Record<ContinuousSide, Database>> = {
+export const DATABASES: Readonly<Record<ContinuousDatabase, Database>> = {
   mongo: {
     follow: async ({ mongo }, following) =>
       (await import('../../backup/mongo/oplog/follow-oplog.ts')).followOplog({ ...following, access: mongo! }),

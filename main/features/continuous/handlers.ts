@@ -2,7 +2,7 @@
 // told to.
 
 import type { continuousContract } from '../../../shared/contract/backups.ts';
-import { rpoOf, sidesOf } from '../../../shared/backups/rpo.ts';
+import { rpoOf, databaseKindsOf } from '../../../shared/backups/rpo.ts';
 import { rtoStatus } from '../../../shared/backups/rto/rto.ts';
 import type { ContinuousStatus, RtoStatus } from '../../../shared/model/continuous.ts';
 import { audited } from '../../audit/audited.ts';
@@ -30,7 +30,7 @@ export function continuousHandlers(engine: Engine): Handlers<typeof continuousCo
     const { backups } = await fleet.storesOf(profileId);
     const heartbeat = await readHeartbeat(backups, profileId);
     if ((heartbeat?.on ?? false) === enabled) return;
-    const next = enabledHeartbeat(heartbeat, sidesOf(fleet.profile(profileId)), clock.now());
+    const next = enabledHeartbeat(heartbeat, databaseKindsOf(fleet.profile(profileId)), clock.now());
     await writeHeartbeat(backups, profileId, { ...next, on: enabled });
     fleet.sessionOf(profileId)?.backupsChanged();
   }
@@ -67,7 +67,7 @@ export function continuousHandlers(engine: Engine): Handlers<typeof continuousCo
     },
     async 'continuous.set'({ profileId, enabled }) {
       const profile = fleet.profile(profileId);
-      if (enabled && (profile.stores.length === 0 || sidesOf(profile).length === 0))
+      if (enabled && (profile.stores.length === 0 || databaseKindsOf(profile).length === 0))
         throw appError('bad_request', 'continuous.needs-store', { name: profile.name });
       const action = enabled ? 'continuous.enable' : 'continuous.disable';
       await audited(engine, { action, profileId, subject: profile.name }, async () => {
@@ -94,19 +94,19 @@ async function statusOf(
   // While the store is away, the console that works knows why.
   const heartbeat = await (work === undefined ? read() : read().catch(() => null));
   const reported = heartbeat?.on ? heartbeat.sides : {};
-  const sides = sidesOf(profile).filter((side) => !heartbeat?.on || reported[side] !== undefined);
+  const databases = databaseKindsOf(profile).filter((database) => !heartbeat?.on || reported[database] !== undefined);
   return {
     enabled,
-    leftOut: sidesOf(profile).filter((side) => !sides.includes(side)),
-    sides: sides.map((side) => {
-      const own = work?.sides[side];
-      const problem = reported[side]?.problem ?? reported[side]?.unrestorable ?? null;
-      const savedUpToMs = own?.savedUpToMs ?? reported[side]?.savedUpToMs ?? null;
+    leftOut: databaseKindsOf(profile).filter((database) => !databases.includes(database)),
+    sides: databases.map((database) => {
+      const own = work?.sides[database];
+      const problem = reported[database]?.problem ?? reported[database]?.unrestorable ?? null;
+      const savedUpToMs = own?.savedUpToMs ?? reported[database]?.savedUpToMs ?? null;
       const error = own
         ? (own.error ?? own.unrestorable)
         : problem && appError('unreachable', 'continuous.reported', { problem });
       return {
-        side,
+        side: database,
         phase: own?.phase ?? (work?.error ? 'retrying' : enabled || heartbeat?.on ? 'standby' : 'off'),
         savedUpToMs,
         rpoMs: rpoOf(savedUpToMs, clock.now()),

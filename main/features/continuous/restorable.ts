@@ -1,7 +1,7 @@
 // Checks before the day all that a restore to the last saved time would need. The errors reach the status file, which is not encrypted, so
 // they name no data.
 
-import type { ContinuousSide } from '../../../shared/model/continuous.ts';
+import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
 import { joinedWords } from '../../../shared/text.ts';
 import { entriesOf } from '../../backup/mongo/oplog/entries.ts';
 import { openSlice } from '../../backup/mongo/oplog/open-slice.ts';
@@ -20,8 +20,12 @@ import { missingRights, needsOfReplay, onPrimary } from '../../runbooks/mongo/pr
 import { inBackground } from '../../scratch/in-background.ts';
 
 /** Throws what is missing: files, the key, privileges, room or a server. `readsWrites`: it also goes through all writes since the full backup. */
-export function requireRestorable(context: RunbookContext, side: ContinuousSide, readsWrites: boolean): Promise<void> {
-  return (side === 'mongo' ? requireMongo : requireRedis)(context, readsWrites);
+export function requireRestorable(
+  context: RunbookContext,
+  database: ContinuousDatabase,
+  readsWrites: boolean,
+): Promise<void> {
+  return (database === 'mongo' ? requireMongo : requireRedis)(context, readsWrites);
 }
 
 async function requireRedis(context: RunbookContext, readsWrites: boolean): Promise<void> {

@@ -1,7 +1,7 @@
 // `marsad backups continuous run`: saves until SIGTERM or Ctrl-C, and prints a line whenever a database's phase or error changes.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { SideStatus } from '../../../shared/model/continuous.ts';
+import type { DatabaseStatus } from '../../../shared/model/continuous.ts';
 import { appError } from '../../kit/app-error.ts';
 import { chooseProfile } from '../../terminal/choose-profile.ts';
 import { printable } from '../../terminal/printable.ts';
@@ -15,7 +15,7 @@ const LOOK_EVERY_MS = 2000;
 const wasLaunched = process.env['LAUNCHER_OF_MARSAD'] === String(process.ppid);
 const isOrphaned = (): boolean => wasLaunched && process.env['LAUNCHER_OF_MARSAD'] !== String(process.ppid);
 
-type LineOf = (status: SideStatus) => string;
+type LineOf = (status: DatabaseStatus) => string;
 
 export async function runContinuous(options: CommonOptions, lineOf: LineOf): Promise<void> {
   const passwords = await readTimerPasswords();
@@ -43,8 +43,9 @@ async function runUntilEnded(session: AppSession, passwords: TimerPasswords, lin
     await app.call('continuous.start', { onProfile: only });
     for (const profileId of ids) {
       // The work goes on whatever a look at it fails of.
-      const { sides = [] } = (await app.call('continuous.status', { profileId }, { signal }).catch(() => null)) ?? {};
-      for (const status of sides) {
+      const { sides: databases = [] } =
+        (await app.call('continuous.status', { profileId }, { signal }).catch(() => null)) ?? {};
+      for (const status of databases) {
         const [key, now] = [`${profileId} ${status.side}`, `${status.phase} ${status.error?.text?.key}`];
         if (reported.get(key) === now) continue;
         reported.set(key, now);

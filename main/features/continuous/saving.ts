@@ -2,7 +2,7 @@
 
 import { isDueForRto, RTO_CHECK_MS, rtoStatus } from '../../../shared/backups/rto/rto.ts';
 import type { AppError } from '../../../shared/errors.ts';
-import type { ContinuousSide } from '../../../shared/model/continuous.ts';
+import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
 import type { RedisGap, RedisFork } from '../../../shared/model/redis-coverage.ts';
 import { SLICE_EVERY_MS, type Following } from '../../backup/continuous/follower.ts';
 import { keepHouse } from '../../backup/continuous/housekeeping.ts';
@@ -25,7 +25,7 @@ const CHECK_EVERY_MS = 24 * 3_600_000;
 const READ_AGAIN_MS = 3_600_000;
 const LONGEST_PAUSE_MS = 8000;
 
-export interface SideState {
+export interface DatabaseState {
   phase: 'starting' | 'base' | 'saving' | 'retrying';
   savedUpToMs: number | null;
   /** While `saving`, it is the error of housekeeping. */
@@ -37,13 +37,13 @@ export interface SideState {
   unreachableRto?: { readonly objectiveMs: number; readonly leastMs: number } | undefined;
 }
 
-export type SideStates = Partial<Record<ContinuousSide, SideState>>;
+export type DatabaseStates = Partial<Record<ContinuousDatabase, DatabaseState>>;
 
 export interface Saving {
   readonly engine: Engine;
   readonly session: Session;
   /** Has an entry for each database to follow, and is kept up to date. */
-  readonly states: SideStates;
+  readonly states: DatabaseStates;
   readonly signal: AbortSignal;
   isHeld(): boolean;
 }
@@ -51,12 +51,12 @@ export interface Saving {
 /** Resolves after `signal` has aborted and what was pending is saved. Never rejects. */
 export async function saveAll(saving: Saving): Promise<void> {
   const bases = createBases(saving.engine, saving.session, saving.signal);
-  const sides = Object.keys(saving.states) as ContinuousSide[];
+  const databases = Object.keys(saving.states) as ContinuousDatabase[];
   await Promise.all([
-    ...sides.flatMap((side) => [
-      keepFollowing(saving, side, bases),
-      keepTidy(saving, side, bases),
-      keepChecking(saving, side),
+    ...databases.flatMap((database) => [
+      keepFollowing(saving, database, bases),
+      keepTidy(saving, database, bases),
+      keepChecking(saving, database),
     ]),
     every(
       RETAIN_EVERY_MS,
@@ -67,13 +67,13 @@ export async function saveAll(saving: Saving): Promise<void> {
   ]);
 }
 
-async function keepFollowing({ engine, session, states, signal }: Saving, side: ContinuousSide, bases: Bases) {
+async function keepFollowing({ engine, session, states, signal }: Saving, database: ContinuousDatabase, bases: Bases) {
   const { clock, log } = engine;
-  const state = states[side]!;
+  const state = states[database]!;
   let failures = 0;
   const onTrouble = (thrown: unknown): void => {
     const error = mapError(thrown, 'continuous', log);
-    if (error.message !== state.error?.message) log.warn('continuous.retrying', { side, error });
+    if (error.message !== state.error?.message) log.warn('continuous.retrying', { side: database, error });
     [state.phase, state.error] = ['retrying', error];
   };
   const following = (): Omit<Following<never>, 'access'> => ({
@@ -90,11 +90,11 @@ async function keepFollowing({ engine, session, states, signal }: Saving, side: 
     },
     onTrouble,
     onGap: (gap, forks) => void Object.assign(state, { gap, forks }),
-    takeBase: () => bases.take(side, 'normal', () => void ([state.phase, state.error] = ['base', null])),
+    takeBase: () => bases.take(database, 'normal', () => void ([state.phase, state.error] = ['base', null])),
   });
   while (!signal.aborted) {
     try {
-      await DATABASES[side].follow(session, following());
+      await DATABASES[database].follow(session, following());
     } catch (thrown) {
       if (signal.aborted) return;
       onTrouble(thrown);
@@ -104,21 +104,24 @@ async function keepFollowing({ engine, session, states, signal }: Saving, side: 
 }
 
 /** Tidying, renewing the full backup and proving go on side by side: each may take hours. */
-async function keepTidy(saving: Saving, side: ContinuousSide, bases: Bases): Promise<void> {
+async function keepTidy(saving: Saving, database: ContinuousDatabase, bases: Bases): Promise<void> {
   const { engine, session, states, signal, isHeld } = saving;
   const { clock, log } = engine;
-  const state = states[side]!;
+  const state = states[database]!;
   async function tidy(): Promise<void> {
     const { profile, backups } = session;
     const [storeId = '', ...copyTo] = profile.stores.map(({ id }) => id);
-    const kind = await DATABASES[side].slices();
+    const kind = await DATABASES[database].slices();
     const pool = new WorkerPool({ isGentle: true });
     const target = { storeId, profileId: profile.id, operator: engine.operator(), clock, pool, signal };
-    await keepHouse({ ...target, backups, side, kind, copyTo, mayRemove: isHeld }).finally(() => pool.close());
+    await keepHouse({ ...target, backups, side: database, kind, copyTo, mayRemove: isHeld }).finally(() =>
+      pool.close(),
+    );
   }
   async function renewBase(): Promise<void> {
     if (state.phase !== 'saving') return;
-    if (await isBaseDue(session, side, await DATABASES[side].slices(), clock.now())) await bases.take(side, 'low');
+    if (await isBaseDue(session, database, await DATABASES[database].slices(), clock.now()))
+      await bases.take(database, 'low');
   }
   async function keepRto(): Promise<void> {
     const { backups, profile } = session;
@@ -126,9 +129,9 @@ async function keepTidy(saving: Saving, side: ContinuousSide, bases: Bases): Pro
     const forecast = isSet ? await readRtoForecast(backups, profile) : { objectiveMs: null, sides: null };
     const { state: verdict, objectiveMs, leastMs } = rtoStatus(forecast);
     state.unreachableRto = verdict === 'unreachable' ? { objectiveMs: objectiveMs!, leastMs: leastMs! } : undefined;
-    if (state.phase === 'saving' && isDueForRto(forecast, side, clock.now())) await bases.take(side, 'low');
+    if (state.phase === 'saving' && isDueForRto(forecast, database, clock.now())) await bases.take(database, 'low');
   }
-  const prove = (): Promise<void> => proveNewest(saving, side, bases);
+  const prove = (): Promise<void> => proveNewest(saving, database, bases);
   const errors: (AppError | null)[] = [];
   const periods = [
     [tidy, TIDY_EVERY_MS],
@@ -152,10 +155,10 @@ async function keepTidy(saving: Saving, side: ContinuousSide, bases: Bases): Pro
  * As soon as something is saved, then daily; once a minute for as long as something is missing. The writes themselves are first read when
  * there are some, and after a failure of theirs only once an hour: that may take long.
  */
-function keepChecking(saving: Saving, side: ContinuousSide): Promise<void> {
+function keepChecking(saving: Saving, database: ContinuousDatabase): Promise<void> {
   const { engine, session, signal } = saving;
   const { clock, log } = engine;
-  const state = saving.states[side]!;
+  const state = saving.states[database]!;
   const checks = [
     { readsWrites: false, dueMs: 0, againMs: TIDY_EVERY_MS },
     { readsWrites: true, dueMs: clock.now() + PROVE_EVERY_MS, againMs: READ_AGAIN_MS },
@@ -165,7 +168,7 @@ function keepChecking(saving: Saving, side: ContinuousSide): Promise<void> {
     for (const [index, check] of checks.entries()) {
       if (state.phase !== 'saving' || clock.now() < check.dueMs || errors[index - 1]) continue;
       try {
-        await requireRestorable(await engine.contextOf(session.profile.id, signal), side, check.readsWrites);
+        await requireRestorable(await engine.contextOf(session.profile.id, signal), database, check.readsWrites);
         errors[index] = null;
       } catch (thrown) {
         errors[index] = signal.aborted ? null : mapError(thrown, 'continuous', log);

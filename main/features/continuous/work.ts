@@ -1,8 +1,8 @@
 // What a console does for one connection: it waits for its lease, saves while it has it, and waits again. No failure ends it.
 
-import { sidesOf } from '../../../shared/backups/rpo.ts';
+import { databaseKindsOf } from '../../../shared/backups/rpo.ts';
 import type { AppError } from '../../../shared/errors.ts';
-import type { ContinuousSide } from '../../../shared/model/continuous.ts';
+import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
 import { encryptsSets } from '../../../shared/model/profile.ts';
 import type { HeartbeatByDatabase } from '../../backup/continuous/heartbeat.ts';
 import { BEAT_MS, StoreLease } from '../../backup/continuous/store-lease.ts';
@@ -11,7 +11,7 @@ import { appError, errorAdvice } from '../../kit/app-error.ts';
 import { mapError } from '../../kit/handlers.ts';
 import { unlessAborted, withinTime } from '../../kit/within-time.ts';
 import type { Engine } from '../feature.ts';
-import { saveAll, type SideStates } from './saving.ts';
+import { saveAll, type DatabaseStates } from './saving.ts';
 
 /** The longest wait for the last slices, and again for giving the lease back. */
 const LEAVING_MS = 15_000;
@@ -19,7 +19,7 @@ const RECONNECT_MS = 10_000;
 
 export interface Work {
   /** Empty while it is not this console's turn. */
-  readonly sides: SideStates;
+  readonly sides: DatabaseStates;
   /** Why it can neither connect nor read and write the status file. */
   readonly error: AppError | null;
   stop(why: 'off' | 'leaving'): Promise<void>;
@@ -29,15 +29,15 @@ export function startWork(engine: Engine, profileId: string): Work {
   const { fleet, clock, log } = engine;
   const stopping = new AbortController();
   let isOff = false;
-  const work = { sides: {} as SideStates, error: null as AppError | null };
+  const work = { sides: {} as DatabaseStates, error: null as AppError | null };
   const rest = (ms: number, signal: AbortSignal) => clock.sleep(ms, signal).catch(() => undefined);
   const inTime = <Result>(wait: Promise<Result>) => withinTime(wait, { clock, timeoutMs: LEAVING_MS });
   const noteError = (error: unknown): void => void (work.error = mapError(error, 'continuous', log));
 
   async function inSession(session: Session): Promise<void> {
     const signal = AbortSignal.any([stopping.signal, session.ended]);
-    const sides = await unlessAborted(signal, followedSides(session));
-    const lease = new StoreLease({ backups: session.backups, profileId, sides, clock, beatMs: BEAT_MS });
+    const databases = await unlessAborted(signal, followedSides(session));
+    const lease = new StoreLease({ backups: session.backups, profileId, sides: databases, clock, beatMs: BEAT_MS });
     while (!signal.aborted) {
       const heartbeat = await unlessAborted(signal, lease.tryToTake(signal));
       work.error = null;
@@ -54,9 +54,9 @@ export function startWork(engine: Engine, profileId: string): Work {
   ): Promise<void> {
     const deposed = new AbortController();
     const signal = AbortSignal.any([outer, deposed.signal]);
-    const states: SideStates = Object.fromEntries(
-      Object.entries(before).map(([side, reported]) => [
-        side,
+    const states: DatabaseStates = Object.fromEntries(
+      Object.entries(before).map(([database, reported]) => [
+        database,
         {
           phase: 'starting',
           savedUpToMs: reported?.savedUpToMs ?? null,
@@ -108,36 +108,38 @@ export function startWork(engine: Engine, profileId: string): Work {
 }
 
 /** A database that can never be followed is left out if the other one can be. Alone, its follower says why. */
-async function followedSides({ profile, mongo, redis }: Session): Promise<readonly ContinuousSide[]> {
-  const sides = sidesOf(profile);
-  if (sides.length < 2) return sides;
+async function followedSides({ profile, mongo, redis }: Session): Promise<readonly ContinuousDatabase[]> {
+  const databases = databaseKindsOf(profile);
+  if (databases.length < 2) return databases;
   const reading = await mongo?.read().catch(() => null); // its follower says why it does not answer
   if (reading?.summary.mode === 'standalone') return ['redis'];
   const node = Object.values((await redis?.read().catch(() => null))?.nodes ?? {})[0];
   const { requireCopyable } = await import('../../backup/redis/copy/replication-stream.ts');
   return node
     ? requireCopyable(redis!, node).then(
-        () => sides,
+        () => databases,
         () => ['mongo'],
       )
-    : sides;
+    : databases;
 }
 
 /** The status file is not encrypted, so beside encrypted backups it gets no error text, which may name data. */
-function reportOf(states: SideStates, { profile }: Session): HeartbeatByDatabase {
+function reportOf(states: DatabaseStates, { profile }: Session): HeartbeatByDatabase {
   return Object.fromEntries(
-    Object.entries(states).map(([side, { phase, savedUpToMs, error, gap, forks, unrestorable, unreachableRto }]) => [
-      side,
-      {
-        phase,
-        savedUpToMs,
-        gap,
-        forks,
-        unreachableRto,
-        problem: error && !encryptsSets(profile) ? errorAdvice(error) : null,
-        // It is about programs, room and keys, and names no data.
-        ...(unrestorable && { unrestorable: errorAdvice(unrestorable) }),
-      },
-    ]),
+    Object.entries(states).map(
+      ([database, { phase, savedUpToMs, error, gap, forks, unrestorable, unreachableRto }]) => [
+        database,
+        {
+          phase,
+          savedUpToMs,
+          gap,
+          forks,
+          unreachableRto,
+          problem: error && !encryptsSets(profile) ? errorAdvice(error) : null,
+          // It is about programs, room and keys, and names no data.
+          ...(unrestorable && { unrestorable: errorAdvice(unrestorable) }),
+        },
+      ],
+    ),
   );
 }

@@ -1,6 +1,6 @@
 // What no exporter knows: what Marsad has found out about each connection it watches.
 
-import { sideOf, SIDES } from '../../../shared/backups/marks.ts';
+import { databaseKindOf, DATABASE_KINDS } from '../../../shared/backups/marks.ts';
 import type { MetricsPage } from '../../../shared/contract/metrics.ts';
 import { isAnyServerRead, type FleetState } from '../../../shared/model/fleet.ts';
 import type { Problem } from '../../../shared/model/health.ts';
@@ -44,12 +44,12 @@ export function ownPage(all: readonly Watched[], nowMs: number): Promise<Metrics
     put('backup_verified_timestamp_seconds', 'When a backup was last verified.', secondsOf(backups?.lastVerifiedMs));
     for (const { side: part, rpoMs } of backups?.continuous ?? [])
       put('backup_rpo_seconds', 'How far continuous backup is behind.', secondsOf(rpoMs), { part });
-    for (const part of SIDES) {
+    for (const part of DATABASE_KINDS) {
       const isShrunk = backups && Number(backups.shrunk.includes(part));
       put('backup_shrunk', 'Whether a backup is empty or much smaller than before, and not accepted.', isShrunk, {
         part,
       });
-      const isInconsistent = backups && Number(backups.inconsistent.some((reason) => sideOf(reason) === part));
+      const isInconsistent = backups && Number(backups.inconsistent.some((reason) => databaseKindOf(reason) === part));
       put('backup_inconsistent', 'Whether the newest backup is not of one point in time.', isInconsistent, { part });
     }
   }

@@ -2,7 +2,7 @@
 
 import { parseParameters } from '../../runbook/planning.ts';
 import type { Report } from './preview.ts';
-import { SIDES } from '../../../shared/backups/marks.ts';
+import { DATABASE_KINDS } from '../../../shared/backups/marks.ts';
 import type { RevertPreview, RevertRow } from '../../../shared/model/revert.ts';
 import type { BackupCatalogue } from '../../backup/catalogue.ts';
 import { findUndoLog, type UndoLogName } from '../../backup/revert/undo-log.ts';
@@ -35,7 +35,7 @@ export async function readConflicts(
   { profileId, runId, page }: Omit<UndoLogName, 'database'> & { readonly page: number },
 ): Promise<readonly RevertRow[]> {
   const logs = (
-    await Promise.all(SIDES.map((database) => findUndoLog(backups, { profileId, runId, database })))
+    await Promise.all(DATABASE_KINDS.map((database) => findUndoLog(backups, { profileId, runId, database })))
   ).filter((log) => log !== null);
   if (logs.length === 0) throw appError('not_found', 'revert.no-such-run', { run: runId });
   return (await Promise.all(logs.map((log) => log.conflicts(page)))).flatMap((rows) => rows ?? []);

@@ -3,7 +3,7 @@
 import { parseValue } from '../../mongo/values/parse.ts';
 import { databaseOf } from '../../../shared/model/profile.ts';
 import type { Report } from './preview.ts';
-import { SIDE_NAMES } from '../../../shared/backups/marks.ts';
+import { DATABASE_NAMES } from '../../../shared/backups/marks.ts';
 import { earlier, later, momentOfMs, msOfMoment } from '../../../shared/backups/moment.ts';
 import type { HistoryTarget, ValueHistoryRequest } from '../../../shared/contract/timeline.ts';
 import { WRITE_KINDS, type ValueChange, type ValueHistory } from '../../../shared/model/revert.ts';
@@ -58,7 +58,7 @@ async function documentHistory(
   const { spans } = await readCoverage(backups, profile.id);
   const span =
     spans.findLast(({ slices, branch }) => slices.length > 0 && branch === spans.at(-1)!.branch) ?? spans.at(-1);
-  if (span === undefined) throw appError('not_found', 'revert.never-saved', { database: SIDE_NAMES.mongo });
+  if (span === undefined) throw appError('not_found', 'revert.never-saved', { database: DATABASE_NAMES.mongo });
   const after = earlier(span.to, later(span.from, momentOfMs(sinceMs)));
   const selection = {
     rules: [{ ...ANY_WRITE, after, upTo: END_OF_OPLOG }],
@@ -101,7 +101,7 @@ async function keyHistory(
   const reach = reaches.find(({ toMs }) => toMs === reaches.at(-1)!.toMs);
   const wantedMs = reach ? Math.min(reach.toMs, Math.max(sinceMs, reach.base.atMs)) : Infinity;
   const span = spans.find(({ toMs }) => toMs >= wantedMs);
-  if (span === undefined) throw appError('not_found', 'revert.never-saved', { database: SIDE_NAMES.redis });
+  if (span === undefined) throw appError('not_found', 'revert.never-saved', { database: DATABASE_NAMES.redis });
   const fromMs = Math.max(wantedMs, span.fromMs);
   const selection: RedisSelection = {
     rules: [{ ...ANY_WRITE, fromMs }],

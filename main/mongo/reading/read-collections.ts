@@ -5,7 +5,7 @@ import type { Collection, Document, MongoClient } from 'mongodb';
 import type { MongoCollection, MongoSummary } from '../../../shared/model/mongo.ts';
 import { atOnce } from '../../kit/at-once.ts';
 import { isUnauthorized, toMongoError } from '../errors.ts';
-import { idOfSideDatabase, readOwnNames, type OwnNames } from '../own-names.ts';
+import { idOfSideBySideDatabase, readOwnNames, type OwnNames } from '../own-names.ts';
 import { numberOf, sectionOf } from './set-status.ts';
 import { missingRight } from '../rights.ts';
 
@@ -57,7 +57,7 @@ export class CollectionReader {
     try {
       const collections = await this.#list(
         refused,
-        (own, name) => own.hasDatabase(name) && idOfSideDatabase(name) !== null,
+        (own, name) => own.hasDatabase(name) && idOfSideBySideDatabase(name) !== null,
       );
       const rows = await atOnce(collections, AT_ONCE, (collection) => readCollection(collection, refused));
       return rows.filter((row) => row !== null);

@@ -19,7 +19,7 @@ import {
   type Names,
   type Placement,
 } from '../../backup/mongo/in-place/put-in-place.ts';
-import { sideCollection } from '../../backup/mongo/in-place/restore-names.ts';
+import { stagingCollection } from '../../backup/mongo/in-place/restore-names.ts';
 import {
   settle,
   writeRestored,
@@ -124,7 +124,7 @@ async function beginPlacing(
     const placement = {
       database,
       name,
-      restored: identityOf(restored, names.get(database)!.get(sideCollection(id, { database, name }))),
+      restored: identityOf(restored, names.get(database)!.get(stagingCollection(id, { database, name }))),
       was: live === undefined ? null : bearerOf(live),
     };
     placements.push(placement);

@@ -1,6 +1,6 @@
 // Holds the time that a restore to the newest second would take against the RTO, and says when a full backup is due to keep it. Pure.
 
-import type { ContinuousSide, RtoStatus } from '../../model/continuous.ts';
+import type { ContinuousDatabase, RtoStatus } from '../../model/continuous.ts';
 import { sum } from './restore-time.ts';
 
 export const RTO_LIMITS = { leastMs: 1000, mostMs: 30 * 24 * 3_600_000 } as const;
@@ -11,7 +11,7 @@ const MARGIN = 1.5;
 const USELESS_BACKUP_REST_MS = 30 * 60_000;
 
 export interface SideForecast {
-  readonly side: ContinuousSide;
+  readonly side: ContinuousDatabase;
   /** A restore right after a full backup. */
   readonly baseMs: number;
   /** What the writes since then add. */
@@ -31,26 +31,32 @@ export interface RtoForecast {
   readonly sides: readonly SideForecast[] | null;
 }
 
-export function rtoStatus({ objectiveMs, sides }: RtoForecast): RtoStatus {
-  if (sides === null) return { objectiveMs, estimateMs: null, leastMs: null, state: 'unknown' };
-  const estimateMs = Math.round(sum(sides.map(({ baseMs, replayMs }) => baseMs + replayMs)));
+export function rtoStatus({ objectiveMs, sides: databases }: RtoForecast): RtoStatus {
+  if (databases === null) return { objectiveMs, estimateMs: null, leastMs: null, state: 'unknown' };
+  const estimateMs = Math.round(sum(databases.map(({ baseMs, replayMs }) => baseMs + replayMs)));
   // Writes pile up during one backup, the rest after it, and the next backup.
-  const leastMs = Math.round(sum(sides.map((each) => each.baseMs + each.growth * (3 * each.backupMs + RTO_CHECK_MS))));
+  const leastMs = Math.round(
+    sum(databases.map((each) => each.baseMs + each.growth * (3 * each.backupMs + RTO_CHECK_MS))),
+  );
   const figures = { objectiveMs, estimateMs, leastMs };
   if (objectiveMs === null) return { ...figures, state: 'not-set' };
   return { ...figures, state: leastMs > objectiveMs ? 'unreachable' : estimateMs > objectiveMs ? 'exceeded' : 'met' };
 }
 
 /** Never where a backup cannot help. After each one the servers rest for as long as it took. */
-export function isDueForRto({ objectiveMs, sides }: RtoForecast, side: ContinuousSide, nowMs: number): boolean {
-  const own = sides?.find((each) => each.side === side);
-  if (objectiveMs === null || !sides || !own || own.replayMs === 0) return false;
-  const roomMs = objectiveMs - sum(sides.map(({ baseMs }) => baseMs));
+export function isDueForRto(
+  { objectiveMs, sides: databases }: RtoForecast,
+  database: ContinuousDatabase,
+  nowMs: number,
+): boolean {
+  const own = databases?.find((each) => each.side === database);
+  if (objectiveMs === null || !databases || !own || own.replayMs === 0) return false;
+  const roomMs = objectiveMs - sum(databases.map(({ baseMs }) => baseMs));
   const restMs = Math.max(own.backupMs, own.isPassedOver ? USELESS_BACKUP_REST_MS : 0);
   if (roomMs <= 0 || nowMs - own.finishedMs < restMs) return false;
   // Until a backup has ended that begins at the next check and, at low priority, takes twice as long as the last.
   const leadMs = RTO_CHECK_MS + 2 * own.backupMs;
   const replayThen = ({ replayMs, growth }: SideForecast): number => replayMs + growth * leadMs;
-  const allMs = sum(sides.map(replayThen));
+  const allMs = sum(databases.map(replayThen));
   return allMs * MARGIN >= roomMs && replayThen(own) >= allMs / 3;
 }

@@ -10,7 +10,7 @@ import {
   type ExchangeOptions,
   readNames,
 } from '../../../main/backup/mongo/in-place/put-in-place.ts';
-import { sideCollection, sideDatabase } from '../../../main/backup/mongo/in-place/restore-names.ts';
+import { stagingCollection, sideBySideDatabase } from '../../../main/backup/mongo/in-place/restore-names.ts';
 import { forgetRestored, settle, writeRestored } from '../../../main/backup/mongo/in-place/restored-record.ts';
 import { describeDatabase } from '../../integration/backup-mongo-data.ts';
 
@@ -27,18 +27,18 @@ export function asRestored(before: ReadonlyMap<string, string>): ReadonlyMap<str
 /** In a database of their own, with a record; what is there already stays. */
 export async function leaveBeside(client: MongoClient, database: string): Promise<void> {
   if (await isThere(client)) return;
-  await makeIn(client, database, { database: sideDatabase(RESTORED_ID, database), nameOf: (name) => name });
+  await makeIn(client, database, { database: sideBySideDatabase(RESTORED_ID, database), nameOf: (name) => name });
 }
 
 /** In place, with the old ones kept. */
 export async function leavePlaced(client: MongoClient, database: string): Promise<void> {
   if (await isThere(client)) return;
-  await makeIn(client, database, { database, nameOf: (name) => sideCollection(RESTORED_ID, { database, name }) });
+  await makeIn(client, database, { database, nameOf: (name) => stagingCollection(RESTORED_ID, { database, name }) });
   const names = await readNames(client, database);
   const placements = NAMES.map((name) => ({
     database,
     name,
-    restored: bearerOf(names.get(sideCollection(RESTORED_ID, { database, name }))!),
+    restored: bearerOf(names.get(stagingCollection(RESTORED_ID, { database, name }))!),
     was: bearerOf(names.get(name)!),
   }));
   await remember(client, placements);
@@ -56,7 +56,7 @@ export async function removeRestored(client: MongoClient, database: string): Pro
   }
   for (const [name] of await readNames(client, database))
     if (name.includes(`_${RESTORED_ID}.`)) await client.db(database).collection(name).drop();
-  await client.db(sideDatabase(RESTORED_ID, database)).dropDatabase();
+  await client.db(sideBySideDatabase(RESTORED_ID, database)).dropDatabase();
   await forgetRestored(client, RESTORED_ID);
 }
 

@@ -11,7 +11,7 @@ import { keyIdOf, recoveryTextOf } from '../../../main/backup/keys/recovery-text
 import { MANIFEST_FILE } from '../../../main/backup/set/manifest.ts';
 import type { ServerHandle } from '../../../main/lab/servers/server-process.ts';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
-import { isSideCollection } from '../../../main/backup/mongo/in-place/restore-names.ts';
+import { isStagingCollection } from '../../../main/backup/mongo/in-place/restore-names.ts';
 import { PROFILE_ID } from '../../fixtures/console.ts';
 import { emptySetId, makeEmptySet, makeSetOfKeys } from '../../fixtures/backup/empty-set.ts';
 import { writeDumpFolder } from '../../fixtures/backup/mongodump-files.ts';
@@ -371,7 +371,7 @@ async function giveFormerKey({ store, setId }: World): Promise<void> {
 async function spoil({ client, redis }: World): Promise<void> {
   const db = client.db(DATABASE);
   for (const { name } of await db.listCollections({}, { nameOnly: true }).toArray())
-    if (isSideCollection(name)) await db.collection(name).drop();
+    if (isStagingCollection(name)) await db.collection(name).drop();
   const mark = createHash('sha256').update(String(Date.now())).digest('hex').slice(0, 8);
   await db.collection('orders').updateOne({ index: 7 }, { $set: { state: `spoilt ${mark}` } });
   await db.collection('users').deleteOne({ index: 8 });

@@ -12,7 +12,7 @@ import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
 import type { RedisClusterHandle } from '../../../main/lab/servers/redis-cluster.ts';
 import type { ServerHandle } from '../../../main/lab/servers/server-process.ts';
 import { describeUnfinished } from '../../../main/backup/unfinished/journal.ts';
-import { isSideCollection } from '../../../main/backup/mongo/in-place/restore-names.ts';
+import { isStagingCollection } from '../../../main/backup/mongo/in-place/restore-names.ts';
 import { readRestoredRecords } from '../../../main/backup/mongo/in-place/restored-record.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import { runRunbook } from '../../fixtures/console.ts';
@@ -93,7 +93,7 @@ export async function createWorld(lifetime: Lifetime): Promise<World> {
     ]);
     return new Map([
       ...[...collections]
-        .filter(([name]) => !isSideCollection(name))
+        .filter(([name]) => !isStagingCollection(name))
         .map(([name, what]) => [`mongo ${name}`, what] as const),
       ...keys.map(([name, what]) => [`redis ${name}`, what] as const),
       [PROFILER, `${profiler['was']}, ${profiler['slowms']} ms`],

@@ -3,12 +3,12 @@
 
 import type { MongoClient } from 'mongodb';
 import type { RestoreLeft } from '../../../../shared/model/backup.ts';
-import { idOfSideDatabase, parseWorkingName } from '../../../mongo/own-names.ts';
+import { idOfSideBySideDatabase, parseWorkingName } from '../../../mongo/own-names.ts';
 import { listDatabases } from '../collections/list-collections.ts';
 import { namespaceOf, type Namespace } from '../collections/names.ts';
 import { figuresOf } from './collection-figures.ts';
 import { bearerOf, bears, type Entry, type Names, type Placement, readNames } from './put-in-place.ts';
-import { beforeCollection, sideBySideNamespace, sideCollection } from './restore-names.ts';
+import { beforeCollection, sideBySideNamespace, stagingCollection } from './restore-names.ts';
 import { readRestoredRecords, type RestoredCollection, type RestoredRecord } from './restored-record.ts';
 
 /** A collection with a working name. The id tells it from another one that may get the name later. */
@@ -59,10 +59,10 @@ export async function findRestored(client: MongoClient): Promise<readonly FoundR
   );
   const ids = [...records, ...working]
     .map(({ id }) => id)
-    .concat(databases.flatMap((name) => idOfSideDatabase(name) ?? []));
+    .concat(databases.flatMap((name) => idOfSideBySideDatabase(name) ?? []));
   return [...new Set(ids)].flatMap((id) => {
     const record = records.find((each) => each.id === id) ?? null;
-    const sideDatabases = databases.filter((name) => idOfSideDatabase(name) === id);
+    const sideDatabases = databases.filter((name) => idOfSideBySideDatabase(name) === id);
     const mine = working.filter((each) => each.id === id);
     const of = (kind: 'side' | 'before') => mine.filter((each) => each.kind === kind).map((each) => each.collection);
     const [side, kept] = [of('side'), of('before')];
@@ -91,7 +91,7 @@ function locate(id: string, collection: RestoredCollection, all: AllNames): Loca
   const live = find(at);
   const found = { ...collection, at, uuid: null, live: live ?? null, canGoBack: false };
   // A record is written once everything is there, so the name alone tells whose collection it is.
-  const waiting = { database, name: sideCollection(id, at) };
+  const waiting = { database, name: stagingCollection(id, at) };
   const beside = sideBySideNamespace(id, { ...at, type: restored.type });
   for (const place of [beside, waiting]) {
     const entry = find(place);

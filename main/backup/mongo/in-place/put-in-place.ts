@@ -7,7 +7,7 @@ import { rawDocumentsOf } from '../bson/raw-batches.ts';
 import { fromJsonText, withoutIcuVersion } from '../collections/metadata.ts';
 import { namespaceOf, type Namespace } from '../collections/names.ts';
 import { isElection, LONGEST_LOSS_MS, pauseBeforeNextTry } from '../server-errors.ts';
-import { beforeCollection, sideCollection } from './restore-names.ts';
+import { beforeCollection, stagingCollection } from './restore-names.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 const NAMESPACE_NOT_FOUND = 26;
@@ -84,13 +84,13 @@ export interface ExchangeOptions {
 /** Puts the old ones aside and the restored ones in their place. Waits for elections. */
 export function cutOver(options: ExchangeOptions): Promise<Exchanged> {
   const changes = options.placements.map(({ restored, was, ...place }) => ({ ...place, comes: restored, goes: was }));
-  return exchange(changes, [sideCollection, beforeCollection], options);
+  return exchange(changes, [stagingCollection, beforeCollection], options);
 }
 
 /** The way back: puts the restored ones aside and the old ones in their place. */
 export function cutBack(options: ExchangeOptions): Promise<Exchanged> {
   const changes = options.placements.map(({ restored, was, ...place }) => ({ ...place, comes: was, goes: restored }));
-  return exchange(changes, [beforeCollection, sideCollection], options);
+  return exchange(changes, [beforeCollection, stagingCollection], options);
 }
 
 /** True if every restored one has its name now. */
@@ -125,7 +125,7 @@ interface Change extends Wanted {
  */
 async function exchange(
   wanted: readonly Wanted[],
-  [waiting, aside]: readonly (typeof sideCollection)[],
+  [waiting, aside]: readonly (typeof stagingCollection)[],
   { client, id, settle }: ExchangeOptions,
 ): Promise<Exchanged> {
   const changes = inOrderOfUse(wanted).map((each): Change => ({

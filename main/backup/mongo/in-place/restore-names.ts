@@ -23,7 +23,7 @@ export interface TypedNamespace extends Namespace {
 }
 
 /** `number`, from 2 on: tells apart what clients made under the same name during a rename. */
-export function sideCollection(id: string, collection: TypedNamespace, number = 1): string {
+export function stagingCollection(id: string, collection: TypedNamespace, number = 1): string {
   // A server refuses every name with `.system.` in it.
   if (collection.name === 'system.js') return `${SIDE}${numbered(id, 0)}.js`;
   return fittingName({ ...collection, name: `${SIDE}${numbered(id, number)}.${collection.name}` });
@@ -36,7 +36,7 @@ export function beforeCollection(id: string, collection: Namespace, number = 1):
 
 /** Where a restore beside puts a collection. */
 export function sideBySideNamespace(id: string, collection: TypedNamespace): Namespace {
-  const database = sideDatabase(id, collection.database);
+  const database = sideBySideDatabase(id, collection.database);
   return { database, name: fittingName({ ...collection, database }) };
 }
 
@@ -50,11 +50,11 @@ function numbered(id: string, number: number): string {
 }
 
 /** True for collections of a running restore, and for those it keeps. Backups leave them out, or they would grow with each restore. */
-export function isSideCollection(collection: string): boolean {
+export function isStagingCollection(collection: string): boolean {
   return collection.startsWith(SIDE) || collection.startsWith(BEFORE);
 }
 
-export function sideDatabase(id: string, database: string): string {
+export function sideBySideDatabase(id: string, database: string): string {
   const suffix = `${SIDE}${id}`;
   return shortened(database, MAX_DATABASE_BYTES - suffix.length) + suffix;
 }

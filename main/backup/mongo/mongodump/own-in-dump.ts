@@ -1,7 +1,7 @@
 // What in a dump is the console's own. A database counts as that only by the record of restores in the same dump, never by its name alone.
 
 import { AppError } from '../../../../shared/errors.ts';
-import { idOfSideDatabase, parseWorkingName } from '../../../mongo/own-names.ts';
+import { idOfSideBySideDatabase, parseWorkingName } from '../../../mongo/own-names.ts';
 import { checkDocument, fieldsOf, stringOf } from '../bson/bson.ts';
 import { eachDocument, readDumpFile, runsOf } from './dump-stream.ts';
 
@@ -33,5 +33,5 @@ export function isOwnInDump(
 ): boolean {
   const ofCollection = parseWorkingName(name)?.id;
   if (restores === null) return ofCollection !== undefined;
-  return [ofCollection, idOfSideDatabase(database)].some((id) => typeof id === 'string' && restores.has(id));
+  return [ofCollection, idOfSideBySideDatabase(database)].some((id) => typeof id === 'string' && restores.has(id));
 }

@@ -2,7 +2,7 @@
 
 import { stat } from 'node:fs/promises';
 import { inconsistencyWords, shrinkWords } from '../../../../shared/backups/mark-words.ts';
-import { inconsistencyOf, isInherent, type Side } from '../../../../shared/backups/marks.ts';
+import { inconsistencyOf, isInherent, type DatabaseKind } from '../../../../shared/backups/marks.ts';
 import { isRpoLate } from '../../../../shared/backups/rpo.ts';
 import { openShrinks } from '../../../../shared/backups/shrink.ts';
 import { holdsAll, newestFirst, type BackupSet, type BackupStoreState } from '../../../../shared/model/backup.ts';
@@ -21,7 +21,7 @@ const DAILY_MS = 26 * HOUR_MS;
 const TAKE: Remedy = { runbookId: 'backup.take' };
 
 interface Kept {
-  readonly side: Side;
+  readonly side: DatabaseKind;
   /** `Redis` or `MongoDB` */
   readonly kind: string;
   /** Whole, and not known to be bad. */
@@ -74,11 +74,11 @@ function isBestPossible(set: BackupSet, { side }: Kept, { fleet }: PointContext)
 }
 
 /** Null unless continuous backup is on and has saved something. */
-function rpoIn({ fleet }: PointContext, side: Side): number | null {
+function rpoIn({ fleet }: PointContext, side: DatabaseKind): number | null {
   return fleet.backups?.continuous?.find((each) => each.side === side)?.rpoMs ?? null;
 }
 
-function rpoEvidence(context: PointContext, side: Side, kind: string): readonly Wording[] {
+function rpoEvidence(context: PointContext, side: DatabaseKind, kind: string): readonly Wording[] {
   const rpoMs = rpoIn(context, side);
   if (rpoMs === null) return [];
   return [w(isRpoLate(rpoMs) ? 'continuous.behind' : 'continuous.current', { kind })];

@@ -1,6 +1,6 @@
 // The backups of a profile in the fleet: one row, as screens look at the sets themselves.
 
-import { inconsistencyOf, SIDES } from '../../../../shared/backups/marks.ts';
+import { inconsistencyOf, DATABASE_KINDS } from '../../../../shared/backups/marks.ts';
 import { holdsOn } from '../../../../shared/backups/shrink.ts';
 import { holdsAll, newestFirst, type BackupsState } from '../../../../shared/model/backup.ts';
 import type { BackupSummary, FleetState } from '../../../../shared/model/fleet.ts';
@@ -46,8 +46,10 @@ function summaryOf(backups: BackupsState, state: Deployment): BackupSummary {
     lastSetMs: latest(all.filter(holdsAll).map((set) => set.finishedMs)),
     lastVerifiedMs: latest(verified.map((set) => set.verified?.atMs ?? 0)),
     totalBytes: all.reduce((sum, set) => sum + set.sizeBytes, 0),
-    shrunk: holdsOn(own, profileId).map(({ side }) => side),
-    inconsistent: SIDES.flatMap((side) => inconsistencyOf(own.find((set) => set[side] !== null) ?? {}, side) ?? []),
+    shrunk: holdsOn(own, profileId).map(({ side: database }) => database),
+    inconsistent: DATABASE_KINDS.flatMap(
+      (database) => inconsistencyOf(own.find((set) => set[database] !== null) ?? {}, database) ?? [],
+    ),
     running: false,
   };
 }
@@ -56,10 +58,16 @@ function continuousOf(
   heartbeat: BackupHeartbeat | null | undefined,
   nowMs: number,
 ): NonNullable<BackupSummary['continuous']> {
-  return SIDES.flatMap((side) => {
-    const reported = heartbeat?.on ? heartbeat.sides[side] : undefined;
+  return DATABASE_KINDS.flatMap((database) => {
+    const reported = heartbeat?.on ? heartbeat.sides[database] : undefined;
     return reported
-      ? [{ side, rpoMs: rpoOf(reported.savedUpToMs, nowMs), ...(reported.unrestorable && { isUnrestorable: true }) }]
+      ? [
+          {
+            side: database,
+            rpoMs: rpoOf(reported.savedUpToMs, nowMs),
+            ...(reported.unrestorable && { isUnrestorable: true }),
+          },
+        ]
       : [];
   });
 }

@@ -1,7 +1,7 @@
 // Says when backups come on time and are sound, yet would not bring the data back: they shrank, or are not of one point in time.
 
 import { inconsistencyWords, shrinkWords } from '../../../../shared/backups/mark-words.ts';
-import { inconsistencyOf, isInherent, SIDE_NAMES } from '../../../../shared/backups/marks.ts';
+import { inconsistencyOf, isInherent, DATABASE_NAMES } from '../../../../shared/backups/marks.ts';
 import { holdsOn } from '../../../../shared/backups/shrink.ts';
 import { newestFirst, type BackupSet } from '../../../../shared/model/backup.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
@@ -16,13 +16,13 @@ export const markProblems: ProblemRule = ({ state, backups }) => {
 /** The subject is the side, so that one more empty night is the same problem and no new alert. */
 function shrinkProblems(sets: readonly BackupSet[], profileId: string): Finding[] {
   const holds = holdsOn(sets, profileId);
-  return holds.flatMap(({ side, set, shrink, isNewest }, index) => {
+  return holds.flatMap(({ side: database, set, shrink, isNewest }, index) => {
     const runbook = { id: 'backup.accept-size', parameters: { set: set.id } };
-    const values = { kind: SIDE_NAMES[side], set: set.id, what: shrinkWords(shrink) };
+    const values = { kind: DATABASE_NAMES[database], set: set.id, what: shrinkWords(shrink) };
     if (shrink.of === 'empty')
       return holds[index - 1]?.shrink.of === 'empty' ? [] : [finding('attention', 'backup.empty', { values, runbook })];
     const [health, cause] = isNewest ? (['critical', 'newest'] as const) : (['attention', 'earlier'] as const);
-    return [finding(health, 'backup.shrunk', { subject: side, cause, values, runbook })];
+    return [finding(health, 'backup.shrunk', { subject: database, cause, values, runbook })];
   });
 }
 

@@ -3,7 +3,7 @@
 
 import { z } from 'zod';
 import { shrinksWords, shrinkWords } from '../../../../shared/backups/mark-words.ts';
-import { SIDES, type Side } from '../../../../shared/backups/marks.ts';
+import { DATABASE_KINDS, type DatabaseKind } from '../../../../shared/backups/marks.ts';
 import { goes, retentionOf } from '../../../../shared/backups/retention.ts';
 import { holdsOn, isAcceptedFor, openShrinks, withShrinks } from '../../../../shared/backups/shrink.ts';
 import { AppError } from '../../../../shared/errors.ts';
@@ -17,7 +17,7 @@ import { chosenSet } from '../stored-set.ts';
 
 interface AcceptData {
   readonly set: string;
-  readonly sides: readonly Side[];
+  readonly sides: readonly DatabaseKind[];
   readonly stores: readonly string[];
   /** What is being accepted, for the audit log. */
   readonly findings: readonly string[];
@@ -77,7 +77,7 @@ async function consequences(
   { backups, profile, clock }: RunbookContext,
   sets: readonly BackupSet[],
   set: BackupSet,
-  sides: readonly Side[],
+  sides: readonly DatabaseKind[],
 ): Promise<readonly Text[]> {
   const accepted = { atMs: 0, by: '', runId: '', sides: [...sides, ...(set.accepted?.sides ?? [])] };
   const after = withShrinks(sets.map((each) => (each === set ? { ...set, accepted } : each)));
@@ -106,7 +106,7 @@ const writeInto = (storeId: string, { set, sides, stores }: AcceptData): ActStep
   async act(context) {
     const { backups, clock, operator, runId } = context;
     const earlier = (await backups.list()).find(({ id }) => id === set);
-    const all = SIDES.filter((side) => sides.includes(side) || (earlier && isAcceptedFor(earlier, side)));
+    const all = DATABASE_KINDS.filter((side) => sides.includes(side) || (earlier && isAcceptedFor(earlier, side)));
     try {
       const store = await backups.find(storeId);
       await store.recordVerification(set, { accepted: { atMs: clock.now(), by: operator, runId, sides: all } });

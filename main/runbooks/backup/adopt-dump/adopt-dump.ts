@@ -14,7 +14,7 @@ import { requireOnlyFiles, sumOf } from '../../../backup/set/files.ts';
 import type { MongoInSet } from '../../../backup/set/manifest.ts';
 import { WorkerPool } from '../../../backup/workers/worker-pool.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { idOfSideDatabase } from '../../../mongo/own-names.ts';
+import { idOfSideBySideDatabase } from '../../../mongo/own-names.ts';
 import { defineRunbook, type ActStep, type CheckStep, type StepContext } from '../../../runbook/runbook.ts';
 import { blocked, check, field, timeText, wordsIn } from '../../parts.ts';
 import {
@@ -58,7 +58,7 @@ export const backupAdoptDump = defineRunbook({
     };
     const hasOplog = dump.kind === 'folder' ? dump.oplogFile !== null : dump.hasOplog;
     const databases = [...new Set(ofUsers.map((each) => each.database))];
-    const alike = databases.filter((name) => idOfSideDatabase(name) !== null);
+    const alike = databases.filter((name) => idOfSideBySideDatabase(name) !== null);
     return {
       title: text('plan.title', { path }),
       changes: stores.map(({ place }) => ({

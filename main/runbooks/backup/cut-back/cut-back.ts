@@ -15,7 +15,7 @@ import {
   type ExchangeOptions,
   type Placement,
 } from '../../../backup/mongo/in-place/put-in-place.ts';
-import { beforeCollection, sideCollection } from '../../../backup/mongo/in-place/restore-names.ts';
+import { beforeCollection, stagingCollection } from '../../../backup/mongo/in-place/restore-names.ts';
 import { settle } from '../../../backup/mongo/in-place/restored-record.ts';
 import { atOnce } from '../../../kit/at-once.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
@@ -107,7 +107,7 @@ const putBack = ({ id, placements }: CutBackData): ActStep => {
     id: 'put-back',
     title: text('act.putBack'),
     commands: collections.flatMap(({ database, name, was }) => [
-      rename(database, name, sideCollection(id, { database, name })),
+      rename(database, name, stagingCollection(id, { database, name })),
       ...(was?.type === 'collection' ? [rename(database, beforeCollection(id, { database, name }), name)] : []),
     ]),
     cancellable: false,

@@ -8,7 +8,7 @@ import { changeLimits, limitsOf, type Limit } from '../../../backup/mongo/collec
 import { namespaceOf, type Namespace } from '../../../backup/mongo/collections/names.ts';
 import { figuresOf } from '../../../backup/mongo/in-place/collection-figures.ts';
 import { areInPlace, readNames, throughElections } from '../../../backup/mongo/in-place/put-in-place.ts';
-import { beforeCollection, sideCollection } from '../../../backup/mongo/in-place/restore-names.ts';
+import { beforeCollection, stagingCollection } from '../../../backup/mongo/in-place/restore-names.ts';
 import { readRestoredRecords } from '../../../backup/mongo/in-place/restored-record.ts';
 import { isRefusal, reasonOf } from '../../../backup/mongo/server-errors.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
@@ -136,7 +136,7 @@ const bringBeside = ({ id, entries }: CutOverData): ActStep => {
     id: 'bring',
     title: text('act.bring'),
     commands: away.map(({ database, name, at }) =>
-      renameCommand(at, { database, name: sideCollection(id, { database, name }) }),
+      renameCommand(at, { database, name: stagingCollection(id, { database, name }) }),
     ),
     cancellable: true,
     act: onPrimary(async (context) => {
@@ -162,7 +162,7 @@ async function requireFree(context: StepContext, id: string, away: readonly CutO
   for (const [database, mine] of Map.groupBy(away, (each) => each.database)) {
     const names = await readNames(client, database);
     for (const { name, at } of mine) {
-      const side = sideCollection(id, { database, name });
+      const side = stagingCollection(id, { database, name });
       if (names.has(side) && (await readNames(client, at.database, at.name)).has(at.name))
         taken.push(`${database}.${side}`);
     }
@@ -174,7 +174,7 @@ async function requireFree(context: StepContext, id: string, away: readonly CutO
 /** Interrupted in the middle, the server removes its half copy by itself; a whole one whose original is still there is made anew. */
 async function bringOne(context: StepContext, id: string, { database, name, at }: CutOverEntry): Promise<void> {
   const client = mongoOf(context).client();
-  const side = { database, name: sideCollection(id, { database, name }) };
+  const side = { database, name: stagingCollection(id, { database, name }) };
   const exists = async (place: Namespace): Promise<boolean> =>
     (await readNames(client, place.database, place.name)).has(place.name);
   const lifted = `lifted ${namespaceOf(at)}`;
@@ -207,7 +207,7 @@ const placeBeside = (data: CutOverData): ActStep => {
       ...(live?.type === 'collection'
         ? [renameCommand({ database, name }, { database, name: beforeCollection(id, { database, name }) })]
         : []),
-      renameCommand({ database, name: sideCollection(id, { database, name }) }, { database, name }),
+      renameCommand({ database, name: stagingCollection(id, { database, name }) }, { database, name }),
     ]),
     cancellable: false,
     cleanUpTitle: text('cleanUp.place'),

@@ -9,12 +9,12 @@ import { librariesOf } from '../../../backup/redis/restore/functions.ts';
 import { removeKeys } from '../../../backup/redis/restore/remove-keys.ts';
 import { primariesOf } from '../../../backup/redis/restore/target.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { idOfSideDatabase } from '../../../mongo/own-names.ts';
+import { idOfSideBySideDatabase } from '../../../mongo/own-names.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 import { NEVER_ABORTED } from '../../../runbook/step-context.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
-import { dropSide } from '../restore/remove-side.ts';
+import { dropSideBySideDatabase } from '../restore/remove-staged.ts';
 import { openChosen } from '../stored-set.ts';
 import type { NamedDrill } from './data.ts';
 import {
@@ -111,7 +111,8 @@ async function removeOwn(context: StepContext, data: NamedDrill, { mongo, redis,
 
 /** A restore beside makes only databases whose names end with the id of its run. */
 async function removeDatabases(client: MongoClient, id: string): Promise<void> {
-  for (const name of await databaseNames(client)) if (idOfSideDatabase(name) === id) await dropSide(client, name);
+  for (const name of await databaseNames(client))
+    if (idOfSideBySideDatabase(name) === id) await dropSideBySideDatabase(client, name);
   await forgetRestored(client, id);
 }
 

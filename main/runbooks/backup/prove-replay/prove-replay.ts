@@ -2,7 +2,7 @@
 // the stores, and notes the verdict beside the backup.
 
 import { z } from 'zod';
-import { SIDE_NAMES, SIDES, type Side } from '../../../../shared/backups/marks.ts';
+import { DATABASE_NAMES, DATABASE_KINDS, type DatabaseKind } from '../../../../shared/backups/marks.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import type { ReplayVerdict } from '../../../../shared/model/backup.ts';
 import { joinedWords, text, type Wording } from '../../../../shared/text.ts';
@@ -18,7 +18,7 @@ import { inBackground } from '../../../scratch/in-background.ts';
 
 interface ProofData {
   readonly set: string;
-  readonly sides: readonly Side[];
+  readonly sides: readonly DatabaseKind[];
   readonly isGentle?: boolean;
   readonly replayOn?: string;
 }
@@ -38,14 +38,14 @@ export const backupProveReplay = defineRunbook({
   ],
   parameters: z.strictObject({
     set: z.string().min(1),
-    what: z.enum(['all', ...SIDES]).default('all'),
+    what: z.enum(['all', ...DATABASE_KINDS]).default('all'),
     priority: z.enum(['normal', 'low']).default('normal'),
     replayOn: z.string().min(1).max(100).optional(),
   }),
   async plan(context, asked) {
     const set = await chosenSet(context, asked.set);
     await context.backups.holderOf(set);
-    const wanted = SIDES.filter((side) => asked.what === 'all' || asked.what === side);
+    const wanted = DATABASE_KINDS.filter((side) => asked.what === 'all' || asked.what === side);
     const proofs = (await Promise.all(wanted.map((side) => proofOf(context, set, side)))).filter(
       (each) => each !== null,
     );
@@ -60,7 +60,7 @@ export const backupProveReplay = defineRunbook({
     return {
       title: text('proof.plan', { set }),
       changes: proofs.map(({ side, period: { from } }) => ({
-        where: SIDE_NAMES[side],
+        where: DATABASE_NAMES[side],
         now: text('proof.now', { from }),
         after: text('proof.after'),
       })),
@@ -74,7 +74,7 @@ export const backupProveReplay = defineRunbook({
 });
 
 interface Proof {
-  readonly side: Side;
+  readonly side: DatabaseKind;
   readonly period: ProofPeriod;
   compare(context: StepContext, set: OpenSet): Promise<Compared>;
 }
@@ -82,7 +82,7 @@ interface Proof {
 async function proofOf(
   { backups, profile }: RunbookContext,
   setId: string,
-  side: Side,
+  side: DatabaseKind,
   replayOn?: string,
 ): Promise<Proof | null> {
   if (side === 'mongo') {
@@ -99,10 +99,10 @@ async function proofOf(
   );
 }
 
-const prove = ({ set, isGentle, replayOn }: ProofData, side: Side): ActStep =>
+const prove = ({ set, isGentle, replayOn }: ProofData, side: DatabaseKind): ActStep =>
   journalledAct(`proven-${side}`, {
     id: `prove-${side}`,
-    title: text('proof.act', { database: SIDE_NAMES[side] }),
+    title: text('proof.act', { database: DATABASE_NAMES[side] }),
     cancellable: true,
     cleanUp: (context) => forgetReplayed(context, context.runId),
     async act(context) {
@@ -116,7 +116,7 @@ const prove = ({ set, isGentle, replayOn }: ProofData, side: Side): ActStep =>
           replayed: { ...(await backups.verificationOf(set)).replayed, [side]: own },
         });
       };
-      const database = SIDE_NAMES[side];
+      const database = DATABASE_NAMES[side];
       const compare = async (own: StepContext): Promise<Compared> =>
         proof.compare(own, await backups.open(set, { signal }));
       const found = await (isGentle ? inBackground(context, compare) : compare(context)).catch(asFinding);

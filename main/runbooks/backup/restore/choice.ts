@@ -9,7 +9,7 @@ import { someOf, text, type Text } from '../../../../shared/text.ts';
 import type { Metadata } from '../../../backup/mongo/collections/metadata.ts';
 import { namespaceOf, parseNamespace } from '../../../backup/mongo/collections/names.ts';
 import { readNames, type Names } from '../../../backup/mongo/in-place/put-in-place.ts';
-import { isSideCollection } from '../../../backup/mongo/in-place/restore-names.ts';
+import { isStagingCollection } from '../../../backup/mongo/in-place/restore-names.ts';
 import type { Destination } from '../../../backup/mongo/restore/load-collection.ts';
 import type { RedisTime } from '../../../backup/redis/replay/history.ts';
 import type { Manifest, MongoCollectionInSet, MongoMissing } from '../../../backup/set/manifest.ts';
@@ -234,7 +234,7 @@ function requireName(namespace: string): void {
   const { database, name } = destinationOf(namespace);
   if (database === '' || /[/\\. "$*<>:|?\0]/.test(database) || SYSTEM_DATABASES.has(database))
     throw badName('backup.rename-to-no-database', { database });
-  if (name === '' || /[$\0]/.test(name) || name.startsWith('system.') || isSideCollection(name))
+  if (name === '' || /[$\0]/.test(name) || name.startsWith('system.') || isStagingCollection(name))
     throw badName('backup.rename-to-no-name', { namespace });
 }
 

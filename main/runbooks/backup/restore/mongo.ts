@@ -12,8 +12,8 @@ import {
   sideBySideNamespace,
   scratchCollection,
   shortIdOf,
-  sideCollection,
-  sideDatabase,
+  stagingCollection,
+  sideBySideDatabase,
   type TypedNamespace,
 } from '../../../backup/mongo/in-place/restore-names.ts';
 import {
@@ -66,7 +66,7 @@ import {
   replayedCollections,
   whyNotLoaded,
 } from './journalled.ts';
-import { removeSide } from './remove-side.ts';
+import { removeStaged } from './remove-staged.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { settleTtl, suspendedOf, withSuspendedTtl } from './ttl.ts';
 
@@ -119,7 +119,7 @@ export async function restoreWork(context: StepContext, data: RestoreData): Prom
     sideOf(collection) {
       const target = { ...collection, ...targetOf(mongo, collection) };
       return inPlace
-        ? { database: target.database, name: sideCollection(id, target) }
+        ? { database: target.database, name: stagingCollection(id, target) }
         : sideBySideNamespace(id, target);
     },
   };
@@ -168,7 +168,7 @@ export const loadMongo = (data: RestoreData): ActStep =>
     cancellable: true,
     estimate: (context) => estimateMongo(context, data),
     ...(data.mongo?.mode === 'in-place' && { cleanUpTitle: text('cleanUp.load.inPlace') }),
-    cleanUp: onPrimary((context) => removeSide(context, data)),
+    cleanUp: onPrimary((context) => removeStaged(context, data)),
     act: onPrimary(async (context) => {
       for (const { where, reason } of data.mongo?.leftOut ?? [])
         await context.missing(where, text(`missing.${reason}`, { where }));
@@ -177,14 +177,14 @@ export const loadMongo = (data: RestoreData): ActStep =>
         await context.missing(where, text('missing.notInSet', { where, reason }));
       const loaded = await loadBeside(context, data);
       if (data.mongo!.mode === 'in-place') return text('load.done', { ...loaded });
-      const databases = targetDatabases(data.mongo!).map((name) => sideDatabase(shortIdOf(context.runId), name));
+      const databases = targetDatabases(data.mongo!).map((name) => sideBySideDatabase(shortIdOf(context.runId), name));
       return text('load.done.beside', { ...loaded, databases: someOf(databases) });
     }),
   });
 
 /** Under side names; what an earlier attempt of this same run made there goes first. */
 export async function loadBeside(context: StepContext, data: RestoreData): Promise<Loaded> {
-  await removeSide(context, data);
+  await removeStaged(context, data);
   const { client, id, stored } = await restoreWork(context, data);
   // Before the first name is there: what it makes is never taken for a user's.
   await noteRestore(client, id);

@@ -22,7 +22,7 @@ import { chosenCopy, chosenSet } from '../stored-set.ts';
 import type { RedisRestore, RestoreData } from './choice.ts';
 import { bringsAllKeys, planOfSet, redisRestore } from './plan.ts';
 import { planRedis, planMongo } from '../../../backup/recovery/planner.ts';
-import { SIDES, SIDE_NAMES, type Side } from '../../../../shared/backups/marks.ts';
+import { DATABASE_KINDS, DATABASE_NAMES, type DatabaseKind } from '../../../../shared/backups/marks.ts';
 import type { Asked } from './parameters.ts';
 import type { AppError } from '../../../../shared/errors.ts';
 import { proofsOf } from '../../../../shared/timeline/lanes.ts';
@@ -49,10 +49,10 @@ async function failedProofs(
   const times = { mongo: mongo?.replay && msOfMoment(mongo.replay.upTo), redis: redis?.time?.atMs };
   if ((times.mongo ?? times.redis) === undefined) return [];
   const sets = (await backups.list()).filter(({ profileId }) => profileId === from);
-  const hasFailed = (side: Side, atMs = -1): boolean =>
+  const hasFailed = (side: DatabaseKind, atMs = -1): boolean =>
     proofsOf(sets, side).some(({ outcome, fromMs, toMs }) => outcome === 'failed' && fromMs <= atMs && atMs <= toMs);
-  return SIDES.filter((side) => hasFailed(side, times[side])).map((side) =>
-    text('warning.proofFailed', { database: SIDE_NAMES[side] }),
+  return DATABASE_KINDS.filter((side) => hasFailed(side, times[side])).map((side) =>
+    text('warning.proofFailed', { database: DATABASE_NAMES[side] }),
   );
 }
 
@@ -96,7 +96,7 @@ async function withSource({ backups, profile }: RunbookContext, asked: Asked): P
   if (own.length === 0) throw refuse('backup.no-such-source');
   const set = asked.set && (await chosenSet({ backups, profile: { ...profile, id: from } }, asked.set));
   if (set !== undefined && !own.some(({ id }) => id === set)) throw refuse('backup.set-of-other-source');
-  const sides = SIDES.filter((side) => own.some((each) => each[side] !== null));
+  const sides = DATABASE_KINDS.filter((side) => own.some((each) => each[side] !== null));
   return { ...asked, set, what: what === 'usual' && sides.length === 1 ? sides[0]! : what };
 }
 

@@ -5,7 +5,7 @@ import { z } from 'zod';
 import type { Retention } from '../../../../shared/model/profile.ts';
 import type { Plan } from '../../../../shared/model/run.ts';
 import { shrinkWords } from '../../../../shared/backups/mark-words.ts';
-import { SIDE_NAMES } from '../../../../shared/backups/marks.ts';
+import { DATABASE_NAMES } from '../../../../shared/backups/marks.ts';
 import { momentText } from '../../../../shared/backups/moment.ts';
 import { restorePointMs, type SetFate } from '../../../../shared/backups/retention.ts';
 import { holdsOn } from '../../../../shared/backups/shrink.ts';
@@ -162,7 +162,7 @@ async function warningsOf(
   const lost = own.filter(isLost).length;
   return [
     ...(decisions[0]?.holds ?? []).map(({ side, set, shrink }) =>
-      text('warning.hold', { kind: SIDE_NAMES[side], set: set.id, what: shrinkWords(shrink) }),
+      text('warning.hold', { kind: DATABASE_NAMES[side], set: set.id, what: shrinkWords(shrink) }),
     ),
     ...(lost > 0 ? [text('warning.points', { lost, oldest: timeText(Math.min(...oldest)) })] : []),
     ...decisions.flatMap(({ store, guarded, locked }) => [

@@ -1,7 +1,7 @@
 // Asks the planner for the backup and the saved writes that lead through the window of a revert, and on to the present.
 
 import { randomUUID } from 'node:crypto';
-import { SIDE_NAMES } from '../../../../shared/backups/marks.ts';
+import { DATABASE_NAMES } from '../../../../shared/backups/marks.ts';
 import {
   compareMoments,
   earlier,
@@ -39,7 +39,7 @@ const SAVED_WITHIN_MS = 12_000;
 
 function notCovered(database: Database, field: 'from' | 'to', spans: readonly (readonly string[])[]): AppError {
   const values = {
-    database: SIDE_NAMES[database],
+    database: DATABASE_NAMES[database],
     covered: spans
       .slice(-3)
       .map((ends) => ends.join(' – '))

@@ -1,7 +1,7 @@
 // The plan of a revert: what is selected, and whether the saved writes cover it. Counts and values need a replay, and must reach no
 // journal, so they come from the preview (features/timeline/revert.ts).
 
-import { SIDE_NAMES } from '../../../../shared/backups/marks.ts';
+import { DATABASE_NAMES } from '../../../../shared/backups/marks.ts';
 import { exactTimeText, momentOfMs, momentText } from '../../../../shared/backups/moment.ts';
 import type { Database } from '../../../../shared/model/timeline.ts';
 import { wordsOf } from '../../../../shared/name-patterns.ts';
@@ -50,7 +50,7 @@ export async function planRevert(context: RunbookContext, asked: AskedRevert): P
         : withMongoErrors(errorPart('server.primary'), () => planDocuments(context, asked));
     }),
   );
-  const where = ({ database, targets }: PlannedPart): string => someOf(targets, 5) || SIDE_NAMES[database];
+  const where = ({ database, targets }: PlannedPart): string => someOf(targets, 5) || DATABASE_NAMES[database];
   const fields =
     asked.fields ??
     someOf(
@@ -83,7 +83,7 @@ export async function planRevert(context: RunbookContext, asked: AskedRevert): P
       ...(isEverything ? [text('warning.everything')] : []),
       ...parts
         .filter(({ isComplete }) => !isComplete)
-        .map(({ database }) => text('warning.unseen', { database: SIDE_NAMES[database] })),
+        .map(({ database }) => text('warning.unseen', { database: DATABASE_NAMES[database] })),
       text(asked.undo ? 'warning.undo' : 'warning.limits'),
     ],
     wayBack: text('wayBack'),

@@ -6,7 +6,7 @@ import en from '../../../../shared/views/en.json' with { type: 'json' };
 import { inBoth, say, text, wordsText, type Text } from '../../../../shared/text.ts';
 import { check, journalledAct, wordsIn } from '../../parts.ts';
 import { mongoTargetCheck, rightsCheck } from '../../mongo/primary.ts';
-import { SIDE_NAMES } from '../../../../shared/backups/marks.ts';
+import { DATABASE_NAMES } from '../../../../shared/backups/marks.ts';
 import type { SkippedDefinition } from '../../../../shared/model/revert.ts';
 import type { Database } from '../../../../shared/model/timeline.ts';
 import { skippedText } from '../../../../shared/timeline/revert-view.ts';
@@ -65,7 +65,7 @@ function checksOf({ asked, databases, mongoDatabases }: RevertData): readonly Ch
     return {
       ok: true,
       text: text('programs.ok', {
-        programs: databases.map((each) => `${SIDE_NAMES[each]} ${versions[each]}`).join(', '),
+        programs: databases.map((each) => `${DATABASE_NAMES[each]} ${versions[each]}`).join(', '),
       }),
     };
   });
@@ -82,7 +82,7 @@ function revertIn(database: Database, asked: AskedRevert): ActStep {
   return journalledAct(`${database}-reverted`, {
     id: `revert-${database}`,
     title: text(`act.${database}`),
-    commands: COMMANDS[database].map((command) => ({ where: SIDE_NAMES[database], command })),
+    commands: COMMANDS[database].map((command) => ({ where: DATABASE_NAMES[database], command })),
     cancellable: true,
     goesOn: true,
     async estimate(context) {
@@ -137,6 +137,6 @@ async function apply<Value>(
     await skip(await throughElections(() => finishDefinition(context.mongo!.client(), each), signal));
   context.measure(database, { label: text(`measure.${database}`), value: counts.reverted, unit: 'count' });
   if (counts.conflict + counts.deleted + counts.refused > 0)
-    await context.missing(database, text('missing', { ...counts, database: SIDE_NAMES[database], run: runId }));
+    await context.missing(database, text('missing', { ...counts, database: DATABASE_NAMES[database], run: runId }));
   return mistake.size + definitions.length === 0 ? text('nothing') : text('done', counts);
 }

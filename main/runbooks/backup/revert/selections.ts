@@ -1,7 +1,7 @@
 // Turns the parameters of a revert into the selection of each database. Throws `bad_request` for any that could have no effect.
 
 import { parseDocument, parseValue } from '../../../mongo/values/parse.ts';
-import { SIDES, SIDE_NAMES } from '../../../../shared/backups/marks.ts';
+import { DATABASE_KINDS, DATABASE_NAMES } from '../../../../shared/backups/marks.ts';
 import { compareMoments, momentOfMs, msOfMoment, parseMoment, type Moment } from '../../../../shared/backups/moment.ts';
 import { parseDateTime } from '../../../../shared/input/date-time.ts';
 import { WRITE_KINDS } from '../../../../shared/model/revert.ts';
@@ -68,7 +68,7 @@ export async function databasesAsked(context: RunbookContext, asked: AskedRevert
     if ((compareMoments(from.moment, to.moment) || from.atMs - to.atMs) >= 0) refuse('revert.empty-window', 'to');
   }
 
-  let databases: readonly Database[] = SIDES.filter(
+  let databases: readonly Database[] = DATABASE_KINDS.filter(
     (side) => context[side] !== null && (what === 'usual' || what === 'all' || what === side),
   );
   if (undo) {
@@ -84,9 +84,9 @@ export async function databasesAsked(context: RunbookContext, asked: AskedRevert
     databases = choices.find(({ length }) => length > 0) ?? databases;
   }
   if (databases.length === 0) refuse('backup.no-such-database-here', 'what');
-  for (const side of SIDES.filter((each) => !databases.includes(each))) {
+  for (const side of DATABASE_KINDS.filter((each) => !databases.includes(each))) {
     const unused = given(OF_DATABASE[side]);
-    if (unused) refuse('revert.other-database', unused, { database: SIDE_NAMES[side] });
+    if (unused) refuse('revert.other-database', unused, { database: DATABASE_NAMES[side] });
   }
   return databases;
 }

@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import { isRpoLate } from '../../../../shared/backups/rpo.ts';
-import type { SideStatus } from '../../../../shared/model/continuous.ts';
+import type { DatabaseStatus } from '../../../../shared/model/continuous.ts';
 import { CheckField } from '../../../components/Field.tsx';
 import { HealthWord } from '../../../components/Health.tsx';
 import { HelpLink } from '../../../components/HelpLink.tsx';
@@ -50,7 +50,7 @@ export function ContinuousSwitch() {
   );
 }
 
-function Rpo({ status: { side, phase, rpoMs, error } }: { readonly status: SideStatus }) {
+function Rpo({ status: { side, phase, rpoMs, error } }: { readonly status: DatabaseStatus }) {
   const t = useWords(en);
   const name = useViewWords()(`timeline.${side}`);
   if (rpoMs === null || phase === 'base')

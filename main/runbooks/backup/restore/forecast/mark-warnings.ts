@@ -2,7 +2,7 @@
 // shrank, and what it leaves out.
 
 import { inconsistencyWords, omissionWords, shrinksWords } from '../../../../../shared/backups/mark-words.ts';
-import { sideOf, type Omission } from '../../../../../shared/backups/marks.ts';
+import { databaseKindOf, type Omission } from '../../../../../shared/backups/marks.ts';
 import { momentText } from '../../../../../shared/backups/moment.ts';
 import { openShrinks } from '../../../../../shared/backups/shrink.ts';
 import { text, type Text } from '../../../../../shared/text.ts';
@@ -39,7 +39,7 @@ export async function markWarnings(
 function consistencyWarnings(manifest: Manifest, data: RestoreData): readonly Text[] {
   return inconsistenciesOf(manifest).flatMap((reason) => {
     // The replay of its own oplog is what makes a dump consistent.
-    if (data[sideOf(reason)] === null || (reason === 'dump-oplog' && data.mongo?.replay)) return [];
+    if (data[databaseKindOf(reason)] === null || (reason === 'dump-oplog' && data.mongo?.replay)) return [];
     const upTo = reason === 'dump-oplog' ? manifest.mongo?.dump?.oplog?.upTo : undefined;
     return [
       text('warning.inconsistent', { why: inconsistencyWords(reason) }),

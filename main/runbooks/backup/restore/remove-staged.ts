@@ -2,7 +2,7 @@
 
 import type { MongoClient } from 'mongodb';
 import { readNames } from '../../../backup/mongo/in-place/put-in-place.ts';
-import { shortIdOf, sideDatabase } from '../../../backup/mongo/in-place/restore-names.ts';
+import { shortIdOf, sideBySideDatabase } from '../../../backup/mongo/in-place/restore-names.ts';
 import { forgetRestored } from '../../../backup/mongo/in-place/restored-record.ts';
 import { isUnauthorized } from '../../../mongo/errors.ts';
 import { parseWorkingName } from '../../../mongo/own-names.ts';
@@ -16,12 +16,12 @@ import { databasesOfReplay } from './journalled.ts';
  * Drops what this run has made and nobody has used yet. What it made beside stays once it is compared and indexed; in place, all of
  * it stays from the first exchange of names: clients may have written to it since, so it goes only by `backup.release`.
  */
-export async function removeSide(context: StepContext, data: RestoreData): Promise<void> {
+export async function removeStaged(context: StepContext, data: RestoreData): Promise<void> {
   const [client, id] = [context.mongo!.client(), shortIdOf(context.runId)];
   if (data.mongo!.mode === 'beside') {
     if (context.recorded('mongo-indexed') === true) return;
     for (const database of new Set([...targetDatabases(data.mongo!), ...databasesOfReplay(context)]))
-      await dropSide(client, sideDatabase(id, database));
+      await dropSideBySideDatabase(client, sideBySideDatabase(id, database));
     return;
   }
   if (placementsOf(context) !== undefined) return;
@@ -37,7 +37,7 @@ export async function removeSide(context: StepContext, data: RestoreData): Promi
 }
 
 /** The role `restore` may drop collections and no database; one without collections is none. */
-export async function dropSide(client: MongoClient, database: string): Promise<void> {
+export async function dropSideBySideDatabase(client: MongoClient, database: string): Promise<void> {
   const db = client.db(database);
   const names = [...(await readNames(client, database)).keys()];
   if (names.length === 0) return;
