@@ -87,7 +87,7 @@ export interface OpenSlot {
 }
 
 /** What the others say of a node that the console does not read. */
-export interface PeerWord {
+export interface PeerReport {
   /** How many of them have a link to it and wait for no answer. */
   readonly hearing: number;
   readonly asked: number;
@@ -122,7 +122,7 @@ export interface RedisNode {
    */
   readonly presence: 'live' | 'late' | 'unread' | 'down' | 'gone';
   /** Null while it is live, and where no other node could be asked. */
-  readonly peers: PeerWord | null;
+  readonly peers: PeerReport | null;
   /** Since when it is live, or when it last was. */
   readonly lastSeenMs: number;
   /** It went down and was not read live since, whatever its presence is now. */

@@ -17,7 +17,7 @@ import {
   isMissedByMost,
   isWithoutAddress,
   linesAbout,
-  peerWordOn,
+  peerReportOn,
   type ClusterMap,
   type ClusterMaps,
 } from '../reading/peer-views.ts';
@@ -159,7 +159,7 @@ function isMisplaced(own: ClusterNodeLine, localAddress: string, maps: ClusterMa
   // A node keeps its former IP address in its own line, and gives it to clients, until it receives a CLUSTER MEET.
   const atItself = own.host === '' ? [] : [formatAddress(own)];
   if ([...atPeers, ...atItself].every((address) => address === localAddress)) return false;
-  const word = peerWordOn(own.id, maps);
+  const word = peerReportOn(own.id, maps);
   if (word !== null) return !isHeardByMost(word) || atItself.some((address) => !atPeers.includes(address));
   const others = [...(maps.get(own.id)?.values() ?? [])].filter(({ isMyself }) => !isMyself);
   return others.length > 0 && !others.some(isHeard);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { redisFigure } from '../../../shared/model/redis.ts';
 import { composeReading, NodeMemory, type ObservedNode } from './compose-reading.ts';
-import { ownWordIn } from './own-word.ts';
+import { parseSelfReport } from './self-report.ts';
 import { parseClusterNodes } from './parse-cluster-nodes.ts';
 
 const LINES = {
@@ -13,7 +13,15 @@ const LINES = {
 function sight(text: string, atMs: number, fields: Record<string, string>): ObservedNode {
   const line = parseClusterNodes(text)[0]!;
   const info = new Map(Object.entries({ master_replid: 'stream', ...fields }));
-  const answer = { atMs, tookMs: 1, info, word: ownWordIn(info, null), map: null, trouble: null, certificateMs: null };
+  const answer = {
+    atMs,
+    tookMs: 1,
+    info,
+    word: parseSelfReport(info, null),
+    map: null,
+    trouble: null,
+    certificateMs: null,
+  };
   return { line, endpoint: line, presence: 'live', peers: null, lastSeenMs: atMs, answer, trouble: null };
 }
 

@@ -8,7 +8,7 @@ import {
   isBeingMet,
   serviceOf,
   type FiguresRow,
-  type PeerWord,
+  type PeerReport,
   type RedisNode,
   type RedisSummary,
   type Refusal,
@@ -37,7 +37,7 @@ export interface ObservedNode {
   /** Where it is reached from here; null when its address is not known. */
   readonly endpoint: RedisEndpoint | null;
   readonly presence: Exclude<RedisNode['presence'], 'gone'>;
-  readonly peers: PeerWord | null;
+  readonly peers: PeerReport | null;
   readonly lastSeenMs: number;
   /** The newest answer, however old. */
   readonly answer: NodeAnswer | null;
@@ -51,7 +51,7 @@ export function observe(
   line: ClusterNodeLine,
   watch: NodeWatch | undefined,
   own: 'live' | 'late' | 'down',
-  peers: PeerWord | null,
+  peers: PeerReport | null,
   lastSeenMs: number,
 ): ObservedNode {
   const answer = watch?.answer ?? null;

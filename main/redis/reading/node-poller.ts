@@ -4,7 +4,7 @@
 import { formatAddress, parseAddress } from '../../../shared/address.ts';
 import { isRested } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
-import { isBeingMet, STANDALONE_ID, type PeerWord, type RedisMode } from '../../../shared/model/redis.ts';
+import { isBeingMet, STANDALONE_ID, type PeerReport, type RedisMode } from '../../../shared/model/redis.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { rowsIn } from '../../../shared/wire/table.ts';
 import { endpointFinder, isSameEndpoint, whySilent } from './addresses.ts';
@@ -12,7 +12,7 @@ import {
   asSeenByPeers,
   inOrderOf,
   nextRoundRobin,
-  peerWordOn,
+  peerReportOn,
   withOwnRole,
   type ClusterMap,
   type ClusterMaps,
@@ -31,7 +31,7 @@ import type { RedisEndpoint, RedisReading } from '../redis-access.ts';
 import { chooseMap } from './choose-map.ts';
 import { Sentinels, type SentinelsOptions } from '../sentinel/sentinels.ts';
 import { UserComparison } from '../health/user-comparison.ts';
-import { firstLine, groupWordOn, ReplicationGroup, type GroupAnswers } from './replication-group.ts';
+import { firstLine, groupReportOn, ReplicationGroup, type GroupAnswers } from './replication-group.ts';
 
 export interface PollerOptions extends SentinelsOptions {
   readonly settings: () => ConnectionSettings;
@@ -368,13 +368,13 @@ export class NodePoller {
   #observe(startMs: number, maps: ClusterMaps): ObservedNode[] {
     const isCluster = this.#mode === 'cluster';
     const answers: GroupAnswers = isCluster ? new Map() : this.#answers(startMs);
-    const wordOfGroup = (line: ClusterNodeLine): PeerWord | null =>
-      this.sentinels?.wordOn(formatAddress(line)) ?? groupWordOn(line, this.#lines, answers);
+    const wordOfGroup = (line: ClusterNodeLine): PeerReport | null =>
+      this.sentinels?.wordOn(formatAddress(line)) ?? groupReportOn(line, this.#lines, answers);
     return this.#lines.map((reported) => {
       const watch = this.#watches.get(reported.id);
       const line = isCluster ? asSeenByPeers(withOwnRole(reported, maps), maps, watch?.ownLine?.open) : reported;
       const own = watch?.presence(startMs) ?? 'down';
-      const peers = own === 'live' ? null : isCluster ? peerWordOn(line.id, maps) : wordOfGroup(line);
+      const peers = own === 'live' ? null : isCluster ? peerReportOn(line.id, maps) : wordOfGroup(line);
       const node = observe(line, watch, own, peers, watch?.lastSeenMs ?? this.#lastSeen.get(line.id) ?? startMs);
       const hasMoved = own === 'live' && watch && this.#moved.hasMoved(line.id, watch, maps, this.#endpointOf);
       return hasMoved ? { ...node, presence: own, hasMoved: true } : node;

@@ -9,7 +9,7 @@ import { CERTIFICATE_SEEN_MS, certificateLeft } from '../../connect/tls-files.ts
 import type { NodeConnection } from '../wire/node-connection.ts';
 import type { ExportedServer } from '../exporter/exported-servers.ts';
 import { parseClusterNodes, type ClusterNodeLine } from './parse-cluster-nodes.ts';
-import { ownWordIn, type OwnWord } from './own-word.ts';
+import { parseSelfReport, type SelfReport } from './self-report.ts';
 import { InfoText, type Info } from './parse-info.ts';
 import type { ClusterMap } from './peer-views.ts';
 import { errorCountsIn } from '../health/refusal-counter.ts';
@@ -23,7 +23,7 @@ export interface NodeAnswer {
   readonly atMs: number;
   readonly tookMs: number | null;
   readonly info: Info;
-  readonly word: OwnWord;
+  readonly word: SelfReport;
   /** CLUSTER NODES, when it was asked for. */
   readonly map: ClusterMap | null;
   readonly trouble: AppError | null;
@@ -79,7 +79,7 @@ export class NodeWatch extends ServerWatch<NodeAnswer, NodeQuestion> {
     const isNewer = own === null || own.atMs < atMs;
     if (this.pending === undefined) this.connection.drop();
     const answer = isNewer ? { info, atMs, tookMs: null, isExported: true as const, trouble: null } : own;
-    const word = ownWordIn(answer.info, null, own?.word);
+    const word = parseSelfReport(answer.info, null, own?.word);
     this.hear({ certificateMs: own?.certificateMs ?? null, ...answer, word, map: null });
   }
 
@@ -119,7 +119,7 @@ export class NodeWatch extends ServerWatch<NodeAnswer, NodeQuestion> {
     this.#failures = 0;
     const said = new InfoText(orEmpty(info));
     const clusterInfo = isCluster && typeof second === 'string' ? new InfoText(second) : null;
-    const word = ownWordIn(said, clusterInfo, this.answer?.word);
+    const word = parseSelfReport(said, clusterInfo, this.answer?.word);
     const service = await this.#service.read(said, atMs, word.clusterState);
     return {
       atMs,

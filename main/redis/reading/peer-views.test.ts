@@ -6,7 +6,7 @@ import {
   isHeardByMost,
   isOutvoted,
   nextRoundRobin,
-  peerWordOn,
+  peerReportOn,
   withOwnRole,
   type ClusterMaps,
 } from './peer-views.ts';
@@ -59,10 +59,10 @@ test('a node is missed when most of its peers have no link to it, or wait for it
     [[SUSPECTED, FAILED, CUT], 0, false],
   ];
   for (const [about, hearing, isHeard] of cases) {
-    const word = peerWordOn(d, viewsWith(about))!;
+    const word = peerReportOn(d, viewsWith(about))!;
     assert.deepEqual([word, isHeardByMost(word)], [{ hearing, asked: 3 }, isHeard]);
   }
-  assert.equal(peerWordOn(d, viewsWith([])), null, 'nobody could be asked');
+  assert.equal(peerReportOn(d, viewsWith([])), null, 'nobody could be asked');
 });
 
 test('flags and links are what most say, whoever is asked first; one suspicion is kept', () => {

@@ -1,7 +1,7 @@
 // What the nodes of a cluster say of one another, put together. Pure. One node's map is one opinion, and a node tells only of
 // itself which of its slots are open: taken from a single map, warnings would come and go with whoever is asked.
 
-import type { PeerWord } from '../../../shared/model/redis.ts';
+import type { PeerReport } from '../../../shared/model/redis.ts';
 import { oncePer } from '../../../shared/once-per.ts';
 import type { ClusterNodeLine } from './parse-cluster-nodes.ts';
 import { numberOf, type Info } from './parse-info.ts';
@@ -70,12 +70,12 @@ function isPlain({ flags, linkState }: ClusterNodeLine): boolean {
 }
 
 /** Null where no other node gave its map. */
-export function peerWordOn(nodeId: string, maps: ClusterMaps): PeerWord | null {
+export function peerReportOn(nodeId: string, maps: ClusterMaps): PeerReport | null {
   const reported = linesAbout(nodeId, maps);
   return reported.length === 0 ? null : { hearing: reported.filter(isHeard).length, asked: reported.length };
 }
 
-export function isHeardByMost({ hearing, asked }: PeerWord): boolean {
+export function isHeardByMost({ hearing, asked }: PeerReport): boolean {
   return hearing * 2 > asked;
 }
 
@@ -100,12 +100,12 @@ function isMost<Item>(items: readonly Item[], holds: (item: Item) => boolean): b
  * What CLUSTER INFO of one node says about how much it knows. A node that was reset or cut off has a map too, but a wrong one: it is
  * believed only while no majority contradicts it.
  */
-export interface Knowledge {
+export interface ClusterKnowledge {
   readonly epoch: number;
   readonly nodes: number;
 }
 
-export function knowledgeOf(clusterInfo: Info | null): Knowledge | null {
+export function knowledgeOf(clusterInfo: Info | null): ClusterKnowledge | null {
   if (clusterInfo === null) return null;
   return {
     epoch: numberOf(clusterInfo, 'cluster_current_epoch') ?? 0,
@@ -114,7 +114,7 @@ export function knowledgeOf(clusterInfo: Info | null): Knowledge | null {
 }
 
 /** More than half of the nodes that answered know a newer epoch, or more nodes. */
-export function isOutvoted(asked: Knowledge | null, all: readonly Knowledge[]): boolean {
+export function isOutvoted(asked: ClusterKnowledge | null, all: readonly ClusterKnowledge[]): boolean {
   if (asked === null) return false;
   return isMost(all, ({ epoch }) => epoch > asked.epoch) || isMost(all, ({ nodes }) => nodes > asked.nodes);
 }

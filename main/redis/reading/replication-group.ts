@@ -2,7 +2,7 @@
 // a replica's INFO its primary. From the server the profile leads to, all others are found. Pure.
 
 import { formatAddress, isSocketPath } from '../../../shared/address.ts';
-import { STANDALONE_ID, type PeerWord } from '../../../shared/model/redis.ts';
+import { STANDALONE_ID, type PeerReport } from '../../../shared/model/redis.ts';
 import type { ClusterNodeLine } from './parse-cluster-nodes.ts';
 import { primaryIn, attachedReplicas, numberOf, type AttachedReplica, type Info } from './parse-info.ts';
 import type { RedisEndpoint } from '../redis-access.ts';
@@ -197,11 +197,11 @@ function connected(lines: readonly ClusterNodeLine[], reported: ReadonlySet<stri
 }
 
 /** What the other end of its replication says of a server. Null where that was not read. */
-export function groupWordOn(
+export function groupReportOn(
   line: ClusterNodeLine,
   lines: readonly ClusterNodeLine[],
   answers: GroupAnswers,
-): PeerWord | null {
+): PeerReport | null {
   const source = line.primary === null ? undefined : answers.get(line.primary);
   if (source !== undefined)
     return { asked: 1, hearing: attachedAs(line, answers.get(line.id), source)?.state === 'online' ? 1 : 0 };

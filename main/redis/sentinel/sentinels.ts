@@ -6,7 +6,7 @@ import type { Clock } from '../../../shared/clock.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { RedisTarget } from '../../../shared/model/profile.ts';
-import type { PeerWord } from '../../../shared/model/redis.ts';
+import type { PeerReport } from '../../../shared/model/redis.ts';
 import { agreedPrimary, opinionsIn, type SentinelGroup, type SentinelView } from '../../../shared/sentinel.ts';
 import { mostSpecificError } from '../../connect/most-specific-error.ts';
 import { appError, errorWording } from '../../kit/app-error.ts';
@@ -103,7 +103,7 @@ export class Sentinels {
   }
 
   /** How many of them hear a server; null where none tells of it. */
-  wordOn(address: string): PeerWord | null {
+  wordOn(address: string): PeerReport | null {
     const heard = opinionsIn(this.group()).flatMap((opinion) => {
       const replica = opinion.candidates.find((candidate) => candidate.address === address);
       if (replica !== undefined) return [replica.obstacle !== 'down' && replica.obstacle !== 'disconnected'];

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseInfo } from '../../../main/redis/reading/parse-info.ts';
-import { clusterWords, ownerOf } from '../../../main/runbooks/redis/slots/cluster-words.ts';
+import { clusterWords, ownerOf } from '../../../main/runbooks/redis/slots/cluster-views.ts';
 import { untilReceiverWins } from '../../../main/runbooks/redis/slots/epochs.ts';
 import { giveSlots } from '../../../main/runbooks/redis/slots/give-slots.ts';
 import { moveSlots } from '../../../main/runbooks/redis/slots/move.ts';

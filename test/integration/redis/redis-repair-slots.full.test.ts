@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Cluster } from 'ioredis';
-import { clusterWords } from '../../../main/runbooks/redis/slots/cluster-words.ts';
+import { clusterWords } from '../../../main/runbooks/redis/slots/cluster-views.ts';
 import { rewriteLogs } from '../../../main/runbooks/redis/slots/remove-copies.ts';
 import { hasSlot, slotOfKey } from '../../../shared/slots.ts';
 import { testServers, type TestClusterOptions } from '../../fixtures/servers.ts';

@@ -23,7 +23,7 @@ import { nodesAgree } from '../agreement/agreement.ts';
 import { isLost } from '../failover/plan.ts';
 import { movedNodes } from '../meet-nodes/whereabouts.ts';
 import { forgetAct, goneVerify } from '../nodes/forgetting.ts';
-import { clusterWords, ownerOf, ownerSeenBy, type ClusterWords } from '../slots/cluster-words.ts';
+import { clusterWords, ownerOf, ownerSeenBy, type ClusterWords } from '../slots/cluster-views.ts';
 import { giveSlots, type Gift } from '../slots/give-slots.ts';
 import { countKeys } from '../slots/slot-keys.ts';
 import { Parameters, plan, replicasIn, type GiveUpData } from './plan.ts';

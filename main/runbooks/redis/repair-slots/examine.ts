@@ -11,8 +11,8 @@ import {
   clusterWords,
   presentPrimary,
   type ClusterWords,
-  type NodeWords,
-} from '../slots/cluster-words.ts';
+  type NodeSlotView,
+} from '../slots/cluster-views.ts';
 import { countKeys, sumOf } from '../slots/slot-keys.ts';
 import type { SlotFacts } from './diagnosis.ts';
 
@@ -123,7 +123,7 @@ function successorsOf({ followed }: ClusterWords, former: string): readonly stri
 }
 
 /** Most nodes hold no key beside those of their own slots, and their number of keys tells so. */
-async function countAll(redis: RedisAccess, { id, self }: NodeWords): Promise<ReadonlyMap<number, number>> {
+async function countAll(redis: RedisAccess, { id, self }: NodeSlotView): Promise<ReadonlyMap<number, number>> {
   const own = await countKeys(redis, id, slotsIn(self.ranges));
   const size = sumOf((await databasesInUse(redis, [{ id }])).map(({ keys }) => keys));
   return size === sumOf(own.values()) ? own : countKeys(redis, id, slotsIn(ALL));

@@ -1,7 +1,7 @@
 // A move that gives up closes the slots that it opened and that no key has left. Others stay open: only the repair may decide about them.
 
 import type { RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
-import { clusterWords, openAt, presentPrimary, type NodeWords } from './cluster-words.ts';
+import { clusterWords, openAt, presentPrimary, type NodeSlotView } from './cluster-views.ts';
 import { countKeys } from './slot-keys.ts';
 
 export async function closeUntouched(redis: RedisAccess, slots: readonly number[]): Promise<void> {
@@ -15,8 +15,8 @@ export async function closeUntouched(redis: RedisAccess, slots: readonly number[
 
 async function closeBetween(
   redis: RedisAccess,
-  owner: NodeWords,
-  receiver: NodeWords,
+  owner: NodeSlotView,
+  receiver: NodeSlotView,
   slots: readonly number[],
 ): Promise<void> {
   const untouched = await emptyAt(redis, receiver, slots);
@@ -29,7 +29,7 @@ async function closeBetween(
   await mark(redis, owner.id, written, ['MIGRATING', receiver.id]);
 }
 
-async function emptyAt(redis: RedisAccess, { id }: NodeWords, slots: readonly number[]): Promise<readonly number[]> {
+async function emptyAt(redis: RedisAccess, { id }: NodeSlotView, slots: readonly number[]): Promise<readonly number[]> {
   const counts = await countKeys(redis, id, slots);
   return slots.filter((slot) => counts.get(slot) === 0);
 }

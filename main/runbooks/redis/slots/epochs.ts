@@ -8,7 +8,7 @@ import { hasSlot } from '../../../../shared/slots.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
-import { clusterWords } from './cluster-words.ts';
+import { clusterWords } from './cluster-views.ts';
 import type { Route } from './migrate-keys.ts';
 
 const LOOK_AGAIN_MS = 20;

@@ -2,7 +2,7 @@
 
 import { slotsIn, toRanges } from '../../../../shared/slots.ts';
 import type { RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
-import { clusterWords, ownerOf, presentPrimary } from './cluster-words.ts';
+import { clusterWords, ownerOf, presentPrimary } from './cluster-views.ts';
 import type { WantedMove } from './pairs.ts';
 import { countKeys } from './slot-keys.ts';
 import { KeyNames } from '../../../redis/keys/key-names.ts';

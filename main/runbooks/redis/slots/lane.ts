@@ -8,7 +8,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { toRedisError } from '../../../redis/errors.ts';
 import { databasesIn } from '../../../redis/keys/databases.ts';
 import type { CommandPipe, RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
-import { openAt, ownerSeenBy, type NodeWords } from './cluster-words.ts';
+import { openAt, ownerSeenBy, type NodeSlotView } from './cluster-views.ts';
 import { untilReceiverWins } from './epochs.ts';
 import { Handover, sendAll, setSlot } from './handover.ts';
 import { migrateKeys, type OpenRoute, type Route } from './migrate-keys.ts';
@@ -141,7 +141,7 @@ async function moveGroup(lane: Lane, { from, to, slots }: Pair, first: readonly 
   await tell(lane, 'from', slots, 'NODE', to.id).catch(() => undefined);
 }
 
-function keepLarge(ends: readonly NodeWords[], found: readonly SlotKeys[], staying: Map<number, LargeKey>): void {
+function keepLarge(ends: readonly NodeSlotView[], found: readonly SlotKeys[], staying: Map<number, LargeKey>): void {
   for (const { slot, keys } of found) {
     const [large] = keys.filter(({ bytes }) => bytes >= LARGE_BYTES).toSorted((a, b) => b.bytes - a.bytes);
     const isHalf = ends.some((end) => openAt(end, slot) !== undefined);

@@ -3,7 +3,7 @@
 
 import { hasSlot } from '../../../../shared/slots.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { clusterWords, openAt, ownerOf, ownerSeenBy, presentPrimary, type ClusterWords } from './cluster-words.ts';
+import { clusterWords, openAt, ownerOf, ownerSeenBy, presentPrimary, type ClusterWords } from './cluster-views.ts';
 import { closeUntouched } from './close-untouched.ts';
 import { moveAlong, type LaneOptions, type LargeKey } from './lane.ts';
 import { apart, pairsOf, type WantedMove } from './pairs.ts';

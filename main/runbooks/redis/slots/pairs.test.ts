@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { NodeWords } from './cluster-words.ts';
+import type { NodeSlotView } from './cluster-views.ts';
 import { apart, type Pair } from './pairs.ts';
 
 const pair = (from: string, to: string, slots: number): Pair => ({
-  from: { id: from } as NodeWords,
-  to: { id: to } as NodeWords,
+  from: { id: from } as NodeSlotView,
+  to: { id: to } as NodeSlotView,
   slots: Array.from({ length: slots }, (_, slot) => slot),
 });
 const namesOf = (pairs: readonly Pair[]): readonly string[] => pairs.map(({ from, to }) => `${from.id} → ${to.id}`);

@@ -1,6 +1,6 @@
 // Which node sends which slots to which, and who may do so at the same time.
 
-import { ownerOf, presentPrimary, type ClusterWords, type NodeWords } from './cluster-words.ts';
+import { ownerOf, presentPrimary, type ClusterWords, type NodeSlotView } from './cluster-views.ts';
 
 export interface WantedMove {
   readonly slot: number;
@@ -14,14 +14,14 @@ export interface Receiver {
 }
 
 export interface Pair {
-  readonly from: NodeWords;
-  readonly to: NodeWords;
+  readonly from: NodeSlotView;
+  readonly to: NodeSlotView;
   readonly slots: readonly number[];
 }
 
 /** Slots without an owner or a receiver wait. */
 export function pairsOf(words: ClusterWords, left: readonly WantedMove[]): readonly Pair[] {
-  const pairs = new Map<string, { from: NodeWords; to: NodeWords; slots: number[] }>();
+  const pairs = new Map<string, { from: NodeSlotView; to: NodeSlotView; slots: number[] }>();
   for (const { slot, to } of left) {
     const from = ownerOf(words, slot);
     const receiver = presentPrimary(words, to.id, to.replicas);

@@ -6,7 +6,7 @@
 import { formatAddress } from '../../../../shared/address.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { numberOf, parseInfo, type Info } from '../../../redis/reading/parse-info.ts';
-import type { NodeWords } from './cluster-words.ts';
+import type { NodeSlotView } from './cluster-views.ts';
 import type { Route } from './migrate-keys.ts';
 
 const ANSWER_MS = 2000;
@@ -20,7 +20,7 @@ const PATIENCE_MS = 5000;
  */
 export function copyWatch(
   { redis, clock }: Pick<Route, 'redis' | 'clock'>,
-  receiver: NodeWords,
+  receiver: NodeSlotView,
   signal: AbortSignal,
 ): () => Promise<void> {
   let replicas = receiver.sees.filter(({ primary }) => primary === receiver.id);

@@ -7,7 +7,7 @@ import { slotsIn } from '../../../../shared/slots.ts';
 import { parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import { isOlder } from '../nodes/outsider.ts';
-import { clusterWords, ownerOf, type ClusterWords } from './cluster-words.ts';
+import { clusterWords, ownerOf, type ClusterWords } from './cluster-views.ts';
 import type { WantedMove } from './pairs.ts';
 import { countKeys, databasesOf, keysInSlot } from './slot-keys.ts';
 

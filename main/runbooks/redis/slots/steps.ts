@@ -16,7 +16,7 @@ import type {
   VerifyStep,
 } from '../../../runbook/runbook.ts';
 import { check, offer } from '../../parts.ts';
-import { clusterWords, presentPrimary } from './cluster-words.ts';
+import { clusterWords, presentPrimary } from './cluster-views.ts';
 import { expectedLoad } from './expected-load.ts';
 import type { LargeKey } from './lane.ts';
 import { createMoveProgress } from './move-progress.ts';

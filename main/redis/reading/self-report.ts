@@ -3,9 +3,9 @@
 
 import type { RedisNode } from '../../../shared/model/redis.ts';
 import { isEmpty, numberOf, pooled, type Info } from './parse-info.ts';
-import { knowledgeOf, type Knowledge } from './peer-views.ts';
+import { knowledgeOf, type ClusterKnowledge } from './peer-views.ts';
 
-export interface OwnWord extends Pick<
+export interface SelfReport extends Pick<
   RedisNode,
   'version' | 'replicationId' | 'maxMemoryPolicy' | 'replicationLink' | 'loadingMs'
 > {
@@ -17,12 +17,12 @@ export interface OwnWord extends Pick<
   readonly replicaOffset: number | null;
   readonly isLinkUp: boolean;
   /** Null outside a cluster, and where it may not tell. */
-  readonly knowledge: Knowledge | null;
+  readonly knowledge: ClusterKnowledge | null;
   readonly clusterState: 'ok' | 'fail' | null;
 }
 
 /** Texts that are as `before` stay the very same ones: those are compared at a glance. */
-export function ownWordIn(info: Info, clusterInfo: Info | null, before?: OwnWord): OwnWord {
+export function parseSelfReport(info: Info, clusterInfo: Info | null, before?: SelfReport): SelfReport {
   const steady = (was: string | undefined, is = ''): string => (was === is ? was : pooled(is));
   const link = info.get('master_link_status');
   const state = clusterInfo?.get('cluster_state');

@@ -7,7 +7,7 @@ import type { RedisAccess, RedisNodeView } from '../../../redis/redis-access.ts'
 
 const VIEW_TIMEOUT_MS = 2000;
 
-export interface NodeWords {
+export interface NodeSlotView {
   readonly id: string;
   readonly self: RedisNodeView;
   /** The whole cluster as this node sees it. */
@@ -15,7 +15,7 @@ export interface NodeWords {
 }
 
 export interface ClusterWords {
-  readonly primaries: readonly NodeWords[];
+  readonly primaries: readonly NodeSlotView[];
   /** Replicas with the primary they follow. */
   readonly followed: ReadonlyMap<string, string | null>;
   /** Nodes that did not answer. Nothing is known of them. */
@@ -29,7 +29,7 @@ export async function clusterWords(redis: RedisAccess, signal?: AbortSignal): Pr
   const options = { timeoutMs: VIEW_TIMEOUT_MS, ...(signal && { signal }) };
   const silent: string[] = [];
   const words = await Promise.all(
-    ids.map(async (id): Promise<NodeWords | null> => {
+    ids.map(async (id): Promise<NodeSlotView | null> => {
       const sees = await redis.viewOf(id, options).catch(() => []);
       const self = sees.find(({ isMyself }) => isMyself);
       if (self === undefined) silent.push(id);
@@ -47,12 +47,12 @@ export async function clusterWords(redis: RedisAccess, signal?: AbortSignal): Pr
 }
 
 /** Where two claim a slot, the higher epoch has it: the other one will learn of it. Undefined while nobody who answers owns it. */
-export function ownerOf(words: ClusterWords, slot: number): NodeWords | undefined {
+export function ownerOf(words: ClusterWords, slot: number): NodeSlotView | undefined {
   return claimantsOf(words, slot)[0];
 }
 
 /** All who say that they own it, the newest claim first. */
-export function claimantsOf({ primaries }: ClusterWords, slot: number): readonly NodeWords[] {
+export function claimantsOf({ primaries }: ClusterWords, slot: number): readonly NodeSlotView[] {
   const all = primaries.filter(({ self }) => hasSlot(self.ranges, slot));
   return all.length < 2 ? all : all.toSorted((a, b) => b.self.configEpoch - a.self.configEpoch);
 }
@@ -62,8 +62,8 @@ export function presentPrimary(
   { primaries, followed }: ClusterWords,
   id: string,
   stood: readonly string[] = [],
-): NodeWords | undefined {
-  const byId = (wanted: string | null | undefined): NodeWords | undefined =>
+): NodeSlotView | undefined {
+  const byId = (wanted: string | null | undefined): NodeSlotView | undefined =>
     primaries.find((node) => node.id === wanted);
   // For a moment after a failover both call themselves primary. The new one knows better.
   const successor = stood.map(byId).find((node) => {
@@ -73,11 +73,11 @@ export function presentPrimary(
   return successor ?? byId(id) ?? byId(followed.get(id));
 }
 
-export function openAt({ self }: NodeWords, slot: number): OpenSlot | undefined {
+export function openAt({ self }: NodeSlotView, slot: number): OpenSlot | undefined {
   return self.open.find((each) => each.slot === slot);
 }
 
 /** Whom a node sends clients to for that slot. */
-export function ownerSeenBy({ sees }: NodeWords, slot: number): string | undefined {
+export function ownerSeenBy({ sees }: NodeSlotView, slot: number): string | undefined {
   return sees.find(({ ranges }) => hasSlot(ranges, slot))?.id;
 }
