@@ -8,13 +8,13 @@ import type { Retention, StoreTarget } from '../model/profile.ts';
 import type { Slice } from '../model/coverage.ts';
 import type { RedisSlice } from '../model/redis-coverage.ts';
 import {
-  goes,
+  isExpired,
   isGuarded,
-  redisSlicesOver,
+  expiredRedisSlices,
   retentionOf,
-  slicesOver,
-  type Keeper,
-  type StoreFates,
+  expiredSlices,
+  type RetentionReason,
+  type StoreRetention,
 } from './retention.ts';
 import { sliceChain } from '../../test/fixtures/backup/slices.ts';
 
@@ -76,13 +76,13 @@ const local = (id: string, keep?: Retention): StoreTarget => ({
 });
 
 /** Id of each set of the store `here` → what keeps it. */
-function fatesOf(keep: Retention, sets: readonly Made[]): Readonly<Record<string, readonly Keeper[]>> {
+function fatesOf(keep: Retention, sets: readonly Made[]): Readonly<Record<string, readonly RetentionReason[]>> {
   const [fates] = retentionOf({ id: 'orders', stores: [local('here', keep)] }, sets.map(setOf), [], NOW_MS);
   return Object.fromEntries(fates!.fates.map(({ set, keptBy }) => [set.id, keptBy]));
 }
 
 const gone = (keep: Retention, sets: readonly Made[]): string[] =>
-  Object.entries(fatesOf(keep, sets)).flatMap(([id, keptBy]) => (goes({ keptBy }) ? [id] : []));
+  Object.entries(fatesOf(keep, sets)).flatMap(([id, keptBy]) => (isExpired({ keptBy }) ? [id] : []));
 
 test('days and count: a set stays when either says so', () => {
   const sets = [0, 1, 5, 7, 8, 30].map((daysAgo) => ({ daysAgo }));
@@ -142,7 +142,7 @@ test('each store has its own rule, one without keeps everything, and it is said 
   assert.deepEqual(
     found.map(({ store, fates }) => [
       store,
-      fates.filter(goes).map(({ set, elsewhere }) => `${set.id}: ${elsewhere.join(' ')}`),
+      fates.filter(isExpired).map(({ set, elsewhere }) => `${set.id}: ${elsewhere.join(' ')}`),
     ]),
     [
       ['here', ['10 days: second', '40 days: archive', '50 days: ']],
@@ -204,13 +204,13 @@ test('the set before the first of its days stays while slices lead on from it: a
   const chain = Array.from({ length: 12 }, (_, index) => slice(12 - index, 11 - index));
   const goneWith = (slices: readonly Slice[]): string[] =>
     retentionOf({ id: 'orders', stores: [local('here', { days: 7 })] }, sets, slices, NOW_MS)[0]!
-      .fates.filter(goes)
+      .fates.filter(isExpired)
       .map(({ set }) => set.id);
   assert.deepEqual(goneWith([]), ['8 days', '12 days']);
   assert.deepEqual(goneWith(chain), ['12 days']);
   const [fates] = retentionOf({ id: 'orders', stores: [local('here', { days: 7 })] }, sets, chain, NOW_MS);
-  const over = (kept: Partial<StoreFates>): string[] =>
-    slicesOver({ ...fates!, ...kept }, chain, NOW_MS).map(({ id }) => id);
+  const over = (kept: Partial<StoreRetention>): string[] =>
+    expiredSlices({ ...fates!, ...kept }, chain, NOW_MS).map(({ id }) => id);
   assert.deepEqual(
     over({}),
     ['12 to 11', '11 to 10', '10 to 9'],
@@ -218,7 +218,7 @@ test('the set before the first of its days stays while slices lead on from it: a
   );
   assert.deepEqual(over({ fates: [] }), ['12 to 11', '11 to 10', '10 to 9', '9 to 8']);
   assert.deepEqual(over({ rule: { count: 9 }, fates: fates!.fates.slice(0, 2) }).at(-1), '5 to 4');
-  assert.deepEqual(slicesOver(fates!, chain.slice(0, 2), NOW_MS).length, 1, 'the last one stays');
+  assert.deepEqual(expiredSlices(fates!, chain.slice(0, 2), NOW_MS).length, 1, 'the last one stays');
   const broken = chain.filter(({ id }) => id !== '8 to 7');
   assert.deepEqual(goneWith(broken), ['8 days', '12 days'], 'they lead nowhere');
 });
@@ -249,8 +249,8 @@ test('the same holds for Redis: its days keep the backup before them, and the sl
   const [fates] = retentionOf({ id: 'orders', stores: [local('here', { days: 7 })] }, sets, [], NOW_MS, stream);
   assert.deepEqual(
     [
-      ...fates!.fates.filter(goes).map(({ set }) => set.id),
-      ...redisSlicesOver(fates!, stream, NOW_MS).map(({ id }) => id),
+      ...fates!.fates.filter(isExpired).map(({ set }) => set.id),
+      ...expiredRedisSlices(fates!, stream, NOW_MS).map(({ id }) => id),
     ],
     ['12 days', '12 to 11', '11 to 10', '10 to 9'],
   );
@@ -267,7 +267,7 @@ test('the days of a store keep the set that leads beyond a cut-back, too', () =>
   const slices = sliceChain('s', at(10), at(0)).map((slice) => ({ ...slice, swaps }));
   const [store] = retentionOf({ id: 'orders', stores: [local('here', { days: 7 })] }, sets, slices, NOW_MS);
   assert.deepEqual(
-    store!.fates.filter(goes).map(({ set }) => set.id),
+    store!.fates.filter(isExpired).map(({ set }) => set.id),
     ['10 days'],
   );
 });

@@ -12,7 +12,7 @@ import { redisBasesOf, redisCoverageOf, unneededSlices } from './redis-coverage.
 import { holdsOn, isAcceptedFor, withShrinks, type Hold } from './shrink.ts';
 
 /** What a set stays for: a part of the store's rule, or because it must not be lost. */
-export type Keeper = 'days' | 'count' | 'daily' | 'weekly' | 'monthly' | 'yearly' | Guard;
+export type RetentionReason = 'days' | 'count' | 'daily' | 'weekly' | 'monthly' | 'yearly' | Guard;
 /**
  * `newest`: the newest set of the store that is not known to be damaged, and where no majority confirmed it, the newest of those that
  * one did. `verified`: the newest of the store that was read whole, one that was confirmed before others.
@@ -24,19 +24,19 @@ export type Guard = (typeof GUARDS)[number];
 
 const GUARDS = ['newest', 'verified', 'proven', 'needed', 'consistent', 'held', 'accepted'] as const;
 
-export interface SetFate {
+export interface SetRetention {
   readonly set: BackupSet;
   /** Empty: it goes. */
-  readonly keptBy: readonly Keeper[];
+  readonly keptBy: readonly RetentionReason[];
   /** Stores that hold it unharmed, too, and keep it: its restore point remains there. */
   readonly elsewhere: readonly string[];
 }
 
-export interface StoreFates {
+export interface StoreRetention {
   readonly store: string;
   readonly rule: Retention;
   /** Newest first; only sets of this profile. */
-  readonly fates: readonly SetFate[];
+  readonly fates: readonly SetRetention[];
   readonly holds: readonly Hold[];
 }
 
@@ -49,7 +49,7 @@ export function retentionOf(
   slices: readonly Slice[],
   nowMs: number,
   stream: readonly RedisSlice[] = [],
-): readonly StoreFates[] {
+): readonly StoreRetention[] {
   const { id: profileId, stores } = profile;
   const own = sets
     .filter((set) => set.profileId === profileId)
@@ -82,7 +82,11 @@ export function retentionOf(
  * the days themselves where no set does. A rule without days keeps them from the oldest set that stays. The last slice always
  * stays: the next one goes on from it. None goes while a set of MongoDB is held. Oldest first.
  */
-export function slicesOver({ rule, fates }: StoreFates, slices: readonly Slice[], nowMs: number): readonly Slice[] {
+export function expiredSlices(
+  { rule, fates }: StoreRetention,
+  slices: readonly Slice[],
+  nowMs: number,
+): readonly Slice[] {
   if (fates.some(({ set, keptBy }) => set.mongo !== null && keptBy.includes('held'))) return [];
   const inOrder = [...slices].sort((a, b) => compareMoments(a.upTo, b.upTo));
   const bases = fates.flatMap(({ set, keptBy }) => {
@@ -90,7 +94,7 @@ export function slicesOver({ rule, fates }: StoreFates, slices: readonly Slice[]
     return base === null ? [] : [{ moment: base.moment, keptBy }];
   });
   const ofDays = rule.days === undefined ? undefined : momentOfMs(nowMs - rule.days * DAY_MS);
-  const staying = bases.filter((base) => !goes(base)).map(({ moment }) => moment);
+  const staying = bases.filter((base) => !isExpired(base)).map(({ moment }) => moment);
   const first =
     bases.filter(({ keptBy }) => keptBy.includes('needed')).at(-1)?.moment ??
     ofDays ??
@@ -99,15 +103,15 @@ export function slicesOver({ rule, fates }: StoreFates, slices: readonly Slice[]
 }
 
 /** The same of Redis' replication stream. `slices`: oldest first. */
-export function redisSlicesOver(
-  { rule, fates }: StoreFates,
+export function expiredRedisSlices(
+  { rule, fates }: StoreRetention,
   slices: readonly RedisSlice[],
   nowMs: number,
 ): readonly RedisSlice[] {
   if (fates.some(({ set, keptBy }) => set.redis !== null && keptBy.includes('held'))) return [];
   const fromMs = rule.days === undefined ? -Infinity : nowMs - rule.days * DAY_MS;
   const staying = fates.filter(
-    (fate) => !goes(fate) && fate.set.positions && (fate.set.startedMs > fromMs || fate.keptBy.includes('needed')),
+    (fate) => !isExpired(fate) && fate.set.positions && (fate.set.startedMs > fromMs || fate.keptBy.includes('needed')),
   );
   const sets = staying.map(({ set }) => set);
   const firstMs = sets.at(-1)?.startedMs ?? -Infinity;
@@ -115,13 +119,13 @@ export function redisSlicesOver(
   return slices.filter(({ id, upToMs }) => unneeded.has(id) && upToMs < firstMs);
 }
 
-export function goes({ keptBy }: Pick<SetFate, 'keptBy'>): boolean {
+export function isExpired({ keptBy }: Pick<SetRetention, 'keptBy'>): boolean {
   return keptBy.length === 0;
 }
 
 /** Its time is over by the rule, and still it stays. */
-export function isGuarded({ keptBy }: Pick<SetFate, 'keptBy'>): boolean {
-  return !goes({ keptBy }) && keptBy.every((keeper) => GUARDS.some((guard) => guard === keeper));
+export function isGuarded({ keptBy }: Pick<SetRetention, 'keptBy'>): boolean {
+  return !isExpired({ keptBy }) && keptBy.every((keeper) => GUARDS.some((guard) => guard === keeper));
 }
 
 /** The moment a set brings back: of MongoDB where it has one, else when it was begun. */
@@ -187,10 +191,14 @@ interface Known {
 }
 
 /** `held`: newest first. */
-function keepersOf(held: readonly Held[], rule: Retention, known: Known): ReadonlyMap<string, readonly Keeper[]> {
+function keepersOf(
+  held: readonly Held[],
+  rule: Retention,
+  known: Known,
+): ReadonlyMap<string, readonly RetentionReason[]> {
   const { proven, holds, slices, stream, sides: databases, nowMs } = known;
-  const kept = new Map<string, Keeper[]>(held.map(({ set }) => [set.id, []]));
-  const keep = (by: Keeper, found: readonly (Held | undefined)[]): void => {
+  const kept = new Map<string, RetentionReason[]>(held.map(({ set }) => [set.id, []]));
+  const keep = (by: RetentionReason, found: readonly (Held | undefined)[]): void => {
     for (const each of new Set(found)) if (each) kept.get(each.set.id)?.push(by);
   };
   const withId = (id: string | null | undefined) => held.filter(({ set }) => set.id === id);

@@ -7,7 +7,7 @@ import { backupSet } from '../../test/fixtures/fleet-rows.ts';
 import type { BackupSet } from '../model/backup.ts';
 import type { Profile, Retention } from '../model/profile.ts';
 import { DATABASE_KINDS, type DatabaseKind } from './marks.ts';
-import { goes, retentionOf, slicesOver } from './retention.ts';
+import { isExpired, retentionOf, expiredSlices } from './retention.ts';
 import { holdsOn, openShrinks, withShrinks } from './shrink.ts';
 
 const DAY_MS = 86_400_000;
@@ -70,7 +70,7 @@ function retain(sets: readonly BackupSet[], keep: Retention, nowMs: number) {
   const stores = [{ kind: 'local', id: 'disk', folder: '/backups', keep }] as const;
   const profile = { id: PROFILE_ID, stores, mongo: { seeds: [] }, redis: { seeds: [] } } as unknown as Profile;
   const [fates] = retentionOf(profile, sets, [], nowMs);
-  const left = withShrinks(fates!.fates.filter((fate) => !goes(fate)).map(({ set }) => set));
+  const left = withShrinks(fates!.fates.filter((fate) => !isExpired(fate)).map(({ set }) => set));
   return { fates: fates!, left, ids: left.map(({ id }) => id).sort() };
 }
 
@@ -227,7 +227,7 @@ test('a hold is on one side, and keeps the slices of the oplog with the sets of 
   const slices = ['1.1', '2.1'].map((upTo) => ({ id: upTo, upTo }) as never);
   const left = (nights: readonly Night[]) => {
     const { fates, ids } = retain(historyOf(nights), { days: 1 }, 9 * DAY_MS);
-    return [...ids, `slices ${slicesOver(fates, slices, 9 * DAY_MS).length}`];
+    return [...ids, `slices ${expiredSlices(fates, slices, 9 * DAY_MS).length}`];
   };
   const [mongo, redis] = [{ mongo: { a: 900 } }, { redis: [900] }];
   assert.deepEqual(left([mongo, redis, mongo, { redis: [0] }]), ['day-1', 'day-2', 'day-3', 'slices 1']);

@@ -19,7 +19,7 @@ import { heldElsewhere, restorability, restorableFacts } from '../backups/restor
 import { inconsistencyWords, leftOutWords, shrinksWords, shrinkWords } from '../backups/mark-words.ts';
 import { isInherent, DATABASE_NAMES, databaseKindOf } from '../backups/marks.ts';
 import { openShrinks } from '../backups/shrink.ts';
-import { goes, type StoreFates } from '../backups/retention.ts';
+import { isExpired, type StoreRetention } from '../backups/retention.ts';
 import { roundedAge, type Text, wordsText } from '../text.ts';
 import { counted, pick, toneOf, viewText, type Columns, type Fact, type Shown, type ViewKey } from './view.ts';
 
@@ -231,8 +231,8 @@ export function backupFacts(state: BackupsState, nowMs: number) {
 export type SetRow = ReturnType<typeof setRows>[number];
 
 /** `retention`: of the stores that have a rule. */
-export function setRows(sets: readonly BackupSet[], retention: readonly StoreFates[], nowMs: number) {
-  const leaving = new Set(retention.flatMap(({ fates }) => fates.filter(goes).map(({ set }) => set.id)));
+export function setRows(sets: readonly BackupSet[], retention: readonly StoreRetention[], nowMs: number) {
+  const leaving = new Set(retention.flatMap(({ fates }) => fates.filter(isExpired).map(({ set }) => set.id)));
   return sets.map((set) => ({
     ...set,
     trust: trustOf(set),

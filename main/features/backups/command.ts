@@ -7,7 +7,7 @@ import { wordsText } from '../../../shared/text.ts';
 import { leftOutWords } from '../../../shared/backups/mark-words.ts';
 import { INCONSISTENCIES, OMISSIONS } from '../../../shared/backups/marks.ts';
 import { holdsOn } from '../../../shared/backups/shrink.ts';
-import { goes, retentionOf, type StoreFates } from '../../../shared/backups/retention.ts';
+import { isExpired, retentionOf, type StoreRetention } from '../../../shared/backups/retention.ts';
 import {
   backupsView,
   NAMED_SET_COLUMNS,
@@ -172,8 +172,8 @@ function leftOutLines(newest: BackupSet, draw: Draw): readonly string[] {
   return draw.section('mark.leftOut.newest', leftOutWords(newest).map(wordsText).map(draw.say));
 }
 
-function overIn({ fates }: StoreFates): readonly string[] {
-  return fates.filter(goes).map(({ set }) => set.id);
+function overIn({ fates }: StoreRetention): readonly string[] {
+  return fates.filter(isExpired).map(({ set }) => set.id);
 }
 
 function storeLines(store: BackupStoreState, over: readonly string[], draw: Draw): readonly string[] {

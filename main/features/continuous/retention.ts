@@ -1,7 +1,7 @@
 // Applies the stores' retention policies by `backup.retain`, so with all its guards. A read-only connection is left as it is.
 
 import type { Session } from '../../fleet/session.ts';
-import { readFates } from '../../runbooks/backup/retain/decision.ts';
+import { readRetentionDecisions } from '../../runbooks/backup/retain/decision.ts';
 import type { Engine } from '../feature.ts';
 import { runUnattended } from './run-unattended.ts';
 
@@ -22,7 +22,7 @@ export async function applyRetention(engine: Engine, session: Session, signal: A
 async function trimLab({ clock }: Engine, { backups, profile }: Session, signal: AbortSignal): Promise<void> {
   const stores = profile.stores.map((store) => ({ ...store, keep: { count: 2 } }));
   const ids = stores.map(({ id }) => id);
-  for (const { store, slices, redisSlices } of await readFates(
+  for (const { store, slices, redisSlices } of await readRetentionDecisions(
     { backups, clock, profile: { ...profile, stores } },
     ids,
     1,

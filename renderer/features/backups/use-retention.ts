@@ -1,6 +1,6 @@
 // Which moments of MongoDB can be restored, and what retention makes of that.
 
-import { retentionOf, type StoreFates } from '../../../shared/backups/retention.ts';
+import { retentionOf, type StoreRetention } from '../../../shared/backups/retention.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { Coverage } from '../../../shared/model/coverage.ts';
 import { call } from '../../rpc/connection.ts';
@@ -18,7 +18,7 @@ export function useCoverage(sets: readonly { readonly id: string }[], stamp = ''
 }
 
 /** Of the stores that have a rule; none until it is known which sets the oplog's slices need. */
-export function useRetention(sets: readonly BackupSet[]): readonly StoreFates[] {
+export function useRetention(sets: readonly BackupSet[]): readonly StoreRetention[] {
   const profile = useProfileRow()?.profile;
   const coverage = useCoverage(sets);
   const nowMs = useNow();

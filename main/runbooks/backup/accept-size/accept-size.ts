@@ -4,7 +4,7 @@
 import { z } from 'zod';
 import { shrinksWords, shrinkWords } from '../../../../shared/backups/mark-words.ts';
 import { DATABASE_KINDS, type DatabaseKind } from '../../../../shared/backups/marks.ts';
-import { goes, retentionOf } from '../../../../shared/backups/retention.ts';
+import { isExpired, retentionOf } from '../../../../shared/backups/retention.ts';
 import { holdsOn, isAcceptedFor, openShrinks, withShrinks } from '../../../../shared/backups/shrink.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
@@ -82,7 +82,7 @@ async function consequences(
   const accepted = { atMs: 0, by: '', runId: '', sides: [...sides, ...(set.accepted?.sides ?? [])] };
   const after = withShrinks(sets.map((each) => (each === set ? { ...set, accepted } : each)));
   const stores = retentionOf(profile, after, await readSlices(backups.oplog, profile.id), clock.now());
-  const expired = new Set(stores.flatMap(({ fates }) => fates.filter(goes).map((fate) => fate.set.id)));
+  const expired = new Set(stores.flatMap(({ fates }) => fates.filter(isExpired).map((fate) => fate.set.id)));
   const lastLarge = new Set(sets.flatMap((each) => openShrinks(each)).map(({ comparedWith }) => comparedWith));
   return [
     ...(expired.size > 0 ? [text('warning.expires', { expired: expired.size })] : []),

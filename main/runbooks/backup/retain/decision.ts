@@ -4,12 +4,12 @@
 import type { Slice } from '../../../../shared/model/coverage.ts';
 import type { Retention } from '../../../../shared/model/profile.ts';
 import {
-  goes,
+  isExpired,
   isGuarded,
-  redisSlicesOver,
+  expiredRedisSlices,
   retentionOf,
-  slicesOver,
-  type SetFate,
+  expiredSlices,
+  type SetRetention,
 } from '../../../../shared/backups/retention.ts';
 import type { Hold } from '../../../../shared/backups/shrink.ts';
 import type { RedisSlice } from '../../../../shared/model/redis-coverage.ts';
@@ -27,11 +27,11 @@ export interface StoreDecision {
   /** Sets of this profile in the store. */
   readonly held: number;
   /** Oldest first. */
-  readonly goes: readonly SetFate[];
+  readonly goes: readonly SetRetention[];
   /** Their time is over by the rule, and they stay all the same. Those that a hold keeps are not listed one by one. */
-  readonly guarded: readonly SetFate[];
+  readonly guarded: readonly SetRetention[];
   readonly holds: readonly Hold[];
-  readonly locked: readonly { readonly set: SetFate['set']; readonly untilMs: number }[];
+  readonly locked: readonly { readonly set: SetRetention['set']; readonly untilMs: number }[];
   /** Slices of the oplog that no kept moment needs, oldest first. */
   readonly slices: readonly Slice[];
   /** The same of Redis' replication stream. */
@@ -40,7 +40,7 @@ export interface StoreDecision {
 }
 
 /** Throws what is wrong with a store that cannot be read: nothing is decided about what is not seen. */
-export async function readFates(
+export async function readRetentionDecisions(
   { backups, profile, clock }: Pick<RunbookContext, 'backups' | 'profile' | 'clock'>,
   storeIds: readonly string[],
   unfinishedDays: number,
@@ -62,7 +62,7 @@ export async function readFates(
   const decisions = stores.map(async (store, index): Promise<StoreDecision[]> => {
     const own = all.find((each) => each.store === store.id);
     if (own === undefined) return []; // its rule was taken away since the plan was made
-    const over = own.fates.filter(goes).reverse();
+    const over = own.fates.filter(isExpired).reverse();
     const until = await Promise.all(over.map(({ set }) => store.lockedUntilMs(set.id)));
     const isLocked = (at: number): boolean => (until[at] ?? 0) > nowMs;
     return [
@@ -77,13 +77,13 @@ export async function readFates(
         slices: await free(
           backups.oplog,
           store.id,
-          slicesOver(own, await readSlices(backups.oplog, profile.id, store.id), nowMs),
+          expiredSlices(own, await readSlices(backups.oplog, profile.id, store.id), nowMs),
           nowMs,
         ),
         redisSlices: await free(
           backups.stream,
           store.id,
-          redisSlicesOver(own, await readRedisSlices(backups.stream, profile.id, store.id), nowMs),
+          expiredRedisSlices(own, await readRedisSlices(backups.stream, profile.id, store.id), nowMs),
           nowMs,
         ),
         unfinished: readings[index]!.unfinished.filter(

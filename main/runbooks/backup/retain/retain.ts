@@ -7,7 +7,7 @@ import type { Plan } from '../../../../shared/model/run.ts';
 import { shrinkWords } from '../../../../shared/backups/mark-words.ts';
 import { DATABASE_NAMES } from '../../../../shared/backups/marks.ts';
 import { momentText } from '../../../../shared/backups/moment.ts';
-import { restorePointMs, type SetFate } from '../../../../shared/backups/retention.ts';
+import { restorePointMs, type SetRetention } from '../../../../shared/backups/retention.ts';
 import { holdsOn } from '../../../../shared/backups/shrink.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { OPLOG_PART, STREAM_PART, type BackupCatalogue, type SetCatalogue } from '../../../backup/catalogue.ts';
@@ -24,7 +24,7 @@ import {
 } from '../../../runbook/runbook.ts';
 import { checkStep, field, timeText, wordsIn } from '../../parts.ts';
 import { ALL_STORES, namedStores } from '../new-set.ts';
-import { readFates, type StoreDecision } from './decision.ts';
+import { readRetentionDecisions, type StoreDecision } from './decision.ts';
 import { errorPart, appError } from '../../../kit/app-error.ts';
 import { typedNumber } from '../../typed-number.ts';
 
@@ -45,7 +45,7 @@ export const backupRetain = defineRunbook({
   }),
   async plan(context, { store: wanted, unfinishedDays }) {
     const stores = await chooseRuledStores(context, wanted);
-    const decisions = await readFates(
+    const decisions = await readRetentionDecisions(
       context,
       stores.map(({ id }) => id),
       unfinishedDays,
@@ -131,7 +131,7 @@ function changesOf({ store, rule, goes, unfinished, slices, redisSlices }: Store
   ];
 }
 
-function nowText({ set, elsewhere }: SetFate): Text {
+function nowText({ set, elsewhere }: SetRetention): Text {
   const about = { point: timeText(restorePointMs(set)), bytes: set.sizeBytes };
   return elsewhere.length === 0
     ? text('now.last', about)
@@ -281,7 +281,7 @@ function removal(data: RetainData, { id: storeId }: PlannedStore, planned: Going
       return names.some((name) => !spared.includes(name) && left.has(setIdIn(name))) ? 'not-done' : 'done';
     },
     async act(context) {
-      const [now] = await readFates(context, [storeId], data.unfinishedDays);
+      const [now] = await readRetentionDecisions(context, [storeId], data.unfinishedDays);
       const free = new Set(now === undefined ? [] : mayGo(now));
       const store = await freshStore(catalogueOf(context.backups), storeId);
       const isWhole = new Set((await store.read()).sets.map(({ header }) => header.id));

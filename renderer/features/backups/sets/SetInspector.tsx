@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
-import { goes, type StoreFates } from '../../../../shared/backups/retention.ts';
+import { isExpired, type StoreRetention } from '../../../../shared/backups/retention.ts';
 import { Age } from '../../../components/Age.tsx';
 import { Button, ButtonLink, CopyButton } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
@@ -21,7 +21,7 @@ import styles from './SetInspector.module.css';
 
 export interface SetInspectorProps {
   readonly set: BackupSet | undefined;
-  readonly retention: readonly StoreFates[];
+  readonly retention: readonly StoreRetention[];
 }
 
 export function SetInspector({ set, retention }: SetInspectorProps) {
@@ -134,7 +134,7 @@ function RedisPart({ set: { id, redis } }: { readonly set: BackupSet }) {
 
 interface SetKeepingProps {
   readonly setId: string;
-  readonly retention: readonly StoreFates[];
+  readonly retention: readonly StoreRetention[];
 }
 
 /** Why a backup stays in each store that has a rule, or that it goes. */
@@ -150,7 +150,7 @@ function SetKeeping({ setId, retention }: SetKeepingProps) {
       title={t('keep.title')}
       facts={own.map(({ store, fate }) => [
         store,
-        goes(fate)
+        isExpired(fate)
           ? t('keep.goes')
           : t('keep.stays', { why: fate.keptBy.map((keeper) => t(`keep.by.${keeper}`)).join(', ') }),
       ])}

@@ -1,7 +1,7 @@
 // The sets, newest first: when, how large, what is inside, whether it was checked, and what can be done with it.
 
 import type { BackupSet } from '../../../../shared/model/backup.ts';
-import type { StoreFates } from '../../../../shared/backups/retention.ts';
+import type { StoreRetention } from '../../../../shared/backups/retention.ts';
 import { SET_COLUMNS, setRows, standingOf } from '../../../../shared/views/backups.ts';
 import { HealthWord } from '../../../components/Health.tsx';
 import { href } from '../../../route.ts';
@@ -15,7 +15,7 @@ import styles from './SetTable.module.css';
 
 export interface SetTableProps {
   readonly sets: readonly BackupSet[];
-  readonly retention: readonly StoreFates[];
+  readonly retention: readonly StoreRetention[];
   readonly selectedId: string | undefined;
   readonly onSelect: (id: string) => void;
 }

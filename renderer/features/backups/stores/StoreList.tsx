@@ -4,7 +4,7 @@ import { useState } from 'react';
 import { Panel } from '../../../components/Screen.tsx';
 import { HelpLink } from '../../../components/HelpLink.tsx';
 import type { BackupStoreState } from '../../../../shared/model/backup.ts';
-import { goes, type StoreFates } from '../../../../shared/backups/retention.ts';
+import { isExpired, type StoreRetention } from '../../../../shared/backups/retention.ts';
 import { storeWords } from '../../../../shared/views/backups.ts';
 import { viewText, wordsOf } from '../../../../shared/views/view.ts';
 import { Code } from '../../../components/Code.tsx';
@@ -21,7 +21,7 @@ import { href } from '../../../route.ts';
 
 export interface StoreListProps {
   readonly stores: readonly BackupStoreState[];
-  readonly retention: readonly StoreFates[];
+  readonly retention: readonly StoreRetention[];
 }
 
 export function StoreList({ stores, retention }: StoreListProps) {
@@ -48,7 +48,7 @@ export function StoreList({ stores, retention }: StoreListProps) {
 
 interface StoreProps {
   readonly store: BackupStoreState;
-  readonly fates: StoreFates | undefined;
+  readonly fates: StoreRetention | undefined;
   readonly onRemove: (folder: string) => void;
 }
 
@@ -72,11 +72,11 @@ function Store({ store, fates, onRemove }: StoreProps) {
 const PARTS = ['days', 'count', 'daily', 'weekly', 'monthly', 'yearly'] as const;
 
 /** How long a store keeps its backups, and how many are past their time: with the way to look at them before they go. */
-function StoreRule({ fates: { store, rule, fates, holds } }: { readonly fates: StoreFates }) {
+function StoreRule({ fates: { store, rule, fates, holds } }: { readonly fates: StoreRetention }) {
   const t = useWords(en);
   const say = useViewWords();
   const parts = PARTS.flatMap((part) => (rule[part] === undefined ? [] : [t(`keep.${part}`, { number: rule[part] })]));
-  const count = fates.filter(goes).length;
+  const count = fates.filter(isExpired).length;
   return (
     <>
       <p className={styles.muted}>{t('keep.rule', { parts: parts.join(' · ') })}</p>
