@@ -13,7 +13,7 @@ import { appProblems } from './areas/apps/problems.ts';
 import { BACKUPS } from './areas/backups/backups.ts';
 import { event } from './areas/event.ts';
 import { finding, type BackupsView, type Finding, type ProblemRule } from './areas/finding.ts';
-import { WAYS_OUT } from './areas/ways-out.ts';
+import { REMEDY_RUNBOOKS } from './areas/remedies.ts';
 import { ownRuleProblems } from './areas/own-rules.ts';
 import { MONGO } from './areas/mongo/mongo.ts';
 import { notInitiatedProblem } from './areas/mongo/service-problems.ts';
@@ -179,7 +179,8 @@ const unreachableProblems: ProblemRule = ({ state }) =>
     // Nothing says that the servers are down, so the way out of a total failure would mislead.
     const { runbook: _, ...found } = whole;
     if (OF_SIGN_IN.test(key)) return [{ ...found, title: text(`problem.${name}.unreachable.title.sign-in`) }];
-    const runbook = name === 'mongo' && key === 'connect.expired' ? WAYS_OUT['mongo.certificate-expired'] : undefined;
+    const runbook =
+      name === 'mongo' && key === 'connect.expired' ? REMEDY_RUNBOOKS['mongo.certificate-expired'] : undefined;
     return [{ ...found, ...(runbook && { runbook }) }];
   });
 

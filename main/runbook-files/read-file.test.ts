@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { describe, test } from 'node:test';
 import { runbookTemplate, TEMPLATE_NAMES } from '../../shared/runbook-templates.ts';
-import { WAYS_OUT } from '../fleet/areas/ways-out.ts';
+import { REMEDY_RUNBOOKS } from '../fleet/areas/remedies.ts';
 import { parseQuantity } from '../readings/reading.ts';
 import { library } from '../runbooks/index.ts';
 import { readFolder, shippedFolder } from './file-library.ts';
@@ -57,7 +57,7 @@ test('every shipped file and every template is without faults, and is named afte
 test('the runbook that leads out of a problem is there, and takes what it is given', async () => {
   const shipped = await readFolder(shippedFolder(), 'shipped');
   const files = new Set(shipped.map(({ fileName }) => fileName));
-  for (const { id, parameters } of Object.values(WAYS_OUT)) {
+  for (const { id, parameters } of Object.values(REMEDY_RUNBOOKS)) {
     const fields = known.get(id)?.fields.map(({ name }) => name) ?? [];
     assert.ok(known.has(id) || files.has(`${id}.yaml`), id);
     assert.deepEqual(

@@ -30,7 +30,7 @@ export interface RecoveryChoice extends Pick<StartRequest, 'takeOver'> {
 }
 
 /** Reads the servers and changes nothing. Throws `conflict` while the run is going on. */
-export async function readWays({ options, list }: EngineParts, runId: string): Promise<RecoveryOptions> {
+export async function readRecoveryOptions({ options, list }: EngineParts, runId: string): Promise<RecoveryOptions> {
   const view = list.view(runId);
   requireRecoverable(view.record());
   const { profileId } = view.record().state.run;
@@ -88,7 +88,7 @@ export async function stopRun(parts: EngineParts, runId: string, { hash, reason 
   const unlock = await locks.lockRun(runId);
   try {
     await reload(parts, view);
-    const { steps } = requireWay(await readWays(parts, runId), 'stop', hash);
+    const { steps } = requireWay(await readRecoveryOptions(parts, runId), 'stop', hash);
     const by = options.operator();
     const { state, isDamaged } = view.record();
     const auditHead = await auditRun(options, state.run, 'run.stop', 'stopped', { who: by, why: reason });

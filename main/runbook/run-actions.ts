@@ -3,7 +3,7 @@
 import type { RunbookEngineOptions, StartRequest } from './engine-options.ts';
 import { sendCommand, type RunCommand } from './operator-commands.ts';
 import { createPlanner } from './planning.ts';
-import { readWays, resumeOrUndo, stopRun, type RecoveryChoice } from './recovery.ts';
+import { readRecoveryOptions, resumeOrUndo, stopRun, type RecoveryChoice } from './recovery.ts';
 import { exportReport } from './records/report.ts';
 import type { RunList } from './records/run-list.ts';
 import { createRunner } from './runner.ts';
@@ -33,7 +33,7 @@ export function createRunActions(options: RunbookEngineOptions, list: RunList) {
     },
     start: (request: StartRequest) => startRun(parts, request),
     send: (runId: string, command: RunCommand) => sendCommand(parts, runId, command),
-    ways: (runId: string) => readWays(parts, runId),
+    ways: (runId: string) => readRecoveryOptions(parts, runId),
     resume: (runId: string, choice: RecoveryChoice) => resumeOrUndo(parts, runId, 'resume', choice),
     undo: (runId: string, choice: RecoveryChoice) => resumeOrUndo(parts, runId, 'undo', choice),
     stop: (runId: string, choice: RecoveryChoice) => stopRun(parts, runId, choice),

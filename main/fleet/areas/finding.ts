@@ -11,7 +11,7 @@ import type { Problem } from '../../../shared/model/health.ts';
 import type { ScheduleTrouble } from '../../../shared/model/schedule.ts';
 import { text, type TextValue } from '../../../shared/text.ts';
 import type { ProblemKind } from '../../../shared/texts/texts.ts';
-import { WAYS_OUT } from './ways-out.ts';
+import { REMEDY_RUNBOOKS } from './remedies.ts';
 
 /** A problem before it is known since when. */
 export type Finding = Omit<Problem, 'sinceMs'>;
@@ -63,7 +63,7 @@ export interface FindingDetails {
 export function finding(
   health: Finding['health'],
   kind: ProblemKind,
-  { subject, cause, values, runbook = WAYS_OUT[kind], runId, grave }: FindingDetails = {},
+  { subject, cause, values, runbook = REMEDY_RUNBOOKS[kind], runId, grave }: FindingDetails = {},
 ): Finding {
   return {
     id: subject === undefined ? kind : `${kind}/${subject}`,

@@ -52,7 +52,7 @@ export function serverStateOf(reply: string): ServerState {
  * The offset from which the server can continue a stream that was received up to `position`, or why it cannot. `absentMs`: how long ago that
  * stream was last known to be complete. `runId`: of the primary then.
  */
-export function wayOn(
+export function resumeOffsetOrBreak(
   server: ServerState,
   position: StreamPosition,
   absentMs: number,

@@ -11,7 +11,7 @@ import type { StreamBreak } from '../../../../shared/model/redis-coverage.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import { requireRoomForBacklog } from '../copy/backlog-room.ts';
-import { hasGoneBack, serverStateOf, wayOn, type ServerState } from './server-state.ts';
+import { hasGoneBack, serverStateOf, resumeOffsetOrBreak, type ServerState } from './server-state.ts';
 import type { ShardRecord } from './shard-record.ts';
 import { openStreamLink, type StreamLink } from './stream-link.ts';
 
@@ -218,7 +218,7 @@ export class ShardFollower {
       position &&
       (hasDiverged || hasGoneBack(primary.state, position, record.settledOffset)
         ? 'restarted'
-        : wayOn(primary.state, position, absentMs, record.runId));
+        : resumeOffsetOrBreak(primary.state, position, absentMs, record.runId));
     const isLost = wayAtPrimary === 'restarted';
     // Whatever the break is called: after the promoted replica has confirmed the stream, the restart looks like an overrun.
     const hasOtherHistory = typeof wayAtPrimary === 'string' && primary.state.replicationId !== position?.replicationId;
@@ -231,7 +231,8 @@ export class ShardFollower {
       if (state.replicationId !== primary.state.replicationId) continue;
       // The stream may have moved on while the node was asked.
       const reached = record.position;
-      const way = reached === null ? this.#firstGap : isLost ? 'restarted' : wayOn(state, reached, absentMs);
+      const way =
+        reached === null ? this.#firstGap : isLost ? 'restarted' : resumeOffsetOrBreak(state, reached, absentMs);
       if (typeof way === 'number') return this.#resume({ node, state }, way, primary.node, signal);
       fresh ??= { node, gap: way === 'restarted' && !isLost ? 'outrun' : way }; // only the primary can go back
     }

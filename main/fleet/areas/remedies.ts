@@ -13,7 +13,7 @@ const DISK = to('issue.disk-full');
 const MEMBER = to('issue.mongo-failover');
 const BUSY = to('issue.high-cpu');
 
-export const WAYS_OUT: Readonly<Partial<Record<ProblemKind, Runbook>>> = {
+export const REMEDY_RUNBOOKS: Readonly<Partial<Record<ProblemKind, Runbook>>> = {
   'redis.unreachable': to('emergency.total-failure'),
   'redis.cluster-fail': to('emergency.total-failure'),
   'redis.refused': to('emergency.data-breach'),
