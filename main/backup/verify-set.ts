@@ -36,7 +36,7 @@ export interface VerifyOptions extends Pick<FileCheck, 'isJustWritten'> {
   }) => void;
 }
 
-export interface Verified {
+export interface VerifyResult {
   /** Null if the manifest itself is damaged; then that is the fault. */
   readonly manifest: Manifest | null;
   readonly faults: readonly FileFault[];
@@ -44,7 +44,7 @@ export interface Verified {
   readonly bytes: number;
 }
 
-export async function verifySet(options: VerifyOptions): Promise<Verified> {
+export async function verifySet(options: VerifyOptions): Promise<VerifyResult> {
   const { files: source, keys, only, onlyBytesOf, isJustWritten = false, signal, onProgress } = options;
   let set: OpenSet;
   try {

@@ -10,7 +10,7 @@ import type { StoreTarget } from './profile.ts';
 import type { RedisPositions, RedisSliceHeader } from './redis-coverage.ts';
 
 /** Two times by the clock of the machine that took the set. */
-export interface Between {
+export interface TimeSpan {
   readonly fromMs: number;
   readonly toMs: number;
 }
@@ -38,7 +38,7 @@ export interface BackupSet {
    * All that is inside is of moments between these two: nothing acknowledged before is missing, nothing begun after is in it, and
    * no two parts are further apart. Null: not known (older sets).
    */
-  readonly checkpoint: Between | null;
+  readonly checkpoint: TimeSpan | null;
   readonly sizeBytes: number;
   /** Then names (of databases, of the replica set) are not known without the key. */
   readonly isEncrypted: boolean;

@@ -61,7 +61,7 @@ export class MongoActivity extends ActivityRecorder {
   #operation(fields: RawFields, atMs: number, before: Moment): void {
     const [op, namespace] = [stringOf(fields, 'op'), stringOf(fields, 'ns')];
     if (op === 'c') return this.#command(namespace, fieldsOf(documentOf(fields, 'o')!), atMs, before);
-    if (op === 'n' || !isUsers(namespace)) return;
+    if (op === 'n' || !isUserNamespace(namespace)) return;
     this.count(atMs, 1, op === 'd' ? 1 : 0);
     if (op === 'u' && !namespace.includes('.system.')) this.#update(namespace, fields, atMs, before);
     if (op !== 'd' || isTrue(fields, 'fromMigrate')) return;
@@ -87,7 +87,7 @@ export class MongoActivity extends ActivityRecorder {
   #command(namespace: string, command: RawFields, atMs: number, before: Moment): void {
     for (const inner of documentsOf(command, 'applyOps')) this.#operation(fieldsOf(inner), atMs, before);
     const prefix = namespace.slice(0, -'$cmd'.length);
-    const kind = isUsers(namespace) && destroys(prefix, command);
+    const kind = isUserNamespace(namespace) && destroys(prefix, command);
     if (!kind) return;
     this.count(atMs, 1, 0);
     this.mark(kind, atMs, before);
@@ -100,7 +100,7 @@ export class MongoActivity extends ActivityRecorder {
 function swappedBy(fields: RawFields): string | null {
   if (stringOf(fields, 'op') !== 'c') return null;
   const command = fieldsOf(documentOf(fields, 'o')!);
-  if (!command.has('renameCollection') || !isUsers(stringOf(command, 'to'))) return null;
+  if (!command.has('renameCollection') || !isUserNamespace(stringOf(command, 'to'))) return null;
   return parseWorkingName(parseNamespace(stringOf(command, 'renameCollection')).name)?.id ?? null;
 }
 
@@ -108,12 +108,12 @@ function swappedBy(fields: RawFields): string | null {
 function destroys(prefix: string, command: RawFields): MarkKind | null {
   const [name] = command.keys();
   if (name === 'dropDatabase') return 'drop-database';
-  if (name === 'drop') return isUsers(prefix + stringOf(command, 'drop')) ? 'drop' : null;
+  if (name === 'drop') return isUserNamespace(prefix + stringOf(command, 'drop')) ? 'drop' : null;
   if (name !== 'renameCollection') return null;
   // `dropTarget` is the UUID of the collection that was replaced.
   const replaces = command.get('dropTarget')?.type === 0x05 || isTrue(command, 'dropTarget');
   const isOwn = parseWorkingName(stringOf(command, name).slice(prefix.length)) !== null;
-  return replaces && !isOwn && isUsers(stringOf(command, 'to')) ? 'rename' : null;
+  return replaces && !isOwn && isUserNamespace(stringOf(command, 'to')) ? 'rename' : null;
 }
 
 /** The oplog names a time series by its buckets. */
@@ -121,7 +121,7 @@ function seriesName(namespace: string): string {
   return namespace.replace('.system.buckets.', '.');
 }
 
-export function isUsers(namespace: string): boolean {
+export function isUserNamespace(namespace: string): boolean {
   const dot = namespace.indexOf('.');
   const [database, collection] = [namespace.slice(0, dot), namespace.slice(dot + 1)];
   if (SYSTEM_DATABASES.has(database) || /^tmp(?:\.agg_out|\w{5})\./.test(collection)) return false;

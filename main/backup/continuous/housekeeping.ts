@@ -8,7 +8,7 @@ import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
 import { startedMsOf } from '../set/set-folder.ts';
-import type { Replaced, SliceKind } from './slice-kind.ts';
+import type { ReplacedSlice, SliceKind } from './slice-kind.ts';
 import type { SliceTarget } from './write-slice.ts';
 import { leaveRestoreGuide } from '../recovery/restore-guide.ts';
 
@@ -27,7 +27,7 @@ export interface Housekeeping extends Omit<SliceTarget, 'catalogue'> {
 }
 
 /** A step that fails does not keep the others from being done. Throws the first failure at the end. */
-export async function keepHouse(work: Housekeeping): Promise<void> {
+export async function runHousekeeping(work: Housekeeping): Promise<void> {
   const { storeId, copyTo, kind, backups, clock, signal } = work;
   const failures: unknown[] = [];
   const attempt = async (step: () => Promise<void>): Promise<void> => {
@@ -81,7 +81,7 @@ async function removeSpare(work: Housekeeping, storeId: string): Promise<void> {
   const { sets, slices, unfinished } = await readStore(work, storeId);
   const finishedMs = new Map(slices.map((slice) => [slice.id, slice.finishedMs]));
   const due = kind.replacedIn(sets, slices).filter(({ by }) => clock.now() - finishedMs.get(by)! >= GRACE_MS);
-  const removeParts = async (by: string, replaced: readonly Replaced[]): Promise<void> => {
+  const removeParts = async (by: string, replaced: readonly ReplacedSlice[]): Promise<void> => {
     if (!mayRemove() || (await store.incompleteness(by)) !== null) return;
     // Another store may keep its copy in an archive storage class. Its hashes were compared when it was copied.
     const copy = isIn(
@@ -105,7 +105,7 @@ async function removeSpare(work: Housekeeping, storeId: string): Promise<void> {
 }
 
 /** Passes over those that have gone since they were listed. */
-async function* openEach({ kind, backups, signal }: Housekeeping, storeId: string, slices: readonly Replaced[]) {
+async function* openEach({ kind, backups, signal }: Housekeeping, storeId: string, slices: readonly ReplacedSlice[]) {
   for (const { id } of slices) {
     const slice = await kind.catalogueIn(backups).open(id, { storeId, signal }).catch(unless('not_found'));
     if (slice) yield slice;

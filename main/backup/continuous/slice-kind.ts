@@ -11,14 +11,14 @@ export interface SliceKind {
   /** The slices that restores use, as chains without a gap, each oldest first. */
   chainsOf(sets: readonly BackupSet[], slices: readonly BackupSet[]): readonly (readonly Piece[])[];
   /** Slices that no restore uses, because by their headers all their writes are in the longer slice `by`. */
-  replacedIn(sets: readonly BackupSet[], slices: readonly BackupSet[]): readonly Replaced[];
+  replacedIn(sets: readonly BackupSet[], slices: readonly BackupSet[]): readonly ReplacedSlice[];
   /** Reads `merged`, and resolves with the ids of those parts whose every write it holds, byte for byte. */
   provenIn(merged: OpenSet, parts: AsyncIterable<OpenSet>, signal: AbortSignal): Promise<readonly string[]>;
   /** Writes one slice with the writes of these, which follow one another in a chain. */
   merge(target: SliceTarget, ids: readonly string[]): Promise<void>;
 }
 
-export interface Replaced {
+export interface ReplacedSlice {
   readonly id: string;
   readonly by: string;
 }

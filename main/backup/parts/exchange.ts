@@ -40,7 +40,7 @@ const orderFile = (folder: string): string => `${folder}/order`;
 const receiptsOf = (folder: string, index: number): string => `${folder}/receipt-${index}-`;
 
 /** Has one process do each order, and returns their receipts. The caller removes the files that no receipt names. */
-export async function handOut(
+export async function dispatchParts(
   runner: PartRunner,
   exchange: Exchange,
   about: Omit<Ticket, 'folder'>,
@@ -67,7 +67,7 @@ export async function handOut(
 }
 
 /** One attempt at a part. `work` writes through the files that it is given, and returns the receipt. */
-export async function fulfil(
+export async function runPart(
   exchange: Exchange,
   { folder }: Ticket,
   index: number,

@@ -12,7 +12,7 @@ import {
   type ShardSource,
 } from '../redis/copy/shard-sources.ts';
 import { CONTENTS } from '../unfinished/journal.ts';
-import { readRedisPatiently } from '../read-patiently.ts';
+import { readRedisWithRetry } from '../read-with-retry.ts';
 import { trustedSources } from '../redis/copy/trusted-sources.ts';
 
 /** A shard is named by its first slot, which a failover does not change. */
@@ -49,7 +49,7 @@ export async function copyShard(
   { slot, from, method }: RedisShard,
   options: Pick<DumpRedisOptions, 'redis' | 'format' | 'clock' | 'pace' | 'signal'>,
 ): Promise<DumpedRedis> {
-  const reading = await readRedisPatiently(options.redis, options.signal);
+  const reading = await readRedisWithRetry(options.redis, options.signal);
   const source = shardSources(reading, from).find((each) => slotOf(each) === slot);
   if (source === undefined) throw appError('conflict', 'worker.no-shard', { slot: String(slot) });
   const file = source.file.replace(/\.rdb$/, `-${randomBytes(4).toString('hex')}.rdb`);

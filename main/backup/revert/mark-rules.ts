@@ -8,7 +8,7 @@ import type { Mark } from '../../../shared/model/timeline.ts';
 import { isBurst, markId, type MarkName } from '../../../shared/timeline/marks.ts';
 import { appError } from '../../kit/app-error.ts';
 import { ABOVE_USUAL, LEAST_BULK, LEAST_BULK_OF_SINGLES } from '../activity/bulk-detector.ts';
-import { isUsers } from '../activity/mongo-activity.ts';
+import { isUserNamespace } from '../activity/mongo-activity.ts';
 import { OVERWRITES, parseMongoShape, redisShape } from '../activity/write-shapes.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
 import { openSlice } from '../mongo/oplog/open-slice.ts';
@@ -119,7 +119,7 @@ export async function mongoMarkRule(
   const slices = await Promise.all(near.map((slice) => openSlice({ oplog, profileId, signal }, slice)));
   const [tally, op] = [new ShapeTally(mark), mark.kind === 'updates' ? 'u' : 'd'];
   await new OplogReader({ slices, client: null, signal }, from).read((operation) => {
-    if (operation.op === op && isUsers(operation.namespace))
+    if (operation.op === op && isUserNamespace(operation.namespace))
       tally.add(shapeOfOperation(operation), operation.atMs, operation.o);
   }, upTo);
 

@@ -1,6 +1,6 @@
 // The figures of a manifest: of a set for lists of sets, of a slice for its chain.
 
-import type { BackupSet, Between } from '../../../shared/model/backup.ts';
+import type { BackupSet, TimeSpan } from '../../../shared/model/backup.ts';
 import type { SliceHeader } from '../../../shared/model/coverage.ts';
 import type { RedisPositions } from '../../../shared/model/redis-coverage.ts';
 import { msOfMoment } from '../../../shared/backups/moment.ts';
@@ -45,7 +45,7 @@ export type Contents = Pick<
 > &
   SetMarks;
 
-export function aboutOf(manifest: Manifest): Contents {
+export function contentsOf(manifest: Manifest): Contents {
   const { id, mongo, redis, oplog, stream, files } = manifest;
   const positions = redis && positionsOf(redis);
   const moment = mongo?.consistency === 'point-in-time' ? mongo.clusterTime : null;
@@ -76,7 +76,7 @@ export function aboutOf(manifest: Manifest): Contents {
 }
 
 /** All of the set is from between these two times, by the clock of the machine that took it. Null if a part does not say. */
-export function checkpointOf({ mongo, redis }: Pick<Manifest, 'mongo' | 'redis'>): Between | null {
+export function checkpointOf({ mongo, redis }: Pick<Manifest, 'mongo' | 'redis'>): TimeSpan | null {
   const ofShards = redis?.shards.map(({ startedMs, begunMs }) => begunMs && { fromMs: startedMs, toMs: begunMs });
   const parts = [...(mongo ? [mongo.asOf] : []), ...(ofShards ?? [])];
   const known = parts.filter((part) => typeof part === 'object');

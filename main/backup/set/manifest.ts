@@ -118,7 +118,7 @@ export const MongoCollectionInSet = z.strictObject({
 export type MongoCollectionInSet = z.infer<typeof MongoCollectionInSet>;
 
 /** Two times by the clock of the machine that took the set. */
-export const Between = z.strictObject({ fromMs: Count, toMs: Count });
+export const TimeSpan = z.strictObject({ fromMs: Count, toMs: Count });
 
 /** A collection that is not from the common moment. */
 export const MongoApart = z.strictObject({
@@ -174,7 +174,7 @@ export const MongoInSet = z.strictObject({
    * At some time between these two, all collections were as they are in the set: it contains every write confirmed before and none begun
    * after. Absent in older sets, and if there was no primary.
    */
-  asOf: Between.optional(),
+  asOf: TimeSpan.optional(),
   lineage: LineageInSet.optional(),
   /** The writes that were made during the copy. Absent if the files of the collections alone are as of `clusterTime`. */
   oplog: z.strictObject({ after: MomentText, parts: z.array(DocumentsInFile) }).optional(),

@@ -4,10 +4,10 @@ import { formatAddress } from '../../../shared/address.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { BackupKeys } from '../keys/backup-keys.ts';
 import { damaged } from './errors.ts';
-import { aboutOf, sizeOf, type Contents } from './manifest-figures.ts';
+import { contentsOf, sizeOf, type Contents } from './manifest-figures.ts';
 import { asManifest, Manifest, MANIFEST_FILE, parseDocument, readDocument, type StoredFile } from './manifest.ts';
 import type { SetSeal } from './seal.ts';
-import { holdsOf, openManifest, SealedManifest, type SetDocument } from './sealed-manifest.ts';
+import { sealedContentsOf, openManifest, SealedManifest, type SetDocument } from './sealed-manifest.ts';
 import type { SetFiles } from './set-files.ts';
 import type { Verification } from './verification.ts';
 
@@ -66,7 +66,7 @@ function asSetDocument(document: Record<string, unknown>): SetDocument {
 export function headerOf(document: SetDocument): SetHeader {
   const isEncrypted = 'sealed' in document;
   const { id, profileId, startedMs, finishedMs, files } = isEncrypted ? document.sealed : document.manifest;
-  const holds = isEncrypted ? holdsOf(document.sealed) : aboutOf(document.manifest);
+  const holds = isEncrypted ? sealedContentsOf(document.sealed) : contentsOf(document.manifest);
   const keyId = isEncrypted && document.sealed.key.by === 'key' ? document.sealed.key.keyId : null;
   const sources = isEncrypted ? {} : { sources: sourcesOf(document.manifest) };
   return { id, profileId, ...sources, startedMs, finishedMs, files, isEncrypted, keyId, ...holds };

@@ -9,9 +9,9 @@ import { WrappedKey } from '../keys/wrapped-key.ts';
 import { PositionsInSet, StreamInSet } from '../redis/stream/slice-schema.ts';
 import { marksOf, marksWithoutNames, type SetMarks } from '../set-marks.ts';
 import { damaged } from './errors.ts';
-import { aboutOf, sliceHeader, type Contents } from './manifest-figures.ts';
+import { contentsOf, sliceHeader, type Contents } from './manifest-figures.ts';
 import {
-  Between,
+  TimeSpan,
   Count,
   manifestText,
   Manifest,
@@ -73,7 +73,7 @@ const Header = z.strictObject({
       swaps: true,
     }).optional(),
     /** Absent in older sets. */
-    checkpoint: Between.optional(),
+    checkpoint: TimeSpan.optional(),
     /** Absent before format 4, and in a slice. */
     marks: Marks.optional(),
     stream: StreamInSet.optional(),
@@ -94,7 +94,7 @@ export type SealedManifest = z.infer<typeof SealedManifest>;
 
 export function sealedManifestText(manifest: Manifest, key: WrappedKey, seal: SetSeal): string {
   const { format, tool, id, profileId, startedMs, finishedMs } = manifest;
-  const { mongo, redis, checkpoint, stream, positions, lineage } = aboutOf(manifest);
+  const { mongo, redis, checkpoint, stream, positions, lineage } = contentsOf(manifest);
   const oplog = manifest.oplog && sliceOf(manifest.oplog);
   const header: Header = {
     format,
@@ -130,7 +130,7 @@ export function openManifest({ key: _key, sealed, ...header }: SealedManifest, s
 }
 
 /** For the catalogue: without names, which only the key reveals. */
-export function holdsOf({ id, holds, files }: SealedManifest): Contents {
+export function sealedContentsOf({ id, holds, files }: SealedManifest): Contents {
   const { mongo, redis, oplog, stream, positions, lineage, checkpoint = null } = holds;
   return {
     mongo: mongo && { ...mongo, moment: mongo.moment ?? null, replicaSet: '', databases: [] },

@@ -27,7 +27,7 @@ import {
   type ObjectVersion,
 } from './bucket/s3-objects.ts';
 import { probeBucket } from './bucket/s3-probe.ts';
-import { completeSet, firstMissing, notThere, readObjects } from './bucket/s3-set.ts';
+import { completeSet, firstMissing, setNotFoundError, readObjects } from './bucket/s3-set.ts';
 import type { Removing, SetStore, Unfinished } from './set-store.ts';
 import { appError } from '../../kit/app-error.ts';
 import { removePath } from '../../kit/platform/files.ts';
@@ -99,7 +99,7 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
     skipsVerifications: learnsNothing,
     filesOf: (setId) => readObjects(bucket, setId),
     readRest,
-    notFound: (setId) => notThere(bucket, setId),
+    notFound: (setId) => setNotFoundError(bucket, setId),
   });
 
   const dropFetched = async (setId: string): Promise<void> => {
@@ -154,7 +154,7 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
     },
     folderOf,
     async files(setId, signal) {
-      if (!isSetId(setId)) throw notThere(bucket, setId);
+      if (!isSetId(setId)) throw setNotFoundError(bucket, setId);
       const folder = await folderOf(setId);
       if (folder !== null && !(await isComplete(setId))) return folderFiles(folder);
       return bucketFiles(bucket, setId, { signal, cache: cached?.setId === setId ? cached.files : undefined });

@@ -10,7 +10,7 @@ import { WrappedKey } from '../keys/wrapped-key.ts';
 import { damaged } from '../set/errors.ts';
 import { sizeAndAge } from '../set/files.ts';
 import {
-  Between,
+  TimeSpan,
   Count,
   LARGEST_MANIFEST_BYTES,
   MongoApart,
@@ -26,7 +26,7 @@ import type { Unfinished } from '../stores/set-store.ts';
 /** A line is on disk after this time at most, or when the part ends. */
 const SYNC_EVERY_MS = 1000;
 
-const Begin = z.strictObject({
+const JournalHeader = z.strictObject({
   format: z.literal('marsad-unfinished'),
   formatVersion: z.literal(1),
   id: z.string(),
@@ -35,7 +35,7 @@ const Begin = z.strictObject({
   /** The encrypted data key of the set; null if the set is not encrypted. */
   key: WrappedKey.nullable(),
 });
-export type Begin = z.infer<typeof Begin>;
+export type JournalHeader = z.infer<typeof JournalHeader>;
 
 /** `file` is null if there were no documents. */
 const inFile = { file: SetFile.nullable(), documents: Count, sizeBytes: Count, contentHash: z.string() };
@@ -53,7 +53,7 @@ export const CONTENTS = {
   moment: z.strictObject({
     clusterTime: z.string().nullable(),
     /** By the clock of the machine that took it; null if nobody can say. */
-    asOf: Between.nullable(),
+    asOf: TimeSpan.nullable(),
     databases: z.array(z.string()),
     found: z.array(z.base64()),
     /** Null if the profile's user may not read them. */
@@ -92,7 +92,7 @@ export type Contents = { readonly [Kind in keyof typeof CONTENTS]: z.infer<(type
 export type Kind = keyof Contents;
 
 const line = { atMs: Count, content: z.unknown() };
-const Line = z.discriminatedUnion('kind', [
+const JournalLine = z.discriminatedUnion('kind', [
   z.strictObject({ ...line, kind: z.literal('asked'), runId: z.string() }),
   z.strictObject({ ...line, kind: z.literal('redis'), shards: Count, keys: Count }),
   z.strictObject({ ...line, kind: z.literal('moment'), collections: Count }),
@@ -102,25 +102,25 @@ const Line = z.discriminatedUnion('kind', [
   z.strictObject({ ...line, kind: z.literal('oplog') }),
   z.strictObject({ ...line, kind: z.literal('stopped'), code: z.enum(ERROR_CODES) }),
 ]);
-export type Line = z.infer<typeof Line>;
-type Of<Each extends Kind> = Extract<Line, { readonly kind: Each }>;
+export type JournalLine = z.infer<typeof JournalLine>;
+type Of<Each extends Kind> = Extract<JournalLine, { readonly kind: Each }>;
 /** The part of a line that is never encrypted. */
-export type Shown<Each extends Kind> = Omit<Of<Each>, 'kind' | 'content'>;
+export type UnencryptedFields<Each extends Kind> = Omit<Of<Each>, 'kind' | 'content'>;
 
 export interface UnfinishedLines {
-  readonly begin: Begin;
-  readonly lines: readonly Line[];
+  readonly begin: JournalHeader;
+  readonly lines: readonly JournalLine[];
 }
 
 /** Null if there is no journal of ours. Lines after the first incomplete one are ignored. */
 export async function readUnfinished(folder: string): Promise<UnfinishedLines | null> {
   const bytes = readPlain(join(folder, UNFINISHED_FILE), { mostBytes: LARGEST_MANIFEST_BYTES });
   const [first, ...rest] = (await bytes.catch(() => '')).toString().split('\n');
-  const begin = parseLine(Begin, first ?? '');
+  const begin = parseLine(JournalHeader, first ?? '');
   if (begin === null) return null;
-  const lines: Line[] = [];
+  const lines: JournalLine[] = [];
   for (const each of rest) {
-    const parsed = parseLine(Line, each);
+    const parsed = parseLine(JournalLine, each);
     if (parsed === null) break;
     lines.push(parsed);
   }
@@ -137,7 +137,7 @@ function parseLine<Schema extends z.ZodType>(schema: Schema, content: string): z
 
 /** Throws `damaged` if the line is not what was written there. `index` counts the lines after the first. */
 export function openLine<Each extends Kind>(
-  { begin, line, index }: { readonly begin: Begin; readonly line: Of<Each>; readonly index: number },
+  { begin, line, index }: { readonly begin: JournalHeader; readonly line: Of<Each>; readonly index: number },
   seal: SetSeal | null,
 ): Contents[Each] {
   const { content, ...shown } = line;
@@ -156,14 +156,14 @@ export function lastAsked({ begin, lines }: UnfinishedLines, seal: SetSeal | nul
   return openLine({ begin, line, index }, seal);
 }
 
-export interface Opened {
-  readonly line: Line;
+export interface OpenedJournal {
+  readonly line: JournalLine;
   readonly content: Contents[Kind];
 }
 
 export interface UnfinishedWriter {
   /** Lines are written one after another, however many calls are under way. */
-  append<Each extends Kind>(kind: Each, shown: Shown<Each>, content: Contents[Each]): Promise<void>;
+  append<Each extends Kind>(kind: Each, shown: UnencryptedFields<Each>, content: Contents[Each]): Promise<void>;
   /** Resolves when all lines are on disk. */
   close(): Promise<void>;
 }
@@ -171,8 +171,8 @@ export interface UnfinishedWriter {
 /** Begins a journal in the folder. With `kept` it starts with these lines of an earlier one. */
 export async function writeUnfinished(
   folder: string,
-  begin: Begin,
-  kept: readonly Opened[],
+  begin: JournalHeader,
+  kept: readonly OpenedJournal[],
   seal: SetSeal | null,
 ): Promise<UnfinishedWriter> {
   const lineText = lineWriter(begin, seal);
@@ -188,7 +188,7 @@ export async function noteStopped(
   folder: string,
   { begin, lines }: UnfinishedLines,
   seal: SetSeal | null,
-  { atMs, code, ...content }: Shown<'stopped'> & Contents['stopped'],
+  { atMs, code, ...content }: UnencryptedFields<'stopped'> & Contents['stopped'],
 ): Promise<void> {
   const kept = lines.map((line, index) => ({ line, content: openLine({ begin, line, index }, seal) }));
   const writer = await writeUnfinished(folder, begin, kept, seal);
@@ -224,7 +224,7 @@ function createWriter(handle: FileHandle, first: number, lineText: ReturnType<ty
   };
 }
 
-function lineWriter(begin: Begin, seal: SetSeal | null) {
+function lineWriter(begin: JournalHeader, seal: SetSeal | null) {
   return (index: number, shown: object, content: object): string => {
     const sealed = seal && sealText(JSON.stringify(content), keyOf(seal), placeOf(begin, index, shown));
     return JSON.stringify({ ...shown, content: sealed ?? content });
@@ -236,7 +236,7 @@ function keyOf({ dataKey, setId }: SetSeal): Buffer {
 }
 
 /** Binds an encrypted line to its set, its place and its clear part. */
-function placeOf({ id, profileId, startedMs }: Begin, index: number, shown: object): string {
+function placeOf({ id, profileId, startedMs }: JournalHeader, index: number, shown: object): string {
   return JSON.stringify([id, profileId, startedMs, index, Object.entries(shown).sort(([a], [b]) => (a < b ? -1 : 1))]);
 }
 

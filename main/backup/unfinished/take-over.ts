@@ -10,10 +10,10 @@ import {
   openLine,
   readUnfinished,
   writeUnfinished,
-  type Begin,
+  type JournalHeader,
   type Contents,
   type Kind,
-  type Opened,
+  type OpenedJournal,
   type UnfinishedLines,
   type UnfinishedWriter,
 } from './journal.ts';
@@ -37,7 +37,7 @@ export interface TakeOver {
   /** Where the journal lies. */
   readonly folder: string;
   readonly files: SetFiles;
-  readonly begin: Begin;
+  readonly begin: JournalHeader;
   readonly seal: SetSeal | null;
   /** True if this process wrote all of it. Then nothing has to be read again. */
   readonly isOwn: boolean;
@@ -56,7 +56,7 @@ export async function takeOver(options: TakeOver): Promise<{ kept: KeptParts; wr
 }
 
 /** What the journal lists as finished. Of MongoDB only what follows its last moment. */
-export function openLines(read: UnfinishedLines, seal: SetSeal | null): readonly Opened[] {
+export function openLines(read: UnfinishedLines, seal: SetSeal | null): readonly OpenedJournal[] {
   const lastMoment = read.lines.findLastIndex(({ kind }) => kind === 'moment');
   return read.lines.flatMap((line, index) => {
     const isVoid = index < lastMoment && line.kind !== 'redis';
@@ -71,19 +71,19 @@ async function intactOf(named: readonly SetFile[], { files, isOwn, signal }: Tak
   return new Set(named.filter(({ path, sizeBytes }) => sizes.get(path) === sizeBytes).map(({ path }) => path));
 }
 
-function filesOf({ content }: Opened): readonly SetFile[] {
+function filesOf({ content }: OpenedJournal): readonly SetFile[] {
   if ('files' in content) return content.files;
   if ('file' in content) return content.file ? [content.file] : [];
   return 'namespace' in content ? (content.written?.files ?? []) : [];
 }
 
-async function removeOthers(files: SetFiles, lines: readonly Opened[]): Promise<void> {
+async function removeOthers(files: SetFiles, lines: readonly OpenedJournal[]): Promise<void> {
   const finished = lines.flatMap(filesOf).map(({ path }) => path);
   const named = new Set([OWNER_FILE, UNFINISHED_FILE, ...finished]);
   for (const path of (await files.sizes(named)).keys()) if (!named.has(path)) await files.remove(path);
 }
 
-export function keptParts(lines: readonly Opened[]): KeptParts {
+export function keptParts(lines: readonly OpenedJournal[]): KeptParts {
   const contents = <Each extends Kind>(kind: Each): readonly Contents[Each][] =>
     lines.filter(({ line }) => line.kind === kind).map(({ content }) => content as Contents[Each]);
   const begun = lines.find(({ line }) => line.kind === 'moment');

@@ -100,10 +100,10 @@ export type FromWorker =
   | { readonly id: number; readonly result: TaskResult }
   | { readonly id: number; readonly error: ErrorData };
 
-export interface Order {
+export interface WorkerRequest {
   readonly id: number;
   readonly task: Task;
 }
 
 /** `end`: the thread gives up its task, and ends. */
-export type ToWorker = Order | 'end';
+export type ToWorker = WorkerRequest | 'end';

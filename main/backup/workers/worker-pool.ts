@@ -5,7 +5,7 @@ import { availableParallelism } from 'node:os';
 import type { Transferable, Worker } from 'node:worker_threads';
 import { AppError } from '../../../shared/errors.ts';
 import { CHUNK_BYTES } from '../set/compression.ts';
-import type { FromWorker, Order, Task, TaskResults, ToWorker } from './tasks.ts';
+import type { FromWorker, WorkerRequest, Task, TaskResults, ToWorker } from './tasks.ts';
 import { appError } from '../../kit/app-error.ts';
 import { digest, packChunk } from './slab-tasks.ts';
 import { spareWorkers } from './spare-workers.ts';
@@ -15,7 +15,7 @@ const MAX_WORKERS = 4;
 const INLINE_BYTES = 32 * 1024;
 
 interface Job {
-  readonly message: Order;
+  readonly message: WorkerRequest;
   readonly transfer: Transferable[];
   readonly resolve: (result: never) => void;
   readonly reject: (error: unknown) => void;

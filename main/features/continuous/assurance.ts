@@ -4,7 +4,7 @@ import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
 import { planMongoProof, planRedisProof } from '../../backup/recovery/plan-proof.ts';
 import type { Session } from '../../fleet/session.ts';
 import type { Engine } from '../feature.ts';
-import type { Bases } from './bases.ts';
+import type { BaseBackups } from './bases.ts';
 import { runUnattended } from './run-unattended.ts';
 import { baseOf } from '../../../shared/backups/coverage.ts';
 import { errorPart } from '../../kit/app-error.ts';
@@ -23,7 +23,7 @@ interface Assuring {
 export async function proveNewest(
   { engine, session, signal }: Assuring,
   database: ContinuousDatabase,
-  bases: Bases,
+  bases: BaseBackups,
 ): Promise<void> {
   const { backups, profile } = session;
   const nowMs = engine.clock.now();

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { manualClock } from '../../../test/fixtures/manual-clock.ts';
-import { createBases } from './bases.ts';
+import { createBaseBackups } from './bases.ts';
 
 /** Takes that many backups, 31 minutes apart, and asks for another one a minute after the last. */
 async function askAfter(count: number, priority: 'low' | 'normal') {
@@ -13,7 +13,7 @@ async function askAfter(count: number, priority: 'low' | 'normal') {
   };
   const engine = { runbooks, clock: { now: clock.now, sleep: async () => undefined } };
   const session = { profile: {}, backups: { expire: () => undefined } };
-  const bases = createBases(engine as never, session as never, new AbortController().signal);
+  const bases = createBaseBackups(engine as never, session as never, new AbortController().signal);
   for (let taken = 0; taken < count; taken += 1) {
     await clock.advance(31 * 60_000);
     await bases.take('redis', priority);

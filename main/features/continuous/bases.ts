@@ -19,7 +19,7 @@ const LEAST_REPLAY_BYTES = 64 * 1024 * 1024;
 type Priority = 'normal' | 'low';
 type Wanted = Map<ContinuousDatabase, Priority>;
 
-export interface Bases {
+export interface BaseBackups {
   /**
    * Resolves with the backup's id. `onBegin` is called unless the pause after the last one refuses it. At low priority a busy machine may
    * take many times as long, so that is only for a backup that no restore waits for.
@@ -27,7 +27,7 @@ export interface Bases {
   take(database: ContinuousDatabase, priority: Priority, onBegin?: () => void): Promise<string>;
 }
 
-export function createBases(engine: Engine, session: Session, signal: AbortSignal): Bases {
+export function createBaseBackups(engine: Engine, session: Session, signal: AbortSignal): BaseBackups {
   const { clock } = engine;
   const last: Partial<Record<ContinuousDatabase, { endedMs: number; pauseMs: number; failure: unknown }>> = {};
   const underWay = new Map<ContinuousDatabase, Promise<string>>();

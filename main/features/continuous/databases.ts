@@ -1,12 +1,12 @@
 // The follower and the slices of each database. Each is loaded when it is needed, with its driver.
 
 import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
-import type { Following } from '../../backup/continuous/follower.ts';
+import type { FollowerContext } from '../../backup/continuous/follower.ts';
 import type { SliceKind } from '../../backup/continuous/slice-kind.ts';
 import type { Session } from '../../fleet/session.ts';
 
 interface Database {
-  follow(session: Session, following: Omit<Following<never>, 'access'>): Promise<void>;
+  follow(session: Session, following: Omit<FollowerContext<never>, 'access'>): Promise<void>;
   slices(): Promise<SliceKind>;
 }
 

@@ -9,7 +9,7 @@ import type { Engine } from '../feature.ts';
 
 const REASON = 'continuous backup';
 
-export interface Unattended {
+export interface UnattendedRun {
   readonly profile: Profile;
   readonly runbookId: string;
   readonly parameters: Readonly<Record<string, string>>;
@@ -20,7 +20,7 @@ export interface Unattended {
 }
 
 /** Throws unless the run is done. Null if it was not worth running. */
-export async function runUnattended({ runbooks }: Engine, wanted: Unattended): Promise<RunState | null> {
+export async function runUnattended({ runbooks }: Engine, wanted: UnattendedRun): Promise<RunState | null> {
   const { profile, runbookId, parameters, signal, isWorthIt } = wanted;
   const plan = await unlessAborted(signal, runbooks.plan(profile.id, runbookId, parameters));
   if (isWorthIt?.(plan) === false) return null;

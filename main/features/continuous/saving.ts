@@ -4,15 +4,15 @@ import { isDueForRto, RTO_CHECK_MS, rtoStatus } from '../../../shared/backups/rt
 import type { AppError } from '../../../shared/errors.ts';
 import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
 import type { RedisGap, RedisFork } from '../../../shared/model/redis-coverage.ts';
-import { SLICE_EVERY_MS, type Following } from '../../backup/continuous/follower.ts';
-import { keepHouse } from '../../backup/continuous/housekeeping.ts';
+import { SLICE_EVERY_MS, type FollowerContext } from '../../backup/continuous/follower.ts';
+import { runHousekeeping } from '../../backup/continuous/housekeeping.ts';
 import { readObjective } from '../../backup/recovery/rto-files.ts';
 import { readRtoForecast } from '../../backup/recovery/rto-forecast.ts';
 import { WorkerPool } from '../../backup/workers/worker-pool.ts';
 import type { Session } from '../../fleet/session.ts';
 import { mapError } from '../../kit/handlers.ts';
 import type { Engine } from '../feature.ts';
-import { createBases, isBaseDue, type Bases } from './bases.ts';
+import { createBaseBackups, isBaseDue, type BaseBackups } from './bases.ts';
 import { DATABASES } from './databases.ts';
 import { applyRetention } from './retention.ts';
 import { proveNewest } from './assurance.ts';
@@ -39,7 +39,7 @@ export interface DatabaseState {
 
 export type DatabaseStates = Partial<Record<ContinuousDatabase, DatabaseState>>;
 
-export interface Saving {
+export interface SavingContext {
   readonly engine: Engine;
   readonly session: Session;
   /** Has an entry for each database to follow, and is kept up to date. */
@@ -49,8 +49,8 @@ export interface Saving {
 }
 
 /** Resolves after `signal` has aborted and what was pending is saved. Never rejects. */
-export async function saveAll(saving: Saving): Promise<void> {
-  const bases = createBases(saving.engine, saving.session, saving.signal);
+export async function saveAll(saving: SavingContext): Promise<void> {
+  const bases = createBaseBackups(saving.engine, saving.session, saving.signal);
   const databases = Object.keys(saving.states) as ContinuousDatabase[];
   await Promise.all([
     ...databases.flatMap((database) => [
@@ -67,7 +67,11 @@ export async function saveAll(saving: Saving): Promise<void> {
   ]);
 }
 
-async function keepFollowing({ engine, session, states, signal }: Saving, database: ContinuousDatabase, bases: Bases) {
+async function keepFollowing(
+  { engine, session, states, signal }: SavingContext,
+  database: ContinuousDatabase,
+  bases: BaseBackups,
+) {
   const { clock, log } = engine;
   const state = states[database]!;
   let failures = 0;
@@ -76,7 +80,7 @@ async function keepFollowing({ engine, session, states, signal }: Saving, databa
     if (error.message !== state.error?.message) log.warn('continuous.retrying', { side: database, error });
     [state.phase, state.error] = ['retrying', error];
   };
-  const following = (): Omit<Following<never>, 'access'> => ({
+  const following = (): Omit<FollowerContext<never>, 'access'> => ({
     profile: session.profile,
     backups: session.backups,
     storeId: session.profile.stores[0]?.id ?? '',
@@ -104,7 +108,7 @@ async function keepFollowing({ engine, session, states, signal }: Saving, databa
 }
 
 /** Tidying, renewing the full backup and proving go on side by side: each may take hours. */
-async function keepTidy(saving: Saving, database: ContinuousDatabase, bases: Bases): Promise<void> {
+async function keepTidy(saving: SavingContext, database: ContinuousDatabase, bases: BaseBackups): Promise<void> {
   const { engine, session, states, signal, isHeld } = saving;
   const { clock, log } = engine;
   const state = states[database]!;
@@ -114,7 +118,7 @@ async function keepTidy(saving: Saving, database: ContinuousDatabase, bases: Bas
     const kind = await DATABASES[database].slices();
     const pool = new WorkerPool({ isGentle: true });
     const target = { storeId, profileId: profile.id, operator: engine.operator(), clock, pool, signal };
-    await keepHouse({ ...target, backups, side: database, kind, copyTo, mayRemove: isHeld }).finally(() =>
+    await runHousekeeping({ ...target, backups, side: database, kind, copyTo, mayRemove: isHeld }).finally(() =>
       pool.close(),
     );
   }
@@ -155,7 +159,7 @@ async function keepTidy(saving: Saving, database: ContinuousDatabase, bases: Bas
  * As soon as something is saved, then daily; once a minute for as long as something is missing. The writes themselves are first read when
  * there are some, and after a failure of theirs only once an hour: that may take long.
  */
-function keepChecking(saving: Saving, database: ContinuousDatabase): Promise<void> {
+function keepChecking(saving: SavingContext, database: ContinuousDatabase): Promise<void> {
   const { engine, session, signal } = saving;
   const { clock, log } = engine;
   const state = saving.states[database]!;
@@ -182,7 +186,12 @@ function keepChecking(saving: Saving, database: ContinuousDatabase): Promise<voi
   });
 }
 
-async function every(everyMs: number, saving: Saving, work: () => Promise<void>, firstMs = everyMs): Promise<void> {
+async function every(
+  everyMs: number,
+  saving: SavingContext,
+  work: () => Promise<void>,
+  firstMs = everyMs,
+): Promise<void> {
   const { engine, signal, isHeld } = saving;
   for (let waitMs = firstMs; ; waitMs = everyMs) {
     await engine.clock.sleep(waitMs, signal).catch(() => undefined);

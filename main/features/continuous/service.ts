@@ -4,7 +4,7 @@ import { isSame } from '../../../shared/wire/same.ts';
 import { live, type Live } from '../../kit/live.ts';
 import type { Engine } from '../feature.ts';
 import type { Switches } from './switches.ts';
-import type { Work } from './work.ts';
+import type { BackupLoop } from './work.ts';
 
 const LOOK_EVERY_MS = 2000;
 
@@ -14,13 +14,13 @@ export interface Service {
   start(only: string | null): void;
   /** Reads the switches. Resolves when what was turned off has saved its last slice. */
   look(): Promise<void>;
-  workOf(profileId: string): Work | undefined;
+  workOf(profileId: string): BackupLoop | undefined;
 }
 
 export function createService(engine: Engine, switches: Switches): Service {
   const { clock, lifetime, report } = engine;
   const switchedOn = live<{ readonly profileIds: readonly string[] }>({ profileIds: [] }, []);
-  const works = new Map<string, Work>();
+  const works = new Map<string, BackupLoop>();
   const ended = new AbortController();
   let isMine: ((profileId: string) => boolean) | undefined;
   let looking = Promise.resolve();
@@ -35,8 +35,8 @@ export function createService(engine: Engine, switches: Switches): Service {
     }
     for (const id of profileIds) {
       if (works.has(id) || !isMine?.(id)) continue;
-      const { startWork } = await import('./work.ts'); // it loads the drivers
-      if (!ended.signal.aborted) works.set(id, startWork(engine, id));
+      const { startBackupLoop } = await import('./work.ts'); // it loads the drivers
+      if (!ended.signal.aborted) works.set(id, startBackupLoop(engine, id));
     }
   }
 

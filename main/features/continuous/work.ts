@@ -17,7 +17,7 @@ import { saveAll, type DatabaseStates } from './saving.ts';
 const LEAVING_MS = 15_000;
 const RECONNECT_MS = 10_000;
 
-export interface Work {
+export interface BackupLoop {
   /** Empty while it is not this console's turn. */
   readonly sides: DatabaseStates;
   /** Why it can neither connect nor read and write the status file. */
@@ -25,7 +25,7 @@ export interface Work {
   stop(why: 'off' | 'leaving'): Promise<void>;
 }
 
-export function startWork(engine: Engine, profileId: string): Work {
+export function startBackupLoop(engine: Engine, profileId: string): BackupLoop {
   const { fleet, clock, log } = engine;
   const stopping = new AbortController();
   let isOff = false;

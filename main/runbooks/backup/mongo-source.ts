@@ -6,7 +6,7 @@ import { formatAddress } from '../../../shared/address.ts';
 import { AppError } from '../../../shared/errors.ts';
 import { mongoFigure, type MongoMember } from '../../../shared/model/mongo.ts';
 import type { DumpSource } from '../../backup/mongo/copy/snapshots.ts';
-import { readPatiently } from '../../backup/read-patiently.ts';
+import { readWithRetry } from '../../backup/read-with-retry.ts';
 import type { MongoAccess, MongoReading } from '../../mongo/mongo-access.ts';
 import { withMongoErrors } from '../mongo/primary.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
@@ -39,7 +39,7 @@ const ANY: SourceChoice = { from: 'primary', mostLagSeconds: null, tags: {} };
 
 /** Throws `blocked` when no member can be read, or none is as it was asked for. */
 export async function mongoSource(mongo: MongoAccess, choice: SourceChoice = ANY): Promise<MongoSource> {
-  const reading = await readPatiently(() => mongo.read());
+  const reading = await readWithRetry(() => mongo.read());
   const [member, instead] = await chooseMember(mongo, reading, choice);
   return { reading, member, client: mongo.member(member.key), instead };
 }

@@ -8,20 +8,20 @@ import { namespaceOf, type Namespace } from '../../backup/mongo/collections/name
 import { copyCollection } from '../../backup/mongo/in-place/copy-collection.ts';
 import { findRestored, type FoundRestore } from '../../backup/mongo/in-place/find-restored.ts';
 import {
-  bearerOf,
+  collectionIdentityOf,
   cutBack,
   cutOver,
   readNames,
   throughElections,
-  type Bearer,
+  type CollectionIdentity,
   type Entry,
-  type Exchanged,
-  type Names,
+  type CutOverResult,
+  type CollectionsByName,
   type Placement,
 } from '../../backup/mongo/in-place/put-in-place.ts';
 import { stagingCollection } from '../../backup/mongo/in-place/restore-names.ts';
 import {
-  settle,
+  awaitMajority,
   writeRestored,
   type RestoredCollection,
   type RestoredRecord,
@@ -72,7 +72,7 @@ export function placementsOf(context: StepContext): readonly Placement[] | undef
   return context.recorded(PLACEMENTS) as readonly Placement[] | undefined;
 }
 
-interface Placed extends Exchanged {
+interface Placed extends CutOverResult {
   readonly collections: number;
 }
 
@@ -84,7 +84,7 @@ export async function cutOverAll(
   const client = context.mongo!.client();
   const placements = placementsOf(context) ?? (await throughElections(() => beginPlacing(context, isChosen)));
   const { id } = recordOf(context);
-  const exchanged = await cutOver({ client, id, placements, settle: () => settle(client, id) });
+  const exchanged = await cutOver({ client, id, placements, settle: () => awaitMajority(client, id) });
   measure(context, exchanged);
   await context.record('mongo-placed', true);
   return { ...exchanged, collections: placements.length };
@@ -96,10 +96,10 @@ export async function rollBackCutOver(context: StepContext): Promise<void> {
   if (placements === undefined || context.recorded('mongo-placed') === true) return;
   const client = context.mongo!.client();
   const { id } = recordOf(context);
-  await cutBack({ client, id, placements, settle: () => settle(client, id) });
+  await cutBack({ client, id, placements, settle: () => awaitMajority(client, id) });
 }
 
-export function measure(context: StepContext, { longestGapMs, tookMs }: Exchanged): void {
+export function measure(context: StepContext, { longestGapMs, tookMs }: CutOverResult): void {
   context.measure('gap', { label: text('measure.gap'), value: longestGapMs, unit: 'ms' });
   context.measure('exchange', { label: text('measure.exchange'), value: tookMs, unit: 'ms' });
 }
@@ -110,7 +110,7 @@ async function beginPlacing(
   isChosen: (collection: RestoredCollection) => boolean,
 ): Promise<readonly Placement[]> {
   const { id } = recordOf(context);
-  const names = new Map<string, Names>();
+  const names = new Map<string, CollectionsByName>();
   const placements: Placement[] = [];
   const collections: RestoredCollection[] = [];
   for (const collection of recordOf(context).collections) {
@@ -125,7 +125,7 @@ async function beginPlacing(
       database,
       name,
       restored: identityOf(restored, names.get(database)!.get(stagingCollection(id, { database, name }))),
-      was: live === undefined ? null : bearerOf(live),
+      was: live === undefined ? null : collectionIdentityOf(live),
     };
     placements.push(placement);
     collections.push({ ...collection, ...placement });
@@ -136,8 +136,8 @@ async function beginPlacing(
 }
 
 /** As it is now: one that was brought from another database has another identity since. */
-function identityOf(restored: Bearer, waiting: Entry | undefined): Bearer {
-  return restored.type === 'collection' && waiting ? bearerOf(waiting) : restored;
+function identityOf(restored: CollectionIdentity, waiting: Entry | undefined): CollectionIdentity {
+  return restored.type === 'collection' && waiting ? collectionIdentityOf(waiting) : restored;
 }
 
 /** Returns whether there were any. The run then ends incomplete. */

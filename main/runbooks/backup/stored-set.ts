@@ -179,7 +179,7 @@ export async function copyInto(
 }
 
 /** The copy is a whole set of its store. */
-export const verifyThere = ({ set, to }: { readonly set: string; readonly to: string }): VerifyStep => ({
+export const verifyCopyListed = ({ set, to }: { readonly set: string; readonly to: string }): VerifyStep => ({
   kind: 'verify',
   id: 'there',
   title: text('verify.there'),

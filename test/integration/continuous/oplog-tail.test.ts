@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { keepHouse } from '../../../main/backup/continuous/housekeeping.ts';
+import { runHousekeeping } from '../../../main/backup/continuous/housekeeping.ts';
 import { entriesOf } from '../../../main/backup/mongo/oplog/entries.ts';
 import { followOplog } from '../../../main/backup/mongo/oplog/follow-oplog.ts';
 import { openSlice } from '../../../main/backup/mongo/oplog/open-slice.ts';
@@ -58,7 +58,7 @@ function tidy({ catalogue: backups }: BackupBench, aheadMs: number, stores: read
   const [storeId = '', ...copyTo] = stores;
   const about = { profileId: 'bench', operator: 'tester', signal: new AbortController().signal, clock };
   return withPool((pool) =>
-    keepHouse({
+    runHousekeeping({
       ...about,
       pool,
       backups,

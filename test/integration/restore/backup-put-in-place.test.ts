@@ -6,13 +6,13 @@ import { before, test } from 'node:test';
 import { Double, Int32, Long, type Document, type MongoClient } from 'mongodb';
 import {
   areInPlace,
-  bearerOf,
+  collectionIdentityOf,
   cutBack,
   cutOver,
   type Placement,
   readNames,
 } from '../../../main/backup/mongo/in-place/put-in-place.ts';
-import { settle } from '../../../main/backup/mongo/in-place/restored-record.ts';
+import { awaitMajority } from '../../../main/backup/mongo/in-place/restored-record.ts';
 import { testServers } from '../../fixtures/servers.ts';
 
 const servers = await testServers();
@@ -34,8 +34,8 @@ test('between the two renames of a collection: it is finished or taken back, and
     {
       database: 'swap',
       name: 'orders',
-      restored: bearerOf((await names()).get('__restore_x.orders')!),
-      was: bearerOf((await names()).get('orders')!),
+      restored: collectionIdentityOf((await names()).get('__restore_x.orders')!),
+      was: collectionIdentityOf((await names()).get('orders')!),
     },
   ];
   await db.renameCollection('orders', '__before_x.orders');
@@ -68,11 +68,11 @@ test('views with numbers of every type and with collations: changed, taken back,
   await make('typed', { pipeline });
   await make('collated', { pipeline, collation: { locale: 'fr' } });
   await make('only', { pipeline, collation: { locale: 'en', strength: 2 } });
-  const restored = new Map([...(await names())].map(([name, entry]) => [name, bearerOf(entry)]));
+  const restored = new Map([...(await names())].map(([name, entry]) => [name, collectionIdentityOf(entry)]));
   await db.dropDatabase();
   await make('typed', { pipeline: [{ $match: { a: 1 } }] });
   await make('collated', { pipeline: [{ $match: { b: Long.fromNumber(6) } }] });
-  const was = new Map([...(await names())].map(([name, entry]) => [name, bearerOf(entry)]));
+  const was = new Map([...(await names())].map(([name, entry]) => [name, collectionIdentityOf(entry)]));
   const placements: Placement[] = ['typed', 'collated', 'only'].map((name) => {
     return { database: 'views', name, restored: restored.get(name)!, was: was.get(name) ?? null };
   });
@@ -80,7 +80,7 @@ test('views with numbers of every type and with collations: changed, taken back,
   assert.equal(await areInPlace(client, placements), true);
   assert.equal((await cutOver({ ...settled, placements })).renamed, 0, 'it is gone over again');
   assert.equal((await cutBack({ ...settled, placements })).renamed, 3);
-  const back = new Map([...(await names())].map(([name, entry]) => [name, bearerOf(entry)]));
+  const back = new Map([...(await names())].map(([name, entry]) => [name, collectionIdentityOf(entry)]));
   assert.deepEqual(back, was);
   const [placement] = placements;
   // The server adds the defaults to this collation.
@@ -98,14 +98,14 @@ test('an election while a collection is put in place is waited for', async () =>
   await db.collection('orders').insertOne({ old: true });
   await db.collection('__restore_x.orders').insertOne({ restored: true });
   const names = await readNames(client, 'elected');
-  const restored = bearerOf(names.get('__restore_x.orders')!);
+  const restored = collectionIdentityOf(names.get('__restore_x.orders')!);
   const placements: Placement[] = [
-    { database: 'elected', name: 'orders', restored, was: bearerOf(names.get('orders')!) },
+    { database: 'elected', name: 'orders', restored, was: collectionIdentityOf(names.get('orders')!) },
   ];
   await client.db('admin').command({ replSetStepDown: 2, force: true });
   const hello = await client.db('admin').command({ hello: 1 }, { readPreference: 'secondaryPreferred' });
   assert.equal(hello['isWritablePrimary'], false);
-  await cutOver({ client, id: 'x', placements, settle: () => settle(client, 'x') });
+  await cutOver({ client, id: 'x', placements, settle: () => awaitMajority(client, 'x') });
   assert.equal((await db.collection('orders').findOne())?.['restored'], true);
   assert.equal((await db.collection('__before_x.orders').findOne())?.['old'], true);
   await db.dropDatabase();

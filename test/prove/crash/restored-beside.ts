@@ -4,14 +4,14 @@
 import type { MongoClient } from 'mongodb';
 import { findRestored } from '../../../main/backup/mongo/in-place/find-restored.ts';
 import {
-  bearerOf,
+  collectionIdentityOf,
   cutBack,
   cutOver,
   type ExchangeOptions,
   readNames,
 } from '../../../main/backup/mongo/in-place/put-in-place.ts';
 import { stagingCollection, sideBySideDatabase } from '../../../main/backup/mongo/in-place/restore-names.ts';
-import { forgetRestored, settle, writeRestored } from '../../../main/backup/mongo/in-place/restored-record.ts';
+import { forgetRestored, awaitMajority, writeRestored } from '../../../main/backup/mongo/in-place/restored-record.ts';
 import { describeDatabase } from '../../integration/backup-mongo-data.ts';
 
 export const RESTORED_ID = 'crashed1';
@@ -38,8 +38,8 @@ export async function leavePlaced(client: MongoClient, database: string): Promis
   const placements = NAMES.map((name) => ({
     database,
     name,
-    restored: bearerOf(names.get(stagingCollection(RESTORED_ID, { database, name }))!),
-    was: bearerOf(names.get(name)!),
+    restored: collectionIdentityOf(names.get(stagingCollection(RESTORED_ID, { database, name }))!),
+    was: collectionIdentityOf(names.get(name)!),
   }));
   await remember(client, placements);
   await cutOver(exchange(client, placements));
@@ -104,5 +104,5 @@ function remember(
 }
 
 function exchange(client: MongoClient, placements: ExchangeOptions['placements']): ExchangeOptions {
-  return { client, id: RESTORED_ID, placements, settle: () => settle(client, RESTORED_ID) };
+  return { client, id: RESTORED_ID, placements, settle: () => awaitMajority(client, RESTORED_ID) };
 }

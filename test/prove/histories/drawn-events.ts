@@ -1,6 +1,6 @@
 // A proof whose seeds each draw a few events, and then restore every time that was noted on the way.
 
-import { keepHouse } from '../../../main/backup/continuous/housekeeping.ts';
+import { runHousekeeping } from '../../../main/backup/continuous/housekeeping.ts';
 import type { SliceKind } from '../../../main/backup/continuous/slice-kind.ts';
 import { withPool } from '../../../main/backup/workers/worker-pool.ts';
 import { timelineReader } from '../../../main/features/timeline/read-timeline.ts';
@@ -65,7 +65,7 @@ export async function tidy(
   for (const days of [2, 3]) {
     const clock = { ...context.clock, now: () => Date.now() + days * 86_400_000 };
     const about = { profileId: 'bench', operator: 'tester', storeId: 'here', copyTo: [], signal: context.signal };
-    await withPool((pool) => keepHouse({ ...about, side, pool, clock, backups, kind, mayRemove: () => true }));
+    await withPool((pool) => runHousekeeping({ ...about, side, pool, clock, backups, kind, mayRemove: () => true }));
   }
 }
 

@@ -76,7 +76,7 @@ export async function listCollections(
   database: string,
   wanted?: (entry: Document) => boolean,
 ): Promise<readonly FoundCollection[]> {
-  const isWanted = wanted ?? ofUser(await readOwnNames(client));
+  const isWanted = wanted ?? userCollectionFilter(await readOwnNames(client));
   const entries = (await rawDocumentsOf(client, database, { listCollections: 1 })).map(decodeDocument);
   const uuids = new Map(entries.map((entry) => [String(entry.name), uuidOf(entry)]));
   const found = await atOnce(entries.filter(isWanted), INDEX_LISTS_AT_ONCE, async (entry) => {
@@ -90,7 +90,7 @@ export async function listCollections(
 }
 
 /** Tells the entries of `listCollections` that a backup takes. */
-export const ofUser =
+export const userCollectionFilter =
   (own: OwnNames) =>
   ({ name, type = 'collection' }: Document): boolean => {
     const collection = String(name);

@@ -13,21 +13,21 @@ const COLLECTION_OPTIONS: Readonly<Record<string, string>> = {
   encryptedFields: '6.0',
 };
 
-export interface Newer {
+export interface NewerFeature {
   /** Null means the collection itself. */
   readonly index: string | null;
   readonly what: string;
   readonly since: string;
 }
 
-export function newerThan(version: string, { options, indexes }: Metadata): readonly Newer[] {
+export function featuresNewerThan(version: string, { options, indexes }: Metadata): readonly NewerFeature[] {
   const ofCollection = Object.entries(COLLECTION_OPTIONS).flatMap(([what, since]) =>
     isOn(options[what]) ? [{ index: null, what, since }] : [],
   );
   return [...ofCollection, ...indexes.flatMap(ofIndex)].filter(({ since }) => isOlder(version, since));
 }
 
-function ofIndex({ name, key, prepareUnique }: Document): readonly Newer[] {
+function ofIndex({ name, key, prepareUnique }: Document): readonly NewerFeature[] {
   const fields = entriesOf(key as Document).map(([field]) => field);
   const hasWildcard = fields.some((field) => field === '$**' || field.endsWith('.$**'));
   const features = [

@@ -38,7 +38,7 @@ const COLLECTIONS_AT_ONCE = 2;
 /** To read by _id costs a server twice as much as in storage order. It pays where several cursors read, or reading again would take long. */
 const RANGE_BYTES = 256 * 1024 * 1024;
 
-export class Copies {
+export class CollectionCopies {
   readonly #options: CopiesOptions;
   readonly #kept: Map<string, KeptCollection>;
   readonly #copied = new Map<string, CopiedCollection>();

@@ -20,7 +20,7 @@ export interface CountOptions {
  * as storage order. Null if the server does not tell: the collection was renamed, the snapshot did not last, or it is MongoDB 5.0, which does
  * not know `collectionUUID`.
  */
-export async function countMeanwhile(
+export async function countDuringCopy(
   { client, found, at, signal }: CountOptions,
   isByIndex: boolean,
 ): Promise<number | null> {

@@ -16,7 +16,7 @@ import {
 } from '../collections/list-collections.ts';
 import { dataFile, namespaceOf, segmentFile } from '../collections/names.ts';
 import { repeatWhenBrokenOff } from '../server-errors.ts';
-import { countMeanwhile, type CountOptions, hadDocuments } from './count-documents.ts';
+import { countDuringCopy, type CountOptions, hadDocuments } from './count-documents.ts';
 import { coveredBy, splitById } from './id-ranges.ts';
 import { type ReadOptions, readRange, readWhole, type Segment, SEGMENT_MS } from './read-segments.ts';
 import type { DumpSource, Reading, Snapshots } from './snapshots.ts';
@@ -202,7 +202,7 @@ async function counting(
   const onReading = ({ readConcern, clusterTime }: Reading): void => {
     if (readConcern !== 'snapshot' || isGentle || count) return;
     const asked = ask(clusterTime!);
-    const current = { ...asked, documents: countMeanwhile(asked, isByIndex) };
+    const current = { ...asked, documents: countDuringCopy(asked, isByIndex) };
     count = current;
     // The next cursor may have a snapshot that lasts long enough.
     void current.documents.then((documents) => documents === null && count === current && (count = undefined));

@@ -3,7 +3,7 @@
 // servers.
 
 import type { Clock } from '../../../../shared/clock.ts';
-import type { Between } from '../../../../shared/model/backup.ts';
+import type { TimeSpan } from '../../../../shared/model/backup.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { atOnce } from '../../../kit/at-once.ts';
 import { readOwnNames } from '../../../mongo/own-names.ts';
@@ -14,7 +14,7 @@ import { isAccounts, MONGO_FOLDER, namespaceOf } from '../collections/names.ts';
 import { OPLOG_FOLDER } from '../oplog/dump-oplog.ts';
 import { type OplogPart, SavedWrites } from '../oplog/save-writes.ts';
 import { repeatWhenBrokenOff } from '../server-errors.ts';
-import { Copies, type CopiesOptions, missingFor } from './copies.ts';
+import { CollectionCopies, type CopiesOptions, missingFor } from './copies.ts';
 import { describeCollection, withFiles } from './describe-collection.ts';
 import { type CollectionNote, commonTimeOf, type KeptCollection, keyOf } from './dump-collection.ts';
 import { chooseEnd } from './end-of-copy.ts';
@@ -75,7 +75,7 @@ export interface DumpedMongo extends Pick<MongoInSet, 'oplog' | 'inconsistency'>
   /** The time of all collections except those in `apart`. Null if the server keeps no history. */
   readonly clusterTime: string | null;
   /** By the clock of this machine: between these two times everything was as it is in the set. Null if nobody can tell. */
-  readonly asOf: Between | null;
+  readonly asOf: TimeSpan | null;
   readonly apart: readonly MongoApart[];
   /** Collections that could not be read. */
   readonly missing: readonly MongoMissing[];
@@ -106,7 +106,7 @@ export async function dumpMongo(options: DumpMongoOptions): Promise<DumpedMongo>
     };
     const snapshots = new Snapshots({ source, start, onChanged });
     const onNote = (note: DumpNote): Promise<void> => options.onNote?.(note) ?? Promise.resolve();
-    const copies = new Copies({ ...options, snapshots, kept: kept?.collections ?? new Map(), onNote });
+    const copies = new CollectionCopies({ ...options, snapshots, kept: kept?.collections ?? new Map(), onNote });
     const oplog = hasOplog && start !== null ? await followOplog(options, start, kept?.oplog ?? [], onNote) : null;
     try {
       const dump = { options, first, start, snapshots, copies, oplog };
@@ -174,7 +174,7 @@ interface Dump {
   readonly first: FoundMoment;
   readonly start: string | null;
   readonly snapshots: Snapshots;
-  readonly copies: Copies;
+  readonly copies: CollectionCopies;
   readonly oplog: SavedWrites | null;
 }
 

@@ -5,7 +5,12 @@ import type { Document } from 'mongodb';
 import { compareMoments } from '../../../../shared/backups/moment.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { readOwnNames } from '../../../mongo/own-names.ts';
-import { type FoundCollection, listCollections, listUserDatabases, ofUser } from '../collections/list-collections.ts';
+import {
+  type FoundCollection,
+  listCollections,
+  listUserDatabases,
+  userCollectionFilter,
+} from '../collections/list-collections.ts';
 import { namespaceOf, parseNamespace } from '../collections/names.ts';
 import type { SavedWrites } from '../oplog/save-writes.ts';
 import { askMoment, listAll, type Moment, type MomentOptions, timeText } from './moment.ts';
@@ -43,7 +48,7 @@ async function listAgain(
   const databases = (only ?? (await listUserDatabases(client))).filter((name) => !without?.has(name));
   const touched = new Set([...changed].map((namespace) => parseNamespace(namespace).database));
   const known = Map.groupBy(before.collections, ({ database }) => database);
-  const isOfUser = ofUser(await readOwnNames(client));
+  const isOfUser = userCollectionFilter(await readOwnNames(client));
   const collections: (readonly FoundCollection[])[] = [];
   for (const database of databases) {
     const mine = known.get(database) ?? [];

@@ -36,14 +36,14 @@ export async function splitById(client: MongoClient, found: FoundCollection, wan
     .flatMap((each) => boundAt(idOf(Buffer.from(each as unknown as Uint8Array))) ?? []);
 }
 
-export interface Covered {
+export interface CoveredIds {
   /** In the order of _id. */
   readonly segments: readonly Segment[];
   readonly gaps: readonly IdRange[];
 }
 
 /** Follows the segments of each range from its beginning, for as long as one begins where the last one ended. */
-export function coveredBy(all: readonly Segment[], bounds: readonly string[]): Covered {
+export function coveredBy(all: readonly Segment[], bounds: readonly string[]): CoveredIds {
   const whole = all.findLast(({ from, to }) => from === null && to === null);
   if (whole) return { segments: [whole], gaps: [] };
   const byStart = new Map(all.map((segment) => [segment.from, segment]));

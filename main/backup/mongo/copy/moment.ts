@@ -4,7 +4,7 @@
 import { type MongoClient, MongoError, type Timestamp } from 'mongodb';
 import { toBase64 } from '../../../mongo/values/documents.ts';
 import type { Clock } from '../../../../shared/clock.ts';
-import type { Between } from '../../../../shared/model/backup.ts';
+import type { TimeSpan } from '../../../../shared/model/backup.ts';
 import { type FoundCollection, listCollections, listUserDatabases } from '../collections/list-collections.ts';
 import { namespaceOf } from '../collections/names.ts';
 import { pauseBeforeNextTry } from '../server-errors.ts';
@@ -14,7 +14,7 @@ export interface Moment {
   /** A majority has confirmed it, so no election takes it back. Null if no majority confirms anything now. */
   readonly clusterTime: Timestamp | null;
   /** By the clock of this machine. Null if nobody can tell what the member lacks. */
-  readonly asOf: Between | null;
+  readonly asOf: TimeSpan | null;
   readonly databases: readonly string[];
   readonly collections: readonly FoundCollection[];
   /** Namespaces that kept changing while they were listed: nobody can tell what they were at the moment. */

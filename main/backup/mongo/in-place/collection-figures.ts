@@ -27,7 +27,7 @@ const NEWER_LIMIT_MS = 2000;
 const CLOCKS_APART_MS = 86_400_000;
 
 /** Counts documents made between two moments, as far as their _id tells, up to {@link MAX_NEWER}. Null if that cannot be told. */
-export async function madeSince(
+export async function countCreatedSince(
   client: MongoClient,
   { database, name }: Namespace,
   fromMs: number,

@@ -7,7 +7,14 @@ import { idOfSideBySideDatabase, parseWorkingName } from '../../../mongo/own-nam
 import { listDatabases } from '../collections/list-collections.ts';
 import { namespaceOf, type Namespace } from '../collections/names.ts';
 import { figuresOf } from './collection-figures.ts';
-import { bearerOf, bears, type Entry, type Names, type Placement, readNames } from './put-in-place.ts';
+import {
+  collectionIdentityOf,
+  hasIdentity,
+  type Entry,
+  type CollectionsByName,
+  type Placement,
+  readNames,
+} from './put-in-place.ts';
 import { beforeCollection, sideBySideNamespace, stagingCollection } from './restore-names.ts';
 import { readRestoredRecords, type RestoredCollection, type RestoredRecord } from './restored-record.ts';
 
@@ -40,7 +47,7 @@ export interface FoundRestore {
   readonly kept: readonly LeftCollection[];
 }
 
-type AllNames = ReadonlyMap<string, Names>;
+type AllNames = ReadonlyMap<string, CollectionsByName>;
 
 /** Newest first, and those without a record last. */
 export async function findRestored(client: MongoClient): Promise<readonly FoundRestore[]> {
@@ -80,7 +87,7 @@ function fromNames(kept: readonly Namespace[], all: AllNames): readonly Restored
     const live = all.get(database)?.get(working.collection);
     if (working.number !== 1 || old === undefined || live === undefined || live.type === 'timeseries') return [];
     const of = { database, name: working.collection, documents: null };
-    return [{ ...of, restored: bearerOf(live), was: bearerOf(old) }];
+    return [{ ...of, restored: collectionIdentityOf(live), was: collectionIdentityOf(old) }];
   });
 }
 
@@ -98,10 +105,10 @@ function locate(id: string, collection: RestoredCollection, all: AllNames): Loca
     const state = place === beside ? 'beside' : 'waiting';
     if (entry?.type === restored.type) return { ...found, state, at: place, uuid: entry.uuid };
   }
-  if (was !== undefined && restored.type !== 'timeseries' && bears(live, restored)) {
+  if (was !== undefined && restored.type !== 'timeseries' && hasIdentity(live, restored)) {
     const isSame = was?.type === 'view' && restored.type === 'view' && was.definition === restored.definition;
     const canGoBack =
-      was?.type === 'collection' ? bears(find({ database, name: beforeCollection(id, at) }), was) : !isSame;
+      was?.type === 'collection' ? hasIdentity(find({ database, name: beforeCollection(id, at) }), was) : !isSame;
     return { ...found, state: 'placed', uuid: live?.uuid ?? null, live: null, canGoBack };
   }
   // A view that went back has no side name. Only its definition is left.

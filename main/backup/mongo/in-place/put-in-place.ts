@@ -24,10 +24,10 @@ export interface Entry {
   readonly uuid: string | null;
 }
 
-export type Names = ReadonlyMap<string, Entry>;
+export type CollectionsByName = ReadonlyMap<string, Entry>;
 
 /** What there is in a database, or under one name. The definition of a view is compared exactly. */
-export async function readNames(client: MongoClient, database: string, name?: string): Promise<Names> {
+export async function readNames(client: MongoClient, database: string, name?: string): Promise<CollectionsByName> {
   const filter = name === undefined ? {} : { name };
   const entries = await rawDocumentsOf(client, database, { listCollections: 1, filter });
   return new Map(
@@ -43,18 +43,18 @@ export async function readNames(client: MongoClient, database: string, name?: st
 }
 
 /** What has a name, or will get it. A view is its definition. `uuid` null: not known. */
-export type Bearer =
+export type CollectionIdentity =
   | { readonly type: 'collection'; readonly uuid: string | null }
   | { readonly type: 'view'; readonly definition: string };
 
 /** One name, with what was restored for it and what had it before. */
 export interface Placement extends Namespace {
-  readonly restored: Bearer;
+  readonly restored: CollectionIdentity;
   /** Null: nothing. */
-  readonly was: Bearer | null;
+  readonly was: CollectionIdentity | null;
 }
 
-export function bearerOf({ type, options, uuid }: Entry): Bearer {
+export function collectionIdentityOf({ type, options, uuid }: Entry): CollectionIdentity {
   return type === 'view' ? { type, definition: viewDefinition(options) } : { type: 'collection', uuid };
 }
 
@@ -63,7 +63,7 @@ export function viewDefinition(options: Document): string {
   return toBase64({ viewOn, pipeline: pipeline ?? [], ...(collation === undefined ? {} : { collation }) });
 }
 
-export interface Exchanged {
+export interface CutOverResult {
   /** Renames that were needed; 0 if everything was already right. */
   readonly renamed: number;
   /** The longest time that a name was without a collection. */
@@ -82,13 +82,13 @@ export interface ExchangeOptions {
 }
 
 /** Puts the old ones aside and the restored ones in their place. Waits for elections. */
-export function cutOver(options: ExchangeOptions): Promise<Exchanged> {
+export function cutOver(options: ExchangeOptions): Promise<CutOverResult> {
   const changes = options.placements.map(({ restored, was, ...place }) => ({ ...place, comes: restored, goes: was }));
   return exchange(changes, [stagingCollection, beforeCollection], options);
 }
 
 /** The way back: puts the restored ones aside and the old ones in their place. */
-export function cutBack(options: ExchangeOptions): Promise<Exchanged> {
+export function cutBack(options: ExchangeOptions): Promise<CutOverResult> {
   const changes = options.placements.map(({ restored, was, ...place }) => ({ ...place, comes: was, goes: restored }));
   return exchange(changes, [beforeCollection, stagingCollection], options);
 }
@@ -97,20 +97,20 @@ export function cutBack(options: ExchangeOptions): Promise<Exchanged> {
 export async function areInPlace(client: MongoClient, placements: readonly Placement[]): Promise<boolean> {
   for (const [database, mine] of Map.groupBy(placements, (each) => each.database)) {
     const names = await readNames(client, database);
-    if (!mine.every(({ name, restored }) => bears(names.get(name), restored))) return false;
+    if (!mine.every(({ name, restored }) => hasIdentity(names.get(name), restored))) return false;
   }
   return true;
 }
 
-export function bears(entry: Entry | undefined, bearer: Bearer): boolean {
+export function hasIdentity(entry: Entry | undefined, bearer: CollectionIdentity): boolean {
   if (entry?.type !== bearer.type) return false;
   if (bearer.type === 'view') return viewDefinition(entry.options) === viewDefinition(parse(bearer));
   return bearer.uuid === null || entry.uuid === bearer.uuid;
 }
 
 interface Wanted extends Namespace {
-  readonly comes: Bearer | null;
-  readonly goes: Bearer | null;
+  readonly comes: CollectionIdentity | null;
+  readonly goes: CollectionIdentity | null;
 }
 
 interface Change extends Wanted {
@@ -127,7 +127,7 @@ async function exchange(
   wanted: readonly Wanted[],
   [waiting, aside]: readonly (typeof stagingCollection)[],
   { client, id, settle }: ExchangeOptions,
-): Promise<Exchanged> {
+): Promise<CutOverResult> {
   const changes = inOrderOfUse(wanted).map((each): Change => ({
     ...each,
     from: waiting!(id, each),
@@ -163,7 +163,12 @@ function inOrderOfUse(wanted: readonly Wanted[]): readonly Wanted[] {
   return ordered;
 }
 
-async function exchangeOne(client: MongoClient, change: Change, known: Names, watch: GapWatch): Promise<number> {
+async function exchangeOne(
+  client: MongoClient,
+  change: Change,
+  known: CollectionsByName,
+  watch: GapWatch,
+): Promise<number> {
   const { database, name, comes, from } = change;
   const namespace = `${database}.${name}`;
   for (let attempt = 0, names = known; attempt <= MAX_LATECOMERS; attempt += 1) {
@@ -198,51 +203,56 @@ async function exchangeOne(client: MongoClient, change: Change, known: Names, wa
   throw appError('conflict', 'backup.clients-write-often-cannot-put', { namespace });
 }
 
-function isDone({ name, comes, goes, from }: Change, names: Names): boolean {
+function isDone({ name, comes, goes, from }: Change, names: CollectionsByName): boolean {
   const there = names.get(name);
   // If nothing is to come, the name is free for whatever clients made.
-  if (comes === null) return there === undefined || (goes !== null && !bears(there, goes));
-  return bears(there, comes) && !(comes.type === 'collection' && comes.uuid === null && names.has(from));
+  if (comes === null) return there === undefined || (goes !== null && !hasIdentity(there, goes));
+  return hasIdentity(there, comes) && !(comes.type === 'collection' && comes.uuid === null && names.has(from));
 }
 
 /** Somebody may have dropped or replaced the waiting collection: then another one must not be taken for it. */
-function requireWaiting({ database, name, comes, from }: Change, names: Names): void {
+function requireWaiting({ database, name, comes, from }: Change, names: CollectionsByName): void {
   const waiting = names.get(from);
-  if (waiting !== undefined && comes !== null && bears(waiting, comes)) return;
+  if (waiting !== undefined && comes !== null && hasIdentity(waiting, comes)) return;
   throw appError('conflict', 'backup.gone-before-could-become', { database, from, name });
 }
 
 /** If the server stored another definition than it got, repeating would never end. */
-async function requireKept(client: MongoClient, { database, name }: Change, view: Bearer): Promise<void> {
-  if (bears((await readNames(client, database, name)).get(name), view)) return;
+async function requireKept(client: MongoClient, { database, name }: Change, view: CollectionIdentity): Promise<void> {
+  if (hasIdentity((await readNames(client, database, name)).get(name), view)) return;
   throw appError('conflict', 'backup.view-another-definition-than-given', { database, name });
 }
 
 /** A view has no documents, so it is dropped: its definition is known. */
-async function putAside(client: MongoClient, change: Change, names: Names, watch: GapWatch): Promise<void> {
+async function putAside(client: MongoClient, change: Change, names: CollectionsByName, watch: GapWatch): Promise<void> {
   const { database, name, goes, aside } = change;
   const there = names.get(name)!;
   if (there.type === 'view') return void (await client.db(database).command({ drop: name, ...AT_ONCE }));
   let number = 1;
   while (names.has(aside(number))) number += 1;
-  if (goes === null || !bears(there, goes)) watch.latecomers += 1;
+  if (goes === null || !hasIdentity(there, goes)) watch.latecomers += 1;
   await rename(client, database, name, aside(number));
 }
 
 /** MongoDB can change everything of a view except its collation. */
-function canBecome(view: Entry, comes: Bearer | null): comes is Bearer {
+function canBecome(view: Entry, comes: CollectionIdentity | null): comes is CollectionIdentity {
   if (comes?.type !== 'view') return false;
   const collationOf = (options: Document): string => toBase64({ collation: withoutIcuVersion(options)['collation'] });
   return collationOf(view.options) === collationOf(parse(comes));
 }
 
-async function changeView(client: MongoClient, database: string, name: string, view: Bearer): Promise<void> {
+async function changeView(
+  client: MongoClient,
+  database: string,
+  name: string,
+  view: CollectionIdentity,
+): Promise<void> {
   const { viewOn, pipeline } = parse(view);
   await client.db(database).command({ collMod: name, viewOn, pipeline, ...AT_ONCE });
 }
 
 /** Older versions noted extended JSON. */
-function parse(view: Bearer): Document {
+function parse(view: CollectionIdentity): Document {
   if (view.type !== 'view') return {};
   return view.definition.startsWith('{') ? (fromJsonText(view.definition) as Document) : fromBase64(view.definition);
 }

@@ -55,7 +55,7 @@ export async function writeRestored(client: MongoClient, record: RestoredRecord)
 }
 
 /** Resolves once a majority has this write and all before it. */
-export async function settle(client: MongoClient, id: string): Promise<void> {
+export async function awaitMajority(client: MongoClient, id: string): Promise<void> {
   await stored(client).updateOne({ _id: id }, { $inc: { settled: 1 } }, { upsert: true });
 }
 

@@ -7,8 +7,8 @@ import type { SetFormat } from '../../set/file-writer.ts';
 import type { DumpInSet, MongoCollectionInSet, SetFile } from '../../set/manifest.ts';
 import { inDumpFile, readDumpFile, runsOf } from './dump-stream.ts';
 import { collectionsIn, type Dump, type DumpArchive, type DumpFolder, isOplog } from './find-dump.ts';
-import { type Announced, type ArchivePrelude, nameOf, readArchive } from './read-archive.ts';
-import { collectionWriter, oplogWriter, type SetWriter, type Written } from './set-writers.ts';
+import { type ArchivedCollection, type ArchivePrelude, nameOf, readArchive } from './read-archive.ts';
+import { collectionWriter, oplogWriter, type SetWriter, type WrittenDump } from './set-writers.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 export interface AdoptOptions {
@@ -44,9 +44,9 @@ export async function adoptDump(dump: Dump, options: AdoptOptions): Promise<Adop
   };
 }
 
-async function adoptFolder(dump: DumpFolder, options: AdoptOptions): Promise<readonly Written[]> {
+async function adoptFolder(dump: DumpFolder, options: AdoptOptions): Promise<readonly WrittenDump[]> {
   const { collections, files, oplogFile } = dump;
-  const written: Written[] = [];
+  const written: WrittenDump[] = [];
   for (const [index, collection] of collections.entries()) {
     const path = files[index] ?? null;
     const onRead = reading(options, () => `${collection.database}.${collection.name}`);
@@ -65,7 +65,7 @@ async function adoptFolder(dump: DumpFolder, options: AdoptOptions): Promise<rea
   return written;
 }
 
-async function fill(writer: SetWriter, file: (DumpReading & { path: string }) | null): Promise<Written> {
+async function fill(writer: SetWriter, file: (DumpReading & { path: string }) | null): Promise<WrittenDump> {
   try {
     if (file !== null) {
       await inDumpFile(file.path, async () => {
@@ -83,13 +83,13 @@ async function fill(writer: SetWriter, file: (DumpReading & { path: string }) | 
 }
 
 /** Collections are interleaved, so each has its writer from its first block to its end. */
-async function adoptArchive({ path }: DumpArchive, options: AdoptOptions): Promise<readonly Written[]> {
-  const written: Written[] = [];
-  const open = new Map<Announced, SetWriter>();
+async function adoptArchive({ path }: DumpArchive, options: AdoptOptions): Promise<readonly WrittenDump[]> {
+  const written: WrittenDump[] = [];
+  const open = new Map<ArchivedCollection, SetWriter>();
   /** Collections that still have to be written. */
-  let waiting: Map<Announced, Waiting> = new Map();
+  let waiting: Map<ArchivedCollection, Waiting> = new Map();
   let namespace = '';
-  const writerOf = async (of: Announced): Promise<SetWriter | undefined> => {
+  const writerOf = async (of: ArchivedCollection): Promise<SetWriter | undefined> => {
     const next = waiting.get(of);
     if (!next) return open.get(of);
     if (open.size >= MAX_OPEN) {
@@ -131,10 +131,10 @@ interface Waiting {
   readonly create: () => Promise<SetWriter>;
 }
 
-function writersFor(prelude: ArchivePrelude, format: SetFormat): Map<Announced, Waiting> {
+function writersFor(prelude: ArchivePrelude, format: SetFormat): Map<ArchivedCollection, Waiting> {
   const collections = collectionsIn(prelude);
   return new Map(
-    prelude.announced.flatMap((of, index): [Announced, Waiting][] => {
+    prelude.announced.flatMap((of, index): [ArchivedCollection, Waiting][] => {
       const collection = collections[index] ?? null;
       if (collection !== null)
         return [[of, { isView: collection.type === 'view', create: () => collectionWriter(format, collection) }]];

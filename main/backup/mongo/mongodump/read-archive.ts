@@ -17,7 +17,7 @@ export const BUCKETS = 'system.buckets.';
 
 const INT64 = 0x12;
 
-export interface Announced {
+export interface ArchivedCollection {
   readonly database: string;
   readonly collection: string;
   /** Empty in older archives. */
@@ -29,17 +29,17 @@ export interface Announced {
 export interface ArchivePrelude {
   readonly serverVersion: string;
   readonly toolVersion: string;
-  readonly announced: readonly Announced[];
+  readonly announced: readonly ArchivedCollection[];
 }
 
 export type ArchivePart =
   | { readonly kind: 'prelude'; readonly prelude: ArchivePrelude }
-  | { readonly kind: 'documents'; readonly of: Announced; readonly run: Run }
+  | { readonly kind: 'documents'; readonly of: ArchivedCollection; readonly run: Run }
   /** All its documents came, and they are the ones that were written. */
-  | { readonly kind: 'end'; readonly of: Announced };
+  | { readonly kind: 'end'; readonly of: ArchivedCollection };
 
 interface Collection {
-  readonly of: Announced;
+  readonly of: ArchivedCollection;
   readonly checksum: ArchiveChecksum;
   isClosed: boolean;
 }
@@ -73,7 +73,7 @@ function requireMagic(head: Buffer): void {
 
 class Reading {
   #place: 'beginning' | 'prelude' | 'between' | 'block' = 'beginning';
-  #prelude: { serverVersion: string; toolVersion: string; announced: Announced[] } = {
+  #prelude: { serverVersion: string; toolVersion: string; announced: ArchivedCollection[] } = {
     serverVersion: '',
     toolVersion: '',
     announced: [],
@@ -182,7 +182,7 @@ function keyOf(database: string, collection: string): string {
   return `${database}\0${collection}`;
 }
 
-export function nameOf({ database, collection }: Announced): string {
+export function nameOf({ database, collection }: ArchivedCollection): string {
   return database === '' ? collection : `${database}.${collection}`;
 }
 

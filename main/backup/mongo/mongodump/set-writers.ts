@@ -12,7 +12,7 @@ import { eachDocument, type Run } from './dump-stream.ts';
 import type { DumpedCollection } from './dumped-collection.ts';
 
 /** `oplog` null: the dump has one without entries. */
-export interface Written {
+export interface WrittenDump {
   readonly collection?: MongoCollectionInSet;
   readonly oplog?: DumpInSet['oplog'];
   readonly files: readonly SetFile[];
@@ -21,7 +21,7 @@ export interface Written {
 export interface SetWriter {
   /** Throws `damaged` with the place of the document. */
   write(run: Run): Promise<void>;
-  finish(): Promise<Written>;
+  finish(): Promise<WrittenDump>;
   /** Removes a file that is not finished. */
   abandon(): Promise<void>;
 }

@@ -18,7 +18,7 @@ import { readRawBatches } from '../bson/raw-batches.ts';
 import { OplogGap } from './dump-oplog.ts';
 import { OPLOG, timestampOf } from './find-entry.ts';
 
-export interface Committed {
+export interface CommittedWrite {
   readonly operation: RawFields;
   /** The time from which a snapshot shows it. */
   readonly time: RawField;
@@ -30,7 +30,7 @@ interface Oplog {
 }
 
 /** Throws `OplogGap` if the oplog has lost the beginning of the transaction. */
-export async function* committedBy(entry: RawFields, oplog: Oplog): AsyncGenerator<Committed> {
+export async function* committedBy(entry: RawFields, oplog: Oplog): AsyncGenerator<CommittedWrite> {
   const command = commandIn(entry);
   if (isUndecided(command) || command?.has('abortTransaction')) return;
   const isPrepared = command?.has('commitTransaction') === true;

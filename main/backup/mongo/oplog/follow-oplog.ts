@@ -8,7 +8,7 @@ import { appError, errorPart } from '../../../kit/app-error.ts';
 import { toMongoError } from '../../../mongo/errors.ts';
 import type { MongoAccess } from '../../../mongo/mongo-access.ts';
 import { MongoActivity } from '../../activity/mongo-activity.ts';
-import type { Follower, Following } from '../../continuous/follower.ts';
+import type { Follower, FollowerContext } from '../../continuous/follower.ts';
 import { writeSlice } from '../../continuous/write-slice.ts';
 import { basesOf, readSlices } from '../../read-coverage.ts';
 import { sizeOf, sliceHeader } from '../../set/manifest-figures.ts';
@@ -16,7 +16,7 @@ import { withPool, type WorkerPool } from '../../workers/worker-pool.ts';
 import { dumpOplog, OplogGap } from './dump-oplog.ts';
 import { findRange, type SliceRange } from './slice-range.ts';
 import { endOf } from '../../../../shared/backups/branches.ts';
-import type { Saved } from './lineage.ts';
+import type { SavedHistory } from './lineage.ts';
 import { coverageOf } from '../../../../shared/backups/coverage.ts';
 
 /** The store is listed this often, to notice a backup or slice that has gone from it. */
@@ -43,7 +43,7 @@ export const followOplog: Follower<MongoAccess> = async (following) => {
   }
 };
 
-async function follow(following: Following<MongoAccess>, pool: WorkerPool, hardStop: AbortSignal): Promise<void> {
+async function follow(following: FollowerContext<MongoAccess>, pool: WorkerPool, hardStop: AbortSignal): Promise<void> {
   const { access, clock, signal, sliceEveryMs } = following;
   let saved = await readSaved(following);
   let listedMs = clock.now();
@@ -74,13 +74,13 @@ function unlessBaseIsNeeded(error: unknown): null {
   throw error;
 }
 
-interface Followed extends Saved {
+interface Followed extends SavedHistory {
   /** No backup leads to the end of the newest slice, because they lack the collections that were swapped in. */
   readonly isCutOff: boolean;
 }
 
 /** Goes on only from slices that lead back to a full backup. Where one in the middle is gone, the oplog may still fill the gap. */
-async function readSaved({ backups, profile, storeId }: Following<MongoAccess>): Promise<Followed> {
+async function readSaved({ backups, profile, storeId }: FollowerContext<MongoAccess>): Promise<Followed> {
   // A store that cannot be read must not be taken for an empty one.
   for (const catalogue of [backups, backups.oplog]) {
     const store = await catalogue.find(storeId);
@@ -98,7 +98,7 @@ async function readSaved({ backups, profile, storeId }: Following<MongoAccess>):
 }
 
 async function save(
-  { access, backups, profile, storeId, operator, clock }: Following<MongoAccess>,
+  { access, backups, profile, storeId, operator, clock }: FollowerContext<MongoAccess>,
   { from, upTo, lineage, previous, gap }: SliceRange,
   { pool, signal, activity }: { pool: WorkerPool; signal: AbortSignal; activity: MongoActivity },
 ): Promise<Slice> {

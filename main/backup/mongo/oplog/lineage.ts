@@ -13,18 +13,22 @@ import { timeText } from '../copy/moment.ts';
 import { isBrokenOff } from '../server-errors.ts';
 import { canReadOplog, lastEntryUpTo, oldestEntry, OPLOG, timestampOf } from './find-entry.ts';
 
-export interface Saved {
+export interface SavedHistory {
   readonly sets: readonly BaseSet[];
   readonly slices: readonly Slice[];
 }
 
-export interface Located extends Pick<Lineage, 'deployment' | 'branch'> {
+export interface BranchPosition extends Pick<Lineage, 'deployment' | 'branch'> {
   /** The server is on none of the saved branches, and `branch` is new. */
   readonly fork?: Fork;
 }
 
 /** `upTo`: the member's last write, if it is a secondary, which may lack later ones only because it lags. */
-export async function locate(client: MongoClient, { sets, slices }: Saved, upTo?: Moment): Promise<Located> {
+export async function locate(
+  client: MongoClient,
+  { sets, slices }: SavedHistory,
+  upTo?: Moment,
+): Promise<BranchPosition> {
   const deployment = await deploymentOf(client);
   const tips = tipsOf(sets, slices, upTo);
   for (const tip of tips) if (await hasEntry(client, tip)) return { deployment, branch: tip.branch };
@@ -73,7 +77,7 @@ async function deploymentOf(client: MongoClient): Promise<string | null> {
 /** Of a backup that was just read from this member. Undefined if the oplog cannot be read. */
 export async function lineageOfSet(
   client: MongoClient,
-  saved: Saved,
+  saved: SavedHistory,
   { moment, databases }: { readonly moment: Moment; readonly databases: readonly string[] },
 ): Promise<SetLineage | undefined> {
   if (!(await canReadOplog(client))) return undefined;

@@ -20,7 +20,7 @@ export type NewPoint =
   | null;
 
 /** The server refuses an entry that an interrupted attempt may have applied before. Only beginning anew is left. */
-export class CannotGoOn extends Error {
+export class ReplayNotResumable extends Error {
   constructor(cause: unknown) {
     super('the interrupted replay cannot be gone on with', { cause });
   }

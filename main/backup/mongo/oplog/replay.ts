@@ -24,7 +24,7 @@ import {
 import { commandOf, innerOperations, partOfTransaction, type Entry, type Operation } from './entries.ts';
 import type { WriteTarget } from './apply/lanes.ts';
 import { OperationBatch } from './apply/operation-batch.ts';
-import { CannotGoOn, isRepeatable, ReplayPoints, type NewPoint, type ReplayPoint } from './replay-point.ts';
+import { ReplayNotResumable, isRepeatable, ReplayPoints, type NewPoint, type ReplayPoint } from './replay-point.ts';
 import { databaseOf, type Survey } from './survey.ts';
 import { errorPart, type ErrorKey, appError } from '../../../kit/app-error.ts';
 
@@ -60,7 +60,7 @@ const WITHOUT_EFFECT = /^(startIndexBuild|commitTransaction|abortTransaction|dbC
 /** Operations before them would otherwise meet nothing, or another collection of that name. */
 const MUST_STAND_ALONE = new Set(['drop', 'dropDatabase', 'renameCollection']);
 
-/** Some of what it returns may be left out. Throws `unsupported` for an unknown entry, and `CannotGoOn`. */
+/** Some of what it returns may be left out. Throws `unsupported` for an unknown entry, and `ReplayNotResumable`. */
 export async function replay(options: ReplayOptions): Promise<readonly ModelledCollection[]> {
   const replaying = new Replaying(options);
   try {
@@ -183,7 +183,7 @@ class Replaying {
   async #leaveOut(place: Namespace, error: unknown): Promise<void> {
     if (!isRefusal(error)) throw error;
     // An interrupted attempt may be the reason.
-    if (this.#points.isRepeated) throw new CannotGoOn(error);
+    if (this.#points.isRepeated) throw new ReplayNotResumable(error);
     // An earlier point would still count on it.
     await this.#points.lose();
     const { database, name } = place;

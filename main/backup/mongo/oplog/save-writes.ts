@@ -13,7 +13,7 @@ import { parseUserNamespace, namespaceOf, parseNamespace } from '../collections/
 import type { DumpSource } from '../copy/snapshots.ts';
 import { DocumentsFile, NO_DOCUMENTS } from '../copy/write-documents.ts';
 import { isBrokenOff, LONGEST_LOSS_MS, pauseBeforeNextTry } from '../server-errors.ts';
-import { commandIn, type Committed, committedBy, uuidOf } from './committed-writes.ts';
+import { commandIn, type CommittedWrite, committedBy, uuidOf } from './committed-writes.ts';
 import { OPLOG_FOLDER, OplogGap } from './dump-oplog.ts';
 import { OPLOG, timestampOf } from './find-entry.ts';
 
@@ -182,7 +182,7 @@ export class SavedWrites {
     }
   }
 
-  async #take({ operation, time }: Committed): Promise<void> {
+  async #take({ operation, time }: CommittedWrite): Promise<void> {
     const { format, isWanted } = this.#options;
     const { database, name } = parseNamespace(stringOf(operation, 'ns'));
     const [command, uuid] = [commandIn(operation), uuidOf(operation)];

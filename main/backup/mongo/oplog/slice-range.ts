@@ -9,7 +9,7 @@ import type { BaseSet, GapReason, Lineage, Slice } from '../../../../shared/mode
 import { appError } from '../../../kit/app-error.ts';
 import { confirmedTime, timeText } from '../copy/moment.ts';
 import { boundaryAt, findEntry, type OpTime } from './find-entry.ts';
-import { entryAt, locate, type Saved } from './lineage.ts';
+import { entryAt, locate, type SavedHistory } from './lineage.ts';
 
 export interface SliceRange {
   readonly from: OpTime;
@@ -23,7 +23,7 @@ export interface SliceRange {
 }
 
 /** Throws `blocked` if there is no set to begin at, or if this member does not have all that was saved. */
-export async function findRange(client: MongoClient, saved: Saved, signal: AbortSignal): Promise<SliceRange> {
+export async function findRange(client: MongoClient, saved: SavedHistory, signal: AbortSignal): Promise<SliceRange> {
   const upTo = await boundaryAt(client, timeText(await confirmedTime({ client, signal })));
   if (upTo === null) throw behind('backup.oplog-too-fast');
   const { fork, ...located } = await locate(client, saved);

@@ -74,7 +74,7 @@ function renameOf({ o }: Operation): Rename {
 }
 
 /** All names that must be followed to get these collections, with the earlier ones. */
-export function namesBehind(wanted: readonly string[], renames: readonly Rename[]): ReadonlySet<string> {
+export function namesThroughRenames(wanted: readonly string[], renames: readonly Rename[]): ReadonlySet<string> {
   const names = new Set(wanted);
   for (let before = 0; before < names.size;) {
     before = names.size;

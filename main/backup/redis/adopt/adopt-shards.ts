@@ -18,7 +18,7 @@ import { valueDigest } from '../rdb/value-digest.ts';
 import type { FoundShard } from './find-shards.ts';
 import { loadAof } from './load-aof.ts';
 import { decompressed } from '../../dumps/decompress.ts';
-import { naming, type PartContent, readPart } from './read-part.ts';
+import { withPathInErrors, type PartContent, readPart } from './read-part.ts';
 import { type KeySurvey, type SurveyedShard, surveyKeys } from './survey-keys.ts';
 
 export interface DatedShard extends FoundShard {
@@ -81,7 +81,7 @@ async function checkShard({ parts }: FoundShard, { signal, onBytes }: AdoptShard
     const isEmpty = content.plainBytes === 0 && (parts.length === 1 || /\.rdb(\.gz)?$/i.test(path));
     if (isEmpty || (content.rdb !== null && contents.length > 0))
       throw appError('bad_request', 'backup.no-redis-file', { path });
-    if (content.rdb?.hasChecksum === false) await naming(path, () => checkValues(path, signal));
+    if (content.rdb?.hasChecksum === false) await withPathInErrors(path, () => checkValues(path, signal));
     contents.push(content);
   }
   return contents;
@@ -109,7 +109,7 @@ async function copyRdb(
   const { path } = parts[0]!;
   const file = await FileWriter.create(format, name);
   try {
-    const rdb = await naming(path, async () => {
+    const rdb = await withPathInErrors(path, async () => {
       const reader = new RdbReader({ totalBytes: checked.bytes });
       for await (const bytes of decompressed(path, { signal })) {
         const own = bytes.subarray(0, checked.bytes - file.plainBytes);

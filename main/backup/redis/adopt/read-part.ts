@@ -22,7 +22,7 @@ const TRANSFER_MARK = /^[0-9a-f]{40}$/;
 const MARK_BYTES = 40;
 
 /** Names the file in what goes wrong while it is read. */
-export async function naming<Result>(path: string, read: () => Promise<Result>): Promise<Result> {
+export async function withPathInErrors<Result>(path: string, read: () => Promise<Result>): Promise<Result> {
   try {
     return await read();
   } catch (error) {
@@ -40,7 +40,7 @@ export function readPart(
   signal: AbortSignal,
   onBytes: (bytes: Buffer) => Promise<void>,
 ): Promise<PartContent> {
-  return naming(path, async () => {
+  return withPathInErrors(path, async () => {
     const commands = new AofCommands();
     const rest = new BehindRdb(commands);
     let reader: RdbReader | null = null;
@@ -82,7 +82,7 @@ class BehindRdb {
 
 /** What the server wrote about itself at the start of an RDB; empty for a file of commands. */
 export function readAbout(path: string, signal: AbortSignal): Promise<RdbSummary['about']> {
-  return naming(path, async () => {
+  return withPathInErrors(path, async () => {
     const reader = new RdbReader({ onRest: () => undefined });
     for await (const bytes of decompressed(path, { signal })) {
       if (isRdb(path, bytes)) reader.push(bytes);

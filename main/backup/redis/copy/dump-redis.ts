@@ -11,7 +11,7 @@ import { scanShard } from '../scan/scan-shard.ts';
 import { dumpShard, figuresOfCopy } from './dump-shard.ts';
 import { readServerSettings, writeServerSettings } from './server-settings.ts';
 import { readSlotLayout, requireSameLayout, type ShardSource } from './shard-sources.ts';
-import { untilInStep } from './trusted-sources.ts';
+import { untilReplicaInSync } from './trusted-sources.ts';
 
 /** `psync`: as a replica gets it, each shard of one point in time. `scan`: key by key, for servers that refuse that. */
 export const REDIS_METHODS = ['psync', 'scan'] as const;
@@ -69,7 +69,7 @@ async function dumpSource(source: ShardSource, options: DumpRedisOptions) {
   const { redis, format, clock, signal, pace, onBegin, onBytes, onEnd } = options;
   const { shard, node, file: path } = source;
   const startedMs = clock.now();
-  await untilInStep(source, options);
+  await untilReplicaInSync(source, options);
   let begunMs = startedMs;
   const onSize = (bytes: number | null): void => {
     begunMs = clock.now();

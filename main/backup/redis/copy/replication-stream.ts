@@ -66,7 +66,7 @@ export async function withReplicationStream<Result>(
 }
 
 /** Signs in and says that this is no server. `ask` returns the first line of a reply; call `followRenewals` once PSYNC is answered. */
-export async function introduce(feed: SocketFeed, socket: Socket, options: RedisSocketOptions) {
+export async function replicaHandshake(feed: SocketFeed, socket: Socket, options: RedisSocketOptions) {
   const where = formatAddress(options);
   const ask = async (...argv: string[]): Promise<string> => {
     socket.write(encodeCommand(argv));
@@ -84,7 +84,7 @@ export async function introduce(feed: SocketFeed, socket: Socket, options: Redis
 
 async function handshake(feed: SocketFeed, socket: Socket, options: RedisSocketOptions): Promise<ReplicationStream> {
   const where = formatAddress(options);
-  const { ask, followRenewals } = await introduce(feed, socket, options);
+  const { ask, followRenewals } = await replicaHandshake(feed, socket, options);
   // Older servers do not know all of these words. They then answer as they would without.
   await ask('REPLCONF', 'capa', 'eof');
   await ask('REPLCONF', 'version', SPEAKS_VERSION);

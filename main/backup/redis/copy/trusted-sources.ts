@@ -63,7 +63,7 @@ async function differs(source: ShardSource, asking: Asking): Promise<boolean> {
  * A set promises every write that was acknowledged before it began. A replica whose link is up may still lack some: after a full sync, all
  * of the last second. Throws `blocked` if it stays behind.
  */
-export async function untilInStep(source: ShardSource, asking: Asking): Promise<void> {
+export async function untilReplicaInSync(source: ShardSource, asking: Asking): Promise<void> {
   const {
     node,
     shard: { primary },

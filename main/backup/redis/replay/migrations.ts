@@ -47,7 +47,9 @@ export interface Settlement {
 }
 
 /** For each shard, what to add to its replay. */
-export function settle(shards: readonly { readonly migrations: Migrations; readonly cut: number }[]): Settlement[] {
+export function settleMigrations(
+  shards: readonly { readonly migrations: Migrations; readonly cut: number }[],
+): Settlement[] {
   const prints = new Set(shards.flatMap(({ migrations }) => migrations.received.map(fingerprintOf)));
   const deletions = shards.map(({ migrations, cut }) => migrations.deletions(prints, cut));
   const settlements = shards.map(() => ({ arriving: [] as Received[], leaving: [] as Received[] }));

@@ -17,9 +17,9 @@ import { withPool } from '../../workers/worker-pool.ts';
 import { aofPathOf, loadStagedAof } from '../adopt/load-aof.ts';
 import { dumpShard, figuresOfCopy } from '../copy/dump-shard.ts';
 import type { RedisTime, ShardHistory } from './history.ts';
-import { settle } from './migrations.ts';
+import { settleMigrations } from './migrations.ts';
 import { finishAof, type ShardAof, writeAof } from './write-aof.ts';
-import { askIn, databasesInUse } from '../restore/keys.ts';
+import { readInDatabase, databasesInUse } from '../restore/keys.ts';
 import { POSTPONED_MS, sendShard } from './send-shard.ts';
 import { scanShard } from '../scan/scan-shard.ts';
 
@@ -120,7 +120,7 @@ async function loadEach(
   };
   const load = async (redis: RedisAccess): Promise<void> => {
     await writing;
-    const settlements = settle(aofs);
+    const settlements = settleMigrations(aofs);
     const [node] = Object.keys((await redis.read()).nodes) as [string];
     const flushed = new Set(aofs.flatMap((aof) => [...aof.flushed]));
     if (time.stop === 'flushdb' && flushed.size === 0) throw appError('bad_request', 'backup.no-flushdb-there');
@@ -160,7 +160,7 @@ const loadShard: typeof sendShard = async ({ base }, { path, names }, index, rec
 async function keepOnly(databases: ReadonlySet<number>, redis: RedisAccess, node: string): Promise<void> {
   for (const database of await databasesInUse(redis, node)) {
     if (databases.has(database)) continue;
-    const [reply] = await askIn(redis, node, database, [['FLUSHDB', 'ASYNC']]);
+    const [reply] = await readInDatabase(redis, node, database, [['FLUSHDB', 'ASYNC']]);
     if (reply instanceof Error) throw reply;
   }
 }

@@ -14,7 +14,7 @@ import { joined, valueDigest } from '../rdb/value-digest.ts';
 import { expiryQuestion } from './compare-keys.ts';
 import { digestOfDump, digestOfLargeValue, readLargeDigest } from './dump-digest.ts';
 import { readRdbFile } from './each-key.ts';
-import { askIn, familyOf, isOver, largestFirst, nameOfKey } from './keys.ts';
+import { readInDatabase, familyOf, hasExpired, largestFirst, nameOfKey } from './keys.ts';
 import { SlotOwners } from './slot-owners.ts';
 
 export interface FamilyContent {
@@ -80,7 +80,7 @@ export async function compareFamilies(options: CompareFamiliesOptions): Promise<
         [question.command, key],
         ['DUMP', key],
       ]);
-      const replies = await askIn(redis, nodeId, database, commands);
+      const replies = await readInDatabase(redis, nodeId, database, commands);
       for (const [index, expected] of mine.entries())
         compare(expected, foundOf(replies[2 * index], replies[2 * index + 1]), askedMs);
     }
@@ -90,7 +90,7 @@ export async function compareFamilies(options: CompareFamiliesOptions): Promise<
     const large: LargeRdbEntry[] = [];
     await readRdbFile(set, file, async (entries, version) => {
       for (const entry of entries) {
-        if (isOver(entry, clock)) continue;
+        if (hasExpired(entry, clock)) continue;
         if (!('value' in entry)) {
           large.push({ ...entry, key: Buffer.from(entry.key) });
           continue;
@@ -109,7 +109,7 @@ export async function compareFamilies(options: CompareFamiliesOptions): Promise<
       const nodeId = owners.of(key);
       const digest = await digestOfLargeValue({ type, rdbVersion }, readRange(set, file, entry));
       const askedMs = clock.now();
-      const [expiry] = await askIn(redis, nodeId, database, [[question.command, key]]);
+      const [expiry] = await readInDatabase(redis, nodeId, database, [[question.command, key]]);
       if (expiry instanceof Error) throw expiry;
       const found = await readLargeDigest(redis, { node: nodeId, database, key }, signal);
       compare(expectedOf(entry, digest), { ...found, expiry: Number(expiry) }, askedMs);
@@ -143,7 +143,7 @@ class Family {
 
   add(expected: Expected, found: Found & { readonly isInTime: boolean }, clock: Clock): void {
     const { key, database, expiresAtMs, digest, isOfModule } = expected;
-    if (!found.isThere && (isOfModule || isOver(expected, clock))) return;
+    if (!found.isThere && (isOfModule || hasExpired(expected, clock))) return;
     this.#keys += 1;
     this.#hash.add(joined([Buffer.from(String(database)), key, digest ?? NO_DIGEST, Buffer.from(String(expiresAtMs))]));
     const isSame = digest === null || found.digest === null || found.digest.equals(digest);

@@ -11,7 +11,7 @@ import { valueDigest } from '../rdb/value-digest.ts';
 import { digestOfDump, digestOfLargeValue, readLargeDigest, DUMP_TAIL_BYTES } from './dump-digest.ts';
 import { type ChosenKey, eachKey, type KeysOptions } from './each-key.ts';
 import { KeyBatches } from './key-batches.ts';
-import { isOver, messageOf, nameOfKey } from './keys.ts';
+import { hasExpired, messageOf, nameOfKey } from './keys.ts';
 import { SlotOwners } from './slot-owners.ts';
 import { appError } from '../../../kit/app-error.ts';
 
@@ -31,7 +31,7 @@ export async function countExisting(
   });
   try {
     await eachKey(options, (chosen) => {
-      if (isOver(chosen, options.clock)) return undefined;
+      if (hasExpired(chosen, options.clock)) return undefined;
       return batches.add({ key: chosen.key, database: chosen.database, head: EXISTS, note: null });
     });
     await batches.finish();
@@ -123,7 +123,7 @@ export async function compareKeys(options: KeysOptions): Promise<ComparedKeys> {
   });
   try {
     await eachKey(options, (chosen) => {
-      if (isOver(chosen, clock)) return undefined;
+      if (hasExpired(chosen, clock)) return undefined;
       const { key, database, type, rdbVersion, expiresAtMs, value } = chosen;
       const note = expiresAtMs === null ? database : { database, expiresAtMs, askedMs: clock.now() };
       const waiting = batches.add({ key, database, head, note });

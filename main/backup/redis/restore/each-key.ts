@@ -33,7 +33,7 @@ export interface KeysOptions {
 }
 
 /** `large`: the target does not take it in one piece. `database`: the target does not have its database. */
-export type Unfit = 'large' | 'database';
+export type UnrestorableReason = 'large' | 'database';
 
 export interface ChosenKey {
   readonly file: string;
@@ -67,7 +67,7 @@ const MAX_SLICE_BYTES = 4 * 1024 * 1024;
 export async function eachKey(
   options: KeysOptions,
   onKey: (key: ChosenKey) => Promise<void> | undefined,
-  onUnfit?: (why: Unfit, key: Buffer, database: number) => void,
+  onUnfit?: (why: UnrestorableReason, key: Buffer, database: number) => void,
 ): Promise<void> {
   const { set, inSet, filter, database, limits, shiftsToMs, signal, onKeys } = options;
   let [keys, reportAtMs] = [0, 0];
@@ -113,14 +113,14 @@ export async function eachKey(
   report();
 }
 
-function whyUnfit(entry: RdbEntry | LargeRdbEntry, { pieceBytes, databases }: TargetLimits): Unfit | null {
+function whyUnfit(entry: RdbEntry | LargeRdbEntry, { pieceBytes, databases }: TargetLimits): UnrestorableReason | null {
   if (entry.database >= databases) return 'database';
   const bytes = 'value' in entry ? entry.value.length : entry.to - entry.from;
   return bytes + PAYLOAD_BYTES > pieceBytes ? 'large' : null;
 }
 
 /** Chosen keys that the target cannot take. */
-export async function countUnfit(options: KeysOptions): Promise<Readonly<Record<Unfit, number>>> {
+export async function countUnrestorable(options: KeysOptions): Promise<Readonly<Record<UnrestorableReason, number>>> {
   const found = { large: 0, database: 0 };
   await eachKey(
     options,

@@ -2,7 +2,7 @@
 // If there are very many keys it asks for every n-th only, so that a look stays quick, but it counts all keys of the set.
 
 import { type ChosenKey, eachKey, type KeysOptions } from './each-key.ts';
-import { askIn, familyOf, isOver, largestFirst } from './keys.ts';
+import { readInDatabase, familyOf, hasExpired, largestFirst } from './keys.ts';
 import { SlotOwners } from './slot-owners.ts';
 import { appError } from '../../../kit/app-error.ts';
 
@@ -32,7 +32,7 @@ export async function estimateKeys(options: KeysOptions, everyNth: number): Prom
   await eachKey(options, (chosen) => {
     const family = familyOf(families, chosen.key, MAX_FAMILIES, newFamily);
     family.keys += 1;
-    if (isOver(chosen, options.clock)) {
+    if (hasExpired(chosen, options.clock)) {
       family.over += 1;
       return undefined;
     }
@@ -68,7 +68,7 @@ function batchOf(batches: Map<string, Batch>, node: string, { database }: Chosen
 async function ask({ redis, signal }: KeysOptions, { node, database, keys }: Batch): Promise<void> {
   signal.throwIfAborted();
   const commands = keys.map(([key]) => ['EXISTS', key]);
-  const replies = await askIn(redis, node, database, commands);
+  const replies = await readInDatabase(redis, node, database, commands);
   for (const [index, [, family]] of keys.entries()) {
     const reply = replies[index];
     if (reply instanceof Error && /NOPERM/.test(reply.message))

@@ -4,7 +4,7 @@ import type { Clock } from '../../../../shared/clock.ts';
 import type { RedisAccess, RedisBufferReply, RedisCommand } from '../../../redis/redis-access.ts';
 import { parseInfo } from '../../../redis/reading/parse-info.ts';
 
-export function isOver({ expiresAtMs }: { readonly expiresAtMs: number | null }, clock: Clock): boolean {
+export function hasExpired({ expiresAtMs }: { readonly expiresAtMs: number | null }, clock: Clock): boolean {
   return expiresAtMs !== null && expiresAtMs <= clock.now();
 }
 
@@ -56,7 +56,7 @@ export async function databasesInUse(redis: RedisAccess, node: string): Promise<
 }
 
 /** What a node answers to reads in one of its databases. If it refuses SELECT, that error is every answer. */
-export async function askIn(
+export async function readInDatabase(
   redis: RedisAccess,
   node: string,
   database: number,

@@ -4,7 +4,7 @@ import { MODULE_TYPE } from '../rdb/rdb-grammar.ts';
 import { valueDigest } from '../rdb/value-digest.ts';
 import { digestOfDump } from './dump-digest.ts';
 import { eachKey, type KeysOptions } from './each-key.ts';
-import { askIn, fingerprintOf, isOver, databasesInUse } from './keys.ts';
+import { readInDatabase, fingerprintOf, hasExpired, databasesInUse } from './keys.ts';
 import { SlotOwners } from './slot-owners.ts';
 import { primariesOf } from './target.ts';
 
@@ -36,7 +36,7 @@ export async function eachNewerKey(options: KeysOptions, onPage?: OnPage): Promi
       let cursor = '0';
       do {
         signal.throwIfAborted();
-        const [reply] = await askIn(redis, node, database, [['SCAN', cursor, 'COUNT', String(PAGE_KEYS)]]);
+        const [reply] = await readInDatabase(redis, node, database, [['SCAN', cursor, 'COUNT', String(PAGE_KEYS)]]);
         if (reply instanceof Error) throw reply;
         const [next, page] = reply as [Buffer, Buffer[]];
         const keys = page.filter((key) => (filter?.(key) ?? true) && !has(prints, fingerprintOf({ database, key })));
@@ -52,7 +52,7 @@ export async function eachNewerKey(options: KeysOptions, onPage?: OnPage): Promi
 /** Resolves with their number. */
 export function removeNewerKeys(options: KeysOptions): Promise<number> {
   return eachNewerKey(options, async (node, database, keys) => {
-    const replies = await askIn(
+    const replies = await readInDatabase(
       options.redis,
       node,
       database,
@@ -100,7 +100,7 @@ export async function countChanges(options: KeysOptions): Promise<KeyChanges> {
   const ask = async (name: string): Promise<void> => {
     const { node, database, keys } = batches.get(name)!;
     batches.delete(name);
-    const replies = await askIn(
+    const replies = await readInDatabase(
       redis,
       node,
       database,
@@ -114,7 +114,7 @@ export async function countChanges(options: KeysOptions): Promise<KeyChanges> {
     }
   };
   await eachKey(options, (chosen) => {
-    if (isOver(chosen, clock)) return void (counts.expired += 1);
+    if (hasExpired(chosen, clock)) return void (counts.expired += 1);
     const { key, database, type, value, rdbVersion } = chosen;
     const node = owners.of(key);
     const name = `${node}/${database}`;

@@ -2,7 +2,7 @@
 
 import type { RedisCommand } from '../../../redis/redis-access.ts';
 import { readRdbFile, type KeysOptions } from './each-key.ts';
-import { askIn, isOver } from './keys.ts';
+import { readInDatabase, hasExpired } from './keys.ts';
 import { limitsOf } from './target.ts';
 import { SlotOwners } from './slot-owners.ts';
 
@@ -16,10 +16,10 @@ export async function removeKeys({ redis, set, inSet, clock, signal }: RemoveKey
     await readRdbFile(set, file, async (entries) => {
       signal.throwIfAborted();
       // What was restored of an expired key is gone, so a key of that name is somebody else's.
-      const restored = entries.filter((entry) => entry.database < databases && !isOver(entry, clock));
+      const restored = entries.filter((entry) => entry.database < databases && !hasExpired(entry, clock));
       for (const [node, database, mine] of owners.homesOf(restored)) {
         const commands = mine.map(({ key }): RedisCommand => ['UNLINK', Buffer.from(key)]);
-        const failure = (await askIn(redis, node, database, commands)).find((reply) => reply instanceof Error);
+        const failure = (await readInDatabase(redis, node, database, commands)).find((reply) => reply instanceof Error);
         if (failure) throw failure;
       }
     });

@@ -9,9 +9,9 @@ import { isRead, olderForm, payloadVersion, type WrittenValue } from '../rdb/old
 import { RdbCursor } from '../rdb/rdb-cursor.ts';
 import { MODULE_TYPE, moduleName } from '../rdb/rdb-grammar.ts';
 import { restoreCommandParts, restoreHead, writeRestoreArguments } from '../rdb/restore-payload.ts';
-import { type ChosenKey, eachKey, type KeysOptions, type Unfit } from './each-key.ts';
+import { type ChosenKey, eachKey, type KeysOptions, type UnrestorableReason } from './each-key.ts';
 import { KeyBatches } from './key-batches.ts';
-import { isOver, messageOf, nameOfKey, REST } from './keys.ts';
+import { hasExpired, messageOf, nameOfKey, REST } from './keys.ts';
 import type { TargetForm } from './target.ts';
 import { appError } from '../../../kit/app-error.ts';
 
@@ -30,9 +30,9 @@ export interface RestoredKeys {
 export interface LeftKeys {
   /**
    * `module`: `detail` names its data type. `form`: the target is older, or of another kind. `refused`: `detail` says why in the target's
-   * words. `large`, `database`: see `Unfit`.
+   * words. `large`, `database`: see `UnrestorableReason`.
    */
-  readonly why: 'module' | 'form' | 'refused' | Unfit;
+  readonly why: 'module' | 'form' | 'refused' | UnrestorableReason;
   readonly detail: string;
   readonly keys: number;
   readonly example: string;
@@ -100,7 +100,7 @@ async function restoreOnce(options: RestoreKeysOptions): Promise<RestoredKeys & 
   };
   try {
     const take = (chosen: ChosenKey): Promise<void> | undefined => {
-      if (isOver(chosen, clock)) {
+      if (hasExpired(chosen, clock)) {
         expired += 1;
         return undefined;
       }

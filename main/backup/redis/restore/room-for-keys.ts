@@ -9,7 +9,7 @@ import type { Manifest, RedisShardInSet } from '../../set/manifest.ts';
 import type { OpenSet } from '../../set/open-set.ts';
 import { readFile } from '../../set/read-file.ts';
 import { type LargeRdbEntry, type RdbEntry, RdbReader } from '../rdb/rdb-reader.ts';
-import { askIn } from './keys.ts';
+import { readInDatabase } from './keys.ts';
 import { SlotOwners } from './slot-owners.ts';
 import { primariesOf } from './target.ts';
 
@@ -113,7 +113,7 @@ async function countThere(redis: RedisAccess, keys: readonly Pick<RdbEntry, 'key
     const [node, database] = home.split(' ');
     if (!node) continue;
     const commands = mine.map(({ key }) => ['EXISTS', key]);
-    const replies = await askIn(redis, node, Number(database), commands, ASK_TIMEOUT_MS);
+    const replies = await readInDatabase(redis, node, Number(database), commands, ASK_TIMEOUT_MS);
     there += replies.filter((reply) => reply === 1).length;
   }
   return there;

@@ -9,7 +9,7 @@ import type { StreamPiece } from '../../../../shared/model/redis-coverage.ts';
 import { notArmedError } from '../../../connect/server-error.ts';
 import { unlessAborted } from '../../../kit/within-time.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
-import type { Follower, Following } from '../../continuous/follower.ts';
+import type { Follower, FollowerContext } from '../../continuous/follower.ts';
 import { writeSlice, type SliceContent } from '../../continuous/write-slice.ts';
 import { FileWriter, type SetFormat } from '../../set/file-writer.ts';
 import type { SetFile } from '../../set/manifest.ts';
@@ -54,7 +54,7 @@ export const followRedis: Follower<RedisAccess> = async (following) => {
 };
 
 class Capture {
-  readonly #following: Following<RedisAccess>;
+  readonly #following: FollowerContext<RedisAccess>;
   readonly #shards: FollowedShards;
   readonly #renamed: RenamedCommands;
   readonly #pool = new WorkerPool();
@@ -72,7 +72,7 @@ class Capture {
   /** Counts the breaks in the streams: those so far, those in the store, and those that a full backup is known to bridge. */
   readonly #breaks = { all: 1, saved: 0, based: 0 };
 
-  constructor(following: Following<RedisAccess>, redis: RedisAccess, saved: SavedTails) {
+  constructor(following: FollowerContext<RedisAccess>, redis: RedisAccess, saved: SavedTails) {
     this.#following = following;
     this.#renamed = new RenamedCommands(redis);
     this.#signal = AbortSignal.any([following.signal, this.#stop.signal]);

@@ -13,7 +13,7 @@ import { appError } from '../../../kit/app-error.ts';
 import type { RedisReading } from '../../../redis/redis-access.ts';
 import { RedisActivity } from '../../activity/redis-activity.ts';
 import { isWorthFollowing, matchShards, shardsToMatch, type ShardSigns } from './match-shards.ts';
-import { ShardFollower, type ShardSurroundings } from './shard-follower.ts';
+import { ShardFollower, type ShardFollowerContext } from './shard-follower.ts';
 import { ShardRecord, type UnsavedPiece, type Lineage } from './shard-record.ts';
 import type { SavedTails } from './saved-tails.ts';
 
@@ -34,7 +34,7 @@ interface Stream {
   readonly stop: AbortController;
 }
 
-export interface ShardsOptions extends Omit<ShardSurroundings, 'probeEveryMs' | 'onFork'> {
+export interface ShardsOptions extends Omit<ShardFollowerContext, 'probeEveryMs' | 'onFork'> {
   readonly deployment: string;
   readonly signal: AbortSignal;
   /** Takes a follower's run. What that throws ends all of them. */

@@ -15,7 +15,7 @@ import { hasGoneBack, serverStateOf, resumeOffsetOrBreak, type ServerState } fro
 import type { ShardRecord } from './shard-record.ts';
 import { openStreamLink, type StreamLink } from './stream-link.ts';
 
-export interface ShardSurroundings {
+export interface ShardFollowerContext {
   readonly redis: RedisAccess;
   readonly clock: Clock;
   /** How long to wait between two questions to the primary. */
@@ -61,7 +61,7 @@ export class ShardFollower {
   /** Why it is not attached, if a server said so. */
   trouble: unknown = null;
   #shard: Shard;
-  readonly #around: ShardSurroundings;
+  readonly #around: ShardFollowerContext;
   readonly #firstGap: StreamBreak | null;
   #attached: Attached | null = null;
   /** When each node was last seen as a replica. */
@@ -78,7 +78,7 @@ export class ShardFollower {
   #wake = new AbortController();
   #failure: { readonly error: unknown } | null = null;
 
-  constructor(record: ShardRecord, shard: Shard, around: ShardSurroundings, firstGap: StreamBreak | null) {
+  constructor(record: ShardRecord, shard: Shard, around: ShardFollowerContext, firstGap: StreamBreak | null) {
     this.record = record;
     this.#shard = shard;
     this.#around = around;

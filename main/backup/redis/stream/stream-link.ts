@@ -7,7 +7,7 @@ import { appError } from '../../../kit/app-error.ts';
 import type { RedisSocketOptions } from '../../../redis/redis-access.ts';
 import { encodeCommand } from '../../../redis/wire/resp.ts';
 import { SocketFeed } from '../../../redis/wire/stream-reply.ts';
-import { connect, introduce, mapError, refused } from '../copy/replication-stream.ts';
+import { connect, replicaHandshake, mapError, refused } from '../copy/replication-stream.ts';
 
 export interface StreamLink {
   /** Each portion is valid until the next one is asked for. Rejects once the connection is closed. */
@@ -51,7 +51,7 @@ export async function openStreamLink(
       isAsked = false;
       return isWaiting ? Buffer.from('+FULLRESYNC\r\n') : portion;
     });
-    const { ask, followRenewals, named } = await introduce(feed, opened, options);
+    const { ask, followRenewals, named } = await replicaHandshake(feed, opened, options);
     if (named.startsWith('-')) throw refused(named, where);
     await ask('REPLCONF', 'capa', 'eof', 'capa', 'psync2');
     // Should it come to a full sync, Redis 7 and later then write an RDB without data.

@@ -9,7 +9,7 @@ import type { Profile } from '../../../../shared/model/profile.ts';
 import type { ShardReplay, StreamPiece } from '../../../../shared/model/redis-coverage.ts';
 import { systemClock } from '../../../kit/system-clock.ts';
 import { createBackupCatalogue } from '../../catalogue.ts';
-import { keepHouse } from '../../continuous/housekeeping.ts';
+import { runHousekeeping } from '../../continuous/housekeeping.ts';
 import { writeSlice } from '../../continuous/write-slice.ts';
 import { FileWriter } from '../../set/file-writer.ts';
 import { WorkerPool } from '../../workers/worker-pool.ts';
@@ -77,12 +77,12 @@ test('merging keeps the bytes, their times and the coverage, also for a restore 
     return slice;
   };
   const chores = { ...target, side: 'redis', kind: STREAM_SLICES, copyTo: [], mayRemove: () => true } as const;
-  await keepHouse({ ...chores, backups: { ...backups, stream: { ...backups.stream, open } } });
+  await runHousekeeping({ ...chores, backups: { ...backups, stream: { ...backups.stream, open } } });
   await assert.rejects(backups.stream.open(old), { code: 'not_found' });
 
   for (const minutes of [14, 20, 70, 80]) {
     nowMs = MIDNIGHT_MS + minutes * 60_000;
-    await keepHouse({ ...chores, backups });
+    await runHousekeeping({ ...chores, backups });
     const after = await coverage();
     assert.deepEqual(after.spans, before.spans);
     for (const { reaches } of [before, after]) assert.deepEqual(await read(reaches[0]!.shards[0]!), expected);

@@ -5,7 +5,7 @@ import type { BackupSet } from '../../../../shared/model/backup.ts';
 import type { RedisSliceHeader, StreamPiece } from '../../../../shared/model/redis-coverage.ts';
 import { mergeActivity } from '../../../../shared/timeline/activity.ts';
 import { isSame } from '../../../../shared/wire/same.ts';
-import type { Replaced, SliceKind } from '../../continuous/slice-kind.ts';
+import type { ReplacedSlice, SliceKind } from '../../continuous/slice-kind.ts';
 import { writeSlice, type SliceTarget } from '../../continuous/write-slice.ts';
 import { FileWriter, type SetFormat } from '../../set/file-writer.ts';
 import type { Manifest, SetFile } from '../../set/manifest.ts';
@@ -35,13 +35,13 @@ interface Listed extends RedisSliceHeader {
 }
 
 /** Every console sorts them out alike: of two slices with the same content, the one with the lower id is used. */
-function sortOut(slices: readonly BackupSet[]): { used: readonly Listed[]; replaced: readonly Replaced[] } {
+function sortOut(slices: readonly BackupSet[]): { used: readonly Listed[]; replaced: readonly ReplacedSlice[] } {
   const all = slices.flatMap(({ id, sizeBytes, stream }): Listed[] => {
     if (!stream?.pieces.length) return [];
     const fromMs = Math.min(...stream.pieces.map((piece) => piece.fromMs));
     return [{ ...stream, id, sizeBytes, fromMs, toMs: Math.max(...stream.pieces.map((piece) => piece.toMs)) }];
   });
-  const [used, replaced]: [Listed[], Replaced[]] = [[], []];
+  const [used, replaced]: [Listed[], ReplacedSlice[]] = [[], []];
   let open: Listed[] = [];
   for (const slice of all.sort((a, b) => a.fromMs - b.fromMs || b.toMs - a.toMs || (a.id < b.id ? -1 : 1))) {
     open = open.filter(({ toMs }) => toMs >= slice.fromMs);

@@ -6,7 +6,7 @@ import { compareMoments, later, type Moment } from '../../../../shared/backups/m
 import type { SkippedDefinition, WriteKind } from '../../../../shared/model/revert.ts';
 import { matches } from '../../../../shared/name-patterns.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { isUsers } from '../../activity/mongo-activity.ts';
+import { isUserNamespace } from '../../activity/mongo-activity.ts';
 import { updatedPaths } from '../../activity/write-shapes.ts';
 import type { RawField } from '../../mongo/bson/bson.ts';
 import { compareIds, findId } from '../../mongo/bson/id-order.ts';
@@ -224,7 +224,7 @@ export class MongoMistake implements Mistake<Buffer> {
   #requireInPlace(): void {
     for (const number of this.#affected.keys()) {
       const { namespace, replacedBy } = this.#collections.all[number]!;
-      if (replacedBy || !isUsers(namespace) || this.#numbers.get(namespace) !== number)
+      if (replacedBy || !isUserNamespace(namespace) || this.#numbers.get(namespace) !== number)
         throw appError('unsupported', 'revert.replaced', { namespace });
     }
   }

@@ -9,7 +9,7 @@ import { SMALL_FILES_AT_ONCE, type SetFiles, readsBack } from '../../set/set-fil
 import type { Bucket } from './s3-bucket.ts';
 import { listObjects, readText, removeObjects } from './s3-objects.ts';
 import { readRanges } from './s3-ranges.ts';
-import { notThere, OBJECTS_FILE } from './s3-set.ts';
+import { setNotFoundError, OBJECTS_FILE } from './s3-set.ts';
 import { ObjectSink } from './s3-sink.ts';
 import type { FileSink } from '../object-store.ts';
 import { statusOf } from './s3-errors.ts';
@@ -91,7 +91,7 @@ export function bucketFiles(bucket: Bucket, setId: string, options: BucketFilesO
     sizes,
     async manifestText() {
       const content = await readText(bucket, keyOf(MANIFEST_FILE), signal);
-      if (content === null) throw notThere(bucket, setId);
+      if (content === null) throw setNotFoundError(bucket, setId);
       return content;
     },
     async *read(path, from, lengths) {

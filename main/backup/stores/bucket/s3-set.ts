@@ -82,6 +82,6 @@ export async function readObjects(bucket: Bucket, setId: string): Promise<readon
   }
 }
 
-export function notThere(bucket: Bucket, setId: string): AppError {
+export function setNotFoundError(bucket: Bucket, setId: string): AppError {
   return appError('not_found', 'backup.holds-no-complete-set', { place: bucket.place, setId });
 }

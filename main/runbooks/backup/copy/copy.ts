@@ -16,7 +16,7 @@ import {
   type StepContext,
 } from '../../../runbook/runbook.ts';
 import { blocks, check, field, wordsIn } from '../../parts.ts';
-import { chosenSet, copyCheck, copyInto, fetchSet, forgetFetched, verifyThere } from '../stored-set.ts';
+import { chosenSet, copyCheck, copyInto, fetchSet, forgetFetched, verifyCopyListed } from '../stored-set.ts';
 import { appError, errorWording } from '../../../kit/app-error.ts';
 
 interface CopyData {
@@ -61,7 +61,7 @@ export const backupCopy = defineRunbook({
     copyCheck(data.to),
     ...(data.fetches ? [fetchSet(data.set, data.from!, 'anew')] : []),
     copySet(data),
-    verifyThere(data),
+    verifyCopyListed(data),
     ...(data.fetches ? [forgetFetched(data.set, data.from!)] : []),
   ],
 });

@@ -8,7 +8,7 @@ import { namespaceOf } from '../../../backup/mongo/collections/names.ts';
 import { figuresOf } from '../../../backup/mongo/in-place/collection-figures.ts';
 import { findRestored, cutBackPlacements } from '../../../backup/mongo/in-place/find-restored.ts';
 import {
-  bears,
+  hasIdentity,
   cutBack,
   cutOver,
   readNames,
@@ -16,7 +16,7 @@ import {
   type Placement,
 } from '../../../backup/mongo/in-place/put-in-place.ts';
 import { beforeCollection, stagingCollection } from '../../../backup/mongo/in-place/restore-names.ts';
-import { settle } from '../../../backup/mongo/in-place/restored-record.ts';
+import { awaitMajority } from '../../../backup/mongo/in-place/restored-record.ts';
 import { atOnce } from '../../../kit/at-once.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import {
@@ -100,7 +100,7 @@ const putBack = ({ id, placements }: CutBackData): ActStep => {
     renameCommand({ database, name }, { database, name: to });
   const options = (context: RunbookContext): ExchangeOptions => {
     const client = mongoOf(context).client();
-    return { client, id, placements, settle: () => settle(client, id) };
+    return { client, id, placements, settle: () => awaitMajority(client, id) };
   };
   return {
     kind: 'act',
@@ -138,7 +138,9 @@ async function areBack(context: RunbookContext, placements: readonly Placement[]
   for (const [database, mine] of Map.groupBy(placements, (each) => each.database)) {
     const names = await readNames(client, database);
     if (
-      !mine.every(({ name, was, restored }) => (was ? bears(names.get(name), was) : !bears(names.get(name), restored)))
+      !mine.every(({ name, was, restored }) =>
+        was ? hasIdentity(names.get(name), was) : !hasIdentity(names.get(name), restored),
+      )
     )
       return false;
   }

@@ -6,7 +6,7 @@ import { withExpiry } from '../../../backup/mongo/collections/expiry.ts';
 import { differencesOf } from '../../../backup/mongo/collections/metadata.ts';
 import { namespaceOf } from '../../../backup/mongo/collections/names.ts';
 import { figuresOf, shapesOf } from '../../../backup/mongo/in-place/collection-figures.ts';
-import { readNames, type Names } from '../../../backup/mongo/in-place/put-in-place.ts';
+import { readNames, type CollectionsByName } from '../../../backup/mongo/in-place/put-in-place.ts';
 import { nameOf } from '../../../mongo/member-name.ts';
 import { mongoOf, mongoReading } from '../../../readings/shared-reading.ts';
 import type { CheckStep, Reading, RunbookContext } from '../../../runbook/runbook.ts';
@@ -14,15 +14,18 @@ import { leastFreeSpace, primaryCheck } from '../../mongo/primary.ts';
 import { isElsewhere, type CutOverData, type CutOverEntry } from './plan.ts';
 
 /** All collections of a check by their names, database by database. */
-async function namesOf(context: RunbookContext, databases: readonly string[]): Promise<ReadonlyMap<string, Names>> {
+async function namesOf(
+  context: RunbookContext,
+  databases: readonly string[],
+): Promise<ReadonlyMap<string, CollectionsByName>> {
   const client = mongoOf(context).client();
-  const names = new Map<string, Names>();
+  const names = new Map<string, CollectionsByName>();
   for (const database of new Set(databases)) names.set(database, await readNames(client, database));
   return names;
 }
 
 /** What waits and what bears the names are the very ones that were planned with. */
-export const stillCheck = ({ entries }: CutOverData): CheckStep =>
+export const unchangedSincePlanCheck = ({ entries }: CutOverData): CheckStep =>
   primaryCheck('still', async (context) => {
     const names = await namesOf(
       context,
@@ -53,7 +56,7 @@ export const countsCheck = ({ entries, acceptDifferences }: CutOverData): CheckS
   });
 
 /** An application that counts on an index or a validator finds it in the restored one, too. */
-export const sameCheck = ({ entries, acceptDifferences }: CutOverData): CheckStep =>
+export const sameDefinitionsCheck = ({ entries, acceptDifferences }: CutOverData): CheckStep =>
   primaryCheck('same', async (_context, client) => {
     const both = entries.filter(({ live, type }) => live?.type === 'collection' && type === 'collection');
     const shapes = await shapesOf(

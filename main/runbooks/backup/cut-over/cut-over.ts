@@ -34,7 +34,7 @@ import {
   renameCommand,
   restoredNamed,
 } from '../restored.ts';
-import { countsCheck, sameCheck, spaceCheck, stillCheck } from './checks.ts';
+import { countsCheck, sameDefinitionsCheck, spaceCheck, unchangedSincePlanCheck } from './checks.ts';
 import {
   changesOf,
   chooseWaiting,
@@ -110,9 +110,9 @@ export const backupCutOver = defineRunbook({
     const expiring = [...data.entries, ...(data.copies ?? [])].filter(({ expiry }) => expiry);
     return [
       mongoTargetCheck(),
-      stillCheck(data),
+      unchangedSincePlanCheck(data),
       countsCheck(data),
-      sameCheck(data),
+      sameDefinitionsCheck(data),
       rightsCheck([
         ...needsOfRenames(data.entries.map(({ database }) => database)),
         ...needsOfExpiry(expiring.map(({ database }) => database)),

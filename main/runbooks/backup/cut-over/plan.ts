@@ -7,7 +7,12 @@ import { matches, wordsOf } from '../../../../shared/name-patterns.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
 import type { Expiry } from '../../../backup/mongo/collections/expiry.ts';
 import { namespaceOf, type Namespace } from '../../../backup/mongo/collections/names.ts';
-import { figuresOf, madeSince, MAX_NEWER, shapesOf } from '../../../backup/mongo/in-place/collection-figures.ts';
+import {
+  figuresOf,
+  countCreatedSince,
+  MAX_NEWER,
+  shapesOf,
+} from '../../../backup/mongo/in-place/collection-figures.ts';
 import {
   isRenamable,
   type FoundRestore,
@@ -105,7 +110,7 @@ export async function changesOf(
       live?.type === 'collection' ? figuresOf(client, each) : null,
       isView ? null : figuresOf(client, at),
     ]);
-    const newer = now && (await madeSince(client, each, found.record!.momentMs, clock.now()));
+    const newer = now && (await countCreatedSince(client, each, found.record!.momentMs, clock.now()));
     return {
       where: namespaceOf(each),
       now: live === null ? text('now.nothing') : text(`now.${live.type}`, { indexes: indexesOf(shapes, each) }),

@@ -9,7 +9,7 @@ import { headerOf, openSet, readSetDocument } from '../../../backup/set/open-set
 import { folderFiles } from '../../../backup/set/set-files.ts';
 import { defineRunbook, type ActStep, type CheckStep, type Step } from '../../../runbook/runbook.ts';
 import { blocked, check, field, journalledAct, timeText, wordsIn } from '../../parts.ts';
-import { copyCheck, copyInto, damagedSet, readBytes, verifyThere } from '../stored-set.ts';
+import { copyCheck, copyInto, damagedSet, readBytes, verifyCopyListed } from '../stored-set.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 interface ImportData {
@@ -58,7 +58,7 @@ export const backupImport = defineRunbook({
     copyCheck(data.to),
     verifyAll(data),
     copyIn(data),
-    verifyThere(data),
+    verifyCopyListed(data),
   ],
 });
 

@@ -42,7 +42,7 @@ import {
 import { copyCheck, countBytes } from '../stored-set.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { endOf } from '../../../../shared/backups/branches.ts';
-import type { Saved } from '../../../backup/mongo/oplog/lineage.ts';
+import type { SavedHistory } from '../../../backup/mongo/oplog/lineage.ts';
 
 /** `store`: where it is made. */
 interface SliceData extends UnderWayData {
@@ -115,7 +115,7 @@ function sliceSource({ mongo }: RunbookContext, { mongoFrom }: Pick<SliceData, '
 async function rangeNow(context: RunbookContext, { client, member }: MongoSource): Promise<SliceRange> {
   const { backups, profile, signal } = context;
   backups.oplog.expire();
-  const saved: Saved = {
+  const saved: SavedHistory = {
     sets: basesOf(await backups.list(), profile.id),
     slices: await readSlices(backups.oplog, profile.id),
   };

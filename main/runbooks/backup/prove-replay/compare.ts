@@ -23,7 +23,7 @@ import { startScratch } from '../drill/start-scratch.ts';
 import { incompleteOf, replayedCollections } from '../restore/journalled.ts';
 import { forgetReplayed, replayedWhole } from '../restore/redis-state.ts';
 
-export interface Compared {
+export interface ReplayComparison {
   /** Documents or keys. */
   readonly count: number;
   readonly differences: readonly Wording[];
@@ -35,7 +35,7 @@ export async function compareRedisReplay(
   from: string,
   shards: readonly ShardReplay[],
   replayOn?: string,
-): Promise<Compared> {
+): Promise<ReplayComparison> {
   const { backups, signal, runId } = context;
   const sized = shards.map((shard) => ({
     ...shard,
@@ -52,7 +52,11 @@ export async function compareRedisReplay(
   }
 }
 
-export async function compareMongoReplay(context: StepContext, set: OpenSet, point: RestorePoint): Promise<Compared> {
+export async function compareMongoReplay(
+  context: StepContext,
+  set: OpenSet,
+  point: RestorePoint,
+): Promise<ReplayComparison> {
   await requireFit(context, set);
   const { mongo } = set.manifest;
   const stop = new AbortController();

@@ -13,7 +13,7 @@ import { defineRunbook, type ActStep, type RunbookContext, type StepContext } fr
 import { choice, field, journalledAct, wordsIn } from '../../parts.ts';
 import { forgetReplayed } from '../restore/redis-state.ts';
 import { chosenSet, setCheck } from '../stored-set.ts';
-import { compareMongoReplay, compareRedisReplay, type Compared } from './compare.ts';
+import { compareMongoReplay, compareRedisReplay, type ReplayComparison } from './compare.ts';
 import { inBackground } from '../../../scratch/in-background.ts';
 
 interface ProofData {
@@ -76,7 +76,7 @@ export const backupProveReplay = defineRunbook({
 interface Proof {
   readonly side: DatabaseKind;
   readonly period: ProofPeriod;
-  compare(context: StepContext, set: OpenSet): Promise<Compared>;
+  compare(context: StepContext, set: OpenSet): Promise<ReplayComparison>;
 }
 
 async function proofOf(
@@ -117,7 +117,7 @@ const prove = ({ set, isGentle, replayOn }: ProofData, side: DatabaseKind): ActS
         });
       };
       const database = DATABASE_NAMES[side];
-      const compare = async (own: StepContext): Promise<Compared> =>
+      const compare = async (own: StepContext): Promise<ReplayComparison> =>
         proof.compare(own, await backups.open(set, { signal }));
       const found = await (isGentle ? inBackground(context, compare) : compare(context)).catch(asFinding);
       signal.throwIfAborted(); // a cancelled proof has no verdict
@@ -145,7 +145,7 @@ const OF_THIS_MACHINE: readonly (string | undefined)[] = [
 ];
 
 /** A replay that cannot be done says as much about the saved writes as one that differs, unless this machine is the reason. */
-function asFinding(error: unknown): Compared | { readonly reason: Wording } {
+function asFinding(error: unknown): ReplayComparison | { readonly reason: Wording } {
   if (!(error instanceof AppError)) throw error;
   if (error.code === 'limited' || OF_THIS_MACHINE.includes(error.text?.key)) return { reason: errorAdvice(error) };
   if (error.code === 'damaged' || error.code === 'unsupported' || error.code === 'conflict')

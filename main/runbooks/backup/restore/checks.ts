@@ -5,12 +5,12 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { STANDALONE_ID } from '../../../../shared/model/redis.ts';
 import { SLOT_COUNT } from '../../../../shared/slots.ts';
 import { text } from '../../../../shared/text.ts';
-import { isOlder, newerThan, versionOf } from '../../../backup/mongo/collections/needed-version.ts';
+import { isOlder, featuresNewerThan, versionOf } from '../../../backup/mongo/collections/needed-version.ts';
 import { readMetadata } from '../../../backup/mongo/restore/load-collection.ts';
 import { hasOlderForm, isRead } from '../../../backup/redis/rdb/older-form.ts';
 import { MODULE_TYPE } from '../../../backup/redis/rdb/rdb-grammar.ts';
 import { PAYLOAD_BYTES } from '../../../backup/redis/rdb/restore-payload.ts';
-import { countUnfit } from '../../../backup/redis/restore/each-key.ts';
+import { countUnrestorable } from '../../../backup/redis/restore/each-key.ts';
 import { roomForKeys } from '../../../backup/redis/restore/room-for-keys.ts';
 import {
   limitsOf,
@@ -47,7 +47,7 @@ export const mongoFormCheck = ({ set, fetchFrom }: RestoreData, choice: MongoCho
     const names: string[] = [];
     await atOnce(collectionsOf(manifest, choice), READ_AT_ONCE, async (collection) => {
       const { database, name } = targetOf(choice, collection);
-      for (const { index, what, since } of newerThan(version, await readMetadata(opened, collection)))
+      for (const { index, what, since } of featuresNewerThan(version, await readMetadata(opened, collection)))
         names.push(`${database}.${name}${index === null ? '' : ` › ${index}`} (${what}, MongoDB ${since})`);
     });
     if (names.length === 0) return { ok: true, text: text('mongoForm.ok', values) };
@@ -154,7 +154,7 @@ const fitCheck = (data: RestoreData): CheckStep =>
     // Of a set in a bucket only the figures are known, not the keys.
     const unfit = data.fetchFrom
       ? { large: isLarge ? 1 : 0, database: limits.databases === 1 ? elsewhere : 0 }
-      : await countUnfit({
+      : await countUnrestorable({
           redis: context.redis!,
           clock: context.clock,
           signal: context.signal,

@@ -8,7 +8,7 @@ import { matches, wordsOf } from '../../../../shared/name-patterns.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
 import type { Metadata } from '../../../backup/mongo/collections/metadata.ts';
 import { namespaceOf, parseNamespace } from '../../../backup/mongo/collections/names.ts';
-import { readNames, type Names } from '../../../backup/mongo/in-place/put-in-place.ts';
+import { readNames, type CollectionsByName } from '../../../backup/mongo/in-place/put-in-place.ts';
 import { isStagingCollection } from '../../../backup/mongo/in-place/restore-names.ts';
 import type { Destination } from '../../../backup/mongo/restore/load-collection.ts';
 import type { RedisTime } from '../../../backup/redis/replay/history.ts';
@@ -103,7 +103,7 @@ export function cannotBeRenamed({ name, type }: Pick<MongoCollectionInSet, 'name
 }
 
 /** True if the name is in use, and either what has it or what is to get it cannot be renamed. */
-export function isTaken(names: Names, restored: Pick<MongoCollectionInSet, 'name' | 'type'>): boolean {
+export function isTaken(names: CollectionsByName, restored: Pick<MongoCollectionInSet, 'name' | 'type'>): boolean {
   const live = names.get(restored.name);
   return live !== undefined && (live.type === 'timeseries' || cannotBeRenamed(restored));
 }
@@ -281,7 +281,7 @@ export async function planInPlace(
     type: each.type,
     ...targetOf(choice, each),
   }));
-  const names = new Map<string, Names>();
+  const names = new Map<string, CollectionsByName>();
   for (const database of new Set(all.map((each) => each.database)))
     names.set(database, await withMongoErrors(database, () => readNames(mongoOf(context).client(), database)));
   const { taken = [], free = [] } = Object.groupBy(all, (each) =>

@@ -7,7 +7,7 @@ import { sum } from '../../../../shared/backups/rto/restore-time.ts';
 import { someOf, text } from '../../../../shared/text.ts';
 import { expiryOf, startExpiry, withoutExpiry } from '../../../backup/mongo/collections/expiry.ts';
 import { namespaceOf, parseNamespace } from '../../../backup/mongo/collections/names.ts';
-import { readNames, viewDefinition, type Names } from '../../../backup/mongo/in-place/put-in-place.ts';
+import { readNames, viewDefinition, type CollectionsByName } from '../../../backup/mongo/in-place/put-in-place.ts';
 import {
   sideBySideNamespace,
   scratchCollection,
@@ -316,7 +316,7 @@ async function makeView({ client, id, inPlace, sideOf }: RestoreWork, view: Made
 async function recordOf(context: StepContext, { set, mongo }: RestoreData, work: RestoreWork): Promise<RestoredRecord> {
   const { client, id, made, targetOf: finallyAt, sideOf } = work;
   const upTo = mongo!.replay?.upTo ?? work.set.manifest.mongo!.clusterTime;
-  const names = new Map<string, Names>();
+  const names = new Map<string, CollectionsByName>();
   const collections: RestoredCollection[] = [];
   const isRecorded = (each: MadeCollection): boolean =>
     !isLeftOut(context, each) && !(work.inPlace && cannotBeRenamed(each));

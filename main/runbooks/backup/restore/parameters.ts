@@ -44,7 +44,7 @@ export const Parameters = z.strictObject({
   store: z.string().optional(),
 });
 
-export type Asked = z.output<typeof Parameters>;
+export type RestoreRequest = z.output<typeof Parameters>;
 
 const ofMongo = { name: 'what', in: ['usual', 'all', 'mongo'] } as const;
 

@@ -23,7 +23,7 @@ import type { RedisRestore, RestoreData } from './choice.ts';
 import { bringsAllKeys, planOfSet, redisRestore } from './plan.ts';
 import { planRedis, planMongo } from '../../../backup/recovery/planner.ts';
 import { DATABASE_KINDS, DATABASE_NAMES, type DatabaseKind } from '../../../../shared/backups/marks.ts';
-import type { Asked } from './parameters.ts';
+import type { RestoreRequest } from './parameters.ts';
 import type { AppError } from '../../../../shared/errors.ts';
 import { proofsOf } from '../../../../shared/timeline/lanes.ts';
 import { SAVED_WITHIN_MS, untilSaved } from './until-saved.ts';
@@ -35,7 +35,7 @@ const IDLE_OPLOG_MS = 20_000;
 /** MongoDB's times are whole seconds. */
 const SAME_TIME_MS = 1000;
 
-export async function plan(context: RunbookContext, asked: Asked): Promise<PlanDraft<RestoreData>> {
+export async function plan(context: RunbookContext, asked: RestoreRequest): Promise<PlanDraft<RestoreData>> {
   const draft = await withOutcome(context, asked, await planAsked(context, await withSource(context, asked)));
   return { ...draft, warnings: [...(await failedProofs(context, asked, draft.data)), ...draft.warnings] };
 }
@@ -43,7 +43,7 @@ export async function plan(context: RunbookContext, asked: Asked): Promise<PlanD
 /** The restore may still be the best there is, so it is not refused. */
 async function failedProofs(
   { backups, profile }: RunbookContext,
-  { from = profile.id }: Asked,
+  { from = profile.id }: RestoreRequest,
   { mongo, redis }: RestoreData,
 ): Promise<readonly Text[]> {
   const times = { mongo: mongo?.replay && msOfMoment(mongo.replay.upTo), redis: redis?.time?.atMs };
@@ -56,7 +56,7 @@ async function failedProofs(
   );
 }
 
-async function planAsked(context: RunbookContext, asked: Asked): Promise<PlanDraft<RestoreData>> {
+async function planAsked(context: RunbookContext, asked: RestoreRequest): Promise<PlanDraft<RestoreData>> {
   const { set, until, redisUntil } = asked;
   if (set === undefined && until === undefined && redisUntil === undefined)
     throw appError('bad_request', 'backup.name-set-or-time', {}, { details: { field: 'set', isUnanswered: true } });
@@ -84,7 +84,7 @@ async function planAsked(context: RunbookContext, asked: Asked): Promise<PlanDra
 }
 
 /** With `from`, the newest backup is that connection's, and a database that it never saved is left out. */
-async function withSource({ backups, profile }: RunbookContext, asked: Asked): Promise<Asked> {
+async function withSource({ backups, profile }: RunbookContext, asked: RestoreRequest): Promise<RestoreRequest> {
   const { from, what } = asked;
   if (from === undefined) return asked;
   const all = await backups.list();
@@ -102,7 +102,7 @@ async function withSource({ backups, profile }: RunbookContext, asked: Asked): P
 
 function wantedBy(
   { mongo, redis }: RunbookContext,
-  asked: Asked,
+  asked: RestoreRequest,
 ): { readonly mongo: boolean; readonly redis: boolean } {
   const { set, what, until, mode } = asked;
   const namesKeys = (asked.redisKeys ?? asked.redisDatabase) !== undefined;
@@ -117,13 +117,13 @@ function wantedBy(
   return { mongo: ofMongo, redis: redis !== null && what !== 'mongo' && !leavesRedis };
 }
 
-async function holdsMongo(context: RunbookContext, { set, store }: Asked): Promise<boolean> {
+async function holdsMongo(context: RunbookContext, { set, store }: RestoreRequest): Promise<boolean> {
   const copy = await chosenCopy(context, { set: set!, store });
   return (await context.backups.manifestOf(copy.set, copy.store.id)).mongo !== null;
 }
 
 /** Null if no time is asked for, or if a backup is named and no stream was ever saved: its keys are then restored as they are. */
-async function redisTime(context: RunbookContext, asked: Asked): Promise<RedisTime | null> {
+async function redisTime(context: RunbookContext, asked: RestoreRequest): Promise<RedisTime | null> {
   const { backups, profile } = context;
   const field = asked.redisUntil === undefined ? 'until' : 'redisUntil';
   const typed = asked[field];
@@ -162,7 +162,10 @@ async function untilOplogSaved(context: RunbookContext, source: string, moment: 
 }
 
 /** Where no backup is named, it is the one from which MongoDB reaches the time with the shortest replay. */
-async function withSet(context: RunbookContext, asked: Asked): Promise<Asked & { readonly set: string }> {
+async function withSet(
+  context: RunbookContext,
+  asked: RestoreRequest,
+): Promise<RestoreRequest & { readonly set: string }> {
   if (asked.set !== undefined) return { ...asked, set: asked.set };
   if (context.mongo === null || asked.what === 'redis')
     throw appError('bad_request', 'backup.no-such-database-here', {}, { details: { field: 'what' } });
@@ -175,7 +178,7 @@ async function withSet(context: RunbookContext, asked: Asked): Promise<Asked & {
 
 async function withRedis(
   context: RunbookContext,
-  asked: Asked,
+  asked: RestoreRequest,
   time: RedisTime,
   mongo: PlanDraft<RestoreData> | null,
 ): Promise<PlanDraft<RestoreData>> {

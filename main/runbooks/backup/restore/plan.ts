@@ -28,12 +28,12 @@ import {
 import { markWarnings } from './forecast/mark-warnings.ts';
 import { namesCreatedIn, planReplay } from './replay.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
-import type { Asked } from './parameters.ts';
+import type { RestoreRequest } from './parameters.ts';
 
 /** Redis is restored as the set holds it. */
 export async function planOfSet(
   context: RunbookContext,
-  asked: Asked & { readonly set: string },
+  asked: RestoreRequest & { readonly set: string },
 ): Promise<PlanDraft<RestoreData>> {
   const { what, until, mode, keepOld, accounts, rate } = asked;
   const { set, store, fetchFrom } = await chosenCopy(context, asked);
@@ -124,7 +124,14 @@ export async function planOfSet(
 }
 
 /** Only a part of MongoDB was named, and nothing was said of Redis. */
-export function bringsAllKeys({ what, databases, collections, redisKeys, redisDatabase, redisUntil }: Asked): boolean {
+export function bringsAllKeys({
+  what,
+  databases,
+  collections,
+  redisKeys,
+  redisDatabase,
+  redisUntil,
+}: RestoreRequest): boolean {
   return (
     what === 'usual' &&
     (databases ?? collections) !== undefined &&
@@ -142,7 +149,7 @@ function wayBackKey({ mongo, redis }: RestoreData): string {
 /** What is replaced or renamed has to be known to the plan, which reads the oplog only for collections that are named. */
 function requireFollowable(
   mode: 'beside' | 'in-place',
-  { collections, rename }: Pick<Asked, 'collections' | 'rename'>,
+  { collections, rename }: Pick<RestoreRequest, 'collections' | 'rename'>,
 ): void {
   if (collections !== undefined || (rename === undefined && mode === 'beside')) return;
   const what = errorPart(rename === undefined ? 'backup.in-place' : 'backup.new-names');
@@ -234,7 +241,16 @@ function nullIfRefused(error: unknown): null {
 }
 
 export function redisRestore(
-  { redisConflict, redisKeys, redisDatabase, redisTimes, redisFunctions, redisWhenFull, redisUnfit, redisSave }: Asked,
+  {
+    redisConflict,
+    redisKeys,
+    redisDatabase,
+    redisTimes,
+    redisFunctions,
+    redisWhenFull,
+    redisUnfit,
+    redisSave,
+  }: RestoreRequest,
   mayHaveFunctions: boolean,
 ): RedisRestore {
   return {
@@ -250,7 +266,10 @@ export function redisRestore(
 }
 
 /** With other times it is not what the set holds, either. */
-function isPartOfRedis({ redisKeys, redisDatabase, redisTimes, redisFunctions }: Asked, manifest: Manifest): boolean {
+function isPartOfRedis(
+  { redisKeys, redisDatabase, redisTimes, redisFunctions }: RestoreRequest,
+  manifest: Manifest,
+): boolean {
   const leavesFunctions = redisFunctions === 'none' && functionsIn(manifest) > 0;
   return redisKeys !== undefined || redisDatabase !== undefined || redisTimes === 'shift' || leavesFunctions;
 }

@@ -4,7 +4,7 @@
 import { inBoth, say, text } from '../../../../shared/text.ts';
 import type { RedisTime } from '../../../backup/redis/replay/history.ts';
 import { eachKey } from '../../../backup/redis/restore/each-key.ts';
-import { isOver } from '../../../backup/redis/restore/keys.ts';
+import { hasExpired } from '../../../backup/redis/restore/keys.ts';
 import { eachNewerKey, removeNewerKeys } from '../../../backup/redis/restore/newer-keys.ts';
 import type { OpenSet } from '../../../backup/set/open-set.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -16,7 +16,7 @@ import { redisSizeOf, REPLAYED_KEYS } from './forecast/duration.ts';
 import { estimateRedis } from './forecast/estimate.ts';
 import { functionsIn } from './plan.ts';
 import { forgetReplayed, prepareReplay, replayedSet, withRedisAt, MEMORY_PER_BYTE } from './redis-state.ts';
-import { compareRedis, keysOptions, lookAtRedis, restoreFunctions, restoreRedis } from './redis.ts';
+import { compareRedis, keysOptions, checkKeyConflicts, restoreFunctions, restoreRedis } from './redis.ts';
 import { exactTimeText } from '../../../../shared/backups/moment.ts';
 import { planRedis } from '../../../backup/recovery/planner.ts';
 import { roomForKeys } from '../../../backup/redis/restore/room-for-keys.ts';
@@ -47,7 +47,7 @@ export function redisAtTime(asked: RestoreData, time: RedisTime): RedisSteps {
   };
   return {
     checks: [redisTargetCheck(), replayCheck(time), roomAtTimeCheck(data, time)],
-    preparing: [replayRedis(data, time), ...(conflict === 'fail' ? [onReplayed(lookAtRedis(data))] : [])],
+    preparing: [replayRedis(data, time), ...(conflict === 'fail' ? [onReplayed(checkKeyConflicts(data))] : [])],
     writing: [
       ...[
         { ...keys, act: withFunctions, estimate: estimate(data, time) },
@@ -112,7 +112,7 @@ const replayRedis = (data: RestoreData, time: RedisTime): ActStep =>
       await context.record(REPLAYED_KEYS, redisSizeOf(set.manifest));
       let [keys, expired] = [0, 0];
       await eachKey(await keysOptions(inside, data), (key) => {
-        if (isOver(key, context.clock)) expired += 1;
+        if (hasExpired(key, context.clock)) expired += 1;
         else keys += 1;
         return undefined;
       });

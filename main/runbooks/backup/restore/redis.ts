@@ -64,7 +64,7 @@ async function shiftMoment(context: StepContext): Promise<number> {
 }
 
 /** Where no key may exist: looks at all of them before the first is written. */
-export const lookAtRedis = (data: RestoreData): ActStep =>
+export const checkKeyConflicts = (data: RestoreData): ActStep =>
   journalledAct('redis-free', {
     id: 'redis-look',
     title: text('act.look'),

@@ -8,9 +8,9 @@ import { scratchCollection } from '../../../backup/mongo/in-place/restore-names.
 import type { ModelledCollection } from '../../../backup/mongo/oplog/catalogue-model.ts';
 import { entriesOf, type Entry } from '../../../backup/mongo/oplog/entries.ts';
 import { newNames } from '../../../backup/mongo/oplog/new-names.ts';
-import { CannotGoOn } from '../../../backup/mongo/oplog/replay-point.ts';
+import { ReplayNotResumable } from '../../../backup/mongo/oplog/replay-point.ts';
 import { replay } from '../../../backup/mongo/oplog/replay.ts';
-import { namesBehind, survey } from '../../../backup/mongo/oplog/survey.ts';
+import { namesThroughRenames, survey } from '../../../backup/mongo/oplog/survey.ts';
 import { readMetadata } from '../../../backup/mongo/restore/load-collection.ts';
 import { withOutrun } from '../../../backup/read-coverage.ts';
 import { openSlice, type OpenSlice, type PlannedSlice } from '../../../backup/mongo/oplog/open-slice.ts';
@@ -162,7 +162,7 @@ export const verifySlices = (data: RestoreData, replayOf: Replay): ActStep =>
       if (only !== undefined) {
         const opened = await Promise.all(slices.map((slice) => openPlanned(context, replayOf, slice)));
         const { renames } = await survey(entriesOf(opened, upTo, { isLent: true }), after);
-        await recordNeeded(context, [...namesBehind(only, renames)]);
+        await recordNeeded(context, [...namesThroughRenames(only, renames)]);
       }
       return text('verifyOplog.done', { slices: slices.length, bytes });
     },
@@ -215,7 +215,7 @@ export const replayMongo = (data: RestoreData, replayOf: Replay): ActStep => ({
   observe: async (context) => (replayedCollections(context) ? 'done' : 'not-done'),
   act: onPrimary(async (context) => {
     const replayed = await replayFrom(context, data, replayOf).catch((error: unknown) => {
-      if (!(error instanceof CannotGoOn)) throw error;
+      if (!(error instanceof ReplayNotResumable)) throw error;
       return null;
     });
     if (replayed === null) await forgetPoints(context);

@@ -18,7 +18,7 @@ import { dropKept, makeDirect, cutOverMongo, restoreAccounts } from './in-place.
 import { Parameters, RESTORE_FIELDS } from './parameters.ts';
 import { plan } from './plan-time.ts';
 import { redisAtTime, type RedisSteps } from './redis-at-time.ts';
-import { compareRedis, lookAtRedis, restoreFunctions, restoreRedis, saveRedis } from './redis.ts';
+import { compareRedis, checkKeyConflicts, restoreFunctions, restoreRedis, saveRedis } from './redis.ts';
 import { replayMongo, verifySlices } from './replay.ts';
 import { timed } from './forecast/duration.ts';
 import { ttlCheck } from './forecast/ttl-check.ts';
@@ -91,7 +91,7 @@ function redisOfSet(data: RestoreData): RedisSteps {
   const { conflict, functions } = data.redis!;
   return {
     checks: redisChecks(data),
-    preparing: conflict === 'fail' ? [lookAtRedis(data)] : [],
+    preparing: conflict === 'fail' ? [checkKeyConflicts(data)] : [],
     writing: [restoreRedis(data), compareRedis(data), ...(functions ? [restoreFunctions(data)] : [])],
   };
 }

@@ -7,7 +7,7 @@ import type { Database } from '../../../../shared/model/timeline.ts';
 import { wordsOf } from '../../../../shared/name-patterns.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { isBurst, type MarkName } from '../../../../shared/timeline/marks.ts';
-import { isUsers } from '../../../backup/activity/mongo-activity.ts';
+import { isUserNamespace } from '../../../backup/activity/mongo-activity.ts';
 import { parseNamespace } from '../../../backup/mongo/collections/names.ts';
 import { liveDefinition } from '../../../backup/revert/mongo/live-documents.ts';
 import { requireMergeable } from '../../../backup/revert/mongo/mongo-mistake.ts';
@@ -118,7 +118,7 @@ async function planDocuments(context: RunbookContext, asked: AskedRevert): Promi
   const ofMarks = names.every(({ collections }) => collections) ? names.flatMap(({ collections }) => collections!) : [];
   const targets = asked.collections === undefined ? [...new Set(ofMarks)] : wordsOf(asked.collections);
   for (const name of targets.filter((each) => !each.includes('*'))) {
-    if (!/^[^./\\ "$]+\../.test(name) || !isUsers(name))
+    if (!/^[^./\\ "$]+\../.test(name) || !isUserNamespace(name))
       throw appError('bad_request', 'revert.no-such-collection', { name }, { details: { field: 'collections' } });
     const live = await liveDefinition(context.mongo!.client(), parseNamespace(name));
     if (live) requireMergeable(live);

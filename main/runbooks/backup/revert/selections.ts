@@ -9,7 +9,7 @@ import type { Database } from '../../../../shared/model/timeline.ts';
 import { matches, wordsOf } from '../../../../shared/name-patterns.ts';
 import type { TextValue } from '../../../../shared/text.ts';
 import { parseMarkId, type MarkName } from '../../../../shared/timeline/marks.ts';
-import { isUsers } from '../../../backup/activity/mongo-activity.ts';
+import { isUserNamespace } from '../../../backup/activity/mongo-activity.ts';
 import { coveredSeconds } from '../../../backup/recovery/planner.ts';
 import { mongoMarkRule, redisMarkRule, type MarkRule, type MarkSource } from '../../../backup/revert/mark-rules.ts';
 import { pathOf } from '../../../backup/revert/paths.ts';
@@ -113,7 +113,7 @@ export async function mongoSelection(context: RunbookContext, asked: AskedRevert
   };
   const known = new Map<string, boolean>();
   const isAsked = (namespace: string): boolean =>
-    isUsers(namespace) && wordsOf(collections).some((pattern) => matches(pattern, namespace));
+    isUserNamespace(namespace) && wordsOf(collections).some((pattern) => matches(pattern, namespace));
   const selection: MongoSelection = {
     rules: asked.mark ? marks.map(({ rule }) => rule) : [windowRule()],
     hasCollection: (namespace) => known.get(namespace) ?? known.set(namespace, isAsked(namespace)).get(namespace)!,

@@ -23,7 +23,7 @@ import { roomCheck } from '../new-set.ts';
 import type { TakeData } from './plan.ts';
 import { failedBefore } from './unfinished.ts';
 import { errorAdvice } from '../../../kit/app-error.ts';
-import { readRedisPatiently } from '../../../backup/read-patiently.ts';
+import { readRedisWithRetry } from '../../../backup/read-with-retry.ts';
 
 export const mongoCheck = ({ mongoFrom, leavesDenied }: TakeData): CheckStep =>
   checkStep(
@@ -49,7 +49,7 @@ export const mongoCheck = ({ mongoFrom, leavesDenied }: TakeData): CheckStep =>
 
 export const coverageCheck = ({ redisFrom, redisBy, parameters }: TakeData): CheckStep =>
   check('redis', async ({ redis, signal }) => {
-    const reading = await readRedisPatiently(redis!, signal);
+    const reading = await readRedisWithRetry(redis!, signal);
     const nodes = shardSources(reading, redisFrom).map(({ node }) => node);
     if (redisBy !== 'scan') await readSlotLayout(redis!, reading);
     const slots = reading.summary.mode === 'cluster' ? reading.summary.slotsCovered : SLOT_COUNT;
@@ -112,6 +112,6 @@ async function databaseBytes(client: MongoClient, database: string): Promise<num
 }
 
 export async function redisBytes({ redis, signal }: RunbookContext): Promise<number> {
-  const { nodes, figures } = await readRedisPatiently(redis!, signal);
+  const { nodes, figures } = await readRedisWithRetry(redis!, signal);
   return cacheTotals({ redisNodes: nodes, redisFigures: figures }).usedMemoryBytes ?? 0;
 }

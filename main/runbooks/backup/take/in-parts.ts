@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { Lifetime } from '../../../../shared/lifetime.ts';
 import { text } from '../../../../shared/text.ts';
-import { fulfil, handOut, type Ticket } from '../../../backup/parts/exchange.ts';
+import { runPart, dispatchParts, type Ticket } from '../../../backup/parts/exchange.ts';
 import { copyShare, MongoShare } from '../../../backup/parts/mongo-shares.ts';
 import { copyShard, RedisShard } from '../../../backup/parts/redis-shards.ts';
 import { COMPRESSIONS } from '../../../backup/set/compression.ts';
@@ -51,7 +51,7 @@ export async function partsOf(context: StepContext, data: TakeData, format: SetF
       const how = { mongoFrom, compression, isGentle, bytesPerSecond, expectedBytes: format.fileBytes ?? 0 };
       context.note(text('parts.waiting', { parts: works.length }));
       const orders = works.map((work): Order => ({ work, ...how }));
-      return handOut(runner, format, about, orders, signal);
+      return dispatchParts(runner, format, about, orders, signal);
     },
   };
 }
@@ -69,7 +69,7 @@ export async function copyPart(context: RunbookContext, ticket: Ticket, index: n
   const store = await backups.find(ticket.store);
   if (await store.has(ticket.setId)) throw appError('conflict', 'worker.order-withdrawn');
   const draft = await store.begin(ticket.setId, { signal });
-  await fulfil({ files: draft.files, seal }, ticket, index, async (given, files) => {
+  await runPart({ files: draft.files, seal }, ticket, index, async (given, files) => {
     const { work, mongoFrom, compression, expectedBytes: fileBytes, ...speed } = Order.parse(given);
     const pool = new WorkerPool(speed);
     const how = { format: { files, compression, pool, seal, fileBytes }, pace: createPace(speed), signal };

@@ -17,7 +17,7 @@ import { SOURCES, type SourceChoice } from '../mongo-source.ts';
 import { chooseStores, type SetUnderWay } from '../new-set.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { typedNumber } from '../../typed-number.ts';
-import { readRedisPatiently } from '../../../backup/read-patiently.ts';
+import { readRedisWithRetry } from '../../../backup/read-with-retry.ts';
 
 export interface TakeData {
   /** The unfinished set to go on with. Absent: a new one is made. */
@@ -174,7 +174,7 @@ async function redisCommands(
   from: RedisSource,
   by: RedisMethod,
 ): Promise<readonly PlannedCommand[]> {
-  const reading = redis && (await readRedisPatiently(redis, signal).catch(() => null));
+  const reading = redis && (await readRedisWithRetry(redis, signal).catch(() => null));
   if (!reading) return [];
   const command = by === 'scan' ? 'SCAN <cursor>; DUMP <key>' : 'PSYNC ? -1';
   try {

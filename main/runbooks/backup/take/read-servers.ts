@@ -28,7 +28,7 @@ import { partsOf } from './in-parts.ts';
 import type { TakeData } from './plan.ts';
 import { cleanUpTaken, takePart, type MongoPiece, type PartUnderWay } from './unfinished.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { readRedisPatiently } from '../../../backup/read-patiently.ts';
+import { readRedisWithRetry } from '../../../backup/read-with-retry.ts';
 import { basesOf, readSlices } from '../../../backup/read-coverage.ts';
 import { lineageOfSet } from '../../../backup/mongo/oplog/lineage.ts';
 import { repeatWhenBrokenOff } from '../../../backup/mongo/server-errors.ts';
@@ -60,7 +60,7 @@ export const takeRedis = (data: TakeData): ActStep => ({
         const at = timeText(Math.min(...shards.map(({ startedMs }) => startedMs)));
         return text('redis.kept', { keys: keysOf(kept.redis), shards: shards.length, at });
       }
-      const reading = await readRedisPatiently(redis, context.signal);
+      const reading = await readRedisWithRetry(redis, context.signal);
       const sources = await trustedSources(shardSources(reading, data.redisFrom), data.redisFrom, {
         ...context,
         redis,

@@ -18,7 +18,7 @@ import { isAccounts } from '../../../../backup/mongo/collections/names.ts';
 import { planRedis } from '../../../../backup/recovery/planner.ts';
 import { addTiming, ifAtHand, readTimings } from '../../../../backup/recovery/rto-files.ts';
 import { readHistory, replayBetween } from '../../../../backup/recovery/rto-forecast.ts';
-import { aboutOf } from '../../../../backup/set/manifest-figures.ts';
+import { contentsOf } from '../../../../backup/set/manifest-figures.ts';
 import type { Manifest } from '../../../../backup/set/manifest.ts';
 import type { RunbookContext, Step, StepContext } from '../../../../runbook/runbook.ts';
 import { collectionsOf, type RestoreData } from '../choice.ts';
@@ -141,6 +141,6 @@ async function redisWorkAt({ backups }: Stores, base: Manifest, toMs: number): P
 }
 
 export function redisSizeOf(manifest: Manifest): RedisSize {
-  const { redis, sizes } = aboutOf(manifest);
+  const { redis, sizes } = contentsOf(manifest);
   return { keys: redis!.keys, bytes: sizes!.bytes.redis };
 }

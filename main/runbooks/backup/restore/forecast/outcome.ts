@@ -10,13 +10,13 @@ import { openChosen } from '../../stored-set.ts';
 import { collectionsOf, type RestoreData } from '../choice.ts';
 import { estimateRestore } from './duration.ts';
 import { countKeys, surveyTtl, type TtlSurvey } from './expiring.ts';
-import { Parameters, type Asked } from '../parameters.ts';
+import { Parameters, type RestoreRequest } from '../parameters.ts';
 
 type Figures = PlanOutcome['figures'];
 
 export async function withOutcome(
   context: RunbookContext,
-  asked: Asked,
+  asked: RestoreRequest,
   draft: PlanDraft<RestoreData>,
 ): Promise<PlanDraft<RestoreData>> {
   const { data } = draft;
@@ -45,7 +45,7 @@ function unlessUnreadable(error: unknown): null {
   throw error;
 }
 
-function typedIn(asked: Asked): Readonly<Record<string, string>> {
+function typedIn(asked: RestoreRequest): Readonly<Record<string, string>> {
   const defaults: Readonly<Record<string, unknown>> = Parameters.parse({});
   return Object.fromEntries(
     Object.entries(asked).flatMap(([name, value]) => (value === defaults[name] ? [] : [[name, String(value)]])),

@@ -7,7 +7,7 @@ import type { RedisAccess, RedisReading } from '../redis/redis-access.ts';
 
 const ASK_AGAIN_MS = 250;
 
-export async function readPatiently<Reading>(
+export async function readWithRetry<Reading>(
   read: () => Promise<Reading>,
   isLate: (reading: Reading) => boolean = () => false,
 ): Promise<Reading> {
@@ -21,8 +21,8 @@ export async function readPatiently<Reading>(
   }
 }
 
-export function readRedisPatiently(redis: RedisAccess, signal: AbortSignal): Promise<RedisReading> {
-  return readPatiently(
+export function readRedisWithRetry(redis: RedisAccess, signal: AbortSignal): Promise<RedisReading> {
+  return readWithRetry(
     () => redis.read({ signal }),
     ({ nodes }) => Object.values(nodes).some(({ presence }) => presence === 'late'),
   );
