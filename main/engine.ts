@@ -27,7 +27,7 @@ import type { CreateRedisAccess } from './fleet/connections.ts';
 import { createFleet } from './fleet/fleet.ts';
 import type { Recall } from './fleet/history.ts';
 import { joinLabs } from './fleet/profiles/lab-profile.ts';
-import { useOf } from './fleet/profiles/profile-rules.ts';
+import { runActivityOf } from './fleet/profiles/profile-rules.ts';
 import { ImportFiles } from './kit/files/import-files.ts';
 import { createPasswordFiles } from './kit/files/password-files.ts';
 import { createRunEvents, writesBackup } from './fleet/run-events.ts';
@@ -142,7 +142,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     lifetime: lifetime.child('fleet'), // sessions that open later end after the runs that use them all the same
     isBackupRunning: (profileId) => writesBackup(runs(), profileId),
     workOf: (profileId) => runWork(runs(), (runId) => started!.run(runId).get().state, profileId, clock.now()),
-    useOf: (profileId) => useOf(Object.values(runs().runs), profileId),
+    useOf: (profileId) => runActivityOf(Object.values(runs().runs), profileId),
     lockAfterMs: LOCK_AFTER_MS,
     onLockedAgain(profileId) {
       const about = { who: operator(), action: 'profile.lock', target: profileId, subject: 'unused', approvedBy: null };

@@ -8,7 +8,7 @@ import type { PodOperatorOf } from '../kubernetes/pod-access.ts';
 import type { MongoAccess } from '../mongo/mongo-access.ts';
 import type { RedisAccess } from '../redis/redis-access.ts';
 import type { Tunnel } from '../connect/tunnel.ts';
-import type { Known } from './profiles/known-servers.ts';
+import type { KnownAddresses } from './profiles/known-servers.ts';
 import { loadSignIn, requireCompleteSignIn, type SignInSource } from './profiles/sign-ins.ts';
 
 export interface AccessOptions<Target> extends SignInSource {
@@ -60,7 +60,7 @@ export interface Accesses {
 }
 
 /** Everything opened ends with `lifetime`. `known`: where to look when the profile's own seeds are silent. */
-export type OpenAccesses = (secrets: Secrets, lifetime: Lifetime, clock: Clock, known?: Known) => Accesses;
+export type OpenAccesses = (secrets: Secrets, lifetime: Lifetime, clock: Clock, known?: KnownAddresses) => Accesses;
 
 /** Loads the drivers that the profile needs, and the passwords that it takes from Kubernetes. */
 export async function loadAccesses(factories: FleetFactories, profile: Profile): Promise<OpenAccesses> {

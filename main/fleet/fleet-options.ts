@@ -10,7 +10,7 @@ import type { ProfileStore } from '../settings/profile-store.ts';
 import type { SettingsStore } from '../settings/settings-store.ts';
 import type { FleetFactories } from './connections.ts';
 import type { LabProfile } from './profiles/lab-profile.ts';
-import type { Use } from './profiles/profile-rules.ts';
+import type { RunActivity } from './profiles/profile-rules.ts';
 import type { RunWork } from './run-work.ts';
 import type { SessionOptions } from './session.ts';
 
@@ -26,7 +26,7 @@ export interface FleetOptions extends Pick<SessionOptions, 'recall'> {
   readonly isBackupRunning: (profileId: string) => boolean;
   /** What runs are doing to its servers now. */
   readonly workOf?: (profileId: string) => RunWork;
-  readonly useOf: (profileId: string) => Use;
+  readonly useOf: (profileId: string) => RunActivity;
   /** How long production stays open for changes after the last run. */
   readonly lockAfterMs: number;
   /** Hears that it became read-only by itself. */

@@ -10,14 +10,14 @@ import type { Live } from '../kit/live.ts';
 import { wasCancelled } from '../../shared/wire/wire.ts';
 import { loadAccesses, type OpenAccesses } from './connections.ts';
 import type { FleetOptions } from './fleet-options.ts';
-import { createKnownServers, type Known } from './profiles/known-servers.ts';
+import { createKnownServers, type KnownAddresses } from './profiles/known-servers.ts';
 import { isSameServers, startsReadOnly, withServersOf } from './profiles/profile-rules.ts';
 import {
   createProfileSecrets,
   hasSecrets,
   mergeSecrets,
   missingSecretsError,
-  OPENS_SETS,
+  BACKUP_SECRETS,
   withoutEmpty,
   withoutServers,
   withPasswordNeed,
@@ -25,7 +25,7 @@ import {
 import { membersIn, type Members } from './profiles/profile-scopes.ts';
 import { createRenewals, type Renewals } from './profiles/renewals.ts';
 import { createSession, type Session } from './session.ts';
-import { createStoresAlone, type StoresReader } from './profiles/stores-alone.ts';
+import { createOfflineStores, type StoresReader } from './profiles/offline-stores.ts';
 import { testProfile } from './profiles/test-profile.ts';
 import { appError } from '../kit/app-error.ts';
 import { createAutoLock } from './profiles/auto-lock.ts';
@@ -108,12 +108,12 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     rows.refreshSoon();
   }
 
-  const storesAlone = createStoresAlone(lifetime, async (one, own) =>
+  const storesAlone = createOfflineStores(lifetime, async (one, own) =>
     createSession({ ...basicsOf(one, await secrets.of(one), own), redis: null, mongo: null, onTick: () => {} }),
   );
 
   /** Connects nothing yet: whether the servers answer is what its readings tell. */
-  function open(one: Profile, known: Secrets, servers: Known, openAccesses: OpenAccesses): Session {
+  function open(one: Profile, known: Secrets, servers: KnownAddresses, openAccesses: OpenAccesses): Session {
     const own = lifetime.child(`session ${one.id}`);
     let members: Members | undefined;
     try {
@@ -160,7 +160,7 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     }
     await secrets.hold(one, known);
     // Without what opens encrypted sets, everything else can be seen and done.
-    const missing = (await secrets.missing(one)).filter((name) => !OPENS_SETS.includes(name));
+    const missing = (await secrets.missing(one)).filter((name) => !BACKUP_SECRETS.includes(name));
     if (missing.length > 0) throw missingSecretsError(one, missing);
     const [servers, accesses] = await Promise.all([knownServers.of(one), loadAccesses(factories, one)]);
     if (lifetime.ended) throw wasCancelled('profiles.connect');

@@ -24,17 +24,17 @@ export interface History {
 }
 
 /** What was recorded of these figures since then, in about so many points. */
-export type RecallHere = (
+export type RecallFigures = (
   columns: readonly HistoryColumn[],
   asked: { readonly chart: Chart; readonly fromMs: number; readonly toMs: number; readonly points: number },
 ) => readonly RecalledColumn[];
 
-export type Recall = (profileId: string, ...asked: Parameters<RecallHere>) => ReturnType<RecallHere>;
+export type Recall = (profileId: string, ...asked: Parameters<RecallFigures>) => ReturnType<RecallFigures>;
 
 /** `watched`: what every chart is handed out as, so that looking at it makes the session poll. */
 export function createHistory(
   watched: (chart: Live<HistoryState>) => Live<HistoryState> = (chart) => chart,
-  recall: RecallHere = () => [],
+  recall: RecallFigures = () => [],
 ): History {
   const rings = CHARTS.flatMap((chart) =>
     WINDOWS.map((window) => {

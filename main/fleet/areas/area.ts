@@ -34,7 +34,7 @@ export interface Tick {
 }
 
 /** A subject without a figure has null: its chart then shows a gap. */
-export type Plotted = readonly [subject: string, figure: string, value: number | null];
+export type ChartSample = readonly [subject: string, figure: string, value: number | null];
 
 export interface FleetArea {
   readonly name: Area;
@@ -45,11 +45,11 @@ export interface FleetArea {
   /** Asked only while the area can be read. */
   readonly problems: readonly ProblemRule[];
   events(before: FleetState, after: FleetState): readonly FleetEvent[];
-  readonly charts: Readonly<Partial<Record<Chart, (state: FleetState) => readonly Plotted[]>>>;
+  readonly charts: Readonly<Partial<Record<Chart, (state: FleetState) => readonly ChartSample[]>>>;
 }
 
 /** The figures of a catalogue that a chart has, in its order. */
-export function plottedIn<Name extends string>(
+export function chartedFiguresIn<Name extends string>(
   readings: Readonly<Record<Name, Pick<Reading, 'as' | 'charts'>>>,
   chart: Chart,
 ): Name[] {

@@ -5,7 +5,7 @@ import type { TextValue } from '../../../shared/text.ts';
 import { finding, inPercentsBelow, inStepsAbove, inStepsBelow, type Finding, type ProblemView } from './finding.ts';
 
 /** A server, or what is judged as one: a whole cluster, a backup. */
-export interface Judged<Server, Figures> {
+export interface FigureSubject<Server, Figures> {
   readonly server: Server;
   readonly figures: Figures;
   /** Tells problems of one kind apart. */
@@ -17,7 +17,7 @@ export interface Judged<Server, Figures> {
 
 export function figureProblems<Server, Figures extends object>(
   readings: Readonly<Record<string, Reading<Server, Figures>>>,
-  { server, figures, subject, values, runbook }: Judged<Server, Figures>,
+  { server, figures, subject, values, runbook }: FigureSubject<Server, Figures>,
   { wasProblem }: ProblemView,
 ): Finding[] {
   const found: Finding[] = [];

@@ -23,7 +23,7 @@ const MAX_BYTES = 1024 * 1024;
 const Servers = z.record(z.string(), HostPort);
 type Servers = z.infer<typeof Servers>;
 
-const Known = z.strictObject({
+const KnownAddresses = z.strictObject({
   /** Seeds, address maps and SSH host that led to them: with others they do not count. */
   from: z.array(z.string()),
   redis: Servers,
@@ -31,16 +31,16 @@ const Known = z.strictObject({
   /** Node id of a primary → the number of its shard. */
   shards: z.record(z.string(), z.int().min(0)).default({}),
 });
-export type Known = z.infer<typeof Known>;
+export type KnownAddresses = z.infer<typeof KnownAddresses>;
 
 /** It has no `version`, because earlier releases would take that key for a connection. */
-const KnownFile = z.record(z.string(), Known);
+const KnownFile = z.record(z.string(), KnownAddresses);
 type KnownFile = z.infer<typeof KnownFile>;
 
 type Reading = Pick<FleetState, 'redis' | 'mongo' | 'redisNodes' | 'mongoMembers'>;
 
 export interface KnownServers {
-  of(profile: Profile): Promise<Known>;
+  of(profile: Profile): Promise<KnownAddresses>;
   /** Called with every tick; writes when the servers changed. */
   note(profile: Profile, state: Reading): void;
   /** Drops what does not belong to the profile as it is now; everything where it was removed. */
@@ -51,7 +51,7 @@ export interface KnownServers {
 
 export function createKnownServers(folder: string, report: (error: unknown) => void): KnownServers {
   const path = join(folder, 'known-servers.json');
-  const noted = new Map<string, Known>();
+  const noted = new Map<string, KnownAddresses>();
   let last: Promise<void> = Promise.resolve();
 
   let isReported = false;
@@ -75,7 +75,10 @@ export function createKnownServers(folder: string, report: (error: unknown) => v
     return null;
   }
 
-  function change(profileId: string, next: (before: Known | undefined) => Known | undefined): Promise<void> {
+  function change(
+    profileId: string,
+    next: (before: KnownAddresses | undefined) => KnownAddresses | undefined,
+  ): Promise<void> {
     last = last
       .then(async () => {
         const stored = await read();
@@ -128,12 +131,12 @@ function originOf({ redis, mongo, ssh, kubernetes }: Profile): string[] {
   ];
 }
 
-function nothingOf(profile: Profile): Known {
+function nothingOf(profile: Profile): KnownAddresses {
   return { from: originOf(profile), redis: {}, mongo: {}, shards: {} };
 }
 
 /** An area that was not read keeps what is known; a standalone server leads to no others, Sentinels to each other. Pure. */
-function knownAfter(before: Known, { redis, mongo, redisNodes, mongoMembers }: Reading): Known {
+function knownAfter(before: KnownAddresses, { redis, mongo, redisNodes, mongoMembers }: Reading): KnownAddresses {
   const members = Object.entries(mongoMembers).filter(([, { arbiter }]) => !arbiter); // an arbiter lets nobody sign in
   return {
     from: before.from,

@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { RunSummary } from '../../../shared/model/run.ts';
 import { manualClock } from '../../../test/fixtures/manual-clock.ts';
-import { untilUnused, useOf, type Use } from './profile-rules.ts';
+import { untilUnused, runActivityOf, type RunActivity } from './profile-rules.ts';
 
 const MINUTE_MS = 60_000;
 
 test('it is time a while after the last run, and never during one', async () => {
   const clock = manualClock();
   const openedMs = clock.now();
-  let use: Use = { isRunning: false, lastEndedMs: 0 };
+  let use: RunActivity = { isRunning: false, lastEndedMs: 0 };
   const told: (number | null)[] = [];
   let isOver = false;
   const options = { clock, afterMs: 15 * MINUTE_MS, use: () => use, tell: (atMs: number | null) => told.push(atMs) };
@@ -34,7 +34,7 @@ test('runs of other connections and of schedules do not keep it open; one that w
     run('b', { endedMs: 9, scheduleId: 'nightly' }),
     run('c', { profileId: 'x', endedMs: 8 }),
   ];
-  assert.deepEqual(useOf(others, 'shop'), { isRunning: false, lastEndedMs: 5 });
-  assert.ok(useOf([run('d', { status: 'waiting', endedMs: null })], 'shop').isRunning);
-  assert.ok(!useOf([run('e', { status: 'interrupted', endedMs: null })], 'shop').isRunning);
+  assert.deepEqual(runActivityOf(others, 'shop'), { isRunning: false, lastEndedMs: 5 });
+  assert.ok(runActivityOf([run('d', { status: 'waiting', endedMs: null })], 'shop').isRunning);
+  assert.ok(!runActivityOf([run('e', { status: 'interrupted', endedMs: null })], 'shop').isRunning);
 });

@@ -52,7 +52,7 @@ export function hasSameSeeds(a: Profile, b: Profile): boolean {
 // may have gone home. Never during a run.
 
 /** How changes are made use of: by runs. */
-export interface Use {
+export interface RunActivity {
   readonly isRunning: boolean;
   /** When the last run ended that somebody began; 0 where there was none. */
   readonly lastEndedMs: number;
@@ -61,7 +61,7 @@ export interface Use {
 export interface LockAgainOptions {
   readonly clock: Clock;
   readonly afterMs: number;
-  readonly use: () => Use;
+  readonly use: () => RunActivity;
   /** Hears when it will be; null while a run goes on. */
   readonly tell: (atMs: number | null) => void;
 }
@@ -85,7 +85,7 @@ export async function untilUnused(
 }
 
 /** A schedule does not count as somebody who is there, or one that runs every ten minutes would keep production open for ever. */
-export function useOf(runs: readonly RunSummary[], profileId: string): Use {
+export function runActivityOf(runs: readonly RunSummary[], profileId: string): RunActivity {
   const own = runs.filter((run) => run.profileId === profileId);
   return {
     isRunning: own.some(({ status }) => isGoingOn(status)),

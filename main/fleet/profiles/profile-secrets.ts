@@ -47,7 +47,7 @@ export function createProfileSecrets(host: Host): ProfileSecrets {
   async function forWorker(profile: Profile): Promise<Secrets> {
     const known = mergeSecrets({ backupKey: await workerKeys.namedKeyOf(profile) }, await of(profile));
     const withheld: Secrets = await workerKeys.withheld(profile);
-    for (const name of OPENS_SETS) if (known[name] === withheld[name]) delete known[name];
+    for (const name of BACKUP_SECRETS) if (known[name] === withheld[name]) delete known[name];
     return known;
   }
 
@@ -86,7 +86,7 @@ export function withoutServers({ id, name, environment, colour }: Profile): Prof
 }
 
 /** Sent to no server; what they open can wait until they are typed. */
-export const OPENS_SETS: readonly PasswordName[] = ['backupPassphrase', 'backupKey'];
+export const BACKUP_SECRETS: readonly PasswordName[] = ['backupPassphrase', 'backupKey'];
 
 const NEEDED: Readonly<Record<PasswordName, (profile: Profile) => boolean>> = {
   redisPassword: ({ redis }) =>

@@ -65,7 +65,7 @@ export function isSameEndpoint(a: RedisEndpoint, b: RedisEndpoint): boolean {
 }
 
 /** A seed answered, and no node did. If the seed announces another address for itself, clients would fail in the same way. */
-export function whySilent(
+export function unreachableNodesError(
   seed: RedisEndpoint,
   announced: RedisEndpoint | undefined,
   target: RedisTarget,

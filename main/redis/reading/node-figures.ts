@@ -25,7 +25,7 @@ const REFUSALS = ['NOAUTH', 'NOPERM', 'WRONGPASS'];
 const AT = Object.fromEntries(REDIS_FIGURES.map((name) => [name, columnOf(name)])) as Record<RedisFigure, number>;
 
 /** The console finds this out by asking a node; its INFO does not tell it. */
-export interface Asked extends Pick<RedisFigures, 'certificateMs' | 'answerMs'> {
+export interface ProbeFigures extends Pick<RedisFigures, 'certificateMs' | 'answerMs'> {
   /** The server refuses Marsad something, and counts that among its errors. */
   readonly isRefused: boolean;
 }
@@ -52,7 +52,7 @@ export class NodeMeter {
   }
 
   /** Takes a reading in, and returns the node's row. */
-  row(info: Info, atMs: number, lag: Lag, asked?: Asked): FiguresRow {
+  row(info: Info, atMs: number, lag: Lag, asked?: ProbeFigures): FiguresRow {
     const row = this.#take(info, atMs).slice();
     row[AT.lagBytes] = lag.lagBytes;
     row[AT.lagMs] = lag.lagMs;

@@ -7,7 +7,7 @@ import { AppError } from '../../../shared/errors.ts';
 import { isBeingMet, STANDALONE_ID, type PeerReport, type RedisMode } from '../../../shared/model/redis.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { rowsIn } from '../../../shared/wire/table.ts';
-import { endpointFinder, isSameEndpoint, whySilent } from './addresses.ts';
+import { endpointFinder, isSameEndpoint, unreachableNodesError } from './addresses.ts';
 import {
   asSeenByPeers,
   inOrderOf,
@@ -202,7 +202,7 @@ export class NodePoller {
     await this.#followMoved(startMs, timeoutMs);
     if (this.#isAnyLive(startMs)) return;
     const announced = this.endpoint(this.#lines.find(({ isMyself }) => isMyself)?.id ?? '');
-    throw whySilent(
+    throw unreachableNodesError(
       seed,
       announced,
       this.#options.target,

@@ -9,7 +9,7 @@ import type { ReportError } from '../step-context.ts';
 import { openLedger } from './baseline.ts';
 import type { Intent } from './intents.ts';
 import type { Ledger } from './ledger.ts';
-import { ANY_COLLECTION, type Reach } from './losses.ts';
+import { ANY_COLLECTION, type DataImpact } from './losses.ts';
 import { sampleMongo } from './mongo-sample.ts';
 import { removalsSince } from './mongo-stock.ts';
 import { sampleRedis } from './redis-sample.ts';
@@ -31,7 +31,7 @@ export interface HarmCheck {
   close(): void;
 }
 
-export interface HarmCheckOptions extends Reach {
+export interface HarmCheckOptions extends DataImpact {
   /** Its connections only read, and do not depend on the run's leases. */
   readonly context: RunbookContext;
   readonly areas: readonly Sample['area'][];

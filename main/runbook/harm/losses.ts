@@ -2,11 +2,11 @@
 
 import { errorPart } from '../../kit/app-error.ts';
 import type { Ledger } from './ledger.ts';
-import type { Stock } from './sample.ts';
-import { LASTING_MS, usual, type Symptom } from './symptom.ts';
+import type { DataCount } from './sample.ts';
+import { LASTING_MS, baselineAllowance, type Symptom } from './symptom.ts';
 
 /** What a run can do to data. */
-export interface Reach {
+export interface DataImpact {
   /** It starts programs or sends requests, which the servers cannot tell from clients. */
   readonly hasCommands: boolean;
   /** The namespaces of MongoDB that it writes to, or `ANY_COLLECTION`. */
@@ -22,7 +22,7 @@ const ESTIMATE_SHARE = 0.01;
 /** The average since a server started understates its busy hours. */
 const PEAK_FACTOR = 10;
 
-export function losses(ledger: Ledger, { hasCommands, collections }: Reach): Symptom[] {
+export function losses(ledger: Ledger, { hasCommands, collections }: DataImpact): Symptom[] {
   const { baseline, latest } = ledger;
   const isRedis = baseline.area === 'redis';
   const isReplaced = baseline.servers.some(
@@ -31,14 +31,14 @@ export function losses(ledger: Ledger, { hasCommands, collections }: Reach): Sym
   // MongoDB's counts come from collection metadata, which an unclean shutdown leaves behind by any amount.
   if (!baseline.stock || !latest.stock || (!isRedis && isReplaced)) return [];
   const usualDeletions = Math.max(
-    usual(ledger, 'deleted'),
+    baselineAllowance(ledger, 'deleted'),
     PEAK_FACTOR * ledger.averageRate('deleted') * ledger.elapsedMs,
   );
   const deleted = Math.min(ledger.totalOf('deleted'), hasCommands ? usualDeletions : Infinity);
   const uncountedShare = isRedis ? (deleted >= 1 ? MULTI_KEY_SHARE : 0) : ESTIMATE_SHARE;
 
   /** The counters of a server are for all of its databases, so each may use the whole of them to explain its loss. */
-  const unexplained = (then: ReadonlyMap<string, Stock>, later: ReadonlyMap<string, Stock>) =>
+  const unexplained = (then: ReadonlyMap<string, DataCount>, later: ReadonlyMap<string, DataCount>) =>
     [...then].flatMap(([database, { count: before, expiring }]) => {
       const now = later.get(database)?.count ?? 0;
       // Keys that expire while Redis restarts are dropped as it loads, and no counter has them.

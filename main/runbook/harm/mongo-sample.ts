@@ -13,7 +13,7 @@ import { signInCounts } from '../../mongo/reading/member-figures.ts';
 import { writeCounts } from '../../mongo/reading/refusals.ts';
 import type { RunbookContext } from '../runbook.ts';
 import { countCollections, countDatabases } from './mongo-stock.ts';
-import { boardOf, outcomeOf, SAMPLE_TIMEOUT_MS, unlessUnread, type Sample, type ServerSample } from './sample.ts';
+import { boardOf, outcomeOf, SAMPLE_TIMEOUT_MS, nullIfUnreadable, type Sample, type ServerSample } from './sample.ts';
 
 const LIMITED = { maxTimeMS: SAMPLE_TIMEOUT_MS } as const;
 const WRITE_TIMEOUT_MS = 2000;
@@ -33,8 +33,8 @@ export async function sampleMongo(
   );
   const primary = members.find(({ key }) => key === reading?.summary.primary || reading?.summary.mode === 'standalone');
   const [stock = null, touched, writeError] = await Promise.all([
-    primary && countDatabases(mongo.member(primary.key)).catch(unlessUnread),
-    primary && countCollections(mongo.member(primary.key), namespaces).catch(unlessUnread),
+    primary && countDatabases(mongo.member(primary.key)).catch(nullIfUnreadable),
+    primary && countCollections(mongo.member(primary.key), namespaces).catch(nullIfUnreadable),
     primary && tryWrite(mongo.leaseClient(), context.clock),
   ]);
   // Read after the documents were counted, the counters include every deletion that the count has missed.
@@ -56,7 +56,7 @@ export async function sampleMongo(
 
 function statusOf(client: MongoClient): Promise<Document | null> {
   const withoutLargeSections = { serverStatus: 1, wiredTiger: 0, tcmalloc: 0, locks: 0 };
-  return client.db('admin').command(withoutLargeSections, LIMITED).catch(unlessUnread);
+  return client.db('admin').command(withoutLargeSections, LIMITED).catch(nullIfUnreadable);
 }
 
 function serverSample(
@@ -104,7 +104,7 @@ async function tryWrite(client: MongoClient, clock: Clock): Promise<Wording | nu
     if (error === silence || (error instanceof MongoServerError && error.code === MAX_TIME_EXPIRED))
       return errorPart('harm.write-timeout', { waitMs: WRITE_TIMEOUT_MS });
     if (error instanceof MongoServerError && !isUnauthorized(error)) return reasonOf(error.errorResponse);
-    return unlessUnread(error) ?? undefined;
+    return nullIfUnreadable(error) ?? undefined;
   }
 }
 

@@ -3,16 +3,16 @@
 import { Timestamp, type Db, type MongoClient } from 'mongodb';
 import { atOnce } from '../../kit/at-once.ts';
 import { SYSTEM_DATABASES } from '../../mongo/mongo-access.ts';
-import { SAMPLE_TIMEOUT_MS, unlessUnread, type Stock } from './sample.ts';
+import { SAMPLE_TIMEOUT_MS, nullIfUnreadable, type DataCount } from './sample.ts';
 
 const LIMITED = { maxTimeMS: SAMPLE_TIMEOUT_MS } as const;
 const AT_ONCE = 4;
 const MAX_NAMED = 5;
 
-const stockOf = (count: number): Stock => ({ count, expiring: count });
+const stockOf = (count: number): DataCount => ({ count, expiring: count });
 
 /** By database. Capped collections are left out: they drop documents by themselves, and no counter has those. */
-export async function countDatabases(client: MongoClient): Promise<ReadonlyMap<string, Stock>> {
+export async function countDatabases(client: MongoClient): Promise<ReadonlyMap<string, DataCount>> {
   const { databases } = await client.db('admin').command({ listDatabases: 1, nameOnly: true }, LIMITED);
   const names = (databases as { name: string }[]).map(({ name }) => name).filter((name) => !SYSTEM_DATABASES.has(name));
   return new Map(
@@ -24,7 +24,7 @@ export async function countDatabases(client: MongoClient): Promise<ReadonlyMap<s
 export async function countCollections(
   client: MongoClient,
   namespaces: readonly string[],
-): Promise<ReadonlyMap<string, Stock>> {
+): Promise<ReadonlyMap<string, DataCount>> {
   const counts = await atOnce(namespaces, AT_ONCE, async (namespace) => {
     const dot = namespace.indexOf('.');
     const count = await countUncapped(client.db(namespace.slice(0, dot)), { name: namespace.slice(dot + 1) });
@@ -36,7 +36,7 @@ export async function countCollections(
 async function countIn(database: Db): Promise<number> {
   const [stats, capped] = await Promise.all([
     database.command({ dbStats: 1 }, LIMITED),
-    namesIn(database, { 'options.capped': true }).catch(unlessUnread),
+    namesIn(database, { 'options.capped': true }).catch(nullIfUnreadable),
   ]);
   return capped?.length ? countUncapped(database, {}) : Number(stats['objects']);
 }
@@ -70,7 +70,7 @@ export async function removalsSince(
     .db('local')
     .collection('oplog.rs')
     .find(filter, { ...LIMITED, limit: MAX_NAMED });
-  return ((await found.toArray().catch(unlessUnread)) ?? []).map(({ o: command }) => {
+  return ((await found.toArray().catch(nullIfUnreadable)) ?? []).map(({ o: command }) => {
     const kind = kinds.find((each) => each in command)!;
     return `${kind} ${kind === 'dropDatabase' ? database : String(command[kind])}`;
   });

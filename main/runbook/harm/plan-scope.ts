@@ -7,7 +7,7 @@ import { isShard } from '../../mongo/reading/set-status.ts';
 import type { CheckStep, Runbook, RunbookContext } from '../runbook.ts';
 import { areasOf } from '../target-locks.ts';
 import { ANY_COLLECTION } from './losses.ts';
-import { unlessUnread } from './sample.ts';
+import { nullIfUnreadable } from './sample.ts';
 
 export function databaseOfPlan(runbook: Runbook, data: unknown, { redis }: Profile): Pick<Plan, 'database'> {
   if (redis === undefined || !areasOf(runbook, data).includes('redis')) return {};
@@ -31,7 +31,7 @@ export async function shardRefusal(
   { mongo }: RunbookContext,
 ): Promise<readonly CheckStep[]> {
   if (mongo === null || !runbook.intends?.(data).includes('changes-collections')) return [];
-  if (!(await isShard(mongo.client()).catch(unlessUnread))) return [];
+  if (!(await isShard(mongo.client()).catch(nullIfUnreadable))) return [];
   const read = async () => ({ ok: false, text: sharedText('engine.shard.refused') });
   return [{ kind: 'check', id: 'not-a-shard', title: sharedText('engine.shard'), read }];
 }

@@ -12,10 +12,10 @@ import {
   boardOf,
   outcomeOf,
   SAMPLE_TIMEOUT_MS,
-  unlessUnread,
+  nullIfUnreadable,
   type Sample,
   type ServerSample,
-  type Stock,
+  type DataCount,
 } from './sample.ts';
 
 /** Commands that can remove a key, also by taking its last element. FLUSHALL and FLUSHDB are never routine. */
@@ -26,7 +26,7 @@ const FULL_SHARE = 0.9;
 export async function sampleRedis(context: RunbookContext, redis: RedisAccess, maxAgeMs = 0): Promise<Sample> {
   const outcome = await outcomeOf(redis.read({ isExact: true, maxAgeMs }));
   const nodes = outcome.kind === 'read' ? Object.values(outcome.reading.nodes) : [];
-  const samples = await Promise.all(nodes.map((node) => sampleNode(redis, node).catch(unlessUnread)));
+  const samples = await Promise.all(nodes.map((node) => sampleNode(redis, node).catch(nullIfUnreadable)));
   const servers = samples.filter((sample) => sample !== null);
   const primaries = servers.filter(({ isPrimary }) => isPrimary);
   const isCounted =
@@ -46,8 +46,8 @@ interface NodeSample extends ServerSample {
   readonly keyspace: readonly (readonly [database: string, line: string])[];
 }
 
-function stockOf(primaries: readonly NodeSample[]): ReadonlyMap<string, Stock> {
-  const stock = new Map<string, Stock>();
+function stockOf(primaries: readonly NodeSample[]): ReadonlyMap<string, DataCount> {
+  const stock = new Map<string, DataCount>();
   for (const [field, line] of primaries.flatMap(({ keyspace }) => keyspace)) {
     const database = field.slice('db'.length);
     const { count = 0, expiring = 0 } = stock.get(database) ?? {};

@@ -17,15 +17,15 @@ export interface Sample {
   /** The servers that gave their counters. */
   readonly servers: readonly ServerSample[];
   /** By database, on all primaries together. Null while one of them cannot be counted. */
-  readonly stock: ReadonlyMap<string, Stock> | null;
+  readonly stock: ReadonlyMap<string, DataCount> | null;
   /** Of MongoDB: the collections that the run works on, by namespace. */
-  readonly touched?: ReadonlyMap<string, Stock>;
+  readonly touched?: ReadonlyMap<string, DataCount>;
   /** Why a write with the default write concern was not acknowledged. Null: it was. Absent: it could not be tried. */
   readonly writeError?: Wording | null;
 }
 
 /** The keys or documents of one database. */
-export interface Stock {
+export interface DataCount {
   readonly count: number;
   /** At most so many of them can expire. */
   readonly expiring: number;
@@ -72,7 +72,7 @@ export async function outcomeOf<Reading>(reading: Promise<Reading>): Promise<Out
 }
 
 /** For `catch`: a server that refuses a question or does not answer has no figure. */
-export function unlessUnread(error: unknown): null {
+export function nullIfUnreadable(error: unknown): null {
   if (error instanceof AppError || (error instanceof Error && error.name.startsWith('Mongo'))) return null;
   throw error;
 }

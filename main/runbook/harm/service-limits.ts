@@ -7,7 +7,7 @@ import { plainId } from '../../../shared/runbook-id.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { RedisAccess } from '../../redis/redis-access.ts';
 import type { Runbook, RunbookContext } from '../runbook.ts';
-import { unlessUnread } from './sample.ts';
+import { nullIfUnreadable } from './sample.ts';
 
 /** A command, and the runbooks that cannot do without it. */
 export const NEEDED_BY = {
@@ -110,7 +110,7 @@ export async function unavailableRunbooks(
     if (only !== undefined && !ids.includes(only)) continue;
     const service = services.find(({ withholds }) => withholds.test(command))?.name;
     const isRemoved = async (): Promise<boolean | null> =>
-      redis !== null && OFTEN_RENAMED.test(command) && lacks(redis, command.split(' ')[0]!).catch(unlessUnread);
+      redis !== null && OFTEN_RENAMED.test(command) && lacks(redis, command.split(' ')[0]!).catch(nullIfUnreadable);
     if (service === undefined && !(await isRemoved())) continue;
     const key = service === undefined ? 'runbook.command-removed' : 'runbook.service-withholds';
     for (const id of ids) reasons.set(id, appError('unsupported', key, { command, service }));
@@ -119,7 +119,7 @@ export async function unavailableRunbooks(
     const ids = LEFT_TO_OPERATORS[part];
     if (podOperatorOf === undefined || (only !== undefined && !ids.includes(only))) continue;
     // Where nobody can tell, the list marks nothing, and a plan fails with the reason.
-    const operator = await (only === undefined ? podOperatorOf(part).catch(unlessUnread) : podOperatorOf(part));
+    const operator = await (only === undefined ? podOperatorOf(part).catch(nullIfUnreadable) : podOperatorOf(part));
     if (operator)
       for (const id of ids) reasons.set(id, appError('blocked', 'runbook.operator-undoes', { owner: operator.owner }));
   }

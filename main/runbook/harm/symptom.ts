@@ -24,6 +24,6 @@ export const LASTING_MS = 1500;
 const TOLERANCE = 3;
 
 /** A burst is allowed for as well, by one second more. */
-export function usual(ledger: Ledger, counter: string): number {
+export function baselineAllowance(ledger: Ledger, counter: string): number {
   return TOLERANCE * ledger.usualRate(counter) * (ledger.elapsedMs + 1000);
 }

@@ -8,14 +8,14 @@ import type { ProblemKind } from '../../../shared/texts/texts.ts';
 import { errorPart } from '../../kit/app-error.ts';
 import type { Intent } from './intents.ts';
 import { isRefusal, sum, type Ledger } from './ledger.ts';
-import { losses, type Reach } from './losses.ts';
+import { losses, type DataImpact } from './losses.ts';
 import type { ServerSample } from './sample.ts';
-import { LASTING_MS, usual, type Symptom } from './symptom.ts';
+import { LASTING_MS, baselineAllowance, type Symptom } from './symptom.ts';
 
 /** Covers the gossip of a cluster, an election, and a replica that reconnects. */
 const OUTAGE_MS = 15_000;
 
-export function symptomsOf(ledger: Ledger, reach: Reach): readonly Symptom[] {
+export function symptomsOf(ledger: Ledger, reach: DataImpact): readonly Symptom[] {
   const problems = newProblems(ledger);
   const isInOutage = problems.some(({ isOutage }) => isOutage);
   return [
@@ -43,7 +43,7 @@ function evictions(ledger: Ledger): Symptom[] {
     ([name, keys]) => !isEvicting(ledger.firstSamples) || hasShrunk(name, keys),
   );
   const count = sum(evicted.map(([, keys]) => keys));
-  if (count <= usual(ledger, 'evicted')) return [];
+  if (count <= baselineAllowance(ledger, 'evicted')) return [];
   const what = errorPart('harm.evicted', { count, servers: someOf(evicted.map(([name]) => name)) });
   return [{ id: 'evicted', what, patienceMs: 0, acceptedBy: ['evicts-keys'], isOutage: false }];
 }
@@ -65,7 +65,7 @@ const MANY_DENIALS = 25;
 function refusals(ledger: Ledger, isInOutage: boolean): Symptom[] {
   return ledger.counters.filter(isRefusal).flatMap((code): Symptom[] => {
     const count = ledger.totalOf(code);
-    const excess = count - usual(ledger, code);
+    const excess = count - baselineAllowance(ledger, code);
     const isDenial = ACCESS_CODES.has(code);
     // After an election, MongoDB may have that many logins under way.
     const isCertain = isDenial && ledger.baseline.area === 'redis' && excess >= MANY_DENIALS;

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import type { Known } from '../../../main/fleet/profiles/known-servers.ts';
+import type { KnownAddresses } from '../../../main/fleet/profiles/known-servers.ts';
 import type { Session } from '../../../main/fleet/session.ts';
 import { testFleet } from '../../fixtures/fleets.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -76,7 +76,7 @@ test('a console that starts while the only seed is dead finds the rest', async (
 });
 
 test('addresses that went to another cluster or set are not taken for the profile’s own', async () => {
-  const { shop } = JSON.parse(await readFile(file, 'utf8')) as { readonly shop: Known };
+  const { shop } = JSON.parse(await readFile(file, 'utf8')) as { readonly shop: KnownAddresses };
   const redis = Object.fromEntries(Object.values(shop.redis).map((address, index) => [`another-${index}`, address]));
   const mongo = { 'test-rs/0': '127.0.0.1:1', 'test-rs/1': '127.0.0.1:2', 'test-rs/2': set.seeds[2]! };
   await writeFile(file, JSON.stringify({ shop: { ...shop, redis, mongo } }));

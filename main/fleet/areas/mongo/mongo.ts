@@ -5,7 +5,7 @@ import { presentIn } from '../../../../shared/model/health.ts';
 import { mongoFigure } from '../../../../shared/model/mongo.ts';
 import { sumOf } from '../../../../shared/readings/cache-totals.ts';
 import { MONGO_READINGS, type MongoFigure } from '../../../../shared/readings/mongo.ts';
-import { plottedIn, type FleetArea, type Plotted, type Tick } from '../area.ts';
+import { chartedFiguresIn, type FleetArea, type ChartSample, type Tick } from '../area.ts';
 import { inStepsBelow } from '../finding.ts';
 import { LATE, rounded, withoutAnswer, withPresence } from '../rows.ts';
 import { mongoEvents } from './events.ts';
@@ -30,7 +30,7 @@ export const MONGO: FleetArea = {
     'mongo-ops': (state) =>
       state.mongo === null
         ? []
-        : plottedIn(MONGO_READINGS, 'mongo-ops').map((figure): Plotted => [
+        : chartedFiguresIn(MONGO_READINGS, 'mongo-ops').map((figure): ChartSample => [
             'cluster',
             figure,
             wholeSum(plotted(state, figure)),
@@ -71,14 +71,14 @@ function joinMembers(
   }
 }
 
-function plotted({ mongoMembers, mongoFigures }: FleetState, figure: MongoFigure): Plotted[] {
+function plotted({ mongoMembers, mongoFigures }: FleetState, figure: MongoFigure): ChartSample[] {
   const members = presentIn(mongoMembers).filter(({ arbiter }) => !arbiter);
   const keys = members.map(({ key }) => key).sort();
   return keys.map((key) => [key, figure, mongoFigure(mongoFigures[key], figure)]);
 }
 
 /** Null as soon as one member is missing, so that a chart shows a gap and not a dip. */
-function wholeSum(figures: readonly Plotted[]): number | null {
+function wholeSum(figures: readonly ChartSample[]): number | null {
   const values = figures.map(([, , value]) => value);
   return values.includes(null) ? null : sumOf(values);
 }

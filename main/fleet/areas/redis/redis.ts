@@ -6,7 +6,7 @@ import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { isBeingMet, redisFigure, type RedisNode } from '../../../../shared/model/redis.ts';
 import { REDIS_READINGS } from '../../../../shared/readings/redis.ts';
 import { REDIS_TOTALS } from '../../../../shared/readings/totals.ts';
-import { plottedIn, type FleetArea, type Plotted, type Tick } from '../area.ts';
+import { chartedFiguresIn, type FleetArea, type ChartSample, type Tick } from '../area.ts';
 import { LATE, rounded, withoutAnswer, withPresence } from '../rows.ts';
 import { redisEvents } from './events.ts';
 import { redisFigureProblems, redisNodeProblems, redisHostProblems } from './node-problems.ts';
@@ -41,12 +41,12 @@ export const REDIS: FleetArea = {
       state.redis === null
         ? []
         : [
-            ...plottedIn(REDIS_TOTALS, 'cache-cluster').map((figure): Plotted => [
+            ...chartedFiguresIn(REDIS_TOTALS, 'cache-cluster').map((figure): ChartSample => [
               'cluster',
               figure,
               REDIS_TOTALS[figure].of(state),
             ]),
-            ...plottedIn(REDIS_READINGS, 'cache-cluster').map((figure): Plotted => [
+            ...chartedFiguresIn(REDIS_READINGS, 'cache-cluster').map((figure): ChartSample => [
               'cluster',
               figure,
               wholeSum(state, figure),
@@ -91,9 +91,9 @@ function joinRedis(
   }
 }
 
-function plottedReplicas(state: FleetState): Plotted[] {
-  const figures = plottedIn(REDIS_READINGS, 'redis-lag');
+function plottedReplicas(state: FleetState): ChartSample[] {
+  const figures = chartedFiguresIn(REDIS_READINGS, 'redis-lag');
   const replicas = presentIn(state.redisNodes).filter(({ role }) => role === 'replica');
   const ids = replicas.map(({ id }) => id).sort();
-  return ids.flatMap((id) => figures.map((name): Plotted => [id, name, redisFigure(state.redisFigures[id], name)]));
+  return ids.flatMap((id) => figures.map((name): ChartSample => [id, name, redisFigure(state.redisFigures[id], name)]));
 }

@@ -7,7 +7,7 @@ import type { Session } from '../session.ts';
 
 export type StoresReader = Pick<Session, 'backups' | 'backupSets' | 'ended'>;
 
-export interface StoresAlone {
+export interface OfflineStores {
   of(profile: Profile): Promise<StoresReader>;
   /** The profile is connected now, or changed. */
   close(profileId: string): Promise<void>;
@@ -18,10 +18,10 @@ interface Opened {
   readonly reader: Promise<StoresReader>;
 }
 
-export function createStoresAlone(
+export function createOfflineStores(
   lifetime: Lifetime,
   open: (profile: Profile, lifetime: Lifetime) => Promise<StoresReader>,
-): StoresAlone {
+): OfflineStores {
   const opened = new Map<string, Opened>();
   return {
     of(profile) {
