@@ -4,7 +4,7 @@ import type { Contract } from '../shared/contract/index.ts';
 import { wasCancelled } from '../shared/wire/wire.ts';
 import type { SchoolEngine } from './school/features/school-engine.ts';
 import { cachedForCode } from './kit/files/code-cache.ts';
-import type { DispatcherOptions, Service } from './rpc/dispatcher.ts';
+import type { DispatcherOptions, RpcService } from './rpc/dispatcher.ts';
 
 const FEATURES = {
   alerts: () => import('./features/alerts/feature.ts'),
@@ -65,15 +65,15 @@ type Answered = NamesIn<Awaited<ReturnType<(typeof FEATURES)[FeatureName]>>>;
 /** Starts the background features, and returns what finds the feature of a call or stream and starts it once. */
 export async function startFeatures(engine: SchoolEngine): Promise<DispatcherOptions['serviceOf']> {
   const featureOf = new Map<string, FeatureName>(await cachedForCode('calls', null, listCalls));
-  const services = new Map<FeatureName, Promise<Service>>();
+  const services = new Map<FeatureName, Promise<RpcService>>();
 
-  async function start(name: FeatureName): Promise<Service> {
+  async function start(name: FeatureName): Promise<RpcService> {
     const { feature } = await FEATURES[name]();
     if (engine.lifetime.ended) throw wasCancelled(name);
     return { contract: feature.contract, handlers: await feature.start(engine) };
   }
 
-  function serviceOf(name: FeatureName): Promise<Service> {
+  function serviceOf(name: FeatureName): Promise<RpcService> {
     let service = services.get(name);
     if (service === undefined) {
       services.set(name, (service = start(name)));

@@ -18,7 +18,7 @@ export interface AnchorRecord extends AuditHead {
   readonly mac: string | null;
 }
 
-export interface Anchor {
+export interface AuditAnchor {
   /** Null where there is none. Throws where neither place can be read. */
   read(): Promise<AnchorRecord | null>;
   /** On disk when it resolves. */
@@ -31,7 +31,7 @@ const PLACE_BYTES = 512;
 const toDisk = promisify(fdatasync);
 
 /** `key`: of the keystore, where there is one. */
-export function createAnchor(path: string, key: string | null): Anchor {
+export function createAnchor(path: string, key: string | null): AuditAnchor {
   async function write(place: 0 | 1, record: Omit<AnchorRecord, 'mac'>, sync: boolean): Promise<void> {
     const mac = key === null ? null : macOf(key, record);
     const body = JSON.stringify({ ...record, mac });

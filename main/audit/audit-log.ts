@@ -16,12 +16,12 @@ import type {
 } from '../../shared/model/audit.ts';
 import { withFileLock, type AssertHeld } from '../kit/files/file-lock.ts';
 import type { SecretStore } from '../kit/host.ts';
-import { createAnchor, type Anchor, type AnchorRecord } from './anchor.ts';
-import { AUDIT_VERSION, createChainCheck, lineAfter, parseLine, type Link } from './chain.ts';
+import { createAnchor, type AuditAnchor, type AnchorRecord } from './anchor.ts';
+import { AUDIT_VERSION, createChainCheck, lineAfter, parseLine, type AuditChainLink } from './chain.ts';
 import { appendLine, lengthOf, notWritten, nullIfMissing, readEnd, type LogEnd, readLines } from './log-file.ts';
 import { searchLog, type PageRequest } from './search.ts';
-import { openSeal, type Seal } from './seal.ts';
-import { ACCEPT, verifyLog, type Snapshot, type Witness } from './verify-log.ts';
+import { openSeal, type AuditSeal } from './seal.ts';
+import { ACCEPT, verifyLog, type AuditSnapshot, type AuditWitness } from './verify-log.ts';
 import { appError } from '../kit/app-error.ts';
 import { renamePath } from '../kit/platform/files.ts';
 import { isTextNewerThan, newerVersionError } from '../kit/files/stored-version.ts';
@@ -53,7 +53,7 @@ export interface AuditLogOptions {
   readonly anchorFolder?: string;
   readonly secrets?: Pick<SecretStore, 'available' | 'get' | 'set'>;
   /** Heads that are named outside of the log. */
-  readonly witnesses?: () => Promise<readonly Witness[]>;
+  readonly witnesses?: () => Promise<readonly AuditWitness[]>;
   readonly report?: (error: unknown) => void;
 }
 
@@ -94,7 +94,7 @@ export function createAuditLog(options: AuditLogOptions): AuditLog {
    * An anchor is named after the log's path, which changes when the folders are moved or reached through a link. Another anchor takes the place
    * of this path's if the log ends exactly where it says, and it is further on: an older one must not hide a cut.
    */
-  async function followMove(anchor: Anchor): Promise<void> {
+  async function followMove(anchor: AuditAnchor): Promise<void> {
     const [own, { line }] = [await anchor.read(), readEnd(logFile)];
     const link = line === null ? null : linkOf(line);
     if (link === null || (own !== null && own.number >= link.number)) return;
@@ -160,13 +160,13 @@ export function createAuditLog(options: AuditLogOptions): AuditLog {
     return result;
   }
 
-  async function snapshot(): Promise<Snapshot> {
+  async function snapshot(): Promise<AuditSnapshot> {
     const { anchor, seal } = await opened();
     await followMove(anchor);
     return { lengthBytes: await lengthOf(logFile), record: await anchor.read(), sealed: await seal.read() };
   }
 
-  async function verifyAt(take: () => Promise<Snapshot>): Promise<AuditVerdict> {
+  async function verifyAt(take: () => Promise<AuditSnapshot>): Promise<AuditVerdict> {
     const seen = (await witnesses?.()) ?? []; // before the snapshot: what they name must be in it
     const { seal } = await opened();
     return verifyLog({ logFile, seal, ...(await take()), witnesses: seen, nowMs: clock.now });
@@ -205,13 +205,13 @@ export function createAuditLog(options: AuditLogOptions): AuditLog {
 }
 
 interface Opened {
-  readonly anchor: Anchor;
-  readonly seal: Seal;
+  readonly anchor: AuditAnchor;
+  readonly seal: AuditSeal;
 }
 
 /** Where the next line goes. Null where the log does not end where its anchor says. */
 async function anchoredEnd(
-  anchor: Anchor,
+  anchor: AuditAnchor,
   { line, wholeBytes }: LogEnd,
 ): Promise<{ end: AuditHead; wholeBytes: number } | null> {
   const record = await anchor.read();
@@ -246,12 +246,12 @@ function isOfRecovery({ action, subject }: AuditEvent): boolean {
 }
 
 /** True if the link is the anchor's, or the one that it announces. */
-function endsAt({ number, hash: anchored, next }: AnchorRecord, link: Link): boolean {
+function endsAt({ number, hash: anchored, next }: AnchorRecord, link: AuditChainLink): boolean {
   return (link.number === number && link.hash === anchored) || (link.number === number + 1 && link.hash === next);
 }
 
 /** Null where the line itself is damaged. */
-function linkOf(line: Buffer): Link | null {
+function linkOf(line: Buffer): AuditChainLink | null {
   const entry = parseLine(line.toString('utf8'));
   if (entry === null) return null;
   return createChainCheck(entry.number - 1).take(line) === null ? { number: entry.number, hash: entry.hash } : null;

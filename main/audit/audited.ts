@@ -38,13 +38,13 @@ export async function audited<Result>(
 
 // What a change is about: of two versions of one thing only the fields that differ, as before and after.
 
-export interface Change {
+export interface AuditedChange {
   readonly before: AuditDetail;
   readonly after: AuditDetail;
 }
 
 /** Never give it anything that holds a secret: what differs goes into the audit log. */
-export function changedFields(before: object | null, after: object | null): Change {
+export function changedFields(before: object | null, after: object | null): AuditedChange {
   const [old, now] = [fieldsOf(before), fieldsOf(after)];
   const changed = [...new Set([...Object.keys(old), ...Object.keys(now)])].filter(
     (name) => JSON.stringify(old[name]) !== JSON.stringify(now[name]),

@@ -8,7 +8,7 @@ import { sayServer } from '../../shared/texts/say-server.ts';
 import type { Text } from '../../shared/text.ts';
 
 /** Where a chain stands: its last entry, or (number 0) the random value it begins with. */
-export interface Link {
+export interface AuditChainLink {
   readonly number: number;
   readonly hash: string;
 }
@@ -24,10 +24,10 @@ const MAX_DETAIL_LENGTH = 4000;
 
 /** The line of the entry that follows `previous`, without its line end. */
 export function lineAfter(
-  previous: Link,
+  previous: AuditChainLink,
   event: AuditEvent,
   atMs: number,
-): { readonly line: string; readonly link: Link } {
+): { readonly line: string; readonly link: AuditChainLink } {
   const { who, action, target, subject, why, approvedBy = null, runId, planHash, result } = event;
   const number = previous.number + 1;
   const body = JSON.stringify({
@@ -73,14 +73,14 @@ export function parseLine(line: string): AuditEntry | null {
 export interface ChainCheck {
   /** `line` without its line end. Null: it follows. */
   take(line: Buffer): AuditFault | null;
-  readonly last: Link;
+  readonly last: AuditChainLink;
   /** What the first entry names as its forerunner; null before there is one. */
   readonly chain: string | null;
 }
 
 /** `afterNumber`: the first line it takes has the number that follows; its forerunner is not checked. */
 export function createChainCheck(afterNumber = 0): ChainCheck {
-  let last: Link = { number: afterNumber, hash: '' };
+  let last: AuditChainLink = { number: afterNumber, hash: '' };
   let chain: string | null = null;
   const fault = (kind: 'unreadable' | 'changed' | 'order'): AuditFault => auditFault(kind, last.number + 1);
 

@@ -5,7 +5,7 @@ import { randomBytes } from 'node:crypto';
 import type { AuditHead } from '../../shared/model/audit.ts';
 import type { SecretStore } from '../kit/host.ts';
 
-export interface Seal {
+export interface AuditSeal {
   /** Null where there is no keystore. Made when there is none yet. */
   readonly key: string | null;
   /** The keystore held a key before this process asked. */
@@ -22,8 +22,8 @@ export async function openSeal(
   secrets: Pick<SecretStore, 'available' | 'get' | 'set'> | undefined,
   place: string,
   report: (error: unknown) => void,
-): Promise<Seal> {
-  const none: Seal = {
+): Promise<AuditSeal> {
+  const none: AuditSeal = {
     key: null,
     isKnown: false,
     read: () => Promise.resolve(null),

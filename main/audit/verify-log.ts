@@ -9,27 +9,27 @@ import type { AuditFault, AuditHead, AuditVerdict } from '../../shared/model/aud
 import { isKeyed, type AnchorRecord } from './anchor.ts';
 import { auditFault, type ChainCheck, createChainCheck, parseLine } from './chain.ts';
 import { readLines } from './log-file.ts';
-import type { Seal } from './seal.ts';
+import type { AuditSeal } from './seal.ts';
 import { errorPart } from '../kit/app-error.ts';
 import type { Wording } from '../../shared/text.ts';
 
 /** A head that something outside of the log names. */
-export interface Witness extends AuditHead {
+export interface AuditWitness extends AuditHead {
   /** In words: `run 2026-11-20T06-40-00Z-k3f9`. */
   readonly who: string;
 }
 
 /** What was known at one moment, between two entries. */
-export interface Snapshot {
+export interface AuditSnapshot {
   readonly lengthBytes: number;
   readonly record: AnchorRecord | null;
   readonly sealed: AuditHead | null;
 }
 
-export interface VerifyOptions extends Snapshot {
+export interface VerifyOptions extends AuditSnapshot {
   readonly logFile: string;
-  readonly seal: Seal;
-  readonly witnesses: readonly Witness[];
+  readonly seal: AuditSeal;
+  readonly witnesses: readonly AuditWitness[];
   readonly nowMs: () => number;
 }
 
@@ -89,7 +89,7 @@ async function readChain(
   return { check, hashes, beganAnew, fault: null };
 }
 
-function againstAnchor({ check, hashes }: Found, anchor: AnchorRecord | null, seal: Seal): AuditFault | null {
+function againstAnchor({ check, hashes }: Found, anchor: AnchorRecord | null, seal: AuditSeal): AuditFault | null {
   const { last, chain } = check;
   if (anchor === null) {
     return last.number === 0 ? null : auditFault('anchor-missing', 1);
@@ -111,7 +111,7 @@ function againstSeal(found: Found, sealed: AuditHead | null): AuditFault | null 
 }
 
 /** Heads of an earlier chain count only where the present one does not say that it took its place. */
-function againstWitnesses(found: Found, witnesses: readonly Witness[]): AuditFault | null {
+function againstWitnesses(found: Found, witnesses: readonly AuditWitness[]): AuditFault | null {
   for (const witness of witnesses) {
     if (witness.chain !== found.check.chain && found.beganAnew) continue;
     const fault = against(found, witness, witness.who);

@@ -3,10 +3,10 @@
 import type { Command } from 'commander';
 
 /** Adds one or more commands to the program. */
-export type Register = (program: Command) => void;
+export type RegisterCommand = (program: Command) => void;
 
 /** By task, the daily commands first. The heading of a group is the text `title.<group>`. */
-const GROUPS: Readonly<Record<string, readonly (() => Promise<Register>)[]>> = {
+const GROUPS: Readonly<Record<string, readonly (() => Promise<RegisterCommand>)[]>> = {
   Daily: [
     async () => (await import('../features/fleet/command.ts')).registerFleet,
     async () => (await import('../features/fleet/lag-command.ts')).registerLag,

@@ -4,18 +4,22 @@ import type { Argument, Command, Option } from 'commander';
 import type { ParameterField, RunbookInfo } from '../../shared/model/run.ts';
 
 /** `value`, and what it is; a value that ends in `=` is gone on with. */
-export type Candidate = readonly [value: string, description: string];
+export type CompletionCandidate = readonly [value: string, description: string];
 
 /** What is only known on this machine; asked for where it is needed. */
 export interface KnownNames {
   runbooks(): Promise<readonly Pick<RunbookInfo, 'id' | 'fields'>[]>;
-  profiles(): Promise<readonly Candidate[]>;
-  sets(): Promise<readonly Candidate[]>;
-  runs(): Promise<readonly Candidate[]>;
+  profiles(): Promise<readonly CompletionCandidate[]>;
+  sets(): Promise<readonly CompletionCandidate[]>;
+  runs(): Promise<readonly CompletionCandidate[]>;
 }
 
 /** `words`: all behind `marsad`; the last is the one under the cursor, and may be empty. */
-export async function complete(root: Command, words: readonly string[], known: KnownNames): Promise<Candidate[]> {
+export async function complete(
+  root: Command,
+  words: readonly string[],
+  known: KnownNames,
+): Promise<CompletionCandidate[]> {
   const typed = words.at(-1) ?? '';
   const { command, given, open } = walk(root, words.slice(0, -1));
   const found =
@@ -56,21 +60,21 @@ function walk(root: Command, words: readonly string[]): Place {
   return { command, given, open };
 }
 
-function subcommandsOf(command: Command): Candidate[] {
+function subcommandsOf(command: Command): CompletionCandidate[] {
   return command
     .createHelp()
     .visibleCommands(command)
     .map((child) => [child.name(), child.description()]);
 }
 
-function optionsOf(command: Command): Candidate[] {
+function optionsOf(command: Command): CompletionCandidate[] {
   return command
     .createHelp()
     .visibleOptions(command)
     .flatMap(({ long, description }) => (long ? [[long, description] as const] : []));
 }
 
-async function valuesOf({ long, argChoices }: Option, known: KnownNames): Promise<readonly Candidate[]> {
+async function valuesOf({ long, argChoices }: Option, known: KnownNames): Promise<readonly CompletionCandidate[]> {
   return long === '--profile' ? known.profiles() : plain(argChoices ?? []);
 }
 
@@ -79,7 +83,7 @@ async function argumentOf(
   given: readonly string[],
   typed: string,
   known: KnownNames,
-): Promise<readonly Candidate[]> {
+): Promise<readonly CompletionCandidate[]> {
   const all: readonly Argument[] = command.registeredArguments;
   const argument = all[given.length] ?? (all.at(-1)?.variadic ? all.at(-1) : undefined);
   switch (argument?.name()) {
@@ -103,7 +107,7 @@ async function parametersOf(
   given: readonly string[],
   typed: string,
   known: KnownNames,
-): Promise<readonly Candidate[]> {
+): Promise<readonly CompletionCandidate[]> {
   const field = fields.find(({ name }) => typed.startsWith(`${name}=`));
   if (field === undefined)
     return fields
@@ -116,7 +120,7 @@ async function parametersOf(
   return values.map(([value, description]) => [`${field.name}=${value}`, description]);
 }
 
-const plain = (values: readonly string[]): readonly Candidate[] => values.map((value) => [value, '']);
+const plain = (values: readonly string[]): readonly CompletionCandidate[] => values.map((value) => [value, '']);
 
 /** Asks `marsad complete`. No script evaluates what was typed, or what it is answered. */
 export const COMPLETION_SCRIPTS = {

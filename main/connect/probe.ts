@@ -13,7 +13,7 @@ export type ProbeResult<Answer> =
   | { readonly how: 'answered'; readonly answer: Answer }
   | { readonly how: 'refused' | 'unoffered' | 'silent'; readonly code: string };
 
-export interface Question<Answer> {
+export interface ProbeQuestion<Answer> {
   readonly bytes: Buffer;
   /** Undefined while the answer is not whole. Throws where it is none of this protocol. */
   read(received: Buffer): Answer | undefined;
@@ -75,10 +75,10 @@ function secure(socket: Duplex, { host, tls }: Endpoint, options: ConnectionOpti
   });
 }
 
-export function ask<Answer>(
+export function sendProbe<Answer>(
   endpoint: Endpoint,
   tls: ConnectionOptions | null,
-  question: Question<Answer>,
+  question: ProbeQuestion<Answer>,
   signal: AbortSignal,
 ) {
   return probe<Answer>(endpoint, tls, signal, (stream, done, fail) => {
@@ -97,7 +97,7 @@ export function ask<Answer>(
   });
 }
 
-export interface Handshake {
+export interface ProbeHandshake {
   readonly protocol: string;
   readonly cipher: string;
   /** Why the certificate is not trusted for this name; null where it is. */
@@ -109,8 +109,8 @@ export function shakeHands(
   endpoint: Endpoint,
   tls: ConnectionOptions,
   signal: AbortSignal,
-): Promise<ProbeResult<Handshake>> {
-  return probe<Handshake>(endpoint, tls, signal, (stream, done) => {
+): Promise<ProbeResult<ProbeHandshake>> {
+  return probe<ProbeHandshake>(endpoint, tls, signal, (stream, done) => {
     const socket = stream as TLSSocket;
     socket.once('secureConnect', () =>
       done({

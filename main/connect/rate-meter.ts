@@ -1,12 +1,12 @@
 // Rates out of counters that only grow while a process lives: over the time that really passed between two readings, never negative, never
 // across a restart, null while there is only one reading.
 
-export type Counts<Name extends string> = Readonly<Record<Name, number | null>>;
+export type CounterValues<Name extends string> = Readonly<Record<Name, number | null>>;
 
 interface Reading<Name extends string> {
   readonly atMs: number;
   readonly life: string;
-  readonly counts: Counts<Name>;
+  readonly counts: CounterValues<Name>;
 }
 
 export class RateMeter<Name extends string> {
@@ -21,7 +21,7 @@ export class RateMeter<Name extends string> {
   }
 
   /** `life` is another for each process. So is a counter that went back: it was reset. */
-  take(atMs: number, life: string, counts: Counts<Name>): void {
+  take(atMs: number, life: string, counts: CounterValues<Name>): void {
     const last = this.#readings.at(-1);
     // A text that was cut from a reply keeps the whole reply in memory. So all readings of one life share the first.
     const reading = { atMs, life: last?.life === life ? last.life : life, counts };

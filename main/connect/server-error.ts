@@ -5,7 +5,7 @@ import type { AppError, ErrorCode } from '../../shared/errors.ts';
 import type { TextValue } from '../../shared/text.ts';
 import { appError, errorWording, hintOf, type ErrorKey } from '../kit/app-error.ts';
 
-export interface Fault {
+export interface ServerFault {
   /** Says what is wrong with `{server}`. */
   readonly key: ErrorKey;
   readonly code: ErrorCode;
@@ -14,7 +14,7 @@ export interface Fault {
 }
 
 export function serverError(
-  { key, code, retryable }: Fault,
+  { key, code, retryable }: ServerFault,
   values: Readonly<Record<string, TextValue>>,
   details?: AppError['details'],
 ): AppError {
@@ -56,7 +56,7 @@ const WAY: readonly (readonly [RegExp, WayKey, ErrorCode, retryable?: boolean])[
   ],
 ];
 
-export interface ConnectionFault extends Fault {
+export interface ConnectionFault extends ServerFault {
   readonly key: WayKey;
   /** A matter of certificates, which no second try mends. */
   readonly isTls: boolean;

@@ -2,8 +2,8 @@
 
 import type { Block, ListItem, Span } from './blocks.ts';
 import { drawTable } from './draw-table.ts';
-import { directionOf, linesOf, type Direction } from './lines.ts';
-import { BODY_SIZE, INK, LINE_HEIGHT, type Drawing, type Frame, type Page } from './page.ts';
+import { directionOf, linesOf, type TextDirection } from './lines.ts';
+import { BODY_SIZE, INK, LINE_HEIGHT, type PdfDrawing, type PdfFrame, type PdfPage } from './page.ts';
 
 const HEADING_SIZES = [17, 13, 11, 10] as const;
 const INDENT = 18;
@@ -11,11 +11,11 @@ const GAP = 6;
 const CODE_SIZE = 8.5;
 const CODE_PADDING = 6;
 
-export function* drawBlocks(page: Page, blocks: readonly Block[], frame: Frame): Drawing {
+export function* drawBlocks(page: PdfPage, blocks: readonly Block[], frame: PdfFrame): PdfDrawing {
   for (const block of blocks) yield* drawBlock(page, block, frame);
 }
 
-function* drawBlock(page: Page, block: Block, frame: Frame): Drawing {
+function* drawBlock(page: PdfPage, block: Block, frame: PdfFrame): PdfDrawing {
   yield;
   switch (block.type) {
     case 'heading':
@@ -37,7 +37,11 @@ function* drawBlock(page: Page, block: Block, frame: Frame): Drawing {
   }
 }
 
-function drawHeading(page: Page, { depth, spans }: Extract<Block, { type: 'heading' }>, { left, right }: Frame): void {
+function drawHeading(
+  page: PdfPage,
+  { depth, spans }: Extract<Block, { type: 'heading' }>,
+  { left, right }: PdfFrame,
+): void {
   const size = HEADING_SIZES[depth - 1] ?? BODY_SIZE;
   const strong = spans.map((span): Span => (span.style === 'code' ? span : { ...span, style: 'strong' }));
   const { direction, faces } = page;
@@ -48,7 +52,7 @@ function drawHeading(page: Page, { depth, spans }: Extract<Block, { type: 'headi
   page.y += GAP / 2;
 }
 
-function drawText(page: Page, spans: readonly Span[], { left, right }: Frame, gap = GAP): void {
+function drawText(page: PdfPage, spans: readonly Span[], { left, right }: PdfFrame, gap = GAP): void {
   const { faces, direction } = page;
   const setting = { faces, size: BODY_SIZE, width: right - left, direction: directionOf(spans, direction) };
   for (const line of linesOf(spans, setting)) {
@@ -58,7 +62,7 @@ function drawText(page: Page, spans: readonly Span[], { left, right }: Frame, ga
   page.y += gap;
 }
 
-function* drawItem(page: Page, { mark, blocks }: ListItem, frame: Frame): Drawing {
+function* drawItem(page: PdfPage, { mark, blocks }: ListItem, frame: PdfFrame): PdfDrawing {
   yield;
   page.need(BODY_SIZE * LINE_HEIGHT);
   const top = page.y;
@@ -79,7 +83,7 @@ function* drawItem(page: Page, { mark, blocks }: ListItem, frame: Frame): Drawin
   if (blocks.length === 0) page.y += BODY_SIZE * LINE_HEIGHT;
 }
 
-function* drawCode(page: Page, text: string, { left, right }: Frame): Drawing {
+function* drawCode(page: PdfPage, text: string, { left, right }: PdfFrame): PdfDrawing {
   const setting = {
     faces: page.faces,
     size: CODE_SIZE,
@@ -97,7 +101,7 @@ function* drawCode(page: Page, text: string, { left, right }: Frame): Drawing {
   page.y += GAP;
 }
 
-function* drawQuote(page: Page, blocks: readonly Block[], frame: Frame): Drawing {
+function* drawQuote(page: PdfPage, blocks: readonly Block[], frame: PdfFrame): PdfDrawing {
   const top = page.y;
   const before = page.document.bufferedPageRange().count;
   yield* drawBlocks(page, blocks, indented(frame, page.direction));
@@ -110,7 +114,7 @@ function* drawQuote(page: Page, blocks: readonly Block[], frame: Frame): Drawing
     .stroke(INK.line);
 }
 
-function drawRule(page: Page, { left, right }: Frame): void {
+function drawRule(page: PdfPage, { left, right }: PdfFrame): void {
   page.need(3 * GAP);
   page.document
     .moveTo(left, page.y + GAP)
@@ -120,6 +124,6 @@ function drawRule(page: Page, { left, right }: Frame): void {
   page.y += 2 * GAP;
 }
 
-function indented({ left, right }: Frame, direction: Direction): Frame {
+function indented({ left, right }: PdfFrame, direction: TextDirection): PdfFrame {
   return direction === 'rtl' ? { left, right: right - INDENT } : { left: left + INDENT, right };
 }

@@ -1,8 +1,8 @@
 // Draws a table: columns as wide as they need where there is room, fairly narrowed where not; the header again on every page.
 
 import type { Block, TableCell } from './blocks.ts';
-import { directionOf, linesOf, widthOnOneLine, type Line } from './lines.ts';
-import { INK, LINE_HEIGHT, type Drawing, type Frame, type Page } from './page.ts';
+import { directionOf, linesOf, widthOnOneLine, type TextLine } from './lines.ts';
+import { INK, LINE_HEIGHT, type PdfDrawing, type PdfFrame, type PdfPage } from './page.ts';
 
 const SIZE = 8.5;
 const PADDING = 4;
@@ -10,7 +10,7 @@ const MIN_COLUMN = 30;
 
 type Table = Extract<Block, { type: 'table' }>;
 
-export function* drawTable(page: Page, { header, rows }: Table, frame: Frame): Drawing {
+export function* drawTable(page: PdfPage, { header, rows }: Table, frame: PdfFrame): PdfDrawing {
   const widths = columnWidths(page, [header, ...rows], frame.right - frame.left);
   const strong = header.map((cell) => ({
     ...cell,
@@ -31,12 +31,12 @@ export function* drawTable(page: Page, { header, rows }: Table, frame: Frame): D
 }
 
 interface SetRow {
-  readonly cells: readonly { readonly lines: readonly Line[]; readonly isFigure: boolean }[];
+  readonly cells: readonly { readonly lines: readonly TextLine[]; readonly isFigure: boolean }[];
   readonly height: number;
 }
 
 /** A row is kept on one page; one that is taller than a page is cut to it, and says so. */
-function setRow(page: Page, row: readonly TableCell[], widths: readonly number[]): SetRow {
+function setRow(page: PdfPage, row: readonly TableCell[], widths: readonly number[]): SetRow {
   const { faces, direction, bottom } = page;
   const most = Math.floor((bottom - 160) / (SIZE * LINE_HEIGHT));
   const cells = widths.map((width, column) => {
@@ -50,10 +50,10 @@ function setRow(page: Page, row: readonly TableCell[], widths: readonly number[]
 }
 
 function drawRow(
-  page: Page,
+  page: PdfPage,
   { cells, height }: SetRow,
   widths: readonly number[],
-  frame: Frame,
+  frame: PdfFrame,
   isHead: boolean,
 ): void {
   const top = page.y;
@@ -74,7 +74,7 @@ function drawRow(
 }
 
 /** Every column gets what it needs while there is room; wider ones share what is left. */
-function columnWidths(page: Page, rows: readonly (readonly TableCell[])[], available: number): number[] {
+function columnWidths(page: PdfPage, rows: readonly (readonly TableCell[])[], available: number): number[] {
   const count = Math.max(1, rows[0]?.length ?? 0);
   const wanted = Array.from({ length: count }, (_, column) => {
     const widths = rows.slice(0, 200).map((row) => widthOnOneLine(row[column]?.spans ?? [], page.faces, SIZE));

@@ -6,10 +6,10 @@ import { inflateSync } from 'node:zlib';
 import type { Font } from 'fontkit';
 import type { Span } from './blocks.ts';
 
-export type Face = Span['style'];
-export type Faces = Readonly<Record<Face, Font>>;
+export type FontFace = Span['style'];
+export type FontFaces = Readonly<Record<FontFace, Font>>;
 
-const FILES: Readonly<Record<Face, string>> = {
+const FILES: Readonly<Record<FontFace, string>> = {
   plain: 'IBMPlexSansArabic-Regular.woff',
   strong: 'IBMPlexSansArabic-SemiBold.woff',
   code: 'IBMPlexMono-Regular.woff',
@@ -21,17 +21,17 @@ const FOLDER = ['..', '..', 'assets', 'fonts'].join('/');
 /** From here on, code points name shapes of letters. Those glyphs get their letters when a text is laid out. */
 const PRESENTATION_FORMS = 0xfb00;
 
-let loaded: Promise<Faces> | undefined;
+let loaded: Promise<FontFaces> | undefined;
 
 /** Read once for the process: about 300 kB. */
-export function loadFaces(): Promise<Faces> {
+export function loadFaces(): Promise<FontFaces> {
   loaded ??= readFaces();
   return loaded;
 }
 
-async function readFaces(): Promise<Faces> {
+async function readFaces(): Promise<FontFaces> {
   const { create } = await import('fontkit'); // large, and seldom wanted
-  const read = async (face: Face): Promise<Font> => {
+  const read = async (face: FontFace): Promise<Font> => {
     const font = create(inflated(await readFile(new URL(`${FOLDER}/${FILES[face]}`, import.meta.url))));
     if (!('layout' in font)) throw new Error(`${FILES[face]} is a collection, not a font`);
     // fontkit keeps a glyph with the characters it was first asked for. One that it first meets as a part of another (the comma of a
@@ -62,7 +62,7 @@ function inflated(woff: Buffer): Buffer {
 }
 
 /** The face that can draw the character: the wanted one, or the one of plain text; null where none can. */
-export function faceFor(faces: Faces, wanted: Face, codePoint: number): Face | null {
+export function faceFor(faces: FontFaces, wanted: FontFace, codePoint: number): FontFace | null {
   if (faces[wanted].hasGlyphForCodePoint(codePoint)) return wanted;
   return faces.plain.hasGlyphForCodePoint(codePoint) ? 'plain' : null;
 }
@@ -71,7 +71,7 @@ const widths = new Map<string, number>();
 const MAX_WIDTHS = 20_000;
 
 /** Width in points. Words come again and again: what was measured is remembered. */
-export function widthOf(faces: Faces, face: Face, text: string, size: number): number {
+export function widthOf(faces: FontFaces, face: FontFace, text: string, size: number): number {
   const key = `${face} ${text}`;
   let width = widths.get(key);
   if (width === undefined) {

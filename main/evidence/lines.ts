@@ -3,20 +3,20 @@
 
 import bidiFactory from 'bidi-js';
 import type { Span } from './blocks.ts';
-import { faceFor, widthOf, type Face, type Faces } from './fonts.ts';
+import { faceFor, widthOf, type FontFace, type FontFaces } from './fonts.ts';
 
-export type Direction = 'ltr' | 'rtl';
+export type TextDirection = 'ltr' | 'rtl';
 
 /** What is drawn in one piece; `text` is in reading order, except that what fontkit would not turn around is turned. */
-export interface Piece {
+export interface TextPiece {
   readonly text: string;
-  readonly face: Face;
+  readonly face: FontFace;
   readonly width: number;
 }
 
-export interface Line {
+export interface TextLine {
   /** Left to right, as seen. */
-  readonly pieces: readonly Piece[];
+  readonly pieces: readonly TextPiece[];
   readonly width: number;
 }
 
@@ -33,11 +33,11 @@ const ISOLATES = /[\u2066\u2068\u2069]/;
 interface Styled {
   readonly text: string;
   /** By UTF-16 unit; null where nothing is drawn. */
-  readonly faces: readonly (Face | null)[];
+  readonly faces: readonly (FontFace | null)[];
 }
 
 /** The direction a text is set in: that of the document, unless it holds nothing of the document's script. */
-export function directionOf(spans: readonly Span[], document: Direction): Direction {
+export function directionOf(spans: readonly Span[], document: TextDirection): TextDirection {
   const words = spans
     .filter((span) => span.style !== 'code')
     .map(({ text }) => text)
@@ -47,15 +47,15 @@ export function directionOf(spans: readonly Span[], document: Direction): Direct
   return arabic > words.length / 2 ? 'rtl' : 'ltr';
 }
 
-export interface Setting {
-  readonly faces: Faces;
+export interface TextSetting {
+  readonly faces: FontFaces;
   readonly size: number;
   readonly width: number;
-  readonly direction: Direction;
+  readonly direction: TextDirection;
 }
 
 /** At least one line. A word that is wider than the line is broken where it must be. */
-export function linesOf(spans: readonly Span[], setting: Setting): readonly Line[] {
+export function linesOf(spans: readonly Span[], setting: TextSetting): readonly TextLine[] {
   return paragraphsOf(spans).flatMap((paragraph) => {
     const styled = style(paragraph, setting.faces);
     const levels = bidi.getEmbeddingLevels(styled.text, setting.direction).levels;
@@ -64,7 +64,7 @@ export function linesOf(spans: readonly Span[], setting: Setting): readonly Line
 }
 
 /** The width the text would have on one line; of endless text only that of its beginning. */
-export function widthOnOneLine(spans: readonly Span[], faces: Faces, size: number): number {
+export function widthOnOneLine(spans: readonly Span[], faces: FontFaces, size: number): number {
   const styled = style(
     spans.map(({ text, ...span }) => ({ ...span, text: text.slice(0, LONGEST_MEASURED).replaceAll('\n', ' ') })),
     faces,
@@ -87,10 +87,10 @@ function paragraphsOf(spans: readonly Span[]): Span[][] {
   return paragraphs;
 }
 
-function style(spans: readonly Span[], faces: Faces): Styled {
+function style(spans: readonly Span[], faces: FontFaces): Styled {
   const parts: string[] = [];
-  const chosen: (Face | null)[] = [];
-  const add = (text: string, face: Face | null): void => {
+  const chosen: (FontFace | null)[] = [];
+  const add = (text: string, face: FontFace | null): void => {
     parts.push(text);
     for (let unit = 0; unit < text.length; unit += 1) chosen.push(face);
   };
@@ -116,7 +116,7 @@ function wordsOf(text: string): (readonly [number, number])[] {
   return [...text.matchAll(/\S+/g)].map(({ 0: word, index }) => [index, index + word.length] as const);
 }
 
-function breaks(styled: Styled, setting: Setting): (readonly [number, number])[] {
+function breaks(styled: Styled, setting: TextSetting): (readonly [number, number])[] {
   const { faces, size, width } = setting;
   const lines: (readonly [number, number])[] = [];
   let lineStart = 0; // code begins where it is indented
@@ -146,17 +146,17 @@ function breaks(styled: Styled, setting: Setting): (readonly [number, number])[]
 /** No letter is narrower than this share of the size: what has more of them than fit is too wide without being measured. */
 const NARROWEST = 0.15;
 
-function mostUnits({ size, width }: Setting): number {
+function mostUnits({ size, width }: TextSetting): number {
   return Math.ceil(width / (size * NARROWEST));
 }
 
-function measureUpTo(styled: Styled, start: number, end: number, setting: Setting): number {
+function measureUpTo(styled: Styled, start: number, end: number, setting: TextSetting): number {
   if (end - start > mostUnits(setting)) return Number.POSITIVE_INFINITY;
   return measure(styled, start, end, setting.faces, setting.size);
 }
 
 /** The end of the longest part that fits, at least one character. */
-function fitting(styled: Styled, start: number, end: number, setting: Setting): number {
+function fitting(styled: Styled, start: number, end: number, setting: TextSetting): number {
   let low = start + 1;
   let high = Math.min(end, start + mostUnits(setting));
   while (low < high) {
@@ -168,12 +168,12 @@ function fitting(styled: Styled, start: number, end: number, setting: Setting): 
   return splitsPair ? low + 1 : low;
 }
 
-function measure(styled: Styled, start: number, end: number, faces: Faces, size: number): number {
+function measure(styled: Styled, start: number, end: number, faces: FontFaces, size: number): number {
   return sameFace(styled, start, end).reduce((sum, { text, face }) => sum + widthOf(faces, face, text, size), 0);
 }
 
-function sameFace({ text, faces }: Styled, start: number, end: number): { text: string; face: Face }[] {
-  const runs: { text: string; face: Face }[] = [];
+function sameFace({ text, faces }: Styled, start: number, end: number): { text: string; face: FontFace }[] {
+  const runs: { text: string; face: FontFace }[] = [];
   for (let at = start; at < end; at += 1) {
     const face = faces[at];
     if (!face) continue;
@@ -184,7 +184,7 @@ function sameFace({ text, faces }: Styled, start: number, end: number): { text: 
   return runs;
 }
 
-function setLine(styled: Styled, levels: Uint8Array, start: number, end: number, setting: Setting): Line {
+function setLine(styled: Styled, levels: Uint8Array, start: number, end: number, setting: TextSetting): TextLine {
   const runs: { start: number; end: number; level: number }[] = [];
   for (let at = start; at < end; at += 1) {
     const last = runs.at(-1);

@@ -1,7 +1,7 @@
 // Paper: an A4 page that text flows down, with a header and a footer on every page. It knows no Markdown.
 
-import type { Face, Faces } from './fonts.ts';
-import type { Direction, Line } from './lines.ts';
+import type { FontFace, FontFaces } from './fonts.ts';
+import type { TextDirection, TextLine } from './lines.ts';
 
 export const MARGIN = 56;
 export const BODY_SIZE = 9.5;
@@ -11,11 +11,11 @@ export const INK = { text: '#16202b', muted: '#56677a', line: '#d5dde6', shade: 
 const FEATURES: never[] = []; // given at all, pdfkit lays a run out whole; without, word by word in the wrong order
 
 /** Work on a document that yields wherever it may be paused. */
-export type Drawing = Generator<void, void, void>;
+export type PdfDrawing = Generator<void, void, void>;
 
-export interface Page {
-  readonly faces: Faces;
-  readonly direction: Direction;
+export interface PdfPage {
+  readonly faces: FontFaces;
+  readonly direction: TextDirection;
   /** Where the next thing is drawn, in points from the top. */
   y: number;
   readonly left: number;
@@ -25,27 +25,27 @@ export interface Page {
   /** Begins a new page when less than this is left, at most. */
   need(height: number): void;
   line(
-    line: Line,
+    line: TextLine,
     options: {
       left: number;
       right: number;
       size: number;
       align?: 'start' | 'end';
       ink?: string;
-      direction?: Direction;
+      direction?: TextDirection;
     },
   ): void;
 }
 
 /** The part of the page's width a block has. */
-export interface Frame {
+export interface PdfFrame {
   readonly left: number;
   readonly right: number;
 }
 
 export interface PaperOptions {
-  readonly faces: Faces;
-  readonly direction: Direction;
+  readonly faces: FontFaces;
+  readonly direction: TextDirection;
   readonly title: string;
   readonly language: string;
   readonly createdMs: number;
@@ -53,7 +53,7 @@ export interface PaperOptions {
   readonly layout?: 'landscape';
 }
 
-export async function createPage(options: PaperOptions): Promise<Page> {
+export async function createPage(options: PaperOptions): Promise<PdfPage> {
   const { faces, direction, title, language, createdMs, layout = 'portrait' } = options;
   const { default: Pdf } = await import('pdfkit'); // large, and seldom wanted
   const created = new Date(createdMs);
@@ -67,9 +67,9 @@ export async function createPage(options: PaperOptions): Promise<Page> {
     displayTitle: true,
     info: { Title: title, Creator: 'Marsad', Producer: 'Marsad', CreationDate: created, ModDate: created },
   });
-  for (const face of Object.keys(faces) as Face[]) document.registerFont(face, faces[face] as never);
+  for (const face of Object.keys(faces) as FontFace[]) document.registerFont(face, faces[face] as never);
   const { width, height } = document.page;
-  const page: Page = {
+  const page: PdfPage = {
     faces,
     direction,
     document,

@@ -7,8 +7,8 @@ import type { Language } from '../../shared/text.ts';
 import { blocksOf } from './blocks.ts';
 import { drawBlocks } from './draw-blocks.ts';
 import { loadFaces } from './fonts.ts';
-import { linesOf, type Direction } from './lines.ts';
-import { createPage, INK, MARGIN, type Drawing, type Page } from './page.ts';
+import { linesOf, type TextDirection } from './lines.ts';
+import { createPage, INK, MARGIN, type PdfDrawing, type PdfPage } from './page.ts';
 
 export interface PdfOptions {
   /** In the header of every page, and the document's own title. */
@@ -22,7 +22,7 @@ export interface PdfOptions {
   /** Each heading of the first rank begins a page, so that a chapter can be printed alone. */
   readonly hasChapters?: boolean;
   /** A paragraph that holds only one of these names is drawn by its function. */
-  readonly figures?: ReadonlyMap<string, (page: Page) => void>;
+  readonly figures?: ReadonlyMap<string, (page: PdfPage) => void>;
 }
 
 /** A report of hundreds of pages takes seconds, in the process that also reads the servers and renews leases. */
@@ -35,7 +35,7 @@ const PAGE_WORDS: Readonly<Record<Language, (page: number, of: number) => string
 
 export async function pdfOfMarkdown(markdown: string, options: PdfOptions): Promise<Buffer> {
   const { title, language, createdMs = Date.now() } = options;
-  const direction: Direction = language === 'ar' ? 'rtl' : 'ltr';
+  const direction: TextDirection = language === 'ar' ? 'rtl' : 'ltr';
   const page = await createPage({ faces: await loadFaces(), direction, title, language, createdMs });
   const bytes = collect(page.document);
   let pausedMs = performance.now();
@@ -48,7 +48,7 @@ export async function pdfOfMarkdown(markdown: string, options: PdfOptions): Prom
   return bytes;
 }
 
-function* drawDocument(page: Page, markdown: string, options: PdfOptions): Drawing {
+function* drawDocument(page: PdfPage, markdown: string, options: PdfOptions): PdfDrawing {
   const { hasChapters = false } = options;
   for (const block of blocksOf(markdown)) {
     if (hasChapters && block.type === 'heading' && block.depth === 1) page.need(Number.POSITIVE_INFINITY);
@@ -59,7 +59,7 @@ function* drawDocument(page: Page, markdown: string, options: PdfOptions): Drawi
   yield* stampPages(page, options, hash('sha256', markdown));
 }
 
-function* stampPages(page: Page, { title, language, footer = '' }: PdfOptions, digest: string): Drawing {
+function* stampPages(page: PdfPage, { title, language, footer = '' }: PdfOptions, digest: string): PdfDrawing {
   const { count } = page.document.bufferedPageRange();
   const middle = page.document.page.width / 2;
   const { left, right, bottom } = page;
@@ -86,7 +86,7 @@ interface Place {
 }
 
 /** One line; what does not fit is left out. */
-function small(page: Page, text: string, { y, left, right, align }: Place, style: 'plain' | 'code' = 'plain'): void {
+function small(page: PdfPage, text: string, { y, left, right, align }: Place, style: 'plain' | 'code' = 'plain'): void {
   const { direction, faces } = page;
   const width = right - left;
   const [line] = linesOf([{ text: text.replaceAll('\n', ' '), style }], { faces, size: SMALL, width, direction });

@@ -13,7 +13,7 @@ import { askFewAtATime } from '../kit/few-at-a-time.ts';
 import { withinTime } from '../kit/within-time.ts';
 import { connectProfile } from '../terminal/choose-profile.ts';
 import type { Draw } from '../terminal/draw.ts';
-import { fields, type Shape } from '../terminal/json-shape.ts';
+import { fields, type JsonShape } from '../terminal/json-shape.ts';
 import type { AppSession } from '../terminal/session.ts';
 import ar from '../terminal/ar.json' with { type: 'json' };
 import en from '../terminal/en.json' with { type: 'json' };
@@ -64,7 +64,7 @@ export function listOf<Row>(
 }
 
 /** What `--json` writes beside the rows. */
-export const listShape = (): Omit<Shape<ListOf<never>>, 'rows'> => ({
+export const listShape = (): Omit<JsonShape<ListOf<never>>, 'rows'> => ({
   atMs: '',
   more: t('json.more'),
   nodes: t('json.nodes'),

@@ -7,7 +7,7 @@ import { worse, type FleetEvent, type Health, type Problem } from '../../shared/
 import type { Profile } from '../../shared/model/profile.ts';
 import { roundedAge, text, type Wording } from '../../shared/text.ts';
 import { rowsIn } from '../../shared/wire/table.ts';
-import { appError, errorWords, type Said } from '../kit/app-error.ts';
+import { appError, errorWords, type ErrorSentence } from '../kit/app-error.ts';
 import type { FleetArea, Tick } from './areas/area.ts';
 import { appProblems } from './areas/apps/problems.ts';
 import { BACKUPS } from './areas/backups/backups.ts';
@@ -142,7 +142,7 @@ function isUnanswered(problemId: string, { redisNodes, mongoMembers }: FleetStat
 const ADVISED: readonly string[] = ['unreachable', 'timeout', 'denied'] satisfies readonly ErrorCode[];
 
 /** Message and hint of an error, for a sentence that goes on after it. */
-function saidInside(error: Said): { readonly message: Wording; readonly hint: Wording } {
+function saidInside(error: ErrorSentence): { readonly message: Wording; readonly hint: Wording } {
   const [en, ar] = (['en', 'ar'] as const).map((language) => errorWords(error, language));
   const unended = (message: string): string => message.replace(/\.$/, '');
   return {

@@ -27,7 +27,7 @@ export function isErrorKey(word: string): word is ErrorKey {
 export type AdviceKey = Extract<keyof typeof en, `${string}.hint`>;
 
 /** An error, or what is kept of one. */
-export interface Said {
+export interface ErrorSentence {
   readonly message: string;
   readonly hint?: string | null | undefined;
   readonly text?: Text | undefined;
@@ -58,7 +58,7 @@ export function errorPart(key: ErrorKey, values: Readonly<Record<string, TextVal
 }
 
 /** What an error says, as a value of another text. */
-export function errorWording(error: Said): Wording {
+export function errorWording(error: ErrorSentence): Wording {
   return { en: error.message, ar: errorWords(error, 'ar').message };
 }
 
@@ -68,7 +68,7 @@ export function hintOf({ hint, hintText }: AppError): Pick<ErrorOptions, 'hint' 
 }
 
 /** Adds what to do next. */
-export function errorAdvice(error: Said): Wording {
+export function errorAdvice(error: ErrorSentence): Wording {
   const wordsIn = (language: Language): string => {
     const { message, hint } = errorWords(error, language);
     return hint === undefined ? message : `${message.replace(/\.$/, '')}. ${hint}`;
@@ -78,7 +78,7 @@ export function errorAdvice(error: Said): Wording {
 
 /** What an error says, in that language; in English where it has no words of that language. */
 export function errorWords(
-  { message, hint, text, hintText }: Said,
+  { message, hint, text, hintText }: ErrorSentence,
   language: Language,
 ): { readonly message: string; readonly hint: string | undefined } {
   const inArabic = (said: Text | undefined): string | undefined =>

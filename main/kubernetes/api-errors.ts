@@ -4,7 +4,7 @@ import type { AppError } from '../../shared/errors.ts';
 import { appError } from '../kit/app-error.ts';
 
 /** What a request needs, in the terms of RBAC. */
-export interface Right {
+export interface RbacPermission {
   readonly verbs: readonly string[];
   /** Empty: the core group. */
   readonly group: string;
@@ -17,12 +17,12 @@ export interface Right {
 }
 
 /** An entry of a Role's `rules`. A Secret is granted by name; the names of other objects change. */
-export function ruleFor({ verbs, group, resource, name }: Right): string {
+export function ruleFor({ verbs, group, resource, name }: RbacPermission): string {
   const resourceNames = resource === 'secrets' && name !== undefined ? [name] : undefined;
   return JSON.stringify({ apiGroups: [group], resources: [resource], resourceNames, verbs });
 }
 
-export function refusalOf(status: number, body: string, right: Right, context: string): AppError {
+export function refusalOf(status: number, body: string, right: RbacPermission, context: string): AppError {
   const { resource, namespace, name } = right;
   const reason = messageIn(body) ?? `HTTP ${status}`;
   const details = { status };

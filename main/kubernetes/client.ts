@@ -10,11 +10,11 @@ import type * as k8s from '@kubernetes/client-node';
 import { AppError } from '../../shared/errors.ts';
 import type { KubernetesTarget, SecretKey } from '../../shared/model/places/kubernetes.ts';
 import { appError } from '../kit/app-error.ts';
-import { refusalOf, type Right } from './api-errors.ts';
-import { logIn, type Login, type LoginOptions } from './login.ts';
+import { refusalOf, type RbacPermission } from './api-errors.ts';
+import { logIn, type KubeLogin, type LoginOptions } from './login.ts';
 
 /** `Item` is only there for the types of the answers. */
-export interface Resource<Item> {
+export interface KubeResource<Item> {
   /** `v1`, `apps/v1` */
   readonly apiVersion: string;
   readonly plural: string;
@@ -23,11 +23,11 @@ export interface Resource<Item> {
   readonly item?: Item;
 }
 
-export const PODS: Resource<k8s.V1Pod> = { apiVersion: 'v1', plural: 'pods' };
-export const SERVICES: Resource<k8s.V1Service> = { apiVersion: 'v1', plural: 'services' };
-export const SECRETS: Resource<k8s.V1Secret> = { apiVersion: 'v1', plural: 'secrets' };
-export const STATEFUL_SETS: Resource<k8s.V1StatefulSet> = { apiVersion: 'apps/v1', plural: 'statefulsets' };
-export const JOBS: Resource<k8s.V1Job> = { apiVersion: 'batch/v1', plural: 'jobs' };
+export const PODS: KubeResource<k8s.V1Pod> = { apiVersion: 'v1', plural: 'pods' };
+export const SERVICES: KubeResource<k8s.V1Service> = { apiVersion: 'v1', plural: 'services' };
+export const SECRETS: KubeResource<k8s.V1Secret> = { apiVersion: 'v1', plural: 'secrets' };
+export const STATEFUL_SETS: KubeResource<k8s.V1StatefulSet> = { apiVersion: 'apps/v1', plural: 'statefulsets' };
+export const JOBS: KubeResource<k8s.V1Job> = { apiVersion: 'batch/v1', plural: 'jobs' };
 
 export interface CallOptions {
   /** `labelSelector`, `fieldSelector`, `dryRun`, `container`, `tailLines`, … */
@@ -50,15 +50,15 @@ const PAGE_ITEMS = '500';
 export class KubeClient {
   readonly place: KubernetesTarget;
   readonly #options: LoginOptions;
-  #login: Login | undefined;
-  #signingIn: Promise<Login> | undefined;
+  #login: KubeLogin | undefined;
+  #signingIn: Promise<KubeLogin> | undefined;
 
   constructor(place: KubernetesTarget, options: LoginOptions = {}) {
     this.place = place;
     this.#options = options;
   }
 
-  async list<Item>(resource: Resource<Item>, options: CallOptions = {}): Promise<Item[]> {
+  async list<Item>(resource: KubeResource<Item>, options: CallOptions = {}): Promise<Item[]> {
     const items: Item[] = [];
     let next = '';
     do {
@@ -71,23 +71,28 @@ export class KubeClient {
   }
 
   /** Null: there is none of that name. */
-  get<Item>(resource: Resource<Item>, name: string, options: CallOptions = {}): Promise<Item | null> {
+  get<Item>(resource: KubeResource<Item>, name: string, options: CallOptions = {}): Promise<Item | null> {
     return this.#json<Item>('get', resource, { ...options, name }).catch(nullIfMissing);
   }
 
   /** With `name` and `subresource`, for example the `eviction` of a pod. */
-  create<Item>(resource: Resource<Item>, body: object, options: Omit<Call, 'body'> = {}): Promise<Item> {
+  create<Item>(resource: KubeResource<Item>, body: object, options: Omit<Call, 'body'> = {}): Promise<Item> {
     return this.#json('create', resource, { ...options, body });
   }
 
   /** A JSON merge patch: lists are replaced whole. */
-  patch<Item>(resource: Resource<Item>, name: string, body: object, options: Omit<Call, 'body'> = {}): Promise<Item> {
+  patch<Item>(
+    resource: KubeResource<Item>,
+    name: string,
+    body: object,
+    options: Omit<Call, 'body'> = {},
+  ): Promise<Item> {
     return this.#json('patch', resource, { ...options, name, body });
   }
 
   /** False: it was gone already. What it owns goes with it. */
   async delete(
-    resource: Resource<unknown>,
+    resource: KubeResource<unknown>,
     name: string,
     how: k8s.V1DeleteOptions = {},
     options: CallOptions = {},
@@ -123,7 +128,7 @@ export class KubeClient {
     }
   }
 
-  async #json<Answer>(verb: keyof typeof METHODS, resource: Resource<unknown>, call: Call): Promise<Answer> {
+  async #json<Answer>(verb: keyof typeof METHODS, resource: KubeResource<unknown>, call: Call): Promise<Answer> {
     const body = await this.#send(verb, resource, call);
     try {
       return JSON.parse(body) as Answer;
@@ -132,7 +137,7 @@ export class KubeClient {
     }
   }
 
-  async #send(verb: keyof typeof METHODS, resource: Resource<unknown>, call: Call): Promise<string> {
+  async #send(verb: keyof typeof METHODS, resource: KubeResource<unknown>, call: Call): Promise<string> {
     const { server, options } = await this.signIn();
     const url = this.#urlOf(server, resource, call);
     const late = AbortSignal.timeout(call.timeoutMs ?? REQUEST_MS);
@@ -158,7 +163,7 @@ export class KubeClient {
     }
   }
 
-  async #refusal(answer: IncomingMessage, right: Right): Promise<AppError> {
+  async #refusal(answer: IncomingMessage, right: RbacPermission): Promise<AppError> {
     // The next request reads the kubeconfig again, and asks its plugin for a new token.
     if (answer.statusCode === 401) this.#login = undefined;
     return refusalOf(answer.statusCode!, await text(answer), right, this.place.context);
@@ -175,7 +180,7 @@ export class KubeClient {
   }
 
   /** Requests that begin together share one run of the plugin. */
-  async signIn(): Promise<Login> {
+  async signIn(): Promise<KubeLogin> {
     if (this.#login !== undefined && Date.now() < this.#login.renewAtMs) return this.#login;
     this.#signingIn ??= logIn(this.place, this.#options).finally(() => (this.#signingIn = undefined));
     return (this.#login = await this.#signingIn);
@@ -183,7 +188,7 @@ export class KubeClient {
 
   #urlOf(
     server: string,
-    { apiVersion, plural, isOfCluster }: Resource<unknown>,
+    { apiVersion, plural, isOfCluster }: KubeResource<unknown>,
     { name, subresource, query }: Call,
   ): URL {
     const scope = isOfCluster ? [] : ['namespaces', this.place.namespace];
@@ -197,9 +202,9 @@ export class KubeClient {
 
   #rightFor(
     verbs: readonly string[],
-    { apiVersion, plural, isOfCluster }: Resource<unknown>,
+    { apiVersion, plural, isOfCluster }: KubeResource<unknown>,
     { name, subresource }: Call,
-  ): Right {
+  ): RbacPermission {
     const group = apiVersion.includes('/') ? apiVersion.split('/')[0]! : '';
     const resource = subresource === undefined ? plural : `${plural}/${subresource}`;
     return { verbs, group, resource, namespace: this.place.namespace, isOfCluster, name };

@@ -8,7 +8,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { z } from 'zod';
 import { appError } from '../kit/app-error.ts';
 import { openPrompt } from '../kit/sign-in-prompts.ts';
-import type { Cluster, Exec } from './kubeconfig.ts';
+import type { KubeconfigCluster, KubeconfigExec } from './kubeconfig.ts';
 
 const Credential = z
   .object({
@@ -28,8 +28,8 @@ const PROMPTED_MS = 15 * 60_000;
 const MAX_OUTPUT_LENGTH = 1024 * 1024;
 
 export async function runPlugin(
-  exec: Exec,
-  cluster: Cluster,
+  exec: KubeconfigExec,
+  cluster: KubeconfigCluster,
   ca: string | undefined,
   signal?: AbortSignal,
 ): Promise<Credential> {

@@ -87,22 +87,22 @@ function schemaIn(folder: string) {
 }
 
 type File = z.infer<ReturnType<typeof schemaIn>>;
-export type Cluster = NonNullable<File['clusters'][number]['cluster']>;
-export type User = NonNullable<File['users'][number]['user']>;
-export type Exec = NonNullable<User['exec']>;
+export type KubeconfigCluster = NonNullable<File['clusters'][number]['cluster']>;
+export type KubeconfigUser = NonNullable<File['users'][number]['user']>;
+export type KubeconfigExec = NonNullable<KubeconfigUser['exec']>;
 
-export interface Context {
+export interface KubeconfigContext {
   readonly name: string;
   readonly isCurrent: boolean;
   readonly namespace: string;
-  readonly cluster: Cluster | undefined;
-  readonly user: Partial<User>;
+  readonly cluster: KubeconfigCluster | undefined;
+  readonly user: Partial<KubeconfigUser>;
   /** The cluster or user that it names, and that no file defines. */
   readonly missing: string | undefined;
 }
 
 /** Of several files, the first that defines a name wins, and those that do not exist are skipped. */
-export async function readContexts(file: string | undefined): Promise<readonly Context[]> {
+export async function readContexts(file: string | undefined): Promise<readonly KubeconfigContext[]> {
   const listed = (process.env['KUBECONFIG'] ?? '').split(delimiter).filter(Boolean);
   const paths = file !== undefined ? [file] : listed.length > 0 ? listed : [join(homedir(), '.kube', 'config')];
   const files = (await Promise.all(paths.map(readKubeconfig))).flatMap((each) => each ?? []);
@@ -142,7 +142,10 @@ export async function describeContexts(file: string | undefined): Promise<readon
   }));
 }
 
-export function pluginOf({ command, args, env }: Exec, cluster: Cluster | undefined): CredentialPlugin {
+export function pluginOf(
+  { command, args, env }: KubeconfigExec,
+  cluster: KubeconfigCluster | undefined,
+): CredentialPlugin {
   const words = [command, ...args].map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : JSON.stringify(word)));
   const hash = createHash('sha256').update(JSON.stringify([command, args, env, cluster]));
   return {

@@ -8,10 +8,10 @@ import { appError } from '../kit/app-error.ts';
 import { readUserFile, valueOf } from '../kit/files/user-file.ts';
 import { agentFor } from './agent.ts';
 import { runPlugin } from './credential-plugin.ts';
-import { pluginOf, readContexts, type Cluster, type User } from './kubeconfig.ts';
+import { pluginOf, readContexts, type KubeconfigCluster, type KubeconfigUser } from './kubeconfig.ts';
 import { requireConfirmed } from './trusted-plugins.ts';
 
-export interface Login {
+export interface KubeLogin {
   readonly server: string;
   readonly options: { readonly agent?: Agent; readonly headers?: Readonly<Record<string, string | string[]>> };
   readonly renewAtMs: number;
@@ -28,7 +28,7 @@ export interface LoginOptions {
 const REREAD_MS = 60_000;
 const BEFORE_EXPIRY_MS = 10_000;
 
-export async function logIn(place: KubernetesTarget, { dataFolder, signal }: LoginOptions): Promise<Login> {
+export async function logIn(place: KubernetesTarget, { dataFolder, signal }: LoginOptions): Promise<KubeLogin> {
   const { context } = place;
   const contexts = await readContexts(place.kubeconfig);
   const { cluster, user, missing } = contexts.find(({ name }) => name === context) ?? {};
@@ -82,7 +82,12 @@ export async function logIn(place: KubernetesTarget, { dataFolder, signal }: Log
   };
 }
 
-function refuseContradictions(context: string, cluster: Cluster, user: Partial<User>, isTls: boolean): void {
+function refuseContradictions(
+  context: string,
+  cluster: KubeconfigCluster,
+  user: Partial<KubeconfigUser>,
+  isTls: boolean,
+): void {
   const fields: Readonly<Record<string, unknown>> = { ...cluster, ...user };
   const given = (...names: string[]): string | undefined =>
     names.find((name) => fields[name] === true || Object.keys(fields[name] ?? '').length > 0);
@@ -105,13 +110,18 @@ function refuseContradictions(context: string, cluster: Cluster, user: Partial<U
       throw appError('bad_request', 'kubernetes.field-needs', { context, field, other });
 }
 
-async function authorizationOf({ token, tokenFile, username, password }: Partial<User>): Promise<string | undefined> {
+async function authorizationOf({
+  token,
+  tokenFile,
+  username,
+  password,
+}: Partial<KubeconfigUser>): Promise<string | undefined> {
   if (username) return `Basic ${Buffer.from(`${username}:${password ?? ''}`).toString('base64')}`;
   const bearer = (await contentOf(null, tokenFile).catch((error: unknown) => token || Promise.reject(error))) ?? token;
   return bearer ? `Bearer ${bearer.trim()}` : undefined;
 }
 
-function impersonationOf(user: Partial<User>): Readonly<Record<string, string | string[]>> {
+function impersonationOf(user: Partial<KubeconfigUser>): Readonly<Record<string, string | string[]>> {
   if (!user.as) return {};
   // Node writes headers as Latin-1, and the API server reads them as UTF-8.
   const utf8 = (text: string): string => Buffer.from(text).toString('latin1');

@@ -3,7 +3,7 @@
 import type { IncomingMessage } from 'node:http';
 import { Duplex } from 'node:stream';
 import { WebSocket } from 'ws';
-import type { Login } from './login.ts';
+import type { KubeLogin } from './login.ts';
 
 /** The first byte of each message. The first message of each channel holds only the port. */
 const DATA = 0;
@@ -13,7 +13,7 @@ const PING_MS = 20_000;
 
 export function openPortForward(
   url: URL,
-  { agent, headers }: Login['options'],
+  { agent, headers }: KubeLogin['options'],
   timeoutMs: number,
   refusalOf: (answer: IncomingMessage) => Promise<Error>,
 ): Promise<Duplex> {

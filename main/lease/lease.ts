@@ -12,7 +12,7 @@ import type { Wording } from '../../shared/text.ts';
 export type { LeaseHolder, LeaseView };
 
 /** What leases need to know of the profile's servers. `null`: the profile has none of that kind. */
-export interface Target {
+export interface LeaseTarget {
   readonly profile: Profile;
   readonly redis: RedisAccess | null;
   readonly mongo: MongoAccess | null;
@@ -51,7 +51,7 @@ export interface OpenRunRequest {
 }
 
 /** A run's connections to its servers. They send commands that change a server only while the lease is held. */
-export interface OpenedRun<Context extends Target = Target> {
+export interface OpenedRun<Context extends LeaseTarget = LeaseTarget> {
   readonly context: Context;
   readonly leases: readonly LeaseView[];
   /** What an operator should know of how the leases were taken: with fewer voters than usual, from whom. */
@@ -71,7 +71,9 @@ export interface OpenedRun<Context extends Target = Target> {
  * Takes all leases or none, and opens the connections. Throws `conflict` if somebody else holds one (`details.lease` is `redis.change`, …,
  * and the message names the owner), and `denied` if the profile is read-only or a privilege is missing.
  */
-export type OpenRun<Context extends Target = Target> = (request: OpenRunRequest) => Promise<OpenedRun<Context>>;
+export type OpenRun<Context extends LeaseTarget = LeaseTarget> = (
+  request: OpenRunRequest,
+) => Promise<OpenedRun<Context>>;
 
 /** The leases of one run on one kind of servers, taken and given back together. */
 export interface TargetLease {

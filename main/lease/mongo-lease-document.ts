@@ -9,7 +9,7 @@ import type { LeaseHolder, LeaseView } from './lease.ts';
 import type { ProcessLocation } from './machine.ts';
 import { appError, hintOf } from '../kit/app-error.ts';
 
-export type Scope = LeaseView['scope'];
+export type LeaseScope = LeaseView['scope'];
 
 export interface StoredHolder extends LeaseHolder, ProcessLocation {
   /** Unique to this holding: the same run gets another one next time. */
@@ -17,7 +17,7 @@ export interface StoredHolder extends LeaseHolder, ProcessLocation {
 }
 
 interface LeaseDocument {
-  readonly _id: Scope;
+  readonly _id: LeaseScope;
   /** Raised by every new holder. */
   readonly fence: Long;
   /** Raised by the holder as long as it is alive. */
@@ -61,7 +61,7 @@ export class MongoLeases {
   }
 
   /** Takes a free lease. Null if somebody holds it. */
-  async takeFree(scope: Scope, holder: StoredHolder): Promise<string | null> {
+  async takeFree(scope: LeaseScope, holder: StoredHolder): Promise<string | null> {
     try {
       return await this.#take({ _id: scope, holder: null }, holder, null, true);
     } catch (error) {
@@ -71,7 +71,7 @@ export class MongoLeases {
   }
 
   /** Takes the lease from the holder in `state`. Null if anything changed since that was read. */
-  async takeFrom(scope: Scope, state: LeaseState, holder: StoredHolder, reason: string): Promise<string | null> {
+  async takeFrom(scope: LeaseScope, state: LeaseState, holder: StoredHolder, reason: string): Promise<string | null> {
     const same = { _id: scope, fence: Long.fromString(state.fence), beat: Long.fromString(state.beat) };
     const from =
       state.holder === null ? '' : `${state.holder.operator} on ${state.holder.host}, run ${state.holder.runId}`;
@@ -97,7 +97,7 @@ export class MongoLeases {
         takenOver: { $literal: takenOver ?? null },
       },
     };
-    const taken = await this.#collection.findOneAndUpdate(filter as { _id: Scope }, [update], {
+    const taken = await this.#collection.findOneAndUpdate(filter as { _id: LeaseScope }, [update], {
       upsert,
       returnDocument: 'after',
       projection: { fence: 1 },
@@ -107,7 +107,7 @@ export class MongoLeases {
   }
 
   /** Shows that the holder is alive. False if the lease is no longer its own. */
-  async beat(scope: Scope, fence: string, token: string): Promise<boolean> {
+  async beat(scope: LeaseScope, fence: string, token: string): Promise<boolean> {
     const mine = { _id: scope, fence: Long.fromString(fence), 'holder.token': token };
     try {
       const raised = { $set: { beat: next('beat'), beatAt: '$$NOW' } };
@@ -119,22 +119,22 @@ export class MongoLeases {
   }
 
   /** Works for a lease that was written but never confirmed, too. A second call changes nothing and waits for the majority again. */
-  async giveBack(scope: Scope, token: string): Promise<void> {
+  async giveBack(scope: LeaseScope, token: string): Promise<void> {
     await this.#collection.updateOne({ _id: scope, 'holder.token': token }, { $set: { holder: null } }, GIVEN_BACK);
   }
 
   /** As the primary has it now. Null if nobody ever held it. */
-  read(scope: Scope): Promise<LeaseState | null> {
+  read(scope: LeaseScope): Promise<LeaseState | null> {
     return readLease(this.#collection, scope);
   }
 }
 
 /** For users who may only read. */
-export async function readMongoLease(client: MongoClient, scope: Scope): Promise<LeaseState | null> {
+export async function readMongoLease(client: MongoClient, scope: LeaseScope): Promise<LeaseState | null> {
   return readLease(client.db(OWN_DATABASE).collection<LeaseDocument>(LEASES, { promoteLongs: false }), scope);
 }
 
-async function readLease(collection: Collection<LeaseDocument>, scope: Scope): Promise<LeaseState | null> {
+async function readLease(collection: Collection<LeaseDocument>, scope: LeaseScope): Promise<LeaseState | null> {
   const silent = { $set: { silentMs: { $toDouble: { $subtract: ['$$NOW', '$beatAt'] } } } };
   try {
     const [found] = await collection

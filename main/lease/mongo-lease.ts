@@ -14,7 +14,7 @@ import {
   type LeaseState,
   MongoLeases,
   readMongoLease,
-  type Scope,
+  type LeaseScope,
   type StoredHolder,
 } from './mongo-lease-document.ts';
 import { appError, errorPart } from '../kit/app-error.ts';
@@ -28,7 +28,7 @@ const GIVE_BACK_TRIES = 120;
 const TRIES = 10;
 
 interface Taken {
-  readonly scope: Scope;
+  readonly scope: LeaseScope;
   readonly fence: string;
   readonly remarks: readonly Wording[];
 }
@@ -78,7 +78,12 @@ function isUnanswered(error: unknown): boolean {
   return error instanceof AppError && ['unreachable', 'timeout'].includes(error.code);
 }
 
-async function takeOne(leases: MongoLeases, scope: Scope, holder: StoredHolder, options: TakeOptions): Promise<Taken> {
+async function takeOne(
+  leases: MongoLeases,
+  scope: LeaseScope,
+  holder: StoredHolder,
+  options: TakeOptions,
+): Promise<Taken> {
   for (let attempt = 1; ; attempt += 1) {
     options.signal.throwIfAborted();
     const free = await leases.takeFree(scope, holder);
@@ -95,7 +100,12 @@ async function takeOne(leases: MongoLeases, scope: Scope, holder: StoredHolder, 
 }
 
 /** Resolves when the holder was silent for long enough. Throws `conflict` if it is alive, or if nobody gave a reason. */
-async function watchSilence(leases: MongoLeases, scope: Scope, state: LeaseState, options: TakeOptions): Promise<void> {
+async function watchSilence(
+  leases: MongoLeases,
+  scope: LeaseScope,
+  state: LeaseState,
+  options: TakeOptions,
+): Promise<void> {
   if (options.takeOver === null) throw heldError(viewOf(scope, state, state.holder!), options);
   // Only time in which this process was awake counts: during sleep it saw nothing.
   const sinceMs = performance.now();
@@ -164,12 +174,12 @@ function hold(mongo: MongoAccess, taken: readonly Taken[], takenAt: Moment, opti
  * If a lease cannot be given back now (an election, no primary), this tries again for as long as the session lives. Otherwise others would
  * be kept out until somebody takes it over.
  */
-async function giveBack(mongo: MongoAccess, taken: readonly Scope[], token: string): Promise<void> {
+async function giveBack(mongo: MongoAccess, taken: readonly LeaseScope[], token: string): Promise<void> {
   const left = await tryToGiveBack(mongo, taken, token);
   if (left.length > 0) void giveBackLater(mongo, left, token);
 }
 
-async function giveBackLater(mongo: MongoAccess, taken: readonly Scope[], token: string): Promise<void> {
+async function giveBackLater(mongo: MongoAccess, taken: readonly LeaseScope[], token: string): Promise<void> {
   let left = taken;
   for (let attempt = 1; attempt <= GIVE_BACK_TRIES && left.length > 0; attempt += 1) {
     await delay(GIVE_BACK_EVERY_MS, undefined, { ref: false });
@@ -178,8 +188,12 @@ async function giveBackLater(mongo: MongoAccess, taken: readonly Scope[], token:
 }
 
 /** The latest first. Resolves with what is left; with nothing if the session was closed. */
-async function tryToGiveBack(mongo: MongoAccess, taken: readonly Scope[], token: string): Promise<readonly Scope[]> {
-  const left: Scope[] = [];
+async function tryToGiveBack(
+  mongo: MongoAccess,
+  taken: readonly LeaseScope[],
+  token: string,
+): Promise<readonly LeaseScope[]> {
+  const left: LeaseScope[] = [];
   for (const scope of [...taken].reverse()) {
     try {
       await new MongoLeases(mongo.leaseClient()).giveBack(scope, token);
@@ -191,7 +205,7 @@ async function tryToGiveBack(mongo: MongoAccess, taken: readonly Scope[], token:
   return left;
 }
 
-export function viewOf(scope: Scope, { fence, silentMs }: LeaseState, holder: StoredHolder): LeaseView {
+export function viewOf(scope: LeaseScope, { fence, silentMs }: LeaseState, holder: StoredHolder): LeaseView {
   const { operator, host, pid, runId, runbookId } = holder;
   return { area: 'mongo', scope, holder: { operator, host, pid, runId, runbookId }, fence, silentMs };
 }
@@ -211,7 +225,7 @@ export interface MongoReader {
  * if somebody holds one now; with a reason, a silent holder is ignored.
  */
 export async function readBeside(mongo: MongoAccess, options: TakeOptions): Promise<MongoReader> {
-  const before = new Map<Scope, LeaseState | null>();
+  const before = new Map<LeaseScope, LeaseState | null>();
   for (const scope of options.scopes) {
     options.signal.throwIfAborted();
     const state = await readMongoLease(mongo.client(), scope);

@@ -7,7 +7,7 @@ import { AppError } from '../../shared/errors.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
 import { notArmedError } from '../connect/server-error.ts';
 import type { RedisAccess } from '../redis/redis-access.ts';
-import type { LeaseName, OpenedRun, OpenRun, OpenRunRequest, TakeOptions, Target, TargetLease } from './lease.ts';
+import type { LeaseName, OpenedRun, OpenRun, OpenRunRequest, TakeOptions, LeaseTarget, TargetLease } from './lease.ts';
 import { type MongoReader, readBeside, takeMongoLease } from './mongo-lease.ts';
 import { runConnectionName } from './redis-lease-names.ts';
 import { takeRedisLease } from './redis-lease.ts';
@@ -15,7 +15,7 @@ import { appError, errorPart, errorWording } from '../kit/app-error.ts';
 import { TARGET_NAMES } from './lease-errors.ts';
 import type { Wording } from '../../shared/text.ts';
 
-export interface OpenRunOptions<Context extends Target> {
+export interface OpenRunOptions<Context extends LeaseTarget> {
   /** The connections used for planning, which only read. */
   contextOf(profileId: string, signal: AbortSignal): Context | Promise<Context>;
   /** Asked again before every command that changes a server. */
@@ -46,7 +46,7 @@ async function atMost(work: Promise<void> | undefined): Promise<void> {
   await Promise.race([work, delay(CLOSE_MS, undefined, { ref: false })]);
 }
 
-export function createOpenRun<Context extends Target>(options: OpenRunOptions<Context>): OpenRun<Context> {
+export function createOpenRun<Context extends LeaseTarget>(options: OpenRunOptions<Context>): OpenRun<Context> {
   const { contextOf, isReadOnly } = options;
   return async (request) => {
     const { profileId, mayWrite, signal } = request;
@@ -138,7 +138,7 @@ const UNKEPT: TargetLease = {
 
 type TakePart = TakeOptions & Pick<OpenRunRequest, 'withoutPrimary' | 'restartsRedis'>;
 
-async function take(part: Part, { redis, mongo }: Target, options: TakePart): Promise<Taken> {
+async function take(part: Part, { redis, mongo }: LeaseTarget, options: TakePart): Promise<Taken> {
   const none: Taken = { part, lease: null, reader: null, remarks: [] };
   try {
     if (part.area === 'redis') {
@@ -186,6 +186,6 @@ function redisOf(redis: RedisAccess, taken: Taken | undefined, { lifetime, token
   return redis.forRun({ lifetime, permit, connectionName, confirm: async () => lease?.confirm() });
 }
 
-function readOnlyError({ profile }: Target): AppError {
+function readOnlyError({ profile }: LeaseTarget): AppError {
   return appError('denied', 'lease.read-only-nothing-can-changed', { name: profile.name });
 }

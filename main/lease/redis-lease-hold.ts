@@ -7,7 +7,7 @@ import { Heartbeat } from './heartbeat.ts';
 import { elapsedMs, type Moment, thisMoment } from './machine.ts';
 import { lostError, uncertainError } from './lease-errors.ts';
 import { leaseNameOf, rivalOf } from './redis-lease-names.ts';
-import { closeVoters, openVoter, type Voter } from './redis-voters.ts';
+import { closeVoters, openVoter, type LeaseVoter } from './redis-voters.ts';
 import type { TakeOptions, TargetLease } from './lease.ts';
 import type { Wording } from '../../shared/text.ts';
 import { errorPart } from '../kit/app-error.ts';
@@ -15,7 +15,7 @@ import { errorPart } from '../kit/app-error.ts';
 export interface HoldOptions {
   readonly redis: RedisAccess;
   readonly electorate: readonly string[];
-  readonly voters: readonly Voter[];
+  readonly voters: readonly LeaseVoter[];
   /** How many voters must hold it at any moment. */
   readonly needed: number;
   readonly fence: string;
@@ -26,7 +26,7 @@ export interface HoldOptions {
 const BEAT_TIMEOUT_MS = 3_000;
 const SILENCE = errorPart('lease.lost-silent-redis');
 
-interface Held extends Voter {
+interface Held extends LeaseVoter {
   /** When the last beat was sent that the voter confirmed. */
   heardOf: Moment;
   isAsked: boolean;
@@ -40,7 +40,7 @@ export async function holdRedisLease(hold: HoldOptions): Promise<TargetLease> {
   const joining = new Set<string>();
   const heartbeat = new Heartbeat({ area: 'redis', silentMs, beat: beatAll, silence: SILENCE, onLost });
 
-  function keep(voter: Voter, heardOf: Moment): void {
+  function keep(voter: LeaseVoter, heardOf: Moment): void {
     const kept: Held = Object.assign(voter, { heardOf, isAsked: false });
     kept.onClosed = check;
     held.set(voter.nodeId, kept);
@@ -83,7 +83,7 @@ export async function holdRedisLease(hold: HoldOptions): Promise<TargetLease> {
   async function join(nodeId: string): Promise<void> {
     if (joining.has(nodeId)) return;
     joining.add(nodeId);
-    let voter: Voter | undefined;
+    let voter: LeaseVoter | undefined;
     try {
       voter = await openVoter(redis, nodeId, { timeoutMs: BEAT_TIMEOUT_MS });
       const sentAt = thisMoment();

@@ -16,8 +16,8 @@ import {
   endOwner,
   openVoter,
   VOTER_TIMEOUT_MS,
-  type Rival,
-  type Voter,
+  type LeaseRival,
+  type LeaseVoter,
 } from './redis-voters.ts';
 import { holdRedisLease } from './redis-lease-hold.ts';
 import { appError, errorPart, errorWording } from '../kit/app-error.ts';
@@ -71,7 +71,7 @@ async function openVoters(redis: RedisAccess, electorate: readonly string[], opt
 }
 
 /** Resolves when no voter shows another holder. The fence is higher than all that were seen. */
-async function win(redis: RedisAccess, voters: readonly Voter[], needed: number, options: TakeOptions) {
+async function win(redis: RedisAccess, voters: readonly LeaseVoter[], needed: number, options: TakeOptions) {
   const remarks: Wording[] = [];
   let highestFence = 0n;
   for (let attempt = 1; ; attempt += 1) {
@@ -93,14 +93,14 @@ async function win(redis: RedisAccess, voters: readonly Voter[], needed: number,
 }
 
 /** Those who hold it or fell silent while they tried, but not those who try at the same moment. */
-function ownersIn(rivals: readonly Rival[]): readonly LeaseView[] {
+function ownersIn(rivals: readonly LeaseRival[]): readonly LeaseView[] {
   const each = [...new Map(rivals.map((rival) => [rival.name.token, rival])).values()];
-  const isOwner = (rival: Rival): boolean => rival.name.state === 'lease' || isSilent(viewOf(rivals, rival));
+  const isOwner = (rival: LeaseRival): boolean => rival.name.state === 'lease' || isSilent(viewOf(rivals, rival));
   return each.filter(isOwner).map((rival) => viewOf(rivals, rival));
 }
 
 /** The silence of a holder is that on the node that heard from it last. */
-function viewOf(rivals: readonly Rival[], { name }: Rival): LeaseView {
+function viewOf(rivals: readonly LeaseRival[], { name }: LeaseRival): LeaseView {
   const { scopes, holder, fence, token } = name;
   const silentMs = Math.min(...rivals.filter((rival) => rival.name.token === token).map(({ idleMs }) => idleMs));
   return { area: 'redis', scope: scopes[0] ?? 'change', holder, fence, silentMs };

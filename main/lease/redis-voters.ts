@@ -7,7 +7,7 @@ import { isSilent } from './lease-errors.ts';
 import type { TakeOptions } from './lease.ts';
 import { isRunOfAnother, leaseNameOf, rivalOf, type RedisLeaseName } from './redis-lease-names.ts';
 
-export interface Voter {
+export interface LeaseVoter {
   readonly nodeId: string;
   readonly connection: LeaseConnection;
   isOpen: boolean;
@@ -33,7 +33,7 @@ export async function openVoter(
   redis: RedisAccess,
   nodeId: string,
   { timeoutMs = VOTER_TIMEOUT_MS, signal }: { readonly timeoutMs?: number; readonly signal?: AbortSignal } = {},
-): Promise<Voter> {
+): Promise<LeaseVoter> {
   const state = { isOpen: true, onClosed: () => undefined as void };
   const onClosed = (): void => {
     state.isOpen = false;
@@ -44,27 +44,31 @@ export async function openVoter(
 }
 
 /** Removes the names first: a node may notice a closed connection later than the next claim. */
-export async function closeVoters(voters: readonly Voter[], timeoutMs = 500): Promise<void> {
+export async function closeVoters(voters: readonly LeaseVoter[], timeoutMs = 500): Promise<void> {
   const open = voters.filter(({ isOpen }) => isOpen);
   await Promise.allSettled(open.map(({ connection }) => connection.rename('', timeoutMs)));
   for (const { connection } of voters) connection.close();
 }
 
 /** Somebody else's connection on one voter. */
-export interface Rival {
+export interface LeaseRival {
   readonly name: RedisLeaseName;
   readonly idleMs: number;
 }
 
-export interface Claims {
+export interface LeaseClaims {
   /** Empty if this try won on every voter that answered. */
-  readonly rivals: readonly Rival[];
+  readonly rivals: readonly LeaseRival[];
   /** The latest of the voters' clocks, used only to make a fence. */
   readonly timeMicros: bigint;
 }
 
 /** One try for a lease: names all connections and looks on each node who else is there. Throws if fewer than `needed` answered. */
-export async function claimOf(voters: readonly Voter[], needed: number, options: TakeOptions): Promise<Claims> {
+export async function claimOf(
+  voters: readonly LeaseVoter[],
+  needed: number,
+  options: TakeOptions,
+): Promise<LeaseClaims> {
   const { scopes, holder, token } = options;
   const name = leaseNameOf({ state: 'claim', scopes, token, fence: '0', holder });
   const { answers, failures } = await askEach(voters, async ({ connection }) => {
@@ -77,7 +81,7 @@ export async function claimOf(voters: readonly Voter[], needed: number, options:
   });
   if (answers.length < needed) throw failures.find(({ code }) => code === 'denied') ?? failures[0]!;
   const rivals = answers.flatMap(({ others }) =>
-    others.flatMap((client): Rival[] => {
+    others.flatMap((client): LeaseRival[] => {
       const rival = rivalOf(client, scopes, token);
       return rival === undefined ? [] : [{ name: rival, idleMs: client.idleMs }];
     }),

@@ -11,7 +11,13 @@ import { appError } from '../kit/app-error.ts';
 import { shellLine } from '../kit/process/shell-words.ts';
 import type { KubeClient } from '../kubernetes/client.ts';
 import { compose } from './compose.ts';
-import type { Candidate, MachineControl, ServerFacts, Service, ServiceManager } from './machine-control.ts';
+import type {
+  ServiceCandidate,
+  MachineControl,
+  ServerFacts,
+  MachineService,
+  ServiceManager,
+} from './machine-control.ts';
 import { systemd } from './systemd.ts';
 
 const READ_MS = 60_000;
@@ -27,7 +33,7 @@ export interface MachineOptions {
   readonly dataFolder?: string;
 }
 
-interface Found extends Candidate {
+interface Found extends ServiceCandidate {
   readonly place: RestartTarget;
 }
 
@@ -47,7 +53,7 @@ export function createMachineControl(options: MachineOptions): MachineControl {
     return [place.manager, whereOf(place), ...names].join(' ');
   }
 
-  function placeOf({ place, where, name }: Service): RestartTarget {
+  function placeOf({ place, where, name }: MachineService): RestartTarget {
     const found = places.find((each) => placeName(each) === place);
     if (found === undefined) throw appError('blocked', 'machines.place-gone', { name, where });
     return found;

@@ -4,9 +4,9 @@
 import { posix } from 'node:path';
 import type { Argv } from '../connect/programs.ts';
 import { appError } from '../kit/app-error.ts';
-import type { Ask, Job, ServerFacts, ServiceCommand } from './machine-control.ts';
+import type { Ask, MachineJob, ServerFacts, ServiceCommand } from './machine-control.ts';
 
-type Resync = Extract<Job, { kind: 'resync' }>;
+type Resync = Extract<MachineJob, { kind: 'resync' }>;
 
 export const ASIDE_PREFIX = '.before-resync-';
 

@@ -21,7 +21,7 @@ export interface ServerFacts {
 }
 
 /** `folder` is the server's data directory. `aside` names the directory inside it that takes the old files. */
-export type Job = (
+export type MachineJob = (
   | { readonly kind: 'restart' | 'upgrade'; readonly folder: string | null }
   | { readonly kind: 'resync'; readonly folder: string; readonly aside: string }
 ) & {
@@ -30,7 +30,7 @@ export type Job = (
 };
 
 /** A unit, a container or a pod. It is JSON, and goes into the journal. */
-export interface Service {
+export interface MachineService {
   /** The `placeName` of the connection's setting that it was found by. */
   readonly place: string;
   /** For people: where its commands run. */
@@ -62,21 +62,21 @@ export interface MachineControl {
    * The service of each `wanted` server, in their order. Throws `blocked` unless each is exactly one service, which none of the
    * `others` could be.
    */
-  identify(wanted: readonly ServerFacts[], others: readonly ServerFacts[]): Promise<readonly Service[]>;
+  identify(wanted: readonly ServerFacts[], others: readonly ServerFacts[]): Promise<readonly MachineService[]>;
   /** Only reads. Throws `blocked` if the job is not safe there. The last command starts the server. */
-  commandsFor(service: Service, server: ServerFacts, job: Job): Promise<readonly ServiceCommand[]>;
-  stateOf(service: Service): Promise<ServiceState>;
+  commandsFor(service: MachineService, server: ServerFacts, job: MachineJob): Promise<readonly ServiceCommand[]>;
+  stateOf(service: MachineService): Promise<ServiceState>;
   /** False: not yet, because of a PodDisruptionBudget. Throws `blocked` if somebody else manages its restarts by now. */
-  allowsStop(service: Service): Promise<boolean>;
+  allowsStop(service: MachineService): Promise<boolean>;
   /** Throws unless the command succeeds. The caller has made sure that the run may change servers. */
-  run(service: Service, command: ServiceCommand): Promise<void>;
+  run(service: MachineService, command: ServiceCommand): Promise<void>;
 }
 
 /** What systemd and Docker each do on one host, and Kubernetes in one namespace. */
 export interface ServiceManager {
   /** The services that run now, or at least those that may be one of `servers`. */
-  list(servers: readonly ServerFacts[]): Promise<readonly Candidate[]>;
-  commandsFor(name: string, server: ServerFacts, job: Job): Promise<readonly ServiceCommand[]>;
+  list(servers: readonly ServerFacts[]): Promise<readonly ServiceCandidate[]>;
+  commandsFor(name: string, server: ServerFacts, job: MachineJob): Promise<readonly ServiceCommand[]>;
   stateOf(name: string): Promise<ServiceState>;
   /** Absent: always. */
   allowsStop?(name: string): Promise<boolean>;
@@ -84,7 +84,7 @@ export interface ServiceManager {
   run?(name: string, command: ServiceCommand): Promise<void>;
 }
 
-export interface Candidate {
+export interface ServiceCandidate {
   readonly name: string;
   readonly uid?: string;
   is(server: ServerFacts): boolean;

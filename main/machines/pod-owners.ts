@@ -5,10 +5,10 @@ import type { V1Pod, V1StatefulSet } from '@kubernetes/client-node';
 import { appError } from '../kit/app-error.ts';
 import { STATEFUL_SETS, type KubeClient } from '../kubernetes/client.ts';
 import { operatorIn, type PodOperator } from '../kubernetes/operators.ts';
-import type { Job } from './machine-control.ts';
+import type { MachineJob } from './machine-control.ts';
 
 /** By API group: the fields of an operator's resource whose change makes it restart or upgrade its pods. */
-const OPERATOR_FIELDS: Readonly<Record<string, Readonly<Partial<Record<Job['kind'], string>>>>> = {
+const OPERATOR_FIELDS: Readonly<Record<string, Readonly<Partial<Record<MachineJob['kind'], string>>>>> = {
   'mongodbcommunity.mongodb.com': {
     restart: 'spec.statefulSet.spec.template.metadata.annotations',
     upgrade: 'spec.version',
@@ -19,7 +19,7 @@ const OPERATOR_FIELDS: Readonly<Record<string, Readonly<Partial<Record<Job['kind
 };
 
 /** Throws `blocked` unless the pod is one of a StatefulSet that nobody else is working on. `job` only chooses the advice. */
-export async function statefulSetOf(client: KubeClient, pod: V1Pod, job?: Job): Promise<V1StatefulSet> {
+export async function statefulSetOf(client: KubeClient, pod: V1Pod, job?: MachineJob): Promise<V1StatefulSet> {
   const { name = '', ownerReferences, labels } = pod.metadata!;
   const owner = ownerReferences?.find(({ controller }) => controller);
   const set = owner?.kind === 'StatefulSet' ? await client.get(STATEFUL_SETS, owner.name) : null;
@@ -36,7 +36,7 @@ export async function statefulSetOf(client: KubeClient, pod: V1Pod, job?: Job): 
   return set;
 }
 
-function refuseOperator(name: string, { owner, group = '' }: PodOperator, job: Job | undefined): never {
+function refuseOperator(name: string, { owner, group = '' }: PodOperator, job: MachineJob | undefined): never {
   const field = job && OPERATOR_FIELDS[group]?.[job.kind];
   if (field === undefined) throw appError('blocked', 'machines.operator', { name, owner });
   throw appError('blocked', 'machines.operator-field', { name, owner, field });

@@ -10,11 +10,11 @@ import type {
 } from '@kubernetes/client-node';
 import { appError } from '../kit/app-error.ts';
 import { shellLine } from '../kit/process/shell-words.ts';
-import type { KubeClient, Resource } from '../kubernetes/client.ts';
+import type { KubeClient, KubeResource } from '../kubernetes/client.ts';
 import { isInside } from './data-folder.ts';
 
-export const CLAIMS: Resource<V1PersistentVolumeClaim> = { apiVersion: 'v1', plural: 'persistentvolumeclaims' };
-const VOLUMES: Resource<V1PersistentVolume> = { apiVersion: 'v1', plural: 'persistentvolumes', isOfCluster: true };
+export const CLAIMS: KubeResource<V1PersistentVolumeClaim> = { apiVersion: 'v1', plural: 'persistentvolumeclaims' };
+const VOLUMES: KubeResource<V1PersistentVolume> = { apiVersion: 'v1', plural: 'persistentvolumes', isOfCluster: true };
 
 export interface DataClaim {
   readonly name: string;

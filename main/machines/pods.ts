@@ -9,7 +9,7 @@ import { AppError } from '../../shared/errors.ts';
 import { appError } from '../kit/app-error.ts';
 import { PODS, type KubeClient } from '../kubernetes/client.ts';
 import { podBehind } from '../kubernetes/pod-addresses.ts';
-import type { Candidate, ServiceCommand, ServiceManager } from './machine-control.ts';
+import type { ServiceCandidate, ServiceCommand, ServiceManager } from './machine-control.ts';
 import { statefulSetOf } from './pod-owners.ts';
 import { CLAIMS, dataClaimOf, replaceableClaim, serverContainers } from './pod-volumes.ts';
 
@@ -49,7 +49,7 @@ export function pods(client: KubeClient): Required<ServiceManager> {
   return {
     // A server is the pod that the connection reaches at its address.
     async list(servers) {
-      const found = new Map<string, Candidate & { readonly labels: string[] }>();
+      const found = new Map<string, ServiceCandidate & { readonly labels: string[] }>();
       for (const { label } of servers) {
         const { host, port } = parseAddress(label);
         const { name, uid } = (await podBehind(client, host, port))?.pod.metadata ?? {};

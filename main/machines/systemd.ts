@@ -4,7 +4,7 @@ import type { SystemdTarget } from '../../shared/model/profile.ts';
 import type { Argv } from '../connect/programs.ts';
 import { appError } from '../kit/app-error.ts';
 import { checkDataFolder, setAsideCommands } from './data-folder.ts';
-import { START_TOLERANCE_MS, type Ask, type Candidate, type ServiceManager } from './machine-control.ts';
+import { START_TOLERANCE_MS, type Ask, type ServiceCandidate, type ServiceManager } from './machine-control.ts';
 import { requireSudo } from './sudo.ts';
 
 /** systemd stops and restarts these together with a unit. */
@@ -21,7 +21,7 @@ export function systemd({ units, sudo }: SystemdTarget, ask: Ask, where: string)
     return (property) => values.get(property) ?? '';
   }
 
-  async function candidateOf(name: string): Promise<readonly Candidate[]> {
+  async function candidateOf(name: string): Promise<readonly ServiceCandidate[]> {
     const pid = Number((await show(name))('MainPID'));
     if (!(pid > 0)) return [];
     // An age needs no agreement between the clocks of two machines.
@@ -41,7 +41,7 @@ export function systemd({ units, sudo }: SystemdTarget, ask: Ask, where: string)
 
   return {
     async list() {
-      const found: Candidate[] = [];
+      const found: ServiceCandidate[] = [];
       for (const unit of new Set(units)) found.push(...(await candidateOf(unit))); // sshd allows ten commands at once
       return found;
     },

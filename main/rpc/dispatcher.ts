@@ -19,14 +19,14 @@ export interface Dispatcher {
 }
 
 /** A part of the contract, with what answers it. */
-export interface Service {
+export interface RpcService {
   readonly contract: AnyContract;
   readonly handlers: Readonly<Record<string, unknown>>;
 }
 
 export interface DispatcherOptions {
   /** The service that may have a call or stream of this name, which can be any text. */
-  serviceOf(name: string): Promise<Service | undefined>;
+  serviceOf(name: string): Promise<RpcService | undefined>;
   /** Throws `denied` where this call with this (parsed) input is not allowed now. */
   readonly authorise: (name: string, call: Call, input: unknown) => void | Promise<void>;
   readonly log: Log;

@@ -28,7 +28,7 @@ function routeOf(path: string): Route {
   return ROUTES.find((route) => route.path === path) ?? ROUTES.at(-1)!;
 }
 
-export type Verdict =
+export type RequestVerdict =
   | { readonly ok: true; readonly route: Route; readonly url: URL; readonly host: string }
   | {
       readonly ok: false;
@@ -37,13 +37,16 @@ export type Verdict =
       readonly allow?: string;
     };
 
-export interface Guard {
+export interface RequestGuard {
   /** The cookie's name: cookies know no ports, so it carries ours. */
   readonly cookieName: string;
-  judge(request: IncomingMessage, kind: 'request' | 'upgrade'): Verdict;
+  judge(request: IncomingMessage, kind: 'request' | 'upgrade'): RequestVerdict;
 }
 
-export function createGuard({ port, host: ownHost }: Pick<Loopback, 'port' | 'host'>, sessions: Sessions): Guard {
+export function createGuard(
+  { port, host: ownHost }: Pick<Loopback, 'port' | 'host'>,
+  sessions: Sessions,
+): RequestGuard {
   const cookieName = `marsad-${port}`;
 
   return {

@@ -9,7 +9,7 @@ import { pipeline } from 'node:stream/promises';
 import { WebSocketServer } from 'ws';
 import { MAX_FRAME_LENGTH, SOCKET_PROTOCOL, type Wire } from '../../shared/wire/wire.ts';
 import type { Log, LogFields } from '../kit/log.ts';
-import { createGuard, type Guard, type Verdict } from './guard.ts';
+import { createGuard, type RequestGuard, type RequestVerdict } from './guard.ts';
 import { enteredPolicy, securityHeaders } from './headers.ts';
 import { listenOnLoopback } from './loopback.ts';
 import { enteredPage, plainPage, refusalPage } from './plain-page.ts';
@@ -116,7 +116,7 @@ function refusalLog(log: Log): (fields: LogFields) => void {
 }
 
 /** Exchanges the token for the cookie and the key, and leaves the address without it. */
-function enter(response: ServerResponse, url: URL, sessions: Sessions, guard: Guard): void {
+function enter(response: ServerResponse, url: URL, sessions: Sessions, guard: RequestGuard): void {
   const session = sessions.exchange(url.searchParams.get('token') ?? '');
   if (session === undefined) return sendPage(response, 401, refusalPage(401));
   const nonce = randomBytes(16).toString('base64url');
@@ -142,7 +142,7 @@ function sendFile(
   pipeline(createReadStream(file.path), response).catch(() => response.destroy());
 }
 
-function refuse(response: ServerResponse, verdict: Extract<Verdict, { ok: false }>): void {
+function refuse(response: ServerResponse, verdict: Extract<RequestVerdict, { ok: false }>): void {
   response.setHeader('content-security-policy', "default-src 'none'; frame-ancestors 'none'");
   response.setHeader('x-content-type-options', 'nosniff');
   if (verdict.allow !== undefined) response.setHeader('allow', verdict.allow);

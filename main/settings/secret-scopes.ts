@@ -6,7 +6,7 @@ import { isSame } from '../../shared/wire/same.ts';
 import { parseCheckedJson } from '../kit/files/checked-json.ts';
 import type { SecretStore } from '../kit/host.ts';
 
-const Scope = z.object({
+const SecretScope = z.object({
   /** The secret may go to any of them. */
   addresses: z.array(z.string()).readonly(),
   /** User, TLS and tunnel. They have to stay as they are. */
@@ -16,7 +16,7 @@ const Scope = z.object({
   /** The API server behind a kubeconfig's context. Absent while the kubeconfig cannot be read, when nothing can be sent either. */
   cluster: z.string().optional(),
 });
-export type Scope = z.infer<typeof Scope>;
+export type SecretScope = z.infer<typeof SecretScope>;
 
 export type Keystore = Pick<SecretStore, 'available' | 'get' | 'set' | 'remove'>;
 
@@ -33,10 +33,10 @@ export function memoryKeystore(): Keystore {
 
 export interface SecretScopes {
   /** A secret without a scope was stored by an earlier release. It gets the first one that is asked for. */
-  allows(name: string, wanted: Scope): Promise<boolean>;
-  set(name: string, scope: Scope): Promise<void>;
+  allows(name: string, wanted: SecretScope): Promise<boolean>;
+  set(name: string, scope: SecretScope): Promise<void>;
   /** As `set`, but the addresses that were allowed stay so. */
-  extend(name: string, scope: Scope): Promise<void>;
+  extend(name: string, scope: SecretScope): Promise<void>;
   remove(name: string): Promise<void>;
 }
 
@@ -49,12 +49,12 @@ export function createSecretScopes(keystore: Keystore): SecretScopes {
   const entryOf = (name: string): string => `${name}/scope`;
 
   /** Null: the record is damaged, and allows nothing. */
-  async function read(name: string): Promise<Scope | null | undefined> {
+  async function read(name: string): Promise<SecretScope | null | undefined> {
     const text = inMemory.get(name) ?? (await keystore.get(entryOf(name)));
-    return text === undefined ? undefined : (parseCheckedJson(text, Scope).value ?? null);
+    return text === undefined ? undefined : (parseCheckedJson(text, SecretScope).value ?? null);
   }
 
-  async function set(name: string, scope: Scope): Promise<void> {
+  async function set(name: string, scope: SecretScope): Promise<void> {
     if (keystore.available) await keystore.set(entryOf(name), JSON.stringify(scope));
     else inMemory.set(name, JSON.stringify(scope));
   }
@@ -80,7 +80,7 @@ export function createSecretScopes(keystore: Keystore): SecretScopes {
   };
 }
 
-function covers(given: Scope, wanted: Scope): boolean {
+function covers(given: SecretScope, wanted: SecretScope): boolean {
   return (
     isSame(given.settings, JSON.parse(JSON.stringify(wanted.settings))) &&
     (given.hostKey === undefined || given.hostKey === wanted.hostKey) &&

@@ -7,7 +7,7 @@ import type { RunbookInfo } from '../../shared/model/run.ts';
 import { needsApproval } from '../../shared/weakened-rules.ts';
 import type { ChosenProfile } from './choose-profile.ts';
 import type { AppSession } from './session.ts';
-import { asking, canAsk, type Ask } from './terminal.ts';
+import { asking, canAsk, type AskUser } from './terminal.ts';
 import { appError } from '../kit/app-error.ts';
 import { terminalWords } from './words.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -23,7 +23,7 @@ export interface Consent {
   readonly yes?: boolean | undefined;
 }
 
-export interface Confirmed {
+export interface ConfirmedTarget {
   /** The profile's name; empty where nothing needs it. */
   readonly confirmation: string;
   readonly reason: string;
@@ -35,7 +35,7 @@ export async function confirmTarget(
   chosen: ChosenProfile,
   effect: RunbookInfo['effect'],
   consent: Consent,
-): Promise<Confirmed> {
+): Promise<ConfirmedTarget> {
   const { profile, readOnly } = chosen;
   if (consent.confirm !== undefined && consent.confirm !== profile.name)
     throw notItsName(consent.confirm, profile.name);
@@ -52,7 +52,7 @@ export async function confirmTarget(
   return confirmed;
 }
 
-async function askFor(needs: Needs, target: string, given: Confirmed, ask: Ask): Promise<Confirmed> {
+async function askFor(needs: Needs, target: string, given: ConfirmedTarget, ask: AskUser): Promise<ConfirmedTarget> {
   const confirmation = needs.name ? (await ask(t('typeName', { target }))).trim() : given.confirmation;
   if (needs.name && confirmation !== target) throw notItsName(confirmation, target);
   const reason = needs.reason ? (await ask(t('why'))).trim() : given.reason;

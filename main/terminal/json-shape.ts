@@ -8,12 +8,12 @@ import en from './en.json' with { type: 'json' };
 const t = terminalWords(en, ar);
 
 /** Each field with a word on it where its name does not tell, or with its own fields. A list has the shape of one of its rows. */
-export type Shape<View> = { readonly [Field in keyof View]?: string | ShapeOf<NonNullable<View[Field]>> };
+export type JsonShape<View> = { readonly [Field in keyof View]?: string | ShapeOf<NonNullable<View[Field]>> };
 
 type ShapeOf<Value> = Value extends readonly (infer Row)[]
-  ? readonly [Shape<Row>]
+  ? readonly [JsonShape<Row>]
   : Value extends object
-    ? Shape<Value>
+    ? JsonShape<Value>
     : never;
 
 export type AnyShape = string | readonly [AnyShape] | { readonly [field: string]: AnyShape };

@@ -10,14 +10,14 @@ import { renamePath } from '../kit/platform/files.ts';
 import { printableFile } from './printable.ts';
 import { isDiskFull } from './terminal.ts';
 
-export interface Streamed {
+export interface StreamedOutput {
   /** False: the reader closed the pipe first, as `head` does. That is no failure. */
   readonly isComplete: boolean;
   /** Control characters were written as `\u001b`. */
   readonly hasEscapes: boolean;
 }
 
-export async function streamToStdout(chunks: AsyncIterable<string>, signal: AbortSignal): Promise<Streamed> {
+export async function streamToStdout(chunks: AsyncIterable<string>, signal: AbortSignal): Promise<StreamedOutput> {
   const { stdout } = process;
   // For a file, Node's own stream would not notice that a full disk took only a part of the last chunk.
   const isFile = fstatSync(stdout.fd).isFile();

@@ -46,10 +46,10 @@ export function canAsk(): boolean {
   return !isGone && process.stdin.isTTY === true && process.stderr.isTTY === true;
 }
 
-export type Ask = (question: string) => Promise<string>;
+export type AskUser = (question: string) => Promise<string>;
 
 /** Asks on the terminal. A question rejects with `cancelled` when the terminal goes away (or Ctrl-D is pressed), and when `signal` aborts. */
-export async function asking<T>(signal: AbortSignal, work: (ask: Ask) => Promise<T>): Promise<T> {
+export async function asking<T>(signal: AbortSignal, work: (ask: AskUser) => Promise<T>): Promise<T> {
   const questions = createInterface({ input: process.stdin, output: process.stderr });
   questions.on('error', () => (isGone = true)); // of stdin, too
   questions.on('SIGINT', interruptSelf);

@@ -4,7 +4,7 @@ import { Option, type Command } from 'commander';
 import type { Language } from '../../shared/text.ts';
 import { drawIn, type Draw } from './draw.ts';
 import type { ExitCode } from './exit-codes.ts';
-import { shaped, shapeHelp, type AnyShape, type Shape } from './json-shape.ts';
+import { shaped, shapeHelp, type AnyShape, type JsonShape } from './json-shape.ts';
 import { addCommonOptions, runWithApp, type AppSession, type CommonOptions } from './session.ts';
 import { speak, spokenLanguage, terminalWords } from './words.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -27,7 +27,7 @@ export interface ViewCommand<View, Options> {
   /** The kinds of servers that it reads, if not both. The others are not asked, and their driver is not loaded. */
   readonly servers?: readonly ('redis' | 'mongo')[];
   /** What `--json` writes of the view. */
-  readonly json: Shape<View>;
+  readonly json: JsonShape<View>;
   /** Takes over for options that ask for something else than the one view. Undefined where they do not. */
   instead?(session: AppSession, options: Options): Promise<ExitCode> | undefined;
   /** Undefined: it has streamed its result itself. `preview` shows a terminal what is known while it reads on. */

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import type { RunbookInfo } from '../../shared/model/run.ts';
 import { say, type Catalogue, type KeyOf, type Language, type Text } from '../../shared/text.ts';
-import { errorWords, type Said } from '../kit/app-error.ts';
+import { errorWords, type ErrorSentence } from '../kit/app-error.ts';
 import { printable, printableText } from './printable.ts';
 import { readUserFile } from '../kit/files/user-file.ts';
 
@@ -44,7 +44,7 @@ export function terminalWords<Words extends Catalogue>(
 }
 
 /** What went wrong, and below it what to do next. */
-export function errorLines(error: Said): readonly string[] {
+export function errorLines(error: ErrorSentence): readonly string[] {
   const { message, hint } = errorWords(error, language);
   return [message, ...(hint ? [`  ${hint}`] : [])].map(printableText);
 }

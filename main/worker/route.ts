@@ -2,15 +2,15 @@
 
 import type { RunbookEngine } from '../runbook/runbook-engine.ts';
 import type { CallContext } from '../kit/handlers.ts';
-import type { Destination, Forwarded, Forwarder } from './console/forward.ts';
+import type { WorkerDestination, ForwardedInput, Forwarder } from './console/forward.ts';
 
-type Handler = (input: Forwarded, context: CallContext) => unknown;
+type Handler = (input: ForwardedInput, context: CallContext) => unknown;
 
 export function routeToWorkers<Handlers extends object>(
   engine: Forwarder & { readonly runbooks: RunbookEngine },
   handlers: Handlers,
 ): Handlers {
-  async function destinationOf({ on, profileId, runId }: Forwarded): Promise<Destination | undefined> {
+  async function destinationOf({ on, profileId, runId }: ForwardedInput): Promise<WorkerDestination | undefined> {
     if (on && profileId !== undefined) return { on, profileId };
     if (runId === undefined || Object.hasOwn(engine.runbooks.runs.get().state.runs, runId)) return undefined;
     return (await engine.workers()).runOf(runId);

@@ -10,10 +10,10 @@ import { unlessAborted } from '../kit/within-time.ts';
 import { openApp, type AppSession, type Session } from '../terminal/session.ts';
 import { VERSION } from './greeting.ts';
 import { nextFrame } from './line-wire.ts';
-import { applySetup, Setup } from './setup.ts';
+import { applySetup, WorkerSetup } from './setup.ts';
 
 /** Composes the engine that a console has asked for, or throws why not. */
-export type OpenEngine = (setup: Setup) => Promise<AppSession['app']>;
+export type OpenEngine = (setup: WorkerSetup) => Promise<AppSession['app']>;
 
 export const engineAsAsked =
   (session: Session): OpenEngine =>
@@ -30,7 +30,7 @@ export async function serveConsole({ signal, log }: Session, wire: Wire, openEng
       nextFrame(wire, (json) => json),
     );
     if (frame === null) throw appError('bad_request', 'worker.no-console');
-    app = await openEngine(parseInput(Setup, frame, errorPart('thing.connection')));
+    app = await openEngine(parseInput(WorkerSetup, frame, errorPart('thing.connection')));
     app.serve(wire);
     wire.send(JSON.stringify({ ready: true }));
     await unlessAborted(signal, isGone);

@@ -13,7 +13,7 @@ import { removePath, writeAtomically } from '../kit/platform/files.ts';
 /** The second holds the operator's public key, by which the worker refuses an approval that they gave themselves. */
 const SETTINGS_FILES = ['settings.json', 'approval-key.json'] as const;
 
-export const Setup = z.strictObject({
+export const WorkerSetup = z.strictObject({
   login: z.string().min(1),
   /** For a worker that listens on a port. */
   key: z.string().optional(),
@@ -24,10 +24,10 @@ export const Setup = z.strictObject({
   /** CA certificates, by their path on the console's machine. */
   authorities: z.record(z.string(), z.string()),
 });
-export type Setup = z.infer<typeof Setup>;
+export type WorkerSetup = z.infer<typeof WorkerSetup>;
 
 /** Throws `bad_request` if the first connection has no bucket: a folder of the console's machine is out of a worker's reach. */
-export async function describeSetup(host: Host, connections: readonly [Profile, ...Profile[]]): Promise<Setup> {
+export async function describeSetup(host: Host, connections: readonly [Profile, ...Profile[]]): Promise<WorkerSetup> {
   const [own, ...others] = connections;
   const profiles = [own, ...others.filter((other) => !signsInHere(other))].map(seenFromWorker);
   if (profiles[0]!.stores.length === 0) throw appError('bad_request', 'worker.needs-bucket', { name: own.name });
@@ -95,7 +95,7 @@ const shortHash = (text: string): string => createHash('sha256').update(text).di
  * Writes the settings of a worker, apart from those of a console on the same machine. The operators of a connection share its journals and
  * its audit log, but not their settings: one's approval key must not pass for another's.
  */
-export async function applySetup(host: Host, { login, files, profiles, authorities }: Setup): Promise<Host> {
+export async function applySetup(host: Host, { login, files, profiles, authorities }: WorkerSetup): Promise<Host> {
   const own = (folder: string): string => join(folder, 'workers', profiles[0]!.id);
   const anchor = own(host.paths.settings);
   const settings = join(anchor, shortHash(JSON.stringify([login, files['approval-key.json']])));

@@ -23,8 +23,8 @@ import { createSilences } from './silences.ts';
 import type { Notifier } from '../notifications/notifier.ts';
 import { postWebhook } from '../notifications/webhook.ts';
 import type { AlertRules } from './alert-rules.ts';
-import { beginWatch, judge, type Episode, type Watch, standingIn } from './episode.ts';
-import { heldBy, isExpected, silencedBy, type Held } from './held.ts';
+import { beginWatch, judgeEpisode, type AlertEpisode, type AlertWatch, standingIn } from './episode.ts';
+import { heldBy, isExpected, silencedBy, type HeldAlerts } from './held.ts';
 import { noticeOf, noticeOfEvent, type Notice } from './notice.ts';
 import type { OpenEpisodes } from './open-episodes.ts';
 
@@ -70,11 +70,11 @@ export function createAlerts(options: AlertsOptions): Alerts {
   const beganMs = clock.now();
   const heardMs = new Map<string, number>();
   const names = new Map<string, string>();
-  const watches = new Map<string, Watch>();
+  const watches = new Map<string, AlertWatch>();
   const beginning = new Set<string>();
   const toldEvents = new Set<string>();
   const toldLines = new Map<string, number>();
-  const held = new Map<string, readonly Held[]>();
+  const held = new Map<string, readonly HeldAlerts[]>();
   const silences = createSilences({
     clock,
     log,
@@ -88,7 +88,7 @@ export function createAlerts(options: AlertsOptions): Alerts {
     notifier.alert(notice, document, whom);
 
   /** Undefined while it is being read what people know already. */
-  function watchOf(profileId: string): Watch | undefined {
+  function watchOf(profileId: string): AlertWatch | undefined {
     const watch = watches.get(profileId);
     if (watch !== undefined || beginning.has(profileId)) return watch;
     beginning.add(profileId);
@@ -106,7 +106,7 @@ export function createAlerts(options: AlertsOptions): Alerts {
     return undefined;
   }
 
-  function keep(profileId: string, after: Watch): void {
+  function keep(profileId: string, after: AlertWatch): void {
     const before = watches.get(profileId)?.episode ?? null;
     watches.set(profileId, after);
     const { episode } = after;
@@ -116,7 +116,7 @@ export function createAlerts(options: AlertsOptions): Alerts {
       .catch((error: unknown) => log.warn('alerts.episodes-unkept', { error }));
   }
 
-  function show(profileId: string, episode: Episode | null): void {
+  function show(profileId: string, episode: AlertEpisode | null): void {
     const before = state.get().state.open[profileId];
     if (episode === null) {
       if (before !== undefined) state.update((now) => ({ ...now, open: without(now.open, profileId) }));
@@ -175,7 +175,7 @@ export function createAlerts(options: AlertsOptions): Alerts {
       const before = watchOf(profileId);
       if (before === undefined) return;
       const { unansweredMinutes } = settings();
-      const [after, message] = judge(before, {
+      const [after, message] = judgeEpisode(before, {
         problems,
         nowMs,
         isExpected: (problem) => isExpected(holds, problem),

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Problem } from '../../../shared/model/health.ts';
 import { text } from '../../../shared/text.ts';
 import type { ProblemKind } from '../../../shared/texts/texts.ts';
-import { beginWatch, judge, type Episode, type News, type AlertObservation } from './episode.ts';
+import { beginWatch, judgeEpisode, type AlertEpisode, type EpisodeEvent, type AlertObservation } from './episode.ts';
 
 const MINUTE_MS = 60_000;
 
@@ -16,7 +16,7 @@ const table = (...problems: readonly Problem[]): AlertObservation['problems'] =>
   Object.fromEntries(problems.map((each) => [each.id, each]));
 
 interface Begin {
-  readonly episode?: Episode | null;
+  readonly episode?: AlertEpisode | null;
   readonly seen?: Partial<AlertObservation>;
 }
 
@@ -28,12 +28,12 @@ function watched(
 ) {
   let watch = beginWatch(0, episode);
   let problems = table(...(at[0] ?? []));
-  const news: [number, News, string][] = [];
+  const news: [number, EpisodeEvent, string][] = [];
   for (let nowMs = 0; nowMs <= minutes * MINUTE_MS; nowMs += 1000) {
     const change = at[nowMs / MINUTE_MS];
     if (change !== undefined) problems = table(...change);
     const about = { problems, nowMs, isExpected: () => false, mayTell: () => true, answerMs: null, ...seen };
-    const [next, message] = judge(watch, about);
+    const [next, message] = judgeEpisode(watch, about);
     watch = next;
     if (message !== null) news.push([nowMs / MINUTE_MS, message.news, message.cause.id]);
   }
@@ -73,7 +73,7 @@ test('a console that starts again tells nothing twice, and tells what ended mean
   const full = problem('mongo.disk', MINUTE_MS, 'attention');
   const { news, episode } = watched({ 1: [full] }, 10);
   assert.deepEqual(news, [[6, 'began', 'mongo.disk']]);
-  const kept = JSON.parse(JSON.stringify({ ...episode, answeredBy: 'sara' })) as Episode;
+  const kept = JSON.parse(JSON.stringify({ ...episode, answeredBy: 'sara' })) as AlertEpisode;
   const still = watched({ 0: [{ ...full, sinceMs: 0 }] }, 60, { episode: kept });
   assert.deepEqual([still.news, still.episode?.answeredBy], [[], 'sara']);
   const [[minute, what, cause] = []] = watched({ 0: [] }, 60, { episode: kept }).news;
@@ -120,7 +120,10 @@ test('one that comes and goes is told once; one that gets worse is told again; o
       [5.25, 'worse'],
     ],
   );
-  const everyHour = ([minute, what]: readonly [number, News, string]): unknown => [Math.round(minute / 60), what];
+  const everyHour = ([minute, what]: readonly [number, EpisodeEvent, string]): unknown => [
+    Math.round(minute / 60),
+    what,
+  ];
   assert.deepEqual(notified({ 1: [problem('redis.save-failed', MINUTE_MS)] }, 500).map(everyHour), [
     [0, 'began'],
     [4, 'still'],

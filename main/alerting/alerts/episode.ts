@@ -15,7 +15,7 @@ export interface NotifiedProblem {
   readonly goneMs: number | null;
 }
 
-export interface Episode {
+export interface AlertEpisode {
   readonly id: string;
   readonly sinceMs: number;
   /** What people were told of last: the worst of it, and of the same harm the one that causes others. */
@@ -36,9 +36,9 @@ interface Standing {
   readonly sinceMs: number;
 }
 
-export interface Watch {
+export interface AlertWatch {
   readonly beganMs: number;
-  readonly episode: Episode | null;
+  readonly episode: AlertEpisode | null;
   readonly standing: Readonly<Record<string, Standing>>;
 }
 
@@ -57,13 +57,13 @@ export interface AlertObservation {
  * `worse`: what could wait cannot any more. `also`: another trouble with a cause of its own. `unanswered`: for everybody. `still`: a reminder.
  * `ended`: one trouble is over, another one is not. `over`: all is well.
  */
-export type News = 'began' | 'worse' | 'also' | 'unanswered' | 'still' | 'ended' | 'over';
+export type EpisodeEvent = 'began' | 'worse' | 'also' | 'unanswered' | 'still' | 'ended' | 'over';
 
-export interface Message {
-  readonly news: News;
+export interface EpisodeMessage {
+  readonly news: EpisodeEvent;
   /** What it is about. */
   readonly cause: Problem;
-  readonly episode: Episode;
+  readonly episode: AlertEpisode;
 }
 
 const MINUTE_MS = 60_000;
@@ -82,11 +82,11 @@ const EXPLAINS_MS = 60 * MINUTE_MS;
 const COUNTED_MS = 10 * MINUTE_MS;
 
 /** Before the first reading. `episode`: what people were told of earlier, perhaps by another console, and not yet that it is over. */
-export function beginWatch(nowMs: number, episode: Episode | null): Watch {
+export function beginWatch(nowMs: number, episode: AlertEpisode | null): AlertWatch {
   return { beganMs: nowMs, episode, standing: {} };
 }
 
-export function judge(before: Watch, seen: AlertObservation): [Watch, Message | null] {
+export function judgeEpisode(before: AlertWatch, seen: AlertObservation): [AlertWatch, EpisodeMessage | null] {
   const { problems, nowMs, mayTell } = seen;
   const { beganMs } = before;
   const counted = problemsInOrder(problems).filter((problem) => levelOf(problem) !== null);
@@ -109,7 +109,11 @@ export function judge(before: Watch, seen: AlertObservation): [Watch, Message | 
   return [{ beganMs, episode, standing }, message];
 }
 
-function standingOf(problem: Problem, { beganMs, standing }: Watch, { nowMs, isExpected }: AlertObservation): Standing {
+function standingOf(
+  problem: Problem,
+  { beganMs, standing }: AlertWatch,
+  { nowMs, isExpected }: AlertObservation,
+): Standing {
   const { level, lastsMs } = levelOf(problem) ?? { level: null, lastsMs: 0 };
   const before = standing[problem.id];
   // What is told at once was counted over the last minutes, so it stands on for a while after the run.
@@ -122,7 +126,7 @@ function standingOf(problem: Problem, { beganMs, standing }: Watch, { nowMs, isE
 const isOver = ({ goneMs }: NotifiedProblem, nowMs: number): boolean => goneMs !== null && nowMs - goneMs >= WELL_MS;
 
 /** While an area cannot be read nothing is found in it, and what stood there is not over. */
-function withGone(episode: Episode, { beganMs }: Watch, { problems, nowMs }: AlertObservation): Episode {
+function withGone(episode: AlertEpisode, { beganMs }: AlertWatch, { problems, nowMs }: AlertObservation): AlertEpisode {
   const notified = episode.told.map((each) => {
     const { id } = each.problem;
     const isGone = !(id in problems) && !(`${id.split('.', 1)[0]}.unreachable` in problems);
@@ -131,7 +135,7 @@ function withGone(episode: Episode, { beganMs }: Watch, { problems, nowMs }: Ale
   return { ...episode, told: notified.filter((each) => each.named || !isOver(each, nowMs)) };
 }
 
-type Next = [Episode | null, Message | null];
+type Next = [AlertEpisode | null, EpisodeMessage | null];
 
 const isPage = (problem: Problem): boolean => levelOf(problem)?.level === 'page';
 
@@ -139,7 +143,7 @@ function begin(serious: readonly Problem[], due: readonly Problem[], nowMs: numb
   if (due.length === 0) return [null, null];
   const cause = serious.find(isPage) ?? serious[0]!;
   const level = isPage(cause) ? 'page' : 'notify';
-  const episode: Episode = {
+  const episode: AlertEpisode = {
     id: `${nowMs}-${cause.id}`,
     sinceMs: cause.sinceMs,
     cause,
@@ -172,7 +176,12 @@ function withOthers(
   return [...notified, ...fresh.map((problem) => ({ problem, atMs, named: false, goneMs: null }))];
 }
 
-function goOn(before: Episode, serious: readonly Problem[], due: readonly Problem[], seen: AlertObservation): Next {
+function goOn(
+  before: AlertEpisode,
+  serious: readonly Problem[],
+  due: readonly Problem[],
+  seen: AlertObservation,
+): Next {
   const { nowMs } = seen;
   const cause = due.find((problem) => isNews(problem, before, nowMs));
   if (cause === undefined) {
@@ -180,7 +189,7 @@ function goOn(before: Episode, serious: readonly Problem[], due: readonly Proble
     return end(known, serious, seen) ?? remind(known, seen);
   }
   const isWorse = isPage(cause) && before.level === 'notify';
-  const episode: Episode = {
+  const episode: AlertEpisode = {
     ...before,
     cause,
     level: isWorse ? 'page' : before.level,
@@ -196,7 +205,7 @@ function goOn(before: Episode, serious: readonly Problem[], due: readonly Proble
  * People hear of a problem that they were not told of when it has a cause of its own, and of what follows from another one when it harms more
  * than anything they know of. They hear again of one that cannot wait any more.
  */
-function isNews(problem: Problem, { told: notified }: Episode, nowMs: number): boolean {
+function isNews(problem: Problem, { told: notified }: AlertEpisode, nowMs: number): boolean {
   const known = notified.find((each) => each.problem.id === problem.id);
   if (known !== undefined) return isPage(problem) && !isPage(known.problem);
   if (!isSymptom(problem)) return true;
@@ -212,7 +221,7 @@ export function standingIn(notified: readonly NotifiedProblem[]): Problem | unde
 }
 
 /** Null: nothing that had a message of its own is over while something else stands. */
-function end(before: Episode, serious: readonly Problem[], { nowMs, mayTell }: AlertObservation): Next | null {
+function end(before: AlertEpisode, serious: readonly Problem[], { nowMs, mayTell }: AlertObservation): Next | null {
   const { told: notified } = before;
   const here = notified.filter(({ goneMs }) => goneMs === null);
   if (here.length === 0) {
@@ -225,16 +234,16 @@ function end(before: Episode, serious: readonly Problem[], { nowMs, mayTell }: A
   const level = here.some(({ problem }) => isPage(problem)) ? 'page' : 'notify';
   const left = notified.filter(({ problem }) => problem !== ended);
   const named = left.map((each) => (each.problem === cause ? { ...each, named: true } : each));
-  const episode: Episode = { ...before, cause, level, told: named };
+  const episode: AlertEpisode = { ...before, cause, level, told: named };
   return [episode, { news: 'ended', cause: ended, episode }];
 }
 
 /** While nothing else went wrong. */
-function remind(before: Episode, { nowMs, answerMs, mayTell }: AlertObservation): Next {
+function remind(before: AlertEpisode, { nowMs, answerMs, mayTell }: AlertObservation): Next {
   const { toldMs, askedMs, answeredBy, level, cause } = before;
   if (answeredBy !== null || !mayTell(level)) return [before, null];
   const isUnanswered = level === 'page' && answerMs !== null && askedMs !== null && nowMs - askedMs >= answerMs;
   if (!isUnanswered && nowMs - toldMs < REMIND_MS[level]) return [before, null];
-  const episode: Episode = { ...before, toldMs: nowMs, askedMs: isUnanswered ? null : askedMs };
+  const episode: AlertEpisode = { ...before, toldMs: nowMs, askedMs: isUnanswered ? null : askedMs };
   return [episode, { news: isUnanswered ? 'unanswered' : 'still', cause, episode }];
 }

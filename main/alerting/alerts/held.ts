@@ -5,10 +5,10 @@ import type { FleetState } from '../../../shared/model/fleet.ts';
 import { presentIn, type Problem } from '../../../shared/model/health.ts';
 import type { ProblemKind } from '../../../shared/texts/texts.ts';
 import type { RunbookEngine } from '../../runbook/runbook-engine.ts';
-import type { Silenced } from './silences.ts';
+import type { SilencedAlerts } from './silences.ts';
 import { kindOf } from '../../../shared/texts/problem-order.ts';
 
-export interface Held {
+export interface HeldAlerts {
   readonly area: Problem['area'];
   /** Ids of the servers that the plan names; null: it names none, so it may be about all of them. */
   readonly servers: ReadonlySet<string> | null;
@@ -27,7 +27,7 @@ export function heldBy(
   runbooks: RunbookEngine,
   { redisNodes, mongoMembers }: FleetState,
   profileId: string,
-): readonly Held[] {
+): readonly HeldAlerts[] {
   return Object.values(runbooks.runs.get().state.runs)
     .filter((run) => run.profileId === profileId && run.status === 'running' && !run.dryRun)
     .flatMap(({ id }) => {
@@ -41,7 +41,7 @@ export function heldBy(
     });
 }
 
-export function isExpected(held: readonly Held[], problem: Problem): boolean {
+export function isExpected(held: readonly HeldAlerts[], problem: Problem): boolean {
   const [, server = ''] = problem.id.split('/', 2);
   const isLoss = LOSSES.includes(kindOf(problem));
   return held.some((each) => each.area === problem.area && (!isLoss || (each.servers?.has(server) ?? true)));
@@ -49,9 +49,9 @@ export function isExpected(held: readonly Held[], problem: Problem): boolean {
 
 /** What an Alertmanager is not to call anybody for. */
 export function silencedBy(
-  held: readonly Held[],
+  held: readonly HeldAlerts[],
   { redisNodes, mongoMembers }: FleetState,
-): Pick<Silenced, 'areas' | 'servers'> {
+): Pick<SilencedAlerts, 'areas' | 'servers'> {
   const rows = { redis: presentIn(redisNodes), mongo: presentIn(mongoMembers) };
   const areas = (['redis', 'mongo'] as const).filter((area) => held.some((each) => each.area === area));
   return { areas, servers: areas.flatMap((area) => rows[area].map(formatAddress)) };

@@ -9,7 +9,7 @@ import { shippedId } from '../../../shared/runbook-id.ts';
 import type { RunbookSource } from '../../runbook/runbook.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
-import type { Message } from './episode.ts';
+import type { EpisodeMessage } from './episode.ts';
 
 /** The connection that it is about. */
 interface Connection {
@@ -17,7 +17,7 @@ interface Connection {
   readonly name: string;
 }
 
-export interface About extends Message {
+export interface AlertToNotify extends EpisodeMessage {
   /** What people know of and still stands, the worst first. */
   readonly problems: readonly Problem[];
   readonly nowMs: number;
@@ -38,7 +38,7 @@ function line(key: keyof typeof en, values: Readonly<Record<string, string | num
   return (language: Language): string => say(WORDS[language], { key, values }, language);
 }
 
-export function noticeOf(about: About, library: RunbookSource): Notice {
+export function noticeOf(about: AlertToNotify, library: RunbookSource): Notice {
   const { news, cause, episode, problems, nowMs, profile } = about;
   const others = problems.filter(({ id }) => id !== cause.id);
   const problem = serverWording(cause.title);
@@ -64,7 +64,7 @@ export function noticeOf(about: About, library: RunbookSource): Notice {
   return { notice, document: documentOf(about, notice) };
 }
 
-function documentOf({ news, cause, episode, problems, profile }: About, { title, text }: AlertNotice): object {
+function documentOf({ news, cause, episode, problems, profile }: AlertToNotify, { title, text }: AlertNotice): object {
   const notified = ({ id, health, title: words, sinceMs }: Problem) => ({
     id,
     health,

@@ -6,13 +6,13 @@ import { z } from 'zod';
 import type { Problem } from '../../../shared/model/health.ts';
 import type { StoreOptions } from '../../settings/settings-store.ts';
 import { storedFile } from '../../settings/stored-file.ts';
-import type { Episode } from './episode.ts';
+import type { AlertEpisode } from './episode.ts';
 
 export interface OpenEpisodes {
   /** Null: nothing is open on that connection. */
-  of(profileId: string): Promise<Episode | null>;
+  of(profileId: string): Promise<AlertEpisode | null>;
   /** Null: it is over, and everybody was told. */
-  keep(profileId: string, episode: Episode | null, nowMs: number): Promise<void>;
+  keep(profileId: string, episode: AlertEpisode | null, nowMs: number): Promise<void>;
 }
 
 /** An episode is forgotten after this time when nobody watches its connection any more. */
@@ -27,7 +27,7 @@ const ToldProblem = z.looseObject({
   cause: Words,
   sinceMs: z.number(),
 }) as unknown as z.ZodType<Problem>;
-const Kept: z.ZodType<Episode> = z.object({
+const Kept: z.ZodType<AlertEpisode> = z.object({
   id: z.string(),
   sinceMs: z.number(),
   cause: ToldProblem,

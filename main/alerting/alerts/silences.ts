@@ -8,7 +8,7 @@ import { say } from '../../../shared/text.ts';
 import type { Log } from '../../kit/log.ts';
 import en from './en.json' with { type: 'json' };
 
-export interface Silenced {
+export interface SilencedAlerts {
   readonly connection: string;
   /** The kinds of servers that a run works on. */
   readonly areas: readonly ('redis' | 'mongo')[];
@@ -18,7 +18,7 @@ export interface Silenced {
 
 export interface Silences {
   /** Called all the time: null when no run works on the connection. */
-  keep(profileId: string, about: Silenced | null): void;
+  keep(profileId: string, about: SilencedAlerts | null): void;
 }
 
 const LASTS_MS = 15 * 60_000;
@@ -32,7 +32,7 @@ const ALERTS = { redis: 'Redis', mongo: 'Mongo' } as const;
 
 interface Silence {
   readonly url: string;
-  readonly areas: Silenced['areas'];
+  readonly areas: SilencedAlerts['areas'];
   readonly atMs: number;
   /** Until it is renewed. */
   lastsMs: number;
@@ -60,7 +60,7 @@ export function createSilences({ alertmanager, clock, log }: SilencesOptions): S
     return response.body;
   }
 
-  async function begin(url: string, { connection, areas, servers }: Silenced): Promise<readonly string[]> {
+  async function begin(url: string, { connection, areas, servers }: SilencedAlerts): Promise<readonly string[]> {
     // An alert of the whole connection names no server: only its own name says what it is about.
     const others = (['redis', 'mongo'] as const).filter((area) => !areas.includes(area)).map((area) => ALERTS[area]);
     const matchers = [
@@ -94,7 +94,7 @@ export function createSilences({ alertmanager, clock, log }: SilencesOptions): S
   }
 
   /** The one before stays where the new one is not whole: else people are called for what is meant to happen. */
-  async function renew(url: string, about: Silenced, before: Silence | undefined): Promise<readonly string[]> {
+  async function renew(url: string, about: SilencedAlerts, before: Silence | undefined): Promise<readonly string[]> {
     const ids = await begin(url, about).catch(warn);
     if (before === undefined) return ids;
     if (ids.length < KINDS) return [...ids, ...(await before.ids)];

@@ -2,7 +2,7 @@
 
 import type { ChatFormat, WebhookSettings } from '../../../shared/model/alerting/notification.ts';
 import { appError } from '../../kit/app-error.ts';
-import { oneLine, type Message } from './message.ts';
+import { oneLine, type NotificationMessage } from './message.ts';
 
 export interface WebhookRequest {
   readonly url: URL;
@@ -61,7 +61,7 @@ export function chatOf({ url, format }: WebhookSettings): ChatFormat | null {
 }
 
 /** Without a `message`, which a heartbeat has not, the document goes as it is. */
-export function requestFor(settings: WebhookSettings, document: object, message?: Message): WebhookRequest {
+export function requestFor(settings: WebhookSettings, document: object, message?: NotificationMessage): WebhookRequest {
   const url = new URL(settings.url);
   const chat = chatOf(settings);
   if (chat === null || message === undefined)

@@ -6,9 +6,9 @@ import { AppError } from '../../../shared/errors.ts';
 import type { EmailSettings } from '../../../shared/model/alerting/notification.ts';
 import { readPem } from '../../kit/files/user-file.ts';
 import { trustSystemAuthorities } from '../../connect/tls-files.ts';
-import type { Message } from './message.ts';
+import type { NotificationMessage } from './message.ts';
 import { appError } from '../../kit/app-error.ts';
-import { tryAgain, type Tries } from './tries.ts';
+import { tryAgain, type RetryPolicy } from './tries.ts';
 
 export interface Attachment {
   readonly fileName: string;
@@ -16,7 +16,7 @@ export interface Attachment {
   readonly content: Buffer;
 }
 
-export interface Mail extends Message {
+export interface Mail extends NotificationMessage {
   readonly attachments?: readonly Attachment[];
 }
 
@@ -24,7 +24,7 @@ export interface EmailOptions {
   readonly settings: EmailSettings;
   readonly password: string | undefined;
   /** Absent: it is tried once. */
-  readonly tries?: Tries;
+  readonly tries?: RetryPolicy;
   /** Called when the server has taken the mail for some recipients, while others may still be tried again. */
   readonly onAccepted?: () => void;
 }

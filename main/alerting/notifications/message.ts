@@ -9,7 +9,7 @@ import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 /** Everything a message is made of. */
-export interface Result {
+export interface ScheduleResult {
   readonly scheduleName: string;
   readonly runbookId: string;
   /** With its catalogues. */
@@ -24,7 +24,7 @@ export interface Result {
 const TEST = 'test';
 
 /** What a test of a channel sends. */
-export function exampleResult(nowMs: number): Result {
+export function exampleResult(nowMs: number): ScheduleResult {
   const id = TEST;
   return {
     scheduleName: 'Test',
@@ -52,7 +52,7 @@ export function exampleResult(nowMs: number): Result {
 
 const WORDS = { en, ar } as const;
 
-export interface Message {
+export interface NotificationMessage {
   readonly subject: string;
   /** Lines of plain text. */
   readonly body: string;
@@ -60,7 +60,7 @@ export interface Message {
 
 const MAX_LETTERS = 600;
 
-export function messageOf(result: Result, language: Language): Message {
+export function messageOf(result: ScheduleResult, language: Language): NotificationMessage {
   const words = WORDS[language];
   const { outcome, profileName } = result;
   const runbook = cut(say(result.texts[language] ?? result.texts.en ?? {}, result.runbookTitle, language));
@@ -85,7 +85,7 @@ export function messageOf(result: Result, language: Language): Message {
 }
 
 /** The JSON of the webhook. Keys are an interface: scripts rely on them. */
-export function documentOf(result: Result): Readonly<Record<string, unknown>> {
+export function documentOf(result: ScheduleResult): Readonly<Record<string, unknown>> {
   const { outcome } = result;
   return {
     event: outcome.scheduleId === TEST ? 'test' : 'schedule.result',

@@ -10,7 +10,7 @@ import {
 } from '../../../shared/model/alerting/notification.ts';
 import type { SecretStore } from '../../kit/host.ts';
 import { parseInput } from '../../kit/issue-wording.ts';
-import { createSecretScopes, memoryKeystore, type Scope } from '../../settings/secret-scopes.ts';
+import { createSecretScopes, memoryKeystore, type SecretScope } from '../../settings/secret-scopes.ts';
 import type { StoreOptions } from '../../settings/settings-store.ts';
 import { storedFile } from '../../settings/stored-file.ts';
 import { errorPart } from '../../kit/app-error.ts';
@@ -89,7 +89,7 @@ export function createNotificationSecrets(
   };
 }
 
-function scopeOf(name: Name, { email, webhook }: NotificationSettings): Scope {
+function scopeOf(name: Name, { email, webhook }: NotificationSettings): SecretScope {
   if (name === 'webhookSecret')
     return { addresses: webhook ? [webhook.url.replace(/(?<=^\w+:\/\/)[^/?#]*@/, '')] : [], settings: null };
   return {

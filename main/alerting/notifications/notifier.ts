@@ -17,7 +17,7 @@ import type { Host } from '../../kit/host.ts';
 import { live, type Live } from '../../kit/live.ts';
 import type { Deliveries } from './deliveries.ts';
 import { sendEmail, type Mail } from './email.ts';
-import { documentOf, messageOf, oneLine, type Message, type Result } from './message.ts';
+import { documentOf, messageOf, oneLine, type NotificationMessage, type ScheduleResult } from './message.ts';
 import type { KnownNotificationSecrets, NotificationStore } from './notification-store.ts';
 import { postWebhook } from './webhook.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -40,20 +40,20 @@ export interface NotifierOptions {
 export interface Notifier {
   readonly state: Live<NotificationsState>;
   /** Sends where the rule says so. Returns at once; failures are told by `state`. */
-  tell(rule: NotifyRule, result: Result): void;
+  tell(rule: NotifyRule, result: ScheduleResult): void;
   /** The same for trouble of servers, on the channels that the settings name for it, or on all there are. */
   /** `mail`: what is mailed where that is more than the text of the notice. */
   alert(alert: AlertNotice, document: object, who: 'chosen' | 'everybody', mail?: Omit<Mail, 'subject'>): void;
   save(settings: NotificationSettings, secrets: NotificationSecrets): Promise<void>;
   /** Sends `result` on one channel. Rejects with what is wrong. */
-  test(channel: Channel, result: Result): Promise<void>;
+  test(channel: Channel, result: ScheduleResult): Promise<void>;
   /** Resolves when everything told so far was sent or given up. */
   idle(): Promise<void>;
 }
 
 /** What all channels send, each in its way. */
 interface Letter {
-  readonly message: Message;
+  readonly message: NotificationMessage;
   /** Where a mail says more. */
   readonly mail?: Omit<Mail, 'subject'>;
   readonly document: object;
@@ -116,7 +116,7 @@ export async function createNotifier(options: NotifierOptions): Promise<Notifier
     }));
   }
 
-  const letterOf = (result: Result): Letter => ({
+  const letterOf = (result: ScheduleResult): Letter => ({
     message: messageOf(result, language()),
     document: documentOf(result),
     runId: result.outcome.runId,
@@ -173,7 +173,7 @@ export async function createNotifier(options: NotifierOptions): Promise<Notifier
     }
   }
 
-  function showNotice({ scheduleName, runbookTitle, runbookId, profileName, outcome }: Result): void {
+  function showNotice({ scheduleName, runbookTitle, runbookId, profileName, outcome }: ScheduleResult): void {
     const notice = { id: outcome.id, atMs: clock.now(), scheduleName, runbookTitle, runbookId, profileName, outcome };
     state.update((now) => {
       const kept = Object.values(now.notices).filter(({ id }) => id !== notice.id);

@@ -3,7 +3,7 @@
 import type { Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
 
-export interface Tries {
+export interface RetryPolicy {
   readonly pausesMs: readonly number[];
   readonly clock: Clock;
   /** Ends the pauses: what was not taken by then is given up. */
@@ -14,7 +14,7 @@ export interface Tries {
 const MAX_RETRY_AFTER_MS = 60_000;
 
 /** Throws what the last try failed with. */
-export async function tryAgain(work: () => Promise<void>, { pausesMs, clock, signal }: Tries): Promise<void> {
+export async function tryAgain(work: () => Promise<void>, { pausesMs, clock, signal }: RetryPolicy): Promise<void> {
   for (let attempt = 0; ; attempt += 1) {
     try {
       return await work();

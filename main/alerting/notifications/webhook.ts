@@ -9,7 +9,7 @@ import { isTimeout, sendHttp, type HttpResponse } from '../../connect/http.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { requestFor, type WebhookRequest } from './chats.ts';
-import { oneLine, type Message } from './message.ts';
+import { oneLine, type NotificationMessage } from './message.ts';
 import { tryAgain } from './tries.ts';
 import { loginOf, MASKED_LOGIN, unknownLoginError } from './url-logins.ts';
 
@@ -18,7 +18,7 @@ export interface WebhookOptions {
   readonly secret: string | undefined;
   readonly use?: 'heartbeat';
   /** What a chat shows. */
-  readonly message?: Message;
+  readonly message?: NotificationMessage;
   readonly clock: Clock;
   /** Ends the pauses: what was not taken by then is given up. */
   readonly signal: AbortSignal;

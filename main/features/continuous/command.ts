@@ -11,7 +11,7 @@ import { connectProfile, findProfile } from '../../terminal/choose-profile.ts';
 import { confirmTarget } from '../../terminal/confirm-target.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
 import { duration } from '../../terminal/figures.ts';
-import { fields, type Shape } from '../../terminal/json-shape.ts';
+import { fields, type JsonShape } from '../../terminal/json-shape.ts';
 import { printable } from '../../terminal/printable.ts';
 import { addCommonOptions, requireReadable, type AppSession, type CommonOptions } from '../../terminal/session.ts';
 import { addView, type ViewOptions } from '../../terminal/view-command.ts';
@@ -21,7 +21,7 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-const STATUS: Shape<ContinuousStatus> = {
+const STATUS: JsonShape<ContinuousStatus> = {
   enabled: '',
   sides: [
     {
@@ -34,7 +34,7 @@ const STATUS: Shape<ContinuousStatus> = {
   leftOut: 'mongo, redis',
 };
 
-const RTO: Shape<RtoStatus> = {
+const RTO: JsonShape<RtoStatus> = {
   ...fields('objectiveMs', 'estimateMs', 'leastMs'),
   state: 'unknown, not-set, met, exceeded, unreachable',
 };

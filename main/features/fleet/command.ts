@@ -23,7 +23,7 @@ import { redisRows } from '../../../shared/views/redis/nodes.ts';
 import { viewText } from '../../../shared/views/view.ts';
 import { drawIn, type Draw } from '../../terminal/draw.ts';
 import { EXIT, type ExitCode } from '../../terminal/exit-codes.ts';
-import { fields, shaped, type AnyShape, type Shape } from '../../terminal/json-shape.ts';
+import { fields, shaped, type AnyShape, type JsonShape } from '../../terminal/json-shape.ts';
 import { printable } from '../../terminal/printable.ts';
 import { style } from '../../terminal/printer.ts';
 import { hasProblems, readFleet } from '../../terminal/choose-profile.ts';
@@ -39,7 +39,7 @@ const t = terminalWords(en, ar);
 
 const TROUBLE = fields('code', 'message', 'hint', 'sinceMs');
 
-const SHAPE: Shape<Board> = {
+const SHAPE: JsonShape<Board> = {
   profile: fields('id', 'name', 'environment', 'readOnly'),
   ...fields('atMs', 'tookMs'),
   problems: [fields('id', 'area', 'health', 'title', 'cause', 'sinceMs', 'runbookId')],

@@ -5,7 +5,7 @@ import type { Text } from '../../../shared/text.ts';
 import { printable, printableLines, printableText } from '../../terminal/printable.ts';
 import { style } from '../../terminal/printer.ts';
 import type { AppSession } from '../../terminal/session.ts';
-import { asking, type Ask } from '../../terminal/terminal.ts';
+import { asking, type AskUser } from '../../terminal/terminal.ts';
 import { runbookWords, terminalWords } from '../../terminal/words.ts';
 import { parseWhole } from '../../../shared/input/numbers.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -87,7 +87,7 @@ function answersOf({ plan, waitingFor }: Pick<RunState, 'plan' | 'waitingFor'>) 
   return plan.steps.find(({ id }) => id === waitingFor)?.answers ?? [];
 }
 
-async function askOneOf(ask: Ask, values: readonly string[]): Promise<string> {
+async function askOneOf(ask: AskUser, values: readonly string[]): Promise<string> {
   for (;;) {
     const typed = (await ask(t('answer', { count: values.length }))).trim();
     const chosen = values[(parseWhole(typed) ?? 0) - 1] ?? values.find((value) => value === typed);

@@ -6,7 +6,7 @@ import { findRunbook, runbookIdOfRun } from '../../../shared/runbook-id.ts';
 import { audited } from '../../audit/audited.ts';
 import { mapError } from '../../kit/handlers.ts';
 import type { Engine } from '../feature.ts';
-import type { Result } from '../../alerting/notifications/message.ts';
+import type { ScheduleResult } from '../../alerting/notifications/message.ts';
 import { createClaims } from './due/claims.ts';
 import { createScheduleOrigins } from './schedule-origins.ts';
 import { createScheduleService, type ScheduleService } from './schedule-service.ts';
@@ -53,7 +53,7 @@ function resultOf(
   { name, profileId, runbookId, timeZone }: Schedule,
   outcome: ScheduleOutcome,
   { fleet, runbooks }: Engine,
-): Result {
+): ScheduleResult {
   const run = runbooks.runs.get().state.runs[outcome.runId ?? ''];
   const runbook = findRunbook(runbooks.list(), run === undefined ? runbookId : runbookIdOfRun(run));
   return {

@@ -20,9 +20,9 @@ import {
   type NextPoint,
   type Score,
 } from '../../../shared/views/ready/scorecard.ts';
-import { loadFaces, type Face } from '../../evidence/fonts.ts';
+import { loadFaces, type FontFace } from '../../evidence/fonts.ts';
 import { linesOf } from '../../evidence/lines.ts';
-import { createPage, INK, type Page } from '../../evidence/page.ts';
+import { createPage, INK, type PdfPage } from '../../evidence/page.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -55,7 +55,7 @@ interface Place {
 
 interface Type {
   readonly size: number;
-  readonly face?: Face;
+  readonly face?: FontFace;
   readonly ink?: string;
   readonly lines?: number;
   readonly align?: 'end';
@@ -89,7 +89,7 @@ export async function managersPage({ look, before, connection, language, created
   return bytes;
 }
 
-function penOn(page: Page, language: Language): Pen {
+function penOn(page: PdfPage, language: Language): Pen {
   const { faces, direction } = page;
   const leftOf = ({ x, width }: Place): number => (direction === 'rtl' ? page.right - x - width : page.left + x);
   return {

@@ -8,7 +8,7 @@ import type { Endpoint } from '../../connect/endpoint.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 import { failed, lazily, passed, short, unknown, type Outcome, type Probing } from './finding.ts';
-import { shakeHands, type Handshake, type ProbeResult } from '../../connect/probe.ts';
+import { shakeHands, type ProbeHandshake, type ProbeResult } from '../../connect/probe.ts';
 
 const w = wordingsOf(en, ar);
 
@@ -23,16 +23,16 @@ export type TlsFixes = Readonly<Record<'protocols' | 'ciphers' | 'certificate', 
 
 export function tlsProbes(endpoint: Endpoint, fixes: TlsFixes, { signal, now }: Probing) {
   const usual = lazily(() => shakeHands(endpoint, { minVersion: 'TLSv1', ciphers: ANY_CIPHER }, signal));
-  const afterUsual = (probe: (first: Handshake) => Promise<Outcome> | Outcome) => async (): Promise<Outcome> => {
+  const afterUsual = (probe: (first: ProbeHandshake) => Promise<Outcome> | Outcome) => async (): Promise<Outcome> => {
     const first = await usual();
     return first.how === 'answered' ? probe(first.answer) : unknown(w('tls.silent'), [reported('TLS', first)]);
   };
 
   async function offer(offers: Readonly<Record<string, ConnectionOptions>>, what: 'protocols' | 'ciphers') {
-    const tries: (readonly [string, ProbeResult<Handshake>])[] = [];
+    const tries: (readonly [string, ProbeResult<ProbeHandshake>])[] = [];
     for (const [name, options] of Object.entries(offers))
       tries.push([name, await shakeHands(endpoint, options, signal)]);
-    const names = (...hows: readonly ProbeResult<Handshake>['how'][]): string =>
+    const names = (...hows: readonly ProbeResult<ProbeHandshake>['how'][]): string =>
       tries.flatMap(([name, { how }]) => (hows.includes(how) ? [name] : [])).join(', ');
     const evidence = tries.map(([name, probed]) => reported(name, probed));
     const [accepted, open] = [names('answered'), names('silent', 'unoffered')];
@@ -64,12 +64,12 @@ function canOffer(options: ConnectionOptions): boolean {
   }
 }
 
-function reported(offer: string, probed: ProbeResult<Handshake>): Exchange {
+function reported(offer: string, probed: ProbeResult<ProbeHandshake>): Exchange {
   const got = probed.how === 'answered' ? `${probed.answer.protocol} ${probed.answer.cipher}` : probed.code;
   return { sent: `ClientHello ${offer}`, got };
 }
 
-function judgeCertificate({ certificate, distrust, protocol }: Handshake, nowMs: number, fix: Fix): Outcome {
+function judgeCertificate({ certificate, distrust, protocol }: ProbeHandshake, nowMs: number, fix: Fix): Outcome {
   const sent = 'ClientHello TLS';
   if (certificate === undefined) return failed(w('certificate.none'), [{ sent, got: protocol }], fix);
   const life = { fromMs: certificate.validFromDate.getTime(), toMs: certificate.validToDate.getTime() };

@@ -3,7 +3,7 @@
 import { formatAddress } from '../../../shared/address.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { PasswordName, Profile } from '../../../shared/model/profile.ts';
-import type { Scope } from '../../settings/secret-scopes.ts';
+import type { SecretScope } from '../../settings/secret-scopes.ts';
 
 export type SecretName = PasswordName | `stores/${string}`;
 
@@ -13,7 +13,10 @@ export type Members = Readonly<Record<'redis' | 'sentinel' | 'mongo', readonly s
 const NO_MEMBERS: Members = { redis: [], sentinel: [], mongo: [] };
 
 /** The jump host or the Kubernetes cluster through which the servers are reached, and on which a worker runs. */
-export async function tunnelScopeOf({ ssh, kubernetes }: Profile): Promise<Scope & { readonly settings: object }> {
+export async function tunnelScopeOf({
+  ssh,
+  kubernetes,
+}: Profile): Promise<SecretScope & { readonly settings: object }> {
   const settings = {
     ssh: ssh && [ssh.host, ssh.port ?? 22, ssh.username, ssh.keyFile],
     kubernetes: kubernetes && [kubernetes.kubeconfig, kubernetes.context, kubernetes.namespace],
@@ -27,10 +30,10 @@ async function apiServerOf({ kubeconfig, context }: NonNullable<Profile['kuberne
   return contexts.find(({ name }) => name === context)?.cluster?.server ?? undefined;
 }
 
-export async function scopeOf(profile: Profile, name: SecretName, members = NO_MEMBERS): Promise<Scope> {
+export async function scopeOf(profile: Profile, name: SecretName, members = NO_MEMBERS): Promise<SecretScope> {
   const { redis, mongo } = profile;
   const tunnel = await tunnelScopeOf(profile);
-  const at = (target: typeof redis | typeof mongo, login: object, announced: readonly string[]): Scope => ({
+  const at = (target: typeof redis | typeof mongo, login: object, announced: readonly string[]): SecretScope => ({
     ...tunnel,
     addresses: [...(target?.seeds ?? []), ...announced],
     settings: target ? { ...tunnel.settings, ...login, tls: target.tls, addressMap: target.addressMap ?? {} } : null,

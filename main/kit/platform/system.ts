@@ -2,7 +2,7 @@
 
 export type SystemName = 'linux' | 'darwin' | 'win32';
 
-export interface System {
+export interface OperatingSystem {
   /** Every other Unix is treated as Linux. */
   readonly name: SystemName;
   /** Signals, process groups, `/bin/sh`, permission bits and a load average. */
@@ -19,7 +19,7 @@ export interface System {
   readonly sshAgent?: string;
 }
 
-const LINUX: System = {
+const LINUX: OperatingSystem = {
   name: 'linux',
   isPosix: true,
   isLinux: true,
@@ -28,7 +28,7 @@ const LINUX: System = {
   openCommand: ['xdg-open'],
 };
 
-const MACOS: System = {
+const MACOS: OperatingSystem = {
   name: 'darwin',
   isPosix: true,
   isLinux: false,
@@ -37,7 +37,7 @@ const MACOS: System = {
   openCommand: ['/usr/bin/open'],
 };
 
-const WINDOWS: System = {
+const WINDOWS: OperatingSystem = {
   name: 'win32',
   isPosix: false,
   isLinux: false,
@@ -47,7 +47,7 @@ const WINDOWS: System = {
   sshAgent: '\\\\.\\pipe\\openssh-ssh-agent',
 };
 
-export function systemOf(platform: NodeJS.Platform): System {
+export function systemOf(platform: NodeJS.Platform): OperatingSystem {
   if (platform === 'win32') return WINDOWS;
   return platform === 'darwin' ? MACOS : { ...LINUX, isLinux: platform === 'linux' };
 }

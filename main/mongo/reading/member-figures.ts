@@ -4,7 +4,7 @@ import { Timestamp, type Document } from 'mongodb';
 import { MONGO_FIGURES } from '../../../shared/model/mongo.ts';
 import type { MongoFigure, MongoFigures } from '../../../shared/readings/mongo.ts';
 import type { FiguresRow } from '../../../shared/model/redis.ts';
-import { RateMeter, type Counts } from '../../connect/rate-meter.ts';
+import { RateMeter, type CounterValues } from '../../connect/rate-meter.ts';
 import { NO_OPERATIONS, OPCOUNTERS, type Opcounter, type Operations } from '../wire/own-operations.ts';
 import { OperationMeter } from './operation-meter.ts';
 import { numberOf, sectionOf, type MemberStatus } from './set-status.ts';
@@ -64,7 +64,7 @@ export class MemberMeter {
     const operations = sectionOf(status, 'opcounters');
     const counts = Object.fromEntries(
       OPCOUNTERS.map((name) => [name, numberOf(operations[name])]),
-    ) as Counts<Opcounter>;
+    ) as CounterValues<Opcounter>;
     const { others, own } = this.#operations.take(
       atMs,
       { ...counts, uptimeMs: numberOf(status['uptimeMillis']) },
@@ -115,7 +115,7 @@ export class MemberMeter {
 }
 
 /** A client of a user with an old password tries SCRAM-SHA-256 in vain before SCRAM-SHA-1, which is no failure. */
-export function signInCounts(status: Document): Counts<'tried' | 'done'> {
+export function signInCounts(status: Document): CounterValues<'tried' | 'done'> {
   const mechanisms = sectionOf(sectionOf(sectionOf(status, 'security'), 'authentication'), 'mechanisms');
   const all = Object.keys(mechanisms).map((name) => sectionOf(sectionOf(mechanisms, name), 'authenticate'));
   const sum = (field: string): number | null => {

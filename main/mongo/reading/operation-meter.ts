@@ -1,11 +1,11 @@
 // The rates of a member's `opcounters`, without what this process sent.
 
-import { RateMeter, type Counts } from '../../connect/rate-meter.ts';
+import { RateMeter, type CounterValues } from '../../connect/rate-meter.ts';
 import { NO_OPERATIONS, OPCOUNTERS, type Opcounter, type Operations } from '../wire/own-operations.ts';
 
 export interface OperationRates {
   /** Per second. */
-  readonly others: Counts<Opcounter>;
+  readonly others: CounterValues<Opcounter>;
   readonly own: Operations;
 }
 
@@ -18,7 +18,7 @@ export class OperationMeter {
   readonly #inFlight = { ...NO_OPERATIONS };
 
   /** `uptimeMs` falls with every start of the process. */
-  take(atMs: number, counts: Counts<Opcounter | 'uptimeMs'>, own: Operations): OperationRates {
+  take(atMs: number, counts: CounterValues<Opcounter | 'uptimeMs'>, own: Operations): OperationRates {
     if (this.#rates !== null && atMs === this.#lastMs) return this.#rates;
     const seconds = (atMs - (this.#lastMs ?? atMs)) / 1000;
     this.#lastMs = atMs;

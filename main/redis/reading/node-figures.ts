@@ -2,7 +2,7 @@
 
 import { columnOf, REDIS_FIGURES, type FiguresRow } from '../../../shared/model/redis.ts';
 import type { RedisFigure, RedisFigures } from '../../../shared/readings/redis.ts';
-import { RateMeter, StepCounter, type Counts } from '../../connect/rate-meter.ts';
+import { RateMeter, StepCounter, type CounterValues } from '../../connect/rate-meter.ts';
 import { ownErrors, TrafficMeter } from '../traffic/own-traffic.ts';
 import { isEmpty, keyspaceOf, numberOf, pooled, type Info } from './parse-info.ts';
 import { NO_LAG_FIGURE, type Lag } from './replication-lag.ts';
@@ -75,7 +75,7 @@ export class NodeMeter {
     const traffic = this.#traffic.take(info, atMs, life);
     this.#expiries.take(atMs, life, { keys: numberOf(info, 'expired_keys') });
     const slow = SLOW_RATES.map((rate) => [rate, SLOW_COUNTERS[rate](info)] as const);
-    this.#slow.take(atMs, life, Object.fromEntries(slow) as Counts<SlowRate>);
+    this.#slow.take(atMs, life, Object.fromEntries(slow) as CounterValues<SlowRate>);
     this.#evictions.take(atMs, life, { keys: numberOf(info, 'evicted_keys') });
     const { keys, keysWithTtl } = isEmpty(info) ? { keys: null, keysWithTtl: null } : keyspaceOf(info);
     this.#keys = keys ?? this.#keys;

@@ -7,7 +7,13 @@ import { someOf, text, type Text } from '../../../shared/text.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { appError } from '../../kit/app-error.ts';
 import { shellLine } from '../../kit/process/shell-words.ts';
-import type { Job, MachineControl, ServerFacts, Service, ServiceCommand } from '../../machines/machine-control.ts';
+import type {
+  MachineJob,
+  MachineControl,
+  ServerFacts,
+  MachineService,
+  ServiceCommand,
+} from '../../machines/machine-control.ts';
 import type { ActStep, Reading, RunbookContext, StepContext } from '../../runbook/runbook.ts';
 import { choice } from '../parts.ts';
 import { unlessRefused, type ReadFacts } from './server-facts.ts';
@@ -18,7 +24,7 @@ export const BY_FIELD = choice('by', 'marsad', ['marsad', 'hand']);
 /** What the plan keeps of one restart. */
 export interface OwnRestart {
   readonly label: string;
-  readonly service: Service;
+  readonly service: MachineService;
   readonly commands: readonly ServiceCommand[];
 }
 
@@ -26,7 +32,7 @@ interface Wanted {
   readonly by: z.infer<typeof By>;
   readonly labels: readonly string[];
   readonly readFacts: ReadFacts;
-  jobOf(server: ServerFacts): Job | Promise<Job>;
+  jobOf(server: ServerFacts): MachineJob | Promise<MachineJob>;
 }
 
 interface Planned {

@@ -4,8 +4,8 @@ import type { Picture } from '../../../shared/model/school/lesson.ts';
 import { layOut, PICTURE_FONT_SIZE, PICTURE_WIDTH } from '../../../shared/model/school/picture-layout.ts';
 import type { Language } from '../../../shared/text.ts';
 import { blocksOf } from '../../evidence/blocks.ts';
-import { linesOf, type Line } from '../../evidence/lines.ts';
-import { BODY_SIZE, INK, LINE_HEIGHT, type Frame, type Page } from '../../evidence/page.ts';
+import { linesOf, type TextLine } from '../../evidence/lines.ts';
+import { BODY_SIZE, INK, LINE_HEIGHT, type PdfFrame, type PdfPage } from '../../evidence/page.ts';
 
 /** Its words come out a little smaller than the text. */
 const SCALE = 0.68;
@@ -19,9 +19,12 @@ const COLOURS = {
   muted: ['#9aa8b7', INK.shade],
 } as const;
 
-const around = (middle: number, { width }: Line): Frame => ({ left: middle - width / 2, right: middle + width / 2 });
+const around = (middle: number, { width }: TextLine): PdfFrame => ({
+  left: middle - width / 2,
+  right: middle + width / 2,
+});
 
-export function drawPicture(page: Page, picture: Picture, language: Language): void {
+export function drawPicture(page: PdfPage, picture: Picture, language: Language): void {
   const { document, faces, left, right } = page;
   const { height, marks } = layOut(picture, language);
   page.need(height * SCALE + 2 * GAP + 2 * BODY_SIZE * LINE_HEIGHT);

@@ -24,13 +24,13 @@ export interface Forwarder {
   workers(): Promise<Workers>;
 }
 
-export interface Destination {
+export interface WorkerDestination {
   readonly profileId: string;
   readonly on: WorkerLocation;
 }
 
 /** The fields of inputs that matter here. */
-export interface Forwarded {
+export interface ForwardedInput {
   readonly on?: WorkerLocation | null;
   readonly profileId?: string;
   readonly runId?: string;
@@ -44,8 +44,8 @@ const STARTS_WORK = /^(?:runbooks\.start|runs\.(?:resume|undo|continue|answer))$
 
 export async function forwardCall(
   engine: Forwarder,
-  { profileId, on }: Destination,
-  [name, { on: _on, ...input }]: readonly [string, Forwarded],
+  { profileId, on }: WorkerDestination,
+  [name, { on: _on, ...input }]: readonly [string, ForwardedInput],
   signal: AbortSignal,
 ): Promise<unknown> {
   const workers = await engine.workers();
@@ -67,8 +67,8 @@ export async function forwardCall(
 async function connectAll(
   engine: Forwarder,
   worker: RpcClient,
-  { profileId, on }: Destination,
-  { runId, runbookId = '', parameters = {} }: Forwarded,
+  { profileId, on }: WorkerDestination,
+  { runId, runbookId = '', parameters = {} }: ForwardedInput,
   signal: AbortSignal,
 ): Promise<void> {
   const plan =
@@ -107,7 +107,7 @@ const firstOf = (signal: AbortSignal) =>
 
 export async function forwardRun(
   engine: Forwarder,
-  { profileId, on }: Destination,
+  { profileId, on }: WorkerDestination,
   runId: string,
   signal: AbortSignal,
 ): Promise<OpenedStream<RunState>> {

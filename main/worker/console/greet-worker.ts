@@ -8,7 +8,7 @@ import { systemClock } from '../../kit/system-clock.ts';
 import { withinTime } from '../../kit/within-time.ts';
 import { Hello, Ready, VERSION } from '../greeting.ts';
 import { nextFrame } from '../line-wire.ts';
-import type { Setup } from '../setup.ts';
+import type { WorkerSetup } from '../setup.ts';
 
 export interface StartedWorker {
   /** Closing it does not end the worker's runs. */
@@ -23,7 +23,7 @@ export interface StartedWorker {
 
 const GREETING_MS = 120_000;
 
-export async function greetWorker(worker: StartedWorker, setup: Setup, signal: AbortSignal): Promise<RpcClient> {
+export async function greetWorker(worker: StartedWorker, setup: WorkerSetup, signal: AbortSignal): Promise<RpcClient> {
   const { wire, place, key } = worker;
 
   async function greet(): Promise<void> {

@@ -6,12 +6,12 @@ import type { WorkerRun } from '../../../shared/model/places/worker-runs.ts';
 import { WORKER_LOCATIONS } from '../../../shared/model/places/worker.ts';
 import { storedFile } from '../../settings/stored-file.ts';
 
-export type Runs = Readonly<Record<string, WorkerRun>>;
+export type KnownWorkerRuns = Readonly<Record<string, WorkerRun>>;
 
 export interface KnownRuns {
-  read(): Promise<Runs>;
+  read(): Promise<KnownWorkerRuns>;
   /** `runs` are all that the worker of this connection has. Resolves with the runs of every connection. */
-  replace(profileId: string, runs: readonly WorkerRun[]): Promise<Runs>;
+  replace(profileId: string, runs: readonly WorkerRun[]): Promise<KnownWorkerRuns>;
   idle(): Promise<void>;
 }
 
@@ -35,7 +35,8 @@ export function openKnownRuns(dataFolder: string, report: (error: unknown) => vo
     initial: { runs: [] },
     report,
   });
-  const byId = ({ runs }: z.infer<typeof Stored>): Runs => Object.fromEntries(runs.map((run) => [run.id, run]));
+  const byId = ({ runs }: z.infer<typeof Stored>): KnownWorkerRuns =>
+    Object.fromEntries(runs.map((run) => [run.id, run]));
   return {
     // A full disk must not keep anybody from the console's own runs.
     read: () => file.read().then(byId, (error: unknown) => (report(error), {})),

@@ -9,14 +9,14 @@ import type { V1CronJob, V1Job, V1Pod } from '@kubernetes/client-node';
 import { AppError } from '../../../shared/errors.ts';
 import type { KubernetesTarget } from '../../../shared/model/places/kubernetes.ts';
 import { appError } from '../../kit/app-error.ts';
-import { JOBS, KubeClient, PODS, type Resource } from '../../kubernetes/client.ts';
+import { JOBS, KubeClient, PODS, type KubeResource } from '../../kubernetes/client.ts';
 import type { LoginOptions } from '../../kubernetes/login.ts';
 import { KEY_VARIABLE } from '../greeting.ts';
 import { endingOf } from '../kubernetes/indexed-jobs.ts';
 import { lineWire } from '../line-wire.ts';
 import type { StartedWorker } from './greet-worker.ts';
 
-const CRON_JOBS: Resource<V1CronJob> = { apiVersion: 'batch/v1', plural: 'cronjobs' };
+const CRON_JOBS: KubeResource<V1CronJob> = { apiVersion: 'batch/v1', plural: 'cronjobs' };
 /** Where the chart is looked for when it is not beside the servers. */
 const OWN_NAMESPACE = 'marsad';
 const POLL_MS = 500;

@@ -15,7 +15,7 @@ import { DEFAULT_NOTIFICATIONS, type NotificationSettings } from '../../../share
 import type { ScheduleOutcome } from '../../../shared/model/schedule.ts';
 import { text } from '../../../shared/text.ts';
 import { sendEmail } from '../../../main/alerting/notifications/email.ts';
-import { messageOf, type Result } from '../../../main/alerting/notifications/message.ts';
+import { messageOf, type ScheduleResult } from '../../../main/alerting/notifications/message.ts';
 import {
   createNotificationSecrets,
   createNotificationStore,
@@ -108,7 +108,7 @@ const outcome: ScheduleOutcome = {
   missedBefore: 2,
   error: { code: 'unreachable', message: 'redis-1:7000 does not answer.', hint: 'Start it.', retryable: true },
 };
-const result: Result = {
+const result: ScheduleResult = {
   scheduleName: 'Nightly\r\nBcc: everybody@example.org',
   runbookId: 'backup.take',
   runbookTitle: text('title'),
@@ -289,7 +289,7 @@ test('a rule says who hears what; a channel that fails is shown, and holds nobod
   const [mail, web] = [await mailServer(false), await webServer((_count, response) => response.writeHead(400).end())];
   const failures: AppError[] = [];
   const notifier = await notifierWith({ email: email(mail.port), webhook: webhook(web.url) }, failures);
-  const done: Result = { ...result, outcome: { ...outcome, result: 'done', error: null } };
+  const done: ScheduleResult = { ...result, outcome: { ...outcome, result: 'done', error: null } };
   notifier.tell({ on: 'never', channels: ['email'] }, result);
   notifier.tell({ on: 'failure', channels: ['email'] }, done);
   await notifier.idle();

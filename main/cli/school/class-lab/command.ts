@@ -9,7 +9,7 @@ import {
 } from '../../../../shared/model/school/class-lab.ts';
 import type { Draw } from '../../../terminal/draw.ts';
 import { EXIT } from '../../../terminal/exit-codes.ts';
-import { fields, type Shape } from '../../../terminal/json-shape.ts';
+import { fields, type JsonShape } from '../../../terminal/json-shape.ts';
 import { style } from '../../../terminal/printer.ts';
 import { stateOf, type AppSession } from '../../../terminal/session.ts';
 import { section, table } from '../../../terminal/table.ts';
@@ -22,7 +22,7 @@ import en from './en.json' with { type: 'json' };
 const t = terminalWords(en, ar);
 
 const SNAPSHOT_JSON = fields('name', 'shape', 'takenMs', 'sizeBytes');
-const LAB_JSON: Shape<ClassLabState> = {
+const LAB_JSON: JsonShape<ClassLabState> = {
   ...fields('status', 'shape', 'doing'),
   servers: [fields('name', 'kind', 'address', 'pid', 'process')],
   faults: [FAULT_JSON],

@@ -13,7 +13,7 @@ import { isTranscript, withAddresses } from '../../../../shared/model/school/les
 import { appError } from '../../../kit/app-error.ts';
 import type { Draw } from '../../../terminal/draw.ts';
 import { EXIT } from '../../../terminal/exit-codes.ts';
-import { fields, type Shape } from '../../../terminal/json-shape.ts';
+import { fields, type JsonShape } from '../../../terminal/json-shape.ts';
 import { writeDocument } from '../../../terminal/printer.ts';
 import { stateOf } from '../../../terminal/session.ts';
 import { table } from '../../../terminal/table.ts';
@@ -148,7 +148,7 @@ function shownQuestion({ verdict, ...question }: AskedQuestion) {
 }
 type ShownQuestion = ReturnType<typeof shownQuestion>;
 
-const QUESTION: Shape<ShownQuestion> = {
+const QUESTION: JsonShape<ShownQuestion> = {
   ...fields('id', 'session', 'stem', 'returns', 'chosen', 'right'),
   options: [fields('option', 'words', 'why')],
 };

@@ -10,7 +10,7 @@ import {
 import { OWN } from '../../../../shared/model/school/exam.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { EXIT } from '../../../terminal/exit-codes.ts';
-import { fields, type Shape } from '../../../terminal/json-shape.ts';
+import { fields, type JsonShape } from '../../../terminal/json-shape.ts';
 import { readPassphrase } from '../../../terminal/passwords.ts';
 import { printable } from '../../../terminal/printable.ts';
 import { style, writeDocument } from '../../../terminal/printer.ts';
@@ -35,7 +35,7 @@ interface IssueOptions extends KeyOptions {
   readonly practicalDecides?: boolean;
 }
 
-const CERTIFICATE: Shape<Certificate> = {
+const CERTIFICATE: JsonShape<Certificate> = {
   ...fields('code', 'course', 'name', 'trainer', 'day', 'fingerprint'),
   exam: fields('right', 'asked', 'sittings'),
   practical: fields('functional', 'code', 'documentation', 'presentation'),

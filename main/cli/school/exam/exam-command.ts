@@ -4,7 +4,7 @@ import { Argument, type Command } from 'commander';
 import { MARKED, OWN, WEIGHTS, type Candidate, type ExamState } from '../../../../shared/model/school/exam.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { EXIT } from '../../../terminal/exit-codes.ts';
-import { fields, type Shape } from '../../../terminal/json-shape.ts';
+import { fields, type JsonShape } from '../../../terminal/json-shape.ts';
 import { runWithApp, type AppSession } from '../../../terminal/session.ts';
 import { asking, canAsk } from '../../../terminal/terminal.ts';
 import { addView, type ViewOptions } from '../../../terminal/view-command.ts';
@@ -13,7 +13,7 @@ import { parseWhole } from '../../../../shared/input/numbers.ts';
 
 const RESULT = fields('endedMs', 'right', 'asked', 'answers');
 const SCORE = fields('right', 'asked', 'percent', 'isPassed', 'error', 'isClose', 'low', 'high');
-const CANDIDATE: Shape<Candidate> = {
+const CANDIDATE: JsonShape<Candidate> = {
   ...fields('id', 'name', 'functional', 'practical', 'standing', 'why'),
   exam: { ...SCORE, sittings: '' },
   marks: fields(...MARKED),
@@ -30,7 +30,7 @@ const viewOf = ({ sitting, results }: ExamState) => ({
     })),
   },
 });
-const STATE: Shape<ReturnType<typeof viewOf>> = {
+const STATE: JsonShape<ReturnType<typeof viewOf>> = {
   sitting: {
     ...fields('number', 'leftMs'),
     questions: [{ ...fields('number', 'topic', 'stem', 'chosen', 'isMarked'), choices: [fields('letter', 'words')] }],

@@ -9,7 +9,7 @@ import type {
   StepView,
 } from '../../../../shared/model/school/exercise.ts';
 import type { Wording } from '../../../../shared/text.ts';
-import { fields, type Shape } from '../../../terminal/json-shape.ts';
+import { fields, type JsonShape } from '../../../terminal/json-shape.ts';
 import { runCommand } from '../../../terminal/parameters.ts';
 import { printableText } from '../../../terminal/printable.ts';
 import { style } from '../../../terminal/printer.ts';
@@ -19,7 +19,7 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-export function stateShape(): Shape<SchoolState> {
+export function stateShape(): JsonShape<SchoolState> {
   const findings = [fields('holds', 'words')] as const;
   const attempt = {
     ...fields('exerciseId', 'level', 'seed', 'startedMs', 'endedMs', 'lastWrong', 'points'),

@@ -5,7 +5,7 @@ import type { Exchange, Fix } from '../../../../shared/model/ready/security.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import type { Endpoint } from '../../../connect/endpoint.ts';
 import { failed, passed, unknown, type Outcome } from '../finding.ts';
-import { ask, type ProbeResult, type Question } from '../../../connect/probe.ts';
+import { sendProbe, type ProbeResult, type ProbeQuestion } from '../../../connect/probe.ts';
 import { isPrivate } from '../networks.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -13,7 +13,7 @@ import en from './en.json' with { type: 'json' };
 export const w = wordingsOf(en, ar);
 
 /** A question that changes nothing, with how it and its answer are written in the evidence. */
-export interface Asking<Answer> extends Question<Answer> {
+export interface Asking<Answer> extends ProbeQuestion<Answer> {
   readonly sent: string;
   told(answer: Answer): string;
 }
@@ -29,7 +29,7 @@ export const exchangeOf = <Answer>(
 
 /** Without a password, and without the profile's client certificate, which is a login too. */
 export function askUnauthenticated<Answer>(endpoint: Endpoint, asking: Asking<Answer>, signal: AbortSignal) {
-  return ask(endpoint, endpoint.tls && { cert: undefined, key: undefined }, asking, signal);
+  return sendProbe(endpoint, endpoint.tls && { cert: undefined, key: undefined }, asking, signal);
 }
 
 export async function probeLogin<Answer>(
@@ -42,7 +42,7 @@ export async function probeLogin<Answer>(
   const evidence = [exchangeOf(asking, unauthenticated)];
   if (unauthenticated.how === 'answered') return judge(unauthenticated.answer, evidence);
   if (unauthenticated.how === 'refused' && endpoint.tls?.cert !== undefined) {
-    const known = await ask(endpoint, {}, asking, signal);
+    const known = await sendProbe(endpoint, {}, asking, signal);
     if (known.how === 'answered')
       return passed(w('login.certificate'), [...evidence, exchangeOf(asking, known, ' (client certificate)')]);
   }
@@ -56,12 +56,12 @@ export async function probePlainText<Answer>(
   fix: Fix,
   signal: AbortSignal,
 ) {
-  const plain = await ask(endpoint, null, asking, signal);
+  const plain = await sendProbe(endpoint, null, asking, signal);
   const evidence = [exchangeOf(asking, plain, ' (without TLS)')];
   if (plain.how === 'answered') return failed(w('encryption.plain'), evidence, fix);
   if (endpoint.tls === null || plain.how !== 'refused') return unknown(w('silent'), evidence);
   // A server that is full, or a proxy with nothing behind it, hangs up on everybody.
-  const secure = await ask(endpoint, {}, asking, signal);
+  const secure = await sendProbe(endpoint, {}, asking, signal);
   const both = [...evidence, exchangeOf(asking, secure, ' (TLS)')];
   return secure.how === 'answered' ? passed(w('encryption.only'), both) : unknown(w('silent'), both);
 }

@@ -2,7 +2,7 @@
 
 import { BSON } from 'mongodb';
 import { isSocketPath, type Address } from '../../../../shared/address.ts';
-import { ask, type Question } from '../../../connect/probe.ts';
+import { sendProbe, type ProbeQuestion } from '../../../connect/probe.ts';
 import { openBare, type Endpoint } from '../../../connect/endpoint.ts';
 
 type ServerKind = 'redis' | 'mongo';
@@ -13,13 +13,13 @@ const USUAL_PORTS: Readonly<Record<ServerKind, readonly number[]>> = {
 };
 const OP_MSG = 2013;
 
-const PING: Question<ServerKind | null> = {
+const PING: ProbeQuestion<ServerKind | null> = {
   bytes: Buffer.from('*1\r\n$4\r\nPING\r\n'),
   read: (received) =>
     received.includes('\n') ? (/^(\+PONG|-[A-Z]+ )/.test(String(received)) ? 'redis' : null) : undefined,
 };
 
-function hello(): Question<ServerKind | null> {
+function hello(): ProbeQuestion<ServerKind | null> {
   const bytes = Buffer.concat([Buffer.alloc(21), BSON.serialize({ hello: 1, $db: 'admin' })]);
   bytes.writeInt32LE(bytes.length);
   bytes.writeInt32LE(OP_MSG, 12);
@@ -37,7 +37,7 @@ export async function serverKindAt(address: Address): Promise<ServerKind | null>
   const asked = new AbortController();
   // Each server waits for more when it gets the other's question, so both are asked at once.
   const answers = [PING, hello()].map(async (question) => {
-    const probed = await ask(endpoint, null, question, asked.signal);
+    const probed = await sendProbe(endpoint, null, question, asked.signal);
     return probed.how === 'answered' && probed.answer !== null ? probed.answer : Promise.reject(probed);
   });
   return Promise.any(answers)

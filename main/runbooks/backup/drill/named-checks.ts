@@ -6,7 +6,7 @@ import { needsSecondPerson } from '../../../../shared/weakened-rules.ts';
 import { canRead, versionOf } from '../../../backup/mongo/collections/needed-version.ts';
 import { primariesOf } from '../../../backup/redis/restore/target.ts';
 import { appError, errorWording } from '../../../kit/app-error.ts';
-import type { Target } from '../../../lease/lease.ts';
+import type { LeaseTarget } from '../../../lease/lease.ts';
 import { SYSTEM_DATABASES } from '../../../mongo/mongo-access.ts';
 import { isShard } from '../../../mongo/reading/set-status.ts';
 import { databasesInUse } from '../../../redis/keys/databases.ts';
@@ -16,7 +16,7 @@ import type { RunbookContext } from '../../../runbook/runbook.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
 import type { NamedDrill } from './data.ts';
 
-export type Servers = Pick<Target, 'profile' | 'redis' | 'mongo'>;
+export type Servers = Pick<LeaseTarget, 'profile' | 'redis' | 'mongo'>;
 
 const MAX_NAMES_SHOWN = 3;
 

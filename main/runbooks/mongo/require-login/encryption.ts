@@ -2,7 +2,7 @@
 // Use TLS/SSL").
 
 import { text, type Text } from '../../../../shared/text.ts';
-import { ask, shakeHands } from '../../../connect/probe.ts';
+import { sendProbe, shakeHands } from '../../../connect/probe.ts';
 import type { MemberName } from '../../../mongo/member-name.ts';
 import { bareCommand } from '../../../mongo/wire/bare-command.ts';
 import { memberCommand, unlessDenied } from '../../../readings/mongo-command.ts';
@@ -21,7 +21,7 @@ export async function encryptionOf(context: RunbookContext, { key }: MemberName)
   const endpoint = mongoOf(context).probeEndpoint(key);
   const [secure, plain] = await Promise.all([
     shakeHands(endpoint, {}, context.signal),
-    ask(endpoint, null, HELLO, context.signal),
+    sendProbe(endpoint, null, HELLO, context.signal),
   ]);
   if (secure.how === 'answered' && plain.how === 'answered') return 'both';
   if (secure.how === 'answered' && plain.how === 'refused') return 'only';

@@ -3,9 +3,9 @@
 import { buffer } from 'node:stream/consumers';
 import type { Certificate } from '../../../../shared/model/school/certificate.ts';
 import type { Language, Wording } from '../../../../shared/text.ts';
-import { faceFor, loadFaces, type Face } from '../../../evidence/fonts.ts';
-import { directionOf, linesOf, widthOnOneLine, type Direction } from '../../../evidence/lines.ts';
-import { createPage, INK, type Page } from '../../../evidence/page.ts';
+import { faceFor, loadFaces, type FontFace } from '../../../evidence/fonts.ts';
+import { directionOf, linesOf, widthOnOneLine, type TextDirection } from '../../../evidence/lines.ts';
+import { createPage, INK, type PdfPage } from '../../../evidence/page.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { certificateWords, namesOf, resultWords } from './words.ts';
 
@@ -34,7 +34,7 @@ export async function certificatePdf(certificate: Certificate, first: Language, 
 interface Look {
   readonly y: number;
   readonly size: number;
-  readonly face?: Face;
+  readonly face?: FontFace;
   readonly ink?: string;
   /** From the middle of the page, in the direction of reading. */
   readonly offset?: number;
@@ -43,10 +43,10 @@ interface Look {
   readonly isOneLine?: boolean;
 }
 
-function drawPage(page: Page, certificate: Certificate, language: Language): void {
+function drawPage(page: PdfPage, certificate: Certificate, language: Language): void {
   const { document, faces } = page;
   const middle = document.page.width / 2;
-  const reading: Direction = language === 'ar' ? 'rtl' : 'ltr';
+  const reading: TextDirection = language === 'ar' ? 'rtl' : 'ltr';
   const centreOf = (offset: number): number => middle + (reading === 'rtl' ? -offset : offset);
 
   function centred(words: Wording | string, look: Look): void {
