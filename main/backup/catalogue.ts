@@ -18,10 +18,10 @@ import { type BackupKeys, createBackupKeys, type KeyFinder } from './keys/backup
 import { storeError } from './set/errors.ts';
 import type { Manifest } from './set/manifest.ts';
 import { openDocument, type OpenSet, openSet, toBackupSet } from './set/open-set.ts';
-import type { Room } from './set/room.ts';
+import type { DiskSpace } from './set/room.ts';
 import type { Verification } from './set/verification.ts';
 import { createLocalStore } from './stores/local-store.ts';
-import type { SetStore, StoredSet, Unfinished } from './stores/set-store.ts';
+import type { SetStore, StoredSet, UnfinishedBackup } from './stores/set-store.ts';
 import { appError, errorWording } from '../kit/app-error.ts';
 import { joinedWords } from '../../shared/text.ts';
 
@@ -56,7 +56,7 @@ export interface SetCatalogue {
   /** Encrypts new sets and opens encrypted ones. */
   readonly keys: BackupKeys;
   /** Where new sets of a store are made, and the free space there; without an id of the first store. Throws `not_found`, `unreachable`. */
-  store(storeId?: string): Promise<{ readonly id: string; readonly folder: string } & Room>;
+  store(storeId?: string): Promise<{ readonly id: string; readonly folder: string } & DiskSpace>;
   /** Removes what an interrupted backup left. Refuses anything that is a complete set. */
   removeUnfinished(storeId: string, folder: string): Promise<void>;
 }
@@ -233,7 +233,7 @@ async function openStore(target: StoreTarget, options: PartOptions): Promise<Set
 interface StoreRead {
   readonly state: Omit<BackupStoreState, 'unfinished'>;
   readonly sets: readonly StoredSet[];
-  readonly unfinished: readonly Unfinished[];
+  readonly unfinished: readonly UnfinishedBackup[];
 }
 
 async function readStore(store: SetStore): Promise<StoreRead> {

@@ -7,7 +7,7 @@ import { dataFilesOf } from './mongo/collections/data-files.ts';
 import { hashKindOf } from './mongo/bson/content-hash.ts';
 import { MANIFEST_FILE, type DocumentsInFile, type Manifest, type SetFile } from './set/manifest.ts';
 import { VERIFICATION_FILE } from './set/verification.ts';
-import type { CheckedFile, Content, FileCheck } from './workers/tasks.ts';
+import type { CheckedFile, FileContent, FileCheck } from './workers/tasks.ts';
 import { checkFile } from './workers/check-file.ts';
 import { WorkerPool } from './workers/worker-pool.ts';
 import { countOf, type Noun, type Wording } from '../../shared/text.ts';
@@ -98,7 +98,7 @@ export async function verifySet(options: VerifyOptions): Promise<VerifyResult> {
   return { manifest, faults, files: files.length, bytes: totalBytes };
 }
 
-function contentOf(path: string): Content {
+function contentOf(path: string): FileContent {
   const [, ending] = /\.(rdb|bson)(\.gz|\.zst)?(\.enc)?$/.exec(path) ?? [];
   return ending === 'rdb' || ending === 'bson' ? ending : 'metadata';
 }

@@ -7,7 +7,7 @@ import { compareMoments, type Moment } from './moment.ts';
 export const FIRST_BRANCH = 'main';
 
 /** Slices that follow one another without a gap, oldest first. */
-export interface Chain {
+export interface SliceChain {
   readonly branch: string;
   readonly slices: readonly Slice[];
 }
@@ -21,7 +21,7 @@ export function endOf({ id, link, endsAs }: Pick<Slice, 'id' | 'link' | 'endsAs'
  * Those that lead furthest come first. Where two slices go on from the same, the one that leads further is taken. A merged slice is
  * taken in place of its parts, and every console chooses the same.
  */
-export function chainsOf(slices: readonly Slice[]): readonly Chain[] {
+export function chainsOf(slices: readonly Slice[]): readonly SliceChain[] {
   const inOrder = [...slices].sort(
     (a, b) => compareMoments(a.upTo, b.upTo) || compareMoments(b.after, a.after) || (a.id < b.id ? -1 : 1),
   );
@@ -32,7 +32,7 @@ export function chainsOf(slices: readonly Slice[]): readonly Chain[] {
     return fits && compareMoments(before.after, after) < 0 ? before : undefined;
   };
   const taken = new Set<Slice>();
-  const chains: Chain[] = [];
+  const chains: SliceChain[] = [];
   /** How far back the last chain of each branch reaches. What lies within it adds nothing. */
   const reached = new Map<string, Moment>();
   for (const last of [...inOrder].reverse()) {
@@ -56,13 +56,14 @@ function unnamedBranchOf({ gap, after, term }: Slice): string {
 }
 
 /** A backup that names no branch is of the last one that was known to have begun. */
-export function branchOfSet({ lineage, moment }: BaseSet, chains: readonly Chain[]): string {
-  const hasBegun = ({ slices: [first] }: Chain) => first!.gap === 'rollback' && compareMoments(first!.upTo, moment) < 0;
+export function branchOfSet({ lineage, moment }: BaseSet, chains: readonly SliceChain[]): string {
+  const hasBegun = ({ slices: [first] }: SliceChain) =>
+    first!.gap === 'rollback' && compareMoments(first!.upTo, moment) < 0;
   return lineage?.branch ?? chains.find(hasBegun)?.branch ?? FIRST_BRANCH;
 }
 
 /** The last saved write of a branch, with all that is known to tell it from another at the same time. */
-export interface Tip {
+export interface BranchTip {
   readonly branch: string;
   readonly at: Moment;
   readonly deployment: string | null;
@@ -71,9 +72,9 @@ export interface Tip {
 }
 
 /** Newest first. `upTo`: as if nothing later were saved. */
-export function tipsOf(sets: readonly BaseSet[], slices: readonly Slice[], upTo?: Moment): readonly Tip[] {
+export function tipsOf(sets: readonly BaseSet[], slices: readonly Slice[], upTo?: Moment): readonly BranchTip[] {
   const chains = chainsOf(slices);
-  const tipAt = (branch: string, at: Moment, lineage: Slice['lineage'], term = lineage?.entry?.term): Tip => ({
+  const tipAt = (branch: string, at: Moment, lineage: Slice['lineage'], term = lineage?.entry?.term): BranchTip => ({
     branch,
     at,
     deployment: lineage?.deployment ?? null,

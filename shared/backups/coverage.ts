@@ -5,8 +5,8 @@ import { holdsAll, type BackupSet } from '../model/backup.ts';
 import { inconsistencyOf } from './marks.ts';
 import { compareMoments, later } from './moment.ts';
 import type { Moment } from './moment.ts';
-import type { BaseSet, Coverage, Gap, RestoreAnswer, RestorePoint, Slice, Span } from '../model/coverage.ts';
-import { branchOfSet, chainsOf, type Chain } from './branches.ts';
+import type { BaseSet, Coverage, Gap, RestoreAnswer, RestorePoint, Slice, CoveredSpan } from '../model/coverage.ts';
+import { branchOfSet, chainsOf, type SliceChain } from './branches.ts';
 
 /**
  * Null unless the set is of one point in time. The exception is an older set in which only capped collections were read later: the
@@ -28,7 +28,7 @@ export function coverageOf(sets: readonly BaseSet[], slices: readonly Slice[]): 
   const bases = [...sets].sort((a, b) => compareMoments(a.moment, b.moment));
   const chains = chainsOf(slices);
   const ofChains = chains.flatMap((chain) => spansOf(chain, bases, chains));
-  const alone = bases.map((set): Span => ({
+  const alone = bases.map((set): CoveredSpan => ({
     branch: branchOfSet(set, chains),
     from: set.moment,
     to: set.moment,
@@ -43,13 +43,13 @@ export function coverageOf(sets: readonly BaseSet[], slices: readonly Slice[]): 
 }
 
 /** What a restore may name beside the time. */
-export interface Narrowing {
+export interface CoverageNarrowing {
   readonly set?: string | undefined;
   readonly branch?: string | undefined;
 }
 
 /** One for each branch that was live at `moment`: from its last set before that which lacks nothing, so that least is replayed. */
-export function pointsFor({ spans }: Coverage, moment: Moment, only: Narrowing = {}): readonly RestorePoint[] {
+export function pointsFor({ spans }: Coverage, moment: Moment, only: CoverageNarrowing = {}): readonly RestorePoint[] {
   const points = new Map<string, RestorePoint>();
   for (const { branch, sets, slices } of spans.filter((span) => isWithin(moment, span))) {
     const before = sets.filter(
@@ -63,7 +63,7 @@ export function pointsFor({ spans }: Coverage, moment: Moment, only: Narrowing =
 }
 
 /** Says whether and how `moment` can be restored. */
-export function answerFor(coverage: Coverage, moment: Moment, only: Narrowing = {}): RestoreAnswer {
+export function answerFor(coverage: Coverage, moment: Moment, only: CoverageNarrowing = {}): RestoreAnswer {
   const points = pointsFor(coverage, moment, only);
   if (points.length === 1) return { possible: true, point: points[0]! };
   if (points.length > 1)
@@ -84,10 +84,14 @@ function slicesBetween(slices: readonly Slice[], from: Moment, to: Moment): read
 }
 
 /** Empty where no set lies within the chain. There are several where no set leads across a swap. */
-function spansOf({ branch, slices }: Chain, bases: readonly BaseSet[], chains: readonly Chain[]): readonly Span[] {
+function spansOf(
+  { branch, slices }: SliceChain,
+  bases: readonly BaseSet[],
+  chains: readonly SliceChain[],
+): readonly CoveredSpan[] {
   const [first, end] = [slices[0]!, slices[slices.length - 1]!.upTo];
   const swaps = slices.flatMap((slice) => slice.swaps ?? []);
-  const spans: Span[] = [];
+  const spans: CoveredSpan[] = [];
   for (const base of bases.filter(({ moment }) => isWithin(moment, { from: first.after, to: end }))) {
     // Before format 5 a fork began at a backup of its parent. It was not live before the parent had ended.
     const isOfParent = first.gap === 'rollback' && base.moment === first.after && base.lineage === undefined;
@@ -108,12 +112,12 @@ function spansOf({ branch, slices }: Chain, bases: readonly BaseSet[], chains: r
   return spans;
 }
 
-function isWithin(moment: Moment, { from, to }: Pick<Span, 'from' | 'to'>): boolean {
+function isWithin(moment: Moment, { from, to }: Pick<CoveredSpan, 'from' | 'to'>): boolean {
   return compareMoments(from, moment) <= 0 && compareMoments(moment, to) <= 0;
 }
 
 /** A span that lies within a longer one of its branch (two consoles, each with its own) adds nothing. */
-function withoutCovered(spans: readonly Span[]): Span[] {
+function withoutCovered(spans: readonly CoveredSpan[]): CoveredSpan[] {
   return spans.filter(
     (span, index) =>
       !spans.some((other, place) => {
@@ -124,7 +128,7 @@ function withoutCovered(spans: readonly Span[]): Span[] {
   );
 }
 
-function gapsBetween(spans: readonly Span[], slices: readonly Slice[]): readonly Gap[] {
+function gapsBetween(spans: readonly CoveredSpan[], slices: readonly Slice[]): readonly Gap[] {
   return spans.slice(1).flatMap((span, index): Gap[] => {
     const before = spans.slice(0, index + 1).map(({ to }) => to);
     const from = before.reduce(later);
@@ -134,8 +138,8 @@ function gapsBetween(spans: readonly Span[], slices: readonly Slice[]): readonly
 }
 
 function reasonOf(
-  { from: to, slices: [first], branch }: Span,
-  before: Span,
+  { from: to, slices: [first], branch }: CoveredSpan,
+  before: CoveredSpan,
   from: Moment,
   all: readonly Slice[],
 ): Gap['reason'] {

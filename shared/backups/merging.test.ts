@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MOST_MERGED_BYTES, runsToMerge, type Piece } from './merging.ts';
+import { MOST_MERGED_BYTES, runsToMerge, type MergeableSlice } from './merging.ts';
 
 /** Thirty days of a slice a minute, tidied every twenty. */
 function afterAMonth(sizeBytes: number) {
-  const chain: Piece[] = [];
+  const chain: MergeableSlice[] = [];
   let [most, written, saved] = [0, 0, 0];
   for (let minute = 1; minute <= 30 * 24 * 60; minute += 1) {
     const toMs = 1_800_000_000_000 + minute * 60_000;

@@ -1,7 +1,7 @@
 // Which slices of a chain become one. Continuous backup writes one every few seconds; merged by five minutes, then by the hour and by the
 // day, a month of them is a few hundred at most. Pure.
 
-export interface Piece {
+export interface MergeableSlice {
   readonly id: string;
   /** The time of its last write. */
   readonly toMs: number;
@@ -17,8 +17,8 @@ export const SETTLED_MS = 30_000;
 export const MOST_MERGED_BYTES = 256 * 1024 * 1024;
 
 /** Runs of two or more slices that end in the same period, once that is over. `chain`: oldest first. */
-export function runsToMerge(chain: readonly Piece[], nowMs: number): readonly (readonly Piece[])[] {
-  const runs: { readonly period: string; readonly pieces: Piece[]; bytes: number }[] = [];
+export function runsToMerge(chain: readonly MergeableSlice[], nowMs: number): readonly (readonly MergeableSlice[])[] {
+  const runs: { readonly period: string; readonly pieces: MergeableSlice[]; bytes: number }[] = [];
   for (const piece of chain) {
     const period = periodOf(piece, nowMs);
     if (period === null) break;
@@ -32,12 +32,12 @@ export function runsToMerge(chain: readonly Piece[], nowMs: number): readonly (r
 }
 
 /** Those whose shortest period is over. */
-export function settled(chain: readonly Piece[], nowMs: number): readonly Piece[] {
+export function settled(chain: readonly MergeableSlice[], nowMs: number): readonly MergeableSlice[] {
   return chain.filter((piece) => periodOf(piece, nowMs) !== null);
 }
 
 /** The longest period that is over and holds the end of the slice. */
-function periodOf({ toMs }: Piece, nowMs: number): string | null {
+function periodOf({ toMs }: MergeableSlice, nowMs: number): string | null {
   const lengthMs = PERIODS_MS.find((each) => toMs - (toMs % each) + each + SETTLED_MS <= nowMs);
   return lengthMs === undefined ? null : `${lengthMs} ${Math.floor(toMs / lengthMs)}`;
 }

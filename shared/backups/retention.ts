@@ -9,10 +9,10 @@ import { inconsistencyOf, DATABASE_KINDS, type DatabaseKind } from './marks.ts';
 import { compareMoments, earlier, momentOfMs, nextMoment } from './moment.ts';
 import type { RedisSlice } from '../model/redis-coverage.ts';
 import { redisBasesOf, redisCoverageOf, unneededSlices } from './redis-coverage.ts';
-import { holdsOn, isAcceptedFor, withShrinks, type Hold } from './shrink.ts';
+import { holdsOn, isAcceptedFor, withShrinks, type RetentionHold } from './shrink.ts';
 
 /** What a set stays for: a part of the store's rule, or because it must not be lost. */
-export type RetentionReason = 'days' | 'count' | 'daily' | 'weekly' | 'monthly' | 'yearly' | Guard;
+export type RetentionReason = 'days' | 'count' | 'daily' | 'weekly' | 'monthly' | 'yearly' | RetentionGuard;
 /**
  * `newest`: the newest set of the store that is not known to be damaged, and where no majority confirmed it, the newest of those that
  * one did. `verified`: the newest of the store that was read whole, one that was confirmed before others.
@@ -20,7 +20,7 @@ export type RetentionReason = 'days' | 'count' | 'daily' | 'weekly' | 'monthly' 
  * `consistent`: the newest of the store that is of one point in time. `held`: a set of the same side shrank, and nobody has accepted that.
  * `accepted`: it carries the acceptance without which later sets would count as shrunk again.
  */
-export type Guard = (typeof GUARDS)[number];
+export type RetentionGuard = (typeof GUARDS)[number];
 
 const GUARDS = ['newest', 'verified', 'proven', 'needed', 'consistent', 'held', 'accepted'] as const;
 
@@ -37,7 +37,7 @@ export interface StoreRetention {
   readonly rule: Retention;
   /** Newest first; only sets of this profile. */
   readonly fates: readonly SetRetention[];
-  readonly holds: readonly Hold[];
+  readonly holds: readonly RetentionHold[];
 }
 
 const DAY_MS = 86_400_000;
@@ -182,7 +182,7 @@ interface Known {
   readonly own: readonly BackupSet[];
   /** The last proven set, and the last of each side that was taken from the servers. */
   readonly proven: readonly (BackupSet | undefined)[];
-  readonly holds: readonly Hold[];
+  readonly holds: readonly RetentionHold[];
   readonly stream: readonly RedisSlice[];
   readonly slices: readonly Slice[];
   /** The kinds of servers that the profile has now. */

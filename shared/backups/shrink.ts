@@ -47,7 +47,7 @@ export function openShrinks({ shrinks = [] }: Pick<BackupSet, 'shrinks'>, databa
 }
 
 /** A side whose sets retention must leave alone. */
-export interface Hold {
+export interface RetentionHold {
   readonly side: DatabaseKind;
   /** The newest set that shrank, with its most telling figure. Accepting it ends the hold. */
   readonly set: BackupSet;
@@ -57,7 +57,7 @@ export interface Hold {
 }
 
 /** `sets` have been through `withShrinks`. */
-export function holdsOn(sets: readonly BackupSet[], profileId: string): readonly Hold[] {
+export function holdsOn(sets: readonly BackupSet[], profileId: string): readonly RetentionHold[] {
   const own = newestFirst(sets.filter((set) => set.profileId === profileId && !set.isAdopted));
   return DATABASE_KINDS.flatMap((database) => {
     const history = own.filter((set) => set[database] !== null);

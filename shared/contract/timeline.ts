@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { call, OnProfile, stream } from './define.ts';
-import type { Mark, PreviewState, Timeline } from '../model/timeline.ts';
+import type { TimelineMark, PreviewState, Timeline } from '../model/timeline.ts';
 import type { RevertPreview, RevertRow, ValueHistory } from '../model/revert.ts';
 
 export const PreviewRequest = OnProfile.extend({
@@ -48,7 +48,7 @@ export const timelineContract = {
     }),
   ),
   /** The flushes, drops and bulk changes of the last half hour that can be undone, newest first. Cheap while there are none, so a board may ask. */
-  'timeline.losses': call<readonly Mark[]>()('read', OnProfile),
+  'timeline.losses': call<readonly TimelineMark[]>()('read', OnProfile),
   /** Restores into scratch servers and compares with the connection's, which are only read. Closing the stream cancels it. */
   'timeline.preview': stream<PreviewState>()(PreviewRequest, []),
   /** The saved changes of one document or key. */

@@ -29,7 +29,7 @@ export interface Fork {
 }
 
 /** Leftover collections of a restore were given live names after `before` and up to `last`: a cut-over or a cut-back. */
-export interface Swap {
+export interface CollectionSwap {
   readonly restore: string;
   readonly before: Moment;
   readonly last: Moment;
@@ -55,7 +55,7 @@ export interface SliceHeader {
   readonly activity?: Activity | undefined;
   /** Absent before format 5, as is `swaps`. No part of the link. */
   readonly lineage?: Lineage | undefined;
-  readonly swaps?: readonly Swap[] | undefined;
+  readonly swaps?: readonly CollectionSwap[] | undefined;
 }
 
 /** `outrun`: the server had forgotten the writes after the last slice. `rollback`: it went back, or is another one. */
@@ -78,7 +78,7 @@ export interface BaseSet {
 }
 
 /** Every moment from one to the other can be restored. Without slices it is the moment of one set. Spans of two branches may overlap. */
-export interface Span {
+export interface CoveredSpan {
   readonly branch: string;
   readonly from: Moment;
   readonly to: Moment;
@@ -98,7 +98,7 @@ export interface Gap {
 
 export interface Coverage {
   /** Oldest first. */
-  readonly spans: readonly Span[];
+  readonly spans: readonly CoveredSpan[];
   /** Between the spans. */
   readonly gaps: readonly Gap[];
   /** Oldest first, each with the moment of its branch's first backup. Absent while history has one branch. */

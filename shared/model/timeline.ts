@@ -22,7 +22,7 @@ export interface LaneProof extends Period {
   readonly outcome: 'proven' | 'failed';
 }
 
-export interface Lane {
+export interface TimelineLane {
   readonly database: Database;
   /** What can be restored, oldest first. A backup without slices is a period of no length. */
   readonly spans: readonly LaneSpan[];
@@ -39,7 +39,7 @@ export interface Lane {
   readonly marked: readonly number[];
 }
 
-export type LaneCoverage = Pick<Lane, 'database' | 'spans' | 'gaps' | 'abandoned' | 'proofs'>;
+export type LaneCoverage = Pick<TimelineLane, 'database' | 'spans' | 'gaps' | 'abandoned' | 'proofs'>;
 
 /** What a store holds of one connection, which this console need not know. */
 export interface SavedDeployment {
@@ -59,7 +59,7 @@ export interface SavedDeployment {
   readonly restore: Readonly<Record<string, string>>;
 }
 
-export interface Mark extends ActivityMark {
+export interface TimelineMark extends ActivityMark {
   readonly kind: Exclude<MarkKind, 'slot-move'>;
   readonly database: Database;
   /** `shop.orders` or `shop.*`. Absent where the slice was not read, for example without its key. */
@@ -77,9 +77,9 @@ export interface Mark extends ActivityMark {
 
 export interface Timeline extends Period {
   /** Spans and gaps are all there are; backups, rates and marks are those of the period. */
-  readonly lanes: readonly Lane[];
+  readonly lanes: readonly TimelineLane[];
   /** Newest first. */
-  readonly marks: readonly Mark[];
+  readonly marks: readonly TimelineMark[];
   /** Marks of the period that are not listed. Bursts of deletes are left out first. */
   readonly moreMarks: number;
 }

@@ -1,6 +1,6 @@
 // The counts of slices as rates in the columns of a timeline.
 
-import type { Lane, Period } from '../model/timeline.ts';
+import type { TimelineLane, Period } from '../model/timeline.ts';
 import type { Activity } from './activity.ts';
 
 export const COLUMNS = 150;
@@ -11,7 +11,7 @@ export function columnsOf(times: readonly number[], { fromMs, toMs }: Period): r
 }
 
 /** A step that lies in several columns is shared among them by its length in each. */
-export function ratesOf(all: readonly Activity[], { fromMs, toMs }: Period): Pick<Lane, 'writes' | 'deletes'> {
+export function ratesOf(all: readonly Activity[], { fromMs, toMs }: Period): Pick<TimelineLane, 'writes' | 'deletes'> {
   const columnMs = (toMs - fromMs) / COLUMNS;
   const [writes, deletes] = [new Float64Array(COLUMNS), new Float64Array(COLUMNS)];
   for (const { stepMs, counts } of all) {

@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { AppError } from '../../shared/errors.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
-import type { Lane } from '../../shared/model/timeline.ts';
+import type { TimelineLane } from '../../shared/model/timeline.ts';
 import { runRunbook } from '../fixtures/console.ts';
 import { SERVER_VERSIONS } from '../fixtures/test-servers.ts';
 import { waitFor } from '../fixtures/wait-for.ts';
@@ -232,7 +232,7 @@ async function proveReplays(site: Site, outcome: Outcome): Promise<void> {
 }
 
 /** A product that refused every restore would pass without this. */
-function judgeGaps(lanes: readonly Lane[], { happened, gaps, wrong }: Outcome): void {
+function judgeGaps(lanes: readonly TimelineLane[], { happened, gaps, wrong }: Outcome): void {
   for (const { database, gaps: ofLane } of lanes) {
     for (const { reason, fromMs, toMs } of ofLane) {
       gaps.push(`${reason} ${Math.round((toMs - fromMs) / 1000)} s`);

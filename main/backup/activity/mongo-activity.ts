@@ -6,7 +6,7 @@ import { SYSTEM_DATABASES } from '../../mongo/mongo-access.ts';
 import { idOfSideBySideDatabase, parseWorkingName } from '../../mongo/own-names.ts';
 import { documentOf, documentsOf, fieldsOf, isTrue, stringOf, type RawFields } from '../mongo/bson/bson.ts';
 import { ActivityRecorder } from './recorder.ts';
-import type { Swap } from '../../../shared/model/coverage.ts';
+import type { CollectionSwap } from '../../../shared/model/coverage.ts';
 import { parseNamespace } from '../mongo/collections/names.ts';
 import { hashOfBytes } from './bulk-detector.ts';
 import { mongoShape, updatedPaths } from './write-shapes.ts';
@@ -18,7 +18,7 @@ type OnDestroyed = (kind: MarkKind, namespace: string, atMs: number) => void;
 
 export class MongoActivity extends ActivityRecorder {
   readonly #onDestroyed: OnDestroyed | undefined;
-  readonly #swaps = new Map<string, Swap>();
+  readonly #swaps = new Map<string, CollectionSwap>();
   /** Of the entry that is being read. */
   #hasSession = false;
 
@@ -52,7 +52,7 @@ export class MongoActivity extends ActivityRecorder {
   }
 
   /** The cut-overs and cut-backs since they were last taken. */
-  takeSwaps(): readonly Swap[] {
+  takeSwaps(): readonly CollectionSwap[] {
     const swaps = [...this.#swaps.values()];
     this.#swaps.clear();
     return swaps;

@@ -2,18 +2,18 @@
 
 import { familyOf } from '../../redis/keys/key-family.ts';
 import { documentOf, eachField, fieldsOf } from '../mongo/bson/bson.ts';
-import { ROOT, pathOf, type Path } from '../revert/paths.ts';
+import { ROOT_PATH, pathOf, type FieldPath } from '../revert/paths.ts';
 
 /** The fields that an update of the oplog changes. An array is one field, and a replacement changes the root. */
-export function updatedPaths(o: Buffer): readonly Path[] {
+export function updatedPaths(o: Buffer): readonly FieldPath[] {
   const fields = fieldsOf(o);
   const diff = fields.has('_id') ? undefined : documentOf(fields, 'diff');
-  return diff ? pathsInDiff(diff, ROOT) : [ROOT];
+  return diff ? pathsInDiff(diff, ROOT_PATH) : [ROOT_PATH];
 }
 
 /** A diff has sections of deleted, updated and inserted fields, and `s<name>` for the diff of a field. That of an array begins with `a`. */
-function pathsInDiff(diff: Buffer, parent: Path): readonly Path[] {
-  const paths: Path[] = [];
+function pathsInDiff(diff: Buffer, parent: FieldPath): readonly FieldPath[] {
+  const paths: FieldPath[] = [];
   for (const [section, { bytes }] of eachField(diff)) {
     if (section === 'a') return [parent];
     if (section.startsWith('s')) paths.push(...pathsInDiff(bytes, parent + pathOf(section.slice(1))));
@@ -26,14 +26,14 @@ function pathsInDiff(diff: Buffer, parent: Path): readonly Path[] {
  * Drivers send single writes as retryable ones, whose entries name a session. Those of `updateMany` and `deleteMany` name none, which
  * tells them from the application's writes to the same fields.
  */
-export function mongoShape(namespace: string, hasSession: boolean, paths: readonly Path[]): string {
+export function mongoShape(namespace: string, hasSession: boolean, paths: readonly FieldPath[]): string {
   return `${Number(hasSession)}${namespace}\0${paths.toSorted().join('\0')}`;
 }
 
 export function parseMongoShape(shape: string): {
   readonly namespace: string;
   readonly hasSession: boolean;
-  readonly paths: readonly Path[];
+  readonly paths: readonly FieldPath[];
 } {
   const [namespace, ...paths] = shape.slice(1).split('\0');
   return { namespace: namespace!, hasSession: shape.startsWith('1'), paths };

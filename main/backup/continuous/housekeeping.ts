@@ -2,7 +2,7 @@
 // Every step only adds a whole slice or removes a spare one, so it may be cut off anywhere. Headers only say which slices may be
 // spare: one is removed after the merged slice was read, and found to hold the same bytes.
 
-import { runsToMerge, settled, SETTLED_MS, type Piece } from '../../../shared/backups/merging.ts';
+import { runsToMerge, settled, SETTLED_MS, type MergeableSlice } from '../../../shared/backups/merging.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
@@ -130,7 +130,7 @@ async function copyInto(work: Housekeeping, storeId: string): Promise<void> {
   const held = new Set(to.slices.map(({ id }) => id));
   const starts = kind.chainsOf(to.sets, to.slices).map((chain) => chain[0]!.toMs);
   const fromMs = Math.min(base.startedMs - SETTLED_MS, ...starts);
-  const isDue = ({ id, toMs }: Piece): boolean => !held.has(id) && toMs >= fromMs;
+  const isDue = ({ id, toMs }: MergeableSlice): boolean => !held.has(id) && toMs >= fromMs;
   const catalogue = kind.catalogueIn(backups);
   const [source, target] = [await catalogue.find(work.storeId), await catalogue.find(storeId)];
   for (const chain of kind.chainsOf(from.sets, from.slices))

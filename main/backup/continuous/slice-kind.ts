@@ -1,6 +1,6 @@
 // What housekeeping needs to know of one database's slices. `slices` are always those of one connection in one store.
 
-import type { Piece } from '../../../shared/backups/merging.ts';
+import type { MergeableSlice } from '../../../shared/backups/merging.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { BackupCatalogue, SetCatalogue } from '../catalogue.ts';
 import type { OpenSet } from '../set/open-set.ts';
@@ -9,7 +9,7 @@ import type { SliceTarget } from './write-slice.ts';
 export interface SliceKind {
   catalogueIn(backups: BackupCatalogue): SetCatalogue;
   /** The slices that restores use, as chains without a gap, each oldest first. */
-  chainsOf(sets: readonly BackupSet[], slices: readonly BackupSet[]): readonly (readonly Piece[])[];
+  chainsOf(sets: readonly BackupSet[], slices: readonly BackupSet[]): readonly (readonly MergeableSlice[])[];
   /** Slices that no restore uses, because by their headers all their writes are in the longer slice `by`. */
   replacedIn(sets: readonly BackupSet[], slices: readonly BackupSet[]): readonly ReplacedSlice[];
   /** Reads `merged`, and resolves with the ids of those parts whose every write it holds, byte for byte. */

@@ -8,7 +8,7 @@ import {
   newDerivation,
   unwrapDataKey,
   wrapDataKey,
-  type Derivation,
+  type KeyDerivation,
   type WrappedKey,
 } from './wrapped-key.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
@@ -58,7 +58,7 @@ export function createBackupKeys(options: BackupKeysOptions): BackupKeys {
   /** Deriving a key is slow on purpose, so all sets of this session share one derivation. Sets of earlier sessions have their own. */
   const own = newDerivation();
   const derived = new Map<string, Promise<Uint8Array>>();
-  const passphraseKey = ({ by, salt, cost, blockSize, parallelization }: Derivation): Promise<Uint8Array> => {
+  const passphraseKey = ({ by, salt, cost, blockSize, parallelization }: KeyDerivation): Promise<Uint8Array> => {
     const how = { by, salt, cost, blockSize, parallelization };
     const place = JSON.stringify(how);
     const key = derived.get(place) ?? derivePassphraseKey(knownPassphrase(), how);

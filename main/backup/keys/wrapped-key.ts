@@ -39,14 +39,14 @@ export const WrappedKey = z.discriminatedUnion('by', [ByPassphrase, ByKey]);
 export type WrappedKey = z.infer<typeof WrappedKey>;
 
 /** How a passphrase becomes a key. */
-export type Derivation = Omit<ByPassphrase, 'key'>;
+export type KeyDerivation = Omit<ByPassphrase, 'key'>;
 
-export function newDerivation(): Derivation {
+export function newDerivation(): KeyDerivation {
   return { by: 'passphrase', salt: randomBytes(SALT_BYTES).toString('hex'), ...COST };
 }
 
 /** How the data key is encrypted. The manifest says it beside the key. */
-type How = Derivation | Omit<ByKey, 'key'>;
+type How = KeyDerivation | Omit<ByKey, 'key'>;
 
 /** `key`: the backup key itself, or what {@link derivePassphraseKey} makes with the same derivation. */
 export function wrapDataKey(dataKey: Uint8Array, setId: string, how: How, key: Uint8Array): WrappedKey {
@@ -75,7 +75,7 @@ function contextOf(setId: string, how: How): string {
 }
 
 /** Slow on purpose. Composes the letters first (NFKC): a passphrase typed on another system gives the same key. */
-export function derivePassphraseKey(passphrase: string, how: Derivation): Promise<Buffer> {
+export function derivePassphraseKey(passphrase: string, how: KeyDerivation): Promise<Buffer> {
   const { cost, blockSize, parallelization } = how;
   const options = { cost, blockSize, parallelization, maxmem: 2 * MAX_MEMORY_BYTES };
   return new Promise((resolve, reject) => {

@@ -70,7 +70,7 @@ export function reasonOf(error: AppError | MongoServerError): string | Wording {
   return error instanceof AppError ? errorWording(error) : String(error.codeName ?? `error ${error.code}`);
 }
 
-export interface Refused {
+export interface RefusedPart {
   readonly documents: number;
   readonly contentHash: string;
   readonly reason: string;

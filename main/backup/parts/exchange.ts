@@ -18,13 +18,13 @@ export interface PartRunner {
   readonly count: number;
   /** Resolves when each index has succeeded once. `name` is new for every call. */
   run(
-    work: { readonly name: string; readonly ticket: Ticket; readonly indexes: number },
+    work: { readonly name: string; readonly ticket: PartTicket; readonly indexes: number },
     signal: AbortSignal,
   ): Promise<void>;
 }
 
 /** Tells a process where its order is. It holds no secret: the key is wrapped as in the manifest. */
-export const Ticket = z.strictObject({
+export const PartTicket = z.strictObject({
   version: z.string(),
   profileId: z.string(),
   store: z.string(),
@@ -32,7 +32,7 @@ export const Ticket = z.strictObject({
   key: WrappedKey.nullable(),
   folder: z.string().regex(/^parts\/[0-9a-f]+$/),
 });
-export type Ticket = z.infer<typeof Ticket>;
+export type PartTicket = z.infer<typeof PartTicket>;
 
 type Exchange = Pick<SetFormat, 'files' | 'seal'>;
 
@@ -43,7 +43,7 @@ const receiptsOf = (folder: string, index: number): string => `${folder}/receipt
 export async function dispatchParts(
   runner: PartRunner,
   exchange: Exchange,
-  about: Omit<Ticket, 'folder'>,
+  about: Omit<PartTicket, 'folder'>,
   orders: readonly unknown[],
   signal: AbortSignal,
 ): Promise<readonly unknown[]> {
@@ -69,7 +69,7 @@ export async function dispatchParts(
 /** One attempt at a part. `work` writes through the files that it is given, and returns the receipt. */
 export async function runPart(
   exchange: Exchange,
-  { folder }: Ticket,
+  { folder }: PartTicket,
   index: number,
   work: (order: unknown, files: SetFiles) => Promise<unknown>,
 ): Promise<void> {

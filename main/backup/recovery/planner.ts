@@ -2,7 +2,7 @@
 // and `backups coverage` ask here. It reads only headers in the stores; the rules are the pure ones of shared/backups, which the
 // timeline, the RPO and retention apply to the same headers.
 
-import { answerFor, type Narrowing } from '../../../shared/backups/coverage.ts';
+import { answerFor, type CoverageNarrowing } from '../../../shared/backups/coverage.ts';
 import { exactTimeText, momentText, msOfMoment, type Moment } from '../../../shared/backups/moment.ts';
 import { redisAnswerFor, redisBasesOf, redisCoverageOf } from '../../../shared/backups/redis-coverage.ts';
 import type { AppError } from '../../../shared/errors.ts';
@@ -20,7 +20,7 @@ import { DATABASE_NAMES, type DatabaseKind } from '../../../shared/backups/marks
 const OF_TIME = { details: { field: 'until' } } as const;
 const OF_BRANCH = { details: { field: 'branch' } } as const;
 
-export interface MongoTime extends Narrowing {
+export interface MongoTime extends CoverageNarrowing {
   readonly moment: Moment;
   /** Adds what the servers know. It is asked only to explain a refusal. */
   readonly explain?: (coverage: Coverage) => Promise<Coverage>;

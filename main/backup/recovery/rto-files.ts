@@ -2,7 +2,7 @@
 // They name no data, and no restore needs them.
 
 import { z } from 'zod';
-import { withTiming, type Timing } from '../../../shared/backups/rto/restore-time.ts';
+import { withTiming, type RestoreTiming } from '../../../shared/backups/rto/restore-time.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import { appError } from '../../kit/app-error.ts';
 import { withinTime } from '../../kit/within-time.ts';
@@ -55,12 +55,12 @@ export function writeObjective(backups: SetCatalogue, profileId: string, objecti
 }
 
 /** A damaged file counts as none, because the next restore replaces it. */
-export async function readTimings(backups: SetCatalogue, profileId: string): Promise<readonly Timing[]> {
+export async function readTimings(backups: SetCatalogue, profileId: string): Promise<readonly RestoreTiming[]> {
   const found = await read(backups, nameOf('timings', profileId), Timings);
   return found === 'damaged' ? [] : (found?.timings ?? []);
 }
 
-export async function addTiming(backups: SetCatalogue, profileId: string, timing: Timing): Promise<void> {
+export async function addTiming(backups: SetCatalogue, profileId: string, timing: RestoreTiming): Promise<void> {
   const timings = withTiming(await readTimings(backups, profileId), timing);
   // Writing would create the folder of a store whose disk is not mounted.
   if (timings.length === 1 && (await (await backups.find()).objects.folders()).length === 0) return;

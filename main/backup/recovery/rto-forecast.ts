@@ -10,8 +10,8 @@ import {
   verifyWork,
   writesBetween,
   type ReplaySize,
-  type Timing,
-  type Work,
+  type RestoreTiming,
+  type RestoreWork,
 } from '../../../shared/backups/rto/restore-time.ts';
 import { databaseKindsOf } from '../../../shared/backups/rpo.ts';
 import type { RtoForecast, SideForecast } from '../../../shared/backups/rto/rto.ts';
@@ -84,7 +84,7 @@ function forecastOf(
   side: DatabaseKind,
   sets: readonly BackupSet[],
   history: History,
-  timings: readonly Timing[],
+  timings: readonly RestoreTiming[],
 ): SideForecast | null {
   const last = sets.find((set) => set[side] !== null)!;
   // Where saving stopped long before the last backup, that backup is the newest second.
@@ -107,7 +107,7 @@ function forecastOf(
   };
 }
 
-function workOf({ mongo, redis, sizes }: BackupSet, side: DatabaseKind, replay: ReplaySize | null): Work {
+function workOf({ mongo, redis, sizes }: BackupSet, side: DatabaseKind, replay: ReplaySize | null): RestoreWork {
   const bytes = sizes!.bytes[side];
   if (side === 'mongo') return { ...verifyWork(bytes), ...mongoWork({ ...mongo!, bytes }, replay) };
   return { ...(replay === null && verifyWork(bytes)), ...redisWork({ ...redis!, bytes }, replay) };

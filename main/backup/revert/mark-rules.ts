@@ -4,7 +4,7 @@
 import { joinMarks, SAME_EVENT_MS, type Activity } from '../../../shared/timeline/activity.ts';
 import { readRedisSlices } from '../redis/stream/read-stream.ts';
 import { compareMoments, momentOfMs, msOfMoment, type Moment } from '../../../shared/backups/moment.ts';
-import type { Mark } from '../../../shared/model/timeline.ts';
+import type { TimelineMark } from '../../../shared/model/timeline.ts';
 import { isBurst, markId, type MarkName } from '../../../shared/timeline/marks.ts';
 import { appError } from '../../kit/app-error.ts';
 import { ABOVE_USUAL, LEAST_BULK, LEAST_BULK_OF_SINGLES } from '../activity/bulk-detector.ts';
@@ -15,7 +15,7 @@ import { openSlice } from '../mongo/oplog/open-slice.ts';
 import { readSlices } from '../read-coverage.ts';
 import { redisAnswerAt } from '../recovery/planner.ts';
 import { OplogReader, shapeOfOperation } from './mongo/oplog-reader.ts';
-import { namesIn, overlap } from './paths.ts';
+import { namesIn, pathsOverlap } from './paths.ts';
 import { kindOfCommand } from './redis/commands.ts';
 import { writtenValue } from './redis/key-survey.ts';
 import { StreamReader, type StreamCommand } from './redis/stream-reader.ts';
@@ -29,7 +29,7 @@ export interface MarkSource {
 
 export interface MarkRule<Rule> {
   readonly rule: Rule;
-  readonly names: Pick<Mark, 'collections' | 'fields' | 'families'>;
+  readonly names: Pick<TimelineMark, 'collections' | 'fields' | 'families'>;
 }
 
 const USUAL_MS = 10_000;
@@ -135,7 +135,7 @@ export async function mongoMarkRule(
         main.hasSession === hasSession &&
         (hasSession
           ? main.paths.join() === paths.join()
-          : paths.some((path) => main.paths.some((each) => overlap(each, path)))),
+          : paths.some((path) => main.paths.some((each) => pathsOverlap(each, path)))),
     );
   };
   return {

@@ -1,10 +1,10 @@
 // The three-way merge of one document or key: its changes are taken back one by one, the newest first. Pure.
 
 import type { RevertOutcome, RevertRow } from '../../../shared/model/revert.ts';
-import { ROOT, type Path } from './paths.ts';
+import { ROOT_PATH, type FieldPath } from './paths.ts';
 
 /** What one selected write did, or several with no other write between them. Null: it did not exist. */
-export interface Change<Value> {
+export interface SelectedChange<Value> {
   readonly before: Value | null;
   readonly after: Value | null;
   /** Its position in the stream. */
@@ -12,45 +12,45 @@ export interface Change<Value> {
 }
 
 /** A document or key that the mistake wrote to. */
-export interface Subject<Value> {
+export interface RevertSubject<Value> {
   readonly number: number;
   readonly container: string;
   readonly id: Buffer;
   /** Oldest first. */
-  readonly changes: readonly Change<Value>[];
+  readonly changes: readonly SelectedChange<Value>[];
 }
 
 /** For each path, the position of the last write to it that is no part of the mistake. */
-export type Touches = ReadonlyMap<Path, number>;
+export type LaterWrites = ReadonlyMap<FieldPath, number>;
 
 /** The documents or keys that the selected writes changed, with what was written to them since. */
 export interface Mistake<Value> {
   readonly size: number;
-  readonly fields?: readonly Path[] | undefined;
+  readonly fields?: readonly FieldPath[] | undefined;
   readonly laterWrites: number;
   readonly isStreamComplete: boolean;
   /** `batchAfter` may run while an earlier batch is merged and written. */
   readonly readsAhead?: boolean;
   /** At least one while `after` is below `size`. Some may have no changes. */
-  batchAfter(after: number, most: number): Promise<readonly Subject<Value>[]>;
+  batchAfter(after: number, most: number): Promise<readonly RevertSubject<Value>[]>;
   /** Reads the writes that came since the last call, and returns the position of the last one. */
   catchUp(): Promise<number>;
-  touchesOf(subject: Subject<Value>): Touches;
+  touchesOf(subject: RevertSubject<Value>): LaterWrites;
 }
 
 export interface MergeStep {
   /** What later writes have touched. */
-  readonly touched: ReadonlySet<Path>;
+  readonly touched: ReadonlySet<FieldPath>;
   /** Only these paths go back. */
-  readonly fields: readonly Path[];
+  readonly fields: readonly FieldPath[];
   /** An untouched path goes back whatever its value is now. */
   readonly isForced: boolean;
-  onConflict(path: Path): void;
+  onConflict(path: FieldPath): void;
 }
 
 /** What the merge needs to know about the values of one database. */
 export interface ValueModel<Value> {
-  takeBack(change: Change<Value>, now: Value | null, step: MergeStep): Value | null;
+  takeBack(change: SelectedChange<Value>, now: Value | null, step: MergeStep): Value | null;
   /** Corrects the result once all changes are taken back. */
   finish?(
     result: Value | null,
@@ -58,42 +58,42 @@ export interface ValueModel<Value> {
     hasLaterWrites: boolean,
     onConflict: MergeStep['onConflict'],
   ): Value | null;
-  isSame(a: Value | null, b: Value | null, path?: Path): boolean;
-  differences(a: Value | null, b: Value | null): readonly Path[];
-  valueText(value: Value | null, path: Path): string | null;
-  fieldText(path: Path): string;
+  isSame(a: Value | null, b: Value | null, path?: FieldPath): boolean;
+  differences(a: Value | null, b: Value | null): readonly FieldPath[];
+  valueText(value: Value | null, path: FieldPath): string | null;
+  fieldText(path: FieldPath): string;
   idText(id: Buffer): string;
   encode(value: Value): string;
   decode(text: string): Value;
 }
 
 export interface MergeOptions {
-  readonly touches?: Touches | undefined;
-  readonly fields?: readonly Path[] | undefined;
+  readonly touches?: LaterWrites | undefined;
+  readonly fields?: readonly FieldPath[] | undefined;
   /** The old value wins over writes up to this position. */
   readonly forcedUpTo?: number | undefined;
 }
 
-export interface Merged<Value> {
-  readonly subject: Subject<Value>;
+export interface MergeResult<Value> {
+  readonly subject: RevertSubject<Value>;
   readonly now: Value | null;
   readonly result: Value | null;
   readonly isChanged: boolean;
-  readonly conflicts: readonly Path[];
+  readonly conflicts: readonly FieldPath[];
 }
 
 export function mergeSubject<Value>(
   model: ValueModel<Value>,
-  subject: Subject<Value>,
+  subject: RevertSubject<Value>,
   now: Value | null,
   options: MergeOptions = {},
-): Merged<Value> {
-  const { touches = [], fields = [ROOT], forcedUpTo } = options;
+): MergeResult<Value> {
+  const { touches = [], fields = [ROOT_PATH], forcedUpTo } = options;
   const [first, last] = [subject.changes[0]!, subject.changes.at(-1)!];
-  const touchedAfter = (position: number): Set<Path> =>
+  const touchedAfter = (position: number): Set<FieldPath> =>
     new Set([...touches].flatMap(([path, at]) => (at > position ? [path] : [])));
-  const found = new Set<Path>();
-  const onConflict = (path: Path): void => void found.add(path);
+  const found = new Set<FieldPath>();
+  const onConflict = (path: FieldPath): void => void found.add(path);
   let result = now;
   for (const change of subject.changes.toReversed()) {
     const touched = touchedAfter(Math.max(change.position, forcedUpTo ?? 0));
@@ -108,19 +108,19 @@ export function mergeSubject<Value>(
   return { subject, now, result, isChanged: !model.isSame(now, result), conflicts };
 }
 
-export function conflictKind({ now, result }: Merged<unknown>): 'conflict' | 'deleted' {
+export function conflictKind({ now, result }: MergeResult<unknown>): 'conflict' | 'deleted' {
   return now === null && result === null ? 'deleted' : 'conflict';
 }
 
 export function* revertRows<Value>(
   model: ValueModel<Value>,
-  merged: Merged<Value>,
+  merged: MergeResult<Value>,
   outcome: RevertOutcome,
   reason?: string,
 ): Generator<RevertRow> {
   const { subject, now, result, conflicts } = merged;
   const { container, id, changes } = subject;
-  const ofMistake = (): readonly Path[] => [
+  const ofMistake = (): readonly FieldPath[] => [
     ...new Set(changes.flatMap(({ before, after }) => model.differences(before, after))),
   ];
   const paths =

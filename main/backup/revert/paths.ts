@@ -1,17 +1,17 @@
 // A path names a part of a document or key. It is a string, so that it can be a key of a map and a parent is a prefix of its children.
 
-export type Path = string;
+export type FieldPath = string;
 
-export const ROOT: Path = '';
+export const ROOT_PATH: FieldPath = '';
 
-export function pathOf(...names: readonly string[]): Path {
-  return names.reduce((path, name) => `${path}${JSON.stringify(name)},`, ROOT);
+export function pathOf(...names: readonly string[]): FieldPath {
+  return names.reduce((path, name) => `${path}${JSON.stringify(name)},`, ROOT_PATH);
 }
 
-export function namesIn(path: Path): readonly string[] {
+export function namesIn(path: FieldPath): readonly string[] {
   return JSON.parse(`[${path.slice(0, -1)}]`) as string[];
 }
 
-export function overlap(a: Path, b: Path): boolean {
+export function pathsOverlap(a: FieldPath, b: FieldPath): boolean {
   return a.startsWith(b) || b.startsWith(a);
 }

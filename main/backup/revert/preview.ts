@@ -1,7 +1,7 @@
 // What a revert would do now, and what single changes did. Nothing is written.
 
 import { NO_COUNTS, type RevertPreview, type RevertRow, type ValueChange } from '../../../shared/model/revert.ts';
-import { mergeSubject, revertRows, type Change, type ValueModel, type Mistake } from './merge.ts';
+import { mergeSubject, revertRows, type SelectedChange, type ValueModel, type Mistake } from './merge.ts';
 import { BATCH_SUBJECTS, batchesOf, outcomesOf, type LiveValues } from './revert.ts';
 
 const SAMPLE_ROWS = 50;
@@ -53,7 +53,7 @@ export async function previewMistake<Value>(
 
 export function changedFields<Value>(
   model: ValueModel<Value>,
-  { before, after }: Change<Value>,
+  { before, after }: SelectedChange<Value>,
 ): Pick<ValueChange, 'fields' | 'moreFields'> {
   const paths = model.differences(before, after);
   const fields = paths.slice(0, SHOWN_FIELDS).map((path) => ({

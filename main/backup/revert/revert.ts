@@ -9,8 +9,8 @@ import {
   conflictKind,
   mergeSubject,
   revertRows,
-  type Merged,
-  type Subject,
+  type MergeResult,
+  type RevertSubject,
   type Mistake,
   type ValueModel,
 } from './merge.ts';
@@ -21,12 +21,12 @@ export type WriteResult = 'written' | 'unsure' | { readonly reason: string; read
 
 export interface LiveValues<Value> {
   readonly model: ValueModel<Value>;
-  read(subjects: readonly Subject<Value>[]): Promise<readonly (Value | null)[]>;
+  read(subjects: readonly RevertSubject<Value>[]): Promise<readonly (Value | null)[]>;
   /** `tries`: how often these were sent before. */
-  write(edits: readonly Merged<Value>[], tries: number): Promise<readonly WriteResult[]>;
+  write(edits: readonly MergeResult<Value>[], tries: number): Promise<readonly WriteResult[]>;
 }
 
-export interface Checkpoint {
+export interface RevertCheckpoint {
   /** Subjects up to this number are finished. */
   readonly done: number;
   /** Of the id with that number. */
@@ -35,16 +35,16 @@ export interface Checkpoint {
   readonly conflictPages: number;
 }
 
-export const FIRST_CHECKPOINT: Checkpoint = { done: 0, checksum: 0, counts: NO_COUNTS, conflictPages: 0 };
+export const FIRST_CHECKPOINT: RevertCheckpoint = { done: 0, checksum: 0, counts: NO_COUNTS, conflictPages: 0 };
 
 export interface RevertOptions {
   readonly log: UndoLog;
   readonly oldWins: boolean;
-  readonly from: Checkpoint;
+  readonly from: RevertCheckpoint;
   readonly batchSize: number;
   /** Awaited before each batch: the rate limit, a pause, a cancel. */
   beforeBatch(size: number, done: number): Promise<void>;
-  onCheckpoint(checkpoint: Checkpoint): Promise<void>;
+  onCheckpoint(checkpoint: RevertCheckpoint): Promise<void>;
 }
 
 export const BATCH_SUBJECTS = 1000;
@@ -53,11 +53,11 @@ const MAX_TRIES = 30;
 /** They wait in memory. */
 const MAX_POSTPONED = 20_000;
 
-export interface Settled<Value> extends Merged<Value> {
+export interface SettledMerge<Value> extends MergeResult<Value> {
   readonly refusal?: Exclude<WriteResult, string>;
 }
 
-export function outcomesOf(settled: Settled<unknown>): readonly RevertOutcome[] {
+export function outcomesOf(settled: SettledMerge<unknown>): readonly RevertOutcome[] {
   const outcomes: RevertOutcome[] = settled.isChanged ? [settled.refusal ? 'refused' : 'reverted'] : [];
   if (settled.conflicts.length > 0) outcomes.push(conflictKind(settled));
   return outcomes.length > 0 ? outcomes : ['unchanged'];
@@ -73,13 +73,13 @@ export async function revertMistake<Value>(
   const [reached] = options.from.done === 0 ? [] : await mistake.batchAfter(options.from.done - 1, 1);
   const from = reached && crc32(reached.id) === options.from.checksum ? options.from : FIRST_CHECKPOINT;
   const startedAt = await mistake.catchUp();
-  const write = (subjects: readonly Subject<Value>[]) =>
+  const write = (subjects: readonly RevertSubject<Value>[]) =>
     writeBatch(subjects, { mistake, live, log, forcedUpTo: options.oldWins ? startedAt : undefined });
   const counts = { ...from.counts };
   let { done, conflictPages } = from;
-  let postponed: Settled<Value>[] = [];
+  let postponed: SettledMerge<Value>[] = [];
 
-  const report = async (batch: readonly Settled<Value>[]): Promise<void> => {
+  const report = async (batch: readonly SettledMerge<Value>[]): Promise<void> => {
     const rows = batch.flatMap((settled) =>
       outcomesOf(settled).flatMap((outcome) => {
         counts[outcome] += 1;
@@ -91,7 +91,7 @@ export async function revertMistake<Value>(
     );
     if (rows.length > 0) await log.saveConflicts((conflictPages += 1), rows);
   };
-  const settle = async (subjects: readonly Subject<Value>[]): Promise<void> => {
+  const settle = async (subjects: readonly RevertSubject<Value>[]): Promise<void> => {
     await options.beforeBatch(subjects.length, done);
     const batch = await write(subjects);
     postponed.push(...batch.filter(({ refusal }) => refusal?.mayPass));
@@ -121,8 +121,12 @@ export async function* batchesOf<Value>(
   mistake: Mistake<Value>,
   after: number,
   size: number,
-): AsyncGenerator<{ readonly subjects: readonly Subject<Value>[]; readonly done: number; readonly lastId: Buffer }> {
-  let next: Promise<readonly Subject<Value>[]> | undefined;
+): AsyncGenerator<{
+  readonly subjects: readonly RevertSubject<Value>[];
+  readonly done: number;
+  readonly lastId: Buffer;
+}> {
+  let next: Promise<readonly RevertSubject<Value>[]> | undefined;
   try {
     for (let done = after, sinceCollected = 0; done < mistake.size;) {
       const batch = await (next ?? mistake.batchAfter(done, size));
@@ -153,15 +157,15 @@ interface BatchWork<Value> {
 }
 
 async function writeBatch<Value>(
-  subjects: readonly Subject<Value>[],
+  subjects: readonly RevertSubject<Value>[],
   { mistake, live, log, forcedUpTo }: BatchWork<Value>,
-): Promise<readonly Settled<Value>[]> {
+): Promise<readonly SettledMerge<Value>[]> {
   const { model } = live;
-  const settled = new Map<Subject<Value>, Settled<Value>>();
+  const settled = new Map<RevertSubject<Value>, SettledMerge<Value>>();
   let open = (await live.read(subjects)).map((now, index) => ({ subject: subjects[index]!, now, forcedUpTo }));
   for (let tries = 0; open.length > 0; tries += 1) {
     await mistake.catchUp();
-    const edits: Merged<Value>[] = [];
+    const edits: MergeResult<Value>[] = [];
     for (const { subject, now, forcedUpTo } of open) {
       const merged = mergeSubject(model, subject, now, {
         touches: mistake.touchesOf(subject),

@@ -3,7 +3,7 @@
 import type { Document } from 'mongodb';
 import type { WriteKind } from '../../../shared/model/revert.ts';
 import type { RawField } from '../mongo/bson/bson.ts';
-import type { Path } from './paths.ts';
+import type { FieldPath } from './paths.ts';
 import type { Moment } from '../../../shared/backups/moment.ts';
 
 export interface WriteRule {
@@ -24,7 +24,7 @@ export interface MongoSelection {
   readonly rules: readonly MongoRule[];
   readonly hasCollection: (namespace: string) => boolean;
   readonly id?: RawField | undefined;
-  readonly fields?: readonly Path[] | undefined;
+  readonly fields?: readonly FieldPath[] | undefined;
   /** A query that the document matches before or after the write. */
   readonly filter?: Document | undefined;
 }
@@ -33,7 +33,7 @@ export interface RedisSelection {
   readonly rules: readonly WriteRule[];
   /** Without `database`: in any of them. */
   readonly hasKey: (key: Buffer, database?: number) => boolean;
-  readonly fields?: readonly Path[] | undefined;
+  readonly fields?: readonly FieldPath[] | undefined;
 }
 
 export interface RuledWrite {

@@ -10,7 +10,7 @@ import { appError } from '../../kit/app-error.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
 import { WrappedKey, type StoredKey } from '../keys/wrapped-key.ts';
 import { SALT_BYTES, openChunk, sealChunk, sealOfFile, type SetSeal } from '../set/seal.ts';
-import type { Change, Merged, ValueModel, Mistake } from './merge.ts';
+import type { SelectedChange, MergeResult, ValueModel, Mistake } from './merge.ts';
 import { WriteIndex, type IndexedWrite } from './write-index.ts';
 import type { ObjectStore } from '../stores/object-store.ts';
 
@@ -98,7 +98,11 @@ export class UndoLog {
   }
 
   /** Adds a page, or replaces the given one. Returns its number. */
-  async saveEdits<Value>(model: ValueModel<Value>, edits: readonly Merged<Value>[], page?: number): Promise<number> {
+  async saveEdits<Value>(
+    model: ValueModel<Value>,
+    edits: readonly MergeResult<Value>[],
+    page?: number,
+  ): Promise<number> {
     page ??= this.#lastPage = (this.#lastPage ?? (await this.#countPages())) + 1;
     const encoded = (value: Value | null): string | null => (value === null ? null : model.encode(value));
     await this.#put(
@@ -141,7 +145,7 @@ export class UndoLog {
         });
       }
     }
-    const changeOf = ({ position, body }: IndexedWrite): Change<Value> => {
+    const changeOf = ({ position, body }: IndexedWrite): SelectedChange<Value> => {
       const [before = null, after = null] = (JSON.parse(String(body)) as (string | null)[]).map((each) =>
         each === null ? null : model.decode(each),
       );

@@ -2,7 +2,7 @@
 // the mistake. SQLite unlinks that file as it opens it, so nothing stays behind after a kill.
 
 import { DatabaseSync, type StatementSync } from 'node:sqlite';
-import type { Path } from './paths.ts';
+import type { FieldPath } from './paths.ts';
 
 export interface IndexedWrite {
   readonly position: number;
@@ -93,16 +93,16 @@ export class WriteIndex implements Disposable {
     return Number(insert.run(subject, position, atMs, moment, operation, Number(isSelected), body).lastInsertRowid);
   }
 
-  touch(subject: number, paths: readonly Path[], position: number): void {
+  touch(subject: number, paths: readonly FieldPath[], position: number): void {
     const upsert = this.sql(
       'INSERT INTO touches VALUES (?, ?, ?) ON CONFLICT DO UPDATE SET position = max(position, excluded.position)',
     );
     for (const path of paths) upsert.run(subject, path, position);
   }
 
-  touchesOf(subject: number): Map<Path, number> {
+  touchesOf(subject: number): Map<FieldPath, number> {
     return new Map(
-      this.sql('SELECT path, position FROM touches WHERE subject = ?').all(subject) as unknown as [Path, number][],
+      this.sql('SELECT path, position FROM touches WHERE subject = ?').all(subject) as unknown as [FieldPath, number][],
     );
   }
 

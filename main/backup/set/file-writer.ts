@@ -3,7 +3,7 @@
 
 import { createHash, randomBytes } from 'node:crypto';
 import { AppError } from '../../../shared/errors.ts';
-import type { Lanes, PackedChunk } from '../workers/tasks.ts';
+import type { HashLanes, PackedChunk } from '../workers/tasks.ts';
 import type { WorkerPool } from '../workers/worker-pool.ts';
 import { respelled } from './case-twins.ts';
 import { CHUNK_BYTES, type Compression, packedName } from './compression.ts';
@@ -28,7 +28,7 @@ export interface SetFormat {
 }
 
 /** Receives, chunk by chunk and in order, the hash of the documents given to `addDocument`. */
-export type OnDocuments = (lanes: Lanes) => void;
+export type OnDocuments = (lanes: HashLanes) => void;
 
 interface OpenFile {
   readonly path: string;

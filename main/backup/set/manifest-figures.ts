@@ -39,13 +39,13 @@ export function sizeOf({ files }: { readonly files: readonly StoredFile[] }): nu
 }
 
 /** The figures of a set that a list shows. */
-export type Contents = Pick<
+export type BackupContents = Pick<
   BackupSet,
   'mongo' | 'redis' | 'oplog' | 'stream' | 'positions' | 'lineage' | 'checkpoint'
 > &
   SetMarks;
 
-export function contentsOf(manifest: Manifest): Contents {
+export function contentsOf(manifest: Manifest): BackupContents {
   const { id, mongo, redis, oplog, stream, files } = manifest;
   const positions = redis && positionsOf(redis);
   const moment = mongo?.consistency === 'point-in-time' ? mongo.clusterTime : null;

@@ -4,7 +4,7 @@ import { formatAddress } from '../../../shared/address.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { BackupKeys } from '../keys/backup-keys.ts';
 import { damaged } from './errors.ts';
-import { contentsOf, sizeOf, type Contents } from './manifest-figures.ts';
+import { contentsOf, sizeOf, type BackupContents } from './manifest-figures.ts';
 import { asManifest, Manifest, MANIFEST_FILE, parseDocument, readDocument, type StoredFile } from './manifest.ts';
 import type { SetSeal } from './seal.ts';
 import { sealedContentsOf, openManifest, SealedManifest, type SetDocument } from './sealed-manifest.ts';
@@ -22,7 +22,7 @@ export interface OpenSet {
 
 /** What anybody can read of a set: enough to list it, to copy it, and to check the hash of every file. */
 export interface SetHeader
-  extends Contents, Pick<BackupSet, 'id' | 'profileId' | 'sources' | 'startedMs' | 'finishedMs'> {
+  extends BackupContents, Pick<BackupSet, 'id' | 'profileId' | 'sources' | 'startedMs' | 'finishedMs'> {
   readonly isEncrypted: boolean;
   readonly keyId: string | null;
   readonly files: readonly StoredFile[];

@@ -9,14 +9,14 @@ import type { Wording } from '../../../shared/text.ts';
 const RESERVED_SHARE = 0.05;
 const MAX_RESERVED_BYTES = 1024 ** 3;
 
-export interface Room {
+export interface DiskSpace {
   readonly freeBytes: number;
   /** This much of the free space is never used: a twentieth of the disk, at most 1 GiB. 0 if the disk does not tell its size. */
   readonly reserveBytes: number;
 }
 
 /** Throws `not_found`, `denied`, `unreachable`, as the file system says. */
-export async function roomIn(folder: string): Promise<Room> {
+export async function roomIn(folder: string): Promise<DiskSpace> {
   const { bavail, blocks, bsize } = await statfs(folder).catch((error: unknown) => {
     throw storeError(error, folder);
   });
@@ -27,7 +27,7 @@ export async function roomIn(folder: string): Promise<Room> {
 }
 
 /** Throws `limited` if `bytes` more would use the reserve. `soFar`: what the error adds; without it, how much was needed. */
-export async function requireRoom(folder: string, bytes: number, soFar?: () => Wording): Promise<Room> {
+export async function requireRoom(folder: string, bytes: number, soFar?: () => Wording): Promise<DiskSpace> {
   const room = await roomIn(folder);
   const { freeBytes, reserveBytes } = room;
   // A file system that reports no size does not report free space either.

@@ -9,7 +9,7 @@ import { WrappedKey } from '../keys/wrapped-key.ts';
 import { PositionsInSet, StreamInSet } from '../redis/stream/slice-schema.ts';
 import { marksOf, marksWithoutNames, type SetMarks } from '../set-marks.ts';
 import { damaged } from './errors.ts';
-import { contentsOf, sliceHeader, type Contents } from './manifest-figures.ts';
+import { contentsOf, sliceHeader, type BackupContents } from './manifest-figures.ts';
 import {
   TimeSpan,
   Count,
@@ -130,7 +130,7 @@ export function openManifest({ key: _key, sealed, ...header }: SealedManifest, s
 }
 
 /** For the catalogue: without names, which only the key reveals. */
-export function sealedContentsOf({ id, holds, files }: SealedManifest): Contents {
+export function sealedContentsOf({ id, holds, files }: SealedManifest): BackupContents {
   const { mongo, redis, oplog, stream, positions, lineage, checkpoint = null } = holds;
   return {
     mongo: mongo && { ...mongo, moment: mongo.moment ?? null, replicaSet: '', databases: [] },

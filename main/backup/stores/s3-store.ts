@@ -28,7 +28,7 @@ import {
 } from './bucket/s3-objects.ts';
 import { probeBucket } from './bucket/s3-probe.ts';
 import { completeSet, firstMissing, setNotFoundError, readObjects } from './bucket/s3-set.ts';
-import type { Removing, SetStore, Unfinished } from './set-store.ts';
+import type { RemoveSetOptions, SetStore, UnfinishedBackup } from './set-store.ts';
 import { appError } from '../../kit/app-error.ts';
 import { removePath } from '../../kit/platform/files.ts';
 import { ASKED_AT_ONCE, storedSets, type StoredSetsOptions } from '../set/stored-sets.ts';
@@ -62,7 +62,7 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
    * A set may be unfinished on this machine and in the bucket. The side that has more of it counts. Null if neither has anything: in a
    * bucket with versions, some endpoints still list a folder whose objects are all behind delete markers.
    */
-  const describe = async (name: string, isHere: boolean): Promise<Unfinished | null> => {
+  const describe = async (name: string, isHere: boolean): Promise<UnfinishedBackup | null> => {
     const here = await describeUnfinished(name, join(madeFolder, name));
     const objects = [...(await listObjects(bucket, `${here.setId}/`)).values()];
     const uploads = [...(await listUploads(bucket, `${here.setId}/`)).values()].map(({ atMs }) => atMs);
@@ -108,7 +108,7 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
     await removePath(join(fetchedFolder, `${setId}.partial`));
   };
 
-  const removeAll = async (setId: string, { evenIfLocked = false }: Removing = {}) => {
+  const removeAll = async (setId: string, { evenIfLocked = false }: RemoveSetOptions = {}) => {
     const objects: readonly ObjectVersion[] =
       target.objectLock === undefined || evenIfLocked
         ? [...(await listObjects(bucket, `${setId}/`)).keys()].map((path) => ({ path }))

@@ -4,7 +4,7 @@ import type { UnfinishedSet } from '../../../shared/model/backup.ts';
 import type { StoreTarget } from '../../../shared/model/profile.ts';
 import type { Manifest } from '../set/manifest.ts';
 import type { SetHeader } from '../set/open-set.ts';
-import type { Room, RoomWatch } from '../set/room.ts';
+import type { DiskSpace, RoomWatch } from '../set/room.ts';
 import type { SetFiles } from '../set/set-files.ts';
 import type { Verification } from '../set/verification.ts';
 import type { SetDocument } from '../set/sealed-manifest.ts';
@@ -23,11 +23,11 @@ export interface StoreReading {
   /** About single sets, for example a damaged manifest. */
   readonly troubles: readonly Wording[];
   /** Incomplete sets that nobody on this machine is writing, by name. */
-  readonly unfinished: readonly Unfinished[];
+  readonly unfinished: readonly UnfinishedBackup[];
 }
 
 /** What the store alone knows. `isNoted`: a journal says how to go on with it. */
-export type Unfinished = Omit<UnfinishedSet, 'goesOnBy'> & { readonly isNoted: boolean };
+export type UnfinishedBackup = Omit<UnfinishedSet, 'goesOnBy'> & { readonly isNoted: boolean };
 
 export interface SetWork {
   readonly signal: AbortSignal;
@@ -57,7 +57,7 @@ export interface SetDraft {
   watchRoom(expectedBytes: number | null): RoomWatch;
 }
 
-export interface Removing {
+export interface RemoveSetOptions {
   /** Under an object lock the set is only hidden behind delete markers. Its versions stay protected until the bucket expires them. */
   readonly evenIfLocked?: boolean;
 }
@@ -87,7 +87,7 @@ export interface SetStore extends SetTransfer {
 /** How a set gets into a store and out of it in one step: a folder is renamed, and a bucket gets the manifest last and loses it first. */
 export interface SetTransfer {
   /** The folder of this machine that holds the store's unfinished sets (of a bucket only their journals), and the free space there. */
-  workFolder(): Promise<{ readonly folder: string } & Room>;
+  workFolder(): Promise<{ readonly folder: string } & DiskSpace>;
   /** Where all files of the set lie on this machine. For a bucket that is so only if an earlier version made it and could not upload it. */
   folderOf(setId: string): Promise<string | null>;
   /** The files of a complete set. `signal` ends requests that are under way. If there is no such set, this or their use throws `not_found`. */
@@ -113,5 +113,5 @@ export interface SetTransfer {
   /** Until when an object lock protects the set; null without one. */
   lockedUntilMs(setId: string): Promise<number | null>;
   /** Removes a complete set. An interrupted removal leaves an unfinished set, never a damaged one. */
-  remove(setId: string, options?: Removing): Promise<{ readonly keptVersions: boolean } | void>;
+  remove(setId: string, options?: RemoveSetOptions): Promise<{ readonly keptVersions: boolean } | void>;
 }

@@ -21,7 +21,7 @@ import {
 } from '../set/manifest.ts';
 import { deriveKey, openText, sealText, type SetSeal } from '../set/seal.ts';
 import { setIdIn, startedMsOf, UNFINISHED_FILE } from '../set/set-folder.ts';
-import type { Unfinished } from '../stores/set-store.ts';
+import type { UnfinishedBackup } from '../stores/set-store.ts';
 
 /** A line is on disk after this time at most, or when the part ends. */
 const SYNC_EVERY_MS = 1000;
@@ -88,8 +88,10 @@ export const CONTENTS = {
   }),
   stopped: z.strictObject({ message: z.string(), hint: z.string().nullable() }),
 };
-export type Contents = { readonly [Kind in keyof typeof CONTENTS]: z.infer<(typeof CONTENTS)[Kind]> };
-export type Kind = keyof Contents;
+export type JournalLineContents = {
+  readonly [Kind in keyof typeof CONTENTS]: z.infer<(typeof CONTENTS)[Kind]>;
+};
+export type JournalLineKind = keyof JournalLineContents;
 
 const line = { atMs: Count, content: z.unknown() };
 const JournalLine = z.discriminatedUnion('kind', [
@@ -103,9 +105,9 @@ const JournalLine = z.discriminatedUnion('kind', [
   z.strictObject({ ...line, kind: z.literal('stopped'), code: z.enum(ERROR_CODES) }),
 ]);
 export type JournalLine = z.infer<typeof JournalLine>;
-type Of<Each extends Kind> = Extract<JournalLine, { readonly kind: Each }>;
+type Of<Each extends JournalLineKind> = Extract<JournalLine, { readonly kind: Each }>;
 /** The part of a line that is never encrypted. */
-export type UnencryptedFields<Each extends Kind> = Omit<Of<Each>, 'kind' | 'content'>;
+export type UnencryptedFields<Each extends JournalLineKind> = Omit<Of<Each>, 'kind' | 'content'>;
 
 export interface UnfinishedLines {
   readonly begin: JournalHeader;
@@ -136,20 +138,20 @@ function parseLine<Schema extends z.ZodType>(schema: Schema, content: string): z
 }
 
 /** Throws `damaged` if the line is not what was written there. `index` counts the lines after the first. */
-export function openLine<Each extends Kind>(
+export function openLine<Each extends JournalLineKind>(
   { begin, line, index }: { readonly begin: JournalHeader; readonly line: Of<Each>; readonly index: number },
   seal: SetSeal | null,
-): Contents[Each] {
+): JournalLineContents[Each] {
   const { content, ...shown } = line;
   const plain =
     seal === null ? content : JSON.parse(openText(String(content), keyOf(seal), placeOf(begin, index, shown)));
   const parsed = CONTENTS[line.kind].safeParse(plain);
   if (!parsed.success) throw damaged('damage.line-not-one-unfinished-set', { index: index + 2, file: UNFINISHED_FILE });
-  return parsed.data as Contents[Each];
+  return parsed.data as JournalLineContents[Each];
 }
 
 /** The last line that says how the set was asked for. Throws `damaged`. */
-export function lastAsked({ begin, lines }: UnfinishedLines, seal: SetSeal | null): Contents['asked'] {
+export function lastAsked({ begin, lines }: UnfinishedLines, seal: SetSeal | null): JournalLineContents['asked'] {
   const index = lines.findLastIndex(({ kind }) => kind === 'asked');
   const line = lines[index];
   if (line?.kind !== 'asked') throw damaged('damage.does-not-say-how-set', { file: UNFINISHED_FILE });
@@ -158,12 +160,16 @@ export function lastAsked({ begin, lines }: UnfinishedLines, seal: SetSeal | nul
 
 export interface OpenedJournal {
   readonly line: JournalLine;
-  readonly content: Contents[Kind];
+  readonly content: JournalLineContents[JournalLineKind];
 }
 
 export interface UnfinishedWriter {
   /** Lines are written one after another, however many calls are under way. */
-  append<Each extends Kind>(kind: Each, shown: UnencryptedFields<Each>, content: Contents[Each]): Promise<void>;
+  append<Each extends JournalLineKind>(
+    kind: Each,
+    shown: UnencryptedFields<Each>,
+    content: JournalLineContents[Each],
+  ): Promise<void>;
   /** Resolves when all lines are on disk. */
   close(): Promise<void>;
 }
@@ -188,7 +194,7 @@ export async function noteStopped(
   folder: string,
   { begin, lines }: UnfinishedLines,
   seal: SetSeal | null,
-  { atMs, code, ...content }: UnencryptedFields<'stopped'> & Contents['stopped'],
+  { atMs, code, ...content }: UnencryptedFields<'stopped'> & JournalLineContents['stopped'],
 ): Promise<void> {
   const kept = lines.map((line, index) => ({ line, content: openLine({ begin, line, index }, seal) }));
   const writer = await writeUnfinished(folder, begin, kept, seal);
@@ -241,13 +247,14 @@ function placeOf({ id, profileId, startedMs }: JournalHeader, index: number, sho
 }
 
 /** What anybody can say of an unfinished set without its key. `folder` may be missing. */
-export async function describeUnfinished(name: string, folder: string): Promise<Unfinished> {
+export async function describeUnfinished(name: string, folder: string): Promise<UnfinishedBackup> {
   const setId = setIdIn(name);
   const [{ sizeBytes, lastWriteMs }, read] = await Promise.all([sizeAndAge(folder), readUnfinished(folder)]);
   const reported = { name, setId, startedMs: startedMsOf(setId), sizeBytes, lastWriteMs };
   if (read === null) return { ...reported, profileId: null, holds: null, stopped: null, isNoted: false };
   const { begin, lines } = read;
-  const last = <Each extends Kind>(kind: Each) => lines.findLast((line): line is Of<Each> => line.kind === kind);
+  const last = <Each extends JournalLineKind>(kind: Each) =>
+    lines.findLast((line): line is Of<Each> => line.kind === kind);
   const redis = last('redis');
   const moment = last('moment');
   const since = lines.slice(moment ? lines.indexOf(moment) : 0);

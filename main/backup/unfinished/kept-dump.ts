@@ -10,12 +10,12 @@ import { namespaceOf } from '../mongo/collections/names.ts';
 import { keyOf } from '../mongo/copy/dump-collection.ts';
 import type { DumpNote, FoundMoment, KeptDump } from '../mongo/copy/dump-mongo.ts';
 import { timeText } from '../mongo/copy/moment.ts';
-import { ALL_IDS, namespaceToRead, type Segment } from '../mongo/copy/read-segments.ts';
+import { ALL_IDS, namespaceToRead, type CollectionSegment } from '../mongo/copy/read-segments.ts';
 import { type DumpSource, isGone, isSnapshotRefused } from '../mongo/copy/snapshots.ts';
 import type { OplogPart } from '../mongo/oplog/save-writes.ts';
 import { repeatWhenBrokenOff } from '../mongo/server-errors.ts';
 import type { ServerCount, SetFile } from '../set/manifest.ts';
-import type { Contents, UnfinishedWriter } from './journal.ts';
+import type { JournalLineContents, UnfinishedWriter } from './journal.ts';
 import type { KeptMongo } from './take-over.ts';
 import { canReadOplog, findEntry, timestampOf } from '../mongo/oplog/find-entry.ts';
 
@@ -39,7 +39,7 @@ export function noteDump(append: UnfinishedWriter['append'], atMs: number, note:
   }
 }
 
-function momentContent(found: FoundMoment): Contents['moment'] {
+function momentContent(found: FoundMoment): JournalLineContents['moment'] {
   const { clusterTime, asOf, databases, collections, accounts, unsettled } = found;
   return {
     clusterTime: clusterTime && timeText(clusterTime),
@@ -61,7 +61,10 @@ export function keptDump({ moment, ranges, segments, collections: finished, oplo
     accounts: accounts && accounts.map(fromBytes),
     unsettled: new Set(unsettled),
   };
-  const collections = new Map<string, { bounds?: string[]; segments: Segment[]; counted?: ServerCount | null }>();
+  const collections = new Map<
+    string,
+    { bounds?: string[]; segments: CollectionSegment[]; counted?: ServerCount | null }
+  >();
   const of = (key: string) => collections.get(key) ?? collections.set(key, { segments: [] }).get(key)!;
   const keys = new Map(found.collections.map((each) => [namespaceOf(each), keyOf(each)]));
   for (const { key, bounds } of ranges) of(key).bounds = bounds;
@@ -80,7 +83,7 @@ export function keptDump({ moment, ranges, segments, collections: finished, oplo
 }
 
 /** What it read at another time than the start is read again. */
-function ofOlderVersion({ written, apart }: Exclude<Contents['collection'], { key: string }>) {
+function ofOlderVersion({ written, apart }: Exclude<JournalLineContents['collection'], { key: string }>) {
   const file = written?.files.find(({ path }) => path === written.collection.dataFile);
   if (!written || !file || apart || hashKindOf(written.collection.contentHash) !== 'murmur3') return { segments: [] };
   const { readConcern, clusterTime, documents, sizeBytes, contentHash } = written.collection;

@@ -11,8 +11,8 @@ import {
   readUnfinished,
   writeUnfinished,
   type JournalHeader,
-  type Contents,
-  type Kind,
+  type JournalLineContents,
+  type JournalLineKind,
   type OpenedJournal,
   type UnfinishedLines,
   type UnfinishedWriter,
@@ -26,11 +26,11 @@ export interface KeptParts {
 /** The lines of MongoDB since its copy began. */
 export interface KeptMongo {
   readonly begunMs: number;
-  readonly moment: Contents['moment'];
-  readonly ranges: readonly Contents['ranges'][];
-  readonly segments: readonly Contents['segment'][];
-  readonly collections: readonly Contents['collection'][];
-  readonly oplog: readonly Contents['oplog'][];
+  readonly moment: JournalLineContents['moment'];
+  readonly ranges: readonly JournalLineContents['ranges'][];
+  readonly segments: readonly JournalLineContents['segment'][];
+  readonly collections: readonly JournalLineContents['collection'][];
+  readonly oplog: readonly JournalLineContents['oplog'][];
 }
 
 export interface TakeOver {
@@ -84,8 +84,8 @@ async function removeOthers(files: SetFiles, lines: readonly OpenedJournal[]): P
 }
 
 export function keptParts(lines: readonly OpenedJournal[]): KeptParts {
-  const contents = <Each extends Kind>(kind: Each): readonly Contents[Each][] =>
-    lines.filter(({ line }) => line.kind === kind).map(({ content }) => content as Contents[Each]);
+  const contents = <Each extends JournalLineKind>(kind: Each): readonly JournalLineContents[Each][] =>
+    lines.filter(({ line }) => line.kind === kind).map(({ content }) => content as JournalLineContents[Each]);
   const begun = lines.find(({ line }) => line.kind === 'moment');
   const [moment] = contents('moment');
   const mongo = begun &&

@@ -8,11 +8,11 @@ import { ContentHash, type HashKind } from '../mongo/bson/content-hash.ts';
 import { DocumentSplitter } from '../mongo/bson/split-documents.ts';
 import { ownsMemory } from '../set/compression.ts';
 import { damagedBy, reasonOf } from '../set/errors.ts';
-import type { CheckedFile, Inspected } from './tasks.ts';
+import type { CheckedFile, InspectedDocuments } from './tasks.ts';
 import type { WorkerPool } from './worker-pool.ts';
 
 /** Checks and hashes the documents that follow one another in `bytes[from, to)`, up to the first one that is damaged. */
-export function inspectDocuments(bytes: Buffer, from: number, to: number, hash: HashKind): Inspected {
+export function inspectDocuments(bytes: Buffer, from: number, to: number, hash: HashKind): InspectedDocuments {
   const content = new ContentHash(hash);
   let [at, documents] = [from, 0];
   let fault: Wording | null = null;
@@ -36,7 +36,7 @@ export class DocumentsCheck {
   readonly #hash: HashKind;
   readonly #content: ContentHash;
   /** In the order of the file. */
-  readonly #inspecting: (Inspected | Promise<Inspected>)[] = [];
+  readonly #inspecting: (InspectedDocuments | Promise<InspectedDocuments>)[] = [];
   #documents = 0;
   #bytes = 0;
 
@@ -70,7 +70,7 @@ export class DocumentsCheck {
     return { bson: { documents: this.#documents, bytes: this.#bytes, contentHash: this.#content.toString() } };
   }
 
-  #inspect(plain: Buffer, from: number, to: number): Inspected | Promise<Inspected> {
+  #inspect(plain: Buffer, from: number, to: number): InspectedDocuments | Promise<InspectedDocuments> {
     if (this.#pool === null || !ownsMemory(plain)) return inspectDocuments(plain, from, to, this.#hash);
     const { buffer, byteOffset, length } = plain as Buffer<ArrayBuffer>;
     const slab = new Uint8Array(buffer.transfer(), byteOffset, length); // now: the task may have to wait for a worker

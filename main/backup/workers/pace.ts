@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 
-export interface Pace {
+export interface RateLimiter {
   /** Resolves when `bytes` more may be transferred. Rejects with the signal's reason. */
   take(bytes: number, signal: AbortSignal): Promise<void>;
 }
@@ -17,7 +17,7 @@ export interface PaceOptions {
 /** Timers are no more precise. A shorter wait is added to the next one. */
 const SHORTEST_WAIT_MS = 5;
 
-export function createPace({ bytesPerSecond, untilContinued }: PaceOptions): Pace {
+export function createPace({ bytesPerSecond, untilContinued }: PaceOptions): RateLimiter {
   let freeAtMs = 0;
   return {
     async take(bytes, signal) {
@@ -30,4 +30,4 @@ export function createPace({ bytesPerSecond, untilContinued }: PaceOptions): Pac
   };
 }
 
-export const FREE_PACE: Pace = createPace({ bytesPerSecond: null });
+export const FREE_PACE: RateLimiter = createPace({ bytesPerSecond: null });

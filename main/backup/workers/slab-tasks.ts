@@ -4,14 +4,14 @@ import { hash } from 'node:crypto';
 import { hashDocuments } from '../mongo/bson/content-hash.ts';
 import { freeChunk, pack } from '../set/compression.ts';
 import { sealChunk } from '../set/seal.ts';
-import type { Digest, PackedChunk, Task } from './tasks.ts';
+import type { Digest, PackedChunk, WorkerTask } from './tasks.ts';
 
-export function digest({ slab, bytes, hash: kind }: Extract<Task, { kind: 'digest' }>): Digest {
+export function digest({ slab, bytes, hash: kind }: Extract<WorkerTask, { kind: 'digest' }>): Digest {
   return { slab, lanes: hashDocuments(Buffer.from(slab.buffer, slab.byteOffset, bytes), 0, bytes, kind) };
 }
 
 /** Makes a chunk as it is stored, in the memory it came in. */
-export function packChunk(task: Extract<Task, { kind: 'pack' }>): PackedChunk {
+export function packChunk(task: Extract<WorkerTask, { kind: 'pack' }>): PackedChunk {
   const { slab, bytes, documents, compression, place, seal } = task;
   const plain = Buffer.from(slab.buffer, slab.byteOffset, bytes);
   const lanes = documents && hashDocuments(plain, documents.from, documents.to);

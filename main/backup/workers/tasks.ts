@@ -9,7 +9,7 @@ import type { Compression } from '../set/compression.ts';
 import type { SetFile } from '../set/manifest.ts';
 import type { ChunkPosition, FileSeal, SetSeal } from '../set/seal.ts';
 
-export type Task =
+export type WorkerTask =
   /** Hashes the documents in the first `bytes` of a slab, which lie one after another. */
   | { readonly kind: 'digest'; readonly slab: Uint8Array<ArrayBuffer>; readonly bytes: number; readonly hash: HashKind }
   /** Checks and hashes the documents in `slab[from, to)`. The slab is freed, not handed back. */
@@ -41,7 +41,7 @@ export interface FileCheck {
   readonly foundBytes: number;
   readonly seal: SetSeal | null;
   /** Null: the content stays packed, and its structure is not checked. */
-  readonly content: Content | null;
+  readonly content: FileContent | null;
   /** Documents are hashed in this way. Other content ignores it. */
   readonly hash: HashKind;
   /**
@@ -51,22 +51,22 @@ export interface FileCheck {
   readonly isJustWritten?: boolean;
 }
 
-export type Content = 'bson' | 'rdb' | 'metadata';
+export type FileContent = 'bson' | 'rdb' | 'metadata';
 
 /** The state of a `ContentHash`. */
-export type Lanes = Uint32Array;
+export type HashLanes = Uint32Array;
 
 export interface Digest {
   /** The slab that was lent, handed back. */
   readonly slab: Uint8Array<ArrayBuffer>;
-  readonly lanes: Lanes;
+  readonly lanes: HashLanes;
 }
 
 /** Of the documents before the first damaged one. */
-export interface Inspected {
+export interface InspectedDocuments {
   readonly documents: number;
   readonly bytes: number;
-  readonly lanes: Lanes;
+  readonly lanes: HashLanes;
   /** What is wrong with the next document; null if all are sound. */
   readonly fault: Wording | null;
 }
@@ -77,7 +77,7 @@ export interface PackedChunk {
   readonly storedBytes: number;
   readonly sha256: string;
   /** The hash of the documents, if there were any. */
-  readonly lanes: Lanes | null;
+  readonly lanes: HashLanes | null;
 }
 
 export interface CheckedFile {
@@ -89,7 +89,7 @@ export interface CheckedFile {
 
 export interface TaskResults {
   readonly digest: Digest;
-  readonly inspect: Inspected;
+  readonly inspect: InspectedDocuments;
   readonly pack: PackedChunk;
   readonly check: CheckedFile;
 }
@@ -102,7 +102,7 @@ export type FromWorker =
 
 export interface WorkerRequest {
   readonly id: number;
-  readonly task: Task;
+  readonly task: WorkerTask;
 }
 
 /** `end`: the thread gives up its task, and ends. */

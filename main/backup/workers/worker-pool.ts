@@ -5,7 +5,7 @@ import { availableParallelism } from 'node:os';
 import type { Transferable, Worker } from 'node:worker_threads';
 import { AppError } from '../../../shared/errors.ts';
 import { CHUNK_BYTES } from '../set/compression.ts';
-import type { FromWorker, WorkerRequest, Task, TaskResults, ToWorker } from './tasks.ts';
+import type { FromWorker, WorkerRequest, WorkerTask, TaskResults, ToWorker } from './tasks.ts';
 import { appError } from '../../kit/app-error.ts';
 import { digest, packChunk } from './slab-tasks.ts';
 import { spareWorkers } from './spare-workers.ts';
@@ -59,10 +59,10 @@ export class WorkerPool {
     return work().finally(() => (this.#sharers -= 1));
   }
 
-  run<Kind extends Task['kind']>(task: Extract<Task, { kind: Kind }>): Promise<TaskResults[Kind]> {
+  run<Kind extends WorkerTask['kind']>(task: Extract<WorkerTask, { kind: Kind }>): Promise<TaskResults[Kind]> {
     return new Promise((resolve, reject) => {
       if (this.#isClosed) return reject(appError('cancelled', 'backup.backups-workers-were-stopped'));
-      const given: Task = task;
+      const given: WorkerTask = task;
       if (given.kind === 'pack' && given.bytes <= INLINE_BYTES) return resolve(packChunk(given) as never);
       if (given.kind === 'digest' && given.bytes <= INLINE_BYTES) return resolve(digest(given) as never);
       const message = { id: (this.#nextId += 1), task };

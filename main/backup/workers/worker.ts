@@ -8,7 +8,7 @@ import { inspectDocuments } from './check-documents.ts';
 import { checkChunks } from './check-file.ts';
 import { receivePieces } from './piece-port.ts';
 import { digest, packChunk } from './slab-tasks.ts';
-import type { FromWorker, Inspected, Task, TaskResult, ToWorker } from './tasks.ts';
+import type { FromWorker, InspectedDocuments, WorkerTask, TaskResult, ToWorker } from './tasks.ts';
 import { appError } from '../../kit/app-error.ts';
 import { system } from '../../kit/platform/system.ts';
 
@@ -33,7 +33,7 @@ port.on('message', (message: ToWorker) => {
   );
 });
 
-async function run(task: Task): Promise<TaskResult> {
+async function run(task: WorkerTask): Promise<TaskResult> {
   switch (task.kind) {
     case 'digest':
       return digest(task);
@@ -46,7 +46,7 @@ async function run(task: Task): Promise<TaskResult> {
   }
 }
 
-function inspect({ slab, from, to, hash: kind }: Extract<Task, { kind: 'inspect' }>): Inspected {
+function inspect({ slab, from, to, hash: kind }: Extract<WorkerTask, { kind: 'inspect' }>): InspectedDocuments {
   const inspected = inspectDocuments(Buffer.from(slab.buffer, slab.byteOffset, slab.length), from, to, kind);
   freeChunk(slab);
   return inspected;

@@ -16,7 +16,7 @@ import { writeObjective } from '../../backup/recovery/rto-files.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import type { Engine } from '../feature.ts';
-import { createService, type Service } from './service.ts';
+import { createService, type ContinuousService } from './service.ts';
 import { createSwitches } from './switches.ts';
 
 export function continuousHandlers(engine: Engine): Handlers<typeof continuousContract> {
@@ -83,7 +83,7 @@ export function continuousHandlers(engine: Engine): Handlers<typeof continuousCo
 
 async function statusOf(
   { fleet, clock }: Engine,
-  service: Service,
+  service: ContinuousService,
   profileId: string,
   enabled: boolean,
 ): Promise<ContinuousStatus> {

@@ -5,7 +5,7 @@ import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
 import { joinedWords } from '../../../shared/text.ts';
 import { entriesOf } from '../../backup/mongo/oplog/entries.ts';
 import { openSlice } from '../../backup/mongo/oplog/open-slice.ts';
-import { survey } from '../../backup/mongo/oplog/survey.ts';
+import { surveyOplog } from '../../backup/mongo/oplog/survey.ts';
 import { readCoverage } from '../../backup/read-coverage.ts';
 import { planMongo } from '../../backup/recovery/planner.ts';
 import { deniedCommands } from '../../backup/redis/restore/target.ts';
@@ -69,7 +69,7 @@ async function requireMongo(context: RunbookContext, readsWrites: boolean): Prom
   const from = { oplog: backups.oplog, profileId: profile.id, signal };
   const opened = await Promise.all(slices.map((slice) => openSlice(from, { ...slice, branch })));
   const pace = async (): Promise<void> => signal.throwIfAborted();
-  await survey(
+  await surveyOplog(
     entriesOf(
       opened.map((slice) => ({ ...slice, pace })),
       moment,

@@ -13,13 +13,13 @@ const SwitchesFile = z.strictObject({
   connections: z.array(z.strictObject({ id: z.string(), enabled: z.boolean() })),
 });
 
-export interface Switches {
+export interface ContinuousSwitches {
   /** The connections that have it on. */
   read(): Promise<readonly string[]>;
   set(profileId: string, enabled: boolean): Promise<void>;
 }
 
-export function createSwitches({ host, fleet, lifetime, reportFile }: Engine): Switches {
+export function createSwitches({ host, fleet, lifetime, reportFile }: Engine): ContinuousSwitches {
   const file = storedFile<z.infer<typeof SwitchesFile>>({
     path: join(host.paths.settings, 'continuous.json'),
     schema: SwitchesFile,

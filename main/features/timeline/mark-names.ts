@@ -5,7 +5,7 @@ import { compareMoments } from '../../../shared/backups/moment.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { Slice } from '../../../shared/model/coverage.ts';
-import type { Mark } from '../../../shared/model/timeline.ts';
+import type { TimelineMark } from '../../../shared/model/timeline.ts';
 import type { ActivityMark } from '../../../shared/timeline/activity.ts';
 import { isBurst } from '../../../shared/timeline/marks.ts';
 import type { BackupCatalogue } from '../../backup/catalogue.ts';
@@ -28,16 +28,16 @@ interface Source {
 /** For each mark of a slice, how often it hit each collection. */
 type Found = readonly { readonly mark: ActivityMark; readonly counts: Map<string, number> }[];
 
-type Namer = (marks: readonly Mark[], source: Source, patienceMs: number) => Promise<readonly Mark[]>;
+type Namer = (marks: readonly TimelineMark[], source: Source, patienceMs: number) => Promise<readonly TimelineMark[]>;
 
 export function markNamer(clock: Clock, lifetime: Lifetime): Namer {
   const [known, failedMs] = [new Map<string, Found>(), new Map<string, number>()];
-  const ofBulk = new Map<string, Partial<Mark>>();
+  const ofBulk = new Map<string, Partial<TimelineMark>>();
   const stop = new AbortController();
   let reading: Promise<void> | null = null;
   lifetime.add(() => (stop.abort(), reading ?? undefined));
 
-  const read = async (source: Source, slices: readonly Slice[], bulk: readonly Mark[]): Promise<void> => {
+  const read = async (source: Source, slices: readonly Slice[], bulk: readonly TimelineMark[]): Promise<void> => {
     let leftBytes = MOST_READ_BYTES;
     for (const slice of slices) {
       if (leftBytes <= 0 || stop.signal.aborted) return;
@@ -59,7 +59,7 @@ export function markNamer(clock: Clock, lifetime: Lifetime): Namer {
   return async (marks, source, patienceMs) => {
     for (const memory of [known, ofBulk, failedMs]) if (memory.size > MOST_REMEMBERED) memory.clear();
     const marked = source.slices.filter(({ activity }) => activity?.marks.length);
-    const slicesOf = (mark: Mark): readonly Slice[] =>
+    const slicesOf = (mark: TimelineMark): readonly Slice[] =>
       mark.database === 'mongo' && mark.kind !== 'updates'
         ? marked.filter(({ activity }) => activity!.marks.some((each) => isPart(each, mark)))
         : [];
@@ -83,15 +83,15 @@ export function markNamer(clock: Clock, lifetime: Lifetime): Namer {
   };
 }
 
-const bulkKey = ({ profileId }: Source, mark: Mark): string => `${profileId} ${markId(mark)}`;
+const bulkKey = ({ profileId }: Source, mark: TimelineMark): string => `${profileId} ${markId(mark)}`;
 
 /** A dropped database is named by its collections, which MongoDB drops first. */
-function isPart(part: ActivityMark, mark: Mark): boolean {
+function isPart(part: ActivityMark, mark: TimelineMark): boolean {
   const kind = mark.kind === 'drop-database' ? 'drop' : mark.kind;
   return part.kind === kind && part.atMs <= mark.toMs && mark.atMs <= part.toMs;
 }
 
-function namesOf(mark: Mark, found: Found): readonly string[] {
+function namesOf(mark: TimelineMark, found: Found): readonly string[] {
   const sums = new Map<string, number>();
   for (const { counts } of found.filter((each) => isPart(each.mark, mark)))
     for (const [name, count] of counts) sums.set(name, (sums.get(name) ?? 0) + count);

@@ -6,7 +6,14 @@ import { runsOf } from '../../../shared/backups/stream-runs.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { Coverage, Slice } from '../../../shared/model/coverage.ts';
 import type { RedisBase, RedisSlice, StreamPiece } from '../../../shared/model/redis-coverage.ts';
-import type { Database, Lane, Mark, Period, Timeline, LaneCoverage } from '../../../shared/model/timeline.ts';
+import type {
+  Database,
+  TimelineLane,
+  TimelineMark,
+  Period,
+  Timeline,
+  LaneCoverage,
+} from '../../../shared/model/timeline.ts';
 import type { Activity, ActivityMark, MarkKind } from '../../../shared/timeline/activity.ts';
 import { eventsOf, foremost } from '../../../shared/timeline/marks.ts';
 import { columnsOf, ratesOf } from '../../../shared/timeline/rates.ts';
@@ -32,7 +39,7 @@ interface Asked {
 
 interface Saved extends LaneCoverage {
   readonly activity: readonly Activity[];
-  readonly marks: readonly Mark[];
+  readonly marks: readonly TimelineMark[];
 }
 
 type Reader = (backups: BackupCatalogue, asked: Asked) => Promise<Timeline>;
@@ -85,7 +92,7 @@ export async function recentLosses(
   profileId: string,
   read: Reader,
   nowMs: number,
-): Promise<readonly Mark[]> {
+): Promise<readonly TimelineMark[]> {
   const isLoss = ({ kind, toMs }: ActivityMark): boolean => LOSSES.has(kind) && toMs >= nowMs - RECENT_MS;
   const slices = await Promise.all([readSlices(backups.oplog, profileId), readRedisSlices(backups.stream, profileId)]);
   if (!slices.flat().some(({ activity }) => activity?.marks.some(isLoss))) return [];
@@ -142,7 +149,7 @@ function savedMongo(coverage: Coverage, byBranch: ReadonlyMap<string, readonly S
   return { ...lane, activity: [...byBranch.values()].flat().flatMap(({ activity }) => activity ?? []), marks };
 }
 
-function backupsOf(sets: readonly BackupSet[], database: Database, { fromMs, toMs }: Period): Lane['backups'] {
+function backupsOf(sets: readonly BackupSet[], database: Database, { fromMs, toMs }: Period): TimelineLane['backups'] {
   return sets
     .filter((set) => set[database])
     .map(({ id, mongo, startedMs }) => ({ id, atMs: (database === 'mongo' && mongo?.momentMs) || startedMs }))

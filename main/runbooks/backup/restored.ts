@@ -3,7 +3,7 @@
 
 import type { PlannedCommand } from '../../../shared/model/run.ts';
 import { text } from '../../../shared/text.ts';
-import type { Expiry } from '../../backup/mongo/collections/expiry.ts';
+import type { CollectionExpiry } from '../../backup/mongo/collections/expiry.ts';
 import { namespaceOf, type Namespace } from '../../backup/mongo/collections/names.ts';
 import { copyCollection } from '../../backup/mongo/in-place/copy-collection.ts';
 import { findRestored, type FoundRestore } from '../../backup/mongo/in-place/find-restored.ts';
@@ -14,7 +14,7 @@ import {
   readNames,
   throughElections,
   type CollectionIdentity,
-  type Entry,
+  type CollectionEntry,
   type CutOverResult,
   type CollectionsByName,
   type Placement,
@@ -136,7 +136,7 @@ async function beginPlacing(
 }
 
 /** As it is now: one that was brought from another database has another identity since. */
-function identityOf(restored: CollectionIdentity, waiting: Entry | undefined): CollectionIdentity {
+function identityOf(restored: CollectionIdentity, waiting: CollectionEntry | undefined): CollectionIdentity {
   return restored.type === 'collection' && waiting ? collectionIdentityOf(waiting) : restored;
 }
 
@@ -157,7 +157,7 @@ export async function reportIndexFaults(context: StepContext, place: Namespace, 
 /** What MongoDB cannot rename: it is copied to its own name, which is free. */
 export interface CopiedEntry extends Namespace {
   readonly at: Namespace;
-  readonly expiry?: Expiry;
+  readonly expiry?: CollectionExpiry;
 }
 
 const copied = (at: Namespace): string => `copied ${namespaceOf(at)}`;

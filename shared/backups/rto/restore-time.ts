@@ -19,9 +19,9 @@ export const TIMED_STEPS = [
 ] as const;
 export type TimedStep = (typeof TIMED_STEPS)[number];
 
-export type Work = Readonly<Partial<Record<TimedStep, number>>>;
+export type RestoreWork = Readonly<Partial<Record<TimedStep, number>>>;
 
-export interface Timing {
+export interface RestoreTiming {
   readonly step: string;
   readonly work: number;
   readonly tookMs: number;
@@ -47,9 +47,12 @@ export interface ReplaySize {
   readonly slices: number;
 }
 
-export const verifyWork = (bytes: number): Work => ({ 'verify-set': 20e6 + bytes });
+export const verifyWork = (bytes: number): RestoreWork => ({ 'verify-set': 20e6 + bytes });
 
-export function mongoWork({ bytes, documents, collections, indexes }: MongoSize, replay: ReplaySize | null): Work {
+export function mongoWork(
+  { bytes, documents, collections, indexes }: MongoSize,
+  replay: ReplaySize | null,
+): RestoreWork {
   const loaded = 1e6 * (1 + collections) + 300 * documents + bytes;
   const replayed = replay && 500 + 20 * replay.slices + replay.writes;
   return {
@@ -60,7 +63,7 @@ export function mongoWork({ bytes, documents, collections, indexes }: MongoSize,
   };
 }
 
-export function redisWork({ bytes, keys }: RedisSize, replay: ReplaySize | null): Work {
+export function redisWork({ bytes, keys }: RedisSize, replay: ReplaySize | null): RestoreWork {
   const loaded = 5000 + keys + bytes / 1000;
   return {
     'redis-restore': loaded,
@@ -88,15 +91,15 @@ const STAND_INS: Readonly<Partial<Record<TimedStep, readonly [TimedStep, number]
 };
 
 /** A primary also writes its oplog. On MongoDB 8.0 an insert costs it 1.4 times what it costs a standalone server, and an update twice. */
-export const OPLOG_COSTS: Work = { 'mongo-load': 1.4, 'mongo-replay': 1.7 };
+export const OPLOG_COSTS: RestoreWork = { 'mongo-load': 1.4, 'mongo-replay': 1.7 };
 
 /** Null if one of the steps was never timed at a comparable size. */
-export function estimateMs(timings: readonly Timing[], work: Work): number | null {
+export function estimateMs(timings: readonly RestoreTiming[], work: RestoreWork): number | null {
   const steps = TIMED_STEPS.map((step) => (work[step] === undefined ? 0 : stepMs(timings, step, work[step])));
   return steps.every((ms) => ms !== null) ? sum(steps) : null;
 }
 
-function stepMs(timings: readonly Timing[], step: TimedStep, work: number): number | null {
+function stepMs(timings: readonly RestoreTiming[], step: TimedStep, work: number): number | null {
   const all = timings.filter((timing) => timing.step === step);
   const onReplicaSet = all.filter(({ isStandalone }) => !isStandalone);
   const own = onReplicaSet.some((timing) => 4 * timing.work >= work) ? onReplicaSet : all;
@@ -112,8 +115,8 @@ const KEPT_TIMINGS = 5;
 const LARGEST_LASTS_MS = 90 * 24 * 3_600_000;
 
 /** Keeps the newest of each step, and the largest: a few restores of one small collection must not displace a whole drill. */
-export function withTiming(timings: readonly Timing[], added: Timing): readonly Timing[] {
-  const isAlike = ({ step, isStandalone }: Timing): boolean =>
+export function withTiming(timings: readonly RestoreTiming[], added: RestoreTiming): readonly RestoreTiming[] {
+  const isAlike = ({ step, isStandalone }: RestoreTiming): boolean =>
     step === added.step && isStandalone === added.isStandalone;
   const own = [...timings.filter(isAlike), added];
   const newest = own.slice(-KEPT_TIMINGS);

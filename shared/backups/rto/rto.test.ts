@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { estimateMs, withTiming, writesBetween, type Timing } from './restore-time.ts';
+import { estimateMs, withTiming, writesBetween, type RestoreTiming } from './restore-time.ts';
 import { isDueForRto, rtoStatus, type SideForecast } from './rto.ts';
 
 const MINUTE_MS = 60_000;
-const loading = (work: number, tookMs: number, atMs = 0): Timing => ({ step: 'mongo-load', work, tookMs, atMs });
+const loading = (work: number, tookMs: number, atMs = 0): RestoreTiming => ({ step: 'mongo-load', work, tookMs, atMs });
 
 test('the time is unknown unless every step was timed at a comparable size', () => {
   const timings = [loading(1000, 50)];

@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Decimal128, Double, Long, ObjectId, Timestamp, type Db, type Document, type MongoClient } from 'mongodb';
-import { entryOf, type Entry } from '../../../main/backup/mongo/oplog/entries.ts';
-import { replay, type ReplayOptions } from '../../../main/backup/mongo/oplog/replay.ts';
-import { survey } from '../../../main/backup/mongo/oplog/survey.ts';
+import { entryOf, type OplogEntry } from '../../../main/backup/mongo/oplog/entries.ts';
+import { replayOplog, type ReplayOptions } from '../../../main/backup/mongo/oplog/replay.ts';
+import { surveyOplog } from '../../../main/backup/mongo/oplog/survey.ts';
 import { findProgram } from '../../../main/lab/programs/programs.ts';
 import { ownNames } from '../../../main/mongo/own-names.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -39,7 +39,7 @@ async function replayed(db: Db, write: () => Promise<unknown>, options: Partial<
   await write();
   const oplog = client.db('local').collection('oplog.rs');
   const written = await oplog.find<Buffer>({ ts: { $gt: operationTime } }, { raw: true }).toArray();
-  async function* entries(): AsyncGenerator<Entry> {
+  async function* entries(): AsyncGenerator<OplogEntry> {
     for (const bytes of written) {
       const lent = Buffer.from(bytes);
       yield entryOf(lent);
@@ -47,10 +47,10 @@ async function replayed(db: Db, write: () => Promise<unknown>, options: Partial<
     }
   }
   const database = db.databaseName;
-  const collections = await replay({
+  const collections = await replayOplog({
     client,
     entries: entries(),
-    survey: await survey(entries(), '0.0'),
+    survey: await surveyOplog(entries(), '0.0'),
     after: '0.0',
     collections: before.map((each) => ({
       database,

@@ -5,7 +5,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { systemClock } from '../../../main/kit/system-clock.ts';
-import type { Timing } from '../../../shared/backups/rto/restore-time.ts';
+import type { RestoreTiming } from '../../../shared/backups/rto/restore-time.ts';
 import { RTO_CHECK_MS } from '../../../shared/backups/rto/rto.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import { runRunbook, startConsole } from '../../fixtures/console.ts';
@@ -44,7 +44,7 @@ test('a restore gives the estimate, and continuous backup keeps the RTO or says 
 
   // As if that replay had taken ten hours.
   const file = join(store, `rto-timings-${profileId}.json`);
-  const { timings } = JSON.parse(await readFile(file, 'utf8')) as { timings: Timing[] };
+  const { timings } = JSON.parse(await readFile(file, 'utf8')) as { timings: RestoreTiming[] };
   const slow = timings.map((each) => (each.step === 'mongo-replay' ? { ...each, tookMs: 10 * HOUR_MS } : each));
   await writeFile(file, JSON.stringify({ timings: slow }));
   const planned = (await outcome()).figures.find(({ unit }) => unit === 'ms')!.value;

@@ -6,9 +6,9 @@ import { readdir, readFile } from 'node:fs/promises';
 import { before, test } from 'node:test';
 import { Timestamp, type Document, type MongoClient } from 'mongodb';
 import { entriesOf } from '../../../main/backup/mongo/oplog/entries.ts';
-import { replay } from '../../../main/backup/mongo/oplog/replay.ts';
+import { replayOplog } from '../../../main/backup/mongo/oplog/replay.ts';
 import type { ReplayPoint } from '../../../main/backup/mongo/oplog/replay-point.ts';
-import { survey } from '../../../main/backup/mongo/oplog/survey.ts';
+import { surveyOplog } from '../../../main/backup/mongo/oplog/survey.ts';
 import { journalFile, runsFolder } from '../../../main/runbook/records/journal.ts';
 import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
 import { ownNames } from '../../../main/mongo/own-names.ts';
@@ -104,7 +104,7 @@ async function replayInterrupted(
       .map(({ id }) => bench.catalogue.oplog.open(id)),
   );
   const after = (await bench.catalogue.manifestOf(base)).mongo!.clusterTime!;
-  const found = await survey(entriesOf(slices, upTo), after);
+  const found = await surveyOplog(entriesOf(slices, upTo), after);
   let from: ReplayPoint | null = null;
   const counts = { attempts: 0, anew: 0 };
   for (;;) {
@@ -121,7 +121,7 @@ async function replayInterrupted(
       if (left === 0) throw new Interrupted();
     };
     try {
-      const collections = await replay({
+      const collections = await replayOplog({
         client,
         entries: entriesOf(slices, upTo),
         survey: found,

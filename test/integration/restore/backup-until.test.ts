@@ -8,7 +8,7 @@ import { before, test } from 'node:test';
 import { BSON, type ClientSession, type Document, type MongoClient, type Timestamp } from 'mongodb';
 import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
 import { rawSequence } from '../../../main/mongo/wire/bulk-connection.ts';
-import type { Expiry } from '../../../main/backup/mongo/collections/expiry.ts';
+import type { CollectionExpiry } from '../../../main/backup/mongo/collections/expiry.ts';
 import { momentText } from '../../../shared/backups/moment.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { assertDone, backupBench, type BackupBench } from '../backup-bench.ts';
@@ -227,7 +227,7 @@ function expiryIn(described: Described): readonly number[] {
 /** What a cut-over will give back. */
 async function expiryBeside(id: string): Promise<readonly number[]> {
   const stored = await client.db('marsad').collection<{ _id: string } & Document>('restored').findOne({ _id: id });
-  const { collections } = stored!['record'] as { collections: { expiry?: Expiry }[] };
+  const { collections } = stored!['record'] as { collections: { expiry?: CollectionExpiry }[] };
   return collections
     .flatMap(({ expiry }) => (expiry ? [expiry.seconds ?? [], ...Object.values(expiry.indexes)].flat() : []))
     .sort();

@@ -3,10 +3,10 @@
 
 import { type Document, Int32, type MongoClient } from 'mongodb';
 import { z } from 'zod';
-import { isMadeWithCollection, type Metadata } from './metadata.ts';
+import { isMadeWithCollection, type CollectionMetadata } from './metadata.ts';
 import type { Namespace } from './names.ts';
 
-export const Expiry = z.object({
+export const CollectionExpiry = z.object({
   /** The collection's own time, as time series and clustered collections have it. */
   seconds: z.number().nullable(),
   /** The times of indexes, by name. `z.record` would drop an index that is called `__proto__`. */
@@ -15,7 +15,7 @@ export const Expiry = z.object({
       typeof value === 'object' && value !== null && Object.values(value).every((each) => typeof each === 'number'),
   ),
 });
-export type Expiry = z.output<typeof Expiry>;
+export type CollectionExpiry = z.output<typeof CollectionExpiry>;
 
 /**
  * Fifty years. Before MongoDB 5.1 an index can get another time later, but not its first one; and some versions refuse a time before 1970.
@@ -23,7 +23,7 @@ export type Expiry = z.output<typeof Expiry>;
 const FAR_SECONDS = 1_600_000_000;
 
 /** Null if its documents never expire. */
-export function expiryOf({ options, indexes }: Metadata): Expiry | null {
+export function expiryOf({ options, indexes }: CollectionMetadata): CollectionExpiry | null {
   const { expireAfterSeconds } = options;
   const expiring = indexes.filter((spec) => spec['expireAfterSeconds'] !== undefined && !isMadeWithCollection(spec));
   if (expireAfterSeconds === undefined && expiring.length === 0) return null;
@@ -34,7 +34,7 @@ export function expiryOf({ options, indexes }: Metadata): Expiry | null {
 }
 
 /** The same collection, but its documents do not expire. */
-export function withoutExpiry({ options, indexes }: Metadata): Metadata {
+export function withoutExpiry({ options, indexes }: CollectionMetadata): CollectionMetadata {
   const { expireAfterSeconds: _time, ...rest } = options;
   return {
     options: rest,
@@ -46,7 +46,10 @@ export function withoutExpiry({ options, indexes }: Metadata): Metadata {
 }
 
 /** The same collection once its documents expire again. */
-export function withExpiry({ options, indexes }: Metadata, expiry: Expiry | undefined): Metadata {
+export function withExpiry(
+  { options, indexes }: CollectionMetadata,
+  expiry: CollectionExpiry | undefined,
+): CollectionMetadata {
   if (expiry === undefined) return { options, indexes };
   return {
     options: expiry.seconds === null ? options : { ...options, expireAfterSeconds: expiry.seconds },
@@ -64,7 +67,7 @@ export interface TtlRule {
   readonly only: Document;
 }
 
-export function ttlRulesOf({ options, indexes }: Metadata): readonly TtlRule[] {
+export function ttlRulesOf({ options, indexes }: CollectionMetadata): readonly TtlRule[] {
   const rule = (field: string, seconds: unknown, only: Document = {}): TtlRule[] =>
     seconds !== undefined && Number(seconds) < FAR_SECONDS ? [{ field, ms: Number(seconds) * 1000, only }] : [];
   return [
@@ -79,7 +82,7 @@ export function ttlRulesOf({ options, indexes }: Metadata): readonly TtlRule[] {
 export async function countExpired(
   client: MongoClient,
   at: Namespace,
-  metadata: Metadata,
+  metadata: CollectionMetadata,
   atMs: number,
 ): Promise<number> {
   const rules = ttlRulesOf(metadata).map(({ field, ms, only }) => ({
@@ -96,7 +99,7 @@ function firstFieldOf(key: Document): string {
 export async function startExpiry(
   client: MongoClient,
   { database, name }: { readonly database: string; readonly name: string },
-  { seconds, indexes }: Expiry,
+  { seconds, indexes }: CollectionExpiry,
 ): Promise<void> {
   const change = { collMod: name, writeConcern: { w: 'majority' } };
   for (const [index, expireAfterSeconds] of Object.entries(indexes))

@@ -3,11 +3,11 @@
 
 import type { Document, MongoClient } from 'mongodb';
 import { listCollections } from './list-collections.ts';
-import type { Metadata } from './metadata.ts';
+import type { CollectionMetadata } from './metadata.ts';
 import type { Namespace } from './names.ts';
 
 /** Options of two `collMod` commands, as plain JSON for the journal. */
-export interface Limit {
+export interface CollectionLimit {
   readonly lift: Document;
   readonly reinstate: Document;
 }
@@ -18,7 +18,10 @@ interface Size {
 }
 
 /** After `collMod` has lowered a limit, a capped collection exceeds it until the next insert. It always keeps one document. */
-export function exceededCaps({ options }: Pick<Metadata, 'options'>, { documents, sizeBytes }: Size): readonly Limit[] {
+export function exceededCaps(
+  { options }: Pick<CollectionMetadata, 'options'>,
+  { documents, sizeBytes }: Size,
+): readonly CollectionLimit[] {
   const caps = [
     { option: 'cappedSize', cap: Number(options['size']), needed: sizeBytes },
     { option: 'cappedMax', cap: Number(options['max']), needed: documents },
@@ -29,7 +32,7 @@ export function exceededCaps({ options }: Pick<Metadata, 'options'>, { documents
 }
 
 /** An index with `prepareUnique` refuses new duplicates, and may hold old ones. */
-export async function limitsOf(client: MongoClient, at: Namespace, size: Size): Promise<readonly Limit[]> {
+export async function limitsOf(client: MongoClient, at: Namespace, size: Size): Promise<readonly CollectionLimit[]> {
   const [found] = await listCollections(client, at.database, ({ name }) => name === at.name);
   if (!found) return [];
   const prepared = found.indexes.filter(({ prepareUnique }) => prepareUnique === true);
@@ -45,8 +48,8 @@ export async function limitsOf(client: MongoClient, at: Namespace, size: Size): 
 export async function changeLimits(
   client: MongoClient,
   { database, name }: Namespace,
-  limits: readonly Limit[],
-  change: keyof Limit,
+  limits: readonly CollectionLimit[],
+  change: keyof CollectionLimit,
 ): Promise<void> {
   for (const limit of limits)
     await client.db(database).command({ collMod: name, ...limit[change], writeConcern: { w: 'majority' } });

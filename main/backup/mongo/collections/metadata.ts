@@ -7,7 +7,7 @@ import { fromBase64, toBase64 } from '../../../mongo/values/documents.ts';
 import { canonicalJsonText, jsonText } from '../../../mongo/values/print.ts';
 import type { FoundCollection } from './list-collections.ts';
 
-export interface Metadata {
+export interface CollectionMetadata {
   readonly indexes: readonly Document[];
   readonly options: Document;
 }
@@ -25,10 +25,10 @@ export function metadataText({ name, type, options, uuid, indexes }: Omit<FoundC
 }
 
 /** Older sets have no `definition`. */
-export function parseMetadata(content: string): Metadata {
+export function parseMetadata(content: string): CollectionMetadata {
   const { definition } = JSON.parse(content) as { readonly definition?: unknown };
   const whole = typeof definition === 'string' ? fromBase64(definition) : fromJsonText(content);
-  const { indexes = [], options = {} } = whole as Partial<Metadata>;
+  const { indexes = [], options = {} } = whole as Partial<CollectionMetadata>;
   return { indexes, options };
 }
 
@@ -105,7 +105,7 @@ export function comparableIndexes(specs: readonly Document[]): string {
 }
 
 /** How two collections differ, apart from their documents. */
-export function differencesOf(a: Metadata, b: Metadata): readonly ('indexes' | 'options')[] {
+export function differencesOf(a: CollectionMetadata, b: CollectionMetadata): readonly ('indexes' | 'options')[] {
   return [
     ...(comparableIndexes(a.indexes) === comparableIndexes(b.indexes) ? [] : ['indexes' as const]),
     ...(comparable(a.options) === comparable(b.options) ? [] : ['options' as const]),

@@ -4,7 +4,7 @@
 import type { Document, MongoClient } from 'mongodb';
 import { isUnauthorized } from '../../../mongo/errors.ts';
 import { entriesOf } from '../../../mongo/values/documents.ts';
-import type { Metadata } from './metadata.ts';
+import type { CollectionMetadata } from './metadata.ts';
 
 const COLLECTION_OPTIONS: Readonly<Record<string, string>> = {
   timeseries: '5.0',
@@ -20,7 +20,7 @@ export interface NewerFeature {
   readonly since: string;
 }
 
-export function featuresNewerThan(version: string, { options, indexes }: Metadata): readonly NewerFeature[] {
+export function featuresNewerThan(version: string, { options, indexes }: CollectionMetadata): readonly NewerFeature[] {
   const ofCollection = Object.entries(COLLECTION_OPTIONS).flatMap(([what, since]) =>
     isOn(options[what]) ? [{ index: null, what, since }] : [],
   );

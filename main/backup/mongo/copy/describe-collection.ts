@@ -6,10 +6,10 @@ import { addHashes } from '../bson/content-hash.ts';
 import { dependsOnCollation, idOfBound } from '../bson/id-order.ts';
 import type { FoundCollection } from '../collections/list-collections.ts';
 import { commonTimeOf, type CopiedCollection, sumOfSegments } from './dump-collection.ts';
-import type { Segment } from './read-segments.ts';
+import type { CollectionSegment } from './read-segments.ts';
 import { NO_DOCUMENTS } from './write-documents.ts';
 
-type InFile = Pick<Segment, 'file' | 'documents' | 'sizeBytes' | 'contentHash'>;
+type InFile = Pick<CollectionSegment, 'file' | 'documents' | 'sizeBytes' | 'contentHash'>;
 
 export function withFiles(parts: readonly InFile[]): DocumentsInFile[] {
   return parts.flatMap(({ file, documents, sizeBytes, contentHash }) =>

@@ -6,7 +6,7 @@ import { atOnce } from '../../../kit/at-once.ts';
 import { isUnauthorized } from '../../../mongo/errors.ts';
 import type { SetFormat } from '../../set/file-writer.ts';
 import type { ServerCount } from '../../set/manifest.ts';
-import type { Pace } from '../../workers/pace.ts';
+import type { RateLimiter } from '../../workers/pace.ts';
 import { batchSizeOf } from '../bson/raw-batches.ts';
 import {
   type FoundCollection,
@@ -18,13 +18,13 @@ import { dataFile, namespaceOf, segmentFile } from '../collections/names.ts';
 import { repeatWhenBrokenOff } from '../server-errors.ts';
 import { countDuringCopy, type CountOptions, hadDocuments } from './count-documents.ts';
 import { coveredBy, splitById } from './id-ranges.ts';
-import { type ReadOptions, readRange, readWhole, type Segment, SEGMENT_MS } from './read-segments.ts';
-import type { DumpSource, Reading, Snapshots } from './snapshots.ts';
+import { type ReadOptions, readRange, readWhole, type CollectionSegment, SEGMENT_MS } from './read-segments.ts';
+import type { DumpSource, SnapshotReading, Snapshots } from './snapshots.ts';
 
 /** All documents of a collection. */
 export interface CopiedCollection {
   /** In the order of _id. None for a view. */
-  readonly segments: readonly Segment[];
+  readonly segments: readonly CollectionSegment[];
   /** Null if the server could not count it at one time. */
   readonly counted: ServerCount | null;
 }
@@ -33,7 +33,7 @@ export interface CopiedCollection {
 export interface KeptCollection {
   /** Present if it is read by ranges. */
   readonly bounds?: readonly string[];
-  readonly segments: readonly Segment[];
+  readonly segments: readonly CollectionSegment[];
   /** Present if it was finished. */
   readonly counted?: ServerCount | null;
 }
@@ -41,7 +41,7 @@ export interface KeptCollection {
 /** What a later run needs to continue. `key` is that of {@link keyOf}. */
 export type CollectionNote = { readonly key: string } & (
   | { readonly kind: 'ranges'; readonly bounds: readonly string[] }
-  | { readonly kind: 'segment'; readonly segment: Segment }
+  | { readonly kind: 'segment'; readonly segment: CollectionSegment }
   | { readonly kind: 'collection'; readonly counted: ServerCount | null; readonly documents: number }
 );
 
@@ -49,7 +49,7 @@ export interface CopyOptions {
   readonly source: DumpSource;
   readonly snapshots: Snapshots;
   readonly format: SetFormat;
-  readonly pace: Pace;
+  readonly pace: RateLimiter;
   /** The limit of `pace`, if it has one. */
   readonly bytesPerSecond: number | null;
   /** Uses one cursor. */
@@ -75,12 +75,12 @@ export function keyOf(found: FoundCollection): string {
   return found.storedUuid ?? namespaceOf(found);
 }
 
-export function sumOfSegments(segments: readonly Segment[], figure: 'documents' | 'sizeBytes'): number {
+export function sumOfSegments(segments: readonly CollectionSegment[], figure: 'documents' | 'sizeBytes'): number {
   return segments.reduce((sum, segment) => sum + segment[figure], 0);
 }
 
 /** The time that all of them show exactly. Null if there is none. */
-export function commonTimeOf(segments: readonly Segment[]): string | null {
+export function commonTimeOf(segments: readonly CollectionSegment[]): string | null {
   const time = segments[0]?.clusterTime ?? null;
   return segments.every(({ readConcern, clusterTime }) => readConcern === 'snapshot' && clusterTime === time)
     ? time
@@ -102,7 +102,7 @@ export async function dumpCollection(found: FoundCollection, options: CopyOption
   return copied;
 }
 
-function figuresOf(segments: readonly Segment[]) {
+function figuresOf(segments: readonly CollectionSegment[]) {
   return { documents: sumOfSegments(segments, 'documents'), bytes: sumOfSegments(segments, 'sizeBytes') };
 }
 
@@ -132,7 +132,7 @@ async function copyDocuments(found: FoundCollection, options: CopyOptions): Prom
       const segments = [...before.segments];
       onBegin();
       options.onBatch(figuresOf(segments));
-      const onSegment = (segment: Segment): Promise<void> => {
+      const onSegment = (segment: CollectionSegment): Promise<void> => {
         segments.push(segment);
         return onNote({ kind: 'segment', key, segment });
       };
@@ -189,7 +189,7 @@ async function counting(
   found: FoundCollection,
   { source, format, isGentle, signal }: CopyOptions,
   isByIndex: boolean,
-  copy: (onReading: (reading: Reading) => void) => Promise<readonly Segment[] | null>,
+  copy: (onReading: (reading: SnapshotReading) => void) => Promise<readonly CollectionSegment[] | null>,
 ): Promise<CopiedCollection | false | null> {
   const over = new AbortController();
   const ask = (at: string): CountOptions => ({
@@ -199,7 +199,7 @@ async function counting(
     signal: AbortSignal.any([signal, over.signal]),
   });
   let count: (CountOptions & { readonly documents: Promise<number | null> }) | undefined;
-  const onReading = ({ readConcern, clusterTime }: Reading): void => {
+  const onReading = ({ readConcern, clusterTime }: SnapshotReading): void => {
     if (readConcern !== 'snapshot' || isGentle || count) return;
     const asked = ask(clusterTime!);
     const current = { ...asked, documents: countDuringCopy(asked, isByIndex) };

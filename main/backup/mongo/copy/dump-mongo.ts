@@ -18,7 +18,7 @@ import { CollectionCopies, type CopiesOptions, missingFor } from './copies.ts';
 import { describeCollection, withFiles } from './describe-collection.ts';
 import { type CollectionNote, commonTimeOf, type KeptCollection, keyOf } from './dump-collection.ts';
 import { chooseEnd } from './end-of-copy.ts';
-import { chooseMoment, listAll, type Moment, type MomentOptions, timeText } from './moment.ts';
+import { chooseMoment, listAll, type SnapshotMoment, type MomentOptions, timeText } from './moment.ts';
 import { Snapshots } from './snapshots.ts';
 import { writeMetadata } from './write-documents.ts';
 import { canReadOplog } from '../oplog/find-entry.ts';
@@ -52,7 +52,7 @@ export type CopyElsewhere = (
 ) => Promise<{ readonly collections: ReadonlyMap<string, KeptCollection>; readonly upTo: string }>;
 
 /** What there was at a moment. */
-export interface FoundMoment extends Moment {
+export interface FoundMoment extends SnapshotMoment {
   /** Null if this user may not read them. */
   readonly accounts: readonly FoundCollection[] | null;
 }
@@ -136,7 +136,7 @@ export async function removeOthers(
 }
 
 /** Asks for a moment and for the users and roles, through elections. */
-function look(options: DumpMongoOptions, ask: (asked: MomentOptions) => Promise<Moment>): Promise<FoundMoment> {
+function look(options: DumpMongoOptions, ask: (asked: MomentOptions) => Promise<SnapshotMoment>): Promise<FoundMoment> {
   const { source, databases: only, without, accounts = 'none', clock, signal } = options;
   const once = async (): Promise<FoundMoment> => {
     const client = source.client();

@@ -13,16 +13,20 @@ import {
 } from '../collections/list-collections.ts';
 import { namespaceOf, parseNamespace } from '../collections/names.ts';
 import type { SavedWrites } from '../oplog/save-writes.ts';
-import { askMoment, listAll, type Moment, type MomentOptions, timeText } from './moment.ts';
+import { askMoment, listAll, type SnapshotMoment, type MomentOptions, timeText } from './moment.ts';
 import type { Snapshots } from './snapshots.ts';
 
-type Listed = Pick<Moment, 'databases' | 'collections'>;
+type Listed = Pick<SnapshotMoment, 'databases' | 'collections'>;
 
 /** A round takes milliseconds, so only a client that changes definitions without a pause outlasts them. */
 const MAX_ROUNDS = 100;
 
 /** Saves the oplog up to the time that it returns. Throws `blocked` if no majority confirms the member's writes. */
-export async function chooseEnd(oplog: SavedWrites, snapshots: Snapshots, options: MomentOptions): Promise<Moment> {
+export async function chooseEnd(
+  oplog: SavedWrites,
+  snapshots: Snapshots,
+  options: MomentOptions,
+): Promise<SnapshotMoment> {
   const { signal } = options;
   await oplog.saveUpTo(await snapshots.advance(signal, oplog.position), signal);
   let listed = await listAll(options);

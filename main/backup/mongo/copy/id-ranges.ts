@@ -4,7 +4,7 @@ import { MongoServerError, type MongoClient } from 'mongodb';
 import { boundAt, idOf } from '../bson/id-order.ts';
 import type { IdRange } from '../bson/raw-batches.ts';
 import { storageNamespaceOf, type FoundCollection } from '../collections/list-collections.ts';
-import type { Segment } from './read-segments.ts';
+import type { CollectionSegment } from './read-segments.ts';
 
 const SAMPLES_PER_RANGE = 16;
 const MAX_RANGES = 256;
@@ -38,16 +38,16 @@ export async function splitById(client: MongoClient, found: FoundCollection, wan
 
 export interface CoveredIds {
   /** In the order of _id. */
-  readonly segments: readonly Segment[];
+  readonly segments: readonly CollectionSegment[];
   readonly gaps: readonly IdRange[];
 }
 
 /** Follows the segments of each range from its beginning, for as long as one begins where the last one ended. */
-export function coveredBy(all: readonly Segment[], bounds: readonly string[]): CoveredIds {
+export function coveredBy(all: readonly CollectionSegment[], bounds: readonly string[]): CoveredIds {
   const whole = all.findLast(({ from, to }) => from === null && to === null);
   if (whole) return { segments: [whole], gaps: [] };
   const byStart = new Map(all.map((segment) => [segment.from, segment]));
-  const segments: Segment[] = [];
+  const segments: CollectionSegment[] = [];
   const gaps: IdRange[] = [];
   for (const [index, start] of [null, ...bounds].entries()) {
     const to = bounds[index] ?? null;

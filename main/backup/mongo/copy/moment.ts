@@ -10,7 +10,7 @@ import { namespaceOf } from '../collections/names.ts';
 import { pauseBeforeNextTry } from '../server-errors.ts';
 import { appError } from '../../../kit/app-error.ts';
 
-export interface Moment {
+export interface SnapshotMoment {
   /** A majority has confirmed it, so no election takes it back. Null if no majority confirms anything now. */
   readonly clusterTime: Timestamp | null;
   /** By the clock of this machine. Null if nobody can tell what the member lacks. */
@@ -38,7 +38,7 @@ const MAJORITY_WAIT_MS = 10_000;
 const CATCH_UP_MS = 3000;
 const PRIMARY_ANSWERS_MS = 3000;
 
-export async function chooseMoment(options: MomentOptions, maxListings: number): Promise<Moment> {
+export async function chooseMoment(options: MomentOptions, maxListings: number): Promise<SnapshotMoment> {
   let before = await listAll(options);
   for (let listing = 1; ; listing += 1) {
     const { clusterTime, asOf } = await askMoment(options);
@@ -60,7 +60,7 @@ export async function listAll({
   client,
   only,
   without,
-}: Pick<MomentOptions, 'client' | 'only' | 'without'>): Promise<Pick<Moment, 'databases' | 'collections'>> {
+}: Pick<MomentOptions, 'client' | 'only' | 'without'>): Promise<Pick<SnapshotMoment, 'databases' | 'collections'>> {
   const databases = (only ?? (await listUserDatabases(client))).filter((name) => !without?.has(name));
   const collections: FoundCollection[] = [];
   for (const database of databases) collections.push(...(await listCollections(client, database)));
@@ -82,7 +82,7 @@ function changedBetween(before: readonly FoundCollection[], after: readonly Foun
  * The member's clock says nothing about this machine's clock. So this machine's clock marks the time before and after: first the primary
  * tells its last write, then the member gets time to have it.
  */
-export async function askMoment(options: MomentOptions): Promise<Pick<Moment, 'clusterTime' | 'asOf'>> {
+export async function askMoment(options: MomentOptions): Promise<Pick<SnapshotMoment, 'clusterTime' | 'asOf'>> {
   const { client, primary = client, clock } = options;
   const fromMs = clock.now();
   const newest = await lastWriteOf(primary).catch(unlessOfDriver);

@@ -5,17 +5,17 @@
 import { Binary, MaxKey, MongoError, MongoServerError } from 'mongodb';
 import type { SetFormat } from '../../set/file-writer.ts';
 import type { SetFile } from '../../set/manifest.ts';
-import type { Pace } from '../../workers/pace.ts';
+import type { RateLimiter } from '../../workers/pace.ts';
 import { eachDocument } from '../bson/bson.ts';
 import { boundAt, idOf, isMaxKey } from '../bson/id-order.ts';
 import { type IdRange, type RawBatch, readRawBatches, type ReadRawOptions } from '../bson/raw-batches.ts';
 import { storageNamespaceOf, type FoundCollection } from '../collections/list-collections.ts';
 import { namespaceOf, segmentFile } from '../collections/names.ts';
-import type { DumpSource, Reading, Snapshots } from './snapshots.ts';
+import type { DumpSource, SnapshotReading, Snapshots } from './snapshots.ts';
 import { DocumentsFile, NO_DOCUMENTS } from './write-documents.ts';
 import { timestampOf } from '../oplog/find-entry.ts';
 
-export interface Segment extends IdRange, Reading {
+export interface CollectionSegment extends IdRange, SnapshotReading {
   /** Null if the range is empty. */
   readonly file: SetFile | null;
   readonly documents: number;
@@ -29,10 +29,10 @@ export interface ReadOptions {
   readonly format: SetFormat;
   readonly found: FoundCollection;
   readonly batchSize: number;
-  readonly pace: Pace;
+  readonly pace: RateLimiter;
   readonly signal: AbortSignal;
   /** Called whenever a cursor is opened. */
-  readonly onReading: (reading: Reading) => void;
+  readonly onReading: (reading: SnapshotReading) => void;
   readonly onBatch: (batch: { readonly documents: number; readonly bytes: number }) => void;
 }
 
@@ -68,7 +68,7 @@ export function namespaceToRead(
 
 function batchesOf(
   { source, found, batchSize, signal }: ReadOptions,
-  { readConcern: level, clusterTime }: Reading,
+  { readConcern: level, clusterTime }: SnapshotReading,
   what: Pick<ReadRawOptions, 'range' | 'filter'>,
 ): AsyncGenerator<RawBatch> {
   const at = clusterTime === null ? null : timestampOf(clusterTime);
@@ -76,10 +76,10 @@ function batchesOf(
 }
 
 /** Null if it was given up. */
-export function readWhole(options: WholeOptions): Promise<Segment | null> {
+export function readWhole(options: WholeOptions): Promise<CollectionSegment | null> {
   const { snapshots, format, found, path, sizeBytes, mayGiveUp, pace, signal } = options;
   let overruns = 0;
-  const read = async (reading: Reading): Promise<Segment | null> => {
+  const read = async (reading: SnapshotReading): Promise<CollectionSegment | null> => {
     options.onBegin();
     options.onReading(reading);
     const begunMs = performance.now();
@@ -116,11 +116,11 @@ export function readWhole(options: WholeOptions): Promise<Segment | null> {
 export function readRange(
   range: IdRange,
   options: ReadOptions,
-  onSegment: (segment: Segment) => Promise<void>,
+  onSegment: (segment: CollectionSegment) => Promise<void>,
 ): Promise<void> {
   const { snapshots, format, found, pace, signal } = options;
   let { from } = range;
-  const read = async (reading: Reading, onProgress: () => void): Promise<void> => {
+  const read = async (reading: SnapshotReading, onProgress: () => void): Promise<void> => {
     options.onReading(reading);
     let file: DocumentsFile | undefined;
     let begunMs = performance.now();

@@ -18,7 +18,7 @@ export interface DumpSource {
 }
 
 /** `snapshot` shows exactly `clusterTime`. `majority` shows all writes up to it, and perhaps later ones. `local` promises no time. */
-export interface Reading {
+export interface SnapshotReading {
   readonly readConcern: ReadLevel;
   readonly clusterTime: Moment | null;
 }
@@ -37,7 +37,7 @@ export interface ReadTask<Result> {
   readonly isAllOrNothing: boolean;
   readonly signal: AbortSignal;
   /** Called again after every failure that passes. It calls `onProgress` whenever it has kept something. */
-  read(reading: Reading, onProgress: () => void): Promise<Result>;
+  read(reading: SnapshotReading, onProgress: () => void): Promise<Result>;
 }
 
 /** The collection was dropped, or another one took its place. */

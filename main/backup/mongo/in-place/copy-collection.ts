@@ -7,7 +7,7 @@ import { withPool } from '../../workers/worker-pool.ts';
 import { eachDocument } from '../bson/bson.ts';
 import { insertRaw } from '../bson/insert-raw.ts';
 import { batchSizeOf, readRawBatches } from '../bson/raw-batches.ts';
-import { type Expiry, startExpiry, withExpiry } from '../collections/expiry.ts';
+import { type CollectionExpiry, startExpiry, withExpiry } from '../collections/expiry.ts';
 import {
   listCollections,
   findStored,
@@ -23,7 +23,7 @@ export interface CopyCollectionOptions {
   readonly client: MongoClient;
   readonly from: Namespace;
   readonly to: Namespace;
-  readonly expiry: Expiry | undefined;
+  readonly expiry: CollectionExpiry | undefined;
   readonly signal: AbortSignal;
 }
 

@@ -10,7 +10,7 @@ import { figuresOf } from './collection-figures.ts';
 import {
   collectionIdentityOf,
   hasIdentity,
-  type Entry,
+  type CollectionEntry,
   type CollectionsByName,
   type Placement,
   readNames,
@@ -31,7 +31,7 @@ export interface LocatedCollection extends RestoredCollection {
   /** Null if it has none, or is gone. */
   readonly uuid: string | null;
   /** The collection that has its final name now, if that is another one. */
-  readonly live: Entry | null;
+  readonly live: CollectionEntry | null;
   /** It is in place, and the old one can be put back. */
   readonly canGoBack: boolean;
 }
@@ -93,7 +93,7 @@ function fromNames(kept: readonly Namespace[], all: AllNames): readonly Restored
 
 function locate(id: string, collection: RestoredCollection, all: AllNames): LocatedCollection {
   const { database, name, restored, was } = collection;
-  const find = (place: Namespace): Entry | undefined => all.get(place.database)?.get(place.name);
+  const find = (place: Namespace): CollectionEntry | undefined => all.get(place.database)?.get(place.name);
   const at = { database, name };
   const live = find(at);
   const found = { ...collection, at, uuid: null, live: live ?? null, canGoBack: false };

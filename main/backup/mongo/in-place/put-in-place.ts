@@ -17,14 +17,14 @@ const MAX_LATECOMERS = 10;
 /** Otherwise servers since MongoDB 5.0 wait for a majority each time. */
 const AT_ONCE = { writeConcern: { w: 1 } } as const;
 
-export interface Entry {
+export interface CollectionEntry {
   readonly type: 'collection' | 'view' | 'timeseries';
   readonly options: Document;
   /** Stays the same through renames inside a database; null for views. */
   readonly uuid: string | null;
 }
 
-export type CollectionsByName = ReadonlyMap<string, Entry>;
+export type CollectionsByName = ReadonlyMap<string, CollectionEntry>;
 
 /** What there is in a database, or under one name. The definition of a view is compared exactly. */
 export async function readNames(client: MongoClient, database: string, name?: string): Promise<CollectionsByName> {
@@ -34,7 +34,7 @@ export async function readNames(client: MongoClient, database: string, name?: st
     entries.map(decodeDocument).map(({ name, type, options, info }) => [
       String(name),
       {
-        type: (type ?? 'collection') as Entry['type'],
+        type: (type ?? 'collection') as CollectionEntry['type'],
         options: (options ?? {}) as Document,
         uuid: info?.uuid === undefined ? null : String(info.uuid),
       },
@@ -54,7 +54,7 @@ export interface Placement extends Namespace {
   readonly was: CollectionIdentity | null;
 }
 
-export function collectionIdentityOf({ type, options, uuid }: Entry): CollectionIdentity {
+export function collectionIdentityOf({ type, options, uuid }: CollectionEntry): CollectionIdentity {
   return type === 'view' ? { type, definition: viewDefinition(options) } : { type: 'collection', uuid };
 }
 
@@ -102,7 +102,7 @@ export async function areInPlace(client: MongoClient, placements: readonly Place
   return true;
 }
 
-export function hasIdentity(entry: Entry | undefined, bearer: CollectionIdentity): boolean {
+export function hasIdentity(entry: CollectionEntry | undefined, bearer: CollectionIdentity): boolean {
   if (entry?.type !== bearer.type) return false;
   if (bearer.type === 'view') return viewDefinition(entry.options) === viewDefinition(parse(bearer));
   return bearer.uuid === null || entry.uuid === bearer.uuid;
@@ -235,7 +235,7 @@ async function putAside(client: MongoClient, change: Change, names: CollectionsB
 }
 
 /** MongoDB can change everything of a view except its collation. */
-function canBecome(view: Entry, comes: CollectionIdentity | null): comes is CollectionIdentity {
+function canBecome(view: CollectionEntry, comes: CollectionIdentity | null): comes is CollectionIdentity {
   if (comes?.type !== 'view') return false;
   const collationOf = (options: Document): string => toBase64({ collation: withoutIcuVersion(options)['collation'] });
   return collationOf(view.options) === collationOf(parse(comes));

@@ -5,7 +5,7 @@ import { z } from 'zod';
 import type { Collection, MongoClient } from 'mongodb';
 import { OWN_DATABASE } from '../../../mongo/mongo-access.ts';
 import { RESTORES } from '../../../mongo/own-names.ts';
-import { Expiry } from '../collections/expiry.ts';
+import { CollectionExpiry } from '../collections/expiry.ts';
 
 const Bearer = z.union([
   z.object({ type: z.literal('collection'), uuid: z.string().nullable() }),
@@ -20,7 +20,7 @@ const RestoredCollection = z.object({
   /** The count when they were compared; null for views. */
   documents: z.number().nullable(),
   /** When its documents expire once it is in place. */
-  expiry: Expiry.optional(),
+  expiry: CollectionExpiry.optional(),
   /** What had the name at the cut-over; absent before that. */
   was: Bearer.nullable().optional(),
 });

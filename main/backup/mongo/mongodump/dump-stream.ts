@@ -21,7 +21,7 @@ export async function* readDumpFile(path: string, reading: DumpReading = {}): As
 const TERMINATOR = 0xffffffff;
 const LENGTH_BYTES = 4;
 
-export interface Run {
+export interface DumpedDocuments {
   /** Its place in the stream. */
   readonly offset: number;
   /** Null for a terminator. */
@@ -32,7 +32,7 @@ export interface Run {
  * Cuts a stream of BSON into runs of whole documents, and the terminators that archives have between them. Holds at most one document
  * beside what the stream gives. `offset`: where the stream begins in its file. Throws `damaged` with the place.
  */
-export async function* runsOf(stream: AsyncIterable<Buffer>, offset = 0): AsyncGenerator<Run> {
+export async function* runsOf(stream: AsyncIterable<Buffer>, offset = 0): AsyncGenerator<DumpedDocuments> {
   let parts: Buffer[] = [];
   let heldBytes = 0;
   let neededBytes = LENGTH_BYTES;
@@ -52,8 +52,8 @@ export async function* runsOf(stream: AsyncIterable<Buffer>, offset = 0): AsyncG
 }
 
 /** `neededBytes`: how many bytes the next document needs. */
-function wholeIn(bytes: Buffer, offset: number): { runs: Run[]; bytes: number; neededBytes: number } {
-  const runs: Run[] = [];
+function wholeIn(bytes: Buffer, offset: number): { runs: DumpedDocuments[]; bytes: number; neededBytes: number } {
+  const runs: DumpedDocuments[] = [];
   let from = 0;
   let at = 0;
   let neededBytes = LENGTH_BYTES;
@@ -80,7 +80,10 @@ function wholeIn(bytes: Buffer, offset: number): { runs: Run[]; bytes: number; n
 }
 
 /** Calls `take` with each document of a run and its place there. If `take` finds damage, the error gets that place. */
-export function eachDocument({ documents, offset }: Run, take: (document: Buffer, from: number) => void): void {
+export function eachDocument(
+  { documents, offset }: DumpedDocuments,
+  take: (document: Buffer, from: number) => void,
+): void {
   if (documents === null) return;
   for (let from = 0; from < documents.length;) {
     const to = from + documents.readInt32LE(from);

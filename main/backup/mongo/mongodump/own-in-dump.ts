@@ -6,10 +6,10 @@ import { checkDocument, fieldsOf, stringOf } from '../bson/bson.ts';
 import { eachDocument, readDumpFile, runsOf } from './dump-stream.ts';
 
 /** The ids of restores. Null: the dump has no record, or it is an archive, where the record may come behind all other documents. */
-export type Restores = ReadonlySet<string> | null;
+export type RestoresInDump = ReadonlySet<string> | null;
 
 /** A record that is damaged counts as none: that must not keep the data from being imported. */
-export async function restoresIn(path: string | undefined): Promise<Restores> {
+export async function restoresIn(path: string | undefined): Promise<RestoresInDump> {
   if (path === undefined) return null;
   const ids = new Set<string>();
   try {
@@ -29,7 +29,7 @@ export async function restoresIn(path: string | undefined): Promise<Restores> {
 /** Without a record, a collection with a working name is still left out: restored, it would replace what an undo needs. */
 export function isOwnInDump(
   { database, name }: { readonly database: string; readonly name: string },
-  restores: Restores,
+  restores: RestoresInDump,
 ): boolean {
   const ofCollection = parseWorkingName(name)?.id;
   if (restores === null) return ofCollection !== undefined;

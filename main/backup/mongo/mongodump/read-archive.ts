@@ -6,7 +6,7 @@ import { crc64Loop } from '../../redis/rdb/crc64-loop.ts';
 import { Crc64 } from '../../redis/rdb/crc64.ts';
 import { damaged } from '../../set/errors.ts';
 import { checkDocument, fieldsOf, isTrue, type RawFields, stringOf } from '../bson/bson.ts';
-import { eachDocument, type Run, runsOf, withOffsetInErrors } from './dump-stream.ts';
+import { eachDocument, type DumpedDocuments, runsOf, withOffsetInErrors } from './dump-stream.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 export const ARCHIVE_MAGIC = Buffer.from('6de29981', 'hex');
@@ -34,7 +34,7 @@ export interface ArchivePrelude {
 
 export type ArchivePart =
   | { readonly kind: 'prelude'; readonly prelude: ArchivePrelude }
-  | { readonly kind: 'documents'; readonly of: ArchivedCollection; readonly run: Run }
+  | { readonly kind: 'documents'; readonly of: ArchivedCollection; readonly run: DumpedDocuments }
   /** All its documents came, and they are the ones that were written. */
   | { readonly kind: 'end'; readonly of: ArchivedCollection };
 
@@ -83,7 +83,7 @@ class Reading {
   /** The collection of this block; null behind the header that closes a collection. */
   #current: Collection | null = null;
 
-  *take(run: Run): Generator<ArchivePart> {
+  *take(run: DumpedDocuments): Generator<ArchivePart> {
     const { documents, offset } = run;
     if (documents === null) return yield* this.#endBlock(offset);
     const isBegin = this.#place === 'beginning' || this.#place === 'between';
@@ -145,7 +145,7 @@ class Reading {
     return collection;
   }
 
-  #announce(run: Run): void {
+  #announce(run: DumpedDocuments): void {
     this.#preludeBytes += run.documents?.length ?? 0;
     if (this.#preludeBytes > LARGEST_PRELUDE_BYTES) throw appError('limited', 'backup.prelude-archive-larger-than-64');
     eachDocument(run, (document) => {

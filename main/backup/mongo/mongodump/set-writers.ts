@@ -8,7 +8,7 @@ import { checkDocument, fieldsOf, momentOf } from '../bson/bson.ts';
 import { storedName } from '../collections/list-collections.ts';
 import { dataFile, MONGO_FOLDER } from '../collections/names.ts';
 import { DocumentsFile, NO_DOCUMENTS, writeMetadata } from '../copy/write-documents.ts';
-import { eachDocument, type Run } from './dump-stream.ts';
+import { eachDocument, type DumpedDocuments } from './dump-stream.ts';
 import type { DumpedCollection } from './dumped-collection.ts';
 
 /** `oplog` null: the dump has one without entries. */
@@ -20,7 +20,7 @@ export interface WrittenDump {
 
 export interface SetWriter {
   /** Throws `damaged` with the place of the document. */
-  write(run: Run): Promise<void>;
+  write(run: DumpedDocuments): Promise<void>;
   finish(): Promise<WrittenDump>;
   /** Removes a file that is not finished. */
   abandon(): Promise<void>;
@@ -72,7 +72,11 @@ export async function oplogWriter(format: SetFormat): Promise<SetWriter> {
   };
 }
 
-async function writeRun(file: DocumentsFile, run: Run, onDocument?: (document: Buffer) => void): Promise<void> {
+async function writeRun(
+  file: DocumentsFile,
+  run: DumpedDocuments,
+  onDocument?: (document: Buffer) => void,
+): Promise<void> {
   const ends: number[] = [];
   eachDocument(run, (document, from) => {
     checkDocument(document, 0, document.length);

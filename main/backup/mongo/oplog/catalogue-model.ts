@@ -5,12 +5,12 @@
 import type { Document, MongoClient } from 'mongodb';
 import type { Wording } from '../../../../shared/text.ts';
 import { findStored, listIndexes } from '../collections/list-collections.ts';
-import { isMadeWithCollection, type Metadata } from '../collections/metadata.ts';
+import { isMadeWithCollection, type CollectionMetadata } from '../collections/metadata.ts';
 import { type Namespace, seriesName } from '../collections/names.ts';
 import { dropDefaultIndex, indexBuilder, isAccepted } from '../restore/build-indexes.ts';
 import { createCollection, dropCollection } from '../restore/load-collection.ts';
 
-export interface ModelledCollection extends Metadata {
+export interface ModelledCollection extends CollectionMetadata {
   readonly database: string;
   /** A time series has its own name here, not that of its buckets. */
   readonly name: string;
@@ -27,7 +27,10 @@ export interface Scratch {
 }
 
 /** Makes the collection that `create` of the oplog describes. */
-export function created(database: string, { create, idIndex, temp: _temp, ...options }: Document): ModelledCollection {
+export function createdCollection(
+  database: string,
+  { create, idIndex, temp: _temp, ...options }: Document,
+): ModelledCollection {
   const series = seriesName(String(create)) ?? (options['timeseries'] ? String(create) : null);
   if (series === null)
     return { database, name: String(create), type: 'collection', options, indexes: idIndex ? [idIndex] : [] };

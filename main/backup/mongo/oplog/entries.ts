@@ -9,7 +9,7 @@ import { DocumentSplitter } from '../bson/split-documents.ts';
 import type { OpenSlice } from './open-slice.ts';
 
 /** One operation, by itself or inside `applyOps`. */
-export interface Operation {
+export interface OplogOperation {
   /** `i`, `u`, `d`, `c`, `n`. */
   readonly op: string;
   /** `<database>.<collection>`, `<database>.$cmd`. */
@@ -18,7 +18,7 @@ export interface Operation {
   readonly o2: Buffer | undefined;
 }
 
-export interface Entry extends Operation {
+export interface OplogEntry extends OplogOperation {
   readonly at: Moment;
   readonly fields: RawFields;
   readonly bytes: Buffer;
@@ -32,7 +32,7 @@ export async function* entriesOf(
   slices: readonly OpenSlice[],
   upTo: Moment,
   { isLent = false } = {},
-): AsyncGenerator<Entry> {
+): AsyncGenerator<OplogEntry> {
   let last: Moment = '0.0';
   const toRead = slices.toReversed();
   for (let slice = toRead.pop(); slice; slice = toRead.pop()) {
@@ -62,14 +62,14 @@ export async function* entriesOf(
   }
 }
 
-export function entryOf(bytes: Buffer): Entry {
+export function entryOf(bytes: Buffer): OplogEntry {
   return new ReadEntry(bytes);
 }
 
 const EMPTY_DOCUMENT: Buffer = Buffer.from([5, 0, 0, 0, 0]);
 
 /** A map of all fields takes longer than the server needs for an insert, so it is made only for whoever asks. */
-class ReadEntry implements Entry {
+class ReadEntry implements OplogEntry {
   readonly bytes: Buffer;
   readonly at: Moment = '0.0';
   readonly op: string = '';
@@ -95,16 +95,16 @@ class ReadEntry implements Entry {
 }
 
 /** The name of a command is the first field of its document. */
-export function commandOf({ o }: Operation): string {
+export function commandOf({ o }: OplogOperation): string {
   const field = new FieldCursor(o);
   return field.next() ? field.name : '';
 }
 
 /** Operations inside `applyOps`; none for another command. */
-export function innerOperations({ o }: Operation): readonly Operation[] {
+export function innerOperations({ o }: OplogOperation): readonly OplogOperation[] {
   const command = new FieldCursor(o);
   if (!command.next() || !command.isNamed('applyOps')) return [];
-  const operations: Operation[] = [];
+  const operations: OplogOperation[] = [];
   for (const item = new FieldCursor(command.value); item.next();) {
     const { document } = item;
     if (document === undefined) throw damaged('damage.holds-something-no-document', { name: 'applyOps' });
@@ -114,7 +114,7 @@ export function innerOperations({ o }: Operation): readonly Operation[] {
 }
 
 /** Most transactions: `applyOps` without a mark of further entries. */
-function isInOneEntry({ o }: Entry): boolean {
+function isInOneEntry({ o }: OplogEntry): boolean {
   const field = new FieldCursor(o);
   return field.next() && field.isNamed('applyOps') && !field.next();
 }
@@ -131,7 +131,7 @@ export interface PartOfTransaction {
   readonly count: number;
 }
 
-export function partOfTransaction(entry: Entry): PartOfTransaction | null {
+export function partOfTransaction(entry: OplogEntry): PartOfTransaction | null {
   if (entry.op !== 'c' || isInOneEntry(entry) || !OF_TRANSACTIONS.has(commandOf(entry))) return null;
   const { fields, o } = entry;
   const session = documentOf(fields, 'lsid');

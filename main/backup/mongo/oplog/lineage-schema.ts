@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { isMoment } from '../../../../shared/backups/moment.ts';
-import type { Lineage, SetLineage, Swap } from '../../../../shared/model/coverage.ts';
+import type { Lineage, SetLineage, CollectionSwap } from '../../../../shared/model/coverage.ts';
 
 const Moment = z.string().refine(isMoment, 'seconds.increment');
 
@@ -19,6 +19,6 @@ export const LineageInSet: z.ZodType<SetLineage> = Place.extend({
   omits: z.array(z.string()).optional(),
 });
 
-export const SwapsInSlice: z.ZodType<readonly Swap[]> = z.array(
+export const SwapsInSlice: z.ZodType<readonly CollectionSwap[]> = z.array(
   z.strictObject({ restore: z.string(), before: Moment, last: Moment }),
 );

@@ -3,7 +3,7 @@
 
 import { createHash } from 'node:crypto';
 import { type MongoClient, MongoServerError } from 'mongodb';
-import { FIRST_BRANCH, tipsOf, type Tip } from '../../../../shared/backups/branches.ts';
+import { FIRST_BRANCH, tipsOf, type BranchTip } from '../../../../shared/backups/branches.ts';
 import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
 import type { BaseSet, Fork, Lineage, SetLineage, Slice } from '../../../../shared/model/coverage.ts';
 import { parseWorkingName } from '../../../mongo/own-names.ts';
@@ -44,7 +44,7 @@ export async function locate(
   return { deployment, branch, fork };
 }
 
-async function hasEntry(client: MongoClient, { at, term, hash }: Tip): Promise<boolean> {
+async function hasEntry(client: MongoClient, { at, term, hash }: BranchTip): Promise<boolean> {
   const entry = await entryAt(client, at);
   return entry !== null && (term ?? entry.term) === entry.term && (hash ?? entry.hash) === entry.hash;
 }

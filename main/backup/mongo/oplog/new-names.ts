@@ -3,16 +3,16 @@
 import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
 import { fieldsOf, stringOf } from '../bson/bson.ts';
 import { parseUserNamespace, namespaceOf, parseNamespace } from '../collections/names.ts';
-import { commandOf, innerOperations, type Entry, type Operation } from './entries.ts';
+import { commandOf, innerOperations, type OplogEntry, type OplogOperation } from './entries.ts';
 
 /** Namespaces that were given after `after` and are still in use at the last entry. */
-export async function newNames(entries: AsyncIterable<Entry>, after: Moment): Promise<ReadonlySet<string>> {
+export async function newNames(entries: AsyncIterable<OplogEntry>, after: Moment): Promise<ReadonlySet<string>> {
   const names = new Set<string>();
   for await (const entry of entries) if (compareMoments(entry.at, after) > 0) follow(names, entry);
   return names;
 }
 
-function follow(names: Set<string>, operation: Operation): void {
+function follow(names: Set<string>, operation: OplogOperation): void {
   const { op, namespace, o } = operation;
   const isView = namespace.endsWith('.system.views') && parseNamespace(namespace).name === 'system.views';
   if (op !== 'c' && !isView) return;

@@ -14,24 +14,24 @@ import type { TypedNamespace } from '../in-place/restore-names.ts';
 import { createCollection, dropCollection } from '../restore/load-collection.ts';
 import { isRefusal, reasonOf } from '../server-errors.ts';
 import {
-  created,
+  createdCollection,
   withChangedIndex,
   withIndex,
   withoutIndex,
   type ModelledCollection,
   type Scratch,
 } from './catalogue-model.ts';
-import { commandOf, innerOperations, partOfTransaction, type Entry, type Operation } from './entries.ts';
+import { commandOf, innerOperations, partOfTransaction, type OplogEntry, type OplogOperation } from './entries.ts';
 import type { WriteTarget } from './apply/lanes.ts';
 import { OperationBatch } from './apply/operation-batch.ts';
 import { ReplayNotResumable, isRepeatable, ReplayPoints, type NewPoint, type ReplayPoint } from './replay-point.ts';
-import { databaseOf, type Survey } from './survey.ts';
+import { databaseOf, type OplogSurvey } from './survey.ts';
 import { errorPart, type ErrorKey, appError } from '../../../kit/app-error.ts';
 
 export interface ReplayOptions {
   readonly client: MongoClient;
-  readonly entries: AsyncIterable<Entry>;
-  readonly survey: Survey;
+  readonly entries: AsyncIterable<OplogEntry>;
+  readonly survey: OplogSurvey;
   /** The set holds everything up to this moment. */
   readonly after: Moment;
   /** As the set has them. */
@@ -61,7 +61,7 @@ const WITHOUT_EFFECT = /^(startIndexBuild|commitTransaction|abortTransaction|dbC
 const MUST_STAND_ALONE = new Set(['drop', 'dropDatabase', 'renameCollection']);
 
 /** Some of what it returns may be left out. Throws `unsupported` for an unknown entry, and `ReplayNotResumable`. */
-export async function replay(options: ReplayOptions): Promise<readonly ModelledCollection[]> {
+export async function replayOplog(options: ReplayOptions): Promise<readonly ModelledCollection[]> {
   const replaying = new Replaying(options);
   try {
     await replaying.begin();
@@ -108,7 +108,7 @@ class Replaying {
     await this.#points.note();
   }
 
-  async take(entry: Entry): Promise<void> {
+  async take(entry: OplogEntry): Promise<void> {
     const { after, survey, from } = this.#options;
     if (from && compareMoments(entry.at, from.at) <= 0) return;
     const part = partOfTransaction(entry);
@@ -140,7 +140,7 @@ class Replaying {
     return this.#batch.idle();
   }
 
-  async #apply(operation: Operation, isInside = false): Promise<void> {
+  async #apply(operation: OplogOperation, isInside = false): Promise<void> {
     if (operation.op === 'n') return;
     if (operation.op === 'c') return this.#command(operation, isInside);
     const { namespace } = operation;
@@ -198,7 +198,7 @@ class Replaying {
     this.#put({ ...known, leftOut: reasonOf(error) });
   }
 
-  async #command(operation: Operation, isInside: boolean): Promise<void> {
+  async #command(operation: OplogOperation, isInside: boolean): Promise<void> {
     const command = commandOf(operation);
     if (command === 'applyOps') {
       for (const inner of innerOperations(operation)) await this.#apply(inner, true);
@@ -229,7 +229,7 @@ class Replaying {
     const known = this.#find(place);
     switch (command) {
       case 'create':
-        return this.#create(created(database, o));
+        return this.#create(createdCollection(database, o));
       case 'drop':
         return known && this.#drop(known);
       case 'dropDatabase':
@@ -328,7 +328,7 @@ class Replaying {
     if (Object.keys(others).length > 0) await this.#run(place.database, { collMod: place.name, ...others });
   }
 
-  async #changeView(database: string, { op, o, o2 }: Operation): Promise<void> {
+  async #changeView(database: string, { op, o, o2 }: OplogOperation): Promise<void> {
     const { _id } = decodeDocument(op === 'u' ? o2! : o);
     const place = { database, name: String(_id).slice(database.length + 1) };
     const isSeries = this.#find(place)?.type === 'timeseries';

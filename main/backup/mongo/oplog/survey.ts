@@ -7,35 +7,35 @@ import { OWN_DATABASE } from '../../../mongo/mongo-access.ts';
 import { RESTORES } from '../../../mongo/own-names.ts';
 import { isAccountNamespace, parseUserNamespace, namespaceOf, parseNamespace } from '../collections/names.ts';
 import { fieldsOf, stringOf } from '../bson/bson.ts';
-import { commandOf, innerOperations, partOfTransaction, type Entry, type Operation } from './entries.ts';
+import { commandOf, innerOperations, partOfTransaction, type OplogEntry, type OplogOperation } from './entries.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 /** Both as `database.collection`. */
-export interface Rename {
+export interface CollectionRename {
   readonly from: string;
   readonly to: string;
 }
 
-export interface Survey {
+export interface OplogSurvey {
   /** Transactions of several entries that are committed after `after` and in time. */
   readonly committed: ReadonlySet<string>;
   readonly operations: number;
   /** Changes of users and roles, which are not replayed. */
   readonly accountChanges: number;
   readonly databases: ReadonlySet<string>;
-  readonly renames: readonly Rename[];
+  readonly renames: readonly CollectionRename[];
   /** Restores that the console noted meanwhile. What they made belongs to nobody. */
   readonly restores: ReadonlySet<string>;
 }
 
 /** `after`: the set holds everything up to this moment. Throws `unsupported` if the beginning of a transaction is missing. */
-export async function survey(entries: AsyncIterable<Entry>, after: Moment): Promise<Survey> {
+export async function surveyOplog(entries: AsyncIterable<OplogEntry>, after: Moment): Promise<OplogSurvey> {
   const committed = new Set<string>();
   /** Operations of transactions that have not ended yet. */
   const open = new Map<string, number>();
   const databases = new Set<string>();
   const restores = new Set<string>();
-  const renames: Rename[] = [];
+  const renames: CollectionRename[] = [];
   let operations = 0;
   let accountChanges = 0;
   for await (const entry of entries) {
@@ -67,14 +67,17 @@ export async function survey(entries: AsyncIterable<Entry>, after: Moment): Prom
   return { committed, operations, accountChanges, databases, renames, restores };
 }
 
-function renameOf({ o }: Operation): Rename {
+function renameOf({ o }: OplogOperation): CollectionRename {
   const fields = fieldsOf(o);
   const named = (field: string): string => namespaceOf(parseUserNamespace(stringOf(fields, field)));
   return { from: named('renameCollection'), to: named('to') };
 }
 
 /** All names that must be followed to get these collections, with the earlier ones. */
-export function namesThroughRenames(wanted: readonly string[], renames: readonly Rename[]): ReadonlySet<string> {
+export function namesThroughRenames(
+  wanted: readonly string[],
+  renames: readonly CollectionRename[],
+): ReadonlySet<string> {
   const names = new Set(wanted);
   for (let before = 0; before < names.size;) {
     before = names.size;

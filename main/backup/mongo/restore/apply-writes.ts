@@ -5,9 +5,9 @@ import type { MongoClient } from 'mongodb';
 import { compareMoments } from '../../../../shared/backups/moment.ts';
 import { atOnce } from '../../../kit/at-once.ts';
 import type { OpenSet } from '../../set/open-set.ts';
-import { changeLimits, exceededCaps, type Limit } from '../collections/limits.ts';
+import { changeLimits, exceededCaps, type CollectionLimit } from '../collections/limits.ts';
 import { findStored } from '../collections/list-collections.ts';
-import type { Metadata } from '../collections/metadata.ts';
+import type { CollectionMetadata } from '../collections/metadata.ts';
 import type { Namespace } from '../collections/names.ts';
 import { isOlder } from '../collections/needed-version.ts';
 import { type ReplayedCollection, type SavedWrite, savedWrites } from '../oplog/saved-writes.ts';
@@ -38,7 +38,11 @@ const COLLECTIONS_AT_ONCE = 4;
 const MAX_CAPPED_DOCUMENTS = 2 ** 31 - 1;
 
 /** The oplog has the deletes of a capped collection, so the target must not make its own. Caps can be changed from MongoDB 6.0. */
-export function capsDuringReplay(set: OpenSet, collection: ReplayedCollection, metadata: Metadata): readonly Limit[] {
+export function capsDuringReplay(
+  set: OpenSet,
+  collection: ReplayedCollection,
+  metadata: CollectionMetadata,
+): readonly CollectionLimit[] {
   const { version, oplog } = set.manifest.mongo!;
   if (metadata.options['capped'] === undefined || isOlder(version, '6.0')) return [];
   const atMost = (figure: 'documents' | 'sizeBytes'): number =>

@@ -4,7 +4,12 @@
 import type { Document, MongoClient } from 'mongodb';
 import { isUnauthorized } from '../../../mongo/errors.ts';
 import { listIndexes, type StorageNamespace, withoutNamespace } from '../collections/list-collections.ts';
-import { withoutIcuVersion, comparableIndexes, isMadeWithCollection, type Metadata } from '../collections/metadata.ts';
+import {
+  withoutIcuVersion,
+  comparableIndexes,
+  isMadeWithCollection,
+  type CollectionMetadata,
+} from '../collections/metadata.ts';
 import type { Namespace } from '../collections/names.ts';
 import { isRefusal } from '../server-errors.ts';
 
@@ -18,7 +23,7 @@ export interface IndexFaults {
 export async function buildIndexes(
   client: MongoClient,
   at: Namespace,
-  { indexes, options }: Metadata,
+  { indexes, options }: CollectionMetadata,
   signal: AbortSignal,
 ): Promise<IndexFaults> {
   const specs = indexes.filter((spec) => !isMadeWithCollection(spec)).map(withoutNamespace);
@@ -93,7 +98,7 @@ export async function indexBuilder(
 export async function dropDefaultIndex(
   client: MongoClient,
   at: Namespace,
-  { indexes, options }: Metadata,
+  { indexes, options }: CollectionMetadata,
 ): Promise<void> {
   const { metaField, timeField } = (options['timeseries'] ?? {}) as Document;
   if (metaField === undefined) return;

@@ -4,11 +4,11 @@
 import type { MongoClient } from 'mongodb';
 import type { MongoCollectionInSet } from '../../set/manifest.ts';
 import type { OpenSet } from '../../set/open-set.ts';
-import type { Pace } from '../../workers/pace.ts';
+import type { RateLimiter } from '../../workers/pace.ts';
 import { withPool, WorkerPool } from '../../workers/worker-pool.ts';
 import { expiryOf, startExpiry } from '../collections/expiry.ts';
 import { type FoundCollection, listCollections } from '../collections/list-collections.ts';
-import { type Metadata, differencesOf } from '../collections/metadata.ts';
+import { type CollectionMetadata, differencesOf } from '../collections/metadata.ts';
 import { accountCollections, namespaceOf, type Namespace } from '../collections/names.ts';
 import { differenceOf, readContent, readMetadata } from './load-collection.ts';
 
@@ -26,7 +26,7 @@ export interface CompareDatabasesOptions {
   readonly placeOf: (collection: MongoCollectionInSet) => Namespace;
   /** Namespaces in which the restore found a fault. It alone can compare the documents of a collection that the set's oplog changes. */
   readonly incomplete: ReadonlySet<string>;
-  readonly pace: Pace;
+  readonly pace: RateLimiter;
   readonly signal: AbortSignal;
   readonly onDocuments: (documents: number, bytes: number) => void;
 }
@@ -65,7 +65,7 @@ async function compareOne(
 }
 
 /** Documents beside do not expire. They expire again for the comparison, as after a cut-over, so that this is compared, too. */
-async function expiringAgain(client: MongoClient, at: Namespace, found: FoundCollection, metadata: Metadata) {
+async function expiringAgain(client: MongoClient, at: Namespace, found: FoundCollection, metadata: CollectionMetadata) {
   const expiry = expiryOf(metadata);
   if (expiry === null) return found;
   await startExpiry(client, at, expiry);

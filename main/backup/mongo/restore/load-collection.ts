@@ -8,7 +8,7 @@ import { damaged } from '../../set/errors.ts';
 import type { MongoCollectionInSet } from '../../set/manifest.ts';
 import type { OpenSet } from '../../set/open-set.ts';
 import { readFile, readText } from '../../set/read-file.ts';
-import type { Pace } from '../../workers/pace.ts';
+import type { RateLimiter } from '../../workers/pace.ts';
 import type { Digest } from '../../workers/tasks.ts';
 import type { WorkerPool } from '../../workers/worker-pool.ts';
 import { eachDocument } from '../bson/bson.ts';
@@ -19,9 +19,9 @@ import { type DocumentRun, documentRuns } from '../bson/split-documents.ts';
 import { dataFilesOf } from '../collections/data-files.ts';
 import { changeLimits, exceededCaps } from '../collections/limits.ts';
 import { findStored, type StorageNamespace } from '../collections/list-collections.ts';
-import { withoutIcuVersion, parseMetadata, type Metadata } from '../collections/metadata.ts';
+import { withoutIcuVersion, parseMetadata, type CollectionMetadata } from '../collections/metadata.ts';
 import type { Namespace } from '../collections/names.ts';
-import { isRefusal, type Refused } from '../server-errors.ts';
+import { isRefusal, type RefusedPart } from '../server-errors.ts';
 
 const BATCHES_AT_ONCE = 2;
 const NAMESPACE_NOT_FOUND = 26;
@@ -29,9 +29,9 @@ const NAMESPACE_NOT_FOUND = 26;
 const DUPLICATE_KEY = 11_000;
 
 /** Where a collection of a set goes. */
-export type Destination = Namespace;
+export type LoadDestination = Namespace;
 
-export async function readMetadata(set: OpenSet, { metadataFile }: MongoCollectionInSet): Promise<Metadata> {
+export async function readMetadata(set: OpenSet, { metadataFile }: MongoCollectionInSet): Promise<CollectionMetadata> {
   return parseMetadata(await readText(set, metadataFile));
 }
 
@@ -39,7 +39,11 @@ export async function readMetadata(set: OpenSet, { metadataFile }: MongoCollecti
  * Creates the empty collection, view or time series with its options. It leaves out the time after which documents expire: the server would
  * delete some before they are compared.
  */
-export async function createCollection(client: MongoClient, to: Destination, { options }: Metadata): Promise<void> {
+export async function createCollection(
+  client: MongoClient,
+  to: LoadDestination,
+  { options }: CollectionMetadata,
+): Promise<void> {
   const { autoIndexId: _obsolete, uuid: _uuid, expireAfterSeconds: _later, ...rest } = withoutIcuVersion(options);
   const run = (command: Document) => client.db(to.database).command({ ...command, writeConcern: { w: 'majority' } });
   const { capped: _capped, size, max, ...uncapped } = rest;
@@ -69,7 +73,7 @@ export interface LoadOptions {
   readonly client: MongoClient;
   readonly set: OpenSet;
   readonly collection: MongoCollectionInSet;
-  readonly to: Destination;
+  readonly to: LoadDestination;
   readonly signal: AbortSignal;
   readonly onDocuments: (documents: number, bytes: number) => void;
 }
@@ -78,7 +82,7 @@ export interface LoadOptions {
  * Inserts every document that the server accepts, and returns what it refused, or null. A capped collection gets one batch after another,
  * because order is part of it.
  */
-export async function loadDocuments(options: LoadOptions, metadata: Metadata): Promise<Refused | null> {
+export async function loadDocuments(options: LoadOptions, metadata: CollectionMetadata): Promise<RefusedPart | null> {
   const { client, collection, to } = options;
   const limits = exceededCaps(metadata, collection);
   await changeLimits(client, to, limits, 'lift');
@@ -91,7 +95,7 @@ export async function* readDocuments(set: OpenSet, collection: MongoCollectionIn
   for (const { file } of dataFilesOf(collection)) yield* readFile(set, file);
 }
 
-async function insertDocuments(options: LoadOptions, metadata: Metadata): Promise<Refused | null> {
+async function insertDocuments(options: LoadOptions, metadata: CollectionMetadata): Promise<RefusedPart | null> {
   const { client, set, collection, to, signal, onDocuments } = options;
   if (collection.type === 'view') return null;
   const hash = new ContentHash(hashKindOf(collection.contentHash));
@@ -138,9 +142,9 @@ async function insertDocuments(options: LoadOptions, metadata: Metadata): Promis
 export interface CompareOptions {
   readonly client: MongoClient;
   readonly collection: MongoCollectionInSet;
-  readonly at: Destination;
+  readonly at: LoadDestination;
   readonly pool: WorkerPool;
-  readonly pace: Pace;
+  readonly pace: RateLimiter;
   readonly signal: AbortSignal;
   readonly onDocuments: (documents: number, bytes: number) => void;
 }
@@ -149,7 +153,7 @@ export interface CompareOptions {
  * Reads the collection back and compares it with the manifest, counting what was refused. The server's own count must agree as well:
  * what our reading missed when the set was taken, it would miss here, too. Throws `damaged` if anything differs.
  */
-export async function compareDocuments(options: CompareOptions, refused: Refused | null = null): Promise<void> {
+export async function compareDocuments(options: CompareOptions, refused: RefusedPart | null = null): Promise<void> {
   const { client, collection, at, signal } = options;
   if (collection.type === 'view') return;
   const found = await readContent(options);
@@ -189,19 +193,19 @@ async function requireReadable({ client, at, signal }: CompareOptions, where: st
 
 export interface ReadContentOptions extends Omit<CompareOptions, 'collection'> {
   /** `contentHash`: what the result will be compared with, if that is known. */
-  readonly collection: Pick<MongoCollectionInSet, 'type' | 'documents' | 'sizeBytes'> & Partial<Content>;
+  readonly collection: Pick<MongoCollectionInSet, 'type' | 'documents' | 'sizeBytes'> & Partial<CollectionContent>;
 }
 
-export type Content = Pick<MongoCollectionInSet, 'documents' | 'contentHash'>;
+export type CollectionContent = Pick<MongoCollectionInSet, 'documents' | 'contentHash'>;
 
 /** How two of them differ; null if they do not. */
-export function differenceOf(a: Content, b: Content): 'documents' | 'content' | null {
+export function differenceOf(a: CollectionContent, b: CollectionContent): 'documents' | 'content' | null {
   if (a.documents !== b.documents) return 'documents';
   return a.contentHash === b.contentHash ? null : 'content';
 }
 
 /** Counts and hashes the documents of a restored collection. */
-export async function readContent(options: ReadContentOptions): Promise<Content> {
+export async function readContent(options: ReadContentOptions): Promise<CollectionContent> {
   const { client, collection, at, pool, pace, signal, onDocuments } = options;
   const digest = new DocumentsDigest(
     pool,
@@ -255,7 +259,7 @@ export class DocumentsDigest {
     return { documents: ends.length / 2, bytes: total };
   }
 
-  async end(): Promise<Content> {
+  async end(): Promise<CollectionContent> {
     await this.#send();
     while (this.#digesting.length > 0) await this.#mergeNext();
     this.#pool.slabs.give(this.#slab);

@@ -6,7 +6,7 @@ import { atOnce } from '../../../kit/at-once.ts';
 import type { RedisAccess, RedisReading } from '../../../redis/redis-access.ts';
 import type { SetFormat } from '../../set/file-writer.ts';
 import { RedisShardInSet, type RedisInSet, type SetFile } from '../../set/manifest.ts';
-import type { Pace } from '../../workers/pace.ts';
+import type { RateLimiter } from '../../workers/pace.ts';
 import { scanShard } from '../scan/scan-shard.ts';
 import { dumpShard, figuresOfCopy } from './dump-shard.ts';
 import { readServerSettings, writeServerSettings } from './server-settings.ts';
@@ -28,7 +28,7 @@ export interface DumpRedisOptions {
   readonly format: SetFormat;
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  readonly pace: Pace;
+  readonly pace: RateLimiter;
   /** A shard begins to arrive. `bytes` null: its server does not know the length. */
   readonly onBegin: (source: ShardSource, bytes: number | null) => void;
   readonly onBytes: (source: ShardSource, bytes: number) => void;

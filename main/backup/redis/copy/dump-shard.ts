@@ -4,7 +4,7 @@ import type { RedisSocketOptions } from '../../../redis/redis-access.ts';
 import { damaged } from '../../set/errors.ts';
 import { FileWriter, type SetFormat } from '../../set/file-writer.ts';
 import type { RedisShardInSet, SetFile } from '../../set/manifest.ts';
-import type { Pace } from '../../workers/pace.ts';
+import type { RateLimiter } from '../../workers/pace.ts';
 import { RdbReader } from '../rdb/rdb-reader.ts';
 import type { RdbSummary } from '../rdb/rdb-summary.ts';
 import { withReplicationStream } from './replication-stream.ts';
@@ -39,7 +39,7 @@ export interface DumpShardOptions {
   /** Its name in the set, without the ending for its packing. */
   readonly path: string;
   readonly signal: AbortSignal;
-  readonly pace: Pace;
+  readonly pace: RateLimiter;
   /** Called once with the length of the RDB; null if the server does not know it. */
   readonly onSize?: (bytes: number | null) => void;
   readonly onBytes: (bytes: number) => void;

@@ -43,7 +43,7 @@ export async function withReplicationStream<Result>(
   use: (stream: ReplicationStream) => Promise<Result>,
 ): Promise<Result> {
   const where = formatAddress(options);
-  const incoming = await connect(options, signal).catch((error: unknown) => {
+  const incoming = await connectAsReplica(options, signal).catch((error: unknown) => {
     throw mapError(error, where);
   });
   const { socket } = incoming;
@@ -75,7 +75,7 @@ export async function replicaHandshake(feed: SocketFeed, socket: Socket, options
   const login = await loginOf(options);
   if (login.password !== null) {
     const reply = await ask('AUTH', ...authWords(login));
-    if (reply.startsWith('-')) throw refused(reply, where);
+    if (reply.startsWith('-')) throw replicationRefusedError(reply, where);
   }
   const followRenewals = await prepareSilentRenewals(options, socket, ask);
   const named = await ask('REPLCONF', 'listening-port', NO_PORT);
@@ -90,7 +90,7 @@ async function handshake(feed: SocketFeed, socket: Socket, options: RedisSocketO
   await ask('REPLCONF', 'version', SPEAKS_VERSION);
   await ask('REPLCONF', 'rdb-only', '1');
   const reply = await ask('PSYNC', '?', '-1');
-  if (reply.startsWith('-')) throw refused(reply, where);
+  if (reply.startsWith('-')) throw replicationRefusedError(reply, where);
   followRenewals();
   const [, id, offset] = /^\+FULLRESYNC ([0-9a-f]{40}) (\d+)$/i.exec(reply) ?? [];
   const announcement = await feed.line();
@@ -100,7 +100,7 @@ async function handshake(feed: SocketFeed, socket: Socket, options: RedisSocketO
   const mark = /^\$EOF:(.{40})$/.exec(announcement)?.[1];
   if (mark !== undefined)
     return { ...base, totalBytes: null, chunks: () => takeUntil(feed, Buffer.from(mark, 'latin1')) };
-  if (announcement.startsWith('-')) throw refused(announcement, where);
+  if (announcement.startsWith('-')) throw replicationRefusedError(announcement, where);
   throw appError('unsupported', 'backup.answered-request-data-with-something', {
     where,
     announcement: announcement.slice(0, 80),
@@ -120,7 +120,7 @@ async function* takeUntil(feed: SocketFeed, mark: Buffer): AsyncGenerator<Buffer
   }
 }
 
-export function refused(reply: string, where: string): AppError {
+export function replicationRefusedError(reply: string, where: string): AppError {
   const message = reply.slice(1, 200);
   if (/^(NOAUTH|WRONGPASS|NOPERM)/.test(message)) {
     return appError('denied', 'backup.does-not-allow-user-copy', { where, message });
@@ -143,7 +143,7 @@ export function mapError(error: unknown, where: string): unknown {
   return appError('unreachable', 'backup.connection-failed', { where, code }, { cause: error });
 }
 
-export interface Incoming {
+export interface IncomingStream {
   readonly socket: Socket;
   /** Each portion is valid until the next one is asked for. Null once the other side has closed. */
   next(): Promise<Buffer | null>;
@@ -151,18 +151,18 @@ export interface Incoming {
 
 const RECEIVED_BYTES = 256 * 1024;
 
-export function connect(options: RedisSocketOptions, signal: AbortSignal): Promise<Incoming> {
+export function connectAsReplica(options: RedisSocketOptions, signal: AbortSignal): Promise<IncomingStream> {
   return options.tls === null ? connectPlain(options, signal) : connectSealed(options, signal);
 }
 
-async function connectSealed(options: RedisSocketOptions, signal: AbortSignal): Promise<Incoming> {
+async function connectSealed(options: RedisSocketOptions, signal: AbortSignal): Promise<IncomingStream> {
   const socket = await openSocket(options, { signal });
   const portions = socket[Symbol.asyncIterator]() as AsyncIterator<Buffer, undefined>;
   return { socket, next: async () => (await portions.next()).value ?? null };
 }
 
 /** Receives into one piece of memory: a new one for each portion would keep the garbage collector busy. */
-async function connectPlain(options: RedisSocketOptions, signal: AbortSignal): Promise<Incoming> {
+async function connectPlain(options: RedisSocketOptions, signal: AbortSignal): Promise<IncomingStream> {
   let received: Buffer | null = null;
   let end: { readonly error: Error | null } | null = null;
   let waiting: (() => void) | null = null;

@@ -6,7 +6,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { damaged } from '../../set/errors.ts';
 import { ValueWriter } from './older-form.ts';
 import type { RdbCursor } from './rdb-cursor.ts';
-import { type Part, TEMPLATE } from './rdb-grammar.ts';
+import { type RdbValuePart, TEMPLATE } from './rdb-grammar.ts';
 import { listpackElements, templateFields, templateValues } from './value-elements.ts';
 
 /** For all templates of a file, which stay in memory while it is read. */
@@ -36,12 +36,12 @@ export class HashTemplates {
   }
 
   /** The parts of the value at the cursor, which depend on the number of its fields. Moves the cursor. */
-  partsOf(cursor: RdbCursor, type: number): readonly Part[] {
+  partsOf(cursor: RdbCursor, type: number): readonly RdbValuePart[] {
     if (type === TEMPLATE.listpackById) return ['string'];
     const from = cursor.at;
     const { length } = this.#fieldsAt(cursor, type);
     const values = type === TEMPLATE.listpack ? 1 : length;
-    return [cursor.at - from, ...Array.from({ length: values }, (): Part => 'string')];
+    return [cursor.at - from, ...Array.from({ length: values }, (): RdbValuePart => 'string')];
   }
 
   /** Reads the value at the cursor, and returns it as the value of a plain hash. All of it must be in the window. */

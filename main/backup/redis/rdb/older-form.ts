@@ -4,7 +4,7 @@
 import { damaged } from '../../set/errors.ts';
 import { NEED_MORE, RdbCursor } from './rdb-cursor.ts';
 import { ARRAY_TYPE, hasTemplate, isOfValkey, isStream, STREAM, TEMPLATE } from './rdb-grammar.ts';
-import { type Collection, collectionOf, type Elements, MORE } from './value-elements.ts';
+import { type RdbCollection, collectionOf, type RdbElements, MORE } from './value-elements.ts';
 
 export interface WrittenValue {
   readonly type: number;
@@ -83,7 +83,7 @@ function rewritten({ type, rdbVersion, value }: WrittenValue, by: ReadingServer)
 }
 
 /** Begins a new reading each time. */
-function open({ type, rdbVersion, value }: WrittenValue): Collection {
+function open({ type, rdbVersion, value }: WrittenValue): RdbCollection {
   const cursor = new RdbCursor();
   cursor.bytes = value;
   const read = collectionOf(type, rdbVersion, cursor).next();
@@ -181,7 +181,7 @@ function olderStream(value: Buffer, from: number, to: number): Buffer | null {
   return givenBack > 0 ? null : Buffer.concat(kept);
 }
 
-function* whole<Element>(elements: Elements<Element>): Generator<Element> {
+function* whole<Element>(elements: RdbElements<Element>): Generator<Element> {
   for (const element of elements) {
     if (element === MORE) throw damaged('damage.value-ends-too-early');
     yield element as Element;

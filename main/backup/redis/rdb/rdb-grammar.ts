@@ -30,9 +30,9 @@ export const OPCODE = {
  * A string; a number in the variable form of Redis; the kind of a list's node; a score as text; a number of bytes; or a count, and these
  * parts that many times. `module`: items that each tell their kind, up to a mark. `array`: a count, a position, and elements.
  */
-export type Part = Single | 'module' | Repeated;
+export type RdbValuePart = Single | 'module' | Repeated;
 type Single = 'string' | 'number' | 'container' | 'text-score' | 'array-element' | number;
-type Repeated = 'array' | readonly Part[];
+type Repeated = 'array' | readonly RdbValuePart[];
 
 /** The number of the module's data type comes first. */
 export const MODULE_TYPE = 7;
@@ -50,13 +50,13 @@ const STREAM_TYPES: readonly number[] = Object.values(STREAM);
 export const isStream = (type: number): boolean => STREAM_TYPES.includes(type);
 
 /** What modules attach to a key of any type: for each a class, and its items. */
-export const KEY_METADATA: readonly Part[] = [[4, 'module']];
+export const KEY_METADATA: readonly RdbValuePart[] = [[4, 'module']];
 
 const STREAM_ID_BYTES = 16;
 const MILLISECONDS_BYTES = 8;
 const SCORE_BYTES = 8;
 
-const VALUES: Readonly<Record<number, readonly Part[]>> = {
+const VALUES: Readonly<Record<number, readonly RdbValuePart[]>> = {
   0: ['string'],
   1: [['string']], // list
   2: [['string']], // set
@@ -83,17 +83,17 @@ const VALUES: Readonly<Record<number, readonly Part[]>> = {
 };
 
 /** Valkey's types beyond the common ones. */
-const VALKEY_VALUES: Readonly<Record<number, readonly Part[]>> = {
+const VALKEY_VALUES: Readonly<Record<number, readonly RdbValuePart[]>> = {
   22: [['string', 'string', MILLISECONDS_BYTES]], // hash with times
 };
 
 /** Undefined if there is no such type. */
-function partsOfValue(type: number, version: number): readonly Part[] | undefined {
+function partsOfValue(type: number, version: number): readonly RdbValuePart[] | undefined {
   return isOfValkey(version) && type > 21 ? VALKEY_VALUES[type] : VALUES[type];
 }
 
-function stream(type: number): readonly Part[] {
-  const numbers = (count: number): Part[] => Array.from({ length: count }, () => 'number');
+function stream(type: number): readonly RdbValuePart[] {
+  const numbers = (count: number): RdbValuePart[] => Array.from({ length: count }, () => 'number');
   return [
     ['string', 'string'], // node id, listpack
     ...numbers(type === STREAM.first ? 3 : 8), // length, last id; and first id, greatest deleted id, entries added
@@ -124,9 +124,9 @@ export function arrayElementKind(cursor: RdbCursor): (typeof ELEMENT_KINDS)[numb
   return kind;
 }
 
-const ARRAY_ELEMENT: readonly Part[] = ['array-element'];
-const isRepeated = (part: Part): part is Repeated => typeof part === 'object' || part === 'array';
-const innerOf = (part: Repeated): readonly Part[] => (part === 'array' ? ARRAY_ELEMENT : part);
+const ARRAY_ELEMENT: readonly RdbValuePart[] = ['array-element'];
+const isRepeated = (part: RdbValuePart): part is Repeated => typeof part === 'object' || part === 'array';
+const innerOf = (part: Repeated): readonly RdbValuePart[] => (part === 'array' ? ARRAY_ELEMENT : part);
 const countOf = (cursor: RdbCursor, part: Repeated): number =>
   part === 'array' ? arrayHead(cursor).count : cursor.length();
 
@@ -137,7 +137,7 @@ const OLD_MODULE_TYPE = 6;
  * Finds where a value ends. Its bytes stay as they are, because RESTORE takes them unchanged. The whole value must be in the window. Throws
  * NEED_MORE, `damaged`, `unsupported`.
  */
-export function skipParts(cursor: RdbCursor, parts: readonly Part[]): void {
+export function skipParts(cursor: RdbCursor, parts: readonly RdbValuePart[]): void {
   for (const part of parts) {
     if (part === 'string') cursor.skipString();
     else if (isRepeated(part))
@@ -148,7 +148,7 @@ export function skipParts(cursor: RdbCursor, parts: readonly Part[]): void {
   }
 }
 
-export function partsOf(cursor: RdbCursor, type: number, version: number): readonly Part[] {
+export function partsOf(cursor: RdbCursor, type: number, version: number): readonly RdbValuePart[] {
   const parts = partsOfValue(type, version);
   if (parts !== undefined) return parts;
   if (type === OLD_MODULE_TYPE) throw moduleRefused(cursor.number64());
@@ -205,10 +205,10 @@ function bytesOf(cursor: RdbCursor, part: Single): number {
 
 /** Skips a value that is too large to be held, part by part, in whatever portions its bytes arrive. */
 export class LargeValue {
-  readonly #open: { readonly parts: readonly Part[]; next: number; left: number }[];
+  readonly #open: { readonly parts: readonly RdbValuePart[]; next: number; left: number }[];
   #bytesLeft = 0;
 
-  constructor(parts: readonly Part[]) {
+  constructor(parts: readonly RdbValuePart[]) {
     this.#open = [{ parts, next: 0, left: 1 }];
   }
 

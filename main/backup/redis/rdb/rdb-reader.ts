@@ -15,7 +15,7 @@ import {
   MODULE_TYPE,
   moduleName,
   OPCODE,
-  type Part,
+  type RdbValuePart,
   partsOf,
   skipParts,
   TEMPLATE_VERSION,
@@ -78,7 +78,7 @@ interface OpenValue {
   readonly type: number | null;
   /** The name of the module's data type. */
   readonly module: string | null;
-  readonly parts: readonly Part[];
+  readonly parts: readonly RdbValuePart[];
   readonly expiresAtMs: number | null;
   /** Its place in the file. */
   readonly from: number;
@@ -273,7 +273,7 @@ export class RdbReader {
 
   #readModuleAux(cursor: RdbCursor): void {
     const name = moduleName(cursor.number64());
-    const parts: readonly Part[] = ['module'];
+    const parts: readonly RdbValuePart[] = ['module'];
     this.#open = { key: null, type: null, module: name, parts, expiresAtMs: null, from: cursor.base + cursor.at };
     const from = cursor.at;
     skipParts(cursor, parts);

@@ -7,7 +7,7 @@ import { damaged } from '../../set/errors.ts';
 import { LzfStream } from './lzf.ts';
 import { RdbCursor } from './rdb-cursor.ts';
 import { ARRAY_TYPE, isStream } from './rdb-grammar.ts';
-import { array, collectionOf, type Elements, MORE, need, type Reading, stream } from './value-elements.ts';
+import { array, collectionOf, type RdbElements, MORE, needBytes, type RdbReading, stream } from './value-elements.ts';
 
 export interface ValueForm {
   readonly type: number;
@@ -66,7 +66,7 @@ function goesOn(): Error {
   return damaged('damage.value-goes-on-behind-end');
 }
 
-function* digestOf(type: number, rdbVersion: number, cursor: RdbCursor, isOutline: boolean): Reading<Buffer> {
+function* digestOf(type: number, rdbVersion: number, cursor: RdbCursor, isOutline: boolean): RdbReading<Buffer> {
   if (type === 0) return yield* stringDigest(cursor);
   if (type === ARRAY_TYPE) return yield* inOrder('array', array(cursor));
   if (isStream(type)) return yield* inOrder('stream', stream(cursor, type, isOutline));
@@ -75,8 +75,8 @@ function* digestOf(type: number, rdbVersion: number, cursor: RdbCursor, isOutlin
 }
 
 /** A string is hashed as it arrives, however long it is. */
-function* stringDigest(cursor: RdbCursor): Reading<Buffer> {
-  const head = yield* need(cursor, () => cursor.stringHead());
+function* stringDigest(cursor: RdbCursor): RdbReading<Buffer> {
+  const head = yield* needBytes(cursor, () => cursor.stringHead());
   const whole = createHash('sha256').update('string');
   if ('text' in head) {
     add(whole, head.text);
@@ -108,7 +108,7 @@ function* stringDigest(cursor: RdbCursor): Reading<Buffer> {
   return whole.digest();
 }
 
-function* inOrder(kind: string, elements: Elements): Reading<Buffer> {
+function* inOrder(kind: string, elements: RdbElements): RdbReading<Buffer> {
   const whole = createHash('sha256').update(kind);
   for (const element of elements) {
     if (element === MORE) yield MORE;
@@ -117,7 +117,7 @@ function* inOrder(kind: string, elements: Elements): Reading<Buffer> {
   return whole.digest();
 }
 
-function* anyOrder(kind: string, elements: Elements<readonly Buffer[]>): Reading<Buffer> {
+function* anyOrder(kind: string, elements: RdbElements<readonly Buffer[]>): RdbReading<Buffer> {
   const whole = new ContentHash('sha256');
   for (const parts of elements) {
     if (parts === MORE) yield MORE;

@@ -10,11 +10,11 @@ const STREAM_ID_BYTES = 16;
 /** A reader yields this when it needs more bytes. */
 export const MORE = Symbol('more bytes are needed');
 type More = typeof MORE;
-export type Reading<Result> = Generator<More, Result>;
-export type Elements<Element = Buffer> = Iterable<Element | More>;
+export type RdbReading<Result> = Generator<More, Result>;
+export type RdbElements<Element = Buffer> = Iterable<Element | More>;
 
 /** Repeats `read` until there are enough bytes. */
-export function* need<Result>(cursor: RdbCursor, read: () => Result): Reading<Result> {
+export function* needBytes<Result>(cursor: RdbCursor, read: () => Result): RdbReading<Result> {
   for (;;) {
     const { at } = cursor;
     try {
@@ -27,18 +27,18 @@ export function* need<Result>(cursor: RdbCursor, read: () => Result): Reading<Re
   }
 }
 
-export const lengthAt = (cursor: RdbCursor): Reading<number> => need(cursor, () => cursor.length());
-const stringAt = (cursor: RdbCursor): Reading<Buffer> => need(cursor, () => cursor.string());
+export const lengthAt = (cursor: RdbCursor): RdbReading<number> => needBytes(cursor, () => cursor.length());
+const stringAt = (cursor: RdbCursor): RdbReading<Buffer> => needBytes(cursor, () => cursor.string());
 
 export function* strings(cursor: RdbCursor, count: number): Generator<Buffer | More> {
   for (let index = 0; index < count; index += 1) yield yield* stringAt(cursor);
 }
 
-function* singles(elements: Elements): Generator<readonly Buffer[] | More> {
+function* singles(elements: RdbElements): Generator<readonly Buffer[] | More> {
   for (const element of elements) yield element === MORE ? MORE : [element];
 }
 
-export function* groups(elements: Elements, size: number): Generator<readonly Buffer[] | More> {
+export function* groups(elements: RdbElements, size: number): Generator<readonly Buffer[] | More> {
   let group: Buffer[] = [];
   for (const element of elements) {
     if (element === MORE) {
@@ -63,7 +63,8 @@ export function* quicklist(
   cursor: RdbCursor,
   nodeAt: (cursor: RdbCursor) => Iterable<Buffer>,
 ): Generator<Buffer | More> {
-  for (let nodes = yield* lengthAt(cursor); nodes > 0; nodes -= 1) yield* yield* need(cursor, () => nodeAt(cursor));
+  for (let nodes = yield* lengthAt(cursor); nodes > 0; nodes -= 1)
+    yield* yield* needBytes(cursor, () => nodeAt(cursor));
 }
 
 const ziplistNode = (cursor: RdbCursor): Iterable<Buffer> => ziplistElements(cursor.string());
@@ -77,7 +78,7 @@ function quicklistNode(cursor: RdbCursor): Iterable<Buffer> {
 
 function* scored(cursor: RdbCursor, wordsText: boolean): Generator<readonly Buffer[] | More> {
   for (let left = yield* lengthAt(cursor); left > 0; left -= 1) {
-    yield yield* need(cursor, () => {
+    yield yield* needBytes(cursor, () => {
       const member = cursor.string();
       return [member, scoreBytes(wordsText ? textScore(cursor) : doubleAt(cursor))];
     });
@@ -117,9 +118,9 @@ function* hashWithTtls(cursor: RdbCursor, countsFromEarliest: boolean): Generato
     const from = cursor.skip(TIME_BYTES);
     return cursor.bytes.readBigUInt64LE(from);
   };
-  const earliest = countsFromEarliest ? yield* need(cursor, timeAt) : 1n;
+  const earliest = countsFromEarliest ? yield* needBytes(cursor, timeAt) : 1n;
   for (let left = yield* lengthAt(cursor); left > 0; left -= 1) {
-    yield yield* need(cursor, () => {
+    yield yield* needBytes(cursor, () => {
       const raw = cursor.number64();
       const [field, value] = [cursor.string(), cursor.string()];
       return withTtl(field, value, raw === 0n ? 0n : raw + earliest - 1n);
@@ -130,7 +131,7 @@ function* hashWithTtls(cursor: RdbCursor, countsFromEarliest: boolean): Generato
 /** Valkey's form: the time stands behind each field, -1 if it does not expire. */
 export function* hashWithTimes(cursor: RdbCursor): Generator<readonly Buffer[] | More> {
   for (let left = yield* lengthAt(cursor); left > 0; left -= 1) {
-    yield yield* need(cursor, () => {
+    yield yield* needBytes(cursor, () => {
       const [field, value] = [cursor.string(), cursor.string()];
       const from = cursor.skip(TIME_BYTES);
       const expiresAtMs = cursor.bytes.readBigInt64LE(from);
@@ -149,10 +150,10 @@ function withTtl(field: Buffer, value: Buffer, expiresAtMs: bigint): readonly Bu
  * `isOutline`: also what a replica may hold otherwise: the packed entries, idle consumers, and when and how often entries were delivered.
  */
 export function* stream(cursor: RdbCursor, type: number, isOutline = false): Generator<Buffer | More> {
-  const number = (): Reading<Buffer> => need(cursor, () => Buffer.from(String(cursor.number64())));
-  const skipNumber = (): Reading<void> => need(cursor, () => cursor.skipNumber());
-  const raw = (bytes: number): Reading<Buffer> =>
-    need(cursor, () => {
+  const number = (): RdbReading<Buffer> => needBytes(cursor, () => Buffer.from(String(cursor.number64())));
+  const skipNumber = (): RdbReading<void> => needBytes(cursor, () => cursor.skipNumber());
+  const raw = (bytes: number): RdbReading<Buffer> =>
+    needBytes(cursor, () => {
       const from = cursor.skip(bytes);
       return Buffer.from(cursor.bytes.subarray(from, cursor.at));
     });
@@ -172,7 +173,7 @@ export function* stream(cursor: RdbCursor, type: number, isOutline = false): Gen
     }
     for (let consumers = yield* lengthAt(cursor); consumers > 0; consumers -= 1) {
       const name = yield* stringAt(cursor);
-      yield* need(cursor, () => cursor.skip(type >= STREAM.activeTimes ? 2 * TIME_BYTES : TIME_BYTES));
+      yield* needBytes(cursor, () => cursor.skip(type >= STREAM.activeTimes ? 2 * TIME_BYTES : TIME_BYTES));
       let pending = yield* lengthAt(cursor);
       if (!isOutline || pending > 0) yield name;
       for (; pending > 0; pending -= 1) yield yield* raw(STREAM_ID_BYTES);
@@ -184,23 +185,23 @@ export function* stream(cursor: RdbCursor, type: number, isOutline = false): Gen
 }
 
 /** A server forgets their last messages as time goes by, so they are no part of the content. */
-function* skipProducers(cursor: RdbCursor): Reading<void> {
+function* skipProducers(cursor: RdbCursor): RdbReading<void> {
   const twoNumbers = (): unknown => [cursor.skipNumber(), cursor.skipNumber()];
-  yield* need(cursor, twoNumbers);
+  yield* needBytes(cursor, twoNumbers);
   for (let producers = yield* lengthAt(cursor); producers > 0; producers -= 1) {
     yield* stringAt(cursor);
     for (let left = yield* lengthAt(cursor); left > 0; left -= 1)
-      yield* need(cursor, () => [cursor.skipString(), twoNumbers()]);
+      yield* needBytes(cursor, () => [cursor.skipString(), twoNumbers()]);
   }
-  yield* need(cursor, twoNumbers);
+  yield* needBytes(cursor, twoNumbers);
 }
 
 /** The position of the last insert, then index and value of each element. */
 export function* array(cursor: RdbCursor): Generator<Buffer | More> {
-  const { count, position } = yield* need(cursor, () => arrayHead(cursor));
+  const { count, position } = yield* needBytes(cursor, () => arrayHead(cursor));
   yield Buffer.from(String(position));
   for (let left = count; left > 0; left -= 1) {
-    yield* yield* need(cursor, () => {
+    yield* yield* needBytes(cursor, () => {
       const [index, kind] = [cursor.number64(), arrayElementKind(cursor)];
       const value =
         kind === 'string' ? cursor.string() : cursor.bytes.subarray(cursor.skip(ARRAY_NUMBER_BYTES), cursor.at);
@@ -232,13 +233,13 @@ function stringsAt(cursor: RdbCursor, count: number): readonly Buffer[] {
   return read;
 }
 
-export type Collection =
-  | { readonly kind: 'list'; readonly elements: Elements }
+export type RdbCollection =
+  | { readonly kind: 'list'; readonly elements: RdbElements }
   /** Parts of an element: of a sorted set also its score; of a hash its value and, if it expires, the time in milliseconds. */
-  | { readonly kind: 'set' | 'sorted set' | 'hash'; readonly elements: Elements<readonly Buffer[]> };
+  | { readonly kind: 'set' | 'sorted set' | 'hash'; readonly elements: RdbElements<readonly Buffer[]> };
 
 /** Reads a list, set, sorted set or hash in any of its encodings. Throws `damaged` if there is no such type. */
-export function* collectionOf(type: number, rdbVersion: number, cursor: RdbCursor): Reading<Collection> {
+export function* collectionOf(type: number, rdbVersion: number, cursor: RdbCursor): RdbReading<RdbCollection> {
   if (isOfValkey(rdbVersion) && type === 22) return { kind: 'hash', elements: hashWithTimes(cursor) };
   switch (type) {
     case 1:
@@ -273,12 +274,12 @@ export function* collectionOf(type: number, rdbVersion: number, cursor: RdbCurso
       return { kind: 'hash', elements: hashWithTtls(cursor, type === 24) };
     case 23:
     case 25:
-      if (type === 25) yield* need(cursor, () => cursor.skip(TIME_BYTES));
+      if (type === 25) yield* needBytes(cursor, () => cursor.skip(TIME_BYTES));
       return { kind: 'hash', elements: groups(listpackElements(yield* stringAt(cursor)), 3) };
     case TEMPLATE.listpack:
     case TEMPLATE.array: {
-      const fields = yield* need(cursor, () => templateFields(cursor));
-      const values = yield* need(cursor, () => templateValues(cursor, type, fields.length));
+      const fields = yield* needBytes(cursor, () => templateFields(cursor));
+      const values = yield* needBytes(cursor, () => templateValues(cursor, type, fields.length));
       return { kind: 'hash', elements: fields.map((field, index) => [field, values[index]!]) };
     }
     default:

@@ -3,7 +3,7 @@
 import type { RedisShardInSet } from '../../set/manifest.ts';
 import type { OpenSet } from '../../set/open-set.ts';
 import { readFile } from '../../set/read-file.ts';
-import type { Arrival } from '../stream/frames.ts';
+import type { StreamFrame } from '../stream/frames.ts';
 import type { SlotRange } from '../../../../shared/slots.ts';
 import { isOlder } from '../../mongo/collections/needed-version.ts';
 
@@ -18,7 +18,7 @@ export interface ShardHistory {
   /** Of the primaries that wrote it. After an upgrade, or with a base from a replica, they differ from the base's. */
   readonly releases?: readonly string[];
   /** From the base on, in order. They go on past the point in time as far as they are saved. */
-  arrivals(): AsyncIterable<Arrival>;
+  arrivals(): AsyncIterable<StreamFrame>;
 }
 
 export interface RedisTime {

@@ -15,7 +15,7 @@ interface Received extends AofRange {
 }
 
 /** What a shard received and deleted shortly before and after the point in time. */
-export class Migrations {
+export class KeyMigrations {
   readonly received: Received[] = [];
   /** Pairs of a key's fingerprint and the place of its DEL: there may be millions. */
   readonly #deleted: number[] = [];
@@ -39,7 +39,7 @@ export class Migrations {
 type Sides = number;
 const [BEFORE, AFTER] = [1, 2];
 
-export interface Settlement {
+export interface MigrationSettlement {
   /** It has left its source, and its RESTORE-ASKING lies after the cut. */
   readonly arriving: readonly Received[];
   /** Its target has it already, perhaps with newer writes, and its DEL lies after the cut. */
@@ -48,8 +48,8 @@ export interface Settlement {
 
 /** For each shard, what to add to its replay. */
 export function settleMigrations(
-  shards: readonly { readonly migrations: Migrations; readonly cut: number }[],
-): Settlement[] {
+  shards: readonly { readonly migrations: KeyMigrations; readonly cut: number }[],
+): MigrationSettlement[] {
   const prints = new Set(shards.flatMap(({ migrations }) => migrations.received.map(fingerprintOf)));
   const deletions = shards.map(({ migrations, cut }) => migrations.deletions(prints, cut));
   const settlements = shards.map(() => ({ arriving: [] as Received[], leaving: [] as Received[] }));

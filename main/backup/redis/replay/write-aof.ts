@@ -6,7 +6,7 @@ import { truncatePlain } from '../../../kit/files/plain-file.ts';
 import { encodeCommand } from '../../../redis/wire/resp.ts';
 import { storeError } from '../../set/errors.ts';
 import { readFile } from '../../set/read-file.ts';
-import type { Arrival } from '../stream/frames.ts';
+import type { StreamFrame } from '../stream/frames.ts';
 import { beforeHpersist, WITH_TTL, withAbsoluteExpiry } from './absolute-expiry.ts';
 import { CommandCursor } from './command-cursor.ts';
 import {
@@ -18,7 +18,7 @@ import {
   type RedisTime,
   type ShardHistory,
 } from './history.ts';
-import { Migrations, type Settlement } from './migrations.ts';
+import { KeyMigrations, type MigrationSettlement } from './migrations.ts';
 import { SAME_EVENT_MS } from '../../../../shared/timeline/activity.ts';
 
 export interface ShardAof {
@@ -27,7 +27,7 @@ export interface ShardAof {
   readonly cut: number;
   readonly commands: number;
   readonly names: ReadonlySet<string>;
-  readonly migrations: Migrations;
+  readonly migrations: KeyMigrations;
   /** The databases that the FLUSHDB at the cut emptied, with those that followed it at once. */
   readonly flushed: ReadonlySet<number>;
 }
@@ -85,7 +85,7 @@ async function append(file: FileHandle, parts: readonly Buffer[]): Promise<void>
 }
 
 /** Cuts the file at the point in time, and adds what settles its migrating keys. */
-export async function finishAof({ path, cut }: ShardAof, { arriving, leaving }: Settlement): Promise<void> {
+export async function finishAof({ path, cut }: ShardAof, { arriving, leaving }: MigrationSettlement): Promise<void> {
   const select = (database: number): Buffer => encodeCommand(['SELECT', String(database)]);
   const added = leaving.flatMap(({ database, key }) => [select(database), encodeCommand(['DEL', key])]);
   await withFile(path, 'r', async (file) => {
@@ -131,7 +131,7 @@ class StreamCutter {
   readonly #options: WriteOptions;
   readonly #cursor: CommandCursor;
   readonly #names = new Set(['SELECT', 'DEL']);
-  readonly #migrations = new Migrations();
+  readonly #migrations = new KeyMigrations();
 
   constructor(baseBytes: number, { server, hasRelativeTtl, database }: BaseOrigin, options: WriteOptions) {
     this.#size = baseBytes;
@@ -149,7 +149,7 @@ class StreamCutter {
     return (this.#options.time.stop ? this.#atFlush : this.#atTime) !== null;
   }
 
-  push({ atMs, bytes: arrived, renamed }: Arrival): void {
+  push({ atMs, bytes: arrived, renamed }: StreamFrame): void {
     const { time, hasOtherShards } = this.#options;
     const cursor = this.#cursor;
     if (atMs >= time.atMs) this.#atTime ??= this.#cutAt(this.#size);

@@ -14,7 +14,7 @@ import type { RedisReading } from '../../../redis/redis-access.ts';
 import { RedisActivity } from '../../activity/redis-activity.ts';
 import { isWorthFollowing, matchShards, shardsToMatch, type ShardSigns } from './match-shards.ts';
 import { ShardFollower, type ShardFollowerContext } from './shard-follower.ts';
-import { ShardRecord, type UnsavedPiece, type Lineage } from './shard-record.ts';
+import { ShardRecord, type UnsavedPiece, type StreamLineage } from './shard-record.ts';
 import type { SavedTails } from './saved-tails.ts';
 
 export interface UnsavedSlice {
@@ -53,7 +53,7 @@ export class FollowedShards {
   readonly #options: ShardsOptions;
   readonly #clock: Clock;
   readonly #startedMs: number;
-  readonly #lineage: Lineage;
+  readonly #lineage: StreamLineage;
   #streams: Stream[];
   #ended: Stream[] = [];
   #version = '';

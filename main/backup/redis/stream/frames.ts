@@ -4,7 +4,7 @@
 const FRAME_HEAD_BYTES = 10;
 
 /** Bytes of a stream that arrived together. They begin and end anywhere, also inside a command: its time is that of its last byte. */
-export interface Arrival {
+export interface StreamFrame {
   readonly atMs: number;
   readonly bytes: Buffer;
   /** The real names of commands that the server's `rename-command` has changed. */
@@ -17,7 +17,7 @@ export class FrameReader {
   #headBytes = 0;
   #left = 0;
 
-  *push(portion: Buffer): Generator<Arrival> {
+  *push(portion: Buffer): Generator<StreamFrame> {
     for (let at = 0; at < portion.length;) {
       if (this.#left === 0) {
         const copied = portion.copy(this.#head, this.#headBytes, at, at + FRAME_HEAD_BYTES - this.#headBytes);

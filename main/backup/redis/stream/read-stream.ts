@@ -12,7 +12,7 @@ import type {
 import type { BackupCatalogue, SetCatalogue, SetReading } from '../../catalogue.ts';
 import { damaged } from '../../set/errors.ts';
 import { readFile } from '../../set/read-file.ts';
-import { FrameReader, type Arrival } from './frames.ts';
+import { FrameReader, type StreamFrame } from './frames.ts';
 import { isSameStream } from '../../../../shared/backups/stream-runs.ts';
 
 /** Only of this profile, because others may use the same store. Oldest first. `storeId`: only slices in that store. */
@@ -57,7 +57,7 @@ export async function* readShardStream(
   stream: SetCatalogue,
   shard: Pick<ShardReplay, 'offset' | 'pieces'>,
   reading: SetReading = {},
-): AsyncGenerator<Arrival> {
+): AsyncGenerator<StreamFrame> {
   const chunks = readChunks(stream, shard, reading);
   try {
     for (let chunk = await chunks.next(); !chunk.done;) {
@@ -76,7 +76,7 @@ async function* readChunks(
   stream: SetCatalogue,
   { offset, pieces }: Pick<ShardReplay, 'offset' | 'pieces'>,
   reading: SetReading,
-): AsyncGenerator<readonly Arrival[]> {
+): AsyncGenerator<readonly StreamFrame[]> {
   const { signal, storeId } = reading;
   let reached = offset;
   let latestMs = 0;
@@ -91,7 +91,7 @@ async function* readChunks(
       let at = from;
       for await (const portion of readFile(set, file)) {
         signal?.throwIfAborted();
-        const arrivals: Arrival[] = [];
+        const arrivals: StreamFrame[] = [];
         for (const { atMs, bytes } of frames.push(portion)) {
           const wanted = bytes.subarray(Math.max(0, reached - at), Math.max(0, to - at));
           at += bytes.length;

@@ -33,7 +33,7 @@ export class LastBytes {
   }
 }
 
-export interface Tail {
+export interface StreamTail {
   readonly run: StreamRun;
   /** The piece that leads furthest. */
   readonly last: StreamPiece;
@@ -46,7 +46,7 @@ export interface SavedTails {
   readonly savedMs: number | null;
   /** Of the branch that was followed last. */
   readonly branch: StreamPiece['branch'];
-  readonly tails: readonly Tail[];
+  readonly tails: readonly StreamTail[];
 }
 
 export async function readTails(

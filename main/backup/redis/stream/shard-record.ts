@@ -8,11 +8,11 @@ import { formatRanges, type SlotRange } from '../../../../shared/slots.ts';
 import type { RedisActivity } from '../../activity/redis-activity.ts';
 import { CommandScanner } from './command-scanner.ts';
 import { FrameBuffer } from './frames.ts';
-import { LastBytes, type Tail } from './saved-tails.ts';
+import { LastBytes, type StreamTail } from './saved-tails.ts';
 import { branchOfPiece } from '../../../../shared/backups/stream-runs.ts';
 
 /** An answer of the primary. */
-export interface Probe extends StreamPosition {
+export interface OffsetProbe extends StreamPosition {
   readonly askedMs: number;
   readonly answeredMs: number;
   readonly runId: string;
@@ -27,7 +27,7 @@ export interface UnsavedPiece {
 }
 
 /** What all shards of a connection have in common. */
-export interface Lineage {
+export interface StreamLineage {
   readonly deployment: string;
   branch: StreamPiece['branch'];
 }
@@ -67,7 +67,7 @@ export class ShardRecord {
   #closed: UnsavedPiece[] = [];
   #slots: StreamPiece['slots'][number][];
   /** Those that the stream has not reached yet, all of one replication id. */
-  #probes: Probe[] = [];
+  #probes: OffsetProbe[] = [];
   /** The scanner's count and the shard's state at the last probe that was reached. */
   #confirmed = { ...UNKNOWN, writes: 0 };
   /** Writes since then may be missing or late, whatever was confirmed. */
@@ -75,14 +75,20 @@ export class ShardRecord {
   #stampMs = 0;
   /** Of its pieces, oldest first. */
   #ends: End[];
-  readonly #lineage: Lineage;
+  readonly #lineage: StreamLineage;
   #lastBytes: LastBytes;
   #source: StreamPiece['source'];
   #savedBranch: string | null;
   /** It was found in the store, and no server has shown yet that it continues it. */
   #isUnchecked: boolean;
 
-  constructor(activity: RedisActivity, lineage: Lineage, sinceMs: number, ranges: readonly SlotRange[], tail?: Tail) {
+  constructor(
+    activity: RedisActivity,
+    lineage: StreamLineage,
+    sinceMs: number,
+    ranges: readonly SlotRange[],
+    tail?: StreamTail,
+  ) {
     this.#activity = activity;
     this.#lineage = lineage;
     this.confirmedMs = sinceMs;
@@ -186,7 +192,7 @@ export class ShardRecord {
     }
   }
 
-  probed(probe: Probe): void {
+  probed(probe: OffsetProbe): void {
     if (this.#probes[0]?.replicationId !== probe.replicationId) this.#probes = [];
     this.#probes.push(probe);
     this.#confirm();
@@ -232,7 +238,7 @@ export class ShardRecord {
     return this.#isUnchecked && this.#source !== undefined && this.#source.deployment !== this.#lineage.deployment;
   }
 
-  #nextProbe(): Probe | undefined {
+  #nextProbe(): OffsetProbe | undefined {
     this.#confirm();
     const [probe] = this.#probes;
     return probe?.replicationId === this.#history?.replicationId ? probe : undefined;

@@ -7,7 +7,7 @@ import { appError } from '../../../kit/app-error.ts';
 import type { RedisSocketOptions } from '../../../redis/redis-access.ts';
 import { encodeCommand } from '../../../redis/wire/resp.ts';
 import { SocketFeed } from '../../../redis/wire/stream-reply.ts';
-import { connect, replicaHandshake, mapError, refused } from '../copy/replication-stream.ts';
+import { connectAsReplica, replicaHandshake, mapError, replicationRefusedError } from '../copy/replication-stream.ts';
 
 export interface StreamLink {
   /** Each portion is valid until the next one is asked for. Rejects once the connection is closed. */
@@ -37,7 +37,7 @@ export async function openStreamLink(
     socket?.destroy();
   };
   try {
-    const incoming = await connect(options, AbortSignal.any([signal, AbortSignal.timeout(HANDSHAKE_MS)]));
+    const incoming = await connectAsReplica(options, AbortSignal.any([signal, AbortSignal.timeout(HANDSHAKE_MS)]));
     const opened = (socket = incoming.socket);
     signal.addEventListener('abort', close);
     signal.throwIfAborted();
@@ -52,14 +52,14 @@ export async function openStreamLink(
       return isWaiting ? Buffer.from('+FULLRESYNC\r\n') : portion;
     });
     const { ask, followRenewals, named } = await replicaHandshake(feed, opened, options);
-    if (named.startsWith('-')) throw refused(named, where);
+    if (named.startsWith('-')) throw replicationRefusedError(named, where);
     await ask('REPLCONF', 'capa', 'eof', 'capa', 'psync2');
     // Should it come to a full sync, Redis 7 and later then write an RDB without data.
     await ask('REPLCONF', 'rdb-filter-only', '');
     const offset = await offsetOf();
     isAsked = true;
     const reply = await ask('PSYNC', replicationId, String(offset - expected.length + 1));
-    if (reply.startsWith('-')) throw refused(reply, where);
+    if (reply.startsWith('-')) throw replicationRefusedError(reply, where);
     if (reply !== `+CONTINUE ${replicationId}`) {
       close();
       return null;

@@ -5,7 +5,12 @@ import type { Document } from 'mongodb';
 import { decodeDocument } from '../../../mongo/values/documents.ts';
 import { fieldsOf, stringOf } from '../../mongo/bson/bson.ts';
 import { parseUserNamespace, namespaceOf, parseNamespace, seriesName } from '../../mongo/collections/names.ts';
-import { created, withSpec, withoutIndex, type ModelledCollection } from '../../mongo/oplog/catalogue-model.ts';
+import {
+  createdCollection,
+  withSpec,
+  withoutIndex,
+  type ModelledCollection,
+} from '../../mongo/oplog/catalogue-model.ts';
 import { commandOf } from '../../mongo/oplog/entries.ts';
 import { readMetadata } from '../../mongo/restore/load-collection.ts';
 import { MongoCollectionInSet } from '../../set/manifest.ts';
@@ -121,7 +126,7 @@ export async function definitionAt(
     const { [command]: _name, ...rest } = o;
     if (operation.op !== 'c')
       known = seriesName(String(o['viewOn'])) === null ? { ...place, type: 'view', options: rest, indexes: [] } : known;
-    else if (command === 'create') known = { ...created(place.database, o), ...place };
+    else if (command === 'create') known = { ...createdCollection(place.database, o), ...place };
     else if (known) known = redefined(known, command, rest);
   }
   return known;

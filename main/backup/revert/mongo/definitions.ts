@@ -9,7 +9,7 @@ import {
   differencesOf,
   isMadeWithCollection,
   withoutIcuVersion,
-  type Metadata,
+  type CollectionMetadata,
 } from '../../mongo/collections/metadata.ts';
 import { namespaceOf, type Namespace } from '../../mongo/collections/names.ts';
 import type { ModelledCollection } from '../../mongo/oplog/catalogue-model.ts';
@@ -69,7 +69,10 @@ export async function planDefinition(
       : null;
   };
   for (const [name, value] of options.toSorted(([a], [b]) => Number(b === 'validator') - Number(a === 'validator'))) {
-    const only = (of: unknown): Metadata => ({ indexes: [], options: of === undefined ? {} : { [name]: of } });
+    const only = (of: unknown): CollectionMetadata => ({
+      indexes: [],
+      options: of === undefined ? {} : { [name]: of },
+    });
     if (differencesOf(only(value), only(live.options[name])).length === 0) continue;
     if (VALIDATION.includes(name) && skipped.some((each) => each.name === 'validator')) continue;
     const reason = await whyNotOption(name, value);

@@ -4,7 +4,7 @@ import { isSameElement, rawValue } from '../../../mongo/values/documents.ts';
 import { shellText } from '../../../mongo/values/print.ts';
 import { documentFrom, eachField, type RawField, type RawFields } from '../../mongo/bson/bson.ts';
 import type { MergeStep, ValueModel } from '../merge.ts';
-import { ROOT, namesIn, overlap, pathOf, type Path } from '../paths.ts';
+import { ROOT_PATH, namesIn, pathsOverlap, pathOf, type FieldPath } from '../paths.ts';
 
 type Field = RawField | undefined;
 
@@ -34,21 +34,22 @@ function childrenOf(field: Field): RawFields | null {
   return children;
 }
 
-export function fieldAt(document: Buffer | null, path: Path): Field {
-  if (path === ROOT) return asField(document);
+export function fieldAt(document: Buffer | null, path: FieldPath): Field {
+  if (path === ROOT_PATH) return asField(document);
   return namesIn(path).reduce((field: Field, name) => childrenOf(field)?.get(name), asField(document));
 }
 
-function takeBack(path: Path, before: Field, after: Field, now: Field, step: MergeStep): Field {
-  if (isSame(before, after) || isSame(before, now) || !step.fields.some((field) => overlap(field, path))) return now;
-  const isTouched = [...step.touched].some((touched) => overlap(touched, path));
+function takeBack(path: FieldPath, before: Field, after: Field, now: Field, step: MergeStep): Field {
+  if (isSame(before, after) || isSame(before, now) || !step.fields.some((field) => pathsOverlap(field, path)))
+    return now;
+  const isTouched = [...step.touched].some((touched) => pathsOverlap(touched, path));
   const isAsLeft = !isTouched && isSame(after, now);
   const isWhole = step.fields.some((field) => path.startsWith(field));
   if (isAsLeft && isWhole) return before;
 
   // An embedded document that the mistake created may have gained other fields since, and one that it removed may be wanted in part.
   const open = (field: Field, mayLack: boolean): RawFields | null =>
-    field === undefined && mayLack && path !== ROOT ? new Map() : childrenOf(field);
+    field === undefined && mayLack && path !== ROOT_PATH ? new Map() : childrenOf(field);
   const [old, bad, current] = [open(before, true), open(after, !isWhole), open(now, !isWhole)];
   if (old && bad && current) {
     const fields = namesInOrder(old, current).flatMap((name) => {
@@ -58,7 +59,7 @@ function takeBack(path: Path, before: Field, after: Field, now: Field, step: Mer
     const isGone = fields.length === 0 && (now === undefined || (before === undefined && !isTouched));
     return isGone ? undefined : { type: DOCUMENT, bytes: documentFrom(fields) };
   }
-  const isDeletedSince = path === ROOT && now === undefined && after !== undefined;
+  const isDeletedSince = path === ROOT_PATH && now === undefined && after !== undefined;
   if (isAsLeft || (step.isForced && !isTouched && !isDeletedSince)) return before;
   step.onConflict(path);
   return now;
@@ -76,12 +77,12 @@ function namesInOrder(old: RawFields, current: RawFields): readonly string[] {
 }
 
 export interface FieldDifference {
-  readonly path: Path;
+  readonly path: FieldPath;
   readonly from: Field;
   readonly to: Field;
 }
 
-function differences(path: Path, from: Field, to: Field): readonly FieldDifference[] {
+function differences(path: FieldPath, from: Field, to: Field): readonly FieldDifference[] {
   if (isSame(from, to)) return [];
   const [a, b] = [childrenOf(from), childrenOf(to)];
   if (!a || !b) return [{ path, from, to }];
@@ -94,12 +95,12 @@ function differences(path: Path, from: Field, to: Field): readonly FieldDifferen
 }
 
 export const fieldDifferences = (from: Buffer | null, to: Buffer | null): readonly FieldDifference[] =>
-  differences(ROOT, asField(from), asField(to));
+  differences(ROOT_PATH, asField(from), asField(to));
 
 export const documentModel: ValueModel<Buffer> = {
   takeBack: ({ before, after }, now, step) =>
-    takeBack(ROOT, asField(before), asField(after), asField(now), step)?.bytes ?? null,
-  isSame: (a, b, path = ROOT) => isSame(fieldAt(a, path), fieldAt(b, path)),
+    takeBack(ROOT_PATH, asField(before), asField(after), asField(now), step)?.bytes ?? null,
+  isSame: (a, b, path = ROOT_PATH) => isSame(fieldAt(a, path), fieldAt(b, path)),
   differences: (a, b) => fieldDifferences(a, b).map(({ path }) => path),
   valueText(document, path) {
     const field = fieldAt(document, path);

@@ -12,7 +12,7 @@ import { LONGEST_LOSS_MS, isBrokenOff, isRefusal, pauseBeforeNextTry } from '../
 import type { LiveValues, WriteResult } from '../revert.ts';
 import { documentModel, packId, unpackId } from './document-model.ts';
 import { throughElections } from './oplog-reader.ts';
-import { MAX_STATEMENT_BYTES, statementsFor, type Edit, type Statement } from './statements.ts';
+import { MAX_STATEMENT_BYTES, statementsFor, type DocumentRevert, type WriteStatement } from './statements.ts';
 
 /** Deletes come first and inserts last, so that unique values are free when they are needed. */
 const COMMANDS = { delete: 'deletes', update: 'updates', insert: 'documents' } as const;
@@ -52,7 +52,7 @@ export function liveDocuments(client: MongoClient, signal: AbortSignal): LiveVal
       return subjects.map(({ container, id }) => found.get(keyOf(container, id)) ?? null);
     },
     async write(edits, tries) {
-      const results = new Map<Edit, WriteResult>();
+      const results = new Map<DocumentRevert, WriteResult>();
       for (const [namespace, group] of Map.groupBy(edits, ({ subject }) => subject.container)) {
         const statements = statementsFor(group, await hasCollation(namespace), tries);
         for (const command of Object.keys(COMMANDS)) {
@@ -82,7 +82,7 @@ export async function liveDefinition(
 async function send(
   client: MongoClient,
   { database, name }: Namespace,
-  statements: readonly Statement[],
+  statements: readonly WriteStatement[],
   signal: AbortSignal,
 ): Promise<readonly WriteResult[]> {
   const { command } = statements[0]!;

@@ -13,13 +13,13 @@ import { compareIds, findId } from '../../mongo/bson/id-order.ts';
 import { DocumentSplitter } from '../../mongo/bson/split-documents.ts';
 import { namespaceOf } from '../../mongo/collections/names.ts';
 import type { ModelledCollection } from '../../mongo/oplog/catalogue-model.ts';
-import { commandOf, type Operation } from '../../mongo/oplog/entries.ts';
+import { commandOf, type OplogOperation } from '../../mongo/oplog/entries.ts';
 import { isReplayed, savedWrites } from '../../mongo/oplog/saved-writes.ts';
 import { readDocuments } from '../../mongo/restore/load-collection.ts';
 import { freeChunk } from '../../set/compression.ts';
 import type { OpenSet } from '../../set/open-set.ts';
-import type { Change, Subject, Touches, Mistake } from '../merge.ts';
-import { ROOT, overlap, type Path } from '../paths.ts';
+import type { SelectedChange, RevertSubject, LaterWrites, Mistake } from '../merge.ts';
+import { ROOT_PATH, pathsOverlap, type FieldPath } from '../paths.ts';
 import { meetsRule, type MongoRule, type MongoSelection } from '../selection.ts';
 import { WriteIndex, type IndexedSubject, type IndexedWrite } from '../write-index.ts';
 import { CollectionTracker, definitionAt, type TrackedCollection } from './collection-tracker.ts';
@@ -39,7 +39,7 @@ export interface MongoHistory extends OplogSource {
   readonly after: Moment;
 }
 
-export interface DocumentChange extends Change<Buffer> {
+export interface DocumentChange extends SelectedChange<Buffer> {
   /** The last write of the change. */
   readonly write: IndexedWrite;
 }
@@ -48,7 +48,7 @@ const KINDS: Readonly<Record<string, WriteKind>> = { i: 'insert', u: 'update', d
 const NOT_REVERTED = new Set(['dropIndexes', 'collMod', 'renameCollection']);
 const OF_BACKUP = { position: 0, atMs: 0, moment: '', isSelected: false };
 
-const idOfWrite = ({ op, o, o2 }: Operation): RawField | undefined => findId(op === 'u' ? o2! : o);
+const idOfWrite = ({ op, o, o2 }: OplogOperation): RawField | undefined => findId(op === 'u' ? o2! : o);
 
 export class MongoMistake implements Mistake<Buffer> {
   readonly readsAhead = true;
@@ -80,7 +80,7 @@ export class MongoMistake implements Mistake<Buffer> {
     return this.#index.size;
   }
 
-  get fields(): readonly Path[] | undefined {
+  get fields(): readonly FieldPath[] | undefined {
     return this.#selection.fields;
   }
 
@@ -118,15 +118,15 @@ export class MongoMistake implements Mistake<Buffer> {
     return this.#reader.position;
   }
 
-  touchesOf({ number, container }: Subject<Buffer>): Touches {
+  touchesOf({ number, container }: RevertSubject<Buffer>): LaterWrites {
     const touches = this.#index.touchesOf(number);
     const drop = this.#collections.all[this.#numbers.get(container)!]!.drops.findLast(
       (each) => !this.#isSelected(each, 'drop'),
     );
-    return drop ? touches.set(ROOT, Math.max(drop.position, touches.get(ROOT) ?? 0)) : touches;
+    return drop ? touches.set(ROOT_PATH, Math.max(drop.position, touches.get(ROOT_PATH) ?? 0)) : touches;
   }
 
-  async batchAfter(after: number, most: number): Promise<readonly Subject<Buffer>[]> {
+  async batchAfter(after: number, most: number): Promise<readonly RevertSubject<Buffer>[]> {
     const { filter } = this.#selection;
     const batch = this.#index.batchAfter(after, most).map((subject) => this.#withDrops(subject));
     const changes = await this.#changesOf(batch, filter === undefined);
@@ -166,7 +166,7 @@ export class MongoMistake implements Mistake<Buffer> {
     if (!hasCollection(namespace) || !rules.some(meets)) return false;
     return (
       fields === undefined ||
-      (kind === 'update' && touchedPaths(operation).some((path) => fields.some((field) => overlap(field, path))))
+      (kind === 'update' && touchedPaths(operation).some((path) => fields.some((field) => pathsOverlap(field, path))))
     );
   }
 
@@ -335,7 +335,7 @@ export class MongoMistake implements Mistake<Buffer> {
         for (const { write } of own.filter((change) => !isMatch(change)))
           this.#index.touch(
             subject.number,
-            write.operation === 'update' ? updatedPaths(write.body!) : [ROOT],
+            write.operation === 'update' ? updatedPaths(write.body!) : [ROOT_PATH],
             write.position,
           );
       }

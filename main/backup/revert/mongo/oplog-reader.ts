@@ -13,15 +13,15 @@ import {
   entryOf,
   innerOperations,
   partOfTransaction,
-  type Entry,
-  type Operation,
+  type OplogEntry,
+  type OplogOperation,
 } from '../../mongo/oplog/entries.ts';
 import { OPLOG, oldestEntry, timestampOf } from '../../mongo/oplog/find-entry.ts';
 import type { OpenSlice } from '../../mongo/oplog/open-slice.ts';
 import { repeatWhenBrokenOff } from '../../mongo/server-errors.ts';
-import { ROOT, type Path } from '../paths.ts';
+import { ROOT_PATH, type FieldPath } from '../paths.ts';
 
-export interface CommittedOperation extends Operation {
+export interface CommittedOperation extends OplogOperation {
   /** Counts the operations since the reader began. */
   readonly position: number;
   /** Of its commit. */
@@ -47,7 +47,7 @@ export class OplogReader {
   #last: Moment = '0.0';
   #hasReadSlices = false;
   /** The parts of transactions that have not ended yet. */
-  readonly #open = new Map<string, Operation[]>();
+  readonly #open = new Map<string, OplogOperation[]>();
 
   constructor(source: OplogSource, after: Moment) {
     this.#source = source;
@@ -77,7 +77,7 @@ export class OplogReader {
     await throughElections(readLive, signal);
   }
 
-  #take(entry: Entry, onOperation: (operation: CommittedOperation) => void): void {
+  #take(entry: OplogEntry, onOperation: (operation: CommittedOperation) => void): void {
     this.#source.signal.throwIfAborted();
     const { at } = entry;
     this.#last = at;
@@ -95,7 +95,7 @@ export class OplogReader {
       else hasSession ||= field.isNamed('lsid');
     }
     passedThrough(entry.bytes.length);
-    const emit = (operation: Operation): void => {
+    const emit = (operation: OplogOperation): void => {
       const { op, namespace, o, o2 } = operation;
       if (op === 'c' && commandOf(operation) === 'applyOps') innerOperations(operation).forEach(emit);
       else if (op !== 'n') onOperation({ op, namespace, o, o2, at, atMs, hasSession, position: (this.position += 1) });
@@ -109,8 +109,8 @@ export function throughElections<Result>(work: () => Promise<Result>, signal: Ab
   return repeatWhenBrokenOff(work, { renew: () => Promise.resolve() }, signal);
 }
 
-export function touchedPaths({ op, o }: Pick<Operation, 'op' | 'o'>): readonly Path[] {
-  return op === 'u' ? updatedPaths(o) : [ROOT];
+export function touchedPaths({ op, o }: Pick<OplogOperation, 'op' | 'o'>): readonly FieldPath[] {
+  return op === 'u' ? updatedPaths(o) : [ROOT_PATH];
 }
 
 export function shapeOfOperation(operation: CommittedOperation): string {

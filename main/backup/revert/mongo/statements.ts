@@ -4,20 +4,20 @@ import type { Document } from 'mongodb';
 import { BSONType, encodeDocument, rawDocument, rawValue } from '../../../mongo/values/documents.ts';
 import { hasEmptyTimestamp } from '../../mongo/bson/insert-raw.ts';
 import { documentFrom, type RawField } from '../../mongo/bson/bson.ts';
-import type { Merged } from '../merge.ts';
-import { namesIn, type Path } from '../paths.ts';
+import type { MergeResult } from '../merge.ts';
+import { namesIn, type FieldPath } from '../paths.ts';
 import { fieldDifferences, unpackId, type FieldDifference } from './document-model.ts';
 
-export type Edit = Merged<Buffer>;
+export type DocumentRevert = MergeResult<Buffer>;
 
-export interface Statement {
+export interface WriteStatement {
   readonly command: 'delete' | 'update' | 'insert';
-  readonly edits: readonly Edit[];
+  readonly edits: readonly DocumentRevert[];
   readonly bytes: Buffer;
 }
 
 interface Compared {
-  readonly edit: Edit;
+  readonly edit: DocumentRevert;
   readonly changed: readonly FieldDifference[];
 }
 
@@ -28,7 +28,7 @@ const TRIES_IN_ORDER = 5;
 const MAX_SHARED_BYTES = 2048;
 const DIFF_OVERHEAD_BYTES = 40;
 
-const dotted = (path: Path): string => namesIn(path).join('.');
+const dotted = (path: FieldPath): string => namesIn(path).join('.');
 const canBeNamed = ({ path, to }: FieldDifference): boolean =>
   /^(?:"[^$."][^."]*",)+$/.test(path) && to?.type !== BSONType.timestamp;
 const sizeOf = (changed: readonly FieldDifference[]): number =>
@@ -38,7 +38,11 @@ const sizeOf = (changed: readonly FieldDifference[]): number =>
   );
 
 /** For edits of one collection. An edit whose condition and new value are too large together gets none. */
-export function statementsFor(edits: readonly Edit[], isCollated: boolean, tries: number): readonly Statement[] {
+export function statementsFor(
+  edits: readonly DocumentRevert[],
+  isCollated: boolean,
+  tries: number,
+): readonly WriteStatement[] {
   const compared = edits.map((edit) => ({ edit, changed: fieldDifferences(edit.now, edit.result) }));
   // A shared statement stops at the first document that is refused, so only the first try uses one.
   const groups = Map.groupBy(compared, (each) =>
@@ -60,7 +64,7 @@ function canShare({ edit: { subject, result }, changed }: Compared): boolean {
 }
 
 /** Each document looks its own values up by its `_id`. The server then plans one query for a batch, and not one for each document. */
-function sharedUpdate(group: readonly Compared[]): Statement {
+function sharedUpdate(group: readonly Compared[]): WriteStatement {
   const listOf = (value: (each: Compared) => RawField): unknown =>
     rawValue({ type: BSONType.array, bytes: documentFrom(group.map((each, index) => [String(index), value(each)])) });
   const ids = listOf(({ edit }) => unpackId(edit.subject.id));
@@ -79,10 +83,10 @@ function sharedUpdate(group: readonly Compared[]): Statement {
   return { command: 'update', edits: group.map(({ edit }) => edit), bytes: encodeDocument({ q, u, multi: true }) };
 }
 
-function singleStatement({ edit, changed }: Compared, isCollated: boolean, tries: number): Statement | null {
+function singleStatement({ edit, changed }: Compared, isCollated: boolean, tries: number): WriteStatement | null {
   const { subject, now, result } = edit;
   if (now === null && !hasEmptyTimestamp(result!)) return { command: 'insert', edits: [edit], bytes: result! };
-  const made = (statement: Document): Statement => ({
+  const made = (statement: Document): WriteStatement => ({
     command: result ? 'update' : 'delete',
     edits: [edit],
     bytes: encodeDocument(statement),

@@ -2,17 +2,17 @@
 // counts as a write to all of its first key, which can only cause a conflict too many.
 
 import type { WriteKind } from '../../../../shared/model/revert.ts';
-import { ROOT, pathOf, type Path } from '../paths.ts';
+import { ROOT_PATH, pathOf, type FieldPath } from '../paths.ts';
 import type { StreamCommand } from './stream-reader.ts';
 
 export const CONTENT = pathOf('content');
 export const EXPIRY = pathOf('expiry');
-export const memberPath = (member: Buffer): Path => pathOf('content', member.toString('latin1'));
+export const memberPath = (member: Buffer): FieldPath => pathOf('content', member.toString('latin1'));
 
 export interface KeyWrite {
   readonly database: number;
   readonly key: Buffer;
-  readonly paths: readonly Path[];
+  readonly paths: readonly FieldPath[];
 }
 
 type Words = readonly Buffer[];
@@ -37,13 +37,13 @@ function membersOf(name: string, words: Words): Words | null {
   return name === 'ZINCRBY' || name === 'SMOVE' ? [words[3]!] : null;
 }
 
-function pathsOf(name: string, words: Words): readonly Path[] {
+function pathsOf(name: string, words: Words): readonly FieldPath[] {
   if (/^(?:P?EXPIRE(?:AT)?|PERSIST|GETEX)$/.test(name)) return [EXPIRY];
-  if (name === 'SET') return [optionAt(words, 3, 'KEEPTTL') < 0 ? ROOT : CONTENT];
+  if (name === 'SET') return [optionAt(words, 3, 'KEEPTTL') < 0 ? ROOT_PATH : CONTENT];
   if (
     /^(?:DEL|UNLINK|GETDEL|GETSET|P?SETEX|SETNX|MSET.*|RENAME.*|MOVE|COPY|.*STORE|SORT|BITOP|GEORADIUS.*)$/.test(name)
   )
-    return [ROOT];
+    return [ROOT_PATH];
   return membersOf(name, words)?.map(memberPath) ?? [CONTENT];
 }
 

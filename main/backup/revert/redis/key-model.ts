@@ -7,11 +7,11 @@ import type { WrittenValue } from '../../redis/rdb/older-form.ts';
 import { RdbCursor } from '../../redis/rdb/rdb-cursor.ts';
 import { ARRAY_TYPE, OPCODE, isStream } from '../../redis/rdb/rdb-grammar.ts';
 import { valueDigest } from '../../redis/rdb/value-digest.ts';
-import { MORE, collectionOf, type Collection } from '../../redis/rdb/value-elements.ts';
+import { MORE, collectionOf, type RdbCollection } from '../../redis/rdb/value-elements.ts';
 import { DUMP_TAIL_BYTES, OPAQUE_TYPES } from '../../redis/restore/dump-digest.ts';
 import { damaged } from '../../set/errors.ts';
-import type { Change, MergeStep, ValueModel } from '../merge.ts';
-import { ROOT, namesIn, pathOf, type Path } from '../paths.ts';
+import type { SelectedChange, MergeStep, ValueModel } from '../merge.ts';
+import { ROOT_PATH, namesIn, pathOf, type FieldPath } from '../paths.ts';
 import { CONTENT, EXPIRY } from './commands.ts';
 
 /** By the member's name in latin1. A sorted set has the score as 8 bytes, and a hash the value and, if the field expires, that time. */
@@ -45,7 +45,7 @@ function cursorAt(dump: Buffer): RdbCursor {
 
 const isOpaque = (type: number): boolean => OPAQUE_TYPES.includes(type) || type === OPCODE.keyMetadata;
 
-function collectionIn(dump: Buffer): Collection | null {
+function collectionIn(dump: Buffer): RdbCollection | null {
   const { type, rdbVersion } = valueOfDump(dump);
   if (type === STRING_TYPE || type === ARRAY_TYPE || isStream(type) || isOpaque(type)) return null;
   return whole(collectionOf(type, rdbVersion, cursorAt(dump)).next().value);
@@ -125,25 +125,25 @@ function contentText(content: KeyContent): string {
     : `DUMP ${quoted(dump)}`;
 }
 
-const isWanted = ({ fields }: MergeStep, path: Path): boolean => fields.some((field) => path.startsWith(field));
+const isWanted = ({ fields }: MergeStep, path: FieldPath): boolean => fields.some((field) => path.startsWith(field));
 
 /** True if later commands removed its members one by one. Otherwise the key went as a whole, perhaps too lately to be in the stream. */
 function wasEmptied(value: KeyValue, { touched }: MergeStep): boolean {
   return (
     commonType(value) !== null &&
-    !touched.has(ROOT) &&
+    !touched.has(ROOT_PATH) &&
     [...membersIn(value).keys()].every((name) => touched.has(CONTENT + pathOf(name)))
   );
 }
 
 function mergeContent(
-  { before, after }: Change<KeyValue>,
+  { before, after }: SelectedChange<KeyValue>,
   now: KeyValue | null,
   step: MergeStep,
 ): KeyContent | undefined {
   const { touched, isForced } = step;
   if (isSameContent(before, after) || isSameContent(before, now)) return now?.content;
-  const isReplaced = touched.has(ROOT) || touched.has(CONTENT);
+  const isReplaced = touched.has(ROOT_PATH) || touched.has(CONTENT);
   const isTouched = touched.size > Number(touched.has(EXPIRY));
   const type = commonType(before, after, now);
   if (isWanted(step, CONTENT) && !isTouched && (isSameContent(after, now) || (isForced && type === null)))
@@ -170,10 +170,15 @@ export function keyModel(clock: Clock, slackMs: number): ValueModel<KeyValue> {
     a === null || b === null ? a === b : Math.abs(a - b) <= slackMs;
   const hasExpired = (value: KeyValue | null): boolean => (expiryOf(value) ?? Infinity) <= clock.now();
 
-  function mergeExpiry({ before, after }: Change<KeyValue>, now: KeyValue | null, step: MergeStep): number | null {
+  function mergeExpiry(
+    { before, after }: SelectedChange<KeyValue>,
+    now: KeyValue | null,
+    step: MergeStep,
+  ): number | null {
     const [old, bad, current] = [expiryOf(before), expiryOf(after), expiryOf(now ?? after)];
     if (isSameTime(old, bad) || isSameTime(old, current) || (now !== null && !isWanted(step, EXPIRY))) return current;
-    if (!step.touched.has(ROOT) && !step.touched.has(EXPIRY) && (step.isForced || isSameTime(bad, current))) return old;
+    if (!step.touched.has(ROOT_PATH) && !step.touched.has(EXPIRY) && (step.isForced || isSameTime(bad, current)))
+      return old;
     step.onConflict(EXPIRY);
     return current;
   }
@@ -186,7 +191,7 @@ export function keyModel(clock: Clock, slackMs: number): ValueModel<KeyValue> {
       const isDeletedSince = now === null && after !== null && !wasEmptied(after, step);
       const isRenewedSince = before === null && step.touched.has(EXPIRY) && commonType(after) === null;
       if (isDeletedSince || isRenewedSince) {
-        if (!hasExpired(before)) step.onConflict(ROOT);
+        if (!hasExpired(before)) step.onConflict(ROOT_PATH);
         return now;
       }
       const content = mergeContent(change, now, step);
@@ -200,7 +205,7 @@ export function keyModel(clock: Clock, slackMs: number): ValueModel<KeyValue> {
       onConflict(EXPIRY);
       return hasExpired(result) ? now : { ...result, expiresAtMs: now.expiresAtMs };
     },
-    isSame(a, b, path = ROOT) {
+    isSame(a, b, path = ROOT_PATH) {
       const [, name] = namesIn(path);
       if (name !== undefined) return isSameMember(membersIn(a).get(name), membersIn(b).get(name));
       return (path === CONTENT || isSameTime(expiryOf(a), expiryOf(b))) && (path === EXPIRY || isSameContent(a, b));

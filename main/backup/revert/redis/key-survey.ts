@@ -3,7 +3,7 @@
 
 import { redisShape } from '../../activity/write-shapes.ts';
 import { MIGRATION_WITHIN_MS } from '../../redis/replay/history.ts';
-import { overlap } from '../paths.ts';
+import { pathsOverlap } from '../paths.ts';
 import { meetsRule, type RedisSelection } from '../selection.ts';
 import { WriteIndex, asBuffer } from '../write-index.ts';
 import { involvedKeys, isFlush, keyWrites, kindOfCommand, readsUnnamedKeys, type KeyWrite } from './commands.ts';
@@ -50,7 +50,7 @@ export class KeySurvey {
     return (
       this.meetsRules(command) &&
       hasKey(key, database) &&
-      (fields?.some((field) => paths.some((path) => overlap(field, path))) ?? true)
+      (fields?.some((field) => paths.some((path) => pathsOverlap(field, path))) ?? true)
     );
   }
 

@@ -10,7 +10,7 @@ import { expiryText, restorePayload } from '../../redis/rdb/restore-payload.ts';
 import { messageOf } from '../../redis/restore/keys.ts';
 import { SlotOwners } from '../../redis/restore/slot-owners.ts';
 import { targetForm } from '../../redis/restore/target.ts';
-import type { Merged, Subject } from '../merge.ts';
+import type { MergeResult, RevertSubject } from '../merge.ts';
 import type { LiveValues } from '../revert.ts';
 import {
   commonType,
@@ -79,11 +79,11 @@ export async function liveKeys(redis: RedisAccess, clock: Clock, signal: AbortSi
   const form = await targetForm(redis);
   const isExact = form !== null && form.rdbVersion >= EXACT_EXPIRY_SINCE;
   /** Keys that have left their slot's owner during a migration, with the node that has them. */
-  const importers = new WeakMap<Subject<KeyValue>, string>();
+  const importers = new WeakMap<RevertSubject<KeyValue>, string>();
 
   /** Sends each subject's commands to its node, between the commands of `around`, and returns their replies. */
   async function ask(
-    subjects: readonly Subject<KeyValue>[],
+    subjects: readonly RevertSubject<KeyValue>[],
     commandsOf: (index: number) => readonly RedisCommand[],
     around: (node: string) => readonly [first: RedisCommand[], last: RedisCommand[]] = () => [[], []],
   ): Promise<readonly Reply[][]> {
@@ -111,7 +111,7 @@ export async function liveKeys(redis: RedisAccess, clock: Clock, signal: AbortSi
     return replies;
   }
 
-  async function readOnce(subjects: readonly Subject<KeyValue>[]): Promise<readonly (KeyValue | null)[]> {
+  async function readOnce(subjects: readonly RevertSubject<KeyValue>[]): Promise<readonly (KeyValue | null)[]> {
     const replies = await ask(subjects, (index) => {
       const key = subjects[index]!.id;
       return [['DUMP', key], ...(isExact ? [['PEXPIRETIME', key]] : [['PTTL', key], ['TIME']])];
@@ -182,7 +182,11 @@ export async function liveKeys(redis: RedisAccess, clock: Clock, signal: AbortSi
   };
 }
 
-function stepsOf({ now, result }: Merged<KeyValue>, form: ReadingServer | null, isExact: boolean): readonly Step[] {
+function stepsOf(
+  { now, result }: MergeResult<KeyValue>,
+  form: ReadingServer | null,
+  isExact: boolean,
+): readonly Step[] {
   const [seen, wanted] = [now?.expiresAtMs ?? null, result?.expiresAtMs ?? null];
   const sameExpiry: Step = [isExact ? 'expiry' : 'ttl', String(seen ?? -1), String(EXPIRY_SLACK_MS), ''];
   const sameKey: Step[] =

@@ -9,10 +9,10 @@ import { encodeCommands } from '../../../redis/wire/resp.ts';
 import type { BackupCatalogue } from '../../catalogue.ts';
 import { historiesOf } from '../../recovery/planner.ts';
 import { originOf, type ShardHistory } from '../../redis/replay/history.ts';
-import type { Arrival } from '../../redis/stream/frames.ts';
+import type { StreamFrame } from '../../redis/stream/frames.ts';
 import type { OpenSet } from '../../set/open-set.ts';
-import type { Change, Subject, Touches, Mistake } from '../merge.ts';
-import { ROOT, type Path } from '../paths.ts';
+import type { SelectedChange, RevertSubject, LaterWrites, Mistake } from '../merge.ts';
+import { ROOT_PATH, type FieldPath } from '../paths.ts';
 import type { RedisSelection } from '../selection.ts';
 import { WriteIndex, type IndexedWrite } from '../write-index.ts';
 import { isFlush, keyWrites, type KeyWrite } from './commands.ts';
@@ -34,7 +34,7 @@ export interface RedisHistory {
   replay(histories: readonly ShardHistory[], use: (set: OpenSet) => Promise<void>): Promise<void>;
 }
 
-export interface KeyChange extends Change<KeyValue> {
+export interface KeyChange extends SelectedChange<KeyValue> {
   readonly atMs: number;
   readonly command: string;
 }
@@ -53,7 +53,7 @@ const ARRIVAL_BYTES = 256 * 1024;
 
 export class RedisMistake implements Mistake<KeyValue> {
   laterWrites = 0;
-  readonly fields: readonly Path[] | undefined;
+  readonly fields: readonly FieldPath[] | undefined;
   readonly isStreamComplete: boolean;
   readonly #history: RedisHistory;
   readonly #index: WriteIndex;
@@ -137,16 +137,16 @@ export class RedisMistake implements Mistake<KeyValue> {
     return Math.max(0, ...this.#followed.map(({ reader }) => reader.position));
   }
 
-  touchesOf({ number, container, id }: Subject<KeyValue>): Touches {
+  touchesOf({ number, container, id }: RevertSubject<KeyValue>): LaterWrites {
     const touches = this.#index.touchesOf(number);
     const holdsKey = ({ from, to }: SlotRange): boolean => from <= slotOfKey(id) && slotOfKey(id) <= to;
     for (const flush of this.#flushes)
       if ((flush.container ?? container) === container && (this.#followed.length === 1 || flush.ranges.some(holdsKey)))
-        touches.set(ROOT, Math.max(flush.position, touches.get(ROOT) ?? 0));
+        touches.set(ROOT_PATH, Math.max(flush.position, touches.get(ROOT_PATH) ?? 0));
     return touches;
   }
 
-  async batchAfter(after: number, most: number): Promise<readonly Subject<KeyValue>[]> {
+  async batchAfter(after: number, most: number): Promise<readonly RevertSubject<KeyValue>[]> {
     return this.#index.batchAfter(after, most).map(({ number, container, id, writes }) => {
       const changes: KeyChange[] = [];
       for (const [index, change] of changesIn(writes).entries()) {
@@ -155,7 +155,7 @@ export class RedisMistake implements Mistake<KeyValue> {
         const isExpiry = operation === BEFORE_EXPIRY && expiresAtMs <= change.atMs + CLOCK_SLACK_MS;
         const hasSetIt = (earlier: KeyChange): boolean =>
           earlier.after?.expiresAtMs === expiresAtMs && earlier.before?.expiresAtMs !== expiresAtMs;
-        if (!(isExpiry ? changes.some(hasSetIt) : isSelected)) this.#index.touch(number, [ROOT], change.position);
+        if (!(isExpiry ? changes.some(hasSetIt) : isSelected)) this.#index.touch(number, [ROOT_PATH], change.position);
         else if ((change.before ?? change.after) !== null) changes.push(change);
       }
       return { number, container: `db${container}`, id, changes };
@@ -168,7 +168,7 @@ export class RedisMistake implements Mistake<KeyValue> {
     return { changes: changes.filter(({ before, after }) => (before ?? after) !== null), more: this.#survey.leftOut };
   }
 
-  async *#script({ set, base }: ShardHistory, shard: number, joins: boolean): AsyncGenerator<Arrival> {
+  async *#script({ set, base }: ShardHistory, shard: number, joins: boolean): AsyncGenerator<StreamFrame> {
     const { backups, signal } = this.#history;
     const [survey, followed] = [this.#survey, this.#followed[shard]!];
     const script = new SnapshotScript({
@@ -217,7 +217,7 @@ function changesIn(copies: readonly IndexedWrite[]): readonly KeyChange[] {
   });
 }
 
-function* arrivalsOf(commands: Iterable<RedisCommand>, atMs: number): Generator<Arrival> {
+function* arrivalsOf(commands: Iterable<RedisCommand>, atMs: number): Generator<StreamFrame> {
   const held: RedisCommand[] = [];
   let bytes = 0;
   for (const command of commands) {

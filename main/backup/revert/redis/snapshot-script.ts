@@ -7,7 +7,7 @@ import { RdbReader, type LargeRdbEntry, type RdbEntry } from '../../redis/rdb/rd
 import { expiryText, restorePayload } from '../../redis/rdb/restore-payload.ts';
 import type { OpenSet } from '../../set/open-set.ts';
 import { readFile, readRange } from '../../set/read-file.ts';
-import { ROOT } from '../paths.ts';
+import { ROOT_PATH } from '../paths.ts';
 import { WriteIndex, asBuffer, type IndexedWrite } from '../write-index.ts';
 import { involvedKeys, isFlush, keyWrites, type KeyWrite } from './commands.ts';
 import { contentOfDump, type KeyValue } from './key-model.ts';
@@ -69,7 +69,7 @@ export class SnapshotScript {
         only,
       ))
         yield* this.#write({ ...command, database: db, words: [Buffer.from('DEL'), asBuffer(key)] }, [
-          { database: db, key: asBuffer(key), paths: [ROOT] },
+          { database: db, key: asBuffer(key), paths: [ROOT_PATH] },
         ]);
       index.sql('DELETE FROM present WHERE ?1 IN (db, -1)').run(only);
     } else if (name === 'SWAPDB') {

@@ -68,7 +68,7 @@ function objectPages(bucket: Bucket, about: string, what: ListObjectsV2CommandIn
   );
 }
 
-export interface Upload {
+export interface UnfinishedUpload {
   readonly path: string;
   readonly id: string;
   readonly atMs: number;
@@ -79,7 +79,7 @@ export async function listUploads(
   bucket: Bucket,
   start: string,
   signal?: AbortSignal,
-): Promise<ReadonlyMap<string, Upload>> {
+): Promise<ReadonlyMap<string, UnfinishedUpload>> {
   const uploads = (await allUploads(bucket, start, signal)).toSorted((one, other) => one.atMs - other.atMs);
   return new Map(uploads.map((upload) => [upload.path, upload]));
 }
@@ -88,7 +88,7 @@ export async function listUploads(
  * MinIO takes a prefix for an exact key, and so finds nothing below a folder. Without a prefix it lists the uploads of the whole bucket that
  * began since its last restart. It finds older ones by their exact key only, and removes them by itself after a day.
  */
-async function allUploads(bucket: Bucket, start: string, signal?: AbortSignal): Promise<readonly Upload[]> {
+async function allUploads(bucket: Bucket, start: string, signal?: AbortSignal): Promise<readonly UnfinishedUpload[]> {
   const { Prefix } = bucket.below(start);
   const found = await uploadsWithPrefix(bucket, start, Prefix, signal);
   if (found.length > 0 || !Prefix.endsWith('/') || bucket.target.endpoint === undefined) return found;
@@ -99,7 +99,7 @@ async function allUploads(bucket: Bucket, start: string, signal?: AbortSignal): 
 }
 
 async function uploadsWithPrefix(bucket: Bucket, start: string, Prefix: string, signal?: AbortSignal) {
-  const found: Upload[] = [];
+  const found: UnfinishedUpload[] = [];
   const what = { Bucket: bucket.target.bucket, Prefix };
   const pages = pagesOf(
     bucket,
@@ -255,7 +255,7 @@ export function asStored({ clock, target: { storageClass, objectLock } }: Bucket
   };
 }
 
-export interface Removal {
+export interface ObjectRemoval {
   /** True if the bucket keeps versions and has only hidden the objects behind delete markers, so that no space was freed. */
   readonly keptVersions: boolean;
 }
@@ -265,7 +265,7 @@ export async function removeObjects(
   bucket: Bucket,
   objects: readonly ObjectVersion[],
   signal?: AbortSignal,
-): Promise<Removal> {
+): Promise<ObjectRemoval> {
   let keptVersions = false;
   for (let from = 0; from < objects.length; from += MAX_KEYS_PER_DELETE) {
     const some = objects.slice(from, from + MAX_KEYS_PER_DELETE);

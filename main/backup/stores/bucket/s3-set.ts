@@ -17,7 +17,7 @@ export const OBJECTS_FILE = 'objects.json';
 
 const Objects = z.strictObject({ files: z.array(StoredFile) });
 
-export interface Completion {
+export interface SetCompletion {
   readonly files: readonly StoredFile[];
   /** The text of the manifest. */
   readonly document: string;
@@ -26,7 +26,7 @@ export interface Completion {
   readonly signal?: AbortSignal;
 }
 
-export async function completeSet(bucket: Bucket, setId: string, completion: Completion): Promise<void> {
+export async function completeSet(bucket: Bucket, setId: string, completion: SetCompletion): Promise<void> {
   const { document, proven, signal = new AbortController().signal } = completion;
   const files = completion.files.map(({ path, sizeBytes, sha256 }) => ({ path, sizeBytes, sha256 }));
   const write = (name: string, content: string, isLocked: boolean) =>

@@ -4,7 +4,7 @@
 import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
 import { startExpiry } from '../../../backup/mongo/collections/expiry.ts';
-import { changeLimits, limitsOf, type Limit } from '../../../backup/mongo/collections/limits.ts';
+import { changeLimits, limitsOf, type CollectionLimit } from '../../../backup/mongo/collections/limits.ts';
 import { namespaceOf, type Namespace } from '../../../backup/mongo/collections/names.ts';
 import { figuresOf } from '../../../backup/mongo/in-place/collection-figures.ts';
 import { areInPlace, readNames, throughElections } from '../../../backup/mongo/in-place/put-in-place.ts';
@@ -178,7 +178,7 @@ async function bringOne(context: StepContext, id: string, { database, name, at }
   const exists = async (place: Namespace): Promise<boolean> =>
     (await readNames(client, place.database, place.name)).has(place.name);
   const lifted = `lifted ${namespaceOf(at)}`;
-  let limits = context.recorded(lifted) as readonly Limit[] | undefined;
+  let limits = context.recorded(lifted) as readonly CollectionLimit[] | undefined;
   const isBrought = await exists(side);
   if (await exists(at)) {
     limits ??= await limitsOf(client, at, await figuresOf(client, at));

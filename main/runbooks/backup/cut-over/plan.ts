@@ -5,7 +5,7 @@ import type { Clock } from '../../../../shared/clock.ts';
 import type { PlannedChange } from '../../../../shared/model/run.ts';
 import { matches, wordsOf } from '../../../../shared/name-patterns.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
-import type { Expiry } from '../../../backup/mongo/collections/expiry.ts';
+import type { CollectionExpiry } from '../../../backup/mongo/collections/expiry.ts';
 import { namespaceOf, type Namespace } from '../../../backup/mongo/collections/names.ts';
 import {
   figuresOf,
@@ -18,7 +18,7 @@ import {
   type FoundRestore,
   type LocatedCollection,
 } from '../../../backup/mongo/in-place/find-restored.ts';
-import type { Entry, Placement } from '../../../backup/mongo/in-place/put-in-place.ts';
+import type { CollectionEntry, Placement } from '../../../backup/mongo/in-place/put-in-place.ts';
 import { atOnce } from '../../../kit/at-once.ts';
 import { timeText } from '../../parts.ts';
 import type { CopiedEntry } from '../restored.ts';
@@ -29,10 +29,10 @@ export interface CutOverEntry extends Namespace {
   /** Where it is when the plan is made, and what bears its name. */
   readonly at: Namespace;
   readonly uuid: string | null;
-  readonly live: Pick<Entry, 'type' | 'uuid'> | null;
+  readonly live: Pick<CollectionEntry, 'type' | 'uuid'> | null;
   /** As they were compared; null for views. */
   readonly documents: number | null;
-  readonly expiry?: Expiry;
+  readonly expiry?: CollectionExpiry;
 }
 
 export interface CutOverData {

@@ -27,7 +27,7 @@ import {
   isInPart,
   requireRestorable,
   restoreInside,
-  type Comparison,
+  type DrillComparison,
 } from './scratch.ts';
 import { drillToTime, planDrillTime } from './to-time.ts';
 import { startScratch } from './start-scratch.ts';
@@ -220,7 +220,7 @@ const drill = (data: DrillData): ActStep =>
     },
   });
 
-interface Drilled extends Comparison {
+interface Drilled extends DrillComparison {
   readonly restoredMs: number;
   /** False: the scratch servers did not take all of it, which the run names; that proves nothing of the rest. */
   readonly isWhole: boolean;

@@ -127,7 +127,7 @@ function withAccounts(data: RestoreData, { mongo }: Manifest): RestoreData {
   return data.mongo === null ? data : { ...data, mongo: { ...data.mongo, accounts: users !== null || roles !== null } };
 }
 
-export interface Comparison {
+export interface DrillComparison {
   readonly compared: DrillVerdict['compared'];
   /** One sentence each, with the names of what differs. */
   readonly differences: readonly Wording[];
@@ -138,7 +138,7 @@ export async function compareWithSet(
   context: StepContext,
   set: OpenSet,
   { accounts }: AccountsOption,
-): Promise<Comparison> {
+): Promise<DrillComparison> {
   const mongo = await compareMongo(context, set, accounts);
   const redis = await compareRedis(context, set);
   return {

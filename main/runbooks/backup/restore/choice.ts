@@ -6,11 +6,11 @@ import type { PlannedSlice } from '../../../backup/mongo/oplog/open-slice.ts';
 import type { Moment } from '../../../../shared/backups/moment.ts';
 import { matches, wordsOf } from '../../../../shared/name-patterns.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
-import type { Metadata } from '../../../backup/mongo/collections/metadata.ts';
+import type { CollectionMetadata } from '../../../backup/mongo/collections/metadata.ts';
 import { namespaceOf, parseNamespace } from '../../../backup/mongo/collections/names.ts';
 import { readNames, type CollectionsByName } from '../../../backup/mongo/in-place/put-in-place.ts';
 import { isStagingCollection } from '../../../backup/mongo/in-place/restore-names.ts';
-import type { Destination } from '../../../backup/mongo/restore/load-collection.ts';
+import type { LoadDestination } from '../../../backup/mongo/restore/load-collection.ts';
 import type { RedisTime } from '../../../backup/redis/replay/history.ts';
 import type { Manifest, MongoCollectionInSet, MongoMissing } from '../../../backup/set/manifest.ts';
 import { SYSTEM_DATABASES } from '../../../mongo/mongo-access.ts';
@@ -131,7 +131,7 @@ export function missingOf(
 
 /** A collection that was restored, with what is to be made of it: indexes, options. */
 export interface MadeCollection extends Pick<MongoCollectionInSet, 'database' | 'name' | 'type'> {
-  metadata(): Promise<Metadata>;
+  metadata(): Promise<CollectionMetadata>;
 }
 
 /** What of MongoDB is restored, and under which names. */
@@ -183,7 +183,7 @@ export function chooseCollections(manifest: Manifest, wanted: Wanted, created: r
 }
 
 /** Where a collection of the set ends up. */
-export function targetOf({ names }: Pick<MongoChoice, 'names'>, { database, name }: Destination): Destination {
+export function targetOf({ names }: Pick<MongoChoice, 'names'>, { database, name }: LoadDestination): LoadDestination {
   const renamed = names?.[`${database}.${name}`];
   return renamed === undefined ? { database, name } : destinationOf(renamed);
 }
@@ -208,7 +208,7 @@ function chooseDatabases(
 
 function withNames(
   choice: Omit<MongoChoice, 'names'>,
-  collections: readonly Destination[],
+  collections: readonly LoadDestination[],
   rename: string | undefined,
 ): MongoChoice {
   if (rename === undefined) return choice;
@@ -252,7 +252,7 @@ function noSuch(field: 'collections' | 'databases', what: string, id: string, in
   return appError('bad_request', 'backup.set-holds', { id, what, someOf: someOf(inSet) }, { details: { field } });
 }
 
-function destinationOf(namespace: string): Destination {
+function destinationOf(namespace: string): LoadDestination {
   const dot = namespace.indexOf('.');
   return dot < 0
     ? { database: namespace, name: '' }
@@ -287,7 +287,7 @@ export async function planInPlace(
   const { taken = [], free = [] } = Object.groupBy(all, (each) =>
     isTaken(names.get(each.database)!, each) ? 'taken' : 'free',
   );
-  const warning = (key: string, places: readonly Destination[]): Text[] =>
+  const warning = (key: string, places: readonly LoadDestination[]): Text[] =>
     places.length === 0 ? [] : [text(key, { names: places.map(namespaceOf).join(', ') })];
   const warnings = [...warning('warning.taken', taken), ...warning('warning.direct', free.filter(cannotBeRenamed))];
   if (taken.length === 0) return { choice, leftOut: [], warnings };

@@ -7,7 +7,7 @@ import { fromJsonText } from '../../../backup/mongo/collections/metadata.ts';
 import { namespaceOf } from '../../../backup/mongo/collections/names.ts';
 import type { ModelledCollection } from '../../../backup/mongo/oplog/catalogue-model.ts';
 import type { NewPoint, ReplayPoint } from '../../../backup/mongo/oplog/replay-point.ts';
-import { isRefusal, reasonOf, type Refused } from '../../../backup/mongo/server-errors.ts';
+import { isRefusal, reasonOf, type RefusedPart } from '../../../backup/mongo/server-errors.ts';
 import type { IndexFaults } from '../../../backup/mongo/restore/build-indexes.ts';
 import type { MongoCollectionInSet } from '../../../backup/set/manifest.ts';
 import { fromBase64, toBase64 } from '../../../mongo/values/documents.ts';
@@ -95,7 +95,7 @@ export async function noteRefused(
   context: StepContext,
   { mongo }: RestoreData,
   place: MongoCollectionInSet,
-  refused: Refused | null,
+  refused: RefusedPart | null,
 ): Promise<void> {
   const where = namespaceOf(place);
   // Nothing is written for the usual case: there may be tens of thousands of collections.
@@ -105,8 +105,8 @@ export async function noteRefused(
   await reportMissing(context, place, text('missing.documents', { where, documents, reason }));
 }
 
-export function refusedOf(context: StepContext, place: Place): Refused | null {
-  return (context.recorded(refusedIn(namespaceOf(place))) as Refused | undefined) ?? null;
+export function refusedOf(context: StepContext, place: Place): RefusedPart | null {
+  return (context.recorded(refusedIn(namespaceOf(place))) as RefusedPart | undefined) ?? null;
 }
 
 export async function noteIndexes(context: StepContext, place: Place, faults: IndexFaults): Promise<void> {

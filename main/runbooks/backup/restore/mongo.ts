@@ -28,7 +28,7 @@ import {
   dropCollection,
   loadDocuments,
   readMetadata,
-  type Destination,
+  type LoadDestination,
 } from '../../../backup/mongo/restore/load-collection.ts';
 import type { MongoCollectionInSet } from '../../../backup/set/manifest.ts';
 import type { OpenSet } from '../../../backup/set/open-set.ts';
@@ -88,8 +88,8 @@ export interface RestoreWork {
   /** What there is once all of it is loaded: as in the set, or as the oplog left it. */
   readonly made: readonly MadeCollection[];
   /** What it is called in the end. */
-  targetOf(collection: Destination): Destination;
-  sideOf(collection: TypedNamespace): Destination;
+  targetOf(collection: LoadDestination): LoadDestination;
+  sideOf(collection: TypedNamespace): LoadDestination;
 }
 
 export async function restoreWork(context: StepContext, data: RestoreData): Promise<RestoreWork> {

@@ -35,7 +35,7 @@ const IDLE_OPLOG_MS = 20_000;
 /** MongoDB's times are whole seconds. */
 const SAME_TIME_MS = 1000;
 
-export async function plan(context: RunbookContext, asked: RestoreRequest): Promise<PlanDraft<RestoreData>> {
+export async function planRestore(context: RunbookContext, asked: RestoreRequest): Promise<PlanDraft<RestoreData>> {
   const draft = await withOutcome(context, asked, await planAsked(context, await withSource(context, asked)));
   return { ...draft, warnings: [...(await failedProofs(context, asked, draft.data)), ...draft.warnings] };
 }

@@ -6,11 +6,11 @@ import { text } from '../../../../shared/text.ts';
 import { parseUserNamespace, namespaceOf, parseNamespace } from '../../../backup/mongo/collections/names.ts';
 import { scratchCollection } from '../../../backup/mongo/in-place/restore-names.ts';
 import type { ModelledCollection } from '../../../backup/mongo/oplog/catalogue-model.ts';
-import { entriesOf, type Entry } from '../../../backup/mongo/oplog/entries.ts';
+import { entriesOf, type OplogEntry } from '../../../backup/mongo/oplog/entries.ts';
 import { newNames } from '../../../backup/mongo/oplog/new-names.ts';
 import { ReplayNotResumable } from '../../../backup/mongo/oplog/replay-point.ts';
-import { replay } from '../../../backup/mongo/oplog/replay.ts';
-import { namesThroughRenames, survey } from '../../../backup/mongo/oplog/survey.ts';
+import { replayOplog } from '../../../backup/mongo/oplog/replay.ts';
+import { namesThroughRenames, surveyOplog } from '../../../backup/mongo/oplog/survey.ts';
 import { readMetadata } from '../../../backup/mongo/restore/load-collection.ts';
 import { withOutrun } from '../../../backup/read-coverage.ts';
 import { openSlice, type OpenSlice, type PlannedSlice } from '../../../backup/mongo/oplog/open-slice.ts';
@@ -124,7 +124,7 @@ export async function namesCreatedIn(
 ): Promise<readonly string[]> {
   const { backups, signal } = context;
   const { slices, after, upTo, isOfDump } = replayOf;
-  async function* entries(): AsyncGenerator<Entry> {
+  async function* entries(): AsyncGenerator<OplogEntry> {
     if (isOfDump) yield* entriesOf([await backups.open(id)], upTo);
     for (const slice of slices) {
       signal.throwIfAborted();
@@ -161,7 +161,7 @@ export const verifySlices = (data: RestoreData, replayOf: Replay): ActStep =>
       const { only } = data.mongo!;
       if (only !== undefined) {
         const opened = await Promise.all(slices.map((slice) => openPlanned(context, replayOf, slice)));
-        const { renames } = await survey(entriesOf(opened, upTo, { isLent: true }), after);
+        const { renames } = await surveyOplog(entriesOf(opened, upTo, { isLent: true }), after);
         await recordNeeded(context, [...namesThroughRenames(only, renames)]);
       }
       return text('verifyOplog.done', { slices: slices.length, bytes });
@@ -245,13 +245,13 @@ async function replayFrom(context: StepContext, data: RestoreData, replayOf: Rep
   const { client, id, set, loaded, sideOf } = await restoreWork(context, data);
   const opened = isOfDump ? [set] : await Promise.all(slices.map((slice) => openPlanned(context, replayOf, slice)));
   const paced = opened.map((slice) => ({ ...slice, ...(set.pace && { pace: set.pace }) }));
-  const found = await survey(entriesOf(opened, upTo, { isLent: true }), after);
+  const found = await surveyOplog(entriesOf(opened, upTo, { isLent: true }), after);
   const own = await readOwnNames(client, found.restores);
   const isWanted = (database: string): boolean =>
     data.mongo!.databases.includes(database) || (everyDatabase && !own.hasDatabase(database));
   await recordDatabases(context, [...found.databases].filter(isWanted));
   let operations = from?.operations ?? 0;
-  const collections = await replay({
+  const collections = await replayOplog({
     client,
     entries: entriesOf(paced, upTo, { isLent: true }),
     survey: found,

@@ -16,7 +16,7 @@ import { compareMongo, indexMongo, loadMongo } from './mongo.ts';
 import { replayOwnOplog } from './own-oplog.ts';
 import { dropKept, makeDirect, cutOverMongo, restoreAccounts } from './in-place.ts';
 import { Parameters, RESTORE_FIELDS } from './parameters.ts';
-import { plan } from './plan-time.ts';
+import { planRestore } from './plan-time.ts';
 import { redisAtTime, type RedisSteps } from './redis-at-time.ts';
 import { compareRedis, checkKeyConflicts, restoreFunctions, restoreRedis, saveRedis } from './redis.ts';
 import { replayMongo, verifySlices } from './replay.ts';
@@ -36,7 +36,7 @@ export const backupRestore = defineRunbook({
   texts: wordsIn(import.meta.dirname, '../../mongo'),
   fields: RESTORE_FIELDS,
   parameters: Parameters,
-  plan,
+  plan: planRestore,
   database: ({ redis }: RestoreData) => redis?.database,
   holds: ({ mongo, redis }: RestoreData) => [
     ...(mongo ? ['mongo' as const] : []),

@@ -11,7 +11,7 @@ import {
   expiredSlices,
   type SetRetention,
 } from '../../../../shared/backups/retention.ts';
-import type { Hold } from '../../../../shared/backups/shrink.ts';
+import type { RetentionHold } from '../../../../shared/backups/shrink.ts';
 import type { RedisSlice } from '../../../../shared/model/redis-coverage.ts';
 import type { SetCatalogue } from '../../../backup/catalogue.ts';
 import { readRedisSlices } from '../../../backup/redis/stream/read-stream.ts';
@@ -30,7 +30,7 @@ export interface StoreDecision {
   readonly goes: readonly SetRetention[];
   /** Their time is over by the rule, and they stay all the same. Those that a hold keeps are not listed one by one. */
   readonly guarded: readonly SetRetention[];
-  readonly holds: readonly Hold[];
+  readonly holds: readonly RetentionHold[];
   readonly locked: readonly { readonly set: SetRetention['set']; readonly untilMs: number }[];
   /** Slices of the oplog that no kept moment needs, oldest first. */
   readonly slices: readonly Slice[];

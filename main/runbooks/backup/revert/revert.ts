@@ -12,7 +12,12 @@ import type { Database } from '../../../../shared/model/timeline.ts';
 import { skippedText } from '../../../../shared/timeline/revert-view.ts';
 import { createDefinition, finishDefinition } from '../../../backup/revert/mongo/definitions.ts';
 import { throughElections } from '../../../backup/revert/mongo/oplog-reader.ts';
-import { BATCH_SUBJECTS, FIRST_CHECKPOINT, revertMistake, type Checkpoint } from '../../../backup/revert/revert.ts';
+import {
+  BATCH_SUBJECTS,
+  FIRST_CHECKPOINT,
+  revertMistake,
+  type RevertCheckpoint,
+} from '../../../backup/revert/revert.ts';
 import { beginUndoLog } from '../../../backup/revert/undo-log.ts';
 import { createPace } from '../../../backup/workers/pace.ts';
 import type { Intent } from '../../../runbook/harm/intents.ts';
@@ -124,7 +129,7 @@ async function apply<Value>(
   const counts = await revertMistake(mistake, live, {
     log,
     oldWins: conflict === 'old',
-    from: (context.recorded(database) as Checkpoint | undefined) ?? FIRST_CHECKPOINT,
+    from: (context.recorded(database) as RevertCheckpoint | undefined) ?? FIRST_CHECKPOINT,
     batchSize: Math.min(BATCH_SUBJECTS, Math.ceil((rate ?? Infinity) / 4)),
     async beforeBatch(size, done) {
       context.progress({ done, total: mistake.size, unit: database === 'mongo' ? 'documents' : 'keys', detail: null });

@@ -23,7 +23,7 @@ import { compilePattern } from '../../../redis/keys/key-pattern.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import type { AskedRevert } from './parameters.ts';
 
-export interface Selected<Selection> {
+export interface SelectedWrites<Selection> {
   readonly selection: Selection;
   readonly names: readonly MarkRule<unknown>['names'][];
 }
@@ -97,7 +97,10 @@ const markSource = ({ backups, profile, signal }: RunbookContext): MarkSource =>
   signal,
 });
 
-export async function mongoSelection(context: RunbookContext, asked: AskedRevert): Promise<Selected<MongoSelection>> {
+export async function mongoSelection(
+  context: RunbookContext,
+  asked: AskedRevert,
+): Promise<SelectedWrites<MongoSelection>> {
   const { collections = '*', fields, filter, id, kinds = WRITE_KINDS } = asked;
   const marks = await Promise.all(
     marksAsked(asked)
@@ -133,7 +136,10 @@ export function redisDatabaseAsked(
   return redisDatabase ?? (redisKeys === undefined ? undefined : profile.redis?.database);
 }
 
-export async function redisSelection(context: RunbookContext, asked: AskedRevert): Promise<Selected<RedisSelection>> {
+export async function redisSelection(
+  context: RunbookContext,
+  asked: AskedRevert,
+): Promise<SelectedWrites<RedisSelection>> {
   const { redisKeys = '*', fields, kinds = WRITE_KINDS } = asked;
   if (kinds.includes('insert') && !kinds.includes('update')) refuse('revert.no-redis-inserts', 'kinds');
   const marks = await Promise.all(

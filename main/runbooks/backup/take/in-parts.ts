@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { Lifetime } from '../../../../shared/lifetime.ts';
 import { text } from '../../../../shared/text.ts';
-import { runPart, dispatchParts, type Ticket } from '../../../backup/parts/exchange.ts';
+import { runPart, dispatchParts, type PartTicket } from '../../../backup/parts/exchange.ts';
 import { copyShare, MongoShare } from '../../../backup/parts/mongo-shares.ts';
 import { copyShard, RedisShard } from '../../../backup/parts/redis-shards.ts';
 import { COMPRESSIONS } from '../../../backup/set/compression.ts';
@@ -32,13 +32,13 @@ const Order = z.strictObject({
 });
 type Order = z.infer<typeof Order>;
 
-export interface Parts {
+export interface BackupParts {
   readonly count: number;
   handOut(works: readonly Order['work'][], signal?: AbortSignal): Promise<readonly unknown[]>;
 }
 
 /** Null: this process copies everything. */
-export async function partsOf(context: StepContext, data: TakeData, format: SetFormat): Promise<Parts | null> {
+export async function partsOf(context: StepContext, data: TakeData, format: SetFormat): Promise<BackupParts | null> {
   const runner = data.parts === undefined ? null : await context.partRunner?.();
   if (!runner) return null;
   const { id: setId, key } = setUnderWay(context)!;
@@ -57,7 +57,7 @@ export async function partsOf(context: StepContext, data: TakeData, format: SetF
 }
 
 /** One attempt at one part. It only reads the servers, under the lease of the run that handed it out. */
-export async function copyPart(context: RunbookContext, ticket: Ticket, index: number): Promise<void> {
+export async function copyPart(context: RunbookContext, ticket: PartTicket, index: number): Promise<void> {
   const { backups, clock, signal } = context;
   if (ticket.version !== TOOL_VERSION)
     throw appError('conflict', 'worker.other-version', {

@@ -5,7 +5,7 @@ import { momentOfMs, msOfMoment, parseMoment, type Moment } from '../../../../sh
 import { parseDateTime } from '../../../../shared/input/date-time.ts';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
 import type { Coverage, RestorePoint } from '../../../../shared/model/coverage.ts';
-import type { Lane, Mark } from '../../../../shared/model/timeline.ts';
+import type { TimelineLane, TimelineMark } from '../../../../shared/model/timeline.ts';
 import { covers } from '../../../../shared/timeline/marks.ts';
 import { answerWords } from '../../../../shared/views/coverage.ts';
 import { ButtonLink } from '../../../components/Button.tsx';
@@ -25,7 +25,7 @@ const REPLACING = { redisConflict: 'replace' };
 export interface Chosen {
   readonly atMs: number;
   /** Where it is just before a mark: that mark, and the time as exactly as it is known. */
-  readonly mark?: Mark;
+  readonly mark?: TimelineMark;
   readonly until?: string;
   /** Where it was typed. */
   readonly typed?: string;
@@ -33,7 +33,7 @@ export interface Chosen {
 
 interface ChosenTimeProps {
   readonly sets: readonly BackupSet[];
-  readonly lanes: readonly Lane[];
+  readonly lanes: readonly TimelineLane[];
   readonly chosen: Chosen | null;
   readonly onChoose: (chosen: Chosen | null) => void;
 }

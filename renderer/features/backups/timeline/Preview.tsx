@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import type { PreviewRequest } from '../../../../shared/contract/timeline.ts';
-import type { Database, Mark, PreviewedValue, PreviewResult } from '../../../../shared/model/timeline.ts';
+import type { Database, TimelineMark, PreviewedValue, PreviewResult } from '../../../../shared/model/timeline.ts';
 import { changeWords } from '../../../../shared/timeline/parts.ts';
 import { restorePreviewed } from '../../../../shared/timeline/previewed.ts';
 import { viewText } from '../../../../shared/views/view.ts';
@@ -21,7 +21,7 @@ interface PreviewProps {
   /** Those that can be restored to the time; at least one. */
   readonly databases: readonly Database[];
   readonly until: Readonly<Record<Database, string>>;
-  readonly mark: Mark | undefined;
+  readonly mark: TimelineMark | undefined;
 }
 
 export function Preview({ databases, until, mark }: PreviewProps) {

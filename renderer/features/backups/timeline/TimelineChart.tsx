@@ -2,7 +2,7 @@
 // slider lies over it, so that pointer, keyboard and screen reader choose a time in the same way.
 
 import type { CSSProperties } from 'react';
-import type { Lane, Period, Timeline } from '../../../../shared/model/timeline.ts';
+import type { TimelineLane, Period, Timeline } from '../../../../shared/model/timeline.ts';
 import { isBurst, markWords, restoreBefore, canRevert, revertOf } from '../../../../shared/timeline/marks.ts';
 import { abandonedWords, gapWords, proofWords } from '../../../../shared/timeline/parts.ts';
 import { Swatch } from '../../../components/Health.tsx';
@@ -92,7 +92,7 @@ export function TimelineChart({ timeline, isOfPast, chosenMs, onChoose }: Timeli
   );
 }
 
-function LaneRow({ lane, timeline }: { readonly lane: Lane; readonly timeline: Timeline }) {
+function LaneRow({ lane, timeline }: { readonly lane: TimelineLane; readonly timeline: Timeline }) {
   const t = useWords(en);
   const say = useViewWords();
   const most = Math.max(...lane.writes);

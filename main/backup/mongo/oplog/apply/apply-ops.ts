@@ -7,7 +7,7 @@ import { namespaceOf } from '../../collections/names.ts';
 import { isRefusal } from '../../server-errors.ts';
 import type { BatchedOperation, WriteTarget } from './lanes.ts';
 
-export interface Applying {
+export interface ApplyContext {
   readonly client: MongoClient;
   /** In this collection, as the oplog calls it, a document may already be gone when it is changed. */
   readonly mayLack: (namespace: string) => boolean;
@@ -22,7 +22,7 @@ const UPDATE_FAILED = 218;
 const UNKNOWN_ERROR = 8;
 
 /** Resolves once a majority has them. */
-export async function applyOps(applying: Applying, all: readonly BatchedOperation[]): Promise<void> {
+export async function applyOps(applying: ApplyContext, all: readonly BatchedOperation[]): Promise<void> {
   for (let from = 0; from < all.length; from += MAX_OPERATIONS) {
     const operations = all.slice(from, from + MAX_OPERATIONS).filter(({ to }) => !applying.refused.has(to));
     try {
@@ -46,7 +46,7 @@ function notApplied(operations: readonly BatchedOperation[], error: unknown): re
 }
 
 /** Waits for a majority only once, by repeating the last operation that changed something. */
-async function sendOneByOne(applying: Applying, operations: readonly BatchedOperation[]): Promise<void> {
+async function sendOneByOne(applying: ApplyContext, operations: readonly BatchedOperation[]): Promise<void> {
   let last: BatchedOperation | undefined;
   for (const each of operations) {
     if (applying.refused.has(each.to)) continue;
@@ -61,7 +61,7 @@ async function sendOneByOne(applying: Applying, operations: readonly BatchedOper
 }
 
 /** False if there is nothing to change, and need not be. Throws `damaged` if a document that is changed is not there. */
-async function sendAlone(applying: Applying, each: BatchedOperation): Promise<boolean> {
+async function sendAlone(applying: ApplyContext, each: BatchedOperation): Promise<boolean> {
   try {
     await send(applying, [each], 1);
     return true;
@@ -73,14 +73,22 @@ async function sendAlone(applying: Applying, each: BatchedOperation): Promise<bo
   }
 }
 
-async function lacksDocument({ client }: Applying, { op, o2, to }: BatchedOperation, error: unknown): Promise<boolean> {
+async function lacksDocument(
+  { client }: ApplyContext,
+  { op, o2, to }: BatchedOperation,
+  error: unknown,
+): Promise<boolean> {
   if (!(error instanceof MongoServerError)) return false;
   if (error.code !== UNKNOWN_ERROR || op !== 'u' || !o2) return error.code === UPDATE_FAILED;
   const there = client.db(to.place.database).collection(to.place.name);
   return (await there.countDocuments(rawDocument(o2), { limit: 1 })) === 0;
 }
 
-async function send({ client }: Applying, operations: readonly BatchedOperation[], w: 1 | 'majority'): Promise<void> {
+async function send(
+  { client }: ApplyContext,
+  operations: readonly BatchedOperation[],
+  w: 1 | 'majority',
+): Promise<void> {
   await client.db('admin').command({
     applyOps: operations.map(({ op, to, o, o2 }) => {
       const ns = namespaceOf(to.place);

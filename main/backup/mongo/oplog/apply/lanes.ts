@@ -6,7 +6,7 @@ import type { RawField } from '../../bson/bson.ts';
 import { beginsWithId, findId, hashOfId } from '../../bson/id-order.ts';
 import type { Namespace } from '../../collections/names.ts';
 import type { ModelledCollection } from '../catalogue-model.ts';
-import type { Operation } from '../entries.ts';
+import type { OplogOperation } from '../entries.ts';
 import { isRepeatable } from '../replay-point.ts';
 
 /** One object for each collection, for as long as writes to it are pending. */
@@ -17,12 +17,12 @@ export interface WriteTarget {
   readonly place: Namespace;
 }
 
-export interface BatchedOperation extends Omit<Operation, 'namespace'> {
+export interface BatchedOperation extends Omit<OplogOperation, 'namespace'> {
   readonly to: WriteTarget;
 }
 
 /** Applied in this order. */
-export interface Lane {
+export interface ReplayLane {
   /** Each is the first write to its document. */
   readonly inserts: BatchedOperation[];
   readonly ordered: BatchedOperation[];
@@ -39,9 +39,9 @@ const { BSONType: TYPE } = BSON;
 /** A query reads no operator into these. */
 const LITERAL_TYPES: ReadonlySet<number> = new Set([TYPE.objectId, TYPE.string, TYPE.int, TYPE.long, TYPE.binData]);
 
-export function lanesOf(operations: readonly BatchedOperation[]): readonly Lane[] {
+export function lanesOf(operations: readonly BatchedOperation[]): readonly ReplayLane[] {
   const length = Math.min(MAX_LANES, Math.ceil(operations.length / LEAST_IN_LANE));
-  const lanes = Array.from({ length }, (): Lane => ({ inserts: [], ordered: [], deletes: [] }));
+  const lanes = Array.from({ length }, (): ReplayLane => ({ inserts: [], ordered: [], deletes: [] }));
   let turn = 0;
   for (const [{ collection }, writes] of Map.groupBy(operations, ({ to }) => to)) {
     const ids = writes.map(({ op, o, o2 }) => findId(op === 'u' && o2 ? o2 : o));
@@ -68,7 +68,7 @@ function hasIndependentDocuments(collection: ModelledCollection): boolean {
   return isRepeatable(collection) && !collection.name.startsWith('system.');
 }
 
-function addHistory({ inserts, ordered, deletes }: Lane, history: readonly BatchedOperation[]): void {
+function addHistory({ inserts, ordered, deletes }: ReplayLane, history: readonly BatchedOperation[]): void {
   for (const write of history) {
     // An ordinary insert would move _id to the front.
     if (write.op === 'i' && write === history[0] && beginsWithId(write.o)) inserts.push(write);

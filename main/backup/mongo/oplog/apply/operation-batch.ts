@@ -3,11 +3,11 @@
 import { setImmediate } from 'node:timers/promises';
 import { atOnce } from '../../../../kit/at-once.ts';
 import type { Namespace } from '../../collections/names.ts';
-import { applyOps, type Applying } from './apply-ops.ts';
-import { lanesOf, type BatchedOperation, type Lane } from './lanes.ts';
+import { applyOps, type ApplyContext } from './apply-ops.ts';
+import { lanesOf, type BatchedOperation, type ReplayLane } from './lanes.ts';
 import { sendPlainly } from './plain-writes.ts';
 
-export interface OperationBatchOptions extends Omit<Applying, 'refused'> {
+export interface OperationBatchOptions extends Omit<ApplyContext, 'refused'> {
   /** The server refuses a write to this collection. Called by `flush`, while nothing is being sent. Throws if the rest cannot go on. */
   readonly onRefused: (to: Namespace, error: unknown) => Promise<void>;
   readonly onOperations: (count: number) => void;
@@ -17,7 +17,7 @@ const MAX_OPERATIONS = 4000;
 const MAX_BYTES = 4 * 1024 * 1024;
 
 export class OperationBatch {
-  readonly #options: OperationBatchOptions & Applying;
+  readonly #options: OperationBatchOptions & ApplyContext;
   #operations: BatchedOperation[] = [];
   #bytes = 0;
   /** One for the batch that is gathered, and one for the batch that is being sent. */
@@ -73,7 +73,7 @@ export class OperationBatch {
     await setImmediate(); // the commands reach their sockets before this thread reads on
   }
 
-  async #send({ inserts, ordered, deletes }: Lane): Promise<void> {
+  async #send({ inserts, ordered, deletes }: ReplayLane): Promise<void> {
     const { client } = this.#options;
     await applyOps(this.#options, [...(await sendPlainly(client, inserts)), ...ordered]);
     await applyOps(this.#options, await sendPlainly(client, deletes));

@@ -11,8 +11,8 @@ import {
   verifyWork,
   type RedisSize,
   type TimedStep,
-  type Timing,
-  type Work,
+  type RestoreTiming,
+  type RestoreWork,
 } from '../../../../../shared/backups/rto/restore-time.ts';
 import { isAccounts } from '../../../../backup/mongo/collections/names.ts';
 import { planRedis } from '../../../../backup/recovery/planner.ts';
@@ -98,7 +98,7 @@ export async function noteRedisReplay(context: Stores, base: Manifest, toMs: num
   await ifAtHand(noting, context.clock);
 }
 
-function note({ backups, clock }: Stores, { profileId }: Manifest, timing: Omit<Timing, 'atMs'>): Promise<void> {
+function note({ backups, clock }: Stores, { profileId }: Manifest, timing: Omit<RestoreTiming, 'atMs'>): Promise<void> {
   return addTiming(backups, profileId, { ...timing, atMs: clock.now() });
 }
 
@@ -108,7 +108,7 @@ function manifestOf({ backups }: Stores, { set, fetchFrom }: RestoreData): Promi
 
 async function workOf(context: RunbookContext, { mongo, redis }: RestoreData, manifest: Manifest, recorded: Recorded) {
   const { backups, profile, signal } = context;
-  const work: Work = {};
+  const work: RestoreWork = {};
   let bytes = 0;
   if (mongo) {
     const chosen = collectionsOf(manifest, mongo);
@@ -135,7 +135,7 @@ async function workOf(context: RunbookContext, { mongo, redis }: RestoreData, ma
 /** Writes are counted by the second, so a moment within one counts all of it. */
 const endOf = (moment: string): number => msOfMoment(moment) + (moment.endsWith('.0') ? 0 : 1000);
 
-async function redisWorkAt({ backups }: Stores, base: Manifest, toMs: number): Promise<Work> {
+async function redisWorkAt({ backups }: Stores, base: Manifest, toMs: number): Promise<RestoreWork> {
   const history = await readHistory(backups, base.profileId, 'redis');
   return redisWork(redisSizeOf(base), replayBetween(history, base.startedMs, toMs));
 }

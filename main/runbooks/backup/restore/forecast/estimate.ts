@@ -8,7 +8,7 @@ import type { FoundCollection } from '../../../../backup/mongo/collections/list-
 import { differencesOf } from '../../../../backup/mongo/collections/metadata.ts';
 import { namespaceOf, parseNamespace } from '../../../../backup/mongo/collections/names.ts';
 import { shapesOf } from '../../../../backup/mongo/in-place/collection-figures.ts';
-import { readNames, type Entry } from '../../../../backup/mongo/in-place/put-in-place.ts';
+import { readNames, type CollectionEntry } from '../../../../backup/mongo/in-place/put-in-place.ts';
 import { readMetadata } from '../../../../backup/mongo/restore/load-collection.ts';
 import type { KeysOptions } from '../../../../backup/redis/restore/each-key.ts';
 import { ASKED_OF_ALL, estimateKeys, type KeyEstimate } from '../../../../backup/redis/restore/estimate-keys.ts';
@@ -110,7 +110,7 @@ async function untouched(
   if (mongo.mode === 'beside') return [];
   const named = new Set(targets.map(({ database, name }) => `${database}.${name}`));
   const own = await readOwnNames(client);
-  const isOfUser = ([name, { type }]: readonly [string, Entry]): boolean =>
+  const isOfUser = ([name, { type }]: readonly [string, CollectionEntry]): boolean =>
     !name.startsWith('system.') && !own.hasCollection(name) && type !== 'view';
   const found = await Promise.all(
     targetDatabases(mongo).map(async (database) =>
