@@ -11,8 +11,8 @@ import { toRedisError } from '../redis/errors.ts';
 import { labProfilesOf, labStatus } from './lab.ts';
 import { SAMPLE_DATABASE } from './sample/sample-shape.ts';
 
-export const DROPPED = `${SAMPLE_DATABASE}.orders`;
-export const UPDATED = `${SAMPLE_DATABASE}.products`;
+export const DROPPED_COLLECTION = `${SAMPLE_DATABASE}.orders`;
+export const UPDATED_COLLECTION = `${SAMPLE_DATABASE}.products`;
 const TIMEOUT_MS = 120_000;
 
 /** Sends FLUSHALL to every Redis primary, sets every price to 0, and drops one collection. Throws `not_found` when no lab runs. */

@@ -10,7 +10,7 @@ import {
   type LoadState,
 } from '../../shared/model/school/load.ts';
 import { isGeneratorLate, LATE_MS, passedRail } from './guard-rails.ts';
-import { Tally } from './tally.ts';
+import { LoadTally } from './tally.ts';
 
 export interface LoadOptions {
   readonly stages: readonly LoadStage[];
@@ -50,8 +50,8 @@ export function startLoad({
 }: LoadOptions): LoadRun {
   const startedMs = Date.now();
   const beganMs = performance.now();
-  const [total, second] = [new Tally(beganMs), new Tally(beganMs)];
-  const ofStages = [new Tally(beganMs)];
+  const [total, second] = [new LoadTally(beganMs), new LoadTally(beganMs)];
+  const ofStages = [new LoadTally(beganMs)];
   const listening = new Set([total, second]);
   const histogram = Array.from({ length: LATENCY_BARS_MS.length + 1 }, () => 0);
   const failures = new Map<string, number>();
@@ -80,12 +80,12 @@ export function startLoad({
     };
   }
 
-  function count(ofStage: Tally, what: 'due' | 'failed' | 'unsent'): void {
+  function count(ofStage: LoadTally, what: 'due' | 'failed' | 'unsent'): void {
     ofStage[what] += 1;
     for (const tally of listening) tally[what] += 1;
   }
 
-  async function request(ofStage: Tally, dueMs: number): Promise<void> {
+  async function request(ofStage: LoadTally, dueMs: number): Promise<void> {
     inFlight += 1;
     try {
       await send(number++);
@@ -119,7 +119,7 @@ export function startLoad({
       }
       if (isOver) {
         ofStage.close(nowMs);
-        ofStages.push(new Tally(nowMs));
+        ofStages.push(new LoadTally(nowMs));
         [stageBeganMs, inStage] = [nowMs, 0]; // a generator that is behind does not carry its debt into the next stage
         continue;
       }
@@ -173,7 +173,7 @@ export function startLoad({
       return ended;
     },
     measure() {
-      const tally = new Tally(performance.now());
+      const tally = new LoadTally(performance.now());
       listening.add(tally);
       return () => {
         listening.delete(tally);

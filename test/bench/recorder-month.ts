@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openHistoryFile, rowAt, SCALES } from '../../main/features/recorder/history-file.ts';
 import { readLines } from '../../main/features/recorder/read-history.ts';
-import { emptySpan, lineOf, type Span, type SpanFrame } from '../../main/features/recorder/span.ts';
+import { emptySpan, lineOf, type RecordedSpan, type SpanFrame } from '../../main/features/recorder/span.ts';
 import { REDIS_FIGURES } from '../../shared/model/redis.ts';
 import type { RecordedFigure } from '../../shared/readings/recorded.ts';
 import { seededRandom } from '../prove/proof.ts';
@@ -95,7 +95,7 @@ export async function bench(): Promise<readonly BenchRow[]> {
   }
 }
 
-function wandering(frame: SpanFrame, kind: number): Span {
+function wandering(frame: SpanFrame, kind: number): RecordedSpan {
   const random = seededRandom(kind + 1);
   const span = emptySpan(frame);
   for (let node = 0; node < NODES; node += 1) {

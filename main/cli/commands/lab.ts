@@ -51,7 +51,11 @@ export function registerLab(program: Command): void {
     );
   command('accident', t('help.lab.accident')).action((options: CommonOptions) =>
     runSession(options, async ({ host, printer }) => {
-      const { causeAccident, DROPPED: dropped, UPDATED: updated } = await import('../../lab/accident.ts');
+      const {
+        causeAccident,
+        DROPPED_COLLECTION: dropped,
+        UPDATED_COLLECTION: updated,
+      } = await import('../../lab/accident.ts');
       await causeAccident(host.paths);
       printer.result({ dropped, updated }, () => [t('labAccident', { dropped, updated })]);
     }),

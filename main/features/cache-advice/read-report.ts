@@ -20,7 +20,7 @@ import { formatAddress } from '../../../shared/address.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { UnreadNode } from '../../../shared/contract/redis/insight.ts';
 import { databasesOf } from '../redis-insight/databases.ts';
-import { askEachNode, type Reply } from '../redis-insight/each-node.ts';
+import { askEachNode, type NodeReply } from '../redis-insight/each-node.ts';
 
 /** An operator waits for the answer, so it takes no longer than this. */
 const LONGEST_MS = 4_000;
@@ -113,7 +113,7 @@ function serverOf({ role }: RedisNode, server: string, reply: string): CacheServ
  * For how long a primary has seen every use of its keys. While it was a replica it saw no reads. It does not say when it took over, but
  * its own replicas can only have come since.
  */
-function usesSeenMs(info: Info, replicas: Reply | undefined): number {
+function usesSeenMs(info: Info, replicas: NodeReply | undefined): number {
   const hasBeenReplica =
     (numberOf(info, 'total_net_repl_input_bytes') ?? Number(/[^0]/.test(info.get('master_replid2') ?? ''))) > 0;
   if (!hasBeenReplica) return (numberOf(info, 'uptime_in_seconds') ?? 0) * 1000;

@@ -24,7 +24,7 @@ export interface ImportRequest {
   readonly signal: AbortSignal;
 }
 
-export interface Imported {
+export interface ImportedDiagnostics {
   readonly member: string;
   readonly readings: number;
   readonly fromMs: number;
@@ -46,7 +46,7 @@ export async function importDiagnostics({
   profileId,
   member,
   signal,
-}: ImportRequest): Promise<Imported> {
+}: ImportRequest): Promise<ImportedDiagnostics> {
   const names = (await readdir(folder).catch(() => [])).filter((name) => name.startsWith('metrics.')).sort(byAge);
   if (names.length === 0) throw appError('not_found', 'diagnostics.no-files', { folder });
   const history = join(dataFolder, 'history');

@@ -7,7 +7,7 @@ import { documentLength, eachField, fieldsOf, type RawField } from '../../backup
 import { damaged } from '../../backup/set/errors.ts';
 
 /** So many readings, each of their numbers a column. */
-export interface Readings {
+export interface DiagnosticReadings {
   readonly count: number;
   /** `serverStatus.connections.current` → its values. Dates are ms since 1970. */
   readonly columns: ReadonlyMap<string, Float64Array>;
@@ -32,7 +32,7 @@ const TYPES = {
 };
 
 /** `wanted`: picks columns by name. Ends at a document that was cut off: the server writes the newest file while it runs. Throws `damaged`. */
-export function* readMetrics(file: Buffer, wanted: (name: string) => boolean): Generator<Readings> {
+export function* readMetrics(file: Buffer, wanted: (name: string) => boolean): Generator<DiagnosticReadings> {
   for (const { type, document } of documentsIn(file)) {
     const data = type === METRICS ? fieldsOf(document).get('data') : undefined;
     if (data !== undefined) yield readingsOf(binaryOf(data), wanted);
@@ -63,7 +63,7 @@ function binaryOf({ bytes }: RawField): Buffer {
   return bytes.subarray(5);
 }
 
-function readingsOf(packed: Buffer, wanted: (name: string) => boolean): Readings {
+function readingsOf(packed: Buffer, wanted: (name: string) => boolean): DiagnosticReadings {
   if (packed.length < 4 || packed.readUInt32LE(0) > MAX_BYTES) throw damaged('damage.document-length-wrong');
   const bytes = inflateSync(packed.subarray(4), { maxOutputLength: MAX_BYTES });
   const end = documentLength(bytes, 0);

@@ -12,14 +12,14 @@ import { serverWording } from '../../../shared/texts/say-server.ts';
 import { joinedWords } from '../../../shared/text.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 
-export interface Agreed {
+export interface AgreedLoosening {
   /** Null where nobody had to approve. */
   readonly approvedBy: string | null;
   /** The approval is good for nothing else after this. */
   use(): Promise<void>;
 }
 
-const NOBODY_ASKED: Agreed = { approvedBy: null, use: () => Promise.resolve() };
+const NOBODY_ASKED: AgreedLoosening = { approvedBy: null, use: () => Promise.resolve() };
 
 /** `before` null: the connection is new. `stored`: all connections. Throws `bad_request` and `denied` with `details.weakened`: what is loosened. */
 export async function requireConsent(
@@ -27,7 +27,7 @@ export async function requireConsent(
   change: { readonly before: Profile | null; readonly after: Profile | null },
   stored: readonly Profile[],
   { confirmation, reason, approval }: LooseningConsent,
-): Promise<Agreed> {
+): Promise<AgreedLoosening> {
   const loosened = loosenedBy(change, stored);
   if (loosened === null) return NOBODY_ASKED;
   const { of, rules } = loosened;

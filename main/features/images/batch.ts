@@ -5,7 +5,7 @@ import type { Clock } from '../../../shared/clock.ts';
 import { allMarkup, isMade, MARKUP_FILE, type ImageResult } from '../../../shared/model/ready/images.ts';
 import type { Progress } from '../../../shared/model/run.ts';
 import { atOnce } from '../../kit/at-once.ts';
-import { convert, type Original, type Recipe } from './convert.ts';
+import { convertImage, type OriginalImage, type ImageRecipe } from './convert.ts';
 import { prepareFolder, writeWhole } from './whole-files.ts';
 
 export interface Pace {
@@ -37,7 +37,7 @@ export function createPace(clock: Pick<Clock, 'now'>): Pace {
   };
 }
 
-export interface BatchOptions extends Recipe {
+export interface BatchOptions extends ImageRecipe {
   readonly base: string;
   readonly jobs: number;
   readonly clock: Pick<Clock, 'now'>;
@@ -47,16 +47,16 @@ export interface BatchOptions extends Recipe {
 
 /** One bad image stops no other. A folder that takes no more files stops all; what is whole stays for the next run. */
 export async function convertAll(
-  originals: readonly Original[],
+  originals: readonly OriginalImage[],
   options: BatchOptions,
 ): Promise<readonly ImageResult[]> {
   const { folder, base, jobs, clock, signal, onProgress } = options;
   await prepareFolder(folder);
   const pace = createPace(clock);
   onProgress(pace.of(originals.length));
-  const one = async (original: Original, stopped: AbortSignal): Promise<ImageResult> => {
+  const one = async (original: OriginalImage, stopped: AbortSignal): Promise<ImageResult> => {
     stopped.throwIfAborted();
-    const result = await convert(original, options, stopped);
+    const result = await convertImage(original, options, stopped);
     pace.count(result);
     onProgress(pace.of(originals.length));
     return result;

@@ -26,13 +26,13 @@ const words = wordingsOf(en, ar);
 
 sharp.cache(false); // no image is asked for twice, and an idle console keeps none
 
-export interface Original {
+export interface OriginalImage {
   readonly path: string;
   /** What the report calls it. */
   readonly name: string;
 }
 
-export interface Recipe {
+export interface ImageRecipe {
   readonly folder: string;
   readonly quality: number;
 }
@@ -56,7 +56,11 @@ const ENCODERS: Readonly<Record<ImageFormat, (image: Sharp, quality: number) => 
 };
 
 /** What is wrong with the original is its result. Throws `limited` where the folder takes no more files, and the reason of `signal`. */
-export async function convert(original: Original, recipe: Recipe, signal: AbortSignal): Promise<ImageResult> {
+export async function convertImage(
+  original: OriginalImage,
+  recipe: ImageRecipe,
+  signal: AbortSignal,
+): Promise<ImageResult> {
   const left = (state: LeftImage['state'], why: Wording): LeftImage => ({ state, source: original.name, why });
   try {
     const bytes = await readPlain(original.path, { mayBeLink: true, mostBytes: MAX_BYTES });
@@ -111,7 +115,7 @@ async function makeFiles(
   bytes: Buffer,
   stem: string,
   sizes: readonly Size[],
-  { folder, quality }: Recipe,
+  { folder, quality }: ImageRecipe,
   signal: AbortSignal,
 ): Promise<{ readonly files: readonly ImageFile[]; readonly kept: number; readonly isTransparent: boolean }> {
   // Read once: upright, in sRGB, and as bare pixels, which carry no location and no other note of the camera.

@@ -21,7 +21,7 @@ import { mapError, type Handlers } from '../../kit/handlers.ts';
 import { live } from '../../kit/live.ts';
 import type { Engine } from '../feature.ts';
 import { createPace } from './batch.ts';
-import { convert, previewOf, type Original } from './convert.ts';
+import { convertImage, previewOf, type OriginalImage } from './convert.ts';
 import { notWritten, partIn, prepareFolder } from './whole-files.ts';
 import { zipOf } from './zip.ts';
 
@@ -31,7 +31,7 @@ const JOBS = Math.min(2, availableParallelism());
 /** Uploads and downloads that a closed page left: the oldest makes room. */
 const MAX_UNDER_WAY = 8;
 
-interface Dropped extends Original {
+interface Dropped extends OriginalImage {
   readonly id: string;
   readonly quality: number;
 }
@@ -67,7 +67,7 @@ export async function openDropArea(engine: Engine): Promise<Handlers<typeof imag
 
   async function workOn(original: Dropped, signal: AbortSignal) {
     try {
-      const result = await convert(original, { folder, quality: original.quality }, signal);
+      const result = await convertImage(original, { folder, quality: original.quality }, signal);
       const small = isMade(result) ? result.files.find(({ format }) => format === 'webp') : undefined;
       return { result, preview: small === undefined ? null : await previewOf(join(folder, small.name)) };
     } catch (error) {

@@ -31,7 +31,7 @@ export interface IncidentChanges {
 }
 
 /** What a line of the timeline is about: by it, nothing is written down twice. */
-export type Subject =
+export type IncidentSubject =
   | { readonly kind: 'event'; readonly id: string }
   | {
       readonly kind: 'problem';
@@ -65,7 +65,7 @@ export type IncidentEvent =
   | { readonly type: 'phase'; readonly to: IncidentPhase; readonly by: string }
   | { readonly type: 'task'; readonly task: string; readonly done: boolean; readonly by: string }
   | { readonly type: 'note'; readonly text: string; readonly by: string }
-  | { readonly type: 'saw'; readonly subject: Subject; readonly entry: Omit<TimelineEntry, 'id'> }
+  | { readonly type: 'saw'; readonly subject: IncidentSubject; readonly entry: Omit<TimelineEntry, 'id'> }
   | { readonly type: 'closed'; readonly by: string }
   | { readonly type: 'reopened'; readonly reason: string; readonly by: string };
 

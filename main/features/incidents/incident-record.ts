@@ -14,11 +14,11 @@ import {
 } from '../../../shared/model/alerting/incident.ts';
 import type { RunStatus } from '../../../shared/model/run.ts';
 import type { Text } from '../../../shared/text.ts';
-import type { IncidentChanges, IncidentEntry, Subject } from './incident-journal.ts';
+import type { IncidentChanges, IncidentEntry, IncidentSubject } from './incident-journal.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 import { appError } from '../../kit/app-error.ts';
 
-type OpenProblem = NonNullable<Extract<Subject, { readonly kind: 'problem' }>['open']>;
+type OpenProblem = NonNullable<Extract<IncidentSubject, { readonly kind: 'problem' }>['open']>;
 
 export interface IncidentRecord {
   readonly state: IncidentState;
@@ -198,7 +198,7 @@ function phaseLine(entry: Extract<IncidentEntry, { type: 'phase' }>, from: Incid
   return line(entry, 'phase', sharedText(isBack ? 'incident.phaseBack' : 'incident.phaseChanged', values), entry.by);
 }
 
-function remember(record: IncidentRecord, subject: Subject): IncidentRecord {
+function remember(record: IncidentRecord, subject: IncidentSubject): IncidentRecord {
   switch (subject.kind) {
     case 'event':
     case 'audit':

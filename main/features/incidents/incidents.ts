@@ -26,7 +26,7 @@ import {
 import { applyEntry, beginRecord, type IncidentRecord } from './incident-record.ts';
 import { appError } from '../../kit/app-error.ts';
 
-export interface Declaration {
+export interface IncidentDeclaration {
   readonly profileId: string;
   readonly title: string;
   readonly severity: Severity;
@@ -42,7 +42,7 @@ export interface Incidents {
   incident(id: string): Live<IncidentState>;
   record(id: string): IncidentRecord;
   /** Resolves with its id when it is on the disk. */
-  open(declaration: Declaration): Promise<string>;
+  open(declaration: IncidentDeclaration): Promise<string>;
   /** Also after it was closed: post-mortems take their time. Nothing is written where nothing changes. */
   update(id: string, changes: IncidentChanges): Promise<void>;
   advance(id: string, to: IncidentPhase): Promise<void>;

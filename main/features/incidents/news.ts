@@ -9,7 +9,7 @@ import { LOOK_BACK_MS, type TimelineEntry } from '../../../shared/model/alerting
 import { RUN_HEALTH, type RunStatus, type RunSummary } from '../../../shared/model/run.ts';
 import { wordsText } from '../../../shared/text.ts';
 import { errorWording } from '../../kit/app-error.ts';
-import type { SawEvent, Subject } from './incident-journal.ts';
+import type { SawEvent, IncidentSubject } from './incident-journal.ts';
 import type { IncidentRecord } from './incident-record.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 
@@ -148,7 +148,13 @@ function handedOver({ who, subject: runbook, runId }: AuditEntry, { operator, no
 
 type Said = Pick<TimelineEntry, 'title'> & Partial<TimelineEntry>;
 
-function saw(subject: Subject, kind: TimelineEntry['kind'], atMs: number, health: Health, more: Said): SawEvent {
+function saw(
+  subject: IncidentSubject,
+  kind: TimelineEntry['kind'],
+  atMs: number,
+  health: Health,
+  more: Said,
+): SawEvent {
   return {
     type: 'saw',
     subject,

@@ -8,13 +8,13 @@ import { createPage } from './page.ts';
 
 const HEALTHS: readonly Problem['health'][] = ['critical', 'attention', 'unknown'];
 
-export interface Watched {
+export interface WatchedConnection {
   readonly connection: string;
   readonly state: FleetState;
   readonly runsUnderWay: number;
 }
 
-export function ownPage(all: readonly Watched[], nowMs: number): Promise<MetricsPage> {
+export function ownPage(all: readonly WatchedConnection[], nowMs: number): Promise<MetricsPage> {
   const page = createPage();
   for (const { connection, state, runsUnderWay } of all) {
     const { clock, redis, mongo, backups, problems } = state;

@@ -7,7 +7,7 @@ import type { TypedQuery } from '../../../shared/contract/mongo/data.ts';
 import type { MongoMember } from '../../../shared/model/mongo.ts';
 import type { Session } from '../../fleet/session.ts';
 import { appError } from '../../kit/app-error.ts';
-import { isWriting, parsePipeline, type Stage } from '../../mongo/queries/pipeline.ts';
+import { isWriting, parsePipeline, type PipelineStage } from '../../mongo/queries/pipeline.ts';
 import { entriesOf } from '../../mongo/values/documents.ts';
 import { parseDocument } from '../../mongo/values/parse.ts';
 import { parseNamespace } from '../../runbooks/mongo/reindex/plan.ts';
@@ -19,7 +19,7 @@ export interface Query {
   readonly sort: Sort;
   readonly projection: Document;
   /** Null for a find. */
-  readonly stages: readonly Stage[] | null;
+  readonly stages: readonly PipelineStage[] | null;
 }
 
 /** The driver would choose another secondary for each page, and each has its documents in another order. So one is chosen here. */

@@ -6,7 +6,7 @@ import type { SlowQuery, SlowQueryList, SuggestedIndex } from '../../../shared/c
 import type { Session } from '../../fleet/session.ts';
 import { atOnce } from '../../kit/at-once.ts';
 import { normaliseQuery } from '../../mongo/queries/ask-planner.ts';
-import { adviceText, adviseIndex, indexThereNow, type Choice } from '../../mongo/queries/index-advice.ts';
+import { adviceText, adviseIndex, indexThereNow, type IndexChoice } from '../../mongo/queries/index-advice.ts';
 import { collationText, listLiveIndexes } from '../../mongo/queries/live-index.ts';
 import { shapeOf, type QueryShape } from '../../mongo/queries/query-shape.ts';
 import { defaultCollationIn } from '../../mongo/queries/same-index.ts';
@@ -114,7 +114,7 @@ export async function readSlowQueries(session: Session, atMs: number, signal: Ab
   };
 }
 
-function rowOf(id: string, { shape, ...group }: Group, index: SuggestedIndex | null, choice?: Choice): SlowQuery {
+function rowOf(id: string, { shape, ...group }: Group, index: SuggestedIndex | null, choice?: IndexChoice): SlowQuery {
   const ended = group.count - group.running;
   const mean = (sum: number): number | null => (ended === 0 ? null : Math.round(sum / ended));
   return {
@@ -140,11 +140,11 @@ function rowOf(id: string, { shape, ...group }: Group, index: SuggestedIndex | n
 }
 
 /** By the ids of the groups. A group has none without the right, or with its collection gone; the list of queries stands by itself. */
-type Choices = ReadonlyMap<string, Choice>;
+type Choices = ReadonlyMap<string, IndexChoice>;
 
 async function choicesOf(client: MongoClient, groups: SlowQueries['groups']): Promise<Choices> {
   const byNamespace = Map.groupBy(new Map([...worthAdvice(groups), ...groups]), ([, { namespace }]) => namespace);
-  const choices = new Map<string, Choice>();
+  const choices = new Map<string, IndexChoice>();
   const look = async (namespace: string): Promise<void> => {
     const collection = collectionAt(client, namespace);
     const indexes = await listLiveIndexes(collection, LOOK);
@@ -203,7 +203,7 @@ const SAMPLE = 1_000;
 async function suggest(
   client: MongoClient,
   { namespace, shape, ...group }: Group,
-  choice: Choice,
+  choice: IndexChoice,
 ): Promise<SuggestedIndex | null> {
   const collection = collectionAt(client, namespace);
   const ended = group.count - group.running;

@@ -22,7 +22,7 @@ import {
 
 const run = promisify(execFile);
 
-export interface Wanted extends Omit<KitOptions, 'tokenFile'> {
+export interface WantedMonitoringFiles extends Omit<KitOptions, 'tokenFile'> {
   readonly settings: Pick<NotificationSettings, 'webhook' | 'email'>;
   /** The webhook wants one. */
   readonly hasSecret: boolean;
@@ -48,7 +48,7 @@ export function monitoringFiles({
   profiles,
   program = thisProgram(),
   ...kit
-}: Omit<Wanted, 'replace'> & { readonly program?: Program }): Readonly<Record<string, string>> {
+}: Omit<WantedMonitoringFiles, 'replace'> & { readonly program?: Program }): Readonly<Record<string, string>> {
   const dashboards = DASHBOARDS.map((dashboard) => [`dashboards/${dashboard.name}.json`, dashboardFile(dashboard)]);
   const { port } = metricsTarget(kit.metrics);
   return {
@@ -71,7 +71,7 @@ export function monitoringFiles({
 /** Throws `conflict` where one of them is there already. */
 export async function writeFiles(
   folder: string,
-  { replace = false, ...wanted }: Wanted,
+  { replace = false, ...wanted }: WantedMonitoringFiles,
 ): Promise<{ readonly files: readonly string[]; readonly checks: readonly FileCheck[] }> {
   const files = monitoringFiles(wanted);
   for (const name of replace ? [] : Object.keys(files)) {

@@ -130,7 +130,7 @@ const Typed = z.object({
 } satisfies Record<AnswerName, z.ZodType>);
 
 /** Complete: the lists hold the servers that there will be, and are empty for what the kit leaves out. */
-export type Answers = Omit<z.output<typeof Typed>, 'maxMemoryMb' | 'cacheMb'> & {
+export type ProvisioningAnswers = Omit<z.output<typeof Typed>, 'maxMemoryMb' | 'cacheMb'> & {
   readonly maxMemoryMb: number;
   readonly cacheMb: number;
   readonly typed: TypedAnswers;
@@ -143,7 +143,9 @@ const MAX_OF_MONGO = 0.6;
 type Problems = KitPreview['problems'];
 
 /** Throws `bad_request` for a name that no answer has. */
-export function readAnswers(given: Readonly<Record<string, string>>): Answers | { readonly problems: Problems } {
+export function readAnswers(
+  given: Readonly<Record<string, string>>,
+): ProvisioningAnswers | { readonly problems: Problems } {
   const odd = Object.keys(given).find((name) => !Object.hasOwn(USUAL_ANSWERS, name));
   if (odd !== undefined)
     throw appError('bad_request', 'provision.no-such-answer', {
@@ -162,7 +164,7 @@ export function readAnswers(given: Readonly<Record<string, string>>): Answers | 
 }
 
 /** Throws `bad_request`, which names every wrong answer. */
-export function requireAnswers(given: Readonly<Record<string, string>>): Answers {
+export function requireAnswers(given: Readonly<Record<string, string>>): ProvisioningAnswers {
   const read = readAnswers(given);
   if (!('problems' in read)) return read;
   const lines = Object.entries(read.problems).map(([name, words]) =>
@@ -171,7 +173,7 @@ export function requireAnswers(given: Readonly<Record<string, string>>): Answers
   throw appError('bad_request', 'provision.wrong-answers', { problems: joinedWords(lines) });
 }
 
-function completed(given: z.output<typeof Typed>): Omit<Answers, 'typed'> {
+function completed(given: z.output<typeof Typed>): Omit<ProvisioningAnswers, 'typed'> {
   const list = (named: readonly HostAndPort[], count: number, host: string, port: number): readonly HostAndPort[] =>
     count > 0 && named.length > 0
       ? named
@@ -198,7 +200,7 @@ function completed(given: z.output<typeof Typed>): Omit<Answers, 'typed'> {
   };
 }
 
-function contradictions(answers: Answers): Problems {
+function contradictions(answers: ProvisioningAnswers): Problems {
   const { redis, mongo, redisServers, mongoServers, arbiter } = answers;
   const problems: { [Name in AnswerName]?: Wording } = {};
   const taken = new Set<string>();

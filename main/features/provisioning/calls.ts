@@ -7,7 +7,7 @@ import { AppError } from '../../../shared/errors.ts';
 import type { Engine } from '../feature.ts';
 import { createScheduleStore } from '../schedules/schedule-store.ts';
 import { thisProgram, type Program } from '../schedules/units.ts';
-import { readAnswers, requireAnswers, type Answers } from './answers.ts';
+import { readAnswers, requireAnswers, type ProvisioningAnswers } from './answers.ts';
 import { checkKit } from './check/check.ts';
 import { compareKit } from './compare/compare.ts';
 import { warningsOf } from './files/warnings.ts';
@@ -68,7 +68,7 @@ export async function compare(engine: Engine, wanted: Wanted<string>, signal: Ab
 
 async function filesOf(
   { host, fleet, reportFile }: Engine,
-  read: Answers,
+  read: ProvisioningAnswers,
   id: string | null,
 ): Promise<readonly KitFile[]> {
   const profileId = id === null ? null : fleet.profile(id).id;

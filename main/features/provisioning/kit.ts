@@ -6,9 +6,9 @@ import { monitoringFiles } from '../monitoring/write-files.ts';
 import { presetsOf } from '../schedules/presets.ts';
 import { unitsOf, type Program } from '../schedules/units.ts';
 import { yamlText } from '../../kit/writers/yaml-text.ts';
-import type { Answers } from './answers.ts';
+import type { ProvisioningAnswers } from './answers.ts';
 import { composeFile, SECRETS_IN_CONTAINER } from './files/compose.ts';
-import { configOf, homeOf, layoutsOf, serversOf, type Layout } from './files/layout.ts';
+import { configOf, homeOf, layoutsOf, serversOf, type DeploymentLayout } from './files/layout.ts';
 import { firstStartFile, mongodFile } from './files/mongod-conf.ts';
 import { nginxFile, UPSTREAM_FILE, upstreamFile } from './files/nginx-conf.ts';
 import { readmeFile } from './files/readme.ts';
@@ -28,7 +28,7 @@ export interface ThisConsole {
 /** Where a connection has no schedules yet. */
 const FIRST_SCHEDULES = ['backup', 'backup-drill', 'backup-check', 'health', 'maintenance'];
 
-export function kitFiles(answers: Answers, marsad: ThisConsole): readonly KitFile[] {
+export function kitFiles(answers: ProvisioningAnswers, marsad: ThisConsole): readonly KitFile[] {
   const layouts = layoutsOf(answers);
   const facts = {
     schedules: marsad.program === null ? 'none' : marsad.schedules.length > 0 ? 'own' : 'presets',
@@ -44,12 +44,12 @@ export function kitFiles(answers: Answers, marsad: ThisConsole): readonly KitFil
   ];
 }
 
-export function answersFile(typed: Answers['typed']): string {
+export function answersFile(typed: ProvisioningAnswers['typed']): string {
   const plain = Object.entries(typed).map(([name, value]) => [name, value.trim().replaceAll(/[\s,]+/g, ', ')]);
   return yamlText(Object.fromEntries(plain), { isAllText: true });
 }
 
-export function platformFiles(layout: Layout): readonly KitFile[] {
+export function platformFiles(layout: DeploymentLayout): readonly KitFile[] {
   const { platform, answers } = layout;
   const writers = { redis: redisFile, sentinel: sentinelFile, mongod: mongodFile, nginx: nginxFile };
   const secrets = platform === 'compose' ? `${layout.root}${SECRETS_IN_CONTAINER}` : `${homeOf(layout)}/secrets`;
@@ -67,7 +67,7 @@ export function platformFiles(layout: Layout): readonly KitFile[] {
   ];
 }
 
-function consoleFiles(answers: Answers, marsad: ThisConsole, program: Program): readonly KitFile[] {
+function consoleFiles(answers: ProvisioningAnswers, marsad: ThisConsole, program: Program): readonly KitFile[] {
   const presets = presetsOf([], false)
     .filter(({ id }) => FIRST_SCHEDULES.includes(id))
     .map(({ runbookId, cron }) => ({ name: runbookId, cron, timeZone: program.timeZone }));

@@ -12,7 +12,7 @@ import {
   knownUntilMs,
   packSpan,
   unpackSpan,
-  type Span,
+  type RecordedSpan,
   type SpanFrame,
 } from './span.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -51,9 +51,9 @@ export interface Series {
 
 export interface HistoryFile {
   /** All or nothing. Each span is a whole row: see {@link rowAt}. */
-  write(rows: readonly (Series & { readonly scale: number; readonly span: Span })[]): void;
+  write(rows: readonly (Series & { readonly scale: number; readonly span: RecordedSpan })[]): void;
   /** What is known between the two moments, on the steps of that scale. */
-  read(series: Series, scale: number, fromMs: number, toMs: number): Span;
+  read(series: Series, scale: number, fromMs: number, toMs: number): RecordedSpan;
   series(): readonly Series[];
   /** The first and the last second of a series that is kept in that scale; null where none is. */
   reach(series: Series, scale: number): { readonly fromMs: number; readonly toMs: number } | null;
@@ -247,7 +247,13 @@ export function openHistoryFile(path: string): HistoryFile {
 /**
  * As `read`, and complete to the end: the coarser scales are written every quarter of an hour only, and what they lack is made of the finer one.
  */
-export function readWhole(file: HistoryFile, series: Series, scale: number, fromMs: number, toMs: number): Span {
+export function readWhole(
+  file: HistoryFile,
+  series: Series,
+  scale: number,
+  fromMs: number,
+  toMs: number,
+): RecordedSpan {
   const span = file.read(series, scale, fromMs, toMs);
   const reach = scale === 0 ? null : file.reach(series, 0);
   if (reach === null) return span;

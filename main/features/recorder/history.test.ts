@@ -6,7 +6,7 @@ import { after, test } from 'node:test';
 import type { Figures } from '../../../shared/readings/recorded-figures.ts';
 import { openHistoryFile, readWhole } from './history-file.ts';
 import { readEvents, readLines } from './read-history.ts';
-import { createRecording, settle } from './recording.ts';
+import { createRecording, completeRollups } from './recording.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'marsad-history-'));
 after(() => rmSync(folder, { recursive: true }));
@@ -41,7 +41,7 @@ test('seconds come back as they were read, also those of a console that was kill
     Array.from({ length: 200 }, (_, second) => second),
   );
 
-  settle(file); // the next console does this
+  completeRollups(file); // the next console does this
   const next = createRecording(file, 'p');
   next.add(START_MS + 5 * MINUTE_MS, 1000, clients(7));
   next.end();

@@ -13,7 +13,7 @@ import type { Engine } from '../feature.ts';
 import { figuresOf } from '../../../shared/readings/recorded-figures.ts';
 import { openHistoryFile, type HistoryFile } from './history-file.ts';
 import { outlookOf } from './outlook-of.ts';
-import { createRecording, settle, type Recording } from './recording.ts';
+import { createRecording, completeRollups, type Recording } from './recording.ts';
 import { boardNews } from './events/board-news.ts';
 import { logCollector } from './events/log-collector.ts';
 import { ownEvents } from './events/own-events.ts';
@@ -140,7 +140,7 @@ export function createRecorder(engine: Engine): Recorder {
       watching.stop();
       recordings.clear(); // another console may have written since
       givePen = await takePen(folder, () => (givePen = undefined));
-      if (givePen !== undefined) attempt(settle);
+      if (givePen !== undefined) attempt(completeRollups);
     }
     state.update((before) => ({ ...before, writer: givePen === undefined ? 'another' : 'this' }));
     if (givePen === undefined) return;

@@ -3,7 +3,7 @@
 
 import { QUARTER_MS, readWhole, rowAt, SCALES, type HistoryFile, type Series } from './history-file.ts';
 import type { Figures } from '../../../shared/readings/recorded-figures.ts';
-import { foldInto, lineOf, type Span } from './span.ts';
+import { foldInto, lineOf, type RecordedSpan } from './span.ts';
 
 export interface Recording {
   add(atMs: number, intervalMs: number, figures: Figures): void;
@@ -15,7 +15,7 @@ export interface Recording {
 
 interface Row extends Series {
   readonly scale: number;
-  readonly span: Span;
+  readonly span: RecordedSpan;
 }
 
 const SECOND_MS = SCALES[0]!.stepMs;
@@ -26,12 +26,12 @@ const MAX_WAITING = 5000;
 
 export function createRecording(file: HistoryFile, profileId: string): Recording {
   /** By figure, then one for each scale: the rows that time is in now. */
-  const current = new Map<string, Span[]>();
+  const current = new Map<string, RecordedSpan[]>();
   let over: Row[] = [];
   let lastMs = Number.NEGATIVE_INFINITY;
   let savedQuarter = 0;
 
-  function spanAt(figure: string, scale: number, atMs: number): Span {
+  function spanAt(figure: string, scale: number, atMs: number): RecordedSpan {
     const spans = current.get(figure) ?? [];
     current.set(figure, spans);
     const before = spans[scale];
@@ -45,7 +45,7 @@ export function createRecording(file: HistoryFile, profileId: string): Recording
     return (spans[scale] = readWhole(file, { profileId, figure }, scale, frame.fromMs, toMs));
   }
 
-  function foldUp(figure: string, seconds: Span): void {
+  function foldUp(figure: string, seconds: RecordedSpan): void {
     const minutes = spanAt(figure, 1, seconds.fromMs);
     foldInto(minutes, seconds);
     foldInto(spanAt(figure, 2, seconds.fromMs), minutes);
@@ -91,7 +91,7 @@ export function createRecording(file: HistoryFile, profileId: string): Recording
 }
 
 /** Completes what a console that was killed had not written of its minutes and quarter hours. */
-export function settle(file: HistoryFile): void {
+export function completeRollups(file: HistoryFile): void {
   for (const series of file.series()) {
     const reach = file.reach(series, 0);
     if (reach === null) continue;

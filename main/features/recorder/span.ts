@@ -4,31 +4,31 @@
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 
 /** One value per step; NaN where there is none. */
-export interface Line {
+export interface RecordedLine {
   readonly mean: Float32Array;
   readonly low: Float32Array;
   readonly high: Float32Array;
 }
 
-export interface Span {
+export interface RecordedSpan {
   /** A multiple of `stepMs`. */
   readonly fromMs: number;
   readonly stepMs: number;
   readonly steps: number;
   /** By the id of the server. */
-  readonly lines: Map<string, Line>;
+  readonly lines: Map<string, RecordedLine>;
   /** A step holds one reading: then lowest, highest and mean are the same array. */
   readonly isExact: boolean;
 }
 
-export type SpanFrame = Omit<Span, 'lines'>;
+export type SpanFrame = Omit<RecordedSpan, 'lines'>;
 
-export function emptySpan(frame: SpanFrame): Span {
+export function emptySpan(frame: SpanFrame): RecordedSpan {
   return { ...frame, lines: new Map() };
 }
 
 /** The line of a server; an empty one is made where there is none. */
-export function lineOf({ lines, steps, isExact }: Span, subject: string): Line {
+export function lineOf({ lines, steps, isExact }: RecordedSpan, subject: string): RecordedLine {
   const known = lines.get(subject);
   if (known !== undefined) return known;
   const empty = (): Float32Array => new Float32Array(steps).fill(Number.NaN);
@@ -39,7 +39,7 @@ export function lineOf({ lines, steps, isExact }: Span, subject: string): Line {
 }
 
 /** Puts a part with the same steps into its place. */
-export function copyInto(span: Span, part: Span): void {
+export function copyInto(span: RecordedSpan, part: RecordedSpan): void {
   const offset = (part.fromMs - span.fromMs) / span.stepMs;
   const [from, to] = [Math.max(0, -offset), Math.min(part.steps, span.steps - offset)];
   if (from >= to) return;
@@ -51,13 +51,13 @@ export function copyInto(span: Span, part: Span): void {
 }
 
 /** Writes what `finer` knows over the steps of `span`. A step of which it knows nothing stays as it is. */
-export function foldInto(span: Span, finer: Span): void {
+export function foldInto(span: RecordedSpan, finer: RecordedSpan): void {
   const ratio = span.stepMs / finer.stepMs;
   const offset = (span.fromMs - finer.fromMs) / finer.stepMs;
   const first = Math.max(0, Math.floor(-offset / ratio));
   const end = Math.min(span.steps, Math.ceil((finer.steps - offset) / ratio));
   for (const [subject, { mean, low, high }] of finer.lines) {
-    let line: Line | undefined;
+    let line: RecordedLine | undefined;
     for (let step = first; step < end; step += 1) {
       const from = Math.max(0, offset + step * ratio);
       const to = Math.min(finer.steps, offset + (step + 1) * ratio);
@@ -83,7 +83,7 @@ export function foldInto(span: Span, finer: Span): void {
 }
 
 /** After the last step of which anything is known; `fromMs` where that is none. */
-export function knownUntilMs({ fromMs, stepMs, steps, lines }: Span): number {
+export function knownUntilMs({ fromMs, stepMs, steps, lines }: RecordedSpan): number {
   let last = -1;
   for (const { mean } of lines.values())
     for (let step = steps - 1; step > last; step -= 1) if (!Number.isNaN(mean[step]!)) last = step;
@@ -91,7 +91,7 @@ export function knownUntilMs({ fromMs, stepMs, steps, lines }: Span): number {
 }
 
 /** The lines as bytes, in the order of `subjects`. */
-export function packSpan({ lines, isExact }: Span, subjects: readonly string[]): Uint8Array {
+export function packSpan({ lines, isExact }: RecordedSpan, subjects: readonly string[]): Uint8Array {
   const arrays = subjects.flatMap((subject) => {
     const { mean, low, high } = lines.get(subject)!;
     return isExact ? [mean] : [mean, low, high];
@@ -109,7 +109,7 @@ export function packSpan({ lines, isExact }: Span, subjects: readonly string[]):
 }
 
 /** Throws where the bytes are not those of such a span. */
-export function unpackSpan(frame: SpanFrame, subjects: readonly string[], packed: Uint8Array): Span {
+export function unpackSpan(frame: SpanFrame, subjects: readonly string[], packed: Uint8Array): RecordedSpan {
   const { steps, isExact } = frame;
   const count = subjects.length * steps * (isExact ? 1 : 3);
   const bytes = zstdDecompressSync(packed, { maxOutputLength: count * BYTES });
@@ -123,7 +123,7 @@ export function unpackSpan(frame: SpanFrame, subjects: readonly string[], packed
   }
   let place = 0;
   const next = (): Float32Array => all.subarray(place, (place += steps));
-  const lines = subjects.map((subject): [string, Line] => {
+  const lines = subjects.map((subject): [string, RecordedLine] => {
     const mean = next();
     return [subject, isExact ? { mean, low: mean, high: mean } : { mean, low: next(), high: next() }];
   });

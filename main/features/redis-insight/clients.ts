@@ -3,7 +3,7 @@
 import type { ListOf, RedisClient } from '../../../shared/contract/redis/insight.ts';
 import type { Session } from '../../fleet/session.ts';
 import { printableBytes } from '../../redis/keys/key-name.ts';
-import { askEachNode, type Reply } from './each-node.ts';
+import { askEachNode, type NodeReply } from './each-node.ts';
 import { listOf } from '../server-lists.ts';
 
 const MAX_ROWS = 1000;
@@ -67,7 +67,7 @@ function kindOf(flags: string, isOwn: boolean): RedisClient['kind'] {
   return flags.includes('P') ? 'subscriber' : 'client';
 }
 
-function linesOf(list: Reply | undefined): readonly string[] {
+function linesOf(list: NodeReply | undefined): readonly string[] {
   return Buffer.isBuffer(list)
     ? list
         .toString()

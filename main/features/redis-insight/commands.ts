@@ -4,7 +4,7 @@ import type { CommandList, CommandUse, ServerTrouble } from '../../../shared/con
 import type { Session } from '../../fleet/session.ts';
 import { ownErrors, senderOf } from '../../redis/traffic/own-traffic.ts';
 import { parseInfo } from '../../redis/reading/parse-info.ts';
-import { askEachNode, type NodeReplies, type Reply } from './each-node.ts';
+import { askEachNode, type NodeReplies, type NodeReply } from './each-node.ts';
 import { listOf } from '../server-lists.ts';
 
 const MAX_ROWS = 300;
@@ -128,6 +128,6 @@ function pairsOf(value: string): ReadonlyMap<string, number> {
   );
 }
 
-function textOf(reply: Reply | undefined): string {
+function textOf(reply: NodeReply | undefined): string {
   return Buffer.isBuffer(reply) ? reply.toString() : '';
 }

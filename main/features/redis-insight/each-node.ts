@@ -8,12 +8,12 @@ import type { RedisBufferReply, RedisCommand } from '../../redis/redis-access.ts
 import { askEach, type AskedServers } from '../server-lists.ts';
 
 /** `error`: the server refused this one; the others count all the same. */
-export type Reply = RedisBufferReply | AppError;
+export type NodeReply = RedisBufferReply | AppError;
 
 export interface NodeReplies {
   readonly node: RedisNode;
   readonly server: string;
-  readonly replies: readonly Reply[];
+  readonly replies: readonly NodeReply[];
 }
 
 export type AskedNodes = Omit<AskedServers<RedisNode, unknown>, 'answered'> & {
@@ -29,8 +29,8 @@ export async function askEachNode(
   signal: AbortSignal,
 ): Promise<AskedNodes> {
   const { redis, fleet } = await knownRedis(session);
-  const ask = async ({ id }: RedisNode): Promise<readonly Reply[]> => {
-    const replies = (await redis.pipeline(id, commands, { signal, timeoutMs: ANSWER_TIMEOUT_MS })) as Reply[];
+  const ask = async ({ id }: RedisNode): Promise<readonly NodeReply[]> => {
+    const replies = (await redis.pipeline(id, commands, { signal, timeoutMs: ANSWER_TIMEOUT_MS })) as NodeReply[];
     if (replies[0] instanceof AppError) throw replies[0];
     return replies;
   };

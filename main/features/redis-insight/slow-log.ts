@@ -3,7 +3,7 @@
 import type { ListOf, SlowCommand } from '../../../shared/contract/redis/insight.ts';
 import type { Session } from '../../fleet/session.ts';
 import { printableBytes } from '../../redis/keys/key-name.ts';
-import { askEachNode, type Reply } from './each-node.ts';
+import { askEachNode, type NodeReply } from './each-node.ts';
 import { listOf } from '../server-lists.ts';
 
 const MAX_PER_NODE = 500;
@@ -32,15 +32,15 @@ export async function readSlowLog(session: Session, atMs: number, signal: AbortS
   return listOf(asked, rows, ({ tookMs }) => tookMs, { atMs, most: MAX_ROWS });
 }
 
-function entriesOf(log: Reply | undefined): readonly (readonly Reply[])[] {
+function entriesOf(log: NodeReply | undefined): readonly (readonly NodeReply[])[] {
   return Array.isArray(log) ? log.filter((entry) => Array.isArray(entry)) : [];
 }
 
-function wordsOf(command: Reply | undefined): string {
+function wordsOf(command: NodeReply | undefined): string {
   const words = Array.isArray(command) ? command.map(textOf).join(' ') : '';
   return words.length > SHOWN_BYTES ? `${words.slice(0, SHOWN_BYTES)}…` : words;
 }
 
-function textOf(word: Reply | undefined): string {
+function textOf(word: NodeReply | undefined): string {
   return Buffer.isBuffer(word) ? printableBytes(word, SHOWN_BYTES) : '';
 }

@@ -4,7 +4,7 @@ import type { SettingList, SettingRow, SettingValue, UnknownFile } from '../../.
 import type { Session } from '../../fleet/session.ts';
 import { parseInfo } from '../../redis/reading/parse-info.ts';
 import { kindOf, comparable, settingName } from '../../runbooks/redis/configure/settings.ts';
-import { askEachNode, type Reply } from '../redis-insight/each-node.ts';
+import { askEachNode, type NodeReply } from '../redis-insight/each-node.ts';
 import { settingsInFile, type FileSettings } from '../../runbooks/redis/configure/config-file.ts';
 
 export async function readSettings(session: Session, atMs: number, signal: AbortSignal): Promise<SettingList> {
@@ -28,7 +28,7 @@ export async function readSettings(session: Session, atMs: number, signal: Abort
   return { atMs, rows, more: 0, nodes, unread, unknownFiles };
 }
 
-function pairsOf(reply: Reply | undefined): ReadonlyMap<string, string> {
+function pairsOf(reply: NodeReply | undefined): ReadonlyMap<string, string> {
   const words = Array.isArray(reply) ? reply.map(String) : [];
   return new Map(words.flatMap((name, index) => (index % 2 === 0 ? [[name, words[index + 1] ?? ''] as const] : [])));
 }

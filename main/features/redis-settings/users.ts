@@ -7,7 +7,7 @@ import { usersIn, type AclUser } from '../../redis/acl/acl-user.ts';
 import { effectOf, knownToAll, type Categories } from '../../redis/acl/effective-rules.ts';
 import { isLetIn, loginOf, type NodeLogin } from '../../redis/acl/node-logins.ts';
 import type { RedisReply } from '../../redis/redis-access.ts';
-import { askEachNode, type Reply } from '../redis-insight/each-node.ts';
+import { askEachNode, type NodeReply } from '../redis-insight/each-node.ts';
 
 export async function readUsers(session: Session, atMs: number, signal: AbortSignal): Promise<UserList> {
   const questions = [
@@ -68,7 +68,7 @@ async function effects(
   return (server, rules) => effectOf(rules, tables.get(versions.get(server)!)!, known);
 }
 
-const valueIn = (pair: readonly Reply[]): string => (Buffer.isBuffer(pair[1]) ? pair[1].toString() : '');
+const valueIn = (pair: readonly NodeReply[]): string => (Buffer.isBuffer(pair[1]) ? pair[1].toString() : '');
 
 /** Pure. Any node may have to copy from any other after a failover. */
 export function refusedAmong(nodes: readonly NodeUsers[]): readonly string[] {
@@ -79,7 +79,7 @@ export function refusedAmong(nodes: readonly NodeUsers[]): readonly string[] {
     .map(({ server }) => server);
 }
 
-function textOf(reply: Reply | undefined): RedisReply {
+function textOf(reply: NodeReply | undefined): RedisReply {
   return Array.isArray(reply) ? reply.map(String) : null;
 }
 

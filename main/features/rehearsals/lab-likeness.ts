@@ -9,13 +9,13 @@ import { serverWording } from '../../../shared/texts/say-server.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 import { appError, errorWording } from '../../kit/app-error.ts';
 import { serverPairs, type Counterpart } from './counterparts.ts';
-import type { Preparation } from './preparation.ts';
+import type { RehearsalPreparation } from './preparation.ts';
 
 /** Each takes seconds to join. */
 const MAX_NEWCOMERS = 3;
 
 /** The lab starts with primaries that own slots; newcomers and emptied ones join it as they joined the target. */
-export async function addNewcomers(preparation: Preparation): Promise<readonly Counterpart[]> {
+export async function addNewcomers(preparation: RehearsalPreparation): Promise<readonly Counterpart[]> {
   const { target, lab, console, stage, newNode } = preparation;
   if (target.redis?.mode !== 'cluster' || lab.redis === undefined) return [];
   const empty = shardsOf(target.redisNodes).filter(({ primary }) => primary.ranges.length === 0);
@@ -38,7 +38,7 @@ export async function addNewcomers(preparation: Preparation): Promise<readonly C
 const ignore = (_state: RunState): void => undefined;
 
 /** A new lab has nothing to repair: the slot that is open on the target, or the first one, is opened there between two primaries. */
-export async function openSlot({ target, console, stage }: Preparation): Promise<void> {
+export async function openSlot({ target, console, stage }: RehearsalPreparation): Promise<void> {
   const slot = Object.values(target.redisNodes).flatMap(({ open }) => open)[0]?.slot ?? 0;
   const owners = shardsOf(console.fleet.redisNodes).map(({ primary }) => primary);
   const from = owners.find(({ ranges }) => hasSlot(ranges, slot));

@@ -7,15 +7,15 @@ import type { Runbook } from '../../runbook/runbook.ts';
 import type { Counterpart } from './counterparts.ts';
 import type { LabConsole } from './lab-console.ts';
 import type { NewServers } from './new-servers.ts';
-import type { Stage } from './stage.ts';
+import type { RehearsalStage } from './stage.ts';
 
-export interface Preparation extends NewServers {
+export interface RehearsalPreparation extends NewServers {
   readonly runbook: Runbook;
   readonly parameters: Readonly<Record<string, string>>;
   readonly pairs: readonly Counterpart[];
   readonly lab: Profile;
   readonly console: LabConsole;
-  readonly stage: Stage;
+  readonly stage: RehearsalStage;
   readonly target: FleetState;
   /** The target's, for a collection's indexes. */
   collections(): Promise<Readonly<Record<string, MongoCollection>>>;

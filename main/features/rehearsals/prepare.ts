@@ -6,7 +6,7 @@ import type { MongoCollection } from '../../../shared/model/mongo.ts';
 import { onLab, serverPairs, type Counterpart } from './counterparts.ts';
 import { addNewcomers, openSlot } from './lab-likeness.ts';
 import { standInFor } from './new-servers.ts';
-import type { Preparation } from './preparation.ts';
+import type { RehearsalPreparation } from './preparation.ts';
 import { serverWording } from '../../../shared/texts/say-server.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 import { exactId, shippedId } from '../../../shared/runbook-id.ts';
@@ -14,12 +14,12 @@ import { appError, errorWording } from '../../kit/app-error.ts';
 
 const DOCUMENTS = 100;
 
-export interface Prepared {
+export interface PreparedRehearsal {
   readonly parameters: Readonly<Record<string, string>>;
   readonly pairs: readonly Counterpart[];
 }
 
-export async function prepare(preparation: Preparation): Promise<Prepared> {
+export async function prepareRehearsal(preparation: RehearsalPreparation): Promise<PreparedRehearsal> {
   const pairs = [...preparation.pairs, ...(await addNewcomers(preparation))];
   if (exactId(preparation.runbook) === shippedId('redis.repair-slots')) await openSlot(preparation);
   const parameters: Record<string, string> = {};
@@ -46,7 +46,7 @@ export async function prepare(preparation: Preparation): Promise<Prepared> {
   return { parameters: { ...parameters, ...standIn.parameters }, pairs: [...pairs, ...standIn.pairs] };
 }
 
-async function makeCollection({ lab, stage, collections }: Preparation, namespace: string): Promise<void> {
+async function makeCollection({ lab, stage, collections }: RehearsalPreparation, namespace: string): Promise<void> {
   const at = namespace.indexOf('.');
   if (lab.mongo === undefined || at < 1) return;
   stage.detail('prepare', serverWording(sharedText('rehearsal.making', { namespace })));
@@ -79,7 +79,7 @@ function indexesOf(collection: MongoCollection | undefined): IndexDescription[] 
 }
 
 /** Throws where no backup of the lab can be taken: then there is nothing to rehearse with. */
-async function takeBackup({ console, stage }: Preparation, target: string): Promise<string> {
+async function takeBackup({ console, stage }: RehearsalPreparation, target: string): Promise<string> {
   stage.detail('prepare', serverWording(sharedText('rehearsal.takingBackup')));
   const state = await console.run(await console.plan('backup.take', {}), () => undefined);
   if (state.run.status !== 'done') {

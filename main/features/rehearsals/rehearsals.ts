@@ -17,7 +17,7 @@ import type { OpenConsole } from './lab-console.ts';
 import { foundingNotes, foundingOf, hasStandIns } from './new-servers.ts';
 import { rehearse } from './rehearse.ts';
 import { fitting, shapeNotes, shapeOf } from './shape.ts';
-import { createStage, type Stage } from './stage.ts';
+import { createStage, type RehearsalStage } from './stage.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 import { appError } from '../../kit/app-error.ts';
 
@@ -51,7 +51,7 @@ export interface RehearsalsOptions {
 }
 
 interface Known {
-  readonly stage: Stage;
+  readonly stage: RehearsalStage;
   readonly controller: AbortController;
 }
 
@@ -119,7 +119,12 @@ export function createRehearsals(options: RehearsalsOptions): Rehearsals {
     return id;
   }
 
-  async function finish(play: Promise<void>, order: RehearsalOrder, stage: Stage, signal: AbortSignal): Promise<void> {
+  async function finish(
+    play: Promise<void>,
+    order: RehearsalOrder,
+    stage: RehearsalStage,
+    signal: AbortSignal,
+  ): Promise<void> {
     const [status, error] = await play.then(
       (): readonly [Rehearsal['status'], ErrorData | null] => ['done', null],
       (thrown: unknown) => outcomeOf(thrown, signal, options.report),

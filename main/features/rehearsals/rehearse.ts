@@ -18,13 +18,13 @@ import { comparePlans } from './compare-plans.ts';
 import { counterparts, inTargetsNames } from './counterparts.ts';
 import { openLabConsole, type LabConsole, type OpenConsole } from './lab-console.ts';
 import { found, type Founding, type NewServers } from './new-servers.ts';
-import type { Preparation } from './preparation.ts';
-import { prepare } from './prepare.ts';
-import type { Stage } from './stage.ts';
+import type { RehearsalPreparation } from './preparation.ts';
+import { prepareRehearsal } from './prepare.ts';
+import type { RehearsalStage } from './stage.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 
 export interface RehearsalPlay {
-  readonly stage: Stage;
+  readonly stage: RehearsalStage;
   readonly runbook: Runbook;
   readonly parameters: Readonly<Record<string, string>>;
   readonly target: Profile;
@@ -36,7 +36,7 @@ export interface RehearsalPlay {
   readonly folder: string;
   readonly cacheFolder: string;
   readonly open: OpenConsole;
-  readonly collections: Preparation['collections'];
+  readonly collections: RehearsalPreparation['collections'];
   readonly signal: AbortSignal;
 }
 
@@ -113,7 +113,17 @@ async function withConsole(play: RehearsalPlay, { profile, folder, start, restar
       const pairs = counterparts(fleet, console.fleet);
       return {
         console,
-        ...(await prepare({ runbook, parameters, pairs, lab, console, stage, collections, ...start, target: fleet })),
+        ...(await prepareRehearsal({
+          runbook,
+          parameters,
+          pairs,
+          lab,
+          console,
+          stage,
+          collections,
+          ...start,
+          target: fleet,
+        })),
       };
     } catch (error) {
       await console.dispose();

@@ -8,7 +8,7 @@ import type { RecordedFigure } from '../../../shared/readings/recorded.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { serverWording } from '../../../shared/texts/say-server.ts';
 import type { HistoryFile } from '../recorder/history-file.ts';
-import { pointsOf, reachesMs, type Point } from '../recorder/outlook.ts';
+import { pointsOf, reachesMs, type TrendPoint } from '../recorder/outlook.ts';
 import { readEvents, readLines } from '../recorder/read-history.ts';
 
 export interface Outage {
@@ -86,7 +86,7 @@ const OUTAGES = {
 const SLOW = ['event.log.slow', 'event.log.slow-query'];
 const CHANGES = ['event.redis.failover', 'event.mongo.election'];
 
-export function gather(sources: ReportSources, fromMs: number, toMs: number): ReportData {
+export function gatherReport(sources: ReportSources, fromMs: number, toMs: number): ReportData {
   const { nowMs, file, profileId, connection, areas, slowQueries, sets } = sources;
   const events = [...file.events(profileId, fromMs, toMs, MAX_EVENTS)].reverse();
   const { gaps, sinceMs } = readEvents(file, profileId, fromMs, toMs, nowMs);
@@ -170,7 +170,7 @@ export function availabilityOf(
 
 interface Line {
   readonly name: string;
-  readonly points: readonly Point[];
+  readonly points: readonly TrendPoint[];
 }
 
 function linesOf(

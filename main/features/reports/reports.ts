@@ -16,7 +16,7 @@ import { openHistoryFile } from '../recorder/history-file.ts';
 import { memoryLimitOf } from '../recorder/outlook-of.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
-import { gather, type ReportData } from './gather.ts';
+import { gatherReport, type ReportData } from './gather.ts';
 import { reportOf, reportTitle } from './write-report.ts';
 
 const ANSWER_MS = 15_000;
@@ -64,7 +64,7 @@ async function dataOf(engine: Engine, profile: Profile, fromMs: number, toMs: nu
       nowMs: clock.now(),
       memoryLimits: memoryLimitsOf(session?.fleet.get().state),
     };
-    return gather(about, fromMs, toMs);
+    return gatherReport(about, fromMs, toMs);
   } finally {
     file.close();
   }

@@ -10,9 +10,9 @@ import { appsReading, mongoReading, redisReading } from '../../readings/shared-r
 import type { RunbookContext } from '../../runbook/runbook.ts';
 import { freshBackup, usesOf } from '../../runbooks/road/road-parts.ts';
 import type { Engine } from '../feature.ts';
-import { stationsOf, type Facts, type Read } from './stations.ts';
+import { stationsOf, type StationFacts, type ReadOrUnread } from './stations.ts';
 
-async function attempt<T>(work: Promise<T>): Promise<Read<T>> {
+async function attempt<T>(work: Promise<T>): Promise<ReadOrUnread<T>> {
   try {
     return await work;
   } catch (error) {
@@ -89,7 +89,7 @@ async function backupFacts(context: RunbookContext) {
   };
 }
 
-async function appFacts(context: RunbookContext): Promise<Facts['apps']> {
+async function appFacts(context: RunbookContext): Promise<StationFacts['apps']> {
   const instances = context.profile.apps?.instances ?? [];
   if (instances.length === 0) return [];
   const [servers, uses] = await Promise.all([

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { looksAround } from '../../../shared/model/ready/road.ts';
-import { stationsOf, type Facts } from './stations.ts';
+import { stationsOf, type StationFacts } from './stations.ts';
 
 const app = (name: string, uses = {}) => ({ name, address: `${name}:3000`, isServing: true, isSilent: false, uses });
-const GROWN: Facts = {
+const GROWN: StationFacts = {
   nginx: 'http://front',
   backup: { atMs: 1 },
   wereSwitched: false,
@@ -15,7 +15,7 @@ const GROWN: Facts = {
 };
 
 /** The stations that are not reached, each with its state and its runbook. */
-const ahead = (changes: Partial<Facts>): string[] =>
+const ahead = (changes: Partial<StationFacts>): string[] =>
   stationsOf({ ...GROWN, ...changes })
     .filter(({ state }) => state === 'open' || state === 'unknown')
     .map(({ id, state, offer }) => `${id} ${state} ${offer?.runbookId ?? '-'}`);

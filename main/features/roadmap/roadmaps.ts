@@ -11,19 +11,19 @@ import { documentOf } from './documents.ts';
 import { readEvidence } from './evidence.ts';
 import { assetText, planIn, planTasks, readPlan, shippedPlan, type PlanFile } from './plan-file.ts';
 import { nextCheck, standingOf } from './standing.ts';
-import { notesOf, roadmapFile, sourceOf, taskNotes, withNotes, withTask, type Stored } from './stored.ts';
+import { notesOf, roadmapFile, sourceOf, taskNotes, withNotes, withTask, type StoredRoadmap } from './stored.ts';
 import { words } from './words.ts';
 
 const MAX_PLANS = 20;
 
 /** Null where there is none, or where this version cannot read it. */
-function planOf(stored: Stored, planId: string): PlanFile | null {
+function planOf(stored: StoredRoadmap, planId: string): PlanFile | null {
   const source = sourceOf(stored, planId);
   if (source !== undefined) return planIn(source);
   return planId === SHIPPED_PLAN ? shippedPlan() : null;
 }
 
-const chosenPlan = (stored: Stored): PlanFile => planOf(stored, stored.chosen) ?? shippedPlan();
+const chosenPlan = (stored: StoredRoadmap): PlanFile => planOf(stored, stored.chosen) ?? shippedPlan();
 
 const without = <Value>(record: Readonly<Record<string, Value>>, key: string): Record<string, Value> =>
   Object.fromEntries(Object.entries(record).filter(([each]) => each !== key));
@@ -31,7 +31,7 @@ const without = <Value>(record: Readonly<Record<string, Value>>, key: string): R
 export function roadmapHandlers(engine: Engine): Handlers<typeof roadmapContract> {
   const { clock, fleet, library } = engine;
 
-  function roadmapOf(stored: Stored): Roadmap {
+  function roadmapOf(stored: StoredRoadmap): Roadmap {
     const plan = chosenPlan(stored);
     const plans = [SHIPPED_PLAN, ...Object.keys(stored.sources)].flatMap((id) => planOf(stored, id) ?? []);
     return {
@@ -50,7 +50,7 @@ export function roadmapHandlers(engine: Engine): Handlers<typeof roadmapContract
       const file = roadmapFile(engine, profileId);
       const plan = chosenPlan(await file.read());
       const found = await readEvidence(engine, profileId, planTasks(plan), plan.roadmap === SHIPPED_PLAN, signal);
-      const keep = (stored: Stored): Stored =>
+      const keep = (stored: StoredRoadmap): StoredRoadmap =>
         withNotes(stored, plan.roadmap, (notes) =>
           found.reduce((soFar, { task, ...read }) => {
             const check = nextCheck(task, taskNotes(soFar, task.id).check, read, clock.now());

@@ -15,12 +15,12 @@ import {
 } from '../../../shared/model/ready/roadmap.ts';
 import { wordingOf } from '../../runbook-files/wording.ts';
 import type { PlanFile, PlanTask } from './plan-file.ts';
-import { taskNotes, type Check, type PlanNotes, type TaskNotes } from './stored.ts';
+import { taskNotes, type RoadmapCheck, type PlanNotes, type TaskNotes } from './stored.ts';
 import { words } from './words.ts';
 
-export type Standing = Omit<Roadmap, 'plans' | 'trouble'>;
+export type RoadmapStanding = Omit<Roadmap, 'plans' | 'trouble'>;
 
-export function standingOf(plan: PlanFile, notes: PlanNotes, nowMs: number): Standing {
+export function standingOf(plan: PlanFile, notes: PlanNotes, nowMs: number): RoadmapStanding {
   const { calendar, obstacles } = notes;
   const today = dayOf(nowMs);
   let lastDay = 0;
@@ -98,10 +98,10 @@ const askedOf = ({ evidence }: PlanTask): string => hash('sha256', JSON.stringif
 /** What is kept of a reading. One that a slow console brings late does not replace a newer one. */
 export function nextCheck(
   task: PlanTask,
-  before: Check | undefined,
-  read: Pick<Check, 'atMs' | 'untilMs' | 'evidence'>,
+  before: RoadmapCheck | undefined,
+  read: Pick<RoadmapCheck, 'atMs' | 'untilMs' | 'evidence'>,
   nowMs: number,
-): Check {
+): RoadmapCheck {
   const asked = askedOf(task);
   const same = before?.asked === asked ? before : undefined;
   if (same !== undefined && same.atMs > read.atMs && same.atMs <= nowMs) return same;

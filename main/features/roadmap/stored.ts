@@ -16,7 +16,7 @@ const Evidence = z.object({
   place: z.string().nullable(),
 });
 
-const Check = z.object({
+const RoadmapCheck = z.object({
   /** Of what the plan asked for: a plan that asks for something else now has no use for this answer. */
   asked: z.string(),
   atMs: z.number(),
@@ -25,13 +25,13 @@ const Check = z.object({
   evidence: z.array(Evidence).readonly(),
   provenAtMs: z.number().nullable(),
 });
-export type Check = z.infer<typeof Check>;
+export type RoadmapCheck = z.infer<typeof RoadmapCheck>;
 
 const TaskNotes = z.object({
   owner: z.string().optional(),
   tick: Signed.optional(),
   aside: Signed.optional(),
-  check: Check.optional(),
+  check: RoadmapCheck.optional(),
 });
 export type TaskNotes = z.infer<typeof TaskNotes>;
 
@@ -45,21 +45,21 @@ const PlanNotes = z.object({
 });
 export type PlanNotes = z.infer<typeof PlanNotes>;
 
-const Stored = z.object({
+const StoredRoadmap = z.object({
   version: z.literal(1),
   chosen: z.string(),
   /** The text of each own plan. */
   sources: z.record(z.string(), z.string()),
   notes: z.record(z.string(), PlanNotes),
 });
-export type Stored = z.infer<typeof Stored>;
+export type StoredRoadmap = z.infer<typeof StoredRoadmap>;
 
-export const NOTHING_STORED: Stored = { version: 1, chosen: SHIPPED_PLAN, sources: {}, notes: {} };
+export const NOTHING_STORED: StoredRoadmap = { version: 1, chosen: SHIPPED_PLAN, sources: {}, notes: {} };
 
 /** Throws `not_found` for an id that no connection has, so no path is made of a stranger's words. */
-export function roadmapFile({ host, fleet, reportFile }: Engine, profileId: string): StoredFile<Stored> {
+export function roadmapFile({ host, fleet, reportFile }: Engine, profileId: string): StoredFile<StoredRoadmap> {
   const path = join(host.paths.data, 'roadmaps', `${fleet.profile(profileId).id}.json`);
-  return storedFile({ path, schema: Stored, initial: NOTHING_STORED, report: reportFile });
+  return storedFile({ path, schema: StoredRoadmap, initial: NOTHING_STORED, report: reportFile });
 }
 
 /** People name their tasks, and one may be called `constructor`. */
@@ -67,15 +67,19 @@ function entry<Value>(record: Readonly<Record<string, Value>>, key: string): Val
   return Object.hasOwn(record, key) ? record[key] : undefined;
 }
 
-export const sourceOf = (stored: Stored, planId: string): string | undefined => entry(stored.sources, planId);
+export const sourceOf = (stored: StoredRoadmap, planId: string): string | undefined => entry(stored.sources, planId);
 
-export function notesOf(stored: Stored, planId: string): PlanNotes {
+export function notesOf(stored: StoredRoadmap, planId: string): PlanNotes {
   return entry(stored.notes, planId) ?? { calendar: null, tasks: {}, obstacles: [] };
 }
 
 export const taskNotes = (notes: PlanNotes, taskId: string): TaskNotes => entry(notes.tasks, taskId) ?? {};
 
-export function withNotes(stored: Stored, planId: string, change: (notes: PlanNotes) => PlanNotes): Stored {
+export function withNotes(
+  stored: StoredRoadmap,
+  planId: string,
+  change: (notes: PlanNotes) => PlanNotes,
+): StoredRoadmap {
   return { ...stored, notes: { ...stored.notes, [planId]: change(notesOf(stored, planId)) } };
 }
 

@@ -10,7 +10,7 @@ import type { Schedule, ScheduleDraft, ScheduleOutcome, ScheduleTrouble } from '
 import type { Fleet } from '../../fleet/fleet.ts';
 import type { Session } from '../../fleet/session.ts';
 import type { RunbookEngine } from '../../runbook/runbook-engine.ts';
-import type { Claims } from './due/claims.ts';
+import type { ScheduleClaims } from './due/claims.ts';
 import { nextTimes, typedTimes } from './times/due-times.ts';
 import { presetsOf } from './presets.ts';
 import { asksName, refusalError, refusalOf, scheduleTroubles } from './schedule-rules.ts';
@@ -39,7 +39,7 @@ export interface ScheduleService {
 export interface ScheduleServiceOptions {
   readonly store: ScheduleStore;
   readonly origins: ScheduleOrigins;
-  readonly claims: Claims;
+  readonly claims: ScheduleClaims;
   readonly scheduler: Scheduler;
   readonly fleet: Pick<Fleet, 'profile' | 'session'>;
   readonly runbooks: Pick<RunbookEngine, 'list' | 'info'>;

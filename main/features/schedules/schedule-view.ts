@@ -8,7 +8,7 @@ import {
   type ScheduleRow,
   type SchedulesState,
 } from '../../../shared/model/schedule.ts';
-import type { Claim } from './due/claims.ts';
+import type { ScheduleClaim } from './due/claims.ts';
 import { nextTimes } from './times/due-times.ts';
 import { cronInWords } from './times/cron-in-words.ts';
 
@@ -22,7 +22,7 @@ export interface Known {
   readonly schedule: Schedule;
   readonly runbookId: string;
   /** Newest first. */
-  readonly claims: readonly Claim[];
+  readonly claims: readonly ScheduleClaim[];
 }
 
 /** Keeps what is costly to compute between two calls. */
@@ -80,7 +80,7 @@ export function createScheduleView(): (
 }
 
 /** An interrupted run may have been resumed, undone or stopped since: its own record knows. */
-export function outcomeOf(claim: Claim, runs: Readonly<Record<string, RunSummary>>): ScheduleOutcome {
+export function outcomeOf(claim: ScheduleClaim, runs: Readonly<Record<string, RunSummary>>): ScheduleOutcome {
   const { process: _own, ...outcome } = claim;
   const run = claim.runId === null ? undefined : runs[claim.runId];
   if (run === undefined || claim.result === 'claimed' || claim.result === 'skipped') return outcome;

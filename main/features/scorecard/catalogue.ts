@@ -10,9 +10,9 @@ import { points as scalability } from './areas/scalability.ts';
 import { points as schema } from './areas/schema.ts';
 import { points as security } from './areas/security.ts';
 import { points as setup } from './areas/setup.ts';
-import type { Point } from './point.ts';
+import type { ScorecardPoint } from './point.ts';
 
-export const POINTS: readonly Point[] = [
+export const POINTS: readonly ScorecardPoint[] = [
   ...schema,
   ...indexes,
   ...setup,

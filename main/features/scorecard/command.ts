@@ -1,7 +1,7 @@
 // `marsad scorecard`: how ready a connection is, what would raise the score, and what has changed.
 
 import type { Command } from 'commander';
-import type { JudgedPoint, Look, PastLook, Remedy } from '../../../shared/model/ready/scorecard.ts';
+import type { JudgedPoint, ScorecardReading, PastLook, Remedy } from '../../../shared/model/ready/scorecard.ts';
 import { wordsText, type Wording } from '../../../shared/text.ts';
 import {
   answerWords,
@@ -57,7 +57,7 @@ interface ShownPoint extends JudgedPoint {
   readonly advice: Wording | null;
 }
 
-interface Card extends Score, Pick<Look, 'atMs'> {
+interface Card extends Score, Pick<ScorecardReading, 'atMs'> {
   readonly points: readonly ShownPoint[];
   readonly next: NextPoint | null;
   readonly before: PastLook | null;

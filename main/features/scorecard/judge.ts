@@ -10,7 +10,7 @@ import { firstState, withinTime } from '../../kit/within-time.ts';
 import type { Engine } from '../feature.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
-import { notUsed, unknown, type Point, type PointContext } from './point.ts';
+import { notUsed, pointUnknown, type ScorecardPoint, type PointContext } from './point.ts';
 
 const w = wordingsOf(en, ar);
 
@@ -22,7 +22,7 @@ const MAX_EVIDENCE = 8;
 export async function judgePoints(
   engine: Engine,
   profileId: string,
-  points: readonly Point[],
+  points: readonly ScorecardPoint[],
   given: AbortSignal,
 ): Promise<readonly JudgedPoint[]> {
   const ended = new AbortController();
@@ -73,7 +73,7 @@ async function contextOf(engine: Engine, profileId: string, signal: AbortSignal)
   return context;
 }
 
-async function read(point: Point, context: PointContext): Promise<Verdict> {
+async function read(point: ScorecardPoint, context: PointContext): Promise<Verdict> {
   const { engine, signal, session, fleet } = context;
   if (point.needs !== undefined) {
     const kinds = (point.needs === 'servers' ? (['redis', 'mongo'] as const) : [point.needs]).filter(
@@ -81,21 +81,21 @@ async function read(point: Point, context: PointContext): Promise<Verdict> {
     );
     if (kinds.length === 0) return notUsed(w(`without.${point.needs}`));
     const troubles = kinds.flatMap((kind) => fleet.trouble[kind] ?? []);
-    if (troubles.length > 0) return unknown(...troubles.map((trouble) => errorAdvice(troubleError(trouble))));
-    if (kinds.some((kind) => fleet[kind] === null)) return unknown(w('unread'));
+    if (troubles.length > 0) return pointUnknown(...troubles.map((trouble) => errorAdvice(troubleError(trouble))));
+    if (kinds.some((kind) => fleet[kind] === null)) return pointUnknown(w('unread'));
   }
   try {
     const reading = (async () => point.read(context))();
     return await withinTime(reading, { clock: engine.clock, timeoutMs: POINT_MS, signal });
   } catch (error) {
     if (signal.aborted) throw error;
-    if (error instanceof AppError) return unknown(errorAdvice(error));
+    if (error instanceof AppError) return pointUnknown(errorAdvice(error));
     engine.report(error);
-    return unknown(w('failed'));
+    return pointUnknown(w('failed'));
   }
 }
 
-function keep(point: Point, verdict: Verdict, readAtMs: number): JudgedPoint {
+function keep(point: ScorecardPoint, verdict: Verdict, readAtMs: number): JudgedPoint {
   const { id, worth, title, risk, freshMs } = point;
   const { state, evidence, happenedAtMs, remedy, effort = point.effort, holdsMs = point.holdsMs } = verdict;
   const heldMs = holdsMs === undefined || happenedAtMs === undefined ? Infinity : happenedAtMs + holdsMs;

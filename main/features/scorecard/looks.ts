@@ -4,7 +4,7 @@
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { AREAS, EFFORTS, type Look, type PastLook } from '../../../shared/model/ready/scorecard.ts';
+import { AREAS, EFFORTS, type ScorecardReading, type PastLook } from '../../../shared/model/ready/scorecard.ts';
 import { scoreOf } from '../../../shared/views/ready/scorecard.ts';
 import { appError } from '../../kit/app-error.ts';
 import { readPlain, replacePlain } from '../../kit/files/plain-file.ts';
@@ -41,17 +41,17 @@ const StoredLook = z.object({
   ),
 });
 
-export interface Looks {
+export interface ScorecardReadings {
   /** Oldest first. */
   history(): Promise<readonly PastLook[]>;
   /** Throws `not_found`, `damaged`. */
-  at(atMs: number): Promise<Look>;
+  at(atMs: number): Promise<ScorecardReading>;
   /** The newest that can be read. */
-  latest(): Promise<Look | null>;
-  keep(look: Look): Promise<void>;
+  latest(): Promise<ScorecardReading | null>;
+  keep(look: ScorecardReading): Promise<void>;
 }
 
-export function openLooks(dataFolder: string, profileId: string, report: (error: unknown) => void): Looks {
+export function openLooks(dataFolder: string, profileId: string, report: (error: unknown) => void): ScorecardReadings {
   const folder = join(dataFolder, 'scorecard', profileId);
   const pathOf = ({ atMs, score, atMost }: PastLook): string =>
     join(folder, `${atMs}-${Math.round(score * 10)}-${Math.round(atMost * 10)}.json`);
@@ -72,7 +72,7 @@ export function openLooks(dataFolder: string, profileId: string, report: (error:
       .toSorted((a, b) => a.atMs - b.atMs);
   }
 
-  async function read(past: PastLook): Promise<Look> {
+  async function read(past: PastLook): Promise<ScorecardReading> {
     const file = pathOf(past);
     try {
       const text = (await readPlain(file)).toString();

@@ -1,7 +1,7 @@
 // The scorecard for somebody who is no DBA, on one page of A4. Everything has a fixed place and a most of lines, so nothing can make it two.
 
 import { buffer } from 'node:stream/consumers';
-import type { Look, PastLook } from '../../../shared/model/ready/scorecard.ts';
+import type { ScorecardReading, PastLook } from '../../../shared/model/ready/scorecard.ts';
 import { wordingsOf, type Language, type Wording } from '../../../shared/text.ts';
 import {
   answerWords,
@@ -39,7 +39,7 @@ const TONES = {
 const LISTED = 3;
 
 export interface ManagersPage {
-  readonly look: Look;
+  readonly look: ScorecardReading;
   readonly before: PastLook | undefined;
   readonly connection: string;
   readonly language: Language;
@@ -114,7 +114,12 @@ function penOn(page: PdfPage, language: Language): Pen {
   };
 }
 
-function drawTotal({ width, write, box }: Pen, look: Look, score: Score, before: PastLook | undefined): void {
+function drawTotal(
+  { width, write, box }: Pen,
+  look: ScorecardReading,
+  score: Score,
+  before: PastLook | undefined,
+): void {
   box({ x: 0, y: 94, width }, 104, INK.shade);
   const figure = cardWords('figure', { score: score.score });
   write(figure, { x: 18, y: 100, width: 96 }, { size: 44, face: 'strong', ink: TONES[levelOf(score)] });

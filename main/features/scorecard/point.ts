@@ -16,7 +16,7 @@ export const KINDS = [
   { id: 'redis', name: 'Redis' },
 ] as const;
 
-export interface Point {
+export interface ScorecardPoint {
   /** `<area>.<name>`. Histories and roadmaps know the point by it. */
   readonly id: `${Area}.${string}`;
   /** A whole number. The points of an area add up to 10. */
@@ -62,9 +62,9 @@ export interface PointContext {
   once<Read>(read: (context: PointContext) => Promise<Read>): Promise<Read>;
 }
 
-export const earned = (...evidence: readonly Wording[]): Verdict => ({ state: 'earned', evidence });
-export const missing = (...evidence: readonly Wording[]): Verdict => ({ state: 'missing', evidence });
-export const unknown = (...evidence: readonly Wording[]): Verdict => ({ state: 'unknown', evidence });
+export const pointEarned = (...evidence: readonly Wording[]): Verdict => ({ state: 'earned', evidence });
+export const pointMissing = (...evidence: readonly Wording[]): Verdict => ({ state: 'missing', evidence });
+export const pointUnknown = (...evidence: readonly Wording[]): Verdict => ({ state: 'unknown', evidence });
 export const notUsed = (...evidence: readonly Wording[]): Verdict => ({ state: 'not-used', evidence });
 
 /** One verdict of several, such as one for each server. What is missing anywhere is missing; else what is not known is not known. */

@@ -1,7 +1,7 @@
 // What the scorecard answers. Only `read` and `judge` ask the servers; all else comes from the looks on disk.
 
 import type { scorecardContract } from '../../../shared/contract/ready/scorecard.ts';
-import type { Look } from '../../../shared/model/ready/scorecard.ts';
+import type { ScorecardReading } from '../../../shared/model/ready/scorecard.ts';
 import { agedLook, baselineOf } from '../../../shared/views/ready/scorecard.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { Handlers } from '../../kit/handlers.ts';
@@ -23,7 +23,7 @@ export function scorecardHandlers(engine: Engine): Handlers<typeof scorecardCont
     );
   }
 
-  async function latest(profileId: string): Promise<Look | null> {
+  async function latest(profileId: string): Promise<ScorecardReading | null> {
     const look = await looksOf(profileId).latest();
     return look && agedLook(look, clock.now());
   }

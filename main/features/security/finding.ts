@@ -33,27 +33,27 @@ const SEVERITY: Readonly<Record<ProbeId, Severity>> = {
   banner: 'low',
 };
 
-export type Outcome = Pick<Finding, 'state' | 'says' | 'evidence' | 'fix'> & { readonly severity?: Severity };
+export type ProbeOutcome = Pick<Finding, 'state' | 'says' | 'evidence' | 'fix'> & { readonly severity?: Severity };
 type Says = Wording | readonly Wording[];
 
 const MAX_CHARACTERS = 400;
 const MAX_LINES = 24;
 
-export const passed = (says: Says, evidence: readonly Exchange[]): Outcome => ({
+export const passed = (says: Says, evidence: readonly Exchange[]): ProbeOutcome => ({
   state: 'passed',
   says: [says].flat(),
   evidence,
   fix: null,
 });
 
-export const unknown = (says: Says, evidence: readonly Exchange[] = [], fix: Fix | null = null): Outcome => ({
+export const unknown = (says: Says, evidence: readonly Exchange[] = [], fix: Fix | null = null): ProbeOutcome => ({
   state: 'unknown',
   says: [says].flat(),
   evidence,
   fix,
 });
 
-export const failed = (says: Says, evidence: readonly Exchange[], fix: Fix, severity?: Severity): Outcome => ({
+export const failed = (says: Says, evidence: readonly Exchange[], fix: Fix, severity?: Severity): ProbeOutcome => ({
   state: 'failed',
   says: [says].flat(),
   evidence,
@@ -62,9 +62,9 @@ export const failed = (says: Says, evidence: readonly Exchange[], fix: Fix, seve
 });
 
 /** Each gives null where there is nothing to probe, such as the certificate of a server without TLS. */
-export type Probes = { readonly [Id in ProbeId]?: () => Promise<Outcome | null> | Outcome | null };
+export type SecurityProbes = { readonly [Id in ProbeId]?: () => Promise<ProbeOutcome | null> | ProbeOutcome | null };
 
-export interface Probing {
+export interface ProbeContext {
   readonly signal: AbortSignal;
   now(): number;
 }
@@ -72,8 +72,8 @@ export interface Probing {
 /** One after the other, so that a server has one more connection at a time. An AppError makes that probe unknown. */
 export async function runProbes(
   about: Pick<Finding, 'kind' | 'target'>,
-  probes: Probes,
-  { signal, now }: Probing,
+  probes: SecurityProbes,
+  { signal, now }: ProbeContext,
 ): Promise<readonly Finding[]> {
   const findings: Finding[] = [];
   for (const probe of Object.keys(probes) as ProbeId[]) {

@@ -12,7 +12,14 @@ import { runProbes } from './finding.ts';
 import { isPrivate } from './networks.ts';
 import { probeSite } from './site/probe-site.ts';
 import { tlsProbes } from './tls-probes.ts';
-import { compareVersions, HOLES, holesOf, LIST_DATE, supportOf, type Product } from './versions/known-holes.ts';
+import {
+  compareVersions,
+  VULNERABILITIES,
+  holesOf,
+  LIST_DATE,
+  supportOf,
+  type Product,
+} from './versions/known-holes.ts';
 import { versionProbes } from './versions/version-probes.ts';
 
 const probing = { signal: new AbortController().signal, now: Date.now };
@@ -50,7 +57,7 @@ test('an old list still finds its holes, and clears no version', async () => {
 });
 
 test('every hole has a source, and ranges that follow each other', () => {
-  for (const { id, source, affected, when, commands } of HOLES) {
+  for (const { id, source, affected, when, commands } of VULNERABILITIES) {
     assert.match(source, /^https:\/\//, id);
     assert.equal(when === 'commands', commands !== undefined, id);
     for (const ranges of Object.values(affected))

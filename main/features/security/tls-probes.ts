@@ -7,7 +7,7 @@ import { certificateLeft } from '../../connect/tls-files.ts';
 import type { Endpoint } from '../../connect/endpoint.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
-import { failed, lazily, passed, short, unknown, type Outcome, type Probing } from './finding.ts';
+import { failed, lazily, passed, short, unknown, type ProbeOutcome, type ProbeContext } from './finding.ts';
 import { shakeHands, type ProbeHandshake, type ProbeResult } from '../../connect/probe.ts';
 
 const w = wordingsOf(en, ar);
@@ -21,12 +21,13 @@ const WEAK_CIPHERS = ['aNULL', 'eNULL', '3DES', 'RC4'];
 
 export type TlsFixes = Readonly<Record<'protocols' | 'ciphers' | 'certificate', Fix>>;
 
-export function tlsProbes(endpoint: Endpoint, fixes: TlsFixes, { signal, now }: Probing) {
+export function tlsProbes(endpoint: Endpoint, fixes: TlsFixes, { signal, now }: ProbeContext) {
   const usual = lazily(() => shakeHands(endpoint, { minVersion: 'TLSv1', ciphers: ANY_CIPHER }, signal));
-  const afterUsual = (probe: (first: ProbeHandshake) => Promise<Outcome> | Outcome) => async (): Promise<Outcome> => {
-    const first = await usual();
-    return first.how === 'answered' ? probe(first.answer) : unknown(w('tls.silent'), [reported('TLS', first)]);
-  };
+  const afterUsual =
+    (probe: (first: ProbeHandshake) => Promise<ProbeOutcome> | ProbeOutcome) => async (): Promise<ProbeOutcome> => {
+      const first = await usual();
+      return first.how === 'answered' ? probe(first.answer) : unknown(w('tls.silent'), [reported('TLS', first)]);
+    };
 
   async function offer(offers: Readonly<Record<string, ConnectionOptions>>, what: 'protocols' | 'ciphers') {
     const tries: (readonly [string, ProbeResult<ProbeHandshake>])[] = [];
@@ -69,7 +70,7 @@ function reported(offer: string, probed: ProbeResult<ProbeHandshake>): Exchange 
   return { sent: `ClientHello ${offer}`, got };
 }
 
-function judgeCertificate({ certificate, distrust, protocol }: ProbeHandshake, nowMs: number, fix: Fix): Outcome {
+function judgeCertificate({ certificate, distrust, protocol }: ProbeHandshake, nowMs: number, fix: Fix): ProbeOutcome {
   const sent = 'ClientHello TLS';
   if (certificate === undefined) return failed(w('certificate.none'), [{ sent, got: protocol }], fix);
   const life = { fromMs: certificate.validFromDate.getTime(), toMs: certificate.validToDate.getTime() };

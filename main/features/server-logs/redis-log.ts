@@ -1,7 +1,7 @@
 // Redis writes its log into a file alone. Over the wire it tells what was slow, who was refused, and what held it up.
 
 import type { Health } from '../../../shared/model/health.ts';
-import type { Reply } from '../redis-insight/each-node.ts';
+import type { NodeReply } from '../redis-insight/each-node.ts';
 import { printableBytes } from '../../redis/keys/key-name.ts';
 import { Spans, type RawLine } from './lines.ts';
 
@@ -68,7 +68,7 @@ const MAX_BYTES = 60;
 
 /** Values belong to the user's customers: of a command only its name and its key are told. */
 export function redisLines(
-  [slow, refused, latency]: readonly Reply[],
+  [slow, refused, latency]: readonly NodeReply[],
   server: string,
   nowMs: number,
 ): readonly RawLine[] {
@@ -117,7 +117,7 @@ export function redisLines(
 
 /** A kind of error that this server had not answered with before the last look. How often each comes is in its figures. */
 export function errorLines(
-  replies: readonly Reply[],
+  replies: readonly NodeReply[],
   server: string,
   before: Readonly<Record<string, number>>,
   nowMs: number,
@@ -141,15 +141,15 @@ export function errorLines(
   };
 }
 
-export function rowsOf(reply: Reply | undefined): readonly (readonly Reply[])[] {
+export function rowsOf(reply: NodeReply | undefined): readonly (readonly NodeReply[])[] {
   return Array.isArray(reply) ? reply.filter((row) => Array.isArray(row)) : [];
 }
 
-function pairs(row: readonly Reply[]): (readonly [string, Reply | undefined])[] {
+function pairs(row: readonly NodeReply[]): (readonly [string, NodeReply | undefined])[] {
   return row.flatMap((name, place) => (place % 2 === 0 ? [[wordOf(name), row[place + 1]] as const] : []));
 }
 
-function wordOf(word: Reply | undefined): string {
+function wordOf(word: NodeReply | undefined): string {
   if (typeof word === 'number') return String(word);
   return Buffer.isBuffer(word) ? printableBytes(word, MAX_BYTES) : '';
 }

@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import type { ErrorData } from '../../../shared/errors.ts';
 
 /** `part`: `lab` for the lab as a whole, or one of its parts. Every request but `lab.look` and `lab.leave` holds the lab. */
-export interface Request {
+export interface SupervisorRequest {
   readonly id: number;
   readonly part: string;
   readonly method: string;
@@ -22,7 +22,7 @@ export type SupervisorMessage =
   | ReportedLabState
   | { readonly id: number; readonly result?: unknown; readonly error?: ErrorData };
 
-export function send(socket: Socket, message: Request | SupervisorMessage): void {
+export function send(socket: Socket, message: SupervisorRequest | SupervisorMessage): void {
   if (socket.writable) socket.write(`${JSON.stringify(message)}\n`);
 }
 

@@ -10,7 +10,7 @@ import { appError } from '../../kit/app-error.ts';
 import { localSocketPath } from '../../kit/platform/local-socket.ts';
 import { identityOf, isAlive, ownIdentity, type ProcessIdentity } from '../../kit/process/process-identity.ts';
 import { withLabLock } from '../lab-folder.ts';
-import { receive, send, type Request, type ReportedLabState } from './messages.ts';
+import { receive, send, type SupervisorRequest, type ReportedLabState } from './messages.ts';
 import { clearLab, SOCKET_FOLDER_PREFIX, writeSupervisorRecord } from './record.ts';
 
 const TELL_EVERY_MS = 250;
@@ -83,7 +83,7 @@ export async function supervise(folder: string, createLab: (supervision: Supervi
   const isUnused = (): boolean => holders.size === 0 && !lab.isKept();
   const endWhenUnused = (): void => void (isUnused() && end());
 
-  async function answer(socket: Socket, { part, method, input }: Request): Promise<unknown> {
+  async function answer(socket: Socket, { part, method, input }: SupervisorRequest): Promise<unknown> {
     if (part === 'lab' && method === 'look') return undefined;
     if (part === 'lab' && method === 'leave') return holders.delete(socket) && isUnused();
     holders.add(socket);
@@ -107,7 +107,7 @@ export async function supervise(folder: string, createLab: (supervision: Supervi
       if (hasHeld) endWhenUnused();
     });
     send(socket, lab.told());
-    receive<Request>(socket, (request) => {
+    receive<SupervisorRequest>(socket, (request) => {
       answer(socket, request)
         .then(
           (result) => ({ result }),

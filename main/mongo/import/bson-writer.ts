@@ -1,6 +1,6 @@
 // Writes BSON straight into one buffer. An import sends millions of values through it, so it builds no objects for the driver to encode.
 
-import { BSONType, type Element } from '../values/documents.ts';
+import { BSONType, type BsonElement } from '../values/documents.ts';
 
 /** `Buffer.copy` and `Buffer.write` cost more than a loop over so few bytes. */
 const SHORT_BYTES = 40;
@@ -122,7 +122,7 @@ export class BsonWriter {
     return BSONType.objectId;
   }
 
-  element({ type, bytes }: Element): number {
+  element({ type, bytes }: BsonElement): number {
     this.copy(bytes);
     return type;
   }

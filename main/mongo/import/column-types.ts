@@ -109,14 +109,14 @@ const SAFE: Readonly<Partial<Record<ColumnType, (text: string) => boolean>>> = {
   json: (text) => /^[[{]/.test(text),
 };
 
-export interface Inference {
+export interface ColumnTypeInference {
   readonly type: ColumnType;
   /** It stays text, although it could be one of these types. `value` is the cell that is in the way. */
   readonly doubt?: { readonly types: readonly ColumnType[]; readonly value: string };
 }
 
 /** `mayUseComma`: the file is separated by semicolons, as spreadsheets do where the comma is the decimal mark. */
-export function inferType(cells: readonly string[], mayUseComma: boolean): Inference {
+export function inferType(cells: readonly string[], mayUseComma: boolean): ColumnTypeInference {
   const values = cells.map((cell) => cell.trim()).filter((cell) => cell !== '' && !NULL.test(cell));
   const scratch = new BsonWriter();
   const fitting = (type: ColumnType): ((value: string) => boolean) => {

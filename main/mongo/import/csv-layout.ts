@@ -2,19 +2,19 @@
 
 import type { ColumnType } from '../../../shared/model/data/column-types.ts';
 import { appError } from '../../kit/app-error.ts';
-import { inferType, type Inference } from './column-types.ts';
-import { isFilled, recordsOf, type CsvRecord, type Dialect } from './csv-records.ts';
+import { inferType, type ColumnTypeInference } from './column-types.ts';
+import { isFilled, recordsOf, type CsvRecord, type CsvDialect } from './csv-records.ts';
 
-export interface Column extends Inference {
+export interface CsvColumn extends ColumnTypeInference {
   /** A dotted name is a field of an embedded document. Empty: the header has no name there. */
   readonly name: string;
   readonly isInferred: boolean;
 }
 
-export interface CsvLayout extends Dialect {
+export interface CsvLayout extends CsvDialect {
   /** 0 if the names were given. Lines above the header are a title. */
   readonly headerLine: number;
-  readonly columns: readonly Column[];
+  readonly columns: readonly CsvColumn[];
 }
 
 export interface CsvOptions {
@@ -50,7 +50,7 @@ export function csvLayoutOf(start: string, isWhole: boolean, options: CsvOptions
   const rows = records.filter(
     ({ line, cells, hasOpenQuote }) => line > header.line && !hasOpenQuote && !isHeader(cells, names),
   );
-  const columns = names.map((name, index): Column => {
+  const columns = names.map((name, index): CsvColumn => {
     const chosen = options.types.get(name);
     if (chosen) return { name, type: chosen, isInferred: false };
     const cells = rows.map((row) => row.cells[index] ?? '');
@@ -66,7 +66,7 @@ export const isHeader = (cells: readonly string[], names: readonly string[]): bo
   names.length > 1 && names.every((name, index) => cells[index]?.trim() === name);
 
 /** The one that gives the most records the same number of cells. */
-function guessDelimiter(text: string, newline: Dialect['newline']): string {
+function guessDelimiter(text: string, newline: CsvDialect['newline']): string {
   const scored = Object.values(DELIMITERS).map((delimiter) => {
     const records = recordsOf(text, { delimiter, newline }).filter(({ cells }) => cells.some(isFilled));
     const widths = records

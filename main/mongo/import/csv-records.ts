@@ -1,15 +1,15 @@
 // Splits CSV into records, each with its line and its text. Papa Parse, with which a test compares it, builds a cell with
 // doubled quotes from many small strings: that took half of the time to read a file with embedded JSON.
 
-import type { Row } from './rows.ts';
+import type { ImportRow } from './rows.ts';
 
-export interface Dialect {
+export interface CsvDialect {
   readonly delimiter: string;
   /** LF also stands for CRLF, because files that were joined have both. */
   readonly newline: '\n' | '\r';
 }
 
-export interface CsvRecord extends Row {
+export interface CsvRecord extends ImportRow {
   readonly source: string;
   readonly cells: readonly string[];
   readonly hasOpenQuote: boolean;
@@ -18,7 +18,7 @@ export interface CsvRecord extends Row {
 const QUOTE = 0x22;
 
 /** The last record ends where the text ends, so it may be incomplete or empty. */
-export function recordsOf(text: string, { delimiter, newline }: Dialect, firstLine = 1): CsvRecord[] {
+export function recordsOf(text: string, { delimiter, newline }: CsvDialect, firstLine = 1): CsvRecord[] {
   const records: CsvRecord[] = [];
   const [nextDelimiter, nextNewline] = [finder(text, delimiter), finder(text, newline)];
   const endOfCell = (from: number): number => Math.min(nextDelimiter(from), nextNewline(from));

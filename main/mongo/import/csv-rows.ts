@@ -4,13 +4,13 @@ import { isUtf8 } from 'node:buffer';
 import { BSONType } from '../values/documents.ts';
 import type { BsonWriter } from './bson-writer.ts';
 import { cellWriter } from './column-types.ts';
-import { isHeader, pathOf, type Column, type CsvLayout } from './csv-layout.ts';
+import { isHeader, pathOf, type CsvColumn, type CsvLayout } from './csv-layout.ts';
 import { isFilled, recordsOf, type CsvRecord } from './csv-records.ts';
 import { rejection, requireRowEnd, type RowReader } from './rows.ts';
 
 interface Leaf {
   readonly index: number;
-  readonly column: Column;
+  readonly column: CsvColumn;
   readonly write: ReturnType<typeof cellWriter>;
 }
 

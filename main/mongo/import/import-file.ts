@@ -12,7 +12,7 @@ import { BsonWriter } from './bson-writer.ts';
 import { csvLayoutOf, type CsvLayout, type CsvOptions } from './csv-layout.ts';
 import { CsvRows } from './csv-rows.ts';
 import { jsonLayoutOf, JsonRows } from './json-rows.ts';
-import { rejection, type Row, type RowReader } from './rows.ts';
+import { rejection, type ImportRow, type RowReader } from './rows.ts';
 
 export interface ImportFile {
   readonly path: string;
@@ -20,11 +20,11 @@ export interface ImportFile {
   readonly layout: CsvLayout | 'lines' | 'documents';
 }
 
-export interface Batch {
+export interface ImportBatch {
   /** A BSON array with one document for each of `rows`. */
   readonly array: Buffer;
-  readonly rows: readonly Row[];
-  readonly rejected: readonly (Row & { readonly error: AppError })[];
+  readonly rows: readonly ImportRow[];
+  readonly rejected: readonly (ImportRow & { readonly error: AppError })[];
   /** Of the file, so far. */
   readonly readBytes: number;
 }
@@ -60,15 +60,15 @@ export async function inspectFile(
   throw appError('bad_request', 'import.empty');
 }
 
-export async function* batchesOf(file: ImportFile, maxRows: number, signal: AbortSignal): AsyncGenerator<Batch> {
+export async function* batchesOf(file: ImportFile, maxRows: number, signal: AbortSignal): AsyncGenerator<ImportBatch> {
   const reader: RowReader = typeof file.layout === 'string' ? new JsonRows(file.layout) : new CsvRows(file.layout);
   const out = new BsonWriter();
-  const rows: Row[] = [];
-  const rejected: Batch['rejected'][number][] = [];
+  const rows: ImportRow[] = [];
+  const rejected: ImportBatch['rejected'][number][] = [];
   let sourceLength = 0;
   out.reserve(4);
 
-  function add(row: Row): void {
+  function add(row: ImportRow): void {
     const typeAt = out.field(String(rows.length));
     const start = out.length;
     sourceLength += row.source.length;
@@ -84,7 +84,7 @@ export async function* batchesOf(file: ImportFile, maxRows: number, signal: Abor
     }
   }
 
-  function take(readBytes: number): Batch {
+  function take(readBytes: number): ImportBatch {
     out.end(0, BSONType.array);
     const array = Buffer.from(out.bytes.subarray(0, out.length));
     [out.length, sourceLength] = [4, 0];

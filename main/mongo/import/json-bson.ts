@@ -2,7 +2,7 @@
 // repeated ones. The common values of extended JSON are read here, and all others by the parser of typed text.
 
 import { BSON } from 'mongodb';
-import { BSONType, elementOf, elementsOf, type Element } from '../values/documents.ts';
+import { BSONType, elementOf, elementsOf, type BsonElement } from '../values/documents.ts';
 import { isWrapperKey } from '../values/extended-json.ts';
 import { parseValue } from '../values/parse.ts';
 import type { BsonWriter } from './bson-writer.ts';
@@ -198,7 +198,7 @@ class Transcoder {
 }
 
 /** The one wrapper that holds a document, which is already written. Null for any other. */
-function codeWithScope(wrapper: Buffer): Element | null {
+function codeWithScope(wrapper: Buffer): BsonElement | null {
   const fields = new Map(elementsOf(wrapper));
   const [code, scope] = [fields.get('$code'), fields.get('$scope')];
   if (fields.size !== 2 || code?.type !== BSONType.string || scope?.type !== BSONType.object) return null;

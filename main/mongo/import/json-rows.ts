@@ -4,9 +4,9 @@ import { isUtf8 } from 'node:buffer';
 import { BSONType } from '../values/documents.ts';
 import type { BsonWriter } from './bson-writer.ts';
 import { BACKSLASH, CLOSE_ARRAY, CLOSE_OBJECT, COMMA, OPEN_ARRAY, OPEN_OBJECT, QUOTE, writeJson } from './json-bson.ts';
-import { rejection, requireRowEnd, type Row, type RowReader } from './rows.ts';
+import { rejection, requireRowEnd, type ImportRow, type RowReader } from './rows.ts';
 
-interface JsonRow extends Row {
+interface JsonRow extends ImportRow {
   readonly source: Buffer;
 }
 

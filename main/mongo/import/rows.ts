@@ -5,14 +5,14 @@ import type { TextValue } from '../../../shared/text.ts';
 import { appError, type ErrorKey } from '../../kit/app-error.ts';
 import type { BsonWriter } from './bson-writer.ts';
 
-export interface Row {
+export interface ImportRow {
   /** Where it begins in the file, from 1. */
   readonly line: number;
   /** As it stands in the file. */
   readonly source: Buffer | string;
 }
 
-export interface RowReader<Own extends Row = Row> {
+export interface RowReader<Own extends ImportRow = ImportRow> {
   /** The rows that end in this part of the file. It keeps the rest for the next call. */
   split(utf8: Buffer, isLast: boolean): readonly Own[];
   /** Writes the row as one document, or throws an AppError that says why it is rejected. */

@@ -1,16 +1,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { adviseIndex as adviseFor, indexThereNow, type Evidence } from './index-advice.ts';
+import { adviseIndex as adviseFor, indexThereNow, type IndexEvidence } from './index-advice.ts';
 import { keyText, liveIndex, type LiveIndex } from './live-index.ts';
 import { shapeOf, type QueryShape } from './query-shape.ts';
 
-const SCAN: Evidence = { examined: 100_000, returned: 5, sortsInMemory: false, matching: 0.001 };
-const SORT: Evidence = { ...SCAN, sortsInMemory: true, matching: 0.5 };
+const SCAN: IndexEvidence = { examined: 100_000, returned: 5, sortsInMemory: false, matching: 0.001 };
+const SORT: IndexEvidence = { ...SCAN, sortsInMemory: true, matching: 0.5 };
 const find = (filter: object, sort?: object) => shapeOf({ find: 'orders', filter, ...(sort && { sort }) })!;
 const index = (name: string, key: object, more: object = {}) => liveIndex({ v: 2, name, key, ...more });
 const among = (indexes: readonly LiveIndex[], plan = 'COLLSCAN') => ({ indexes, collation: null, plans: [plan] });
-const adviseIndex = (shape: QueryShape, evidence: Evidence, indexes: readonly LiveIndex[], isArray?: () => boolean) =>
-  adviseFor(shape, evidence, among(indexes), isArray);
+const adviseIndex = (
+  shape: QueryShape,
+  evidence: IndexEvidence,
+  indexes: readonly LiveIndex[],
+  isArray?: () => boolean,
+) => adviseFor(shape, evidence, among(indexes), isArray);
 
 test('equality, then sort, then range', () => {
   const advice = adviseIndex(find({ total: { $gt: 5 }, user: 1 }, { created: -1 }), SORT, [])!;

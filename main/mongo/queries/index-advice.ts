@@ -4,7 +4,7 @@
 import { beginsWith, isCompleteIndex, isPlainIndex, keyText, type LiveIndex } from './live-index.ts';
 import type { QueryShape } from './query-shape.ts';
 
-export interface Evidence {
+export interface IndexEvidence {
   /** In the mean, one execution reads so many documents. */
   readonly examined: number;
   readonly returned: number;
@@ -14,7 +14,7 @@ export interface Evidence {
 }
 
 /** The indexes of a collection, as one query sees them. */
-export interface Choice {
+export interface IndexChoice {
   readonly indexes: readonly LiveIndex[];
   /** The collation that the query runs with, in the form of `LiveIndex`. Only an index with the same one finds and sorts its strings. */
   readonly collation: string | null;
@@ -40,8 +40,8 @@ const MAX_FIELDS = 5;
 /** `isArray`: does a field hold arrays? Two such fields cannot share an index. */
 export function adviseIndex(
   shape: QueryShape,
-  evidence: Evidence,
-  { indexes, collation, plans }: Choice,
+  evidence: IndexEvidence,
+  { indexes, collation, plans }: IndexChoice,
   isArray: (field: string) => boolean = () => false,
 ): IndexAdvice | null {
   if (!shape.isSimple || shape.equal.includes('_id') || evidence.examined < FEW_EXAMINED) return null;
@@ -102,7 +102,7 @@ function isUsedIn(plans: readonly string[], { key }: LiveIndex): boolean {
 }
 
 /** The name of the index that would be advised, where it is there and some of the queries ran without it. */
-export function indexThereNow(shape: QueryShape, { indexes, collation, plans }: Choice): string | null {
+export function indexThereNow(shape: QueryShape, { indexes, collation, plans }: IndexChoice): string | null {
   const key = shape.isSimple && !shape.equal.includes('_id') ? keyFor(shape, []) : [];
   const fitting = indexes.filter(
     (index) => key.length > 0 && isCompleteIndex(index) && index.collation === collation && fits(index, key, shape),

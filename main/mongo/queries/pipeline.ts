@@ -5,7 +5,7 @@ import { appError } from '../../kit/app-error.ts';
 import { entriesOf, isDocument } from '../values/documents.ts';
 import { parseList } from '../values/parse.ts';
 
-export interface Stage {
+export interface PipelineStage {
   /** `$match` */
   readonly name: string;
   readonly document: Document;
@@ -16,10 +16,10 @@ export interface Stage {
 const PASTED =
   /^db\.(?:getCollection\(\s*['"]([^'"]+)['"]\s*\)|([\w$.]+?))\s*\.aggregate\(([^]*?)\)(?:\.(?:toArray|pretty)\(\))?;?$/;
 
-export const isWriting = ({ name }: Stage): boolean => name === '$out' || name === '$merge';
+export const isWriting = ({ name }: PipelineStage): boolean => name === '$out' || name === '$merge';
 
 /** The brackets may be left out, and `db.orders.aggregate(…)` may stand around it. */
-export function parsePipeline(typed: string, collection: string, field = 'pipeline'): readonly Stage[] {
+export function parsePipeline(typed: string, collection: string, field = 'pipeline'): readonly PipelineStage[] {
   const [, quoted, named = quoted ?? collection, list = typed] = PASTED.exec(typed.trim()) ?? [];
   const details = { field };
   if (named !== collection)
@@ -39,7 +39,7 @@ export const SAMPLE_DOCUMENTS = 1000;
 const LEADING = /^\$(?:match|geoNear|search|searchMeta|vectorSearch|collStats|indexStats|planCacheStats|sample)$/;
 
 /** The stages on the first documents that the leading ones select. */
-export function onSample(stages: readonly Stage[]): Document[] {
+export function onSample(stages: readonly PipelineStage[]): Document[] {
   const first = stages.findIndex(({ name }) => !LEADING.test(name));
   return stages
     .map(({ document }) => document)

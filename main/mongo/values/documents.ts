@@ -5,16 +5,16 @@ import { BSON, type Document, ObjectId } from 'mongodb';
 
 export const { BSONType } = BSON;
 
-export type Entry<Value = unknown> = readonly [name: string, value: Value];
+export type BsonEntry<Value = unknown> = readonly [name: string, value: Value];
 
 /** A value as it is stored: its BSON type and its bytes. */
-export interface Element {
+export interface BsonElement {
   readonly type: number;
   readonly bytes: Buffer;
 }
 
 /** A document with these fields in this order. It is a plain object if that keeps them as they are, and a `Map` otherwise. */
-export function documentOf(fields: readonly Entry[]): Document {
+export function documentOf(fields: readonly BsonEntry[]): Document {
   if (fields.some(([name, value]) => value instanceof RawValue && name.includes('\x07')))
     throw new BSON.BSONError('U+0007'); // RawValue would take that character for its type byte.
   const plain = Object.fromEntries(fields);
@@ -64,12 +64,12 @@ export function rawDocument(bytes: Buffer): Document {
   return new RawValue({ type: BSONType.object, bytes });
 }
 
-export function rawValue(element: Element): unknown {
+export function rawValue(element: BsonElement): unknown {
   return new RawValue(element);
 }
 
 /** The fields of an encoded document or array, in their order. They share its memory. */
-export function elementsOf(bytes: Buffer): readonly Entry<Element>[] {
+export function elementsOf(bytes: Buffer): readonly BsonEntry<BsonElement>[] {
   return Array.from(BSON.onDemand.parseToElements(bytes, 0), ([type, nameAt, nameLength, at, length]) => [
     bytes.toString('utf8', nameAt, nameAt + nameLength),
     { type, bytes: bytes.subarray(at, at + length) },
@@ -77,7 +77,7 @@ export function elementsOf(bytes: Buffer): readonly Entry<Element>[] {
 }
 
 /** What the driver sends for this value. */
-export function elementOf(value: unknown): Element {
+export function elementOf(value: unknown): BsonElement {
   if (value instanceof RawValue) return value.element;
   return elementsOf(encodeDocument({ v: value ?? null }))[0]![1];
 }
@@ -85,13 +85,13 @@ export function elementOf(value: unknown): Element {
 const TYPE_NAMES = new Map(Object.entries(BSONType).map(([name, type]) => [type & 0xff, name]));
 
 /** As `$type` names it. */
-export const typeName = ({ type }: Element): string => TYPE_NAMES.get(type)!;
+export const typeName = ({ type }: BsonElement): string => TYPE_NAMES.get(type)!;
 
-export function isSameElement(one: Element, other: Element): boolean {
+export function isSameElement(one: BsonElement, other: BsonElement): boolean {
   return one.type === other.type && one.bytes.equals(other.bytes);
 }
 
-export function decodeValue(element: Element): unknown {
+export function decodeValue(element: BsonElement): unknown {
   if (element.type === BSONType.object) return decodeDocument(element.bytes);
   if (element.type === BSONType.array) return elementsOf(element.bytes).map(([, item]) => decodeValue(item));
   try {
@@ -106,7 +106,7 @@ export function decodeValue(element: Element): unknown {
 const KEEP_TYPES = { promoteValues: false, bsonRegExp: true, validation: { utf8: false } } as const;
 
 /** The nearest value that the driver has. It is not exact for distant dates, deprecated types and text that is not UTF-8. */
-export function driverValueOf({ type, bytes }: Element): unknown {
+export function driverValueOf({ type, bytes }: BsonElement): unknown {
   const document = Buffer.concat([Buffer.from([0, 0, 0, 0, type, 0x76, 0]), bytes, Buffer.alloc(1)]);
   document.writeInt32LE(document.length);
   return BSON.deserialize(document, KEEP_TYPES)['v'];
@@ -121,9 +121,9 @@ export function dateOf(milliseconds: bigint): unknown {
 
 /** The driver lets an ObjectId write its own bytes. This one writes any value, and corrects the type byte before the field's name. */
 class RawValue extends ObjectId {
-  readonly element: Element;
+  readonly element: BsonElement;
 
-  constructor(element: Element) {
+  constructor(element: BsonElement) {
     super(Buffer.alloc(12));
     this.element = element;
   }
@@ -137,9 +137,9 @@ class RawValue extends ObjectId {
 
 /** The driver writes the entries of a map in the order in which it gets them, and each as often as it comes. */
 class FieldList extends Map<string, unknown> {
-  readonly #fields: readonly Entry[];
+  readonly #fields: readonly BsonEntry[];
 
-  constructor(fields: readonly Entry[]) {
+  constructor(fields: readonly BsonEntry[]) {
     super(fields);
     this.#fields = fields;
   }

@@ -4,9 +4,17 @@
 import { hash } from 'node:crypto';
 import { BSON } from 'mongodb';
 import { AppError } from '../../../shared/errors.ts';
-import { BSONType, elementOf, elementsOf, isSameElement, rawDocument, type Element, type Entry } from './documents.ts';
+import {
+  BSONType,
+  elementOf,
+  elementsOf,
+  isSameElement,
+  rawDocument,
+  type BsonElement,
+  type BsonEntry,
+} from './documents.ts';
 import { isWrapperKey } from './extended-json.ts';
-import { outlineOf, UnreadableText, type Node } from './outline.ts';
+import { outlineOf, UnreadableText, type OutlineNode } from './outline.ts';
 import { nameOf, parseValue, reading, valueOf, volatileText, type TypedField } from './parse.ts';
 import { shellLines, shellText } from './print.ts';
 import { isNumber } from './scalars.ts';
@@ -20,14 +28,14 @@ export interface EditedDocument {
 }
 
 interface Stored {
-  readonly node: Node;
-  readonly element: Element;
+  readonly node: OutlineNode;
+  readonly element: BsonElement;
 }
 
 export function parseEdited(typed: string, stored: Buffer, field: string): EditedDocument {
   const volatile = new Map<string, string>();
 
-  function merge(node: Node, before: Stored | undefined): Element {
+  function merge(node: OutlineNode, before: Stored | undefined): BsonElement {
     if (node.source === before?.node.source) return before.element;
     const children = childrenOf(node);
     if (children === null) {
@@ -41,7 +49,7 @@ export function parseEdited(typed: string, stored: Buffer, field: string): Edite
     const former = before === undefined ? [] : storedChildren(before);
     const named = Map.groupBy(former, ([name]) => name);
     const bySource = new Map(former.map(([, each]) => [each.node.source, each]));
-    const fields = children.map(([name, child]): Entry<Element> => {
+    const fields = children.map(([name, child]): BsonEntry<BsonElement> => {
       const inPlace = named.get(name)?.shift()?.[1];
       // An element of an array may have moved.
       const moved = isArray && inPlace?.node.source !== child.source ? bySource.get(child.source) : undefined;
@@ -61,10 +69,10 @@ export function parseEdited(typed: string, stored: Buffer, field: string): Edite
 }
 
 /** Null for a single value. */
-function childrenOf(node: Node): readonly Entry<Node>[] | null {
+function childrenOf(node: OutlineNode): readonly BsonEntry<OutlineNode>[] | null {
   if (node.kind === 'array') return node.items.map((item, index) => [String(index), item]);
   if (node.kind === 'document') {
-    const fields = node.fields.map(([name, value]): Entry<Node> => [nameOf(name), value]);
+    const fields = node.fields.map(([name, value]): BsonEntry<OutlineNode> => [nameOf(name), value]);
     const names = new Set(fields.map(([name]) => name));
     // The ordinary parser refuses a repeated name.
     return names.size < fields.length || [...names].some(isWrapperKey) ? null : fields;
@@ -77,15 +85,15 @@ function childrenOf(node: Node): readonly Entry<Node>[] | null {
   });
 }
 
-function storedChildren({ node, element }: Stored): readonly Entry<Stored>[] {
+function storedChildren({ node, element }: Stored): readonly BsonEntry<Stored>[] {
   if (!isContainer(element)) return [];
   const elements = elementsOf(element.bytes);
   return (childrenOf(node) ?? []).map(([name, child], index) => [name, { node: child, element: elements[index]![1] }]);
 }
 
-export const isContainer = ({ type }: Element): boolean => type === BSONType.object || type === BSONType.array;
+export const isContainer = ({ type }: BsonElement): boolean => type === BSONType.object || type === BSONType.array;
 
-function joinElements(fields: readonly Entry<Element>[]): Buffer {
+function joinElements(fields: readonly BsonEntry<BsonElement>[]): Buffer {
   const parts = fields.flatMap(([name, { type, bytes }]) => [Buffer.of(type), Buffer.from(`${name}\0`), bytes]);
   const document = Buffer.concat([Buffer.alloc(4), ...parts, Buffer.alloc(1)]);
   document.writeInt32LE(document.length);
@@ -117,8 +125,8 @@ export function likeBefore(
 
 export interface Difference {
   readonly path: string;
-  readonly before: Element | undefined;
-  readonly after: Element | undefined;
+  readonly before: BsonElement | undefined;
+  readonly after: BsonElement | undefined;
 }
 
 /** `isUpdate`: `$set` and `$unset` of these paths give exactly the new document. */

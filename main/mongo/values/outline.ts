@@ -2,10 +2,10 @@
 // cannot do this part: it returns JavaScript objects, which reorder integer-like keys, drop a repeated key and round 64-bit numbers. It
 // also rejects words without quotes, which Marsad accepts.
 
-export type Node = { readonly source: string } & (
-  | { readonly kind: 'document'; readonly fields: readonly (readonly [name: Node, value: Node])[] }
-  | { readonly kind: 'array'; readonly items: readonly Node[] }
-  | { readonly kind: 'call'; readonly name: string; readonly args: readonly Node[] }
+export type OutlineNode = { readonly source: string } & (
+  | { readonly kind: 'document'; readonly fields: readonly (readonly [name: OutlineNode, value: OutlineNode])[] }
+  | { readonly kind: 'array'; readonly items: readonly OutlineNode[] }
+  | { readonly kind: 'call'; readonly name: string; readonly args: readonly OutlineNode[] }
   | { readonly kind: 'regex'; readonly pattern: string; readonly flags: string }
   | { readonly kind: 'string' | 'word' | 'expression' }
 );
@@ -49,7 +49,7 @@ const WORD = /(?:[^\s,:[\]{}]|:(?!\s)|\s+(?![\s#,[\]{}]|\/[/*]|$))+/y;
 const EXPRESSION_START = /['"]|\([\s\d.()+*/-]*[+*/][\s\d.()+*/-]*(?=[,\]}])|\(\s*\)\s*=>|[^,[\]{}()]*?[\w$]\s*\(/y;
 const EXPRESSION_PART = new RegExp(`${STRING.source}|[^]`, 'y');
 
-export function outlineOf(text: string): Node {
+export function outlineOf(text: string): OutlineNode {
   return new Reader(text).whole();
 }
 
@@ -61,14 +61,14 @@ class Reader {
     this.#text = text;
   }
 
-  whole(): Node {
+  whole(): OutlineNode {
     const node = this.#value('', 0);
     if (this.#next() !== '') throw this.#unexpected();
     return node;
   }
 
   /** `close` ends the document, array or call that the value is in. */
-  #value(close: string, depth: number): Node {
+  #value(close: string, depth: number): OutlineNode {
     const first = this.#next();
     const from = this.#at;
     if (depth > MAX_DEPTH) throw new UnreadableText('too-deep', this.#text.slice(from));
@@ -103,7 +103,7 @@ class Reader {
     return { kind: isExpression ? 'expression' : 'word', source: source() };
   }
 
-  #field(close: string, depth: number): readonly [Node, Node] {
+  #field(close: string, depth: number): readonly [OutlineNode, OutlineNode] {
     const quoted = this.#take(STRING);
     const name = quoted ?? this.#take(NAME);
     if (name === null || this.#next() !== ':') throw this.#unexpected();
@@ -112,7 +112,7 @@ class Reader {
   }
 
   /** In an array, a document of one field needs no braces: `[a: 1, b: 2]`. */
-  #item(depth: number): Node {
+  #item(depth: number): OutlineNode {
     const from = this.#at;
     const item = this.#value(']', depth + 1);
     if (this.#next() !== ':' || (item.kind !== 'word' && item.kind !== 'string')) return item;

@@ -4,9 +4,9 @@
 import { BSON, type Document } from 'mongodb';
 import { plainTyped } from '../../../shared/input/typed-text.ts';
 import { appError } from '../../kit/app-error.ts';
-import { documentOf, entriesOf, fieldOf, isDocument, type Entry } from './documents.ts';
+import { documentOf, entriesOf, fieldOf, isDocument, type BsonEntry } from './documents.ts';
 import { codeOf, timestampFrom, unwrap } from './extended-json.ts';
-import { outlineOf, UnreadableText, type Node } from './outline.ts';
+import { outlineOf, UnreadableText, type OutlineNode } from './outline.ts';
 import { plannedText, shellText } from './print.ts';
 import * as scalars from './scalars.ts';
 
@@ -35,7 +35,7 @@ export function parseDocument(typed: string, field: string, options: ParseOption
 export function parseFields(typed: string, field: string, { isData = false }: ParseOptions = {}): TypedField[] {
   return reading(typed, field, () => {
     const trimmed = typed.trim();
-    const node = outlineOf(trimmed.startsWith('{') ? trimmed : `{${trimmed}\n}`) as Node & { kind: 'document' };
+    const node = outlineOf(trimmed.startsWith('{') ? trimmed : `{${trimmed}\n}`) as OutlineNode & { kind: 'document' };
     const entries = fieldsOf(node, isData);
     if (!isDocument(unwrap(documentOf(entries)))) throw new UnreadableText('syntax', trimmed);
     return entries.map(([name, value], index) => {
@@ -54,7 +54,7 @@ export function parseValue(typed: string, field: string): unknown {
 /** The items of an array, each also as a plan shows it. The brackets may be left out. */
 export function parseList(typed: string, field: string): { readonly value: unknown; readonly text: string }[] {
   return reading(typed, field, () => {
-    const { items } = outlineOf(`[${typed}\n]`) as Node & { kind: 'array' };
+    const { items } = outlineOf(`[${typed}\n]`) as OutlineNode & { kind: 'array' };
     return (items.length === 1 && items[0]!.kind === 'array' ? items[0]!.items : items).map((item) => {
       const value = valueOf(item, false);
       return { value, text: volatileText(item, value) ?? shellText(value) };
@@ -66,7 +66,7 @@ const QUOTED = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'/g;
 const VOLATILE = /\b(?:Date\.now|Date|ISODate|ObjectId|UUID)\s*\(\s*\)/;
 const MAX_QUOTED = 200;
 
-export function volatileText(node: Node, value: unknown): string | null {
+export function volatileText(node: OutlineNode, value: unknown): string | null {
   if (node.kind === 'document' && isDocument(value)) {
     const fields = entriesOf(value).map(([name, each], index) => ({
       name,
@@ -101,7 +101,7 @@ export function reading<Result>(typed: string, field: string, read: () => Result
 /** Their elements are values. Everywhere else in a query, `$regex` is an operator. */
 const VALUE_LISTS = new Set(['$in', '$nin', '$all']);
 
-function fieldsOf({ fields }: Node & { kind: 'document' }, isData: boolean): Entry[] {
+function fieldsOf({ fields }: OutlineNode & { kind: 'document' }, isData: boolean): BsonEntry[] {
   const seen = new Set<string>();
   return fields.map(([key, node]) => {
     const name = nameOf(key);
@@ -114,13 +114,13 @@ function fieldsOf({ fields }: Node & { kind: 'document' }, isData: boolean): Ent
   });
 }
 
-export function nameOf(node: Node): string {
+export function nameOf(node: OutlineNode): string {
   const name = node.kind === 'string' ? stringOf(node.source) : node.source;
   if (name.includes('\0')) throw new UnreadableText('invalid-value', node.source);
   return name;
 }
 
-export function valueOf(node: Node, isData: boolean): unknown {
+export function valueOf(node: OutlineNode, isData: boolean): unknown {
   switch (node.kind) {
     case 'document': {
       const value = unwrap(documentOf(fieldsOf(node, isData)));
@@ -141,7 +141,7 @@ export function valueOf(node: Node, isData: boolean): unknown {
   }
 }
 
-function withLegacyRegex(node: Node, value: unknown): unknown {
+function withLegacyRegex(node: OutlineNode, value: unknown): unknown {
   if (node.kind !== 'document' || !isDocument(value)) return value;
   const [pattern, flags = ''] = [fieldOf(value, '$regex'), fieldOf(value, '$options')];
   const isAlone = entriesOf(value).every(([name]) => name === '$regex' || name === '$options');
@@ -165,12 +165,12 @@ function stringOf(source: string): string {
 }
 
 const KEYWORDS = new Map<string, unknown>([
-  ...['true', 'True', 'TRUE'].map((word): Entry => [word, true]),
-  ...['false', 'False', 'FALSE'].map((word): Entry => [word, false]),
-  ...['null', 'Null', 'NULL', '~'].map((word): Entry => [word, null]),
-  ...['.inf', '+.inf', '.Inf', '.INF'].map((word): Entry => [word, Infinity]),
-  ...['-.inf', '-.Inf', '-.INF'].map((word): Entry => [word, -Infinity]),
-  ...['.nan', '.NaN', '.NAN'].map((word): Entry => [word, NaN]),
+  ...['true', 'True', 'TRUE'].map((word): BsonEntry => [word, true]),
+  ...['false', 'False', 'FALSE'].map((word): BsonEntry => [word, false]),
+  ...['null', 'Null', 'NULL', '~'].map((word): BsonEntry => [word, null]),
+  ...['.inf', '+.inf', '.Inf', '.INF'].map((word): BsonEntry => [word, Infinity]),
+  ...['-.inf', '-.Inf', '-.INF'].map((word): BsonEntry => [word, -Infinity]),
+  ...['.nan', '.NaN', '.NAN'].map((word): BsonEntry => [word, NaN]),
 ]);
 
 /** `1024 * 1024` is arithmetic, while `2026-01-02` and `555-1234` are words. */
@@ -205,7 +205,7 @@ function computed(source: string): unknown {
 }
 
 /** An argument as text. Its digits never pass through a JavaScript number, and its quotes may be left out. */
-function textOf(node: Node): string {
+function textOf(node: OutlineNode): string {
   if (node.kind === 'string') return stringOf(node.source);
   if (node.kind === 'word' && !isArithmetic(node.source)) return node.source;
   const value = valueOf(node, true);
@@ -250,7 +250,7 @@ const CONSTRUCTORS: Readonly<Record<string, (...args: string[]) => unknown>> = {
 
 const WITHOUT_ARGUMENTS = new Set(['ObjectId', 'UUID', 'ISODate', 'Date', 'MinKey', 'MaxKey']);
 
-function constructed({ name, args, source }: Node & { kind: 'call' }): unknown {
+function constructed({ name, args, source }: OutlineNode & { kind: 'call' }): unknown {
   const construct = CONSTRUCTORS[`${name}/${args.length}`];
   if (construct) return construct(...args.map(textOf));
   const [first, second] = args;
@@ -266,7 +266,7 @@ function constructed({ name, args, source }: Node & { kind: 'call' }): unknown {
   throw new UnreadableText('invalid-value', source);
 }
 
-function dateOf(name: 'ISODate' | 'Date', args: readonly Node[], source: string): unknown {
+function dateOf(name: 'ISODate' | 'Date', args: readonly OutlineNode[], source: string): unknown {
   const parts = args.map(textOf);
   if (parts.length === 1) {
     const isMilliseconds = args[0]!.kind !== 'string' && scalars.isNumber(parts[0]!);
@@ -279,7 +279,7 @@ function dateOf(name: 'ISODate' | 'Date', args: readonly Node[], source: string)
 }
 
 /** `new Map([['name', value]])` is a document whose names are taken as they are, also `$date` and repeated ones. */
-function entryOf(node: Node): Entry {
+function entryOf(node: OutlineNode): BsonEntry {
   if (node.kind !== 'array' || node.items.length !== 2) throw new UnreadableText('syntax', node.source);
   return [nameOf(node.items[0]!), valueOf(node.items[1]!, false)];
 }

@@ -2,7 +2,7 @@
 // back: mongosh notation to the same bytes, and extended JSON to an equal value.
 
 import { BSON } from 'mongodb';
-import { BSONType, driverValueOf, elementOf, elementsOf, type Element, type Entry } from './documents.ts';
+import { BSONType, driverValueOf, elementOf, elementsOf, type BsonElement, type BsonEntry } from './documents.ts';
 import { isWrapperKey } from './extended-json.ts';
 
 /** In mongosh notation, on one line. */
@@ -33,18 +33,21 @@ export const canonicalJsonText = (value: unknown): string => print(elementOf(val
 interface Notation {
   readonly space: string;
   name(name: string): string;
-  scalar(element: Element): string;
+  scalar(element: BsonElement): string;
 }
 
 const WIDTH = 90;
 
 /** `indent` is null to stay on one line. */
-function print(element: Element, notation: Notation, indent: string | null): string {
+function print(element: BsonElement, notation: Notation, indent: string | null): string {
   const isArray = element.type === BSONType.array;
   if (!isArray && element.type !== BSONType.object) return notation.scalar(element);
   const { space } = notation;
   const inner = indent === null ? null : `${indent}  `;
-  const fields = elementsOf(element.bytes).map(([name, each]): Entry<string> => [name, print(each, notation, inner)]);
+  const fields = elementsOf(element.bytes).map(([name, each]): BsonEntry<string> => [
+    name,
+    print(each, notation, inner),
+  ]);
   const isMap = !isArray && notation === SHELL && needsMap(fields.map(([name]) => name));
   const parts = fields.map(([name, value]) => {
     if (isArray) return value;
@@ -79,7 +82,7 @@ function quoted(text: string): string {
 
 const stringAt = (bytes: Buffer, at = 0): string => bytes.toString('utf8', at + 4, at + 3 + bytes.readInt32LE(at));
 
-const scopeOf = (bytes: Buffer): Element => ({
+const scopeOf = (bytes: Buffer): BsonElement => ({
   type: BSONType.object,
   bytes: bytes.subarray(8 + bytes.readInt32LE(4)),
 });
@@ -94,7 +97,7 @@ export function isoDate(milliseconds: number): string | null {
   return milliseconds % 1000 === 0 ? `${iso.slice(0, 19)}Z` : iso;
 }
 
-function shellScalar(element: Element): string {
+function shellScalar(element: BsonElement): string {
   const { type, bytes } = element;
   switch (type) {
     case BSONType.string:
@@ -155,7 +158,7 @@ function isLiteral(pattern: string, flags: string): boolean {
   }
 }
 
-function jsonScalar(element: Element): string {
+function jsonScalar(element: BsonElement): string {
   const { type, bytes } = element;
   switch (type) {
     case BSONType.string:
@@ -193,7 +196,7 @@ function jsonScalar(element: Element): string {
   }
 }
 
-function canonicalScalar(element: Element): string {
+function canonicalScalar(element: BsonElement): string {
   const { type, bytes } = element;
   if (type === BSONType.date) return `{"$date":{"$numberLong":"${bytes.readBigInt64LE()}"}}`;
   const isNumber = type === BSONType.int || type === BSONType.long || type === BSONType.double;

@@ -59,7 +59,7 @@ export interface JudgedPoint extends Omit<Verdict, 'state' | 'remedy' | 'effort'
 }
 
 /** One reading of all points. */
-export interface Look {
+export interface ScorecardReading {
   readonly atMs: number;
   readonly points: readonly JudgedPoint[];
 }

@@ -1,7 +1,14 @@
 // The arithmetic of the scorecard, and what it says: the same on the screen, in a terminal and on paper. No figure is ever stored that
 // cannot be computed from the points of a look.
 
-import { AREAS, EFFORTS, type Area, type JudgedPoint, type Look, type PastLook } from '../../model/ready/scorecard.ts';
+import {
+  AREAS,
+  EFFORTS,
+  type Area,
+  type JudgedPoint,
+  type ScorecardReading,
+  type PastLook,
+} from '../../model/ready/scorecard.ts';
 import { joinedWords, wordingsOf, type Wording } from '../../text.ts';
 import ar from './scorecard.ar.json' with { type: 'json' };
 import en from './scorecard.en.json' with { type: 'json' };
@@ -51,7 +58,7 @@ const applying = (points: readonly JudgedPoint[]) => points.filter(({ state }) =
 export const isLost = ({ state }: JudgedPoint): boolean => state === 'missing' || state === 'stale';
 
 /** The look as it counts at that moment: what was read too long ago is lost. */
-export function agedLook(look: Look, nowMs: number): Look {
+export function agedLook(look: ScorecardReading, nowMs: number): ScorecardReading {
   const isOld = ({ state, staleAtMs }: JudgedPoint) => state === 'earned' && staleAtMs !== null && staleAtMs <= nowMs;
   // It may still be true, so the next step is to look, not to change anything.
   const old = {
@@ -62,7 +69,7 @@ export function agedLook(look: Look, nowMs: number): Look {
   return { ...look, points: look.points.map((point) => (isOld(point) ? { ...point, ...old } : point)) };
 }
 
-export function scoreOf({ points: all }: Pick<Look, 'points'>): Score {
+export function scoreOf({ points: all }: Pick<ScorecardReading, 'points'>): Score {
   const areas = AREAS.map((area): AreaScore => {
     const points = all.filter((point) => point.area === area);
     const possible = worthOf(applying(points));
@@ -86,7 +93,7 @@ export function scoreOf({ points: all }: Pick<Look, 'points'>): Score {
 }
 
 /** All that are lost, the cheapest first: by effort, then by what they add. */
-export function nextPoints({ points }: Pick<Look, 'points'>): readonly NextPoint[] {
+export function nextPoints({ points }: Pick<ScorecardReading, 'points'>): readonly NextPoint[] {
   const possibleIn = (area: Area): number => worthOf(applying(points).filter((point) => point.area === area));
   return points
     .filter(isLost)
@@ -94,7 +101,7 @@ export function nextPoints({ points }: Pick<Look, 'points'>): readonly NextPoint
     .sort((a, b) => EFFORTS.indexOf(a.effort) - EFFORTS.indexOf(b.effort) || b.gain - a.gain);
 }
 
-export function changesBetween(before: Look, after: Look): readonly Change[] {
+export function changesBetween(before: ScorecardReading, after: ScorecardReading): readonly Change[] {
   return after.points
     .map((point) => ({ point, before: before.points.find(({ id }) => id === point.id)?.state ?? null }))
     .filter((change) => change.before !== change.point.state);

@@ -8,7 +8,7 @@ import { POINTS } from '../../../main/features/scorecard/catalogue.ts';
 import { openLooks } from '../../../main/features/scorecard/looks.ts';
 import { managersPage } from '../../../main/features/scorecard/managers-page.ts';
 import { DAY_MS } from '../../../main/features/scorecard/point.ts';
-import { AREAS, type Look } from '../../../shared/model/ready/scorecard.ts';
+import { AREAS, type ScorecardReading } from '../../../shared/model/ready/scorecard.ts';
 import { changesBetween, scoreOf } from '../../../shared/views/ready/scorecard.ts';
 import { TRIALS } from '../../prove/readiness/all-trials.ts';
 import { runRunbook, startConsole } from '../../fixtures/console.ts';
@@ -106,7 +106,7 @@ test('old looks are thinned to one a day, the first stays, and a damaged one is 
   const troubles: unknown[] = [];
   const looks = openLooks(folder, 'shop', (error) => troubles.push(error));
   const times = [1, 2, 3, DAY_MS + 1, DAY_MS + 2, ...Array.from({ length: 50 }, (_, at) => 2 * DAY_MS + at)];
-  for (const atMs of times) await looks.keep({ atMs, points: [] } satisfies Look);
+  for (const atMs of times) await looks.keep({ atMs, points: [] } satisfies ScorecardReading);
   const kept = (await looks.history()).map(({ atMs }) => atMs);
   assert.deepEqual(kept, [1, 3, ...times.slice(4)]);
   await writeFile(join(folder, 'scorecard', 'shop', `${times.at(-1)}-0-0.json`), '{');

@@ -8,7 +8,12 @@ import { Redis } from 'ioredis';
 import { requireAnswers } from '../../../main/features/provisioning/answers.ts';
 import { checkKit } from '../../../main/features/provisioning/check/check.ts';
 import { mongoClient, passwordOf, redisClient, secretOf } from '../../../main/features/provisioning/check/trial.ts';
-import { addressesOf, serversOf, type Layout, type Server } from '../../../main/features/provisioning/files/layout.ts';
+import {
+  addressesOf,
+  serversOf,
+  type DeploymentLayout,
+  type ProvisionedServer,
+} from '../../../main/features/provisioning/files/layout.ts';
 import { kitFiles } from '../../../main/features/provisioning/kit.ts';
 import { thisProgram } from '../../../main/features/schedules/units.ts';
 import { firstState } from '../../../main/kit/within-time.ts';
@@ -37,14 +42,19 @@ const inContainers = () => ({
   network: `127.${randomInt(10, 250)}.${randomInt(250)}`,
 });
 
-async function say(layout: Layout, server: Server, words: string, username?: string): Promise<unknown> {
+async function say(
+  layout: DeploymentLayout,
+  server: ProvisionedServer,
+  words: string,
+  username?: string,
+): Promise<unknown> {
   const client = await redisClient(layout, server, username);
   const [name, ...rest] = words.split(' ');
   return client.call(name!, ...rest).finally(() => client.disconnect());
 }
 
 /** Nothing differs, and all that a server can tell was read. Returns the number of lines. */
-async function isAsTheKitSays({ app, profileId }: TestConsole, layout: Layout): Promise<number> {
+async function isAsTheKitSays({ app, profileId }: TestConsole, layout: DeploymentLayout): Promise<number> {
   const { servers } = await app.call('provision.compare', { profileId, answers: layout.answers.typed });
   const lines = servers.filter(({ kind }) => kind !== 'limits').flatMap((server) => server.lines);
   assert.deepEqual(

@@ -11,13 +11,13 @@ import { toMongoError } from '../../../mongo/errors.ts';
 import { byHand, hasSameWords, lineOf } from '../compare/lines.ts';
 import { mongodValues } from '../compare/mongod-values.ts';
 import { pairsOf, redisLine } from '../compare/redis.ts';
-import { foldersOf, type Layout, type Server } from '../files/layout.ts';
+import { foldersOf, type DeploymentLayout, type ProvisionedServer } from '../files/layout.ts';
 import { mongodSettings } from '../files/mongod-conf.ts';
 import { redisSettings, sentinelOptions } from '../files/redis-conf.ts';
 import { kitWords } from '../words.ts';
 import { logsOf, mongoClient, passwordOf, redisClient, startFromKit } from './trial.ts';
 
-export type Outcome = Omit<KitCheck, 'file'>;
+export type ServerCheckOutcome = Omit<KitCheck, 'file'>;
 
 const NO_REMEDY = byHand(kitWords('hand.file'));
 
@@ -29,7 +29,11 @@ export async function programHere(name: 'redis-server' | 'mongod' | 'nginx') {
   });
 }
 
-export async function checkServer(layout: Layout, server: Server, signal: AbortSignal): Promise<Outcome> {
+export async function checkServer(
+  layout: DeploymentLayout,
+  server: ProvisionedServer,
+  signal: AbortSignal,
+): Promise<ServerCheckOutcome> {
   const name = server.kind === 'mongod' ? 'mongod' : 'redis-server';
   const found = await programHere(name);
   if (found === null)
@@ -58,13 +62,13 @@ export async function checkServer(layout: Layout, server: Server, signal: AbortS
   }
 }
 
-async function whyNotStarted(layout: Layout, server: Server): Promise<string> {
+async function whyNotStarted(layout: DeploymentLayout, server: ProvisionedServer): Promise<string> {
   const logs = await Promise.all(logsOf(layout, server).map((file) => readFile(file, 'utf8').catch(() => '')));
   const lines = logs.flatMap((log) => log.trim().split('\n')).filter((line) => line !== '' && !/"s":"[IW]"/.test(line));
   return lines.slice(-3).join(' ').slice(-600);
 }
 
-async function askRedis(layout: Layout, server: Server): Promise<readonly ComparedLine[]> {
+async function askRedis(layout: DeploymentLayout, server: ProvisionedServer): Promise<readonly ComparedLine[]> {
   const client = await redisClient(layout, server);
   try {
     const [wanted, reported] =
@@ -80,7 +84,11 @@ async function askRedis(layout: Layout, server: Server): Promise<readonly Compar
 }
 
 /** It tells its settings only to a user, and takes a user only as a primary: so it becomes a set of its own. */
-async function askMongod(layout: Layout, server: Server, signal: AbortSignal): Promise<readonly ComparedLine[]> {
+async function askMongod(
+  layout: DeploymentLayout,
+  server: ProvisionedServer,
+  signal: AbortSignal,
+): Promise<readonly ComparedLine[]> {
   const login = { username: 'admin', password: await passwordOf(layout, 'mongo-admin') };
   const stranger = await mongoClient(layout, server);
   try {

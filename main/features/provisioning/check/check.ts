@@ -11,13 +11,13 @@ import { appError } from '../../../kit/app-error.ts';
 import { atOnce } from '../../../kit/at-once.ts';
 import { system } from '../../../kit/platform/system.ts';
 import { CHECKS } from '../../monitoring/write-files.ts';
-import type { Answers } from '../answers.ts';
-import { configOf, homeOf, layoutsOf, serversOf, type Layout } from '../files/layout.ts';
+import type { ProvisioningAnswers } from '../answers.ts';
+import { configOf, homeOf, layoutsOf, serversOf, type DeploymentLayout } from '../files/layout.ts';
 import { UPSTREAM_FILE } from '../files/nginx-conf.ts';
 import { logrotateFile } from '../files/units.ts';
 import { writeKit } from '../kit-folder.ts';
 import { kitWords } from '../words.ts';
-import { checkServer, programHere, type Outcome } from './check-server.ts';
+import { checkServer, programHere, type ServerCheckOutcome } from './check-server.ts';
 import { checkCompose, checkCron, runTool, unchecked } from './tools.ts';
 import { handSecrets, install, onLoopback } from './trial.ts';
 
@@ -25,7 +25,7 @@ const AT_ONCE = 2;
 
 /** In the order of `files`. What no program reads, such as the README, is left out. */
 export async function checkKit(
-  answers: Answers,
+  answers: ProvisioningAnswers,
   files: readonly KitFile[],
   signal: AbortSignal,
 ): Promise<readonly KitCheck[]> {
@@ -34,7 +34,7 @@ export async function checkKit(
   try {
     const kit = join(root, 'kit');
     await writeKit(kit, files);
-    const outcomes = new Map<string, Outcome>();
+    const outcomes = new Map<string, ServerCheckOutcome>();
     for (const layout of layoutsOf(answers)) {
       const tried = await tryPlatform(await onLoopback(layout, join(root, layout.platform)), signal);
       for (const [file, outcome] of tried) outcomes.set(`${layout.platform}/${file}`, outcome);
@@ -55,14 +55,21 @@ export async function checkKit(
 }
 
 /** The files that name paths and addresses, by their names inside the platform's folder. */
-async function tryPlatform(layout: Layout, signal: AbortSignal): Promise<ReadonlyMap<string, Outcome>> {
+async function tryPlatform(
+  layout: DeploymentLayout,
+  signal: AbortSignal,
+): Promise<ReadonlyMap<string, ServerCheckOutcome>> {
   const folder = homeOf(layout);
   await install(layout);
   const hasOpenssl = (await runTool({ words: ['openssl', 'version'], folder }, signal)).state !== 'unchecked';
   const secrets = hasOpenssl
     ? await runTool({ words: ['sh', 'make-secrets.sh'], folder }, signal)
     : unchecked('openssl', 'sh make-secrets.sh');
-  const withoutSecrets: Outcome = { program: 'openssl', state: 'unchecked', said: kitWords('check.noSecrets') };
+  const withoutSecrets: ServerCheckOutcome = {
+    program: 'openssl',
+    state: 'unchecked',
+    said: kitWords('check.noSecrets'),
+  };
   const outcomes = new Map([['make-secrets.sh', secrets]]);
   const servers = serversOf(layout, 'redis', 'sentinel', 'mongod', 'nginx');
   await atOnce(
@@ -97,7 +104,11 @@ const checkNginx: typeof checkServer = async (layout, server, signal) => {
 };
 
 /** The files that are read as they are. Null: no program reads it. */
-async function checkFile(kit: string, { path, content }: KitFile, signal: AbortSignal): Promise<Outcome | null> {
+async function checkFile(
+  kit: string,
+  { path, content }: KitFile,
+  signal: AbortSignal,
+): Promise<ServerCheckOutcome | null> {
   const [top = '', ...rest] = path.split('/');
   const [folder, inside] = [join(kit, top), rest.join('/')];
   if (/\.(?:service|timer)$/.test(path)) {
@@ -116,7 +127,7 @@ async function checkFile(kit: string, { path, content }: KitFile, signal: AbortS
 }
 
 /** Only its syntax can be told without mongosh, and that is less than "accepted". */
-function checkScript(content: string): Outcome {
+function checkScript(content: string): ServerCheckOutcome {
   try {
     void new Script(content);
     return { program: 'mongosh', state: 'unchecked', said: kitWords('check.script') };

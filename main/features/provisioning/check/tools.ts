@@ -9,14 +9,14 @@ import { shellLine } from '../../../kit/process/shell-words.ts';
 import type { CondaPackage } from '../../../lab/programs/conda-forge.ts';
 import { programsFolder } from '../../../lab/programs/programs.ts';
 import { kitWords } from '../words.ts';
-import type { Outcome } from './check-server.ts';
+import type { ServerCheckOutcome } from './check-server.ts';
 
 const run = promisify(execFile);
 
 /** The one that the tests bring. */
 export const COMPOSE_PACKAGE: CondaPackage = { name: 'docker-compose', version: '5.5.1' };
 
-export interface Tool {
+export interface CheckTool {
   readonly words: readonly string[];
   readonly folder: string;
   /** What a person types, where that is another command. */
@@ -47,14 +47,17 @@ export function toolEnvironment(): NodeJS.ProcessEnv {
   };
 }
 
-export function unchecked(program: string, command: string): Outcome {
+export function unchecked(program: string, command: string): ServerCheckOutcome {
   return { program, state: 'unchecked', said: kitWords('check.run', { command }) };
 }
 
-export async function runTool({ words, folder, shown, complaint }: Tool, signal: AbortSignal): Promise<Outcome> {
+export async function runTool(
+  { words, folder, shown, complaint }: CheckTool,
+  signal: AbortSignal,
+): Promise<ServerCheckOutcome> {
   const [path = '', ...rest] = words;
   const [program, command] = [basename(path), shown ?? shellLine(words)];
-  const refused = (lines: readonly string[]): Outcome => ({
+  const refused = (lines: readonly string[]): ServerCheckOutcome => ({
     program,
     state: 'refused',
     said: inBoth(() => lines.slice(-5).join('\n')),
@@ -80,7 +83,7 @@ export async function runTool({ words, folder, shown, complaint }: Tool, signal:
 }
 
 /** Compose is a part of Docker's client, or a program of its own. Neither needs an engine for this. */
-export async function checkCompose(folder: string, signal: AbortSignal): Promise<Outcome> {
+export async function checkCompose(folder: string, signal: AbortSignal): Promise<ServerCheckOutcome> {
   const isPart = (await runTool({ words: ['docker', 'compose', 'version'], folder }, signal)).state === 'accepted';
   const usual = ['docker', 'compose', 'config', '--quiet'];
   const words = isPart ? usual : ['docker-compose', ...usual.slice(2)];
@@ -88,7 +91,7 @@ export async function checkCompose(folder: string, signal: AbortSignal): Promise
 }
 
 /** Each line has five fields of time that come again, and a command. */
-export function checkCron(content: string): Outcome {
+export function checkCron(content: string): ServerCheckOutcome {
   const lines = content.split('\n').filter((line) => line.trim() !== '' && !line.startsWith('#'));
   const wrong = lines.filter((line) => {
     const words = line.split(/\s+/);

@@ -10,12 +10,19 @@ import { freePorts } from '../../../lab/servers/free-ports.ts';
 import { isListening, SMALL_JOURNAL } from '../../../lab/servers/mongod.ts';
 import { startServer, type ServerHandle } from '../../../lab/servers/server-process.ts';
 import { SECRETS_IN_CONTAINER } from '../files/compose.ts';
-import { foldersOf, homeOf, secretsOf, startWords, type Layout, type Server } from '../files/layout.ts';
+import {
+  foldersOf,
+  homeOf,
+  secretsOf,
+  startWords,
+  type DeploymentLayout,
+  type ProvisionedServer,
+} from '../files/layout.ts';
 import { writeKit } from '../kit-folder.ts';
 import { platformFiles } from '../kit.ts';
 
 /** The same files with other paths and addresses, and no others: a trial must never call a real server. A name stays a name. */
-export async function onLoopback(layout: Layout, root: string): Promise<Layout> {
+export async function onLoopback(layout: DeploymentLayout, root: string): Promise<DeploymentLayout> {
   const ports = await freePorts(layout.servers.length * 2);
   const servers = layout.servers.map((server, index) => ({
     ...server,
@@ -27,36 +34,41 @@ export async function onLoopback(layout: Layout, root: string): Promise<Layout> 
 }
 
 /** All but the secrets, which make-secrets.sh is to make. */
-export async function install(layout: Layout): Promise<void> {
+export async function install(layout: DeploymentLayout): Promise<void> {
   await writeKit(homeOf(layout), platformFiles(layout));
   const folders = layout.servers.flatMap((server) => Object.values(foldersOf(layout, server)));
   for (const folder of folders) if (folder !== null) await mkdir(folder, { recursive: true });
 }
 
-export const secretOf = (layout: Layout, file: string): string => join(homeOf(layout), 'secrets', file);
+export const secretOf = (layout: DeploymentLayout, file: string): string => join(homeOf(layout), 'secrets', file);
 
-export async function passwordOf(layout: Layout, name: string): Promise<string> {
+export async function passwordOf(layout: DeploymentLayout, name: string): Promise<string> {
   return (await readFile(secretOf(layout, `${name}.password`), 'utf8')).trim();
 }
 
 /** As systemd and Docker do it: a folder with this server's secrets alone. */
-export async function handSecrets(layout: Layout, server: Server): Promise<string> {
+export async function handSecrets(layout: DeploymentLayout, server: ProvisionedServer): Promise<string> {
   const folder = `${layout.root}${server.kind === 'nginx' ? SECRETS_IN_CONTAINER : `/credentials/${server.name}`}`;
   await mkdir(folder, { recursive: true });
   for (const file of secretsOf(layout, server)) await copyFile(secretOf(layout, file), join(folder, file));
   return folder;
 }
 
-export const outputOf = (layout: Layout, { name }: Server): string => join(layout.root, 'output', name);
+export const outputOf = (layout: DeploymentLayout, { name }: ProvisionedServer): string =>
+  join(layout.root, 'output', name);
 
 /** Where it says why it does not start. */
-export function logsOf(layout: Layout, server: Server): readonly string[] {
+export function logsOf(layout: DeploymentLayout, server: ProvisionedServer): readonly string[] {
   const { log } = foldersOf(layout, server);
   return [...(log === null ? [] : [`${log}/${server.name}.log`]), join(outputOf(layout, server), 'server.log')];
 }
 
 /** Resolves when this very process answers. The caller stops it. */
-export async function startFromKit(layout: Layout, server: Server, program: string): Promise<ServerHandle<string>> {
+export async function startFromKit(
+  layout: DeploymentLayout,
+  server: ProvisionedServer,
+  program: string,
+): Promise<ServerHandle<string>> {
   const words = server.kind === 'mongod' ? [program, ...SMALL_JOURNAL] : [program];
   const [shell, ...args] = startWords(layout, server, await handSecrets(layout, server), words);
   return startServer({
@@ -80,7 +92,11 @@ export async function startFromKit(layout: Layout, server: Server, program: stri
 }
 
 /** As its administrator, or as `username`. The caller disconnects it. */
-export async function redisClient(layout: Layout, { kind, host, port }: Server, username?: string): Promise<Redis> {
+export async function redisClient(
+  layout: DeploymentLayout,
+  { kind, host, port }: ProvisionedServer,
+  username?: string,
+): Promise<Redis> {
   const client = new Redis({
     host,
     port,
@@ -97,7 +113,11 @@ export async function redisClient(layout: Layout, { kind, host, port }: Server, 
 }
 
 /** The caller closes it. */
-export async function mongoClient(layout: Layout, server: Server, auth?: { username: string; password: string }) {
+export async function mongoClient(
+  layout: DeploymentLayout,
+  server: ProvisionedServer,
+  auth?: { username: string; password: string },
+) {
   return new MongoClient(`mongodb://${formatAddress(server)}/`, {
     directConnection: true,
     family: 4,

@@ -6,15 +6,15 @@ import type { ComparedLine, ComparedServer, KitComparison } from '../../../../sh
 import type { Wording } from '../../../../shared/text.ts';
 import { readUpstreamFile } from '../../../fleet/areas/apps/upstream-file.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
-import type { Answers } from '../answers.ts';
-import { layoutsOf, limitsOf, serversOf, type Layout } from '../files/layout.ts';
+import type { ProvisioningAnswers } from '../answers.ts';
+import { layoutsOf, limitsOf, serversOf, type DeploymentLayout } from '../files/layout.ts';
 import { UPSTREAM_FILE, upstreamStatements } from '../files/nginx-conf.ts';
 import { kitWords } from '../words.ts';
 import { byHand, isReason, layoutFor, lineOf, runbook, unknownLine, whyNot } from './lines.ts';
 import { compareMongo } from './mongo.ts';
 import { compareRedis } from './redis.ts';
 
-export async function compareKit(context: RunbookContext, answers: Answers): Promise<KitComparison> {
+export async function compareKit(context: RunbookContext, answers: ProvisioningAnswers): Promise<KitComparison> {
   const layouts = layoutsOf(answers);
   const parts = await Promise.all([
     answers.redis === 'none' ? [] : compareRedis(context, layouts),
@@ -26,7 +26,7 @@ export async function compareKit(context: RunbookContext, answers: Answers): Pro
 
 async function compareNginx(
   apps: AppsTarget | undefined,
-  layouts: readonly [Layout, ...Layout[]],
+  layouts: readonly [DeploymentLayout, ...DeploymentLayout[]],
 ): Promise<readonly ComparedServer[]> {
   const file = apps?.nginx?.upstreamFile;
   const content = file === undefined ? kitWords('unknown.nginx') : await readUpstreamFile(file).catch(whyNot);
@@ -39,7 +39,7 @@ async function compareNginx(
 
 /** Pure. `content`: of the connection's file. Of several blocks, the one counts that names most of the kit's servers. */
 export function upstreamLines(
-  layout: Layout,
+  layout: DeploymentLayout,
   content: string | Wording,
   instances: AppsTarget['instances'],
 ): readonly ComparedLine[] {
@@ -86,7 +86,7 @@ function plainWords(words: string): string {
 }
 
 /** A console has no hands on the machines: it says so, where silence would read as "the same". */
-function unseenLimits(layout: Layout): ComparedServer {
+function unseenLimits(layout: DeploymentLayout): ComparedServer {
   const { logMb, logFiles } = layout.answers;
   const why = kitWords('unknown.machine');
   const limits = (['redis', 'mongod', 'app'] as const).flatMap((kind) =>

@@ -6,18 +6,25 @@ import type { ComparedLine, GapRemedy } from '../../../../shared/model/ready/pro
 import type { Wording } from '../../../../shared/text.ts';
 import { errorAdvice } from '../../../kit/app-error.ts';
 import type { HostAndPort } from '../answers.ts';
-import { configOf, serversOf, type Kind, type Layout, type Server, type Setting } from '../files/layout.ts';
+import {
+  configOf,
+  serversOf,
+  type ServerKind,
+  type DeploymentLayout,
+  type ProvisionedServer,
+  type ServerSetting,
+} from '../files/layout.ts';
 
 /** A value, or why there is none. */
 export type Read = string | Wording;
 
-export interface Gap {
+export interface ConfigGap {
   /** Default: letter by letter. */
   readonly isSame?: (running: string) => boolean;
   readonly remedy: GapRemedy;
 }
 
-export function lineOf(setting: string, wanted: string, running: Read, { isSame, remedy }: Gap): ComparedLine {
+export function lineOf(setting: string, wanted: string, running: Read, { isSame, remedy }: ConfigGap): ComparedLine {
   if (typeof running !== 'string') return unknownLine(setting, wanted, running);
   const state = (isSame?.(running) ?? running === wanted) ? 'same' : 'differs';
   return { setting, wanted, running, state, why: null, remedy: state === 'same' ? null : remedy };
@@ -59,16 +66,16 @@ export function hasSameWords(wanted: string): (running: string) => boolean {
   return (running) => sorted(running) === sorted(wanted);
 }
 
-export interface Match {
-  readonly layout: Layout;
-  readonly server: Server;
+export interface ConfigMatch {
+  readonly layout: DeploymentLayout;
+  readonly server: ProvisionedServer;
   readonly file: string;
   /** Which of the file's lines hold for the running server. */
-  holds(setting: Setting): boolean;
+  holds(setting: ServerSetting): boolean;
 }
 
 /** The file for a running server. One that the kit does not name is compared with the lines that all files of its kind share. */
-export function matchOf(layout: Layout, kind: Kind, place: HostAndPort | null): Match {
+export function matchOf(layout: DeploymentLayout, kind: ServerKind, place: HostAndPort | null): ConfigMatch {
   const all = serversOf(layout, kind);
   const own = all.find((server) => place !== null && formatAddress(server) === formatAddress(place));
   const server = own ?? all[0]!;
@@ -81,16 +88,20 @@ export function matchOf(layout: Layout, kind: Kind, place: HostAndPort | null): 
 }
 
 /** The kit's servers of that kind that are not among the running ones. */
-export function missingOf(layout: Layout, kind: Kind, running: readonly HostAndPort[]): readonly Server[] {
+export function missingOf(
+  layout: DeploymentLayout,
+  kind: ServerKind,
+  running: readonly HostAndPort[],
+): readonly ProvisionedServer[] {
   const addresses = new Set(running.map(({ host, port }) => formatAddress({ host, port })));
   return serversOf(layout, kind).filter((server) => !addresses.has(formatAddress(server)));
 }
 
 /** Of two platforms, the one whose addresses are in use. */
 export function layoutFor(
-  layouts: readonly [Layout, ...Layout[]],
-  kind: Kind,
+  layouts: readonly [DeploymentLayout, ...DeploymentLayout[]],
+  kind: ServerKind,
   running: readonly HostAndPort[],
-): Layout {
+): DeploymentLayout {
   return layouts.toSorted((a, b) => missingOf(a, kind, running).length - missingOf(b, kind, running).length)[0]!;
 }

@@ -1,7 +1,7 @@
 // Which runbook closes a gap in the file of a member of a replica set, where that takes a restart.
 
 import type { GapRemedy } from '../../../../shared/model/ready/provisioning.ts';
-import type { Setting } from '../files/layout.ts';
+import type { ServerSetting } from '../files/layout.ts';
 import { kitWords } from '../words.ts';
 import { runbook, type Read } from './lines.ts';
 
@@ -16,7 +16,7 @@ const TLS = 'net.tls.mode';
 const WITHOUT_CERTIFICATES = 'net.tls.allowConnectionsWithoutCertificates';
 
 export function memberRemedy(
-  { name, value }: Pick<Setting, 'name' | 'value'>,
+  { name, value }: Pick<ServerSetting, 'name' | 'value'>,
   { member, wantsTls, valueOf }: Running,
 ): GapRemedy {
   const restart = (words: GapRemedy['byHand']) => runbook('mongo.restart-members', { members: member }, words);

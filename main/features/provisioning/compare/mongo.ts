@@ -8,7 +8,7 @@ import { nameOf } from '../../../mongo/member-name.ts';
 import { memberCommand } from '../../../readings/mongo-command.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
-import type { Layout, Setting } from '../files/layout.ts';
+import type { DeploymentLayout, ServerSetting } from '../files/layout.ts';
 import { mongodSettings } from '../files/mongod-conf.ts';
 import { kitWords } from '../words.ts';
 import {
@@ -31,7 +31,7 @@ const OPLOG = 'replication.oplogSizeMB';
 
 export async function compareMongo(
   context: RunbookContext,
-  layouts: readonly [Layout, ...Layout[]],
+  layouts: readonly [DeploymentLayout, ...DeploymentLayout[]],
 ): Promise<readonly ComparedServer[]> {
   const reading = context.mongo === null ? kitWords('unknown.absent') : await mongoReading(context).catch(whyNot);
   if (isReason(reading)) {
@@ -71,7 +71,7 @@ export async function compareMongo(
 
 async function compareMember(
   context: RunbookContext,
-  layout: Layout,
+  layout: DeploymentLayout,
   member: MongoMember,
   { mode }: MongoSummary,
 ): Promise<ComparedServer> {
@@ -80,7 +80,7 @@ async function compareMember(
   const valueOf = await mongodValues((command, database = 'admin') =>
     memberCommand(context, name, command, { database, signal: context.signal, timeoutMs: ANSWER_MS }),
   );
-  const remedyOf = ({ name: setting, value }: Setting): GapRemedy => {
+  const remedyOf = ({ name: setting, value }: ServerSetting): GapRemedy => {
     if (setting === 'replication.replSetName')
       return byHand(kitWords(mode === 'standalone' ? 'hand.shape' : 'hand.setName'));
     if (mode === 'standalone') return byHand(kitWords('hand.file'));

@@ -10,7 +10,7 @@ import { redisOf, redisReading } from '../../../readings/shared-reading.ts';
 import type { RedisReading } from '../../../redis/redis-access.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import { comparable, kindOf } from '../../../runbooks/redis/configure/settings.ts';
-import { serversOf, type Layout, type Setting } from '../files/layout.ts';
+import { serversOf, type DeploymentLayout, type ServerSetting } from '../files/layout.ts';
 import { redisSettings, sentinelOptions } from '../files/redis-conf.ts';
 import { MEGABYTE, announcedAddressOf } from '../prefill.ts';
 import { kitWords } from '../words.ts';
@@ -30,7 +30,7 @@ import {
 
 export async function compareRedis(
   context: RunbookContext,
-  layouts: readonly [Layout, ...Layout[]],
+  layouts: readonly [DeploymentLayout, ...DeploymentLayout[]],
 ): Promise<readonly ComparedServer[]> {
   const reading = context.redis === null ? kitWords('unknown.absent') : await redisReading(context).catch(whyNot);
   if (isReason(reading)) {
@@ -49,7 +49,11 @@ export async function compareRedis(
   ];
 }
 
-function shapeLines(layout: Layout, { summary }: RedisReading, nodes: readonly RedisNode[]): readonly ComparedLine[] {
+function shapeLines(
+  layout: DeploymentLayout,
+  { summary }: RedisReading,
+  nodes: readonly RedisNode[],
+): readonly ComparedLine[] {
   const { redis, redisServers, sentinels } = layout.answers;
   const running = summary.mode === 'cluster' ? 'cluster' : summary.sentinel ? 'sentinel' : 'standalone';
   const [next] = missingOf(layout, 'redis', nodes.map(announcedAddressOf));
@@ -77,7 +81,7 @@ export function pairsOf(reply: unknown): ReadonlyMap<string, string> {
 
 /** `remedy`: for where it differs. */
 export function redisLine(
-  { name, value }: Setting,
+  { name, value }: ServerSetting,
   settings: ReadonlyMap<string, string> | Wording,
   remedy: GapRemedy,
 ): ComparedLine {
@@ -92,7 +96,7 @@ export function redisLine(
 
 async function compareNode(
   context: RunbookContext,
-  layout: Layout,
+  layout: DeploymentLayout,
   node: RedisNode,
   nodes: readonly RedisNode[],
 ): Promise<ComparedServer> {
@@ -103,7 +107,7 @@ async function compareNode(
     ask('ACL', 'LIST').then(defaultUserIn, whyNot),
   ]);
   const isCluster = !isReason(settings) && settings.get('cluster-enabled') === 'yes';
-  const remedyOf = ({ name, value, own }: Setting): GapRemedy => {
+  const remedyOf = ({ name, value, own }: ServerSetting): GapRemedy => {
     if (name.startsWith('cluster-') && !isCluster) return byHand(kitWords('hand.shape'));
     // One of these alone would cut clients or replicas off.
     if (name === 'port' || name.startsWith('tls-')) return byHand(kitWords('hand.tls'));
@@ -132,7 +136,10 @@ function defaultUserIn(list: unknown): Read {
   return words.includes('off') ? 'off' : words.includes('nopass') ? 'nopass' : 'password';
 }
 
-function compareSentinels(layout: Layout, { summary: { sentinel } }: RedisReading): readonly ComparedServer[] {
+function compareSentinels(
+  layout: DeploymentLayout,
+  { summary: { sentinel } }: RedisReading,
+): readonly ComparedServer[] {
   if (sentinel === undefined || serversOf(layout, 'sentinel').length === 0) return [];
   const fields = Object.keys(SENTINEL_OPTIONS) as SentinelSetting[];
   const all = membersOf(sentinel);

@@ -12,14 +12,14 @@ import {
   serversOf,
   startWords,
   userOf,
-  type Layout,
-  type Server,
+  type DeploymentLayout,
+  type ProvisionedServer,
 } from './layout.ts';
 import { mongoUsers } from './mongod-conf.ts';
 
 export const SECRETS_IN_CONTAINER = '/run/secrets';
 
-export function composeFile(layout: Layout): string {
+export function composeFile(layout: DeploymentLayout): string {
   const { name, network } = layout.answers;
   const secrets = [...new Set(layout.servers.flatMap((server) => secretsFor(layout, server)))];
   const volumes = serversOf(layout, 'redis', 'sentinel', 'mongod').map((server) => [`${server.name}-data`, {}]);
@@ -45,7 +45,7 @@ export function composeFile(layout: Layout): string {
 }
 
 /** The first member also makes the users. */
-function secretsFor(layout: Layout, server: Server): readonly string[] {
+function secretsFor(layout: DeploymentLayout, server: ProvisionedServer): readonly string[] {
   const isFirst = server === serversOf(layout, 'mongod')[0];
   return [
     ...secretsOf(layout, server),
@@ -53,7 +53,7 @@ function secretsFor(layout: Layout, server: Server): readonly string[] {
   ];
 }
 
-function serviceOf(layout: Layout, server: Server): object {
+function serviceOf(layout: DeploymentLayout, server: ProvisionedServer): object {
   const { logMb, logFiles } = layout.answers;
   const { cpus, memoryMb } = limitsOf(layout, server);
   const secrets = secretsFor(layout, server);
@@ -74,7 +74,7 @@ function serviceOf(layout: Layout, server: Server): object {
   };
 }
 
-function database(layout: Layout, server: Server): object {
+function database(layout: DeploymentLayout, server: ProvisionedServer): object {
   const { tls, mongoImage, redisImage } = layout.answers;
   const isMongo = server.kind === 'mongod';
   const [home, { data, run }] = [homeOf(layout), foldersOf(layout, server)];
@@ -97,7 +97,7 @@ function database(layout: Layout, server: Server): object {
 }
 
 /** Says where the databases and the passwords are. An application reads what it knows of it. */
-function application(layout: Layout, server: Server): object {
+function application(layout: DeploymentLayout, server: ProvisionedServer): object {
   const { appImage, mongo, redis, tls, database: name, replicaSet, master } = layout.answers;
   const file = (secret: string): string => `${SECRETS_IN_CONTAINER}/${secret}`;
   const members = serversOf(layout, 'mongod').filter(({ isArbiter }) => !isArbiter);
@@ -130,7 +130,7 @@ function application(layout: Layout, server: Server): object {
   };
 }
 
-function balancer(layout: Layout, server: Server): object {
+function balancer(layout: DeploymentLayout, server: ProvisionedServer): object {
   const home = homeOf(layout);
   return {
     image: 'nginx:stable',

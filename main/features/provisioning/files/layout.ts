@@ -1,13 +1,13 @@
 // Which servers there are, and where each keeps what. Every file of the kit takes its addresses and paths from here, so they agree.
 
 import { formatAddress, isLoopback } from '../../../../shared/address.ts';
-import { BUS_OFFSET, MAX_SERVERS, type Answers, type HostAndPort } from '../answers.ts';
+import { BUS_OFFSET, MAX_SERVERS, type ProvisioningAnswers, type HostAndPort } from '../answers.ts';
 
 export type Platform = 'machines' | 'compose';
-export type Kind = 'redis' | 'sentinel' | 'mongod' | 'app' | 'nginx';
+export type ServerKind = 'redis' | 'sentinel' | 'mongod' | 'app' | 'nginx';
 
-export interface Server extends HostAndPort {
-  readonly kind: Kind;
+export interface ProvisionedServer extends HostAndPort {
+  readonly kind: ServerKind;
   /** Of its file, its unit and its container: `redis-1`. */
   readonly name: string;
   /** Of a node in a cluster. */
@@ -15,16 +15,16 @@ export interface Server extends HostAndPort {
   readonly isArbiter: boolean;
 }
 
-export interface Layout {
+export interface DeploymentLayout {
   readonly platform: Platform;
-  readonly answers: Answers;
-  readonly servers: readonly Server[];
+  readonly answers: ProvisioningAnswers;
+  readonly servers: readonly ProvisionedServer[];
   /** Stands before every path. Empty, but for a trial on this machine. */
   readonly root: string;
 }
 
 /** One line of a server's file. */
-export interface Setting {
+export interface ServerSetting {
   readonly name: string;
   readonly value: string;
   /** The comment above it. */
@@ -33,7 +33,7 @@ export interface Setting {
   readonly own?: 'address' | 'path';
 }
 
-export interface Limits {
+export interface ServerLimits {
   readonly cpus: number;
   readonly memoryMb: number;
 }
@@ -41,7 +41,7 @@ export interface Limits {
 /** The last number of each kind's first address in the network of the compose file. */
 const FIRST = 11;
 
-export function layoutsOf(answers: Answers): readonly [Layout, ...Layout[]] {
+export function layoutsOf(answers: ProvisioningAnswers): readonly [DeploymentLayout, ...DeploymentLayout[]] {
   const { platform } = answers;
   return platform === 'both'
     ? [layoutOf(answers, 'machines'), layoutOf(answers, 'compose')]
@@ -49,7 +49,7 @@ export function layoutsOf(answers: Answers): readonly [Layout, ...Layout[]] {
 }
 
 /** Containers get fixed addresses: Sentinel stalls on the name of a stopped container, and a cluster remembers addresses, not names. */
-function layoutOf(answers: Answers, platform: Platform): Layout {
+function layoutOf(answers: ProvisioningAnswers, platform: Platform): DeploymentLayout {
   const lists = [
     ['redis', 'redis', answers.redisServers],
     ['sentinel', 'sentinel', answers.sentinels],
@@ -59,7 +59,7 @@ function layoutOf(answers: Answers, platform: Platform): Layout {
   const hostOf = (host: string, number: number): string =>
     platform === 'compose' ? `${answers.network}.${number}` : host;
   const servers = lists.flatMap(([kind, name, places], block) =>
-    places.map((place, index): Server => ({
+    places.map((place, index): ProvisionedServer => ({
       kind,
       name: `${name}-${index + 1}`,
       isArbiter: answers.arbiter.includes(place),
@@ -68,7 +68,7 @@ function layoutOf(answers: Answers, platform: Platform): Layout {
       busPort: place.port + BUS_OFFSET,
     })),
   );
-  const nginx: Server = {
+  const nginx: ProvisionedServer = {
     kind: 'nginx',
     name: 'nginx',
     isArbiter: false,
@@ -79,7 +79,10 @@ function layoutOf(answers: Answers, platform: Platform): Layout {
   return { platform, answers, servers: answers.nginx ? [...servers, nginx] : servers, root: '' };
 }
 
-export function serversOf({ servers }: Layout, ...kinds: readonly Kind[]): readonly Server[] {
+export function serversOf(
+  { servers }: DeploymentLayout,
+  ...kinds: readonly ServerKind[]
+): readonly ProvisionedServer[] {
   return servers.filter(({ kind }) => kinds.includes(kind));
 }
 
@@ -88,21 +91,21 @@ export function addressesOf(servers: readonly HostAndPort[], between = ','): str
 }
 
 /** Where the kit's folder lies when it is installed. */
-export function homeOf({ root, answers }: Layout): string {
+export function homeOf({ root, answers }: DeploymentLayout): string {
   return `${root}/etc/opt/${answers.name}`;
 }
 
 /** Of its unit, and of its folders. */
-export function unitOf({ answers }: Layout, { name }: Server): string {
+export function unitOf({ answers }: DeploymentLayout, { name }: ProvisionedServer): string {
   return `${answers.name}-${name}`;
 }
 
 /** Inside the platform's folder. */
-export function configOf({ kind, name }: Server): string {
+export function configOf({ kind, name }: ProvisionedServer): string {
   return `${kind === 'sentinel' ? 'redis' : kind === 'mongod' ? 'mongo' : kind}/${name}.conf`;
 }
 
-export interface Folders {
+export interface ServerFolders {
   readonly data: string;
   /** In memory: the server's keys lie there while it runs. */
   readonly run: string;
@@ -110,7 +113,7 @@ export interface Folders {
   readonly log: string | null;
 }
 
-export function foldersOf(layout: Layout, server: Server): Folders {
+export function foldersOf(layout: DeploymentLayout, server: ProvisionedServer): ServerFolders {
   const [root, unit] = [layout.root, unitOf(layout, server)];
   const run = `${root}/run/${unit}`;
   if (layout.platform === 'machines') return { data: `${root}/var/lib/${unit}`, run, log: `${root}/var/log/${unit}` };
@@ -120,18 +123,18 @@ export function foldersOf(layout: Layout, server: Server): Folders {
 }
 
 /** As the packages of Debian and Ubuntu, and the official images, call them. */
-export function userOf({ platform }: Layout, { kind }: Server): string {
+export function userOf({ platform }: DeploymentLayout, { kind }: ProvisionedServer): string {
   if (kind === 'nginx') return platform === 'compose' ? 'nginx' : 'www-data';
   return kind === 'mongod' ? 'mongodb' : 'redis';
 }
 
 /** Its own address, and loopback for whoever works on the machine. Servers that are all on loopback cannot share a second address. */
-export function listensOn({ host }: Server): readonly string[] {
+export function listensOn({ host }: ProvisionedServer): readonly string[] {
   if (host === 'localhost') return ['127.0.0.1'];
   return isLoopback(host) ? [host] : ['127.0.0.1', host];
 }
 
-export function limitsOf({ answers }: Layout, { kind }: Server): Limits {
+export function limitsOf({ answers }: DeploymentLayout, { kind }: ProvisionedServer): ServerLimits {
   switch (kind) {
     case 'redis':
       return { cpus: answers.redisCpus, memoryMb: answers.redisMemoryMb };
@@ -147,7 +150,7 @@ export function limitsOf({ answers }: Layout, { kind }: Server): Limits {
 }
 
 /** The files of `secrets/` that this server needs, and no others. */
-export function secretsOf({ answers }: Layout, { kind, name }: Server): readonly string[] {
+export function secretsOf({ answers }: DeploymentLayout, { kind, name }: ProvisionedServer): readonly string[] {
   const tls = (...files: readonly string[]): readonly string[] => (answers.tls ? files : []);
   switch (kind) {
     case 'redis':
@@ -168,7 +171,12 @@ export function secretsOf({ answers }: Layout, { kind, name }: Server): readonly
 }
 
 /** The words that start a database server; `secrets` is the folder in which systemd or Docker hands them over. */
-export function startWords(layout: Layout, server: Server, secrets: string, program: readonly string[]): string[] {
+export function startWords(
+  layout: DeploymentLayout,
+  server: ProvisionedServer,
+  secrets: string,
+  program: readonly string[],
+): string[] {
   const [home, { data, run }] = [homeOf(layout), foldersOf(layout, server)];
   return ['/bin/sh', `${home}/start.sh`, server.kind, `${home}/${configOf(server)}`, secrets, run, data, ...program];
 }

@@ -2,17 +2,25 @@
 
 import { isIPv6 } from 'node:net';
 import { formatAddress } from '../../../../shared/address.ts';
-import { foldersOf, listensOn, MADE_BY, serversOf, type Layout, type Server, type Setting } from './layout.ts';
+import {
+  foldersOf,
+  listensOn,
+  MADE_BY,
+  serversOf,
+  type DeploymentLayout,
+  type ProvisionedServer,
+  type ServerSetting,
+} from './layout.ts';
 
 /** More than so many members have no vote. */
 const MAX_VOTERS = 7;
 
 /** By their paths in the file, those of one section together. */
-export function mongodSettings(layout: Layout, server: Server): readonly Setting[] {
+export function mongodSettings(layout: DeploymentLayout, server: ProvisionedServer): readonly ServerSetting[] {
   const { mongo, tls, cacheMb, mongoMemoryMb, replicaSet, oplogMb } = layout.answers;
   const { data, run, log } = foldersOf(layout, server);
-  const path = (name: string, value: string): Setting => ({ name, value, own: 'path' });
-  const only = (isWanted: boolean, ...settings: readonly Setting[]) => (isWanted ? settings : []);
+  const path = (name: string, value: string): ServerSetting => ({ name, value, own: 'path' });
+  const only = (isWanted: boolean, ...settings: readonly ServerSetting[]) => (isWanted ? settings : []);
   return [
     path('storage.dbPath', data),
     {
@@ -79,7 +87,7 @@ export function gigabytes(megabytes: number): string {
   return String(Number((megabytes / 1024).toFixed(2)));
 }
 
-export function mongodFile(layout: Layout, server: Server): string {
+export function mongodFile(layout: DeploymentLayout, server: ProvisionedServer): string {
   const lines = [`# ${server.name} at ${formatAddress(server)}${server.isArbiter ? ', the arbiter' : ''}. ${MADE_BY}`];
   let open: readonly string[] = [];
   for (const { name, value, why } of mongodSettings(layout, server)) {
@@ -101,7 +109,7 @@ export function mongodFile(layout: Layout, server: Server): string {
 }
 
 /** Each has a file `mongo-<key>.password`. `admin` comes first: it makes the others. Those of Marsad are as in docs/connecting.md. */
-export function mongoUsers({ answers: { database } }: Layout) {
+export function mongoUsers({ answers: { database } }: DeploymentLayout) {
   const on = (db: string, ...roles: readonly string[]) => roles.map((role) => ({ role, db }));
   const ofMarsad = ['clusterMonitor', 'clusterManager', 'hostManager', 'readWriteAnyDatabase', 'dbAdminAnyDatabase'];
   return [
@@ -113,7 +121,7 @@ export function mongoUsers({ answers: { database } }: Layout) {
   ];
 }
 
-export function firstStartFile(layout: Layout, secrets: string): string {
+export function firstStartFile(layout: DeploymentLayout, secrets: string): string {
   const { mongo, replicaSet } = layout.answers;
   const all = serversOf(layout, 'mongod');
   const voters = all.toSorted((a, b) => Number(b.isArbiter) - Number(a.isArbiter)).slice(0, MAX_VOTERS);

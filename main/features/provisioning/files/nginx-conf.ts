@@ -3,12 +3,20 @@
 import { formatAddress } from '../../../../shared/address.ts';
 import { CDN_RULES, type CdnRule } from '../../../../shared/model/ready/cdn.ts';
 import { nginxLocationOf, PRIVACY_MAPS } from '../../cdn/rule-files.ts';
-import { foldersOf, homeOf, MADE_BY, serversOf, userOf, type Layout, type Server } from './layout.ts';
+import {
+  foldersOf,
+  homeOf,
+  MADE_BY,
+  serversOf,
+  userOf,
+  type DeploymentLayout,
+  type ProvisionedServer,
+} from './layout.ts';
 
 export const UPSTREAM_FILE = 'nginx/upstreams.conf';
 
 /** The statements of the upstream block, each as its words. */
-export function upstreamStatements(layout: Layout): readonly (readonly string[])[] {
+export function upstreamStatements(layout: DeploymentLayout): readonly (readonly string[])[] {
   return [
     ['least_conn'],
     ['zone', 'application', '64k'],
@@ -17,7 +25,7 @@ export function upstreamStatements(layout: Layout): readonly (readonly string[])
   ];
 }
 
-export function upstreamFile(layout: Layout): string {
+export function upstreamFile(layout: DeploymentLayout): string {
   return `# ${MADE_BY}
 # A request goes to the server with the fewest open ones; the zone lets all workers count together. After three failures a server
 # gets none for 30 s. Name this file in Marsad's connection: the runbooks apps.drain and apps.deploy write "down" into it.
@@ -29,7 +37,7 @@ ${upstreamStatements(layout)
 `;
 }
 
-export function nginxFile(layout: Layout, server: Server): string {
+export function nginxFile(layout: DeploymentLayout, server: ProvisionedServer): string {
   const { site, tls, healthPath, rateLimit } = layout.answers;
   const { data, run, log } = foldersOf(layout, server);
   // `nginx -t` binds the ports, so a trial has its own, and runs as whoever tries it.

@@ -12,8 +12,8 @@ import {
   secretsOf,
   serversOf,
   unitOf,
-  type Layout,
-  type Server,
+  type DeploymentLayout,
+  type ProvisionedServer,
 } from './layout.ts';
 import { warningsOf } from './warnings.ts';
 
@@ -27,7 +27,11 @@ export interface ReadmeFacts {
   readonly schedules: 'own' | 'presets' | 'none';
 }
 
-export function readmeFile(layouts: readonly [Layout, ...Layout[]], facts: ReadmeFacts, language: Language): string {
+export function readmeFile(
+  layouts: readonly [DeploymentLayout, ...DeploymentLayout[]],
+  facts: ReadmeFacts,
+  language: Language,
+): string {
   const say: Say = (key, values) => kitWords(key, values)[language];
   const { answers } = layouts[0];
   const warnings = warningsOf(answers).map((words) => `- ${words[language]}`);
@@ -57,9 +61,9 @@ export function readmeFile(layouts: readonly [Layout, ...Layout[]], facts: Readm
   ].join('\n\n');
 }
 
-function tableOf(layout: Layout, say: Say): string {
+function tableOf(layout: DeploymentLayout, say: Say): string {
   const code = (words: readonly string[]): string => words.map((word) => `\`${word}\``).join(', ');
-  const row = (server: Server): readonly string[] => {
+  const row = (server: ProvisionedServer): readonly string[] => {
     const { cpus, memoryMb } = limitsOf(layout, server);
     const file = server.kind === 'app' ? [] : [configOf(server)];
     return [
@@ -78,7 +82,7 @@ function tableOf(layout: Layout, say: Say): string {
     .join('\n');
 }
 
-function onMachines(layout: Layout, say: Say): readonly Step[] {
+function onMachines(layout: DeploymentLayout, say: Say): readonly Step[] {
   const [home, { name, redis, nginx, appCpus, appMemoryMb }] = [homeOf(layout), layout.answers];
   const started = serversOf(layout, 'redis', 'sentinel', 'mongod', 'nginx');
   const limits = `CPUQuota=${Math.round(appCpus * 100)}% MemoryMax=${appMemoryMb}M`;
@@ -102,7 +106,7 @@ function onMachines(layout: Layout, say: Say): readonly Step[] {
   ];
 }
 
-function inContainers(layout: Layout, say: Say): readonly Step[] {
+function inContainers(layout: DeploymentLayout, say: Say): readonly Step[] {
   const place = { secrets: SECRETS_IN_CONTAINER, within: 'docker compose exec mongo-1 ', forMarsad: 'secrets' };
   return [
     [say('readme.secrets.compose'), 'cd compose && sh make-secrets.sh', 'docker compose up --detach'],
@@ -113,7 +117,7 @@ function inContainers(layout: Layout, say: Say): readonly Step[] {
 
 /** What makes a replica set and a cluster out of started servers. */
 function joining(
-  layout: Layout,
+  layout: DeploymentLayout,
   say: Say,
   { secrets, within, forMarsad }: Readonly<Record<'secrets' | 'within' | 'forMarsad', string>>,
 ): readonly Step[] {

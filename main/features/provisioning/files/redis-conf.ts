@@ -3,9 +3,17 @@
 import { isIP } from 'node:net';
 import { formatAddress } from '../../../../shared/address.ts';
 import { redisWord } from '../../../../shared/writers/redis-conf.ts';
-import { foldersOf, listensOn, MADE_BY, serversOf, type Layout, type Server, type Setting } from './layout.ts';
+import {
+  foldersOf,
+  listensOn,
+  MADE_BY,
+  serversOf,
+  type DeploymentLayout,
+  type ProvisionedServer,
+  type ServerSetting,
+} from './layout.ts';
 
-export function redisSettings(layout: Layout, server: Server): readonly Setting[] {
+export function redisSettings(layout: DeploymentLayout, server: ProvisionedServer): readonly ServerSetting[] {
   const { maxMemoryMb, redisMemoryMb, eviction, appendOnly } = layout.answers;
   return [
     ...commonSettings(layout, server),
@@ -36,12 +44,12 @@ export function redisSettings(layout: Layout, server: Server): readonly Setting[
   ];
 }
 
-function commonSettings(layout: Layout, server: Server): readonly Setting[] {
+function commonSettings(layout: DeploymentLayout, server: ProvisionedServer): readonly ServerSetting[] {
   const { tls, redis } = layout.answers;
   const { data, run, log } = foldersOf(layout, server);
-  const path = (name: string, value: string): Setting => ({ name, value, own: 'path' });
+  const path = (name: string, value: string): ServerSetting => ({ name, value, own: 'path' });
   const port = String(server.port);
-  const encrypted: readonly Setting[] = [
+  const encrypted: readonly ServerSetting[] = [
     { name: 'port', value: '0', why: 'TLS only. Clients prove who they are by their password.' },
     { name: 'tls-port', value: port, own: 'address' },
     path('tls-cert-file', `${run}/${server.name}.pem`),
@@ -61,24 +69,24 @@ function commonSettings(layout: Layout, server: Server): readonly Setting[] {
   ];
 }
 
-function replicationSettings(layout: Layout, server: Server): readonly Setting[] {
+function replicationSettings(layout: DeploymentLayout, server: ProvisionedServer): readonly ServerSetting[] {
   const { redis, maxMemoryMb } = layout.answers;
   if (redis === 'standalone') return [];
-  const backlog: Setting = {
+  const backlog: ServerSetting = {
     name: 'repl-backlog-size',
     value: `${Math.min(1024, Math.ceil(maxMemoryMb / 16))}mb`,
     why: 'A replica that was away for a moment goes on from here, and need not copy everything.',
   };
   if (redis === 'cluster') return [backlog, ...clusterSettings(server)];
   const nodes = serversOf(layout, 'redis');
-  const follows: Setting = {
+  const follows: ServerSetting = {
     // A failover changes it, so it is as little to be compared as a path.
     name: 'replicaof',
     value: `${nodes[0]!.host} ${nodes[0]!.port}`,
     own: 'path',
     why: 'The first primary. After a failover Sentinel rewrites this line in the copy that the server runs on.',
   };
-  const fenced: readonly Setting[] = [
+  const fenced: readonly ServerSetting[] = [
     {
       name: 'min-replicas-to-write',
       value: '1',
@@ -95,8 +103,8 @@ function replicationSettings(layout: Layout, server: Server): readonly Setting[]
   ];
 }
 
-function clusterSettings({ host, busPort }: Server): readonly Setting[] {
-  const announced: readonly Setting[] = isIP(host)
+function clusterSettings({ host, busPort }: ProvisionedServer): readonly ServerSetting[] {
+  const announced: readonly ServerSetting[] = isIP(host)
     ? [{ name: 'cluster-announce-ip', value: host, own: 'path' }]
     : [
         { name: 'cluster-announce-hostname', value: host, own: 'path' },
@@ -113,7 +121,7 @@ function clusterSettings({ host, busPort }: Server): readonly Setting[] {
 }
 
 /** By the names of SENTINEL SET. */
-export function sentinelOptions(layout: Layout): readonly Setting[] {
+export function sentinelOptions(layout: DeploymentLayout): readonly ServerSetting[] {
   const quorum = Math.floor(serversOf(layout, 'sentinel').length / 2) + 1;
   return [
     { name: 'quorum', value: String(quorum) },
@@ -123,16 +131,16 @@ export function sentinelOptions(layout: Layout): readonly Setting[] {
   ];
 }
 
-export function redisFile(layout: Layout, server: Server): string {
+export function redisFile(layout: DeploymentLayout, server: ProvisionedServer): string {
   return [...head(layout, server), ...redisSettings(layout, server).flatMap(linesOf), ''].join('\n');
 }
 
-export function sentinelFile(layout: Layout, server: Server): string {
+export function sentinelFile(layout: DeploymentLayout, server: ProvisionedServer): string {
   const { master } = layout.answers;
   const [primary] = serversOf(layout, 'redis');
   const [quorum, ...options] = sentinelOptions(layout);
   const byName = serversOf(layout, 'redis', 'sentinel').some(({ host }) => !isIP(host)) ? 'yes' : 'no';
-  const settings: readonly Setting[] = [
+  const settings: readonly ServerSetting[] = [
     ...commonSettings(layout, server),
     { name: 'sentinel resolve-hostnames', value: byName, why: 'Clients are told the addresses of this kit.' },
     { name: 'sentinel announce-hostnames', value: byName },
@@ -147,7 +155,7 @@ export function sentinelFile(layout: Layout, server: Server): string {
   return [...head(layout, server), ...settings.flatMap(linesOf), ''].join('\n');
 }
 
-function head(layout: Layout, server: Server): readonly string[] {
+function head(layout: DeploymentLayout, server: ProvisionedServer): readonly string[] {
   return [
     `# ${server.name} at ${formatAddress(server)}. ${MADE_BY}`,
     `# The server rewrites its file. So start.sh copies this one to ${foldersOf(layout, server).data} at the first start,`,
@@ -155,7 +163,7 @@ function head(layout: Layout, server: Server): readonly string[] {
   ];
 }
 
-function linesOf({ name, value, why, own }: Setting): readonly string[] {
+function linesOf({ name, value, why, own }: ServerSetting): readonly string[] {
   const isOneWord = value === '' || name === 'tls-protocols' || (own === 'path' && name !== 'replicaof');
   return [...(why === undefined ? [] : ['', `# ${why}`]), `${name} ${isOneWord ? redisWord(value) : value}`];
 }

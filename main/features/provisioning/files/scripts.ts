@@ -2,7 +2,7 @@
 // program or an exported variable: it goes from file to file, through what is built into the shell.
 
 import { isIP } from 'node:net';
-import { MADE_BY, serversOf, type Layout, type Server } from './layout.ts';
+import { MADE_BY, serversOf, type DeploymentLayout, type ProvisionedServer } from './layout.ts';
 import { mongoUsers } from './mongod-conf.ts';
 
 /** The rules of Marsad are those of docs/connecting.md, and those of Sentinel are from the manual of Redis. */
@@ -18,7 +18,7 @@ const REDIS_USERS = {
 const AT_SENTINELS =
   '&* +auth +hello +ping +role +subscribe +client|setname +client|id +sentinel|get-master-addr-by-name +sentinel|master +sentinel|masters +sentinel|replicas +sentinel|slaves +sentinel|sentinels';
 
-export function secretsScript(layout: Layout): string {
+export function secretsScript(layout: DeploymentLayout): string {
   const { answers } = layout;
   return `#!/bin/sh
 # Makes the passwords, keys and certificates in secrets/, beside this file. Run it once, as root, on the target.
@@ -62,7 +62,7 @@ for file in *-app.password ca.pem; do
 done
 `;
 
-function redisPart({ answers: { redis, master } }: Layout): string {
+function redisPart({ answers: { redis, master } }: DeploymentLayout): string {
   const users = Object.entries(REDIS_USERS).filter(
     ([name]) => (name !== 'sentinel' || redis === 'sentinel') && (name !== 'replication' || redis !== 'standalone'),
   );
@@ -90,7 +90,7 @@ ${redis === 'standalone' ? '' : copies}END
 ${redis === 'sentinel' ? sentinel : ''}`;
 }
 
-function mongoPart(layout: Layout): string {
+function mongoPart(layout: DeploymentLayout): string {
   return `
 # MongoDB. mongo/first-start.js makes the users.
 ${mongoUsers(layout)
@@ -99,9 +99,9 @@ ${mongoUsers(layout)
 ${layout.answers.mongo === 'replica-set' ? 'keep mongo.key openssl rand -base64 756\n' : ''}`;
 }
 
-function tlsPart(layout: Layout): string {
+function tlsPart(layout: DeploymentLayout): string {
   const { name, site } = layout.answers;
-  const namesOf = ({ kind, host }: Server): string =>
+  const namesOf = ({ kind, host }: ProvisionedServer): string =>
     [...new Set([kind === 'nginx' ? site : host, 'localhost', '127.0.0.1'])]
       .map((each) => `${isIP(each) ? 'IP' : 'DNS'}:${each}`)
       .join(',');

@@ -12,13 +12,13 @@ import {
   startWords,
   unitOf,
   userOf,
-  type Layout,
-  type Server,
+  type DeploymentLayout,
+  type ProvisionedServer,
 } from './layout.ts';
 
 const RUN_BY_UNITS = ['redis', 'sentinel', 'mongod', 'nginx'] as const;
 
-export function machineFiles(layout: Layout): readonly KitFile[] {
+export function machineFiles(layout: DeploymentLayout): readonly KitFile[] {
   const { name } = layout.answers;
   return [
     ...serversOf(layout, ...RUN_BY_UNITS).map((server) => ({
@@ -38,7 +38,7 @@ export function machineFiles(layout: Layout): readonly KitFile[] {
   ];
 }
 
-function unitFile(layout: Layout, server: Server): string {
+function unitFile(layout: DeploymentLayout, server: ProvisionedServer): string {
   const unit = unitOf(layout, server);
   const { cpus, memoryMb } = limitsOf(layout, server);
   return [
@@ -73,7 +73,7 @@ function unitFile(layout: Layout, server: Server): string {
   ].join('\n');
 }
 
-function databaseLines(layout: Layout, server: Server): readonly string[] {
+function databaseLines(layout: DeploymentLayout, server: ProvisionedServer): readonly string[] {
   const program = server.kind === 'mongod' ? '/usr/bin/mongod' : '/usr/bin/redis-server';
   return [
     'Type=exec',
@@ -87,7 +87,7 @@ function databaseLines(layout: Layout, server: Server): readonly string[] {
   ];
 }
 
-function nginxLines(layout: Layout, server: Server): readonly string[] {
+function nginxLines(layout: DeploymentLayout, server: ProvisionedServer): readonly string[] {
   const nginx = `/usr/bin/env nginx -c ${homeOf(layout)}/${configOf(server)}`;
   return [
     'Type=exec',
@@ -101,7 +101,7 @@ function nginxLines(layout: Layout, server: Server): readonly string[] {
 }
 
 /** `owner`: user and group in place of the servers' own, for a trial on a machine that lacks those. */
-export function logrotateFile(layout: Layout, owner?: string): string {
+export function logrotateFile(layout: DeploymentLayout, owner?: string): string {
   const { logMb, logFiles } = layout.answers;
   const blocks = serversOf(layout, ...RUN_BY_UNITS).map((server) => {
     const user = userOf(layout, server);

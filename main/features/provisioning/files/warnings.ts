@@ -2,10 +2,10 @@
 
 import type { Wording } from '../../../../shared/text.ts';
 import { LIST_DATE, supportOf, type Product } from '../../security/versions/known-holes.ts';
-import type { Answers } from '../answers.ts';
+import type { ProvisioningAnswers } from '../answers.ts';
 import { kitWords } from '../words.ts';
 
-export function warningsOf(answers: Answers): readonly Wording[] {
+export function warningsOf(answers: ProvisioningAnswers): readonly Wording[] {
   const { redis, mongo, tls, redisServers, sentinels, mongoServers, arbiter, platform } = answers;
   const fewNodes = { none: 0, standalone: 2, sentinel: 2, cluster: 6 }[redis] > redisServers.length;
   const isLocal = [...redisServers, ...mongoServers].some(({ host }) => /^(?:localhost$|127\.|::1$)/.test(host));

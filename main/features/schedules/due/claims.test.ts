@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { mayBeAlive, ownIdentity } from '../../../kit/process/process-identity.ts';
-import { createClaims, outcomeId, type Claim } from './claims.ts';
+import { createClaims, outcomeId, type ScheduleClaim } from './claims.ts';
 
-function claim(dueMs: number, part: Partial<Claim> = {}): Claim {
+function claim(dueMs: number, part: Partial<ScheduleClaim> = {}): ScheduleClaim {
   return {
     id: outcomeId('nightly', dueMs),
     scheduleId: 'nightly',

@@ -12,17 +12,17 @@ import { withLock } from '../../../settings/stored-file.ts';
 import { isTextNewerThan, newerVersionError } from '../../../kit/files/stored-version.ts';
 
 /** An outcome with the process that answers for it. */
-export interface Claim extends ScheduleOutcome {
+export interface ScheduleClaim extends ScheduleOutcome {
   readonly process: ProcessIdentity;
 }
 
-export interface Claims {
+export interface ScheduleClaims {
   /** Newest first, as far as they are readable; by whatever time they are due. */
-  of(scheduleId: string): Promise<readonly Claim[]>;
+  of(scheduleId: string): Promise<readonly ScheduleClaim[]>;
   /** True for the one that made it, ever. Resolves when it is on the disk. */
-  take(claim: Claim): Promise<boolean>;
+  take(claim: ScheduleClaim): Promise<boolean>;
   /** What is known of it by now. Only its owner, or whoever found its owner dead, may say so. */
-  write(claim: Claim): Promise<void>;
+  write(claim: ScheduleClaim): Promise<void>;
   /** Looking and claiming in one piece: consoles do this one after the other. */
   exclusively<Result>(scheduleId: string, work: () => Promise<Result>): Promise<Result>;
   /** The schedule was removed. */
@@ -33,7 +33,7 @@ export interface Claims {
 const KEPT = 100;
 
 const VERSION = 1;
-const textOf = (claim: Claim): string => JSON.stringify({ version: VERSION, ...claim });
+const textOf = (claim: ScheduleClaim): string => JSON.stringify({ version: VERSION, ...claim });
 
 const StoredClaim = z.object({
   dueMs: z.number(),
@@ -48,15 +48,15 @@ const StoredClaim = z.object({
   process: ProcessIdentity,
 });
 
-export function createClaims(dataFolder: string): Claims {
+export function createClaims(dataFolder: string): ScheduleClaims {
   const root = join(dataFolder, 'schedules');
   const folderOf = (scheduleId: string): string => join(root, scheduleId);
-  const fileOf = ({ scheduleId, dueMs }: Claim): string => join(folderOf(scheduleId), `${dueMs}.json`);
+  const fileOf = ({ scheduleId, dueMs }: ScheduleClaim): string => join(folderOf(scheduleId), `${dueMs}.json`);
 
   /** What has ended stays as it is: read once. */
-  const ended = new Map<string, Claim>();
+  const ended = new Map<string, ScheduleClaim>();
 
-  async function readClaim(scheduleId: string, dueMs: number): Promise<Claim> {
+  async function readClaim(scheduleId: string, dueMs: number): Promise<ScheduleClaim> {
     const known = ended.get(outcomeId(scheduleId, dueMs));
     if (known) return known;
     const path = join(folderOf(scheduleId), `${dueMs}.json`);
@@ -117,10 +117,10 @@ export function createClaims(dataFolder: string): Claims {
 }
 
 /** A file torn by a power cut still says that its time was taken: by nobody who lives. */
-function parse(text: string, scheduleId: string, dueMs: number): Claim {
+function parse(text: string, scheduleId: string, dueMs: number): ScheduleClaim {
   const id = outcomeId(scheduleId, dueMs);
   try {
-    return { ...(StoredClaim.parse(JSON.parse(text)) as Omit<Claim, 'id' | 'scheduleId'>), id, scheduleId };
+    return { ...(StoredClaim.parse(JSON.parse(text)) as Omit<ScheduleClaim, 'id' | 'scheduleId'>), id, scheduleId };
   } catch {
     return {
       id,
@@ -140,7 +140,7 @@ function parse(text: string, scheduleId: string, dueMs: number): Claim {
 }
 
 /** It counts as ended, so that nobody takes it for the claim of a dead console and writes over it. */
-function ofNewerVersion(path: string, scheduleId: string, dueMs: number): Claim {
+function ofNewerVersion(path: string, scheduleId: string, dueMs: number): ScheduleClaim {
   return {
     ...parse('', scheduleId, dueMs),
     result: 'interrupted',

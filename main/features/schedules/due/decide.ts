@@ -6,13 +6,13 @@ import { countDue, latestDue } from '../times/due-times.ts';
 /** A due time is on time so long: timers are armed anew from the wall clock well within it. Later it was missed. */
 const ON_TIME_MS = 120_000;
 
-export type Decision = Pick<ScheduleOutcome, 'dueMs' | 'missedBefore'> &
+export type DueDecision = Pick<ScheduleOutcome, 'dueMs' | 'missedBefore'> &
   (
     | { readonly does: 'run'; readonly kind: 'due' | 'catch-up' }
     | { readonly does: 'skip'; readonly why: 'missed' | 'still-running' }
   );
 
-export interface Known {
+export interface ScheduleHistory {
   /** Newest first. */
   readonly claims: readonly Pick<ScheduleOutcome, 'dueMs' | 'kind'>[];
   /** A run of this schedule is going on somewhere. */
@@ -20,7 +20,11 @@ export interface Known {
 }
 
 /** Null: nothing is due, or it is taken. Of several that were missed only the latest counts; the others are only told. */
-export function decide(schedule: Schedule, { claims, isRunning }: Known, nowMs: number): Decision | null {
+export function decideDue(
+  schedule: Schedule,
+  { claims, isRunning }: ScheduleHistory,
+  nowMs: number,
+): DueDecision | null {
   if (!schedule.enabled) return null;
   const sinceMs = lookBackTo(schedule, claims, nowMs);
   const dueMs = latestDue(schedule, sinceMs, nowMs);
@@ -36,7 +40,7 @@ export function decide(schedule: Schedule, { claims, isRunning }: Known, nowMs: 
  * Due times after this one are open. What a clock that was ahead has taken or written lies in the future and says nothing of
  * now; a time taken then is found taken again when it comes.
  */
-function lookBackTo({ sinceMs }: Schedule, claims: Known['claims'], nowMs: number): number {
+function lookBackTo({ sinceMs }: Schedule, claims: ScheduleHistory['claims'], nowMs: number): number {
   const taken = claims.filter(({ kind, dueMs }) => kind !== 'by-hand' && dueMs <= nowMs).map(({ dueMs }) => dueMs);
   return Math.max(sinceMs <= nowMs ? sinceMs : nowMs - ON_TIME_MS, ...taken);
 }

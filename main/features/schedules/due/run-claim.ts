@@ -9,7 +9,7 @@ import { exactId } from '../../../../shared/runbook-id.ts';
 import type { Session } from '../../../fleet/session.ts';
 import type { Fleet } from '../../../fleet/fleet.ts';
 import type { RunbookEngine } from '../../../runbook/runbook-engine.ts';
-import type { Claim } from './claims.ts';
+import type { ScheduleClaim } from './claims.ts';
 import type { ScheduleOrigins } from '../schedule-origins.ts';
 import { asksName, refusalError, refusalOf } from '../schedule-rules.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -32,11 +32,11 @@ const PAUSE_MS = 5_000;
 /** `tell` hears of every change of the claim, and must have it on disk when it resolves. Aborting `signal` ends the waiting only. */
 export async function runClaim(
   schedule: Schedule,
-  claim: Claim,
+  claim: ScheduleClaim,
   { fleet, setReadOnly, runbooks, runbookOf, clock, toError }: RunClaimOptions,
-  tell: (claim: Claim) => Promise<void>,
+  tell: (claim: ScheduleClaim) => Promise<void>,
   signal: AbortSignal,
-): Promise<Claim> {
+): Promise<ScheduleClaim> {
   let now = claim;
   let lockAgain = async (): Promise<void> => {};
   try {
@@ -124,10 +124,10 @@ async function whilePatient<Result>(clock: Clock, signal: AbortSignal, work: () 
   }
 }
 
-function endedAs(claim: Claim, { run }: RunState, nowMs: number): Claim {
+function endedAs(claim: ScheduleClaim, { run }: RunState, nowMs: number): ScheduleClaim {
   return { ...claim, result: run.status, endedMs: run.endedMs ?? nowMs, error: run.error };
 }
 
-function resultOf({ code }: AppError): Claim['result'] {
+function resultOf({ code }: AppError): ScheduleClaim['result'] {
   return code === 'blocked' ? 'blocked' : code === 'cancelled' ? 'cancelled' : 'failed';
 }

@@ -11,8 +11,8 @@ import {
 } from '../../../../shared/model/schedule.ts';
 import { live, type Live } from '../../../kit/live.ts';
 import type { RunbookEngine } from '../../../runbook/runbook-engine.ts';
-import type { Claim, Claims } from './claims.ts';
-import { decide } from './decide.ts';
+import type { ScheduleClaim, ScheduleClaims } from './claims.ts';
+import { decideDue } from './decide.ts';
 import { createPatience } from './leave-to-others.ts';
 import { runClaim, type RunClaimOptions } from './run-claim.ts';
 import type { ScheduleStore } from '../schedule-store.ts';
@@ -22,7 +22,7 @@ import { appError } from '../../../kit/app-error.ts';
 
 export interface SchedulerOptions {
   readonly store: ScheduleStore;
-  readonly claims: Claims;
+  readonly claims: ScheduleClaims;
   readonly fleet: RunClaimOptions['fleet'];
   readonly setReadOnly: RunClaimOptions['setReadOnly'];
   readonly runbookOf: RunClaimOptions['runbookOf'];
@@ -60,7 +60,7 @@ export function createScheduler(options: SchedulerOptions): Scheduler {
   const state = live<SchedulesState>({ schedules: {}, outcomes: {} }, SCHEDULES_TABLES);
   const view = createScheduleView();
   const ending = new AbortController();
-  const under = new Set<Promise<Claim>>();
+  const under = new Set<Promise<ScheduleClaim>>();
   const runIds = new Set<string>();
   const lastOn = new Map<string, Promise<unknown>>();
   let looking: Promise<unknown> = Promise.resolve();
@@ -99,8 +99,12 @@ export function createScheduler(options: SchedulerOptions): Scheduler {
   }
 
   /** Runs one claim in its profile's turn. Never rejects. */
-  function run(schedule: Schedule, claim: Claim, onBegun: (claim: Claim) => void): Promise<Claim> {
-    const tell = async (now: Claim): Promise<void> => {
+  function run(
+    schedule: Schedule,
+    claim: ScheduleClaim,
+    onBegun: (claim: ScheduleClaim) => void,
+  ): Promise<ScheduleClaim> {
+    const tell = async (now: ScheduleClaim): Promise<void> => {
       if (now.runId !== null) runIds.add(now.runId);
       await claims.write(now).catch(report);
       await show().catch(report);
@@ -121,21 +125,21 @@ export function createScheduler(options: SchedulerOptions): Scheduler {
   function accept(
     schedule: Schedule,
     { over, toRun }: Taken,
-    onBegun: (claim: Claim) => void = () => {},
-  ): Promise<Claim>[] {
+    onBegun: (claim: ScheduleClaim) => void = () => {},
+  ): Promise<ScheduleClaim>[] {
     for (const claim of over) options.onOutcome(schedule, outcomeOf(claim, {}));
     return [...over.map((claim) => Promise.resolve(claim)), ...(toRun === null ? [] : [run(schedule, toRun, onBegun)])];
   }
 
   async function isDue(schedule: Schedule): Promise<boolean> {
     const known = { claims: await claims.of(schedule.id), isRunning: false };
-    return decide(schedule, known, clock.now())?.does === 'run';
+    return decideDue(schedule, known, clock.now())?.does === 'run';
   }
 
   /** One look at a time: takes what is due, and gives what became or will become of it. `isReported`: somebody wants it now. */
-  function lookOnce(profileId: string | null, isReported: boolean): Promise<Promise<Claim>[]> {
+  function lookOnce(profileId: string | null, isReported: boolean): Promise<Promise<ScheduleClaim>[]> {
     const next = looking.then(async () => {
-      const found: Promise<Claim>[] = [];
+      const found: Promise<ScheduleClaim>[] = [];
       for (const schedule of await store.read()) {
         if (ending.signal.aborted) break;
         if (profileId !== null && schedule.profileId !== profileId) continue;
@@ -183,7 +187,7 @@ export function createScheduler(options: SchedulerOptions): Scheduler {
     },
     async runNow(schedule) {
       const taken = await takeNow(schedule, take);
-      const { promise: begun, resolve } = Promise.withResolvers<Claim>();
+      const { promise: begun, resolve } = Promise.withResolvers<ScheduleClaim>();
       const ended = accept(schedule, taken, resolve).at(-1)!;
       await show();
       return outcomeOf(await Promise.race([ended, begun]), {});

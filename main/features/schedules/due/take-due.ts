@@ -5,12 +5,12 @@ import type { Clock } from '../../../../shared/clock.ts';
 import { isGoingOn, type RunSummary } from '../../../../shared/model/run.ts';
 import type { Schedule } from '../../../../shared/model/schedule.ts';
 import { mayBeAlive, ownIdentity } from '../../../kit/process/process-identity.ts';
-import { outcomeId, type Claim, type Claims } from './claims.ts';
-import { decide } from './decide.ts';
+import { outcomeId, type ScheduleClaim, type ScheduleClaims } from './claims.ts';
+import { decideDue } from './decide.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 export interface TakeOptions {
-  readonly claims: Claims;
+  readonly claims: ScheduleClaims;
   readonly clock: Clock;
   /** The runs every console of this machine knows of. */
   readonly runs: () => readonly RunSummary[];
@@ -18,20 +18,20 @@ export interface TakeOptions {
 
 export interface Taken {
   /** Ours to run. */
-  readonly toRun: Claim | null;
+  readonly toRun: ScheduleClaim | null;
   /** Became known just now and is over: skipped, or left by a console that ended. */
-  readonly over: readonly Claim[];
+  readonly over: readonly ScheduleClaim[];
 }
 
 export function takeDue(schedule: Schedule, options: TakeOptions): Promise<Taken> {
   const { claims, clock } = options;
   return claims.exclusively(schedule.id, async () => {
     const { over, known, isRunning } = await closeLeft(schedule, options);
-    const decision = decide(schedule, { claims: known, isRunning }, clock.now());
+    const decision = decideDue(schedule, { claims: known, isRunning }, clock.now());
     if (decision === null) return { toRun: null, over };
     const nowMs = clock.now();
     const { dueMs, missedBefore } = decision;
-    const claim: Claim =
+    const claim: ScheduleClaim =
       decision.does === 'run'
         ? { ...newClaim(schedule, dueMs, nowMs), kind: decision.kind, missedBefore }
         : {
@@ -47,12 +47,12 @@ export function takeDue(schedule: Schedule, options: TakeOptions): Promise<Taken
 }
 
 /** Takes this moment. Throws `conflict` while a run of the schedule goes on. */
-export function takeNow(schedule: Schedule, options: TakeOptions): Promise<Taken & { readonly toRun: Claim }> {
+export function takeNow(schedule: Schedule, options: TakeOptions): Promise<Taken & { readonly toRun: ScheduleClaim }> {
   const { claims, clock } = options;
   return claims.exclusively(schedule.id, async () => {
     const { over, isRunning } = await closeLeft(schedule, options);
     const nowMs = clock.now();
-    const claim: Claim = { ...newClaim(schedule, nowMs, nowMs), kind: 'by-hand' };
+    const claim: ScheduleClaim = { ...newClaim(schedule, nowMs, nowMs), kind: 'by-hand' };
     if (isRunning || !(await claims.take(claim))) {
       throw appError('conflict', 'schedules.run-going', { name: schedule.name });
     }
@@ -64,7 +64,7 @@ export function takeNow(schedule: Schedule, options: TakeOptions): Promise<Taken
 async function closeLeft(
   { id }: Schedule,
   { claims, clock, runs }: TakeOptions,
-): Promise<{ readonly over: Claim[]; readonly known: readonly Claim[]; readonly isRunning: boolean }> {
+): Promise<{ readonly over: ScheduleClaim[]; readonly known: readonly ScheduleClaim[]; readonly isRunning: boolean }> {
   const known = await claims.of(id);
   const ours = runs().filter(({ scheduleId }) => scheduleId === id);
   const open = known.filter(({ endedMs }) => endedMs === null);
@@ -81,14 +81,14 @@ async function closeLeft(
   return { over, known, isRunning };
 }
 
-function closed(claim: Claim, run: RunSummary | undefined, nowMs: number): Claim {
+function closed(claim: ScheduleClaim, run: RunSummary | undefined, nowMs: number): ScheduleClaim {
   if (run !== undefined && run.endedMs !== null)
     return { ...claim, runId: run.id, result: run.status, endedMs: run.endedMs, error: run.error };
   const left = appError('cancelled', run === undefined ? 'schedules.ended-before-run' : 'schedules.ended-while-run');
   return { ...claim, runId: run?.id ?? claim.runId, result: 'interrupted', endedMs: nowMs, error: left.toData() };
 }
 
-function newClaim({ id }: Schedule, dueMs: number, nowMs: number): Claim {
+function newClaim({ id }: Schedule, dueMs: number, nowMs: number): ScheduleClaim {
   return {
     id: outcomeId(id, dueMs),
     scheduleId: id,

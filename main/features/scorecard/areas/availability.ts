@@ -11,7 +11,16 @@ import { wordingsOf } from '../../../../shared/text.ts';
 import { shippedIdOfRun } from '../../../../shared/runbook-id.ts';
 import { toMongoError } from '../../../mongo/errors.ts';
 import { LOOK } from '../../ask-members.ts';
-import { allOf, DAY_MS, earned, KINDS, missing, unknown, type Point, type PointContext } from '../point.ts';
+import {
+  allOf,
+  DAY_MS,
+  pointEarned,
+  KINDS,
+  pointMissing,
+  pointUnknown,
+  type ScorecardPoint,
+  type PointContext,
+} from '../point.ts';
 import ar from './availability.ar.json' with { type: 'json' };
 import en from './availability.en.json' with { type: 'json' };
 
@@ -24,7 +33,7 @@ const ADD_MEMBER: Remedy = { runbookId: 'mongo.add-member' };
 const TO_SET: Remedy = { place: '#/readiness?tab=road', says: w('to-set') };
 const TO_CLUSTER: Remedy = { place: '#/readiness?tab=road', says: w('to-cluster') };
 
-const mongoAlone = (): Verdict => ({ ...missing(w('mongo.alone')), remedy: TO_SET, effort: 'day' });
+const mongoAlone = (): Verdict => ({ ...pointMissing(w('mongo.alone')), remedy: TO_SET, effort: 'day' });
 const repair = (): Pick<Verdict, 'remedy' | 'effort'> => ({
   remedy: { place: '#/fleet', says: w('repair') },
   effort: 'hour',
@@ -48,55 +57,56 @@ function votersIn({ mongoMembers }: FleetState): readonly MongoMember[] | null {
 function mongoCopiesOf(fleet: FleetState): Verdict {
   if (fleet.mongo!.mode === 'standalone') return mongoAlone();
   const voters = votersIn(fleet);
-  if (voters === null) return unknown(w('mongo.votes-unread'));
+  if (voters === null) return pointUnknown(w('mongo.votes-unread'));
   // An arbiter votes and holds nothing, and a delayed member holds the past.
   const holders = voters.filter(({ arbiter, delaySeconds }) => !arbiter && delaySeconds === 0);
   const counted = w('mongo-copies.count', { holders: holders.length, voters: voters.length });
-  if (holders.length < VOTERS) return missing(counted);
+  if (holders.length < VOTERS) return pointMissing(counted);
   const away = holders.filter(({ state }) => state !== 'PRIMARY' && state !== 'SECONDARY');
-  if (holders.length - away.length >= VOTERS) return earned(counted);
+  if (holders.length - away.length >= VOTERS) return pointEarned(counted);
   const lines = away.map((member) => w('mongo-copies.away', { server: formatAddress(member), state: member.state }));
   const isUnheard = away.every(({ presence, cutOffHere }) => presence !== 'live' && cutOffHere === null);
-  return isUnheard ? unknown(...lines) : { ...missing(...lines), ...repair() };
+  return isUnheard ? pointUnknown(...lines) : { ...pointMissing(...lines), ...repair() };
 }
 
 function redisCopiesOf(fleet: FleetState): Verdict {
   const { mode, sentinel, voters } = fleet.redis!;
   const shards = shardsIn(fleet);
-  if (shards.length === 0) return unknown(w('redis.no-primary'));
+  if (shards.length === 0) return pointUnknown(w('redis.no-primary'));
   const isCluster = mode === 'cluster';
-  if (hidesReplicas(fleet)) return unknown(w('redis-copies.unread', { server: formatAddress(shards[0]!.primary) }));
+  if (hidesReplicas(fleet))
+    return pointUnknown(w('redis-copies.unread', { server: formatAddress(shards[0]!.primary) }));
   const copies = shards.map(({ primary, replicas }): Verdict => {
     const server = formatAddress(primary);
     const standbys = replicas.map(standbyOf);
-    if (standbys.includes('ready')) return earned();
-    if (standbys.includes('unknown')) return unknown(w('redis-copies.unread', { server }));
-    if (replicas.length > 0) return { ...missing(w('redis-copies.unready', { server })), ...repair() };
+    if (standbys.includes('ready')) return pointEarned();
+    if (standbys.includes('unknown')) return pointUnknown(w('redis-copies.unread', { server }));
+    if (replicas.length > 0) return { ...pointMissing(w('redis-copies.unready', { server })), ...repair() };
     const add = { runbookId: 'redis.add-node', parameters: { role: 'replica', primary: server } };
-    return { ...missing(w('redis-copies.none', { server })), remedy: isCluster ? add : TO_CLUSTER };
+    return { ...pointMissing(w('redis-copies.none', { server })), remedy: isCluster ? add : TO_CLUSTER };
   });
   return allOf([...copies, isCluster ? electors(voters, shards.length) : sentinels(sentinel)]);
 }
 
 function electors(voters: number, shards: number): Verdict {
-  if (voters >= VOTERS) return earned(w('redis-copies.cluster', { shards }));
+  if (voters >= VOTERS) return pointEarned(w('redis-copies.cluster', { shards }));
   const remedy = { runbookId: 'redis.add-node', parameters: { role: 'primary' } };
-  return { ...missing(w('redis-copies.few-primaries', { voters })), remedy };
+  return { ...pointMissing(w('redis-copies.few-primaries', { voters })), remedy };
 }
 
 function sentinels(group: SentinelGroup | undefined): Verdict {
-  if (group === undefined) return { ...missing(w('redis-copies.nobody')), remedy: TO_CLUSTER };
+  if (group === undefined) return { ...pointMissing(w('redis-copies.nobody')), remedy: TO_CLUSTER };
   const opinions = opinionsIn(group);
   const counted = w('redis-copies.sentinels', { sentinels: opinions.length });
-  if (opinions.length < VOTERS) return { ...missing(counted), remedy: { runbookId: 'redis.sentinel-monitor' } };
+  if (opinions.length < VOTERS) return { ...pointMissing(counted), remedy: { runbookId: 'redis.sentinel-monitor' } };
   if (opinions.every(({ hasQuorum }) => hasQuorum !== false))
     return opinions.some(({ hasQuorum }) => hasQuorum)
-      ? earned(counted)
-      : unknown(counted, w('redis-copies.quorum-unread'));
-  return { ...missing(w('redis-copies.no-quorum')), remedy: { runbookId: 'redis.sentinel-reset' } };
+      ? pointEarned(counted)
+      : pointUnknown(counted, w('redis-copies.quorum-unread'));
+  return { ...pointMissing(w('redis-copies.no-quorum')), remedy: { runbookId: 'redis.sentinel-reset' } };
 }
 
-const mongoCopies: Point = {
+const mongoCopies: ScorecardPoint = {
   id: 'availability.mongo-copies',
   worth: 3,
   title: w('mongo-copies'),
@@ -108,7 +118,7 @@ const mongoCopies: Point = {
   read: ({ fleet }) => mongoCopiesOf(fleet),
 };
 
-const redisCopies: Point = {
+const redisCopies: ScorecardPoint = {
   id: 'availability.redis-copies',
   worth: 2,
   title: w('redis-copies'),
@@ -127,42 +137,43 @@ const hostOf = (host: string): string =>
 function mongoHosts(fleet: FleetState): Verdict {
   if (fleet.mongo!.mode === 'standalone') return mongoAlone();
   const voters = votersIn(fleet);
-  if (voters === null) return unknown(w('mongo.votes-unread'));
+  if (voters === null) return pointUnknown(w('mongo.votes-unread'));
   const hosts = Map.groupBy(voters, ({ host }) => hostOf(host));
   const holders = voters.filter(({ arbiter }) => !arbiter);
   for (const [host, { length: there }] of hosts) {
     if (there * 2 >= voters.length)
-      return { ...missing(w('hosts.majority', { host, there, voters: voters.length })), remedy: ADD_MEMBER };
+      return { ...pointMissing(w('hosts.majority', { host, there, voters: voters.length })), remedy: ADD_MEMBER };
     if (holders.every((member) => hostOf(member.host) === host))
-      return { ...missing(w('hosts.mongo-together', { host })), remedy: ADD_MEMBER };
+      return { ...pointMissing(w('hosts.mongo-together', { host })), remedy: ADD_MEMBER };
   }
-  return earned(w('hosts.mongo', { hosts: [...hosts.keys()].join(', ') }));
+  return pointEarned(w('hosts.mongo', { hosts: [...hosts.keys()].join(', ') }));
 }
 
 function redisHosts(fleet: FleetState): Verdict {
   const shards = shardsIn(fleet);
   const isCluster = fleet.redis!.mode === 'cluster';
-  if (shards.length === 0) return unknown(w('redis.no-primary'));
-  if (hidesReplicas(fleet)) return unknown(w('redis-copies.unread', { server: formatAddress(shards[0]!.primary) }));
+  if (shards.length === 0) return pointUnknown(w('redis.no-primary'));
+  if (hidesReplicas(fleet))
+    return pointUnknown(w('redis-copies.unread', { server: formatAddress(shards[0]!.primary) }));
   const remedy = isCluster ? { runbookId: 'redis.add-node', parameters: { role: 'replica' } } : TO_CLUSTER;
   const together = shards.flatMap(({ primary, replicas }) => {
     const host = hostOf(machineOf(primary));
     const isApart = replicas.some((replica) => hostOf(machineOf(replica)) !== host);
     return isApart ? [] : [w('hosts.together', { server: formatAddress(primary), host })];
   });
-  if (together.length > 0) return { ...missing(...together), remedy };
+  if (together.length > 0) return { ...pointMissing(...together), remedy };
   // Only primaries elect: with half of them gone, no replica takes over.
   const byHost = Map.groupBy(isCluster ? shards : [], ({ primary }) => hostOf(machineOf(primary)));
   const crowded = [...byHost].find(([, there]) => there.length * 2 >= shards.length);
-  if (crowded === undefined) return earned(w('hosts.redis'));
+  if (crowded === undefined) return pointEarned(w('hosts.redis'));
   const [host, { length: there }] = crowded;
   return {
-    ...missing(w('hosts.primaries', { host, there, shards: shards.length })),
+    ...pointMissing(w('hosts.primaries', { host, there, shards: shards.length })),
     remedy: { runbookId: 'redis.failover' },
   };
 }
 
-const separateHosts: Point = {
+const separateHosts: ScorecardPoint = {
   id: 'availability.separate-hosts',
   worth: 2,
   title: w('hosts'),
@@ -176,7 +187,7 @@ const separateHosts: Point = {
 };
 
 /** Redis is not asked for `min-replicas-to-write`: with one replica a shard, it would refuse all writes after a failover. */
-const safeWrites: Point = {
+const safeWrites: ScorecardPoint = {
   id: 'availability.safe-writes',
   worth: 1,
   title: w('safe-writes'),
@@ -188,20 +199,21 @@ const safeWrites: Point = {
   async read({ fleet, session }) {
     if (fleet.mongo!.mode === 'standalone') return mongoAlone();
     const voters = votersIn(fleet);
-    if (voters === null) return unknown(w('mongo.votes-unread'));
+    if (voters === null) return pointUnknown(w('mongo.votes-unread'));
     const more = { remedy: ADD_MEMBER, effort: 'day' } as const;
-    if (voters.filter(({ arbiter }) => !arbiter).length < 2) return { ...missing(w('safe-writes.one')), ...more };
+    if (voters.filter(({ arbiter }) => !arbiter).length < 2) return { ...pointMissing(w('safe-writes.one')), ...more };
     const asked = session.mongo!.client().db('admin').command({ getDefaultRWConcern: 1 }, LOOK);
     const reply = await asked.catch((error: unknown) => {
       throw toMongoError(error, fleet.mongo!.name);
     });
     const concern: unknown = reply['defaultWriteConcern']?.['w'] ?? 1;
     const said = w('safe-writes.read', { concern: String(concern) });
-    if (concern === 'majority' || (typeof concern === 'number' && concern * 2 > voters.length)) return earned(said);
+    if (concern === 'majority' || (typeof concern === 'number' && concern * 2 > voters.length))
+      return pointEarned(said);
     // The name of a rule by tags says nothing of how many members it takes.
-    if (typeof concern !== 'number') return unknown(said);
+    if (typeof concern !== 'number') return pointUnknown(said);
     // Beside an arbiter, `majority` would stop all writes while one member is down.
-    return { ...missing(said), ...(voters.some(({ arbiter }) => arbiter) && more) };
+    return { ...pointMissing(said), ...(voters.some(({ arbiter }) => arbiter) && more) };
   },
 };
 
@@ -225,15 +237,15 @@ async function readFailovers({ state, profileId, fleet }: PointContext): Promise
     KINDS.filter(({ id }) => fleet[id] !== null).map(({ id, name: kind }) => {
       const run = done.find((each) => FAILOVERS[id].includes(shippedIdOfRun(each)));
       const way = wayToFailOver(id, fleet);
-      if (run === undefined) return { ...missing(w('drill.never', { kind })), ...way };
+      if (run === undefined) return { ...pointMissing(w('drill.never', { kind })), ...way };
       const atMs = run.endedMs ?? run.startedMs;
       const said = w('drill.done', { kind, atMs, tookMs: atMs - run.startedMs, run: run.id });
-      return { ...earned(said), happenedAtMs: atMs, ...way };
+      return { ...pointEarned(said), happenedAtMs: atMs, ...way };
     }),
   );
 }
 
-const failoverDrill: Point = {
+const failoverDrill: ScorecardPoint = {
   id: 'availability.failover-drill',
   worth: 2,
   title: w('drill'),
@@ -246,4 +258,4 @@ const failoverDrill: Point = {
   read: readFailovers,
 };
 
-export const points: readonly Point[] = [mongoCopies, redisCopies, separateHosts, safeWrites, failoverDrill];
+export const points: readonly ScorecardPoint[] = [mongoCopies, redisCopies, separateHosts, safeWrites, failoverDrill];

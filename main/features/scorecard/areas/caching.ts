@@ -9,7 +9,7 @@ import { wordingsOf } from '../../../../shared/text.ts';
 import { otherDatabases } from '../../../../shared/views/redis/databases.ts';
 import { lookupsSinceStart } from '../../../redis/traffic/own-traffic.ts';
 import { keyspaceOf, numberOf, type Info } from '../../../redis/reading/parse-info.ts';
-import { DAY_MS, earned, missing, unknown, type Point, type PointContext } from '../point.ts';
+import { DAY_MS, pointEarned, pointMissing, pointUnknown, type ScorecardPoint, type PointContext } from '../point.ts';
 import { keySample } from '../reads/keys.ts';
 import { isClearOf, isWatchedEnough, lastWeek, runsOf, type WatchedLine } from '../reads/past.ts';
 import { highestBy, nodeInfos, ofAll, redisTraffic, sum, tooQuiet } from '../reads/servers.ts';
@@ -20,7 +20,7 @@ const w = wordingsOf(en, ar);
 
 const COMMON = { freshMs: DAY_MS, needs: 'redis' } as const;
 
-const hitRate: Point = {
+const hitRate: ScorecardPoint = {
   ...COMMON,
   id: 'caching.hit-rate',
   worth: 3,
@@ -42,11 +42,11 @@ const hitRate: Point = {
     const week = await recordedHits(context, loads);
     const upMs = Math.max(...infos.answered.map(({ answer }) => (numberOf(answer, 'uptime_in_seconds') ?? 0) * 1000));
     const load = loads.find(({ endedMs }) => (endedMs ?? context.nowMs) >= context.nowMs - upMs);
-    if (week === null && load !== undefined) return unknown(w('hit-rate.load', { atMs: load.startedMs }));
+    if (week === null && load !== undefined) return pointUnknown(w('hit-rate.load', { atMs: load.startedMs }));
     if (week === null && doubtful > 0) {
       // The verdict must be the same whether all the doubtful lookups were hits, or none.
       const needed = (lookups - doubtful) * HIT_RATIO_GOAL;
-      if (hits >= needed && hits - doubtful <= needed) return unknown(w('hit-rate.mixed', { doubtful, lookups }));
+      if (hits >= needed && hits - doubtful <= needed) return pointUnknown(w('hit-rate.mixed', { doubtful, lookups }));
     }
     const rate = week?.rate ?? hits / lookups;
     const values = { rate: Math.floor(rate * 1000) / 1000, goal: HIT_RATIO_GOAL };
@@ -54,7 +54,7 @@ const hitRate: Point = {
       week === null
         ? w('hit-rate.counted', { ...values, lookups, spanMs: counted.spanMs })
         : w('hit-rate.recorded', { ...values, watchedMs: week.watchedMs });
-    return rate >= HIT_RATIO_GOAL ? earned(line) : missing(line);
+    return rate >= HIT_RATIO_GOAL ? pointEarned(line) : pointMissing(line);
   },
 };
 
@@ -75,7 +75,7 @@ const NEARLY_FULL = 0.8;
 /** With fewer keys to choose from, a server that evicts only those with an expiry soon has none. */
 const FEW_WITH_EXPIRY = 0.3;
 
-const eviction: Point = {
+const eviction: ScorecardPoint = {
   ...COMMON,
   id: 'caching.eviction',
   worth: 3,
@@ -94,33 +94,33 @@ const eviction: Point = {
 
 function evictionOf(server: string, info: Info): Verdict {
   const [limit, policy] = [numberOf(info, 'maxmemory'), info.get('maxmemory_policy')];
-  if (limit === null || policy === undefined) return unknown(w('eviction.untold', { server }));
+  if (limit === null || policy === undefined) return pointUnknown(w('eviction.untold', { server }));
   const configure = (setting: string, value?: string): Remedy => ({
     runbookId: 'redis.configure',
     parameters: { setting, ...(value && { value }) },
   });
-  if (limit === 0) return { ...missing(w('eviction.no-limit', { server })), remedy: configure('maxmemory') };
+  if (limit === 0) return { ...pointMissing(w('eviction.no-limit', { server })), remedy: configure('maxmemory') };
   const share = (numberOf(info, 'used_memory') ?? 0) / limit;
   // Where nothing may be evicted, the keys may be the only copy: more memory is safe, another policy is for a person to choose.
   if (policy === 'noeviction')
     return share < NEARLY_FULL
-      ? earned(w('eviction.room', { server, share }))
-      : { ...missing(w('eviction.refuses', { server, share })), remedy: configure('maxmemory') };
+      ? pointEarned(w('eviction.room', { server, share }))
+      : { ...pointMissing(w('eviction.refuses', { server, share })), remedy: configure('maxmemory') };
   if (policy.endsWith('random'))
     return {
-      ...missing(w('eviction.random', { server, policy })),
+      ...pointMissing(w('eviction.random', { server, policy })),
       remedy: configure('maxmemory-policy', policy.replace('random', 'lru')),
     };
   const { keys, keysWithTtl } = keyspaceOf(info);
   if (policy.startsWith('volatile-') && keysWithTtl < keys * FEW_WITH_EXPIRY)
-    return missing(w('eviction.few', { server, policy, share: keysWithTtl / keys }));
+    return pointMissing(w('eviction.few', { server, policy, share: keysWithTtl / keys }));
   const spanMs = (numberOf(info, 'uptime_in_seconds') ?? 0) * 1000;
-  return earned(w('eviction.chosen', { server, policy, evicted: numberOf(info, 'evicted_keys') ?? 0, spanMs }));
+  return pointEarned(w('eviction.chosen', { server, policy, evicted: numberOf(info, 'evicted_keys') ?? 0, spanMs }));
 }
 
 const MAX_LASTING = 0.2;
 
-const expiry: Point = {
+const expiry: ScorecardPoint = {
   ...COMMON,
   id: 'caching.expiry',
   worth: 2,
@@ -140,20 +140,20 @@ const expiry: Point = {
       return ofAll(gaps);
     const spaces = primaries.map(({ answer }) => keyspaceOf(answer));
     const keys = sum(spaces.map((space) => space.keys));
-    if (keys === 0) return unknown(w('expiry.no-keys'));
+    if (keys === 0) return pointUnknown(w('expiry.no-keys'));
     const lasting = keys - sum(spaces.map(({ keysWithTtl }) => keysWithTtl));
     const line = w('expiry.share', { lasting, keys, share: lasting / keys, most: MAX_LASTING });
-    if (lasting <= keys * MAX_LASTING) return earned(line);
+    if (lasting <= keys * MAX_LASTING) return pointEarned(line);
     const { report } = await context.once(keySample);
     const family = highestBy(
       report.families.filter(({ pattern, withoutExpiry }) => pattern !== '*' && withoutExpiry.value > 0),
       ({ withoutExpiry }) => withoutExpiry.value,
     );
-    if (family === undefined) return missing(line);
+    if (family === undefined) return pointMissing(line);
     // How long they may live is for the operator to say.
     const remedy = { runbookId: 'redis.expire-keys', parameters: { pattern: family.pattern, change: 'missing' } };
     return {
-      ...missing(line, w('expiry.family', { pattern: family.pattern, lasting: family.withoutExpiry.value })),
+      ...pointMissing(line, w('expiry.family', { pattern: family.pattern, lasting: family.withoutExpiry.value })),
       remedy,
     };
   },
@@ -162,7 +162,7 @@ const expiry: Point = {
 /** Reading, deleting or moving such a key holds up every other client. */
 const LARGE_KEY_BYTES = 5_000_000;
 
-const largeKeys: Point = {
+const largeKeys: ScorecardPoint = {
   ...COMMON,
   id: 'caching.large-keys',
   worth: 2,
@@ -175,9 +175,13 @@ const largeKeys: Point = {
     const { largestKey, seen, total } = report;
     if (largestKey === null) return ofAll(keyGaps);
     const line = w('large-keys.largest', { ...largestKey });
-    if (largestKey.bytes >= LARGE_KEY_BYTES) return missing(line, extent);
+    if (largestKey.bytes >= LARGE_KEY_BYTES) return pointMissing(line, extent);
     return ofAll(
-      [seen >= total ? earned(line, extent) : await wholeScan(context, unknown(extent, w('large-keys.scan')))],
+      [
+        seen >= total
+          ? pointEarned(line, extent)
+          : await wholeScan(context, pointUnknown(extent, w('large-keys.scan'))),
+      ],
       keyGaps,
     );
   },
@@ -191,9 +195,9 @@ async function wholeScan({ state, profileId, nowMs }: PointContext, otherwise: V
   const bytes = highestBy(Object.values(largest), (key) => key.bytes)?.bytes;
   if (scan.endedMs === null || bytes === undefined || nowMs - scan.endedMs > SCAN_HOLDS_MS) return otherwise;
   const line = w('large-keys.scanned', { atMs: scan.endedMs, seen: scan.seen, bytes });
-  if (bytes >= LARGE_KEY_BYTES) return missing(line);
+  if (bytes >= LARGE_KEY_BYTES) return pointMissing(line);
   const isWhole = scan.status === 'done' && (scan.share ?? 0) >= 1 && otherDatabases(scan).length === 0;
-  return isWhole ? { ...earned(line), happenedAtMs: scan.endedMs } : otherwise;
+  return isWhole ? { ...pointEarned(line), happenedAtMs: scan.endedMs } : otherwise;
 }
 
-export const points: readonly Point[] = [hitRate, eviction, expiry, largeKeys];
+export const points: readonly ScorecardPoint[] = [hitRate, eviction, expiry, largeKeys];

@@ -10,7 +10,17 @@ import type { Remedy, Verdict } from '../../../../shared/model/ready/scorecard.t
 import { restorability, restorableFacts } from '../../../../shared/backups/restorable.ts';
 import { MAX_NEXT_TIMES } from '../../../../shared/model/schedule.ts';
 import { wordingsOf, type Wording } from '../../../../shared/text.ts';
-import { allOf, DAY_MS, earned, HOUR_MS, KINDS, missing, unknown, type Point, type PointContext } from '../point.ts';
+import {
+  allOf,
+  DAY_MS,
+  pointEarned,
+  HOUR_MS,
+  KINDS,
+  pointMissing,
+  pointUnknown,
+  type ScorecardPoint,
+  type PointContext,
+} from '../point.ts';
 import ar from './data.ar.json' with { type: 'json' };
 import en from './data.en.json' with { type: 'json' };
 
@@ -40,7 +50,7 @@ const ofBackups =
   async (context: PointContext): Promise<Verdict> => {
     const { profile, session, nowMs, engine } = context;
     if (profile.stores.length === 0 && KINDS.some(({ id }) => session[id] !== null))
-      return { ...missing(w('no-store')), remedy: { place: '#/backups', says: w('add-store') }, effort: 'hour' };
+      return { ...pointMissing(w('no-store')), remedy: { place: '#/backups', says: w('add-store') }, effort: 'hour' };
     const { stores, sets: found } = await context.once(readStores);
     // Staging may write into the same store: its backups bring nothing back here.
     const own = newestFirst(Object.values(found)).filter(({ profileId }) => profileId === profile.id);
@@ -49,14 +59,15 @@ const ofBackups =
       const all = own.filter((set) => set[id] !== null && (id === 'redis' || holdsAll(set)));
       const sets = all.filter((set) => restorability(restorableFacts(set), nowMs, proofDays) !== 'failed');
       const [newest] = sets;
-      if (newest === undefined) return { ...missing(w(all.length > 0 ? 'all-bad' : 'none', { kind })), remedy: TAKE };
+      if (newest === undefined)
+        return { ...pointMissing(w(all.length > 0 ? 'all-bad' : 'none', { kind })), remedy: TAKE };
       return judge({ side: id, kind, sets, newest, all, stores }, context);
     });
     const verdict = allOf(await Promise.all(verdicts));
     const unread = Object.values(stores).flatMap(({ place, trouble }) =>
       trouble === null ? [] : [w('unread-store', { place, trouble })],
     );
-    return verdict.state === 'missing' && unread.length > 0 ? unknown(...unread) : verdict;
+    return verdict.state === 'missing' && unread.length > 0 ? pointUnknown(...unread) : verdict;
   };
 
 /** Empty if that side of the set is consistent. */
@@ -84,7 +95,7 @@ function rpoEvidence(context: PointContext, side: DatabaseKind, kind: string): r
   return [w(isRpoLate(rpoMs) ? 'continuous.behind' : 'continuous.current', { kind })];
 }
 
-const recentBackup: Point = {
+const recentBackup: ScorecardPoint = {
   id: 'data.recent-backup',
   worth: 3,
   title: w('recent-backup'),
@@ -103,20 +114,20 @@ const recentBackup: Point = {
         atMs: restorableFacts(newest).momentMs,
         what: shrinkWords(shrink),
       });
-      return { ...missing(shrunk), remedy: { runbookId: 'backup.accept-size', parameters: { set: newest.id } } };
+      return { ...pointMissing(shrunk), remedy: { runbookId: 'backup.accept-size', parameters: { set: newest.id } } };
     }
     const marked = inconsistencyEvidence(newest, kept);
     const usable = sets.find((set) => isBestPossible(set, kept, context));
-    if (usable === undefined) return missing(...marked);
+    if (usable === undefined) return pointMissing(...marked);
     const atMs = restorableFacts(usable).momentMs;
     return {
-      ...earned(w('recent-backup.taken', { kind, atMs }), ...marked, ...rpoEvidence(context, side, kind)),
+      ...pointEarned(w('recent-backup.taken', { kind, atMs }), ...marked, ...rpoEvidence(context, side, kind)),
       happenedAtMs: atMs,
     };
   }),
 };
 
-const proven: Point = {
+const proven: ScorecardPoint = {
   id: 'data.proven',
   worth: 3,
   title: w('proven'),
@@ -131,18 +142,18 @@ const proven: Point = {
     const best = tested.find((set) => isBestPossible(set, kept, context));
     const last = best?.proven ?? undefined;
     const failedMs = Math.max(0, ...all.map(({ drill }) => (drill?.ok === false ? drill.endedMs : 0)));
-    if (failedMs > (last?.atMs ?? 0)) return { ...missing(w('proven.failed', { kind, atMs: failedMs })), remedy };
-    if (tested[0] === undefined) return { ...missing(w('proven.never', { kind })), remedy };
+    if (failedMs > (last?.atMs ?? 0)) return { ...pointMissing(w('proven.failed', { kind, atMs: failedMs })), remedy };
+    if (tested[0] === undefined) return { ...pointMissing(w('proven.never', { kind })), remedy };
     const marked = inconsistencyEvidence(best ?? tested[0], kept);
     if (last === undefined)
-      return { ...missing(...marked), remedy: isBestPossible(newest, kept, context) ? remedy : TAKE };
+      return { ...pointMissing(...marked), remedy: isBestPossible(newest, kept, context) ? remedy : TAKE };
     const { atMs, tookMs } = last;
     const holdsMs = context.engine.settings.get().proofDays * DAY_MS;
-    return { ...earned(w('proven.done', { kind, atMs, tookMs }), ...marked), happenedAtMs: atMs, holdsMs, remedy };
+    return { ...pointEarned(w('proven.done', { kind, atMs, tookMs }), ...marked), happenedAtMs: atMs, holdsMs, remedy };
   }),
 };
 
-const scheduled: Point = {
+const scheduled: ScorecardPoint = {
   id: 'data.scheduled',
   worth: 2,
   title: w('scheduled'),
@@ -161,16 +172,16 @@ const scheduled: Point = {
       KINDS.filter(({ id }) => session[id] !== null).map(({ id, name: kind }) => {
         // Continuous backup takes a full backup every day by itself.
         if (!isRpoLate(rpoIn(context, id) ?? Infinity))
-          return { ...earned(w('continuous.current', { kind })), happenedAtMs: nowMs };
+          return { ...pointEarned(w('continuous.current', { kind })), happenedAtMs: nowMs };
         const own = backups.filter(({ parameters }) => ['all', id].includes(parameters['what'] || 'all'));
-        if (own.length === 0) return missing(w('scheduled.none', { kind }));
+        if (own.length === 0) return pointMissing(w('scheduled.none', { kind }));
         if (
           !isDaily(
             own.map((each) => schedules[each.id]!.nextMs),
             nowMs,
           )
         )
-          return missing(w('scheduled.seldom', { kind }));
+          return pointMissing(w('scheduled.seldom', { kind }));
         // "Run now" shows nothing of what happens while nobody is there.
         const [last] = Object.values(outcomes)
           .filter(({ scheduleId, kind: how }) => how !== 'by-hand' && own.some((each) => each.id === scheduleId))
@@ -178,9 +189,9 @@ const scheduled: Point = {
           .toSorted((a, b) => b.claimedMs - a.claimedMs);
         const { name } = own.find((each) => each.id === last?.scheduleId) ?? own[0]!;
         const remedy = { place: '#/schedules', says: w('scheduled.look') };
-        if (last === undefined) return { ...missing(w('scheduled.never', { name, kind })), remedy };
+        if (last === undefined) return { ...pointMissing(w('scheduled.never', { name, kind })), remedy };
         const atMs = last.claimedMs;
-        return { ...earned(w('scheduled.ran', { name, kind, atMs })), happenedAtMs: atMs, remedy };
+        return { ...pointEarned(w('scheduled.ran', { name, kind, atMs })), happenedAtMs: atMs, remedy };
       }),
     );
   },
@@ -202,7 +213,7 @@ async function diskOf({ kind, place }: BackupStoreState): Promise<string> {
   );
 }
 
-const secondStore: Point = {
+const secondStore: ScorecardPoint = {
   id: 'data.second-store',
   worth: 1,
   title: w('second-store'),
@@ -218,20 +229,23 @@ const secondStore: Point = {
       copies.filter(({ verified }) => verified?.ok !== false).map(({ store }) => store);
     const to = [...disks].find(([, disk]) => disk !== disks.get(newest.store))?.[0];
     if (to === undefined)
-      return { ...missing(w('second-store.one-disk')), remedy: { place: '#/backups', says: w('second-store.add') } };
+      return {
+        ...pointMissing(w('second-store.one-disk')),
+        remedy: { place: '#/backups', says: w('second-store.add') },
+      };
     const help = {
       remedy: { runbookId: 'backup.copy', parameters: { set: newest.id, to } },
       effort: 'minutes',
     } as const;
     const twice = sets.find((set) => new Set(goodCopies(set).map((store) => disks.get(store))).size > 1);
-    if (twice === undefined) return { ...missing(w('second-store.none', { kind })), ...help };
+    if (twice === undefined) return { ...pointMissing(w('second-store.none', { kind })), ...help };
     const atMs = restorableFacts(twice).momentMs;
     const copied = w('second-store.copied', { kind, atMs, stores: goodCopies(twice).join(', ') });
-    return { ...earned(copied), happenedAtMs: atMs, ...help };
+    return { ...pointEarned(copied), happenedAtMs: atMs, ...help };
   }),
 };
 
-const encrypted: Point = {
+const encrypted: ScorecardPoint = {
   id: 'data.encrypted',
   worth: 1,
   title: w('encrypted'),
@@ -240,10 +254,10 @@ const encrypted: Point = {
   remedy: { place: '#/backups', says: w('encrypted.choose') },
   freshMs: DAY_MS,
   read: ofBackups(({ kind, newest }, { profile }) => {
-    if (newest.isEncrypted) return earned(w('encrypted.yes', { kind }));
+    if (newest.isEncrypted) return pointEarned(w('encrypted.yes', { kind }));
     const isChosen = (profile.backup?.encryption ?? 'none') !== 'none';
-    return { ...missing(w('encrypted.no', { kind })), ...(isChosen && { remedy: TAKE, effort: 'minutes' }) };
+    return { ...pointMissing(w('encrypted.no', { kind })), ...(isChosen && { remedy: TAKE, effort: 'minutes' }) };
   }),
 };
 
-export const points: readonly Point[] = [recentBackup, proven, scheduled, secondStore, encrypted];
+export const points: readonly ScorecardPoint[] = [recentBackup, proven, scheduled, secondStore, encrypted];

@@ -8,8 +8,17 @@ import { COUNTED_FOR_MS } from '../../../mongo/queries/live-index.ts';
 import { LOOK } from '../../ask-members.ts';
 import { stoppedExpiry } from '../../mongo-insight/expiry.ts';
 import { readIndexes } from '../../mongo-insight/indexes.ts';
-import { DAY_MS, earned, HOUR_MS, missing, notUsed, unknown, type Point, type PointContext } from '../point.ts';
-import { askCollections, largestCollections, type Measured } from '../reads/collections.ts';
+import {
+  DAY_MS,
+  pointEarned,
+  HOUR_MS,
+  pointMissing,
+  notUsed,
+  pointUnknown,
+  type ScorecardPoint,
+  type PointContext,
+} from '../point.ts';
+import { askCollections, largestCollections, type MeasuredCollection } from '../reads/collections.ts';
 import { lastDoneMs, runsOf, WEEK_MS } from '../reads/past.ts';
 import { gapsOf, highestBy, logTooShort, memberStatuses, mongoTraffic, ofAll, tooQuiet } from '../reads/servers.ts';
 import ar from './indexes.ar.json' with { type: 'json' };
@@ -34,7 +43,7 @@ async function allIndexes({ session, nowMs, signal, once }: PointContext): Promi
     signal,
     measured.map(({ namespace }) => namespace),
   );
-  const refused = list.refused.map((namespace) => unknown(w('refused', { namespace })));
+  const refused = list.refused.map((namespace) => pointUnknown(w('refused', { namespace })));
   // A member that is down has the same indexes as the others. Only its counters are missed.
   const silent = list.unread.length === list.nodes ? gapsOf(list.unread) : [];
   const leftOut = gapsAmong(({ indexes }) => indexes.length > 1);
@@ -57,7 +66,7 @@ function dropping({ namespace, name, kinds }: IndexRow): Remedy {
   };
 }
 
-const declared: Point = {
+const declared: ScorecardPoint = {
   ...COMMON,
   id: 'indexes.declared',
   worth: 2,
@@ -66,17 +75,17 @@ const declared: Point = {
   effort: 'hour',
   remedy: { place: '#/mongo?tab=indexes', says: w('declared.do') },
   async read(context) {
-    if ((context.profile.mongo?.indexes ?? '').trim() === '') return missing(w('declared.none'));
+    if ((context.profile.mongo?.indexes ?? '').trim() === '') return pointMissing(w('declared.none'));
     const { list, gaps } = await context.once(allIndexes);
-    if (list.declaredFault !== null) return missing(w('declared.fault', { fault: list.declaredFault }));
+    if (list.declaredFault !== null) return pointMissing(w('declared.fault', { fault: list.declaredFault }));
     const wanted = list.rows.filter(({ kinds }) => kinds.includes('declared'));
-    if (wanted.length === 0) return gaps.length > 0 ? ofAll(gaps) : missing(w('declared.none'));
+    if (wanted.length === 0) return gaps.length > 0 ? ofAll(gaps) : pointMissing(w('declared.none'));
     const faults = wanted.flatMap((row): Verdict[] => {
       if (row.finding !== 'missing' && row.finding !== 'differs') return [];
       const remedy = row.build ? { runbookId: 'mongo.create-index', parameters: row.build } : dropping(row);
-      return [{ ...missing(w(`declared.${row.finding}`, about(row))), remedy }];
+      return [{ ...pointMissing(w(`declared.${row.finding}`, about(row))), remedy }];
     });
-    return ofAll([...faults, earned(w('declared.all', { wanted: wanted.length }))], gaps);
+    return ofAll([...faults, pointEarned(w('declared.all', { wanted: wanted.length }))], gaps);
   },
 };
 
@@ -87,7 +96,7 @@ const MIN_EXAMINED = 1000;
 /** A server that only writes down slower queries hides too much. */
 const HIGHEST_SLOW_MS = 1000;
 
-const noScans: Point = {
+const noScans: ScorecardPoint = {
   ...COMMON,
   id: 'indexes.no-scans',
   worth: 3,
@@ -112,14 +121,14 @@ const noScans: Point = {
     const { slowMs, sinceMs } = slow;
     if (slowMs !== null && slowMs > HIGHEST_SLOW_MS) {
       const remedy = { runbookId: 'mongo.profiler', parameters: { level: 'off', slowMs: '100' } };
-      return { ...unknown(w('no-scans.blind', { slowMs })), remedy };
+      return { ...pointUnknown(w('no-scans.blind', { slowMs })), remedy };
     }
     const traffic = mongoTraffic(statuses);
     const spanMs = Math.min(WEEK_MS, traffic.spanMs, sinceMs === null ? Infinity : Math.max(0, nowMs - sinceMs));
     const gaps = slow.unread.length > 0 ? gapsOf(slow.unread) : statuses.gaps;
-    const unread = slowMs === null && gaps.length === 0 ? [unknown(w('no-scans.threshold'))] : [];
+    const unread = slowMs === null && gaps.length === 0 ? [pointUnknown(w('no-scans.threshold'))] : [];
     return ofAll(
-      [earned(w('no-scans.none', { spanMs }))],
+      [pointEarned(w('no-scans.none', { spanMs }))],
       gaps,
       tooQuiet(traffic),
       logTooShort(spanMs, traffic),
@@ -129,7 +138,7 @@ const noScans: Point = {
 };
 
 function scanning({ namespace, shape, count, meanMs, index }: SlowQuery): Verdict {
-  const verdict = missing(w('no-scans.found', { namespace, shape, times: count, meanMs }));
+  const verdict = pointMissing(w('no-scans.found', { namespace, shape, times: count, meanMs }));
   return index === null
     ? verdict
     : { ...verdict, remedy: { runbookId: 'mongo.create-index', parameters: suggestedParameters(namespace, index) } };
@@ -150,7 +159,7 @@ async function recordedScans(context: PointContext, inLog: ReadonlySet<string>):
   return [...Map.groupBy(scans, ({ namespace }) => namespace)]
     .filter(([, same]) => same.length >= FEWEST_SCANS)
     .map(([namespace, same]) => ({
-      ...missing(w('no-scans.earlier', { namespace, times: same.length, atMs: same[0]!.atMs })),
+      ...pointMissing(w('no-scans.earlier', { namespace, times: same.length, atMs: same[0]!.atMs })),
       remedy: { place: '#/recorder', says: w('no-scans.do') },
     }));
 }
@@ -159,7 +168,7 @@ async function recordedScans(context: PointContext, inLog: ReadonlySet<string>):
 const onlyFinds = ({ name, kinds }: IndexRow): boolean =>
   name !== '_id_' && !kinds.some((kind) => kind === 'unique' || kind === 'ttl' || kind === 'declared');
 
-const noDuplicates: Point = {
+const noDuplicates: ScorecardPoint = {
   ...COMMON,
   id: 'indexes.no-duplicates',
   worth: 2,
@@ -172,14 +181,14 @@ const noDuplicates: Point = {
     const faults = list.rows.flatMap((row): Verdict[] => {
       const key =
         row.finding === 'redundant' ? 'redundant' : onlyFinds(row) && row.kinds.includes('hidden') ? 'hidden' : null;
-      return key === null ? [] : [{ ...missing(w(`no-duplicates.${key}`, about(row))), remedy: dropping(row) }];
+      return key === null ? [] : [{ ...pointMissing(w(`no-duplicates.${key}`, about(row))), remedy: dropping(row) }];
     });
     const indexes = list.rows.filter(({ finding }) => finding !== 'missing').length;
-    return ofAll([...faults, earned(w('no-duplicates.none', { indexes }))], gaps, leftOut);
+    return ofAll([...faults, pointEarned(w('no-duplicates.none', { indexes }))], gaps, leftOut);
   },
 };
 
-const used: Point = {
+const used: ScorecardPoint = {
   ...COMMON,
   id: 'indexes.used',
   worth: 2,
@@ -193,25 +202,25 @@ const used: Point = {
     if (rows.length === 0) return ofAll([notUsed(w('used.none'))], gaps, leftOut);
     if (list.unread.length > 0) return ofAll(gapsOf(list.unread));
     const faults = rows.flatMap((row): Verdict[] => {
-      if (row.uses === null || row.sinceMs === null) return [unknown(w('used.uncounted', about(row)))];
+      if (row.uses === null || row.sinceMs === null) return [pointUnknown(w('used.uncounted', about(row)))];
       const values = { ...about(row), spanMs: Math.max(0, context.nowMs - row.sinceMs) };
-      if (row.finding === 'unused') return [{ ...missing(w('used.never', values)), remedy: dropping(row) }];
+      if (row.finding === 'unused') return [{ ...pointMissing(w('used.never', values)), remedy: dropping(row) }];
       // After a month, one that has no such finding is the index of a shard key, or is named as redundant.
-      return row.uses === 0 && values.spanMs < COUNTED_FOR_MS ? [unknown(w('used.not-yet', values))] : [];
+      return row.uses === 0 && values.spanMs < COUNTED_FOR_MS ? [pointUnknown(w('used.not-yet', values))] : [];
     });
     const spanMs = Math.max(
       0,
       context.nowMs - (highestBy(rows, ({ sinceMs }) => -(sinceMs ?? Infinity))?.sinceMs ?? 0),
     );
     const inUse = rows.filter(({ uses }) => (uses ?? 0) > 0).length;
-    return ofAll([...faults, earned(w('used.all', { inUse, spanMs }))], gaps, leftOut);
+    return ofAll([...faults, pointEarned(w('used.all', { inUse, spanMs }))], gaps, leftOut);
   },
 };
 
 /** The server looks once a minute, and may need a while for many documents. */
 const OVERDUE_MS = HOUR_MS;
 
-const expiry: Point = {
+const expiry: ScorecardPoint = {
   ...COMMON,
   id: 'indexes.expiry',
   worth: 1,
@@ -225,16 +234,19 @@ const expiry: Point = {
     const expiring = measured.filter(({ indexes }) => indexes.some(({ ttlSeconds }) => ttlSeconds !== null));
     if (expiring.length === 0) return ofAll([notUsed(w('expiry.none'))], gaps, leftOut);
     const because = await stoppedExpiry(context.session.mongo!.client(), context.nowMs);
-    if (because !== null) return missing(w('expiry.stopped', { because }));
+    if (because !== null) return pointMissing(w('expiry.stopped', { because }));
     const asked = await askCollections(context, expiring, (each) => expiryOf(each, context.nowMs));
     const verdicts = asked.found.flat();
-    if (verdicts.length + asked.gaps.length === 0) return unknown(w('expiry.empty'));
+    if (verdicts.length + asked.gaps.length === 0) return pointUnknown(w('expiry.empty'));
     return ofAll(verdicts, gaps, asked.gaps, leftOut);
   },
 };
 
 /** The index itself tells its oldest date at once. A hidden one cannot be asked, and an empty collection shows nothing. */
-async function expiryOf({ namespace, collection, indexes, documents }: Measured, nowMs: number): Promise<Verdict[]> {
+async function expiryOf(
+  { namespace, collection, indexes, documents }: MeasuredCollection,
+  nowMs: number,
+): Promise<Verdict[]> {
   const verdicts: Verdict[] = [];
   for (const { name, key, ttlSeconds, isHidden, isPartial, isSparse } of indexes) {
     if (ttlSeconds === null || isHidden || documents === 0) continue;
@@ -245,12 +257,12 @@ async function expiryOf({ namespace, collection, indexes, documents }: Measured,
       const lateMs = nowMs - oldest.getTime() - ttlSeconds * 1000;
       verdicts.push(
         lateMs > OVERDUE_MS
-          ? missing(w('expiry.overdue', { namespace, name, lateMs }))
-          : earned(w('expiry.works', { namespace, name })),
+          ? pointMissing(w('expiry.overdue', { namespace, name, lateMs }))
+          : pointEarned(w('expiry.works', { namespace, name })),
       );
-    } else if (!isPartial && !isSparse) verdicts.push(missing(w('expiry.no-dates', { namespace, name, field })));
+    } else if (!isPartial && !isSparse) verdicts.push(pointMissing(w('expiry.no-dates', { namespace, name, field })));
   }
   return verdicts;
 }
 
-export const points: readonly Point[] = [noScans, declared, noDuplicates, used, expiry];
+export const points: readonly ScorecardPoint[] = [noScans, declared, noDuplicates, used, expiry];

@@ -8,7 +8,7 @@ import { problemsInOrder } from '../../../../shared/texts/problem-order.ts';
 import { serverWording } from '../../../../shared/texts/say-server.ts';
 import { findScrapeTargets } from '../../monitoring/figures-there.ts';
 import { openDeliveries } from '../../../alerting/notifications/deliveries.ts';
-import { DAY_MS, earned, HOUR_MS, missing, notUsed, unknown, type Point } from '../point.ts';
+import { DAY_MS, pointEarned, HOUR_MS, pointMissing, notUsed, pointUnknown, type ScorecardPoint } from '../point.ts';
 import ar from './monitoring.ar.json' with { type: 'json' };
 import en from './monitoring.en.json' with { type: 'json' };
 
@@ -19,7 +19,7 @@ const STEP_MS = 10 * 60_000;
 const MIN_WATCHED = 0.99;
 const TEST_CHANNEL: Remedy = { place: '#/alerts', says: w('channel.test') };
 
-const watched: Point = {
+const watched: ScorecardPoint = {
   id: 'monitoring.watched',
   worth: 3,
   title: w('watched'),
@@ -45,12 +45,12 @@ const watched: Point = {
     );
     const { share, stepMs, prometheus } = kinds.toSorted((a, b) => a.share - b.share)[0]!;
     const said = share === 0 ? w('watched.nothing') : w('watched.share', { share, stepMs });
-    if (share >= MIN_WATCHED) return earned(said);
-    return prometheus === 'silent' ? unknown(said, w('watched.silent')) : missing(said);
+    if (share >= MIN_WATCHED) return pointEarned(said);
+    return prometheus === 'silent' ? pointUnknown(said, w('watched.silent')) : pointMissing(said);
   },
 };
 
-const channel: Point = {
+const channel: ScorecardPoint = {
   id: 'monitoring.channel',
   worth: 3,
   title: w('channel'),
@@ -64,19 +64,19 @@ const channel: Point = {
     const { settings } = engine.notifier.state.get().state;
     // A notice on the desktop reaches nobody at night.
     const chosen = settings.alerts.channels.filter((id) => id !== 'desktop' && settings[id] !== null);
-    if (chosen.length === 0) return missing(w('channel.none'));
+    if (chosen.length === 0) return pointMissing(w('channel.none'));
     const known = await openDeliveries(engine.host.paths.data, engine.report).lastOf(settings);
     const tried = known.filter((each) => chosen.includes(each.channel)).toSorted((a, b) => b.atMs - a.atMs);
     const delivered = tried.find(({ isDelivered }) => isDelivered);
     const last = delivered ?? tried[0];
-    if (last === undefined) return { ...missing(w('channel.untried')), effort: 'minutes' };
+    if (last === undefined) return { ...pointMissing(w('channel.untried')), effort: 'minutes' };
     const about = { channel: last.channel, atMs: last.atMs };
-    if (delivered === undefined) return missing(w('channel.failed', about));
-    return { ...earned(w('channel.delivered', about)), happenedAtMs: last.atMs, effort: 'minutes' };
+    if (delivered === undefined) return pointMissing(w('channel.failed', about));
+    return { ...pointEarned(w('channel.delivered', about)), happenedAtMs: last.atMs, effort: 'minutes' };
   },
 };
 
-const prometheus: Point = {
+const prometheus: ScorecardPoint = {
   id: 'monitoring.prometheus',
   worth: 2,
   title: w('prometheus'),
@@ -87,7 +87,7 @@ const prometheus: Point = {
   needs: 'servers',
   async read({ engine, session, fleet }) {
     const url = engine.notifier.state.get().state.settings.monitoring.prometheus;
-    if (url === null) return missing(w('prometheus.none'));
+    if (url === null) return pointMissing(w('prometheus.none'));
     const { redis, mongo } = await findScrapeTargets(url, session);
     const scraped = new Set([...redis.values(), ...mongo.values()]);
     const servers = [
@@ -95,16 +95,16 @@ const prometheus: Point = {
       ...presentIn(fleet.mongoMembers).map((member) => ({ ...member, id: member.key })),
     ];
     const unseen = servers.filter(({ id }) => !scraped.has(id));
-    if (unseen.length === 0) return earned(w('prometheus.all', { servers: servers.length }));
+    if (unseen.length === 0) return pointEarned(w('prometheus.all', { servers: servers.length }));
     // Figures are matched to a member by its name in the replica set.
     const nameless = fleet.mongo?.mode === 'standalone' ? presentIn(fleet.mongoMembers).map(formatAddress) : [];
     const known = unseen.map(formatAddress).filter((server) => !nameless.includes(server));
-    if (known.length === 0) return unknown(w('prometheus.standalone'));
-    return missing(...known.map((server) => w('prometheus.unseen', { server })));
+    if (known.length === 0) return pointUnknown(w('prometheus.standalone'));
+    return pointMissing(...known.map((server) => w('prometheus.unseen', { server })));
   },
 };
 
-const noCritical: Point = {
+const noCritical: ScorecardPoint = {
   id: 'monitoring.no-critical',
   worth: 2,
   title: w('no-critical'),
@@ -118,15 +118,15 @@ const noCritical: Point = {
     const runbook = critical[0]?.runbook;
     if (critical.length > 0) {
       return {
-        ...missing(...critical.map(({ title }) => serverWording(title))),
+        ...pointMissing(...critical.map(({ title }) => serverWording(title))),
         ...(runbook && { remedy: { runbookId: runbook.id, parameters: runbook.parameters } }),
       };
     }
     const unread = problems.filter(({ health }) => health === 'unknown');
-    if (unread.length > 0) return unknown(...unread.map(({ title }) => serverWording(title)));
+    if (unread.length > 0) return pointUnknown(...unread.map(({ title }) => serverWording(title)));
     if (session.redis === null && session.mongo === null) return notUsed(w('no-critical.no-servers'));
-    return earned(w('no-critical.none', { lesser: problems.length }));
+    return pointEarned(w('no-critical.none', { lesser: problems.length }));
   },
 };
 
-export const points: readonly Point[] = [watched, channel, prometheus, noCritical];
+export const points: readonly ScorecardPoint[] = [watched, channel, prometheus, noCritical];

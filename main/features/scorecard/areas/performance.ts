@@ -8,7 +8,7 @@ import { wordingsOf } from '../../../../shared/text.ts';
 import { numberOf, sectionOf } from '../../../mongo/reading/set-status.ts';
 import { isOwnClientName } from '../../../redis/wire/work-mark.ts';
 import { askEachNode } from '../../redis-insight/each-node.ts';
-import { DAY_MS, earned, missing, unknown, type Point, type PointContext } from '../point.ts';
+import { DAY_MS, pointEarned, pointMissing, pointUnknown, type ScorecardPoint, type PointContext } from '../point.ts';
 import { isWatchedEnough, lastWeek, tooShort, WEEK_MS } from '../reads/past.ts';
 import {
   applicationReads,
@@ -34,7 +34,7 @@ const MAX_SLOW = 0.05;
 /** Of fewer reads or writes, a handful would decide. */
 const FEWEST = 200;
 
-const mongoLatency: Point = {
+const mongoLatency: ScorecardPoint = {
   id: 'performance.mongo-latency',
   worth: 3,
   title: w('mongo-latency'),
@@ -54,7 +54,7 @@ const mongoLatency: Point = {
     const verdicts = serving.flatMap(({ server, answer }) =>
       (['reads', 'writes'] as const).flatMap((kind): Verdict[] => {
         const bars = sectionOf(sectionOf(answer, 'opLatencies'), kind)['histogram'] as readonly Document[] | undefined;
-        if (bars === undefined) return [unknown(w('untold', { server, figure: 'opLatencies' }))];
+        if (bars === undefined) return [pointUnknown(w('untold', { server, figure: 'opLatencies' }))];
         const countOf = (some: readonly Document[]): number => sum(some.map(({ count }) => numberOf(count) ?? 0));
         const all = countOf(bars);
         if (all < FEWEST) return [];
@@ -65,11 +65,13 @@ const mongoLatency: Point = {
           share: Math.floor((1 - slow) * 1000) / 1000,
           spanMs: upMsOf(answer),
         });
-        if (slow > MAX_SLOW) return [missing(line)];
+        if (slow > MAX_SLOW) return [pointMissing(line)];
         // The quick reads of monitoring must not outweigh the slow ones of an application.
         const reads = kind === 'reads' ? Math.min(all, applicationReads(answer)) : all;
         if (reads < FEWEST) return [];
-        return [slow * all > reads * MAX_SLOW ? unknown(line, w('mongo-latency.mixed', { reads })) : earned(line)];
+        return [
+          slow * all > reads * MAX_SLOW ? pointUnknown(line, w('mongo-latency.mixed', { reads })) : pointEarned(line),
+        ];
       }),
     );
     return ofAll(verdicts, statuses.gaps);
@@ -81,7 +83,7 @@ const BLOCKS_MS = 100;
 /** Once or twice it may have been the machine that stood still. */
 const FEWEST_BLOCKS = 3;
 
-const redisCommands: Point = {
+const redisCommands: ScorecardPoint = {
   id: 'performance.redis-commands',
   worth: 3,
   title: w('redis-commands'),
@@ -100,7 +102,7 @@ const redisCommands: Point = {
     const faults = [...Map.groupBy(blocking, ({ command }) => command.split(' ')[0]!.toUpperCase())]
       .filter(([, same]) => same.length >= FEWEST_BLOCKS)
       .map(([command, same]) =>
-        missing(
+        pointMissing(
           w('redis-commands.found', { command, times: same.length, server: same[0]!.server, tookMs: same[0]!.tookMs }),
         ),
       );
@@ -110,7 +112,7 @@ const redisCommands: Point = {
     const { gaps, reachesMs } = await slowLogLimits(context);
     const spanMs = Math.min(WEEK_MS, traffic.spanMs, Math.max(0, nowMs - reachesMs));
     return ofAll(
-      [earned(w('redis-commands.none', { spanMs, blocksMs: BLOCKS_MS }))],
+      [pointEarned(w('redis-commands.none', { spanMs, blocksMs: BLOCKS_MS }))],
       infos.gaps,
       gaps,
       tooQuiet(traffic),
@@ -148,7 +150,7 @@ async function slowLogLimits({ session, signal }: PointContext) {
       ? []
       : [
           {
-            ...unknown(w('redis-commands.blind', { server, setting })),
+            ...pointUnknown(w('redis-commands.blind', { server, setting })),
             remedy: { runbookId: 'redis.configure', parameters: { setting, value } },
           },
         ],
@@ -159,7 +161,7 @@ async function slowLogLimits({ session, signal }: PointContext) {
 /** Of the quarter hours, so many may have a queue: a backup, an index build. */
 const MAX_QUEUED = 0.01;
 
-const noQueues: Point = {
+const noQueues: ScorecardPoint = {
   id: 'performance.no-queues',
   worth: 2,
   title: w('no-queues'),
@@ -180,7 +182,7 @@ const noQueues: Point = {
       if (!isWatchedEnough(line)) return tooShort(server, line);
       const share = line.samples.filter(({ value }) => value >= 1).length / line.samples.length;
       const said = w('no-queues.share', { server, share, watchedMs: line.watchedMs, most: MAX_QUEUED });
-      return share > MAX_QUEUED ? missing(said) : earned(said);
+      return share > MAX_QUEUED ? pointMissing(said) : pointEarned(said);
     });
     return ofAll(verdicts, tooQuiet(mongoTraffic(statuses)));
   },
@@ -190,7 +192,7 @@ const noQueues: Point = {
 const HELD_UP = /^application thread time (evicting|waiting for cache) \(usecs\)$/;
 const MAX_HELD_UP = 0.05;
 
-const mongoCache: Point = {
+const mongoCache: ScorecardPoint = {
   id: 'performance.mongo-cache',
   worth: 2,
   title: w('mongo-cache'),
@@ -214,13 +216,13 @@ const mongoCache: Point = {
       const workMicros = sum(
         ['reads', 'writes', 'commands'].map((kind) => numberOf(sectionOf(latencies, kind)['latency']) ?? 0),
       );
-      if (times.length === 0 || workMicros === 0) return unknown(w('untold', { server, figure: 'wiredTiger' }));
+      if (times.length === 0 || workMicros === 0) return pointUnknown(w('untold', { server, figure: 'wiredTiger' }));
       const share = Math.min(1, sum(times.map(([, micros]) => numberOf(micros) ?? 0)) / workMicros);
       const line = w('mongo-cache.share', { server, share, spanMs: upMsOf(answer), most: MAX_HELD_UP });
-      return share > MAX_HELD_UP ? missing(line) : earned(line);
+      return share > MAX_HELD_UP ? pointMissing(line) : pointEarned(line);
     });
     return ofAll(verdicts, statuses.gaps);
   },
 };
 
-export const points: readonly Point[] = [mongoLatency, redisCommands, noQueues, mongoCache];
+export const points: readonly ScorecardPoint[] = [mongoLatency, redisCommands, noQueues, mongoCache];

@@ -10,7 +10,15 @@ import { numberOf, sectionOf } from '../../../mongo/reading/set-status.ts';
 import { numberOf as figureIn, keyspaceOf } from '../../../redis/reading/parse-info.ts';
 import { memoryLimitOf } from '../../recorder/outlook-of.ts';
 import { reachesMs } from '../../recorder/outlook.ts';
-import { DAY_MS, earned, missing, notUsed, unknown, type Point, type PointContext } from '../point.ts';
+import {
+  DAY_MS,
+  pointEarned,
+  pointMissing,
+  notUsed,
+  pointUnknown,
+  type ScorecardPoint,
+  type PointContext,
+} from '../point.ts';
 import {
   isClearOf,
   isWatchedEnough,
@@ -42,7 +50,7 @@ interface Resource {
   readonly limit: number | null;
 }
 
-const headroom: Point = {
+const headroom: ScorecardPoint = {
   id: 'scalability.headroom',
   worth: 3,
   title: w('headroom'),
@@ -58,15 +66,15 @@ const headroom: Point = {
     );
     const untold = resources
       .filter(({ used, limit }) => used === null || !limit)
-      .map(({ server, kind }) => unknown(w('untold', { server, what: w(`resource.${kind}`) })));
+      .map(({ server, kind }) => pointUnknown(w('untold', { server, what: w(`resource.${kind}`) })));
     const verdicts = reported
       .toSorted((a, b) => b.share - a.share)
       .filter(({ share }, place) => place === 0 || share > MAX_USED)
       .map(({ kind, ...figures }): Verdict => {
         const line = w(`headroom.${kind}`, figures);
         return figures.share > MAX_USED
-          ? { ...missing(line), remedy: REMEDIES[kind] }
-          : earned(w('headroom.fullest'), line);
+          ? { ...pointMissing(line), remedy: REMEDIES[kind] }
+          : pointEarned(w('headroom.fullest'), line);
       });
     return ofAll(verdicts, gaps, untold);
   },
@@ -113,7 +121,7 @@ async function resourcesOf(context: PointContext) {
 /** Time enough to order a machine, and to move. */
 const AHEAD_MS = 90 * DAY_MS;
 
-const outlook: Point = {
+const outlook: ScorecardPoint = {
   id: 'scalability.outlook',
   worth: 3,
   title: w('outlook'),
@@ -134,9 +142,9 @@ const outlook: Point = {
       if (!isWatchedEnough(line)) return tooShort(server, line);
       const leftMs = (reachesMs(line.samples, end) ?? Infinity) - nowMs;
       const values = { server, what: w(`resource.${kind}`), watchedMs: line.watchedMs };
-      if (leftMs === Infinity) return earned(w('outlook.steady', values));
+      if (leftMs === Infinity) return pointEarned(w('outlook.steady', values));
       const said = w('outlook.full', { ...values, leftMs: Math.max(0, leftMs) });
-      return leftMs < AHEAD_MS ? { ...missing(said), remedy: REMEDIES[kind] } : earned(said);
+      return leftMs < AHEAD_MS ? { ...pointMissing(said), remedy: REMEDIES[kind] } : pointEarned(said);
     };
     const verdicts = [
       ...statuses.answered.map(({ of, server }) => judge('disk', server, disks.get(of.key), 0)),
@@ -156,7 +164,7 @@ const MAX_OFF = 0.2;
 /** Below these, chance and the buffers of a node decide. */
 const LEAST = { slots: 0, keys: 1000, memory: 64_000_000 } as const;
 
-const evenShards: Point = {
+const evenShards: ScorecardPoint = {
   id: 'scalability.even-shards',
   worth: 2,
   title: w('even-shards'),
@@ -169,10 +177,11 @@ const evenShards: Point = {
     const primaries = presentIn(fleet.redisNodes).filter(({ role }) => role === 'primary');
     if (fleet.redis?.mode !== 'cluster')
       return {
-        ...missing(w('even-shards.alone')),
+        ...pointMissing(w('even-shards.alone')),
         remedy: { place: '#/readiness?tab=road', says: w('even-shards.do') },
       };
-    if (primaries.length < 2) return { ...missing(w('even-shards.alone')), remedy: { runbookId: 'redis.add-node' } };
+    if (primaries.length < 2)
+      return { ...pointMissing(w('even-shards.alone')), remedy: { runbookId: 'redis.add-node' } };
     const { answered, gaps } = await once(nodeInfos);
     const shards = primaries.flatMap((node) => {
       const info = answered.find(({ of }) => of.id === node.id)?.answer;
@@ -202,8 +211,8 @@ const evenShards: Point = {
       off,
       most: MAX_OFF,
     });
-    if (off > MAX_OFF) return { ...missing(line), remedy: { runbookId: 'redis.rebalance', parameters: { by } } };
-    return by === 'slots' ? unknown(line, w('even-shards.few', { least: LEAST.keys })) : earned(line);
+    if (off > MAX_OFF) return { ...pointMissing(line), remedy: { runbookId: 'redis.rebalance', parameters: { by } } };
+    return by === 'slots' ? pointUnknown(line, w('even-shards.few', { least: LEAST.keys })) : pointEarned(line);
   },
 };
 
@@ -213,7 +222,7 @@ const LOAD_STEP_MS = 10_000;
 /** Operations a second. Heartbeats and monitoring alone make nearly so many. */
 const MIN_PEAK = 10;
 
-const loadTest: Point = {
+const loadTest: ScorecardPoint = {
   id: 'scalability.load-test',
   worth: 2,
   title: w('load-test'),
@@ -227,28 +236,28 @@ const loadTest: Point = {
     const runs = await runsOf(context, 'apps.load');
     const passed = runs.filter(({ status }) => status === 'done');
     if (passed[0] === undefined) {
-      if (context.profile.apps?.balancer !== undefined) return missing(w('load-test.never'));
+      if (context.profile.apps?.balancer !== undefined) return pointMissing(w('load-test.never'));
       return {
-        ...missing(w('load-test.never'), w('load-test.no-balancer')),
+        ...pointMissing(w('load-test.never'), w('load-test.no-balancer')),
         remedy: { place: '#/fleet', says: w('load-test.do') },
       };
     }
     const peak = await peakOf(context, runs);
     if ('state' in peak) return peak;
-    if (peak.value < MIN_PEAK) return unknown(w('load-test.idle', { peak: peak.value }));
+    if (peak.value < MIN_PEAK) return pointUnknown(w('load-test.idle', { peak: peak.value }));
     const recent = passed
       .filter(({ startedMs }, place) => place === 0 || context.nowMs - startedMs < TESTED_MS)
       .slice(0, 10);
     const loads = (await Promise.all(recent.map((run) => loadOf(context, run, peak.figure)))).flat();
     const best = loads.find(({ reached }) => reached >= 2 * peak.value) ?? highestBy(loads, ({ reached }) => reached);
-    if (best === undefined) return unknown(w('load-test.unrecorded', { atMs: passed[0].startedMs }));
+    if (best === undefined) return pointUnknown(w('load-test.unrecorded', { atMs: passed[0].startedMs }));
     const line = w('load-test.reached', {
       ...best,
       product: peak.product,
       peak: peak.value,
       times: best.reached / peak.value,
     });
-    return best.reached >= 2 * peak.value ? { ...earned(line), happenedAtMs: best.atMs } : missing(line);
+    return best.reached >= 2 * peak.value ? { ...pointEarned(line), happenedAtMs: best.atMs } : pointMissing(line);
   },
 };
 
@@ -285,4 +294,4 @@ async function loadOf(
   return values.length === 0 ? [] : [{ atMs: toMs, reached: Math.max(...values) }];
 }
 
-export const points: readonly Point[] = [headroom, outlook, evenShards, loadTest];
+export const points: readonly ScorecardPoint[] = [headroom, outlook, evenShards, loadTest];

@@ -4,8 +4,8 @@ import type { Document } from 'mongodb';
 import type { Verdict } from '../../../../shared/model/ready/scorecard.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import { LOOK } from '../../ask-members.ts';
-import { DAY_MS, earned, missing, unknown, type Point } from '../point.ts';
-import { askCollections, largestCollections, type Measured } from '../reads/collections.ts';
+import { DAY_MS, pointEarned, pointMissing, pointUnknown, type ScorecardPoint } from '../point.ts';
+import { askCollections, largestCollections, type MeasuredCollection } from '../reads/collections.ts';
 import { keySample } from '../reads/keys.ts';
 import { isWatchedEnough, lastDoneMs, lastWeek, runsOf, tooShort, type WatchedLine } from '../reads/past.ts';
 import { highestBy, ofAll, sum } from '../reads/servers.ts';
@@ -17,7 +17,7 @@ const w = wordingsOf(en, ar);
 /** A smaller collection is mostly a list of settings, or a leftover. */
 const MIN_DOCUMENTS = 1000;
 
-const validators: Point = {
+const validators: ScorecardPoint = {
   id: 'schema.validators',
   worth: 3,
   title: w('validators'),
@@ -30,11 +30,11 @@ const validators: Point = {
     const { measured, limits, gaps, gapsAmong } = await context.once(largestCollections);
     const large = measured.filter(({ documents }) => documents >= MIN_DOCUMENTS);
     if (large.length === 0)
-      return ofAll(gaps.length > 0 ? gaps : [unknown(w('validators.small', { least: MIN_DOCUMENTS }))]);
+      return ofAll(gaps.length > 0 ? gaps : [pointUnknown(w('validators.small', { least: MIN_DOCUMENTS }))]);
     const open = large.filter((each) => guardOf(each) !== 'refuses');
     if (open.length === 0)
       return ofAll(
-        [earned(w('validators.all', { large: large.length, least: MIN_DOCUMENTS }), ...limits)],
+        [pointEarned(w('validators.all', { large: large.length, least: MIN_DOCUMENTS }), ...limits)],
         gaps,
         gapsAmong(({ documents }) => documents >= MIN_DOCUMENTS),
       );
@@ -49,11 +49,11 @@ const validators: Point = {
     const [validator] =
       guardOf(first) === 'none' ? (await askCollections(context, [first], suggestedValidator)).found : [];
     const parameters = { namespace: first.namespace, ...(validator && { validator }) };
-    return { ...missing(...lines), remedy: { runbookId: 'mongo.set-validator', parameters } };
+    return { ...pointMissing(...lines), remedy: { runbookId: 'mongo.set-validator', parameters } };
   },
 };
 
-function guardOf({ options }: Measured): 'none' | 'idle' | 'refuses' {
+function guardOf({ options }: MeasuredCollection): 'none' | 'idle' | 'refuses' {
   if (Object.keys((options['validator'] ?? {}) as Document).length === 0) return 'none';
   return options['validationLevel'] === 'off' || options['validationAction'] === 'warn' ? 'idle' : 'refuses';
 }
@@ -64,7 +64,7 @@ const MAX_FIELDS = 20;
 const NUMBERS = new Set(['int', 'long', 'double', 'decimal']);
 
 /** Asks for the fields that all of the newest documents have, with one type. No value leaves the server. */
-async function suggestedValidator({ collection }: Measured): Promise<string | null> {
+async function suggestedValidator({ collection }: MeasuredCollection): Promise<string | null> {
   const named = { input: { $objectToArray: '$$ROOT' }, in: ['$$this.k', { $type: '$$this.v' }] };
   const stages = [
     { $sort: { _id: -1 } },
@@ -92,7 +92,7 @@ const MAX_READ_BYTES = 32_000_000;
 const MAX_READ = 20_000;
 const MAX_SAMPLED = 500;
 
-const documentSize: Point = {
+const documentSize: ScorecardPoint = {
   id: 'schema.document-size',
   worth: 3,
   title: w('document-size'),
@@ -111,25 +111,29 @@ const documentSize: Point = {
     if (large[0] !== undefined) {
       const place = `#/mongo?${new URLSearchParams({ tab: 'data', collection: large[0].namespace })}`;
       const lines = large.map(({ namespace, bytes }) => w('document-size.large', { namespace, bytes }));
-      return { ...missing(...lines), remedy: { place, says: w('document-size.do') } };
+      return { ...pointMissing(...lines), remedy: { place, says: w('document-size.do') } };
     }
     const largest = highestBy(asked.found, ({ bytes }) => bytes);
     if (largest === undefined)
-      return ofAll(gaps.length + asked.gaps.length > 0 ? [] : [unknown(w('document-size.none'))], gaps, asked.gaps);
+      return ofAll(
+        gaps.length + asked.gaps.length > 0 ? [] : [pointUnknown(w('document-size.none'))],
+        gaps,
+        asked.gaps,
+      );
     const extent = {
       seen: sum(asked.found.map(({ seen }) => seen)),
       all: sum(measured.map(({ documents }) => documents)),
       opened: opened.length,
     };
     return ofAll(
-      [earned(w('document-size.largest', largest), w('document-size.seen', extent), ...limits)],
+      [pointEarned(w('document-size.largest', largest), w('document-size.seen', extent), ...limits)],
       gaps,
       asked.gaps,
     );
   },
 };
 
-async function largestDocument({ namespace, collection, documents, dataBytes }: Measured) {
+async function largestDocument({ namespace, collection, documents, dataBytes }: MeasuredCollection) {
   const isSmall = dataBytes <= MAX_READ_BYTES && documents <= MAX_READ;
   const affordable = Math.ceil(Math.min(MAX_SAMPLED, (MAX_READ_BYTES * documents) / dataBytes));
   // For a sample of 5 % or more, or of a hundred documents or fewer, the server would read and sort all of them.
@@ -146,7 +150,7 @@ const DOUBLES_MS = 90 * DAY_MS;
 /** A monthly archive may be some days late. */
 const ARCHIVED_MS = 35 * DAY_MS;
 
-const growth: Point = {
+const growth: ScorecardPoint = {
   id: 'schema.growth',
   worth: 2,
   title: w('growth'),
@@ -172,7 +176,7 @@ const growth: Point = {
       .filter(({ namespace }) => context.nowMs - lastDoneMs(archives, namespace) > ARCHIVED_MS);
     const faults = unbounded.flatMap((each) => growthOf(each, lines.get(each.namespace)) ?? []);
     return ofAll(
-      [...faults, earned(w('growth.none', { watchedMs: longest.watchedMs, least: MIN_GROWING_BYTES }), ...limits)],
+      [...faults, pointEarned(w('growth.none', { watchedMs: longest.watchedMs, least: MIN_GROWING_BYTES }), ...limits)],
       gaps,
       gapsAmong(({ dataBytes }) => dataBytes >= MIN_GROWING_BYTES),
     );
@@ -180,14 +184,14 @@ const growth: Point = {
 };
 
 /** Null: it grows slowly, or not at all. */
-function growthOf({ namespace, dataBytes }: Measured, line: WatchedLine | undefined): Verdict | null {
+function growthOf({ namespace, dataBytes }: MeasuredCollection, line: WatchedLine | undefined): Verdict | null {
   if (!isWatchedEnough(line)) return tooShort(namespace, line);
   const [first, last] = [line.samples[0]!, line.samples.at(-1)!];
   const [grown, spanMs] = [last.value - first.value, last.atMs - first.atMs];
   const doublesMs = (dataBytes * spanMs) / grown;
   if (grown <= 0 || doublesMs > DOUBLES_MS) return null;
   return {
-    ...missing(w('growth.fast', { namespace, dataBytes, grown, spanMs, doublesMs })),
+    ...pointMissing(w('growth.fast', { namespace, dataBytes, grown, spanMs, doublesMs })),
     remedy: { runbookId: 'mongo.archive', parameters: { namespace } },
   };
 }
@@ -195,7 +199,7 @@ function growthOf({ namespace, dataBytes }: Measured, line: WatchedLine | undefi
 /** Some keys of tools and trials are on every server. */
 const MAX_NAMELESS = 0.05;
 
-const keyNames: Point = {
+const keyNames: ScorecardPoint = {
   id: 'schema.key-names',
   worth: 2,
   title: w('key-names'),
@@ -211,15 +215,16 @@ const keyNames: Point = {
     // The id stands where the name should: `1047`, or a bare hash.
     const nameless = families.filter(({ pattern }) => !/\p{L}/u.test(pattern));
     const share = sum(nameless.map((family) => family.seen)) / seen;
-    if (share > MAX_NAMELESS) return missing(w('key-names.nameless', { share }), extent);
+    if (share > MAX_NAMELESS) return pointMissing(w('key-names.nameless', { share }), extent);
     const unlisted = 1 - sum(families.map((family) => family.seen)) / seen;
     // Names that have nothing in common are each a family of their own.
-    if (unlisted > 0.5) return missing(w('key-names.scattered', { share: unlisted, families: moreFamilies }), extent);
+    if (unlisted > 0.5)
+      return pointMissing(w('key-names.scattered', { share: unlisted, families: moreFamilies }), extent);
     return ofAll(
-      [earned(w('key-names.named', { share: 1 - share, families: families.length + moreFamilies }), extent)],
+      [pointEarned(w('key-names.named', { share: 1 - share, families: families.length + moreFamilies }), extent)],
       keyGaps,
     );
   },
 };
 
-export const points: readonly Point[] = [validators, documentSize, growth, keyNames];
+export const points: readonly ScorecardPoint[] = [validators, documentSize, growth, keyNames];

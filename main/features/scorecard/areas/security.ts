@@ -4,7 +4,7 @@ import { groupsOf, type Finding, type ProbeId } from '../../../../shared/model/r
 import type { Effort, Remedy, Verdict } from '../../../../shared/model/ready/scorecard.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import { addressesOf, probe } from '../../security/probings.ts';
-import { allOf, DAY_MS, earned, missing, notUsed, type Point, type PointContext } from '../point.ts';
+import { allOf, DAY_MS, pointEarned, pointMissing, notUsed, type ScorecardPoint, type PointContext } from '../point.ts';
 import ar from './security.ar.json' with { type: 'json' };
 import en from './security.en.json' with { type: 'json' };
 
@@ -43,7 +43,7 @@ type Name =
   | 'site'
   | 'audit-log';
 
-function point(name: Name, worth: number, effort: Effort, read: Point['read']): Point {
+function point(name: Name, worth: number, effort: Effort, read: ScorecardPoint['read']): ScorecardPoint {
   return {
     id: `security.${name}`,
     worth,
@@ -56,8 +56,8 @@ function point(name: Name, worth: number, effort: Effort, read: Point['read']): 
   };
 }
 
-function probed(name: Name, worth: number, effort: Effort, counts: (finding: Finding) => boolean): Point {
-  const read: Point['read'] = async ({ once }) => verdictOf((await once(ofServers)).findings.filter(counts));
+function probed(name: Name, worth: number, effort: Effort, counts: (finding: Finding) => boolean): ScorecardPoint {
+  const read: ScorecardPoint['read'] = async ({ once }) => verdictOf((await once(ofServers)).findings.filter(counts));
   return { ...point(name, worth, effort, read), needs: 'servers' };
 }
 
@@ -66,7 +66,7 @@ const of =
   (finding: Finding): boolean =>
     ids.includes(finding.probe);
 
-export const points: readonly Point[] = [
+export const points: readonly ScorecardPoint[] = [
   probed('login', 2, 'hour', of('login')),
   probed('tls', 1, 'day', of('encryption', 'old-protocols', 'weak-ciphers')),
   {
@@ -94,8 +94,8 @@ export const points: readonly Point[] = [
     ...point('audit-log', 1, 'minutes', async ({ engine }) => {
       const { fault, entries } = await engine.audit.verify();
       return fault === null
-        ? earned(w('audit-log.whole', { entries }))
-        : missing(w('audit-log.damaged', { number: fault.number }));
+        ? pointEarned(w('audit-log.whole', { entries }))
+        : pointMissing(w('audit-log.damaged', { number: fault.number }));
     }),
     remedy: { place: '#/audit', says: w('open-audit') },
   },

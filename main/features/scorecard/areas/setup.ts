@@ -15,7 +15,7 @@ import {
   supportOf,
   type Product,
 } from '../../security/versions/known-holes.ts';
-import { DAY_MS, earned, missing, unknown, type Point, type PointContext } from '../point.ts';
+import { DAY_MS, pointEarned, pointMissing, pointUnknown, type ScorecardPoint, type PointContext } from '../point.ts';
 import { adminCommand, askMembers, gapsOf, memberStatuses, nodeInfos, ofAll, sum } from '../reads/servers.ts';
 import ar from './setup.ar.json' with { type: 'json' };
 import en from './setup.en.json' with { type: 'json' };
@@ -28,7 +28,7 @@ const MIB = 1024 ** 2;
 /** Of sign-in, addresses and certificates: the area of security judges those. */
 const OF_SECURITY = /access control|bound to localhost|bind_ip|\b(tls|ssl)|certificate/i;
 
-const startupWarnings: Point = {
+const startupWarnings: ScorecardPoint = {
   id: 'setup.startup-warnings',
   worth: 2,
   title: w('startup-warnings'),
@@ -48,11 +48,11 @@ const startupWarnings: Point = {
         .map((words) => ({ server, words })),
     );
     const faults = [...Map.groupBy(warnings, ({ words }) => words)].map(([words, same]) =>
-      missing(
+      pointMissing(
         w('startup-warnings.found', { servers: someOf([...new Set(same.map(({ server }) => server))], 3), words }),
       ),
     );
-    return ofAll([...faults, earned(w('startup-warnings.none', { members: answered.length }))], gaps);
+    return ofAll([...faults, pointEarned(w('startup-warnings.none', { members: answered.length }))], gaps);
   },
 };
 
@@ -64,7 +64,7 @@ function messageOf(line: string): string {
 /** MongoDB's own default is half. The rest is for sorts, and for the files that the system keeps in memory. */
 const MAX_OF_MONGO = 0.75;
 
-const mongoMemory: Point = {
+const mongoMemory: ScorecardPoint = {
   id: 'setup.mongo-memory',
   worth: 2,
   title: w('mongo-memory'),
@@ -87,9 +87,9 @@ const mongoMemory: Point = {
     const verdicts = [...sharing.values()].map((same): Verdict => {
       const servers = someOf(same.map(({ server }) => server));
       const [needed, limit] = [sum(same.map((each) => each.needed)), same[0]!.limit];
-      if (!(needed > 0 && limit > 0)) return unknown(w('untold', { servers }));
+      if (!(needed > 0 && limit > 0)) return pointUnknown(w('untold', { servers }));
       const line = w('mongo-memory.share', { servers, needed, limit, share: needed / limit, most: MAX_OF_MONGO });
-      return needed > limit * MAX_OF_MONGO ? missing(line) : earned(line);
+      return needed > limit * MAX_OF_MONGO ? pointMissing(line) : pointEarned(line);
     });
     return ofAll(verdicts, hosts.gaps.length > 0 ? hosts.gaps : statuses.gaps);
   },
@@ -108,7 +108,7 @@ function memoryOf(status: Document, system: Document) {
 /** A save copies the pages that change meanwhile, and replicas have buffers. */
 const MAX_OF_REDIS = 0.75;
 
-const redisMemory: Point = {
+const redisMemory: ScorecardPoint = {
   id: 'setup.redis-memory',
   worth: 3,
   title: w('redis-memory'),
@@ -139,9 +139,9 @@ const redisMemory: Point = {
           3,
         );
       const open = same.filter(({ limit }) => limit === 0);
-      if (open.length > 0) return { ...missing(w('redis-memory.none', { servers: names(open) })), remedy };
+      if (open.length > 0) return { ...pointMissing(w('redis-memory.none', { servers: names(open) })), remedy };
       const [limit, whole] = [sum(same.map((each) => each.limit ?? Number.NaN)), same[0]!.whole];
-      if (!(limit > 0 && whole > 0)) return unknown(w('untold', { servers: names(same) }));
+      if (!(limit > 0 && whole > 0)) return pointUnknown(w('untold', { servers: names(same) }));
       const line = w('redis-memory.share', {
         servers: names(same),
         limit,
@@ -149,7 +149,7 @@ const redisMemory: Point = {
         share: limit / whole,
         most: MAX_OF_REDIS,
       });
-      return limit > whole * MAX_OF_REDIS ? { ...missing(line), remedy } : earned(line);
+      return limit > whole * MAX_OF_REDIS ? { ...pointMissing(line), remedy } : pointEarned(line);
     });
     return ofAll(verdicts, gaps);
   },
@@ -162,7 +162,7 @@ function suggestedLimit(used: readonly number[], room: readonly number[]): strin
   return bytes < fullest * 1.25 ? null : `${Math.floor(bytes / MIB)}mb`;
 }
 
-const versions: Point = {
+const versions: ScorecardPoint = {
   id: 'setup.versions',
   worth: 2,
   title: w('versions'),
@@ -206,15 +206,15 @@ function versionOf(servers: readonly Running[], isAlone: boolean, nowMs: number)
   const runbookId = newest.product === 'mongodb' ? 'mongo.restart-members' : 'redis.restart-nodes';
   if (names.length > 1) {
     const parameters = newest.product === 'mongodb' ? { version: newest.version } : {};
-    return [{ ...missing(w('versions.mixed', { name })), remedy: { runbookId, parameters } }];
+    return [{ ...pointMissing(w('versions.mixed', { name })), remedy: { runbookId, parameters } }];
   }
   const { state, lastDay: date } = supportOf(newest.product, newest.version, nowMs);
-  if (state === 'unlisted') return [unknown(w('versions.unlisted', { name, date: LIST_DATE }))];
+  if (state === 'unlisted') return [pointUnknown(w('versions.unlisted', { name, date: LIST_DATE }))];
   if (state === 'supported')
-    return [earned(date === null ? w('versions.open', { name }) : w('versions.supported', { name, date }))];
+    return [pointEarned(date === null ? w('versions.open', { name }) : w('versions.supported', { name, date }))];
   return [
     {
-      ...missing(date === null ? w('versions.old', { name }) : w('versions.ended', { name, date })),
+      ...pointMissing(date === null ? w('versions.old', { name }) : w('versions.ended', { name, date })),
       // A rolling restart needs somebody to take over.
       remedy: isAlone ? { place: '#/backups', says: w('versions.alone') } : { runbookId },
     },
@@ -232,7 +232,7 @@ const SHARED_SETTINGS = [
   'cluster-node-timeout',
 ];
 
-const redisSettings: Point = {
+const redisSettings: ScorecardPoint = {
   id: 'setup.redis-settings',
   worth: 1,
   title: w('redis-settings'),
@@ -247,19 +247,19 @@ const redisSettings: Point = {
     const { differing, gaps } = await differingSettings(context);
     const faults = [
       ...differing.map(({ setting, values }) => ({
-        ...missing(w('redis-settings.differs', { setting, values: values.join(', ') })),
+        ...pointMissing(w('redis-settings.differs', { setting, values: values.join(', ') })),
         remedy: { runbookId: 'redis.configure', parameters: { setting } },
       })),
-      ...fileless.map(({ server }) => missing(w('redis-settings.no-file', { server }))),
+      ...fileless.map(({ server }) => pointMissing(w('redis-settings.no-file', { server }))),
     ];
     const untold = infos.answered
       .filter(({ answer }) => !answer.has('config_file'))
-      .map(({ server }) => unknown(w('redis-settings.untold', { server })));
+      .map(({ server }) => pointUnknown(w('redis-settings.untold', { server })));
     const alike = w(infos.answered.length === 1 ? 'redis-settings.one' : 'redis-settings.same', {
       nodes: infos.answered.length,
       settings: SHARED_SETTINGS.join(', '),
     });
-    return ofAll([...faults, ...untold, earned(alike)], infos.gaps.length > 0 ? infos.gaps : gaps);
+    return ofAll([...faults, ...untold, pointEarned(alike)], infos.gaps.length > 0 ? infos.gaps : gaps);
   },
 };
 
@@ -279,8 +279,8 @@ async function differingSettings({ session, signal, fleet }: PointContext) {
   // A managed server answers with nothing where it hides a setting. Outside a cluster, none may have the last.
   const hiding = answered
     .filter(({ replies }) => replies.slice(0, -1).some((reply) => !Array.isArray(reply) || reply.length < 2))
-    .map(({ server }) => unknown(w('redis-settings.untold', { server })));
+    .map(({ server }) => pointUnknown(w('redis-settings.untold', { server })));
   return { differing: settings.filter(({ values }) => values.length > 1), gaps: [...gapsOf(unread), ...hiding] };
 }
 
-export const points: readonly Point[] = [redisMemory, mongoMemory, startupWarnings, versions, redisSettings];
+export const points: readonly ScorecardPoint[] = [redisMemory, mongoMemory, startupWarnings, versions, redisSettings];

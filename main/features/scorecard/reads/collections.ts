@@ -13,7 +13,7 @@ import { liveIndex, type LiveIndex } from '../../../mongo/queries/live-index.ts'
 import { numberOf, sectionOf } from '../../../mongo/reading/set-status.ts';
 import { withMongoErrors } from '../../../runbooks/mongo/primary.ts';
 import { knownMongo, LOOK } from '../../ask-members.ts';
-import { unknown, type PointContext } from '../point.ts';
+import { pointUnknown, type PointContext } from '../point.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 import { adminCommand } from './servers.ts';
@@ -24,7 +24,7 @@ const MAX_COLLECTIONS = 200;
 const AT_ONCE = 4;
 const MEASURED_MS = 20_000;
 
-export interface Measured {
+export interface MeasuredCollection {
   readonly namespace: string;
   readonly collection: Collection;
   /** As it was made: validator, `capped`. */
@@ -36,7 +36,7 @@ export interface Measured {
 
 export interface Collections {
   /** The largest first. */
-  readonly measured: readonly Measured[];
+  readonly measured: readonly MeasuredCollection[];
   /** Says how many were left out; empty where none was. */
   readonly limits: readonly Wording[];
   /** One for each that could not be measured, or one where there is none at all. */
@@ -45,12 +45,12 @@ export interface Collections {
   gapsAmong(matters: (collection: MongoCollection) => boolean): readonly Verdict[];
 }
 
-type Listed = Pick<Measured, 'namespace' | 'collection' | 'options'>;
+type Listed = Pick<MeasuredCollection, 'namespace' | 'collection' | 'options'>;
 
 const nothing = (why: Wording): Collections => ({
   measured: [],
   limits: [],
-  gaps: [unknown(why)],
+  gaps: [pointUnknown(why)],
   gapsAmong: () => [],
 });
 
@@ -68,7 +68,8 @@ export async function largestCollections(context: PointContext): Promise<Collect
     measured: found.toSorted((a, b) => b.dataBytes - a.dataBytes),
     limits,
     gaps,
-    gapsAmong: (matters) => (leftOut.some((each) => each === undefined || matters(each)) ? [unknown(...limits)] : []),
+    gapsAmong: (matters) =>
+      leftOut.some((each) => each === undefined || matters(each)) ? [pointUnknown(...limits)] : [],
   };
 }
 
@@ -85,7 +86,7 @@ export async function askCollections<Each extends Listed, Answer>(
       if (gap === undefined) found.push(await withMongoErrors(each.namespace, () => ask(each)));
     } catch (error) {
       if (!(error instanceof AppError) || signal.aborted) throw error;
-      if (error.code !== 'not_found') gap ??= unknown(errorAdvice(error)); // else it was dropped meanwhile
+      if (error.code !== 'not_found') gap ??= pointUnknown(errorAdvice(error)); // else it was dropped meanwhile
     }
   };
   await atOnce(collections, AT_ONCE, askOne, signal);
@@ -137,7 +138,7 @@ async function largestOf(
   return all.toSorted((a, b) => bytesOf(b) - bytesOf(a)).slice(0, MAX_COLLECTIONS);
 }
 
-async function measure(listed: Listed): Promise<Measured> {
+async function measure(listed: Listed): Promise<MeasuredCollection> {
   const [stats = {}] = await listed.collection.aggregate([{ $collStats: { storageStats: {} } }], LOOK).toArray();
   const storage = sectionOf(stats, 'storageStats');
   return {

@@ -4,7 +4,7 @@ import type { CacheReport } from '../../../../shared/contract/redis/cache-advice
 import type { Verdict } from '../../../../shared/model/ready/scorecard.ts';
 import { someOf, wordingsOf, type Wording } from '../../../../shared/text.ts';
 import { otherDatabases } from '../../../../shared/views/redis/databases.ts';
-import { unknown, type PointContext } from '../point.ts';
+import { pointUnknown, type PointContext } from '../point.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 import { gapsOf } from './servers.ts';
@@ -26,11 +26,11 @@ export async function keySample({ call, profileId }: PointContext): Promise<KeyS
   const { seen, total, unread } = report;
   const gaps = gapsOf(unread);
   const databases = otherDatabases(report).map(({ database }) => database);
-  const others = databases.length > 0 ? [unknown(w('keys.databases', { databases: someOf(databases) }))] : [];
+  const others = databases.length > 0 ? [pointUnknown(w('keys.databases', { databases: someOf(databases) }))] : [];
   return {
     report,
     extent: seen >= total ? w('keys.all', { seen }) : w('keys.part', { seen, total }),
     gaps,
-    keyGaps: seen === 0 && gaps.length + others.length === 0 ? [unknown(w('keys.none'))] : [...gaps, ...others],
+    keyGaps: seen === 0 && gaps.length + others.length === 0 ? [pointUnknown(w('keys.none'))] : [...gaps, ...others],
   };
 }

@@ -7,8 +7,8 @@ import type { RunSummary } from '../../../../shared/model/run.ts';
 import type { RecordedFigure } from '../../../../shared/readings/recorded.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import { shippedIdOfRun } from '../../../../shared/runbook-id.ts';
-import { pointsOf, type Point as Sample } from '../../recorder/outlook.ts';
-import { DAY_MS, HOUR_MS, unknown, type PointContext } from '../point.ts';
+import { pointsOf, type TrendPoint as Sample } from '../../recorder/outlook.ts';
+import { DAY_MS, HOUR_MS, pointUnknown, type PointContext } from '../point.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -50,7 +50,7 @@ export function isWatchedEnough(line: WatchedLine | undefined): line is WatchedL
 export function tooShort(name: string, line: WatchedLine | undefined): Verdict {
   const watchedMs = line?.watchedMs ?? 0;
   return {
-    ...unknown(watchedMs === 0 ? w('not-watched', { name }) : w('watched-briefly', { name, watchedMs })),
+    ...pointUnknown(watchedMs === 0 ? w('not-watched', { name }) : w('watched-briefly', { name, watchedMs })),
     remedy: { place: '#/recorder', says: w('keep-watching') },
   };
 }

@@ -17,7 +17,7 @@ import { withMongoErrors } from '../../../runbooks/mongo/primary.ts';
 import { LOOK } from '../../ask-members.ts';
 import { askEachNode } from '../../redis-insight/each-node.ts';
 import { askEach } from '../../server-lists.ts';
-import { allOf, unknown, type PointContext } from '../point.ts';
+import { allOf, pointUnknown, type PointContext } from '../point.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -30,13 +30,13 @@ export interface ServerReply<Server, Answer> {
 }
 
 export function gapsOf(unread: readonly UnreadNode[]): readonly Verdict[] {
-  return unread.map(({ server, error }) => unknown(w('unread', { server, why: errorAdvice(error) })));
+  return unread.map(({ server, error }) => pointUnknown(w('unread', { server, why: errorAdvice(error) })));
 }
 
 /** The verdict of all servers: one is enough to lose the point, and it takes all to earn it. */
 export function ofAll(verdicts: readonly Verdict[], ...gaps: readonly (readonly Verdict[])[]): Verdict {
   const all = [...verdicts, ...gaps.flat()];
-  return all.length === 0 ? unknown(w('nobody')) : allOf(all);
+  return all.length === 0 ? pointUnknown(w('nobody')) : allOf(all);
 }
 
 export const adminCommand = (client: MongoClient, command: Document): Promise<Document> =>
@@ -56,7 +56,7 @@ export async function askMembers<Answer>(
   return { answered, gaps: [...gapsOf(unread), ...down.map(silent)] };
 }
 
-const silent = (server: MongoMember): Verdict => unknown(w('silent', { server: formatAddress(server) }));
+const silent = (server: MongoMember): Verdict => pointUnknown(w('silent', { server: formatAddress(server) }));
 
 /** With `totals` of the command `top`, where the user may run it. */
 export const memberStatuses = (context: PointContext): Promise<ServerReply<MongoMember, Document>> =>
@@ -148,7 +148,7 @@ const MIN_OPERATIONS = 1000;
 export function tooQuiet({ operations, spanMs }: Traffic): readonly Verdict[] {
   const needed = Math.max(MIN_OPERATIONS, Math.round(spanMs / 1000));
   if (!Number.isFinite(spanMs) || operations >= needed) return [];
-  return [unknown(w('quiet', { operations, spanMs, least: MIN_OPERATIONS }))];
+  return [pointUnknown(w('quiet', { operations, spanMs, least: MIN_OPERATIONS }))];
 }
 
 const MIN_LOG_MS = 10 * 60_000;
@@ -156,7 +156,7 @@ const MIN_LOG_MS = 10 * 60_000;
 /** A log that has turned over within minutes does not show that something never happens. */
 export function logTooShort(reachesMs: number, { spanMs }: Traffic): readonly Verdict[] {
   return Number.isFinite(spanMs) && reachesMs < Math.min(MIN_LOG_MS, spanMs / 2)
-    ? [unknown(w('short-log', { reachesMs }))]
+    ? [pointUnknown(w('short-log', { reachesMs }))]
     : [];
 }
 

@@ -4,7 +4,7 @@ import { isIP } from 'node:net';
 import type { Exchange, Fix } from '../../../../shared/model/ready/security.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import type { Endpoint } from '../../../connect/endpoint.ts';
-import { failed, passed, unknown, type Outcome } from '../finding.ts';
+import { failed, passed, unknown, type ProbeOutcome } from '../finding.ts';
 import { sendProbe, type ProbeResult, type ProbeQuestion } from '../../../connect/probe.ts';
 import { isPrivate } from '../networks.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -35,9 +35,9 @@ export function askUnauthenticated<Answer>(endpoint: Endpoint, asking: Asking<An
 export async function probeLogin<Answer>(
   endpoint: Endpoint,
   asking: Asking<Answer>,
-  judge: (answer: Answer, evidence: readonly Exchange[]) => Promise<Outcome> | Outcome,
+  judge: (answer: Answer, evidence: readonly Exchange[]) => Promise<ProbeOutcome> | ProbeOutcome,
   signal: AbortSignal,
-): Promise<Outcome> {
+): Promise<ProbeOutcome> {
   const unauthenticated = await askUnauthenticated(endpoint, asking, signal);
   const evidence = [exchangeOf(asking, unauthenticated)];
   if (unauthenticated.how === 'answered') return judge(unauthenticated.answer, evidence);
@@ -66,7 +66,7 @@ export async function probePlainText<Answer>(
   return secure.how === 'answered' ? passed(w('encryption.only'), both) : unknown(w('silent'), both);
 }
 
-export function judgeBind(addresses: readonly string[], reported: Exchange, fix: Fix): Outcome {
+export function judgeBind(addresses: readonly string[], reported: Exchange, fix: Fix): ProbeOutcome {
   const isAll = (address: string): boolean => /^(?:\*|0\.0\.0\.0|::|::\*|::0)$/.test(address);
   if (addresses.length === 0 || addresses.some(isAll)) return failed(w('bind.all'), [reported], fix);
   const open = addresses.filter((address) => isIP(address) !== 0 && !isPrivate(address));

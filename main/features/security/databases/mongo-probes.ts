@@ -9,10 +9,18 @@ import { nameOf } from '../../../mongo/member-name.ts';
 import type { MongoAccess } from '../../../mongo/mongo-access.ts';
 import { bareCommand } from '../../../mongo/wire/bare-command.ts';
 import { readUsers } from '../../mongo-users/users.ts';
-import { failed, lazily, passed, unknown, type Outcome, type Probes, type Probing } from '../finding.ts';
+import {
+  failed,
+  lazily,
+  passed,
+  unknown,
+  type ProbeOutcome,
+  type SecurityProbes,
+  type ProbeContext,
+} from '../finding.ts';
 import { tlsProbes } from '../tls-probes.ts';
-import type { Hole } from '../versions/known-holes.ts';
-import { versionProbes, type Running } from '../versions/version-probes.ts';
+import type { Vulnerability } from '../versions/known-holes.ts';
+import { versionProbes, type RunningVersion } from '../versions/version-probes.ts';
 import { askUnauthenticated, exchangeOf, judgeBind, probeLogin, probePlainText, w, type Asking } from './doors.ts';
 
 const UNAUTHORIZED = 13;
@@ -37,7 +45,12 @@ function optionEvidence(name: string, given: unknown, byDefault: unknown): Excha
   return { sent: 'getCmdLineOpts', got };
 }
 
-export function memberProbes(mongo: MongoAccess, member: MongoMember, isInSet: boolean, probing: Probing): Probes {
+export function memberProbes(
+  mongo: MongoAccess,
+  member: MongoMember,
+  isInSet: boolean,
+  probing: ProbeContext,
+): SecurityProbes {
   const { signal } = probing;
   const way = mongo.probeEndpoint(member.key);
   const send = async (command: Document): Promise<Document> => {
@@ -53,7 +66,7 @@ export function memberProbes(mongo: MongoAccess, member: MongoMember, isInSet: b
     isInSet ? { runbook: { id, parameters } } : {};
   const restart = rolling('mongo.restart-members');
 
-  async function judgeReply({ ok, code }: Document, evidence: readonly Exchange[]): Promise<Outcome> {
+  async function judgeReply({ ok, code }: Document, evidence: readonly Exchange[]): Promise<ProbeOutcome> {
     const lines = isInSet ? 'security:\n  keyFile: /etc/mongodb.key' : 'security:\n  authorization: enabled';
     if (ok === 1)
       return failed(w('login.open'), evidence, {
@@ -71,13 +84,13 @@ export function memberProbes(mongo: MongoAccess, member: MongoMember, isInSet: b
     return failed(w('login.first-user'), [...evidence, exchangeOf(STATUS, status)], fix);
   }
 
-  async function running(): Promise<Running> {
+  async function running(): Promise<RunningVersion> {
     const version = String((await send({ buildInfo: 1 }))['version']);
     return { product: 'mongodb', version, told: { sent: 'buildInfo', got: `version: ${version}` } };
   }
 
   const runsScripts = async (): Promise<boolean> => (await started())['security']?.javascriptEnabled !== false;
-  async function holds({ when }: Hole): Promise<boolean> {
+  async function holds({ when }: Vulnerability): Promise<boolean> {
     if (when === 'javascript') return runsScripts();
     if (when === 'zlib') return /zlib/.test((await started())['net']?.compression?.compressors ?? 'zlib');
     const reported = await send({ getParameter: 1, authenticationMechanisms: 1 });
@@ -130,7 +143,7 @@ export function memberProbes(mongo: MongoAccess, member: MongoMember, isInSet: b
 }
 
 /** MongoDB comes with no user, so what is left as it came is having none. */
-export function userProbes(session: Session, { signal, now }: Probing): Probes {
+export function userProbes(session: Session, { signal, now }: ProbeContext): SecurityProbes {
   const read = lazily(() => readUsers(session, now(), signal));
   const create: Fix = { says: w('fix.mongo.users'), runbook: FIRST_USERS };
   return {

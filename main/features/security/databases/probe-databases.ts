@@ -9,7 +9,7 @@ import type { Wording } from '../../../../shared/text.ts';
 import type { Session } from '../../../fleet/session.ts';
 import { errorAdvice } from '../../../kit/app-error.ts';
 import { atOnce } from '../../../kit/at-once.ts';
-import { runProbes, unknown, type Probes, type Probing } from '../finding.ts';
+import { runProbes, unknown, type SecurityProbes, type ProbeContext } from '../finding.ts';
 import { w } from './doors.ts';
 import { memberProbes, userProbes } from './mongo-probes.ts';
 import { redisProbes } from './redis-probes.ts';
@@ -22,13 +22,13 @@ const OF_NODES: readonly ProbeId[] = [...OF_MEMBERS, 'default-users', 'dangerous
 const OF_TLS: readonly ProbeId[] = ['certificate', 'old-protocols', 'weak-ciphers'];
 
 interface Job extends Pick<Finding, 'kind' | 'target'> {
-  readonly probes: Probes;
+  readonly probes: SecurityProbes;
 }
 
 export async function probeDatabases(
   session: Session,
   fleet: FleetState,
-  probing: Probing,
+  probing: ProbeContext,
 ): Promise<readonly Finding[]> {
   const jobs = [...redisJobs(session, fleet, probing), ...mongoJobs(session, fleet, probing)];
   const run = ({ probes, ...about }: Job) => runProbes(about, probes, probing);
@@ -36,7 +36,7 @@ export async function probeDatabases(
 }
 
 /** Asking a server that is known to be silent would cost each probe its whole patience. */
-function unreadable(ids: readonly ProbeId[], hasTls: boolean, why: Wording | null): Probes {
+function unreadable(ids: readonly ProbeId[], hasTls: boolean, why: Wording | null): SecurityProbes {
   return Object.fromEntries([...ids, ...(hasTls ? OF_TLS : [])].map((id) => [id, () => unknown(why ?? w('silent'))]));
 }
 
@@ -45,7 +45,7 @@ function whyNot({ trouble }: FleetState, kind: 'redis' | 'mongo'): Wording | nul
   return found ? errorAdvice(troubleError(found)) : null;
 }
 
-function redisJobs({ redis, profile }: Session, fleet: FleetState, probing: Probing): readonly Job[] {
+function redisJobs({ redis, profile }: Session, fleet: FleetState, probing: ProbeContext): readonly Job[] {
   if (redis === null || profile.redis === undefined) return [];
   const [kind, hasTls, why] = ['redis', profile.redis.tls !== undefined, whyNot(fleet, 'redis')] as const;
   if (fleet.redis === null || why !== null)
@@ -64,7 +64,7 @@ function redisJobs({ redis, profile }: Session, fleet: FleetState, probing: Prob
   });
 }
 
-function mongoJobs(session: Session, fleet: FleetState, probing: Probing): readonly Job[] {
+function mongoJobs(session: Session, fleet: FleetState, probing: ProbeContext): readonly Job[] {
   const { mongo, profile } = session;
   if (mongo === null || profile.mongo === undefined) return [];
   const [kind, hasTls, why] = ['mongo', profile.mongo.tls !== undefined, whyNot(fleet, 'mongo')] as const;

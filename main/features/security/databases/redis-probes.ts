@@ -6,10 +6,18 @@ import { usersIn, type AclUser } from '../../../redis/acl/acl-user.ts';
 import { parseCommandInfo } from '../../../redis/guard.ts';
 import { parseInfo } from '../../../redis/reading/parse-info.ts';
 import { sentinelIn, type RedisAccess, type RedisReply } from '../../../redis/redis-access.ts';
-import { failed, lazily, passed, unknown, type Outcome, type Probes, type Probing } from '../finding.ts';
+import {
+  failed,
+  lazily,
+  passed,
+  unknown,
+  type ProbeOutcome,
+  type SecurityProbes,
+  type ProbeContext,
+} from '../finding.ts';
 import { tlsProbes, type TlsFixes } from '../tls-probes.ts';
-import type { Hole } from '../versions/known-holes.ts';
-import { versionProbes, type Running } from '../versions/version-probes.ts';
+import type { Vulnerability } from '../versions/known-holes.ts';
+import { versionProbes, type RunningVersion } from '../versions/version-probes.ts';
 import { judgeBind, probeLogin, probePlainText, w, type Asking } from './doors.ts';
 import { applicationsIn, containerOf, DANGEROUS, mayRun } from './redis-rights.ts';
 
@@ -73,7 +81,12 @@ function readingsOf(redis: RedisAccess, nodeId: string, signal: AbortSignal) {
 type Readings = ReturnType<typeof readingsOf>;
 
 /** `canRoll`: its nodes can be restarted one by one. */
-export function redisProbes(redis: RedisAccess, nodeId: string, canRoll: boolean, probing: Probing): Probes {
+export function redisProbes(
+  redis: RedisAccess,
+  nodeId: string,
+  canRoll: boolean,
+  probing: ProbeContext,
+): SecurityProbes {
   const { signal } = probing;
   const way = redis.probeEndpoint(nodeId);
   const node = readingsOf(redis, nodeId, signal);
@@ -87,7 +100,7 @@ export function redisProbes(redis: RedisAccess, nodeId: string, canRoll: boolean
         runbook: changeUser('default'),
       };
 
-  async function judgeReply(line: string, evidence: readonly Exchange[]): Promise<Outcome> {
+  async function judgeReply(line: string, evidence: readonly Exchange[]): Promise<ProbeOutcome> {
     if (line.startsWith('-NOAUTH')) return passed(w('login.refused'), evidence);
     if (line.startsWith('-DENIED')) return failed(w('login.protected'), evidence, password, 'high');
     // Redis asks for the login before it says any of these.
@@ -99,7 +112,7 @@ export function redisProbes(redis: RedisAccess, nodeId: string, canRoll: boolean
     return passed(w('login.powerless'), [...evidence, userLine(stranger)]);
   }
 
-  async function encryption(): Promise<Outcome> {
+  async function encryption(): Promise<ProbeOutcome> {
     const tried = await probePlainText(way, PING, ENCRYPT, signal);
     if (tried.state !== 'passed' || isSentinel) return tried;
     const port = await node.setting('port');
@@ -108,7 +121,7 @@ export function redisProbes(redis: RedisAccess, nodeId: string, canRoll: boolean
     return failed(w('encryption.second-port', { port }), evidence, { says: w('fix.redis.port'), lines: 'port 0' });
   }
 
-  const holds = async ({ when, commands = [] }: Hole): Promise<boolean> => {
+  const holds = async ({ when, commands = [] }: Vulnerability): Promise<boolean> => {
     if (when === 'tls') return way.tls !== null || ((await node.setting('tls-port')) ?? '0') !== '0';
     const info = await node.info();
     if (when === 'cluster') return (info.get('redis_mode') ?? info.get('server_mode')) === 'cluster';
@@ -135,7 +148,7 @@ function userLine({ name, isOn, isOpen, rules }: AclUser): Exchange {
   return { sent: 'ACL LIST', got: `user ${name} ${isOn ? 'on' : 'off'} ${isOpen ? 'nopass' : '#…'} ${rules}` };
 }
 
-async function runningOn(node: Readings): Promise<Running> {
+async function runningOn(node: Readings): Promise<RunningVersion> {
   const info = await node.info();
   // Valkey also tells the version of Redis that it once was.
   const product = info.has('valkey_version') ? 'valkey' : 'redis';
@@ -144,7 +157,7 @@ async function runningOn(node: Readings): Promise<Running> {
   return { product, version, told: { sent: 'INFO server', got: `${product}_version:${version}` } };
 }
 
-async function probeUsers(node: Readings): Promise<Outcome> {
+async function probeUsers(node: Readings): Promise<ProbeOutcome> {
   const users = await node.users();
   const open = users.filter((user) => user.isOn && user.isOpen && grantsAny(user));
   if (open.length === 0) return passed(w('users.closed'), users.map(userLine));
@@ -153,7 +166,7 @@ async function probeUsers(node: Readings): Promise<Outcome> {
 }
 
 /** Somebody must be able to look after the server, so a strong user counts only where applications work with it, or it is `default`. */
-async function probeCommands(node: Readings): Promise<Outcome> {
+async function probeCommands(node: Readings): Promise<ProbeOutcome> {
   const users = await node.users();
   const [debug, modules] = [await node.setting('enable-debug-command'), await node.setting('enable-module-command')];
   const allowed = await node.allowed(
@@ -186,7 +199,7 @@ async function probeCommands(node: Readings): Promise<Outcome> {
   return failed(says, wrong.map(userLine), fix);
 }
 
-async function probeBind(node: Readings): Promise<Outcome> {
+async function probeBind(node: Readings): Promise<ProbeOutcome> {
   const bind = await node.setting('bind');
   if (bind === null) return unknown(w('bind.untold'));
   const addresses = bind.split(' ').flatMap((word) => (word === '' ? [] : [word.replace(/^-/, '')]));

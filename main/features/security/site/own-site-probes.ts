@@ -3,9 +3,9 @@
 import { randomBytes } from 'node:crypto';
 import { AppError } from '../../../../shared/errors.ts';
 import { BURST_REQUESTS, type Exchange } from '../../../../shared/model/ready/security.ts';
-import { failed, passed, unknown, type Outcome } from '../finding.ts';
+import { failed, passed, unknown, type ProbeOutcome } from '../finding.ts';
 import { headerLines, headerOf, w } from './page-probes.ts';
-import { seen, shown, type Page, type Visitor } from './visitor.ts';
+import { seen, shown, type VisitedPage, type SiteVisitor } from './visitor.ts';
 
 /** This ending is reserved: nobody can own the name. */
 const FOREIGN = 'marsad-probe.invalid';
@@ -13,11 +13,11 @@ const CORS_ADDRESSES = 4;
 const BURST_AT_ONCE = 6;
 const BURST_MS = 10_000;
 
-const isOk = ({ status }: Page): boolean => status >= 200 && status < 300;
-export const missingPage = (visitor: Visitor, { origin }: URL): Promise<Page> =>
+const isOk = ({ status }: VisitedPage): boolean => status >= 200 && status < 300;
+export const missingPage = (visitor: SiteVisitor, { origin }: URL): Promise<VisitedPage> =>
   visitor.get(new URL(`${origin}/marsad-probe-${randomBytes(4).toString('hex')}`));
 
-export async function probeCors(visitor: Visitor, pages: readonly Page[]): Promise<Outcome> {
+export async function probeCors(visitor: SiteVisitor, pages: readonly VisitedPage[]): Promise<ProbeOutcome> {
   const tries: {
     readonly told: Exchange;
     readonly status: number;
@@ -25,7 +25,7 @@ export async function probeCors(visitor: Visitor, pages: readonly Page[]): Promi
     readonly withLogin: boolean;
   }[] = [];
   // Rules for other sites are mostly on an API.
-  const rank = (page: Page): number => Number(!/json/.test(headerOf(page, 'content-type')));
+  const rank = (page: VisitedPage): number => Number(!/json/.test(headerOf(page, 'content-type')));
   for (const { url } of pages.toSorted((a, b) => rank(a) - rank(b)).slice(0, CORS_ADDRESSES)) {
     // The second finds a rule that only looks at how a name begins.
     for (const origin of [`https://${FOREIGN}`, `${url.protocol}//${url.hostname}.${FOREIGN}`, 'null']) {
@@ -62,12 +62,16 @@ const LEAKS = {
   version: /\b(?:nginx|openresty|Apache|Tomcat|PHP|Werkzeug|Microsoft-IIS)\/\d+\.\d+/,
 } as const;
 
-export async function probeErrorPages(visitor: Visitor, missing: Page, listed: readonly Page[]): Promise<Outcome> {
+export async function probeErrorPages(
+  visitor: SiteVisitor,
+  missing: VisitedPage,
+  listed: readonly VisitedPage[],
+): Promise<ProbeOutcome> {
   const { origin } = missing.url;
   const pages = [missing, ...listed.filter(({ status }) => status >= 400)];
   // nginx refuses the first itself; the second gets through to the application, which cannot decode it.
   for (const path of ['/%', '/%E0%A4']) pages.push(await visitor.get(new URL(origin + path)));
-  const kindsOf = ({ body }: Page) =>
+  const kindsOf = ({ body }: VisitedPage) =>
     (Object.keys(LEAKS) as (keyof typeof LEAKS)[]).filter((kind) => LEAKS[kind].test(body));
   const evidence = pages.map((page) => seen(page, ...kindsOf(page).map((kind) => `body: ${kind}`)));
   const kinds = [...new Set(pages.flatMap(kindsOf))];
@@ -95,20 +99,20 @@ const USUAL_PATHS: Readonly<Record<string, RegExp | null>> = {
   '/actuator/env': /"propertySources"/,
 };
 
-const demandsLogin = ({ status, next }: Page): boolean =>
+const demandsLogin = ({ status, next }: VisitedPage): boolean =>
   status === 401 || (next !== null && /log-?[io]n|sign[-_]?in|auth|sso/i.test(next.hostname + next.pathname));
 /** A firewall that blocks the probe answers 403, too, and some sites have a login form on every page. */
-const hintsAtLogin = ({ status, body }: Page): boolean =>
+const hintsAtLogin = ({ status, body }: VisitedPage): boolean =>
   status === 403 || /<input[^<>]{0,300}type=["']?password/i.test(body);
 
 /** Only a path that the user calls private can pass the probe. The usual paths can only fail it: most sites do not have them. */
 export async function probeLogins(
-  visitor: Visitor,
-  front: Page,
-  missing: Page,
+  visitor: SiteVisitor,
+  front: VisitedPage,
+  missing: VisitedPage,
   own: readonly string[],
-): Promise<Outcome> {
-  const tries: { readonly path: string; readonly state: Outcome['state']; readonly told: Exchange }[] = [];
+): Promise<ProbeOutcome> {
+  const tries: { readonly path: string; readonly state: ProbeOutcome['state']; readonly told: Exchange }[] = [];
   for (const path of new Set([...own, ...Object.keys(USUAL_PATHS)])) {
     const way = await visitor.follow(new URL(missing.url.origin + path));
     const page = way.at(-1)!;
@@ -122,8 +126,8 @@ export async function probeLogins(
     const state = way.some(demandsLogin) ? 'passed' : way.some(hintsAtLogin) ? ofHint : withoutHint;
     tries.push({ path, state, told: seen(page) });
   }
-  const those = (wanted: Outcome['state']) => tries.filter(({ state }) => state === wanted);
-  const paths = (wanted: Outcome['state']): string =>
+  const those = (wanted: ProbeOutcome['state']) => tries.filter(({ state }) => state === wanted);
+  const paths = (wanted: ProbeOutcome['state']): string =>
     those(wanted)
       .map(({ path }) => path)
       .join(', ');
@@ -142,7 +146,7 @@ export async function probeLogins(
 }
 
 /** Ends with the first sign of a limit or of trouble. */
-export async function probeRateLimit(visitor: Visitor, url: URL): Promise<Outcome> {
+export async function probeRateLimit(visitor: SiteVisitor, url: URL): Promise<ProbeOutcome> {
   const beganMs = performance.now();
   const answers: string[] = [];
   let sent = 0;

@@ -4,20 +4,20 @@ import { CspEvaluator } from 'csp_evaluator/dist/evaluator.js';
 import { Severity as CspSeverity } from 'csp_evaluator/dist/finding.js';
 import { CspParser } from 'csp_evaluator/dist/parser.js';
 import { wordingsOf } from '../../../../shared/text.ts';
-import { failed, passed, short, unknown, type Outcome } from '../finding.ts';
+import { failed, passed, short, unknown, type ProbeOutcome } from '../finding.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
-import { seen, type Page } from './visitor.ts';
+import { seen, type VisitedPage } from './visitor.ts';
 
 export const w = wordingsOf(en, ar);
 
 const HALF_YEAR_SECONDS = 15_552_000;
 
-export const headerOf = ({ headers }: Page, name: string): string => [headers[name] ?? []].flat().join(', ');
-const isHtml = (page: Page): boolean => /html/i.test(headerOf(page, 'content-type'));
+export const headerOf = ({ headers }: VisitedPage, name: string): string => [headers[name] ?? []].flat().join(', ');
+const isHtml = (page: VisitedPage): boolean => /html/i.test(headerOf(page, 'content-type'));
 const withoutNonce = (policy: string): string => policy.replaceAll(/'nonce-[^']*'/g, "'nonce-…'");
 
-export function headerLines(page: Page, ...names: readonly string[]): readonly string[] {
+export function headerLines(page: VisitedPage, ...names: readonly string[]): readonly string[] {
   return names.map((name) => `${name}: ${headerOf(page, name) || '–'}`);
 }
 
@@ -25,7 +25,7 @@ interface HeaderRule {
   readonly name: string;
   /** What the fix sets. */
   readonly value: string;
-  isKept(value: string, page: Page): boolean;
+  isKept(value: string, page: VisitedPage): boolean;
 }
 
 const HEADER_RULES: readonly HeaderRule[] = [
@@ -57,8 +57,8 @@ const HEADER_RULES: readonly HeaderRule[] = [
   },
 ];
 
-export function probeHeaders(pages: readonly Page[]): Outcome {
-  const broken = (page: Page) =>
+export function probeHeaders(pages: readonly VisitedPage[]): ProbeOutcome {
+  const broken = (page: VisitedPage) =>
     HEADER_RULES.filter(({ name, isKept }) => !isKept(headerOf(page, name.toLowerCase()), page));
   const names = HEADER_RULES.map(({ name }) => name.toLowerCase());
   const wrong = pages.filter((page) => broken(page).length > 0);
@@ -70,7 +70,7 @@ export function probeHeaders(pages: readonly Page[]): Outcome {
   return failed(says, evidence, { says: w('fix.headers'), lines });
 }
 
-function policiesOf(page: Page): readonly string[] {
+function policiesOf(page: VisitedPage): readonly string[] {
   const tags = page.body.match(/<meta\s[^<>]{0,4000}>/gi) ?? [];
   const inPage = tags
     .filter((tag) => /http-equiv=["']?content-security-policy["'\s>]/i.test(tag))
@@ -85,12 +85,12 @@ function weaknessesOf(policy: string): readonly string[] {
     .map(({ directive, value }) => short(`${directive} ${withoutNonce(value ?? '')}`, 80));
 }
 
-export function probePolicy(all: readonly Page[]): Outcome | null {
+export function probePolicy(all: readonly VisitedPage[]): ProbeOutcome | null {
   const pages = all.filter(isHtml);
   if (pages.length === 0) return null;
   const policy = "default-src 'self'; object-src 'none'; base-uri 'none'; frame-ancestors 'self'";
   const fix = { says: w('fix.policy'), lines: `add_header Content-Security-Policy "${policy}" always;` };
-  const reported = (page: Page) =>
+  const reported = (page: VisitedPage) =>
     seen(page, `content-security-policy: ${withoutNonce(policiesOf(page).join(', ')) || '–'}`);
   const without = pages.filter((page) => policiesOf(page).length === 0);
   if (without.length > 0) return failed(w('policy.none'), without.map(reported), fix);
@@ -102,7 +102,7 @@ export function probePolicy(all: readonly Page[]): Outcome | null {
 }
 
 /** `pages`: redirects too, which often set the first cookie. */
-export function probeCookies(pages: readonly Page[]): Outcome {
+export function probeCookies(pages: readonly VisitedPage[]): ProbeOutcome {
   const cookies = pages.flatMap((page) =>
     (page.headers['set-cookie'] ?? []).map((line) => {
       const [pair = '', ...rest] = line.split(';').map((part) => part.trim());
@@ -133,7 +133,7 @@ export function probeCookies(pages: readonly Page[]): Outcome {
   );
 }
 
-export function probeBanner(pages: readonly Page[]): Outcome {
+export function probeBanner(pages: readonly VisitedPage[]): ProbeOutcome {
   const telling = pages.find(
     (page) => /\d\.\d/.test(headerOf(page, 'server')) || headerOf(page, 'x-powered-by') !== '',
   );

@@ -6,18 +6,27 @@ import { PROOF_PATH, type Finding, type ProbeId } from '../../../../shared/model
 import type { Wording } from '../../../../shared/text.ts';
 import { errorAdvice } from '../../../kit/app-error.ts';
 import { atOnce } from '../../../kit/at-once.ts';
-import { failed, lazily, passed, runProbes, unknown, type Outcome, type Probes, type Probing } from '../finding.ts';
+import {
+  failed,
+  lazily,
+  passed,
+  runProbes,
+  unknown,
+  type ProbeOutcome,
+  type SecurityProbes,
+  type ProbeContext,
+} from '../finding.ts';
 import { isPrivate } from '../networks.ts';
 import { tlsProbes, type TlsFixes } from '../tls-probes.ts';
 import { missingPage, probeCors, probeErrorPages, probeLogins, probeRateLimit } from './own-site-probes.ts';
 import { probeBanner, probeCookies, probeHeaders, probePolicy, w } from './page-probes.ts';
-import { seen, shown, visitorOf, type Page, type Visitor } from './visitor.ts';
+import { seen, shown, visitorOf, type VisitedPage, type SiteVisitor } from './visitor.ts';
 
 const MAX_ORIGINS = 10;
 const MAX_ADDRESSES = 10;
 const AT_ONCE = 3;
 
-export interface SiteProbing extends Probing {
+export interface SiteProbing extends ProbeContext {
   readonly proofToken: string;
   readonly loginPaths: readonly string[];
   readonly burstPath?: string | undefined;
@@ -44,7 +53,7 @@ export async function probeSite(
   const chosen = [...origins.values()].slice(0, MAX_ORIGINS).map((all) => all.slice(0, MAX_ADDRESSES));
   const probeOne = async (some: readonly URL[]): Promise<readonly Finding[]> => {
     const own = { ...probing, burstPath: some === chosen[0] ? probing.burstPath : undefined };
-    const probes = await probesOf(some, [...origins.keys()], own).catch((error: unknown): Probes => {
+    const probes = await probesOf(some, [...origins.keys()], own).catch((error: unknown): SecurityProbes => {
       if (!(error instanceof AppError)) throw error;
       return allUnknown(own, errorAdvice(error));
     });
@@ -63,16 +72,20 @@ export async function probeSite(
   };
 }
 
-function allUnknown({ burstPath }: SiteProbing, why: Wording, evidence: Outcome['evidence'] = []): Probes {
+function allUnknown({ burstPath }: SiteProbing, why: Wording, evidence: ProbeOutcome['evidence'] = []): SecurityProbes {
   const ids: readonly ProbeId[] = ['https', 'headers', 'cookies', 'cors', 'error-pages', 'needs-login'];
   const asked = burstPath === undefined ? ids : [...ids, 'rate-limit'];
   return Object.fromEntries(asked.map((id) => [id, () => unknown(why, evidence)]));
 }
 
-async function probesOf(urls: readonly URL[], listed: readonly string[], probing: SiteProbing): Promise<Probes> {
+async function probesOf(
+  urls: readonly URL[],
+  listed: readonly string[],
+  probing: SiteProbing,
+): Promise<SecurityProbes> {
   const { burstPath, loginPaths, signal } = probing;
   const visitor = await visitorOf(urls[0]!, listed, signal);
-  const ways: (readonly Page[])[] = [];
+  const ways: (readonly VisitedPage[])[] = [];
   for (const url of urls) ways.push(await visitor.follow(url));
   const pages = ways.map((way) => way.at(-1)!).filter(({ next }) => next === null);
   const https = () => probeHttps(visitor, ways, listed);
@@ -87,12 +100,12 @@ async function probesOf(urls: readonly URL[], listed: readonly string[], probing
   const { url } = front;
   const here = pages.filter((page) => page.url.origin === url.origin);
   const refusal = lazily(() => lacksProof(visitor, url, probing));
-  const ifOwn = (probe: () => Promise<Outcome>) => async () => (await refusal()) ?? probe();
+  const ifOwn = (probe: () => Promise<ProbeOutcome>) => async () => (await refusal()) ?? probe();
   const missing = lazily(() => missingPage(visitor, url));
   const tls = url.protocol === 'https:' ? tlsProbes(visitor.probeEndpoint(url), TLS_FIXES, probing) : null;
   // An error page may be of a proxy or a firewall, and says nothing of the headers of the site.
   const served = pages.filter(({ status }) => status < 400 || status === 401);
-  const ofPages = (probe: (all: readonly Page[]) => Outcome | null) => () =>
+  const ofPages = (probe: (all: readonly VisitedPage[]) => ProbeOutcome | null) => () =>
     served.length > 0
       ? probe(served)
       : unknown(
@@ -116,7 +129,7 @@ async function probesOf(urls: readonly URL[], listed: readonly string[], probing
 }
 
 /** Null where the site is the user's. The token is in no request, so a site that repeats what it is asked cannot show it. */
-async function lacksProof(visitor: Visitor, { origin }: URL, probing: SiteProbing): Promise<Outcome | null> {
+async function lacksProof(visitor: SiteVisitor, { origin }: URL, probing: SiteProbing): Promise<ProbeOutcome | null> {
   const { proofToken, isOwn = isPrivate } = probing;
   if (visitor.addresses.every(isOwn)) return null;
   const page = await visitor.get(new URL(origin + PROOF_PATH));
@@ -126,11 +139,12 @@ async function lacksProof(visitor: Visitor, { origin }: URL, probing: SiteProbin
 }
 
 async function probeHttps(
-  visitor: Visitor,
-  ways: readonly (readonly Page[])[],
+  visitor: SiteVisitor,
+  ways: readonly (readonly VisitedPage[])[],
   listed: readonly string[],
-): Promise<Outcome> {
-  const endsPlain = (way: readonly Page[]): boolean => (way.at(-1)!.next ?? way.at(-1)!.url).protocol !== 'https:';
+): Promise<ProbeOutcome> {
+  const endsPlain = (way: readonly VisitedPage[]): boolean =>
+    (way.at(-1)!.next ?? way.at(-1)!.url).protocol !== 'https:';
   const plain = ways.filter(endsPlain);
   if (plain.length > 0)
     return failed(

@@ -17,7 +17,7 @@ import { codeOf } from '../../../connect/probe.ts';
 const ANSWER_MS = 6000;
 const MAX_REDIRECTS = 4;
 
-export interface Page {
+export interface VisitedPage {
   readonly url: URL;
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
@@ -27,13 +27,13 @@ export interface Page {
   readonly next: URL | null;
 }
 
-export interface Visitor {
+export interface SiteVisitor {
   /** What the name led to. It is looked up once, so that it cannot lead elsewhere after it was judged. */
   readonly addresses: readonly string[];
   /** Throws an AppError where no answer comes. */
-  get(url: URL, headers?: Readonly<Record<string, string>>): Promise<Page>;
+  get(url: URL, headers?: Readonly<Record<string, string>>): Promise<VisitedPage>;
   /** Follows redirects that stay on this host: on its port, on the usual ports, or at a listed origin. The last page comes last. */
-  follow(url: URL): Promise<readonly Page[]>;
+  follow(url: URL): Promise<readonly VisitedPage[]>;
   probeEndpoint(url: URL): Endpoint;
 }
 
@@ -42,7 +42,7 @@ export function shown({ origin, pathname, search }: URL): string {
   return `${origin}${pathname.replace(/;.*/, ';…')}${search === '' ? '' : '?…'}`;
 }
 
-export function seen({ url, status, next }: Page, ...more: readonly string[]): Exchange {
+export function seen({ url, status, next }: VisitedPage, ...more: readonly string[]): Exchange {
   const location = next === null ? [] : [`location: ${shown(next)}`];
   return { sent: `GET ${shown(url)}`, got: [String(status), ...location, ...more].join('; ') };
 }
@@ -52,7 +52,7 @@ function unreachable(url: URL, error: unknown): AppError {
 }
 
 /** `listed`: the origins of the profile. */
-export async function visitorOf(home: URL, listed: readonly string[], signal: AbortSignal): Promise<Visitor> {
+export async function visitorOf(home: URL, listed: readonly string[], signal: AbortSignal): Promise<SiteVisitor> {
   const host = home.hostname.replace(/^\[|\]$/g, '');
   const found = await withinTime(lookup(host, { all: true }), {
     clock: systemClock,
@@ -68,7 +68,7 @@ export async function visitorOf(home: URL, listed: readonly string[], signal: Ab
     url.username + url.password === '' &&
     (url.port === '' || url.port === home.port || listed.includes(url.origin));
 
-  async function get(url: URL, headers = {}): Promise<Page> {
+  async function get(url: URL, headers = {}): Promise<VisitedPage> {
     if (!mayVisit(url)) throw new Error(`${url.origin} is not of this site`);
     try {
       const response = await sendHttp({

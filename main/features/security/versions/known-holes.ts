@@ -14,14 +14,14 @@ export const LIST_DATE: string = list.knownUntil;
 export const isListTooOld = (nowMs: number): boolean => nowMs - Date.parse(LIST_DATE) > 183 * 86_400_000;
 
 /** What an attacker needs. `commands`: some user may run one of the hole's commands. */
-export type Condition = 'commands' | 'tls' | 'cluster' | 'zlib' | 'javascript' | 'oidc';
+export type VulnerabilityCondition = 'commands' | 'tls' | 'cluster' | 'zlib' | 'javascript' | 'oidc';
 
-export interface Hole {
+export interface Vulnerability {
   readonly id: string;
   readonly severity: Severity;
   readonly harm: 'code' | 'memory' | 'crash';
   readonly needsLogin: boolean;
-  readonly when?: Condition;
+  readonly when?: VulnerabilityCondition;
   readonly commands?: readonly string[];
   /** From the first version that has it, up to the one that fixes it. A line that got no fix lies inside the range of the next. */
   readonly affected: Readonly<Partial<Record<Product, readonly (readonly string[])[]>>>;
@@ -34,7 +34,7 @@ interface Lines {
   readonly lines: Readonly<Record<string, string | null>>;
 }
 
-export const HOLES = list.holes as readonly Hole[];
+export const VULNERABILITIES = list.holes as readonly Vulnerability[];
 const SUPPORT: Readonly<Record<Product, Lines>> = list.support;
 
 /** Negative where `a` is older. A release candidate comes before its release. */
@@ -48,8 +48,8 @@ export function compareVersions(a: string, b: string): number {
 }
 
 /** By the version alone. Whether a hole's condition holds is for whoever can ask the server. */
-export function holesOf(product: Product, version: string): readonly (Hole & { readonly fixedIn: string })[] {
-  return HOLES.flatMap((hole) =>
+export function holesOf(product: Product, version: string): readonly (Vulnerability & { readonly fixedIn: string })[] {
+  return VULNERABILITIES.flatMap((hole) =>
     (hole.affected[product] ?? []).flatMap(([from = '', fixedIn = '']) =>
       compareVersions(version, `${from}-rc`) >= 0 && compareVersions(version, fixedIn) < 0
         ? [{ ...hole, fixedIn }]
@@ -58,7 +58,7 @@ export function holesOf(product: Product, version: string): readonly (Hole & { r
   );
 }
 
-export interface Support {
+export interface VersionSupport {
   /** `unlisted`: its line is newer than the list, or was never released. */
   readonly state: 'supported' | 'ended' | 'unlisted';
   /** Null: no end is announced, or the line is older than all that are listed. */
@@ -66,7 +66,7 @@ export interface Support {
   readonly source: string;
 }
 
-export function supportOf(product: Product, version: string, nowMs: number): Support {
+export function supportOf(product: Product, version: string, nowMs: number): VersionSupport {
   const { source, lines } = SUPPORT[product];
   const line = /^\d+\.\d+/.exec(version)?.[0];
   const lastDay = line === undefined ? undefined : lines[line];

@@ -3,32 +3,32 @@
 import { AppError } from '../../../../shared/errors.ts';
 import { SEVERITIES, type Exchange, type Fix } from '../../../../shared/model/ready/security.ts';
 import { wordingsOf, type Wording } from '../../../../shared/text.ts';
-import { failed, passed, unknown, type Outcome, type Probes } from '../finding.ts';
+import { failed, passed, unknown, type ProbeOutcome, type SecurityProbes } from '../finding.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 import { compareVersions, holesOf, isListTooOld, LIST_DATE, PRODUCT_NAMES, supportOf } from './known-holes.ts';
-import type { Hole, Product } from './known-holes.ts';
+import type { Vulnerability, Product } from './known-holes.ts';
 
 const w = wordingsOf(en, ar);
 
-export interface Running {
+export interface RunningVersion {
   readonly product: Product;
   readonly version: string;
   readonly told: Exchange;
 }
 
 export interface VersionSource {
-  running(): Promise<Running>;
+  running(): Promise<RunningVersion>;
   /** Whether the condition of a hole holds. Throws an AppError where that cannot be read. */
-  holds(hole: Hole): Promise<boolean>;
+  holds(hole: Vulnerability): Promise<boolean>;
   readonly upgrade: Fix['runbook'];
 }
 
-export function versionProbes(source: VersionSource, nowMs: number): Probes {
+export function versionProbes(source: VersionSource, nowMs: number): SecurityProbes {
   const fix = (says: Wording): Fix => ({ says, ...(source.upgrade && { runbook: source.upgrade }) });
   const date = LIST_DATE;
   return {
-    async holes(): Promise<Outcome> {
+    async holes(): Promise<ProbeOutcome> {
       const { product, version, told: reported } = await source.running();
       const name = `${PRODUCT_NAMES[product]} ${version}`;
       const holes = await Promise.all(
@@ -55,7 +55,7 @@ export function versionProbes(source: VersionSource, nowMs: number): Probes {
       if (isListTooOld(nowMs)) return unknown(w('holes.old', { name, date }), evidence);
       return passed([w('holes.none', { name, date }), ...lines(false)], evidence);
     },
-    async support(): Promise<Outcome> {
+    async support(): Promise<ProbeOutcome> {
       const { product, version, told: reported } = await source.running();
       const name = `${PRODUCT_NAMES[product]} ${version}`;
       const { state, lastDay: day, source: address } = supportOf(product, version, nowMs);
@@ -74,7 +74,7 @@ export function versionProbes(source: VersionSource, nowMs: number): Probes {
 }
 
 /** Null: its condition cannot be read. */
-async function applies(hole: Hole, source: VersionSource): Promise<boolean | null> {
+async function applies(hole: Vulnerability, source: VersionSource): Promise<boolean | null> {
   try {
     return hole.when === undefined || (await source.holds(hole));
   } catch (error) {
@@ -83,7 +83,7 @@ async function applies(hole: Hole, source: VersionSource): Promise<boolean | nul
   }
 }
 
-function sayHole(hole: Hole & { readonly applies: boolean | null }): Wording {
+function sayHole(hole: Vulnerability & { readonly applies: boolean | null }): Wording {
   const { id, harm, needsLogin, when, commands = [] } = hole;
   const what = w(`harm.${harm}`, { who: w(needsLogin ? 'who.user' : 'who.stranger') });
   if (when === undefined) return w('hole', { id, what });

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { isWriting, onSample, parsePipeline, type Stage } from '../../../mongo/queries/pipeline.ts';
+import { isWriting, onSample, parsePipeline, type PipelineStage } from '../../../mongo/queries/pipeline.ts';
 import { fieldOf, fromBase64, isDocument, rawDocument, toBase64 } from '../../../mongo/values/documents.ts';
 import { shellText } from '../../../mongo/values/print.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
@@ -107,7 +107,7 @@ export const mongoAggregate = defineRunbook({
   ],
 });
 
-function targetOf({ name, document }: Stage, source: Namespace): string {
+function targetOf({ name, document }: PipelineStage, source: Namespace): string {
   const argument = fieldOf(document, name);
   const into = name === '$merge' && isDocument(argument) ? fieldOf(argument, 'into') : argument;
   const [database = source.database, collection] = isDocument(into)

@@ -12,7 +12,7 @@ import { hasEmptyTimestamp, restoreEmptyTimestamps } from '../../../backup/mongo
 import { rawDocumentsOf, readRawBatches } from '../../../backup/mongo/bson/raw-batches.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { toMongoError } from '../../../mongo/errors.ts';
-import { elementOf, elementsOf, rawDocument, rawValue, type Element } from '../../../mongo/values/documents.ts';
+import { elementOf, elementsOf, rawDocument, rawValue, type BsonElement } from '../../../mongo/values/documents.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 import type { Namespace } from '../indexes.ts';
@@ -63,7 +63,7 @@ export async function moveDocuments(
   const others = into === null ? false : await comparesByLanguage(client, into);
   const languages: Languages = { from: await comparesByLanguage(client, from), into: others };
   const othersKeepUp = pacer(context, into);
-  const movedIds: Element[] = [];
+  const movedIds: BsonElement[] = [];
   let movedIdBytes = 0;
   let moved: Moved = NOTHING;
   let lastGoodMs = context.clock.now();
@@ -114,7 +114,7 @@ export async function moveDocuments(
 }
 
 /** Each of `idLists` is a BSON array. */
-async function recount(client: MongoClient, into: Namespace, idLists: readonly Element[]): Promise<Recount> {
+async function recount(client: MongoClient, into: Namespace, idLists: readonly BsonElement[]): Promise<Recount> {
   let [expected, found] = [0, 0];
   for (const ids of idLists) {
     const command = { count: into.collection, query: { _id: { $in: rawValue(ids) } } };
@@ -266,7 +266,7 @@ async function comparesByLanguage(client: MongoClient, { database, collection }:
   return (found as Document | undefined)?.['options']?.['collation'] !== undefined;
 }
 
-function idElement(document: Buffer): Element {
+function idElement(document: Buffer): BsonElement {
   return elementsOf(document).find(([name]) => name === '_id')![1];
 }
 

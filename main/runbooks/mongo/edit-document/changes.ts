@@ -7,7 +7,7 @@ import {
   isSameElement,
   rawValue,
   valueAt,
-  type Element,
+  type BsonElement,
 } from '../../../mongo/values/documents.ts';
 import { differencesOf, likeBefore, parseEdited, type Difference } from '../../../mongo/values/edits.ts';
 import { parseFields } from '../../../mongo/values/parse.ts';
@@ -22,7 +22,7 @@ export interface Edit {
 
 export function editOfFields(stored: Buffer, typedSet: string, typedUnset: string): Edit {
   const document = decodeDocument(stored);
-  const elementAt = (path: string): Element | undefined => {
+  const elementAt = (path: string): BsonElement | undefined => {
     const value = valueAt(document, path);
     return value === undefined ? undefined : elementOf(value);
   };

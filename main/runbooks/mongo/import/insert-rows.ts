@@ -4,7 +4,7 @@ import type { Document } from 'mongodb';
 import { text, type Text } from '../../../../shared/text.ts';
 import { CSV_BOM, csvRow } from '../../../../shared/writers/csv.ts';
 import type { ImportFiles } from '../../../kit/files/import-files.ts';
-import { batchesOf, type Batch, type ImportFile } from '../../../mongo/import/import-file.ts';
+import { batchesOf, type ImportBatch, type ImportFile } from '../../../mongo/import/import-file.ts';
 import { BSONType, rawValue } from '../../../mongo/values/documents.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 import { refusalText } from '../../data-edits/documents.ts';
@@ -21,7 +21,7 @@ export async function insertRows(
 ): Promise<Text> {
   const total = { documents: 0, rejected: 0 };
 
-  async function insert({ array, rows, rejected, readBytes }: Batch): Promise<void> {
+  async function insert({ array, rows, rejected, readBytes }: ImportBatch): Promise<void> {
     const documents = rawValue({ type: BSONType.array, bytes: array });
     const reply: Document =
       rows.length === 0

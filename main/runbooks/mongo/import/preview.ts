@@ -5,7 +5,7 @@ import { text, type Text } from '../../../../shared/text.ts';
 import { appError, errorWording } from '../../../kit/app-error.ts';
 import { pathOf, SAMPLE_ROWS, type CsvLayout } from '../../../mongo/import/csv-layout.ts';
 import { batchesOf, type ImportFile } from '../../../mongo/import/import-file.ts';
-import { elementsOf, rawValue, typeName, type Element } from '../../../mongo/values/documents.ts';
+import { elementsOf, rawValue, typeName, type BsonElement } from '../../../mongo/values/documents.ts';
 import { isContainer } from '../../../mongo/values/edits.ts';
 import { shellText } from '../../../mongo/values/print.ts';
 import { shortened } from '../../data-edits/parts.ts';
@@ -45,7 +45,7 @@ function fieldChange(
   where: string,
   kind: 'column' | 'field',
   type: string,
-  example: Element | undefined,
+  example: BsonElement | undefined,
 ): PlannedChange {
   return {
     where,
@@ -54,7 +54,7 @@ function fieldChange(
   };
 }
 
-function jsonFields(documents: readonly Element[]): readonly PlannedChange[] {
+function jsonFields(documents: readonly BsonElement[]): readonly PlannedChange[] {
   const byName = Map.groupBy(
     documents.flatMap(({ bytes }) => elementsOf(bytes)),
     ([name]) => name,
@@ -65,7 +65,7 @@ function jsonFields(documents: readonly Element[]): readonly PlannedChange[] {
   });
 }
 
-function elementAt(element: Element | undefined, [name, ...rest]: readonly string[]): Element | undefined {
+function elementAt(element: BsonElement | undefined, [name, ...rest]: readonly string[]): BsonElement | undefined {
   if (name === undefined || element === undefined) return element;
   return isContainer(element) ? elementAt(new Map(elementsOf(element.bytes)).get(name), rest) : undefined;
 }

@@ -14,7 +14,7 @@ import { appError, errorAdvice } from '../../../kit/app-error.ts';
 import { PATIENCE_MS, until } from '../../../lab/servers/until.ts';
 import { browser, type Browser } from '../../../load/browser.ts';
 import { startLoad } from '../../../load/generator.ts';
-import { Tally } from '../../../load/tally.ts';
+import { LoadTally } from '../../../load/tally.ts';
 import { shopVisits } from '../../shop/visits.ts';
 import type { Instances } from './instances.ts';
 import { tierWords } from './tier-words.ts';
@@ -54,7 +54,7 @@ export function startComparison({ url, documents, instances, onTurn }: Stage, or
   const stopping = new AbortController();
   const { signal } = stopping;
   let client: Browser | undefined;
-  const newSide = () => ({ counters: NO_COUNTS as ShopCounters, latencies: new Tally(0) });
+  const newSide = () => ({ counters: NO_COUNTS as ShopCounters, latencies: new LoadTally(0) });
   const sides = { off: newSide(), on: newSide() };
   let state: ShopComparison = {
     name,

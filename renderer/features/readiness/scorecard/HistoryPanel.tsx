@@ -1,7 +1,7 @@
 // How the score went, and which points changed between an earlier look and the present one.
 
 import { useState } from 'react';
-import type { Look } from '../../../../shared/model/ready/scorecard.ts';
+import type { ScorecardReading } from '../../../../shared/model/ready/scorecard.ts';
 import {
   baselineOf,
   cardWords,
@@ -27,7 +27,7 @@ const MAX_BARS = 60;
 
 interface HistoryProps {
   readonly profileId: string;
-  readonly look: Look;
+  readonly look: ScorecardReading;
 }
 
 export function HistoryPanel({ profileId, look }: HistoryProps) {

@@ -2,7 +2,7 @@
 // once, and asks the servers by itself only when that one is old: opening a screen must not burden production.
 
 import { useReducer } from 'react';
-import type { Look } from '../../../../shared/model/ready/scorecard.ts';
+import type { ScorecardReading } from '../../../../shared/model/ready/scorecard.ts';
 import type { Language } from '../../../../shared/text.ts';
 import {
   agedLook,
@@ -101,7 +101,7 @@ function Scorecard({ profileId }: { readonly profileId: string }) {
   );
 }
 
-function Card({ profileId, look }: { readonly profileId: string; readonly look: Look }) {
+function Card({ profileId, look }: { readonly profileId: string; readonly look: ScorecardReading }) {
   const t = useWords(en);
   const { parameters } = useRoute();
   const score = scoreOf(look);
@@ -143,7 +143,7 @@ function Card({ profileId, look }: { readonly profileId: string; readonly look: 
   );
 }
 
-function asText(look: Look): string {
+function asText(look: ScorecardReading): string {
   const score = scoreOf(look);
   return [
     ...[

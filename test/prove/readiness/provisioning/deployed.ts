@@ -17,7 +17,12 @@ import {
   secretOf,
   startFromKit,
 } from '../../../../main/features/provisioning/check/trial.ts';
-import { homeOf, layoutsOf, serversOf, type Layout } from '../../../../main/features/provisioning/files/layout.ts';
+import {
+  homeOf,
+  layoutsOf,
+  serversOf,
+  type DeploymentLayout,
+} from '../../../../main/features/provisioning/files/layout.ts';
 import { platformFiles } from '../../../../main/features/provisioning/kit.ts';
 import { findProgram } from '../../../../main/lab/programs/programs.ts';
 import type { ServerHandle } from '../../../../main/lab/servers/server-process.ts';
@@ -29,7 +34,7 @@ import { defaultMongod } from '../../../fixtures/test-servers.ts';
 const run = promisify(execFile);
 
 export interface Deployed {
-  readonly layout: Layout;
+  readonly layout: DeploymentLayout;
   readonly running: ReadonlyMap<string, ServerHandle<string>>;
 }
 
@@ -51,7 +56,7 @@ export async function deploy(servers: TestServers, answers: Readonly<Record<stri
 }
 
 /** No package brings mongosh. The driver stands in for its three calls, and each is awaited, as mongosh does by itself. */
-export async function firstStart(layout: Layout): Promise<void> {
+export async function firstStart(layout: DeploymentLayout): Promise<void> {
   const first = serversOf(layout, 'mongod')[0]!;
   const script = (await readFile(join(homeOf(layout), 'mongo/first-start.js'), 'utf8'))
     .replace(`${layout.root}/run/secrets`, `${homeOf(layout)}/secrets`)
@@ -79,7 +84,7 @@ export async function firstStart(layout: Layout): Promise<void> {
   }
 }
 
-export async function consoleOn(servers: TestServers, layout: Layout): Promise<TestConsole> {
+export async function consoleOn(servers: TestServers, layout: DeploymentLayout): Promise<TestConsole> {
   const { redis, mongo, tls, master, replicaSet } = layout.answers;
   const login = { username: 'marsad', ...(tls && { tls: { caFile: secretOf(layout, 'ca.pem') } }) };
   const seedsOf = (kind: 'redis' | 'sentinel' | 'mongod') => serversOf(layout, kind).map(formatAddress);

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import type { App } from '../../../../main/app.ts';
 import type { Lifetime } from '../../../../shared/lifetime.ts';
-import type { Look } from '../../../../shared/model/ready/scorecard.ts';
+import type { ScorecardReading } from '../../../../shared/model/ready/scorecard.ts';
 import type { RunState } from '../../../../shared/model/run.ts';
 import { CLASS_LAB_PROFILE } from '../../../../shared/model/school/class-lab.ts';
 import { cardWords, rangeWords, scoreOf } from '../../../../shared/views/ready/scorecard.ts';
@@ -114,10 +114,10 @@ async function afterSnapshot(lab: TestClassLab, app: App): Promise<string> {
   return `${anew}, ${await next()}`;
 }
 
-const availabilityOf = ({ points }: Look): number =>
+const availabilityOf = ({ points }: ScorecardReading): number =>
   points.filter(({ area, state }) => area === 'availability' && state === 'earned').length;
 
-function cardRows(...looks: readonly Look[]): string[][] {
+function cardRows(...looks: readonly ScorecardReading[]): string[][] {
   const scores = looks.map((look) => scoreOf(look));
   return [
     ['scorecard', 'before', 'after'],
