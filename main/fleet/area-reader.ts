@@ -7,7 +7,7 @@ import { AppError } from '../../shared/errors.ts';
 import { withinTime } from '../kit/within-time.ts';
 import { appError } from '../kit/app-error.ts';
 
-export type Outcome<Reading> =
+export type ReadingOutcome<Reading> =
   | { readonly kind: 'read'; readonly reading: Reading }
   | { readonly kind: 'failed'; readonly error: AppError }
   /** Asked, and no answer yet: it is taken up by a later tick. */
@@ -19,7 +19,7 @@ export type Outcome<Reading> =
 const BRIEFLY_MS = 250;
 
 export interface AreaReader<Reading> {
-  read(deadlineMs: number, signal: AbortSignal): Promise<Outcome<Reading>>;
+  read(deadlineMs: number, signal: AbortSignal): Promise<ReadingOutcome<Reading>>;
   /** The next `read` asks, however recent the last answer is. */
   expire(): void;
 }
@@ -33,11 +33,11 @@ export interface AreaReaderOptions<Reading> {
 }
 
 export function areaReader<Reading>({ clock, periodMs, ask }: AreaReaderOptions<Reading>): AreaReader<Reading> {
-  let pending: Promise<Outcome<Reading>> | undefined;
+  let pending: Promise<ReadingOutcome<Reading>> | undefined;
   let dueMs = Number.NEGATIVE_INFINITY;
   let isTroubled = false;
 
-  async function read(deadlineMs: number, signal: AbortSignal): Promise<Outcome<Reading>> {
+  async function read(deadlineMs: number, signal: AbortSignal): Promise<ReadingOutcome<Reading>> {
     if (pending === undefined) {
       if (ask === null || !isRested(dueMs, periodMs, clock.now())) return { kind: 'same' };
       dueMs = clock.now() + periodMs;
@@ -66,7 +66,7 @@ export function areaReader<Reading>({ clock, periodMs, ask }: AreaReaderOptions<
   };
 }
 
-async function outcomeOf<Reading>(ask: () => Promise<Reading>): Promise<Outcome<Reading>> {
+async function outcomeOf<Reading>(ask: () => Promise<Reading>): Promise<ReadingOutcome<Reading>> {
   try {
     return { kind: 'read', reading: await ask() };
   } catch (error) {

@@ -49,7 +49,7 @@ export interface FleetFactories {
   }): BackupCatalogue;
 }
 
-export interface Accesses {
+export interface DatabaseAccesses {
   /** Null: the servers are reached from here. */
   readonly tunnel: Tunnel | null;
   readonly redis: RedisAccess | null;
@@ -60,7 +60,12 @@ export interface Accesses {
 }
 
 /** Everything opened ends with `lifetime`. `known`: where to look when the profile's own seeds are silent. */
-export type OpenAccesses = (secrets: Secrets, lifetime: Lifetime, clock: Clock, known?: KnownAddresses) => Accesses;
+export type OpenAccesses = (
+  secrets: Secrets,
+  lifetime: Lifetime,
+  clock: Clock,
+  known?: KnownAddresses,
+) => DatabaseAccesses;
 
 /** Loads the drivers that the profile needs, and the passwords that it takes from Kubernetes. */
 export async function loadAccesses(factories: FleetFactories, profile: Profile): Promise<OpenAccesses> {

@@ -22,7 +22,7 @@ import {
   withoutServers,
   withPasswordNeed,
 } from './profiles/profile-secrets.ts';
-import { membersIn, type Members } from './profiles/profile-scopes.ts';
+import { membersIn, type MemberAddresses } from './profiles/profile-scopes.ts';
 import { createRenewals, type Renewals } from './profiles/renewals.ts';
 import { createSession, type Session } from './session.ts';
 import { createOfflineStores, type StoresReader } from './profiles/offline-stores.ts';
@@ -115,7 +115,7 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
   /** Connects nothing yet: whether the servers answer is what its readings tell. */
   function open(one: Profile, known: Secrets, servers: KnownAddresses, openAccesses: OpenAccesses): Session {
     const own = lifetime.child(`session ${one.id}`);
-    let members: Members | undefined;
+    let members: MemberAddresses | undefined;
     try {
       const session = createSession({
         ...basicsOf(one, known, own),

@@ -5,7 +5,7 @@ import { HISTORY_TABLES, type HistoryColumn, type HistoryState } from '../../sha
 import { live, type Live } from '../kit/live.ts';
 
 /** What one tick has for a chart. */
-export interface Sample {
+export interface HistorySample {
   readonly columns: readonly HistoryColumn[];
   readonly values: readonly (number | null)[];
 }
@@ -13,9 +13,9 @@ export interface Sample {
 type Point = readonly (number | null)[];
 type Points = Readonly<Record<string, Point>>;
 
-export interface Ring {
+export interface HistoryRing {
   readonly live: Live<HistoryState>;
-  add(atMs: number, intervalMs: number, sample: Sample): void;
+  add(atMs: number, intervalMs: number, sample: HistorySample): void;
   /** Puts what was recorded earlier before the first point. A time in which nobody recorded is a gap. */
   recall(past: readonly RecalledColumn[]): void;
 }
@@ -32,7 +32,7 @@ export interface RingOptions {
   readonly capacity: number;
 }
 
-export function createRing({ secondsPerPoint, capacity }: RingOptions): Ring {
+export function createRing({ secondsPerPoint, capacity }: RingOptions): HistoryRing {
   const value = live<HistoryState>({ columns: [], points: {} }, HISTORY_TABLES);
   const spanMs = secondsPerPoint * 1000;
   let bucket = -1;

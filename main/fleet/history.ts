@@ -10,7 +10,7 @@ import {
   type HistoryWindow,
 } from '../../shared/model/fleet.ts';
 import type { Live } from '../kit/live.ts';
-import { createRing, type RecalledColumn, type Sample } from './history-ring.ts';
+import { createRing, type RecalledColumn, type HistorySample } from './history-ring.ts';
 import { AREAS } from './state.ts';
 import { type Chart, CHARTS } from '../../shared/readings/reading.ts';
 
@@ -42,7 +42,7 @@ export function createHistory(
       return { chart, window, ring, live: watched(ring.live) };
     }),
   );
-  const samples = new Map<Chart, Sample>();
+  const samples = new Map<Chart, HistorySample>();
   /** Charts that somebody looked at, until they have what was there before this session. */
   const wanted = new Set<(typeof rings)[number]>();
   /** Charts that nobody has looked at yet. */
@@ -79,7 +79,7 @@ export function createHistory(
 }
 
 /** Mostly the servers are the same as in the sample before: then so are its columns, and nobody has to compare them. */
-function sampleOf(chart: Chart, state: FleetState, before?: Sample): Sample {
+function sampleOf(chart: Chart, state: FleetState, before?: HistorySample): HistorySample {
   const plotted = AREAS.flatMap(({ charts }) => charts[chart]?.(state) ?? []);
   const isAsBefore =
     before?.columns.length === plotted.length &&

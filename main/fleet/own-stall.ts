@@ -7,9 +7,9 @@ import type { FleetEvent } from '../../shared/model/health.ts';
 import { text } from '../../shared/text.ts';
 import { rowsIn } from '../../shared/wire/table.ts';
 import { DOWN_AFTER_MS } from '../connect/server-watch.ts';
-import type { Tick } from './areas/area.ts';
+import type { PollTick } from './areas/area.ts';
 
-type Readings = Pick<Tick, 'redis' | 'mongo'>;
+type Readings = Pick<PollTick, 'redis' | 'mongo'>;
 
 /** On a machine that stalls all the time, a real outage must still be told. */
 const MAX_DOUBTED_TICKS = 5;

@@ -17,9 +17,9 @@ import { live, whileWatched, type Live } from '../kit/live.ts';
 import type { MongoAccess } from '../mongo/mongo-access.ts';
 import type { RedisAccess } from '../redis/redis-access.ts';
 import { unlessAborted } from '../kit/within-time.ts';
-import type { Accesses } from './connections.ts';
+import type { DatabaseAccesses } from './connections.ts';
 import { areaReader } from './area-reader.ts';
-import { eventsBetween, initialState, isLargeFleet, profileRow, join, withProblems } from './state.ts';
+import { eventsBetween, initialState, isLargeFleet, profileRow, joinReadings, withProblems } from './state.ts';
 import { readApps } from './areas/apps/read-apps.ts';
 import { withEvents } from './areas/event.ts';
 import { createHistory, type Recall } from './history.ts';
@@ -47,7 +47,7 @@ const QUICK_START_MS = 100;
 /** In a large fleet, what a tick leaves to do waits until the page has drawn. */
 const DRAWING_MS = 70;
 
-export interface Session extends Pick<Accesses, 'podOperatorOf'> {
+export interface Session extends Pick<DatabaseAccesses, 'podOperatorOf'> {
   readonly profile: Profile;
   /** Null: the profile has none. */
   readonly redis: RedisAccess | null;
@@ -81,7 +81,7 @@ export interface Session extends Pick<Accesses, 'podOperatorOf'> {
   readonly ended: AbortSignal;
 }
 
-export interface SessionOptions extends Omit<Accesses, 'tunnel'> {
+export interface SessionOptions extends Omit<DatabaseAccesses, 'tunnel'> {
   readonly profile: Profile;
   readonly backups: BackupCatalogue;
   /** The numbers that shards had in an earlier session. */
@@ -190,7 +190,7 @@ export function createSession(options: SessionOptions): Session {
     if (ofOplog.kind === 'read') oplog = ofOplog.reading;
     if (ofHeartbeat.kind === 'read') heartbeat = ofHeartbeat.reading;
     const work = options.work?.() ?? NO_WORK;
-    const read = join(before, {
+    const read = joinReadings(before, {
       startedMs,
       endedMs: clock.now(),
       intervalMs: paceMs(),

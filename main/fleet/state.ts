@@ -8,17 +8,17 @@ import type { Profile } from '../../shared/model/profile.ts';
 import { roundedAge, text, type Wording } from '../../shared/text.ts';
 import { rowsIn } from '../../shared/wire/table.ts';
 import { appError, errorWords, type ErrorSentence } from '../kit/app-error.ts';
-import type { FleetArea, Tick } from './areas/area.ts';
+import type { FleetArea, PollTick } from './areas/area.ts';
 import { appProblems } from './areas/apps/problems.ts';
 import { BACKUPS } from './areas/backups/backups.ts';
 import { event } from './areas/event.ts';
-import { finding, type BackupsView, type Finding, type ProblemRule } from './areas/finding.ts';
+import { finding, type BackupsView, type ProblemFinding, type ProblemRule } from './areas/finding.ts';
 import { REMEDY_RUNBOOKS } from './areas/remedies.ts';
 import { ownRuleProblems } from './areas/own-rules.ts';
 import { MONGO } from './areas/mongo/mongo.ts';
 import { notInitiatedProblem } from './areas/mongo/service-problems.ts';
 import { REDIS } from './areas/redis/redis.ts';
-import type { Outcome } from './area-reader.ts';
+import type { ReadingOutcome } from './area-reader.ts';
 import { formatAddress } from '../../shared/address.ts';
 
 export const AREAS: readonly FleetArea[] = [REDIS, MONGO, BACKUPS];
@@ -54,7 +54,7 @@ export function profileRow({ id, name, environment, colour }: Profile, readOnly:
 }
 
 /** Problems and events are not touched here; they are found by comparing what this returns. */
-export function join(before: FleetState, tick: Tick): FleetState {
+export function joinReadings(before: FleetState, tick: PollTick): FleetState {
   const { startedMs, endedMs: atMs, intervalMs } = tick;
   const trouble = AREAS.map(({ name, part }) => {
     const isFirstAnswerLate = tick[part].kind === 'late' && before[part] === null && before.trouble[name] === null;
@@ -73,9 +73,9 @@ export function join(before: FleetState, tick: Tick): FleetState {
 }
 
 /** Without it a profile whose servers are slow to answer would look as if it had none. */
-const NO_ANSWER_YET: Outcome<never> = { kind: 'failed', error: appError('timeout', 'fleet.no-answer-yet') };
+const NO_ANSWER_YET: ReadingOutcome<never> = { kind: 'failed', error: appError('timeout', 'fleet.no-answer-yet') };
 
-function troubleAfter(before: AreaTrouble | null, outcome: Outcome<unknown>, nowMs: number): AreaTrouble | null {
+function troubleAfter(before: AreaTrouble | null, outcome: ReadingOutcome<unknown>, nowMs: number): AreaTrouble | null {
   if (outcome.kind === 'read') return null;
   if (outcome.kind !== 'failed') return before;
   const { code, message, hint = null, text, hintText } = outcome.error;
@@ -156,7 +156,7 @@ const OF_SIGN_IN = /^(?:sign-in\.|kubernetes\.(?:plugin-|no-plugin|not-signed-in
 
 /** Nothing else is judged in an area that cannot be read at all. */
 const unreachableProblems: ProblemRule = ({ state }) =>
-  AREAS.flatMap(({ name }): Finding[] => {
+  AREAS.flatMap(({ name }): ProblemFinding[] => {
     const trouble = state.trouble[name];
     if (trouble === null) return [];
     const notInitiated = notInitiatedProblem(trouble);
@@ -217,7 +217,7 @@ const STILL_MS = 2 * DAY_MS;
 
 /** A server that went away has no disk to fill. */
 const outlookProblems: ProblemRule = ({ state, outlook = [], nowMs, wasProblem }) =>
-  outlook.flatMap(({ kind, subject, fullAtMs }): Finding[] => {
+  outlook.flatMap(({ kind, subject, fullAtMs }): ProblemFinding[] => {
     const about = kind === 'disk' ? 'mongo.disk-soon' : 'redis.memory-soon';
     const server = state.redisNodes[subject] ?? state.mongoMembers[subject];
     const leftMs = fullAtMs - nowMs;

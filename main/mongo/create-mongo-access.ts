@@ -12,7 +12,7 @@ import type { MongoTarget } from '../../shared/model/profile.ts';
 import type { Tunnel } from '../connect/tunnel.ts';
 import { loadTlsOptions, type CertificateLife, type ReadFile } from '../connect/tls-files.ts';
 import { openBare, type Endpoint } from '../connect/endpoint.ts';
-import { LocalProxy, type Reach } from './wire/local-proxy.ts';
+import { LocalProxy, type OpenConnection } from './wire/local-proxy.ts';
 import {
   clientSettings,
   socketBehind,
@@ -234,7 +234,7 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
   };
 }
 
-const reach: Reach = async (host, port) => {
+const reach: OpenConnection = async (host, port) => {
   const socket = connect({ ...connectOptions({ host, port }), noDelay: true, keepAlive: true });
   socket.setTimeout(CONNECT_MS, () => socket.destroy(new Error('ETIMEDOUT')));
   await once(socket, 'connect');

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Binary, Long, ObjectId, Timestamp, type Document } from 'mongodb';
-import { reads } from './guard.ts';
+import { isReadOnlyCommand } from './guard.ts';
 
 const WRITING_PIPELINE = [{ $match: {} }, { $out: 'other' }];
 const nested = (stage: Document): Document[] => [
@@ -85,14 +85,14 @@ const CHANGES: readonly Document[] = [
 ];
 
 test('what reads passes', () => {
-  for (const command of READ) assert.equal(reads(command), true, Object.keys(command)[0]);
+  for (const command of READ) assert.equal(isReadOnlyCommand(command), true, Object.keys(command)[0]);
 });
 
 test('whatever changes a server, runs JavaScript on it, or is not known, is refused', () => {
-  for (const command of CHANGES) assert.equal(reads(command), false, JSON.stringify(command));
+  for (const command of CHANGES) assert.equal(isReadOnlyCommand(command), false, JSON.stringify(command));
 });
 
 test('only the first field is the name of the command', () => {
-  assert.equal(reads({ drop: 'orders', find: 'orders' }), false);
-  assert.equal(reads(new Map([['find', 'orders']]) as unknown as Document), false);
+  assert.equal(isReadOnlyCommand({ drop: 'orders', find: 'orders' }), false);
+  assert.equal(isReadOnlyCommand(new Map([['find', 'orders']]) as unknown as Document), false);
 });

@@ -32,13 +32,13 @@ const JAVASCRIPT: ReadonlySet<string> = new Set(['$where', '$function', '$accumu
 const DEEPEST = 200;
 
 /** The name of a command is its first field; the fields after it may make a write of what would read. */
-export function reads(command: Document): boolean {
+export function isReadOnlyCommand(command: Document): boolean {
   const name = nameOf(command);
   switch (name) {
     case 'aggregate':
       return isHarmless(command);
     case 'explain':
-      return isPlain(command['explain']) && reads(command['explain']);
+      return isPlain(command['explain']) && isReadOnlyCommand(command['explain']);
     case 'profile':
       return Number(command['profile']) === -1;
     default:

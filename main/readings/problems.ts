@@ -5,7 +5,7 @@ import type { Problem } from '../../shared/model/health.ts';
 import { readHeartbeat } from '../backup/continuous/heartbeat.ts';
 import { readOplog } from '../backup/read-coverage.ts';
 import { toRunError } from '../runbook/step-context.ts';
-import { initialState, join, withProblems } from '../fleet/state.ts';
+import { initialState, joinReadings, withProblems } from '../fleet/state.ts';
 import { appsReading, redisReading, mongoReading } from './shared-reading.ts';
 import type { RunbookContext } from '../runbook/runbook.ts';
 import { bounded, words, type ReadingDefinition, type ReadingValue } from './reading.ts';
@@ -31,7 +31,7 @@ async function findNow(context: RunbookContext): Promise<readonly Problem[]> {
     outcome(profile.apps === undefined ? null : () => appsReading(context)),
     outcome(hasStore ? () => readHeartbeat(context.backups, profile.id) : null),
   ]);
-  const state = join(initialState(profile, true, 1000), {
+  const state = joinReadings(initialState(profile, true, 1000), {
     startedMs,
     endedMs: clock.now(),
     intervalMs: 1000,

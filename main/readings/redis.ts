@@ -5,7 +5,7 @@ import { redisFiguresOf, type RedisNode } from '../../shared/model/redis.ts';
 import { sumOf } from '../../shared/readings/cache-totals.ts';
 import { REDIS_READINGS, REDIS_SHARES } from '../../shared/readings/redis.ts';
 import { lookupsBetween } from '../redis/traffic/own-traffic.ts';
-import { numberOf, parseInfo, type Info } from '../redis/reading/parse-info.ts';
+import { numberOf, parseInfo, type RedisInfo } from '../redis/reading/parse-info.ts';
 import type { RedisReading } from '../redis/redis-access.ts';
 import { redisOf, redisReading } from './shared-reading.ts';
 import type { RunbookContext } from '../runbook/runbook.ts';
@@ -61,7 +61,7 @@ async function pings(context: RunbookContext, of: string | null): Promise<Readin
 }
 
 /** Two looks at the servers' own counters, a second apart: their rates since some earlier moment would say less. */
-async function twoLooks(context: RunbookContext): Promise<readonly (readonly [before: Info, after: Info])[]> {
+async function twoLooks(context: RunbookContext): Promise<readonly (readonly [before: RedisInfo, after: RedisInfo])[]> {
   const redis = redisOf(context);
   const nodes = nodesOf(await redisReading(context), null).filter((node) => node.presence === 'live');
   const options = { timeoutMs: PING_TIMEOUT_MS, signal: context.signal };
@@ -85,7 +85,7 @@ async function hitRate(context: RunbookContext): Promise<ReadingValue> {
 }
 
 async function evictedKeys(context: RunbookContext): Promise<ReadingValue> {
-  const evicted = (info: Info): number => numberOf(info, 'evicted_keys') ?? 0;
+  const evicted = (info: RedisInfo): number => numberOf(info, 'evicted_keys') ?? 0;
   return { value: sumOf((await twoLooks(context)).map(([before, after]) => evicted(after) - evicted(before))) };
 }
 

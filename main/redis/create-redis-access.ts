@@ -18,7 +18,7 @@ import { openEventListener } from './wire/event-listener.ts';
 import { openKeyPipe } from './wire/key-pipe.ts';
 import { NodeActors } from './wire/node-actors.ts';
 import { withinTime } from '../kit/within-time.ts';
-import { openNodeConnection, type ConnectionSettings, type Safety } from './wire/node-connection.ts';
+import { openNodeConnection, type ConnectionSettings, type WriteGuard } from './wire/node-connection.ts';
 import type { ClientSettings } from './wire/open-client.ts';
 import { ExportedServers } from './exporter/exported-servers.ts';
 import { NodePoller, type PollerOptions } from './reading/node-poller.ts';
@@ -69,7 +69,7 @@ const FIRST_READ_TIMEOUT_MS = 5000;
 /** How old the map may be that leases are counted by; a plan, which comes before every run, has just read it. */
 const MAP_AGE_MS = 5000;
 
-const READ_ONLY: Safety = {
+const READ_ONLY: WriteGuard = {
   permit() {
     throw notArmedError();
   },

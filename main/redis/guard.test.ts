@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isKnownToRead, nameOf, parseCommandInfo, reads, type CommandInfo } from './guard.ts';
+import { isKnownToRead, nameOf, parseCommandInfo, isReadOnlyCommand, type CommandInfo } from './guard.ts';
 import type { RedisBufferReply } from './redis-access.ts';
 
 /** An entry of COMMAND INFO as Redis 7 sends it: name, arity, flags, keys, categories, tips, key specs, subcommands. */
@@ -112,29 +112,29 @@ const CHANGES = [
 ];
 
 test('what reads passes', () => {
-  for (const command of READ) assert.equal(reads(command, infoOf(command)), true, command.join(' '));
+  for (const command of READ) assert.equal(isReadOnlyCommand(command, infoOf(command)), true, command.join(' '));
 });
 
 test('whatever changes a server, may change it, or is not known, is refused', () => {
-  for (const command of CHANGES) assert.equal(reads(command, infoOf(command)), false, command.join(' '));
+  for (const command of CHANGES) assert.equal(isReadOnlyCommand(command, infoOf(command)), false, command.join(' '));
 });
 
 test('a server that tells nothing of its commands: only what is known by name passes', () => {
-  assert.equal(reads(['GET', 'key'], undefined), false);
-  assert.equal(reads(['CLUSTER', 'NODES'], undefined), true);
+  assert.equal(isReadOnlyCommand(['GET', 'key'], undefined), false);
+  assert.equal(isReadOnlyCommand(['CLUSTER', 'NODES'], undefined), true);
   assert.equal(isKnownToRead(['GET', 'key']), false);
 });
 
 test('before Redis 7 a container is flagged as a whole', () => {
   const object = parseCommandInfo(entry('object', ['readonly'], ['@read']));
-  assert.equal(reads(['OBJECT', 'FREQ', 'key'], object), true);
+  assert.equal(isReadOnlyCommand(['OBJECT', 'FREQ', 'key'], object), true);
   const config = parseCommandInfo(entry('config', ['admin'], ['@admin', '@dangerous']));
-  assert.equal(reads(['CONFIG', 'SET', 'a', 'b'], config), false);
-  assert.equal(reads(['CONFIG', 'GET', 'a'], config), true);
+  assert.equal(isReadOnlyCommand(['CONFIG', 'SET', 'a', 'b'], config), false);
+  assert.equal(isReadOnlyCommand(['CONFIG', 'GET', 'a'], config), true);
 });
 
 test('bytes are judged like text, and an error names the command without its arguments', () => {
-  assert.equal(reads([Buffer.from('set'), Buffer.from('key')], infoOf(['set'])), false);
+  assert.equal(isReadOnlyCommand([Buffer.from('set'), Buffer.from('key')], infoOf(['set'])), false);
   assert.equal(nameOf(['SET', 'secret-key', 'secret']), 'SET');
   assert.equal(nameOf(['config', 'set', 'requirepass', 'secret']), 'CONFIG SET');
 });

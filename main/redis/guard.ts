@@ -64,7 +64,7 @@ export function isKnownToRead(command: RedisCommand): boolean {
 }
 
 /** By what the server says of it. `undefined`: the server does not know it. */
-export function reads(command: RedisCommand, info: CommandInfo | undefined): boolean {
+export function isReadOnlyCommand(command: RedisCommand, info: CommandInfo | undefined): boolean {
   if (isKnownToRead(command)) return true;
   if (info === undefined || SCRIPTING.has(wordOf(command, 0))) return false;
   const exact = info.subcommands.size === 0 ? info : info.subcommands.get(wordOf(command, 1).toLowerCase());

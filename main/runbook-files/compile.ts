@@ -14,7 +14,7 @@ import type { FileParameter, RunbookFile, Words } from './format.ts';
 import { placedSteps } from './placed-steps.ts';
 import type { FileRunData } from './plan-data.ts';
 import { calledRunbook, stepsOf, type FindRunbook } from './steps.ts';
-import { fillWording, wordingOf, type Values } from './wording.ts';
+import { fillWording, wordingOf, type TemplateValues } from './wording.ts';
 import { appError } from '../kit/app-error.ts';
 import { parseNumber } from '../../shared/input/numbers.ts';
 import { plainTyped } from '../../shared/input/typed-text.ts';
@@ -76,7 +76,7 @@ export function compileFile(file: RunbookFile, { hash, origin, find }: CompileOp
     namesNewServers: called.some(({ namesNewServers, fields }) => namesNewServers || fields.some(isNewServer)),
     parameters: parameterSchema(parameters),
     async plan(context, values) {
-      const given = values as Values;
+      const given = values as TemplateValues;
       const { steps, changes, warnings, waysBack } = await expandFile(file, context, given);
       const say = (words: Words): Text => wordsText(fillWording(wordingOf(words), given));
       const own = file['way-back'];
@@ -157,9 +157,11 @@ function fieldWords(parameters: readonly FileParameter[]): readonly (readonly [s
 }
 
 /** What was typed, checked by kind; those not given are empty, or what the file says first. */
-function parameterSchema(parameters: readonly FileParameter[]): z.ZodType<Values, Record<string, string | undefined>> {
+function parameterSchema(
+  parameters: readonly FileParameter[],
+): z.ZodType<TemplateValues, Record<string, string | undefined>> {
   const shape = Object.fromEntries(parameters.map((parameter) => [parameter.name, valueSchema(parameter)]));
-  return z.strictObject(shape) as unknown as z.ZodType<Values, Record<string, string | undefined>>;
+  return z.strictObject(shape) as unknown as z.ZodType<TemplateValues, Record<string, string | undefined>>;
 }
 
 function valueSchema({ kind, required, choices, initial }: FileParameter): z.ZodType {

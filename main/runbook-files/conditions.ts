@@ -15,9 +15,9 @@ import {
   type ReadingCondition,
   type Value,
 } from './format.ts';
-import type { Round } from './placed-steps.ts';
+import type { LoopRound } from './placed-steps.ts';
 import type { ConditionData, ReadingTest, TestValue } from './plan-data.ts';
-import { fill, type Values } from './wording.ts';
+import { fillTemplate, type TemplateValues } from './wording.ts';
 import { appError, errorWording } from '../kit/app-error.ts';
 import { testWords } from './test-words.ts';
 import { parseNumber } from '../../shared/input/numbers.ts';
@@ -36,7 +36,7 @@ export function listOf(conditions: Conditions): readonly Condition[] {
 }
 
 /** False where a condition on a parameter does not hold; others are asked when the run comes to them. */
-export function parameterHolds(conditions: Conditions, parameters: Values): boolean {
+export function parameterHolds(conditions: Conditions, parameters: TemplateValues): boolean {
   return listOf(conditions).every((condition) => {
     const comparison = comparisonOf(condition);
     if (condition.parameter === undefined || comparison === null) return true;
@@ -54,7 +54,7 @@ export function comparesWords(operator: Operator): boolean {
 }
 
 /** What is left to be asked while it runs. */
-export function conditionData(conditions: Conditions, round: Round): readonly ConditionData[] {
+export function conditionData(conditions: Conditions, round: LoopRound): readonly ConditionData[] {
   return listOf(conditions).flatMap((condition): readonly ConditionData[] => {
     if (condition.reading !== undefined)
       return [readingTest({ ...condition, reading: condition.reading }, round.values)];
@@ -67,14 +67,18 @@ export function conditionData(conditions: Conditions, round: Round): readonly Co
 }
 
 /** Throws `bad_request` where a filled-in value is none of the reading's unit. */
-export function readingTest(condition: ReadingCondition, values: Values, known: KnownReadings = READINGS): ReadingTest {
+export function readingTest(
+  condition: ReadingCondition,
+  values: TemplateValues,
+  known: KnownReadings = READINGS,
+): ReadingTest {
   const unit = known.get(condition.reading)?.as ?? 'text';
   const comparison = comparisonOf(condition);
-  const of = condition.of === undefined ? null : fill(condition.of, values);
+  const of = condition.of === undefined ? null : fillTemplate(condition.of, values);
   if (comparison === null) return { reading: condition.reading, of, operator: null, value: null };
   const { operator, value } = comparison;
   const convert = (one: Value): TestValue => {
-    const written = typeof one === 'string' ? fill(one, values) : one;
+    const written = typeof one === 'string' ? fillTemplate(one, values) : one;
     const converted = convertValue(written, unit);
     if (converted !== undefined) return converted;
     throw appError('bad_request', 'runbook-files.cannot-compared-with', {
@@ -114,7 +118,7 @@ export async function readTests(
 }
 
 /** True if the condition holds now. What is not known does not hold. */
-export async function holds(
+export async function conditionHolds(
   condition: ConditionData,
   context: RunbookContext,
   answerOf: (stepId: string) => string | null,

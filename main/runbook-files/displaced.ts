@@ -8,12 +8,12 @@ import type { RunbookFile } from './format.ts';
 import { placedSteps } from './placed-steps.ts';
 
 /** The ids that own runbooks have taken from shipped ones. */
-export type Displaced = ReadonlySet<string>;
+export type DisplacedRunbookIds = ReadonlySet<string>;
 
-const listedId = (id: string, displaced: Displaced): string =>
+const listedId = (id: string, displaced: DisplacedRunbookIds): string =>
   displaced.has(plainId(id)) ? shippedId(id) : plainId(id);
 
-export function renameInCode(runbooks: readonly Runbook[], displaced: Displaced): readonly Runbook[] {
+export function renameInCode(runbooks: readonly Runbook[], displaced: DisplacedRunbookIds): readonly Runbook[] {
   if (displaced.size === 0) return runbooks;
   const renamed = (offers: readonly RunbookOffer[]): readonly RunbookOffer[] =>
     offers.map((offer) => ({ ...offer, runbookId: listedId(offer.runbookId, displaced) }));
@@ -36,7 +36,11 @@ export function renameInCode(runbooks: readonly Runbook[], displaced: Displaced)
 }
 
 /** A shipped file means shipped runbooks throughout. An own file means one only where it says `@shipped`, or where the id is not taken. */
-export function renameInFile(file: RunbookFile, origin: 'shipped' | 'own', displaced: Displaced): RunbookFile {
+export function renameInFile(
+  file: RunbookFile,
+  origin: 'shipped' | 'own',
+  displaced: DisplacedRunbookIds,
+): RunbookFile {
   const renamed = structuredClone(file);
   const mentions = placedSteps(renamed).flatMap(({ step: { call, manual } }) => [
     ...(call === undefined ? [] : [call]),

@@ -9,10 +9,10 @@ import type { RunbookContext } from '../runbook/runbook.ts';
 import { readingTest } from './conditions.ts';
 import { durationMs, type Call, type FileStep, type Manual, type ReadingCondition } from './format.ts';
 import { fillUrl } from './http-request.ts';
-import type { Round } from './placed-steps.ts';
+import type { LoopRound } from './placed-steps.ts';
 import type { Doing, Polling, ReadingTest } from './plan-data.ts';
 import { wordsFor } from './steps.ts';
-import { fill, fillArgument, fillParameter, wordingOf, type Values } from './wording.ts';
+import { fillTemplate, fillArgument, fillParameter, wordingOf, type TemplateValues } from './wording.ts';
 import { issueWording } from '../kit/issue-wording.ts';
 import { appError } from '../kit/app-error.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -21,7 +21,7 @@ import en from './en.json' with { type: 'json' };
 const words = wordingsOf(en, ar);
 
 /** Null for a call: that is planned apart. */
-export function doingOf(step: FileStep, round: Round, context: RunbookContext): Doing | null {
+export function doingOf(step: FileStep, round: LoopRound, context: RunbookContext): Doing | null {
   const { values } = round;
   if (step.check !== undefined)
     return { kind: 'check', tests: testsOf(step.check, values), report: step.report === true };
@@ -40,7 +40,10 @@ export function doingOf(step: FileStep, round: Round, context: RunbookContext): 
   return step.wait === undefined ? null : { kind: 'wait', ms: durationMs(step.wait) };
 }
 
-function testsOf(conditions: ReadingCondition | readonly ReadingCondition[], values: Values): readonly ReadingTest[] {
+function testsOf(
+  conditions: ReadingCondition | readonly ReadingCondition[],
+  values: TemplateValues,
+): readonly ReadingTest[] {
   return [conditions].flat().map((condition) => readingTest(condition as ReadingCondition, values));
 }
 
@@ -49,7 +52,7 @@ function pollingOf(within: string | undefined, every: string | undefined): Polli
   return { withinMs: durationMs(within), everyMs: durationMs(every ?? '2 s') };
 }
 
-function manualOf(manual: Manual, values: Values): Doing {
+function manualOf(manual: Manual, values: TemplateValues): Doing {
   const offers = manual === true ? [] : (manual.offers ?? []);
   return {
     kind: 'manual',
@@ -68,7 +71,7 @@ export function answersOf(manual: Manual): Extract<Doing, { readonly kind: 'manu
   );
 }
 
-function httpOf(step: FileStep, http: NonNullable<FileStep['http']>, values: Values): Doing {
+function httpOf(step: FileStep, http: NonNullable<FileStep['http']>, values: TemplateValues): Doing {
   const { status = [], method = 'GET', contains, body, timeout, tls, changes, repeatable, within, every } = http;
   return {
     kind: 'http',
@@ -76,8 +79,8 @@ function httpOf(step: FileStep, http: NonNullable<FileStep['http']>, values: Val
       url: fillUrl(http.url, values),
       method,
       status: typeof status === 'number' ? [status] : status,
-      contains: contains === undefined ? null : fill(contains, values),
-      body: body === undefined ? null : fill(body, values),
+      contains: contains === undefined ? null : fillTemplate(contains, values),
+      body: body === undefined ? null : fillTemplate(body, values),
       timeoutMs: durationMs(timeout ?? '5 s'),
       caFile: tls?.ca ?? null,
     },
@@ -88,7 +91,11 @@ function httpOf(step: FileStep, http: NonNullable<FileStep['http']>, values: Val
   };
 }
 
-function commandOf(command: NonNullable<FileStep['command']>, values: Values, { profile }: RunbookContext): Doing {
+function commandOf(
+  command: NonNullable<FileStep['command']>,
+  values: TemplateValues,
+  { profile }: RunbookContext,
+): Doing {
   if (profile.localCommands !== true) {
     throw appError('denied', 'runbook-files.does-not-allow-commands-machine', {
       name: profile.name,
@@ -101,7 +108,7 @@ function commandOf(command: NonNullable<FileStep['command']>, values: Values, { 
     command: {
       argv: command.argv.map((argument) => fillArgument(argument, values)),
       exit: command.exit ?? 0,
-      contains: command.contains === undefined ? null : fill(command.contains, values),
+      contains: command.contains === undefined ? null : fillTemplate(command.contains, values),
       timeoutMs: durationMs(command.timeout ?? '1 min'),
       cwd: command.cwd ?? null,
     },
@@ -119,7 +126,7 @@ interface PlannedCall {
   readonly wayBack: Text | null;
 }
 
-export async function planCall(call: Call, values: Values, context: RunbookContext): Promise<PlannedCall> {
+export async function planCall(call: Call, values: TemplateValues, context: RunbookContext): Promise<PlannedCall> {
   const runbook = context.runbook(call.runbook);
   const parsed = runbook.parameters.safeParse(filledParameters(call, values), { reportInput: true });
   if (!parsed.success) {
@@ -142,7 +149,7 @@ export async function planCall(call: Call, values: Values, context: RunbookConte
 }
 
 /** Places filled in; empty ones count as not given, as in a form. */
-function filledParameters(call: Call, values: Values): Readonly<Record<string, string>> {
+function filledParameters(call: Call, values: TemplateValues): Readonly<Record<string, string>> {
   const filled = Object.entries(call.with ?? {}).map(([name, value]) => [name, fillParameter(value, values)] as const);
   return Object.fromEntries(filled.filter(([, value]) => value !== ''));
 }

@@ -12,9 +12,9 @@ import { conditionData, parameterHolds } from './conditions.ts';
 import { doingOf, planCall } from './doing.ts';
 import { durationMs, type FileLoop, type RunbookFile, type Words } from './format.ts';
 import { shellLine } from '../kit/process/shell-words.ts';
-import { blocksOf, conditionsOf, type PlacedStep, type Round } from './placed-steps.ts';
+import { blocksOf, conditionsOf, type PlacedStep, type LoopRound } from './placed-steps.ts';
 import type { StepData, WhenData } from './plan-data.ts';
-import { fill, fillWording, guideOf, wordingOf, type Values } from './wording.ts';
+import { fillTemplate, fillWording, guideOf, wordingOf, type TemplateValues } from './wording.ts';
 import { appError } from '../kit/app-error.ts';
 
 const MAX_STEPS = 500;
@@ -28,9 +28,13 @@ interface Expanded {
 }
 
 /** Throws `bad_request`, `denied`, `not_found`, … where the parameters or the profile do not allow a plan. */
-export async function expandFile(file: RunbookFile, context: RunbookContext, parameters: Values): Promise<Expanded> {
-  const plain: Round = { suffix: '', values: parameters, ids: new Set() };
-  const laidOut: { placed: PlacedStep; round: Round }[] = [];
+export async function expandFile(
+  file: RunbookFile,
+  context: RunbookContext,
+  parameters: TemplateValues,
+): Promise<Expanded> {
+  const plain: LoopRound = { suffix: '', values: parameters, ids: new Set() };
+  const laidOut: { placed: PlacedStep; round: LoopRound }[] = [];
   for (const block of blocksOf(file)) {
     if (block.kind === 'step') {
       laidOut.push({ placed: block.placed, round: plain });
@@ -55,7 +59,7 @@ export async function expandFile(file: RunbookFile, context: RunbookContext, par
 }
 
 async function fillAll(
-  laidOut: readonly { placed: PlacedStep; round: Round }[],
+  laidOut: readonly { placed: PlacedStep; round: LoopRound }[],
   context: RunbookContext,
 ): Promise<Expanded> {
   const steps: StepData[] = [];
@@ -85,7 +89,12 @@ function mayChange(does: StepData['does']): boolean {
   return does.kind === 'manual' || does.kind === 'call' || ('changes' in does && does.changes);
 }
 
-function stepData({ step, phase, scopes }: PlacedStep, round: Round, does: StepData['does'], later: boolean): StepData {
+function stepData(
+  { step, phase, scopes }: PlacedStep,
+  round: LoopRound,
+  does: StepData['does'],
+  later: boolean,
+): StepData {
   const words = (given: Words) => fillWording(wordingOf(given), round.values);
   const id = step.id + round.suffix;
   const own: WhenData[] =
@@ -100,8 +109,8 @@ function stepData({ step, phase, scopes }: PlacedStep, round: Round, does: StepD
     guide: guideOf(step, words),
     commands: [
       ...(step.commands ?? []).map(({ where = '', command }) => ({
-        where: fill(where, round.values),
-        command: fill(command, round.values),
+        where: fillTemplate(where, round.values),
+        command: fillTemplate(command, round.values),
       })),
       ...shownCommands(does),
     ],
@@ -125,8 +134,8 @@ function shownCommands(does: StepData['does']): readonly PlannedCommand[] {
 async function loopRounds(
   loop: FileLoop['for-each'],
   context: RunbookContext,
-  parameters: Values,
-): Promise<readonly Values[]> {
+  parameters: TemplateValues,
+): Promise<readonly TemplateValues[]> {
   const rounds =
     loop.nodes === undefined
       ? wordsOf(parameters[loop.parameter ?? ''] ?? '').map((value) => ({ ...parameters, [loop.as]: value }))

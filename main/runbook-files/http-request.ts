@@ -6,7 +6,7 @@ import { reasonOf, sendHttp, type HttpResponse } from '../connect/http.ts';
 import { isLinkLocal, linkLocalError } from '../connect/link-local.ts';
 import type { Reading } from '../runbook/runbook.ts';
 import type { HttpData } from './plan-data.ts';
-import { fill, placeholdersIn, type Values } from './wording.ts';
+import { fillTemplate, placeholdersIn, type TemplateValues } from './wording.ts';
 import { appError, errorPart } from '../kit/app-error.ts';
 import { joinedWords, type Wording, wordsText } from '../../shared/text.ts';
 
@@ -36,9 +36,9 @@ function faultOf({ status, contains }: HttpData, answer: HttpResponse): Wording 
 }
 
 /** Http or https, without a user or password in it. Throws `bad_request`. */
-export function fillUrl(template: string, values: Values): string {
+export function fillUrl(template: string, values: TemplateValues): string {
   const host = /^[a-z]+:\/\/[^/?#]*/i.exec(template)?.[0] ?? '';
-  const filled = fill(template, values, (value, at) => {
+  const filled = fillTemplate(template, values, (value, at) => {
     if (at === 0) return wholeAddress(value, template);
     if (at < host.length) return partOfHost(value, template);
     return partOfPath(value, template);

@@ -1,21 +1,21 @@
 // A file's steps in the order they stand, each with what it stands in: heading, loop, conditions of both.
 
 import type { Conditions, FileItem, FileLoop, FileStep, RunbookFile, Words } from './format.ts';
-import type { Values } from './wording.ts';
+import type { TemplateValues } from './wording.ts';
 
-export type Path = readonly (string | number)[];
+export type YamlPath = readonly (string | number)[];
 
 /** Conditions that several steps share are decided once, when the first of them is reached. */
 interface Scope {
   /** `phase-2`, `loop-2-1`: the same in every reading of the file. */
   readonly name: string;
   readonly when: Conditions;
-  readonly path: Path;
+  readonly path: YamlPath;
 }
 
 export interface PlacedStep {
   readonly step: FileStep;
-  readonly path: Path;
+  readonly path: YamlPath;
   readonly phase: Words | null;
   readonly loop: PlacedLoop | null;
   readonly scopes: readonly Scope[];
@@ -23,7 +23,7 @@ export interface PlacedStep {
 
 export interface PlacedLoop {
   readonly source: FileLoop['for-each'];
-  readonly path: Path;
+  readonly path: YamlPath;
 }
 
 /** Of the step and of what it stands in. */
@@ -44,7 +44,7 @@ export function placedSteps(file: RunbookFile): readonly PlacedStep[] {
   return blocksOf(file).flatMap((block) => (block.kind === 'step' ? [block.placed] : block.steps));
 }
 
-function blocksOfItem(item: FileItem, path: Path, phase: Words | null, scopes: readonly Scope[]): readonly Block[] {
+function blocksOfItem(item: FileItem, path: YamlPath, phase: Words | null, scopes: readonly Scope[]): readonly Block[] {
   if ('phase' in item) {
     const inner = withScope(scopes, `phase-${path[1]}`, item.when, path);
     return item.steps.flatMap((child, index) => blocksOfItem(child, [...path, 'steps', index], item.phase, inner));
@@ -69,15 +69,20 @@ function blocksOfItem(item: FileItem, path: Path, phase: Words | null, scopes: r
   return [{ kind: 'step', placed: { step: item, path, phase, loop: null, scopes } }];
 }
 
-function withScope(scopes: readonly Scope[], name: string, when: Conditions | undefined, path: Path): readonly Scope[] {
+function withScope(
+  scopes: readonly Scope[],
+  name: string,
+  when: Conditions | undefined,
+  path: YamlPath,
+): readonly Scope[] {
   return when === undefined ? scopes : [...scopes, { name, when, path: [...path, 'when'] }];
 }
 
 /** One turn of a loop, or the plain file. */
-export interface Round {
+export interface LoopRound {
   /** After the ids of the steps in it: `.2`, or nothing. */
   readonly suffix: string;
-  readonly values: Values;
+  readonly values: TemplateValues;
   /** Steps of this very loop: `answer: restart` inside it means this round's. */
   readonly ids: ReadonlySet<string>;
 }

@@ -13,7 +13,7 @@ import { fillUrl } from './http-request.ts';
 import { visible } from '../runbook/local-command.ts';
 import { parseRunbookFile, readRunbookFile } from './read-file.ts';
 import { resolveFiles } from './resolve-files.ts';
-import { fill, fillParameter, fillArgument } from './wording.ts';
+import { fillTemplate, fillParameter, fillArgument } from './wording.ts';
 
 const HEAD = 'runbook: own.try\ntitle: Try\nsummary: A try\narea: operations\n';
 const known = new Map(library.map((runbook) => [runbook.id, runbook]));
@@ -166,7 +166,7 @@ test('files that call each other in a circle are told so, and the others work', 
 });
 
 test('values are put in whole, and cannot become more than a value', () => {
-  assert.equal(fill('{a} {{a}} {b}', { a: '{b}', b: '1' }), '{b} {a} 1');
+  assert.equal(fillTemplate('{a} {{a}} {b}', { a: '{b}', b: '1' }), '{b} {a} 1');
   for (const template of ['{n: {$lt: {a}}}', '{{n: {{$lt: {a}}}}}', '{n: {$lt: {a}}}}}'])
     assert.equal(fillParameter(template, { a: '5' }), '{n: {$lt: 5}}');
   assert.equal(fillArgument('--host={h}', { h: '-x y' }), '--host=-x y');

@@ -18,11 +18,11 @@ import {
 import type { z } from 'zod';
 import type { RunbookFileProblem } from '../../shared/model/runbook-file.ts';
 import type { Wording } from '../../shared/text.ts';
-import { finding, inWords, schemaFindings, type Finding } from './lint/findings.ts';
+import { finding, inWords, schemaFindings, type LintFinding } from './lint/findings.ts';
 import { RunbookFile } from './format.ts';
 import type { KnownRunbooks } from './lint/lint-steps.ts';
 import { lintFile } from './lint/lint.ts';
-import type { Path } from './placed-steps.ts';
+import type { YamlPath } from './placed-steps.ts';
 import { plainLines } from '../../shared/input/decode-text.ts';
 import { positionAt, type Fault, type TextPosition } from '../../shared/input/fault.ts';
 import { MAX_FILE_BYTES } from '../../shared/input/file-limits.ts';
@@ -52,7 +52,7 @@ export function parseRunbookFile(source: string, refused?: Fault): ParsedRunbook
   const id = idIn(data);
   const none = { file: null, hash: fileHash, id, lint: () => [] };
   if (problems.length > 0) return { ...none, problems };
-  const place = ({ path, at, message, hint }: Finding): FileProblem => ({
+  const place = ({ path, at, message, hint }: LintFinding): FileProblem => ({
     ...problemAt(locate(path, at), message, hint, whereOf(data, path)),
   });
   readArabicNumbers(RunbookFile, data);
@@ -76,7 +76,7 @@ export function readRunbookFile(source: string, runbooks: KnownRunbooks): ReadRu
 export function readChecked<File>(
   source: string,
   schema: z.ZodType<File>,
-  lint: (file: File) => readonly Finding[],
+  lint: (file: File) => readonly LintFinding[],
 ): { readonly file: File | null; readonly problems: readonly FileProblem[] } {
   const { data, problems, locate } = parseYaml(source);
   if (problems.length > 0) return { file: null, problems };
@@ -90,7 +90,7 @@ export function readChecked<File>(
 }
 
 /** `Step lag: `, `Step 3: `, or nothing. */
-function whereOf(data: unknown, path: Path): Wording | string {
+function whereOf(data: unknown, path: YamlPath): Wording | string {
   let at: unknown = data;
   let where: Wording | string = '';
   for (const [index, part] of path.entries()) {
@@ -123,7 +123,7 @@ interface ParsedYaml {
   readonly data: unknown;
   readonly problems: readonly FileProblem[];
   /** Where the value at that path stands, or its key; the nearest thing around it where there is no such place. */
-  locate(path: Path, at: 'key' | 'value'): TextPosition;
+  locate(path: YamlPath, at: 'key' | 'value'): TextPosition;
 }
 
 const START: TextPosition = { line: 1, column: 1 };
@@ -262,7 +262,7 @@ function refuseNodes(root: Node, placeOf: (offset: number) => TextPosition): rea
   return problems;
 }
 
-function offsetOf(root: Node, path: Path, at: 'key' | 'value'): number {
+function offsetOf(root: Node, path: YamlPath, at: 'key' | 'value'): number {
   let node: Node | null = root;
   let offset = root.range?.[0] ?? 0;
   for (const [index, part] of path.entries()) {

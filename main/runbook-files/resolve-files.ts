@@ -7,7 +7,7 @@ import { findRunbook, plainId, shippedId } from '../../shared/runbook-id.ts';
 import { wasAlwaysShipped } from '../runbook/records/earlier-releases.ts';
 import type { Runbook } from '../runbook/runbook.ts';
 import { calledBy, compileFile, fieldOf } from './compile.ts';
-import { renameInCode, renameInFile, type Displaced } from './displaced.ts';
+import { renameInCode, renameInFile, type DisplacedRunbookIds } from './displaced.ts';
 import type { RunbookFile } from './format.ts';
 import { fault, parseRunbookFile, type FileProblem, type ParsedRunbookFile } from './read-file.ts';
 import type { Fault } from '../../shared/input/fault.ts';
@@ -76,7 +76,7 @@ export function resolveFiles(code: readonly Runbook[], sources: readonly SourceF
 type Known = Pick<RunbookInfo, 'fields' | 'origin'>;
 
 /** A faulty own file keeps its id, too: a typing error must not make a script run the shipped runbook. */
-export function displacedIds(code: readonly Runbook[], sources: readonly SourceFile[]): Displaced {
+export function displacedIds(code: readonly Runbook[], sources: readonly SourceFile[]): DisplacedRunbookIds {
   const idsOf = (origin: SourceFile['origin']): readonly string[] =>
     sources
       .filter((source) => source.origin === origin)

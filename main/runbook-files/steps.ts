@@ -7,7 +7,7 @@ import { type Catalogue, inBoth, type Language, say, type Text, wordsText } from
 import type { Wording } from '../../shared/text.ts';
 import { plainId, shippedId } from '../../shared/runbook-id.ts';
 import type { ActStep, Reading, Runbook, Step, StepContext } from '../runbook/runbook.ts';
-import { holds, readTests } from './conditions.ts';
+import { conditionHolds, readTests } from './conditions.ts';
 import { readHttp } from './http-request.ts';
 import { shellLine } from '../kit/process/shell-words.ts';
 import { commandFault, runLocally, shownOutput } from '../runbook/local-command.ts';
@@ -69,7 +69,7 @@ async function decide(when: readonly WhenData[], context: StepContext): Promise<
     const known = scope === null ? undefined : context.recorded(`when ${scope}`);
     let held = known === true;
     if (typeof known !== 'boolean') {
-      const results = await Promise.all(all.map((one) => holds(one, context, (id) => context.answerOf(id))));
+      const results = await Promise.all(all.map((one) => conditionHolds(one, context, (id) => context.answerOf(id))));
       held = results.every(Boolean);
       if (scope !== null) await context.record(`when ${scope}`, held);
     }
@@ -94,7 +94,7 @@ function readStep(
       if (reading.ok || data.when.length === 0) return reading;
       // At planning time nobody asks for the condition: what will be skipped must not block.
       const conditions = data.when.flatMap(({ all }) => all);
-      const held = await Promise.all(conditions.map((one) => holds(one, context, () => null)));
+      const held = await Promise.all(conditions.map((one) => conditionHolds(one, context, () => null)));
       return held.every(Boolean) ? reading : { ...reading, ok: true };
     },
   };

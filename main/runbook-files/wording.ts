@@ -28,21 +28,21 @@ function besideCode(words: string, change: (part: string) => string, changeCode 
 }
 
 /** Values in Arabic are isolated, but for those in `code`. */
-export function fillWording({ en, ar }: Wording, values: Values): Wording {
+export function fillWording({ en, ar }: Wording, values: TemplateValues): Wording {
   const isolated = Object.fromEntries(Object.entries(values).map(([name, value]) => [name, isolate(value, 'ar')]));
   return {
-    en: fill(en, values),
+    en: fillTemplate(en, values),
     ar: besideCode(
       ar,
-      (part) => fill(part, isolated),
-      (code) => fill(code, values),
+      (part) => fillTemplate(part, isolated),
+      (code) => fillTemplate(code, values),
     ),
   };
 }
 
 const PLACE = /\{\{|\}\}|\{([a-z][a-z0-9-]*(?:\.[a-z]+)?)\}/g;
 
-export type Values = Readonly<Record<string, string>>;
+export type TemplateValues = Readonly<Record<string, string>>;
 
 /** Names of all places, in order. */
 export function placeholdersIn(template: string): readonly string[] {
@@ -50,9 +50,9 @@ export function placeholdersIn(template: string): readonly string[] {
 }
 
 /** Places of parameters that were not given become empty. */
-export function fill(
+export function fillTemplate(
   template: string,
-  values: Values,
+  values: TemplateValues,
   /** What a value becomes where it stands: `at` is its place in the template. */
   asPart: (value: string, at: number) => string = (value) => value,
 ): string {
@@ -66,14 +66,17 @@ export function fill(
  * A parameter of a called runbook, which may be a document such as `{at: {$lt: {limit}}}`. Where its braces already come in pairs and none
  * is doubled at its start, `}}` closes two of them.
  */
-export function fillParameter(template: string, values: Values): string {
+export function fillParameter(template: string, values: TemplateValues): string {
   const isAsTyped = !template.includes('{{') && template.split('{').length === template.split('}').length;
-  return fill(isAsTyped ? template.replace(PLACE, (found) => (found === '}}' ? '}}}}' : found)) : template, values);
+  return fillTemplate(
+    isAsTyped ? template.replace(PLACE, (found) => (found === '}}' ? '}}}}' : found)) : template,
+    values,
+  );
 }
 
 /** One argument of a command. A value cannot become an option the author did not write. */
-export function fillArgument(template: string, values: Values): string {
-  const filled = fill(template, values);
+export function fillArgument(template: string, values: TemplateValues): string {
+  const filled = fillTemplate(template, values);
   if (filled.startsWith('-') && !template.startsWith('-')) {
     const values = { template: JSON.stringify(template), filled: JSON.stringify(filled) };
     throw appError('bad_request', 'runbook-files.argument-would-become-option', values);

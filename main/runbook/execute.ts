@@ -19,7 +19,7 @@ import {
 import { runChecks, runStep } from './steps.ts';
 import { appError, errorPart, errorWording, errorWords } from '../kit/app-error.ts';
 
-export interface Outcome {
+export interface RunOutcome {
   /** `interrupted`: the run stays as it is, and can go on later. */
   readonly status: RunStatus;
   readonly error: ErrorData | null;
@@ -27,7 +27,7 @@ export interface Outcome {
 }
 
 /** Runs the steps that are not done yet, under the harm check. In a new run, that is all of them. */
-export async function runSteps(execution: Execution): Promise<Outcome> {
+export async function runSteps(execution: Execution): Promise<RunOutcome> {
   const harm = harmCheckOf(execution);
   // Where an act can safely stand still for a pause, it can also stop for harm.
   const untilContinued = (signal: AbortSignal) => execution.untilContinued(signal).then(harm.assertNoHarm);
@@ -44,7 +44,7 @@ export async function runSteps(execution: Execution): Promise<Outcome> {
 }
 
 /** Only acts get `stoppable`: what is done is still verified, and cleaning up is never stopped. */
-async function runChecked(execution: Execution, stoppable: Execution, harm: HarmCheck): Promise<Outcome> {
+async function runChecked(execution: Execution, stoppable: Execution, harm: HarmCheck): Promise<RunOutcome> {
   const { signal, view } = execution;
   let running: Step | null = null;
   try {
@@ -126,7 +126,7 @@ export const CLOSED_WHILE_WAITING = appError('cancelled', 'runbook.console-close
  * Tells whether the run can go on later. It can if the console was closed while the run waited for people, or if the lease was lost (a laptop
  * slept, a network was gone) while no act was running, or one that can be gone on with. Null: the run has to end.
  */
-function interruptionOf({ signal }: Execution, running: Step | null): Outcome | null {
+function interruptionOf({ signal }: Execution, running: Step | null): RunOutcome | null {
   const reason = signal.reason as unknown;
   if (reason === CLOSED_WHILE_WAITING) return { status: 'interrupted', error: null };
   const isLost = signal.aborted && reason instanceof AppError && reason.code !== 'cancelled';
@@ -175,7 +175,7 @@ async function cleanUp(execution: Execution): Promise<readonly Wording[]> {
 }
 
 /** Ends an interrupted run by cleaning up after its acts. */
-export async function undoSteps(execution: Execution): Promise<Outcome> {
+export async function undoSteps(execution: Execution): Promise<RunOutcome> {
   const leftovers = await cleanUp(execution);
   if (leftovers.length === 0) return { status: 'cancelled', error: null };
   const error = appError('internal', 'runbook.not-cleaned-up', { leftovers: joinedWords(leftovers) });
@@ -183,7 +183,7 @@ export async function undoSteps(execution: Execution): Promise<Outcome> {
 }
 
 /** A dry run reads the checks, tells what the acts would change, asks nobody and changes nothing. */
-export async function runDry(execution: Execution): Promise<Outcome> {
+export async function runDry(execution: Execution): Promise<RunOutcome> {
   const { signal, steps, write } = execution;
   const looking: Execution = { ...execution, write: refuseToWrite };
   try {

@@ -2,7 +2,7 @@
 
 import type { OpenedRun } from '../lease/lease.ts';
 import type { RunbookEngineOptions } from './engine-options.ts';
-import { CLOSED_WHILE_WAITING, endingError, type Outcome } from './execute.ts';
+import { CLOSED_WHILE_WAITING, endingError, type RunOutcome } from './execute.ts';
 import { auditRun, openJournal, type Journal, type JournalEntry, type WriteJournal } from './records/journal.ts';
 import { createRunControl, serveCommandFiles, type ActiveRun } from './operator-commands.ts';
 import { stepsOfRun } from './planning.ts';
@@ -19,7 +19,7 @@ interface RunToBegin {
   prepare(opened: OpenedRun<RunbookContext>): Promise<JournalEntry>;
   /** Called once the first entries are on disk. */
   show(entries: readonly JournalEntry[]): RunView;
-  readonly work: (execution: Execution) => Promise<Outcome>;
+  readonly work: (execution: Execution) => Promise<RunOutcome>;
 }
 
 interface BackgroundRun extends ActiveRun {
@@ -93,9 +93,9 @@ export function createRunner(options: RunbookEngineOptions, locks: TargetLocks):
   /** Runs the steps and writes the end. Never rejects. */
   async function finish(execution: Execution, work: RunToBegin['work']): Promise<void> {
     const { view, write, runbook } = execution;
-    let outcome: Outcome | undefined;
+    let outcome: RunOutcome | undefined;
     try {
-      outcome = await work(execution).catch((thrown: unknown): Outcome => {
+      outcome = await work(execution).catch((thrown: unknown): RunOutcome => {
         return { status: 'failed', error: toRunError(thrown, report).toData() };
       });
       if (outcome.status === 'interrupted') {
@@ -153,7 +153,7 @@ async function writeEvidence({ view, write }: Execution): Promise<void> {
 }
 
 /** A run that only reads learns at its end whether somebody rewrote the content meanwhile. Then it failed. */
-async function unlessRewritten(outcome: Outcome, execution: Execution): Promise<Outcome> {
+async function unlessRewritten(outcome: RunOutcome, execution: Execution): Promise<RunOutcome> {
   try {
     await untilLeasesHeld(execution, execution.signal);
     return outcome;
@@ -162,6 +162,6 @@ async function unlessRewritten(outcome: Outcome, execution: Execution): Promise<
   }
 }
 
-function resultOf({ status, error }: Outcome): string {
+function resultOf({ status, error }: RunOutcome): string {
   return error && error.code !== status ? `${status}: ${error.code}` : status;
 }

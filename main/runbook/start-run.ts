@@ -11,7 +11,7 @@ import { runDry, runSteps } from './execute.ts';
 import { auditRun, JOURNAL_VERSION, type AuditDetails, type JournalEntry } from './records/journal.ts';
 import type { Planner } from './planning.ts';
 import type { RunList } from './records/run-list.ts';
-import { recordOfPlan, replay } from './records/run-record.ts';
+import { recordOfPlan, replayJournal } from './records/run-record.ts';
 import type { Runbook, RunbookContext } from './runbook.ts';
 import type { Runner } from './runner.ts';
 import { NEVER_ABORTED } from './step-context.ts';
@@ -49,7 +49,7 @@ export async function startRun(parts: EngineParts, request: StartRequest): Promi
   await runner.begin({
     target: { runId, runbook, profileId, data, operator, dryRun, takeOver, isKnownRun: false },
     prepare: (opened) => confirmPlan(parts, request, runbook, opened.context, runId),
-    show: (entries) => list.add(replay(entries)),
+    show: (entries) => list.add(replayJournal(entries)),
     work: dryRun ? runDry : runSteps,
   });
   return runId;

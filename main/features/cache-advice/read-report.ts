@@ -15,7 +15,7 @@ import { largestFamilies } from '../../redis/keys/summarise.ts';
 import type { FactsOfKey } from '../../redis/keys/top-keys.ts';
 import type { RedisAccess } from '../../redis/redis-access.ts';
 import { lookupsSinceStart } from '../../redis/traffic/own-traffic.ts';
-import { keyspaceOf, numberOf, parseInfo, type Info } from '../../redis/reading/parse-info.ts';
+import { keyspaceOf, numberOf, parseInfo, type RedisInfo } from '../../redis/reading/parse-info.ts';
 import { formatAddress } from '../../../shared/address.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { UnreadNode } from '../../../shared/contract/redis/insight.ts';
@@ -113,7 +113,7 @@ function serverOf({ role }: RedisNode, server: string, reply: string): CacheServ
  * For how long a primary has seen every use of its keys. While it was a replica it saw no reads. It does not say when it took over, but
  * its own replicas can only have come since.
  */
-function usesSeenMs(info: Info, replicas: NodeReply | undefined): number {
+function usesSeenMs(info: RedisInfo, replicas: NodeReply | undefined): number {
   const hasBeenReplica =
     (numberOf(info, 'total_net_repl_input_bytes') ?? Number(/[^0]/.test(info.get('master_replid2') ?? ''))) > 0;
   if (!hasBeenReplica) return (numberOf(info, 'uptime_in_seconds') ?? 0) * 1000;

@@ -3,7 +3,7 @@
 import { AppError } from '../../../shared/errors.ts';
 import type { MetricsPage } from '../../../shared/contract/metrics.ts';
 import type { RedisAccess } from '../../redis/redis-access.ts';
-import { attachedReplicas, parseInfo, type Info } from '../../redis/reading/parse-info.ts';
+import { attachedReplicas, parseInfo, type RedisInfo } from '../../redis/reading/parse-info.ts';
 import { createPage, type Page } from './page.ts';
 import { REDIS_FIELDS, REPLICA_FIELDS, type NamedField } from '../../redis/exporter/exporter-names.ts';
 
@@ -31,14 +31,14 @@ export async function redisPage(redis: RedisAccess, nodeId: string): Promise<Met
   return page.print();
 }
 
-function put(page: Page, info: Info, fields: Readonly<Record<string, NamedField>>, labels = {}): void {
+function put(page: Page, info: RedisInfo, fields: Readonly<Record<string, NamedField>>, labels = {}): void {
   for (const [field, { metric, of = Number }] of Object.entries(fields)) {
     const value = info.get(field);
     if (value !== undefined) page.put(metric, of(value), labels);
   }
 }
 
-function putIdentity(page: Page, info: Info): void {
+function putIdentity(page: Page, info: RedisInfo): void {
   const names = [
     'role',
     'redis_mode',
@@ -57,7 +57,7 @@ function putIdentity(page: Page, info: Info): void {
 }
 
 /** `db0:keys=1,expires=0,avg_ttl=0` */
-function putDatabases(page: Page, info: Info): void {
+function putDatabases(page: Page, info: RedisInfo): void {
   for (const [db, value] of info) {
     if (!/^db\d+$/.test(db)) continue;
     page.put('redis_db_keys', partOf(value, 'keys'), { db });
@@ -65,7 +65,7 @@ function putDatabases(page: Page, info: Info): void {
   }
 }
 
-function putReplicas(page: Page, info: Info): void {
+function putReplicas(page: Page, info: RedisInfo): void {
   for (const { host, port, state, offset } of attachedReplicas(info)) {
     const replica = { slave_ip: host, slave_port: String(port), slave_state: state };
     page.put('redis_connected_slave_offset_bytes', offset, replica);
@@ -73,7 +73,7 @@ function putReplicas(page: Page, info: Info): void {
 }
 
 /** `cmdstat_get:calls=1,usec=2,…,rejected_calls=0,failed_calls=0` */
-function putCommands(page: Page, info: Info): void {
+function putCommands(page: Page, info: RedisInfo): void {
   for (const [field, value] of info) {
     const cmd = /^cmdstat_(.+)$/.exec(field)?.[1];
     if (cmd === undefined) continue;

@@ -4,7 +4,7 @@ import type { UserList, UserRow, UserVersion } from '../../../shared/contract/re
 import { AppError } from '../../../shared/errors.ts';
 import { knownRedis, type Session } from '../../fleet/session.ts';
 import { usersIn, type AclUser } from '../../redis/acl/acl-user.ts';
-import { effectOf, knownToAll, type Categories } from '../../redis/acl/effective-rules.ts';
+import { effectOf, knownToAll, type AclCategories } from '../../redis/acl/effective-rules.ts';
 import { isLetIn, loginOf, type NodeLogin } from '../../redis/acl/node-logins.ts';
 import type { RedisReply } from '../../redis/redis-access.ts';
 import { askEachNode, type NodeReply } from '../redis-insight/each-node.ts';
@@ -46,7 +46,7 @@ async function effects(
   signal: AbortSignal,
 ): Promise<SayEffect> {
   const { redis } = await knownRedis(session);
-  const tables = new Map<string, Categories>();
+  const tables = new Map<string, AclCategories>();
   try {
     for (const { nodeId, version } of new Map(nodes.map((node) => [node.version, node])).values()) {
       const names = await redis.command(nodeId, ['ACL', 'CAT'], { signal });

@@ -8,9 +8,9 @@ import { PROBES } from '../../../shared/model/ready/security.ts';
 import { VITALS } from '../../../shared/model/ready/vitals.ts';
 import { comparisonOf } from '../../runbook-files/conditions.ts';
 import { Id, Name, OPERATORS, ReadingCondition, RunbookReference, Words } from '../../runbook-files/format.ts';
-import { didYouMean, faultIf, finding, type Finding } from '../../runbook-files/lint/findings.ts';
+import { didYouMean, faultIf, finding, type LintFinding } from '../../runbook-files/lint/findings.ts';
 import { lintReading } from '../../runbook-files/lint/lint-steps.ts';
-import type { Path } from '../../runbook-files/placed-steps.ts';
+import type { YamlPath } from '../../runbook-files/placed-steps.ts';
 import { readChecked } from '../../runbook-files/read-file.ts';
 import { POINTS } from '../scorecard/catalogue.ts';
 
@@ -99,14 +99,14 @@ export const assetText = (name: string): string =>
 let shipped: PlanFile | undefined;
 export const shippedPlan = (): PlanFile => (shipped ??= planIn(assetText(SHIPPED_PLAN))!);
 
-function lintPlan({ roadmap, weeks }: PlanFile, { runbooks, isOwn }: Known): readonly Finding[] {
+function lintPlan({ roadmap, weeks }: PlanFile, { runbooks, isOwn }: Known): readonly LintFinding[] {
   const seen = new Set<string>();
-  const once = (name: string, path: Path): readonly Finding[] => {
+  const once = (name: string, path: YamlPath): readonly LintFinding[] => {
     const found = faultIf(seen.has(name), [...path, 'id'], 'twice', { name });
     seen.add(name);
     return found;
   };
-  const lintTask = ({ id, evidence = [], runbook }: PlanTask, path: Path): readonly Finding[] => [
+  const lintTask = ({ id, evidence = [], runbook }: PlanTask, path: YamlPath): readonly LintFinding[] => [
     ...once(id, path),
     ...among(runbook, runbooks, [...path, 'runbook'], 'no-runbook'),
     ...evidence.flatMap((asked, index) => lintAsked(asked, [...path, 'evidence', index], runbooks)),
@@ -122,13 +122,18 @@ function lintPlan({ roadmap, weeks }: PlanFile, { runbooks, isOwn }: Known): rea
   ];
 }
 
-function among(name: string | undefined, known: readonly string[], path: Path, key: 'no-runbook' | 'plan-no-point') {
+function among(
+  name: string | undefined,
+  known: readonly string[],
+  path: YamlPath,
+  key: 'no-runbook' | 'plan-no-point',
+) {
   return name === undefined || known.includes(name)
     ? []
     : [finding(path, key, { name }, { hint: didYouMean(name, known) })];
 }
 
-function lintAsked(asked: Asked, path: Path, runbooks: readonly string[]): readonly Finding[] {
+function lintAsked(asked: Asked, path: YamlPath, runbooks: readonly string[]): readonly LintFinding[] {
   const [kind, second] = KINDS.filter((each) => asked[each] !== undefined);
   if (kind === undefined || second !== undefined) return [finding(path, 'plan-one-kind', { names: KINDS.join(', ') })];
   const strays = Object.keys(asked).filter((name) => name !== kind && !MAY_STAND_BESIDE[kind].includes(name));

@@ -31,7 +31,7 @@ export function registerPlan(program: Command): void {
           plan,
           runbook: info,
         } = await makePlan(session, runbook, parameters, { from: options.from ?? null });
-        const { preview, lines } = await previewOf(session, { plan, runbook: info });
+        const { preview, lines } = await revertPreviewOf(session, { plan, runbook: info });
         session.printer.result({ ...view, ...(preview && { preview }) }, () => [
           ...planLines(view),
           ...lines,
@@ -50,7 +50,7 @@ export interface MadePlan {
 }
 
 /** The counts and the sample of a revert. They hold values, so they are no part of its plan. */
-export async function previewOf(
+export async function revertPreviewOf(
   session: AppSession,
   { plan, runbook }: Pick<MadePlan, 'plan' | 'runbook'>,
 ): Promise<{ readonly preview?: readonly RevertPreview[]; readonly lines: readonly string[] }> {

@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { confirmTarget, missingOptions, requireAll } from '../../terminal/confirm-target.ts';
 import { exitCodeOfRun } from '../../terminal/exit-codes.ts';
 import { addJsonLines, printEnd, printRun, withJson, type LinesOption } from './print-run.ts';
-import { makePlan, previewOf, type MadePlan } from '../runbooks/plan-command.ts';
+import { makePlan, revertPreviewOf, type MadePlan } from '../runbooks/plan-command.ts';
 import { planLines } from '../runbooks/plan-view.ts';
 import { runJson } from './run-view.ts';
 import type { AppSession } from '../../terminal/session.ts';
@@ -56,7 +56,7 @@ export function registerRun(program: Command): void {
           for (const line of planLines(made.view)) session.printer.note(line);
         refuseWhatCannotRun(made, options);
         // Only for somebody who reads it: the output of a script often ends in a log.
-        if (canAsk()) for (const line of (await previewOf(session, made)).lines) session.printer.note(line);
+        if (canAsk()) for (const line of (await revertPreviewOf(session, made)).lines) session.printer.note(line);
         const runId = await start(session, made, options);
         const command = `marsad runs follow ${runId} --on ${options.on} --profile ${made.chosen.profile.id}`;
         if (options.detach) return printEnd(session, options, { runId }, () => [t('detached', { command })]);

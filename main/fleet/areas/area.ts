@@ -10,24 +10,24 @@ import type { Area, FleetEvent } from '../../../shared/model/health.ts';
 import type { MongoCollection } from '../../../shared/model/mongo.ts';
 import type { MongoReading } from '../../mongo/mongo-access.ts';
 import type { RedisReading } from '../../redis/redis-access.ts';
-import type { Outcome } from '../area-reader.ts';
+import type { ReadingOutcome } from '../area-reader.ts';
 import type { ShardNumbers } from './redis/shard-numbers.ts';
 import type { ProblemRule } from './finding.ts';
 
 /** What one tick found out. An area the profile does not have is `same` forever. */
-export interface Tick {
+export interface PollTick {
   readonly startedMs: number;
   readonly endedMs: number;
   readonly intervalMs: number;
-  readonly redis: Outcome<RedisReading>;
+  readonly redis: ReadingOutcome<RedisReading>;
   /** The numbers that shards had in an earlier session. */
   readonly shards?: ShardNumbers;
   /** Redis nodes that a run made leave their cluster. */
   readonly removed?: readonly string[];
-  readonly mongo: Outcome<MongoReading>;
-  readonly collections: Outcome<Readonly<Record<string, MongoCollection>>>;
-  readonly backups: Outcome<BackupsState>;
-  readonly apps?: Outcome<readonly AppServer[]>;
+  readonly mongo: ReadingOutcome<MongoReading>;
+  readonly collections: ReadingOutcome<Readonly<Record<string, MongoCollection>>>;
+  readonly backups: ReadingOutcome<BackupsState>;
+  readonly apps?: ReadingOutcome<readonly AppServer[]>;
   readonly backupRunning: boolean;
   /** The status of continuous backup, as last read. */
   readonly heartbeat?: BackupHeartbeat | null;
@@ -41,7 +41,7 @@ export interface FleetArea {
   /** Where the state and the tick have what concerns the area as a whole. */
   readonly part: 'redis' | 'mongo' | 'backups';
   /** An area that did not answer keeps its rows as last read, marked late or down and without figures. */
-  join(before: FleetState, tick: Tick): Partial<FleetState>;
+  join(before: FleetState, tick: PollTick): Partial<FleetState>;
   /** Asked only while the area can be read. */
   readonly problems: readonly ProblemRule[];
   events(before: FleetState, after: FleetState): readonly FleetEvent[];

@@ -2,7 +2,14 @@
 
 import { isPast, lineFor, type Line, type Reading } from '../../../shared/readings/reading.ts';
 import type { TextValue } from '../../../shared/text.ts';
-import { finding, inPercentsBelow, inStepsAbove, inStepsBelow, type Finding, type ProblemView } from './finding.ts';
+import {
+  finding,
+  inPercentsBelow,
+  inStepsAbove,
+  inStepsBelow,
+  type ProblemFinding,
+  type ProblemView,
+} from './finding.ts';
 
 /** A server, or what is judged as one: a whole cluster, a backup. */
 export interface FigureSubject<Server, Figures> {
@@ -12,15 +19,15 @@ export interface FigureSubject<Server, Figures> {
   readonly subject?: string;
   /** What the texts know beside {value}, {limit} and {goal}. */
   readonly values?: Readonly<Record<string, TextValue>>;
-  readonly runbook?: Finding['runbook'];
+  readonly runbook?: ProblemFinding['runbook'];
 }
 
 export function figureProblems<Server, Figures extends object>(
   readings: Readonly<Record<string, Reading<Server, Figures>>>,
   { server, figures, subject, values, runbook }: FigureSubject<Server, Figures>,
   { wasProblem }: ProblemView,
-): Finding[] {
-  const found: Finding[] = [];
+): ProblemFinding[] {
+  const found: ProblemFinding[] = [];
   for (const name in readings) {
     const { as, of, limit } = readings[name]!;
     if (limit === undefined) continue;

@@ -14,7 +14,7 @@ import type { ProblemKind } from '../../../shared/texts/texts.ts';
 import { REMEDY_RUNBOOKS } from './remedies.ts';
 
 /** A problem before it is known since when. */
-export type Finding = Omit<Problem, 'sinceMs'>;
+export type ProblemFinding = Omit<Problem, 'sinceMs'>;
 
 /** What is known of backups and schedules beside what the state tells of them. */
 export interface BackupsView {
@@ -46,7 +46,7 @@ export interface ProblemView extends BackupsView {
   wasProblem(id: string): boolean;
 }
 
-export type ProblemRule = (view: ProblemView) => readonly Finding[];
+export type ProblemRule = (view: ProblemView) => readonly ProblemFinding[];
 
 export interface FindingDetails {
   /** Tells problems of one kind apart: a node, a member, a set. */
@@ -61,13 +61,13 @@ export interface FindingDetails {
 
 /** `kind`: a key of the texts without `problem.` and `.title`. It begins with its area. */
 export function finding(
-  health: Finding['health'],
+  health: ProblemFinding['health'],
   kind: ProblemKind,
   { subject, cause, values, runbook = REMEDY_RUNBOOKS[kind], runId, grave }: FindingDetails = {},
-): Finding {
+): ProblemFinding {
   return {
     id: subject === undefined ? kind : `${kind}/${subject}`,
-    area: kind.startsWith('schedule.') ? 'operations' : (kind.split('.', 1)[0] as Finding['area']),
+    area: kind.startsWith('schedule.') ? 'operations' : (kind.split('.', 1)[0] as ProblemFinding['area']),
     health,
     title: text(`problem.${kind}.title`, values),
     cause: text(cause === undefined ? `problem.${kind}.cause` : `problem.${kind}.cause.${cause}`, values),
@@ -81,7 +81,7 @@ export function finding(
 export function versionProblem(
   kind: 'redis.versions-differ' | 'mongo.versions-differ' | 'apps.versions-differ',
   servers: readonly { readonly version: string }[],
-): Finding[] {
+): ProblemFinding[] {
   const versions = [...new Set(servers.map(({ version }) => version).filter((version) => version !== ''))].sort();
   return versions.length < 2 ? [] : [finding('attention', kind, { values: { versions: versions.join(', ') } })];
 }

@@ -7,7 +7,7 @@ import { figuresOf, isAsked, type Figures } from '../../../shared/readings/recor
 import { RECORDED } from '../../../shared/readings/recorded.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { serverWording } from '../../../shared/texts/say-server.ts';
-import { finding, type Finding, type ProblemRule } from './finding.ts';
+import { finding, type ProblemFinding, type ProblemRule } from './finding.ts';
 
 const MINUTE_MS = 60_000;
 /** A figure is well again when it is this part of the limit away from it: near it the problem would blink. */
@@ -16,7 +16,7 @@ const WELL_SHARE = 0.05;
 export const ownRuleProblems: ProblemRule = ({ state, rules = [], wasProblem }) => {
   if (rules.length === 0) return [];
   const figures: ReadonlyMap<string, Figures[number][1]> = new Map(figuresOf(state));
-  return rules.flatMap((rule): Finding[] => {
+  return rules.flatMap((rule): ProblemFinding[] => {
     const kind = /^(redis|cluster)\./.test(rule.figure) ? 'redis.own-rule' : 'mongo.own-rule';
     const limit = wasProblem(`${kind}/${rule.id}`) ? wellAt(rule) : rule.limit;
     // Past the limit with the least that it lags, a replica is past it for sure.

@@ -8,9 +8,9 @@ import type { SecretScope } from '../../settings/secret-scopes.ts';
 export type SecretName = PasswordName | `stores/${string}`;
 
 /** The addresses at which a session has signed in, among them those that the deployment announced. */
-export type Members = Readonly<Record<'redis' | 'sentinel' | 'mongo', readonly string[]>>;
+export type MemberAddresses = Readonly<Record<'redis' | 'sentinel' | 'mongo', readonly string[]>>;
 
-const NO_MEMBERS: Members = { redis: [], sentinel: [], mongo: [] };
+const NO_MEMBERS: MemberAddresses = { redis: [], sentinel: [], mongo: [] };
 
 /** The jump host or the Kubernetes cluster through which the servers are reached, and on which a worker runs. */
 export async function tunnelScopeOf({
@@ -62,7 +62,7 @@ export async function scopeOf(profile: Profile, name: SecretName, members = NO_M
   }
 }
 
-export function membersIn({ redis, redisNodes, mongoMembers }: FleetState): Members {
+export function membersIn({ redis, redisNodes, mongoMembers }: FleetState): MemberAddresses {
   const live = (rows: readonly { readonly host: string; readonly port: number; readonly presence: string }[]) =>
     rows.filter(({ presence }) => presence === 'live').map((row) => formatAddress(row));
   return {

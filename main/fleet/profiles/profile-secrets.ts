@@ -9,7 +9,7 @@ import { appError, errorPart } from '../../kit/app-error.ts';
 import { keystoreWording } from '../../../shared/texts/say-server.ts';
 import { joinedWords } from '../../../shared/text.ts';
 import { memoryKeystore } from '../../settings/secret-scopes.ts';
-import type { Members } from './profile-scopes.ts';
+import type { MemberAddresses } from './profile-scopes.ts';
 import { scopedSecrets } from './scoped-secrets.ts';
 import { createWorkerKeys } from './worker-keys.ts';
 
@@ -32,7 +32,7 @@ export interface ProfileSecrets {
   /** Takes away what was given for other servers than those of `after`. Without `before` it is new, and inherits no server's password. */
   removeForeign(before: Profile | undefined, after: Profile): Promise<void>;
   /** Marsad has signed in at `after` and its members with the secrets of `before`, so they may go there again. */
-  extend(before: Profile, after: Profile, members?: Members): Promise<void>;
+  extend(before: Profile, after: Profile, members?: MemberAddresses): Promise<void>;
 }
 
 export function createProfileSecrets(host: Host): ProfileSecrets {

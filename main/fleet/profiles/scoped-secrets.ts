@@ -4,13 +4,13 @@ import { z } from 'zod';
 import { SECRET_NAMES, StoreKeys, type Profile, type Secrets } from '../../../shared/model/profile.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { createSecretScopes, type Keystore } from '../../settings/secret-scopes.ts';
-import { scopeOf, type Members, type SecretName } from './profile-scopes.ts';
+import { scopeOf, type MemberAddresses, type SecretName } from './profile-scopes.ts';
 
 export interface ScopedSecrets {
   of(profile: Profile): Promise<Secrets>;
   /** Also removes those that were given for other servers. */
   add(profile: Profile, given: Secrets): Promise<void>;
-  extend(before: Profile, after: Profile, members?: Members): Promise<void>;
+  extend(before: Profile, after: Profile, members?: MemberAddresses): Promise<void>;
   remove(profileId: string): Promise<void>;
 }
 

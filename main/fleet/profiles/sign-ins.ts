@@ -12,7 +12,7 @@ import { renewing, type Credentials, type IssuedLogin } from '../../connect/sign
 import { appError } from '../../kit/app-error.ts';
 import { writeAtomically } from '../../kit/platform/files.ts';
 
-export type Part = 'redis' | 'mongo';
+export type SignInPart = 'redis' | 'mongo';
 
 export interface SignInSource {
   readonly credentials?: Credentials;
@@ -20,7 +20,7 @@ export interface SignInSource {
   readonly awsKeys?: Credentials<AwsKeys>;
 }
 
-export function partsToConfirm(profile: Profile): readonly Part[] {
+export function partsToConfirm(profile: Profile): readonly SignInPart[] {
   return (['redis', 'mongo'] as const).filter(
     (part) => (profile[part]?.signIn?.method ?? 'certificate') !== 'certificate',
   );
@@ -44,7 +44,7 @@ const NOT_OF_THE_WAY: ReadonlySet<string> = new Set<keyof Profile>([
 ]);
 
 /** What is run, and where its secret goes. The order of keys in a file does not count. */
-function confirmationOf(dataFolder: string, profile: Profile, part: Part): { path: string; text: string } {
+function confirmationOf(dataFolder: string, profile: Profile, part: SignInPart): { path: string; text: string } {
   const way = Object.fromEntries(Object.entries(profile).filter(([name]) => !NOT_OF_THE_WAY.has(name)));
   const subject = { part, way, target: { ...profile[part], database: undefined, indexes: undefined } };
   const text = JSON.stringify(subject, (_key, value: unknown) =>
@@ -55,13 +55,13 @@ function confirmationOf(dataFolder: string, profile: Profile, part: Part): { pat
   return { path: join(dataFolder, 'trusted-sign-ins', createHash('sha256').update(text).digest('hex')), text };
 }
 
-export async function confirmSignIn(dataFolder: string, profile: Profile, part: Part): Promise<void> {
+export async function confirmSignIn(dataFolder: string, profile: Profile, part: SignInPart): Promise<void> {
   const { path, text } = confirmationOf(dataFolder, profile, part);
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
   await writeAtomically(path, text, { mode: 0o600 });
 }
 
-export async function isSignInConfirmed(dataFolder: string, profile: Profile, part: Part): Promise<boolean> {
+export async function isSignInConfirmed(dataFolder: string, profile: Profile, part: SignInPart): Promise<boolean> {
   const { path, text } = confirmationOf(dataFolder, profile, part);
   return (await readFile(path, 'utf8').catch(() => null)) === text;
 }
@@ -81,7 +81,7 @@ export function requireCompleteSignIn(profile: Profile): void {
 export async function loadSignIn(
   dataFolder: string | undefined,
   profile: Profile,
-  part: Part,
+  part: SignInPart,
 ): Promise<(clock: Clock, lifetime: Lifetime) => SignInSource> {
   const { signIn, username = null } = profile[part] ?? {};
   if (signIn === undefined || signIn.method === 'certificate') return () => ({});

@@ -12,7 +12,7 @@ import type { RedisAccess, RedisReading } from '../../redis/redis-access.ts';
 import type { Tunnel } from '../../connect/tunnel.ts';
 import { appError } from '../../kit/app-error.ts';
 import { readApps } from '../areas/apps/read-apps.ts';
-import { loadAccesses, type Accesses, type FleetFactories } from '../connections.ts';
+import { loadAccesses, type DatabaseAccesses, type FleetFactories } from '../connections.ts';
 import type { Text } from '../../../shared/text.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 
@@ -25,7 +25,8 @@ export async function testProfile(
 ): Promise<ProfileTest> {
   const lifetime = new Lifetime(`test of ${profile.id}`);
   try {
-    const open = async (): Promise<Accesses> => (await loadAccesses(factories, profile))(secrets, lifetime, clock);
+    const open = async (): Promise<DatabaseAccesses> =>
+      (await loadAccesses(factories, profile))(secrets, lifetime, clock);
     const { tunnel, redis, mongo, kubernetes } = profile.kubernetes
       ? await testKubernetes(open, profile.kubernetes, clock)
       : { ...(await open()), kubernetes: undefined };
@@ -65,11 +66,11 @@ export async function testProfile(
 
 /** Where the namespace or a Secret cannot be read, there are no accesses to try. */
 async function testKubernetes(
-  open: () => Promise<Accesses>,
+  open: () => Promise<DatabaseAccesses>,
   { context, namespace }: NonNullable<Profile['kubernetes']>,
   clock: Clock,
-): Promise<Accesses & { readonly kubernetes: ServerTest }> {
-  let accesses: Accesses = { tunnel: null, redis: null, mongo: null };
+): Promise<DatabaseAccesses & { readonly kubernetes: ServerTest }> {
+  let accesses: DatabaseAccesses = { tunnel: null, redis: null, mongo: null };
   const kubernetes = await attempt(clock, async () => {
     const opened = await open();
     await opened.tunnel?.open();

@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Document, MongoClient, MongoClientOptions } from 'mongodb';
 import { AppError } from '../../../shared/errors.ts';
 import { notSentError } from '../../connect/server-error.ts';
-import { nameOf, reads } from '../guard.ts';
+import { nameOf, isReadOnlyCommand } from '../guard.ts';
 import { appError } from '../../kit/app-error.ts';
 import { BulkConnection, type Namespace } from './bulk-connection.ts';
 import { countOperation } from './own-operations.ts';
@@ -74,7 +74,7 @@ function withEnd(command: Document): Document {
 }
 
 function requirePermit({ db }: Namespace, command: Document, permit: Permit): void {
-  if (reads(command)) return;
+  if (isReadOnlyCommand(command)) return;
   try {
     permit(db);
   } catch (error) {

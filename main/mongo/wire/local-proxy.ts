@@ -10,7 +10,7 @@ import { joinStreams } from '../../connect/tunnel.ts';
 import { appError } from '../../kit/app-error.ts';
 
 /** Opens a connection to what is called so; rejects with why there is none. */
-export type Reach = (host: string, port: number) => Promise<Duplex>;
+export type OpenConnection = (host: string, port: number) => Promise<Duplex>;
 
 export interface ProxyAddress {
   readonly host: string;
@@ -26,13 +26,13 @@ const [VERSION, WITH_PASSWORD, NOTHING_FITS, CONNECT] = [5, 2, 0xff, 1];
 const [GRANTED, FAILED, NAME_UNKNOWN, REFUSED] = [0, 1, 4, 5];
 
 export class LocalProxy {
-  readonly #reach: Reach;
+  readonly #reach: OpenConnection;
   readonly #lifetime: Lifetime;
   readonly #password = randomBytes(32).toString('hex');
   #listening: Promise<ProxyAddress> | undefined;
   #place: ProxyAddress | undefined;
 
-  constructor(reach: Reach, lifetime: Lifetime) {
+  constructor(reach: OpenConnection, lifetime: Lifetime) {
     this.#reach = reach;
     this.#lifetime = lifetime;
   }

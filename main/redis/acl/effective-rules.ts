@@ -4,9 +4,9 @@
 import { splitRules } from './acl-rules.ts';
 
 /** The commands of each category, as one server tells them in ACL CAT: `read` → `get`, `config|get`. */
-export type Categories = ReadonlyMap<string, readonly string[]>;
+export type AclCategories = ReadonlyMap<string, readonly string[]>;
 
-function commandsOf(rules: readonly string[], categories: Categories): ReadonlySet<string> {
+function commandsOf(rules: readonly string[], categories: AclCategories): ReadonlySet<string> {
   const all = [...categories.values()].flat();
   const allowed = new Set<string>();
   for (const rule of rules) {
@@ -26,7 +26,7 @@ function commandsOf(rules: readonly string[], categories: Categories): ReadonlyS
  * Equal where the rules (in their normal form) come to the same. `known`: commands that all compared servers have; what only some have says
  * nothing about the rules.
  */
-export function effectOf(rules: string, categories: Categories, known: ReadonlySet<string>): string {
+export function effectOf(rules: string, categories: AclCategories, known: ReadonlySet<string>): string {
   const words = splitRules(rules);
   const isCommand = (word: string): boolean => /^[+-]/.test(word);
   const allowed = [...commandsOf(words.filter(isCommand), categories)].filter((command) => known.has(command));
@@ -34,7 +34,7 @@ export function effectOf(rules: string, categories: Categories, known: ReadonlyS
 }
 
 /** Containers are left out: their subcommands say all. */
-export function knownToAll(tables: readonly Categories[]): ReadonlySet<string> {
+export function knownToAll(tables: readonly AclCategories[]): ReadonlySet<string> {
   const [first = new Set<string>(), ...others] = tables.map((table) => new Set([...table.values()].flat()));
   const common = [...first].filter((command) => others.every((other) => other.has(command)));
   const containers = new Set(

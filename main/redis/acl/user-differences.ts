@@ -4,7 +4,7 @@
 import { splitRules } from './acl-rules.ts';
 import type { AclUser } from './acl-user.ts';
 
-export type Users = ReadonlyMap<string, AclUser>;
+export type AclUsers = ReadonlyMap<string, AclUser>;
 
 export interface UserDifference {
   readonly user: string;
@@ -13,7 +13,7 @@ export interface UserDifference {
 }
 
 /** The users who can sign in on `serving` and whom `other` may refuse. Users and rights that only `other` has harm no client. */
-export function userDifferences(serving: Users, other: Users): readonly UserDifference[] {
+export function userDifferences(serving: AclUsers, other: AclUsers): readonly UserDifference[] {
   return [...serving.values()].flatMap((user) => {
     const kind = canSignIn(user) ? differenceOf(user, other.get(user.name)) : null;
     return kind === null ? [] : [{ user: user.name, kind }];
@@ -29,7 +29,7 @@ export interface UnevenUser extends UserDifference {
 
 /** One entry for each user that differs among these nodes. The version of the user that most nodes have is taken as the intended one. */
 export function unevenUsers(
-  nodes: readonly { readonly server: string; readonly users: Users }[],
+  nodes: readonly { readonly server: string; readonly users: AclUsers }[],
 ): readonly UnevenUser[] {
   const names = new Set(nodes.flatMap(({ users }) => [...users.keys()]));
   return [...names].toSorted().flatMap((name) => {

@@ -3,13 +3,13 @@
 
 import type { Clock } from '../../../shared/clock.ts';
 import { queryNow, type PrometheusSeries } from '../../connect/prometheus.ts';
-import type { Info } from '../reading/parse-info.ts';
+import type { RedisInfo } from '../reading/parse-info.ts';
 import { REDIS_FIELDS, REPLICA_FIELDS } from './exporter-names.ts';
 
 export interface ExportedServer {
   /** When the exporter was asked. */
   readonly atMs: number;
-  readonly info: Info;
+  readonly info: RedisInfo;
 }
 
 /** Newly scraped values come every 15 to 60 s. */
@@ -99,7 +99,7 @@ export async function readExported(url: string): Promise<ReadonlyMap<string, Exp
 }
 
 /** The labels of `redis_instance_info` are fields by their own names: role, run_id, redis_version, maxmemory_policy, master_replid. */
-function infoOf(identity: PrometheusSeries['labels'], series: readonly PrometheusSeries[]): Info {
+function infoOf(identity: PrometheusSeries['labels'], series: readonly PrometheusSeries[]): RedisInfo {
   const info = new Map(Object.entries(identity).filter(([name]) => name !== 'instance' && name !== 'job'));
   const databases = new Map<string, { keys: number; expires: number }>();
   for (const { labels, points } of series) {

@@ -2,7 +2,7 @@
 // Every error code counts unless it is known to be part of normal operation, so a code that a later version introduces is noticed too.
 
 import type { Refusal } from '../../../shared/model/redis.ts';
-import { fieldsBeginning, numberOf, type Info } from '../reading/parse-info.ts';
+import { fieldsBeginning, numberOf, type RedisInfo } from '../reading/parse-info.ts';
 
 /** Redirections. The server counts them as rejected calls, and clients follow them. */
 const REDIRECTIONS = ['MOVED', 'ASK', 'REDIRECT', 'TRYAGAIN', 'CROSSSLOT'];
@@ -47,13 +47,13 @@ export interface CounterSample {
   readonly rejected: Counts;
 }
 
-export function errorCountsIn(info: Info): Map<string, number> {
+export function errorCountsIn(info: RedisInfo): Map<string, number> {
   const counts = countsIn(info, 'errorstat_', /^count=(\d+)/);
   const turnedAway = numberOf(info, 'rejected_connections') ?? 0;
   return turnedAway > 0 ? counts.set('maxclients', turnedAway) : counts;
 }
 
-export function rejectedCallsIn(commandStats: Info): Counts {
+export function rejectedCallsIn(commandStats: RedisInfo): Counts {
   return countsIn(commandStats, 'cmdstat_', /rejected_calls=(\d+)/);
 }
 
@@ -186,7 +186,7 @@ function sum(counts: readonly (readonly [string, number])[]): number {
   return counts.reduce((total, [, count]) => total + count, 0);
 }
 
-function countsIn(info: Info, prefix: string, pattern: RegExp): Map<string, number> {
+function countsIn(info: RedisInfo, prefix: string, pattern: RegExp): Map<string, number> {
   const counts = new Map<string, number>();
   for (const [field, value] of fieldsBeginning(info, prefix)) {
     const count = Number(pattern.exec(value)?.[1] ?? 0);

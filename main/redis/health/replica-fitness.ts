@@ -3,7 +3,7 @@
 import { isOutsideCluster, type ReplicaFault } from '../../../shared/model/redis.ts';
 import type { NodeAnswer } from '../reading/node-watch.ts';
 import type { ClusterNodeLine } from '../reading/parse-cluster-nodes.ts';
-import { keyspaceOf, numberOf, type Info } from '../reading/parse-info.ts';
+import { keyspaceOf, numberOf, type RedisInfo } from '../reading/parse-info.ts';
 import { countedMemoryBytes } from './server-state.ts';
 
 interface Seen {
@@ -25,12 +25,12 @@ export function replicaFaultOf({ line, answer }: Seen, followed: Seen | undefine
 }
 
 /** Both nodes must say so themselves: after a failover the map shows such a chain until the gossip has spread. */
-function followsReplica(info: Info, { line, answer }: Seen): boolean {
+function followsReplica(info: RedisInfo, { line, answer }: Seen): boolean {
   return line.role === 'replica' && answer?.info.get('role') === 'slave' && numberOf(info, 'master_port') === line.port;
 }
 
 /** A replica ignores its `maxmemory` until it is promoted. A full cache is at its limit on both, which is no fault. */
-function isTooSmall(replica: Info, primary: Info): boolean {
+function isTooSmall(replica: RedisInfo, primary: RedisInfo): boolean {
   const limitBytes = numberOf(replica, 'maxmemory') ?? 0;
   if (limitBytes === 0 || limitBytes >= (numberOf(primary, 'maxmemory') || Infinity)) return false;
   return countedMemoryBytes(primary) > limitBytes;

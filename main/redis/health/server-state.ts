@@ -2,15 +2,15 @@
 // The rules are the server's own: `processCommand` in server.c and `clusterHandleSlaveFailover` in cluster.c.
 
 import type { Refusal } from '../../../shared/model/redis.ts';
-import { keyspaceOf, numberOf, type Info } from '../reading/parse-info.ts';
+import { keyspaceOf, numberOf, type RedisInfo } from '../reading/parse-info.ts';
 
 /** Replies of CONFIG GET. A setting that could not be read is absent. */
-export type Settings = ReadonlyMap<string, string>;
+export type NodeSettings = ReadonlyMap<string, string>;
 
 const FAILOVER_SETTINGS = ['cluster-node-timeout', 'cluster-replica-validity-factor', 'repl-ping-replica-period'];
 
 /** The settings that the rules below need for this INFO. For most servers there are none. */
-export function settingsNeededFor(info: Info, isCluster: boolean): readonly string[] {
+export function settingsNeededFor(info: RedisInfo, isCluster: boolean): readonly string[] {
   return [
     ...(info.has('min_slaves_good_slaves') ? ['min-replicas-to-write'] : []),
     ...(hasFailedSnapshot(info) ? ['save', 'stop-writes-on-bgsave-error'] : []),
@@ -19,7 +19,7 @@ export function settingsNeededFor(info: Info, isCluster: boolean): readonly stri
 }
 
 /** What the server would answer to the next connection or write. */
-export function refusalsByState(info: Info, settings: Settings, clusterState: string | null): Refusal[] {
+export function refusalsByState(info: RedisInfo, settings: NodeSettings, clusterState: string | null): Refusal[] {
   const found = (code: string, holds: boolean): Refusal[] => (holds ? [{ code, evidence: 'state' }] : []);
   const connections = found('maxclients', hasNoFreeConnection(info));
   if (info.get('role') !== 'master' || info.get('loading') === '1') return connections;
@@ -33,12 +33,12 @@ export function refusalsByState(info: Info, settings: Settings, clusterState: st
 }
 
 /** The part of `used_memory` that the server compares with `maxmemory`. */
-export function countedMemoryBytes(info: Info): number {
+export function countedMemoryBytes(info: RedisInfo): number {
   return (numberOf(info, 'used_memory') ?? 0) - (numberOf(info, 'mem_not_counted_for_evict') ?? 0);
 }
 
 /** True if a cluster replica has been without its primary for too long to start an election by itself. */
-export function isPastValidity(info: Info, settings: Settings): boolean {
+export function isPastValidity(info: RedisInfo, settings: NodeSettings): boolean {
   const [timeoutMs, factor, pingSeconds] = FAILOVER_SETTINGS.map((name) => Number(settings.get(name)));
   const downSeconds = numberOf(info, 'master_link_down_since_seconds');
   if (downSeconds === null || !factor) return false;
@@ -59,12 +59,12 @@ export function hasPausedClient(clientList: string): boolean {
 }
 
 /** FAILOVER pauses writes until a replica has caught up. Without a TIMEOUT it waits for ever. */
-export function isFailingOver(info: Info): boolean {
+export function isFailingOver(info: RedisInfo): boolean {
   return (info.get('master_failover_state') ?? 'no-failover') !== 'no-failover';
 }
 
 /** A backup tool that reads the replication stream is listed as a replica without a port, and never takes over. */
-export function hasRealReplica(info: Info): boolean {
+export function hasRealReplica(info: RedisInfo): boolean {
   if (info.has('master_port')) return (numberOf(info, 'master_port') ?? 0) > 0; // it is handing over to that one
   const length = numberOf(info, 'connected_slaves') ?? 0;
   return Array.from({ length }, (_, index) => info.get(`slave${index}`) ?? '').some((line) =>
@@ -72,17 +72,17 @@ export function hasRealReplica(info: Info): boolean {
   );
 }
 
-function hasFailedSnapshot(info: Info): boolean {
+function hasFailedSnapshot(info: RedisInfo): boolean {
   return info.get('rdb_last_bgsave_status') === 'err';
 }
 
 /** Links of the cluster bus count against `maxclients` too. */
-function hasNoFreeConnection(info: Info): boolean {
+function hasNoFreeConnection(info: RedisInfo): boolean {
   const used = ['connected_clients', 'connected_slaves', 'cluster_connections'].map((field) => numberOf(info, field));
   return used.reduce<number>((sum, count) => sum + (count ?? 0), 0) >= (numberOf(info, 'maxclients') ?? Infinity);
 }
 
-function isOutOfMemory(info: Info): boolean {
+function isOutOfMemory(info: RedisInfo): boolean {
   const limitBytes = numberOf(info, 'maxmemory') ?? 0;
   if (limitBytes === 0 || countedMemoryBytes(info) <= limitBytes) return false;
   const policy = info.get('maxmemory_policy') ?? '';
@@ -90,14 +90,14 @@ function isOutOfMemory(info: Info): boolean {
   return policy === 'noeviction' || (policy.startsWith('volatile') ? keysWithTtl : keys) === 0;
 }
 
-function cannotPersist(info: Info, settings: Settings): boolean {
+function cannotPersist(info: RedisInfo, settings: NodeSettings): boolean {
   if (info.get('aof_enabled') === '1' && info.get('aof_last_write_status') === 'err') return true;
   const stopsWrites = Boolean(settings.get('save')) && settings.get('stop-writes-on-bgsave-error') === 'yes';
   return stopsWrites && hasFailedSnapshot(info);
 }
 
 /** INFO has the field only while `min-replicas-to-write` is at least 1, so 0 is too few even where the setting cannot be read. */
-function missingReplicas(info: Info, settings: Settings): Refusal[] {
+function missingReplicas(info: RedisInfo, settings: NodeSettings): Refusal[] {
   const good = numberOf(info, 'min_slaves_good_slaves');
   const needed = Number(settings.get('min-replicas-to-write') ?? 1);
   return good !== null && good < needed ? [{ code: 'NOREPLICAS', evidence: 'state', replicas: { good, needed } }] : [];

@@ -6,10 +6,10 @@ import { AppError } from '../../../shared/errors.ts';
 import type { Refusal } from '../../../shared/model/redis.ts';
 import { DOWN_AFTER_MS } from '../../connect/server-watch.ts';
 import { usersIn } from '../acl/acl-user.ts';
-import type { Users } from '../acl/user-differences.ts';
+import type { AclUsers } from '../acl/user-differences.ts';
 import type { RedisBufferReply, RedisCommand } from '../redis-access.ts';
 import type { NodeConnection } from '../wire/node-connection.ts';
-import { InfoText, numberOf, type Info } from '../reading/parse-info.ts';
+import { InfoText, numberOf, type RedisInfo } from '../reading/parse-info.ts';
 import {
   errorCountsIn,
   hasRefused,
@@ -23,12 +23,12 @@ import {
   isPastValidity,
   refusalsByState,
   settingsNeededFor,
-  type Settings,
+  type NodeSettings,
   hasRealReplica,
   isFailingOver,
 } from './server-state.ts';
 
-export interface Service {
+export interface ServiceStatus {
   readonly refusals: readonly Refusal[];
   /** Clients were refused just now, and the next readings tell whether that goes on. */
   readonly isUndecided: boolean;
@@ -70,7 +70,7 @@ export class ServiceCheck {
   }
 
   /** `clusterState` is null outside a cluster. */
-  async read(info: Info, atMs: number, clusterState: string | null): Promise<Service> {
+  async read(info: RedisInfo, atMs: number, clusterState: string | null): Promise<ServiceStatus> {
     const changes = numberOf(info, 'rdb_changes_since_last_save');
     const hasWritten = changes !== this.#changes;
     this.#changes = changes;
@@ -104,13 +104,13 @@ export class ServiceCheck {
   }
 
   /** Null where ACL LIST is refused. */
-  async users(): Promise<Users | null> {
+  async users(): Promise<AclUsers | null> {
     const [list] = await this.#ask('users', [['ACL', 'LIST']]);
     return Array.isArray(list) ? usersIn(list.map(String)) : null;
   }
 
   /** Redis 6.2 takes one name in each CONFIG GET. */
-  async #settings(names: readonly string[]): Promise<Settings> {
+  async #settings(names: readonly string[]): Promise<NodeSettings> {
     const replies = await this.#ask(
       'settings',
       names.map((name) => ['CONFIG', 'GET', name]),
@@ -128,7 +128,7 @@ export class ServiceCheck {
   }
 
   /** Valkey reports a pause in INFO. Redis shows it only by the clients that it holds up. */
-  async #isPaused(info: Info, hasWritten: boolean): Promise<boolean> {
+  async #isPaused(info: RedisInfo, hasWritten: boolean): Promise<boolean> {
     if (info.get('role') !== 'master') return false;
     const pausedActions = info.get('paused_actions');
     if (pausedActions !== undefined) return pausedActions !== 'none';

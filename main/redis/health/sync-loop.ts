@@ -1,7 +1,7 @@
 // Tells when a replica starts one full sync after the other and finishes none. Pure.
 
 import type { RedisNode } from '../../../shared/model/redis.ts';
-import { numberOf, type Info } from '../reading/parse-info.ts';
+import { numberOf, type RedisInfo } from '../reading/parse-info.ts';
 
 /** One more than a retry after a hiccup. */
 const MIN_WATCHED = 3;
@@ -13,7 +13,7 @@ export class SyncLoopWatch {
   /** The primary's counters when the replica was first seen without its link. */
   #first: { readonly life: string | undefined; readonly syncs: number; readonly cuts: number } | undefined;
 
-  take(replica: Info, primary: Info): RedisNode['syncLoop'] {
+  take(replica: RedisInfo, primary: RedisInfo): RedisNode['syncLoop'] {
     const syncs = numberOf(primary, 'sync_full');
     if (replica.get('master_link_status') !== 'down' || syncs === null) return (this.#first = undefined);
     // From Redis 7.4 on.

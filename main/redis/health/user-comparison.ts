@@ -3,7 +3,7 @@
 
 import { isRested } from '../../../shared/clock.ts';
 import { holdsKeys, standbyOf, type RedisNode, type UnevenUser } from '../../../shared/model/redis.ts';
-import { unevenUsers, type Users } from '../acl/user-differences.ts';
+import { unevenUsers, type AclUsers } from '../acl/user-differences.ts';
 
 const EVERY_MS = { usual: 5000, largeFleet: 60_000, urgent: 500 } as const;
 
@@ -21,7 +21,7 @@ export class UserComparison {
     return isRested(this.#comparedMs + everyMs, everyMs, nowMs);
   }
 
-  compare(nowMs: number, nodes: readonly RedisNode[], usersOf: (id: string) => Users | null | undefined): void {
+  compare(nowMs: number, nodes: readonly RedisNode[], usersOf: (id: string) => AclUsers | null | undefined): void {
     this.#comparedMs = nowMs;
     const compared = nodes
       .filter((node) => node.presence === 'live' && (holdsKeys(node) || standbyOf(node) === 'ready'))

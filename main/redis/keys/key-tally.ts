@@ -32,7 +32,7 @@ class Figure {
   }
 
   /** The variance of `sum` reckoned up to all keys (a ratio estimate over groups of different sizes). Null: too few groups. */
-  variance({ seen, groups, sizeSquares }: Groups, total: number): number | null {
+  variance({ seen, groups, sizeSquares }: KeyGroups, total: number): number | null {
     if (seen >= total) return 0;
     if (groups < 2) return null;
     const rate = this.sum / seen;
@@ -41,7 +41,7 @@ class Figure {
   }
 }
 
-export interface Groups {
+export interface KeyGroups {
   readonly seen: number;
   readonly groups: number;
   readonly sizeSquares: number;
@@ -84,7 +84,7 @@ export class KeyTally {
     this.total = total;
   }
 
-  get groups(): Groups {
+  get groups(): KeyGroups {
     return { seen: this.#seen, groups: this.#groups, sizeSquares: this.#sizeSquares };
   }
 

@@ -8,7 +8,7 @@ import { askOthersInSilence, mostSpecificError } from '../../connect/most-specif
 import { preferredEndpoint, type PreferredEndpoint } from './addresses.ts';
 import { openNodeConnection, type ConnectionSettings } from '../wire/node-connection.ts';
 import { parseClusterNodes, type ClusterNodeLine } from './parse-cluster-nodes.ts';
-import { isSentinel, parseInfo, type Info } from './parse-info.ts';
+import { isSentinel, parseInfo, type RedisInfo } from './parse-info.ts';
 import type { RedisEndpoint } from '../redis-access.ts';
 import { appError } from '../../kit/app-error.ts';
 
@@ -96,7 +96,7 @@ async function askSeed(
 }
 
 /** It answers like a server and holds no data, but knows who does: `master0:name=shop,status=ok,address=10.0.0.5:6379,slaves=2`. */
-function sentinelError(seed: RedisEndpoint, said: Info): AppError {
+function sentinelError(seed: RedisEndpoint, said: RedisInfo): AppError {
   const watched = [...said].flatMap(([name, value]) => {
     const [, primary, address] = /^name=(.*),status=.*,address=([^,]+),/.exec(value) ?? [];
     return /^master\d+$/.test(name) && address !== undefined ? [`${address} (${primary})`] : [];

@@ -4,7 +4,7 @@ import { array, assert as holds, boolean, nat, property, tuple } from 'fast-chec
 import { redisFigure } from '../../../shared/model/redis.ts';
 import type { RedisFigure } from '../../../shared/readings/redis.ts';
 import { NodeMeter, silentRow } from './node-figures.ts';
-import type { Info } from './parse-info.ts';
+import type { RedisInfo } from './parse-info.ts';
 import { NO_LAG_FIGURE } from './replication-lag.ts';
 
 const START: Readonly<Record<string, string>> = {
@@ -21,7 +21,7 @@ const START: Readonly<Record<string, string>> = {
   db0: 'keys=10,expires=4,avg_ttl=0',
 };
 
-function info(fields: Readonly<Record<string, string>> = {}): Info {
+function info(fields: Readonly<Record<string, string>> = {}): RedisInfo {
   return new Map(Object.entries({ ...START, ...fields }));
 }
 

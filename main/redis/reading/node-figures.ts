@@ -4,15 +4,15 @@ import { columnOf, REDIS_FIGURES, type FiguresRow } from '../../../shared/model/
 import type { RedisFigure, RedisFigures } from '../../../shared/readings/redis.ts';
 import { RateMeter, StepCounter, type CounterValues } from '../../connect/rate-meter.ts';
 import { ownErrors, TrafficMeter } from '../traffic/own-traffic.ts';
-import { isEmpty, keyspaceOf, numberOf, pooled, type Info } from './parse-info.ts';
+import { isEmpty, keyspaceOf, numberOf, interned, type RedisInfo } from './parse-info.ts';
 import { NO_LAG_FIGURE, type Lag } from './replication-lag.ts';
 
 const WINDOW_MS = 60_000;
 /** Counters of which a single busy tick says little. */
 const SLOW_COUNTERS = {
-  rejectedPerSecond: (info: Info) => numberOf(info, 'rejected_connections'),
+  rejectedPerSecond: (info: RedisInfo) => numberOf(info, 'rejected_connections'),
   refusedPerSecond: refusalsIn,
-} as const satisfies Partial<Record<RedisFigure, (info: Info) => number | null>>;
+} as const satisfies Partial<Record<RedisFigure, (info: RedisInfo) => number | null>>;
 type SlowRate = keyof typeof SLOW_COUNTERS;
 const SLOW_RATES = Object.keys(SLOW_COUNTERS) as SlowRate[];
 
@@ -44,7 +44,7 @@ export class NodeMeter {
   readonly #replicas = new Set<string>();
   #keys: number | null = null;
   #replicaSeenMs = -Infinity;
-  #taken: { readonly info: Info; readonly atMs: number; readonly row: FiguresRow } | undefined;
+  #taken: { readonly info: RedisInfo; readonly atMs: number; readonly row: FiguresRow } | undefined;
 
   /** As the node last told it. */
   get keys(): number | null {
@@ -52,7 +52,7 @@ export class NodeMeter {
   }
 
   /** Takes a reading in, and returns the node's row. */
-  row(info: Info, atMs: number, lag: Lag, asked?: ProbeFigures): FiguresRow {
+  row(info: RedisInfo, atMs: number, lag: Lag, asked?: ProbeFigures): FiguresRow {
     const row = this.#take(info, atMs).slice();
     row[AT.lagBytes] = lag.lagBytes;
     row[AT.lagMs] = lag.lagMs;
@@ -64,13 +64,13 @@ export class NodeMeter {
   }
 
   /** Takes a reading in, once, and returns what it tells. */
-  #take(info: Info, atMs: number): FiguresRow {
+  #take(info: RedisInfo, atMs: number): FiguresRow {
     if (this.#taken?.info !== info || this.#taken.atMs !== atMs)
       this.#taken = { info, atMs, row: this.#measure(info, atMs) };
     return this.#taken.row;
   }
 
-  #measure(info: Info, atMs: number): FiguresRow {
+  #measure(info: RedisInfo, atMs: number): FiguresRow {
     const life = info.get('run_id') ?? '';
     const traffic = this.#traffic.take(info, atMs, life);
     this.#expiries.take(atMs, life, { keys: numberOf(info, 'expired_keys') });
@@ -107,14 +107,14 @@ export class NodeMeter {
    * A new replica needs its first copy, so that does not count. The server counts every backup as a copy, too, and lists it as a replica without
    * a port. Where no true one was seen, all were backups.
    */
-  #fullCopies(info: Info, atMs: number): number | null {
+  #fullCopies(info: RedisInfo, atMs: number): number | null {
     const copies = this.#copies.grown(atMs, numberOf(info, 'sync_full'));
     for (let index = 0; index < (numberOf(info, 'connected_slaves') ?? 0); index += 1) {
       const [, host, port = '0'] = /^ip=([^,]*),port=(\d+)/.exec(info.get(`slave${index}`) ?? '') ?? [];
       if (port === '0') continue;
       this.#replicaSeenMs = atMs;
       const address = `${host} ${port}`;
-      if (!this.#replicas.has(address)) this.#replicas.add(pooled(address));
+      if (!this.#replicas.has(address)) this.#replicas.add(interned(address));
     }
     const first = this.#newcomers.grown(atMs, this.#replicas.size) ?? 0;
     if (copies === null) return null;
@@ -122,7 +122,7 @@ export class NodeMeter {
   }
 
   /** Null before Redis 6.2, and while nobody asks anything. */
-  #errorShare(info: Info, atMs: number, life: string): number | null {
+  #errorShare(info: RedisInfo, atMs: number, life: string): number | null {
     const [reported, done] = [numberOf(info, 'total_error_replies'), numberOf(info, 'total_commands_processed')];
     this.#errors.take(atMs, life, {
       errors: reported === null ? null : reported - ownErrors(info),
@@ -133,7 +133,7 @@ export class NodeMeter {
   }
 
   /** Null without replicas, and while nothing is written: then any absence is short enough. */
-  #backlogMs(info: Info, atMs: number): number | null {
+  #backlogMs(info: RedisInfo, atMs: number): number | null {
     this.#stream.take(atMs, info.get('master_replid') ?? '', { written: numberOf(info, 'master_repl_offset') });
     const bytesPerSecond = this.#stream.average('written');
     const backlogBytes = info.get('role') === 'master' ? numberOf(info, 'repl_backlog_size') : null;
@@ -148,7 +148,7 @@ export function silentRow(lag: Lag): FiguresRow {
 }
 
 /** Null before Redis 6.2, and where INFO may not be read. A server that has refused nobody has no such lines. */
-function refusalsIn(info: Info): number | null {
+function refusalsIn(info: RedisInfo): number | null {
   if (!info.has('total_error_replies')) return null;
   return REFUSALS.reduce(
     (sum, error) => sum + Number(/^count=(\d+)/.exec(info.get(`errorstat_${error}`) ?? '')?.[1] ?? 0),
@@ -156,7 +156,7 @@ function refusalsIn(info: Info): number | null {
   );
 }
 
-function failedSavesIn(info: Info): number | null {
+function failedSavesIn(info: RedisInfo): number | null {
   const saves = ['rdb_last_bgsave_status', 'aof_last_write_status'].flatMap((field) => info.get(field) ?? []);
   return saves.length === 0 ? null : saves.filter((status) => status !== 'ok').length;
 }

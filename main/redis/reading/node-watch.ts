@@ -10,11 +10,11 @@ import type { NodeConnection } from '../wire/node-connection.ts';
 import type { ExportedServer } from '../exporter/exported-servers.ts';
 import { parseClusterNodes, type ClusterNodeLine } from './parse-cluster-nodes.ts';
 import { parseSelfReport, type SelfReport } from './self-report.ts';
-import { InfoText, type Info } from './parse-info.ts';
+import { InfoText, type RedisInfo } from './parse-info.ts';
 import type { ClusterMap } from './peer-views.ts';
 import { errorCountsIn } from '../health/refusal-counter.ts';
-import { ServiceCheck, type Service } from '../health/service-check.ts';
-import type { Users } from '../acl/user-differences.ts';
+import { ServiceCheck, type ServiceStatus } from '../health/service-check.ts';
+import type { AclUsers } from '../acl/user-differences.ts';
 import type { RedisBufferReply, RedisCommand } from '../redis-access.ts';
 
 /** The node's answers of one round trip. A part it may not tell (no permission) is null, and `trouble` says which. */
@@ -22,7 +22,7 @@ export interface NodeAnswer {
   /** The middle of the round trip: when the figures were true, as well as can be told from here. */
   readonly atMs: number;
   readonly tookMs: number | null;
-  readonly info: Info;
+  readonly info: RedisInfo;
   readonly word: SelfReport;
   /** CLUSTER NODES, when it was asked for. */
   readonly map: ClusterMap | null;
@@ -30,9 +30,9 @@ export interface NodeAnswer {
   /** How long its certificate is still valid, when it ends soon. */
   readonly certificateMs: number | null;
   /** Absent where an exporter asked it. */
-  readonly service?: Service;
+  readonly service?: ServiceStatus;
   /** ACL LIST, when it was asked for. */
-  readonly users?: Users | null;
+  readonly users?: AclUsers | null;
   /** An exporter asked it, not the console. */
   readonly isExported?: true;
 }
@@ -153,7 +153,7 @@ export class NodeWatch extends ServerWatch<NodeAnswer, NodeQuestion> {
 }
 
 /** Leaves out what would look like trouble: the status of a snapshot that nobody needs, and refused handshakes and monitoring, Marsad's included. */
-function withoutNoise(info: Info, { isSavingOff, deniedWork }: Service, ownDenials: number): Info {
+function withoutNoise(info: RedisInfo, { isSavingOff, deniedWork }: ServiceStatus, ownDenials: number): RedisInfo {
   if (!isSavingOff && ownDenials === 0 && (deniedWork === null || !info.has('errorstat_NOPERM'))) return info;
   const fields = new Map(info);
   if (isSavingOff) fields.delete(SAVE_STATUS);

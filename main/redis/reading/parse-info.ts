@@ -3,7 +3,7 @@
 
 import type { Address } from '../../../shared/address.ts';
 
-export interface Info extends Iterable<readonly [field: string, value: string]> {
+export interface RedisInfo extends Iterable<readonly [field: string, value: string]> {
   get(field: string): string | undefined;
   has(field: string): boolean;
 }
@@ -13,7 +13,7 @@ export function parseInfo(reply: string): ReadonlyMap<string, string> {
 }
 
 /** Looks a field up in the reply itself. For what is read at every tick: a thousand maps of all fields a second would keep the collector busy. */
-export class InfoText implements Info {
+export class InfoText implements RedisInfo {
   readonly #text: string;
 
   constructor(reply: string) {
@@ -48,31 +48,31 @@ export class InfoText implements Info {
 }
 
 /** Returns the copy of a text that V8 keeps for the names of fields. Equal ones are compared at once, and none keeps its reply in memory. */
-export function pooled(text: string): string {
+export function interned(text: string): string {
   return Object.keys({ [text]: null })[0]!;
 }
 
-export function isEmpty(info: Info): boolean {
+export function isEmpty(info: RedisInfo): boolean {
   return info[Symbol.iterator]().next().done === true;
 }
 
-export function fieldsBeginning(info: Info, start: string): (readonly [field: string, value: string])[] {
+export function fieldsBeginning(info: RedisInfo, start: string): (readonly [field: string, value: string])[] {
   return info instanceof InfoText ? [...info.beginning(start)] : [...info].filter(([field]) => field.startsWith(start));
 }
 
 /** The values of `db0`, `db1` and so on. */
-function numbered(info: Info, name: string): string[] {
+function numbered(info: RedisInfo, name: string): string[] {
   return fieldsBeginning(info, name)
     .filter(([field]) => /^\d+$/.test(field.slice(name.length)))
     .map(([, value]) => value);
 }
 
 /** Valkey 9 calls the field otherwise. */
-export function isSentinel(info: Info): boolean {
+export function isSentinel(info: RedisInfo): boolean {
   return (info.get('redis_mode') ?? info.get('server_mode')) === 'sentinel';
 }
 
-export function numberOf(info: Info, field: string): number | null {
+export function numberOf(info: RedisInfo, field: string): number | null {
   const value = info.get(field);
   if (value === undefined || value.trim() === '') return null;
   const number = Number(value);
@@ -88,7 +88,7 @@ export interface AttachedReplica {
   readonly offset: number;
 }
 
-export function attachedReplicas(info: Info): AttachedReplica[] {
+export function attachedReplicas(info: RedisInfo): AttachedReplica[] {
   const replicas: AttachedReplica[] = [];
   for (const value of numbered(info, 'slave')) {
     const parts = parsePairs(value);
@@ -107,7 +107,7 @@ export interface Keyspace {
 }
 
 /** All databases together: `db0:keys=1,expires=0,avg_ttl=0`. */
-export function keyspaceOf(info: Info): Keyspace {
+export function keyspaceOf(info: RedisInfo): Keyspace {
   let keys = 0;
   let keysWithTtl = 0;
   for (const value of numbered(info, 'db')) {
@@ -119,7 +119,7 @@ export function keyspaceOf(info: Info): Keyspace {
 }
 
 /** The databases that hold keys, from the same lines. */
-export function keyspacesOf(info: Info): readonly (Keyspace & { readonly database: number })[] {
+export function keyspacesOf(info: RedisInfo): readonly (Keyspace & { readonly database: number })[] {
   return [...info].flatMap(([field, value]) => {
     if (!/^db\d+$/.test(field)) return [];
     const parts = parsePairs(value);
@@ -143,6 +143,6 @@ function toCount(text: string | undefined): number {
 }
 
 /** Whom a replica follows. */
-export function primaryIn(info: Info): Address {
+export function primaryIn(info: RedisInfo): Address {
   return { host: info.get('master_host') ?? '', port: numberOf(info, 'master_port') ?? 0 };
 }

@@ -4,7 +4,7 @@
 import type { PeerReport } from '../../../shared/model/redis.ts';
 import { oncePer } from '../../../shared/once-per.ts';
 import type { ClusterNodeLine } from './parse-cluster-nodes.ts';
-import { numberOf, type Info } from './parse-info.ts';
+import { numberOf, type RedisInfo } from './parse-info.ts';
 
 /** CLUSTER NODES of one node, by node id. */
 export type ClusterMap = ReadonlyMap<string, ClusterNodeLine>;
@@ -105,7 +105,7 @@ export interface ClusterKnowledge {
   readonly nodes: number;
 }
 
-export function knowledgeOf(clusterInfo: Info | null): ClusterKnowledge | null {
+export function knowledgeOf(clusterInfo: RedisInfo | null): ClusterKnowledge | null {
   if (clusterInfo === null) return null;
   return {
     epoch: numberOf(clusterInfo, 'cluster_current_epoch') ?? 0,

@@ -4,12 +4,12 @@
 import { formatAddress, isSocketPath } from '../../../shared/address.ts';
 import { STANDALONE_ID, type PeerReport } from '../../../shared/model/redis.ts';
 import type { ClusterNodeLine } from './parse-cluster-nodes.ts';
-import { primaryIn, attachedReplicas, numberOf, type AttachedReplica, type Info } from './parse-info.ts';
+import { primaryIn, attachedReplicas, numberOf, type AttachedReplica, type RedisInfo } from './parse-info.ts';
 import type { RedisEndpoint } from '../redis-access.ts';
 import type { ReportedGroup } from '../sentinel/sentinels.ts';
 
 /** INFO of every server that answered in this tick, by node id. */
-export type GroupAnswers = ReadonlyMap<string, Info>;
+export type GroupAnswers = ReadonlyMap<string, RedisInfo>;
 
 /** The server the profile leads to, before it has said anything. */
 export function firstLine(endpoint: RedisEndpoint, id = STANDALONE_ID): ClusterNodeLine {
@@ -122,7 +122,7 @@ export class ReplicationGroup {
     }
   }
 
-  #takeOwnWord(line: ClusterNodeLine, info: Info | undefined, lines: Map<string, ClusterNodeLine>): void {
+  #takeOwnWord(line: ClusterNodeLine, info: RedisInfo | undefined, lines: Map<string, ClusterNodeLine>): void {
     const role = info?.get('role');
     if (role === 'master') lines.set(line.id, { ...line, role: 'primary', primary: null });
     if (info === undefined || role !== 'slave') return;
@@ -213,8 +213,8 @@ export function groupReportOn(
 /** The replica's entry in its primary's list, by address and port; by port alone where addresses are translated. */
 export function attachedAs(
   line: Pick<ClusterNodeLine, 'host' | 'hostname' | 'port'>,
-  own: Info | undefined,
-  primary: Info,
+  own: RedisInfo | undefined,
+  primary: RedisInfo,
 ): AttachedReplica | undefined {
   const port = own !== undefined && isSocketPath(line.host) ? numberOf(own, 'tcp_port') : line.port;
   const samePort = attachedReplicas(primary).filter((replica) => replica.port === port);

@@ -2,7 +2,7 @@
 // last node has answered.
 
 import type { RedisNode } from '../../../shared/model/redis.ts';
-import { isEmpty, numberOf, pooled, type Info } from './parse-info.ts';
+import { isEmpty, numberOf, interned, type RedisInfo } from './parse-info.ts';
 import { knowledgeOf, type ClusterKnowledge } from './peer-views.ts';
 
 export interface SelfReport extends Pick<
@@ -22,8 +22,8 @@ export interface SelfReport extends Pick<
 }
 
 /** Texts that are as `before` stay the very same ones: those are compared at a glance. */
-export function parseSelfReport(info: Info, clusterInfo: Info | null, before?: SelfReport): SelfReport {
-  const steady = (was: string | undefined, is = ''): string => (was === is ? was : pooled(is));
+export function parseSelfReport(info: RedisInfo, clusterInfo: RedisInfo | null, before?: SelfReport): SelfReport {
+  const steady = (was: string | undefined, is = ''): string => (was === is ? was : interned(is));
   const link = info.get('master_link_status');
   const state = clusterInfo?.get('cluster_state');
   return {

@@ -5,7 +5,7 @@
 import type { CommandUse } from '../../../shared/contract/redis/insight.ts';
 import { RateMeter } from '../../connect/rate-meter.ts';
 import { LENGTHS, SHARED_LOOKUPS, SHARED_OTHERS, WORK_MARK } from '../wire/work-mark.ts';
-import { fieldsBeginning, numberOf, type Info } from '../reading/parse-info.ts';
+import { fieldsBeginning, numberOf, type RedisInfo } from '../reading/parse-info.ts';
 
 /** Commands by what they tell of their sender. A subcommand belongs to its container unless it is named. */
 const GROUPS = {
@@ -76,7 +76,7 @@ interface Counters {
 }
 
 /** Null where INFO does not tell them. */
-function countersOf(info: Info): Counters | null {
+function countersOf(info: RedisInfo): Counters | null {
   const commands = numberOf(info, 'total_commands_processed');
   const [hits, misses] = [numberOf(info, 'keyspace_hits'), numberOf(info, 'keyspace_misses')];
   if (commands === null || hits === null || misses === null) return null;
@@ -117,7 +117,7 @@ export interface Lookups {
 }
 
 /** What applications looked up between two readings. Null where that is not known, because Marsad looked up keys meanwhile. */
-export function lookupsBetween(before: Info, after: Info): Lookups | null {
+export function lookupsBetween(before: RedisInfo, after: RedisInfo): Lookups | null {
   const [from, to] = [countersOf(before), countersOf(after)];
   const interval = from && to && intervalOf(from, to);
   if (interval === null || (toolCalls(interval.calls) > 0 && isSpoilt(interval))) return null;
@@ -125,7 +125,7 @@ export function lookupsBetween(before: Info, after: Info): Lookups | null {
 }
 
 /** Marsad sends READONLY and CLUSTER to any server, and one outside a cluster answers with ERR. */
-export function ownErrors(info: Info): number {
+export function ownErrors(info: RedisInfo): number {
   const stats = ['readonly', 'cluster'].flatMap((name) => fieldsBeginning(info, STAT + name));
   return stats.reduce((sum, [, stat]) => sum + Number(/failed_calls=(\d+)/.exec(stat)?.[1] ?? 0), 0);
 }
@@ -140,7 +140,7 @@ const LENGTHS_PER_SCAN = 20;
  * What applications looked up since the server started. Marsad asks about keys that it has just listed, so those lookups were hits.
  * `doubtful`: so many of the rest may be of a restore or a slot move, with an outcome that nobody counted.
  */
-export function lookupsSinceStart(info: Info): Lookups & { readonly doubtful: number } {
+export function lookupsSinceStart(info: RedisInfo): Lookups & { readonly doubtful: number } {
   const { hits = 0, misses = 0, calls = null } = countersOf(info) ?? {};
   const { mark, size, inspection, restore, migrate } = calls ?? NO_CALLS;
   const callsOf = (name: string): number => callsIn(info.get(STAT + name));
@@ -172,7 +172,7 @@ export class TrafficMeter {
   }
 
   /** Takes a reading in, and returns the figures of the applications. `life` is another for each process of the server. */
-  take(info: Info, atMs: number, life: string) {
+  take(info: RedisInfo, atMs: number, life: string) {
     const [last, counters] = [this.#last, countersOf(info)];
     if (last?.life !== life || last.atMs !== atMs) {
       const interval = counters && last?.life === life && last.atMs < atMs ? intervalOf(last.counters, counters) : null;

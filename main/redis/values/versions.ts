@@ -11,7 +11,7 @@ import type { RedisBufferReply, RedisCommand } from '../redis-access.ts';
 export type AskKey = (command: RedisCommand) => Promise<RedisBufferReply>;
 
 /** A reading command, and the version of its reply. */
-export interface Observed {
+export interface ObservedValue {
   readonly command: RedisCommand;
   readonly version: string;
 }
@@ -66,7 +66,7 @@ export function versionOf(reply: RedisBufferReply, command = ''): string {
 }
 
 /** Of a large key only the length is compared, because reading all of it would block the server. */
-export async function observeKey(ask: AskKey, type: string): Promise<Observed> {
+export async function observeKey(ask: AskKey, type: string): Promise<ObservedValue> {
   const length = LENGTH_OF[type];
   const isShort = isSingleValue(type) || (length !== undefined && Number(await ask([length])) <= MAX_COMPARED_ELEMENTS);
   const isSmall = isShort && (await sizeOf(ask, type)) <= MAX_VALUE_BYTES;
@@ -82,7 +82,7 @@ export async function observeValue(
   ask: AskKey,
   type: string,
   element: Buffer,
-): Promise<Observed & { readonly bytes: Buffer | null }> {
+): Promise<ObservedValue & { readonly bytes: Buffer | null }> {
   const command = readCommand(type, element);
   if (isSingleValue(type)) requireSmall(await sizeOf(ask, type));
   if (type === 'hash') requireSmall(Number(await ask(['HSTRLEN', element])));

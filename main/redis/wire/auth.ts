@@ -11,7 +11,7 @@ export function authWords({ username, password }: Login): string[] {
 }
 
 /** Until the socket closes. After a failed AUTH it keeps its user; the next socket that opens reports the reason. */
-export function followRenewals(
+export function reauthenticateOnRenewal(
   { credentials }: LoginSource,
   socket: Duplex,
   authenticate: (words: readonly string[]) => Promise<unknown>,
@@ -34,7 +34,7 @@ export async function prepareSilentRenewals(
   const authenticate = async (words: readonly string[]): Promise<unknown> =>
     socket.write(Buffer.concat([encodeCommand(['CLIENT', 'REPLY', 'SKIP']), encodeCommand(['AUTH', ...words])]));
   return () => {
-    followRenewals(source, socket, authenticate);
+    reauthenticateOnRenewal(source, socket, authenticate);
     // A server may wait seconds before it answers PSYNC, and a renewal may have come meanwhile.
     void authenticate(authWords(source.credentials?.newest() ?? source));
   };

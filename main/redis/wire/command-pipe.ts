@@ -7,9 +7,9 @@ import { AppError } from '../../../shared/errors.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import { ErrorReply, ReplyReader, encodeCommand } from './resp.ts';
 import { selectError, timeoutError, toRedisError } from '../errors.ts';
-import type { Safety } from './node-connection.ts';
+import type { WriteGuard } from './node-connection.ts';
 import { loginOf } from '../../connect/sign-in/credentials.ts';
-import { authWords, followRenewals } from './auth.ts';
+import { authWords, reauthenticateOnRenewal } from './auth.ts';
 import { openSocket } from './open-socket.ts';
 import { beginsWithExists, WORK_MARK, workMarker } from './work-mark.ts';
 import type { CommandPipe, Pipe, PipeOptions, RedisSocketOptions } from '../redis-access.ts';
@@ -32,7 +32,7 @@ interface Reader<Reply> {
 }
 
 export interface Piping<Reply> {
-  readonly safety: Safety;
+  readonly safety: WriteGuard;
   readonly lifetime: Lifetime;
   readonly reader: Reader<Reply>;
   /** A server that owes an answer and says nothing for so long is given up. */
@@ -42,7 +42,7 @@ export interface Piping<Reply> {
 /** Connected, signed in, named, and confirmed by the run's lease. Rejects with an AppError. */
 export function openCommandPipe(
   options: RedisSocketOptions,
-  safety: Safety,
+  safety: WriteGuard,
   lifetime: Lifetime,
   { silenceMs = SILENCE_MS }: PipeOptions = {},
 ): Promise<CommandPipe> {
@@ -96,7 +96,7 @@ export async function openPipe<Reply>(
   };
   const markWork = workMarker(() => sayHello(WORK_MARK));
   try {
-    followRenewals(options, socket, async (words) => {
+    reauthenticateOnRenewal(options, socket, async (words) => {
       renewal = words;
       setMidway(isMidway);
     });

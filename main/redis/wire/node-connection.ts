@@ -11,14 +11,14 @@ import { withinTime } from '../../kit/within-time.ts';
 import { notSentError } from '../../connect/server-error.ts';
 import { lifeOf, type CertificateLife } from '../../connect/tls-files.ts';
 import { timeoutError, toRedisError } from '../errors.ts';
-import { isKnownToRead, nameOf, parseCommandInfo, reads, type CommandInfo } from '../guard.ts';
+import { isKnownToRead, nameOf, parseCommandInfo, isReadOnlyCommand, type CommandInfo } from '../guard.ts';
 import { openClient, type ClientSettings } from './open-client.ts';
 import { needsMark, WORK_MARK, workMarker } from './work-mark.ts';
 import type { RedisBufferReply, RedisCommand, RedisEndpoint } from '../redis-access.ts';
 import { appError } from '../../kit/app-error.ts';
 
 /** What keeps a connection from changing a server when it must not. */
-export interface Safety {
+export interface WriteGuard {
   /** Asked in the moment something that may change a server is about to be sent. Throws an AppError where it may not. */
   permit(): void;
   /** Asked on every new socket, once it has its name and before anything is sent on it. */
@@ -28,7 +28,7 @@ export interface Safety {
 /** What every connection of one access shares. */
 export interface ConnectionSettings extends ClientSettings {
   readonly clock: Clock;
-  readonly safety: Safety;
+  readonly safety: WriteGuard;
 }
 
 export interface SendOptions {
@@ -142,7 +142,8 @@ export function openNodeConnection(
 
   async function requireReading(redis: Redis, commands: readonly RedisCommand[], refusal: AppError): Promise<void> {
     for (const command of commands) {
-      if (isKnownToRead(command) || reads(command, await infoOf(redis, String(command[0]).toLowerCase()))) continue;
+      if (isKnownToRead(command) || isReadOnlyCommand(command, await infoOf(redis, String(command[0]).toLowerCase())))
+        continue;
       throw notSentError(nameOf(command), refusal);
     }
   }

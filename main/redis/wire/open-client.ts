@@ -8,7 +8,7 @@ import { loginOf, type LoginSource } from '../../connect/sign-in/credentials.ts'
 import { appError } from '../../kit/app-error.ts';
 import type { Tunnel } from '../../connect/tunnel.ts';
 import { selectError, toRedisError } from '../errors.ts';
-import { authWords, followRenewals } from './auth.ts';
+import { authWords, reauthenticateOnRenewal } from './auth.ts';
 import { throughTunnel } from './open-socket.ts';
 import type { RedisEndpoint } from '../redis-access.ts';
 
@@ -77,7 +77,7 @@ async function makeReady(redis: Redis, endpoint: RedisEndpoint, settings: Client
 async function signIn(redis: Redis, settings: ClientSettings): Promise<void> {
   const login = await loginOf(settings);
   if (login.password === null) return;
-  followRenewals(settings, redis.stream, (words) => redis.call('AUTH', ...words));
+  reauthenticateOnRenewal(settings, redis.stream, (words) => redis.call('AUTH', ...words));
   try {
     await redis.call('AUTH', ...authWords(login));
   } catch (error) {

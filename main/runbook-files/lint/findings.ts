@@ -4,10 +4,10 @@
 import { z } from 'zod';
 import type { Text, TextValue, Wording } from '../../../shared/text.ts';
 import { appError, errorPart, errorWords, type ErrorKey } from '../../kit/app-error.ts';
-import type { Path } from '../placed-steps.ts';
+import type { YamlPath } from '../placed-steps.ts';
 
-export interface Finding {
-  readonly path: Path;
+export interface LintFinding {
+  readonly path: YamlPath;
   /** A key that should not be there is pointed at; otherwise the value. */
   readonly at: 'key' | 'value';
   readonly message: Wording;
@@ -19,7 +19,7 @@ type FileKey = ErrorKey extends infer Key ? (Key extends `file.${infer Name}` ? 
 interface FindingOptions {
   /** Where what would be right depends on more than on the fault; else it stands beside the fault in shared/errors. */
   readonly hint?: Wording | null;
-  readonly at?: Finding['at'];
+  readonly at?: LintFinding['at'];
 }
 
 /** Part of such a sentence. */
@@ -29,11 +29,11 @@ export function inWords(key: FileKey, values?: Text['values']): Wording {
 
 /** `key`: of shared/errors, without `file.` */
 export function finding(
-  path: Path,
+  path: YamlPath,
   key: FileKey,
   values: Text['values'] = {},
   { hint, at = 'value' }: FindingOptions = {},
-): Finding {
+): LintFinding {
   const said = appError('bad_request', `file.${key}`, values);
   const arabic = errorWords(said, 'ar');
   const own = said.hint === undefined ? null : { en: said.hint, ar: arabic.hint ?? said.hint };
@@ -41,7 +41,7 @@ export function finding(
 }
 
 /** Empty where nothing is wrong. */
-export function faultIf(isWrong: boolean, ...fault: Parameters<typeof finding>): readonly Finding[] {
+export function faultIf(isWrong: boolean, ...fault: Parameters<typeof finding>): readonly LintFinding[] {
   return isWrong ? [finding(...fault)] : [];
 }
 
@@ -92,7 +92,7 @@ type Issue = z.core.$ZodIssue;
 const MAX_FINDINGS = 50;
 
 /** Empty where the data has the shape of the schema. */
-export function schemaFindings(schema: z.ZodType, data: unknown): readonly Finding[] {
+export function schemaFindings(schema: z.ZodType, data: unknown): readonly LintFinding[] {
   const result = schema.safeParse(data, { reportInput: true, error: knownKeys });
   if (result.success) return [];
   return result.error.issues.flatMap((issue) => explain(issue, [])).slice(0, MAX_FINDINGS);
@@ -103,8 +103,8 @@ function knownKeys({ code, inst }: z.core.$ZodRawIssue): string | undefined {
   return code === 'unrecognized_keys' && inst instanceof z.ZodObject ? Object.keys(inst.shape).join(' ') : undefined;
 }
 
-function explain(issue: Issue, before: Path): readonly Finding[] {
-  const path = [...before, ...(issue.path as Path)];
+function explain(issue: Issue, before: YamlPath): readonly LintFinding[] {
+  const path = [...before, ...(issue.path as YamlPath)];
   const value = issue.input;
   const key = path.at(-1);
   const name =
@@ -177,7 +177,7 @@ function meantBranch(branches: readonly (readonly Issue[])[], value: unknown): r
   return fitting.toSorted((a, b) => strangeKeys(a) - strangeKeys(b))[0];
 }
 
-function unknownKey(path: Path, key: string, known: readonly string[]): Finding {
+function unknownKey(path: YamlPath, key: string, known: readonly string[]): LintFinding {
   const near = closest(key, known);
   const others = known.length > 0 ? inWords('known-here', { names: known.join(', ') }) : null;
   const hint = near ? inWords('did-you-mean', { near }) : others;

@@ -5,7 +5,7 @@ import { READINGS } from '../../readings/all-readings.ts';
 import { exampleOf, type KnownReadings } from '../../readings/reading.ts';
 import { comparesWords, comparisonOf, convertValue, listOf } from '../conditions.ts';
 import type { Wording } from '../../../shared/text.ts';
-import { didYouMean, faultIf, finding, inWords, type Finding } from './findings.ts';
+import { didYouMean, faultIf, finding, inWords, type LintFinding } from './findings.ts';
 import {
   OPERATORS,
   STEP_PARTS,
@@ -20,13 +20,13 @@ import {
   type StepPart,
   type Value,
 } from '../format.ts';
-import type { Path } from '../placed-steps.ts';
+import type { YamlPath } from '../placed-steps.ts';
 import { placeholdersIn } from '../wording.ts';
 
 /** What a call or an offer can name. Null: not known here (a file checked by itself). */
 export type KnownRunbooks = ReadonlyMap<string, Pick<RunbookInfo, 'fields'>> | null;
 
-export function lintStep(step: FileStep, path: Path, runbooks: KnownRunbooks): readonly Finding[] {
+export function lintStep(step: FileStep, path: YamlPath, runbooks: KnownRunbooks): readonly LintFinding[] {
   const all = Object.keys(STEP_PARTS) as StepPart[];
   const [part, second, ...more] = all.filter((name) => step[name] !== undefined);
   const hint = inWords('write-one', { names: quoted(all) });
@@ -38,9 +38,9 @@ export function lintStep(step: FileStep, path: Path, runbooks: KnownRunbooks): r
 
 function lintPart(
   { check, look, verify, manual, call, http, command }: FileStep,
-  path: Path,
+  path: YamlPath,
   runbooks: KnownRunbooks,
-): readonly Finding[] {
+): readonly LintFinding[] {
   if (check !== undefined) return lintReadings(check, [...path, 'check']);
   if (look !== undefined) return look.flatMap((one, index) => lintLook(one, [...path, 'look', index]));
   if (verify !== undefined) return lintVerify(verify, [...path, 'verify']);
@@ -50,19 +50,23 @@ function lintPart(
   return command === undefined ? [] : lintCommand(command, [...path, 'command']);
 }
 
-function lintLook(look: NonNullable<FileStep['look']>[number], path: Path): readonly Finding[] {
+function lintLook(look: NonNullable<FileStep['look']>[number], path: YamlPath): readonly LintFinding[] {
   if (typeof look !== 'string') return lintReading(look, path, false);
   return lintReading({ reading: look }, path, false).map((each) => ({ ...each, path }));
 }
 
-function lintVerify(verify: NonNullable<FileStep['verify']>, path: Path): readonly Finding[] {
+function lintVerify(verify: NonNullable<FileStep['verify']>, path: YamlPath): readonly LintFinding[] {
   const { reading, all, within: _within, every: _every, ...rest } = verify;
   if (reading !== undefined && all === undefined) return lintReading({ reading, ...rest }, path);
   if (reading === undefined && all !== undefined) return lintReadings(all, [...path, 'all']);
   return [finding(path, 'verify-what')];
 }
 
-function lintManual(manual: NonNullable<FileStep['manual']>, path: Path, runbooks: KnownRunbooks): readonly Finding[] {
+function lintManual(
+  manual: NonNullable<FileStep['manual']>,
+  path: YamlPath,
+  runbooks: KnownRunbooks,
+): readonly LintFinding[] {
   const { answers = [], offers = [] } = manual === true ? {} : manual;
   const values = answers.map((answer) => (typeof answer === 'string' ? answer : answer.value));
   const twice = values.findIndex((value, index) => values.indexOf(value) !== index);
@@ -73,7 +77,7 @@ function lintManual(manual: NonNullable<FileStep['manual']>, path: Path, runbook
 }
 
 /** An offer may leave parameters open: a person fills them in. */
-function lintCall(call: Call, path: Path, runbooks: KnownRunbooks, whole: boolean): readonly Finding[] {
+function lintCall(call: Call, path: YamlPath, runbooks: KnownRunbooks, whole: boolean): readonly LintFinding[] {
   if (runbooks === null) return [];
   const runbook = runbooks.get(call.runbook);
   if (runbook === undefined) {
@@ -98,11 +102,11 @@ function lintCall(call: Call, path: Path, runbooks: KnownRunbooks, whole: boolea
   ];
 }
 
-function lintHttp(http: Http, path: Path): readonly Finding[] {
+function lintHttp(http: Http, path: YamlPath): readonly LintFinding[] {
   const { method, changes, body, contains, repeatable, url } = http;
   const isPost = method === 'POST';
   const isChange = changes === true;
-  const at = (name: string): Path => [...path, name];
+  const at = (name: string): YamlPath => [...path, name];
   const noAddress = placeholdersIn(url).length === 0 && !/^https?:\/\/[^\s@]+$/.test(url);
   return [
     ...faultIf(isPost && !isChange, at('method'), 'post-changes'),
@@ -125,7 +129,7 @@ function hasArguments(program: string): boolean {
   return !isOneName || /\s[-/]|\.exe\s/i.test(program);
 }
 
-function lintCommand(command: Command, path: Path): readonly Finding[] {
+function lintCommand(command: Command, path: YamlPath): readonly LintFinding[] {
   const { argv, changes, cwd, 'done-when': doneWhen } = command;
   const program = argv[0]!;
   const at = [...path, 'argv', 0];
@@ -143,7 +147,7 @@ function lintCommand(command: Command, path: Path): readonly Finding[] {
   ];
 }
 
-function lintPolling({ within, every, changes }: Pick<Http, 'within' | 'every' | 'changes'>, path: Path) {
+function lintPolling({ within, every, changes }: Pick<Http, 'within' | 'every' | 'changes'>, path: YamlPath) {
   if (within !== undefined && changes === true) {
     return [finding([...path, 'within'], 'not-again', {}, { at: 'key' })];
   }
@@ -151,7 +155,7 @@ function lintPolling({ within, every, changes }: Pick<Http, 'within' | 'every' |
   return faultIf(isEndless, [...path, 'every'], 'every-needs-within', {}, { at: 'key' });
 }
 
-function lintOptions({ http, command, retry, report, limit }: FileStep, part: StepPart, path: Path) {
+function lintOptions({ http, command, retry, report, limit }: FileStep, part: StepPart, path: YamlPath) {
   const repeatable =
     (command !== undefined && command.within === undefined && (!command.changes || command.repeatable === true)) ||
     (http?.changes === true && http.repeatable === true);
@@ -171,13 +175,17 @@ interface ConditionScope {
 }
 
 /** `when`: readings, parameters and answers. */
-export function lintConditions(conditions: Conditions, path: Path, scope: ConditionScope): readonly Finding[] {
+export function lintConditions(conditions: Conditions, path: YamlPath, scope: ConditionScope): readonly LintFinding[] {
   return listOf(conditions).flatMap((condition, index) =>
     lintCondition(condition, Array.isArray(conditions) ? [...path, index] : path, scope),
   );
 }
 
-function lintCondition(condition: Condition, path: Path, { parameters, answers }: ConditionScope): readonly Finding[] {
+function lintCondition(
+  condition: Condition,
+  path: YamlPath,
+  { parameters, answers }: ConditionScope,
+): readonly LintFinding[] {
   const { reading, parameter, answer } = condition;
   const subjects = [reading, parameter, answer].filter((name) => name !== undefined);
   if (subjects.length !== 1) return [finding(path, 'about-one')];
@@ -209,7 +217,10 @@ function lintCondition(condition: Condition, path: Path, { parameters, answers }
     : [finding(at, 'never-answered', { name: answer!, value: stranger }, { hint: didYouMean(stranger, given) })];
 }
 
-function lintReadings(conditions: ReadingCondition | readonly ReadingCondition[], path: Path): readonly Finding[] {
+function lintReadings(
+  conditions: ReadingCondition | readonly ReadingCondition[],
+  path: YamlPath,
+): readonly LintFinding[] {
   if (!Array.isArray(conditions)) return lintReading(conditions as ReadingCondition, path);
   return conditions.flatMap((one: ReadingCondition, index) => lintReading(one, [...path, index]));
 }
@@ -217,10 +228,10 @@ function lintReadings(conditions: ReadingCondition | readonly ReadingCondition[]
 /** A reading, and what it is compared with. */
 export function lintReading(
   condition: ReadingCondition,
-  path: Path,
+  path: YamlPath,
   mustCompare = true,
   known: KnownReadings = READINGS,
-): readonly Finding[] {
+): readonly LintFinding[] {
   const { reading, of } = condition;
   const definition = known.get(reading);
   if (definition === undefined) {
@@ -258,7 +269,7 @@ export function lintReading(
   ];
 }
 
-function lintComparison(condition: Condition, path: Path): readonly Finding[] {
+function lintComparison(condition: Condition, path: YamlPath): readonly LintFinding[] {
   const used = OPERATORS.filter((name) => condition[name] !== undefined);
   if (used.length === 1) return [];
   const hint = inWords('write-one', { names: quoted(OPERATORS) });

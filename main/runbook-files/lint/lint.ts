@@ -1,16 +1,16 @@
 // What the schema cannot say of a file: names that must be unique or must exist, places in texts, loops, order.
 
-import { didYouMean, faultIf, finding, inWords, type Finding } from './findings.ts';
+import { didYouMean, faultIf, finding, inWords, type LintFinding } from './findings.ts';
 import type { FileParameter, RunbookFile } from '../format.ts';
 import { lintConditions, lintStep, type KnownRunbooks } from './lint-steps.ts';
-import { blocksOf, placedSteps, type Path, type PlacedLoop, type PlacedStep } from '../placed-steps.ts';
+import { blocksOf, placedSteps, type YamlPath, type PlacedLoop, type PlacedStep } from '../placed-steps.ts';
 import { placeholdersIn } from '../wording.ts';
 import { parseNumber } from '../../../shared/input/numbers.ts';
 
 /** Their values are parted by commas. */
 const LISTS: ReadonlySet<string> = new Set(['list', 'mongo-collections']);
 
-export function lintFile(file: RunbookFile, runbooks: KnownRunbooks): readonly Finding[] {
+export function lintFile(file: RunbookFile, runbooks: KnownRunbooks): readonly LintFinding[] {
   const parameters = new Map((file.parameters ?? []).map((parameter) => [parameter.name, parameter]));
   return [
     ...(file.parameters ?? []).flatMap((parameter, index) => lintParameter(parameter, ['parameters', index])),
@@ -22,12 +22,12 @@ export function lintFile(file: RunbookFile, runbooks: KnownRunbooks): readonly F
   ];
 }
 
-function twice(named: readonly (readonly [string, Path])[]): readonly Finding[] {
+function twice(named: readonly (readonly [string, YamlPath])[]): readonly LintFinding[] {
   const names = named.map(([name]) => name);
   return named.flatMap(([name, path], index) => faultIf(names.indexOf(name) < index, path, 'twice', { name }));
 }
 
-function lintParameter(parameter: FileParameter, path: Path): readonly Finding[] {
+function lintParameter(parameter: FileParameter, path: YamlPath): readonly LintFinding[] {
   const { kind, choices, initial } = parameter;
   if (kind === 'choice' && choices === undefined) return [finding(path, 'needs-choices')];
   if (kind !== 'choice' && choices !== undefined)
@@ -46,11 +46,14 @@ function lintParameter(parameter: FileParameter, path: Path): readonly Finding[]
   ];
 }
 
-function lintLoops(file: RunbookFile, parameters: ReadonlyMap<string, FileParameter>): readonly Finding[] {
+function lintLoops(file: RunbookFile, parameters: ReadonlyMap<string, FileParameter>): readonly LintFinding[] {
   return blocksOf(file).flatMap((block) => (block.kind === 'step' ? [] : lintLoop(block.loop, parameters)));
 }
 
-function lintLoop({ source, path }: PlacedLoop, parameters: ReadonlyMap<string, FileParameter>): readonly Finding[] {
+function lintLoop(
+  { source, path }: PlacedLoop,
+  parameters: ReadonlyMap<string, FileParameter>,
+): readonly LintFinding[] {
   const { nodes, parameter: name, as } = source;
   if ((nodes === undefined) === (name === undefined)) {
     return [finding(path, 'loop-over')];
@@ -72,12 +75,12 @@ function lintSteps(
   file: RunbookFile,
   parameters: ReadonlyMap<string, FileParameter>,
   runbooks: KnownRunbooks,
-): readonly Finding[] {
+): readonly LintFinding[] {
   const answers = new Map<string, readonly string[]>();
   const placed = placedSteps(file);
   const loopOf = new Map(placed.map(({ step, loop }) => [step.id, loop]));
   const checkedScopes = new Set<string>();
-  const found: Finding[] = [];
+  const found: LintFinding[] = [];
   for (const { step, path, loop, scopes } of placed) {
     const reachable = new Map([...answers].filter(([id]) => loopOf.get(id) == null || loopOf.get(id) === loop));
     for (const scope of scopes) {
@@ -101,7 +104,7 @@ function lintSteps(
 }
 
 /** Every `{place}` names a parameter, or the variable of the loop around it. */
-function lintPlaces(file: RunbookFile, parameters: ReadonlyMap<string, FileParameter>): readonly Finding[] {
+function lintPlaces(file: RunbookFile, parameters: ReadonlyMap<string, FileParameter>): readonly LintFinding[] {
   const own = [...parameters.keys()];
   const plain = ['title', 'summary', 'way-back'] as const;
   const found = plain.flatMap((name) => placesAt(file[name], [name], name === 'way-back' ? own : []));
@@ -123,7 +126,7 @@ function loopNames({ loop }: PlacedStep): readonly string[] {
 
 const WITHOUT_PLACES = new Set(['id', 'reading', 'answer', 'parameter', 'runbook', 'ca', 'cwd']);
 
-function placesAt(value: unknown, path: Path, known: readonly string[]): readonly Finding[] {
+function placesAt(value: unknown, path: YamlPath, known: readonly string[]): readonly LintFinding[] {
   if (typeof value === 'string') {
     const stranger = WITHOUT_PLACES.has(String(path.at(-1)))
       ? undefined

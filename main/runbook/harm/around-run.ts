@@ -6,7 +6,7 @@ import type { Execution } from '../step-context.ts';
 import { areasOf } from '../target-locks.ts';
 import { startHarmCheck, type HarmCheck } from './harm-check.ts';
 import { collectionsOf } from './plan-scope.ts';
-import type { Sample } from './sample.ts';
+import type { HarmSample } from './sample.ts';
 import { stateNow } from './state-now.ts';
 
 /** A run that only reads is not checked: it has no area. */
@@ -40,7 +40,7 @@ export async function aftermathOf(execution: Execution, harm: readonly Wording[]
 }
 
 /** A command of a runbook file can reach any server of the connection, whatever area the file names. */
-function checkedAreas(execution: Execution): readonly Sample['area'][] {
+function checkedAreas(execution: Execution): readonly HarmSample['area'][] {
   const { runbook, view } = execution;
   if (runbook.effect === 'read') return [];
   return hasCommands(execution) ? ['redis', 'mongo'] : areasOf(runbook, view.record().data);

@@ -2,35 +2,35 @@
 // that something may be going on: a failover on a quiet deployment starts at once.
 
 import type { Clock } from '../../../shared/clock.ts';
-import { grownBetween, isRefusal, Ledger, sum, WINDOW_MS } from './ledger.ts';
-import type { Sample } from './sample.ts';
+import { counterIncrease, isRefusal, HarmLedger, sum, WINDOW_MS } from './ledger.ts';
+import type { HarmSample } from './sample.ts';
 import { isEvicting, MIN_REFUSALS } from './symptoms.ts';
 
 /** The plan was made again just before, under the leases. Its reading of the topology serves the first sample too. */
 const PLANNED_MS = 100;
 
 interface BaselineOptions {
-  sample(maxAgeMs?: number): Promise<Sample>;
+  sample(maxAgeMs?: number): Promise<HarmSample>;
   /** The last sample of an earlier run. A counter that has not moved since needs no window. */
-  readonly known: Sample | undefined;
+  readonly known: HarmSample | undefined;
   /** The rate of deletions is needed too, to tell those of clients from those of the run's own commands. */
   readonly hasCommands: boolean;
   readonly clock: Clock;
   readonly signal: AbortSignal;
 }
 
-export async function openLedger({ sample, known, hasCommands, clock, signal }: BaselineOptions): Promise<Ledger> {
+export async function openLedger({ sample, known, hasCommands, clock, signal }: BaselineOptions): Promise<HarmLedger> {
   const first = await sample(PLANNED_MS);
   const isKnown = known !== undefined && first.servers.every(({ id }) => known.servers.some((one) => one.id === id));
   const isInDoubt = countersInUse(first, hasCommands).some(
-    (counter) => !isKnown || grownBetween(known, first, counter) > 0,
+    (counter) => !isKnown || counterIncrease(known, first, counter) > 0,
   );
-  if (!isInDoubt) return new Ledger(first, first);
+  if (!isInDoubt) return new HarmLedger(first, first);
   await clock.sleep(WINDOW_MS, signal);
-  return new Ledger(first, await sample());
+  return new HarmLedger(first, await sample());
 }
 
-function countersInUse(sample: Sample, hasCommands: boolean): readonly string[] {
+function countersInUse(sample: HarmSample, hasCommands: boolean): readonly string[] {
   const { servers } = sample;
   const codes = new Set(servers.flatMap(({ counters }) => Object.keys(counters)).filter(isRefusal));
   return [

@@ -8,13 +8,13 @@ import type { RunbookContext, Step } from '../runbook.ts';
 import type { ReportError } from '../step-context.ts';
 import { openLedger } from './baseline.ts';
 import type { Intent } from './intents.ts';
-import type { Ledger } from './ledger.ts';
+import type { HarmLedger } from './ledger.ts';
 import { ANY_COLLECTION, type DataImpact } from './losses.ts';
 import { sampleMongo } from './mongo-sample.ts';
 import { removalsSince } from './mongo-stock.ts';
 import { sampleRedis } from './redis-sample.ts';
-import type { Sample } from './sample.ts';
-import type { Symptom } from './symptom.ts';
+import type { HarmSample } from './sample.ts';
+import type { HarmSymptom } from './symptom.ts';
 import { symptomsOf } from './symptoms.ts';
 
 export interface HarmCheck {
@@ -34,7 +34,7 @@ export interface HarmCheck {
 export interface HarmCheckOptions extends DataImpact {
   /** Its connections only read, and do not depend on the run's leases. */
   readonly context: RunbookContext;
-  readonly areas: readonly Sample['area'][];
+  readonly areas: readonly HarmSample['area'][];
   readonly intents: readonly Intent[];
   readonly report: ReportError;
 }
@@ -52,7 +52,7 @@ const AFTER_RUN_MS = 300;
 const BOARD_DECIDES_MS = 3500;
 
 /** By the connections of a session. */
-const lastSamples = new WeakMap<object, Sample>();
+const lastSamples = new WeakMap<object, HarmSample>();
 
 /** Begins to read the baseline at once, beside the run's first checks. */
 export function startHarmCheck({ context, areas, intents, report, ...reach }: HarmCheckOptions): HarmCheck {
@@ -70,7 +70,7 @@ export function startHarmCheck({ context, areas, intents, report, ...reach }: Ha
   const harm = new Map<string, Wording>();
   /** Since when each symptom has been seen without a break. */
   let sinceMs = new Map<string, number>();
-  let byOthers: readonly Symptom[] = [];
+  let byOthers: readonly HarmSymptom[] = [];
   const startedMs = clock.now();
   let judgedMs = startedMs;
   let isFinishing = false;
@@ -105,7 +105,7 @@ export function startHarmCheck({ context, areas, intents, report, ...reach }: Ha
     return (looking = looking.then(next, next));
   }
 
-  function judge(ledgers: readonly Ledger[]): boolean {
+  function judge(ledgers: readonly HarmLedger[]): boolean {
     const nowMs = clock.now();
     const unaccepted = ledgers
       .flatMap((ledger) => symptomsOf(ledger, reach).map((one) => ({ ...one, id: ledger.baseline.area + one.id })))
@@ -172,27 +172,27 @@ export function startHarmCheck({ context, areas, intents, report, ...reach }: Ha
     close: () => closed.abort(),
   };
 
-  async function withCause({ id, what, byOthersIn }: Symptom): Promise<Wording> {
+  async function withCause({ id, what, byOthersIn }: HarmSymptom): Promise<Wording> {
     if (!id.startsWith('mongo') || context.mongo === null) return what;
     const commands = await removalsSince(context.mongo.client(), byOthersIn!, startedMs);
     return commands.length === 0 ? what : errorPart('harm.in-oplog', { what, commands: commands.join(', ') });
   }
 
-  function isStale(ledgers: readonly Ledger[]): boolean {
+  function isStale(ledgers: readonly HarmLedger[]): boolean {
     return ledgers.some(({ latest }) => clock.now() - latest.atMs > RECHECK_MS);
   }
 }
 
-function isBoardUndecided({ baseline, latest }: Ledger): boolean {
+function isBoardUndecided({ baseline, latest }: HarmLedger): boolean {
   return latest.board.redis?.isUndecided === true && baseline.board.redis?.isUndecided !== true;
 }
 
 export function samplersOf(
   context: RunbookContext,
-  areas: readonly Sample['area'][],
+  areas: readonly HarmSample['area'][],
   watchesWrites = false,
   namespaces: readonly string[] = [],
-): readonly { readonly access: object; sample(maxAgeMs?: number): Promise<Sample> }[] {
+): readonly { readonly access: object; sample(maxAgeMs?: number): Promise<HarmSample> }[] {
   const { redis, mongo } = context;
   return [
     ...(redis && areas.includes('redis')

@@ -1,7 +1,7 @@
 // Follows the counters of one deployment from the start of a run, and knows how fast they grew before it. Pure.
 
 import { clientRefusalsBetween } from '../../redis/health/refusal-counter.ts';
-import type { Sample, ServerSample } from './sample.ts';
+import type { HarmSample, ServerSample } from './sample.ts';
 
 /** Replicas repeat what their primary does, and would count it again. */
 const OF_PRIMARIES: ReadonlySet<string> = new Set(['expired', 'deleted']);
@@ -11,10 +11,10 @@ export const WINDOW_MS = 500;
 /** A rate that would have shown this many events in the baseline window is known to have ended if it showed none. */
 const EVENTS_NOT_MISSED = 3;
 
-export class Ledger {
-  readonly baseline: Sample;
-  #latest: Sample;
-  readonly #earlier: Sample;
+export class HarmLedger {
+  readonly baseline: HarmSample;
+  #latest: HarmSample;
+  readonly #earlier: HarmSample;
   /** The last sample of every server process. */
   readonly #seen = new Map<string, ServerSample>();
   /** Counter → server name → growth since the baseline. */
@@ -25,7 +25,7 @@ export class Ledger {
   readonly #removedInBulk = new Map<string, number>();
 
   /** `earlier` opens the baseline window. It may be the baseline itself. */
-  constructor(earlier: Sample, baseline: Sample) {
+  constructor(earlier: HarmSample, baseline: HarmSample) {
     this.#earlier = earlier;
     this.baseline = this.#latest = baseline;
     for (const server of baseline.servers) this.#seen.set(server.id, server);
@@ -37,7 +37,7 @@ export class Ledger {
     return [...this.#first.values()];
   }
 
-  get latest(): Sample {
+  get latest(): HarmSample {
     return this.#latest;
   }
 
@@ -50,7 +50,7 @@ export class Ledger {
     return [...this.#growth.keys()];
   }
 
-  add(sample: Sample): void {
+  add(sample: HarmSample): void {
     for (const read of sample.servers) {
       const server = withoutBulkInserts(this.#seen.get(read.id), read);
       if (!this.#first.has(server.name)) this.#first.set(server.name, server);
@@ -86,7 +86,7 @@ export class Ledger {
 
   /** True if the counter grew in the baseline window. */
   wasGrowing(counter: string): boolean {
-    return grownBetween(this.#earlier, this.baseline, counter) > 0;
+    return counterIncrease(this.#earlier, this.baseline, counter) > 0;
   }
 
   /** Per millisecond, since the servers started. */
@@ -97,12 +97,12 @@ export class Ledger {
   /** Per millisecond, right before the run. The average stands in for events that are too rare to fall into the window. */
   usualRate(counter: string): number {
     const windowMs = Math.max(WINDOW_MS, this.baseline.atMs - this.#earlier.atMs);
-    const measured = grownBetween(this.#earlier, this.baseline, counter) / windowMs;
+    const measured = counterIncrease(this.#earlier, this.baseline, counter) / windowMs;
     return Math.max(measured, Math.min(this.averageRate(counter), EVENTS_NOT_MISSED / windowMs));
   }
 }
 
-export function grownBetween(before: Sample, after: Sample, counter: string): number {
+export function counterIncrease(before: HarmSample, after: HarmSample, counter: string): number {
   const known = new Map(before.servers.map((server) => [server.id, server]));
   return sum(after.servers.map((server) => growthBetween(known.get(server.id), server).get(counter) ?? 0));
 }

@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { allRead, stateAfter } from '../../../test/fixtures/fleet-rows.ts';
-import { Ledger } from './ledger.ts';
+import { HarmLedger } from './ledger.ts';
 import { losses } from './losses.ts';
-import type { Sample, ServerSample } from './sample.ts';
+import type { HarmSample, ServerSample } from './sample.ts';
 
 const board = stateAfter(allRead());
 
@@ -24,11 +24,11 @@ function node(id: string, keys: number, { isPrimary = true, deleted = 0, handedO
 }
 
 function verdict(...moments: readonly (readonly ServerSample[])[]): string {
-  const [first, ...later] = moments.map((servers, at): Sample => {
+  const [first, ...later] = moments.map((servers, at): HarmSample => {
     const count = servers.reduce((sum, { isPrimary, keys }) => sum + (isPrimary ? keys : 0), 0);
     return { area: 'redis', atMs: at * 500, board, servers, stock: new Map([['0', { count, expiring: 0 }]]) };
   });
-  const ledger = new Ledger(first!, first!);
+  const ledger = new HarmLedger(first!, first!);
   for (const sample of later) ledger.add(sample);
   return losses(ledger, { hasCommands: false, collections: [] })
     .map(({ byOthersIn }) => (byOthersIn ? 'note' : 'harm'))

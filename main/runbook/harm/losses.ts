@@ -1,9 +1,9 @@
 // Finds keys and documents that went during a run, and holds against it only those that it could have removed. Pure.
 
 import { errorPart } from '../../kit/app-error.ts';
-import type { Ledger } from './ledger.ts';
+import type { HarmLedger } from './ledger.ts';
 import type { DataCount } from './sample.ts';
-import { LASTING_MS, baselineAllowance, type Symptom } from './symptom.ts';
+import { LASTING_MS, baselineAllowance, type HarmSymptom } from './symptom.ts';
 
 /** What a run can do to data. */
 export interface DataImpact {
@@ -22,7 +22,7 @@ const ESTIMATE_SHARE = 0.01;
 /** The average since a server started understates its busy hours. */
 const PEAK_FACTOR = 10;
 
-export function losses(ledger: Ledger, { hasCommands, collections }: DataImpact): Symptom[] {
+export function losses(ledger: HarmLedger, { hasCommands, collections }: DataImpact): HarmSymptom[] {
   const { baseline, latest } = ledger;
   const isRedis = baseline.area === 'redis';
   const isReplaced = baseline.servers.some(
@@ -51,7 +51,7 @@ export function losses(ledger: Ledger, { hasCommands, collections }: DataImpact)
   const common = { patienceMs: LASTING_MS, acceptedBy, isOutage: false };
 
   const touched = baseline.touched && latest.touched ? unexplained(baseline.touched, latest.touched) : [];
-  const ofDatabases = unexplained(baseline.stock, latest.stock).flatMap((fall): Symptom[] => {
+  const ofDatabases = unexplained(baseline.stock, latest.stock).flatMap((fall): HarmSymptom[] => {
     const { database, before, lost } = fall;
     if (touched.some(({ database: namespace }) => namespace.startsWith(`${database}.`))) return [];
     const couldBeOurs = isRedis

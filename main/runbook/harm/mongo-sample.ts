@@ -13,7 +13,14 @@ import { signInCounts } from '../../mongo/reading/member-figures.ts';
 import { writeCounts } from '../../mongo/reading/refusals.ts';
 import type { RunbookContext } from '../runbook.ts';
 import { countCollections, countDatabases } from './mongo-stock.ts';
-import { boardOf, outcomeOf, SAMPLE_TIMEOUT_MS, nullIfUnreadable, type Sample, type ServerSample } from './sample.ts';
+import {
+  boardOf,
+  outcomeOf,
+  SAMPLE_TIMEOUT_MS,
+  nullIfUnreadable,
+  type HarmSample,
+  type ServerSample,
+} from './sample.ts';
 
 const LIMITED = { maxTimeMS: SAMPLE_TIMEOUT_MS } as const;
 const WRITE_TIMEOUT_MS = 2000;
@@ -25,7 +32,7 @@ export async function sampleMongo(
   mongo: MongoAccess,
   watchesWrites: boolean,
   namespaces: readonly string[],
-): Promise<Sample> {
+): Promise<HarmSample> {
   const outcome = await outcomeOf(mongo.read());
   const reading = outcome.kind === 'read' ? outcome.reading : null;
   const members = Object.values(reading?.members ?? {}).filter(

@@ -13,7 +13,7 @@ import {
   outcomeOf,
   SAMPLE_TIMEOUT_MS,
   nullIfUnreadable,
-  type Sample,
+  type HarmSample,
   type ServerSample,
   type DataCount,
 } from './sample.ts';
@@ -23,7 +23,7 @@ const REMOVING = /^cmdstat_[^|]*(del|unlink|pop|rem|trim|expire|move|rename|stor
 const FULL_SHARE = 0.9;
 
 /** `maxAgeMs` applies to the topology. The counters are always read now. */
-export async function sampleRedis(context: RunbookContext, redis: RedisAccess, maxAgeMs = 0): Promise<Sample> {
+export async function sampleRedis(context: RunbookContext, redis: RedisAccess, maxAgeMs = 0): Promise<HarmSample> {
   const outcome = await outcomeOf(redis.read({ isExact: true, maxAgeMs }));
   const nodes = outcome.kind === 'read' ? Object.values(outcome.reading.nodes) : [];
   const samples = await Promise.all(nodes.map((node) => sampleNode(redis, node).catch(nullIfUnreadable)));

@@ -3,13 +3,13 @@
 import { AppError } from '../../../shared/errors.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Wording } from '../../../shared/text.ts';
-import type { Outcome } from '../../fleet/area-reader.ts';
-import type { Tick } from '../../fleet/areas/area.ts';
-import { initialState, join, withProblems } from '../../fleet/state.ts';
+import type { ReadingOutcome } from '../../fleet/area-reader.ts';
+import type { PollTick } from '../../fleet/areas/area.ts';
+import { initialState, joinReadings, withProblems } from '../../fleet/state.ts';
 import type { CounterSample } from '../../redis/health/refusal-counter.ts';
 import type { RunbookContext } from '../runbook.ts';
 
-export interface Sample {
+export interface HarmSample {
   readonly area: 'redis' | 'mongo';
   readonly atMs: number;
   /** The board, as it would be for this deployment alone. */
@@ -62,7 +62,7 @@ export interface RedisCounts extends CounterSample {
 /** A server that is silent for longer is left out of the sample. */
 export const SAMPLE_TIMEOUT_MS = 2500;
 
-export async function outcomeOf<Reading>(reading: Promise<Reading>): Promise<Outcome<Reading>> {
+export async function outcomeOf<Reading>(reading: Promise<Reading>): Promise<ReadingOutcome<Reading>> {
   try {
     return { kind: 'read', reading: await reading };
   } catch (error) {
@@ -82,10 +82,10 @@ const UNREAD = { kind: 'same' } as const;
 /** Applies the board's own rules to one reading. It does not wait for the board's next tick, which could take longer than a failover. */
 export function boardOf(
   { profile, clock, proofDays }: RunbookContext,
-  readings: Partial<Pick<Tick, 'redis' | 'mongo'>>,
+  readings: Partial<Pick<PollTick, 'redis' | 'mongo'>>,
 ): FleetState {
   const nowMs = clock.now();
-  const state = join(initialState(profile, false, 0), {
+  const state = joinReadings(initialState(profile, false, 0), {
     startedMs: nowMs,
     endedMs: nowMs,
     intervalMs: 0,

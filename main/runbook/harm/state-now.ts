@@ -9,13 +9,13 @@ import { readApps } from '../../fleet/areas/apps/read-apps.ts';
 import { errorPart } from '../../kit/app-error.ts';
 import type { RunbookContext } from '../runbook.ts';
 import { samplersOf } from './harm-check.ts';
-import type { Sample } from './sample.ts';
+import type { HarmSample } from './sample.ts';
 
 const MAX_PROBLEMS = 8;
 
 export async function stateNow(
   context: RunbookContext,
-  areas: readonly Sample['area'][],
+  areas: readonly HarmSample['area'][],
   withApps: boolean,
 ): Promise<readonly Wording[]> {
   const { apps } = context.profile;
@@ -26,7 +26,7 @@ export async function stateNow(
   return [...samples.flatMap(deploymentLines), ...appServers.map(appLine)];
 }
 
-function deploymentLines({ area, board, servers }: Sample): readonly Wording[] {
+function deploymentLines({ area, board, servers }: HarmSample): readonly Wording[] {
   const problems = Object.values(board.problems)
     .filter((problem) => problem.area === area && problem.health !== 'unknown')
     .toSorted((a, b) => Number(b.health === 'critical') - Number(a.health === 'critical'))

@@ -2,9 +2,9 @@
 
 import type { Wording } from '../../../shared/text.ts';
 import type { Intent } from './intents.ts';
-import type { Ledger } from './ledger.ts';
+import type { HarmLedger } from './ledger.ts';
 
-export interface Symptom {
+export interface HarmSymptom {
   readonly id: string;
   readonly what: Wording;
   /** It is harm once it has lasted this long. */
@@ -24,6 +24,6 @@ export const LASTING_MS = 1500;
 const TOLERANCE = 3;
 
 /** A burst is allowed for as well, by one second more. */
-export function baselineAllowance(ledger: Ledger, counter: string): number {
+export function baselineAllowance(ledger: HarmLedger, counter: string): number {
   return TOLERANCE * ledger.usualRate(counter) * (ledger.elapsedMs + 1000);
 }

@@ -7,15 +7,15 @@ import { serverWording } from '../../../shared/texts/say-server.ts';
 import type { ProblemKind } from '../../../shared/texts/texts.ts';
 import { errorPart } from '../../kit/app-error.ts';
 import type { Intent } from './intents.ts';
-import { isRefusal, sum, type Ledger } from './ledger.ts';
+import { isRefusal, sum, type HarmLedger } from './ledger.ts';
 import { losses, type DataImpact } from './losses.ts';
 import type { ServerSample } from './sample.ts';
-import { LASTING_MS, baselineAllowance, type Symptom } from './symptom.ts';
+import { LASTING_MS, baselineAllowance, type HarmSymptom } from './symptom.ts';
 
 /** Covers the gossip of a cluster, an election, and a replica that reconnects. */
 const OUTAGE_MS = 15_000;
 
-export function symptomsOf(ledger: Ledger, reach: DataImpact): readonly Symptom[] {
+export function symptomsOf(ledger: HarmLedger, reach: DataImpact): readonly HarmSymptom[] {
   const problems = newProblems(ledger);
   const isInOutage = problems.some(({ isOutage }) => isOutage);
   return [
@@ -30,7 +30,7 @@ export function symptomsOf(ledger: Ledger, reach: DataImpact): readonly Symptom[
 /** A full cache that loses less than this share of its keys is only replacing old entries with new ones. */
 const REPLACED_SHARE = 0.25;
 
-function evictions(ledger: Ledger): Symptom[] {
+function evictions(ledger: HarmLedger): HarmSymptom[] {
   const { baseline, latest } = ledger;
   const hasShrunk = (name: string, evicted: number): boolean => {
     const [before = 0, now = before] = [baseline, latest].map(
@@ -62,8 +62,8 @@ export const MIN_REFUSALS = 5;
 /** So many refused logins are no mistyped password, also if the client has given up since. */
 const MANY_DENIALS = 25;
 
-function refusals(ledger: Ledger, isInOutage: boolean): Symptom[] {
-  return ledger.counters.filter(isRefusal).flatMap((code): Symptom[] => {
+function refusals(ledger: HarmLedger, isInOutage: boolean): HarmSymptom[] {
+  return ledger.counters.filter(isRefusal).flatMap((code): HarmSymptom[] => {
     const count = ledger.totalOf(code);
     const excess = count - baselineAllowance(ledger, code);
     const isDenial = ACCESS_CODES.has(code);
@@ -90,7 +90,7 @@ function refusals(ledger: Ledger, isInOutage: boolean): Symptom[] {
 /** Each try takes up to two seconds, and a secondary may be catching up with what the run wrote. */
 const WRITE_MS = 4000;
 
-function unacknowledgedWrite({ baseline, latest }: Ledger, isOutage: boolean): Symptom[] {
+function unacknowledgedWrite({ baseline, latest }: HarmLedger, isOutage: boolean): HarmSymptom[] {
   if (baseline.writeError !== null || !latest.writeError) return [];
   const what = errorPart('harm.write-concern', { reason: latest.writeError });
   return [
@@ -138,7 +138,7 @@ const FAMILIES: readonly Family[] = [
   },
 ];
 
-function newProblems(ledger: Ledger): Symptom[] {
+function newProblems(ledger: HarmLedger): HarmSymptom[] {
   const { baseline, latest } = ledger;
   if (baseline.board.trouble[baseline.area] !== null) return [];
   /** The board reports counted refusals only after a few readings, so it may not have shown those that were going on. */

@@ -18,7 +18,7 @@ import { live, type Live } from '../../kit/live.ts';
 import { mayBeAlive } from '../../kit/process/process-identity.ts';
 import type { RunbookEngineOptions } from '../engine-options.ts';
 import { isDismissed, journalFile, listRunIds, readJournal, type JournalEntry } from './journal.ts';
-import { applyEntry, interrupt, recordOfPlan, replay, withStep, type RunRecord } from './run-record.ts';
+import { applyEntry, interrupt, recordOfPlan, replayJournal, withStep, type RunRecord } from './run-record.ts';
 import { appError } from '../../kit/app-error.ts';
 
 export interface RunList {
@@ -132,7 +132,7 @@ async function readRun(dataFolder: string, runId: string): Promise<RunRecord | n
   if (written === null || (written.entries.length === 0 && !written.isDamaged)) return null;
   let record: RunRecord;
   try {
-    record = replay(written.entries);
+    record = replayJournal(written.entries);
   } catch {
     return damagedRun(recordOfId(runId)); // written by a later version, or changed by hand
   }

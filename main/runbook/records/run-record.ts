@@ -67,7 +67,7 @@ export interface Decision {
 }
 
 /** The record after all entries. Throws `damaged` when the journal does not begin with a plan. */
-export function replay(entries: readonly JournalEntry[]): RunRecord {
+export function replayJournal(entries: readonly JournalEntry[]): RunRecord {
   const [first, ...rest] = entries;
   if (first?.type !== 'plan') throw appError('damaged', 'runbook.journal-run-does-not-begin');
   return rest.reduce(applyEntry, recordOfPlan(first));

@@ -60,7 +60,7 @@ export async function shownDocument(
 }
 
 /** Sends the command with a filter that matches the document only while it is that version. */
-export async function writeUnchanged(
+export async function writeIfUnchanged(
   context: RunbookContext,
   namespace: Namespace,
   { id, version }: { readonly id: unknown; readonly version: string },

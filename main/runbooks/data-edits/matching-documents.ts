@@ -14,7 +14,7 @@ import { collectionOf, lookAtPresent, mongoCall, type Namespace } from '../mongo
 import { idOf } from './documents.ts';
 import { shortened } from './parts.ts';
 
-export interface Selection extends Namespace {
+export interface DocumentSelection extends Namespace {
   /** As BSON. */
   readonly filter: string;
   readonly shownFilter: string;
@@ -31,7 +31,12 @@ export async function selectDocuments(
   context: RunbookContext,
   namespace: Namespace,
   typed: string,
-): Promise<{ selection: Selection; sample: readonly Buffer[]; outcome: PlanOutcome; warnings: readonly Text[] }> {
+): Promise<{
+  selection: DocumentSelection;
+  sample: readonly Buffer[];
+  outcome: PlanOutcome;
+  warnings: readonly Text[];
+}> {
   const fields = parseFields(typed, 'filter');
   // A shell variable that holds only spaces must not select everything.
   if (fields.length === 0 && !typed.trim().startsWith('{'))
@@ -88,7 +93,7 @@ export function sampleChange(index: number, document: Buffer, before: string, af
  */
 export async function changeInBatches(
   context: StepContext,
-  selection: Selection,
+  selection: DocumentSelection,
   change: (filter: Document) => Promise<number>,
 ): Promise<number> {
   const filter = fromBase64(selection.filter);

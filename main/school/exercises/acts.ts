@@ -10,7 +10,7 @@ import { SHOP_SWITCHES } from '../../../shared/model/school/shop.ts';
 import { appError } from '../../kit/app-error.ts';
 import { runningOperations } from '../../readings/mongo-operations.ts';
 import { durationMs } from '../../runbook-files/format.ts';
-import { fill, type Values } from '../../runbook-files/wording.ts';
+import { fillTemplate, type TemplateValues } from '../../runbook-files/wording.ts';
 import type { Action } from './format.ts';
 import type { Grounds } from './grounds.ts';
 import { lookAt, type Look } from './lab-readings.ts';
@@ -104,14 +104,15 @@ export interface Stage {
   readonly grounds: Grounds;
   readonly seed: number;
   readonly sinceMs: number;
-  readonly places: Values;
+  readonly places: TemplateValues;
 }
 
 /** Resolves with the places, those that the actions made among them. Answers and `until` are the robot's. */
-export async function perform(actions: readonly Action[], stage: Stage): Promise<Values> {
+export async function perform(actions: readonly Action[], stage: Stage): Promise<TemplateValues> {
   const { grounds, seed, sinceMs } = stage;
   let { places } = stage;
-  const filled = (value: string | number | boolean) => (typeof value === 'string' ? fill(value, places) : value);
+  const filled = (value: string | number | boolean) =>
+    typeof value === 'string' ? fillTemplate(value, places) : value;
   for (const action of actions) {
     const look = lookAt(grounds, await grounds.lab.state(), sinceMs);
     if ('wait' in action) {
@@ -123,7 +124,7 @@ export async function perform(actions: readonly Action[], stage: Stage): Promise
         places = { ...places, ...placeholdersOf(name, await pickServer(what, look, places, seed)) };
     } else if ('fault' in action) {
       const { fault, on, as, hidden } = action;
-      const { server } = await grounds.lab.inject({ fault, on: on && fill(on, places), seed, hidden });
+      const { server } = await grounds.lab.inject({ fault, on: on && fillTemplate(on, places), seed, hidden });
       const hit = look.lab.servers.find(({ name }) => name === server);
       if (as !== undefined && hit !== undefined) places = { ...places, ...placeholdersOf(as, hit) };
     } else if ('runbook' in action) {

@@ -4,7 +4,7 @@ import type { Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { SchoolState, StepAnswer } from '../../../shared/model/school/exercise.ts';
 import { appError, errorAdvice, errorWording } from '../../kit/app-error.ts';
-import type { Values } from '../../runbook-files/wording.ts';
+import type { TemplateValues } from '../../runbook-files/wording.ts';
 import type { StoredFile } from '../../settings/stored-file.ts';
 import { perform } from './acts.ts';
 import { advanced, withStepGivenUp } from './examiner.ts';
@@ -25,7 +25,7 @@ interface ChangeOptions {
 
 interface AttemptChanges {
   changeIfStill(before: Current, change: (current: Current, all: Records) => Current): Promise<Records>;
-  prepared(current: Current, work: Promise<Values>): Promise<Records>;
+  prepared(current: Current, work: Promise<TemplateValues>): Promise<Records>;
 }
 
 export function attemptChanges({ grounds, records, report }: ChangeOptions, show: Show): AttemptChanges {
@@ -51,7 +51,7 @@ export function attemptChanges({ grounds, records, report }: ChangeOptions, show
   }
 
   /** The clock runs only when the lab is ready. */
-  async function prepared(current: Current, work: Promise<Values>): Promise<Records> {
+  async function prepared(current: Current, work: Promise<TemplateValues>): Promise<Records> {
     const goOn = (change: Partial<Current>): Promise<Records> =>
       changeIfStill(current, (now, { isFrozen }) =>
         withClock({ ...now, ...change, preparedBy: null, stepSinceMs: clock.now() }, !isFrozen, clock.now()),

@@ -5,7 +5,7 @@ import type { Wording } from '../../../shared/text.ts';
 import { compare, readingTest, readSafely } from '../../runbook-files/conditions.ts';
 import type { ReadingConditions } from '../../runbook-files/format.ts';
 import { testWords } from '../../runbook-files/test-words.ts';
-import { fillWording, wordingOf, type Values } from '../../runbook-files/wording.ts';
+import { fillWording, wordingOf, type TemplateValues } from '../../runbook-files/wording.ts';
 import type { ExerciseStep } from './format.ts';
 import { EXERCISE_READINGS, type Look } from './lab-readings.ts';
 
@@ -19,7 +19,7 @@ export interface Verdict {
 export async function judge(
   conditions: ReadingConditions,
   look: Look,
-  places: Values,
+  places: TemplateValues,
   isExam = false,
 ): Promise<Verdict> {
   const tested = await Promise.all(
@@ -47,7 +47,11 @@ export async function judge(
 }
 
 /** The sentence of the first known mistake that the servers show. */
-export async function mistakeSeen({ wrong = [] }: ExerciseStep, look: Look, places: Values): Promise<Wording | null> {
+export async function mistakeSeen(
+  { wrong = [] }: ExerciseStep,
+  look: Look,
+  places: TemplateValues,
+): Promise<Wording | null> {
   for (const { when, say } of wrong) {
     if (when !== undefined && (await judge(when, look, places)).holds) return fillWording(wordingOf(say), places);
   }

@@ -8,10 +8,10 @@ import {
   finding,
   inWords,
   schemaFindings,
-  type Finding,
+  type LintFinding,
 } from '../../runbook-files/lint/findings.ts';
 import { lintReading } from '../../runbook-files/lint/lint-steps.ts';
-import type { Path } from '../../runbook-files/placed-steps.ts';
+import type { YamlPath } from '../../runbook-files/placed-steps.ts';
 import { placeholdersIn } from '../../runbook-files/wording.ts';
 import { casesOf } from '../coding/run-code.ts';
 import { ACTS, Switches } from './acts.ts';
@@ -20,7 +20,7 @@ import { EXERCISE_READINGS } from './lab-readings.ts';
 import { LAB_RUNBOOKS } from './lab-runbooks.ts';
 import { REPLICA_OF, SERVER_NAME } from './placeholders.ts';
 
-type Findings = readonly Finding[];
+type Findings = readonly LintFinding[];
 
 export function lintExercise(file: ExerciseFile): Findings {
   const { steps, always = [], variants = [], solutions, lab } = file;
@@ -67,23 +67,23 @@ function placesMadeBy(action: Action): readonly string[] {
   return 'pick' in action ? Object.keys(action.pick) : 'fault' in action && action.as ? [action.as] : [];
 }
 
-function under(path: Path, findings: Findings): Findings {
+function under(path: YamlPath, findings: Findings): Findings {
   return findings.map((each) => ({ ...each, path: [...path, ...each.path] }));
 }
 
-function twice(names: readonly string[], path: Path): Findings {
+function twice(names: readonly string[], path: YamlPath): Findings {
   const index = names.findIndex((name, at) => names.indexOf(name) !== at);
   return faultIf(index >= 0, [...path, index], 'twice', { name: names[index] ?? '' });
 }
 
-function oneOf(name: string | undefined, known: Iterable<string>, path: Path): Findings {
+function oneOf(name: string | undefined, known: Iterable<string>, path: YamlPath): Findings {
   const names = [...known];
   if (name === undefined || names.includes(name)) return [];
   const hint = names.length === 0 ? inWords('there-are-none') : didYouMean(name, names);
   return [finding(path, 'unknown', { name: name.slice(0, 80) }, { hint })];
 }
 
-function lintConditions(conditions: ReadingConditions | undefined, path: Path): Findings {
+function lintConditions(conditions: ReadingConditions | undefined, path: YamlPath): Findings {
   return [conditions ?? []]
     .flat()
     .flatMap((one, index) =>
@@ -91,7 +91,7 @@ function lintConditions(conditions: ReadingConditions | undefined, path: Path): 
     );
 }
 
-function lintStep(step: ExerciseStep, path: Path, file: ExerciseFile): Findings {
+function lintStep(step: ExerciseStep, path: YamlPath, file: ExerciseFile): Findings {
   const kinds = STEP_KINDS.filter((kind) => step[kind] !== undefined);
   const hint = inWords('write-one-of', { names: STEP_KINDS.join(', ') });
   if (kinds.length === 0) return [finding(path, 'does-nothing', {}, { hint })];
@@ -117,7 +117,7 @@ function lintStep(step: ExerciseStep, path: Path, file: ExerciseFile): Findings 
   ];
 }
 
-function lintSolution(solution: Solution, path: Path, file: ExerciseFile): Findings {
+function lintSolution(solution: Solution, path: YamlPath, file: ExerciseFile): Findings {
   const { steps, always = [], variants = [] } = file;
   const stopsAt = solution['stops-at'];
   return [
@@ -138,7 +138,7 @@ function lintSolution(solution: Solution, path: Path, file: ExerciseFile): Findi
 
 function lintActions(
   actions: readonly Action[] | undefined,
-  path: Path,
+  path: YamlPath,
   file: ExerciseFile,
   isRobot = false,
 ): Findings {
@@ -173,12 +173,12 @@ function lintActions(
   });
 }
 
-function lintServer(what: string, path: Path): Findings {
+function lintServer(what: string, path: YamlPath): Findings {
   return SERVER_NAME.test(what) || REPLICA_OF.test(what) ? [] : oneOf(what, FAULT_ROLES, path);
 }
 
 /** In every text of the file but source code. */
-function lintPlaces(value: unknown, path: Path, made: readonly string[]): Findings {
+function lintPlaces(value: unknown, path: YamlPath, made: readonly string[]): Findings {
   if (typeof value === 'string') {
     const isKnown = (name: string): boolean => made.includes(name) || SERVER_NAME.test(name);
     const strangers = placeholdersIn(value).filter((place) => !isKnown(place.replace(/\.address$/, '')));

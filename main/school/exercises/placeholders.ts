@@ -8,7 +8,7 @@ import { appError } from '../../kit/app-error.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
 import { mongoReading } from '../../readings/shared-reading.ts';
 import type { Words } from '../../runbook-files/format.ts';
-import { fillWording, placeholdersIn, wordingOf, type Values } from '../../runbook-files/wording.ts';
+import { fillWording, placeholdersIn, wordingOf, type TemplateValues } from '../../runbook-files/wording.ts';
 import type { Look } from './lab-readings.ts';
 
 export const SERVER_NAME = /^(?:(?:redis|sentinel|mongo|app)-\d|nginx)$/;
@@ -18,11 +18,11 @@ export const REPLICA_OF = /^replica-of ([a-z][a-z0-9-]*)$/;
 export const BUILT = '#built';
 
 /** False where somebody has stopped, restored or rebuilt the lab since: its faults are gone, and that repairs nothing. */
-export function isLabOf(places: Values, { status, builtMs }: ClassLabState): boolean {
+export function isLabOf(places: TemplateValues, { status, builtMs }: ClassLabState): boolean {
   return status === 'ready' && places[BUILT] === String(builtMs);
 }
 
-export function placeholdersOf(name: string, server: Pick<ClassServer, 'name' | 'address'>): Values {
+export function placeholdersOf(name: string, server: Pick<ClassServer, 'name' | 'address'>): TemplateValues {
   return { [name]: server.name, [`${name}.address`]: server.address };
 }
 
@@ -35,7 +35,7 @@ export function shuffled<Item>(items: readonly Item[], seed: number, salt: strin
 }
 
 /** `what`: a server's name, a role, or `replica-of <place>`. Throws `not_found`. */
-export async function pickServer(what: string, look: Look, places: Values, seed: number): Promise<ClassServer> {
+export async function pickServer(what: string, look: Look, places: TemplateValues, seed: number): Promise<ClassServer> {
   const addresses = await addressesOf(what, look, places);
   const fitting = look.lab.servers.filter(
     ({ name, kind, address }) => name === what || (what === 'app' && kind === 'app') || addresses.includes(address),
@@ -44,7 +44,7 @@ export async function pickServer(what: string, look: Look, places: Values, seed:
   return fitting[seed % fitting.length]!;
 }
 
-async function addressesOf(what: string, look: Look, places: Values): Promise<readonly string[]> {
+async function addressesOf(what: string, look: Look, places: TemplateValues): Promise<readonly string[]> {
   if (what === 'mongo-primary' || what === 'mongo-secondary') {
     const { members } = await mongoReading(await look.context());
     const state = what === 'mongo-primary' ? 'PRIMARY' : 'SECONDARY';
@@ -60,7 +60,7 @@ async function addressesOf(what: string, look: Look, places: Values): Promise<re
 }
 
 /** A place that is made later shows as three dots, unless it stands in brackets that hold only places: those are left out. */
-export function said(words: Words, places: Values): Wording {
+export function said(words: Words, places: TemplateValues): Wording {
   const known = (text: string): string =>
     text.replaceAll(/ \(`?\{([\w.-]+)\}`?(?:[,،] `?\{[\w.-]+\}`?)*\)/g, (all, name: string) =>
       Object.hasOwn(places, name) ? all : '',

@@ -1,14 +1,14 @@
 // Makes the lab ready for an attempt, and quiet after it.
 
 import { FIRST_SHOP_SETTINGS } from '../../../shared/model/school/shop.ts';
-import type { Values } from '../../runbook-files/wording.ts';
+import type { TemplateValues } from '../../runbook-files/wording.ts';
 import { perform, Switches } from './acts.ts';
 import type { Grounds } from './grounds.ts';
 import { BUILT, isLabOf, placeholdersOf } from './placeholders.ts';
 import { variantOf, type Current } from './record.ts';
 
 /** Resolves with the places. The clients run before anything breaks, as they do in life. */
-export async function prepare(current: Current, grounds: Grounds): Promise<Values> {
+export async function prepare(current: Current, grounds: Grounds): Promise<TemplateValues> {
   const { file, seed, startedMs: sinceMs } = current;
   if (file.lab === undefined) return {};
   const { shape, switches, load } = file.lab;
@@ -19,7 +19,7 @@ export async function prepare(current: Current, grounds: Grounds): Promise<Value
   if (switches !== undefined) await grounds.lab.setSwitches(Switches.parse(switches));
   if (load !== undefined) await grounds.lab.startLoad(load);
   const { servers, builtMs } = await grounds.lab.state();
-  const places: Values = Object.assign(
+  const places: TemplateValues = Object.assign(
     { [BUILT]: String(builtMs) },
     ...servers.map((server) => placeholdersOf(server.name, server)),
   );

@@ -2,7 +2,7 @@
 
 import type { AlwaysView, AttemptView, Finding, StepView } from '../../../shared/model/school/exercise.ts';
 import type { Wording } from '../../../shared/text.ts';
-import { fill, wordingOf, type Values } from '../../runbook-files/wording.ts';
+import { fillTemplate, wordingOf, type TemplateValues } from '../../runbook-files/wording.ts';
 import type { ExerciseStep } from './format.ts';
 import type { Verdict } from './judge.ts';
 import { said } from './placeholders.ts';
@@ -79,9 +79,9 @@ function stepView(
   };
 }
 
-function linkOf(open: string, places: Values): NonNullable<StepView['link']> {
+function linkOf(open: string, places: TemplateValues): NonNullable<StepView['link']> {
   const [path = '', query = ''] = open.split('?', 2);
   const [screen = '', id = null] = path.split('/');
-  const parameters = [...new URLSearchParams(query)].map(([name, value]) => [name, fill(value, places)]);
+  const parameters = [...new URLSearchParams(query)].map(([name, value]) => [name, fillTemplate(value, places)]);
   return { screen, id, parameters: Object.fromEntries(parameters) };
 }

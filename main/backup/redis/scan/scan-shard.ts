@@ -7,7 +7,7 @@ import { Lifetime } from '../../../../shared/lifetime.ts';
 import { hasSlot, slotOfKey, type SlotRange } from '../../../../shared/slots.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { KeyNames } from '../../../redis/keys/key-names.ts';
-import { keyspacesOf, numberOf, parseInfo, type Info } from '../../../redis/reading/parse-info.ts';
+import { keyspacesOf, numberOf, parseInfo, type RedisInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import { FileWriter } from '../../set/file-writer.ts';
 import type { CopiedShard, DumpShardOptions } from '../copy/dump-shard.ts';
@@ -98,7 +98,7 @@ export async function scanShard(options: ScanShardOptions): Promise<CopiedShard>
 }
 
 /** A cluster of Valkey may have several, and the keys of one may all have left this shard. */
-async function databasesOf(redis: RedisAccess, own: Info): Promise<ReadonlySet<number>> {
+async function databasesOf(redis: RedisAccess, own: RedisInfo): Promise<ReadonlySet<number>> {
   const primaries = Object.values((await redis.read()).nodes).filter(
     ({ role, presence }) => role === 'primary' && presence === 'live',
   );
@@ -117,7 +117,7 @@ async function haveMoved({ redis, ranges, nodes }: ScanShardOptions): Promise<bo
 }
 
 /** Throws `conflict` as soon as one of the shard's slots moves. */
-async function scanNode(copier: KeyCopier, info: Info, options: ScanShardOptions): Promise<void> {
+async function scanNode(copier: KeyCopier, info: RedisInfo, options: ScanShardOptions): Promise<void> {
   const { ranges, socket, clock } = options;
   const { connection } = copier;
   const migrations = await migrationsOf(options);

@@ -8,7 +8,7 @@ import { HIT_RATIO_GOAL } from '../../../../shared/readings/totals.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import { otherDatabases } from '../../../../shared/views/redis/databases.ts';
 import { lookupsSinceStart } from '../../../redis/traffic/own-traffic.ts';
-import { keyspaceOf, numberOf, type Info } from '../../../redis/reading/parse-info.ts';
+import { keyspaceOf, numberOf, type RedisInfo } from '../../../redis/reading/parse-info.ts';
 import { DAY_MS, pointEarned, pointMissing, pointUnknown, type ScorecardPoint, type PointContext } from '../point.ts';
 import { keySample } from '../reads/keys.ts';
 import { isClearOf, isWatchedEnough, lastWeek, runsOf, type WatchedLine } from '../reads/past.ts';
@@ -92,7 +92,7 @@ const eviction: ScorecardPoint = {
   },
 };
 
-function evictionOf(server: string, info: Info): Verdict {
+function evictionOf(server: string, info: RedisInfo): Verdict {
   const [limit, policy] = [numberOf(info, 'maxmemory'), info.get('maxmemory_policy')];
   if (limit === null || policy === undefined) return pointUnknown(w('eviction.untold', { server }));
   const configure = (setting: string, value?: string): Remedy => ({

@@ -12,7 +12,7 @@ import { wordingsOf } from '../../../../shared/text.ts';
 import { errorAdvice } from '../../../kit/app-error.ts';
 import { isOfUser } from '../../../mongo/queries/slow-log.ts';
 import { numberOf, sectionOf } from '../../../mongo/reading/set-status.ts';
-import { numberOf as figureIn, parseInfo, type Info } from '../../../redis/reading/parse-info.ts';
+import { numberOf as figureIn, parseInfo, type RedisInfo } from '../../../redis/reading/parse-info.ts';
 import { withMongoErrors } from '../../../runbooks/mongo/primary.ts';
 import { LOOK } from '../../ask-members.ts';
 import { askEachNode } from '../../redis-insight/each-node.ts';
@@ -65,7 +65,7 @@ export const memberStatuses = (context: PointContext): Promise<ServerReply<Mongo
     return { ...(await adminCommand(client, { serverStatus: 1, opLatencies: { histograms: true } })), totals };
   });
 
-export async function nodeInfos({ session, signal }: PointContext): Promise<ServerReply<RedisNode, Info>> {
+export async function nodeInfos({ session, signal }: PointContext): Promise<ServerReply<RedisNode, RedisInfo>> {
   if (session.redis === null) return { answered: [], gaps: [] };
   const { answered, unread } = await askEachNode(session, [['INFO', 'all']], signal);
   return {
@@ -130,12 +130,12 @@ const WATCHING =
   /^cmdstat_(acl|asking|auth|client|cluster|command|config|dbsize|dump|exists|hello|info|latency|memory|migrate|object|pexpire|pexpireat|pexpiretime|ping|psync|pttl|publish|readonly|replconf|restore|role|scan|select|slowlog|subscribe|time|type|unlink)\b/;
 
 /** `commands`: matches the names of lines such as `cmdstat_get`. */
-function callsIn(info: Info, commands: (name: string) => boolean): number {
+function callsIn(info: RedisInfo, commands: (name: string) => boolean): number {
   const lines = [...info].filter(([name]) => name.startsWith('cmdstat_') && commands(name));
   return sum(lines.map(([, figures]) => Number(/^calls=(\d+)/.exec(figures)?.[1] ?? 0)));
 }
 
-export function redisTraffic({ answered }: ServerReply<RedisNode, Info>): Traffic {
+export function redisTraffic({ answered }: ServerReply<RedisNode, RedisInfo>): Traffic {
   return {
     operations: sum(answered.map(({ answer }) => callsIn(answer, (name) => !WATCHING.test(name)))),
     spanMs: Math.min(...answered.map(({ answer }) => (figureIn(answer, 'uptime_in_seconds') ?? 0) * 1000)),

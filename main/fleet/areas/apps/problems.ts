@@ -1,12 +1,12 @@
 // What is wrong with application servers. A drained one may be down or run another version: that is what draining is for.
 
 import { isNoneServing } from '../../../../shared/views/apps.ts';
-import { finding, versionProblem, type Finding, type ProblemRule } from '../finding.ts';
+import { finding, versionProblem, type ProblemFinding, type ProblemRule } from '../finding.ts';
 
 export const appProblems: ProblemRule = ({ state }) => {
   const servers = Object.values(state.appServers);
   const unread = servers.find(({ trafficWhy }) => trafficWhy !== null)?.trafficWhy;
-  const ofEach = servers.flatMap(({ name, state: health, traffic, why, latencyMs }): Finding[] => {
+  const ofEach = servers.flatMap(({ name, state: health, traffic, why, latencyMs }): ProblemFinding[] => {
     const about = { subject: name, values: { name, why: why ?? '' } };
     const to = (id: string) => ({ id, parameters: { instance: name } });
     if (traffic === 'drained') return [finding('attention', 'apps.drained', { ...about, runbook: to('apps.undrain') })];

@@ -5,7 +5,7 @@ import { inconsistencyOf, isInherent, DATABASE_NAMES } from '../../../../shared/
 import { holdsOn } from '../../../../shared/backups/shrink.ts';
 import { newestFirst, type BackupSet } from '../../../../shared/model/backup.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
-import { finding, type Finding, type ProblemRule } from '../finding.ts';
+import { finding, type ProblemFinding, type ProblemRule } from '../finding.ts';
 
 export const markProblems: ProblemRule = ({ state, backups }) => {
   if (backups === null) return [];
@@ -14,7 +14,7 @@ export const markProblems: ProblemRule = ({ state, backups }) => {
 };
 
 /** The subject is the side, so that one more empty night is the same problem and no new alert. */
-function shrinkProblems(sets: readonly BackupSet[], profileId: string): Finding[] {
+function shrinkProblems(sets: readonly BackupSet[], profileId: string): ProblemFinding[] {
   const holds = holdsOn(sets, profileId);
   return holds.flatMap(({ side: database, set, shrink, isNewest }, index) => {
     const runbook = { id: 'backup.accept-size', parameters: { set: set.id } };
@@ -27,7 +27,7 @@ function shrinkProblems(sets: readonly BackupSet[], profileId: string): Finding[
 }
 
 /** Where no backup could be better, the mark stays on the backups' card and raises no alarm. Redis has no other kind of mark. */
-function consistencyProblems(sets: readonly BackupSet[], { mongo }: FleetState): Finding[] {
+function consistencyProblems(sets: readonly BackupSet[], { mongo }: FleetState): ProblemFinding[] {
   const newest = newestFirst(sets).find((set) => set.mongo !== null);
   const reason = newest && inconsistencyOf(newest, 'mongo');
   if (newest === undefined || reason === undefined || mongo === null) return [];

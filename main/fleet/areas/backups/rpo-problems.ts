@@ -3,7 +3,7 @@
 import { databaseName, isRpoLate, RPO_CRITICAL_MS, RPO_LATE_MS } from '../../../../shared/backups/rpo.ts';
 import { roundedEstimate } from '../../../../shared/backups/rto/restore-time.ts';
 import { DATABASE_KINDS } from '../../../../shared/backups/marks.ts';
-import { finding, inStepsBelow, type Finding, type ProblemRule } from '../finding.ts';
+import { finding, inStepsBelow, type ProblemFinding, type ProblemRule } from '../finding.ts';
 import { GAP_REPORTED_MS } from './oplog-problems.ts';
 import { newestFirst } from '../../../../shared/model/backup.ts';
 import type { RedisFork } from '../../../../shared/model/redis-coverage.ts';
@@ -11,7 +11,7 @@ import type { RedisFork } from '../../../../shared/model/redis-coverage.ts';
 export const rpoProblems: ProblemRule = ({ heartbeat, nowMs }) => {
   if (!heartbeat?.on) return [];
   const isAttended = heartbeat.holder !== null && !isRpoLate(nowMs - heartbeat.atMs);
-  return DATABASE_KINDS.flatMap((subject): Finding[] => {
+  return DATABASE_KINDS.flatMap((subject): ProblemFinding[] => {
     const side = heartbeat.sides[subject];
     if (side === undefined) return [];
     const { phase, savedUpToMs, problem, unrestorable } = side;
@@ -50,7 +50,7 @@ export const streamGapProblems: ProblemRule = ({ heartbeat, nowMs }) => {
   ];
 };
 
-function forkProblem({ name, parent, sharedMs, lostMs }: RedisFork): Finding {
+function forkProblem({ name, parent, sharedMs, lostMs }: RedisFork): ProblemFinding {
   const parameters = { what: 'redis', until: new Date(lostMs).toISOString(), branch: parent };
   return finding('attention', 'backup.stream-fork', {
     subject: name,
@@ -63,7 +63,7 @@ function forkProblem({ name, parent, sharedMs, lostMs }: RedisFork): Finding {
 /** The verdict of the newest backup that has one. A failure is told for as long as a gap is, even if a later proof holds. */
 export const replayProblems: ProblemRule = ({ backups, state, nowMs }) => {
   const own = newestFirst(Object.values(backups?.sets ?? {})).filter(({ profileId }) => profileId === state.profile.id);
-  return DATABASE_KINDS.flatMap((subject): Finding[] => {
+  return DATABASE_KINDS.flatMap((subject): ProblemFinding[] => {
     const verdicts = own.flatMap(({ id, replayed }) =>
       replayed?.[subject] ? [{ ...replayed[subject], set: id }] : [],
     );

@@ -6,7 +6,7 @@ import { restorability, restorableFacts } from '../../../../shared/backups/resto
 import { BACKUP_READINGS } from '../../../../shared/readings/totals.ts';
 import { rowsIn } from '../../../../shared/wire/table.ts';
 import { figureProblems } from '../figure-problems.ts';
-import { finding, inStepsAbove, type Finding, type ProblemRule, type ProblemView } from '../finding.ts';
+import { finding, inStepsAbove, type ProblemFinding, type ProblemRule, type ProblemView } from '../finding.ts';
 import { setsOfDeployment } from '../../../../shared/backups/own-sets.ts';
 
 const DAY_MS = 24 * 3_600_000;
@@ -54,8 +54,8 @@ function partsOf({ mongo, redis, redisNodes, trouble }: FleetState, all: readonl
     .map((what) => ({ what, sets: newestFirst(all.filter((set) => set[what] !== null)) }));
 }
 
-function leftOutProblem({ what, sets }: Part, view: ProblemView): Finding[] {
-  const reported = (cause: string, values = {}): Finding[] => [
+function leftOutProblem({ what, sets }: Part, view: ProblemView): ProblemFinding[] {
+  const reported = (cause: string, values = {}): ProblemFinding[] => [
     finding('attention', 'backup.left-out', {
       subject: what,
       cause,
@@ -67,7 +67,7 @@ function leftOutProblem({ what, sets }: Part, view: ProblemView): Finding[] {
   return ageProblem(sets, view).flatMap(({ cause }) => reported('old', cause.values));
 }
 
-function storeProblems(stores: readonly BackupStoreState[], isRunning: boolean): Finding[] {
+function storeProblems(stores: readonly BackupStoreState[], isRunning: boolean): ProblemFinding[] {
   const troubled = stores.flatMap(({ id: subject, place, trouble }) =>
     trouble === null ? [] : [finding('critical', 'backup.store', { subject, values: { place, trouble } })],
   );
@@ -82,7 +82,12 @@ function storeProblems(stores: readonly BackupStoreState[], isRunning: boolean):
 }
 
 /** Of any set: what is newest need not have had its drill yet. That none was ever proven is said where sets are shown. */
-function proofProblem(sets: readonly BackupSet[], newest: BackupSet, nowMs: number, maximumMs: number): Finding[] {
+function proofProblem(
+  sets: readonly BackupSet[],
+  newest: BackupSet,
+  nowMs: number,
+  maximumMs: number,
+): ProblemFinding[] {
   const provenMs = ({ proven }: BackupSet): number => proven?.atMs ?? 0;
   const last = sets.reduce<BackupSet>((latest, set) => (provenMs(set) > provenMs(latest) ? set : latest), newest);
   const ageMs = nowMs - provenMs(last);
@@ -93,7 +98,7 @@ function proofProblem(sets: readonly BackupSet[], newest: BackupSet, nowMs: numb
 }
 
 /** A newer set that is known to be bad does not make the backups young. */
-function ageProblem(sets: readonly BackupSet[], view: ProblemView): Finding[] {
+function ageProblem(sets: readonly BackupSet[], view: ProblemView): ProblemFinding[] {
   const { nowMs, proofDays } = view;
   const newest = newestFirst(sets.filter(holdsAll)).find(
     (set) => restorability(restorableFacts(set), nowMs, proofDays) !== 'failed',
@@ -103,10 +108,10 @@ function ageProblem(sets: readonly BackupSet[], view: ProblemView): Finding[] {
   return figureProblems(BACKUP_READINGS, { ...about, runbook: TAKE }, view);
 }
 
-function newestProblems(newest: BackupSet, isRunning: boolean): Finding[] {
+function newestProblems(newest: BackupSet, isRunning: boolean): ProblemFinding[] {
   const { id: subject, verified, drill } = newest;
   const values = { set: subject };
-  const findings: Finding[] = [];
+  const findings: ProblemFinding[] = [];
   // A restore that was compared has read every byte, too; and a backup reads its own set back before it ends.
   if (verified === null && newest.proven === null && !isRunning) {
     const runbook = { id: 'backup.verify', parameters: { set: subject } };

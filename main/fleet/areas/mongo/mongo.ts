@@ -5,7 +5,7 @@ import { presentIn } from '../../../../shared/model/health.ts';
 import { mongoFigure } from '../../../../shared/model/mongo.ts';
 import { sumOf } from '../../../../shared/readings/cache-totals.ts';
 import { MONGO_READINGS, type MongoFigure } from '../../../../shared/readings/mongo.ts';
-import { chartedFiguresIn, type FleetArea, type ChartSample, type Tick } from '../area.ts';
+import { chartedFiguresIn, type FleetArea, type ChartSample, type PollTick } from '../area.ts';
 import { inStepsBelow } from '../finding.ts';
 import { LATE, rounded, withoutAnswer, withPresence } from '../rows.ts';
 import { mongoEvents } from './events.ts';
@@ -40,7 +40,7 @@ export const MONGO: FleetArea = {
 
 function joinMembers(
   { mongo: summary, mongoMembers, clock }: FleetState,
-  { mongo, endedMs }: Tick,
+  { mongo, endedMs }: PollTick,
 ): Partial<FleetState> {
   switch (mongo.kind) {
     case 'read': {

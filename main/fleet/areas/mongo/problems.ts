@@ -12,7 +12,7 @@ import {
   finding,
   inStepsBelow,
   versionProblem,
-  type Finding,
+  type ProblemFinding,
   type FindingDetails,
   type ProblemRule,
   type ProblemView,
@@ -51,11 +51,11 @@ export const mongoProblems: ProblemRule = (view) => {
   ];
 };
 
-function voteProblems({ name: set, primary, voters, votersUp, writeMajority }: MongoSummary): Finding[] {
+function voteProblems({ name: set, primary, voters, votersUp, writeMajority }: MongoSummary): ProblemFinding[] {
   if (voters === null || votersUp === null)
     return primary === null ? [finding('critical', 'mongo.no-primary', { cause: 'unknown', values: { set } })] : [];
-  const findings: Finding[] = [];
-  const add = (health: Finding['health'], kind: ProblemKind, more: FindingDetails = {}): unknown =>
+  const findings: ProblemFinding[] = [];
+  const add = (health: ProblemFinding['health'], kind: ProblemKind, more: FindingDetails = {}): unknown =>
     findings.push(finding(health, kind, { values: { set, votersUp, voters }, ...more }));
   if (primary === null)
     add('critical', 'mongo.no-primary', { cause: votersUp * 2 > voters ? 'electing' : 'no-majority' });
@@ -84,7 +84,7 @@ function outrunProblem(
   lagMs: number | null,
   { oplogWindowMs, oplogFull }: MongoSummary,
   { wasProblem }: ProblemView,
-): Finding[] {
+): ProblemFinding[] {
   if (lagMs === null || oplogWindowMs === null || oplogFull !== true || member.delaySeconds > 0) return [];
   const part = wasProblem(`mongo.outrun/${member.key}`) ? CAUGHT_UP : 1;
   if (lagMs <= outrunAt(oplogWindowMs) * part) return [];
@@ -93,7 +93,7 @@ function outrunProblem(
 }
 
 /** MongoDB hands over to a higher priority by itself within seconds; where it does not, something holds it up. */
-function priorityProblem({ primary }: MongoSummary, members: readonly MongoMember[]): Finding[] {
+function priorityProblem({ primary }: MongoSummary, members: readonly MongoMember[]): ProblemFinding[] {
   const present = members.find(({ key }) => key === primary);
   const lead = present?.priority ?? null;
   if (present === undefined || lead === null) return [];
@@ -114,8 +114,8 @@ function priorityProblem({ primary }: MongoSummary, members: readonly MongoMembe
   ];
 }
 
-function memberProblem(member: MongoMember, { mode, primary }: MongoSummary): Finding | null {
-  const found = (kind: ProblemKind, values: FindingDetails['values'] = {}): Finding =>
+function memberProblem(member: MongoMember, { mode, primary }: MongoSummary): ProblemFinding | null {
+  const found = (kind: ProblemKind, values: FindingDetails['values'] = {}): ProblemFinding =>
     finding('attention', kind, { subject: member.key, values: { server: formatAddress(member), ...values } });
   const trouble = member.trouble ?? '';
   if (member.cutOffHere && member.closesConnections) {

@@ -16,7 +16,7 @@ import { shortfallOf, writeConcernText } from '../../../../shared/readings/write
 import { joinedWords } from '../../../../shared/text.ts';
 import { serverWording, shortfallWording } from '../../../../shared/texts/say-server.ts';
 import type { ProblemKind } from '../../../../shared/texts/texts.ts';
-import { finding, type Finding, type ProblemRule } from '../finding.ts';
+import { finding, type ProblemFinding, type ProblemRule } from '../finding.ts';
 
 type LagOf = (member: MongoMember) => number | null;
 
@@ -35,7 +35,7 @@ export const serviceProblems: ProblemRule = ({ state }) => {
 };
 
 /** `mongo.majority-writes` speaks of `w: "majority"`, whether that is the default or not. */
-function writeConcernProblem(summary: MongoSummary, members: readonly MongoMember[], lagOf: LagOf): Finding[] {
+function writeConcernProblem(summary: MongoSummary, members: readonly MongoMember[], lagOf: LagOf): ProblemFinding[] {
   const { name: set, defaultW = null, writeConcernModes = null } = summary;
   if (defaultW === null || defaultW === 'majority' || writeConcernModes === null) return [];
   const shortfall = shortfallOf(defaultW, writeConcernModes, acknowledgersOf(members, lagOf));
@@ -49,7 +49,7 @@ function standbyProblem(
   { name: set, primary }: MongoSummary,
   members: readonly MongoMember[],
   lagOf: LagOf,
-): Finding[] {
+): ProblemFinding[] {
   const others = members.filter(({ key }) => key !== primary);
   const obstacles = others.map((member) => standbyObstacle(member, lagOf(member)));
   if (others.length === 0 || obstacles.includes(null)) return [];
@@ -63,20 +63,20 @@ function standbyProblem(
 }
 
 /** Failed logins may be those of a stranger, so they are never critical. */
-const REFUSALS: Readonly<Record<MongoRefusal['kind'], readonly [ProblemKind, Finding['health']]>> = {
+const REFUSALS: Readonly<Record<MongoRefusal['kind'], readonly [ProblemKind, ProblemFinding['health']]>> = {
   logins: ['mongo.sign-ins', 'attention'],
   writes: ['mongo.writes-refused', 'critical'],
   wtimeouts: ['mongo.wtimeouts', 'critical'],
   connections: ['mongo.connections-refused', 'critical'],
 };
 
-function memberProblems(member: MongoMember, { mode, primary }: MongoSummary): Finding[] {
+function memberProblems(member: MongoMember, { mode, primary }: MongoSummary): ProblemFinding[] {
   const { key: subject, refusals = [], isFsyncLocked = false, writeBlock } = member;
   const server = formatAddress(member);
   // It runs with --replSet and names no set.
   if (mode === 'standalone' && member.state === 'UNKNOWN') return [notInitiated({ servers: server })];
   const takesWrites = mode === 'standalone' || subject === primary;
-  const found = (health: Finding['health'], kind: ProblemKind, reason: string | null = null): Finding =>
+  const found = (health: ProblemFinding['health'], kind: ProblemKind, reason: string | null = null): ProblemFinding =>
     finding(takesWrites ? health : 'attention', kind, {
       subject,
       grave: takesWrites && health === 'critical',
@@ -93,12 +93,12 @@ function memberProblems(member: MongoMember, { mode, primary }: MongoSummary): F
 }
 
 /** Null where MongoDB cannot be read for another reason. */
-export function notInitiatedProblem({ text }: AreaTrouble): Finding | null {
+export function notInitiatedProblem({ text }: AreaTrouble): ProblemFinding | null {
   if (text?.key !== 'mongo.set-not-initiated') return null;
   return notInitiated({ name: String(text.values?.['name']), servers: String(text.values?.['servers']) });
 }
 
-function notInitiated(parameters: { readonly name?: string; readonly servers: string }): Finding {
+function notInitiated(parameters: { readonly name?: string; readonly servers: string }): ProblemFinding {
   return finding('critical', 'mongo.not-initiated', {
     values: parameters,
     runbook: { id: 'mongo.initiate', parameters },

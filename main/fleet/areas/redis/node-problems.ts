@@ -18,7 +18,7 @@ import {
   type RedisNode,
 } from '../../../../shared/model/redis.ts';
 import type { ProblemKind } from '../../../../shared/texts/texts.ts';
-import { finding, versionProblem, type Finding, type ProblemRule } from '../finding.ts';
+import { finding, versionProblem, type ProblemFinding, type ProblemRule } from '../finding.ts';
 import { someOf, type TextValue } from '../../../../shared/text.ts';
 import type { Reading } from '../../../../shared/readings/reading.ts';
 import {
@@ -47,22 +47,22 @@ export const redisNodeProblems: ProblemRule = ({ state }) => {
   ];
 };
 
-function movedProblem(moved: readonly RedisNode[]): Finding[] {
+function movedProblem(moved: readonly RedisNode[]): ProblemFinding[] {
   if (moved.length === 0) return [];
   const values = { servers: someOf(moved.map(formatAddress).sort(), MAX_NAMED) };
   const runbook = { id: 'redis.meet-nodes', parameters: {} };
   return [finding(moved.some(holdsKeys) ? 'critical' : 'attention', 'redis.nodes-moved', { values, runbook })];
 }
 
-function nodeProblem(node: RedisNode, state: FleetState): Finding | null {
+function nodeProblem(node: RedisNode, state: FleetState): ProblemFinding | null {
   const trouble = node.trouble ?? '';
   const found = (
-    health: Finding['health'],
+    health: ProblemFinding['health'],
     kind: ProblemKind,
     values: Record<string, TextValue> = {},
     cause?: string,
     grave = false,
-  ): Finding =>
+  ): ProblemFinding =>
     finding(health, kind, {
       subject: node.id,
       values: { server: formatAddress(node), ...values },
@@ -127,7 +127,7 @@ export const redisFigureProblems: ProblemRule = (view) => {
 const MAX_NAMED = 3;
 
 /** A lab may take what it needs; elsewhere a server without a limit ends with the system's out-of-memory killer. One setting mends them all. */
-function unlimitedProblem(nodes: readonly RedisNode[], { redisFigures, profile }: FleetState): Finding[] {
+function unlimitedProblem(nodes: readonly RedisNode[], { redisFigures, profile }: FleetState): ProblemFinding[] {
   const unlimited = nodes.filter(
     ({ id, role }) => role === 'primary' && redisFigure(redisFigures[id], 'maxMemoryBytes') === 0,
   );

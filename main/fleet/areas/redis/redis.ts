@@ -6,7 +6,7 @@ import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { isBeingMet, redisFigure, type RedisNode } from '../../../../shared/model/redis.ts';
 import { REDIS_READINGS } from '../../../../shared/readings/redis.ts';
 import { REDIS_TOTALS } from '../../../../shared/readings/totals.ts';
-import { chartedFiguresIn, type FleetArea, type ChartSample, type Tick } from '../area.ts';
+import { chartedFiguresIn, type FleetArea, type ChartSample, type PollTick } from '../area.ts';
 import { LATE, rounded, withoutAnswer, withPresence } from '../rows.ts';
 import { redisEvents } from './events.ts';
 import { redisFigureProblems, redisNodeProblems, redisHostProblems } from './node-problems.ts';
@@ -57,7 +57,7 @@ export const REDIS: FleetArea = {
 
 function joinRedis(
   { redis: summary, redisNodes, clock }: FleetState,
-  { redis, shards, removed = [], endedMs }: Tick,
+  { redis, shards, removed = [], endedMs }: PollTick,
 ): Partial<FleetState> {
   switch (redis.kind) {
     case 'read': {

@@ -5,7 +5,7 @@ import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import { redisFigure, standbyOf, type RedisNode } from '../../../../shared/model/redis.ts';
 import { text } from '../../../../shared/text.ts';
-import { finding, type Finding, type ProblemRule } from '../finding.ts';
+import { finding, type ProblemFinding, type ProblemRule } from '../finding.ts';
 
 export const redisReplicaProblems: ProblemRule = ({ state }) =>
   presentIn(state.redisNodes).flatMap((node) => {
@@ -37,7 +37,7 @@ function causeOf(node: RedisNode, { redis, redisNodes }: FleetState): string | n
   return isCovered ? null : cause;
 }
 
-function wayOut(cause: string, replica: RedisNode, followed: RedisNode): Finding['runbook'] {
+function wayOut(cause: string, replica: RedisNode, followed: RedisNode): ProblemFinding['runbook'] {
   if (cause === 'memory') return { id: 'redis.configure', parameters: { setting: 'maxmemory' } };
   if (cause !== 'chained') return undefined;
   return { id: 'redis.follow', parameters: { replica: replica.id, primary: followed.primary ?? '' } };

@@ -12,7 +12,7 @@ import {
   type SentinelGroup,
   type SentinelView,
 } from '../../../../shared/sentinel.ts';
-import { finding, type Finding, type ProblemRule } from '../finding.ts';
+import { finding, type ProblemFinding, type ProblemRule } from '../finding.ts';
 
 export const redisSentinelProblems: ProblemRule = ({ state }) => {
   const group = state.redis?.sentinel;
@@ -49,7 +49,7 @@ export const redisSentinelProblems: ProblemRule = ({ state }) => {
 };
 
 /** One that the others hear is not down: only this machine does not reach it. */
-function sentinelProblem(view: SentinelView, group: SentinelGroup): Finding[] {
+function sentinelProblem(view: SentinelView, group: SentinelGroup): ProblemFinding[] {
   const { id: subject, presence, trouble, troubleCode } = view;
   const values = { server: formatAddress(view), trouble: trouble ?? '' };
   if (troubleCode === 'denied') return [finding('unknown', 'redis.sentinel-refuses', { subject, values })];
@@ -66,7 +66,7 @@ function sentinelProblem(view: SentinelView, group: SentinelGroup): Finding[] {
 }
 
 /** What would keep them from replacing a primary that fails now. */
-function failoverProblems(group: SentinelGroup): Finding[] {
+function failoverProblems(group: SentinelGroup): ProblemFinding[] {
   const opinions = opinionsIn(group);
   const known = knownSentinels(group);
   const values = { answering: opinions.length, known, needed: Math.floor(known / 2) + 1 };

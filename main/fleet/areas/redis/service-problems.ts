@@ -5,7 +5,7 @@ import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import type { RedisNode, Refusal, UnevenUser } from '../../../../shared/model/redis.ts';
 import { someOf } from '../../../../shared/text.ts';
-import { finding, type Finding, type ProblemRule } from '../finding.ts';
+import { finding, type ProblemFinding, type ProblemRule } from '../finding.ts';
 
 const MAX_NAMED = 5;
 
@@ -26,7 +26,7 @@ export const redisServiceProblems: ProblemRule = ({ state }) => {
   ];
 };
 
-function refusalProblem(node: RedisNode, refusal: Refusal): Finding {
+function refusalProblem(node: RedisNode, refusal: Refusal): ProblemFinding {
   const { code, evidence, commands = [], users = [], replicas } = refusal;
   const server = formatAddress(node);
   if (code === 'maxclients') return finding('critical', 'redis.rejected', { subject: node.id, values: { server } });
@@ -46,7 +46,7 @@ function causeOf({ code, evidence, users = [], replicas }: Refusal): string {
   return users.length > 0 ? `${code}-users` : code;
 }
 
-function wayOut(code: string, node: string, [user = '']: readonly string[]): Finding['runbook'] {
+function wayOut(code: string, node: string, [user = '']: readonly string[]): ProblemFinding['runbook'] {
   switch (code) {
     case 'NOREPLICAS':
       return { id: 'redis.configure', parameters: { setting: 'min-replicas-to-write' } };
@@ -69,7 +69,7 @@ function wayOut(code: string, node: string, [user = '']: readonly string[]): Fin
   }
 }
 
-function userProblem({ user, kind, from, servers }: UnevenUser, { redisNodes }: FleetState): Finding {
+function userProblem({ user, kind, from, servers }: UnevenUser, { redisNodes }: FleetState): ProblemFinding {
   const addressOf = (id: string): string => (redisNodes[id] ? formatAddress(redisNodes[id]) : id);
   return finding('attention', 'redis.user-differs', {
     subject: user,

@@ -18,7 +18,7 @@ import {
   type Shard,
 } from '../../../../shared/model/redis.ts';
 import { countSlots, hasSlot, SLOT_COUNT } from '../../../../shared/slots.ts';
-import { finding, type Finding, type ProblemRule } from '../finding.ts';
+import { finding, type ProblemFinding, type ProblemRule } from '../finding.ts';
 import type { SlotWork } from '../../run-work.ts';
 
 const REPAIR = { id: 'redis.repair-slots', parameters: {} };
@@ -53,13 +53,13 @@ function isUnmade({ slotsAssigned }: RedisSummary, { redisNodes, redisFigures }:
 }
 
 /** `work`: what a run is at needs no repair by hand. */
-function slotProblems(summary: RedisSummary, state: FleetState, work: readonly SlotWork[]): Finding[] {
+function slotProblems(summary: RedisSummary, state: FleetState, work: readonly SlotWork[]): ProblemFinding[] {
   const isAtWork = (slot: number): boolean => work.some(({ ranges }) => hasSlot(ranges, slot));
   const isAllAtWork = work.some(({ ranges }) => countSlots(ranges) === SLOT_COUNT);
   if (isUnmade(summary, state) && isAllAtWork) return [];
   if (isUnmade(summary, state))
     return [finding('critical', 'redis.no-cluster', { runbook: { id: 'redis.create-cluster', parameters: {} } })];
-  const findings: Finding[] = [];
+  const findings: ProblemFinding[] = [];
   if (summary.state === 'fail') findings.push(finding('critical', 'redis.cluster-fail'));
   const count = SLOT_COUNT - summary.slotsAssigned;
   if (count > 0) {
@@ -85,7 +85,7 @@ function primaryDown(
   { voters, votersUp }: RedisSummary,
   state: FleetState,
   lost: number,
-): Finding {
+): ProblemFinding {
   const successor = successorOf(replicas, state.redisFigures);
   const needed = Math.floor(voters / 2) + 1;
   const isFailed = primary.flags.includes('fail');
@@ -129,7 +129,7 @@ function primaryDown(
   });
 }
 
-function replicaProblem({ index, primary, replicas }: Shard): Finding[] {
+function replicaProblem({ index, primary, replicas }: Shard): ProblemFinding[] {
   if (replicas.some((replica) => standbyOf(replica) === 'unknown')) return [];
   const excluded = replicas.filter((replica) => standbyBlock(replica) === 'excluded');
   const other = replicas.some(isInTouch) ? 'unfit' : 'unhealthy';
@@ -144,7 +144,7 @@ function replicaProblem({ index, primary, replicas }: Shard): Finding[] {
 }
 
 /** A majority of all primaries elects a replica, and the one that failed has no vote. Where there is no replica at all, another problem says so. */
-function electionProblem(shards: readonly Shard[], all: readonly Shard[]): Finding[] {
+function electionProblem(shards: readonly Shard[], all: readonly Shard[]): ProblemFinding[] {
   if (shards.length >= FEWEST_VOTERS || shards.every(({ replicas }) => replicas.length === 0)) return [];
   const hasSpare = all.some(({ primary }) => primary.ranges.length === 0 && primary.presence === 'live');
   const runbook = hasSpare
@@ -154,7 +154,7 @@ function electionProblem(shards: readonly Shard[], all: readonly Shard[]): Findi
 }
 
 /** Where the console may not read how replicas stand, it says so once. A replica that is only late is waited for. */
-function untoldReplicas(shards: readonly Shard[]): Finding[] {
+function untoldReplicas(shards: readonly Shard[]): ProblemFinding[] {
   const untold = shards.filter(
     ({ replicas }) =>
       replicas.every((replica) => replica.presence !== 'late') &&

@@ -14,7 +14,7 @@ import {
   type AddressOption,
 } from './address-options.ts';
 
-export interface Names {
+export interface DnsResolver {
   resolveSrv(name: string): Promise<readonly { readonly name: string; readonly port: number }[]>;
   resolveTxt(name: string): Promise<readonly (readonly string[])[]>;
 }
@@ -30,7 +30,7 @@ const isExternal = (source: string): boolean => source === '$external';
 export async function readMongoUrl(
   address: string,
   more: readonly AddressOption[],
-  names: Names,
+  names: DnsResolver,
 ): Promise<ReadAddress> {
   const url = parsed(() => new ConnectionString(address.replace(/^[^:]*/, (scheme) => scheme.toLowerCase())));
   const options = new AddressOptions(url.search.slice(1), more);
@@ -89,7 +89,7 @@ function refuseUnsupported(options: AddressOptions): void {
 async function lookUp(
   host: string,
   service: string,
-  names: Names,
+  names: DnsResolver,
 ): Promise<{ seeds: string[]; options: AddressOptions }> {
   const [records, texts] = await Promise.all([
     names.resolveSrv(`_${service}._tcp.${host}`).catch(() => []),

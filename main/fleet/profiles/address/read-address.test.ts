@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { assert as holds, asyncProperty, constantFrom, property, shuffledSubarray, string } from 'fast-check';
 import { AppError } from '../../../../shared/errors.ts';
-import type { Names } from './mongo-url.ts';
+import type { DnsResolver } from './mongo-url.ts';
 import { readAddress } from './read-address.ts';
 
-const dns: Names = {
+const dns: DnsResolver = {
   resolveSrv: async (name) => {
     assert.equal(name, '_mongodb._tcp.set.shop.example');
     return [
@@ -53,7 +53,7 @@ test('an SRV name is looked up; hosts of another domain do not count', async () 
     password: 'p',
     unused: [],
   });
-  const silent: Names = { resolveSrv: () => Promise.reject(new Error('ENOTFOUND')), resolveTxt: async () => [] };
+  const silent: DnsResolver = { resolveSrv: () => Promise.reject(new Error('ENOTFOUND')), resolveTxt: async () => [] };
   await assert.rejects(readAddress('mongodb+srv://u:p@set.shop.example/', silent), { code: 'unreachable' });
 });
 

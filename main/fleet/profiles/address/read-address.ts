@@ -8,12 +8,15 @@ import { isSame } from '../../../../shared/wire/same.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { notUnderstood, seedOf, type AddressOption } from './address-options.ts';
 import { readCommandLine } from './command-lines.ts';
-import { readMongoUrl, type Names } from './mongo-url.ts';
+import { readMongoUrl, type DnsResolver } from './mongo-url.ts';
 import { readRedisUrl } from './redis-url.ts';
 import { serverKindAt } from './server-kind.ts';
 
 /** Throws `bad_request` where it is no address, `unreachable` where a `+srv` name cannot be resolved. */
-export async function readAddress(typed: string, names: Names = { resolveSrv, resolveTxt }): Promise<ReadAddress> {
+export async function readAddress(
+  typed: string,
+  names: DnsResolver = { resolveSrv, resolveTxt },
+): Promise<ReadAddress> {
   const address = cleanAddress(typed);
   switch (addressForm(address)) {
     case 'mongo-url':
@@ -80,7 +83,7 @@ function readOptionList(address: string): ReadAddress {
 }
 
 /** A URL without its scheme, or the path of a socket. */
-async function readServers(address: string, names: Names): Promise<ReadAddress> {
+async function readServers(address: string, names: DnsResolver): Promise<ReadAddress> {
   const [, path = '', query = ''] = /^(\/[^?]*)(.*)$/s.exec(address) ?? [];
   const rest = path === '' ? address.replaceAll(/(?<=:\d+)[\s,]+/g, ',') : encodeURIComponent(path) + query;
   const first = path || /^(?:.*@)?([^,/?]*)/s.exec(rest)![1]!;

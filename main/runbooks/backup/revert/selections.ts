@@ -17,7 +17,7 @@ import { memberPath } from '../../../backup/revert/redis/commands.ts';
 import type { MongoRule, MongoSelection, RedisSelection } from '../../../backup/revert/selection.ts';
 import { findUndoLog } from '../../../backup/revert/undo-log.ts';
 import { appError, type ErrorKey } from '../../../kit/app-error.ts';
-import { reads } from '../../../mongo/guard.ts';
+import { isReadOnlyCommand } from '../../../mongo/guard.ts';
 import { elementOf } from '../../../mongo/values/documents.ts';
 import { compilePattern } from '../../../redis/keys/key-pattern.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
@@ -124,7 +124,7 @@ export async function mongoSelection(
     fields: fields === undefined ? undefined : wordsOf(fields).map((name) => pathOf(...name.split('.'))),
     filter: filter === undefined ? undefined : parseDocument(filter, 'filter'),
   };
-  if (!reads({ find: '', filter: selection.filter })) refuse('revert.no-javascript', 'filter');
+  if (!isReadOnlyCommand({ find: '', filter: selection.filter })) refuse('revert.no-javascript', 'filter');
   return { selection, names: marks.map(({ names }) => names) };
 }
 

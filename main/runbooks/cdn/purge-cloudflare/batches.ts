@@ -9,7 +9,7 @@ import type { Purged } from '../purged.ts';
 const MAX = { hosts: 30, prefixes: 30, files: 100 } as const;
 type Kind = keyof typeof MAX;
 
-export interface Batch {
+export interface PurgeBatch {
   readonly kind: Kind;
   readonly names: readonly string[];
 }
@@ -17,7 +17,7 @@ export interface Batch {
 /** Cloudflare knows a `*` only behind a folder. Any other stands for the listed addresses that fit it. */
 export const isOnlyListed = ({ path }: Purged): boolean => path.includes('*') && !/^[^?]*\/\*$/.test(path);
 
-export function batchesOf({ addresses }: SiteTarget, purged: readonly Purged[]): readonly Batch[] {
+export function batchesOf({ addresses }: SiteTarget, purged: readonly Purged[]): readonly PurgeBatch[] {
   const listed = addresses.map((address) => new URL(address));
   const names = { hosts: new Set<string>(), prefixes: new Set<string>(), files: new Set<string>() };
   for (const one of purged) {

@@ -6,11 +6,11 @@ import { appError } from '../../../kit/app-error.ts';
 import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../../runbook/runbook.ts';
 import { check, wordsIn } from '../../parts.ts';
 import { PATHS_FIELD, purgedOf, PurgeParameters } from '../purged.ts';
-import { batchesOf, isOnlyListed, type Batch } from './batches.ts';
+import { batchesOf, isOnlyListed, type PurgeBatch } from './batches.ts';
 
 interface PurgeData {
   readonly zone: string;
-  readonly batches: readonly Batch[];
+  readonly batches: readonly PurgeBatch[];
 }
 
 /** Keeps a purge below the 800 addresses a second of the free plan. */

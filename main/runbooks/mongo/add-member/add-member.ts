@@ -25,8 +25,8 @@ import {
   onMajority,
   readConfiguration,
   reconfigure,
-  type Change,
-  type Configuration,
+  type ReplicaSetChange,
+  type ReplicaSetConfiguration,
   type ConfiguredMember,
 } from '../members/configuration.ts';
 import { askNewcomer, mayJoin } from '../members/newcomer.ts';
@@ -124,7 +124,7 @@ export const mongoAddMember = defineRunbook({
 
 const primaryHello = onPrimary(async (_context, client) => client.db('admin').command({ hello: 1 }));
 
-function arbiterWarnings({ kind, writes }: AddData, { members }: Configuration): readonly Text[] {
+function arbiterWarnings({ kind, writes }: AddData, { members }: ReplicaSetConfiguration): readonly Text[] {
   if (kind !== 'arbiter') return [];
   const { writers, writersNeeded } = votesOf(members);
   return [
@@ -134,7 +134,7 @@ function arbiterWarnings({ kind, writes }: AddData, { members }: Configuration):
 }
 
 /** Adds it without a vote, unless it is an arbiter, which is for nothing else. */
-function joined({ address, kind }: AddData): Change {
+function joined({ address, kind }: AddData): ReplicaSetChange {
   return (now) => {
     if (now.members.some(({ host }) => host === address)) return null;
     const isArbiter = kind === 'arbiter';
@@ -151,7 +151,7 @@ function joined({ address, kind }: AddData): Change {
 }
 
 /** Takes it out again, unless it has its vote: then it is wanted. */
-function withoutNewcomer({ address, kind }: AddData): Change {
+function withoutNewcomer({ address, kind }: AddData): ReplicaSetChange {
   return (now) => {
     const members = now.members.filter(({ host, votes }) => host !== address || (kind !== 'arbiter' && votes === 1));
     return members.length === now.members.length ? null : { ...now, members };

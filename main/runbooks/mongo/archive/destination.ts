@@ -8,7 +8,7 @@ import { mongoOf } from '../../../readings/shared-reading.ts';
 import type { Reading, RunbookContext } from '../../../runbook/runbook.ts';
 import { collectionOf, databaseOf, lookAtPresent, mongoCall, type Namespace } from '../indexes.ts';
 
-export interface Destination {
+export interface ArchiveDestination {
   /** Why documents would vanish or change there. Null: it keeps them. */
   readonly danger: {
     readonly kind: 'capped' | 'view' | 'timeseries' | 'clustered' | 'there';
@@ -19,14 +19,18 @@ export interface Destination {
   readonly isValidated: boolean;
 }
 
-export async function readDestination(context: RunbookContext, into: Namespace): Promise<Destination> {
+export async function readDestination(context: RunbookContext, into: Namespace): Promise<ArchiveDestination> {
   return mongoCall(into, async () => {
     const [found] = await databaseOf(context, into)
       .listCollections({ name: into.collection }, { nameOnly: false })
       .toArray();
     if (found === undefined) return { danger: null, constraints: [], isValidated: false }; // the first insert creates it
     const options: Document = found.options ?? {};
-    const refused = (danger: Destination['danger']): Destination => ({ danger, constraints: [], isValidated: false });
+    const refused = (danger: ArchiveDestination['danger']): ArchiveDestination => ({
+      danger,
+      constraints: [],
+      isValidated: false,
+    });
     if (found.type === 'view' || found.type === 'timeseries') return refused({ kind: found.type });
     if (options['capped']) return refused({ kind: 'capped' });
     if (options['expireAfterSeconds'] !== undefined) return refused({ kind: 'clustered' });

@@ -19,7 +19,7 @@ import type { Namespace } from '../indexes.ts';
 import { withMongoErrors } from '../primary.ts';
 import { readDestination } from './destination.ts';
 
-export interface Moved {
+export interface MovedDocuments {
   readonly removed: number;
   /** They changed between the copy and the removal. */
   readonly changed: number;
@@ -57,7 +57,7 @@ const CURSOR_NOT_FOUND = 43;
 export async function moveDocuments(
   context: StepContext,
   options: MoveOptions,
-): Promise<Moved & { readonly recount: Recount | null }> {
+): Promise<MovedDocuments & { readonly recount: Recount | null }> {
   const { from, into, filter, total } = options;
   const client = mongoOf(context).client();
   const others = into === null ? false : await comparesByLanguage(client, into);
@@ -65,7 +65,7 @@ export async function moveDocuments(
   const othersKeepUp = pacer(context, into);
   const movedIds: BsonElement[] = [];
   let movedIdBytes = 0;
-  let moved: Moved = NOTHING;
+  let moved: MovedDocuments = NOTHING;
   let lastGoodMs = context.clock.now();
   /** Sent, and not known to be over. */
   let open: readonly Buffer[] = [];
@@ -124,9 +124,9 @@ async function recount(client: MongoClient, into: Namespace, idLists: readonly B
   return { expected, found };
 }
 
-const NOTHING: Moved = { removed: 0, changed: 0, refused: 0, taken: [] };
+const NOTHING: MovedDocuments = { removed: 0, changed: 0, refused: 0, taken: [] };
 
-function sumOf(one: Moved, other: Moved): Moved {
+function sumOf(one: MovedDocuments, other: MovedDocuments): MovedDocuments {
   return {
     removed: one.removed + other.removed,
     changed: one.changed + other.changed,
@@ -158,7 +158,7 @@ async function moveBatch(
   languages: Languages,
   batch: readonly Buffer[],
   isAgain: boolean,
-): Promise<Moved & { readonly gone: readonly Buffer[] }> {
+): Promise<MovedDocuments & { readonly gone: readonly Buffer[] }> {
   const { documents, refused, others } =
     into === null ? { documents: batch, refused: 0, others: [] } : await copy(client, into, batch);
   const deleted = await deleteUnchanged(client, from, documents, languages.from);

@@ -15,7 +15,7 @@ import {
   readConfiguration,
   reconfigure,
   withMember,
-  type Change,
+  type ReplicaSetChange,
   type ConfiguredMember,
 } from '../members/configuration.ts';
 import { evenVotes, standbyWarning, votesCheck, votesText } from '../members/votes.ts';
@@ -176,7 +176,7 @@ function tagsInWords(tags: Tags): Text {
   return text('standing.tags', { tags: tagsText(tags) });
 }
 
-function changeTo({ memberId, wanted, tags }: ChangeData): Change {
+function changeTo({ memberId, wanted, tags }: ChangeData): ReplicaSetChange {
   return (now) => {
     const member = now.members.find(({ _id }) => _id === memberId);
     if (member === undefined) throw appError('conflict', 'mongo.member-changed-meanwhile', { label: String(memberId) });

@@ -11,7 +11,7 @@ import { memberCommand } from '../../../readings/mongo-command.ts';
 import { mongoOf, mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type ActStep, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { choice, field, wordsIn } from '../../parts.ts';
-import { plan as planStepDown, type StepDownData } from '../failover/plan.ts';
+import { planFailover as planStepDown, type StepDownData } from '../failover/plan.ts';
 import type { Namespace } from '../indexes.ts';
 import { longCommand } from '../long-command.ts';
 import { sparedStep, stepDownSteps } from '../members/by-hand.ts';

@@ -15,9 +15,14 @@ import {
   shellCommand,
   shownDocument,
   write,
-  writeUnchanged,
+  writeIfUnchanged,
 } from '../../data-edits/documents.ts';
-import { changeInBatches, sampleChange, selectDocuments, type Selection } from '../../data-edits/matching-documents.ts';
+import {
+  changeInBatches,
+  sampleChange,
+  selectDocuments,
+  type DocumentSelection,
+} from '../../data-edits/matching-documents.ts';
 import { expectedField, valueChange } from '../../data-edits/parts.ts';
 import { field, journalledAct, verdictOf, wordsIn } from '../../parts.ts';
 import type { Namespace } from '../indexes.ts';
@@ -43,7 +48,7 @@ export const mongoDeleteDocuments = defineRunbook({
     id: z.string().max(10_000).optional(),
     expected: z.string().max(100).optional(),
   }),
-  async plan(context, { namespace: name, filter, id, expected }): Promise<PlanDraft<Selection | OneDocument>> {
+  async plan(context, { namespace: name, filter, id, expected }): Promise<PlanDraft<DocumentSelection | OneDocument>> {
     const namespace = parseNamespace(name);
     if (filter !== '' && (id ?? expected) !== undefined)
       throw appError('bad_request', 'data.not-together', {
@@ -72,7 +77,7 @@ export const mongoDeleteDocuments = defineRunbook({
       data: { ...namespace, id: toBase64({ _id: idOf(document) }), version: versionOf(document) },
     };
   },
-  steps: (data: Selection | OneDocument): readonly Step[] => [
+  steps: (data: DocumentSelection | OneDocument): readonly Step[] => [
     majorityCheck(),
     'id' in data ? deleteOne(data) : deleteMany(data),
   ],
@@ -88,7 +93,7 @@ function deleteOne(data: OneDocument): ActStep {
     cancellable: false,
     observe: (context) => verdictOf(async () => (await findById(context, data, id)) === null),
     async act(context) {
-      await writeUnchanged(context, data, { id, version: data.version }, (q) => ({
+      await writeIfUnchanged(context, data, { id, version: data.version }, (q) => ({
         delete: data.collection,
         deletes: [{ q, limit: 1 }],
       }));
@@ -97,7 +102,7 @@ function deleteOne(data: OneDocument): ActStep {
   };
 }
 
-function deleteMany(data: Selection): ActStep {
+function deleteMany(data: DocumentSelection): ActStep {
   return journalledAct('deleted', {
     id: 'delete',
     title: text('act.many'),

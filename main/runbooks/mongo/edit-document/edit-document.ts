@@ -29,7 +29,7 @@ import {
   ON_COLLECTION,
   shellCommand,
   shownDocument,
-  writeUnchanged,
+  writeIfUnchanged,
 } from '../../data-edits/documents.ts';
 import { expectedField, valueChange } from '../../data-edits/parts.ts';
 import { field, verdictOf, wordsIn } from '../../parts.ts';
@@ -133,7 +133,7 @@ export const mongoEditDocument = defineRunbook({
           ? [{ $replaceWith: { $literal: rawDocument(Buffer.from(data.replacement, 'base64')) } }]
           : operatorsOf(data);
         const shown = { id: fromBase64(data.id)['_id'], version: data.before };
-        await writeUnchanged(context, data, shown, (q) => ({ update: data.collection, updates: [{ q, u }] }));
+        await writeIfUnchanged(context, data, shown, (q) => ({ update: data.collection, updates: [{ q, u }] }));
         await context.record('written', true);
         return undefined;
       },

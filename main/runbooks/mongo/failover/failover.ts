@@ -10,7 +10,14 @@ import { defineRunbook, type Step, type StepContext } from '../../../runbook/run
 import { field, majorityOf, wordsIn } from '../../parts.ts';
 import { measureMs } from '../../write-probe.ts';
 import { stepDownChecks } from './checks.ts';
-import { CATCH_UP_SECONDS, FREEZE_SECONDS, Parameters, plan, STEP_DOWN_SECONDS, type StepDownData } from './plan.ts';
+import {
+  CATCH_UP_SECONDS,
+  FREEZE_SECONDS,
+  Parameters,
+  planFailover,
+  STEP_DOWN_SECONDS,
+  type StepDownData,
+} from './plan.ts';
 import { dropProbe, startMongoProbe, whoTakesWrites } from './probe.ts';
 import { appError } from '../../../kit/app-error.ts';
 
@@ -26,7 +33,7 @@ export const mongoFailover = defineRunbook({
   texts: wordsIn(import.meta.dirname),
   fields: [field('successor', 'mongo-member')],
   parameters: Parameters,
-  plan,
+  plan: planFailover,
   steps: (data: StepDownData): readonly Step[] => [
     ...stepDownChecks(data),
     {

@@ -44,7 +44,7 @@ export function lagOf(reading: MongoReading, member: MongoMember): number {
 
 export const Parameters = z.strictObject({ successor: z.string().min(1).optional() });
 
-export async function plan(
+export async function planFailover(
   context: RunbookContext,
   parameters: z.output<typeof Parameters>,
 ): Promise<PlanDraft<StepDownData>> {

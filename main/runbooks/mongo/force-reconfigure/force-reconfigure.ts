@@ -17,7 +17,7 @@ import {
   type Step,
 } from '../../../runbook/runbook.ts';
 import { check, field, majorityOf, timeText, verdictOf, wordsIn } from '../../parts.ts';
-import { isTermAgreed, type Configuration, type ConfiguredMember } from '../members/configuration.ts';
+import { isTermAgreed, type ReplicaSetConfiguration, type ConfiguredMember } from '../members/configuration.ts';
 import { evenVotes, votesText } from '../members/votes.ts';
 import { forcedWarnings } from '../members/write-concern.ts';
 
@@ -154,14 +154,14 @@ async function lookAround(context: RunbookContext): Promise<Outlook> {
 }
 
 /** The usual way asks the primary, and there is none. */
-async function configurationAt(context: RunbookContext, member: MemberName): Promise<Configuration> {
+async function configurationAt(context: RunbookContext, member: MemberName): Promise<ReplicaSetConfiguration> {
   return (await memberCommand(context, member, { replSetGetConfig: 1 }, { timeoutMs: ANSWER_MS }))[
     'config'
-  ] as Configuration;
+  ] as ReplicaSetConfiguration;
 }
 
 /** Where nobody who is left may lead, all that hold data may. */
-function without(now: Configuration, left: readonly number[]): Configuration {
+function without(now: ReplicaSetConfiguration, left: readonly number[]): ReplicaSetConfiguration {
   const members = now.members.filter(({ _id }) => left.includes(_id));
   const mayLead = ({ priority = 1, arbiterOnly }: ConfiguredMember): boolean => priority > 0 && arbiterOnly !== true;
   if (members.some(mayLead)) return { ...now, members };

@@ -16,7 +16,7 @@ import { majorityOf } from '../../parts.ts';
 import { ownRestartStep, whilePodStarts, type OwnRestart } from '../../restarts/own-restart.ts';
 import { mongoFacts } from '../../restarts/server-facts.ts';
 import { mongoFailover } from '../failover/failover.ts';
-import { plan as planStepDown, type StepDownData } from '../failover/plan.ts';
+import { planFailover as planStepDown, type StepDownData } from '../failover/plan.ts';
 import { harmOfStopping, stopsMajorityWrites } from './write-concern.ts';
 
 /** A member as it is before somebody restarts it. */

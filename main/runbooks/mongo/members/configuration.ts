@@ -19,7 +19,7 @@ export interface ConfiguredMember extends Document {
   readonly arbiterOnly?: boolean;
 }
 
-export interface Configuration extends Document {
+export interface ReplicaSetConfiguration extends Document {
   /** This is the name of the set. */
   readonly _id: string;
   readonly version: number;
@@ -27,14 +27,14 @@ export interface Configuration extends Document {
 }
 
 /** Makes the next configuration out of the present one. Null: it is as wanted. */
-export type Change = (now: Configuration) => Configuration | null;
+export type ReplicaSetChange = (now: ReplicaSetConfiguration) => ReplicaSetConfiguration | null;
 
 /** Asks the primary. */
-export async function readConfiguration(context: RunbookContext): Promise<Configuration> {
-  return (await ask(context, { replSetGetConfig: 1 }))['config'] as Configuration;
+export async function readConfiguration(context: RunbookContext): Promise<ReplicaSetConfiguration> {
+  return (await ask(context, { replSetGetConfig: 1 }))['config'] as ReplicaSetConfiguration;
 }
 
-export async function isChanged(context: RunbookContext, change: Change): Promise<boolean> {
+export async function isChanged(context: RunbookContext, change: ReplicaSetChange): Promise<boolean> {
   return change(await readConfiguration(context)) === null;
 }
 
@@ -58,7 +58,7 @@ const NODE_NOT_FOUND = 74;
 const PASSING: ReadonlySet<unknown> = new Set([50, 109, 308]);
 
 /** Repeats the change until the servers have it, through elections. Throws what they say against it. */
-export async function reconfigure(context: StepContext, change: Change): Promise<void> {
+export async function reconfigure(context: StepContext, change: ReplicaSetChange): Promise<void> {
   const deadlineMs = context.clock.now() + GIVE_UP_MS;
   for (;;) {
     const now = await readConfiguration(context).catch((error: unknown) => passing(error, deadlineMs, context));
@@ -82,7 +82,7 @@ export async function reconfigure(context: StepContext, change: Change): Promise
  * A member that gets its vote and may lead at once could win with the vote of an arbiter while it lacks what a majority has acknowledged. So it
  * may lead only after a second change: before that one, the server waits until a majority has everything.
  */
-export function votesFirst(now: Configuration, wanted: Configuration): Configuration {
+export function votesFirst(now: ReplicaSetConfiguration, wanted: ReplicaSetConfiguration): ReplicaSetConfiguration {
   const voters = new Set(now.members.filter(({ votes = 1 }) => votes > 0).map(({ _id }) => _id));
   const isEarly = ({ _id, votes = 1, priority = 1 }: ConfiguredMember): boolean =>
     votes > 0 && priority > 0 && !voters.has(_id);
@@ -117,7 +117,11 @@ async function ask(context: RunbookContext, command: Document): Promise<Document
   }
 }
 
-export function withMember(now: Configuration, id: number, member: ConfiguredMember): Configuration {
+export function withMember(
+  now: ReplicaSetConfiguration,
+  id: number,
+  member: ConfiguredMember,
+): ReplicaSetConfiguration {
   return { ...now, members: now.members.map((each) => (each._id === id ? member : each)) };
 }
 

@@ -9,7 +9,7 @@ import { serverAt } from '../../../mongo/mongo-access.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import type { Reading, RunbookContext } from '../../../runbook/runbook.ts';
 
-export interface Newcomer {
+export interface NewMember {
   /** Null: it is in no set. */
   readonly setName: string | null;
   /** It was started as a member of a set. */
@@ -21,7 +21,7 @@ export interface Newcomer {
 
 const ANSWER_MS = 5_000;
 
-export async function askNewcomer(context: RunbookContext, address: string): Promise<Newcomer> {
+export async function askNewcomer(context: RunbookContext, address: string): Promise<NewMember> {
   const ask = async (command: Document): Promise<Document> => {
     try {
       const admin = mongoOf(context).member(serverAt(address)).db('admin');
@@ -45,7 +45,7 @@ export async function askNewcomer(context: RunbookContext, address: string): Pro
 }
 
 /** What keeps it from joining, or that nothing does. `wireVersion`: of those that are there. */
-export function mayJoin(newcomer: Newcomer, address: string, wireVersion = 0): Reading {
+export function mayJoin(newcomer: NewMember, address: string, wireVersion = 0): Reading {
   const { setName, isMember, databases } = newcomer;
   if (setName !== null) return { ok: false, text: text('newcomer.taken', { node: address, set: setName }) };
   if (!isMember) return { ok: false, text: text('newcomer.alone', { node: address }) };

@@ -9,7 +9,13 @@ import { appError } from '../../../kit/app-error.ts';
 import { mongoOf, mongoReading } from '../../../readings/shared-reading.ts';
 import type { CheckStep, Reading } from '../../../runbook/runbook.ts';
 import { check, majorityOf } from '../../parts.ts';
-import { isTermAgreed, readConfiguration, withMember, type Change, type ConfiguredMember } from './configuration.ts';
+import {
+  isTermAgreed,
+  readConfiguration,
+  withMember,
+  type ReplicaSetChange,
+  type ConfiguredMember,
+} from './configuration.ts';
 import { asAcknowledger } from './write-concern.ts';
 
 export interface Votes {
@@ -37,7 +43,13 @@ export function votesText(members: readonly ConfiguredMember[]): Text {
 }
 
 /** For one that came without a vote. Where as many vote as may, it stays so: its copy is worth having all the same. */
-export function withVote({ address, priority }: { readonly address: string; readonly priority: number }): Change {
+export function withVote({
+  address,
+  priority,
+}: {
+  readonly address: string;
+  readonly priority: number;
+}): ReplicaSetChange {
   return (now) => {
     const member = now.members.find(({ host }) => host === address);
     if (member === undefined) throw appError('conflict', 'mongo.member-changed-meanwhile', { label: address });
@@ -85,7 +97,7 @@ export function standbyWarning({ members, figures, summary }: MongoReading, key:
   return standbys.length === 1 && standbys[0]!.key === key ? [text('warning.lastStandby')] : [];
 }
 
-export const votesCheck = (change: Change): CheckStep =>
+export const votesCheck = (change: ReplicaSetChange): CheckStep =>
   check('votes', async (context): Promise<Reading> => {
     const [now, reading] = await Promise.all([readConfiguration(context), mongoReading(context)]);
     const { members } = change(now) ?? now;

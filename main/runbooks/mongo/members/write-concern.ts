@@ -18,7 +18,13 @@ import { modesIn } from '../../../mongo/reading/set-status.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import type { CheckStep, Reading } from '../../../runbook/runbook.ts';
 import { check } from '../../parts.ts';
-import { delayOf, readConfiguration, type Change, type Configuration, type ConfiguredMember } from './configuration.ts';
+import {
+  delayOf,
+  readConfiguration,
+  type ReplicaSetChange,
+  type ReplicaSetConfiguration,
+  type ConfiguredMember,
+} from './configuration.ts';
 
 /** The members of the set before and after what is planned. */
 interface Transition {
@@ -42,14 +48,15 @@ export function asAcknowledger(member: ConfiguredMember, isUp: boolean): Acknowl
   return { arbiter, votes, tags: (member['tags'] ?? {}) as Document, acknowledges: isUp && delayOf(member) === 0 };
 }
 
-function reconfiguring(reading: MongoReading, now: Configuration, next: Configuration): Transition {
+function reconfiguring(reading: MongoReading, now: ReplicaSetConfiguration, next: ReplicaSetConfiguration): Transition {
   const present = presentMembers(reading);
   // A member that loses its delay catches up by itself.
   const isUp = ({ _id }: ConfiguredMember): boolean =>
     present.some(
       (each) => each.memberId === _id && (each.acknowledges || (each.delaySeconds > 0 && each.state === 'SECONDARY')),
     );
-  const membersOf = ({ members }: Configuration) => members.map((member) => asAcknowledger(member, isUp(member)));
+  const membersOf = ({ members }: ReplicaSetConfiguration) =>
+    members.map((member) => asAcknowledger(member, isUp(member)));
   return { modes: modesIn(now), before: membersOf(now), after: membersOf(next) };
 }
 
@@ -86,13 +93,17 @@ function namedConcernsHarmed({ summary }: MongoReading, transition: Transition):
 }
 
 /** For a plan that changes the configuration. */
-export function reconfigureWarnings(reading: MongoReading, now: Configuration, next: Configuration): readonly Text[] {
+export function reconfigureWarnings(
+  reading: MongoReading,
+  now: ReplicaSetConfiguration,
+  next: ReplicaSetConfiguration,
+): readonly Text[] {
   const harmed = namedConcernsHarmed(reading, reconfiguring(reading, now, next));
   return harmed.map((shortfall) => text('warning.namedConcern', { shortfall }));
 }
 
 /** For a forced configuration, which goes ahead whatever the default write concern lacks. */
-export function forcedWarnings(reading: MongoReading, next: Configuration): readonly Text[] {
+export function forcedWarnings(reading: MongoReading, next: ReplicaSetConfiguration): readonly Text[] {
   const { defaultW = null } = reading.summary;
   const members = next.members.map((member) => asAcknowledger(member, true));
   const shortfall = defaultW === null ? null : shortfallOf(defaultW, modesIn(next), members);
@@ -102,7 +113,7 @@ export function forcedWarnings(reading: MongoReading, next: Configuration): read
 }
 
 /** Blocks a configuration that the default write concern cannot live with. */
-export const writeConcernCheck = (change: Change): CheckStep =>
+export const writeConcernCheck = (change: ReplicaSetChange): CheckStep =>
   check('writeConcern', async (context) => {
     const [now, reading] = await Promise.all([readConfiguration(context), mongoReading(context)]);
     return verdictOn(reading, [reconfiguring(reading, now, change(now) ?? now)]);

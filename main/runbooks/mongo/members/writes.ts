@@ -6,7 +6,7 @@ import type { ActStep, RunbookContext } from '../../../runbook/runbook.ts';
 import { lacksMajority } from '../../../mongo/errors.ts';
 import { verdictOf } from '../../parts.ts';
 import { onPrimary } from '../primary.ts';
-import type { Configuration } from './configuration.ts';
+import type { ReplicaSetConfiguration } from './configuration.ts';
 import { votesOf } from './votes.ts';
 
 export const WRITES = ['majority', 'one'] as const;
@@ -14,10 +14,10 @@ export type Writes = (typeof WRITES)[number];
 
 export async function wouldChangeWrites(
   context: RunbookContext,
-  before: Configuration,
-  after: Configuration,
+  before: ReplicaSetConfiguration,
+  after: ReplicaSetConfiguration,
 ): Promise<boolean> {
-  const waitsForOne = ({ members }: Configuration): boolean => {
+  const waitsForOne = ({ members }: ReplicaSetConfiguration): boolean => {
     const { needed, writers } = votesOf(members);
     return members.some(({ arbiterOnly }) => arbiterOnly === true) && writers <= needed;
   };

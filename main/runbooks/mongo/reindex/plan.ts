@@ -50,7 +50,7 @@ export const Parameters = z.strictObject({
   leaveOutAfter: Duration.default(LEAVE_OUT_MS),
 });
 
-export async function plan(
+export async function planReindex(
   context: RunbookContext,
   parameters: z.output<typeof Parameters>,
 ): Promise<PlanDraft<ReindexData>> {

@@ -24,7 +24,7 @@ import {
   specFromText,
 } from '../indexes.ts';
 import { giveUp, giveUpIfRejected, outcomeOf } from './give-up.ts';
-import { differingIndexes, Parameters, plan, type PlannedIndex, type ReindexData } from './plan.ts';
+import { differingIndexes, Parameters, planReindex, type PlannedIndex, type ReindexData } from './plan.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { shellText } from '../../../mongo/values/print.ts';
 import { asListed } from '../../../mongo/queries/same-index.ts';
@@ -47,7 +47,7 @@ export const mongoReindex = defineRunbook({
     { ...field('leaveOutAfter', 'text'), rare: true },
   ],
   parameters: Parameters,
-  plan,
+  plan: planReindex,
   steps: (data: ReindexData): readonly Step[] => [
     ...reindexChecks(data),
     ...(data.mode === 'standalone' ? standaloneSteps(data) : rebuildSteps(data)),

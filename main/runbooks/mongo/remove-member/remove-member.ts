@@ -7,7 +7,13 @@ import { findMember, nameOf, type MemberName } from '../../../mongo/member-name.
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
 import { field, wordsIn, verdictOf } from '../../parts.ts';
-import { isChanged, onMajority, readConfiguration, reconfigure, type Change } from '../members/configuration.ts';
+import {
+  isChanged,
+  onMajority,
+  readConfiguration,
+  reconfigure,
+  type ReplicaSetChange,
+} from '../members/configuration.ts';
 import { evenVotes, standbyWarning, votesCheck, votesText } from '../members/votes.ts';
 import { reconfigureWarnings, writeConcernCheck } from '../members/write-concern.ts';
 import { setWrites, wouldChangeWrites } from '../members/writes.ts';
@@ -22,7 +28,7 @@ interface RemoveData {
 }
 
 const without =
-  ({ memberId, host }: RemoveData): Change =>
+  ({ memberId, host }: RemoveData): ReplicaSetChange =>
   (now) => {
     const members = now.members.filter((member) => member._id !== memberId || member.host !== host);
     return members.length === now.members.length ? null : { ...now, members };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { say } from '../../../../shared/text.ts';
-import { changesFor, linesFor, type Change, type Found, type Wish } from './change.ts';
+import { changesFor, linesFor, type LoginChange, type Found, type LoginRequest } from './change.ts';
 import { guideFor, mongoRequireLogin } from './require-login.ts';
 
 const member = (found: Partial<Found> = {}): Found => ({
@@ -11,7 +11,7 @@ const member = (found: Partial<Found> = {}): Found => ({
   addresses: ['0.0.0.0'],
   ...found,
 });
-const linesOf = (members: readonly Found[], wish: Partial<Wish>): readonly (string | null)[] =>
+const linesOf = (members: readonly Found[], wish: Partial<LoginRequest>): readonly (string | null)[] =>
   changesFor(members, { step: 'prepare', tls: false, listensAtOwn: false, ...wish }).map(
     (change) => change && linesFor(change).replaceAll(/\s+/g, ' ').trim(),
   );
@@ -44,7 +44,7 @@ test('a member without TLS among those that require it gets its files, and calls
   assert.deepEqual(others, [null, null]);
 });
 
-const guideOf = (change: Partial<Change>, language: 'en' | 'ar' = 'en'): string =>
+const guideOf = (change: Partial<LoginChange>, language: 'en' | 'ar' = 'en'): string =>
   say(
     mongoRequireLogin.texts[language]!,
     guideFor({ step: 'enforce', login: true, tls: null, listen: null, ...change }, 'key'),

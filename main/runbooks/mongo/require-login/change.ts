@@ -5,7 +5,7 @@ import type { Entrance } from './doors.ts';
 /** `both`: it takes connections with TLS and without. */
 export type Encryption = 'none' | 'both' | 'only' | 'unknown';
 
-export interface Wish {
+export interface LoginRequest {
   readonly step: 'prepare' | 'enforce';
   readonly tls: boolean;
   readonly listensAtOwn: boolean;
@@ -17,8 +17,8 @@ export interface Found extends Entrance {
 }
 
 /** What shall be different after its restart. */
-export interface Change {
-  readonly step: Wish['step'];
+export interface LoginChange {
+  readonly step: LoginRequest['step'];
   readonly login: boolean;
   /** Its new mode; null: as before. */
   readonly tls: 'allowTLS' | 'preferTLS' | 'requireTLS' | null;
@@ -32,7 +32,7 @@ export const listensAtOwn = (addresses: readonly string[], host: string): boolea
   addresses.every((address) => address === host || LOCAL.test(address));
 
 /** One for each member, in their order. Null: that one is as wished. */
-export function changesFor(members: readonly Found[], wish: Wish): readonly (Change | null)[] {
+export function changesFor(members: readonly Found[], wish: LoginRequest): readonly (LoginChange | null)[] {
   const isPreparing = wish.step === 'prepare';
   // A member that does not answer is taken to be like the others.
   const isClosed = members.some(({ door }) => door === 'closed') && members.every(({ door }) => !isForAll(door));
@@ -52,7 +52,7 @@ export function changesFor(members: readonly Found[], wish: Wish): readonly (Cha
 }
 
 /** The name by which it shall listen, where its machine may take that name for another address than the others do. */
-export const nameToCheck = ({ listen }: Change): string | null =>
+export const nameToCheck = ({ listen }: LoginChange): string | null =>
   listen === null || LOCAL.test(listen) ? null : listen;
 
 const isForAll = (door: Found['door']): boolean => door === 'open' || door === 'both';
@@ -61,7 +61,7 @@ const isForAll = (door: Found['door']): boolean => door === 'open' || door === '
  * Of mongod.conf, in the words of its file. Only the first run names files: in the second a member has its key, its certificates and its rule for
  * those of clients, and they may be its own.
  */
-export function linesFor({ step, login, tls, listen }: Change): string {
+export function linesFor({ step, login, tls, listen }: LoginChange): string {
   const isPreparing = step === 'prepare';
   const security = ['security:', '  keyFile: /etc/mongodb.key', '  transitionToAuth: true'];
   const files = [

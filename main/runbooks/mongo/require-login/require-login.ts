@@ -25,12 +25,20 @@ import {
 } from '../accounts/accounts.ts';
 import { byHandSteps, restartOrder, restartStepsOf, type MemberRestart } from '../members/by-hand.ts';
 import { majorityCheck } from '../primary.ts';
-import { changesFor, linesFor, listensAtOwn, nameToCheck, type Change, type Found, type Wish } from './change.ts';
+import {
+  changesFor,
+  linesFor,
+  listensAtOwn,
+  nameToCheck,
+  type LoginChange,
+  type Found,
+  type LoginRequest,
+} from './change.ts';
 import { entranceOf, isOpen } from './doors.ts';
 import { encryptionOf, tlsSteps } from './encryption.ts';
 
 interface LoginData {
-  readonly step: Wish['step'];
+  readonly step: LoginRequest['step'];
   /** Some member changes who gets in. */
   readonly login: boolean;
   readonly tls: boolean;
@@ -39,7 +47,7 @@ interface LoginData {
   readonly members: readonly MemberName[];
   /** Keys of the arbiters that require a login. */
   readonly silent: readonly string[];
-  readonly restarts: readonly (MemberRestart & { readonly change: Change })[];
+  readonly restarts: readonly (MemberRestart & { readonly change: LoginChange })[];
 }
 
 /** Who looks after the users from then on. */
@@ -69,7 +77,7 @@ export const mongoRequireLogin = defineRunbook({
     const reading = await mongoReading(context);
     if (reading.summary.mode !== 'replica-set') throw appError('unsupported', 'mongo.server-not-part-replica-set');
     const set = reading.summary.name;
-    const wish: Wish = { step, tls: typedTls === 'yes', listensAtOwn: listen === 'own' };
+    const wish: LoginRequest = { step, tls: typedTls === 'yes', listensAtOwn: listen === 'own' };
     // Arbiters first: one that takes no command learns only by its restart to call the others with TLS.
     const members = presentIn(reading.members).toSorted((a, b) => Number(b.arbiter) - Number(a.arbiter));
     const found = await Promise.all(members.map((member) => lookAt(context, member, wish)));
@@ -128,7 +136,7 @@ export const mongoRequireLogin = defineRunbook({
   },
 });
 
-export function guideFor(change: Change, key: string): Text {
+export function guideFor(change: LoginChange, key: string): Text {
   const lines = linesFor(change);
   const host = nameToCheck(change);
   const advice = text('guide.address', { command: `\`getent ahosts ${host}\`` });
@@ -138,19 +146,19 @@ export function guideFor(change: Change, key: string): Text {
   return text(lines === '' ? 'guide.enforceOnly' : 'guide.enforce', { lines, address });
 }
 
-async function lookAt(context: RunbookContext, member: MongoMember, { tls }: Wish): Promise<Found> {
+async function lookAt(context: RunbookContext, member: MongoMember, { tls }: LoginRequest): Promise<Found> {
   const name = nameOf(member);
   const encryption = tls ? await encryptionOf(context, name) : 'unknown';
   return { ...(await entranceOf(context, name)), host: member.host, encryption };
 }
 
-function whyNothingIsLeft(found: readonly Found[], { step, tls, listensAtOwn: own }: Wish) {
+function whyNothingIsLeft(found: readonly Found[], { step, tls, listensAtOwn: own }: LoginRequest) {
   const isHalfWay = found.some(({ door, encryption }) => door === 'both' || encryption === 'both');
   if (step === 'prepare' && isHalfWay) return tls ? 'mongo.tls-taken' : 'mongo.logins-taken';
   return tls || own ? 'mongo.closed-already' : 'mongo.logins-required';
 }
 
-function rowsOf(where: string, found: Found, { step, login, tls, listen }: Change): readonly PlannedChange[] {
+function rowsOf(where: string, found: Found, { step, login, tls, listen }: LoginChange): readonly PlannedChange[] {
   const isPreparing = step === 'prepare';
   const row = (now: Text, after: Text): PlannedChange => ({ where, now, after });
   const { addresses } = found;
@@ -166,7 +174,7 @@ function rowsOf(where: string, found: Found, { step, login, tls, listen }: Chang
   ];
 }
 
-function wayBackOf(step: Wish['step'], login: boolean, tls: boolean): Text {
+function wayBackOf(step: LoginRequest['step'], login: boolean, tls: boolean): Text {
   // With allowTLS a member calls the others without TLS, and those that still require it would refuse.
   if (tls && step === 'enforce') return text(login ? 'wayBack.tls' : 'wayBack.onlyTls', { mode: 'preferTLS' });
   if (tls) return text('wayBack.allowTls');
@@ -245,7 +253,7 @@ const loginChecks = (members: readonly MemberName[]): readonly Step[] => [
 ];
 
 /** A member that was only restarted is as before, and the next one must not leave the set for nothing. */
-const changedStep = (member: MemberName, change: Change, number: number): Step => ({
+const changedStep = (member: MemberName, change: LoginChange, number: number): Step => ({
   kind: 'verify',
   id: `changed-${number}`,
   title: text('verify.changed', { node: member.label }),

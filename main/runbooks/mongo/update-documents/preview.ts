@@ -10,7 +10,7 @@ import { shellText } from '../../../mongo/values/print.ts';
 /** Runs stages on the document. */
 export type Compute = (stages: readonly Document[]) => Promise<Buffer>;
 
-export interface Preview {
+export interface UpdatePreview {
   readonly before: string;
   readonly after: string;
 }
@@ -83,7 +83,11 @@ export function canPreview({ operator, path, argument }: Operation): boolean {
   );
 }
 
-export async function previewOperators(bytes: Buffer, typed: readonly Operation[], compute: Compute): Promise<Preview> {
+export async function previewOperators(
+  bytes: Buffer,
+  typed: readonly Operation[],
+  compute: Compute,
+): Promise<UpdatePreview> {
   const document = decodeDocument(bytes);
   const operations = typed.flatMap((operation): readonly Operation[] => {
     const { operator, path, argument } = operation;
@@ -108,12 +112,16 @@ export async function previewOperators(bytes: Buffer, typed: readonly Operation[
   };
 }
 
-export async function previewPipeline(bytes: Buffer, stages: readonly Document[], compute: Compute): Promise<Preview> {
+export async function previewPipeline(
+  bytes: Buffer,
+  stages: readonly Document[],
+  compute: Compute,
+): Promise<UpdatePreview> {
   // An update keeps the `_id` that a stage leaves out.
   const differences = differencesOf(bytes, await compute(stages)).differences.filter(
     ({ path, after }) => path !== '_id' || after,
   );
-  const fields = (when: keyof Preview): string =>
+  const fields = (when: keyof UpdatePreview): string =>
     differences.map(({ path, [when]: element }) => fieldText(path, element && rawValue(element))).join(', ') || '=';
   return { before: fields('before'), after: fields('after') };
 }

@@ -10,15 +10,27 @@ import { parseFields } from '../../../mongo/values/parse.ts';
 import { plannedText } from '../../../mongo/values/print.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
 import { namespaceField, ON_COLLECTION, shellCommand, write } from '../../data-edits/documents.ts';
-import { changeInBatches, sampleChange, selectDocuments, type Selection } from '../../data-edits/matching-documents.ts';
+import {
+  changeInBatches,
+  sampleChange,
+  selectDocuments,
+  type DocumentSelection,
+} from '../../data-edits/matching-documents.ts';
 import { unrepeatableAct } from '../../data-edits/parts.ts';
 import { field, wordsIn } from '../../parts.ts';
 import { collectionOf, LOOK, mongoCall } from '../indexes.ts';
 import { majorityCheck } from '../primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
-import { canPreview, operationsOf, previewOperators, previewPipeline, type Compute, type Preview } from './preview.ts';
+import {
+  canPreview,
+  operationsOf,
+  previewOperators,
+  previewPipeline,
+  type Compute,
+  type UpdatePreview,
+} from './preview.ts';
 
-interface UpdateData extends Selection {
+interface UpdateData extends DocumentSelection {
   /** `{u}` as BSON. */
   readonly update: string;
   readonly shownUpdate: string;
@@ -89,7 +101,7 @@ interface Update {
   readonly value: Document;
   readonly shown: string;
   readonly unpreviewed: readonly string[];
-  preview(document: Buffer, compute: Compute): Promise<Preview>;
+  preview(document: Buffer, compute: Compute): Promise<UpdatePreview>;
 }
 
 const UPDATE_STAGES = /^\$(?:addFields|set|project|unset|replaceRoot|replaceWith)$/;

@@ -8,7 +8,7 @@ import { choice, field, journalledAct, wordsIn } from '../../parts.ts';
 import { redisCli } from '../nodes/redis-cli.ts';
 import { changeEverywhere, isChanged, putBack, saveEverywhere } from './change-user.ts';
 import { aclChecks, canStillSignIn } from './checks.ts';
-import { Parameters, plan, type AclUserData } from './plan.ts';
+import { Parameters, planAclUser, type AclUserData } from './plan.ts';
 import { acceptedIn, IMPACT_FIELD } from '../parity/findings.ts';
 
 export const redisAclUser = defineRunbook({
@@ -29,7 +29,7 @@ export const redisAclUser = defineRunbook({
     IMPACT_FIELD,
   ],
   parameters: Parameters,
-  plan,
+  plan: planAclUser,
   steps: (data: AclUserData): readonly Step[] => [
     ...aclChecks(data),
     {

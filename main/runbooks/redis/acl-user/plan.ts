@@ -11,7 +11,7 @@ import { findNode } from '../failover/plan.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { clientsOf, readAclNodes, type AclNode } from './acl-nodes.ts';
-import { isForbiddenRule, targetOf, type Change } from './target.ts';
+import { isForbiddenRule, targetOf, type AclUserChange } from './target.ts';
 import { harmful, Impact, notable, type WithImpact } from '../parity/findings.ts';
 import { refusedUsers } from '../parity/compare-access.ts';
 import { traitsOf } from '../parity/node-traits.ts';
@@ -44,7 +44,7 @@ export interface ChangedNode extends ServerName {
 
 export interface AclUserData extends WithImpact {
   readonly user: string;
-  readonly change: Change['kind'];
+  readonly change: AclUserChange['kind'];
   readonly rules: string | null;
   /** This is the SHA-256 of the new password. */
   readonly password: string | null;
@@ -52,7 +52,7 @@ export interface AclUserData extends WithImpact {
   readonly nodes: readonly ChangedNode[];
 }
 
-export async function plan(
+export async function planAclUser(
   context: RunbookContext,
   parameters: z.output<typeof Parameters>,
 ): Promise<PlanDraft<AclUserData>> {
@@ -146,7 +146,10 @@ export function targetsOf(data: AclUserData, nodes: readonly AclNode[]): (label:
   return (label) => targets.get(label);
 }
 
-export function changeOf({ user, change, rules, password, from }: AclUserData, nodes: readonly AclNode[]): Change {
+export function changeOf(
+  { user, change, rules, password, from }: AclUserData,
+  nodes: readonly AclNode[],
+): AclUserChange {
   if (change === 'set') return { kind: change, rules, password };
   if (change === 'delete') return { kind: change };
   if (change === 'retire') {

@@ -3,7 +3,7 @@
 import { aclUser, type AclUser } from '../../../redis/acl/acl-user.ts';
 import { splitRules } from '../../../redis/acl/acl-rules.ts';
 
-export type Change =
+export type AclUserChange =
   /** Null: the rules, or the passwords, stay as they are on each node. */
   | { readonly kind: 'set'; readonly rules: string | null; readonly password: string | null }
   /** As another node has it, passwords too. */
@@ -13,7 +13,7 @@ export type Change =
   | { readonly kind: 'delete' };
 
 /** `before`: undefined where the node has no such user. Undefined: it is to have none. */
-export function targetOf(name: string, before: AclUser | undefined, change: Change): AclUser | undefined {
+export function targetOf(name: string, before: AclUser | undefined, change: AclUserChange): AclUser | undefined {
   switch (change.kind) {
     case 'delete':
       return undefined;

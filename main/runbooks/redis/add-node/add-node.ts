@@ -9,11 +9,11 @@ import { defineRunbook, type ActStep, type RunbookContext, type Step } from '../
 import { check, choice, field, wordsIn, verdictOf } from '../../parts.ts';
 import { slotOwners } from '../failover/plan.ts';
 import { copiesStep, followAct, listedStep } from '../nodes/following.ts';
-import { acquaint, liveMembers, nodeIdOf, strangersAmong, type ServerName } from '../nodes/meeting.ts';
+import { meetNodes, liveMembers, nodeIdOf, strangersAmong, type ServerName } from '../nodes/meeting.ts';
 import { isOlder, readiness, readOutsider } from '../nodes/outsider.ts';
 import { canSignIn } from '../nodes/passwords.ts';
 import { redisCli } from '../nodes/redis-cli.ts';
-import { Parameters, plan, ROLES } from './plan.ts';
+import { Parameters, planAddNode, ROLES } from './plan.ts';
 import { isCalm } from '../nodes/meeting.ts';
 import { acceptedIn, IMPACT_FIELD } from '../parity/findings.ts';
 import { joinImpact, usersAct, type AddData } from './users.ts';
@@ -31,7 +31,7 @@ export const redisAddNode = defineRunbook({
     IMPACT_FIELD,
   ],
   parameters: Parameters,
-  plan,
+  plan: planAddNode,
   steps: (data: AddData): readonly Step[] => [
     check('server', async (context) => readiness(context, data.server.label, await clusterNow(context))),
     check('password', async (context) => canSignIn(context, [...(await liveMembers(context)), data.server])),
@@ -57,7 +57,7 @@ export const redisAddNode = defineRunbook({
         }),
       async act(context) {
         const servers = await withMembers(context, data.server);
-        await acquaint(context, servers);
+        await meetNodes(context, servers);
         return text('join.done', { nodes: servers.length - 1 });
       },
     },

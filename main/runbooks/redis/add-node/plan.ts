@@ -24,7 +24,7 @@ export const Parameters = z.strictObject({
   impact: Impact,
 });
 
-export async function plan(
+export async function planAddNode(
   context: RunbookContext,
   { server: address, role, primary: wanted, impact }: z.output<typeof Parameters>,
 ): Promise<PlanDraft<AddData>> {

@@ -4,7 +4,7 @@ import { isAbsolute } from 'node:path';
 import type { UnknownFile } from '../../../../shared/contract/redis/settings.ts';
 import { readPlain } from '../../../kit/files/plain-file.ts';
 import { commandLineOf } from '../../../kit/platform/process-table.ts';
-import type { Info } from '../../../redis/reading/parse-info.ts';
+import type { RedisInfo } from '../../../redis/reading/parse-info.ts';
 import { splitCommand } from '../../../redis/typed/typed-command.ts';
 import { settingName } from './settings.ts';
 import usual from './usual-settings.json' with { type: 'json' };
@@ -13,7 +13,7 @@ import usual from './usual-settings.json' with { type: 'json' };
 export type FileSettings = ReadonlyMap<string, string>;
 
 /** `info`: what the node says of itself in INFO. */
-export async function settingsInFile(info: Info): Promise<FileSettings | UnknownFile['why']> {
+export async function settingsInFile(info: RedisInfo): Promise<FileSettings | UnknownFile['why']> {
   const path = info.get('config_file') ?? '';
   if (path === '') return 'none';
   // The same path on another machine, or outside of its container, is another file.
@@ -29,7 +29,7 @@ export async function settingsInFile(info: Info): Promise<FileSettings | Unknown
 }
 
 /** The names of the users in the ACL file, or else in the configuration file, of a node on this machine. Null if the file cannot be read. */
-export async function usersInFiles(info: Info, aclFile: string): Promise<ReadonlySet<string> | null> {
+export async function usersInFiles(info: RedisInfo, aclFile: string): Promise<ReadonlySet<string> | null> {
   const lines = await linesOf(aclFile || (info.get('config_file') ?? '')).catch(() => null);
   return lines && new Set(lines.flatMap((line) => /^\s*user\s+"?([^\s"]+)/i.exec(line)?.[1] ?? []));
 }

@@ -7,7 +7,7 @@ import { defineRunbook, type Step, type StepContext } from '../../../runbook/run
 import { check, field, journalledAct, wordsIn } from '../../parts.ts';
 import { redisCli } from '../nodes/redis-cli.ts';
 import { signInAnew } from '../nodes/passwords.ts';
-import { Parameters, plan, settingOn, shown, type ConfiguredNode, type ConfigureData } from './plan.ts';
+import { Parameters, planConfigure, settingOn, shown, type ConfiguredNode, type ConfigureData } from './plan.ts';
 import { acceptedIn, IMPACT_FIELD } from '../parity/findings.ts';
 import { settingImpact } from './impact.ts';
 
@@ -28,7 +28,7 @@ export const redisConfigure = defineRunbook({
     IMPACT_FIELD,
   ],
   parameters: Parameters,
-  plan,
+  plan: planConfigure,
   steps: (data: ConfigureData): readonly Step[] => [
     check('same', async (context) => {
       const now = await Promise.all(data.nodes.map((node) => settingOn(context, node.id, data.setting)));

@@ -2,7 +2,7 @@
 
 import { attachedReplicas, numberOf } from '../../../redis/reading/parse-info.ts';
 import type { ServerName } from '../nodes/meeting.ts';
-import { harmful, notable, type Finding, type WithImpact } from '../parity/findings.ts';
+import { harmful, notable, type ParityFinding, type WithImpact } from '../parity/findings.ts';
 import { canEvict, isEvictingCache, isFull, memoryIn } from '../parity/memory.ts';
 import { requiredReplicas, traitsOf, type NodeTraits } from '../parity/node-traits.ts';
 import { clientImpact, unlessSilent } from '../parity/parity.ts';
@@ -23,7 +23,7 @@ export const settingImpact = clientImpact(async (context, { setting, value, node
   return (await Promise.all(each)).flat();
 });
 
-function findingsAt(node: NodeTraits, setting: string, value: string): readonly Finding[] {
+function findingsAt(node: NodeTraits, setting: string, value: string): readonly ParityFinding[] {
   // Replicas neither evict nor take writes, and their primaries get the same value.
   if (node.info.get('role') !== 'master') return [];
   const memory = memoryIn(node.info);

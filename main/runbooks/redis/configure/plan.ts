@@ -38,7 +38,7 @@ export interface ConfigureData extends WithImpact {
   readonly nodes: readonly ConfiguredNode[];
 }
 
-export async function plan(
+export async function planConfigure(
   context: RunbookContext,
   { setting, value, impact }: z.output<typeof Parameters>,
 ): Promise<PlanDraft<ConfigureData>> {

@@ -15,11 +15,11 @@ import {
 } from '../../../runbook/runbook.ts';
 import { check, checkStep, choice, field, wordsIn, verdictOf } from '../../parts.ts';
 import { copiesStep, followAct, type Following } from '../nodes/following.ts';
-import { acquaint, strangersAmong, viewFrom, type ServerName } from '../nodes/meeting.ts';
+import { meetNodes, strangersAmong, viewFrom, type ServerName } from '../nodes/meeting.ts';
 import { isOlder, readiness, readOutsider } from '../nodes/outsider.ts';
 import { canSignIn } from '../nodes/passwords.ts';
 import { redisCli } from '../nodes/redis-cli.ts';
-import { nameOf, Parameters, plan, REPLICAS, type CreateData } from './plan.ts';
+import { nameOf, Parameters, planCreateCluster, REPLICAS, type CreateData } from './plan.ts';
 
 export const redisCreateCluster = defineRunbook({
   id: 'redis.create-cluster',
@@ -29,7 +29,7 @@ export const redisCreateCluster = defineRunbook({
   texts: wordsIn(import.meta.dirname, '../nodes', '../parity'),
   fields: [{ ...field('servers', 'redis-servers'), required: true }, choice('replicas', '1', REPLICAS)],
   parameters: Parameters,
-  plan,
+  plan: planCreateCluster,
   newServers: ({ places }: CreateData) => places.map(({ server }) => nameOf(server).id),
   steps: (data: CreateData): readonly Step[] => {
     const { places } = data;
@@ -83,7 +83,7 @@ export const redisCreateCluster = defineRunbook({
         cancellable: true,
         observe: (context) => verdictOf(async () => (await strangersAmong(context, servers)).length === 0),
         async act(context) {
-          await acquaint(context, servers);
+          await meetNodes(context, servers);
           return undefined;
         },
       },

@@ -31,7 +31,7 @@ export function nameOf(server: string): ServerName {
   return { id: serverAt(server), label: server };
 }
 
-export async function plan(
+export async function planCreateCluster(
   context: RunbookContext,
   { servers, replicas }: z.output<typeof Parameters>,
 ): Promise<PlanDraft<CreateData>> {

@@ -7,27 +7,27 @@ import { appError } from '../../../kit/app-error.ts';
 import { bytesOfName, keyName } from '../../../redis/keys/key-name.ts';
 import type { RedisCommand } from '../../../redis/redis-access.ts';
 import { splitCommand } from '../../../redis/typed/typed-command.ts';
-import { observeValue, versionOf, type AskKey, type Observed } from '../../../redis/values/versions.ts';
+import { observeValue, versionOf, type AskKey, type ObservedValue } from '../../../redis/values/versions.ts';
 
 export interface ValueEdit {
   /** The first one is the value that the user saw. */
-  readonly observed: readonly Observed[];
+  readonly observed: readonly ObservedValue[];
   readonly writes: readonly RedisCommand[];
   /** Null: there is none. */
   readonly before: Buffer | null;
   readonly after: Buffer | null;
 }
 
-export interface Target {
+export interface KeyTarget {
   readonly ask: AskKey;
   readonly type: string;
   /** As typed. Empty if there is none. */
   readonly element: string;
   /** Throws if the user has seen another version. */
-  requireSeen(observed: Observed): void;
+  requireSeen(observed: ObservedValue): void;
 }
 
-export async function setValue(target: Target, valueFor: (before: Buffer) => Buffer): Promise<ValueEdit> {
+export async function setValue(target: KeyTarget, valueFor: (before: Buffer) => Buffer): Promise<ValueEdit> {
   const { type } = target;
   if (type === 'stream') throw notForType('set', type);
   const { name, present, before } = await presentValue(target);
@@ -43,7 +43,7 @@ export async function setValue(target: Target, valueFor: (before: Buffer) => Buf
   };
 }
 
-export async function addValue(target: Target, after: Buffer): Promise<ValueEdit> {
+export async function addValue(target: KeyTarget, after: Buffer): Promise<ValueEdit> {
   const { type, element } = target;
   if (['list', 'stream', 'set'].includes(type) && element !== '') throw notForType('element', type);
   if (type === 'list') return { observed: [], writes: [['RPUSH', after]], before: null, after };
@@ -57,7 +57,7 @@ export async function addValue(target: Target, after: Buffer): Promise<ValueEdit
 }
 
 /** The new name is written first: a key that loses its last element also loses its TTL. */
-export async function renameElement(target: Target, newName: Buffer): Promise<ValueEdit> {
+export async function renameElement(target: KeyTarget, newName: Buffer): Promise<ValueEdit> {
   const { type } = target;
   if (!['hash', 'set', 'zset'].includes(type)) throw notForType('rename', type);
   const { name, present, before } = await presentValue(target);
@@ -79,7 +79,7 @@ const REMOVE: Readonly<Record<string, string>> = {
   array: 'ARDEL',
 };
 
-export async function removeElement(target: Target): Promise<ValueEdit> {
+export async function removeElement(target: KeyTarget): Promise<ValueEdit> {
   if (isSingleValue(target.type)) throw notForType('remove', target.type);
   const { name, present, before } = await presentValue(target);
   // Redis cannot remove by index, and LREM of the value itself could take an equal element elsewhere.
@@ -106,14 +106,14 @@ function writeCommand(type: string, name: Buffer, value: Buffer): RedisCommand {
   return ['ZADD', score, name];
 }
 
-function elementOf({ type, element }: Target): Buffer {
+function elementOf({ type, element }: KeyTarget): Buffer {
   if (isSingleValue(type) && element !== '') throw notForType('element', type);
   if (!isSingleValue(type) && element === '')
     throw appError('bad_request', 'redis.needs-element', { type }, { details: { field: 'element' } });
   return bytesOfName(element);
 }
 
-async function presentValue(target: Target): Promise<{ name: Buffer; present: Observed; before: Buffer }> {
+async function presentValue(target: KeyTarget): Promise<{ name: Buffer; present: ObservedValue; before: Buffer }> {
   const name = elementOf(target);
   const { bytes, ...present } = await observeValue(target.ask, target.type, name);
   target.requireSeen(present);
@@ -121,7 +121,7 @@ async function presentValue(target: Target): Promise<{ name: Buffer; present: Ob
   return { name, present, before: bytes };
 }
 
-async function absent({ ask, type }: Target, name: Buffer): Promise<Observed> {
+async function absent({ ask, type }: KeyTarget, name: Buffer): Promise<ObservedValue> {
   const { bytes, ...observed } = await observeValue(ask, type, name);
   if (bytes === null) return observed;
   const key = isSingleValue(type) ? 'redis.key-exists' : 'redis.element-exists';
@@ -130,7 +130,7 @@ async function absent({ ask, type }: Target, name: Buffer): Promise<Observed> {
 
 /** Since Redis 7.4 a field can have a TTL of its own, which HSET clears. */
 async function fieldExpiry(
-  { ask, type }: Target,
+  { ask, type }: KeyTarget,
   from: Buffer,
   to: Buffer,
 ): Promise<Pick<ValueEdit, 'observed' | 'writes'>> {

@@ -12,7 +12,7 @@ import { requireSeen, valueChange } from '../../data-edits/parts.ts';
 import { Duration } from '../../parts.ts';
 import { Database } from '../matching-keys/database.ts';
 import { changedLines } from './changed-lines.ts';
-import { addValue, removeElement, renameElement, setValue, type Target, type ValueEdit } from './key-edits.ts';
+import { addValue, removeElement, renameElement, setValue, type KeyTarget, type ValueEdit } from './key-edits.ts';
 
 export const ACTIONS = ['set', 'add', 'rename', 'remove', 'create', 'expire', 'persist', 'delete'] as const;
 export const FORMATS = ['auto', 'text', 'json', 'json-verbatim', 'msgpack', 'hex'] as const;
@@ -43,7 +43,7 @@ export async function planEdit(ask: AskKey, type: string, edit: Edit): Promise<P
   if (action === 'create' && type !== 'none') throw appError('bad_request', 'redis.key-exists');
   if (action !== 'create' && type === 'none') throw appError('not_found', 'redis.no-such-key', { name: edit.key });
   if (action === 'expire' || action === 'persist') return planExpiry(ask, ttl);
-  const target: Target = {
+  const target: KeyTarget = {
     ask,
     type: action === 'create' ? edit.type : type,
     element,
@@ -78,7 +78,7 @@ function requireApplicable(edit: Edit): void {
     );
 }
 
-function editValue(target: Target, { action, value, format, compression }: Edit): Promise<ValueEdit> {
+function editValue(target: KeyTarget, { action, value, format, compression }: Edit): Promise<ValueEdit> {
   /** A new value is stored like the one that it replaces, which is what the application expects. */
   const encode = (before: Buffer): Buffer => {
     const stored = decodeValue(before);
@@ -130,7 +130,7 @@ async function planExpiry(ask: AskKey, ttlMs: number | undefined): Promise<Plann
   };
 }
 
-async function planDeletion(target: Target, key: string): Promise<PlannedEdit> {
+async function planDeletion(target: KeyTarget, key: string): Promise<PlannedEdit> {
   const { ask, type } = target;
   const observed = await observeKey(ask, type);
   target.requireSeen(observed);

@@ -10,7 +10,15 @@ import { measureMs } from '../../write-probe.ts';
 import { nodesAgree } from '../agreement/agreement.ts';
 import { redisCli } from '../nodes/redis-cli.ts';
 import { failoverChecks } from './checks.ts';
-import { MODES, neededAgreement, Parameters, plan, saysPromoted, type FailoverData, type NodeName } from './plan.ts';
+import {
+  FAILOVER_MODES,
+  neededAgreement,
+  Parameters,
+  planFailover,
+  saysPromoted,
+  type FailoverData,
+  type NodeName,
+} from './plan.ts';
 import { startRedisProbe } from './probe.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { acceptedIn, IMPACT_FIELD } from '../parity/findings.ts';
@@ -25,11 +33,11 @@ export const redisFailover = defineRunbook({
   texts: wordsIn(import.meta.dirname, '../agreement', '../parity'),
   fields: [
     { ...field('replica', 'redis-replica'), required: true },
-    choice('mode', 'plain', MODES, { words: 'mode' }),
+    choice('mode', 'plain', FAILOVER_MODES, { words: 'mode' }),
     IMPACT_FIELD,
   ],
   parameters: Parameters,
-  plan,
+  plan: planFailover,
   steps: (data: FailoverData): readonly Step[] => [
     ...failoverChecks(data),
     {

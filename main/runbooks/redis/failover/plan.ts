@@ -14,7 +14,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { Impact, type WithImpact } from '../parity/findings.ts';
 import { clientImpact, compareNodes } from '../parity/parity.ts';
 
-export const MODES = ['plain', 'force', 'takeover'] as const;
+export const FAILOVER_MODES = ['plain', 'force', 'takeover'] as const;
 
 export interface NodeName {
   readonly id: string;
@@ -23,7 +23,7 @@ export interface NodeName {
 }
 
 export interface FailoverData extends WithImpact {
-  readonly mode: (typeof MODES)[number];
+  readonly mode: (typeof FAILOVER_MODES)[number];
   readonly replica: NodeName;
   readonly primary: NodeName;
   /** The primary's config epoch before: the new one's is higher. */
@@ -67,7 +67,7 @@ export function saysPromoted(view: readonly RedisNodeView[], data: FailoverData)
 
 export const Parameters = z.strictObject({
   replica: z.string().min(1),
-  mode: z.enum(MODES).default('plain'),
+  mode: z.enum(FAILOVER_MODES).default('plain'),
   impact: Impact,
 });
 
@@ -85,7 +85,7 @@ export const failoverImpact = clientImpact(async (context, { mode, primary, repl
   return findings.map((finding) => ({ ...finding, isHarmful: false }));
 });
 
-export async function plan(
+export async function planFailover(
   context: RunbookContext,
   parameters: z.output<typeof Parameters>,
 ): Promise<PlanDraft<FailoverData>> {

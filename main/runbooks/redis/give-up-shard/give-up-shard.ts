@@ -24,7 +24,7 @@ import { isLost } from '../failover/plan.ts';
 import { movedNodes } from '../meet-nodes/whereabouts.ts';
 import { forgetAct, goneVerify } from '../nodes/forgetting.ts';
 import { clusterWords, ownerOf, ownerSeenBy, type ClusterWords } from '../slots/cluster-views.ts';
-import { giveSlots, type Gift } from '../slots/give-slots.ts';
+import { giveSlots, type SlotAssignment } from '../slots/give-slots.ts';
 import { countKeys } from '../slots/slot-keys.ts';
 import { Parameters, plan, replicasIn, type GiveUpData } from './plan.ts';
 
@@ -132,7 +132,7 @@ async function giftsOf(
   redis: RedisAccess,
   slots: readonly number[],
   receivers: readonly string[],
-): Promise<readonly Gift[]> {
+): Promise<readonly SlotAssignment[]> {
   const holders = new Map<number, { readonly by: string; readonly keys: number }>();
   for (const by of receivers)
     for (const [slot, keys] of await countKeys(redis, by, slots))

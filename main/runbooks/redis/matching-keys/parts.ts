@@ -11,7 +11,7 @@ import { LONGEST_NAME, printableBytes } from '../../../redis/keys/key-name.ts';
 import { keyOfPattern, namesNothing, patternBytes, type KeyPattern } from '../../../redis/keys/key-pattern.ts';
 import type { CheckStep, RunbookContext } from '../../../runbook/runbook.ts';
 import { check, field } from '../../parts.ts';
-import { keyOwners, previewOf, previewText, type KeySelection, type Preview } from './preview.ts';
+import { keyOwners, previewOf, previewText, type KeySelection, type KeysPreview } from './preview.ts';
 
 export const patternField = { ...field('pattern', 'text'), required: true };
 
@@ -40,7 +40,7 @@ export function ownersCheck(): CheckStep {
 /** `countOf`: the keys that there is something to do to. */
 export function matchCheck(
   selection: KeySelection,
-  countOf: (preview: Preview) => Preview['keys'],
+  countOf: (preview: KeysPreview) => KeysPreview['keys'],
   wanted?: KeyPattern,
 ): CheckStep {
   return check('match', async (context) => {

@@ -23,7 +23,7 @@ export interface KeySelection {
   readonly pattern: string;
 }
 
-export interface Preview {
+export interface KeysPreview {
   readonly keys: Estimate;
   readonly bytes: Estimate;
   readonly withoutExpiry: Estimate;
@@ -48,15 +48,15 @@ const LONGEST_MS = 6_000;
 const EXAMPLES = 5;
 const FAMILIES = 8;
 
-const previews = new WeakMap<RunbookContext, Map<string, Promise<Preview>>>();
+const previews = new WeakMap<RunbookContext, Map<string, Promise<KeysPreview>>>();
 
 /** Read once per context: the plan and its check tell of the same moment. `wanted`: only these of the keys that match. */
 export function previewOf(
   context: RunbookContext,
   selection: KeySelection,
   wanted: KeyPattern = compilePattern(selection.pattern),
-): Promise<Preview> {
-  const known = previews.get(context) ?? new Map<string, Promise<Preview>>();
+): Promise<KeysPreview> {
+  const known = previews.get(context) ?? new Map<string, Promise<KeysPreview>>();
   previews.set(context, known);
   const name = `${selection.database} ${selection.pattern}`;
   const preview = known.get(name) ?? readPreview(context, selection, wanted);
@@ -81,7 +81,7 @@ async function readPreview(
   context: RunbookContext,
   { database, pattern }: KeySelection,
   wanted: KeyPattern,
-): Promise<Preview> {
+): Promise<KeysPreview> {
   const owners = await keyOwners(context);
   const key = keyOfPattern(pattern);
   const redis = redisOf(context).inDatabase(database);
@@ -184,7 +184,7 @@ async function lookedUp(
 }
 
 /** Puts “about” before a figure that is an estimate. */
-export function previewText(preview: Preview, count: Estimate): Text {
+export function previewText(preview: KeysPreview, count: Estimate): Text {
   const values = {
     count: count.value,
     bytes: preview.bytes.value,

@@ -10,7 +10,7 @@ import type { ActStep, RunbookContext, StepContext, VerifyStep } from '../../../
 import { verdictOf } from '../../parts.ts';
 import { viewFrom, type ServerName } from './meeting.ts';
 
-export interface Leaving {
+export interface LeavingNode {
   readonly nodes: readonly ServerName[];
   /** Nodes that did not answer: they still know them when they return. */
   readonly silent: readonly string[];
@@ -27,7 +27,10 @@ interface Knowing {
 }
 
 /** Who lists them, or cannot be asked now: only those that were silent from the start are given up. */
-async function knowingOf(context: RunbookContext, { nodes: leaving, silent }: Leaving): Promise<readonly Knowing[]> {
+async function knowingOf(
+  context: RunbookContext,
+  { nodes: leaving, silent }: LeavingNode,
+): Promise<readonly Knowing[]> {
   const { nodes } = await clusterReading(context);
   const gone = new Set(leaving.flatMap(({ id, label }) => [id, label]));
   const others = Object.values(nodes)
@@ -43,7 +46,7 @@ async function knowingOf(context: RunbookContext, { nodes: leaving, silent }: Le
 }
 
 /** `assertFree` throws while one of them still owns slots. */
-export function forgetAct(leaving: Leaving, assertFree: (context: StepContext) => Promise<void>): ActStep {
+export function forgetAct(leaving: LeavingNode, assertFree: (context: StepContext) => Promise<void>): ActStep {
   const names = labelsOf(leaving.nodes);
   return {
     kind: 'act',
@@ -82,7 +85,7 @@ async function forget(context: StepContext, knowing: readonly Knowing[]): Promis
     context.note(text('forget.refused', { reason: String((refusal.reason as Error).message) }));
 }
 
-export function goneVerify(leaving: Leaving): VerifyStep {
+export function goneVerify(leaving: LeavingNode): VerifyStep {
   return {
     kind: 'verify',
     id: 'gone',

@@ -69,7 +69,7 @@ function introductions(strangers: readonly Pair[], servers: readonly ServerName[
 }
 
 /** Resolves when each of them lists all others. Members come first and newcomers last: those call, because a member's address is certain. */
-export async function acquaint(context: StepContext, servers: readonly ServerName[]): Promise<void> {
+export async function meetNodes(context: StepContext, servers: readonly ServerName[]): Promise<void> {
   const places = new Map<ServerName, MeetAddress>();
   const deadlineMs = performance.now() + MEETING_MS;
   const [host] = servers;

@@ -8,7 +8,7 @@ import { countSlots } from '../../../../shared/slots.ts';
 import { text } from '../../../../shared/text.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import { parseClusterNodes } from '../../../redis/reading/parse-cluster-nodes.ts';
-import { keyspaceOf, numberOf, parseInfo, type Info } from '../../../redis/reading/parse-info.ts';
+import { keyspaceOf, numberOf, parseInfo, type RedisInfo } from '../../../redis/reading/parse-info.ts';
 import { serverAt } from '../../../redis/redis-access.ts';
 import type { Reading, RunbookContext } from '../../../runbook/runbook.ts';
 
@@ -19,7 +19,7 @@ export interface MeetAddress {
   readonly busPort: number;
 }
 
-export interface Outsider {
+export interface UnjoinedNode {
   readonly id: string;
   readonly version: string;
   readonly isCluster: boolean;
@@ -32,7 +32,7 @@ export interface Outsider {
 }
 
 /** Throws an AppError where it cannot be reached, or refuses the profile's password. */
-export async function readOutsider(context: RunbookContext, address: string): Promise<Outsider> {
+export async function readOutsider(context: RunbookContext, address: string): Promise<UnjoinedNode> {
   const [info, nodes, client] = await redisOf(context).pipeline(serverAt(address), [
     ['INFO'],
     ['CLUSTER', 'NODES'],
@@ -62,7 +62,7 @@ export async function readOutsider(context: RunbookContext, address: string): Pr
 }
 
 /** Valkey names a Redis it is compatible with beside its own version. */
-function versionIn(info: Info): string {
+function versionIn(info: RedisInfo): string {
   return info.get('valkey_version') ?? info.get('redis_version') ?? '';
 }
 

@@ -3,18 +3,18 @@
 import { AppError } from '../../../../shared/errors.ts';
 import { someOf } from '../../../../shared/text.ts';
 import { splitRules } from '../../../redis/acl/acl-rules.ts';
-import { effectOf, knownToAll, type Categories } from '../../../redis/acl/effective-rules.ts';
-import { userDifferences, type UserDifference, type Users } from '../../../redis/acl/user-differences.ts';
+import { effectOf, knownToAll, type AclCategories } from '../../../redis/acl/effective-rules.ts';
+import { userDifferences, type UserDifference, type AclUsers } from '../../../redis/acl/user-differences.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import { offer } from '../../parts.ts';
-import { harmful, notable, type Finding } from './findings.ts';
+import { harmful, notable, type ParityFinding } from './findings.ts';
 import type { NodeTraits } from './node-traits.ts';
 
 export async function userFindings(
   redis: RedisAccess,
   serving: NodeTraits,
   node: NodeTraits,
-): Promise<readonly Finding[]> {
+): Promise<readonly ParityFinding[]> {
   if (serving.users === null || node.users === null) return [notable('usersUnread', {})];
   const refused = await refusedUsers(redis, [serving, node], serving.users, node.users);
   return refused.map(({ user, kind }) =>
@@ -36,8 +36,8 @@ export interface RefusedUser {
 export async function refusedUsers(
   redis: RedisAccess,
   nodes: readonly [NodeTraits, ...NodeTraits[]],
-  before: Users,
-  after: Users,
+  before: AclUsers,
+  after: AclUsers,
 ): Promise<readonly RefusedUser[]> {
   const differences = userDifferences(before, after);
   if (differences.every(({ kind }) => kind !== 'rules')) return differences;
@@ -63,7 +63,7 @@ export async function refusedUsers(
 const OF_TOOLS =
   /^(acl|bgsave|client|config|info|lastsave|latency|memory|migrate|module|p?sync|replconf|restore|restore-asking|role|slowlog)(\||$)|^cluster\|(?!slots|shards|nodes)/;
 
-async function categoriesOf(redis: RedisAccess, nodeId: string): Promise<Categories> {
+async function categoriesOf(redis: RedisAccess, nodeId: string): Promise<AclCategories> {
   const namesIn = (reply: unknown): readonly string[] => (Array.isArray(reply) ? reply.map(String) : []);
   const names = namesIn(await redis.command(nodeId, ['ACL', 'CAT']));
   const lists = await redis.pipeline(
@@ -97,7 +97,7 @@ export async function commandFindings(
   redis: RedisAccess,
   serving: NodeTraits,
   node: NodeTraits,
-): Promise<readonly Finding[]> {
+): Promise<readonly ParityFinding[]> {
   const counted = [...serving.info].flatMap(([field]) => /^cmdstat_([^|]+)/.exec(field)?.[1] ?? []);
   const used = [...new Set(counted)].filter((name) => !ADMIN_COMMANDS.test(name));
   // INFO counts a renamed command under its original name, which `serving` does not know either.

@@ -6,7 +6,7 @@ import { attachedReplicas, keyspacesOf, numberOf } from '../../../redis/reading/
 import { offer } from '../../parts.ts';
 import { comparable, kindOf } from '../configure/settings.ts';
 import { isOlder } from '../nodes/outsider.ts';
-import { harmful, notable, type Finding } from './findings.ts';
+import { harmful, notable, type ParityFinding } from './findings.ts';
 import { canEvict, isEvictingCache, isFull, memoryIn } from './memory.ts';
 import { numericSetting, requiredReplicas, type NodeTraits } from './node-traits.ts';
 
@@ -43,7 +43,7 @@ export const CLIENT_SETTINGS = [
 /** Servers list these as modules, but they are part of the server. */
 const BUILT_IN_MODULES = ['lua', 'vectorset'];
 
-type Comparison = (serving: NodeTraits, node: NodeTraits, role: NewRole) => readonly Finding[];
+type Comparison = (serving: NodeTraits, node: NodeTraits, role: NewRole) => readonly ParityFinding[];
 
 export const settingFindings: Comparison = (...pair) =>
   [memory, capacity, writes, extensions, replication, otherSettings].flatMap((compare) => compare(...pair));

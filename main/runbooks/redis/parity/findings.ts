@@ -8,7 +8,7 @@ import type { Reading } from '../../../runbook/runbook.ts';
 import { choice, wordsIn } from '../../parts.ts';
 import type { Intent } from '../../../runbook/harm/intents.ts';
 
-export interface Finding {
+export interface ParityFinding {
   /** Warnings are part of the plan's hash, so this holds no figure that changes by itself. */
   readonly text: Text;
   readonly isHarmful: boolean;
@@ -32,7 +32,7 @@ export function acceptedIn({ impact }: WithImpact): readonly Intent[] {
 const WORDS = wordsIn(import.meta.dirname);
 const MAX_LISTED = 8;
 
-export const harmful = (key: string, values: Text['values'], offer?: RunbookOffer): Finding => ({
+export const harmful = (key: string, values: Text['values'], offer?: RunbookOffer): ParityFinding => ({
   text: text(`finding.${key}`, values),
   isHarmful: true,
   ...(offer && { offer }),
@@ -41,11 +41,11 @@ export const harmful = (key: string, values: Text['values'], offer?: RunbookOffe
 export const notable: typeof harmful = (...finding) => ({ ...harmful(...finding), isHarmful: false });
 
 /** The findings that do not block. */
-export function warningsIn(findings: readonly Finding[], { impact }: WithImpact): readonly Text[] {
+export function warningsIn(findings: readonly ParityFinding[], { impact }: WithImpact): readonly Text[] {
   return distinct(findings.filter(({ isHarmful }) => !isHarmful || impact === 'accept').map((each) => each.text));
 }
 
-export function readingOf(findings: readonly Finding[], { impact }: WithImpact): Reading {
+export function readingOf(findings: readonly ParityFinding[], { impact }: WithImpact): Reading {
   const blocking = impact === 'accept' ? [] : findings.filter(({ isHarmful }) => isHarmful);
   if (blocking.length === 0) return { ok: true, text: text(findings.length === 0 ? 'impact.none' : 'impact.warned') };
   return {
@@ -55,7 +55,7 @@ export function readingOf(findings: readonly Finding[], { impact }: WithImpact):
   };
 }
 
-function listed(findings: readonly Finding[]) {
+function listed(findings: readonly ParityFinding[]) {
   const sentences = distinct(findings.map((each) => each.text)).slice(0, MAX_LISTED);
   return inBoth((language) => sentences.map((each) => say(WORDS[language], each, language)).join(' '));
 }

@@ -1,6 +1,6 @@
 // A node's memory as its eviction logic sees it. Pure.
 
-import { keyspaceOf, numberOf, type Info } from '../../../redis/reading/parse-info.ts';
+import { keyspaceOf, numberOf, type RedisInfo } from '../../../redis/reading/parse-info.ts';
 
 /** The share of maxmemory from which a node counts as full. Plans fill no node beyond it. */
 export const FULL_SHARE = 0.9;
@@ -18,7 +18,7 @@ export interface Memory {
   readonly keysWithTtl: number;
 }
 
-export function memoryIn(info: Info): Memory {
+export function memoryIn(info: RedisInfo): Memory {
   return {
     used: (numberOf(info, 'used_memory') ?? 0) - (numberOf(info, 'mem_not_counted_for_evict') ?? 0),
     limit: numberOf(info, 'maxmemory') ?? 0,

@@ -2,16 +2,16 @@
 
 import { redisOf } from '../../../readings/shared-reading.ts';
 import { usersIn } from '../../../redis/acl/acl-user.ts';
-import type { Users } from '../../../redis/acl/user-differences.ts';
-import { InfoText, type Info } from '../../../redis/reading/parse-info.ts';
+import type { AclUsers } from '../../../redis/acl/user-differences.ts';
+import { InfoText, type RedisInfo } from '../../../redis/reading/parse-info.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import { settingName } from '../configure/settings.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 
 export interface NodeTraits extends ServerName {
-  readonly info: Info;
+  readonly info: RedisInfo;
   /** Null if Marsad's user may not run ACL LIST. */
-  readonly users: Users | null;
+  readonly users: AclUsers | null;
   /** The user that Marsad is signed in as, if it may ask. */
   readonly marsad: string | null;
   /** Keyed by {@link settingName}. Null if CONFIG GET is denied or disabled. */

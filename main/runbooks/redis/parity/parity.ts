@@ -10,7 +10,7 @@ import { check, offer } from '../../parts.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { commandFindings, userFindings } from './compare-access.ts';
 import { settingFindings, type NewRole } from './compare-settings.ts';
-import { harmful, notable, readingOf, warningsIn, type Finding, type WithImpact } from './findings.ts';
+import { harmful, notable, readingOf, warningsIn, type ParityFinding, type WithImpact } from './findings.ts';
 import { requiredReplicas, traitsOf } from './node-traits.ts';
 import { formatAddress } from '../../../../shared/address.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
@@ -21,7 +21,10 @@ export interface NodePair {
   readonly role: NewRole;
 }
 
-export async function compareNodes(context: RunbookContext, pairs: readonly NodePair[]): Promise<readonly Finding[]> {
+export async function compareNodes(
+  context: RunbookContext,
+  pairs: readonly NodePair[],
+): Promise<readonly ParityFinding[]> {
   const redis = redisOf(context);
   const each = pairs.map((pair) =>
     unlessSilent(pair.node, async () => {
@@ -34,7 +37,7 @@ export async function compareNodes(context: RunbookContext, pairs: readonly Node
 }
 
 /** For a node that leaves its shard. Only a connected replica of a primary with slots is missed there. */
-export async function leavingShard(context: RunbookContext, { id }: ServerName): Promise<readonly Finding[]> {
+export async function leavingShard(context: RunbookContext, { id }: ServerName): Promise<readonly ParityFinding[]> {
   const { nodes } = await clusterReading(context);
   const primary = nodes[nodes[id]?.primary ?? ''];
   if (nodes[id]?.replicationLink !== 'up' || nodes[id].presence !== 'live' || !primary?.ranges.length) return [];
@@ -42,7 +45,7 @@ export async function leavingShard(context: RunbookContext, { id }: ServerName):
 }
 
 /** For a primary that is about to lose one of its connected replicas. */
-export function losingReplica(context: RunbookContext, primary: ServerName): Promise<readonly Finding[]> {
+export function losingReplica(context: RunbookContext, primary: ServerName): Promise<readonly ParityFinding[]> {
   return unlessSilent(primary, async () => {
     const node = await traitsOf(context, primary);
     const needed = requiredReplicas(node);
@@ -56,8 +59,8 @@ export function losingReplica(context: RunbookContext, primary: ServerName): Pro
 /** Other checks decide whether a runbook can do without a node. Here its silence is only reported. */
 export async function unlessSilent(
   { label }: ServerName,
-  find: () => Promise<readonly Finding[]>,
-): Promise<readonly Finding[]> {
+  find: () => Promise<readonly ParityFinding[]>,
+): Promise<readonly ParityFinding[]> {
   try {
     return await find();
   } catch (error) {
@@ -68,9 +71,9 @@ export async function unlessSilent(
 
 /** A runbook's findings, as the warnings of its plan and as its check. Both come from one reading. */
 export function clientImpact<Data extends WithImpact>(
-  find: (context: RunbookContext, data: Data) => Promise<readonly Finding[]>,
+  find: (context: RunbookContext, data: Data) => Promise<readonly ParityFinding[]>,
 ) {
-  const planned = new WeakMap<RunbookContext, { readonly data: Data; readonly findings: readonly Finding[] }>();
+  const planned = new WeakMap<RunbookContext, { readonly data: Data; readonly findings: readonly ParityFinding[] }>();
   return {
     async warnings(context: RunbookContext, data: Data): Promise<readonly Text[]> {
       const findings = await find(context, data);

@@ -15,7 +15,7 @@ import { LARGE } from '../move-slots/move-slots.ts';
 import { ownersOf, slotsNode, type MoveData } from '../slots/plan.ts';
 import { countKeys } from '../slots/slot-keys.ts';
 import { moveSteps, planMoves } from '../slots/steps.ts';
-import { balance, isAsGood, loadOfSlot, type Holder, type Transfer } from './shares.ts';
+import { balanceSlots, isAsGood, loadOfSlot, type SlotHolder, type SlotTransfer } from './shares.ts';
 import { acceptedIn, Impact, IMPACT_FIELD } from '../parity/findings.ts';
 import { plainTyped } from '../../../../shared/input/typed-text.ts';
 
@@ -61,7 +61,7 @@ export const redisRebalance = defineRunbook({
         sizes: context.slotSizes,
       }),
     );
-    const best = balance(holders, THRESHOLD);
+    const best = balanceSlots(holders, THRESHOLD);
     if (best.length === 0) throw appError('bad_request', 'redis.is-balanced', { threshold: THRESHOLD });
     const question = JSON.stringify([by, weights, owners.map(({ id, ranges }) => [id, ranges])]);
     const transfers = steady(context.profile.id, { question, transfers: best }, holders);
@@ -79,14 +79,14 @@ export const redisRebalance = defineRunbook({
 interface Proposal {
   /** What was asked for, and who owned which slots. */
   readonly question: string;
-  readonly transfers: readonly Transfer[];
+  readonly transfers: readonly SlotTransfer[];
 }
 
 /** The last one of each connection. */
 const proposals = new Map<string, Proposal>();
 
 /** Keys and memory change all the time, and a run starts only with the plan that was confirmed. So the last proposal stands while it is as good. */
-function steady(profileId: string, best: Proposal, holders: readonly Holder[]): readonly Transfer[] {
+function steady(profileId: string, best: Proposal, holders: readonly SlotHolder[]): readonly SlotTransfer[] {
   const last = proposals.get(profileId);
   if (last?.question === best.question && isAsGood(holders, last.transfers, best.transfers, THRESHOLD))
     return last.transfers;
@@ -124,7 +124,7 @@ function holderOf(
   { figures }: RedisReading,
   { id, ranges }: RedisNode,
   { by, weights, keys, perSlot, sizes }: Sharing,
-): Holder {
+): SlotHolder {
   const all = Math.max(
     1,
     [...keys.values()].reduce((sum, count) => sum + count, 0),

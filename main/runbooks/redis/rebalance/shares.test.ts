@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatRanges, toRanges } from '../../../../shared/slots.ts';
-import { balance, isAsGood, loadOfSlot, type Holder } from './shares.ts';
+import { balanceSlots, isAsGood, loadOfSlot, type SlotHolder } from './shares.ts';
 
-const holder = (id: string, from: number, count: number, load = 1, weight = 1): Holder => ({
+const holder = (id: string, from: number, count: number, load = 1, weight = 1): SlotHolder => ({
   id,
   weight,
   slots: Array.from({ length: count }, (_, index) => [from + index, load] as const),
 });
 
 /** Says what each node has afterwards. */
-function after(holders: readonly Holder[], threshold = 0.02): Record<string, number> {
+function after(holders: readonly SlotHolder[], threshold = 0.02): Record<string, number> {
   const loads = new Map(holders.flatMap(({ slots }) => slots));
   const has = new Map(holders.map(({ id, slots }) => [id, new Set(slots.map(([slot]) => slot))]));
-  for (const { from, to, slots } of balance(holders, threshold))
+  for (const { from, to, slots } of balanceSlots(holders, threshold))
     for (const slot of slots) {
       assert.ok(has.get(from)!.delete(slot), `${from} gives what it has`);
       has.get(to)!.add(slot);
@@ -37,8 +37,8 @@ test('a weight of 0 empties a node, one of 2 gives it twice as much', () => {
 });
 
 /** Returns the holders as they are once the transfers are made. */
-function balanced(holders: readonly Holder[]): Holder[] {
-  const owners = new Map(balance(holders, 0.02).flatMap(({ to, slots }) => slots.map((slot) => [slot, to])));
+function balanced(holders: readonly SlotHolder[]): SlotHolder[] {
+  const owners = new Map(balanceSlots(holders, 0.02).flatMap(({ to, slots }) => slots.map((slot) => [slot, to])));
   const all = holders.flatMap(({ id, slots }) => slots.map((slot) => ({ slot, owner: owners.get(slot[0]) ?? id })));
   const inOrder = all.toSorted((a, b) => a.slot[0] - b.slot[0]);
   return holders.map((each) => ({
@@ -47,14 +47,14 @@ function balanced(holders: readonly Holder[]): Holder[] {
   }));
 }
 
-const rangesOf = (holders: readonly Holder[]): string[] =>
+const rangesOf = (holders: readonly SlotHolder[]): string[] =>
   holders.filter(({ weight }) => weight > 0).map(({ slots }) => formatRanges(toRanges(slots.map(([slot]) => slot))));
 
 for (const newcomers of [['new'], ['new', 'newer']])
   test(`a cluster that grew by ${newcomers.length} and shrinks again has its ranges back, though clients wrote`, () => {
     const first = [holder('c', 4000, 2000), holder('a', 0, 2000), holder('b', 2000, 2000)];
     const grown = balanced([...first, ...newcomers.map((id) => holder(id, 0, 0))]);
-    const later = grown.map((each): Holder => ({
+    const later = grown.map((each): SlotHolder => ({
       id: each.id,
       weight: newcomers.includes(each.id) ? 0 : 1,
       slots: each.slots.map(([slot]) => [slot, slot % 700 === 0 && slot < 3000 ? 4 : 1]),
@@ -72,19 +72,19 @@ test('whatever the map is like, all end near their shares, and an emptied node k
     const [count, run] = [3 + (round % 7), 1 + ((round * 37) % 900)];
     const ownerOf = (slot: number): number => (Math.floor(slot / run) ** 2 % 11) % count;
     const slots = Array.from({ length: 6000 }, (_, slot) => [slot, 1 + ((slot * round) % 5) / 7] as const);
-    const holders = Array.from({ length: count }, (_, index): Holder => ({
+    const holders = Array.from({ length: count }, (_, index): SlotHolder => ({
       id: String(index),
       weight: index === round % count ? 0 : 1,
       slots: slots.filter(([slot]) => ownerOf(slot) === index),
     }));
     const result = balanced(holders);
     assert.deepEqual(result[round % count]!.slots, [], `round ${round}`);
-    assert.deepEqual(balance(result, 0.02), [], `round ${round}`);
+    assert.deepEqual(balanceSlots(result, 0.02), [], `round ${round}`);
   }
 });
 
 test('a node is emptied also where a heavy slot of another one has filled all who lacked some', () => {
-  const heavy: Holder = { id: 'a', weight: 1, slots: [...holder('a', 0, 40).slots, [40, 100]] };
+  const heavy: SlotHolder = { id: 'a', weight: 1, slots: [...holder('a', 0, 40).slots, [40, 100]] };
   assert.equal(after([heavy, holder('b', 41, 1), holder('leaving', 100, 9, 1, 0)])['leaving'], 0);
 });
 
@@ -94,20 +94,20 @@ test('a node with a few slots left is emptied, though all are near their shares'
 });
 
 test('small differences move nothing, and empty clusters neither', () => {
-  assert.deepEqual(balance([holder('a', 0, 101), holder('b', 101, 100)], 0.02), []);
-  assert.deepEqual(balance([holder('a', 0, 0), holder('b', 0, 0)], 0.02), []);
+  assert.deepEqual(balanceSlots([holder('a', 0, 101), holder('b', 101, 100)], 0.02), []);
+  assert.deepEqual(balanceSlots([holder('a', 0, 0), holder('b', 0, 0)], 0.02), []);
 });
 
 test('earlier transfers are as good after a small change of the loads, and not after a large one', () => {
   const holders = (load: number) => [holder('a', 0, 4000, load), holder('b', 4000, 1000)];
-  const earlier = balance(holders(1), 0.02);
-  assert.notDeepEqual(balance(holders(1.01), 0.02), earlier);
-  assert.ok(isAsGood(holders(1.01), earlier, balance(holders(1.01), 0.02), 0.02));
-  assert.ok(!isAsGood(holders(2), earlier, balance(holders(2), 0.02), 0.02));
+  const earlier = balanceSlots(holders(1), 0.02);
+  assert.notDeepEqual(balanceSlots(holders(1.01), 0.02), earlier);
+  assert.ok(isAsGood(holders(1.01), earlier, balanceSlots(holders(1.01), 0.02), 0.02));
+  assert.ok(!isAsGood(holders(2), earlier, balanceSlots(holders(2), 0.02), 0.02));
 });
 
 test('loads count, not slots; a slot that weighs more than the surplus stays', () => {
-  const heavy: Holder = {
+  const heavy: SlotHolder = {
     id: 'a',
     weight: 1,
     slots: [

@@ -1,7 +1,7 @@
 // Which slots go where so that every primary has its share. Pure. It moves as little as it can. Slots go to the node that they border on, or
 // else a node gives its last ones, so that ranges stay whole.
 
-export interface Holder {
+export interface SlotHolder {
   readonly id: string;
   /** 1 is a usual share, 0 none: the node is emptied. */
   readonly weight: number;
@@ -9,7 +9,7 @@ export interface Holder {
   readonly slots: readonly (readonly [slot: number, load: number])[];
 }
 
-export interface Transfer {
+export interface SlotTransfer {
   readonly from: string;
   readonly to: string;
   readonly slots: readonly number[];
@@ -32,13 +32,13 @@ export function loadOfSlot({ keys, average, bytesPerKey, seenBytesPerKey }: Slot
 }
 
 /** Empty where no holder differs from its share by more than `threshold`, a part of the share, and none is still to be emptied. */
-export function balance(holders: readonly Holder[], threshold: number): readonly Transfer[] {
+export function balanceSlots(holders: readonly SlotHolder[], threshold: number): readonly SlotTransfer[] {
   const weights = holders.reduce((sum, { weight }) => sum + weight, 0);
-  const loadOf = ({ slots }: Holder): number => slots.reduce((sum, [, load]) => sum + load, 0);
+  const loadOf = ({ slots }: SlotHolder): number => slots.reduce((sum, [, load]) => sum + load, 0);
   const total = holders.reduce((sum, holder) => sum + loadOf(holder), 0);
   if (weights === 0 || total === 0) return [];
-  const shareOf = ({ weight }: Holder): number => (total * weight) / weights;
-  const isFar = (holder: Holder): boolean =>
+  const shareOf = ({ weight }: SlotHolder): number => (total * weight) / weights;
+  const isFar = (holder: SlotHolder): boolean =>
     holder.weight === 0
       ? holder.slots.length > 0
       : Math.abs(loadOf(holder) - shareOf(holder)) > threshold * Math.max(shareOf(holder), total / weights);
@@ -50,12 +50,12 @@ export function balance(holders: readonly Holder[], threshold: number): readonly
   return sharing.transfers();
 }
 
-interface Account extends Holder {
+interface Account extends SlotHolder {
   /** It is below 0 where the node lacks load. */
   surplus: number;
 }
 
-type Slot = Holder['slots'][number];
+type Slot = SlotHolder['slots'][number];
 
 /** Hands slots from those who have too much to those who lack some. No slot moves twice. */
 class Sharing {
@@ -100,7 +100,7 @@ class Sharing {
       }
   }
 
-  transfers(): Transfer[] {
+  transfers(): SlotTransfer[] {
     return this.#givers.flatMap(({ id: from, slots }) => {
       const numbers = slots.map(([slot]) => slot);
       const byOwner = Map.groupBy(numbers, (slot) => this.#owners.get(slot)!.id);
@@ -136,14 +136,14 @@ function rangesOf(slots: readonly Slot[]): Slot[][] {
 
 /** True if `earlier` leaves each holder with what `best` would, but for `threshold`, a part of the average share. */
 export function isAsGood(
-  holders: readonly Holder[],
-  earlier: readonly Transfer[],
-  best: readonly Transfer[],
+  holders: readonly SlotHolder[],
+  earlier: readonly SlotTransfer[],
+  best: readonly SlotTransfer[],
   threshold: number,
 ): boolean {
   const loads = new Map(holders.flatMap(({ slots }) => slots));
   const sumOf = (slots: Iterable<number>): number => [...slots].reduce((sum, slot) => sum + (loads.get(slot) ?? 0), 0);
-  const gainOf = (transfers: readonly Transfer[], id: string): number =>
+  const gainOf = (transfers: readonly SlotTransfer[], id: string): number =>
     transfers.reduce(
       (sum, { from, to, slots }) => sum + (to === id ? sumOf(slots) : from === id ? -sumOf(slots) : 0),
       0,

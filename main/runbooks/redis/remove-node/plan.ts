@@ -37,7 +37,7 @@ export const removalImpact = clientImpact(async (context, { node, replicas }: Re
   return findings.flat();
 });
 
-export async function plan(
+export async function planRemoveNode(
   context: RunbookContext,
   { node: wanted, impact }: z.output<typeof Parameters>,
 ): Promise<PlanDraft<RemoveData>> {

@@ -15,11 +15,11 @@ import { check, field, majorityOf, offer, wordsIn, verdictOf } from '../../parts
 import { nodesAgree } from '../agreement/agreement.ts';
 import { isLost } from '../failover/plan.ts';
 import { copiesStep, followAct } from '../nodes/following.ts';
-import { forgetAct, goneVerify, type Leaving } from '../nodes/forgetting.ts';
+import { forgetAct, goneVerify, type LeavingNode } from '../nodes/forgetting.ts';
 import { liveMembers, viewFrom, type ServerName } from '../nodes/meeting.ts';
 import { readOutsider } from '../nodes/outsider.ts';
 import { redisCli } from '../nodes/redis-cli.ts';
-import { Parameters, plan, removalImpact, type RemoveData } from './plan.ts';
+import { Parameters, planRemoveNode, removalImpact, type RemoveData } from './plan.ts';
 import { acceptedIn, IMPACT_FIELD } from '../parity/findings.ts';
 
 export const redisRemoveNode = defineRunbook({
@@ -30,7 +30,7 @@ export const redisRemoveNode = defineRunbook({
   texts: wordsIn(import.meta.dirname, '../agreement', '../nodes', '../parity'),
   fields: [{ ...field('node', 'redis-node'), required: true }, IMPACT_FIELD],
   parameters: Parameters,
-  plan,
+  plan: planRemoveNode,
   steps: (data: RemoveData): readonly Step[] => [
     check('slots', (context) => ownsNothing(context, data.node)),
     check('keys', (context) => holdsNothing(context, data)),
@@ -55,7 +55,7 @@ export const redisRemoveNode = defineRunbook({
   ],
 });
 
-const leavingOf = ({ node, silent }: RemoveData): Leaving => ({ nodes: [node], silent });
+const leavingOf = ({ node, silent }: RemoveData): LeavingNode => ({ nodes: [node], silent });
 
 /** Asks the node and all others: if they forgot an owner, nobody would have its slots. */
 async function ownsNothing(context: RunbookContext, { id, label }: ServerName): Promise<Reading> {

@@ -34,7 +34,7 @@ if left >= 0 and math.abs(now + left - expected) > ${SAME_EXPIRY_MS} then return
 if KEYS[2] then redis.call('SET', KEYS[2], '', 'PX', ${TRACE_MS}) end
 return redis.call('UNLINK', KEYS[1])`;
 
-export interface Doomed extends ReadValue {
+export interface KeyToDelete extends ReadValue {
   readonly key: Buffer;
   /** A key of the same slot. */
   readonly trace?: Buffer;
@@ -42,7 +42,7 @@ export interface Doomed extends ReadValue {
 
 export async function deleteUnchanged(
   ask: AskNode,
-  keys: readonly Doomed[],
+  keys: readonly KeyToDelete[],
 ): Promise<readonly ('deleted' | 'changed' | 'gone' | Error)[]> {
   if (keys.length === 0) return [];
   const latest = String((await timeOf(ask)) + LATE_MS);

@@ -6,12 +6,12 @@ import type { RedisAccess } from '../../../redis/redis-access.ts';
 import { isSame, loginFor } from '../slots/migrate-keys.ts';
 import { guardRoom } from '../slots/safety/room-guard.ts';
 import { databasesOf, keysInSlot, loadOfKeys } from '../slots/slot-keys.ts';
-import type { Repair } from './diagnosis.ts';
+import type { SlotRepair } from './diagnosis.ts';
 
 /** `removed`: gets the keys whose copy there had another value than the owner's, and is gone now. */
 export async function adoptStrays(
   redis: RedisAccess,
-  { slot, at, owner }: Extract<Repair, { kind: 'strays' }>,
+  { slot, at, owner }: Extract<SlotRepair, { kind: 'strays' }>,
   evicting: readonly string[],
   removed: Buffer[],
 ): Promise<void> {

@@ -20,7 +20,7 @@ export interface SlotFacts {
   readonly misled: readonly string[];
 }
 
-export type Repair =
+export type SlotRepair =
   /** A move stopped in the middle: it is finished, so that all keys are in one place again. */
   | { readonly kind: 'finish'; readonly slot: number; readonly from: string; readonly to: string }
   /** A move was begun, and no key has travelled: the marks go. `isOld`: there was no move, and the keys behind the marks are old copies. */
@@ -52,7 +52,7 @@ export function repairOf(
   emptiest: string,
   chosen: string | null = null,
   outdated: readonly string[] = [],
-): Repair | null {
+): SlotRepair | null {
   const { slot, owner, rivals, marks, keys, misled } = facts;
   const holders = [...keys.keys()];
   if (owner === null) {

@@ -14,8 +14,8 @@ import { defineRunbook, type ActStep, type StepContext, type VerifyStep } from '
 import { choice, field, wordsIn } from '../../parts.ts';
 import { isFinal, LOOK_AGAIN_MS, moveSlots, PATIENCE_MS } from '../slots/move.ts';
 import { LARGE } from '../move-slots/move-slots.ts';
-import { repairOf, type Repair, type SlotFacts } from './diagnosis.ts';
-import { situationOf, stageOf, type Situation } from './situation.ts';
+import { repairOf, type SlotRepair, type SlotFacts } from './diagnosis.ts';
+import { situationOf, stageOf, type SlotSituation } from './situation.ts';
 import { examineSlots } from './examine.ts';
 import { outdatedNodes } from './old-copies.ts';
 import { backClaim } from '../slots/epochs.ts';
@@ -32,7 +32,7 @@ const STRAYS = ['leave', 'adopt'] as const;
 const MAX_TURNS = 4;
 
 interface RepairData {
-  readonly repairs: readonly Repair[];
+  readonly repairs: readonly SlotRepair[];
   /** Every primary, by its id. */
   readonly nodes: Readonly<Record<string, SlotsNode>>;
   readonly emptiest: string;
@@ -106,7 +106,7 @@ export const redisRepairSlots = defineRunbook({
 });
 
 /** The pairs of nodes between which keys will travel. */
-function movesIn(repairs: readonly Repair[], nodes: RepairData['nodes'], adopts: boolean) {
+function movesIn(repairs: readonly SlotRepair[], nodes: RepairData['nodes'], adopts: boolean) {
   return kindsOf(repairs).flatMap(([repair]) => {
     const [from, to] =
       repair?.kind === 'finish'
@@ -123,7 +123,7 @@ function emptiestOf(primaries: readonly RedisNode[]): string {
 }
 
 /** Slots with the same trouble between the same nodes. */
-function kindsOf(repairs: readonly Repair[]): readonly (readonly Repair[])[] {
+function kindsOf(repairs: readonly SlotRepair[]): readonly (readonly SlotRepair[])[] {
   const alike = Object.groupBy(repairs, ({ slot: _slot, ...rest }) => JSON.stringify({ ...rest, keys: 0 }));
   return Object.values(alike).filter((some) => some !== undefined);
 }
@@ -131,8 +131,8 @@ function kindsOf(repairs: readonly Repair[]): readonly (readonly Repair[])[] {
 /** A slot that is not as it should be. */
 interface Case {
   readonly facts: SlotFacts;
-  readonly repair: Repair;
-  readonly situation: Situation;
+  readonly repair: SlotRepair;
+  readonly situation: SlotSituation;
 }
 
 function alikeIn(cases: readonly Case[]): readonly (readonly Case[])[] {
@@ -172,9 +172,9 @@ function seenOf(alike: readonly Case[], { nodes }: RepairData): Text {
 }
 
 /** Nobody but a person knows. */
-const isUndecided = ({ kind }: Repair): boolean => kind === 'choose' || kind === 'dispute';
+const isUndecided = ({ kind }: SlotRepair): boolean => kind === 'choose' || kind === 'dispute';
 
-const leavesCopies = (repair: Repair): boolean =>
+const leavesCopies = (repair: SlotRepair): boolean =>
   repair.kind === 'strays' || (repair.kind === 'close' && repair.isOld === true);
 
 function warningsOf(cases: readonly Case[], { outdated = [], nodes, adopts }: RepairData): readonly Text[] {
@@ -190,7 +190,7 @@ function warningsOf(cases: readonly Case[], { outdated = [], nodes, adopts }: Re
   ];
 }
 
-function valuesOf(repair: Repair, name: (id: string) => string): Readonly<Record<string, string>> {
+function valuesOf(repair: SlotRepair, name: (id: string) => string): Readonly<Record<string, string>> {
   switch (repair.kind) {
     case 'finish':
       return { from: name(repair.from), to: name(repair.to) };
@@ -212,7 +212,7 @@ function valuesOf(repair: Repair, name: (id: string) => string): Readonly<Record
 
 function commandsOf({ repairs, nodes, adopts }: RepairData): readonly PlannedCommand[] {
   return kindsOf(repairs).flatMap((alike) => {
-    const [repair] = alike as readonly [Repair, ...Repair[]];
+    const [repair] = alike as readonly [SlotRepair, ...SlotRepair[]];
     const slots = formatRanges(toRanges(alike.map(({ slot }) => slot))).slice(0, 200);
     const at = (ids: readonly string[], command: string): PlannedCommand[] => [
       { where: ids.map((id) => nodes[id]?.label ?? id).join(', '), command: `${command}   (${slots})` },
@@ -298,12 +298,12 @@ async function mendAll(context: StepContext, data: RepairData, removed: Buffer[]
 
 async function mend(
   context: StepContext,
-  alike: readonly Repair[],
+  alike: readonly SlotRepair[],
   { nodes, evicting = [] }: RepairData,
   removed: Buffer[],
 ): Promise<void> {
   const redis = redisOf(context);
-  const [repair] = alike as readonly [Repair, ...Repair[]];
+  const [repair] = alike as readonly [SlotRepair, ...SlotRepair[]];
   const slots = alike.map(({ slot }) => slot);
   const mark = async (at: readonly string[], ...words: readonly string[]): Promise<void> => {
     for (const slot of slots) {
@@ -329,7 +329,7 @@ async function mend(
 }
 
 /** Finds what is still to be done about the plan's slots. Slots that need a decision are left. */
-async function openRepairs(context: StepContext, data: RepairData): Promise<readonly Repair[]> {
+async function openRepairs(context: StepContext, data: RepairData): Promise<readonly SlotRepair[]> {
   const staying = (context.recorded(STAYING) ?? []) as readonly number[];
   const slots = data.repairs.map(({ slot }) => slot).filter((slot) => !staying.includes(slot));
   const facts = await examineSlots(redisOf(context), context, slots);

@@ -1,8 +1,8 @@
 // Tells what clients meet at a slot, and how it came to that: each row of the table in docs/redis.md has its own sentence. Pure.
 
-import type { Repair, SlotFacts } from './diagnosis.ts';
+import type { SlotRepair, SlotFacts } from './diagnosis.ts';
 
-export type Situation =
+export type SlotSituation =
   /** Open at both ends. How many keys have travelled can change while somebody reads the plan: `stageOf` says it. */
   | 'finish.open'
   /** The receiver waits for keys of a node that lost the slot since: it refuses all its slots until the mark is gone. */
@@ -17,9 +17,9 @@ export type Situation =
   /** Its former owner has kept the mark of a move that has ended. */
   | 'close.left'
   | 'close.snapshot'
-  | Exclude<Repair['kind'], 'finish' | 'close'>;
+  | Exclude<SlotRepair['kind'], 'finish' | 'close'>;
 
-export function situationOf({ owner, marks }: SlotFacts, repair: Repair): Situation {
+export function situationOf({ owner, marks }: SlotFacts, repair: SlotRepair): SlotSituation {
   if (repair.kind !== 'finish' && repair.kind !== 'close') return repair.kind;
   const sends = marks.some(({ node, kind }) => node === owner && kind === 'migrating');
   const waiting = marks.filter(({ node, kind }) => node !== owner && kind === 'importing');
@@ -37,7 +37,7 @@ export function situationOf({ owner, marks }: SlotFacts, repair: Repair): Situat
 /** How far a move has come whose ends are both open. */
 export function stageOf(
   keys: ReadonlyMap<string, number>,
-  { from, to }: Extract<Repair, { kind: 'finish' }>,
+  { from, to }: Extract<SlotRepair, { kind: 'finish' }>,
 ): 'begun' | 'half' | 'arrived' {
   if (!keys.has(to)) return 'begun';
   return keys.has(from) ? 'half' : 'arrived';

@@ -9,7 +9,7 @@ import { checkStep } from '../../parts.ts';
 import { settingsInFile, usersInFiles } from '../configure/config-file.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { changedSettings, CLIENT_SETTINGS } from '../parity/compare-settings.ts';
-import { harmful, notable, readingOf, type Finding, type WithImpact } from '../parity/findings.ts';
+import { harmful, notable, readingOf, type ParityFinding, type WithImpact } from '../parity/findings.ts';
 import { traitsOf } from '../parity/node-traits.ts';
 import { clientImpact, compareNodes, losingReplica, unlessSilent, type NodePair } from '../parity/parity.ts';
 import type { Restart, RestartData } from './restart-data.ts';
@@ -38,7 +38,7 @@ export const restartImpact = clientImpact(async (context, { restarts }: RestartD
 });
 
 /** Only files on this machine can be read. Of other nodes it is known afterwards, one node at a time. */
-async function forgotten(context: RunbookContext, restarts: readonly Restart[]): Promise<readonly Finding[]> {
+async function forgotten(context: RunbookContext, restarts: readonly Restart[]): Promise<readonly ParityFinding[]> {
   const unknown: string[] = [];
   const each = restarts.map(({ node }) =>
     unlessSilent(node, async () => {

@@ -15,8 +15,8 @@ import { By, planOwnRestarts } from '../../restarts/own-restart.ts';
 import { redisFacts, unlessRefused } from '../../restarts/server-facts.ts';
 import { settingOn, shown } from '../configure/plan.ts';
 import { comparable, settingName, kindOf } from '../configure/settings.ts';
-import { findNode, plan as planFailover } from '../failover/plan.ts';
-import { plan as planSentinelFailover } from '../sentinel-failover/plan.ts';
+import { findNode, planFailover as planFailover } from '../failover/plan.ts';
+import { planSentinelFailover as planSentinelFailover } from '../sentinel-failover/plan.ts';
 import { Impact, type WithImpact } from '../parity/findings.ts';
 import { restartImpact, settingsBefore } from './impact.ts';
 import type { Restart, RestartData, WantedSetting } from './restart-data.ts';
@@ -35,7 +35,7 @@ export const Parameters = z.strictObject({
   impact: Impact,
 });
 
-export async function plan(
+export async function planRestartNodes(
   context: RunbookContext,
   parameters: z.output<typeof Parameters>,
 ): Promise<PlanDraft<RestartData>> {

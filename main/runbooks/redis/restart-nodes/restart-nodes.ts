@@ -17,7 +17,7 @@ import { isCalm } from '../nodes/meeting.ts';
 import { linkOf } from '../nodes/following.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { handOverSteps } from './hand-over.ts';
-import { isSame, Parameters, plan } from './plan.ts';
+import { isSame, Parameters, planRestartNodes } from './plan.ts';
 import { acceptedIn, IMPACT_FIELD } from '../parity/findings.ts';
 import { keptCheck, restartImpact } from './impact.ts';
 import type { Restart, RestartData, WantedSetting } from './restart-data.ts';
@@ -44,7 +44,7 @@ export const redisRestartNodes = defineRunbook({
   ),
   fields: [field('nodes', 'redis-nodes'), field('setting', 'text'), field('version', 'text'), BY_FIELD, IMPACT_FIELD],
   parameters: Parameters,
-  plan,
+  plan: planRestartNodes,
   steps: (data: RestartData): readonly Step[] => [
     check('up', (context) => areAllUp(context)),
     check('successors', async () => haveSuccessors(data.restarts)),

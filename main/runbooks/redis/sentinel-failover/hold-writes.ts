@@ -7,7 +7,7 @@ import { parseAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
-import { attachedReplicas, numberOf, parseInfo, type Info } from '../../../redis/reading/parse-info.ts';
+import { attachedReplicas, numberOf, parseInfo, type RedisInfo } from '../../../redis/reading/parse-info.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 import type { SentinelFailoverData } from './plan.ts';
 
@@ -108,6 +108,6 @@ async function haveCaughtUp(context: StepContext, { primary, replicas }: Sentine
   }
 }
 
-async function replicationOf(context: StepContext, id: string): Promise<Info> {
+async function replicationOf(context: StepContext, id: string): Promise<RedisInfo> {
   return parseInfo(String(await redisOf(context).command(id, ['INFO', 'replication'], { timeoutMs: 1000 })));
 }

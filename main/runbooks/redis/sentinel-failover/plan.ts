@@ -13,7 +13,7 @@ import { nameOf, requirePrimaryOf, sentinelGroup } from '../sentinels/group.ts';
 import { Impact, type WithImpact } from '../parity/findings.ts';
 import { clientImpact, compareNodes } from '../parity/parity.ts';
 
-export const MODES = ['plain', 'force'] as const;
+export const FAILOVER_MODES = ['plain', 'force'] as const;
 
 /**
  * How no acknowledged write is lost. `coordinated`: the Sentinel has the primary hand over (Valkey 9). `paused`: Marsad holds the writes until
@@ -23,7 +23,7 @@ export type Keeping = 'coordinated' | 'paused' | 'bare';
 
 export interface SentinelFailoverData extends WithImpact {
   readonly master: string;
-  readonly mode: (typeof MODES)[number];
+  readonly mode: (typeof FAILOVER_MODES)[number];
   readonly keeping: Keeping;
   /** Who is told to fail over. */
   readonly leader: ServerName;
@@ -37,7 +37,7 @@ export interface SentinelFailoverData extends WithImpact {
   readonly successors?: readonly ServerName[];
 }
 
-export const Parameters = z.strictObject({ mode: z.enum(MODES).default('plain'), impact: Impact });
+export const Parameters = z.strictObject({ mode: z.enum(FAILOVER_MODES).default('plain'), impact: Impact });
 
 /** A primary that is lost cannot be compared with. */
 export const successorImpact = clientImpact((context, { mode, primary, successors = [] }: SentinelFailoverData) =>
@@ -47,7 +47,7 @@ export const successorImpact = clientImpact((context, { mode, primary, successor
   ),
 );
 
-export async function plan(
+export async function planSentinelFailover(
   context: RunbookContext,
   { mode, impact }: z.output<typeof Parameters>,
 ): Promise<PlanDraft<SentinelFailoverData>> {

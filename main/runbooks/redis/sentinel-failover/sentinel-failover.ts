@@ -22,7 +22,14 @@ import { redisCli } from '../nodes/redis-cli.ts';
 import { requirePrimaryOf, sentinelGroup } from '../sentinels/group.ts';
 import { failoverChecks } from './checks.ts';
 import { holdWrites, PAUSE_MS, type HeldWrites } from './hold-writes.ts';
-import { leadsIn, MODES, Parameters, plan, serverNamed, type SentinelFailoverData } from './plan.ts';
+import {
+  leadsIn,
+  FAILOVER_MODES,
+  Parameters,
+  planSentinelFailover,
+  serverNamed,
+  type SentinelFailoverData,
+} from './plan.ts';
 import { openProbeClient, writeCounter } from '../failover/probe.ts';
 import { acceptedIn, IMPACT_FIELD } from '../parity/findings.ts';
 
@@ -32,9 +39,9 @@ export const redisSentinelFailover = defineRunbook({
   effect: 'write',
   intends: (data: SentinelFailoverData) => ['reduces-redundancy', ...acceptedIn(data)],
   texts: wordsIn(import.meta.dirname, '../agreement', '../sentinels', '../failover', '../parity'),
-  fields: [choice('mode', 'plain', MODES, { words: 'sentinelMode' }), IMPACT_FIELD],
+  fields: [choice('mode', 'plain', FAILOVER_MODES, { words: 'sentinelMode' }), IMPACT_FIELD],
   parameters: Parameters,
-  plan,
+  plan: planSentinelFailover,
   steps: (data: SentinelFailoverData): readonly Step[] => [
     ...failoverChecks(data),
     {

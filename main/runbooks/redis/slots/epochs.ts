@@ -9,7 +9,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import { clusterWords } from './cluster-views.ts';
-import type { Route } from './migrate-keys.ts';
+import type { MigrationRoute } from './migrate-keys.ts';
 
 const LOOK_AGAIN_MS = 20;
 /** Then the move asks all nodes again: the roles may have changed. */
@@ -17,7 +17,7 @@ const PATIENCE_MS = 5000;
 
 /** Resolves when the receiver would take a slot with a higher epoch than its owner has. Rejects with `conflict` where the news does not come. */
 export async function untilReceiverWins(
-  { redis, clock, from, to }: Pick<Route, 'redis' | 'clock' | 'from' | 'to'>,
+  { redis, clock, from, to }: Pick<MigrationRoute, 'redis' | 'clock' | 'from' | 'to'>,
   signal: AbortSignal,
 ): Promise<void> {
   for (const untilMs = clock.now() + PATIENCE_MS; ; await clock.sleep(LOOK_AGAIN_MS, signal)) {

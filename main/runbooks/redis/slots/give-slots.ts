@@ -3,13 +3,17 @@
 import type { RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
 import { backClaim } from './epochs.ts';
 
-export interface Gift {
+export interface SlotAssignment {
   readonly slots: readonly number[];
   readonly by: string;
 }
 
 /** The new owner and the others may still believe in the old one: it forgets first, and its raised epoch convinces them. */
-export async function giveSlots(redis: RedisAccess, { slots, by }: Gift, primaries: readonly string[]): Promise<void> {
+export async function giveSlots(
+  redis: RedisAccess,
+  { slots, by }: SlotAssignment,
+  primaries: readonly string[],
+): Promise<void> {
   const each = (...words: readonly string[]): readonly RedisCommand[] =>
     slots.map((slot): RedisCommand => ['CLUSTER', words[0]!, String(slot), ...words.slice(1)]);
   await redis.pipeline(by, each('DELSLOTS')); // refused where it knows of no owner

@@ -5,21 +5,21 @@
 // raises its epoch and announces all.
 
 import { toRedisError } from '../../../redis/errors.ts';
-import { parseInfo, type Info } from '../../../redis/reading/parse-info.ts';
+import { parseInfo, type RedisInfo } from '../../../redis/reading/parse-info.ts';
 import type { CommandPipe } from '../../../redis/redis-access.ts';
 import { encodeCommand, encodeCommands, ErrorReply, type PlainReply } from '../../../redis/wire/resp.ts';
 import { isOlder } from '../nodes/outsider.ts';
-import type { Route } from './migrate-keys.ts';
+import type { MigrationRoute } from './migrate-keys.ts';
 
 /** From this version on, Redis moves slots by itself, and may delete keys of slots that it neither owns nor imports. */
 const FIRST_UNTRIED = '8.4';
 
-export class Handover {
-  readonly #route: Route;
+export class SlotHandover {
+  readonly #route: MigrationRoute;
   readonly #pipe: CommandPipe;
   #takesGroups: boolean | undefined;
 
-  constructor(route: Route, pipe: CommandPipe) {
+  constructor(route: MigrationRoute, pipe: CommandPipe) {
     this.#route = route;
     this.#pipe = pipe;
   }
@@ -60,7 +60,7 @@ export class Handover {
 }
 
 /** Valkey has its replicas confirm each CLUSTER SETSLOT, which cannot wait inside a transaction. */
-export function takesGroups(info: Info): boolean {
+export function takesGroups(info: RedisInfo): boolean {
   const version = info.get('redis_version');
   return version !== undefined && !info.has('valkey_version') && isOlder(version, FIRST_UNTRIED);
 }

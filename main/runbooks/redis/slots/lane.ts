@@ -10,10 +10,10 @@ import { databasesIn } from '../../../redis/keys/databases.ts';
 import type { CommandPipe, RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
 import { openAt, ownerSeenBy, type NodeSlotView } from './cluster-views.ts';
 import { untilReceiverWins } from './epochs.ts';
-import { Handover, sendAll, setSlot } from './handover.ts';
-import { migrateKeys, type OpenRoute, type Route } from './migrate-keys.ts';
+import { SlotHandover, sendAll, setSlot } from './handover.ts';
+import { migrateKeys, type OpenRoute, type MigrationRoute } from './migrate-keys.ts';
 import { moveNatively } from './native/move.ts';
-import type { Pair } from './pairs.ts';
+import type { MigrationPair } from './pairs.ts';
 import { copyWatch } from './receiver-copy.ts';
 import { guardRoom } from './safety/room-guard.ts';
 import { countKeys, groupsOf, loadOf, SlotReader, type SlotKeys } from './slot-keys.ts';
@@ -55,11 +55,11 @@ export interface LaneOptions {
   onGroup(): void;
 }
 
-interface Lane extends Route {
+interface Lane extends MigrationRoute {
   readonly source: CommandPipe;
   readonly target: CommandPipe;
   readonly reader: SlotReader;
-  readonly handover: Handover;
+  readonly handover: SlotHandover;
   readonly signal: AbortSignal;
   /** When the last keys had arrived. */
   sentAtMs: number;
@@ -67,7 +67,7 @@ interface Lane extends Route {
   routeIn(database: number): Promise<OpenRoute>;
 }
 
-export async function moveAlong({ from, to, slots }: Pair, options: LaneOptions): Promise<void> {
+export async function moveAlong({ from, to, slots }: MigrationPair, options: LaneOptions): Promise<void> {
   const address = from.sees.find(({ id }) => id === to.id);
   if (address === undefined) throw newsUnderWay(to.id);
   const { redis, clock, signal, onMoved, onReplaced } = options;
@@ -79,7 +79,7 @@ export async function moveAlong({ from, to, slots }: Pair, options: LaneOptions)
   const replicas = to.sees.filter(({ primary, flags }) => primary === to.id && !flags.includes('fail'));
   const mayEvict = options.evicting?.includes(to.id) ?? false;
   const room = await guardRoom(redis, { ...ends, replicas: replicas.map(({ id }) => id), mayEvict });
-  const route: Route = { ...ends, address, room, onMoved, onReplaced };
+  const route: MigrationRoute = { ...ends, address, room, onMoved, onReplaced };
   if (!isOpen && (await moveNatively(route, slots, options))) return options.onGroup();
   const silenceMs = options.staying === null ? SILENCE_OF_LARGE_MS : SILENCE_MS;
   const counts = await countKeys(redis, from.id, slots);
@@ -99,7 +99,7 @@ export async function moveAlong({ from, to, slots }: Pair, options: LaneOptions)
     const { source } = await routeIn(0);
     const target = await opened(redis.openPipe(to.id, { silenceMs }));
     const reader = await opened(SlotReader.open(redis, from.id, { silenceMs, isExact: room.isTight }));
-    const handover = new Handover(route, target);
+    const handover = new SlotHandover(route, target);
     const lane: Lane = { ...route, source, target, reader, signal, routeIn, handover, sentAtMs: performance.now() };
     for (const group of groupsOf(slots, counts)) {
       signal.throwIfAborted();
@@ -120,7 +120,7 @@ export async function moveAlong({ from, to, slots }: Pair, options: LaneOptions)
 }
 
 /** No slot of it is open afterwards. */
-async function moveGroup(lane: Lane, { from, to, slots }: Pair, first: readonly SlotKeys[]): Promise<void> {
+async function moveGroup(lane: Lane, { from, to, slots }: MigrationPair, first: readonly SlotKeys[]): Promise<void> {
   await openSlots(lane, { from, to, slots });
   lane.reader.pace.rested((performance.now() - lane.sentAtMs) * FREE_SHARE);
   for (let found = first; found.length > 0;) {
@@ -154,7 +154,7 @@ function keepLarge(ends: readonly NodeSlotView[], found: readonly SlotKeys[], st
  * The receiver first, so that it takes clients before anybody is sent to it. A mark that names a node which has lost the slot since is taken away;
  * the receiver must then hear who owns it now, which it does not believe while the mark is there.
  */
-async function openSlots(lane: Lane, { from, to, slots }: Pair): Promise<void> {
+async function openSlots(lane: Lane, { from, to, slots }: MigrationPair): Promise<void> {
   const stale = slots.filter((slot) => {
     const open = openAt(to, slot);
     return open !== undefined && (open.kind !== 'importing' || open.peer !== from.id);

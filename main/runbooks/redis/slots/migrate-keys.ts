@@ -7,7 +7,7 @@ import type { AppError } from '../../../../shared/errors.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { toRedisError } from '../../../redis/errors.ts';
 import type { CommandPipe, RedisAccess, RedisEndpoint } from '../../../redis/redis-access.ts';
-import type { Pace, Parcel } from './pace.ts';
+import type { MigrationPace, KeyBatch } from './pace.ts';
 import type { RoomGuard } from './safety/room-guard.ts';
 import { loadOfKeys } from './slot-keys.ts';
 
@@ -19,7 +19,7 @@ const MIN_BYTES_PER_MS = 5000;
 const REST_AFTER_SILENCE = 4;
 const LONGEST_REST_MS = 10_000;
 
-export interface Route {
+export interface MigrationRoute {
   readonly redis: RedisAccess;
   readonly clock: Clock;
   readonly from: string;
@@ -34,7 +34,7 @@ export interface Route {
 }
 
 /** With a connection to the owner on which nothing else waits. It and `redis` have selected `database`. */
-export interface OpenRoute extends Route {
+export interface OpenRoute extends MigrationRoute {
   readonly source: CommandPipe;
   readonly database: number;
 }
@@ -43,7 +43,7 @@ export interface OpenRoute extends Route {
  * Sends these keys once. Keys that clients made on the owner meanwhile are for the next call. One command after the other: the owner answers all that
  * have arrived before it looks at anybody else.
  */
-export async function migrateKeys(route: OpenRoute, slots: Iterable<Parcel>, pace: Pace): Promise<void> {
+export async function migrateKeys(route: OpenRoute, slots: Iterable<KeyBatch>, pace: MigrationPace): Promise<void> {
   for (const load of pace.loadsOf(slots)) {
     const keys = load.flat();
     await route.room.recheck(loadOfKeys(keys));
@@ -63,7 +63,7 @@ export async function migrateKeys(route: OpenRoute, slots: Iterable<Parcel>, pac
 }
 
 /** Keys that are on both sides. Those of the parcel that have travelled before its error are none any more. */
-async function sendOneByOne(route: OpenRoute, keys: Parcel, first: string): Promise<void> {
+async function sendOneByOne(route: OpenRoute, keys: KeyBatch, first: string): Promise<void> {
   if (!/BUSYKEY/.test(first)) throw refused(route, first);
   for (const each of keys) {
     const [fault = null] = await send(route, [[each]]);
@@ -76,7 +76,10 @@ async function sendOneByOne(route: OpenRoute, keys: Parcel, first: string): Prom
 }
 
 /** `from` owns the slot; `to` is importing it. */
-export async function isSame({ redis, from, to }: Pick<Route, 'redis' | 'from' | 'to'>, key: Buffer): Promise<boolean> {
+export async function isSame(
+  { redis, from, to }: Pick<MigrationRoute, 'redis' | 'from' | 'to'>,
+  key: Buffer,
+): Promise<boolean> {
   const [[own = null], [, other = null]] = await Promise.all([
     redis.pipeline(from, [['DUMP', key]]),
     redis.pipeline(to, [['ASKING'], ['DUMP', key]]),
@@ -94,7 +97,7 @@ export function loginFor(redis: RedisAccess, from: string): readonly string[] {
 /** What the server says of each parcel; null: done, also where all of its keys have expired meanwhile. */
 async function send(
   { redis, from, address, source, database }: OpenRoute,
-  load: readonly Parcel[],
+  load: readonly KeyBatch[],
   options: readonly string[] = [],
 ): Promise<readonly (string | null)[]> {
   const login = loginFor(redis, from);
@@ -108,7 +111,7 @@ async function send(
 }
 
 /** After a lost answer (IOERR) the key is on its old place or on both, never nowhere. */
-function refused({ redis, from, to }: Route, fault: string): AppError {
+function refused({ redis, from, to }: MigrationRoute, fault: string): AppError {
   if (/OOM|maxmemory/.test(fault))
     return appError('limited', 'redis.no-room-for-keys', { to: formatAddress(redis.endpoint(to)) });
   const [, ofReceiver] = /replied with error: (.*)/.exec(fault) ?? [];

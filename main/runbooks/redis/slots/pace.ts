@@ -33,9 +33,9 @@ export interface SizedKey {
 }
 
 /** Keys of one slot, which is all that one command takes. */
-export type Parcel = readonly SizedKey[];
+export type KeyBatch = readonly SizedKey[];
 
-export class Pace {
+export class MigrationPace {
   readonly #wayMs: number;
   readonly #standstillMs: number;
   #bytesPerMs = FIRST_BYTES_PER_MS;
@@ -59,8 +59,8 @@ export class Pace {
    * Parcels that may go at once, of the first of these keys. A command takes as long as ten keys, so a slot is cut only where it is clearly too much,
    * and then into even parts. A key that is larger than all of it goes alone.
    */
-  *loadsOf(slots: Iterable<Parcel>): Generator<readonly Parcel[]> {
-    let load: Parcel[] = [];
+  *loadsOf(slots: Iterable<KeyBatch>): Generator<readonly KeyBatch[]> {
+    let load: KeyBatch[] = [];
     let loaded = 0;
     for (const keys of slots) {
       let left = weightOf(keys);
@@ -82,7 +82,7 @@ export class Pace {
   }
 
   /** Returns how long clients are to be left to themselves now. */
-  took(ms: number, load: readonly Parcel[]): number {
+  took(ms: number, load: readonly KeyBatch[]): number {
     const ownMs = Math.max(0.01, ms - this.#wayMs);
     const bytes = load.reduce((sum, keys) => sum + COMMAND_BYTES + weightOf(keys), 0);
     this.#bytesPerMs += (bytes / ownMs - this.#bytesPerMs) * NEWEST_SHARE;
@@ -104,20 +104,20 @@ export class Pace {
 }
 
 /** Measures the way to that server first. */
-export async function paceAt(pipe: KeyPipe): Promise<Pace> {
+export async function paceAt(pipe: KeyPipe): Promise<MigrationPace> {
   const took: number[] = [];
   for (let turn = 0; turn < 3; turn += 1) {
     const beganMs = performance.now();
     await pipe.countsOf([0]);
     took.push(performance.now() - beganMs);
   }
-  return new Pace(Math.min(...took));
+  return new MigrationPace(Math.min(...took));
 }
 
-const weightOf = (keys: Parcel): number => keys.reduce((sum, { bytes }) => sum + bytes + KEY_BYTES, 0);
+const weightOf = (keys: KeyBatch): number => keys.reduce((sum, { bytes }) => sum + bytes + KEY_BYTES, 0);
 
 /** From `from` on, as many as weigh no more than `most`, and at least one. */
-function firstOf(keys: Parcel, from: number, most: number): Parcel {
+function firstOf(keys: KeyBatch, from: number, most: number): KeyBatch {
   let to = from;
   for (let weight = 0; to < keys.length; to += 1) {
     weight += keys[to]!.bytes + KEY_BYTES;

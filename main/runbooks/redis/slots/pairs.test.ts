@@ -1,14 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { NodeSlotView } from './cluster-views.ts';
-import { apart, type Pair } from './pairs.ts';
+import { apart, type MigrationPair } from './pairs.ts';
 
-const pair = (from: string, to: string, slots: number): Pair => ({
+const pair = (from: string, to: string, slots: number): MigrationPair => ({
   from: { id: from } as NodeSlotView,
   to: { id: to } as NodeSlotView,
   slots: Array.from({ length: slots }, (_, slot) => slot),
 });
-const namesOf = (pairs: readonly Pair[]): readonly string[] => pairs.map(({ from, to }) => `${from.id} → ${to.id}`);
+const namesOf = (pairs: readonly MigrationPair[]): readonly string[] =>
+  pairs.map(({ from, to }) => `${from.id} → ${to.id}`);
 
 test('pairs that work at once have no node in common, and the longest begin', () => {
   const all = [pair('a', 'x', 10), pair('a', 'y', 30), pair('b', 'y', 20), pair('b', 'x', 15), pair('x', 'c', 5)];

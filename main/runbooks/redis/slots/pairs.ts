@@ -4,23 +4,23 @@ import { ownerOf, presentPrimary, type ClusterWords, type NodeSlotView } from '.
 
 export interface WantedMove {
   readonly slot: number;
-  readonly to: Receiver;
+  readonly to: MigrationReceiver;
 }
 
-export interface Receiver {
+export interface MigrationReceiver {
   readonly id: string;
   /** It had these replicas when it was chosen. One of them may have taken its place. */
   readonly replicas: readonly string[];
 }
 
-export interface Pair {
+export interface MigrationPair {
   readonly from: NodeSlotView;
   readonly to: NodeSlotView;
   readonly slots: readonly number[];
 }
 
 /** Slots without an owner or a receiver wait. */
-export function pairsOf(words: ClusterWords, left: readonly WantedMove[]): readonly Pair[] {
+export function pairsOf(words: ClusterWords, left: readonly WantedMove[]): readonly MigrationPair[] {
   const pairs = new Map<string, { from: NodeSlotView; to: NodeSlotView; slots: number[] }>();
   for (const { slot, to } of left) {
     const from = ownerOf(words, slot);
@@ -35,7 +35,7 @@ export function pairsOf(words: ClusterWords, left: readonly WantedMove[]): reado
 }
 
 /** As many as have no node in common, the longest first: no server does two things at a time. */
-export function apart(pairs: readonly Pair[]): readonly Pair[] {
+export function apart(pairs: readonly MigrationPair[]): readonly MigrationPair[] {
   const busy = new Set<string>();
   return pairs
     .toSorted((a, b) => b.slots.length - a.slots.length)

@@ -5,9 +5,9 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { numberOf, parseInfo, type Info } from '../../../redis/reading/parse-info.ts';
+import { numberOf, parseInfo, type RedisInfo } from '../../../redis/reading/parse-info.ts';
 import type { NodeSlotView } from './cluster-views.ts';
-import type { Route } from './migrate-keys.ts';
+import type { MigrationRoute } from './migrate-keys.ts';
 
 const ANSWER_MS = 2000;
 const LOOK_AGAIN_MS = 5;
@@ -19,12 +19,12 @@ const PATIENCE_MS = 5000;
  * is not asked again. It rejects with `conflict` where all stay behind.
  */
 export function copyWatch(
-  { redis, clock }: Pick<Route, 'redis' | 'clock'>,
+  { redis, clock }: Pick<MigrationRoute, 'redis' | 'clock'>,
   receiver: NodeSlotView,
   signal: AbortSignal,
 ): () => Promise<void> {
   let replicas = receiver.sees.filter(({ primary }) => primary === receiver.id);
-  const ask = async (id: string): Promise<Info> =>
+  const ask = async (id: string): Promise<RedisInfo> =>
     parseInfo(String(await redis.command(id, ['INFO', 'replication'], { timeoutMs: ANSWER_MS })));
   return async () => {
     if (replicas.length === 0) return;
@@ -41,8 +41,8 @@ export function copyWatch(
 }
 
 /** One that has never reached its primary is not elected. */
-const couldTakeOver = (info: Info | null): boolean =>
+const couldTakeOver = (info: RedisInfo | null): boolean =>
   info?.get('role') === 'slave' && info.get('master_link_down_since_seconds') !== '-1';
 
-const hasAll = (info: Info, offset: number): boolean =>
+const hasAll = (info: RedisInfo, offset: number): boolean =>
   info.get('master_link_status') === 'up' && (numberOf(info, 'slave_repl_offset') ?? -1) >= offset;

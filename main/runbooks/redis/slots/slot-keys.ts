@@ -3,7 +3,7 @@
 import { databasesInUse } from '../../../redis/keys/databases.ts';
 import type { KeyNames } from '../../../redis/keys/key-names.ts';
 import type { KeyPipe, PipeOptions, RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
-import { paceAt, type Pace, type Parcel } from './pace.ts';
+import { paceAt, type MigrationPace, type KeyBatch } from './pace.ts';
 
 /** At most so many slots are open between two nodes at a time. Commands on several keys of an open slot may get TRYAGAIN. */
 export const OPEN_AT_ONCE = 32;
@@ -73,7 +73,7 @@ export function groupsOf(
 export interface SlotKeys {
   readonly slot: number;
   readonly database: number;
-  readonly keys: Parcel;
+  readonly keys: KeyBatch;
 }
 
 /** What keys will take at their receiver. */
@@ -82,7 +82,7 @@ export interface Load {
   readonly largest: number;
 }
 
-export function loadOfKeys(keys: Parcel): Load {
+export function loadOfKeys(keys: KeyBatch): Load {
   let [bytes, largest] = [0, 0];
   for (const key of keys) {
     bytes += key.bytes + KEY_OVERHEAD_BYTES;
@@ -119,9 +119,14 @@ export class SlotReader {
   readonly #pipes = new Map<number, KeyPipe>();
   readonly #open: (database: number) => Promise<KeyPipe>;
   readonly #isExact: boolean;
-  readonly pace: Pace;
+  readonly pace: MigrationPace;
 
-  private constructor(open: (database: number) => Promise<KeyPipe>, first: KeyPipe, pace: Pace, isExact: boolean) {
+  private constructor(
+    open: (database: number) => Promise<KeyPipe>,
+    first: KeyPipe,
+    pace: MigrationPace,
+    isExact: boolean,
+  ) {
     this.#open = open;
     this.#pipes.set(0, first);
     this.pace = pace;
@@ -160,7 +165,7 @@ export class SlotReader {
     for (const pipe of this.#pipes.values()) pipe.close();
   }
 
-  async #sizedKeys(pipe: KeyPipe, slots: readonly number[]): Promise<readonly Parcel[]> {
+  async #sizedKeys(pipe: KeyPipe, slots: readonly number[]): Promise<readonly KeyBatch[]> {
     const { questions } = this.pace;
     const asked = slots.map((slot) => ({ slot, count: KEYS_A_SLOT }));
     const found: KeyNames[] = [];

@@ -11,7 +11,7 @@ import { redisOf } from '../../../readings/shared-reading.ts';
 import { requireDatabase } from '../../../redis/keys/databases.ts';
 import { familyOf, coarseFamilyOf } from '../../../redis/keys/key-family.ts';
 import { lookupsBetween } from '../../../redis/traffic/own-traffic.ts';
-import { parseInfo, type Info } from '../../../redis/reading/parse-info.ts';
+import { parseInfo, type RedisInfo } from '../../../redis/reading/parse-info.ts';
 import type { KeyEvent, KeyEvents, OnKeyEvent } from '../../../redis/redis-access.ts';
 import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../../runbook/runbook.ts';
 import { field, journalledAct, wordsIn, Duration } from '../../parts.ts';
@@ -156,8 +156,8 @@ async function watch(context: StepContext, { database, forMs, nodes }: Required<
 }
 
 /** By the id of the node. A node that does not answer is left out. */
-async function infosOf(context: StepContext, nodes: readonly WatchedNode[]): Promise<ReadonlyMap<string, Info>> {
-  const read = async ({ id }: WatchedNode): Promise<readonly [string, Info]> => [
+async function infosOf(context: StepContext, nodes: readonly WatchedNode[]): Promise<ReadonlyMap<string, RedisInfo>> {
+  const read = async ({ id }: WatchedNode): Promise<readonly [string, RedisInfo]> => [
     id,
     parseInfo(String(await redisOf(context).command(id, ['INFO', 'all']))),
   ];

@@ -27,29 +27,29 @@ const ASKED_WITHIN_MS = 10_000;
 /** nginx returns from a reload before its old workers have stopped taking requests. */
 const OLD_WORKERS_MS = 1000;
 
-export interface Held {
+export interface HeldRequests {
   readonly requests: number;
   readonly pauseMs: number;
   /** The limit ended the pause. */
   readonly wasTooLong: boolean;
 }
 
-export interface Gate {
+export interface RequestGate {
   /** Requests wait from now on, at most for the limit. */
   close(): void;
   isClosed(): boolean;
   /** Lets all pass, and takes itself out of nginx. */
-  remove(): Promise<Held>;
+  remove(): Promise<HeldRequests>;
 }
 
 /** Resolves when nginx asks the gate, which is still open. Throws `blocked` where it does not. */
-export async function installGate(context: RunbookContext, tier: FrontedTier, limitMs: number): Promise<Gate> {
+export async function installGate(context: RunbookContext, tier: FrontedTier, limitMs: number): Promise<RequestGate> {
   const { clock } = context;
   requireCommands(context);
   context.assertMayChange();
   await requireNoSatisfyAny(tier);
   let waiting: ServerResponse[] | null = null;
-  let held: Held = { requests: 0, pauseMs: 0, wasTooLong: false };
+  let held: HeldRequests = { requests: 0, pauseMs: 0, wasTooLong: false };
   let closedMs = 0;
   let wasAsked = false;
   let timer: NodeJS.Timeout | undefined;
@@ -68,7 +68,7 @@ export async function installGate(context: RunbookContext, tier: FrontedTier, li
     waiting = null;
   }
 
-  const gate: Gate = {
+  const gate: RequestGate = {
     close() {
       [waiting, closedMs] = [[], performance.now()];
       timer = setTimeout(open, limitMs, true);

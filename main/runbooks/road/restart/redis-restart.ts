@@ -8,7 +8,7 @@ import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import { parseClusterNodes } from '../../../redis/reading/parse-cluster-nodes.ts';
-import { keyspaceOf, parseInfo, type Info } from '../../../redis/reading/parse-info.ts';
+import { keyspaceOf, parseInfo, type RedisInfo } from '../../../redis/reading/parse-info.ts';
 import { serverAt, type RedisReply } from '../../../redis/redis-access.ts';
 import type { CheckStep, RunbookContext, StepContext } from '../../../runbook/runbook.ts';
 import { check } from '../../parts.ts';
@@ -18,7 +18,7 @@ import type { HeldData, Restart } from './held-restart.ts';
 export const ask = (context: RunbookContext, server: string, ...command: string[]): Promise<RedisReply> =>
   redisOf(context).command(serverAt(server), command);
 
-export const infoOf = async (context: RunbookContext, server: string, ...section: string[]): Promise<Info> =>
+export const infoOf = async (context: RunbookContext, server: string, ...section: string[]): Promise<RedisInfo> =>
   parseInfo(String(await ask(context, server, 'INFO', ...section)));
 
 /** A snapshot at shutdown is not enough: a supervisor kills a server that takes long to write it. */
@@ -36,7 +36,7 @@ const witnessOf = ({ runId }: StepContext): string => `marsad:road:${runId}`;
 
 export function redisRestart({ server }: HeldData, as: Restart['as']): Restart {
   const isJoined = as === 'joined';
-  const isChanged = (info: Info): boolean => (info.get('cluster_enabled') === '1') === isJoined;
+  const isChanged = (info: RedisInfo): boolean => (info.get('cluster_enabled') === '1') === isJoined;
   const isUp = async (context: StepContext): Promise<boolean> =>
     !isJoined || String(await ask(context, server, 'CLUSTER', 'INFO')).includes('cluster_state:ok');
   const { host } = parseAddress(server);

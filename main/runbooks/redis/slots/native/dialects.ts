@@ -3,7 +3,7 @@
 
 import type { SlotRange } from '../../../../../shared/slots.ts';
 import type { RedisCommand, RedisReply } from '../../../../redis/redis-access.ts';
-import type { Route } from '../migrate-keys.ts';
+import type { MigrationRoute } from '../migrate-keys.ts';
 
 /** One move of slots, as a server tells it. */
 export interface Migration {
@@ -15,13 +15,13 @@ export interface Migration {
   readonly fault: string;
 }
 
-export interface Dialect {
+export interface MigrationDialect {
   /** The node that keeps the list of moves and takes the commands. */
   readonly at: 'from' | 'to';
   readonly list: RedisCommand;
   readonly cancel: RedisCommand;
   /** `ranges`: first and last slot in turn. */
-  start(ranges: readonly string[], route: Route): RedisCommand;
+  start(ranges: readonly string[], route: MigrationRoute): RedisCommand;
   migrationOf(fields: ReadonlyMap<string, string>): Migration;
 }
 
@@ -31,7 +31,7 @@ const VALKEY_STATES: Readonly<Record<string, Migration['state']>> = {
   cancelled: 'failed',
 };
 
-const valkey: Dialect = {
+const valkey: MigrationDialect = {
   at: 'from',
   list: ['CLUSTER', 'GETSLOTMIGRATIONS'],
   cancel: ['CLUSTER', 'CANCELSLOTMIGRATIONS'],
@@ -65,7 +65,7 @@ function redisState(fields: ReadonlyMap<string, string>): Migration['state'] {
   return GREETING.has(state) || Number(fields.get('retries')) >= MANY_RETRIES ? 'failing' : 'under-way';
 }
 
-const redis: Dialect = {
+const redis: MigrationDialect = {
   at: 'to',
   list: ['CLUSTER', 'MIGRATION', 'STATUS', 'ALL'],
   cancel: ['CLUSTER', 'MIGRATION', 'CANCEL', 'ALL'],
@@ -78,7 +78,7 @@ const redis: Dialect = {
   }),
 };
 
-export const DIALECTS: readonly Dialect[] = [valkey, redis];
+export const DIALECTS: readonly MigrationDialect[] = [valkey, redis];
 
 /** `0-100 200-200` */
 function rangesIn(words = ''): readonly SlotRange[] {
@@ -86,7 +86,7 @@ function rangesIn(words = ''): readonly SlotRange[] {
 }
 
 /** Both answer with one list of names and values in turn for each move. */
-export function migrationsIn(dialect: Dialect, reply: RedisReply): readonly Migration[] {
+export function migrationsIn(dialect: MigrationDialect, reply: RedisReply): readonly Migration[] {
   return (Array.isArray(reply) ? reply : []).map((each) => {
     const words = Array.isArray(each) ? each.map(String) : [];
     return dialect.migrationOf(new Map(words.flatMap((word, index) => (index % 2 ? [] : [[word, words[index + 1]!]]))));

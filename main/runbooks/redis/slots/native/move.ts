@@ -9,8 +9,8 @@ import { withinTime } from '../../../../kit/within-time.ts';
 import { keyspaceOf, parseInfo } from '../../../../redis/reading/parse-info.ts';
 import type { RunbookContext } from '../../../../runbook/runbook.ts';
 import { redisOf } from '../../../../readings/shared-reading.ts';
-import type { Route } from '../migrate-keys.ts';
-import { DIALECTS, migrationsIn, type Dialect, type Migration } from './dialects.ts';
+import type { MigrationRoute } from '../migrate-keys.ts';
+import { DIALECTS, migrationsIn, type MigrationDialect, type Migration } from './dialects.ts';
 import { countKeys, sizeSlots } from '../slot-keys.ts';
 
 const LOOK_EVERY_MS = 100;
@@ -27,7 +27,7 @@ const ANY_MORE = { bytes: 1, largest: 0 };
  * slots lie at the receiver: it would delete them.
  */
 export async function moveNatively(
-  route: Route,
+  route: MigrationRoute,
   slots: readonly number[],
   { signal, isKeyByKey }: { readonly signal: AbortSignal; readonly isKeyByKey?: boolean },
 ): Promise<boolean> {
@@ -89,7 +89,7 @@ const COUNT_EVERY_MS = 1000;
  * Clients change that as well, so it is no more than an estimate.
  */
 async function watchArrivals(
-  { redis, to, clock, onMoved }: Route,
+  { redis, to, clock, onMoved }: MigrationRoute,
   slots: readonly number[],
   expected: number,
 ): Promise<{ readonly told: number; look(): Promise<void> }> {
@@ -137,7 +137,7 @@ function firstOf(
 
 const ENDS = ['from', 'to'] as const;
 type Ends = readonly (typeof ENDS)[number][];
-type Servers = Pick<Route, 'redis' | 'from' | 'to'>;
+type Servers = Pick<MigrationRoute, 'redis' | 'from' | 'to'>;
 
 /** Continuous backup can replay MIGRATE, but not an atomic slot migration. A store that does not answer must not hold up a resharding. */
 export async function isStreamSaved({ backups, profile, clock }: RunbookContext): Promise<boolean> {
@@ -160,7 +160,7 @@ export async function movesByItself(
 }
 
 /** What both servers speak, with the moves that they know of. Undefined where there is none: then keys go one by one. */
-async function dialectOf(route: Servers): Promise<readonly [Dialect, readonly Migration[]] | undefined> {
+async function dialectOf(route: Servers): Promise<readonly [MigrationDialect, readonly Migration[]] | undefined> {
   for (const dialect of DIALECTS) {
     try {
       return [dialect, await migrationsAt(route, dialect, ENDS)];
@@ -176,8 +176,8 @@ const isOpen = ({ state }: Migration): boolean => state === 'under-way' || state
 
 /** What became of it; undefined where nothing is known of it. One that the server would try for ever is cancelled. */
 async function untilEnded(
-  route: Route,
-  dialect: Dialect,
+  route: MigrationRoute,
+  dialect: MigrationDialect,
   ends: Ends,
   isWanted: (migration: Migration) => boolean,
   signal: AbortSignal,
@@ -197,11 +197,11 @@ async function untilEnded(
   }
 }
 
-async function cancel(route: Route, dialect: Dialect, ends: Ends): Promise<void> {
+async function cancel(route: MigrationRoute, dialect: MigrationDialect, ends: Ends): Promise<void> {
   for (const end of ends) await route.redis.command(route[end], dialect.cancel);
 }
 
-async function migrationsAt(route: Servers, dialect: Dialect, ends: Ends): Promise<readonly Migration[]> {
+async function migrationsAt(route: Servers, dialect: MigrationDialect, ends: Ends): Promise<readonly Migration[]> {
   const replies = await Promise.all(ends.map((end) => route.redis.command(route[end], dialect.list)));
   return replies.flatMap((reply) => migrationsIn(dialect, reply));
 }

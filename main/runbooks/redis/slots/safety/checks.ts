@@ -16,7 +16,7 @@ import { movesByItself } from '../native/move.ts';
 import type { MoveData, PlannedMove, SlotsNode } from '../plan.ts';
 import { sumOf, totalOf } from '../slot-keys.ts';
 import { fits, isTighter, mayOverflow } from './room-guard.ts';
-import { surveyOf, type Survey } from './survey.ts';
+import { surveyOf, type SlotSurvey } from './survey.ts';
 
 const MEGABYTE = 2 ** 20;
 
@@ -71,7 +71,7 @@ async function tightNodes(
   return (await Promise.all(each)).flat();
 }
 
-export async function surveyFor(context: RunbookContext, data: MoveData): Promise<Survey> {
+export async function surveyFor(context: RunbookContext, data: MoveData): Promise<SlotSurvey> {
   return surveyOf(context, data.moves, (await tightNodes(context, data)).length > 0);
 }
 

@@ -19,7 +19,7 @@ const MAX_CERTAIN_BYTES = 1000;
 /** At most this much of a key's size is overhead, which used_memory_dataset leaves out. */
 const MAX_OVERHEAD_BYTES = 80;
 
-export interface Survey {
+export interface SlotSurvey {
   readonly large: readonly LargeKey[];
   /** How many of the keys were sized, or are known not to be large. */
   readonly seen: number;
@@ -30,7 +30,7 @@ export interface Survey {
 
 interface Known {
   readonly question: string;
-  readonly survey: Promise<Survey>;
+  readonly survey: Promise<SlotSurvey>;
   readonly context: WeakRef<RunbookContext>;
   readonly startedMs: number;
 }
@@ -38,7 +38,11 @@ interface Known {
 let newest: Known | undefined;
 
 /** The checks of a plan share one survey, and the start of the confirmed plan reuses it while it is fresh. */
-export function surveyOf(context: RunbookContext, moves: readonly PlannedMove[], isExact: boolean): Promise<Survey> {
+export function surveyOf(
+  context: RunbookContext,
+  moves: readonly PlannedMove[],
+  isExact: boolean,
+): Promise<SlotSurvey> {
   const question = JSON.stringify([isExact, moves.map(({ from, ranges }) => [from.id, ranges])]);
   const mayReuse = context.isConfirmed === true || 'runId' in context || newest?.context.deref() === context;
   if (mayReuse && newest?.question === question && performance.now() - newest.startedMs < FRESH_MS)
@@ -49,8 +53,8 @@ export function surveyOf(context: RunbookContext, moves: readonly PlannedMove[],
   return survey;
 }
 
-async function surveyAll(redis: RedisAccess, moves: readonly PlannedMove[], isExact: boolean): Promise<Survey> {
-  const parts = new Map<PlannedMove, Survey>();
+async function surveyAll(redis: RedisAccess, moves: readonly PlannedMove[], isExact: boolean): Promise<SlotSurvey> {
+  const parts = new Map<PlannedMove, SlotSurvey>();
   const byOwner = [...Map.groupBy(moves, ({ from }) => from.id).values()];
   await Promise.all(
     byOwner.map(async (own) => {
@@ -71,7 +75,7 @@ async function surveyMove(
   { from, ranges }: PlannedMove,
   isExact: boolean,
   limitMs: number,
-): Promise<Survey> {
+): Promise<SlotSurvey> {
   const counts = await countKeys(redis, from.id, slotsIn(ranges));
   const filled = [...counts.keys()].filter((slot) => counts.get(slot) !== 0);
   const groups = [...groupsOf(filled, counts).entries()].toSorted(([a], [b]) => (a % PASSES) - (b % PASSES));
