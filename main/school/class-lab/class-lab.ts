@@ -19,7 +19,7 @@ import {
   type SupervisorConnection,
 } from '../../lab/supervisor/connection.ts';
 import { classLabFolder, runningFolder } from './class-folder.ts';
-import type { Parts } from './parts.ts';
+import type { LabParts } from './parts.ts';
 import { listSnapshots, removeSnapshot, requireSnapshot } from './snapshots/snapshot-store.ts';
 
 const PROCESS = fileURLToPath(new URL('class-process.ts', import.meta.url));
@@ -40,7 +40,7 @@ export interface BuildOptions {
   readonly size?: SampleSize | undefined;
 }
 
-type MethodsOf<Name extends keyof Parts> = Parts[Name]['methods'];
+type MethodsOf<Name extends keyof LabParts> = LabParts[Name]['methods'];
 type InputOf<Method> = Method extends (...input: infer Input) => unknown ? Input : never;
 type ResultOf<Method> = Method extends (...input: never[]) => infer Result ? Awaited<Result> : never;
 
@@ -66,7 +66,7 @@ export interface ClassLab {
   /** Before class: can this machine run the full platform? It starts and fetches nothing. */
   check(): Promise<Readiness>;
   /** A method of a part. Throws `not_found` while no lab runs, and `blocked` while it is not ready. */
-  call<Name extends keyof Parts, Method extends keyof MethodsOf<Name> & string>(
+  call<Name extends keyof LabParts, Method extends keyof MethodsOf<Name> & string>(
     part: Name,
     method: Method,
     ...input: InputOf<MethodsOf<Name>[Method]>

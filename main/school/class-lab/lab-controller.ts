@@ -18,12 +18,12 @@ import { runningFolder } from './class-folder.ts';
 import type { BuildOptions } from './class-lab.ts';
 import { classWords } from './class-words.ts';
 import { createParts } from './parts.ts';
-import type { Part, Platform } from './platform.ts';
+import type { LabPart, LabPlatform } from './platform.ts';
 import { createServerPool, type ServerPool } from './servers/server-pool.ts';
 import { choosePorts, type Ports } from './servers/ports.ts';
 import { restoreRoles } from './servers/roles.ts';
 import { startPlatform, type PlatformStart, type StartedPlatform } from './servers/start-platform.ts';
-import { SHAPES, type Shape } from './shapes.ts';
+import { LAB_SHAPES, type LabShape } from './shapes.ts';
 import * as store from './snapshots/snapshot-store.ts';
 import { takeSnapshot } from './snapshots/take-snapshot.ts';
 
@@ -45,8 +45,8 @@ interface Deployment {
   readonly lifetime: Lifetime;
   readonly ending: AbortController;
   pool?: ServerPool;
-  platform?: Platform;
-  parts?: Readonly<Record<string, Part<object>>>;
+  platform?: LabPlatform;
+  parts?: Readonly<Record<string, LabPart<object>>>;
 }
 
 /** `madeWith` is the JSON of the Redis version, the MongoDB version and the shape. */
@@ -113,7 +113,7 @@ export class LabController {
     await this.#change((await store.requireSnapshot(folder, name)).shape, buildOptions, async (shape) => {
       const saved = await store.requireSnapshot(folder, name);
       const programs = await this.#findPrograms(shape, mongoVersionOf(saved));
-      const { platform } = await this.#raise({ ...SHAPES[saved.shape], size: saved.size }, programs, saved);
+      const { platform } = await this.#raise({ ...LAB_SHAPES[saved.shape], size: saved.size }, programs, saved);
       await restoreRoles(platform, saved.standing, REGAIN_MS).catch(report);
       return platform;
     });
@@ -160,11 +160,15 @@ export class LabController {
     return join(runningFolder(this.#options.folder), 'backups');
   }
 
-  #change(name: ShapeName, buildOptions: BuildOptions, raise: (shape: Shape) => Promise<Platform>): Promise<void> {
+  #change(
+    name: ShapeName,
+    buildOptions: BuildOptions,
+    raise: (shape: LabShape) => Promise<LabPlatform>,
+  ): Promise<void> {
     return this.#inTurn(async () => {
       this.#leavesCourse = buildOptions.freePorts ?? this.#leavesCourse;
       this.#size = buildOptions.size ?? this.#size;
-      const shape = { ...SHAPES[name], ...(this.#size && { size: this.#size }) };
+      const shape = { ...LAB_SHAPES[name], ...(this.#size && { size: this.#size }) };
       this.#head = { status: 'building', shape: name, doing: null };
       try {
         this.#tell(classWords('doing.ending'));
@@ -187,7 +191,7 @@ export class LabController {
   }
 
   /** `dataVersion`: the MongoDB that wrote the files which are to be opened. */
-  async #findPrograms(shape: Shape, dataVersion?: string): Promise<PlatformStart['programs']> {
+  async #findPrograms(shape: LabShape, dataVersion?: string): Promise<PlatformStart['programs']> {
     this.#tell(classWords('doing.programs'));
     const onProgress = (line: Wording): void => this.#tell(line);
     const [redis, mongod] = await Promise.all([
@@ -199,7 +203,7 @@ export class LabController {
   }
 
   /** Undefined where there is none that fits and starts. */
-  async #fromPristine(shape: Shape, programs: PlatformStart['programs']): Promise<StartedPlatform | undefined> {
+  async #fromPristine(shape: LabShape, programs: PlatformStart['programs']): Promise<StartedPlatform | undefined> {
     const saved = await store.readSnapshot(store.pristineSnapshotFolder(this.#options.folder, shape.name));
     if (saved?.madeWith !== this.#madeWith || Date.now() - saved.takenMs > PRISTINE_FOR_MS) return undefined;
     try {
@@ -213,7 +217,7 @@ export class LabController {
     }
   }
 
-  async #fromNothing(shape: Shape, programs: PlatformStart['programs']): Promise<StartedPlatform> {
+  async #fromNothing(shape: LabShape, programs: PlatformStart['programs']): Promise<StartedPlatform> {
     const { folder, report } = this.#options;
     const started = await this.#raise(shape, programs, null);
     this.#tell(classWords('doing.saving'));
@@ -224,7 +228,7 @@ export class LabController {
   }
 
   async #raise(
-    shape: Shape,
+    shape: LabShape,
     programs: PlatformStart['programs'],
     saved: store.StoredSnapshot | null,
   ): Promise<StartedPlatform> {

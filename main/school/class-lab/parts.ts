@@ -2,14 +2,14 @@
 
 import { faultsPart } from './faults/faults-part.ts';
 import { loadPart } from './load/load-part.ts';
-import type { Part, Platform } from './platform.ts';
+import type { LabPart, LabPlatform } from './platform.ts';
 import { keysPart } from './servers/keys-part.ts';
 import { roadPart } from './servers/road-part.ts';
 import { serversPart } from './servers/servers-part.ts';
 import { tierPart } from './tier/tier-part.ts';
 
 /** In the order in which they start. A part that needs another one is handed it here. */
-export function createParts(platform: Platform) {
+export function createParts(platform: LabPlatform) {
   return {
     servers: serversPart(platform),
     // Before the tier, which gives the shop the addresses of the profile.
@@ -19,7 +19,7 @@ export function createParts(platform: Platform) {
     // Last, so that its faults are undone first before a snapshot.
     faults: faultsPart(platform),
     load: loadPart(platform),
-  } satisfies Record<string, Part<object>>;
+  } satisfies Record<string, LabPart<object>>;
 }
 
-export type Parts = ReturnType<typeof createParts>;
+export type LabParts = ReturnType<typeof createParts>;

@@ -8,7 +8,7 @@ import type { ClassLabState, ClassServer, ClassServerKind } from '../../../share
 import type { ServerTls } from '../../lab/servers/redis-process.ts';
 import type { ServerCommand } from '../../lab/servers/server-process.ts';
 import type { Network } from './network/impairment.ts';
-import type { Shape } from './shapes.ts';
+import type { LabShape } from './shapes.ts';
 
 /** Where a server lives. All ports are on 127.0.0.1. */
 export interface ServerLocation {
@@ -33,12 +33,15 @@ export interface LabServer extends ServerLocation, ClassServer {
 }
 
 /** A program of a part. It has to listen on the `directPort` of its place. */
-export type Launch = Pick<ServerCommand, 'program' | 'args' | 'env' | 'answers' | 'readyTimeoutMs' | 'hasWorkers'>;
+export type ServerLaunch = Pick<
+  ServerCommand,
+  'program' | 'args' | 'env' | 'answers' | 'readyTimeoutMs' | 'hasWorkers'
+>;
 
-export type Role = 'redis-primary' | 'redis-replica' | 'mongo-primary' | 'mongo-secondary';
+export type ServerRole = 'redis-primary' | 'redis-replica' | 'mongo-primary' | 'mongo-secondary';
 
-export interface Platform {
-  readonly shape: Shape;
+export interface LabPlatform {
+  readonly shape: LabShape;
   /** Emptied by every build. What a part writes here is in snapshots, and is there again after a restore. */
   readonly folder: string;
   /** Of the profile's backup store. A build empties it; a restore leaves it. */
@@ -60,13 +63,13 @@ export interface Platform {
   /** Also of `app-1` or `nginx` before they are launched. Throws `not_found`. */
   place(name: string): ServerLocation;
   /** Starts `app-N` or `nginx` in its place; one that runs there is killed first. Resolves when it answers. */
-  launch(name: string, launch: Launch): Promise<LabServer>;
+  launch(name: string, launch: ServerLaunch): Promise<LabServer>;
   /** Direct and signed in, to a Redis or a Sentinel. It does not retry, and a command ends after 10 s. The caller disconnects it. */
   redis(name: string): Redis;
   /** Direct and signed in, to this one member. The caller closes it. */
   mongo(name: string): Promise<MongoClient>;
   /** The running servers that say so of themselves now. A primary of a cluster counts only with slots. */
-  withRole(role: Role): Promise<readonly LabServer[]>;
+  withRole(role: ServerRole): Promise<readonly LabServer[]>;
   /** Consoles get the changed profile, and connect anew. */
   changeProfile(change: (profile: Profile) => Profile): void;
   /** For trouble that nobody waits to hear of: it goes to `keeper.log`. */
@@ -77,7 +80,7 @@ export interface Platform {
 export type PartMethods = Readonly<Record<string, (...input: never[]) => Promise<unknown>>>;
 
 /** Something that lives in the supervisor beside the servers. Its line is in parts.ts. */
-export interface Part<Methods = PartMethods> {
+export interface LabPart<Methods = PartMethods> {
   /** What consoles may call: `classLab.call('faults', 'inject', order)`. */
   readonly methods: Methods;
   /** Its fields of the lab's state. Asked four times a second, and after every call. */

@@ -11,7 +11,7 @@ import { findProgram } from '../../lab/programs/programs.ts';
 import { isFree } from '../../lab/servers/free-ports.ts';
 import { classWords } from './class-words.ts';
 import { coursePorts } from './servers/ports.ts';
-import { SHAPES } from './shapes.ts';
+import { LAB_SHAPES } from './shapes.ts';
 
 const GB = 1024 ** 3;
 /** Below `least` the full platform does not run; below `enough` it runs without room for load or snapshots. */
@@ -51,7 +51,9 @@ async function openssl(): Promise<ReadinessRow> {
 
 /** Those that the running class lab holds are in good hands. */
 async function ports({ servers }: ClassLabState): Promise<ReadinessRow> {
-  const wanted = [SHAPES.platform, SHAPES.cluster, SHAPES.sentinel].flatMap((shape) => coursePorts(shape).flat());
+  const wanted = [LAB_SHAPES.platform, LAB_SHAPES.cluster, LAB_SHAPES.sentinel].flatMap((shape) =>
+    coursePorts(shape).flat(),
+  );
   const taken = new Set<number>();
   for (const { name, port, isBus } of wanted) {
     const isOwn = servers.some((one) => one.name === name && one.address.endsWith(`:${isBus ? port - 10_000 : port}`));

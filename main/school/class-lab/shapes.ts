@@ -9,7 +9,7 @@ export const SENTINEL_MASTER = 'almashooq';
 /** As the course teaches it. Sentinels and members wait as long. */
 export const NODE_TIMEOUT_MS = 5000;
 
-export interface Shape {
+export interface LabShape {
   readonly name: ShapeName;
   /**
    * `cluster`: `redis-1` to `redis-3` begin as primaries, `redis-4` to `redis-6` as their replicas; further nodes belong to nothing.
@@ -39,7 +39,7 @@ const SHOP_SIZE = { documents: 60_000, keys: 3000 } as const;
 const ONE_REDIS = { mode: 'standalone', nodes: 1 } as const;
 const SET = { mode: 'set', members: 3 } as const;
 
-export const SHAPES: Readonly<Record<ShapeName, Shape>> = {
+export const LAB_SHAPES: Readonly<Record<ShapeName, LabShape>> = {
   platform: { ...PLAIN, name: 'platform', redis: { mode: 'cluster', nodes: 6 }, mongo: SET, apps: 4, size: SHOP_SIZE },
   minimal: { ...PLAIN, name: 'minimal', redis: ONE_REDIS, mongo: { ...SET, members: 1 }, apps: 2, size: SHOP_SIZE },
   cluster: { ...PLAIN, name: 'cluster', redis: { mode: 'cluster', nodes: 7 } },
@@ -59,10 +59,10 @@ export const SHAPES: Readonly<Record<ShapeName, Shape>> = {
 };
 
 /** Its servers ask for logins without TLS, only `app-1` runs at first, and its profile changes with the servers. */
-export const isSingle = ({ name }: Shape): boolean => name === 'single';
+export const isSingle = ({ name }: LabShape): boolean => name === 'single';
 
 /** The names of its servers of one kind, in order. */
-export function namesOf({ redis, mongo, apps }: Shape, kind: ClassServerKind): string[] {
+export function namesOf({ redis, mongo, apps }: LabShape, kind: ClassServerKind): string[] {
   if (kind === 'nginx') return apps > 0 ? ['nginx'] : [];
   const count = {
     redis: redis?.nodes ?? 0,
@@ -73,6 +73,6 @@ export function namesOf({ redis, mongo, apps }: Shape, kind: ClassServerKind): s
   return Array.from({ length: count }, (_, index) => `${kind === 'mongod' ? 'mongo' : kind}-${index + 1}`);
 }
 
-export function hasClusterBus({ redis }: Shape): boolean {
+export function hasClusterBus({ redis }: LabShape): boolean {
   return redis?.mode === 'cluster' || redis?.mode === 'loose' || redis?.mode === 'single';
 }

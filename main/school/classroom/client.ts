@@ -1,11 +1,16 @@
 // The trainee's side of a class. This console never listens: it reports to the trainer's, and fetches its orders. An order reaches
-// nothing but `Work`, which is the exercise and its class lab.
+// nothing but `TraineeWork`, which is the exercise and its class lab.
 
 import { existsSync } from 'node:fs';
 import { z } from 'zod';
 import type { Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
-import { SIGNALS, type SeatState, type Signal, type TraineeReport } from '../../../shared/model/school/classroom.ts';
+import {
+  SIGNALS,
+  type SeatState,
+  type TraineeSignal,
+  type TraineeReport,
+} from '../../../shared/model/school/classroom.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { appError, errorWording } from '../../kit/app-error.ts';
 import { storedFile } from '../../settings/stored-file.ts';
@@ -17,12 +22,12 @@ import {
   MAX_EXAMS,
   MAX_WORDS,
   newSigningKey,
-  Reply,
+  ClassroomReply,
   signMessage,
   type TraineeMessage,
   type NumberedOrder,
 } from './messages.ts';
-import { parseToken, type Token } from './token.ts';
+import { parseToken, type ClassroomToken } from './token.ts';
 
 /** A trainer who is gone does not keep a trainee frozen. */
 const THAW_AFTER_MS = 120_000;
@@ -30,7 +35,7 @@ export const REPORT_EVERY_MS = 2_000;
 const WRITE_EVERY_MS = 8_000;
 const MAX_MESSAGES = 20;
 
-export interface Work {
+export interface TraineeWork {
   progress(): Promise<Pick<TraineeReport, 'attempts' | 'exams'>>;
   /** Does nothing where it is so already. */
   freeze(isFrozen: boolean): Promise<unknown>;
@@ -63,7 +68,7 @@ const NOBODY: Stored = { version: 1, key: '', name: '', member: null };
 export interface ClassroomClientOptions {
   readonly path: string;
   readonly clock: Clock;
-  readonly work: Work;
+  readonly work: TraineeWork;
   /** Aborted when the console ends. */
   readonly signal: AbortSignal;
   report(error: unknown): void;
@@ -115,17 +120,17 @@ export function createClassroomClient({ path, clock, work, signal, report }: Cla
   async function composeMessage(
     kind: TraineeMessage['kind'],
     { key, name, member }: Stored,
-    token?: Token,
+    token?: ClassroomToken,
   ): Promise<object> {
     const about = { kind, mark: token?.mark ?? '', secret: (kind === 'join' && token?.secret) || '', name };
     const own = { lastOrder: member?.lastOrder ?? 0, report: await reportOf(member) };
     return signMessage({ ...about, sentMs: clock.now(), ...own }, key);
   }
 
-  async function send(kind: TraineeMessage['kind'], stored: Stored, token: Token): Promise<Reply> {
+  async function send(kind: TraineeMessage['kind'], stored: Stored, token: ClassroomToken): Promise<ClassroomReply> {
     const line = await ask(token, await composeMessage(kind, stored, token), signal);
     try {
-      return Reply.parse(JSON.parse(line));
+      return ClassroomReply.parse(JSON.parse(line));
     } catch {
       return { refusal: 'unreadable' };
     }
@@ -145,7 +150,7 @@ export function createClassroomClient({ path, clock, work, signal, report }: Cla
     await change(() => ({ refused }));
   }
 
-  async function take(member: Membership, reply: Exclude<Reply, { refusal: string }>): Promise<void> {
+  async function take(member: Membership, reply: Exclude<ClassroomReply, { refusal: string }>): Promise<void> {
     const { className, isFrozen, orders } = reply;
     if (isFrozen || member.isFrozen) await work.freeze(isFrozen);
     const isSame = member.status === 'joined' && member.isFrozen === isFrozen && orders.length === 0;
@@ -219,7 +224,7 @@ export function createClassroomClient({ path, clock, work, signal, report }: Cla
     /** Resolves when every order that was fetched has been done. */
     obeyed: () => obeying,
 
-    async raise(raised: Signal | null): Promise<void> {
+    async raise(raised: TraineeSignal | null): Promise<void> {
       const { member } = await read();
       if (member === null || member.status === 'removed') throw appError('blocked', 'class.not-joined');
       const { attempts } = await work.progress();

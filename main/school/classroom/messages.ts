@@ -3,13 +3,13 @@
 
 import { createPublicKey, generateKeyPairSync, hash, sign, verify } from 'node:crypto';
 import { z } from 'zod';
-import { Order, PersonName } from '../../../shared/contract/school/classroom.ts';
+import { TrainerOrder, PersonName } from '../../../shared/contract/school/classroom.ts';
 import { SIGNALS } from '../../../shared/model/school/classroom.ts';
 
 export const MAX_ATTEMPTS = 100;
 export const MAX_EXAMS = 10;
 export const MAX_WORDS = 400;
-export const MAX_ORDERS = 20;
+export const MAX_TRAINER_ORDERS = 20;
 
 const Words = z.object({ en: z.string().max(MAX_WORDS), ar: z.string().max(MAX_WORDS) });
 const Id = z.string().max(60);
@@ -66,15 +66,15 @@ const TraineeMessage = z.object({
 export type TraineeMessage = z.infer<typeof TraineeMessage>;
 
 /** `attemptMs`: the attempt that the trainer saw. An order that comes late must not reset another one. */
-export const NumberedOrder = z.object({ number: z.int(), attemptMs: Moment.nullable(), order: Order });
+export const NumberedOrder = z.object({ number: z.int(), attemptMs: Moment.nullable(), order: TrainerOrder });
 export type NumberedOrder = z.infer<typeof NumberedOrder>;
 
-export const Reply = z.union([
-  z.object({ className: PersonName, isFrozen: z.boolean(), orders: z.array(NumberedOrder).max(MAX_ORDERS) }),
+export const ClassroomReply = z.union([
+  z.object({ className: PersonName, isFrozen: z.boolean(), orders: z.array(NumberedOrder).max(MAX_TRAINER_ORDERS) }),
   z.object({ refusal: z.enum(['wrong-token', 'too-many-tries', 'name-taken', 'full', 'removed', 'unreadable']) }),
 ]);
-export type Reply = z.infer<typeof Reply>;
-export type Refusal = Extract<Reply, { refusal: string }>['refusal'];
+export type ClassroomReply = z.infer<typeof ClassroomReply>;
+export type ClassroomRefusal = Extract<ClassroomReply, { refusal: string }>['refusal'];
 
 const Envelope = z.object({
   marsad: z.literal('class-report'),

@@ -2,7 +2,7 @@
 
 import type { ExportedDocument } from '../../../shared/model/run.ts';
 import { candidateId, type ClassResults } from '../../../shared/model/school/classroom.ts';
-import { WEIGHTS, type Marks } from '../../../shared/model/school/exam.ts';
+import { WEIGHTS, type ExamMarks } from '../../../shared/model/school/exam.ts';
 import { wordingsOf, type KeyOf, type Language, type Text } from '../../../shared/text.ts';
 import { csvFile } from '../../../shared/writers/csv.ts';
 import * as md from '../../../shared/writers/markdown.ts';
@@ -19,7 +19,7 @@ const words = wordingsOf(en, ar);
 const HARDEST_ON_PAPER = 10;
 
 /** `marks`: what the trainer gave for the practical, by the id of the candidate. */
-export async function resultsOf(stored: StoredClass, marks: ReadonlyMap<string, Marks>): Promise<ClassResults> {
+export async function resultsOf(stored: StoredClass, marks: ReadonlyMap<string, ExamMarks>): Promise<ClassResults> {
   const statistics = questionStatistics(stored.trainees.flatMap(({ report }) => report.exams));
   const questions = statistics.length === 0 ? [] : await readQuestions();
   return {

@@ -4,7 +4,7 @@ import { timingSafeEqual } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '../../../shared/clock.ts';
 import type { ClassStore, StoredClass, Trainee } from './class-store.ts';
-import { verifyMessage, type TraineeMessage, type Refusal, type Reply } from './messages.ts';
+import { verifyMessage, type TraineeMessage, type ClassroomRefusal, type ClassroomReply } from './messages.ts';
 
 export const MAX_TRAINEES = 100;
 /** In a minute. At that pace the 40 bits of a secret last for thousands of years. */
@@ -12,7 +12,7 @@ const MAX_GUESSES = { fromOneAddress: 20, fromAll: 300 };
 const MINUTE_MS = 60_000;
 
 export interface ClassroomServer {
-  answer(line: string, from: string): Promise<Reply>;
+  answer(line: string, from: string): Promise<ClassroomReply>;
   /** Writes down who was heard, and that somebody listens. A report that says nothing new waits for this. */
   writeDown(): Promise<void>;
 }
@@ -22,7 +22,7 @@ export function createClassroomServer(store: ClassStore, classId: string, clock:
   let guesses: readonly { readonly from: string; readonly atMs: number }[] = [];
 
   /** Only wrong secrets count: a whole class may come from one address. */
-  function judgeSecret(given: string, secret: string, from: string): Refusal | undefined {
+  function judgeSecret(given: string, secret: string, from: string): ClassroomRefusal | undefined {
     guesses = guesses.filter(({ atMs }) => Math.abs(clock.now() - atMs) < MINUTE_MS);
     const own = guesses.filter((guess) => guess.from === from);
     if (own.length >= MAX_GUESSES.fromOneAddress || guesses.length >= MAX_GUESSES.fromAll) return 'too-many-tries';
@@ -74,7 +74,11 @@ export function nameKey(name: string): string {
     .toLowerCase();
 }
 
-export function refusalOf(stored: StoredClass, id: string, { kind, name }: TraineeMessage): Refusal | undefined {
+export function refusalOf(
+  stored: StoredClass,
+  id: string,
+  { kind, name }: TraineeMessage,
+): ClassroomRefusal | undefined {
   const isKnown = traineeOf(stored, id) !== undefined;
   if (kind === 'report' || kind === 'leave') return isKnown ? undefined : 'removed';
   if (stored.trainees.some((each) => each.id !== id && nameKey(each.name) === nameKey(name))) return 'name-taken';

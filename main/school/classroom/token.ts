@@ -7,7 +7,7 @@ import { isIPv4 } from 'node:net';
 import { appError } from '../../kit/app-error.ts';
 import { plainTyped } from '../../../shared/input/typed-text.ts';
 
-export interface Token {
+export interface ClassroomToken {
   readonly address: string;
   readonly port: number;
   /** 80 bits. */
@@ -28,12 +28,12 @@ export const markOf = (certificate: Uint8Array): string =>
 
 export const newSecret = (): string => lettersOf(randomBytes(SECRET_LENGTH));
 
-export function tokenText({ address, port, mark, secret }: Token): string {
+export function tokenText({ address, port, mark, secret }: ClassroomToken): string {
   return `${address}:${port}/${`${mark}${secret}`.match(/.{4}/g)!.join('-')}`;
 }
 
 /** Forgives what happens to a token that is typed from a wall, or copied out of Arabic text. */
-export function parseToken(typed: string): Token {
+export function parseToken(typed: string): ClassroomToken {
   const plain = plainTyped(typed).replaceAll(/[ -]/g, '').toUpperCase().replaceAll('O', '0').replaceAll(/[IL]/g, '1');
   const [, address = '', port = '', code = ''] = /^([\d.]+):(\d{1,5})\/([0-9A-TV-Z]{24})$/.exec(plain) ?? [];
   if (!isIPv4(address) || Number(port) < 1 || Number(port) > 65_535) throw appError('bad_request', 'class.no-token');

@@ -4,7 +4,7 @@
 import { randomBytes, X509Certificate } from 'node:crypto';
 import { networkInterfaces } from 'node:os';
 import type { Clock } from '../../../shared/clock.ts';
-import type { Order } from '../../../shared/contract/school/classroom.ts';
+import type { TrainerOrder } from '../../../shared/contract/school/classroom.ts';
 import type { BoardState } from '../../../shared/model/school/classroom.ts';
 import { appError } from '../../kit/app-error.ts';
 import { boardOf, isOpen, summaryOf } from './board.ts';
@@ -20,7 +20,7 @@ import {
   type ClassroomServer,
 } from './server.ts';
 import { listen, type Listener } from './transport.ts';
-import { MAX_ORDERS, verifyMessage } from './messages.ts';
+import { MAX_TRAINER_ORDERS, verifyMessage } from './messages.ts';
 import { markOf, newSecret, tokenText } from './token.ts';
 
 const OPEN_FOR_MS = 12 * 3_600_000;
@@ -142,7 +142,7 @@ export function createTrainer({ store, clock, staysOpen, report }: TrainerOption
     },
 
     /** Resolves with how many trainees it was left for. */
-    async order(classId: string, traineeId: string | undefined, order: Order): Promise<number> {
+    async order(classId: string, traineeId: string | undefined, order: TrainerOrder): Promise<number> {
       let meant: readonly Trainee[] = [];
       await store.change(classId, (stored) => {
         const { trainees, lastOrder } = whileOpen(stored, clock.now());
@@ -152,7 +152,10 @@ export function createTrainer({ store, clock, staysOpen, report }: TrainerOption
           throw appError('blocked', order.kind === 'message' ? 'class.nobody' : 'class.no-attempt');
         const withOrder = (each: Trainee): Trainee => {
           const attemptMs = each.report.attempts.at(-1)?.startedMs ?? null;
-          return { ...each, orders: [...each.orders, { number: lastOrder + 1, attemptMs, order }].slice(-MAX_ORDERS) };
+          return {
+            ...each,
+            orders: [...each.orders, { number: lastOrder + 1, attemptMs, order }].slice(-MAX_TRAINER_ORDERS),
+          };
         };
         const changed = trainees.map((each) => (meant.includes(each) ? withOrder(each) : each));
         return { ...stored, lastOrder: lastOrder + 1, trainees: changed };
@@ -219,7 +222,7 @@ function requireTrainee(stored: StoredClass, id: string): Trainee {
   return trainee;
 }
 
-function appliesTo({ came, report }: Trainee, { kind }: Order): boolean {
+function appliesTo({ came, report }: Trainee, { kind }: TrainerOrder): boolean {
   const outcome = report.attempts.at(-1)?.outcome;
   return (
     came === 'network' && (kind === 'message' || outcome === 'working' || (kind === 'reset' && outcome === 'failed'))

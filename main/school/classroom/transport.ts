@@ -5,8 +5,8 @@ import { once } from 'node:events';
 import type { AddressInfo, Socket } from 'node:net';
 import { connect, createServer, type TLSSocket } from 'node:tls';
 import { appError } from '../../kit/app-error.ts';
-import type { Identity } from './certificate.ts';
-import { markOf, type Token } from './token.ts';
+import type { TlsIdentity } from './certificate.ts';
+import { markOf, type ClassroomToken } from './token.ts';
 
 const MAX_LINE_BYTES = 512_000;
 const MAX_CONNECTIONS = 200;
@@ -19,7 +19,7 @@ export interface Listener {
 }
 
 export interface ListenOptions {
-  readonly identity: Identity;
+  readonly identity: TlsIdentity;
   readonly address: string;
   /** 0: any. */
   readonly port: number;
@@ -65,7 +65,11 @@ export async function listen({ identity, address, port, answer, report }: Listen
 }
 
 /** Sends nothing before the other side has shown the certificate of the token. Throws `denied` or `unreachable`. */
-export async function ask({ address, port, mark }: Token, message: object, signal?: AbortSignal): Promise<string> {
+export async function ask(
+  { address, port, mark }: ClassroomToken,
+  message: object,
+  signal?: AbortSignal,
+): Promise<string> {
   // No authority vouches for the certificate: the mark does, below.
   const socket = connect({ host: address, port, minVersion: 'TLSv1.3', rejectUnauthorized: false });
   const giveUp = (): void => void socket.destroy(new Error('ETIMEDOUT'));

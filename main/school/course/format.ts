@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { SHAPE_NAMES } from '../../../shared/model/school/class-lab.ts';
 import { DIAGRAM_PARTS, SESSION_COUNT } from '../../../shared/model/school/course.ts';
-import { EXAMPLE_KINDS, TONES, type Arrow } from '../../../shared/model/school/lesson.ts';
+import { EXAMPLE_KINDS, TONES, type PictureArrow } from '../../../shared/model/school/lesson.ts';
 import { wordingOf } from '../../runbook-files/wording.ts';
 
 const words = z.strictObject({ en: z.string().min(1), ar: z.string().min(1) }).transform(wordingOf);
@@ -16,7 +16,7 @@ const shape = z.enum(SHAPE_NAMES).exclude(['secure', 'single']);
 const say = z.union([z.union([z.string(), z.number().transform(String)]).transform(wordingOf), words]);
 const label = z.strictObject({ say: say.optional(), tone: z.enum(TONES).optional() });
 const arrow = label.extend({ from: z.string(), to: z.string(), dashed: z.boolean().optional() });
-const joins = (names: readonly string[], { from, to }: Arrow): boolean =>
+const joins = (names: readonly string[], { from, to }: PictureArrow): boolean =>
   from !== to && names.includes(from) && names.includes(to);
 
 const sequence = z

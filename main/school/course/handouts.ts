@@ -2,7 +2,7 @@
 
 import { timetableOf, type CourseSession, type PlannedServer } from '../../../shared/model/school/course.ts';
 import type { ExerciseSummary } from '../../../shared/model/school/exercise.ts';
-import type { Boxes, Picture } from '../../../shared/model/school/lesson.ts';
+import type { PictureBoxes, Picture } from '../../../shared/model/school/lesson.ts';
 import type { Question } from '../../../shared/model/school/questions.ts';
 import { wordingsOf, type Language } from '../../../shared/text.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -94,7 +94,7 @@ function labPicture({ servers }: CourseSession): Picture {
     const names = servers.filter((server) => server.kind === kind && server.role === role).map(({ name }) => name);
     return { say: t(`diagram.${key}`, { names: [...new Set([names[0], names.at(-1)])].join('\u00A0…\u00A0') }) };
   };
-  const rows: Boxes['rows'] = [
+  const rows: PictureBoxes['rows'] = [
     { visitor: { say: t('diagram.visitor') } },
     { cdn: { say: t('diagram.cdn'), tone: 'muted' } },
     { nginx: { say: t('diagram.nginx') } },

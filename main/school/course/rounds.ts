@@ -36,7 +36,7 @@ export type CourseRecord = z.infer<typeof CourseRecord>;
 
 export const NO_RECORD: CourseRecord = { version: 1, place: null, finished: [], asked: [] };
 
-export interface Material {
+export interface RoundMaterial {
   readonly bank: readonly Question[];
   readonly sessions: readonly Pick<CourseSession, 'session' | 'day'>[];
 }
@@ -58,7 +58,7 @@ export function missedIn({ asked }: CourseRecord): readonly Asked[] {
   );
 }
 
-export function questionsOf(record: CourseRecord, on: OnRound, material: Material): readonly AskedQuestion[] {
+export function questionsOf(record: CourseRecord, on: OnRound, material: RoundMaterial): readonly AskedQuestion[] {
   return roundOf(record, on, material).flatMap(({ questionId, returns, answer }) => {
     const question = material.bank.find(({ id }) => id === questionId);
     if (!question) return []; // a later version has dropped it
@@ -80,7 +80,7 @@ export interface GivenAnswer extends OnRound {
 }
 
 /** A round is kept with its first answer, not before: a look into a later session must not decide what it will ask. */
-export function withAnswer(record: CourseRecord, given: GivenAnswer, material: Material): CourseRecord {
+export function withAnswer(record: CourseRecord, given: GivenAnswer, material: RoundMaterial): CourseRecord {
   const { questionId, option, atMs } = given;
   const round = roundOf(record, given, material);
   const asked = round.find((one) => one.questionId === questionId);
@@ -94,7 +94,7 @@ export function withAnswer(record: CourseRecord, given: GivenAnswer, material: M
 
 const isIn = (asked: Asked, { session, round }: OnRound): boolean => asked.session === session && asked.round === round;
 
-function roundOf(record: CourseRecord, on: OnRound, { bank, sessions }: Material): readonly Asked[] {
+function roundOf(record: CourseRecord, on: OnRound, { bank, sessions }: RoundMaterial): readonly Asked[] {
   const kept = record.asked.filter((one) => isIn(one, on));
   if (kept.length > 0) return kept;
   const { session, round } = on;

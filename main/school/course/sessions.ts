@@ -15,7 +15,7 @@ import {
 } from '../../../shared/model/school/course.ts';
 import type { LessonPart } from '../../../shared/model/school/lesson.ts';
 import { inBoth } from '../../../shared/text.ts';
-import { namesOf, SHAPES, type Shape } from '../class-lab/shapes.ts';
+import { namesOf, LAB_SHAPES, type LabShape } from '../class-lab/shapes.ts';
 import { parseInput } from '../../kit/issue-wording.ts';
 import { exampleOf, type ShippedExample } from './examples/example.ts';
 import { AnswersFile, piecesOf, SectionFile, SessionFile, StudyFile } from './format.ts';
@@ -80,7 +80,7 @@ export async function readLesson(number: number): Promise<Lesson> {
       notes: one.notes,
     })),
     study: study.map((one, at) => sectionOf(file.study[at]!, one)),
-    servers: plannedServers(SHAPES[file.shape]),
+    servers: plannedServers(LAB_SHAPES[file.shape]),
   };
   return { folder, session, examples };
 }
@@ -88,7 +88,7 @@ export async function readLesson(number: number): Promise<Lesson> {
 const SHARDS = 3;
 
 /** What the diagram draws while no lab runs. */
-function plannedServers(shape: Shape): readonly PlannedServer[] {
+function plannedServers(shape: LabShape): readonly PlannedServer[] {
   const kinds: readonly ClassServerKind[] = ['nginx', 'app', 'redis', 'mongod'];
   return kinds.flatMap((kind) =>
     namesOf(shape, kind).map((name, index, names): PlannedServer => {

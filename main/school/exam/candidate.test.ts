@@ -1,16 +1,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { candidateOf, type Work } from './candidate.ts';
+import { candidateOf, type CandidateWork } from './candidate.ts';
 
 const marks = { code: 20, documentation: 12, presentation: 8 };
-const attempt = (points: number, other: Partial<Work['attempts'][number]> = {}): Work['attempts'][number] => ({
+const attempt = (
+  points: number,
+  other: Partial<CandidateWork['attempts'][number]> = {},
+): CandidateWork['attempts'][number] => ({
   exerciseId: 'practical',
   level: 'alone',
   endedMs: 1,
   points,
   ...other,
 });
-const of = (rights: readonly number[], attempts: Work['attempts'], given: typeof marks | null = marks) =>
+const of = (rights: readonly number[], attempts: CandidateWork['attempts'], given: typeof marks | null = marks) =>
   candidateOf({ id: 'a', name: null, exams: rights.map((right) => ({ right, asked: 50 })), attempts }, given);
 
 test('the best sitting and the best attempt count, the attempt for 40 points', () => {

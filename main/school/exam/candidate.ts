@@ -1,17 +1,17 @@
 // Whether somebody has earned the certificate: the best sitting of the exam, and the four parts of the practical.
 
-import { PASS_MARK, scoreOf, WEIGHTS, type Candidate, type Marks } from '../../../shared/model/school/exam.ts';
+import { PASS_MARK, scoreOf, WEIGHTS, type ExamCandidate, type ExamMarks } from '../../../shared/model/school/exam.ts';
 import { PRACTICAL } from '../../../shared/model/school/exercise.ts';
 import type { Attempt, ExamResult } from '../../../shared/model/school/progress.ts';
 import { examWords } from './words.ts';
 
 /** What a console knows of its own user, or a trainee's has reported. */
-export interface Work extends Pick<Candidate, 'id' | 'name'> {
+export interface CandidateWork extends Pick<ExamCandidate, 'id' | 'name'> {
   readonly exams: readonly Pick<ExamResult, 'right' | 'asked'>[];
   readonly attempts: readonly Pick<Attempt, 'exerciseId' | 'level' | 'endedMs' | 'points'>[];
 }
 
-export function candidateOf({ id, name, exams, attempts }: Work, marks: Marks | null): Candidate {
+export function candidateOf({ id, name, exams, attempts }: CandidateWork, marks: ExamMarks | null): ExamCandidate {
   const [best] = exams.map(scoreOf).toSorted((one, other) => other.percent - one.percent);
   const exam = best === undefined ? null : { ...best, sittings: exams.length };
   // A guided attempt shows what to do, so it does not count.
@@ -34,7 +34,7 @@ export function candidateOf({ id, name, exams, attempts }: Work, marks: Marks | 
   };
 }
 
-function standingOf({ exam, functional, practical }: Pick<Candidate, 'exam' | 'functional' | 'practical'>) {
+function standingOf({ exam, functional, practical }: Pick<ExamCandidate, 'exam' | 'functional' | 'practical'>) {
   if (exam === null) return ['incomplete', 'noExam'] as const;
   if (!exam.isPassed && !exam.isClose) return ['failed', 'examFailed'] as const;
   if (functional === null) return ['incomplete', 'noPractical'] as const;

@@ -11,10 +11,10 @@ const schema = z.object({
   issued: z.array(z.object({ certificate: certificateSchema, publicKey: z.string() })),
 });
 
-export type Register = z.infer<typeof schema>;
+export type ExamRegister = z.infer<typeof schema>;
 
-export const EMPTY_REGISTER: Register = { version: 1, marks: [], issued: [] };
+export const EMPTY_REGISTER: ExamRegister = { version: 1, marks: [], issued: [] };
 
-export function registerAt(path: string, report: (trouble: unknown) => void): StoredFile<Register> {
+export function registerAt(path: string, report: (trouble: unknown) => void): StoredFile<ExamRegister> {
   return storedFile({ path, schema, initial: EMPTY_REGISTER, report });
 }

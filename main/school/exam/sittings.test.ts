@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { DRAWN, EXAM_MS, scoreOf, type Sitting } from '../../../shared/model/school/exam.ts';
+import { DRAWN, EXAM_MS, scoreOf, type ExamSitting } from '../../../shared/model/school/exam.ts';
 import { manualClock } from '../../../test/fixtures/manual-clock.ts';
 import { drawQuestions } from './draw.ts';
 import { readQuestions } from './questions.ts';
@@ -20,7 +20,7 @@ function desk(name: string) {
   return { clock, path, open: () => createSittings({ path, clock, report: assert.ifError }) };
 }
 
-function rightPlace({ questions }: Sitting, number: number): number {
+function rightPlace({ questions }: ExamSitting, number: number): number {
   const { stem, options } = questions[number - 1]!;
   const right = all.find((question) => question.stem.en === stem.en)!.options.find(({ isRight }) => isRight)!;
   return options.findIndex(({ en }) => en === right.words.en);

@@ -33,7 +33,7 @@ interface Answer {
   readonly isMarked?: boolean | undefined;
 }
 
-export interface Sittings {
+export interface ExamSittings {
   state(): Promise<ExamState>;
   results(): Promise<readonly ExamResult[]>;
   start(seed?: number): Promise<ExamState>;
@@ -52,7 +52,7 @@ interface SittingsOptions {
 /** The parser of YAML and all questions are loaded only where somebody takes the exam. */
 const allQuestions = async (): Promise<readonly Question[]> => (await import('./questions.ts')).readQuestions();
 
-export function createSittings({ path, clock, report }: SittingsOptions): Sittings {
+export function createSittings({ path, clock, report }: SittingsOptions): ExamSittings {
   const schema = z.object({ version: z.literal(1), sittings: z.array(storedSitting) });
   const file = storedFile({ path, schema, initial: { version: 1 as const, sittings: [] }, report });
 

@@ -11,7 +11,7 @@ import { appError } from '../../kit/app-error.ts';
 import { runningOperations } from '../../readings/mongo-operations.ts';
 import { durationMs } from '../../runbook-files/format.ts';
 import { fillTemplate, type TemplateValues } from '../../runbook-files/wording.ts';
-import type { Action } from './format.ts';
+import type { ExerciseAction } from './format.ts';
 import type { Grounds } from './grounds.ts';
 import { lookAt, type Look } from './lab-readings.ts';
 import { labParameters } from './lab-runbooks.ts';
@@ -100,7 +100,7 @@ export const ACTS: ReadonlyMap<string, Act> = new Map(
   }),
 );
 
-export interface Stage {
+export interface ExerciseStage {
   readonly grounds: Grounds;
   readonly seed: number;
   readonly sinceMs: number;
@@ -108,7 +108,7 @@ export interface Stage {
 }
 
 /** Resolves with the places, those that the actions made among them. Answers and `until` are the robot's. */
-export async function perform(actions: readonly Action[], stage: Stage): Promise<TemplateValues> {
+export async function perform(actions: readonly ExerciseAction[], stage: ExerciseStage): Promise<TemplateValues> {
   const { grounds, seed, sinceMs } = stage;
   let { places } = stage;
   const filled = (value: string | number | boolean) =>

@@ -12,27 +12,33 @@ import type { ExerciseStep } from './format.ts';
 import type { Grounds } from './grounds.ts';
 import { tidy } from './prepare.ts';
 import { judgeAnswer } from './questions.ts';
-import { nextHintCosts, stepOf, withClock, type Current, type Records } from './record.ts';
+import { nextHintCosts, stepOf, withClock, type CurrentAttempt, type ExerciseRecords } from './record.ts';
 import { words } from './words.ts';
 
-type Show = (records: Records) => SchoolState;
+type Show = (records: ExerciseRecords) => SchoolState;
 
 interface ChangeOptions {
   readonly grounds: Grounds;
-  readonly records: StoredFile<Records>;
+  readonly records: StoredFile<ExerciseRecords>;
   report(error: unknown): void;
 }
 
 interface AttemptChanges {
-  changeIfStill(before: Current, change: (current: Current, all: Records) => Current): Promise<Records>;
-  prepared(current: Current, work: Promise<TemplateValues>): Promise<Records>;
+  changeIfStill(
+    before: CurrentAttempt,
+    change: (current: CurrentAttempt, all: ExerciseRecords) => CurrentAttempt,
+  ): Promise<ExerciseRecords>;
+  prepared(current: CurrentAttempt, work: Promise<TemplateValues>): Promise<ExerciseRecords>;
 }
 
 export function attemptChanges({ grounds, records, report }: ChangeOptions, show: Show): AttemptChanges {
   const { clock, signal } = grounds;
 
   /** Changes that attempt, unless another console has gone on with it meanwhile; then does what the change calls for. */
-  async function changeIfStill(before: Current, change: (current: Current, all: Records) => Current): Promise<Records> {
+  async function changeIfStill(
+    before: CurrentAttempt,
+    change: (current: CurrentAttempt, all: ExerciseRecords) => CurrentAttempt,
+  ): Promise<ExerciseRecords> {
     let isOurs = false;
     const after = await records.change((all) => {
       const { current } = all;
@@ -51,8 +57,8 @@ export function attemptChanges({ grounds, records, report }: ChangeOptions, show
   }
 
   /** The clock runs only when the lab is ready. */
-  async function prepared(current: Current, work: Promise<TemplateValues>): Promise<Records> {
-    const goOn = (change: Partial<Current>): Promise<Records> =>
+  async function prepared(current: CurrentAttempt, work: Promise<TemplateValues>): Promise<ExerciseRecords> {
+    const goOn = (change: Partial<CurrentAttempt>): Promise<ExerciseRecords> =>
       changeIfStill(current, (now, { isFrozen }) =>
         withClock({ ...now, ...change, preparedBy: null, stepSinceMs: clock.now() }, !isFrozen, clock.now()),
       );
@@ -82,7 +88,7 @@ export interface StepActions {
 interface ActionOptions extends Pick<AttemptChanges, 'changeIfStill'> {
   readonly clock: Clock;
   readonly show: Show;
-  underWay(options?: { readonly byTrainer: boolean }): Promise<Current>;
+  underWay(options?: { readonly byTrainer: boolean }): Promise<CurrentAttempt>;
   refresh(): Promise<SchoolState>;
 }
 
@@ -123,7 +129,7 @@ export function stepActions({ clock, changeIfStill, underWay, show, refresh }: A
   };
 }
 
-function dueStep(current: Current, stepId: string): ExerciseStep {
+function dueStep(current: CurrentAttempt, stepId: string): ExerciseStep {
   const step = stepOf(current);
   if (step?.id === stepId) return step;
   throw appError('bad_request', 'school.other-step', { stepId, due: step?.id ?? '-' });

@@ -10,7 +10,7 @@ import type { StoredFile } from '../../settings/stored-file.ts';
 import { attemptChanges, stepActions, type StepActions } from './attempt-changes.ts';
 import { createExaminer, settlesInMs } from './examiner.ts';
 import type { Grounds } from './grounds.ts';
-import { prepare, tidy } from './prepare.ts';
+import { prepareExercise, tidy } from './prepare.ts';
 import {
   allowedMs,
   attemptsOf,
@@ -20,15 +20,15 @@ import {
   stepOf,
   usedMs,
   withClock,
-  type Current,
-  type Records,
+  type CurrentAttempt,
+  type ExerciseRecords,
 } from './record.ts';
 import { viewOf, type ExerciseObservation } from './view.ts';
 import { words } from './words.ts';
 
 type Done = Promise<SchoolState>;
 
-export interface Attempts extends StepActions {
+export interface ExerciseAttempts extends StepActions {
   readonly state: Live<SchoolState>;
   /** Keeps the state fresh, also of attempts that another console starts, until the returned function is called. */
   follow(): Promise<() => void>;
@@ -36,27 +36,27 @@ export interface Attempts extends StepActions {
   refresh(): Done;
   /** Judges until the step under way has had its time. */
   settle(): Done;
-  start(order: Pick<Current, 'file' | 'level'> & { readonly seed?: number | undefined }): Done;
+  start(order: Pick<CurrentAttempt, 'file' | 'level'> & { readonly seed?: number | undefined }): Done;
   reset(): Done;
   leave(): Done;
   freeze(isFrozen: boolean): Done;
   giveTime(minutes: number): Done;
   /** Throws where there is none that the trainee could work on. */
-  underWay(): Promise<Current>;
+  underWay(): Promise<CurrentAttempt>;
   /** The attempt earns no points from now on. */
   handToRobot(): Done;
 }
 
 export interface AttemptsOptions {
   readonly grounds: Grounds;
-  readonly records: StoredFile<Records>;
+  readonly records: StoredFile<ExerciseRecords>;
   readonly lifetime: Lifetime;
   report(error: unknown): void;
 }
 
 export const LOOK_EVERY_MS = 1000;
 
-export function createAttempts({ grounds, records, lifetime, report }: AttemptsOptions): Attempts {
+export function createAttempts({ grounds, records, lifetime, report }: AttemptsOptions): ExerciseAttempts {
   const { clock, signal } = grounds;
   const state = live<SchoolState>({ current: null, attempts: [], isFrozen: false }, []);
   const examine = createExaminer(grounds);
@@ -67,7 +67,7 @@ export function createAttempts({ grounds, records, lifetime, report }: AttemptsO
   let watching: Promise<void> | undefined;
   lifetime.add(() => Promise.all([watching, looking, records.idle()]).then(() => undefined));
 
-  function show({ current, past, isFrozen }: Records): SchoolState {
+  function show({ current, past, isFrozen }: ExerciseRecords): SchoolState {
     const seen = current?.startedMs === last.startedMs ? last.seen : {};
     const attempts = attemptsOf({ past, current });
     state.update(() => ({ current: current && viewOf(current, seen, clock.now()), attempts, isFrozen }));
@@ -89,7 +89,7 @@ export function createAttempts({ grounds, records, lifetime, report }: AttemptsO
     watching = undefined;
   }
 
-  async function look(): Promise<Records> {
+  async function look(): Promise<ExerciseRecords> {
     const all = await records.read();
     const { current } = all;
     if (current?.outcome !== 'working' || all.isFrozen) return all;
@@ -115,7 +115,7 @@ export function createAttempts({ grounds, records, lifetime, report }: AttemptsO
     return result;
   }
 
-  async function underWay({ byTrainer = false } = {}): Promise<Current> {
+  async function underWay({ byTrainer = false } = {}): Promise<CurrentAttempt> {
     await refresh();
     const { current, isFrozen } = await records.read();
     if (isFrozen && !byTrainer) throw appError('blocked', 'school.frozen');
@@ -124,7 +124,7 @@ export function createAttempts({ grounds, records, lifetime, report }: AttemptsO
     return current;
   }
 
-  async function start(next: (all: Records) => Current): Done {
+  async function start(next: (all: ExerciseRecords) => CurrentAttempt): Done {
     const before = (await records.read()).current;
     const after = await records.change((all) => {
       const builder = all.current?.preparedBy ?? null;
@@ -137,12 +137,12 @@ export function createAttempts({ grounds, records, lifetime, report }: AttemptsO
     const current = after.current!;
     show(after);
     if (before?.outcome === 'working' && current.file.lab === undefined) await tidy(before, grounds).catch(report);
-    await prepared(current, prepare(current, grounds));
+    await prepared(current, prepareExercise(current, grounds));
     return refresh();
   }
 
   /** Later than every attempt before it, whatever the clock says. */
-  const startMs = ({ current }: Records): number => Math.max(clock.now(), (current?.startedMs ?? 0) + 1);
+  const startMs = ({ current }: ExerciseRecords): number => Math.max(clock.now(), (current?.startedMs ?? 0) + 1);
 
   return {
     state,

@@ -5,10 +5,10 @@ import type { Wording } from '../../../shared/text.ts';
 import { durationMs } from '../../runbook-files/format.ts';
 import type { ExerciseStep } from './format.ts';
 import type { Grounds } from './grounds.ts';
-import { judge, mistakeSeen, type Verdict } from './judge.ts';
+import { judge, mistakeSeen, type ExerciseVerdict } from './judge.ts';
 import { lookAt, type Look } from './lab-readings.ts';
 import { isLabOf, said } from './placeholders.ts';
-import { ended, stepOf, type Current } from './record.ts';
+import { ended, stepOf, type CurrentAttempt } from './record.ts';
 import type { ExerciseObservation } from './view.ts';
 import { words } from './words.ts';
 
@@ -22,29 +22,33 @@ export function settlesInMs(step: ExerciseStep | undefined): number {
 export interface Examined {
   readonly seen: ExerciseObservation;
   /** Left out where nothing follows. */
-  readonly change?: (current: Current) => Current;
+  readonly change?: (current: CurrentAttempt) => CurrentAttempt;
 }
 
 /** The step lies behind, and the next one is to be done. */
-export function advanced(current: Current, result: Current['results'][string], nowMs: number): Current {
+export function advanced(
+  current: CurrentAttempt,
+  result: CurrentAttempt['results'][string],
+  nowMs: number,
+): CurrentAttempt {
   const results = { ...current.results, [stepOf(current)!.id]: result };
   const next = { ...current, results, held: current.held + 1, barred: null, stepSinceMs: nowMs };
   return stepOf(next)?.first === undefined ? next : { ...next, preparedBy: process.pid };
 }
 
-export function withStepGivenUp(current: Current, nowMs: number): Current {
+export function withStepGivenUp(current: CurrentAttempt, nowMs: number): CurrentAttempt {
   const givenUp = [...current.givenUp, stepOf(current)!.id];
   return advanced({ ...current, givenUp }, { answer: null, findings: [], wrong: null }, nowMs);
 }
 
 /** No step is left. Who gave one up keeps the points of the others, and has not passed. */
-function finished(current: Current, nowMs: number): Current {
+function finished(current: CurrentAttempt, nowMs: number): CurrentAttempt {
   const steps = current.givenUp.length;
   if (steps === 0) return ended(current, 'passed', nowMs);
   return ended({ ...current, lastWrong: words('gaveUp', { steps }) }, 'failed', nowMs);
 }
 
-export function createExaminer(grounds: Grounds): (current: Current) => Promise<Examined> {
+export function createExaminer(grounds: Grounds): (current: CurrentAttempt) => Promise<Examined> {
   const { clock } = grounds;
   let standing = { what: '', sinceMs: 0 };
 
@@ -54,7 +58,7 @@ export function createExaminer(grounds: Grounds): (current: Current) => Promise<
     return clock.now() - standing.sinceMs;
   }
 
-  async function examineStep(step: ExerciseStep, current: Current, look: Look): Promise<Examined> {
+  async function examineStep(step: ExerciseStep, current: CurrentAttempt, look: Look): Promise<Examined> {
     const verdict = await judge(step.check!, look, current.places, current.file.timed);
     // Halfway through a runbook the servers show many things that would be mistakes at its end.
     const mistake = verdict.holds || grounds.isRunGoing() ? null : await mistakeSeen(step, look, current.places);
@@ -76,13 +80,13 @@ export function createExaminer(grounds: Grounds): (current: Current) => Promise<
   return async (current) => {
     const { file, places, startedMs } = current;
     const step = stepOf(current);
-    const finish = (now: Current): Current => finished(now, clock.now());
+    const finish = (now: CurrentAttempt): CurrentAttempt => finished(now, clock.now());
     if (file.lab === undefined) return step === undefined ? { seen: {}, change: finish } : { seen: {} };
     const lab = await grounds.lab.state();
     if (!isLabOf(places, lab)) return { seen: { noLab: words('labGone') } };
 
     const look = lookAt(grounds, lab, startedMs);
-    const always: Record<string, Verdict> = {};
+    const always: Record<string, ExerciseVerdict> = {};
     for (const { id, check, say } of file.always ?? []) {
       const { holds, findings } = (always[id] = await judge(check, look, places));
       if (holds !== false) continue;

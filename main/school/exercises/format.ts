@@ -15,7 +15,7 @@ const ExerciseId = z
 
 const With = z.record(z.string().max(40), z.union([z.string().max(1000), z.number(), z.boolean()]));
 
-const Fault = z
+const ExerciseFault = z
   .strictObject({
     fault: z.enum(FAULT_NAMES),
     /** A server's name, a place, or a role of which the seed picks one. */
@@ -25,12 +25,12 @@ const Fault = z
     hidden: z.boolean().optional(),
   })
   .meta({ id: 'Fault' });
-export type Fault = z.infer<typeof Fault>;
+export type ExerciseFault = z.infer<typeof ExerciseFault>;
 
 /** What is done to prepare the lab, or by the robot trainee. */
-export const Action = z
+export const ExerciseAction = z
   .union([
-    Fault,
+    ExerciseFault,
     /** Makes places of servers: `{ old: redis-primary, heir: replica-of old }`. The seed picks among those of a role. */
     z.strictObject({ pick: z.record(Id, Name) }),
     /** Servers are given by their names. lab-runbooks.ts says which runbooks a file may run. */
@@ -46,9 +46,9 @@ export const Action = z
     z.strictObject({ now: Id }),
   ])
   .meta({ id: 'Action' });
-export type Action = z.infer<typeof Action>;
+export type ExerciseAction = z.infer<typeof ExerciseAction>;
 
-const Actions = z.array(Action).max(40);
+const Actions = z.array(ExerciseAction).max(40);
 const Part = z.strictObject({ id: Id, label: Words });
 const Sentence = z.string().min(1).max(2000);
 
@@ -103,7 +103,7 @@ export const ExerciseStep = z
   .meta({ id: 'ExerciseStep', description: 'One step: exactly one of check, order, place, choose, code.' });
 export type ExerciseStep = z.infer<typeof ExerciseStep>;
 
-const Solution = z.strictObject({
+const ExerciseSolution = z.strictObject({
   name: Id,
   passes: z.boolean(),
   /** The step, or the id in `always`, at which it fails with a sentence of the file. */
@@ -114,7 +114,7 @@ const Solution = z.strictObject({
   variant: Id.optional(),
   do: Actions.min(1),
 });
-export type Solution = z.infer<typeof Solution>;
+export type ExerciseSolution = z.infer<typeof ExerciseSolution>;
 
 export const ExerciseFile = z
   .strictObject({
@@ -153,7 +153,7 @@ export const ExerciseFile = z
       .max(10)
       .optional(),
     /** One that passes and, unless it is a demo, one that fails. */
-    solutions: z.array(Solution).min(1).max(12),
+    solutions: z.array(ExerciseSolution).min(1).max(12),
     sources: z.array(z.string().min(1).max(300)).max(20).optional(),
   })
   .meta({ title: 'Marsad exercise', description: 'An exercise file of the Marsad console.' });

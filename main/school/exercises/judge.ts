@@ -1,6 +1,6 @@
 // Conditions of an exercise, read from the servers. What cannot be read is neither right nor wrong.
 
-import type { Finding } from '../../../shared/model/school/exercise.ts';
+import type { ExerciseFinding } from '../../../shared/model/school/exercise.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { compare, readingTest, readSafely } from '../../runbook-files/conditions.ts';
 import type { ReadingConditions } from '../../runbook-files/format.ts';
@@ -9,10 +9,10 @@ import { fillWording, wordingOf, type TemplateValues } from '../../runbook-files
 import type { ExerciseStep } from './format.ts';
 import { EXERCISE_READINGS, type Look } from './lab-readings.ts';
 
-export interface Verdict {
+export interface ExerciseVerdict {
   /** False as soon as one condition is known not to hold. Null: none is, and some cannot be read. */
   readonly holds: boolean | null;
-  readonly findings: readonly Finding[];
+  readonly findings: readonly ExerciseFinding[];
 }
 
 /** `isExam`: the findings say what is there, and not what is required. */
@@ -21,9 +21,9 @@ export async function judge(
   look: Look,
   places: TemplateValues,
   isExam = false,
-): Promise<Verdict> {
+): Promise<ExerciseVerdict> {
   const tested = await Promise.all(
-    [conditions].flat().map(async (condition): Promise<Finding & { readonly about: string }> => {
+    [conditions].flat().map(async (condition): Promise<ExerciseFinding & { readonly about: string }> => {
       const test = readingTest(condition, places, EXERCISE_READINGS);
       const reading = EXERCISE_READINGS.get(test.reading)!; // the file was checked
       const found = await readSafely(async () => reading.read(look, test.of));

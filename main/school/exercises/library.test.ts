@@ -9,7 +9,7 @@ import { labParameters } from './lab-runbooks.ts';
 import { readExercise, shippedExercises } from './library.ts';
 import { BUILT } from './placeholders.ts';
 import { tidy } from './prepare.ts';
-import type { Current } from './record.ts';
+import type { CurrentAttempt } from './record.ts';
 
 test('every shipped exercise is without fault, has its Arabic, and is named as its file', async () => {
   const all = await shippedExercises();
@@ -104,7 +104,7 @@ test('whoever leaves the first exercise gets the cache back that it switched off
   };
   const before = switches['cache'];
   await tidy(
-    { file, places: { [BUILT]: '1' } } as unknown as Current,
+    { file, places: { [BUILT]: '1' } } as unknown as CurrentAttempt,
     { lab, continuous: { turnOff: lab.undo } } as unknown as Grounds,
   );
   assert.deepEqual([before, switches['cache']], [false, true]);

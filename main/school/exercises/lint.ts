@@ -15,7 +15,13 @@ import type { YamlPath } from '../../runbook-files/placed-steps.ts';
 import { placeholdersIn } from '../../runbook-files/wording.ts';
 import { casesOf } from '../coding/run-code.ts';
 import { ACTS, Switches } from './acts.ts';
-import { STEP_KINDS, type Action, type ExerciseFile, type ExerciseStep, type Solution } from './format.ts';
+import {
+  STEP_KINDS,
+  type ExerciseAction,
+  type ExerciseFile,
+  type ExerciseStep,
+  type ExerciseSolution,
+} from './format.ts';
 import { EXERCISE_READINGS } from './lab-readings.ts';
 import { LAB_RUNBOOKS } from './lab-runbooks.ts';
 import { REPLICA_OF, SERVER_NAME } from './placeholders.ts';
@@ -26,7 +32,7 @@ export function lintExercise(file: ExerciseFile): Findings {
   const { steps, always = [], variants = [], solutions, lab } = file;
   const needsLab =
     always.length > 0 || steps.some(({ check, first }) => check ?? first) || allActions(file).some(isOnLab);
-  const passes = (variant: string | undefined) => (each: Solution) =>
+  const passes = (variant: string | undefined) => (each: ExerciseSolution) =>
     each.passes && (each.variant ?? variant) === variant;
   const names = variants.length === 0 ? [undefined] : variants.map(({ name }) => name);
   return [
@@ -51,7 +57,7 @@ export function lintExercise(file: ExerciseFile): Findings {
   ];
 }
 
-function allActions({ faults = [], variants = [], steps, solutions }: ExerciseFile): readonly Action[] {
+function allActions({ faults = [], variants = [], steps, solutions }: ExerciseFile): readonly ExerciseAction[] {
   return [
     faults,
     variants.map((each) => each.faults),
@@ -60,9 +66,9 @@ function allActions({ faults = [], variants = [], steps, solutions }: ExerciseFi
   ].flat(2);
 }
 
-const isOnLab = (action: Action): boolean => !('answer' in action || 'until' in action);
+const isOnLab = (action: ExerciseAction): boolean => !('answer' in action || 'until' in action);
 
-function placesMadeBy(action: Action): readonly string[] {
+function placesMadeBy(action: ExerciseAction): readonly string[] {
   if ('now' in action) return [action.now];
   return 'pick' in action ? Object.keys(action.pick) : 'fault' in action && action.as ? [action.as] : [];
 }
@@ -117,7 +123,7 @@ function lintStep(step: ExerciseStep, path: YamlPath, file: ExerciseFile): Findi
   ];
 }
 
-function lintSolution(solution: Solution, path: YamlPath, file: ExerciseFile): Findings {
+function lintSolution(solution: ExerciseSolution, path: YamlPath, file: ExerciseFile): Findings {
   const { steps, always = [], variants = [] } = file;
   const stopsAt = solution['stops-at'];
   return [
@@ -137,7 +143,7 @@ function lintSolution(solution: Solution, path: YamlPath, file: ExerciseFile): F
 }
 
 function lintActions(
-  actions: readonly Action[] | undefined,
+  actions: readonly ExerciseAction[] | undefined,
   path: YamlPath,
   file: ExerciseFile,
   isRobot = false,

@@ -5,10 +5,10 @@ import type { TemplateValues } from '../../runbook-files/wording.ts';
 import { perform, Switches } from './acts.ts';
 import type { Grounds } from './grounds.ts';
 import { BUILT, isLabOf, placeholdersOf } from './placeholders.ts';
-import { variantOf, type Current } from './record.ts';
+import { variantOf, type CurrentAttempt } from './record.ts';
 
 /** Resolves with the places. The clients run before anything breaks, as they do in life. */
-export async function prepare(current: Current, grounds: Grounds): Promise<TemplateValues> {
+export async function prepareExercise(current: CurrentAttempt, grounds: Grounds): Promise<TemplateValues> {
   const { file, seed, startedMs: sinceMs } = current;
   if (file.lab === undefined) return {};
   const { shape, switches, load } = file.lab;
@@ -28,7 +28,7 @@ export async function prepare(current: Current, grounds: Grounds): Promise<Templ
 }
 
 /** The servers stay, to be looked at, without the faults and switches of the exercise. A lab that somebody has built since is not touched. */
-export async function tidy({ file, places }: Current, grounds: Grounds): Promise<void> {
+export async function tidy({ file, places }: CurrentAttempt, grounds: Grounds): Promise<void> {
   if (file.lab === undefined || !isLabOf(places, await grounds.lab.state())) return;
   if (file.lab.load !== undefined) await grounds.lab.stopLoad();
   await grounds.lab.undo();

@@ -4,9 +4,9 @@ import { randomInt } from 'node:crypto';
 import type { CodeTestName } from '../../../shared/model/school/coding.ts';
 import {
   WRONG_ANSWER_COSTS,
-  type Finding,
-  type Part,
-  type Question,
+  type ExerciseFinding,
+  type ExercisePart,
+  type ExerciseQuestion,
   type StepAnswer,
 } from '../../../shared/model/school/exercise.ts';
 import { inBoth, type Wording } from '../../../shared/text.ts';
@@ -15,12 +15,12 @@ import type { Words } from '../../runbook-files/format.ts';
 import { runCode, starterOf } from '../coding/run-code.ts';
 import type { ExerciseStep } from './format.ts';
 import { said, shuffled } from './placeholders.ts';
-import { variantOf, type Current } from './record.ts';
+import { variantOf, type CurrentAttempt } from './record.ts';
 import { words } from './words.ts';
 
-export function questionOf(step: ExerciseStep, { seed, places }: Current): Question | null {
+export function questionOf(step: ExerciseStep, { seed, places }: CurrentAttempt): ExerciseQuestion | null {
   const { id, order, place, choose, code } = step;
-  const mixed = (parts: readonly { readonly id: string; readonly label: Words }[]): readonly Part[] => {
+  const mixed = (parts: readonly { readonly id: string; readonly label: Words }[]): readonly ExercisePart[] => {
     const drawn = shuffled(parts, seed, id);
     const isSolved = drawn.every((part, index) => part === parts[index]);
     return (isSolved ? drawn.toReversed() : drawn).map((part) => ({ id: part.id, label: said(part.label, places) }));
@@ -33,16 +33,20 @@ export function questionOf(step: ExerciseStep, { seed, places }: Current): Quest
   return { kind: 'place', places: spots, parts: mixed(place) };
 }
 
-export interface Marked {
+export interface MarkedAnswer {
   readonly holds: boolean;
-  readonly findings: readonly Finding[];
+  readonly findings: readonly ExerciseFinding[];
   readonly wrong: Wording | null;
   readonly costs: number;
   readonly printed?: string;
 }
 
 /** Throws `bad_request` for what is no answer to that step. */
-export async function judgeAnswer(step: ExerciseStep, answer: StepAnswer, current: Current): Promise<Marked> {
+export async function judgeAnswer(
+  step: ExerciseStep,
+  answer: StepAnswer,
+  current: CurrentAttempt,
+): Promise<MarkedAnswer> {
   const { id: stepId, order, place, choose, code } = step;
   const mistakeIn = (parts: readonly string[]): Wording | undefined => {
     const known = step.wrong?.find(({ part }) => part !== undefined && parts.includes(part));
@@ -62,11 +66,11 @@ export async function judgeAnswer(step: ExerciseStep, answer: StepAnswer, curren
       ids: ids.toSorted().join(', '),
     });
 
-  const missed = (wrong: Wording): Marked => {
+  const missed = (wrong: Wording): MarkedAnswer => {
     const findings = [{ holds: false, words: words('missed', { points: WRONG_ANSWER_COSTS }) }];
     return { holds: false, findings, wrong, costs: WRONG_ANSWER_COSTS };
   };
-  const right: Marked = { holds: true, findings: [], wrong: null, costs: 0 };
+  const right: MarkedAnswer = { holds: true, findings: [], wrong: null, costs: 0 };
   const option = choose?.find(({ id }) => id === answer[0]);
   if (option !== undefined) {
     if (option.right === true || (option.right !== undefined && option.right === variantOf(current)?.name))
@@ -85,7 +89,7 @@ async function judgeCode(
   test: CodeTestName,
   code: string,
   mistakeIn: (cases: readonly string[]) => Wording | undefined,
-): Promise<Marked> {
+): Promise<MarkedAnswer> {
   // Other inputs each time: a wrong answer shows the right one.
   const { passed, cases, printed } = await runCode({ test, code, seed: randomInt(2 ** 31) });
   const findings = cases.map(({ title, outcome, words: why }) => ({

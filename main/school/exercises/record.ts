@@ -13,7 +13,7 @@ const Wording = z.strictObject({ en: z.string(), ar: z.string() });
 const Findings = z.array(z.strictObject({ holds: z.boolean().nullable(), words: Wording })).readonly();
 const Outcome = z.enum(['working', 'passed', 'failed', 'left']);
 
-const Current = z.strictObject({
+const CurrentAttempt = z.strictObject({
   /** As it was at the start: an edit of the file does not change an attempt under way. */
   file: ExerciseFile,
   level: z.enum(LEVELS),
@@ -55,31 +55,35 @@ const Current = z.strictObject({
   usedMs: z.number(),
   runningSinceMs: z.number().nullable(),
 });
-export type Current = z.infer<typeof Current>;
+export type CurrentAttempt = z.infer<typeof CurrentAttempt>;
 
 const Past = z.strictObject({
   exerciseId: z.string(),
-  ...Current.pick({ level: true, seed: true, startedMs: true, endedMs: true, outcome: true, lastWrong: true }).shape,
+  ...CurrentAttempt.pick({ level: true, seed: true, startedMs: true, endedMs: true, outcome: true, lastWrong: true })
+    .shape,
   step: z.strictObject({ id: z.string(), title: Wording, sinceMs: z.number() }).nullable(),
   points: z.number(),
 });
 
-const Records = z.strictObject({
+const ExerciseRecords = z.strictObject({
   version: z.literal(1),
   isFrozen: z.boolean(),
-  current: Current.nullable(),
+  current: CurrentAttempt.nullable(),
   past: z.array(Past),
 });
-export type Records = z.infer<typeof Records>;
+export type ExerciseRecords = z.infer<typeof ExerciseRecords>;
 
 const MAX_PAST = 500;
 
-export function openRecords(dataFolder: string, report: (error: unknown) => void): StoredFile<Records> {
-  const initial: Records = { version: 1, isFrozen: false, current: null, past: [] };
-  return storedFile({ path: join(dataFolder, 'school', 'attempts.json'), schema: Records, initial, report });
+export function openRecords(dataFolder: string, report: (error: unknown) => void): StoredFile<ExerciseRecords> {
+  const initial: ExerciseRecords = { version: 1, isFrozen: false, current: null, past: [] };
+  return storedFile({ path: join(dataFolder, 'school', 'attempts.json'), schema: ExerciseRecords, initial, report });
 }
 
-export function begin({ file, level, seed }: Pick<Current, 'file' | 'level' | 'seed'>, nowMs: number): Current {
+export function begin(
+  { file, level, seed }: Pick<CurrentAttempt, 'file' | 'level' | 'seed'>,
+  nowMs: number,
+): CurrentAttempt {
   return {
     file,
     level,
@@ -106,11 +110,11 @@ export function begin({ file, level, seed }: Pick<Current, 'file' | 'level' | 's
   };
 }
 
-export function stepOf({ file, held }: Current): ExerciseStep | undefined {
+export function stepOf({ file, held }: CurrentAttempt): ExerciseStep | undefined {
   return file.steps[held];
 }
 
-export function variantOf({ file: { variants }, seed }: Pick<Current, 'file' | 'seed'>) {
+export function variantOf({ file: { variants }, seed }: Pick<CurrentAttempt, 'file' | 'seed'>) {
   // Only Linux can simulate a full disk.
   const possible = variants?.filter(
     ({ faults }) => PLATFORM === 'linux' || !faults.some((one) => 'fault' in one && one.fault === 'full-disk'),
@@ -118,35 +122,39 @@ export function variantOf({ file: { variants }, seed }: Pick<Current, 'file' | '
   return possible?.[seed % possible.length];
 }
 
-export function allowedMs({ file, extraMs }: Current): number {
+export function allowedMs({ file, extraMs }: CurrentAttempt): number {
   return file.minutes * 60_000 + extraMs;
 }
 
-export function usedMs({ usedMs: before, runningSinceMs }: Current, nowMs: number): number {
+export function usedMs({ usedMs: before, runningSinceMs }: CurrentAttempt, nowMs: number): number {
   return before + Math.max(0, nowMs - (runningSinceMs ?? nowMs));
 }
 
-export function withClock(current: Current, isRunning: boolean, nowMs: number): Current {
+export function withClock(current: CurrentAttempt, isRunning: boolean, nowMs: number): CurrentAttempt {
   return { ...current, usedMs: usedMs(current, nowMs), runningSinceMs: isRunning ? nowMs : null };
 }
 
-export function ended(current: Current, outcome: Exclude<Attempt['outcome'], 'working'>, nowMs: number): Current {
+export function ended(
+  current: CurrentAttempt,
+  outcome: Exclude<Attempt['outcome'], 'working'>,
+  nowMs: number,
+): CurrentAttempt {
   if (current.outcome !== 'working') return current;
   return { ...withClock(current, false, nowMs), outcome, endedMs: nowMs, preparedBy: null };
 }
 
 /** The current attempt is left, and joins the past ones. */
-export function putAway(records: Records, nowMs: number): Records {
+export function putAway(records: ExerciseRecords, nowMs: number): ExerciseRecords {
   const current = records.current && ended(records.current, 'left', nowMs);
   return { ...records, current: null, past: attemptsOf({ ...records, current }).slice(-MAX_PAST) };
 }
 
 /** Oldest first. A demo is nobody's attempt. */
-export function attemptsOf({ past, current }: Pick<Records, 'past' | 'current'>): Attempt[] {
+export function attemptsOf({ past, current }: Pick<ExerciseRecords, 'past' | 'current'>): Attempt[] {
   return current === null || current.file.demo ? past : [...past, attemptOf(current)];
 }
 
-export function attemptOf(current: Current): Attempt {
+export function attemptOf(current: CurrentAttempt): Attempt {
   const { file, level, seed, startedMs, endedMs, outcome, lastWrong, places, stepSinceMs: sinceMs } = current;
   const step = stepOf(current);
   return {
@@ -162,7 +170,7 @@ export function attemptOf(current: Current): Attempt {
   };
 }
 
-function pointsOf({ file, held, givenUp, hints, missed, broken, byRobot }: Current): number {
+function pointsOf({ file, held, givenUp, hints, missed, broken, byRobot }: CurrentAttempt): number {
   if (file.demo || byRobot || broken !== null) return 0;
   const spent = Object.values(hints)
     .flat()
@@ -171,7 +179,7 @@ function pointsOf({ file, held, givenUp, hints, missed, broken, byRobot }: Curre
 }
 
 /** The next hint of the step. The first of an attempt is free once a third of the time is gone. */
-export function nextHintCosts(current: Current, nowMs: number): number | undefined {
+export function nextHintCosts(current: CurrentAttempt, nowMs: number): number | undefined {
   const step = stepOf(current);
   const hint = step?.hints?.[current.hints[step.id]?.length ?? 0];
   const isFree = Object.keys(current.hints).length === 0 && usedMs(current, nowMs) >= allowedMs(current) / 3;

@@ -3,21 +3,21 @@
 import type { SchoolState } from '../../../shared/model/school/exercise.ts';
 import { appError } from '../../kit/app-error.ts';
 import { perform } from './acts.ts';
-import { LOOK_EVERY_MS, type Attempts } from './attempts.ts';
-import type { Solution } from './format.ts';
+import { LOOK_EVERY_MS, type ExerciseAttempts } from './attempts.ts';
+import type { ExerciseSolution } from './format.ts';
 import type { Grounds } from './grounds.ts';
-import { variantOf, type Current } from './record.ts';
+import { variantOf, type CurrentAttempt } from './record.ts';
 
 /** Far more than any step needs on a slow machine. */
 const PATIENCE_MS = 120_000;
 
 /** Those that fit the variant of that seed. */
-export function solutionsFor(attempt: Pick<Current, 'file' | 'seed'>): readonly Solution[] {
+export function solutionsFor(attempt: Pick<CurrentAttempt, 'file' | 'seed'>): readonly ExerciseSolution[] {
   return attempt.file.solutions.filter(({ variant }) => variant === undefined || variant === variantOf(attempt)?.name);
 }
 
 /** Resolves when the attempt has ended, or stands at the step at which the solution is meant to stop. */
-export async function solve(attempts: Attempts, grounds: Grounds, name?: string): Promise<SchoolState> {
+export async function solve(attempts: ExerciseAttempts, grounds: Grounds, name?: string): Promise<SchoolState> {
   const { clock, signal } = grounds;
   const first = await attempts.underWay();
   const fitting = solutionsFor(first);

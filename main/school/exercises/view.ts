@@ -1,25 +1,25 @@
 // An attempt as its trainee may see it: without answers, hidden faults and hints that were not taken.
 
-import type { AlwaysView, AttemptView, Finding, StepView } from '../../../shared/model/school/exercise.ts';
+import type { AlwaysView, AttemptView, ExerciseFinding, StepView } from '../../../shared/model/school/exercise.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { fillTemplate, wordingOf, type TemplateValues } from '../../runbook-files/wording.ts';
 import type { ExerciseStep } from './format.ts';
-import type { Verdict } from './judge.ts';
+import type { ExerciseVerdict } from './judge.ts';
 import { said } from './placeholders.ts';
 import { questionOf } from './questions.ts';
-import { allowedMs, attemptOf, nextHintCosts, type Current } from './record.ts';
+import { allowedMs, attemptOf, nextHintCosts, type CurrentAttempt } from './record.ts';
 
 /** What this console saw at its last look. It is not kept. */
 export interface ExerciseObservation {
-  readonly step?: Verdict & { readonly id: string; readonly wrong: Wording | null };
-  readonly always?: Readonly<Record<string, Verdict>>;
+  readonly step?: ExerciseVerdict & { readonly id: string; readonly wrong: Wording | null };
+  readonly always?: Readonly<Record<string, ExerciseVerdict>>;
   /** What the lab is doing. */
   readonly doing?: Wording | null;
   /** Why the attempt cannot go on. */
   readonly noLab?: Wording;
 }
 
-export function viewOf(current: Current, seen: ExerciseObservation, nowMs: number): AttemptView {
+export function viewOf(current: CurrentAttempt, seen: ExerciseObservation, nowMs: number): AttemptView {
   const { file, places, outcome, preparedBy, usedMs, runningSinceMs } = current;
   const noLab = current.trouble ?? seen.noLab;
   const phase = outcome !== 'working' ? 'ended' : noLab ? 'no-lab' : preparedBy === null ? 'working' : 'preparing';
@@ -49,14 +49,14 @@ export function viewOf(current: Current, seen: ExerciseObservation, nowMs: numbe
 function stepView(
   step: ExerciseStep,
   index: number,
-  current: Current,
+  current: CurrentAttempt,
   seen: ExerciseObservation,
   nowMs: number,
 ): StepView {
   const { held, places, level } = current;
   const now = index === held && seen.step?.id === step.id ? seen.step : undefined;
   const result = current.results[step.id];
-  const findings: readonly Finding[] = now?.findings ?? result?.findings ?? [];
+  const findings: readonly ExerciseFinding[] = now?.findings ?? result?.findings ?? [];
   const taken = current.hints[step.id] ?? [];
   const behind = current.givenUp.includes(step.id) ? 'given-up' : 'holds';
   const isGuided = level === 'guided';

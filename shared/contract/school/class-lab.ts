@@ -7,7 +7,7 @@ import {
   FAULT_NAMES,
   SCENARIO_IDS,
   type ActiveFault,
-  type Revealed,
+  type RevealedFault,
   type ScenarioState,
 } from '../../model/school/faults.ts';
 import { call, Nothing, stream } from '../define.ts';
@@ -42,7 +42,7 @@ export const classLabContract = {
   /** Answers when its first faults are made. */
   'classLab.scenario': call<ScenarioState>()('write', z.strictObject({ id: z.enum(SCENARIO_IDS), seed: Seed })),
   /** Hidden faults become visible, and a scenario makes no further ones. */
-  'classLab.reveal': call<Revealed>()('write', Nothing),
+  'classLab.reveal': call<RevealedFault>()('write', Nothing),
   /** Can this machine hold a class? It downloads and starts nothing. */
   'classLab.check': call<Readiness>()('read', Nothing),
 };

@@ -17,13 +17,13 @@ export const PersonName = z
   .regex(/^(?:[^\p{C}\p{Zl}\p{Zp}]|\u200C|\u200D)*$/u);
 
 /** All that a trainer can have a trainee's console do. */
-export const Order = z.discriminatedUnion('kind', [
+export const TrainerOrder = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('reset') }),
   z.strictObject({ kind: z.literal('hint') }),
   z.strictObject({ kind: z.literal('time'), minutes: z.int().min(1).max(240) }),
   z.strictObject({ kind: z.literal('message'), text: z.string().trim().min(1).max(500) }),
 ]);
-export type Order = z.infer<typeof Order>;
+export type TrainerOrder = z.infer<typeof TrainerOrder>;
 
 export const classroomContract = {
   /** Without `classId`: the class that is open, or else the newest. */
@@ -38,7 +38,7 @@ export const classroomContract = {
   /** Without `traineeId`: for everybody to whom it applies. */
   'classroom.order': call<{ readonly trainees: number }>()(
     'write',
-    z.strictObject({ classId, traineeId: traineeId.optional(), order: Order }),
+    z.strictObject({ classId, traineeId: traineeId.optional(), order: TrainerOrder }),
   ),
   /** Takes the file that a trainee handed in. */
   'classroom.takeFile': call<{ readonly name: string }>()(

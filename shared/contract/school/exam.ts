@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { call, Nothing } from '../define.ts';
 import type { ExportedDocument } from '../../model/run.ts';
 import { MAX_CERTIFICATE_BYTES, type Certificate, type CertificateCheck } from '../../model/school/certificate.ts';
-import { OWN, WEIGHTS, type Candidate, type ExamReview, type ExamState } from '../../model/school/exam.ts';
+import { OWN, WEIGHTS, type ExamCandidate, type ExamReview, type ExamState } from '../../model/school/exam.ts';
 
 const number = z.int().min(1).max(1000);
 const candidate = z.string().min(1).max(200).default(OWN);
@@ -25,8 +25,8 @@ export const examContract = {
   /** Of a sitting that has ended; the newest where none is named. `blocked` while another is under way. */
   'exam.review': call<ExamReview>()('read', z.strictObject({ sitting: number.optional() })),
   /** This console's own first, then the trainees on its board. */
-  'exam.candidates': call<readonly Candidate[]>()('read', Nothing),
-  'exam.grade': call<Candidate>()(
+  'exam.candidates': call<readonly ExamCandidate[]>()('read', Nothing),
+  'exam.grade': call<ExamCandidate>()(
     'write',
     z.strictObject({
       candidate,

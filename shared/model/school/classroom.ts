@@ -1,15 +1,15 @@
 // A class on the local network: the board that its trainer sees, and the seat of one trainee.
 
 import type { Wording } from '../../text.ts';
-import type { Candidate } from './exam.ts';
+import type { ExamCandidate } from './exam.ts';
 import type { Attempt, ExamResult } from './progress.ts';
 
 export const SIGNALS = ['stuck', 'done'] as const;
-export type Signal = (typeof SIGNALS)[number];
+export type TraineeSignal = (typeof SIGNALS)[number];
 
 /** All that a trainee's console tells the trainer, beside the name. Never code, connections or anything of other servers. */
 export interface TraineeReport {
-  readonly signal: Signal | null;
+  readonly signal: TraineeSignal | null;
   /** Oldest first. */
   readonly attempts: readonly (Attempt & { readonly title: Wording })[];
   readonly exams: readonly ExamResult[];
@@ -23,7 +23,7 @@ export interface TraineeRow {
   /** `silent`: nobody knows what the trainee does now. The row shows what was heard last. */
   readonly presence: 'here' | 'silent' | 'left' | 'file';
   readonly heardMs: number;
-  readonly signal: Signal | null;
+  readonly signal: TraineeSignal | null;
   /** The newest attempt, with its times on the trainer's clock. */
   readonly current: TraineeReport['attempts'][number] | null;
   /** How many different exercises were passed. */
@@ -67,7 +67,7 @@ export interface BoardState {
 
 export interface ClassResults {
   /** By name. The id is the one that `exam.grade` and `certificate.issue` take. */
-  readonly trainees: readonly (Candidate & {
+  readonly trainees: readonly (ExamCandidate & {
     readonly name: string;
     /** The best attempt at each exercise that was passed. */
     readonly passed: readonly Pick<TraineeReport['attempts'][number], 'exerciseId' | 'title' | 'points'>[];

@@ -22,7 +22,7 @@ export interface AskedQuestion {
   readonly isMarked: boolean;
 }
 
-export interface Sitting {
+export interface ExamSitting {
   /** From 1. */
   readonly number: number;
   /** By the clock of the engine, when it answered. */
@@ -32,12 +32,12 @@ export interface Sitting {
 
 export interface ExamState {
   /** Null while none is under way. */
-  readonly sitting: Sitting | null;
+  readonly sitting: ExamSitting | null;
   /** Of the sittings that ended, oldest first. */
   readonly results: readonly ExamResult[];
 }
 
-export interface ExamReview extends Score {
+export interface ExamReview extends ExamScore {
   readonly number: number;
   readonly seed: number;
   readonly endedMs: number;
@@ -53,7 +53,7 @@ export interface ExamReview extends Score {
 }
 
 /** All figures but the counts are percent. */
-export interface Score {
+export interface ExamScore {
   readonly right: number;
   readonly asked: number;
   readonly percent: number;
@@ -70,7 +70,7 @@ export interface Score {
 const Z_95 = 1.96;
 const tenths = (figure: number): number => Math.round(figure * 10) / 10;
 
-export function scoreOf({ right, asked }: Pick<ExamResult, 'right' | 'asked'>): Score {
+export function scoreOf({ right, asked }: Pick<ExamResult, 'right' | 'asked'>): ExamScore {
   const share = right / asked;
   const error = Math.sqrt((PASS_MARK * (100 - PASS_MARK)) / asked);
   const pull = Z_95 ** 2 / asked;
@@ -91,22 +91,22 @@ export function scoreOf({ right, asked }: Pick<ExamResult, 'right' | 'asked'>): 
 /** The points that each part of the practical can earn. The machine grades the first, the trainer the others. */
 export const WEIGHTS = { functional: 40, code: 30, documentation: 20, presentation: 10 } as const;
 export type PracticalPoints = Readonly<Record<keyof typeof WEIGHTS, number>>;
-export type Marks = Omit<PracticalPoints, 'functional'>;
-export const MARKED = ['code', 'documentation', 'presentation'] as const satisfies readonly (keyof Marks)[];
+export type ExamMarks = Omit<PracticalPoints, 'functional'>;
+export const MARKED = ['code', 'documentation', 'presentation'] as const satisfies readonly (keyof ExamMarks)[];
 
 /** The id of whoever works at this console. */
 export const OWN = 'own';
 
 /** Somebody who may get a certificate: whoever works at this console, or a trainee on its board. */
-export interface Candidate {
+export interface ExamCandidate {
   readonly id: string;
   /** Null for this console's own: nobody has said the name. */
   readonly name: string | null;
   /** The best sitting, and how many there were; null before the first. */
-  readonly exam: (Score & { readonly sittings: number }) | null;
+  readonly exam: (ExamScore & { readonly sittings: number }) | null;
   /** Of 40, from the best attempt that has ended; null before the first. */
   readonly functional: number | null;
-  readonly marks: Marks | null;
+  readonly marks: ExamMarks | null;
   /** Of 100; null while a part is missing. */
   readonly practical: number | null;
   /** `close`: the practical is passed, and the exam is missed by less than its error. The trainer may let the practical decide. */

@@ -38,23 +38,23 @@ export interface ExerciseList {
   readonly folder: string;
 }
 
-export interface Part {
+export interface ExercisePart {
   readonly id: string;
   readonly label: Wording;
 }
 
 /** What a step asks that is not read from servers. Parts and options are shuffled by the seed. */
-export type Question =
+export type ExerciseQuestion =
   /** The answer: the ids of all parts, first to last. */
-  | { readonly kind: 'order'; readonly parts: readonly Part[] }
+  | { readonly kind: 'order'; readonly parts: readonly ExercisePart[] }
   /** The answer: the id of one part for each place, in the order of the places. `server`: where it lies on the diagram. */
   | {
       readonly kind: 'place';
       readonly places: readonly { readonly label: Wording; readonly server: string | null }[];
-      readonly parts: readonly Part[];
+      readonly parts: readonly ExercisePart[];
     }
   /** The answer: a list with the id of one option. */
-  | { readonly kind: 'choose'; readonly options: readonly Part[] }
+  | { readonly kind: 'choose'; readonly options: readonly ExercisePart[] }
   /** The answer: the source text. */
   | { readonly kind: 'code'; readonly test: string; readonly starter: string };
 
@@ -71,7 +71,7 @@ export interface Hint {
 }
 
 /** One line of what the servers or the tests say. `holds` is null where nobody can tell. */
-export interface Finding {
+export interface ExerciseFinding {
   readonly holds: boolean | null;
   readonly words: Wording;
 }
@@ -92,10 +92,10 @@ export interface StepView {
     readonly parameters: Readonly<Record<string, string>>;
   } | null;
   /** Null: the step is judged by the servers. */
-  readonly question: Question | null;
+  readonly question: ExerciseQuestion | null;
   /** The last answer that was given. */
   readonly answer: StepAnswer | null;
-  readonly findings: readonly Finding[];
+  readonly findings: readonly ExerciseFinding[];
   /** What the code of the last answer printed. */
   readonly printed: string;
   /** The sentence for the known mistake that is seen now. */
@@ -107,7 +107,7 @@ export interface StepView {
 export interface AlwaysView {
   readonly title: Wording;
   readonly status: 'holds' | 'broken' | 'cannot-tell';
-  readonly findings: readonly Finding[];
+  readonly findings: readonly ExerciseFinding[];
   readonly wrong: Wording | null;
 }
 

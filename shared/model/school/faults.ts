@@ -65,7 +65,7 @@ export const SCENARIO_IDS = [
 export type ScenarioId = (typeof SCENARIO_IDS)[number];
 
 /** What was hidden, told afterwards. */
-export interface Revealed {
+export interface RevealedFault {
   /** Null where hidden faults belonged to no scenario. */
   readonly scenario: (ScenarioState & { readonly story: Wording }) | null;
   /** In the order of time. */

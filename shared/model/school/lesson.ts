@@ -7,7 +7,7 @@ export const EXAMPLE_KINDS = ['redis', 'mongosh', 'shell', 'nginx', 'js', 'file'
 export type ExampleKind = (typeof EXAMPLE_KINDS)[number];
 
 /** `host:port` by the name of a server. */
-export type Addresses = Readonly<Record<string, string>>;
+export type ServerAddresses = Readonly<Record<string, string>>;
 
 /** Its texts name servers as `{{redis-1}}` or `{{redis-1.port}}`: see {@link withAddresses}. */
 export interface Example {
@@ -23,7 +23,7 @@ export interface Example {
   readonly recorded: string | null;
   readonly shape: ShapeName;
   /** Those of the course, for a reader without a lab. */
-  readonly addresses: Addresses;
+  readonly addresses: ServerAddresses;
   readonly hasButton: boolean;
 }
 
@@ -33,7 +33,7 @@ export interface ExampleRun {
   /** False where the lab is not as the lesson assumes, for example during a fault. */
   readonly isExpected: boolean;
   /** Those that it used. */
-  readonly addresses: Addresses;
+  readonly addresses: ServerAddresses;
 }
 
 /** The answer of a prompt repeats what was typed, so it takes the place of the code. */
@@ -41,7 +41,7 @@ export const isTranscript = ({ kind }: Example): boolean => kind === 'redis' || 
 
 export const ADDRESS_PLACE = /\{\{([a-z]+(?:-\d+)?)(\.port)?\}\}/g;
 
-export function withAddresses(text: string, addresses: Addresses): string {
+export function withAddresses(text: string, addresses: ServerAddresses): string {
   return text.replaceAll(ADDRESS_PLACE, (place, name: string, port?: string) => {
     const address = addresses[name];
     return address === undefined ? place : port ? address.split(':').at(-1)! : address;
@@ -49,40 +49,40 @@ export function withAddresses(text: string, addresses: Addresses): string {
 }
 
 export const TONES = ['good', 'bad', 'warn', 'muted'] as const;
-export type Tone = (typeof TONES)[number];
+export type PictureTone = (typeof TONES)[number];
 
-export interface Label {
+export interface PictureLabel {
   readonly say?: Wording | undefined;
-  readonly tone?: Tone | undefined;
+  readonly tone?: PictureTone | undefined;
 }
 
-export interface Arrow extends Label {
+export interface PictureArrow extends PictureLabel {
   readonly from: string;
   readonly to: string;
   readonly dashed?: boolean | undefined;
 }
 
-export interface Sequence {
+export interface PictureSequence {
   readonly actors: Readonly<Record<string, Wording>>;
   /** Messages, and notes on one actor. */
-  readonly steps: readonly (Arrow | (Label & { readonly at: string }))[];
+  readonly steps: readonly (PictureArrow | (PictureLabel & { readonly at: string }))[];
 }
 
-export interface Boxes {
-  readonly rows: readonly Readonly<Record<string, Label>>[];
-  readonly arrows: readonly Arrow[];
+export interface PictureBoxes {
+  readonly rows: readonly Readonly<Record<string, PictureLabel>>[];
+  readonly arrows: readonly PictureArrow[];
 }
 
-export interface Bar {
+export interface PictureBar {
   readonly label?: Wording | undefined;
   /** One without words and tone is a gap. */
-  readonly parts: readonly (Label & { readonly size: number })[];
+  readonly parts: readonly (PictureLabel & { readonly size: number })[];
 }
 
 export type Picture = { readonly caption: Wording } & (
-  | { readonly sequence: Sequence }
-  | { readonly boxes: Boxes }
-  | { readonly bars: readonly Bar[] }
+  | { readonly sequence: PictureSequence }
+  | { readonly boxes: PictureBoxes }
+  | { readonly bars: readonly PictureBar[] }
 );
 
 /** `text` is Markdown. */

@@ -1,7 +1,15 @@
 // Lays out a picture of a lesson as boxes, arrows and lines of words, which the screen and the PDF then draw alike. Widths of words are
 // estimated, generously, and words are centred: so no font is needed here.
 
-import type { Arrow, Bar, Boxes, Label, Picture, Sequence, Tone } from './lesson.ts';
+import type {
+  PictureArrow,
+  PictureBar,
+  PictureBoxes,
+  PictureLabel,
+  Picture,
+  PictureSequence,
+  PictureTone,
+} from './lesson.ts';
 import type { Language } from '../../text.ts';
 
 export const PICTURE_WIDTH = 600;
@@ -13,7 +21,7 @@ const LETTER = { latin: 7.2, arabic: 6.4 };
 export type Point = readonly [x: number, y: number];
 
 /** `x` is always the middle, so that a mirror only has to change that. Words that lie on a line are `backed`. */
-export type Mark = { readonly tone?: Tone | undefined } & (
+export type Mark = { readonly tone?: PictureTone | undefined } & (
   | { readonly type: 'box'; readonly x: number; readonly top: number; readonly width: number; readonly height: number }
   | {
       readonly type: 'line';
@@ -35,7 +43,7 @@ export type Mark = { readonly tone?: Tone | undefined } & (
 /** Each function below adds its marks from left to right, and returns the height. */
 interface Sheet {
   readonly marks: Mark[];
-  wrap(label: Label, width: number): readonly string[];
+  wrap(label: PictureLabel, width: number): readonly string[];
 }
 
 export function layOut(
@@ -86,7 +94,13 @@ function wrapped(text: string, width: number): readonly string[] {
 const heightOf = (...texts: readonly (readonly string[])[]): number =>
   Math.max(1, ...texts.map(({ length }) => length)) * LINE;
 
-function addWords({ marks }: Sheet, lines: readonly string[], [x, y]: Point, tone?: Tone, isBacked = false): void {
+function addWords(
+  { marks }: Sheet,
+  lines: readonly string[],
+  [x, y]: Point,
+  tone?: PictureTone,
+  isBacked = false,
+): void {
   const direction = /\p{Script=Arabic}/u.test(lines.join('')) ? 'rtl' : 'ltr';
   for (const [index, text] of lines.entries())
     marks.push({ type: 'words', x, y: y + (index - (lines.length - 1) / 2) * LINE, text, tone, direction, isBacked });
@@ -101,13 +115,13 @@ function addBox(sheet: Sheet, lines: readonly string[], place: Omit<Box, 'type'>
   return box;
 }
 
-function addArrow({ marks }: Sheet, { tone, dashed = false }: Arrow, from: Point, to: Point): void {
+function addArrow({ marks }: Sheet, { tone, dashed = false }: PictureArrow, from: Point, to: Point): void {
   const angle = Math.atan2(to[1] - from[1], to[0] - from[0]);
   const barb = (turn: number): Point => [to[0] - 9 * Math.cos(angle + turn), to[1] - 9 * Math.sin(angle + turn)];
   marks.push({ type: 'line', from, to, tone, isDashed: dashed, head: [to, barb(0.42), barb(-0.42)] });
 }
 
-function addSequence(sheet: Sheet, { actors, steps }: Sequence): number {
+function addSequence(sheet: Sheet, { actors, steps }: PictureSequence): number {
   const names = Object.keys(actors);
   const column = PICTURE_WIDTH / names.length;
   const xOf = (name: string): number => (names.indexOf(name) + 0.5) * column;
@@ -137,10 +151,11 @@ function addSequence(sheet: Sheet, { actors, steps }: Sequence): number {
   return y;
 }
 
-function addBoxes(sheet: Sheet, { rows, arrows }: Boxes): number {
+function addBoxes(sheet: Sheet, { rows, arrows }: PictureBoxes): number {
   const placed = new Map<string, Box>();
   const rowOf = (name: string): number => rows.findIndex((row) => name in row);
-  const hasReturn = ({ from, to }: Arrow): boolean => arrows.some((other) => other.from === to && other.to === from);
+  const hasReturn = ({ from, to }: PictureArrow): boolean =>
+    arrows.some((other) => other.from === to && other.to === from);
   const columns = Math.max(...rows.map((row) => Object.keys(row).length));
   const across = arrows.filter(({ from, to }) => rowOf(from) === rowOf(to));
   const longestWord = widthOf(...across.flatMap((arrow) => sheet.wrap(arrow, 0)));
@@ -148,7 +163,7 @@ function addBoxes(sheet: Sheet, { rows, arrows }: Boxes): number {
   const width = Math.min(200, (PICTURE_WIDTH - 2 - gap * (columns - 1)) / columns);
   const column = columns === 1 ? 0 : (PICTURE_WIDTH - 2 - width) / (columns - 1);
   const step = Math.min(column, width + Math.max(gap, 130));
-  const wordsOf = (arrow: Arrow) =>
+  const wordsOf = (arrow: PictureArrow) =>
     sheet.wrap(arrow, across.includes(arrow) ? step - width - 8 : Math.min(170, (step || 400) / 2));
 
   let top = 1;
@@ -191,7 +206,7 @@ function addBoxes(sheet: Sheet, { rows, arrows }: Boxes): number {
   return top;
 }
 
-function addBars(sheet: Sheet, bars: readonly Bar[]): number {
+function addBars(sheet: Sheet, bars: readonly PictureBar[]): number {
   const titles = bars.map(({ label }) => sheet.wrap({ say: label }, 130));
   const titleWidth = widthOf(...titles.flat());
   const start = titleWidth === 0 ? 1 : titleWidth + 12;

@@ -3,11 +3,11 @@
 import assert from 'node:assert/strict';
 import { Redis } from 'ioredis';
 import { MongoClient } from 'mongodb';
-import type { Platform, Role } from '../../../main/school/class-lab/platform.ts';
+import type { LabPlatform, ServerRole } from '../../../main/school/class-lab/platform.ts';
 import { createServerPool } from '../../../main/school/class-lab/servers/server-pool.ts';
 import { choosePorts } from '../../../main/school/class-lab/servers/ports.ts';
 import { startPlatform } from '../../../main/school/class-lab/servers/start-platform.ts';
-import { SHAPES } from '../../../main/school/class-lab/shapes.ts';
+import { LAB_SHAPES } from '../../../main/school/class-lab/shapes.ts';
 import { findProgram } from '../../../main/lab/programs/programs.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { ShapeName } from '../../../shared/model/school/class-lab.ts';
@@ -20,8 +20,8 @@ export type Trial = (lifetime: Lifetime, folder: string) => Promise<string>;
 export const secondsSince = (beganMs: number): string => `${((performance.now() - beganMs) / 1000).toFixed(1)} s`;
 
 /** In this process, without a supervisor: the trial holds the Platform itself. */
-async function platformOf(name: ShapeName, lifetime: Lifetime, folder: string): Promise<Platform> {
-  const shape = { ...SHAPES[name], size: TINY_SAMPLE };
+async function platformOf(name: ShapeName, lifetime: Lifetime, folder: string): Promise<LabPlatform> {
+  const shape = { ...LAB_SHAPES[name], size: TINY_SAMPLE };
   const pool = createServerPool({
     shape,
     folder,
@@ -43,11 +43,11 @@ async function platformOf(name: ShapeName, lifetime: Lifetime, folder: string): 
   return platform;
 }
 
-const namesWith = async (platform: Platform, role: Role): Promise<string[]> =>
+const namesWith = async (platform: LabPlatform, role: ServerRole): Promise<string[]> =>
   (await platform.withRole(role)).map(({ name }) => name);
 
 /** Through the relay, as every client. */
-function clientOf(platform: Platform, name: string, lifetime: Lifetime): Redis {
+function clientOf(platform: LabPlatform, name: string, lifetime: Lifetime): Redis {
   const client = new Redis({ host: '127.0.0.1', port: platform.server(name).port });
   lifetime.add(() => client.disconnect());
   return client.on('error', () => undefined);

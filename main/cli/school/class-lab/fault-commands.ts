@@ -9,7 +9,7 @@ import {
   SCENARIO_IDS,
   type ActiveFault,
   type FaultName,
-  type Revealed,
+  type RevealedFault,
   type ScenarioId,
   type ScenarioState,
 } from '../../../../shared/model/school/faults.ts';
@@ -117,7 +117,7 @@ function registerScenario(lab: Command): void {
 }
 
 function registerReveal(lab: Command): void {
-  addView<Revealed>(lab, {
+  addView<RevealedFault>(lab, {
     name: 'reveal',
     description: t('help.reveal'),
     json: {

@@ -1,7 +1,7 @@
 // `marsad exam`: the exam in a terminal, and the marks of the practical. It is the same sitting as in the page.
 
 import { Argument, type Command } from 'commander';
-import { MARKED, OWN, WEIGHTS, type Candidate, type ExamState } from '../../../../shared/model/school/exam.ts';
+import { MARKED, OWN, WEIGHTS, type ExamCandidate, type ExamState } from '../../../../shared/model/school/exam.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { EXIT } from '../../../terminal/exit-codes.ts';
 import { fields, type JsonShape } from '../../../terminal/json-shape.ts';
@@ -13,7 +13,7 @@ import { parseWhole } from '../../../../shared/input/numbers.ts';
 
 const RESULT = fields('endedMs', 'right', 'asked', 'answers');
 const SCORE = fields('right', 'asked', 'percent', 'isPassed', 'error', 'isClose', 'low', 'high');
-const CANDIDATE: JsonShape<Candidate> = {
+const CANDIDATE: JsonShape<ExamCandidate> = {
   ...fields('id', 'name', 'functional', 'practical', 'standing', 'why'),
   exam: { ...SCORE, sittings: '' },
   marks: fields(...MARKED),
@@ -106,7 +106,7 @@ function registerMarks(exam: Command): void {
     json: { candidates: [CANDIDATE] },
     lines: ({ candidates }) => candidateLines(candidates),
   });
-  const grade = addView<Candidate, ViewOptions & Record<(typeof MARKED)[number], string>>(exam, {
+  const grade = addView<ExamCandidate, ViewOptions & Record<(typeof MARKED)[number], string>>(exam, {
     name: 'grade [candidate]',
     description: t('help.grade'),
     read: ({ app }, options, [candidate = OWN]) =>

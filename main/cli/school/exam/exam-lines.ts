@@ -3,7 +3,7 @@
 import {
   scoreOf,
   type AskedQuestion,
-  type Candidate,
+  type ExamCandidate,
   type ExamReview,
   type ExamState,
 } from '../../../../shared/model/school/exam.ts';
@@ -80,7 +80,7 @@ export function reviewLines({ questions, topics, remarks }: ExamReview): string[
   ];
 }
 
-export function candidateLines(candidates: readonly Candidate[]): string[] {
+export function candidateLines(candidates: readonly ExamCandidate[]): string[] {
   const columns = ['id', 'name', 'exam', 'functional', 'practical', 'standing'] as const;
   return table(
     columns.map((column) => ({ title: t(`column.${column}`) })),

@@ -3,8 +3,8 @@
 import { CLASS_LAB_PROFILE } from '../../../../shared/model/school/class-lab.ts';
 import type {
   AttemptView,
-  Finding,
-  Question,
+  ExerciseFinding,
+  ExerciseQuestion,
   SchoolState,
   StepView,
 } from '../../../../shared/model/school/exercise.ts';
@@ -101,7 +101,7 @@ function labCommand(runbookId: string, parameters: Readonly<Record<string, strin
   return printableText(runCommand({ runbookId, parameters }, CLASS_LAB_PROFILE));
 }
 
-function questionLines(question: Question): readonly string[] {
+function questionLines(question: ExerciseQuestion): readonly string[] {
   if (question.kind === 'code')
     return [safeLines(question.starter), t('answer.code', { command: 'marsad school answer --file <file>' })];
   const parts = question.kind === 'choose' ? question.options : question.parts;
@@ -112,7 +112,7 @@ function questionLines(question: Question): readonly string[] {
   ];
 }
 
-function findingLines(findings: readonly Finding[], wrong: Wording | null): readonly string[] {
+function findingLines(findings: readonly ExerciseFinding[], wrong: Wording | null): readonly string[] {
   return [
     ...findings.flatMap(({ holds, words }) =>
       indented(`${holds === null ? '?' : holds ? '✓' : '✗'} ${spokenLines(words)}`),

@@ -3,7 +3,7 @@
 import { SHAPE_NAMES, type ClassServerKind, type ShapeName } from '../../../../shared/model/school/class-lab.ts';
 import type { FaultCatalogue, FaultGroup } from '../../../../shared/model/school/fault-catalogue.ts';
 import { FAULT_NAMES, SCENARIO_IDS, type FaultName } from '../../../../shared/model/school/faults.ts';
-import type { Role } from '../platform.ts';
+import type { ServerRole } from '../platform.ts';
 import { faultWords } from './fault-words.ts';
 import { SCENARIOS } from './scenarios.ts';
 
@@ -13,7 +13,7 @@ export interface FaultRule {
   /** None: it hits no server in particular. */
   readonly kinds: readonly ClassServerKind[];
   /** Where an order names nobody: the first of these that somebody has. */
-  readonly roles: readonly Role[];
+  readonly roles: readonly ServerRole[];
   /** It hits only servers that have one of `roles`. */
   readonly needsRole?: boolean;
 }

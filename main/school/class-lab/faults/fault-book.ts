@@ -5,11 +5,11 @@ import type { Lifetime } from '../../../../shared/lifetime.ts';
 import type { ActiveFault, FaultName, FaultOrder } from '../../../../shared/model/school/faults.ts';
 import type { Wording } from '../../../../shared/text.ts';
 import { appError, errorWording } from '../../../kit/app-error.ts';
-import type { Platform } from '../platform.ts';
+import type { LabPlatform } from '../platform.ts';
 import { connectionFlood, hotKey, slowQuery } from './bad-clients.ts';
 import { FAULT_RULES } from './catalogue.ts';
 import { damagedBackup } from './damaged-backup.ts';
-import type { Made, MakeFault, MakeFaultOn } from './fault.ts';
+import type { InjectedFault, MakeFault, MakeFaultOn } from './fault.ts';
 import { expiredCertificate, expiredPassword } from './locked-out.ts';
 import { lostIndex } from './lost-index.ts';
 import { newAddresses } from './new-addresses.ts';
@@ -51,7 +51,7 @@ interface Undoing {
 
 interface Entry extends Undoing {
   readonly active: ActiveFault;
-  readonly made: Made;
+  readonly made: InjectedFault;
   isHidden: boolean;
 }
 
@@ -59,10 +59,10 @@ interface Entry extends Undoing {
 const IN_THE_WAY = ['network', 'process', 'access'];
 
 export class FaultBook {
-  readonly #platform: Platform;
+  readonly #platform: LabPlatform;
   readonly #entries = new Map<string, Entry>();
 
-  constructor(platform: Platform) {
+  constructor(platform: LabPlatform) {
     this.#platform = platform;
   }
 

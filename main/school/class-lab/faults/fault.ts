@@ -3,11 +3,11 @@
 import type { Lifetime } from '../../../../shared/lifetime.ts';
 import type { Wording } from '../../../../shared/text.ts';
 import { until } from '../../../lab/servers/until.ts';
-import type { LabServer, Platform } from '../platform.ts';
+import type { LabServer, LabPlatform } from '../platform.ts';
 import { faultWords } from './fault-words.ts';
 
 export interface FaultContext {
-  readonly platform: Platform;
+  readonly platform: LabPlatform;
   /** For clients and timers. It ends before the undo, or with the lab. */
   readonly lifetime: Lifetime;
   /**
@@ -17,15 +17,15 @@ export interface FaultContext {
   onUndo(part: () => Promise<unknown>): void;
 }
 
-export interface Made {
+export interface InjectedFault {
   /** What exactly was done. */
   readonly words: Wording;
   /** Where that is known without asking a server: somebody has repaired it. */
   isOver?(): boolean;
 }
 
-export type MakeFault = (context: FaultContext) => Promise<Made>;
-export type MakeFaultOn = (context: FaultContext, server: LabServer) => Promise<Made>;
+export type MakeFault = (context: FaultContext) => Promise<InjectedFault>;
+export type MakeFaultOn = (context: FaultContext, server: LabServer) => Promise<InjectedFault>;
 
 /** Servers that were just started again need some seconds to elect a primary. */
 const SETTLE_MS = 60_000;

@@ -3,13 +3,13 @@
 import type {
   ActiveFault,
   FaultOrder,
-  Revealed,
+  RevealedFault,
   ScenarioId,
   ScenarioState,
 } from '../../../../shared/model/school/faults.ts';
 import type { Wording } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import type { Part, Platform } from '../platform.ts';
+import type { LabPart, LabPlatform } from '../platform.ts';
 import { FaultBook, reasonOf } from './fault-book.ts';
 import { faultWords } from './fault-words.ts';
 import { SCENARIOS, variantOf, type ScenarioStep } from './scenarios.ts';
@@ -21,7 +21,7 @@ interface Secret {
   readonly missed: Wording[];
 }
 
-export function faultsPart(platform: Platform) {
+export function faultsPart(platform: LabPlatform) {
   const book = new FaultBook(platform);
   let running: ScenarioState | null = null;
   let secret: Secret = { scenario: null, faults: [], missed: [] };
@@ -97,7 +97,7 @@ export function faultsPart(platform: Platform) {
     coming.set(step, timer);
   }
 
-  function reveal(): Revealed {
+  function reveal(): RevealedFault {
     callOff();
     book.reveal();
     const { scenario, faults, missed } = secret;
@@ -125,5 +125,5 @@ export function faultsPart(platform: Platform) {
     state: () => ({ faults: book.shown(), scenario: running }),
     beforeSnapshot: async () => void (await inTurn(undoAll)),
     beforeTeardown: async () => callOff(),
-  } satisfies Part;
+  } satisfies LabPart;
 }

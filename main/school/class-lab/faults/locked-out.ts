@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Redis, RedisOptions } from 'ioredis';
 import type { ServerTls } from '../../../lab/servers/redis-process.ts';
-import type { LabServer, Platform } from '../platform.ts';
+import type { LabServer, LabPlatform } from '../platform.ts';
 import { onRedis } from '../servers/roles.ts';
 import type { MakeFaultOn, FaultContext } from './fault.ts';
 import { faultWords } from './fault-words.ts';
@@ -54,7 +54,7 @@ async function lockOut(
 
 /** The usual way, then the fault's own. Where a trainee has set something third, a restart brings back what the server's file says. */
 async function getIn(
-  platform: Platform,
+  platform: LabPlatform,
   server: LabServer,
   way: WayIn,
   use: (redis: Redis) => Promise<void>,

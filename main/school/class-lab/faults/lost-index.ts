@@ -3,7 +3,7 @@
 import type { Collection, IndexDescriptionInfo } from 'mongodb';
 import { appError } from '../../../kit/app-error.ts';
 import { SAMPLE_DATABASE } from '../../../lab/sample/sample-shape.ts';
-import type { Platform } from '../platform.ts';
+import type { LabPlatform } from '../platform.ts';
 import { onMongo } from '../servers/roles.ts';
 import { patiently, type MakeFault } from './fault.ts';
 import { faultWords } from './fault-words.ts';
@@ -45,7 +45,7 @@ async function buildAgain(orders: Collection, { v: _version, ...index }: IndexDe
   return true;
 }
 
-async function onOrders<T>(platform: Platform, use: (orders: Collection) => Promise<T>): Promise<T> {
+async function onOrders<T>(platform: LabPlatform, use: (orders: Collection) => Promise<T>): Promise<T> {
   const [primary] = await platform.withRole('mongo-primary');
   if (!primary) throw appError('conflict', 'faults.no-primary');
   return onMongo(platform, primary, (client) => use(client.db(SAMPLE_DATABASE, ALONE).collection('orders')));

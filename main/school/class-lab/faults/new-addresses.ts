@@ -3,7 +3,7 @@
 
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Platform } from '../platform.ts';
+import type { LabPlatform } from '../platform.ts';
 import { allEnded } from '../servers/server-pool.ts';
 import type { MakeFault } from './fault.ts';
 import { faultWords } from './fault-words.ts';
@@ -19,7 +19,7 @@ export const newAddresses: MakeFault = async ({ platform, onUndo }) => {
 };
 
 /** Restarts nothing where no node remembers `from`. A node that is down stays down. */
-async function restartWith(platform: Platform, from: string, to: string): Promise<void> {
+async function restartWith(platform: LabPlatform, from: string, to: string): Promise<void> {
   const nodes = platform.servers('redis');
   const files = nodes.map(({ folder }) => join(folder, 'nodes.conf'));
   const known = await Promise.all(files.map((file) => readFile(file, 'utf8')));

@@ -3,7 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import type { Redis } from 'ioredis';
 import { appError } from '../../../kit/app-error.ts';
-import type { LabServer, Platform } from '../platform.ts';
+import type { LabServer, LabPlatform } from '../platform.ts';
 import { onRedis } from '../servers/roles.ts';
 import { patiently, type FaultContext } from './fault.ts';
 
@@ -36,7 +36,7 @@ export async function ownTag(redis: Redis, { name }: LabServer, first: number): 
 }
 
 /** Keys of one slot, on whichever primary has them by now. */
-export async function removeKeys(platform: Platform, keys: readonly string[]): Promise<void> {
+export async function removeKeys(platform: LabPlatform, keys: readonly string[]): Promise<void> {
   await patiently(async () => {
     const primaries = await platform.withRole('redis-primary');
     // One by one: Redis refuses several keys at once in a slot that is being moved.

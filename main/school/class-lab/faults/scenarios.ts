@@ -14,14 +14,14 @@ export interface ScenarioStep {
   readonly on?: FaultRole | typeof BARE_PRIMARY;
 }
 
-export interface Variant {
+export interface ScenarioVariant {
   readonly story: Extract<keyof typeof en, `story.${string}`>;
   readonly steps: readonly ScenarioStep[];
 }
 
 interface Scenario {
   readonly shapes: readonly ShapeName[];
-  readonly variants: readonly Variant[];
+  readonly variants: readonly ScenarioVariant[];
 }
 
 export const SCENARIOS: Readonly<Record<ScenarioId, Scenario>> = {
@@ -88,7 +88,7 @@ export const SCENARIOS: Readonly<Record<ScenarioId, Scenario>> = {
   },
 };
 
-export function variantOf(id: ScenarioId, seed: number): Variant & { readonly serverSeed: number } {
+export function variantOf(id: ScenarioId, seed: number): ScenarioVariant & { readonly serverSeed: number } {
   const { variants } = SCENARIOS[id];
   return { ...variants[seed % variants.length]!, serverSeed: Math.floor(seed / variants.length) };
 }

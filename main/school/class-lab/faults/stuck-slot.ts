@@ -2,7 +2,7 @@
 
 import type { Redis } from 'ioredis';
 import { appError } from '../../../kit/app-error.ts';
-import type { LabServer, Platform } from '../platform.ts';
+import type { LabServer, LabPlatform } from '../platform.ts';
 import { onRedis } from '../servers/roles.ts';
 import { patiently, type MakeFaultOn } from './fault.ts';
 import { faultWords } from './fault-words.ts';
@@ -34,7 +34,7 @@ export const stuckSlot: MakeFaultOn = async ({ platform, onUndo }, source) => {
 };
 
 /** The slot stays with whoever owns it now, and gets all its keys. That also mends a repair that only took the marks away. */
-async function closeSlot(platform: Platform, slot: number): Promise<boolean> {
+async function closeSlot(platform: LabPlatform, slot: number): Promise<boolean> {
   const nodes = (await platform.withRole('redis-primary')).map((server) => ({
     server,
     redis: platform.redis(server.name),

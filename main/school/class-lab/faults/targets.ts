@@ -3,7 +3,7 @@
 import { FAULT_ROLES, type FaultOrder } from '../../../../shared/model/school/faults.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { until } from '../../../lab/servers/until.ts';
-import type { LabServer, Platform, Role } from '../platform.ts';
+import type { LabServer, LabPlatform, ServerRole } from '../platform.ts';
 import { onRedis, readRoles } from '../servers/roles.ts';
 import { FAULT_RULES } from './catalogue.ts';
 import { faultWords } from './fault-words.ts';
@@ -12,7 +12,7 @@ import { BARE_PRIMARY } from './scenarios.ts';
 
 const REJOIN_MS = 10_000;
 
-export async function targetOf(platform: Platform, { fault, on, seed = 0 }: FaultOrder): Promise<LabServer> {
+export async function targetOf(platform: LabPlatform, { fault, on, seed = 0 }: FaultOrder): Promise<LabServer> {
   const { kinds, roles, needsRole = false } = FAULT_RULES[fault];
   if (needsRole && platform.shape.redis?.mode === 'cluster') await clusterIsWhole(platform);
   const named = on === undefined ? await usualOnes(platform, roles) : await serversCalled(platform, on);
@@ -30,7 +30,7 @@ export async function targetOf(platform: Platform, { fault, on, seed = 0 }: Faul
 }
 
 /** Right after an undo a node may still refuse every key. Where that lasts, the fault itself says why it cannot be made. */
-async function clusterIsWhole(platform: Platform): Promise<void> {
+async function clusterIsWhole(platform: LabPlatform): Promise<void> {
   const nodes = { ...platform, servers: () => platform.servers('redis') };
   const isWhole = async () => !Object.values(await readRoles(nodes)).includes('primary');
   await Promise.allSettled([
@@ -39,7 +39,10 @@ async function clusterIsWhole(platform: Platform): Promise<void> {
 }
 
 /** Undefined where nobody has one of the roles, as among empty nodes: any server will do then. */
-async function usualOnes(platform: Platform, roles: readonly Role[]): Promise<readonly LabServer[] | undefined> {
+async function usualOnes(
+  platform: LabPlatform,
+  roles: readonly ServerRole[],
+): Promise<readonly LabServer[] | undefined> {
   for (const role of roles) {
     const servers = await platform.withRole(role);
     if (servers.length > 0) return servers;
@@ -47,14 +50,14 @@ async function usualOnes(platform: Platform, roles: readonly Role[]): Promise<re
   return undefined;
 }
 
-async function serversCalled(platform: Platform, on: string): Promise<readonly LabServer[]> {
+async function serversCalled(platform: LabPlatform, on: string): Promise<readonly LabServer[]> {
   if (on === BARE_PRIMARY) return barePrimaries(platform);
   const role = FAULT_ROLES.find((each) => each === on);
   if (role === undefined) return [platform.server(on)];
   return role === 'app' ? platform.servers('app') : platform.withRole(role);
 }
 
-async function barePrimaries(platform: Platform): Promise<readonly LabServer[]> {
+async function barePrimaries(platform: LabPlatform): Promise<readonly LabServer[]> {
   const primaries = await platform.withRole('redis-primary');
   const replicas = await Promise.all(
     primaries.map((server) => onRedis(platform, server, (redis) => infoField(redis, 'connected_slaves'))),

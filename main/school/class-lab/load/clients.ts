@@ -5,7 +5,7 @@ import type { Collection } from 'mongodb';
 /** A request that takes longer has failed. Longer than a planned failover, shorter than a trainee's patience. */
 export const PATIENCE_MS = 10_000;
 
-export interface Ledger {
+export interface ClientLedger {
   /** Since `forget`. */
   acknowledged(): number;
   forget(): void;
@@ -16,7 +16,9 @@ export interface Ledger {
 /** Only so many of the newest are looked for: a load may run for hours. */
 const MAX_KEPT = 100_000;
 
-export function ledgerOf<Id>(countFound: (ids: readonly Id[]) => Promise<number>): Ledger & { add(id: Id): void } {
+export function ledgerOf<Id>(
+  countFound: (ids: readonly Id[]) => Promise<number>,
+): ClientLedger & { add(id: Id): void } {
   let ids: Id[] = [];
   let count = 0;
   return {

@@ -5,13 +5,13 @@ import { withinTime } from '../../../kit/within-time.ts';
 import { systemClock } from '../../../kit/system-clock.ts';
 import { SAMPLE_DATABASE } from '../../../lab/sample/sample-shape.ts';
 import { zipf, type Popularity } from '../../../load/zipf.ts';
-import type { Platform } from '../platform.ts';
-import { countDocuments, ledgerOf, PATIENCE_MS, type Ledger } from './clients.ts';
+import type { LabPlatform } from '../platform.ts';
+import { countDocuments, ledgerOf, PATIENCE_MS, type ClientLedger } from './clients.ts';
 import { openRedis } from './drivers.ts';
 import type { MongoClient } from 'mongodb';
 
 interface Store {
-  readonly ledger: Ledger;
+  readonly ledger: ClientLedger;
   read(rank: number): Promise<unknown>;
   write(): Promise<void>;
 }
@@ -20,7 +20,7 @@ interface Store {
 const KEYS = 128;
 const WRITE_EVERY = 3;
 
-export function directClients(platform: Platform, mongo: () => MongoClient) {
+export function directClients(platform: LabPlatform, mongo: () => MongoClient) {
   // A restored snapshot holds the writes of earlier clients.
   const own = randomBytes(4).toString('hex');
   const stores = [
@@ -45,7 +45,7 @@ export function directClients(platform: Platform, mongo: () => MongoClient) {
 }
 
 /** Write number n sets one bit. */
-function redisStore(platform: Platform, own: string): Store {
+function redisStore(platform: LabPlatform, own: string): Store {
   const redis = openRedis(platform);
   const keyOf = (n: number): string => `visits:${own}:${n % KEYS}`;
   const bitOf = (n: number): number => Math.floor(n / KEYS);

@@ -3,14 +3,14 @@
 import { readFileSync } from 'node:fs';
 import { Cluster, Redis } from 'ioredis';
 import { MongoClient } from 'mongodb';
-import type { Platform } from '../platform.ts';
+import type { LabPlatform } from '../platform.ts';
 import { isSingle, SENTINEL_MASTER } from '../shapes.ts';
 import { PATIENCE_MS } from './clients.ts';
 
 const NAME = 'class-clients';
 const RETRY_MS = 200;
 
-export function openRedis(platform: Platform): Redis | Cluster {
+export function openRedis(platform: LabPlatform): Redis | Cluster {
   const { shape, profile, secrets, tls } = platform;
   const at = (kind: 'redis' | 'sentinel') => platform.servers(kind).map(({ port }) => ({ host: '127.0.0.1', port }));
   const username = profile.redis?.username;
@@ -45,7 +45,7 @@ export function openRedis(platform: Platform): Redis | Cluster {
   return client;
 }
 
-export function openMongo(platform: Platform): MongoClient {
+export function openMongo(platform: LabPlatform): MongoClient {
   const { profile, secrets, tls } = platform;
   const { username, authSource = 'admin', seeds: members = [], replicaSet } = profile.mongo ?? {};
   const client = new MongoClient(`mongodb://${members.join(',')}/`, {

@@ -10,7 +10,7 @@ import { SAMPLE_DATABASE } from '../../../lab/sample/sample-shape.ts';
 import { browser } from '../../../load/browser.ts';
 import { startLoad, type LoadRun } from '../../../load/generator.ts';
 import { shopVisits } from '../../shop/visits.ts';
-import type { Part, Platform } from '../platform.ts';
+import type { LabPart, LabPlatform } from '../platform.ts';
 import { countDocuments, ledgerOf, PATIENCE_MS } from './clients.ts';
 import { directClients } from './direct-clients.ts';
 import { openMongo } from './drivers.ts';
@@ -23,7 +23,7 @@ interface Sender {
 /** Whoever asks for lost writes is told "cannot tell" after this. */
 const LOOK_MS = 4000;
 
-export function loadPart(platform: Platform) {
+export function loadPart(platform: LabPlatform) {
   let mongoClient: MongoClient | undefined;
   let direct: ReturnType<typeof directClients> | undefined;
   let run: LoadRun | undefined;
@@ -119,5 +119,5 @@ export function loadPart(platform: Platform) {
     beforeSnapshot: async () => void (await methods.stop()),
     // Its requests end with the servers.
     beforeTeardown: async () => void run?.stop(),
-  } satisfies Part<typeof methods>;
+  } satisfies LabPart<typeof methods>;
 }

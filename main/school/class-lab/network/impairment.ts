@@ -16,13 +16,13 @@ export interface Network {
 }
 
 /** What a connection suffers, in each direction. */
-export interface Condition {
+export interface NetworkCondition {
   readonly isBlocked: boolean;
   readonly delayMs: number;
   readonly lossShare: number;
 }
 
-export const CLEAR: Condition = { isBlocked: false, delayMs: 0, lossShare: 0 };
+export const CLEAR: NetworkCondition = { isBlocked: false, delayMs: 0, lossShare: 0 };
 
 /** Pure. `sender`: the server that opened the connection; null for any other program. `divided`: the servers that a partition divides. */
 export function conditionOf(
@@ -30,7 +30,7 @@ export function conditionOf(
   sender: string | null,
   target: string,
   divided: ReadonlySet<string>,
-): Condition {
+): NetworkCondition {
   if (sender === target) return CLEAR; // a member finds itself in its set by calling its own address
   let { isBlocked, delayMs, lossShare } = CLEAR;
   for (const one of impairments) {

@@ -1,7 +1,7 @@
 // One connection through the relay. Bytes keep their order and are never lost: like TCP, it only makes them late.
 
 import { connect, type Socket } from 'node:net';
-import type { Condition } from './impairment.ts';
+import type { NetworkCondition } from './impairment.ts';
 
 /** TCP sends a lost packet again after this time at the earliest, and doubles it with every further loss. */
 const RESEND_MS = 200;
@@ -11,12 +11,12 @@ const MAX_HELD_BYTES = 1024 * 1024;
 
 type Portion = Buffer | 'end' | 'close';
 
-export class Link {
+export class NetworkLink {
   readonly near: Socket;
   readonly #port: number;
   readonly #flows: Flow[];
   #far: Socket | undefined;
-  #condition: Condition = { isBlocked: true, delayMs: 0, lossShare: 0 };
+  #condition: NetworkCondition = { isBlocked: true, delayMs: 0, lossShare: 0 };
 
   /** Nothing passes before the first `suffer`. `onEnd`: both sides are closed. */
   constructor(near: Socket, port: number, onEnd: () => void) {
@@ -28,7 +28,7 @@ export class Link {
     near.on('close', () => (this.#far && !this.#far.closed ? this.#far.once('close', onEnd) : onEnd()));
   }
 
-  suffer(condition: Condition): void {
+  suffer(condition: NetworkCondition): void {
     this.#condition = condition;
     if (!this.#far && !condition.isBlocked && !this.near.destroyed) {
       this.#far = connect({ host: '127.0.0.1', port: this.#port, allowHalfOpen: true, noDelay: true });
@@ -43,13 +43,13 @@ export class Link {
 /** One direction. */
 class Flow {
   readonly #from: Socket;
-  readonly #condition: () => Condition;
+  readonly #condition: () => NetworkCondition;
   readonly #held: { readonly portion: Portion; readonly dueMs: number }[] = [];
   #heldBytes = 0;
   #to: Socket | undefined;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(from: Socket, condition: () => Condition) {
+  constructor(from: Socket, condition: () => NetworkCondition) {
     this.#from = from;
     this.#condition = condition;
     from.on('data', (portion: Buffer) => this.#take(portion));

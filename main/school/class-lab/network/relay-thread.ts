@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
 import { parentPort } from 'node:worker_threads';
 import { CLEAR, conditionOf, type Impairment } from './impairment.ts';
-import { Link } from './link.ts';
+import { NetworkLink } from './link.ts';
 import { connectionKey, findSenders } from '../../../kit/platform/senders.ts';
 
 export type RelayOrder =
@@ -26,13 +26,13 @@ interface Passage {
 const MAX_LOOKS = 3;
 
 const doors = new Map<number, Server>();
-const links = new Map<Link, Passage>();
+const links = new Map<NetworkLink, Passage>();
 const pids = new Map<string, number>();
 const divided = new Set<string>();
 let impairments: readonly Impairment[] = [];
 let identifying: Promise<void> | undefined;
 
-function apply(link: Link, { sender, target }: Passage): void {
+function apply(link: NetworkLink, { sender, target }: Passage): void {
   if (impairments.length === 0) link.suffer(CLEAR);
   else if (sender !== undefined) link.suffer(conditionOf(impairments, sender, target, divided));
 }
@@ -61,7 +61,7 @@ function identify(): Promise<void> {
 async function open(target: string, port: number, directPort: number): Promise<void> {
   if (doors.has(port)) return;
   const door = createServer({ allowHalfOpen: true, noDelay: true }, (near) => {
-    const link: Link = new Link(near, directPort, () => links.delete(link));
+    const link: NetworkLink = new NetworkLink(near, directPort, () => links.delete(link));
     const passage = { target, key: connectionKey(near.remotePort ?? 0, port), looks: 0 };
     links.set(link, passage);
     if (impairments.length === 0) link.suffer(CLEAR);

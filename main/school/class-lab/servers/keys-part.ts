@@ -2,12 +2,12 @@
 
 import { ownTag } from '../faults/redis-tools.ts';
 import { openRedis } from '../load/drivers.ts';
-import type { Part, Platform } from '../platform.ts';
+import type { LabPart, LabPlatform } from '../platform.ts';
 import { onRedis } from './roles.ts';
 
 const PROBE_MS = 1000;
 
-export function keysPart(platform: Platform) {
+export function keysPart(platform: LabPlatform) {
   let client: ReturnType<typeof openRedis> | undefined;
   return {
     methods: {
@@ -36,5 +36,5 @@ export function keysPart(platform: Platform) {
       },
     },
     state: () => ({}),
-  } satisfies Part;
+  } satisfies LabPart;
 }

@@ -4,7 +4,7 @@ import { parseWhole } from '../../../../shared/input/numbers.ts';
 import type { ClassServerKind } from '../../../../shared/model/school/class-lab.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { freePorts, isFree } from '../../../lab/servers/free-ports.ts';
-import { hasClusterBus, namesOf, SHAPES, type Shape } from '../shapes.ts';
+import { hasClusterBus, namesOf, LAB_SHAPES, type LabShape } from '../shapes.ts';
 
 export const KINDS = ['redis', 'sentinel', 'mongod', 'app', 'nginx'] as const satisfies readonly ClassServerKind[];
 
@@ -32,7 +32,7 @@ function portOffset(): number {
 }
 
 /** One list for each kind of server. */
-export function coursePorts(shape: Shape): CoursePort[][] {
+export function coursePorts(shape: LabShape): CoursePort[][] {
   const hasBus = hasClusterBus(shape);
   const offset = portOffset();
   const first = { redis: hasBus ? 7000 : 6379, sentinel: 26_379, mongod: 27_017, app: 3001, nginx: 8080 };
@@ -45,7 +45,7 @@ export function coursePorts(shape: Shape): CoursePort[][] {
 }
 
 /** A kind takes the course's ports when all are free, else those it had `before`, so that what a trainee typed stays right, else any. */
-export async function choosePorts(shape: Shape, before: Ports, leavesCourse: boolean): Promise<Ports> {
+export async function choosePorts(shape: LabShape, before: Ports, leavesCourse: boolean): Promise<Ports> {
   const chosen: Record<string, number> = {};
   const choose = async (keys: readonly string[], course: readonly number[] | null): Promise<void> => {
     const candidates = [...(course ? [course] : []), keys.map((key) => before[key])];
@@ -65,7 +65,7 @@ export async function choosePorts(shape: Shape, before: Ports, leavesCourse: boo
 /** Some ports of the course lie among those that are handed out as free, and a later shape may want them. */
 async function otherPorts(count: number): Promise<number[]> {
   const course = new Set(
-    Object.values(SHAPES).flatMap((shape) =>
+    Object.values(LAB_SHAPES).flatMap((shape) =>
       coursePorts(shape)
         .flat()
         .map(({ port }) => port),

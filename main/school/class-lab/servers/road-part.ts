@@ -4,13 +4,13 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import type { ClassServerKind } from '../../../../shared/model/school/class-lab.ts';
 import { appError } from '../../../kit/app-error.ts';
-import type { LabServer, Part, Platform } from '../platform.ts';
+import type { LabServer, LabPart, LabPlatform } from '../platform.ts';
 import { isSingle, namesOf } from '../shapes.ts';
 import { configureMongod } from './mongod-file.ts';
 import { configFileOf } from './redis-servers.ts';
 import { onMongo, onRedis } from './roles.ts';
 
-export function roadPart(platform: Platform) {
+export function roadPart(platform: LabPlatform) {
   function first(kind: 'redis' | 'mongod'): LabServer {
     if (!isSingle(platform.shape)) throw appError('not_found', 'road.other-shape', { shape: platform.shape.name });
     return platform.servers(kind)[0]!;
@@ -79,5 +79,5 @@ export function roadPart(platform: Platform) {
     methods,
     afterBuild: async () => (isSingle(platform.shape) ? follow() : undefined),
     state: () => ({}),
-  } satisfies Part<typeof methods>;
+  } satisfies LabPart<typeof methods>;
 }

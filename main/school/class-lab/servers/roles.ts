@@ -4,9 +4,9 @@ import type { Redis } from 'ioredis';
 import type { MongoClient } from 'mongodb';
 import { PATIENCE_MS, until } from '../../../lab/servers/until.ts';
 import { classWords } from '../class-words.ts';
-import type { LabServer, Platform, Role } from '../platform.ts';
+import type { LabServer, LabPlatform, ServerRole } from '../platform.ts';
 
-type Reach = Pick<Platform, 'servers' | 'redis' | 'mongo'>;
+type Reach = Pick<LabPlatform, 'servers' | 'redis' | 'mongo'>;
 
 /** By name; a server that is down, silent or in between has none. */
 export type Roles = Readonly<Record<string, string>>;
@@ -20,7 +20,7 @@ export async function readRoles(reach: Reach): Promise<Roles> {
   return Object.fromEntries(pairs.flatMap(([name, role]) => (role === null ? [] : [[name, role]])));
 }
 
-export async function withRole(reach: Reach, role: Role): Promise<readonly LabServer[]> {
+export async function withRole(reach: Reach, role: ServerRole): Promise<readonly LabServer[]> {
   const servers = reach.servers(role.startsWith('redis') ? 'redis' : 'mongod');
   const roles = await Promise.all(servers.map((server) => readRole(reach, server)));
   return servers.filter((_, index) => roles[index]?.split('/')[0] === role.split('-')[1]);

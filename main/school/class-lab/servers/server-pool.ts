@@ -6,12 +6,12 @@ import type { ClassServerKind } from '../../../../shared/model/school/class-lab.
 import { appError } from '../../../kit/app-error.ts';
 import { startRelays, type Relays } from '../network/relays.ts';
 import type { LabServer, ServerLocation } from '../platform.ts';
-import { namesOf, type Shape } from '../shapes.ts';
+import { namesOf, type LabShape } from '../shapes.ts';
 import { RelayedServer, type AnyHandle } from './lab-server.ts';
 import { directOf, KINDS, type Ports } from './ports.ts';
 
 export interface ServerPoolOptions {
-  readonly shape: Shape;
+  readonly shape: LabShape;
   readonly folder: string;
   readonly ports: Ports;
   /** Its end kills every process. */

@@ -7,7 +7,7 @@ import type { Wording } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { startServer } from '../../../lab/servers/server-process.ts';
 import { classWords } from '../class-words.ts';
-import type { ServerLocation, Platform } from '../platform.ts';
+import type { ServerLocation, LabPlatform } from '../platform.ts';
 import { isSingle, SENTINEL_MASTER, SET_NAME } from '../shapes.ts';
 import type { SnapshotNote } from '../snapshots/snapshot-store.ts';
 import { allEnded, type ServerPool } from './server-pool.ts';
@@ -18,7 +18,7 @@ import { withRole } from './roles.ts';
 
 const COMMAND_MS = 10_000;
 
-export interface PlatformStart extends Pick<Platform, 'backupsFolder' | 'lifetime' | 'signal' | 'report'> {
+export interface PlatformStart extends Pick<LabPlatform, 'backupsFolder' | 'lifetime' | 'signal' | 'report'> {
   readonly pool: ServerPool;
   /** Empty for a kind that the shape lacks. */
   readonly programs: { readonly redis: string; readonly mongod: string };
@@ -28,7 +28,7 @@ export interface PlatformStart extends Pick<Platform, 'backupsFolder' | 'lifetim
 }
 
 export interface StartedPlatform {
-  readonly platform: Platform;
+  readonly platform: LabPlatform;
   fillRedis(): Promise<void>;
 }
 
@@ -44,7 +44,7 @@ export async function startPlatform(start: PlatformStart): Promise<StartedPlatfo
   await allEnded<unknown>(starts);
   const [nodes, members] = await Promise.all(starts);
   let profile = profileOf(pool, security, backupsFolder);
-  const platform: Platform = {
+  const platform: LabPlatform = {
     shape,
     folder,
     backupsFolder,

@@ -2,14 +2,14 @@
 // with their roles and connections.
 
 import { readFile, writeFile } from 'node:fs/promises';
-import type { LabServer, Platform } from '../platform.ts';
+import type { LabServer, LabPlatform } from '../platform.ts';
 import { allEnded } from '../servers/server-pool.ts';
 import { configFileOf } from '../servers/redis-servers.ts';
 import { onMongo, onRedis, readRoles } from '../servers/roles.ts';
 import { copyFiles, writeSnapshot, type SnapshotNote } from './snapshot-store.ts';
 
 export async function takeSnapshot(
-  platform: Platform,
+  platform: LabPlatform,
   place: string,
   about: Pick<SnapshotNote, 'name' | 'ports' | 'madeWith'>,
 ): Promise<SnapshotNote> {
@@ -32,7 +32,7 @@ export async function takeSnapshot(
 }
 
 /** Gets into its files what it holds in memory only. A server that refuses is saved as its files are. Resolves with what undoes it. */
-async function flush(platform: Platform, server: LabServer): Promise<(() => Promise<void>) | null> {
+async function flush(platform: LabPlatform, server: LabServer): Promise<(() => Promise<void>) | null> {
   if (server.kind === 'mongod') {
     const checkpoint = onMongo(platform, server, (client) =>
       client.db('admin').command({ fsync: 1, maxTimeMS: 60_000 }),

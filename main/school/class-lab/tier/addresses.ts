@@ -3,20 +3,20 @@
 import { parseAddress } from '../../../../shared/address.ts';
 import type { ShopHealth } from '../../../../shared/model/school/shop.ts';
 import type { ShopConfig } from '../../shop/context.ts';
-import type { Platform } from '../platform.ts';
+import type { LabPlatform } from '../platform.ts';
 import { shopLogin } from '../servers/security.ts';
 import { isSingle, SET_NAME } from '../shapes.ts';
 
 type Uses = ShopHealth['uses'];
 
 /** `restored`: the file that a snapshot brought along. */
-export function usesOf({ shape }: Platform, restored: ShopConfig | null): Uses {
+export function usesOf({ shape }: LabPlatform, restored: ShopConfig | null): Uses {
   const isSet = restored?.mongoUrl.includes('replicaSet=') ?? !isSingle(shape);
   const isCluster = restored?.redis.cluster ?? shape.redis?.mode === 'cluster';
   return { mongo: isSet ? 'replica-set' : 'standalone', redis: isCluster ? 'cluster' : 'standalone' };
 }
 
-export function addressesFor(platform: Platform, uses: Uses): Pick<ShopConfig, 'redis' | 'mongoUrl'> {
+export function addressesFor(platform: LabPlatform, uses: Uses): Pick<ShopConfig, 'redis' | 'mongoUrl'> {
   const { profile, secrets } = platform;
   const cluster = uses.redis === 'cluster';
   const nodes = profile.redis!.seeds.slice(0, cluster ? undefined : 1).map((seed) => parseAddress(seed));

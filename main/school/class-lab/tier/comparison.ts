@@ -16,14 +16,14 @@ import { browser, type Browser } from '../../../load/browser.ts';
 import { startLoad } from '../../../load/generator.ts';
 import { LoadTally } from '../../../load/tally.ts';
 import { shopVisits } from '../../shop/visits.ts';
-import type { Instances } from './instances.ts';
+import type { ShopInstances } from './instances.ts';
 import { tierWords } from './tier-words.ts';
 import { TRIALS } from './trials.ts';
 
-export interface Stage {
+export interface ComparisonStage {
   readonly url: string;
   readonly documents: number;
-  readonly instances: Instances;
+  readonly instances: ShopInstances;
   /** Marks the turn on the chart. */
   onTurn(isOn: boolean): void;
 }
@@ -48,7 +48,10 @@ export function withChange(settings: ShopSettings, { switches, ttlSeconds, busyA
   };
 }
 
-export function startComparison({ url, documents, instances, onTurn }: Stage, order: ComparisonOrder): ComparisonRun {
+export function startComparison(
+  { url, documents, instances, onTurn }: ComparisonStage,
+  order: ComparisonOrder,
+): ComparisonRun {
   const { name, seconds = 5, rounds = 2, seed = 1 } = order;
   const { mix, perSecond, figures, given = {}, warmUp = 0, together = 1 } = TRIALS[name];
   const stopping = new AbortController();

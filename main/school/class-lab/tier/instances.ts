@@ -12,7 +12,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { writeAtomically } from '../../../kit/platform/files.ts';
 import { PATIENCE_MS } from '../../../lab/servers/until.ts';
 import type { ShopConfig } from '../../shop/context.ts';
-import type { ServerLocation, Platform } from '../platform.ts';
+import type { ServerLocation, LabPlatform } from '../platform.ts';
 import { allEnded } from '../servers/server-pool.ts';
 import { isSingle, namesOf } from '../shapes.ts';
 import { addressesFor, usesOf } from './addresses.ts';
@@ -32,9 +32,9 @@ interface Instance {
   isDeploying: boolean;
 }
 
-export type Instances = Awaited<ReturnType<typeof startInstances>>;
+export type ShopInstances = Awaited<ReturnType<typeof startInstances>>;
 
-export async function startInstances(platform: Platform) {
+export async function startInstances(platform: LabPlatform) {
   const places = namesOf(platform.shape, 'app').map((name) => platform.place(name));
   const restored = await Promise.all(places.map(readConfig));
   const possible = places.map((place, index): Instance => ({

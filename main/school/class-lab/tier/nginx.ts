@@ -11,7 +11,7 @@ import type { NginxTarget } from '../../../../shared/model/app-tier.ts';
 import { sendHttp } from '../../../connect/http.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { PATIENCE_MS, until } from '../../../lab/servers/until.ts';
-import type { ServerLocation, Platform } from '../platform.ts';
+import type { ServerLocation, LabPlatform } from '../platform.ts';
 import type { Program } from '../../../lab/programs/programs.ts';
 import { CACHE_RULES, refusalOf } from './cache-rules.ts';
 import { tierWords } from './tier-words.ts';
@@ -28,7 +28,7 @@ export interface Nginx {
 }
 
 export async function startNginx(
-  platform: Platform,
+  platform: LabPlatform,
   found: Program,
   instances: readonly ServerLocation[],
 ): Promise<Nginx> {

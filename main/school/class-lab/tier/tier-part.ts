@@ -14,11 +14,11 @@ import type {
 import { countersSince, shopFigures } from '../../../../shared/shop-figures.ts';
 import { appError, errorAdvice } from '../../../kit/app-error.ts';
 import { findProgram } from '../../../lab/programs/programs.ts';
-import type { Part, Platform } from '../platform.ts';
+import type { LabPart, LabPlatform } from '../platform.ts';
 import { CACHE_RULES, requireCachingOnly } from './cache-rules.ts';
 import { startComparison, withChange, type ComparisonRun } from './comparison.ts';
 import { openDeployHook } from './deploy-hook.ts';
-import { startInstances, type Instances } from './instances.ts';
+import { startInstances, type ShopInstances } from './instances.ts';
 import { startNginx, type Nginx } from './nginx.ts';
 
 const SITE_PATHS = ['/', '/assets/shop.css', '/images/logo.svg', '/api/bestsellers'];
@@ -28,12 +28,12 @@ const KEPT_MARKS = 40;
 interface Running {
   readonly url: string;
   readonly hook: string;
-  readonly instances: Instances;
+  readonly instances: ShopInstances;
   /** Or why there is none. */
   readonly nginx: Nginx | AppError;
 }
 
-export function tierPart(platform: Platform) {
+export function tierPart(platform: LabPlatform) {
   let tier: Running | undefined;
   let comparison: ComparisonRun | undefined;
   let marks: ShopState['marks'] = [];
@@ -46,7 +46,7 @@ export function tierPart(platform: Platform) {
   }
 
   /** For whatever would spoil a comparison. */
-  function free(): Instances {
+  function free(): ShopInstances {
     if (comparison?.state().status === 'running') throw appError('conflict', 'shop.comparing');
     return running().instances;
   }
@@ -168,5 +168,5 @@ export function tierPart(platform: Platform) {
     beforeSnapshot: methods.stopComparing,
     // Its requests end with the servers.
     beforeTeardown: async () => void comparison?.stop(),
-  } satisfies Part<typeof methods>;
+  } satisfies LabPart<typeof methods>;
 }

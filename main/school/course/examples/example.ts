@@ -1,10 +1,10 @@
 // An example as the reader gets it, and what its answer must be like.
 
 import type { ShapeName } from '../../../../shared/model/school/class-lab.ts';
-import { EXAMPLE_KINDS, type Addresses, type Example } from '../../../../shared/model/school/lesson.ts';
+import { EXAMPLE_KINDS, type ServerAddresses, type Example } from '../../../../shared/model/school/lesson.ts';
 import { SAMPLE_DATABASE } from '../../../lab/sample/sample-shape.ts';
 import { coursePorts } from '../../class-lab/servers/ports.ts';
-import { namesOf, SET_NAME, SHAPES } from '../../class-lab/shapes.ts';
+import { namesOf, SET_NAME, LAB_SHAPES } from '../../class-lab/shapes.ts';
 import type { ExampleFile } from '../format.ts';
 
 export interface ShippedExample {
@@ -46,12 +46,12 @@ export function headingOf(file: ExampleFile, shape: ShapeName, server: string | 
 /** Of one member, or else of the replica set. */
 export function mongoUrl(shape: ShapeName, server?: string): string {
   if (server) return `mongodb://{{${server}}}/${SAMPLE_DATABASE}?directConnection=true`;
-  const [seed] = namesOf(SHAPES[shape], 'mongod');
+  const [seed] = namesOf(LAB_SHAPES[shape], 'mongod');
   return `mongodb://{{${seed}}}/${SAMPLE_DATABASE}?replicaSet=${SET_NAME}`;
 }
 
-function courseAddresses(shape: ShapeName): Addresses {
-  const servers = coursePorts(SHAPES[shape]).flatMap((kind) => kind.filter(({ isBus }) => !isBus));
+function courseAddresses(shape: ShapeName): ServerAddresses {
+  const servers = coursePorts(LAB_SHAPES[shape]).flatMap((kind) => kind.filter(({ isBus }) => !isBus));
   return Object.fromEntries(
     [...servers, { name: 'listen', port: 8088 }].map(({ name, port }) => [name, `127.0.0.1:${port}`]),
   );

@@ -5,25 +5,25 @@ import { format } from 'node:util';
 import { constants, runInThisContext } from 'node:vm';
 import { parentPort, workerData } from 'node:worker_threads';
 import type { ShapeName } from '../../../../shared/model/school/class-lab.ts';
-import type { Addresses } from '../../../../shared/model/school/lesson.ts';
+import type { ServerAddresses } from '../../../../shared/model/school/lesson.ts';
 import { SAMPLE_DATABASE } from '../../../lab/sample/sample-shape.ts';
-import { namesOf, SET_NAME, SHAPES } from '../../class-lab/shapes.ts';
+import { namesOf, SET_NAME, LAB_SHAPES } from '../../class-lab/shapes.ts';
 
 export interface NodeOrder {
   readonly code: string;
   readonly shape: ShapeName;
-  readonly addresses: Addresses;
+  readonly addresses: ServerAddresses;
 }
 
 const { code, shape, addresses } = workerData as NodeOrder;
-const seeds = (kind: 'redis' | 'mongod') => namesOf(SHAPES[shape], kind).map((name) => addresses[name]!);
+const seeds = (kind: 'redis' | 'mongod') => namesOf(LAB_SHAPES[shape], kind).map((name) => addresses[name]!);
 const print = (...values: readonly unknown[]): void => void parentPort!.postMessage(format(...values));
 
 Object.assign(console, { log: print, error: print, warn: print });
 Object.assign(globalThis, { sleep });
 if (/\bredis\b/.test(code)) {
   const { Cluster, Redis } = await import('ioredis');
-  const isCluster = SHAPES[shape].redis?.mode === 'cluster';
+  const isCluster = LAB_SHAPES[shape].redis?.mode === 'cluster';
   const redis = isCluster ? new Cluster(seeds('redis').slice(0, 6)) : new Redis(seeds('redis')[0]!);
   await redis.ping(); // so that an example which measures time does not measure the connection
   Object.assign(globalThis, { redis });

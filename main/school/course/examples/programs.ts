@@ -8,7 +8,7 @@ import { signalTree, spawnTree } from '../../../kit/platform/process-tree.ts';
 import { shellWord } from '../../../kit/process/shell-words.ts';
 import { findProgram, type Program } from '../../../lab/programs/programs.ts';
 
-export interface Printed {
+export interface ProgramOutput {
   readonly text: string;
   readonly hasFailed: boolean;
 }
@@ -27,7 +27,7 @@ export async function inShell(
   script: string,
   signal: AbortSignal,
   files: Readonly<Record<string, string>> = {},
-): Promise<Printed> {
+): Promise<ProgramOutput> {
   const folder = await mkdtemp(join(tmpdir(), 'marsad-example-'));
   try {
     await mkdir(join(folder, '.bin'));
@@ -59,7 +59,7 @@ export async function inShell(
 }
 
 /** redis-cli prints no prompt into a pipe. It refuses a lone quote without asking the server, and that refusal marks where an answer ends. */
-export async function inRedisCli(command: string, code: string, signal: AbortSignal): Promise<Printed> {
+export async function inRedisCli(command: string, code: string, signal: AbortSignal): Promise<ProgramOutput> {
   const lines = code.split('\n').filter((line) => line.trim() !== '');
   const typed = lines.map((line) => `${line}\n"\n`).join('');
   const { text, hasFailed } = await inShell(`${command} --no-raw < typed`, signal, { typed });
@@ -77,7 +77,7 @@ export async function inRedisCli(command: string, code: string, signal: AbortSig
 }
 
 /** An nginx of its own, so that the lab's stays as it is. Without `commands` it only tests the configuration. */
-export async function inNginx(site: string, commands: string | undefined, signal: AbortSignal): Promise<Printed> {
+export async function inNginx(site: string, commands: string | undefined, signal: AbortSignal): Promise<ProgramOutput> {
   const { version } = await programOf('nginx');
   const hasLogOption = version.localeCompare('1.19.5', 'en', { numeric: true }) >= 0;
   const nginx = `nginx -p "$PWD/" -c main.conf${hasLogOption ? ' -e error.log' : ''}`;

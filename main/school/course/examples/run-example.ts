@@ -5,14 +5,14 @@ import type { ClassLabState } from '../../../../shared/model/school/class-lab.ts
 import {
   ADDRESS_PLACE,
   withAddresses,
-  type Addresses,
+  type ServerAddresses,
   type ExampleRun,
 } from '../../../../shared/model/school/lesson.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { freePorts } from '../../../lab/servers/free-ports.ts';
 import { withRole } from './roles.ts';
 import { headingOf, mongoUrl, unmetIn, type ShippedExample } from './example.ts';
-import { inNginx, inRedisCli, inShell, type Printed } from './programs.ts';
+import { inNginx, inRedisCli, inShell, type ProgramOutput } from './programs.ts';
 import { inMongosh, inNode } from './threads.ts';
 
 const LIMIT_MS = 90_000;
@@ -30,7 +30,7 @@ export async function runExample(
   const { shown, file } = example;
   const { shape } = shown;
   if (lab.status !== 'ready' || lab.shape !== shape) throw appError('blocked', 'course.needs-lab', { shape });
-  const addresses: Addresses = {
+  const addresses: ServerAddresses = {
     ...Object.fromEntries(lab.servers.map(({ name, address }) => [name, address])),
     listen: `127.0.0.1:${(await freePorts(1))[0]}`,
   };
@@ -43,7 +43,7 @@ export async function runExample(
   const server = file.on && !(file.on in addresses) ? await withRole(lab, file.on) : file.on;
   const heading = fill(headingOf(file, shape, server));
 
-  function run(code: string, signal: AbortSignal, isTidying = false): Promise<Printed> {
+  function run(code: string, signal: AbortSignal, isTidying = false): Promise<ProgramOutput> {
     if (file.redis) return inRedisCli(heading, fill(code), signal);
     if (file.mongosh) return inMongosh(fill(mongoUrl(shape, server)), fill(code), signal);
     if (file.js) return inNode({ code: fill(code), shape, addresses }, signal);

@@ -4,10 +4,10 @@ import { MessageChannel, Worker, type WorkerOptions } from 'node:worker_threads'
 import { BSON, MongoClient, type Document } from 'mongodb';
 import type { NodeOrder } from './node-thread.ts';
 import type { DriverCall, MongoshOrder } from './mongosh-thread.ts';
-import type { Printed } from './programs.ts';
+import type { ProgramOutput } from './programs.ts';
 
 /** The thread posts each line that it prints, and then null. */
-async function inThread(file: URL, options: WorkerOptions, signal: AbortSignal): Promise<Printed> {
+async function inThread(file: URL, options: WorkerOptions, signal: AbortSignal): Promise<ProgramOutput> {
   signal.throwIfAborted();
   const lines: string[] = [];
   const ended = Promise.withResolvers<boolean>();
@@ -23,12 +23,12 @@ async function inThread(file: URL, options: WorkerOptions, signal: AbortSignal):
   return { text: lines.join('\n'), hasFailed };
 }
 
-export function inNode(workerData: NodeOrder, signal: AbortSignal): Promise<Printed> {
+export function inNode(workerData: NodeOrder, signal: AbortSignal): Promise<ProgramOutput> {
   return inThread(new URL('node-thread.ts', import.meta.url), { workerData }, signal);
 }
 
 /** In mongosh nobody writes `await`. So the thread blocks on each call, while the driver answers it here. */
-export async function inMongosh(url: string, code: string, signal: AbortSignal): Promise<Printed> {
+export async function inMongosh(url: string, code: string, signal: AbortSignal): Promise<ProgramOutput> {
   const client = new MongoClient(url, { promoteLongs: false, serverSelectionTimeoutMS: 20_000, appName: 'mongosh' });
   const { port1: here, port2: port } = new MessageChannel();
   const answered = new Int32Array(new SharedArrayBuffer(4));

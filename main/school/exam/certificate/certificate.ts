@@ -2,7 +2,7 @@
 
 import { randomInt } from 'node:crypto';
 import type { Certificate, CertificateCheck } from '../../../../shared/model/school/certificate.ts';
-import type { Candidate } from '../../../../shared/model/school/exam.ts';
+import type { ExamCandidate } from '../../../../shared/model/school/exam.ts';
 import { inBoth, say, type Wording } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { checkSeal } from './seal.ts';
@@ -15,7 +15,7 @@ interface Order extends Pick<Certificate, 'name' | 'trainer' | 'arabicName' | 'a
 }
 
 /** Throws `blocked`, with the reason, unless the candidate has passed. */
-export function certificateOf({ standing, why, exam, functional, marks }: Candidate, order: Order): Certificate {
+export function certificateOf({ standing, why, exam, functional, marks }: ExamCandidate, order: Order): Certificate {
   const isEarned = standing === 'passed' || (standing === 'close' && order.practicalDecides);
   if (!isEarned || exam === null || functional === null || marks === null) {
     throw appError('blocked', 'exam.not-earned', { why }, standing === 'close' ? { advice: 'exam.close.hint' } : {});

@@ -5,7 +5,7 @@ import { oncePer } from '../../../../shared/once-per.ts';
 import { inBoth, type Wording } from '../../../../shared/text.ts';
 import type { OpenedStream } from '../../../kit/handlers.ts';
 import { live } from '../../../kit/live.ts';
-import { createClassroomClient, REPORT_EVERY_MS, type Work } from '../../classroom/client.ts';
+import { createClassroomClient, REPORT_EVERY_MS, type TraineeWork } from '../../classroom/client.ts';
 import { createTrainer } from '../../classroom/trainer.ts';
 import { sittingsOf } from '../exam/sittings-of.ts';
 import type { SchoolEngine } from '../school-engine.ts';
@@ -77,7 +77,7 @@ function repeat(lifetime: Lifetime, pauseMs: number, work: () => Promise<void>, 
 }
 
 /** All that a trainer's console learns of this one, and all that it can have it do. */
-function workOf(engine: SchoolEngine): Work {
+function workOf(engine: SchoolEngine): TraineeWork {
   const exercises = exercisesOf(engine);
   const titles = new Map<string, Wording>();
 

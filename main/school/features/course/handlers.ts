@@ -16,7 +16,7 @@ import {
   progressOf,
   questionsOf,
   withAnswer,
-  type Material,
+  type RoundMaterial,
 } from '../../course/rounds.ts';
 import { readLesson, readSessions } from '../../course/sessions.ts';
 import { readQuestions } from '../../exam/questions.ts';
@@ -30,7 +30,10 @@ export function courseHandlers({ host, classLab, clock, reportFile }: SchoolEngi
     initial: NO_RECORD,
     report: reportFile,
   });
-  const material = async (): Promise<Material> => ({ sessions: await readSessions(), bank: await readQuestions() });
+  const material = async (): Promise<RoundMaterial> => ({
+    sessions: await readSessions(),
+    bank: await readQuestions(),
+  });
 
   return {
     'course.sessions': readSessions,

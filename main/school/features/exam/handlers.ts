@@ -3,7 +3,7 @@
 
 import { join } from 'node:path';
 import type { examContract } from '../../../../shared/contract/school/exam.ts';
-import type { Candidate } from '../../../../shared/model/school/exam.ts';
+import type { ExamCandidate } from '../../../../shared/model/school/exam.ts';
 import { audited } from '../../../audit/audited.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { Handlers } from '../../../kit/handlers.ts';
@@ -21,7 +21,7 @@ export function examHandlers(engine: SchoolEngine): Handlers<typeof examContract
   const register = registerAt(join(host.paths.data, 'school', 'certificates.json'), engine.reportFile);
   const key = createOperatorKey({ settingsFolder: host.paths.settings, secrets: host.secrets, now: clock.now });
 
-  async function candidates(): Promise<readonly Candidate[]> {
+  async function candidates(): Promise<readonly ExamCandidate[]> {
     const { marks } = await register.read();
     const byId = new Map(marks.map(({ candidate, ...points }) => [candidate, points]));
     const { workKnownTo } = await import('./work.ts'); // exercises and classes would slow down the start of every command
@@ -29,7 +29,7 @@ export function examHandlers(engine: SchoolEngine): Handlers<typeof examContract
   }
 
   /** By its id, or by a name that only one has. */
-  async function find(wanted: string): Promise<Candidate> {
+  async function find(wanted: string): Promise<ExamCandidate> {
     const all = await candidates();
     const named = all.filter(({ name }) => name === wanted);
     const found = all.find(({ id }) => id === wanted) ?? (named.length === 1 ? named[0] : undefined);

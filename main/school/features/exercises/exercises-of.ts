@@ -1,12 +1,12 @@
 // The attempts of a console, for every feature that asks. They are made at the first call: most consoles never go to school.
 
-import { createAttempts, type Attempts } from '../../exercises/attempts.ts';
+import { createAttempts, type ExerciseAttempts } from '../../exercises/attempts.ts';
 import type { Grounds } from '../../exercises/grounds.ts';
 import { openRecords } from '../../exercises/record.ts';
 import type { SchoolEngine } from '../school-engine.ts';
 import { groundsOf } from './grounds-of.ts';
 
-export interface Exercises extends Attempts {
+export interface Exercises extends ExerciseAttempts {
   readonly grounds: Grounds;
 }
 

@@ -1,7 +1,7 @@
 // What the trainer is asked before an order goes out, or results are deleted. Without a trainee it is about the whole class.
 
 import { useState } from 'react';
-import type { Order } from '../../../../shared/contract/school/classroom.ts';
+import type { TrainerOrder } from '../../../../shared/contract/school/classroom.ts';
 import type { ClassBoard, TraineeRow } from '../../../../shared/model/school/classroom.ts';
 import { AskDialog } from '../../../components/Dialog.tsx';
 import { Segmented, TextField } from '../../../components/Field.tsx';
@@ -18,7 +18,7 @@ export interface Asking {
   readonly trainee?: TraineeRow;
 }
 
-export async function sendOrder(classId: string, traineeId: string | undefined, order: Order): Promise<void> {
+export async function sendOrder(classId: string, traineeId: string | undefined, order: TrainerOrder): Promise<void> {
   const sent = await call('classroom.order', { classId, order, ...(traineeId !== undefined && { traineeId }) });
   showToast({ health: 'healthy', text: wordsOf(en)('ordered', sent) });
 }
@@ -28,7 +28,7 @@ export function OrderDialog({ kind, trainee, board, onClose }: Asking & { board:
   const [text, setText] = useState('');
   const [minutes, setMinutes] = useState<(typeof MINUTES)[number]>('10');
   const common = { title: t(`${kind}.title`, { name: (trainee ?? board).name }), action: t(`${kind}.action`), onClose };
-  const send = (order: Order) => () => sendOrder(board.id, trainee?.id, order);
+  const send = (order: TrainerOrder) => () => sendOrder(board.id, trainee?.id, order);
   switch (kind) {
     case 'message':
       return (

@@ -1,11 +1,11 @@
 // A picture of a lesson, as the shared layout has placed it. It scales with the text around it.
 
-import type { Picture, Tone } from '../../../../shared/model/school/lesson.ts';
+import type { Picture, PictureTone } from '../../../../shared/model/school/lesson.ts';
 import { layOut, PICTURE_FONT_SIZE, PICTURE_WIDTH, type Mark } from '../../../../shared/model/school/picture-layout.ts';
 import { Markdown } from '../../../components/Markdown.tsx';
 import { useUi } from '../../../stores/ui-store.ts';
 
-const COLOURS: Readonly<Record<Tone, string>> = {
+const COLOURS: Readonly<Record<PictureTone, string>> = {
   good: 'var(--healthy)',
   bad: 'var(--critical)',
   warn: 'var(--attention)',

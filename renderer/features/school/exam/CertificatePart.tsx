@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import type { Certificate } from '../../../../shared/model/school/certificate.ts';
-import { MARKED, OWN, WEIGHTS, type Candidate } from '../../../../shared/model/school/exam.ts';
+import { MARKED, OWN, WEIGHTS, type ExamCandidate } from '../../../../shared/model/school/exam.ts';
 import { PRACTICAL } from '../../../../shared/model/school/exercise.ts';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
@@ -84,7 +84,7 @@ export function CertificatePart({ wanted = OWN }: { readonly wanted: string | un
   );
 }
 
-function Grades({ candidate, onGraded }: { readonly candidate: Candidate; onGraded(): void }) {
+function Grades({ candidate, onGraded }: { readonly candidate: ExamCandidate; onGraded(): void }) {
   const t = useWords(en);
   const { id, exam, functional, marks, practical } = candidate;
   const [typed, setTyped] = useState<Partial<Record<(typeof MARKED)[number], string>>>({});

@@ -1,7 +1,7 @@
 // Asks for the two names, signs the certificate and hands over its PDF.
 
 import { useState } from 'react';
-import type { Candidate } from '../../../../shared/model/school/exam.ts';
+import type { ExamCandidate } from '../../../../shared/model/school/exam.ts';
 import { AskDialog } from '../../../components/Dialog.tsx';
 import { CheckField, TextField } from '../../../components/Field.tsx';
 import { call } from '../../../rpc/connection.ts';
@@ -11,7 +11,7 @@ import { saveDocument } from '../../run/save-document.ts';
 import en from './en.json';
 
 interface IssueDialogProps {
-  readonly candidate: Candidate;
+  readonly candidate: ExamCandidate;
   readonly lastTrainer: string;
   readonly needsPassphrase: boolean;
   onIssued(): void;

@@ -2,7 +2,7 @@
 
 import { useEffect, useRef, useState } from 'react';
 import { Radio, RadioGroup } from 'react-aria-components';
-import type { AskedQuestion, Sitting } from '../../../../shared/model/school/exam.ts';
+import type { AskedQuestion, ExamSitting } from '../../../../shared/model/school/exam.ts';
 import { Button } from '../../../components/Button.tsx';
 import { AskDialog } from '../../../components/Dialog.tsx';
 import { CheckField } from '../../../components/Field.tsx';
@@ -17,7 +17,7 @@ import { Said } from './Said.tsx';
 type Change = Partial<Pick<AskedQuestion, 'chosen' | 'isMarked'>>;
 
 interface SittingViewProps {
-  readonly sitting: Sitting;
+  readonly sitting: ExamSitting;
   readonly endsMs: number;
   /** The engine knows better: it has ended, or an answer did not arrive. */
   readonly onStale: () => void;

@@ -5,8 +5,8 @@ import { useState, type DragEvent } from 'react';
 import { ArrowDown, ArrowUp, GripVertical } from 'lucide-react';
 import {
   WRONG_ANSWER_COSTS,
-  type Part,
-  type Question,
+  type ExercisePart,
+  type ExerciseQuestion,
   type StepAnswer,
 } from '../../../../shared/model/school/exercise.ts';
 import { Button } from '../../../components/Button.tsx';
@@ -42,7 +42,7 @@ function Send({ answer, isLocked, isPending, onAnswer }: AnswerProps & { readonl
   );
 }
 
-export function OrderAnswer({ parts, ...props }: AnswerProps & { readonly parts: readonly Part[] }) {
+export function OrderAnswer({ parts, ...props }: AnswerProps & { readonly parts: readonly ExercisePart[] }) {
   const t = useWords(en);
   const [order, setOrder] = useDraft(props.draftName, idsOf(props.given) ?? parts.map(({ id }) => id));
   const [moved, setMoved] = useState<string>();
@@ -94,7 +94,7 @@ export function OrderAnswer({ parts, ...props }: AnswerProps & { readonly parts:
   );
 }
 
-export function PlaceAnswer({ places, parts, ...props }: AnswerProps & Extract<Question, { kind: 'place' }>) {
+export function PlaceAnswer({ places, parts, ...props }: AnswerProps & Extract<ExerciseQuestion, { kind: 'place' }>) {
   const t = useWords(en);
   const [placed, setPlaced] = useDraft<readonly (string | null)[]>(
     props.draftName,
@@ -132,7 +132,7 @@ export function PlaceAnswer({ places, parts, ...props }: AnswerProps & Extract<Q
   );
 }
 
-export function ChooseAnswer({ options, ...props }: AnswerProps & { readonly options: readonly Part[] }) {
+export function ChooseAnswer({ options, ...props }: AnswerProps & { readonly options: readonly ExercisePart[] }) {
   const [chosen, setChosen] = useDraft(props.draftName, idsOf(props.given)?.[0] ?? null);
   return (
     <>

@@ -1,7 +1,7 @@
 // One step of an exercise. The one that is to be done is open: what to do, what is seen, the sentence for a known mistake, and hints.
 
 import { Lightbulb } from 'lucide-react';
-import type { Finding, StepAnswer, StepView } from '../../../../shared/model/school/exercise.ts';
+import type { ExerciseFinding, StepAnswer, StepView } from '../../../../shared/model/school/exercise.ts';
 import type { Attempt } from '../../../../shared/model/school/progress.ts';
 import { Button } from '../../../components/Button.tsx';
 import { CodeBlock } from '../../../components/Code.tsx';
@@ -120,7 +120,7 @@ function OpenStep({ step, attempt, isLocked, hasLab }: ExerciseStepProps) {
   );
 }
 
-export function Findings({ findings }: { readonly findings: readonly Finding[] }) {
+export function Findings({ findings }: { readonly findings: readonly ExerciseFinding[] }) {
   const t = useWords(en);
   if (findings.length === 0) return null;
   return (

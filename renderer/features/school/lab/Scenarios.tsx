@@ -3,7 +3,7 @@
 import { useState } from 'react';
 import type { ClassLabState } from '../../../../shared/model/school/class-lab.ts';
 import type { ScenarioInfo } from '../../../../shared/model/school/fault-catalogue.ts';
-import type { Revealed } from '../../../../shared/model/school/faults.ts';
+import type { RevealedFault } from '../../../../shared/model/school/faults.ts';
 import { Age } from '../../../components/Age.tsx';
 import { Dialog } from '../../../components/Dialog.tsx';
 import { SelectField, TextField } from '../../../components/Field.tsx';
@@ -22,7 +22,7 @@ interface ScenariosProps {
 
 export function Scenarios({ lab, scenarios }: ScenariosProps) {
   const t = useWords(en);
-  const [revealed, setRevealed] = useState<Revealed>();
+  const [revealed, setRevealed] = useState<RevealedFault>();
   const running = scenarios.find(({ id }) => id === lab.scenario?.id);
   return (
     <Panel
@@ -90,7 +90,7 @@ function ScenarioChoice({ scenarios }: Pick<ScenariosProps, 'scenarios'>) {
   );
 }
 
-function Story({ revealed, onClose }: { readonly revealed: Revealed; readonly onClose: () => void }) {
+function Story({ revealed, onClose }: { readonly revealed: RevealedFault; readonly onClose: () => void }) {
   const t = useWords(en);
   const { scenario, faults, missed } = revealed;
   return (
