@@ -151,7 +151,7 @@ export function createAuditLog(options: AuditLogOptions): AuditLog {
   /** Several consoles of this machine may write: each holds the log while it adds its line. */
   async function exclusively<Result>(work: (assertHeld: AssertHeld) => Promise<Result>): Promise<Result> {
     await mkdir(folder, { recursive: true, mode: 0o700 });
-    return withFileLock(logFile, { staleMs: 5_000, waitMs: 8_000, lookEveryMs: 20 }, work);
+    return withFileLock(logFile, { staleMs: 5_000, waitMs: 8_000, lookEveryMs: 20, attempts: 3 }, work);
   }
 
   function inOrder<Result>(work: (assertHeld: AssertHeld) => Promise<Result>): Promise<Result> {

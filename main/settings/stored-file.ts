@@ -121,7 +121,7 @@ export async function withLock<Result>(
   });
   let isHeld = false;
   try {
-    return await withFileLock(path, { staleMs: 10_000, waitMs: 20_000, lookEveryMs: 50 }, (assertHeld) => {
+    return await withFileLock(path, { staleMs: 10_000, waitMs: 20_000, lookEveryMs: 50, attempts: 3 }, (assertHeld) => {
       isHeld = true;
       return work(assertHeld);
     });

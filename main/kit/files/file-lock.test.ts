@@ -70,3 +70,13 @@ function holderOf(file: string): string {
 async function message(child: ChildProcess): Promise<unknown> {
   return (await once(child, 'message'))[0];
 }
+
+test('work that lost its lock in a stall begins again with a new one', async () => {
+  let [begun, written] = [0, 0];
+  await withFileLock(join(folder, 'again'), { ...SHORT, attempts: 5 }, async (assertHeld) => {
+    if ((begun += 1) === 1) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, SHORT.staleMs / 2 + 50);
+    assertHeld();
+    written += 1;
+  });
+  assert.deepEqual([begun > 1, written], [true, 1]);
+});

@@ -3,6 +3,7 @@
 // its lock without knowing, so it must ask once more right before it writes.
 
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import lockfile from 'proper-lockfile';
 import { appError } from '../app-error.ts';
 
@@ -12,6 +13,8 @@ export interface FileLockOptions {
   /** How long to wait for another holder, and how often to look. */
   readonly waitMs: number;
   readonly lookEveryMs: number;
+  /** How often the work may begin, if it loses the lock. Only for work that can be repeated up to its last `assertHeld`. */
+  readonly attempts?: number;
 }
 
 /** Throws `conflict` where the lock may be another's by now: then nothing more is written. */
@@ -23,9 +26,11 @@ export type AssertHeld = () => void;
  */
 export async function withFileLock<Result>(
   path: string,
-  { staleMs, waitMs, lookEveryMs }: FileLockOptions,
+  options: FileLockOptions,
   work: (assertHeld: AssertHeld) => Promise<Result>,
 ): Promise<Result> {
+  const { staleMs, waitMs, lookEveryMs, attempts = 1 } = options;
+  let lostError: unknown = null;
   let isLost = false;
   const release = await lockfile.lock(path, {
     realpath: false,
@@ -44,12 +49,18 @@ export async function withFileLock<Result>(
     return await work(() => {
       look();
       if (!isLost) return;
-      throw appError('conflict', 'kit.lock-lost-console-stood-still', { path });
+      lostError = appError('conflict', 'kit.lock-lost-console-stood-still', { path });
+      throw lostError;
     });
+  } catch (error) {
+    if (error !== lostError || attempts <= 1) throw error;
   } finally {
     clearInterval(looking);
+    // The library learns at its next renewal whether the lock is another's by now. Before that, releasing would remove the other's.
+    if (lostError !== null) await delay(staleMs);
     await release().catch(() => undefined); // lost already: nothing left to give back
   }
+  return withFileLock(path, { ...options, attempts: attempts - 1 }, work);
 }
 
 // The pen of a folder: of several consoles that would all write the same, one does. When it ends, another takes over.

@@ -66,7 +66,7 @@ export async function appendShared(path: string, what: Wording, lines: readonly 
   const folder = dirname(path);
   try {
     await mkdir(folder, { recursive: true, mode: 0o700 });
-    await withFileLock(path, { staleMs: 5_000, waitMs: 8_000, lookEveryMs: 20 }, async (assertHeld) => {
+    await withFileLock(path, { staleMs: 5_000, waitMs: 8_000, lookEveryMs: 20, attempts: 3 }, async (assertHeld) => {
       const file = await openPlain(path, { to: 'append' });
       try {
         const { size } = await file.stat();
