@@ -111,7 +111,7 @@ async function whileServing(
 /** In the installation: loads every library that the engine imports, writes to a bucket, and opens the console in a browser. */
 async function useLibraries({ root, env }: Installation, { s3, chromium }: Scene, address: string): Promise<void> {
   const libraries = globSync('{main,shared}/**/*.ts', { cwd: root })
-    .filter((path) => !/^main\/school\/shop\/|\.test\.ts$/.test(path))
+    .filter((path) => !/^main\/school\/shop\/|^main\/cli\/package\/bundle|\.test\.ts$/.test(path))
     .flatMap((path) => [
       ...stripTypeScriptTypes(readFileSync(join(root, path), 'utf8')).matchAll(
         /(?:^(?:import|\}) [^\n]*from |await import\()'([^.'][^']*)'/gm,

@@ -8,9 +8,10 @@ import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Lifetime } from '../../../shared/lifetime.ts';
-import { underRules, type Imitated } from '../../fixtures/systems/under-rules.ts';
-import { MAIN } from '../../fixtures/processes/engine-file.ts';
+import { REPOSITORY, underRules, type Imitated } from '../../fixtures/systems/under-rules.ts';
 
+/** The sources, because the rules are imposed on one of their modules, of which the bundle has its own copy. */
+const MAIN = join(REPOSITORY, 'main/cli/main.ts');
 /** The user's folder. Its first letter is one that macOS decomposes. */
 export const HOME_NAME = 'أمينة قواعد البيانات';
 const COMMAND_TIMEOUT_MS = 600_000;
