@@ -2,7 +2,7 @@
 
 import { isSameElement, rawValue } from '../../../mongo/values/documents.ts';
 import { shellText } from '../../../mongo/values/print.ts';
-import { documentFrom, eachField, type RawField, type RawFields } from '../../mongo/bson/bson.ts';
+import { documentFrom, eachField, FieldCursor, type RawField, type RawFields } from '../../mongo/bson/bson.ts';
 import type { MergeStep, ValueModel } from '../merge.ts';
 import { ROOT_PATH, namesIn, pathsOverlap, pathOf, type FieldPath } from '../paths.ts';
 
@@ -84,6 +84,9 @@ export interface FieldDifference {
 
 function differences(path: FieldPath, from: Field, to: Field): readonly FieldDifference[] {
   if (isSame(from, to)) return [];
+  if (from?.type !== DOCUMENT || to?.type !== DOCUMENT) return [{ path, from, to }];
+  const ofValues = valueDifferences(path, from.bytes, to.bytes);
+  if (ofValues) return ofValues;
   const [a, b] = [childrenOf(from), childrenOf(to)];
   if (!a || !b) return [{ path, from, to }];
   const common = [...a.keys()].filter((name) => b.has(name));
@@ -92,6 +95,23 @@ function differences(path: FieldPath, from: Field, to: Field): readonly FieldDif
   return [...new Set([...a.keys(), ...b.keys()])]
     .filter((name) => !isSame(a.get(name), b.get(name)))
     .flatMap((name) => differences(path + pathOf(name), a.get(name), b.get(name)));
+}
+
+/** For the usual case, which needs no maps. Null unless both have the same names in the same order, each once and in ASCII. */
+function valueDifferences(path: FieldPath, from: Buffer, to: Buffer): readonly FieldDifference[] | null {
+  const [a, b, names] = [new FieldCursor(from), new FieldCursor(to), new Set<string>()];
+  const changed: [string, RawField, RawField][] = [];
+  while (a.next()) {
+    const { name } = a;
+    if (!b.next() || !b.isNamed(name) || /[^ -~]/.test(name) || names.has(name)) return null;
+    names.add(name);
+    const [old, now] = [
+      { type: a.type, bytes: a.value },
+      { type: b.type, bytes: b.value },
+    ];
+    if (!isSame(old, now)) changed.push([name, old, now]);
+  }
+  return b.next() ? null : changed.flatMap(([name, old, now]) => differences(path + pathOf(name), old, now));
 }
 
 export const fieldDifferences = (from: Buffer | null, to: Buffer | null): readonly FieldDifference[] =>
