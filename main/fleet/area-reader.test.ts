@@ -90,3 +90,16 @@ test('a clock that is set back does not make an answer last for hours', async ()
   clock.turnBack(3_600_000);
   assert.equal((await reader.read(1000, signal)).kind, 'read');
 });
+
+test('servers that all miss one deadline are late, until they have been silent as long as one that is down', async () => {
+  const clock = manualClock();
+  let error: AppError | undefined;
+  const reader = areaReader({ clock, periodMs: 0, ask: async () => (error ? Promise.reject(error) : 42) });
+  const kindAfter = async (ms: number) => (await clock.advance(ms), (await reader.read(1000, signal)).kind);
+  assert.equal(await kindAfter(0), 'read');
+  error = new AppError('unreachable', 'refused');
+  assert.equal(await kindAfter(1000), 'failed');
+  error = new AppError('timeout', 'silent');
+  assert.equal(await kindAfter(1000), 'late');
+  assert.equal(await kindAfter(3000), 'failed');
+});
