@@ -22,7 +22,7 @@ export default defineConfig({
   workers: suite === 'full' ? 2 : 1,
   fullyParallel: false,
   // One patience for all stories: it costs time only where one fails.
-  timeout: 420_000,
+  timeout: 720_000,
   expect: { timeout: 110_000 },
   use: { actionTimeout: 110_000 },
   forbidOnly: process.env['CI'] === 'true',

@@ -3,6 +3,9 @@
 import type { Locator, Page } from 'playwright/test';
 import { expect } from './demo.ts';
 
+/** A restore of both databases starts several servers, beside those of all the other tests. */
+const LONGEST_RUN_MS = 300_000;
+
 /** The one accent button of the plan on screen. */
 export function startButton(page: Page): Locator {
   return page.getByRole('group', { name: 'Start' }).getByRole('button');
@@ -20,7 +23,15 @@ export async function startPlan(page: Page): Promise<void> {
 export async function startAndFinish(page: Page): Promise<void> {
   await page.getByLabel('Reason').fill('an end-to-end story');
   await startPlan(page);
-  await expect(page.getByText(/^Done in /)).toBeVisible();
+  await expectDone(page);
+}
+
+/** A run that ends otherwise, or not at all, fails the story with what its page says. */
+export async function expectDone(page: Page): Promise<void> {
+  const ends = ['done', 'incomplete', 'failed', 'blocked', 'cancelled'].map((status) => `[data-run-status=${status}]`);
+  await Promise.allSettled([page.locator(ends.join()).waitFor({ timeout: LONGEST_RUN_MS })]);
+  const said = await page.getByRole('main').innerText();
+  expect(said.replaceAll(/\n+/g, ' | ')).toMatch(/\| Done in /);
 }
 
 /** Chooses from a select of the plan's form. */

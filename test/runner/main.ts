@@ -38,9 +38,10 @@ const { signal } = over;
 setMaxListeners(0, signal);
 
 const lanesInMemory = Math.max(1, Math.floor(process.availableMemory() / LANE_BYTES));
-const lanes = Math.min(2 * availableParallelism(), lanesInMemory);
+/** More only while the processors have time left: on saturated ones mongod takes up to fifty times its processor time, and misses every deadline. */
+const lanes = Math.min(availableParallelism(), lanesInMemory);
 /** Most files wait for their servers half of the time. */
-const mostLanes = Math.min(4 * availableParallelism(), lanesInMemory);
+const mostLanes = Math.min(3 * availableParallelism(), lanesInMemory);
 
 function add(file: string, results: readonly Result[], tookMs: number): void {
   report.add(file, results, tookMs);
@@ -121,7 +122,7 @@ await screens;
 const runIntegration = () => runFiles(integration, { suite, lanes, mostLanes, ...forFiles });
 const runStories = async () => has('e2e') && stories();
 // In the full suite both build packages in dist/.
-if (suite === 'quick' && lanesInMemory > lanes + 1) await Promise.all([runIntegration(), runStories()]);
+if (suite === 'quick' && lanesInMemory > 2 * lanes + 1) await Promise.all([runIntegration(), runStories()]);
 else await runIntegration().then(runStories);
 await checked;
 

@@ -73,7 +73,7 @@ export async function runFiles(files: readonly string[], options: RunOptions): P
   await Promise.all(ends);
 }
 
-const IDLE_MS = 1500;
+const IDLE_MS = 1000;
 const IDLE_SHARE = 0.1;
 
 /** Many files wait for an election or a timeout. The returned function says whether the processors had time left since it last did. */

@@ -36,6 +36,7 @@ export function RunBanner({ state, rows, texts, nowMs }: RunBannerProps) {
   const mayPlanAgain = isOver(run.status) && (run.status !== 'done' || run.dryRun);
   return (
     <div
+      data-run-status={run.status}
       className={`row flex-wrap gap-x-14 gap-y-8 min-h-60 px-16 py-9 border border-line border-s-3 rounded-panel transition-colors duration-(--slow) [&>svg]:size-14 ${isStuck ? 'bg-attention/12' : 'bg-panel'} ${(hasDoubt ? undefined : EDGES[run.status]) ?? 'border-s-attention'}`}
     >
       {run.status === 'running' ? (

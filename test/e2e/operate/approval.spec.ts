@@ -11,7 +11,7 @@ import type { Profile } from '../../../shared/model/profile.ts';
 import { expect, test } from '../demo.ts';
 import { labProfile, withOwnConsole } from '../own-console.ts';
 import { violations } from '../page-checks.ts';
-import { startButton, startPlan } from '../runbook-page.ts';
+import { expectDone, startButton, startPlan } from '../runbook-page.ts';
 
 const PASSPHRASE = 'a passphrase of this story';
 /** The second person's login is another one: a typed name counts for nothing. */
@@ -58,7 +58,7 @@ test('a plan that needs a second person is asked for, signed on another console,
       await expect(panel.getByRole('status')).toContainText('looked at it');
       try {
         await startPlan(page);
-        await expect(page.getByText(/^Done in /)).toBeVisible();
+        await expectDone(page);
       } finally {
         await demo.mongo.db('almashooq').command({ profile: 0, slowms: 100 });
       }

@@ -7,7 +7,7 @@ import type { Page } from 'playwright/test';
 import { expect, test } from '../demo.ts';
 import { withOwnConsole } from '../own-console.ts';
 import { violations } from '../page-checks.ts';
-import { startPlan } from '../runbook-page.ts';
+import { expectDone, startPlan } from '../runbook-page.ts';
 
 test('a run is found in the audit log with what was before and after, and taken out; a changed log is told and left aside', async ({
   demo,
@@ -17,7 +17,7 @@ test('a run is found in the audit log with what was before and after, and taken 
     await page.getByLabel('Reason').fill('slow since noon');
     try {
       await startPlan(page);
-      await expect(page.getByText(/^Done in /)).toBeVisible();
+      await expectDone(page);
     } finally {
       await demo.mongo.db('almashooq').command({ profile: 0, slowms: 100 });
     }

@@ -2,7 +2,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Page } from 'playwright/test';
 import { expect, test, type Demo } from '../demo.ts';
-import { startButton } from '../runbook-page.ts';
+import { expectDone, startButton } from '../runbook-page.ts';
 
 const RUNBOOK = `runbook: story.guided
 title: { en: 'Follow me', ar: 'اتبعني' }
@@ -108,7 +108,7 @@ test('a guided runbook is followed to its end by keyboard, with notes, a pause, 
   await page.keyboard.press('2');
   await page.getByRole('alertdialog').getByRole('button', { name: 'Keep running' }).click();
   await page.keyboard.press('1');
-  await expect(page.getByText(/^Done in /)).toBeVisible();
+  await expectDone(page);
   await expect(page).not.toHaveTitle(/^Waiting for you/);
 
   const downloading = page.waitForEvent('download');
@@ -166,7 +166,7 @@ test('a dry run reads everything, changes nothing, and says so', async ({ demo, 
   await expect(button).toBeEnabled();
   await button.click();
   await expect(page).toHaveURL(/#\/runs\//);
-  await expect(page.getByText(/^Done in /)).toBeVisible();
+  await expectDone(page);
   await expect(page.getByText('Dry run: the checks ran, and nothing was changed.')).toBeVisible();
   expect(String(await demo.redis(port, 'ROLE'))).toMatch(/^slave/);
 });

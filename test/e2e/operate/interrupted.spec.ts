@@ -2,7 +2,7 @@
 
 import { expect, test, type Demo } from '../demo.ts';
 import { withOwnConsole, type OwnConsole } from '../own-console.ts';
-import { startPlan } from '../runbook-page.ts';
+import { expectDone, startPlan } from '../runbook-page.ts';
 
 const RUNBOOK = `runbook: story.interrupted
 title: One step by hand
@@ -30,7 +30,7 @@ test('a run that waited when the console was killed is resumed, and waits again'
     await expect(resume).toContainText('will run');
     await resume.getByRole('button', { name: 'Resume the run' }).click();
     await page.getByRole('region', { name: 'Your answer' }).getByRole('button', { name: 'Done' }).click();
-    await expect(page.getByText(/^Done in /)).toBeVisible();
+    await expectDone(page);
   });
 });
 

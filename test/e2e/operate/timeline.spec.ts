@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Timeline } from '../../../shared/model/timeline.ts';
 import { expect, test, type Demo } from '../demo.ts';
 import { violations } from '../page-checks.ts';
-import { startButton, startPlan } from '../runbook-page.ts';
+import { expectDone, startButton, startPlan } from '../runbook-page.ts';
 
 const readme = await readFile(new URL('../../../README.md', import.meta.url), 'utf8');
 const ACCIDENT = /npm run marsad -- (.+?) {2}/.exec(readme)![1]!.split(' ');
@@ -48,7 +48,7 @@ test('continuous backup is turned on, and two clicks undo a flush and a drop', a
     await expect(page.getByText(/UTC\S*, as an oplog timestamp/)).toBeVisible();
     await expect(page.getByText('“Redis key expiry (TTL): Restore the remaining TTL”')).toBeVisible();
     await startPlan(page);
-    await expect(page.getByText(/^Done in /)).toBeVisible();
+    await expectDone(page);
     expect(await redis('GET', 'cart:42')).toBe('three books');
     expect(await orders.findOne({ _id: 42 })).toEqual({ _id: 42, total: 99 });
 

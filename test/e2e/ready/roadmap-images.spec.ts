@@ -4,15 +4,11 @@ import { readFile } from 'node:fs/promises';
 import sharp from 'sharp';
 import { expect, test } from '../demo.ts';
 
-test('a task is ticked manually beside proven ones, and a dropped image comes back as a ZIP file', async ({
-  open,
-  demo,
-}) => {
+test('a task is ticked manually beside proven ones, and a dropped image comes back as a ZIP file', async ({ open }) => {
   const page = await open('#/readiness?tab=roadmap&show=1');
   const row = (text: string) => page.getByRole('listitem').filter({ hasText: text });
   await expect(row('Run six Redis nodes').getByText('proven', { exact: true })).toBeVisible();
   await expect(row('Run six Redis nodes').getByRole('checkbox')).toHaveCount(0);
-  await demo.marsad('roadmap', 'reopen', 'cache-redis'); // a second try begins as the first
   await page.getByRole('button', { name: 'Plan', exact: true }).click();
   await page.getByRole('menuitem', { name: 'Set the start day…' }).click();
   await page.getByLabel('First day').fill('2026-01-15');
